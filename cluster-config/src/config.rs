@@ -11,7 +11,7 @@ use std::path::{Path, PathBuf};
 use std::time::{Duration, SystemTime};
 
 use mail_model::{ClusterId, Domain, NodeId};
-use serde::{Deserialize, Serialize};
+use placement::Labels;
 
 use crate::certificate::{certificate_end, check_service_certificate};
 use crate::error::{ConfigError, Problem};
@@ -144,28 +144,6 @@ pub struct ShelfDir {
     pub path: PathBuf,
     /// What it shares with other shelves.
     pub labels: Labels,
-}
-
-/// What fails together: shelves with an equal label do, whatever node they are on.
-#[derive(Clone, Debug, Default, PartialEq, Eq, PartialOrd, Ord, Serialize, Deserialize)]
-#[serde(deny_unknown_fields)]
-pub struct Labels {
-    /// The rack: its power and its switch.
-    #[serde(skip_serializing_if = "Option::is_none")]
-    pub rack: Option<String>,
-    /// The box that holds the disks.
-    #[serde(skip_serializing_if = "Option::is_none")]
-    pub enclosure: Option<String>,
-    /// The cable or fabric to that box.
-    #[serde(skip_serializing_if = "Option::is_none")]
-    pub link: Option<String>,
-}
-
-impl Labels {
-    /// Whether there is none.
-    pub(crate) fn is_empty(&self) -> bool {
-        *self == Self::default()
-    }
 }
 
 /// Where another node is reached.

@@ -5,10 +5,9 @@
 use std::collections::BTreeMap;
 use std::path::PathBuf;
 
+use placement::Labels;
 use serde::Deserialize;
 use toml::Spanned;
-
-use crate::config::Labels;
 
 #[derive(Deserialize)]
 #[serde(deny_unknown_fields)]

@@ -11,12 +11,12 @@ use std::path::Path;
 use std::{fs, io};
 
 use mail_model::{ClusterId, GroupId, NodeId, ReplicaId, ShelfId};
+use placement::{Assignment, GroupPlan, Labels, Spot};
 use serde::{Deserialize, Serialize};
 
-use crate::config::{ClusterConfig, Labels, NodeConfig};
+use crate::config::{ClusterConfig, NodeConfig};
 use crate::id_text;
 use crate::name::Name;
-use crate::placement::Spot;
 
 /// Name of the plan's file in a node's state directory.
 pub const PLAN_FILE: &str = "founding.toml";
@@ -41,7 +41,7 @@ pub struct FoundingPlan {
     /// All nodes.
     pub nodes: Vec<NodePlan>,
     /// All groups; group 0 is the system group.
-    pub groups: Vec<GroupPlan>,
+    pub groups: Vec<FoundedGroup>,
 }
 
 /// One node of a plan.
@@ -74,12 +74,31 @@ pub struct ShelfPlan {
 /// One group of a plan.
 #[derive(Clone, Debug, PartialEq, Eq, Serialize, Deserialize)]
 #[serde(deny_unknown_fields)]
-pub struct GroupPlan {
+pub struct FoundedGroup {
     /// Its id.
     #[serde(with = "number_text::group")]
     pub id: GroupId,
     /// Its replicas, at least one voter; the first founds the group.
     pub replicas: Vec<ReplicaPlan>,
+}
+
+impl FoundedGroup {
+    /// Places the system group and `groups` mail groups of `replication` voters each, see [`placement::place`].
+    #[must_use]
+    pub fn place(nodes: &[NodePlan], groups: u32, replication: usize, next_replica: &mut ReplicaId) -> Vec<Self> {
+        let replica = |row: Assignment| ReplicaPlan {
+            id: row.replica,
+            node: row.place.node,
+            shelf: row.place.shelf,
+            role: if row.votes { Role::Voter } else { Role::Learner },
+        };
+        let plans = placement::place(&FoundingPlan::spots(nodes), groups, replication, next_replica);
+        let group = |plan: &GroupPlan| Self {
+            id: plan.group,
+            replicas: plan.assignments().map(replica).collect(),
+        };
+        plans.iter().map(group).collect()
+    }
 }
 
 /// One replica of a plan.
@@ -158,7 +177,7 @@ impl FoundingPlan {
         (cluster, name): (ClusterId, &Name),
         sealed_authority_key: String,
         nodes: Vec<NodePlan>,
-        groups: Vec<GroupPlan>,
+        groups: Vec<FoundedGroup>,
         next_replica: ReplicaId,
     ) -> Result<Self, PlanError> {
         let plan = Self {

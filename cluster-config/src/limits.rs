@@ -18,11 +18,6 @@ pub const GROUPS_DEFAULT: u32 = 16;
 /// Most mail groups: a few hundred replicas per node is what slow timers carry (DESIGN D1).
 pub const GROUPS_MAX: u32 = 1_024;
 
-/// Replicas of a mail group when there are shelves enough.
-pub const REPLICATION_MAX: usize = 3;
-/// Voters of the system group when there are nodes enough.
-pub const SYSTEM_VOTERS_MAX: usize = 5;
-
 /// Largest message, in bytes, when the file names none.
 pub const MESSAGE_BYTES_DEFAULT: u64 = 64 << 20;
 /// The smallest largest message: RFC 5321 section 4.5.3.1.7 wants 64 kB, mail with one photo wants more.
@@ -85,8 +80,6 @@ pub const DEMO_NODES_MAX: u16 = 9;
 /// Most shelves of a demo's node.
 pub const DEMO_SHELVES_MAX: u16 = 8;
 
-const _: () = assert!(REPLICATION_MAX % 2 == 1 && SYSTEM_VOTERS_MAX % 2 == 1);
-const _: () = assert!(REPLICATION_MAX <= SYSTEM_VOTERS_MAX);
 const _: () = assert!(GROUPS_DEFAULT <= GROUPS_MAX);
 const _: () = assert!(MESSAGE_BYTES_LOW <= MESSAGE_BYTES_DEFAULT && MESSAGE_BYTES_DEFAULT <= MESSAGE_BYTES_MAX);
 const _: () = assert!(0 < REPLACE_AFTER_S_DEFAULT && REPLACE_AFTER_S_DEFAULT <= REPLACE_AFTER_S_MAX);
@@ -101,8 +94,7 @@ const _: () = assert!((DEMO_NODES_MAX as usize) <= NODES_MAX && (DEMO_SHELVES_MA
 const _: () = assert!(DEMO_PORT_STEP > 995, "the ports of two demo nodes must not meet");
 
 mail_model::limits_table!("cluster-config":
-    FILE_BYTES_MAX, NAME_BYTES_MAX, NODES_MAX, SHELVES_PER_NODE_MAX, GROUPS_DEFAULT, GROUPS_MAX, REPLICATION_MAX,
-    SYSTEM_VOTERS_MAX, MESSAGE_BYTES_DEFAULT, MESSAGE_BYTES_LOW, DELIVERY_LOG_DAYS_DEFAULT,
+    FILE_BYTES_MAX, NAME_BYTES_MAX, NODES_MAX, SHELVES_PER_NODE_MAX, GROUPS_DEFAULT, GROUPS_MAX, MESSAGE_BYTES_DEFAULT, MESSAGE_BYTES_LOW, DELIVERY_LOG_DAYS_DEFAULT,
     DELIVERY_LOG_DAYS_MAX, REMOVED_MAIL_DAYS_DEFAULT, REMOVED_MAIL_DAYS_MAX,
     SHELF_FULL_PERCENT_DEFAULT, SHELF_FULL_PERCENT_LOW, SHELF_FULL_PERCENT_HIGH,
     SHELF_PROBATION_S_DEFAULT, SHELF_PROBATION_S_MAX, REPLACE_AFTER_S_DEFAULT, REPLACE_AFTER_S_MAX,

@@ -13,6 +13,8 @@ use std::str::FromStr;
 
 use mail_model::Domain;
 use mail_model::limits::MESSAGE_BYTES_MAX;
+use placement::limits::REPLICATION_MAX;
+use placement::replication_default;
 use toml::Spanned;
 
 use crate::config::{ClusterConfig, Limits, NodeConfig, ServiceConfig};
@@ -22,12 +24,11 @@ use crate::limits::{
     CONNECTIONS_DEFAULT, CONNECTIONS_HIGH, CONNECTIONS_PER_CLIENT_DEFAULT, CONNECTIONS_PER_CLIENT_PER_SECOND_DEFAULT,
     DELIVERY_LOG_DAYS_DEFAULT, DELIVERY_LOG_DAYS_MAX, GROUPS_DEFAULT, GROUPS_MAX, MESSAGE_BYTES_DEFAULT,
     MESSAGE_BYTES_LOW, NODES_MAX, REMOVED_MAIL_DAYS_DEFAULT, REMOVED_MAIL_DAYS_MAX, REPLACE_AFTER_S_DEFAULT,
-    REPLACE_AFTER_S_MAX, REPLICATION_MAX, SHELF_FULL_PERCENT_DEFAULT, SHELF_FULL_PERCENT_HIGH, SHELF_FULL_PERCENT_LOW,
+    REPLACE_AFTER_S_MAX, SHELF_FULL_PERCENT_DEFAULT, SHELF_FULL_PERCENT_HIGH, SHELF_FULL_PERCENT_LOW,
     SHELF_PROBATION_S_DEFAULT, SHELF_PROBATION_S_MAX,
 };
 use crate::name::Name;
 use crate::network::{InvalidNetwork, Networks};
-use crate::placement::replication_default;
 use crate::settings::{line_of, settings};
 use crate::tls::{CertificateFiles, RESERVED_SUFFIX};
 

@@ -14,10 +14,10 @@ mod events;
 pub mod limits;
 mod listener;
 mod metrics;
-mod placement;
 mod refusals;
 pub mod services;
 pub mod session;
 mod shelves;
 #[cfg(test)]
 mod testing;
+mod upkeep;

@@ -139,22 +139,10 @@ pub const COMPARED_FIRST_AFTER: Duration = Duration::from_secs(3_600);
 pub const COMPARED_WITHIN: Duration = Duration::from_secs(80);
 /// When replicas of a group were found to differ, they are compared again after this time.
 pub const COMPARED_AGAIN_AFTER: Duration = Duration::from_secs(600);
-/// How long the successor of a lost replica waits for the shelf that had it to be ready to take it, in milliseconds.
-pub const SUCCESSOR_AFTER_MS: u64 = 5_000;
 /// Time between looks for replicas that have stopped by themselves: each is started anew.
 pub const RESTARTED_EVERY: Duration = Duration::from_secs(10);
-/// Time between looks at whether replicas had better be elsewhere, while nothing changes.
-pub const RESTED_FOR: Duration = Duration::from_secs(5);
-/// Replicas on their way to a shelf at once: how much room and time they take shows only then.
-pub const ARRIVING_PER_SHELF_MAX: usize = 4;
 /// What is left of a disk for a shelf to go on with: for its log, for what waits in memory, and for merging files.
 pub const WORKING_BYTES: u64 = 8 << 30;
-/// A shelf that was filling up takes no copies for room or balance alone for so long, or they would go back and forth.
-pub const FILLED_FOR: Duration = Duration::from_secs(7 * 86_400);
-/// A replica on its way to a shelf that has been away, or full, for so long goes elsewhere.
-pub const ARRIVAL_STOPPED_MAX: Duration = Duration::from_secs(120);
-/// Shelves that are lost within this time, in milliseconds, count together: when they are too many, nothing is replaced.
-pub const LOSSES_WITHIN_MS: u64 = 600_000;
 
 /// Connections of administrators that one address may have: the others must find a place.
 pub const ADMIN_CONNECTIONS_PER_CLIENT_MAX: usize = 16;
@@ -219,9 +207,8 @@ mail_model::limits_table!("node":
     SIGNS_OF_LIFE_PER_WATCHDOG, BLOCK_CACHE_BYTES, NEW_SHELVES_CACHE_BYTES, SLOW_AFTER, SLOW_CALLS_MAX, SLOW_CALLS_FOR, UNFIT_AFTER, STALLED_AFTER,
     WATCH_EVERY, MISREADS_MAX, MISREADS_FOR, MISREADS_SHOWN_FOR, PROBED_WITHIN, RELAPSE_WITHIN, PROBATION_TIMES_MAX, LOOK_AGAIN_MIN, LOOK_AGAIN_MAX,
     TRIALS_MAX, RENEWED_WITHIN, SCRUB_EVERY, SCRUB_LOOK_EVERY, SCRUB_RESUMED_AFTER, SCRUB_BYTES_PER_SECOND, MEND_WITHIN,
-    SHELVES_AWAITED, SPACE_EVERY, SPACE_UNANSWERED_MAX, EVIDENCE_SHOWN, PLACEMENT_EVERY, PLACEMENT_PAUSE,
-    SUCCESSOR_AFTER_MS, RESTARTED_EVERY, RESTED_FOR, ARRIVING_PER_SHELF_MAX, WORKING_BYTES, FILLED_FOR, ARRIVAL_STOPPED_MAX, MENDED_AGAIN_AFTER, COMPARED_AT_ONCE, COMPARED_EVERY,
-    COMPARED_FIRST_AFTER, COMPARED_AGAIN_AFTER, COMPARED_WITHIN, LOSSES_WITHIN_MS,
+    SHELVES_AWAITED, SPACE_EVERY, SPACE_UNANSWERED_MAX, EVIDENCE_SHOWN, PLACEMENT_EVERY, PLACEMENT_PAUSE, RESTARTED_EVERY, WORKING_BYTES, MENDED_AGAIN_AFTER, COMPARED_AT_ONCE, COMPARED_EVERY,
+    COMPARED_FIRST_AFTER, COMPARED_AGAIN_AFTER, COMPARED_WITHIN,
     EVENTS_WAITING_MAX, EVENTS_RETRY_EVERY, EVENTS_SAVED_WITHIN, EVENTS_SETTLE, OTHERS_EVERY, PEERS_EVERY,
     PEERS_WITHIN, SHELVES_SAY_WITHIN, FOUND_EVERY, SESSIONS_END_WITHIN, DELIVERIES_END_WITHIN, EVENTS_END_WITHIN, GROUPS_END_WITHIN, TRANSPORT_END_WITHIN,
     SHELF_END_WITHIN, RUNTIME_END_WITHIN, STOP_WITHIN,
@@ -245,6 +232,7 @@ pub fn every_limit() -> Vec<mail_model::Limit> {
         directory::limits::table(),
         replication::limits::table(),
         replication::quic::limits::table(),
+        placement::limits::table(),
         shelf::limits::table(),
         mail_model::limits::table(),
         cluster_config::limits::table(),

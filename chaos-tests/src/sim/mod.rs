@@ -51,6 +51,8 @@ pub struct Report {
     pub reads: usize,
     /// Faults by kind.
     pub faults: std::collections::BTreeMap<&'static str, usize>,
+    /// Successors that have taken the place of another replica.
+    pub successions: usize,
     /// The level of the cluster at the end.
     pub level: Level,
     /// A hash over everything that the replicas held at the end; equal for equal runs.
@@ -130,6 +132,7 @@ pub fn run(seed: u64, shape: Shape) -> Result<Report, Violation> {
         nemesis::heal(&world).await?;
         let mut report = oracle::scan(&world).await?;
         report.faults = faults;
+        report.successions = world.directory.successions();
         Ok(report)
     })
 }

@@ -22,6 +22,7 @@ use super::{HEAL, WHOLE};
 pub async fn rage(world: &Arc<World>, duration: Duration) -> Result<BTreeMap<&'static str, usize>, Violation> {
     let end = simulation::elapsed() + duration;
     let mut faults = BTreeMap::new();
+    world.directory.let_intact_move(true);
     while simulation::elapsed() < end {
         simulation::sleep(Duration::from_millis(200 + world.random(2_500))).await;
         let may_forget = world.directory.is_whole() && world.machines.len() > 1;
@@ -32,6 +33,7 @@ pub async fn rage(world: &Arc<World>, duration: Duration) -> Result<BTreeMap<&'s
         }
         *faults.entry(strike(world).await?).or_default() += 1;
     }
+    world.directory.let_intact_move(false);
     Ok(faults)
 }
 
@@ -87,7 +89,7 @@ async fn strike(world: &Arc<World>) -> Result<&'static str, Violation> {
             machine.skew(i64::try_from(world.random(40_000)).unwrap_or(0) - 20_000);
             "wrong clock"
         }
-        8 if world.directory.move_away(world, world.pick(&world.groups).group) => "move",
+        8 if world.directory.drain(world, world.pick(&world.groups).group) => "drain",
         8..12 => disks::spoil(world, machine),
         12 => levels::change_program(world, machine).await?,
         13 => levels::try_to_raise(world),

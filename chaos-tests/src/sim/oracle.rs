@@ -340,6 +340,7 @@ impl Oracle {
         let state = self.lock();
         let count = |wanted: fn(&Fate) -> bool| state.begun.iter().filter(|begun| wanted(&begun.fate)).count();
         Report {
+            successions: 0,
             acknowledged: count(|fate| matches!(fate, Fate::Acknowledged(_))),
             not_done: count(|fate| *fate == Fate::NotDone),
             unknown: count(|fate| *fate == Fate::Unknown),

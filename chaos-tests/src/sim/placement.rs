@@ -1,24 +1,26 @@
 //! Groups get back to all their replicas: the simulator keeps the rows that a cluster has in its directory, and every machine
-//! does about them what the product's nodes do, by the same decisions (`replication`'s `succession`).
+//! does about them what the product's nodes do, by the same planner and steps (the crate `placement`).
 //!
 //! Invariant: a step is taken only by a machine that runs, on its own disks or for groups that it leads.
 
 use std::collections::BTreeSet;
-use std::sync::{Arc, Mutex, MutexGuard, PoisonError, Weak};
+use std::sync::atomic::{AtomicBool, Ordering};
+use std::sync::{Arc, Mutex, MutexGuard, Weak};
 use std::time::Duration;
 
-use mail_model::{GroupId, NodeId, ReplicaId};
-use replication::simulation::{self, SimTypes};
-use replication::{
-    GivenUp, GroupPlan, LocalStep, Mending, OnShelf, Placed, ReplicaPlace, Replicator, Stage, group_plan, is_in_motion,
-    is_whole, local_steps, may_retire, seats, vacancies, wanted_members,
+use mail_model::{GroupId, ReplicaId, ShelfId};
+use placement::{
+    Assignment, Labels, LocalStep, Move, OnShelf, Planner, Situation, Spot, Stage, Why, by_group, group_plan,
+    is_in_motion, is_whole, local_steps, may_retire, vacancies, wanted_members,
 };
+use replication::simulation::{self, SimTypes};
+use replication::{GivenUp, GroupPlan, Health, Mending, ReplicaPlace, Replicator};
 use shelf::{ReplicaState, Shelf, ShelfError};
 
 use super::journal::Journal;
 use super::levels::{self, Levels};
 use super::oracle::Violation;
-use super::world::{Machine, World};
+use super::world::{Machine, World, lock, right_time_ms};
 
 /// Time between two looks.
 const LOOK: Duration = Duration::from_millis(300);
@@ -26,41 +28,43 @@ const LOOK: Duration = Duration::from_millis(300);
 /// In one of so many looks the replicas of a group are compared.
 const COMPARED_ONE_IN: u64 = 30;
 
+/// How long a shelf may be away before its replicas are made elsewhere: so short that it happens in many runs.
+const REPLACE_AFTER: Duration = Duration::from_secs(8);
+
 /// What a cluster has in its directory of its groups.
 pub struct Directory {
-    rows: Mutex<Vec<Placed>>,
+    rows: Mutex<Vec<Assignment>>,
+    spots: Vec<Spot>,
+    drained: Mutex<Option<ShelfId>>,
+    /// Whether intact replicas move. They do while faults go on, and stand still while the oracle looks at them.
+    moves_intact: AtomicBool,
     /// Levels of the cluster and the groups.
     pub levels: Levels,
 }
 
 impl Directory {
     /// As the groups are founded.
-    pub(super) fn of(nodes: impl Iterator<Item = NodeId>, groups: &[GroupPlan]) -> Self {
-        let placed = |group: GroupId| {
-            move |(replica, place): &(ReplicaId, ReplicaPlace)| Placed {
-                replica: *replica,
-                group,
-                place: *place,
-                votes: true,
-                retired: false,
-                succeeds: None,
-                stage: Stage::Member,
-            }
+    pub(super) fn of(places: &[ReplicaPlace], groups: &[GroupPlan]) -> Self {
+        let spot = |place: &ReplicaPlace| Spot {
+            node: place.node,
+            shelf: place.shelf,
+            labels: Labels::default(),
         };
-        let rows = groups
-            .iter()
-            .flat_map(|plan| plan.voters.iter().map(placed(plan.group)));
+        let nodes: BTreeSet<_> = places.iter().map(|place| place.node).collect();
         Self {
-            rows: Mutex::new(rows.collect()),
-            levels: Levels::of(nodes, groups.iter().map(|plan| plan.group)),
+            rows: Mutex::new(groups.iter().flat_map(GroupPlan::assignments).collect()),
+            spots: places.iter().map(spot).collect(),
+            drained: Mutex::default(),
+            moves_intact: AtomicBool::new(false),
+            levels: Levels::of(nodes.into_iter(), groups.iter().map(|plan| plan.group)),
         }
     }
 
-    fn rows(&self) -> MutexGuard<'_, Vec<Placed>> {
-        self.rows.lock().unwrap_or_else(PoisonError::into_inner)
+    fn rows(&self) -> MutexGuard<'_, Vec<Assignment>> {
+        lock(&self.rows)
     }
 
-    fn change(&self, replica: ReplicaId, change: impl Fn(&mut Placed)) {
+    fn change(&self, replica: ReplicaId, change: impl Fn(&mut Assignment)) {
         self.rows()
             .iter_mut()
             .filter(|row| row.replica == replica)
@@ -71,7 +75,9 @@ impl Directory {
     fn give_up(&self, replica: ReplicaId) {
         let may = may_retire(&self.rows(), &[replica].into());
         if may.is_ok() {
-            self.change(replica, |row| row.retired = true);
+            // Only the last loss counts as recent. Otherwise the planner would wait for a human in most runs.
+            self.rows().iter_mut().for_each(|row| row.lost_ms = None);
+            self.change(replica, |row| (row.retired, row.lost_ms) = (true, Some(wall_ms())));
         }
     }
 
@@ -84,7 +90,7 @@ impl Directory {
     }
 
     /// What is on its way, and whose place is vacant.
-    pub(super) fn in_motion(&self) -> Vec<Placed> {
+    pub(super) fn in_motion(&self) -> Vec<Assignment> {
         let rows = self.rows();
         let groups: BTreeSet<GroupId> = rows.iter().map(|row| row.group).collect();
         let vacant = groups.into_iter().flat_map(|group| vacancies(&rows, group));
@@ -114,45 +120,85 @@ impl Directory {
         }
     }
 
-    /// Has a replica that is well move to another shelf. Returns whether there is one for it.
-    pub(super) fn move_away(&self, world: &World, group: GroupId) -> bool {
-        let well = seats(&self.rows(), group).into_iter().filter(|row| !row.retired);
-        let well: Vec<Placed> = well.collect();
-        !well.is_empty() && self.succeed(world.pick(&well), &places(world))
+    /// Lets intact replicas move, or stops that and cancels the drain.
+    pub(super) fn let_intact_move(&self, may_move: bool) {
+        self.moves_intact.store(may_move, Ordering::Relaxed);
+        *lock(&self.drained) = None;
     }
 
-    /// Gives a lost place to another shelf.
-    fn plan(&self, group: GroupId, places: &[ReplicaPlace]) {
-        let vacant = vacancies(&self.rows(), group).first().copied();
-        if let Some(vacant) = vacant {
-            self.succeed(&vacant, places);
-        }
+    /// Drains a shelf of `group`, in place of the last one. Returns whether the group has another shelf to move to.
+    pub(super) fn drain(&self, world: &World, group: GroupId) -> bool {
+        let members: Vec<_> = wanted_members(&self.rows(), group).into_values().collect();
+        let (place, _) = world.pick(&members);
+        let has_spare = self.spots.len() > members.len();
+        *lock(&self.drained) = has_spare.then_some(place.shelf);
+        has_spare
     }
 
-    /// Gives a place to a shelf that has no replica of its group, of a machine with as few as possible.
-    fn succeed(&self, seat: &Placed, places: &[ReplicaPlace]) -> bool {
-        let mut rows = self.rows();
-        if is_in_motion(&rows, seat.group) {
-            return false;
-        }
-        let others = rows.iter().filter(|row| row.group == seat.group && !row.retired);
-        let others: Vec<ReplicaPlace> = others.map(|row| row.place).collect();
-        let free = places.iter().filter(|place| !others.contains(place));
-        // Replicas of one machine forget together what they saw of each other.
-        let on_node = |place: &&ReplicaPlace| others.iter().filter(|other| other.node == place.node).count();
-        let Some(place) = free.min_by_key(on_node).copied() else {
-            return false;
+    /// Asks the planner of the machine that knows `health`, and enters its decisions.
+    fn plan(&self, planner: &mut Planner, health: &Health) {
+        let (groups, drained) = (by_group(&self.rows()), *lock(&self.drained));
+        let situation = Situation {
+            spots: &self.spots,
+            groups: &groups,
+            shelves: health.conditions(&self.spots, |shelf| Some(shelf) == drained),
         };
+        let decisions = planner.plan(&situation, simulation::elapsed(), wall_ms());
+        for (row, _) in decisions.abandoned {
+            self.give_up(row.replica);
+        }
+        for found in decisions.moves {
+            if found.why == Why::Lost || self.moves_intact.load(Ordering::Relaxed) {
+                self.enter(found);
+            }
+        }
+    }
+
+    /// Enters a successor. Panics where the real directory would refuse it.
+    fn enter(&self, Move { from, to, .. }: Move) {
+        let mut rows = self.rows();
+        let is_there = |row: &Assignment| row.group == from.group && row.place.shelf == to && !row.retired;
+        assert!(
+            !is_in_motion(&rows, from.group) && !rows.iter().any(is_there),
+            "{from:?} cannot move to {to}"
+        );
+        let spot = self.spots.iter().find(|spot| spot.shelf == to);
         let last = rows.iter().map(|row| row.replica.0).max().unwrap_or(0);
-        rows.push(Placed {
+        rows.push(Assignment {
             replica: ReplicaId(last.max(10_000) + 1),
-            place,
+            place: spot.expect("a shelf of the cluster").place(),
             retired: false,
-            succeeds: Some(seat.replica),
+            succeeds: Some(from.replica),
             stage: Stage::Planned,
-            ..*seat
+            lost_ms: None,
+            ..from
         });
-        true
+    }
+}
+
+fn wall_ms() -> u64 {
+    right_time_ms().unsigned_abs()
+}
+
+/// Runs the planners of all machines, until the world is gone. The simulator has no system group: the first machine that hears a
+/// majority plays its leader.
+pub(super) async fn plan(world: Weak<World>) {
+    let mut planners = Vec::new();
+    loop {
+        simulation::sleep(LOOK).await;
+        let Some(world) = world.upgrade() else { return };
+        let (machines, now) = (world.machines.len(), simulation::elapsed());
+        planners.resize_with(machines, || Planner::new(REPLACE_AFTER, now));
+        let mut is_led = false;
+        for (machine, planner) in world.machines.iter().zip(&mut planners) {
+            match machine.replicator().map(|(_, replicator)| replicator.health()) {
+                Some(health) if !is_led && health.dead.len() * 2 < machines => {
+                    is_led = true;
+                    world.directory.plan(planner, &health);
+                }
+                _ => planner.stand_down(now),
+            }
+        }
     }
 }
 
@@ -163,21 +209,9 @@ pub(super) async fn tend(world: Weak<World>, number: usize) {
         let Some(world) = world.upgrade() else { return };
         let machine = &world.machines[number];
         if let Some((replicator, shelves)) = machine.running() {
-            let up = places(&world);
-            world
-                .groups
-                .iter()
-                .for_each(|plan| world.directory.plan(plan.group, &up));
             tend_machine(&world, machine, &replicator, &shelves).await;
         }
     }
-}
-
-/// Shelves of machines that run.
-fn places(world: &World) -> Vec<ReplicaPlace> {
-    let up = world.machines.iter().filter(|machine| machine.is_up());
-    let of_machine = up.flat_map(|machine| machine.disks.iter().map(move |(shelf, _)| (machine.id, *shelf)));
-    of_machine.map(|(node, shelf)| ReplicaPlace { node, shelf }).collect()
 }
 
 async fn tend_machine(world: &Arc<World>, machine: &Machine, replicator: &Replicator<SimTypes>, shelves: &[Shelf]) {
@@ -228,7 +262,7 @@ async fn tend_machine(world: &Arc<World>, machine: &Machine, replicator: &Replic
     futures::future::join_all(mending).await;
 }
 
-async fn mend(world: &World, rows: &[Placed], group: GroupId, replicator: &Replicator<SimTypes>) {
+async fn mend(world: &World, rows: &[Assignment], group: GroupId, replicator: &Replicator<SimTypes>) {
     levels::take_up(world, replicator, group).await;
     let wanted = wanted_members(rows, group);
     if let Ok(Mending::Done) = replicator.mend_members(group, &wanted).await {

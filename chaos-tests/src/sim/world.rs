@@ -129,7 +129,7 @@ impl Machine {
     }
 }
 
-fn lock<T>(mutex: &Mutex<T>) -> MutexGuard<'_, T> {
+pub(super) fn lock<T>(mutex: &Mutex<T>) -> MutexGuard<'_, T> {
     mutex.lock().unwrap_or_else(PoisonError::into_inner)
 }
 
@@ -219,7 +219,7 @@ impl World {
             })
             .collect();
         Self {
-            directory: Directory::of(machines.iter().map(|machine| machine.id), &groups),
+            directory: Directory::of(&places, &groups),
             machines,
             network: Network::new(seed ^ 0xA5A5),
             groups,
@@ -302,6 +302,7 @@ impl World {
         for machine in &self.machines {
             self.start(machine).await?;
         }
+        simulation::spawn(placement::plan(Arc::downgrade(self)));
         for number in 0..self.machines.len() {
             simulation::spawn(placement::tend(Arc::downgrade(self), number));
         }

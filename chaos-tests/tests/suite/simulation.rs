@@ -46,7 +46,10 @@ fn one_machine_with_three_shelves_loses_and_doubles_nothing() {
 
 #[test]
 fn groups_of_three_among_five_nodes_lose_and_double_nothing() {
-    holds(200..206, Shape::FIVE_NODES);
+    let reports = holds(200..206, Shape::FIVE_NODES);
+    assert!(reports.iter().any(|report| report.faults.contains_key("drain")));
+    let moved: usize = reports.iter().map(|report| report.successions).sum();
+    assert!(moved >= reports.len(), "the planner moved only {moved} replicas");
 }
 
 #[test]

@@ -4,7 +4,7 @@
 //! of the file.
 
 use aws_lc_rs::rand;
-use cluster_config::{ClusterConfig, FoundingPlan, Name, NodePlan, ShelfPlan, place};
+use cluster_config::{ClusterConfig, FoundedGroup, FoundingPlan, Name, NodePlan, ShelfPlan};
 use mail_model::{ClusterId, NodeId, ReplicaId, ShelfId};
 
 use super::{FoundError, RecoveryError};
@@ -41,8 +41,7 @@ pub(super) fn assemble(
     sealed_authority_key: String,
 ) -> Result<FoundingPlan, FoundError> {
     let mut next_replica = FIRST_REPLICA;
-    let spots = FoundingPlan::spots(&nodes);
-    let groups = place(&spots, config.groups, config.replication, &mut next_replica);
+    let groups = FoundedGroup::place(&nodes, config.groups, config.replication, &mut next_replica);
     let cluster = (cluster, &config.name);
     Ok(FoundingPlan::new(
         cluster,

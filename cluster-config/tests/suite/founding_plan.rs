@@ -2,8 +2,9 @@
 
 use std::path::Path;
 
-use cluster_config::{ClusterConfig, FoundingPlan, GroupPlan, Labels, NodePlan, PlanError, Role, ShelfPlan, place};
+use cluster_config::{ClusterConfig, FoundedGroup, FoundingPlan, NodePlan, PlanError, Role, ShelfPlan};
 use mail_model::{ClusterId, NodeId, ReplicaId, ShelfId};
+use placement::Labels;
 
 fn node(number: u8) -> NodePlan {
     NodePlan {
@@ -20,14 +21,14 @@ fn node(number: u8) -> NodePlan {
     }
 }
 
-fn three() -> (Vec<NodePlan>, Vec<GroupPlan>, ReplicaId) {
+fn three() -> (Vec<NodePlan>, Vec<FoundedGroup>, ReplicaId) {
     let nodes = vec![node(1), node(2), node(3)];
     let mut next = ReplicaId(1);
-    let groups = place(&FoundingPlan::spots(&nodes), 2, 3, &mut next);
+    let groups = FoundedGroup::place(&nodes, 2, 3, &mut next);
     (nodes, groups, next)
 }
 
-fn new(nodes: &[NodePlan], groups: &[GroupPlan], next: ReplicaId) -> Result<FoundingPlan, PlanError> {
+fn new(nodes: &[NodePlan], groups: &[FoundedGroup], next: ReplicaId) -> Result<FoundingPlan, PlanError> {
     let name = "example".parse().unwrap();
     let cluster = (ClusterId([9; 16]), &name);
     FoundingPlan::new(cluster, "sealed".to_owned(), nodes.to_vec(), groups.to_vec(), next)
@@ -55,7 +56,7 @@ fn a_plan_reads_back_from_its_file() {
 #[test]
 fn a_plan_whose_parts_do_not_fit_is_refused() {
     let (nodes, groups, next) = three();
-    let inconsistent = |nodes: &[NodePlan], groups: &[GroupPlan], next| match new(nodes, groups, next) {
+    let inconsistent = |nodes: &[NodePlan], groups: &[FoundedGroup], next| match new(nodes, groups, next) {
         Err(PlanError::Inconsistent(detail)) => detail,
         other => panic!("{other:?}"),
     };

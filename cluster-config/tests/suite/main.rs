@@ -2,4 +2,3 @@
 
 mod cluster_file;
 mod founding_plan;
-mod placement;

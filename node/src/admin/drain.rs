@@ -1,9 +1,10 @@
 //! Having a shelf emptied: what it has moves to others, and it goes on serving until then.
 
+use cluster_config::FoundingPlan;
 use cluster_config::admin::{DrainShelf, Drained};
-use directory::{DrainShelf as DrainInDirectory, Read, ShelfInfo, Topology};
+use directory::{DrainShelf as DrainInDirectory, Read, Topology};
 use mail_model::{GroupId, ShelfId};
-use replication::{ReplicaPlace, Room};
+use placement::{Situation, by_group};
 
 use super::Node;
 use super::failure::Fail;
@@ -20,12 +21,14 @@ pub(super) async fn drain(node: Node, call: DrainShelf) -> Result<Drained, Fail>
     let is_meant = |found: ShelfId| node.view.names.place(found) == format!("{of}/{shelf}");
     let id = topology.shelves.iter().map(|info| info.id).find(|id| is_meant(*id));
     let id = id.ok_or_else(|| Fail::refused(format_args!("there is no shelf {of}/{shelf}")))?;
+    let spots = FoundingPlan::spots(&node.view.plan.nodes);
     let health = node.view.replicator.health();
-    let has_room = |other: &ShelfInfo| {
-        let (node, shelf) = (other.record.node, other.id);
-        health.room(ReplicaPlace { node, shelf }) < Room::NoReplicas
+    let situation = Situation {
+        spots: &spots,
+        groups: &by_group(&topology.assignments()),
+        shelves: health.conditions(&spots, |shelf| topology.is_drained(shelf)),
     };
-    if let Some(group) = drained.then(|| bound_to(&topology, id, has_room)).flatten() {
+    if drained && let Some(group) = situation.forecast_drain(id).stuck.first() {
         return Err(Fail::refused(format_args!(
             "the copy of group {group} on {of}/{shelf} cannot move: every other shelf has one already, is 85 % full, or is \
              drained itself. The disk can be replaced without that, as if it were lost: the other copies serve meanwhile"
@@ -41,15 +44,4 @@ fn groups_on(topology: &Topology, shelf: ShelfId) -> impl Iterator<Item = GroupI
     let here = topology.replicas.iter().map(|info| &info.record);
     here.filter(move |row| row.shelf == shelf && !row.retired)
         .map(|row| row.group)
-}
-
-/// A group of which no other shelf could take the copy.
-fn bound_to(topology: &Topology, shelf: ShelfId, has_room: impl Fn(&ShelfInfo) -> bool) -> Option<GroupId> {
-    let others = topology
-        .shelves
-        .iter()
-        .filter(|info| info.id != shelf && !info.record.drained && has_room(info));
-    let others: Vec<ShelfId> = others.map(|info| info.id).collect();
-    let is_on = |group: GroupId, other: ShelfId| groups_on(topology, other).any(|found| found == group);
-    groups_on(topology, shelf).find(|group| others.iter().all(|other| is_on(*group, *other)))
 }

@@ -9,7 +9,7 @@ use super::Node;
 use super::failure::Fail;
 use crate::boot::NodeView;
 use crate::events::EventKind;
-use crate::placement::give_up_all_but;
+use crate::upkeep::retire_all_but;
 
 pub(super) async fn recover(node: Node, call: RecoverGroup) -> Result<GroupLeft, Fail> {
     let (group, view) = (GroupId(call.group), &node.view);
@@ -32,7 +32,7 @@ pub(super) async fn recover(node: Node, call: RecoverGroup) -> Result<GroupLeft,
     }
     // The others are given up before there is a group without them; the directory gives up its own as soon as it goes on.
     if group != GroupId::SYSTEM {
-        let given_up = give_up_all_but(&node.services.directory, group, survivor.replica).await;
+        let given_up = retire_all_but(&node.services.directory, group, survivor.replica).await;
         given_up.map_err(Fail::unavailable)?;
     }
     view.replicator.go_on_alone(&survivor).await?;

@@ -52,10 +52,10 @@ use crate::limits::{
 };
 use crate::listener::{Admission, AdmissionLimits, Listeners, MailTls};
 use crate::metrics::Metrics;
-use crate::placement::Placement;
 use crate::refusals::Refusals;
 use crate::services::{Services, Settings, SharedServices};
 use crate::shelves::{self, KeptShelf};
+use crate::upkeep::Upkeep;
 
 /// Where a node keeps views of large mailboxes, in its state directory.
 const VIEWS_DIR: &str = "views";
@@ -125,7 +125,7 @@ pub async fn run(file: &Path, name: &str, knows: Level) -> anyhow::Result<Ending
     let background = background(&services, setup.config.limits.removed_mail_kept());
     let telling = tokio::spawn(journal.clone().run(services.directory.clone()));
     let allowed = AllowedLevel::default();
-    let placement = Placement {
+    let placement = Upkeep {
         node: setup.id(),
         knows,
         names: setup.names.clone(),

@@ -126,7 +126,7 @@ impl Setup {
 
     /// The groups as replication wants them.
     pub(crate) fn groups(&self) -> Vec<GroupPlan> {
-        let of_role = |group: &cluster_config::GroupPlan, role| {
+        let of_role = |group: &cluster_config::FoundedGroup, role| {
             let replicas = group.replicas.iter().filter(|replica| replica.role == role);
             let place = |replica: &cluster_config::ReplicaPlan| ReplicaPlace {
                 node: replica.node,
@@ -134,7 +134,7 @@ impl Setup {
             };
             replicas.map(|replica| (replica.id, place(replica))).collect()
         };
-        let plan = |group: &cluster_config::GroupPlan| GroupPlan {
+        let plan = |group: &cluster_config::FoundedGroup| GroupPlan {
             group: group.id,
             voters: of_role(group, Role::Voter),
             learners: of_role(group, Role::Learner),

@@ -31,7 +31,7 @@ use crate::events::Journal;
 use crate::limits::{
     SHELF_END_WITHIN, SLOW_AFTER, SLOW_CALLS_FOR, SLOW_CALLS_MAX, SPACE_EVERY, SPACE_UNANSWERED_MAX, WATCH_EVERY,
 };
-use crate::placement;
+use crate::upkeep;
 
 /// Between what is wrong with a shelf and why it does not begin anew.
 const KEPT: &str = "; it does not begin anew yet: ";
@@ -264,7 +264,13 @@ impl Keeper {
             }
             Action::GiveUp => {
                 let (directory, id) = (self.directory.clone(), self.id);
-                tokio::spawn(async move { Done::GivenUp(placement::give_up_all(&directory, id).await) })
+                tokio::spawn(async move {
+                    Done::GivenUp(
+                        upkeep::retire_shelf(&directory, id)
+                            .await
+                            .map_err(|error| error.to_string()),
+                    )
+                })
             }
         }
     }

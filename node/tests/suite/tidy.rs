@@ -17,10 +17,11 @@ const ARROWS: &[(&str, &[&str])] = &[
     ("pop3-wire", &["line-wire", "mail-model"]),
     ("smtp-wire", &["line-wire", "mail-model"]),
     ("shelf", &["mail-model"]),
-    ("replication", &["mail-model", "shelf"]),
-    ("directory", &["mail-model", "replication"]),
+    ("placement", &["mail-model"]),
+    ("replication", &["mail-model", "placement", "shelf"]),
+    ("directory", &["mail-model", "placement", "replication"]),
     ("mailstore", &["mail-message", "mail-model", "replication"]),
-    ("cluster-config", &["mail-model"]),
+    ("cluster-config", &["mail-model", "placement"]),
     ("cli", &["cluster-config", "mail-model"]),
 ];
 
@@ -101,6 +102,7 @@ const PURE: &[&str] = &[
     "imap-wire",
     "pop3-wire",
     "smtp-wire",
+    "placement",
     "cluster-config",
 ];
 const IMPURE: &[&str] = &["tokio", "tokio-rustls", "tokio-util", "futures", "axum", "nix", "rand"];

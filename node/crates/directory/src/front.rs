@@ -41,7 +41,7 @@ pub enum Unresolved {
     /// Permanent (5.1.1).
     #[error("there is no such user")]
     NoSuchUser,
-    /// Permanent (5.1.2, or a case for relaying).
+    /// Permanent (5.7.1, or a case for relaying).
     #[error("the domain is not one of this cluster")]
     NoSuchDomain,
     /// Permanent (5.2.1): an administrator decided so, and a sender should know now rather than in five days.

@@ -5,7 +5,8 @@
 use bytes::Bytes;
 use mail_model::{AccountId, Address, Domain, GroupId, NodeId, ReplicaId, ShelfId};
 use minicbor::{Decode, Encode};
-use replication::{KeyRange, Placed, RowVisitor, ShelfError, StateTxn, StateView};
+use placement::Assignment;
+use replication::{KeyRange, RowVisitor, ShelfError, StateTxn, StateView};
 
 use super::key;
 use super::record::{
@@ -142,9 +143,9 @@ pub(super) fn shelf(rows: &dyn Rows, id: ShelfId) -> Result<Option<Shelf>, Shelf
 }
 
 /// All replicas with their places, as decisions about them want them.
-pub(super) fn placed(rows: &dyn Rows) -> Result<Vec<Placed>, ShelfError> {
+pub(super) fn assignments(rows: &dyn Rows) -> Result<Vec<Assignment>, ShelfError> {
     match super::query::topology(rows)? {
-        Some(topology) => Ok(topology.placed()),
+        Some(topology) => Ok(topology.assignments()),
         None => Ok(Vec::new()),
     }
 }

@@ -40,12 +40,10 @@ mod raft;
 mod record;
 mod replicas;
 mod requests;
-mod room;
 mod rpc;
 mod runtimes;
 #[cfg(feature = "simulation")]
 pub mod simulation;
-mod succession;
 mod transport;
 mod types;
 mod watched;
@@ -54,19 +52,17 @@ pub use api::{
     Applied, AppliedAt, BoxFuture, CheckedPiece, Command, Feed, FeedEvent, GivenUp, GroupClient, ProposeError,
     QueryReply, ReadError, StateMachine, Token,
 };
-pub use members::{Comparison, Members, MendError, Mending, RecoveryError, Survivor};
-pub use node::{GroupPlan, Replicator, ReplicatorConfig};
+pub use members::{Comparison, MendError, Mending, RecoveryError, Survivor};
+pub use node::{Replicator, ReplicatorConfig};
 pub use peers::{Clock, ClockStatus, Health, SystemClock};
 pub use raft::digest::Digest;
 pub use replicas::{ReplicaStatus, StartError, Starting};
 pub use requests::MendPieceError;
-pub use room::Room;
-pub use succession::{
-    LocalStep, OnShelf, Placed, Stage, group_plan, is_in_motion, is_whole, local_steps, may_retire, seats, vacancies,
-    wanted_members,
-};
 pub use transport::{Class, Handler, Transport, TransportError};
-pub use types::{GroupTypes, Incarnation, ReplicaPlace, TokioTypes};
+pub use types::{GroupTypes, Incarnation, TokioTypes};
+
+// Types of `placement` that this crate takes and returns.
+pub use placement::{GroupPlan, Members, ReplicaPlace, Room};
 
 // What the layer above needs of the shelf.
 pub use shelf::limits::{PIECE_BYTES, PIECE_OVERHEAD_MAX};

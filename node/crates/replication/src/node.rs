@@ -8,34 +8,20 @@ use std::time::Duration;
 
 use bytes::Bytes;
 use mail_model::{BlobId, GroupId, Level, LevelMark, LogIndex, NodeId, ReplicaId, ShelfId};
+use placement::{GroupPlan, Members, Room};
 use shelf::ReplicaStore;
 
 use crate::api::{
     Applied, BoxFuture, CheckedPiece, Command, Feed, GivenUp, GroupClient, ProposeError, QueryReply, ReadError,
     StateMachine, Token,
 };
-use crate::members::{Comparison, Groups, Members, MendError, Mending, RecoveryError, Survivor};
+use crate::members::{Comparison, Groups, MendError, Mending, RecoveryError, Survivor};
 use crate::peers::{Clock, ClockStatus, Deadline, Health, Peers};
 use crate::replicas::{Plans, ReplicaStatus, Replicas, StartError, Starting};
 use crate::requests::{MendPieceError, Requests};
-use crate::room::Room;
 use crate::runtimes::Runtime;
 use crate::transport::{Handler, Transport};
 use crate::types::{GroupTypes, Incarnation, ReplicaPlace};
-
-/// Where a group's replicas ought to be: as founded, then as the layer above says. Its own membership counts wherever that is
-/// known.
-#[derive(Clone, Debug, PartialEq, Eq)]
-pub struct GroupPlan {
-    /// The group.
-    pub group: GroupId,
-    /// Replicas with a vote.
-    pub voters: Vec<(ReplicaId, ReplicaPlace)>,
-    /// Replicas without one.
-    pub learners: Vec<(ReplicaId, ReplicaPlace)>,
-    /// The group's level, which may have risen meanwhile.
-    pub level: Level,
-}
 
 /// Who this node is and which groups there are.
 pub struct ReplicatorConfig {

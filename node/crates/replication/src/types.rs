@@ -8,21 +8,11 @@ use std::collections::BTreeSet;
 use std::fmt;
 
 use bytes::Bytes;
-use mail_model::{LogIndex, NodeId, ReplicaId, ShelfId, Votes};
+use mail_model::{LogIndex, NodeId, ReplicaId, Votes};
 use minicbor::{Decode, Encode};
 use openraft::impls::leader_id_adv::LeaderId as AdvLeaderId;
 use openraft::{AsyncRuntime, EntryPayload, RaftTypeConfig};
-
-/// Where a replica is: identities, never addresses, which may change.
-#[derive(Clone, Copy, Debug, Default, PartialEq, Eq, PartialOrd, Ord, Hash, Encode, Decode)]
-pub struct ReplicaPlace {
-    /// The node whose process runs it.
-    #[n(0)]
-    pub node: NodeId,
-    /// The shelf that holds it.
-    #[n(1)]
-    pub shelf: ShelfId,
-}
+pub(crate) use placement::ReplicaPlace;
 
 /// One start of a front node's process, as far as a group cares: requests of an older one no longer count (DESIGN D5).
 ///

@@ -2,7 +2,8 @@
 
 use mail_model::ReplicaId;
 use minicbor::{Decode, Encode};
-use replication::{Stage, StateTxn};
+use placement::Stage;
+use replication::StateTxn;
 
 use super::{Outcome, founded};
 use crate::key;

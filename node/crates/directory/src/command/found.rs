@@ -4,7 +4,8 @@ use std::collections::BTreeSet;
 
 use mail_model::{AccountId, ClusterId, GroupId, LevelMark, NodeId, ReplicaId, ShelfId};
 use minicbor::{Decode, Encode};
-use replication::{AppliedAt, Stage, StateTxn};
+use placement::Stage;
+use replication::{AppliedAt, StateTxn};
 
 use super::Outcome;
 use crate::key;

@@ -25,7 +25,7 @@ impl GoOnFrom {
     pub(super) fn apply(&self, txn: &mut StateTxn<'_>, at: &AppliedAt) -> Result<Outcome, Refused> {
         let cluster = founded(txn)?;
         let mut given_up = Vec::new();
-        for row in rows::placed(txn)? {
+        for row in rows::assignments(txn)? {
             if row.group == GroupId::SYSTEM && row.replica != self.replica && !row.retired {
                 given_up.extend(rows::replica(txn, row.replica)?.map(|record| (row.replica, record)));
             }

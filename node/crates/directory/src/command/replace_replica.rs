@@ -2,7 +2,8 @@
 
 use mail_model::{ReplicaId, ShelfId};
 use minicbor::{Decode, Encode};
-use replication::{Stage, StateTxn, is_in_motion};
+use placement::{Stage, is_in_motion};
+use replication::StateTxn;
 
 use super::{Outcome, founded};
 use crate::key;
@@ -28,15 +29,17 @@ impl ReplaceReplica {
         let Some(record) = rows::replica(txn, self.replica)? else {
             return Err(Rejection::NoSuchReplica { replica: self.replica }.into());
         };
-        let placed = rows::placed(txn)?;
-        let is_succeeded = placed
+        let assignments = rows::assignments(txn)?;
+        let is_succeeded = assignments
             .iter()
             .any(|row| row.succeeds == Some(self.replica) && row.stage == Stage::Member);
-        let mut of_group = placed.iter().filter(|row| row.group == record.group && !row.retired);
-        if placed.len() >= REPLICAS_MAX {
+        let mut of_group = assignments
+            .iter()
+            .filter(|row| row.group == record.group && !row.retired);
+        if assignments.len() >= REPLICAS_MAX {
             return Err(Rejection::too_many("replicas that a cluster ever had", REPLICAS_MAX).into());
         }
-        let reason = if is_in_motion(&placed, record.group) {
+        let reason = if is_in_motion(&assignments, record.group) {
             Some("another replica of its group is on its way")
         } else if is_succeeded || record.stage != Stage::Member {
             Some("it is no member of its group")

@@ -3,7 +3,8 @@
 
 use mail_model::ReplicaId;
 use minicbor::{Decode, Encode};
-use replication::{AppliedAt, StateTxn, may_retire};
+use placement::may_retire;
+use replication::{AppliedAt, StateTxn};
 
 use super::{Outcome, founded};
 use crate::key;
@@ -31,7 +32,7 @@ impl RetireReplicas {
         }
         if !self.accept_data_loss {
             let lost = self.replicas.iter().copied().collect();
-            may_retire(&rows::placed(txn)?, &lost).map_err(|group| Rejection::NoMajorityLeft { group })?;
+            may_retire(&rows::assignments(txn)?, &lost).map_err(|group| Rejection::NoMajorityLeft { group })?;
         }
         let records = self.replicas.iter().zip(records);
         for (replica, mut record) in records.filter(|(_, record)| !record.retired) {

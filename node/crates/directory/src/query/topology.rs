@@ -4,7 +4,8 @@ use std::collections::BTreeMap;
 
 use mail_model::{GroupId, Level, NodeId, NotRaised, ReplicaId, ShelfId, may_raise};
 use minicbor::{Decode, Encode};
-use replication::{GivenUp, KeyRange, Placed, ReplicaPlace, ShelfError};
+use placement::Assignment;
+use replication::{GivenUp, KeyRange, ReplicaPlace, ShelfError};
 
 use crate::key;
 use crate::limits::{FOUND_ROWS_MAX, REPLICAS_MAX};
@@ -101,10 +102,10 @@ impl Topology {
 
     /// All replicas with their places, as decisions about them want them.
     #[must_use]
-    pub fn placed(&self) -> Vec<Placed> {
+    pub fn assignments(&self) -> Vec<Assignment> {
         let nodes: BTreeMap<ShelfId, NodeId> = self.shelves.iter().map(|info| (info.id, info.record.node)).collect();
-        let placed = self.replicas.iter().filter_map(|ReplicaInfo { id, record }| {
-            Some(Placed {
+        let assignments = self.replicas.iter().filter_map(|ReplicaInfo { id, record }| {
+            Some(Assignment {
                 replica: *id,
                 group: record.group,
                 place: ReplicaPlace {
@@ -115,9 +116,10 @@ impl Topology {
                 retired: record.retired,
                 succeeds: record.succeeds,
                 stage: record.stage,
+                lost_ms: record.lost_ms,
             })
         });
-        placed.collect()
+        assignments.collect()
     }
 
     /// The replicas that never run again.

@@ -2,7 +2,7 @@
 
 use mail_model::{AccountId, ClusterId, GroupId, Level, LevelMark, NodeId, ReplicaId, ShelfId};
 use minicbor::{Decode, Encode};
-use replication::Stage;
+use placement::Stage;
 
 /// The cluster and its counters, which only grow: no id is given twice.
 #[derive(Clone, Debug, PartialEq, Eq, Encode, Decode)]

@@ -8,8 +8,9 @@ use std::time::Duration;
 
 use futures::future::join_all;
 use mail_model::{GroupId, LogIndex, ReplicaId};
+use placement::Members;
 
-use super::{Groups, Members};
+use super::Groups;
 use crate::limits::{ATTEMPT_MS, DIGEST_MS};
 use crate::raft::digest::Digest;
 use crate::replicas::{Replica, Roster};

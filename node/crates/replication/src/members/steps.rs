@@ -14,14 +14,12 @@ use std::time::Duration;
 
 use mail_model::{GroupId, LogIndex, ReplicaId, Votes};
 use openraft::type_config::TypeConfigExt;
+use placement::Members;
 
 use super::{Comparison, Groups};
 use crate::limits::{BEHIND_MAX, MEMBERS_MS};
 use crate::replicas::Replica;
 use crate::types::{GroupTypes, Membership, ReplicaPlace};
-
-/// The members of a group: where each is, and whether it votes.
-pub type Members = BTreeMap<ReplicaId, (ReplicaPlace, bool)>;
 
 /// How near a group's members are to what they ought to be.
 #[derive(Clone, Debug, PartialEq, Eq)]

@@ -5,8 +5,8 @@
 use std::collections::{BTreeMap, BTreeSet};
 
 use mail_model::{NodeId, ShelfId, Votes, is_majority};
+use placement::{Condition, Room, Spot};
 
-use crate::room::Room;
 use crate::types::ReplicaPlace;
 
 /// What this node knows to be out of order.
@@ -58,6 +58,17 @@ impl Health {
         let shelves = self.short_of_room.get(&place.node);
         let room = shelves.and_then(|shelves| shelves.get(&place.shelf));
         room.copied().unwrap_or_default()
+    }
+
+    /// How each of the `spots` is, for the planner.
+    pub fn conditions(&self, spots: &[Spot], drained: impl Fn(ShelfId) -> bool) -> BTreeMap<ShelfId, Condition> {
+        let condition = |place| Condition {
+            is_away: self.is_bad(place),
+            is_unfit: self.is_unfit(place),
+            room: self.room(place),
+            drain: drained(place.shelf),
+        };
+        spots.iter().map(|spot| (spot.shelf, condition(spot.place()))).collect()
     }
 
     /// Whether so many of a group's voters have room that they can commit what makes it grow (DESIGN D12).

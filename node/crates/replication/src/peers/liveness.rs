@@ -8,10 +8,10 @@ use bytes::Bytes;
 use mail_model::{NodeId, ShelfId};
 use openraft::Instant;
 use openraft::type_config::TypeConfigExt;
+use placement::Room;
 
 use super::{Health, Peers};
 use crate::limits::{DEAD_AFTER_MS, LIVENESS_MS};
-use crate::room::Room;
 use crate::rpc::{self, ReplyRow, RequestRow};
 use crate::transport::Class;
 use crate::types::GroupTypes;

@@ -26,11 +26,11 @@ use std::time::Duration;
 use bytes::Bytes;
 use mail_model::{NodeId, ShelfId};
 use openraft::type_config::TypeConfigExt;
+use placement::Room;
 
 use self::beats::Beats;
 use self::timeline::Timeline;
 use crate::api::BoxFuture;
-use crate::room::Room;
 use crate::transport::{Class, Handler, Transport, TransportError};
 use crate::types::{GroupTypes, ReplicaPlace};
 use crate::watched::Watched;

@@ -6,6 +6,7 @@ use bytes::Bytes;
 use mail_model::{LevelMark, LogIndex, ReplicaId};
 use openraft::raft::{AppendEntriesRequest, VoteRequest};
 use openraft::type_config::TypeConfigExt;
+use placement::Room;
 
 use super::Replicas;
 use crate::limits::{COPY_BYTES_MAX, DIGEST_MS};
@@ -14,7 +15,6 @@ use crate::raft::level::taken_up_by;
 use crate::raft::pace::Turn;
 use crate::raft::snapshot::SnapshotError;
 use crate::record::{RecordError, VoteRow};
-use crate::room::Room;
 use crate::rpc::{self, ReplyRow, RequestRow, not_here, refused};
 use crate::types::{GroupTypes, StoredMembership, Vote};
 

@@ -4,9 +4,9 @@ use std::collections::{BTreeMap, BTreeSet};
 use std::sync::{PoisonError, RwLock, RwLockReadGuard};
 
 use mail_model::{GroupId, Level, NodeId, ReplicaId, Votes};
+use placement::GroupPlan;
 
 use super::Roster;
-use crate::node::GroupPlan;
 use crate::types::ReplicaPlace;
 
 /// See the module.

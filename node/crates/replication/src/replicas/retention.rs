@@ -11,10 +11,10 @@ use std::time::Duration;
 
 use mail_model::LogIndex;
 use openraft::type_config::TypeConfigExt;
+use placement::Room;
 
 use super::{ReplicaStatus, Replicas};
 use crate::limits::{FREE_BODIES_MS, LOG_CHECK_MS};
-use crate::room::Room;
 use crate::types::GroupTypes;
 
 /// Up to which entry a replica may purge its log, that has grown by `grown` bytes since it was purged last and should

@@ -2,9 +2,9 @@
 
 use mail_model::{BlobId, GroupId, Level, LevelMark, LogIndex, ReplicaId, ShelfId};
 use minicbor::{Decode, Encode};
+use placement::Room;
 
 use crate::record::{LeaderRow, LogIdRow, StoredMembershipRow, VoteRow};
-use crate::room::Room;
 use crate::types::{CommandKind, Incarnation, ReplicaPlace, RequestId};
 
 /// A request's fixed part.

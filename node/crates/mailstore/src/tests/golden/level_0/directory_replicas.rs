@@ -1,7 +1,7 @@
 //! The directory: founding a cluster, and the lives of its shelves and replicas.
 
 use mail_model::{ClusterId, GroupId, NodeId, ReplicaId, ShelfId};
-use replication::Stage;
+use placement::Stage;
 
 use crate::tests::golden::recorder::Recorder;
 use directory::limits::{FOUND_REPLICAS_MAX, FOUND_ROWS_MAX, NAME_BYTES_MAX, SEALED_KEY_BYTES_MAX};

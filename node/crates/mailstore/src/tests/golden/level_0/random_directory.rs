@@ -1,7 +1,7 @@
 //! A random history of the directory: every command, with few names and the accounts made last, so that commands meet each other.
 
 use mail_model::{AccountId, Address, Domain, NodeId, ReplicaId, ShelfId};
-use replication::Stage;
+use placement::Stage;
 
 use super::dice::Dice;
 use super::words::MINUTE_MS;

@@ -1,10 +1,8 @@
 //! Placement over many topologies.
 
-use std::collections::{BTreeMap, BTreeSet};
-
-use cluster_config::{GroupPlan, Labels, Role, Spot, place, place_one, replication_default, system_voters};
-use mail_model::{GroupId, NodeId, ReplicaId, ShelfId};
 use proptest::prelude::*;
+
+use super::*;
 
 fn spot(node: usize, shelf: usize, labels: Labels) -> Spot {
     let id = |kind: u8, low: usize| {
@@ -36,16 +34,16 @@ fn placed(spots: &[Spot], groups: u32, replication: usize) -> Vec<GroupPlan> {
     place(spots, groups, replication, &mut ReplicaId(1))
 }
 
-fn voters(group: &GroupPlan) -> impl Iterator<Item = &cluster_config::ReplicaPlan> {
-    group.replicas.iter().filter(|replica| replica.role == Role::Voter)
+fn voters(group: &GroupPlan) -> impl Iterator<Item = ReplicaPlace> {
+    group.voters.iter().map(|(_, place)| *place)
 }
 
 /// How many replicas each shelf of `spots` has.
 fn loads(spots: &[Spot], plans: &[GroupPlan]) -> Vec<usize> {
     let all: Vec<ShelfId> = plans
         .iter()
-        .flat_map(|group| &group.replicas)
-        .map(|replica| replica.shelf)
+        .flat_map(GroupPlan::assignments)
+        .map(|replica| replica.place.shelf)
         .collect();
     spots
         .iter()
@@ -70,11 +68,11 @@ proptest! {
         prop_assert_eq!(plans.len(), groups as usize + 1);
         let mut ids = Vec::new();
         for (number, group) in plans.iter().enumerate() {
-            prop_assert_eq!(group.id, GroupId(u32::try_from(number).unwrap()));
+            prop_assert_eq!(group.group, GroupId(u32::try_from(number).unwrap()));
             let wanted = if number == 0 { system_voters(shelves.len(), spots.len()) } else { replication };
             prop_assert_eq!(voters(group).count(), wanted);
-            let on: BTreeSet<ShelfId> = group.replicas.iter().map(|replica| replica.shelf).collect();
-            prop_assert_eq!(on.len(), group.replicas.len());
+            let on: BTreeSet<ShelfId> = group.assignments().map(|replica| replica.place.shelf).collect();
+            prop_assert_eq!(on.len(), group.assignments().count());
             let mut by_node: BTreeMap<NodeId, usize> = BTreeMap::new();
             for voter in voters(group) {
                 *by_node.entry(voter.node).or_default() += 1;
@@ -85,7 +83,7 @@ proptest! {
             } else {
                 prop_assert_eq!(by_node.len(), shelves.len());
             }
-            ids.extend(group.replicas.iter().map(|replica| replica.id.0));
+            ids.extend(group.assignments().map(|replica| replica.replica.0));
         }
         prop_assert_eq!(ids, (7..next.0).collect::<Vec<_>>());
         prop_assert_eq!(place(&spots, groups, replication, &mut ReplicaId(7)), plans);
@@ -100,7 +98,7 @@ proptest! {
         prop_assert!(most - least <= 1, "{:?}", loads);
         let mut firsts: BTreeMap<NodeId, usize> = spots.iter().map(|spot| (spot.node, 0)).collect();
         for group in &plans {
-            *firsts.entry(group.replicas[0].node).or_default() += 1;
+            *firsts.entry(group.voters[0].1.node).or_default() += 1;
         }
         let (least, most) = (firsts.values().min().unwrap(), firsts.values().max().unwrap());
         // A choice among three at a time; leaders move later anyway.
@@ -129,7 +127,7 @@ proptest! {
 fn one_machine_with_three_shelves_has_its_replicas_on_all_of_them() {
     let spots = plain(&[3]);
     for group in placed(&spots, 4, 3) {
-        assert_eq!(group.replicas.len(), 3);
+        assert_eq!(group.assignments().count(), 3);
     }
 }
 
@@ -149,9 +147,8 @@ fn a_shared_enclosure_is_avoided_where_the_first_choice_would_run_into_it() {
     ];
     for group in placed(&spots, 3, 3).iter().skip(1) {
         let boxes: BTreeSet<_> = group
-            .replicas
-            .iter()
-            .filter_map(|replica| spots.iter().find(|spot| spot.shelf == replica.shelf))
+            .assignments()
+            .filter_map(|replica| spots.iter().find(|spot| spot.shelf == replica.place.shelf))
             .map(|spot| spot.labels.enclosure.clone())
             .collect();
         assert_eq!(boxes.len(), 3, "{group:?}");
@@ -163,9 +160,9 @@ fn the_system_group_votes_on_up_to_five_nodes_and_is_on_all() {
     for (nodes, voting, everywhere) in [(1, 1, 1), (2, 1, 2), (3, 3, 3), (4, 3, 4), (5, 5, 5), (9, 5, 9)] {
         let plans = placed(&plain(&vec![1; nodes]), 1, replication_default(nodes));
         assert_eq!(voters(&plans[0]).count(), voting, "{nodes} nodes");
-        let on: BTreeSet<NodeId> = plans[0].replicas.iter().map(|replica| replica.node).collect();
+        let on: BTreeSet<NodeId> = plans[0].assignments().map(|replica| replica.place.node).collect();
         assert_eq!(on.len(), everywhere, "{nodes} nodes");
-        assert!(plans[0].replicas.len() == everywhere && plans[0].replicas[0].role == Role::Voter);
+        assert_eq!(plans[0].assignments().count(), everywhere);
     }
     assert_eq!(
         (system_voters(1, 3), system_voters(2, 4), system_voters(1, 2)),

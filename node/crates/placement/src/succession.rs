@@ -6,52 +6,15 @@
 //!   what it was.
 //! - An id whose replica ran once and is gone is given up; only one that never ran is made.
 //! - Nothing here is given up that would leave a group without a majority of good replicas ([`may_retire`]).
+//! - The directory's `apply` calls [`may_retire`] and [`is_in_motion`]. Their answers change only with a level.
 //!
 //! Must not know: how rows are stored, disks, clocks.
 
 use std::collections::BTreeSet;
 
 use mail_model::{GroupId, Level, ReplicaId, ShelfId};
-use minicbor::{Decode, Encode};
 
-use crate::members::Members;
-use crate::node::GroupPlan;
-use crate::types::ReplicaPlace;
-
-/// How far a successor has come. What a group was founded with is a member from the start.
-#[derive(Clone, Copy, Debug, Default, PartialEq, Eq, PartialOrd, Ord, Encode, Decode)]
-#[cbor(index_only)]
-pub enum Stage {
-    /// To be made by the node of its shelf. It has never run.
-    #[n(0)]
-    Planned,
-    /// Made; it gets the log, and has no vote yet.
-    #[n(1)]
-    Joining,
-    /// It has taken the place of the one that it succeeds.
-    #[default]
-    #[n(2)]
-    Member,
-}
-
-/// A replica as the cluster's directory has it.
-#[derive(Clone, Copy, Debug, PartialEq, Eq)]
-pub struct Placed {
-    /// Its id.
-    pub replica: ReplicaId,
-    /// Its group.
-    pub group: GroupId,
-    /// Where it is.
-    pub place: ReplicaPlace,
-    /// Whether it votes, once it is a member.
-    pub votes: bool,
-    /// Lost, or no longer needed: it never runs again.
-    pub retired: bool,
-    /// Whose place it takes, unless its group was founded with it.
-    pub succeeds: Option<ReplicaId>,
-    /// How far it has come.
-    pub stage: Stage,
-}
+use crate::assignment::{Assignment, GroupPlan, Members, Stage};
 
 /// What a replica's shelf says of it.
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
@@ -79,18 +42,18 @@ pub enum LocalStep {
     Remove(ReplicaId),
 }
 
-/// Whether somebody has taken the place of `row` for good.
-fn is_succeeded(rows: &[Placed], row: &Placed) -> bool {
+/// Whether a successor has replaced `row`.
+fn is_succeeded(rows: &[Assignment], row: &Assignment) -> bool {
     successors(rows, row).any(|successor| successor.stage == Stage::Member)
 }
 
-fn successors<'r>(rows: &'r [Placed], of: &Placed) -> impl Iterator<Item = &'r Placed> {
+fn successors<'r>(rows: &'r [Assignment], of: &Assignment) -> impl Iterator<Item = &'r Assignment> {
     let of = of.replica;
     rows.iter().filter(move |row| row.succeeds == Some(of))
 }
 
-/// Those whose place nobody has taken for good.
-fn holders(rows: &[Placed], group: GroupId) -> impl Iterator<Item = &Placed> {
+/// The members that no successor has replaced yet.
+fn holders(rows: &[Assignment], group: GroupId) -> impl Iterator<Item = &Assignment> {
     let of_group = rows
         .iter()
         .filter(move |row| row.group == group && row.stage == Stage::Member);
@@ -99,7 +62,7 @@ fn holders(rows: &[Placed], group: GroupId) -> impl Iterator<Item = &Placed> {
 
 /// The members that a group ought to have now. One that is lost stays until somebody is there to take its place.
 #[must_use]
-pub fn wanted_members(rows: &[Placed], group: GroupId) -> Members {
+pub fn wanted_members(rows: &[Assignment], group: GroupId) -> Members {
     let member = |holder| {
         let mut joining = successors(rows, holder).filter(|row| row.stage == Stage::Joining && !row.retired);
         let member = joining.next().unwrap_or(holder);
@@ -110,20 +73,20 @@ pub fn wanted_members(rows: &[Placed], group: GroupId) -> Members {
 
 /// Whether a group has all its replicas, and none is on its way.
 #[must_use]
-pub fn is_whole(rows: &[Placed], group: GroupId) -> bool {
+pub fn is_whole(rows: &[Assignment], group: GroupId) -> bool {
     holders(rows, group).all(|holder| !holder.retired) && !is_in_motion(rows, group)
 }
 
 /// Where the replicas of a group are that may answer, and its level.
 #[must_use]
-pub fn group_plan(rows: &[Placed], group: GroupId, level: Level) -> GroupPlan {
+pub fn group_plan(rows: &[Assignment], group: GroupId, level: Level) -> GroupPlan {
     let of_group = rows
         .iter()
         .filter(|row| row.group == group && !row.retired && row.stage != Stage::Planned);
     let (voters, learners): (Vec<_>, Vec<_>) = of_group
         .filter(|row| !is_succeeded(rows, row))
         .partition(|row| row.votes && row.stage == Stage::Member);
-    let places = |rows: Vec<&Placed>| rows.into_iter().map(|row| (row.replica, row.place)).collect();
+    let places = |rows: Vec<&Assignment>| rows.into_iter().map(|row| (row.replica, row.place)).collect();
     GroupPlan {
         group,
         voters: places(voters),
@@ -134,7 +97,7 @@ pub fn group_plan(rows: &[Placed], group: GroupId, level: Level) -> GroupPlan {
 
 /// Members of a group that are lost and have no successor on its way.
 #[must_use]
-pub fn vacancies(rows: &[Placed], group: GroupId) -> Vec<Placed> {
+pub fn vacancies(rows: &[Assignment], group: GroupId) -> Vec<Assignment> {
     let mut seats = seats(rows, group);
     seats.retain(|row| row.retired);
     seats
@@ -142,14 +105,14 @@ pub fn vacancies(rows: &[Placed], group: GroupId) -> Vec<Placed> {
 
 /// Members of a group that have no successor on its way, the lost ones among them.
 #[must_use]
-pub fn seats(rows: &[Placed], group: GroupId) -> Vec<Placed> {
+pub fn seats(rows: &[Assignment], group: GroupId) -> Vec<Assignment> {
     let alone = holders(rows, group).filter(|row| successors(rows, row).all(|successor| successor.retired));
     alone.copied().collect()
 }
 
 /// Whether a successor is on its way in a group: one at a time.
 #[must_use]
-pub fn is_in_motion(rows: &[Placed], group: GroupId) -> bool {
+pub fn is_in_motion(rows: &[Assignment], group: GroupId) -> bool {
     let mut of_group = rows.iter().filter(|row| row.group == group);
     of_group.any(|row| !row.retired && row.stage != Stage::Member)
 }
@@ -158,7 +121,7 @@ pub fn is_in_motion(rows: &[Placed], group: GroupId) -> bool {
 ///
 /// # Errors
 /// The group that would be left without.
-pub fn may_retire(rows: &[Placed], lost: &BTreeSet<ReplicaId>) -> Result<(), GroupId> {
+pub fn may_retire(rows: &[Assignment], lost: &BTreeSet<ReplicaId>) -> Result<(), GroupId> {
     let groups: BTreeSet<GroupId> = rows
         .iter()
         .filter(|row| lost.contains(&row.replica))
@@ -166,7 +129,7 @@ pub fn may_retire(rows: &[Placed], lost: &BTreeSet<ReplicaId>) -> Result<(), Gro
         .collect();
     for group in groups {
         let voters: Vec<_> = holders(rows, group).filter(|row| row.votes).collect();
-        let is_good = |row: &&&Placed| !row.retired && !lost.contains(&row.replica);
+        let is_good = |row: &&&Assignment| !row.retired && !lost.contains(&row.replica);
         let loses_a_voter = voters.iter().any(|row| !row.retired && lost.contains(&row.replica));
         if loses_a_voter && voters.iter().filter(is_good).count() * 2 <= voters.len() {
             return Err(group);
@@ -175,20 +138,20 @@ pub fn may_retire(rows: &[Placed], lost: &BTreeSet<ReplicaId>) -> Result<(), Gro
     Ok(())
 }
 
-/// Whether `given_up`, which never was a member, was on its way for somebody whose place another one is to take now, on another
-/// shelf. On the same one what is there is used again.
-fn is_made_elsewhere(rows: &[Placed], given_up: &Placed) -> bool {
+/// Whether the retired successor `abandoned` never became a member, and the next successor is on another shelf. A successor on the
+/// same shelf uses its data again.
+fn is_made_elsewhere(rows: &[Assignment], abandoned: &Assignment) -> bool {
     let mut others = rows
         .iter()
-        .filter(|row| !row.retired && row.place.shelf != given_up.place.shelf);
-    given_up.stage != Stage::Member
-        && given_up.succeeds.is_some()
-        && others.any(|row| row.succeeds == given_up.succeeds)
+        .filter(|row| !row.retired && row.place.shelf != abandoned.place.shelf);
+    abandoned.stage != Stage::Member
+        && abandoned.succeeds.is_some()
+        && others.any(|row| row.succeeds == abandoned.succeeds)
 }
 
 /// What the node of `shelf` has to do, given what is on it. Doing a step again changes nothing.
 #[must_use]
-pub fn local_steps(rows: &[Placed], shelf: ShelfId, on_shelf: &[OnShelf]) -> Vec<LocalStep> {
+pub fn local_steps(rows: &[Assignment], shelf: ShelfId, on_shelf: &[OnShelf]) -> Vec<LocalStep> {
     let mut steps = Vec::new();
     for row in rows.iter().filter(|row| row.place.shelf == shelf) {
         let found = on_shelf.iter().find(|found| found.replica == row.replica);
@@ -220,6 +183,7 @@ mod tests {
     use proptest::prelude::*;
 
     use super::*;
+    use crate::ReplicaPlace;
 
     const GROUP: GroupId = GroupId(1);
 
@@ -227,8 +191,8 @@ mod tests {
         ShelfId([number; 16])
     }
 
-    fn founding(id: u8) -> Placed {
-        Placed {
+    fn founding(id: u8) -> Assignment {
+        Assignment {
             replica: ReplicaId(id.into()),
             group: GROUP,
             place: ReplicaPlace {
@@ -239,19 +203,20 @@ mod tests {
             retired: false,
             succeeds: None,
             stage: Stage::Member,
+            lost_ms: None,
         }
     }
 
-    fn successor(id: u8, of: u8, stage: Stage) -> Placed {
-        Placed {
+    fn successor(id: u8, of: u8, stage: Stage) -> Assignment {
+        Assignment {
             succeeds: Some(ReplicaId(of.into())),
             stage,
             ..founding(id)
         }
     }
 
-    fn retired(row: Placed) -> Placed {
-        Placed { retired: true, ..row }
+    fn retired(row: Assignment) -> Assignment {
+        Assignment { retired: true, ..row }
     }
 
     fn ids(members: Members) -> Vec<u64> {
@@ -308,7 +273,7 @@ mod tests {
         assert_eq!(may_retire(&rows, &lost(&[1])), Err(GROUP));
         assert_eq!(may_retire(&rows, &lost(&[3])), Ok(()), "it was given up already");
         assert_eq!(may_retire(&rows[..1], &lost(&[1])), Err(GROUP), "the only copy");
-        let learner = Placed {
+        let learner = Assignment {
             votes: false,
             ..founding(4)
         };
@@ -317,7 +282,7 @@ mod tests {
 
     #[test]
     fn the_node_of_a_shelf_makes_what_is_planned_and_gives_up_what_is_gone() {
-        let steps = |row: Placed, found: Option<bool>| {
+        let steps = |row: Assignment, found: Option<bool>| {
             let found = found.map(|retired| OnShelf {
                 replica: row.replica,
                 group: GROUP,
@@ -350,21 +315,21 @@ mod tests {
 
     #[test]
     fn what_a_copy_had_brought_goes_once_another_one_is_made_elsewhere() {
-        let given_up = retired(successor(4, 3, Stage::Joining));
-        let steps = |next: Placed| {
+        let abandoned = retired(successor(4, 3, Stage::Joining));
+        let steps = |next: Assignment| {
             let found = OnShelf {
-                replica: given_up.replica,
+                replica: abandoned.replica,
                 group: GROUP,
                 retired: true,
             };
-            let rows = [founding(1), founding(2), retired(founding(3)), given_up, next];
-            local_steps(&rows, given_up.place.shelf, &[found])
+            let rows = [founding(1), founding(2), retired(founding(3)), abandoned, next];
+            local_steps(&rows, abandoned.place.shelf, &[found])
         };
         let next = successor(5, 3, Stage::Planned);
-        assert_eq!(steps(next), [LocalStep::Remove(given_up.replica)]);
+        assert_eq!(steps(next), [LocalStep::Remove(abandoned.replica)]);
         // On the same shelf it is used again.
-        let same = Placed {
-            place: given_up.place,
+        let same = Assignment {
+            place: abandoned.place,
             ..next
         };
         assert_eq!(steps(same), [LocalStep::Make(next.replica, GROUP)]);
@@ -372,7 +337,7 @@ mod tests {
 
     #[test]
     fn a_replica_of_another_group_under_the_same_id_is_left_alone() {
-        let steps = |row: Placed| {
+        let steps = |row: Assignment| {
             let found = OnShelf {
                 replica: row.replica,
                 group: GroupId(2),
@@ -409,7 +374,7 @@ mod tests {
     }
 
     /// What nodes and leaders do, one step each.
-    fn advance(rows: &mut Vec<Placed>) {
+    fn advance(rows: &mut Vec<Assignment>) {
         if let Some(vacant) = vacancies(rows, GROUP).first().filter(|_| !is_in_motion(rows, GROUP)) {
             let id = u8::try_from(rows.len() + 1).expect("few");
             let of = u8::try_from(vacant.replica.0).expect("few");

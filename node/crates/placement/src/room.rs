@@ -3,7 +3,7 @@
 
 use minicbor::{Decode, Encode};
 
-/// Each has what the one before has, and less.
+/// Ordered from most room to least. Each step keeps the restrictions of the steps before it.
 #[derive(Clone, Copy, Debug, Default, PartialEq, Eq, PartialOrd, Ord, Encode, Decode)]
 #[cbor(index_only)]
 pub enum Room {

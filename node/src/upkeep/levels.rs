@@ -6,7 +6,7 @@ use std::collections::BTreeMap;
 use directory::{Announce, Topology};
 use mail_model::{GroupId, Level};
 
-use super::Placement;
+use super::Upkeep;
 
 /// Levels as the directory had them at the last look.
 #[derive(Clone, Default)]
@@ -29,7 +29,7 @@ impl Levels {
     }
 }
 
-impl Placement {
+impl Upkeep {
     /// Has the directory say what this node's program knows. It also learns what the node's shelves say, since a directory that went
     /// on from an older copy may have forgotten that the cluster was raised.
     pub(super) async fn announce(&self, topology: &Topology) {

@@ -1,4 +1,4 @@
-//! Where the replicas of new groups go (DESIGN D2, D15).
+//! Which shelves fail together, and which of them are best for the replicas of a group (DESIGN D2, D15).
 //!
 //! Invariants
 //! - A pure function: the same shelves in the same order give the same places.
@@ -10,11 +10,34 @@
 
 use std::collections::{BTreeMap, BTreeSet};
 
-use mail_model::{GroupId, NodeId, ReplicaId, ShelfId};
+use mail_model::{GroupId, Level, NodeId, ReplicaId, ShelfId};
+use serde::{Deserialize, Serialize};
 
-use crate::config::Labels;
-use crate::founding::{GroupPlan, ReplicaPlan, Role};
+use crate::assignment::{GroupPlan, ReplicaPlace};
 use crate::limits::{REPLICATION_MAX, SYSTEM_VOTERS_MAX};
+
+/// What fails together: shelves with an equal label do, whatever node they are on.
+#[derive(Clone, Debug, Default, PartialEq, Eq, PartialOrd, Ord, Serialize, Deserialize)]
+#[serde(deny_unknown_fields)]
+pub struct Labels {
+    /// The rack: its power and its switch.
+    #[serde(skip_serializing_if = "Option::is_none")]
+    pub rack: Option<String>,
+    /// The box that holds the disks.
+    #[serde(skip_serializing_if = "Option::is_none")]
+    pub enclosure: Option<String>,
+    /// The cable or fabric to that box.
+    #[serde(skip_serializing_if = "Option::is_none")]
+    pub link: Option<String>,
+}
+
+impl Labels {
+    /// Whether there is none.
+    #[must_use]
+    pub fn is_empty(&self) -> bool {
+        *self == Self::default()
+    }
+}
 
 /// A shelf as placement sees it.
 #[derive(Clone, Debug, PartialEq, Eq)]
@@ -27,6 +50,15 @@ pub struct Spot {
     pub labels: Labels,
 }
 
+impl Spot {
+    /// Where a replica on this shelf is.
+    #[must_use]
+    pub fn place(&self) -> ReplicaPlace {
+        let (node, shelf) = (self.node, self.shelf);
+        ReplicaPlace { node, shelf }
+    }
+}
+
 /// Voters of a mail group when nothing else is asked for: three when there are shelves enough, else one, since two
 /// survive no more than one does.
 #[must_use]
@@ -35,8 +67,7 @@ pub fn replication_default(shelves: usize) -> usize {
 }
 
 /// Voters of the system group: on up to five nodes, an odd number of them, never fewer than a mail group may have.
-#[must_use]
-pub fn system_voters(nodes: usize, shelves: usize) -> usize {
+fn system_voters(nodes: usize, shelves: usize) -> usize {
     let on_nodes = nodes.min(SYSTEM_VOTERS_MAX);
     let odd = if on_nodes % 2 == 1 {
         on_nodes
@@ -62,8 +93,7 @@ pub fn place(spots: &[Spot], groups: u32, replication: usize, next_replica: &mut
 }
 
 /// What a replica on `shelf` shares with those on the shelves `beside`: less is safer.
-#[must_use]
-pub fn shared_with(spots: &[Spot], shelf: ShelfId, beside: &[ShelfId]) -> Shared {
+pub(crate) fn shared_with(spots: &[Spot], shelf: ShelfId, beside: &[ShelfId]) -> Shared {
     let board = Board::new(spots);
     let chosen: Vec<usize> = (0..spots.len())
         .filter(|at| beside.contains(&spots[*at].shelf))
@@ -75,8 +105,7 @@ pub fn shared_with(spots: &[Spot], shelf: ShelfId, beside: &[ShelfId]) -> Shared
 /// Where the next replica of a group goes, beside those on the shelves `beside`: by the same rules, among the shelves that
 /// `may_take` it. `carried` says how many replicas a shelf has; before that counts that the replica `was_at` a shelf, where
 /// bodies of it may be left. `None` when there is no such shelf.
-#[must_use]
-pub fn place_one(
+pub(crate) fn place_one(
     spots: &[Spot],
     carried: impl Fn(ShelfId) -> u64,
     beside: &[ShelfId],
@@ -114,7 +143,7 @@ struct NodeLoad {
 
 /// What the replicas of one group share with each other, by how many of them do; less is better, the first first.
 #[derive(Clone, Copy, Debug, Default, PartialEq, Eq, PartialOrd, Ord)]
-pub struct Shared {
+pub(crate) struct Shared {
     nodes: usize,
     racks: usize,
     enclosures: usize,
@@ -143,21 +172,19 @@ impl<'a> Board<'a> {
             self.node_load(*first).firsts += 1;
         }
         let learners = if everywhere { self.learners(&chosen) } else { Vec::new() };
-        let roles = chosen.iter().map(|at| (*at, Role::Voter));
-        let mut replicas = Vec::new();
-        for (at, role) in roles.chain(learners.into_iter().map(|at| (at, Role::Learner))) {
+        let mut assign = |at: usize| {
             self.load[at] += 1;
             self.node_load(at).replicas += 1;
-            let Spot { node, shelf, .. } = self.spots[at];
-            replicas.push(ReplicaPlan {
-                id: *next_replica,
-                node,
-                shelf,
-                role,
-            });
+            let replica = *next_replica;
             next_replica.0 += 1;
+            (replica, self.spots[at].place())
+        };
+        GroupPlan {
+            group: id,
+            voters: chosen.into_iter().map(&mut assign).collect(),
+            learners: learners.into_iter().map(&mut assign).collect(),
+            level: Level::FIRST,
         }
-        GroupPlan { id, replicas }
     }
 
     /// Shelves for the voters of one group.
@@ -238,3 +265,6 @@ impl Shared {
         }
     }
 }
+
+#[cfg(test)]
+mod tests;

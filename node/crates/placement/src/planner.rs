@@ -1,0 +1,243 @@
+//! Plans successors over time. It remembers how long shelves have been away or full, and asks [`Scene`] what has to move.
+//!
+//! Invariant: the planner never retires a member of a group. A replica that moves keeps its vote until its successor has it.
+
+use std::collections::{BTreeMap, BTreeSet};
+use std::time::Duration;
+
+use mail_model::{NodeId, ReplicaId, ShelfId};
+
+use crate::assignment::{Assignment, Groups, Stage};
+use crate::limits::{ARRIVAL_STOPPED_MAX, FILLED_FOR, LOSSES_WITHIN_MS, RESTED_FOR, SUCCESSOR_AFTER_MS};
+use crate::room::Room;
+use crate::scene::{Move, Scene, Use};
+use crate::situation::Situation;
+use crate::succession::is_whole;
+
+/// Each node has a planner, and the node that leads the system group asks its own. Times are durations since any fixed moment, by a
+/// clock that never goes back.
+pub struct Planner {
+    replace_after: Duration,
+    away_since: BTreeMap<ShelfId, Duration>,
+    /// Since when a shelf has had no room for the rest of its successors' data.
+    full_since: BTreeMap<ShelfId, Duration>,
+    /// When a shelf was last nearly full. Replicas that left it should not come back soon.
+    filled_at: BTreeMap<ShelfId, Duration>,
+    /// Since when no shelf was away and every group was whole.
+    well_since: Duration,
+    rest: Option<Rest>,
+    losses_told: bool,
+    homeless_told: BTreeSet<ReplicaId>,
+}
+
+/// The last plan was empty. The planner does not plan again for a while, unless the cluster changes.
+struct Rest {
+    until: Duration,
+    uses: BTreeMap<ShelfId, Use>,
+    groups: Groups,
+}
+
+/// What the caller has to do. If it fails to change the directory, the next plan asks for the same again.
+#[derive(Debug, Default, PartialEq, Eq)]
+pub struct Decisions {
+    /// Successors to retire because they cannot be completed, each with the reason.
+    pub abandoned: Vec<(Assignment, &'static str)>,
+    /// Successors to enter into the directory.
+    pub moves: Vec<Move>,
+    /// Lost or drained replicas that no shelf can take. Each is named once.
+    pub homeless: Vec<Assignment>,
+    /// So many shelves were lost that the planner has stopped all moves (DESIGN D8). Said once.
+    pub too_many_losses: bool,
+}
+
+impl Planner {
+    /// A shelf may be away for `replace_after` before its replicas are made elsewhere. Moves for balance wait until all has been
+    /// well for as long.
+    #[must_use]
+    pub fn new(replace_after: Duration, now: Duration) -> Self {
+        Self {
+            replace_after,
+            away_since: BTreeMap::new(),
+            full_since: BTreeMap::new(),
+            filled_at: BTreeMap::new(),
+            well_since: now,
+            rest: None,
+            losses_told: false,
+            homeless_told: BTreeSet::new(),
+        }
+    }
+
+    /// Another node plans now. This planner misses what happens meanwhile, so its waiting times start over.
+    pub fn stand_down(&mut self, now: Duration) {
+        self.away_since.clear();
+        self.full_since.clear();
+        self.well_since = now;
+    }
+
+    /// Decides what has to change. `wall_ms` is the time in milliseconds since 1970, for [`Assignment::lost_ms`].
+    pub fn plan(&mut self, situation: &Situation<'_>, now: Duration, wall_ms: u64) -> Decisions {
+        let (uses, groups) = (self.uses(situation, now), situation.groups);
+        let goes_on = |rest: &Rest| now < rest.until && rest.uses == uses && rest.groups == *groups;
+        if self.rest.as_ref().is_some_and(goes_on) {
+            return Decisions::default();
+        }
+        let scene = situation.scene(&uses);
+        let abandoned = self.abandoned(&scene, now);
+        let just_lost = lost_within(groups, SUCCESSOR_AFTER_MS, wall_ms).map(|row| row.replica);
+        let mut plan = scene.needed(&just_lost.collect());
+        let is_whole = groups.iter().all(|(group, rows)| is_whole(rows, *group));
+        if !is_whole {
+            self.well_since = now;
+        }
+        if plan.moves.is_empty() && now >= self.well_since + self.replace_after {
+            plan.moves.extend(scene.better());
+        }
+        self.rest = (is_whole && plan.moves.is_empty()).then(|| Rest {
+            until: now + RESTED_FOR,
+            uses,
+            groups: groups.clone(),
+        });
+        let is_stopped = !plan.moves.is_empty() && has_too_many_losses(situation, wall_ms);
+        let was_stopped = std::mem::replace(&mut self.losses_told, is_stopped);
+        let homeless = plan.homeless.iter().map(|row| row.replica).collect();
+        let told = std::mem::replace(&mut self.homeless_told, homeless);
+        plan.homeless.retain(|row| !told.contains(&row.replica));
+        Decisions {
+            abandoned,
+            moves: if is_stopped { Vec::new() } else { plan.moves },
+            homeless: plan.homeless,
+            too_many_losses: is_stopped && !was_stopped,
+        }
+    }
+
+    /// Notes how each shelf is, and says what it is good for.
+    fn uses(&mut self, situation: &Situation<'_>, now: Duration) -> BTreeMap<ShelfId, Use> {
+        let mut uses = BTreeMap::new();
+        for (&shelf, condition) in &situation.shelves {
+            let is_full = condition.room >= Room::NoGrowth;
+            for (since, is_so) in [
+                (&mut self.away_since, condition.is_away),
+                (&mut self.full_since, is_full),
+            ] {
+                if is_so {
+                    since.entry(shelf).or_insert(now);
+                } else {
+                    since.remove(&shelf);
+                }
+            }
+            let (away, filled) = (self.away_since.get(&shelf), self.filled_at.get(&shelf));
+            let found = match condition.present_use() {
+                Use::Closed if away.is_some_and(|since| now >= *since + self.replace_after) => Use::Away,
+                Use::Open if filled.is_some_and(|at| now < *at + FILLED_FOR) => Use::WasFilling,
+                other => other,
+            };
+            if condition.is_away {
+                self.well_since = now;
+            }
+            if found == Use::Filling {
+                self.filled_at.insert(shelf, now);
+            }
+            uses.insert(shelf, found);
+        }
+        uses
+    }
+
+    /// Incomplete successors whose shelves went away or ran out of room.
+    fn abandoned(&self, scene: &Scene<'_>, now: Duration) -> Vec<(Assignment, &'static str)> {
+        let lasts = |since: Option<&Duration>| since.is_some_and(|at| now >= *at + ARRIVAL_STOPPED_MAX);
+        let with_reason = |row: &Assignment| {
+            if lasts(self.away_since.get(&row.place.shelf)) {
+                return Some((*row, "its shelf went away"));
+            }
+            let is_full = lasts(self.full_since.get(&row.place.shelf));
+            (is_full && scene.would_go_elsewhere(row)).then_some((*row, "its shelf is full"))
+        };
+        let rows = scene.groups.values().flatten();
+        let arriving = rows.filter(|row| !row.retired && row.stage != Stage::Member);
+        arriving.filter_map(with_reason).collect()
+    }
+}
+
+/// Replicas that were lost lately. Log time stays ahead after clocks were ahead, so a time far in the future does not count.
+fn lost_within(groups: &Groups, within_ms: u64, wall_ms: u64) -> impl Iterator<Item = &Assignment> {
+    let is_recent = move |ms: u64| ms.abs_diff(wall_ms) < within_ms;
+    groups
+        .values()
+        .flatten()
+        .filter(move |row| row.lost_ms.is_some_and(is_recent))
+}
+
+/// Whether so many shelves were lost lately that a mistake is likelier than bad luck.
+fn has_too_many_losses(situation: &Situation<'_>, wall_ms: u64) -> bool {
+    let lost = lost_within(situation.groups, LOSSES_WITHIN_MS, wall_ms).filter(|row| row.stage == Stage::Member);
+    let (nodes, shelves): (BTreeSet<NodeId>, BTreeSet<ShelfId>) =
+        lost.map(|row| (row.place.node, row.place.shelf)).unzip();
+    let all_nodes: BTreeSet<NodeId> = situation.spots.iter().map(|spot| spot.node).collect();
+    match all_nodes.len() {
+        1 => shelves.len() >= 2,
+        _ => nodes.len() >= 2 && shelves.len() * 4 > situation.spots.len(),
+    }
+}
+
+#[cfg(test)]
+mod tests {
+    use mail_model::GroupId;
+
+    use super::*;
+    use crate::Why;
+    use crate::testing::{World, away, shelf_id};
+
+    const AFTER: Duration = Duration::from_secs(900);
+    const START: Duration = Duration::ZERO;
+    const WALL_MS: u64 = 1_800_000_000_000;
+
+    #[test]
+    fn a_shelf_loses_its_replicas_only_after_one_planner_saw_it_away_all_the_time() {
+        let world = World::of(&[2, 2, 2]);
+        let situation = world.situation(&[(shelf_id(0, 0), away())]);
+        let mut planner = Planner::new(AFTER, START);
+        assert_eq!(planner.plan(&situation, START, WALL_MS).moves, []);
+        planner.stand_down(AFTER / 2);
+        assert_eq!(planner.plan(&situation, AFTER, WALL_MS).moves, []);
+        let first = planner.plan(&situation, 2 * AFTER, WALL_MS).moves[0];
+        assert_eq!((first.why, first.to), (Why::Away, shelf_id(0, 1)));
+    }
+
+    #[test]
+    fn many_recent_losses_stop_all_moves_and_are_told_once() {
+        let hour = 3_600_000;
+        // The last one was stamped by a clock that was ahead.
+        for (lost_ms, stops) in [
+            (WALL_MS - 1, true),
+            (WALL_MS + 1, true),
+            (WALL_MS - hour, false),
+            (WALL_MS + hour, false),
+        ] {
+            let mut world = World::of(&[1, 1, 1]);
+            for node in [1, 2] {
+                let mut rows = world.groups.get_mut(&GroupId(node.into())).unwrap().iter_mut();
+                let lost = rows.find(|row| row.place.shelf == shelf_id(node, 0)).unwrap();
+                (lost.retired, lost.lost_ms) = (true, Some(lost_ms));
+            }
+            let mut planner = Planner::new(AFTER, START);
+            for is_first in [true, false] {
+                let decided = planner.plan(&world.situation(&[]), START, WALL_MS);
+                assert_eq!(
+                    (decided.moves.is_empty(), decided.too_many_losses),
+                    (stops, stops && is_first)
+                );
+            }
+        }
+    }
+
+    #[test]
+    fn a_successor_is_abandoned_when_its_shelf_stays_away() {
+        let mut world = World::of(&[2, 2, 2]);
+        let arriving = world.begin_move(shelf_id(0, 0), shelf_id(0, 1));
+        let situation = world.situation(&[(shelf_id(0, 1), away())]);
+        let mut planner = Planner::new(AFTER, START);
+        assert_eq!(planner.plan(&situation, START, WALL_MS).abandoned, []);
+        let later = planner.plan(&situation, ARRIVAL_STOPPED_MAX, WALL_MS);
+        assert_eq!(later.abandoned, [(arriving, "its shelf went away")]);
+    }
+}

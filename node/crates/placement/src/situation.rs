@@ -1,0 +1,54 @@
+//! What a node knows of the cluster when it asks for a decision.
+
+use std::collections::BTreeMap;
+
+use mail_model::ShelfId;
+
+use crate::assignment::Groups;
+use crate::room::Room;
+use crate::scene::{Scene, Use};
+use crate::spots::Spot;
+
+/// How a shelf is at this moment. The default is a healthy shelf.
+#[derive(Clone, Copy, Debug, Default, PartialEq, Eq)]
+pub struct Condition {
+    /// The shelf is out of use, or its node does not answer.
+    pub is_away: bool,
+    /// The shelf should not lead.
+    pub is_unfit: bool,
+    /// How much room it has.
+    pub room: Room,
+    /// Whether an administrator wants it empty.
+    pub drain: bool,
+}
+
+impl Condition {
+    /// What the shelf is good for, without regard to its history.
+    pub(crate) fn present_use(self) -> Use {
+        match self.room {
+            _ if self.drain => Use::Drained,
+            _ if self.is_away => Use::Closed,
+            Room::Enough if self.is_unfit => Use::OnProbation,
+            Room::Enough => Use::Open,
+            Room::NoReplicas => Use::Closed,
+            Room::NoLeaders | Room::NoGrowth | Room::Nothing => Use::Filling,
+        }
+    }
+}
+
+/// The cluster at one moment.
+pub struct Situation<'a> {
+    /// Every shelf, with what it shares with others.
+    pub spots: &'a [Spot],
+    /// Every replica.
+    pub groups: &'a Groups,
+    /// How each shelf is. A shelf that is missing here takes no replicas.
+    pub shelves: BTreeMap<ShelfId, Condition>,
+}
+
+impl Situation<'_> {
+    pub(crate) fn scene<'s>(&'s self, uses: &'s BTreeMap<ShelfId, Use>) -> Scene<'s> {
+        let (spots, groups) = (self.spots, self.groups);
+        Scene { spots, groups, uses }
+    }
+}

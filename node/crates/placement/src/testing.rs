@@ -1,0 +1,148 @@
+//! A cluster for tests, in which every move is complete at once.
+
+use std::collections::{BTreeMap, BTreeSet};
+
+use mail_model::{GroupId, NodeId, ReplicaId, ShelfId};
+
+use crate::scene::{Plan, Scene, Use};
+use crate::{Assignment, Condition, Groups, Labels, Move, Situation, Spot, Stage, place};
+
+pub(crate) struct World {
+    pub(crate) spots: Vec<Spot>,
+    pub(crate) groups: Groups,
+    pub(crate) uses: BTreeMap<ShelfId, Use>,
+}
+
+impl World {
+    /// A cluster as it is founded, each node with so many shelves.
+    pub(crate) fn of(shelves: &[u8]) -> Self {
+        let on_node = |(node, shelves): (u8, &u8)| {
+            let spot = move |shelf| Spot {
+                node: NodeId([node; 16]),
+                shelf: shelf_id(node, shelf),
+                labels: Labels::default(),
+            };
+            (0..*shelves).map(spot)
+        };
+        let spots: Vec<Spot> = (0..).zip(shelves).flat_map(on_node).collect();
+        let plans = place(&spots, 16, 3, &mut ReplicaId(1));
+        Self {
+            groups: plans
+                .iter()
+                .map(|plan| (plan.group, plan.assignments().collect()))
+                .collect(),
+            uses: spots.iter().map(|spot| (spot.shelf, Use::Open)).collect(),
+            spots,
+        }
+    }
+
+    pub(crate) fn scene(&self) -> Scene<'_> {
+        Scene {
+            spots: &self.spots,
+            groups: &self.groups,
+            uses: &self.uses,
+        }
+    }
+
+    /// The cluster with all shelves well but the `odd` ones.
+    pub(crate) fn situation(&self, odd: &[(ShelfId, Condition)]) -> Situation<'_> {
+        let well = self.spots.iter().map(|spot| (spot.shelf, Condition::default()));
+        Situation {
+            spots: &self.spots,
+            groups: &self.groups,
+            shelves: well.chain(odd.iter().copied()).collect(),
+        }
+    }
+
+    /// Does what is decided, until nothing is. Returns how many moves that took.
+    pub(crate) fn settle(&mut self) -> usize {
+        let mut taken = 0;
+        for _ in 0..1_000 {
+            let needed = self.needed().moves;
+            let moves: Vec<Move> = match needed.is_empty() {
+                true => self.scene().better().into_iter().collect(),
+                false => needed,
+            };
+            if moves.is_empty() {
+                return taken;
+            }
+            taken += moves.len();
+            moves.into_iter().for_each(|found| self.take(found));
+        }
+        panic!("replicas move without end");
+    }
+
+    pub(crate) fn take(&mut self, Move { from, to, .. }: Move) {
+        assert!(
+            !self.on(to).contains(&from.group),
+            "a group has two replicas on one shelf"
+        );
+        let spot = self
+            .spots
+            .iter()
+            .find(|spot| spot.shelf == to)
+            .expect("a shelf of the cluster");
+        let place = spot.place();
+        let last = self.rows().map(|row| row.replica.0).max().unwrap_or(0);
+        let rows = self.groups.get_mut(&from.group).expect("a group of the cluster");
+        let before = rows.iter_mut().find(|row| row.replica == from.replica);
+        before.expect("it is there").retired = true;
+        rows.push(Assignment {
+            replica: ReplicaId(last + 1),
+            place,
+            retired: false,
+            succeeds: Some(from.replica),
+            ..from
+        });
+    }
+
+    /// Gives one replica on `from` a successor on `to`, which stays on its way.
+    pub(crate) fn begin_move(&mut self, from: ShelfId, to: ShelfId) -> Assignment {
+        let can_move = |row: &&Assignment| row.place.shelf == from && !self.on(to).contains(&row.group);
+        let before = *self.rows().find(can_move).expect("one can move");
+        let spot = self.spots.iter().find(|spot| spot.shelf == to);
+        let arriving = Assignment {
+            replica: ReplicaId(999),
+            place: spot.expect("a shelf of the cluster").place(),
+            succeeds: Some(before.replica),
+            stage: Stage::Joining,
+            ..before
+        };
+        self.groups.entry(before.group).or_default().push(arriving);
+        arriving
+    }
+
+    pub(crate) fn rows(&self) -> impl Iterator<Item = &Assignment> {
+        self.groups.values().flatten()
+    }
+
+    pub(crate) fn needed(&self) -> Plan {
+        self.scene().needed(&BTreeSet::new())
+    }
+
+    pub(crate) fn on(&self, shelf: ShelfId) -> BTreeSet<GroupId> {
+        let here = self.rows().filter(|row| !row.retired && row.place.shelf == shelf);
+        here.map(|row| row.group).collect()
+    }
+
+    /// Pairs of replicas of one group on one node.
+    pub(crate) fn shared_nodes(&self) -> usize {
+        let of_group = |rows: &Vec<Assignment>| {
+            let rows = rows.iter().filter(|row| !row.retired);
+            let nodes: Vec<NodeId> = rows.map(|row| row.place.node).collect();
+            nodes.len() - nodes.iter().collect::<BTreeSet<_>>().len()
+        };
+        self.groups.values().map(of_group).sum()
+    }
+}
+
+pub(crate) fn shelf_id(node: u8, shelf: u8) -> ShelfId {
+    ShelfId([16 * (node + 1) + shelf; 16])
+}
+
+pub(crate) fn away() -> Condition {
+    Condition {
+        is_away: true,
+        ..Condition::default()
+    }
+}

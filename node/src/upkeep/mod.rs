@@ -1,0 +1,152 @@
+//! Keeps every group complete (DESIGN D7, D15). The crate `placement` decides, the directory records the decisions, and this
+//! module carries them out. `docs/developer/shelves.md` has the stages of a replica, and what each crash leaves behind.
+//!
+//! Invariants
+//! - Every step may be repeated, and is, until the directory says that it is done.
+//! - A replica runs only after it is durable on its shelf.
+//! - Where the system group has no majority, nothing changes; groups go on with the members that they have.
+
+mod groups;
+mod levels;
+mod moves;
+mod retire;
+mod shelves;
+
+use std::sync::Arc;
+use std::time::{Duration, Instant};
+
+use directory::{Directory, Read, Subject, Topology};
+use futures::future::join_all;
+use mail_model::{GroupId, Level, NodeId};
+use placement::{Assignment, Groups, Planner, Situation, Spot, by_group, group_plan};
+use replication::GroupClient;
+use tokio::sync::watch;
+use tokio::time::{sleep, timeout};
+
+use self::levels::Levels;
+pub(crate) use self::retire::{retire_all_but, retire_shelf};
+use crate::boot::{Names, NodeReplicator};
+use crate::clock::now_ms;
+use crate::events::{AllowedLevel, EventKind, Journal};
+use crate::limits::{PLACEMENT_EVERY, PLACEMENT_PAUSE};
+use crate::shelves::KeptShelf;
+
+/// See the module.
+pub(crate) struct Upkeep {
+    pub(crate) node: NodeId,
+    /// The highest level that this program knows.
+    pub(crate) knows: Level,
+    pub(crate) names: Arc<Names>,
+    /// Every shelf of the cluster, with what it shares with others.
+    pub(crate) spots: Vec<Spot>,
+    pub(crate) directory: Directory,
+    pub(crate) replicator: NodeReplicator,
+    pub(crate) shelves: Arc<[KeptShelf]>,
+    pub(crate) journal: Journal,
+    /// Takes note of the level that the cluster may use.
+    pub(crate) allowed: AllowedLevel,
+    /// How long a shelf or node may be away before its replicas are made elsewhere.
+    pub(crate) replace_after: Duration,
+}
+
+/// What the directory said at the last look.
+#[derive(Clone, Default)]
+struct Known {
+    /// Every replica.
+    rows: Arc<[Assignment]>,
+    /// The same by group: there may be hundreds, and each is looked at every second.
+    groups: Arc<Groups>,
+    levels: Arc<Levels>,
+}
+
+impl Upkeep {
+    /// Goes on until it is aborted.
+    pub(crate) async fn run(self) {
+        let (tell, known) = watch::channel(Known::default());
+        let shelves = self.shelves.iter().map(|shelf| self.tend_shelf(shelf, known.clone()));
+        // A disk that hangs holds up its own shelf alone, and nothing waits for members that take long to compare.
+        tokio::join!(self.look(tell), join_all(shelves), self.tend_groups(known.clone()));
+    }
+
+    /// Reads the directory whenever it changes, and wakes shelves and groups at least every second. Plans successors while this
+    /// node leads the system group.
+    async fn look(&self, tell: watch::Sender<Known>) {
+        let started = Instant::now();
+        let mut planner = Planner::new(self.replace_after, started.elapsed());
+        let (mut topology, mut read_at) = (None, None);
+        loop {
+            // One change seldom comes alone.
+            sleep(PLACEMENT_PAUSE).await;
+            let changed = self.replicator.applied_beyond(GroupId::SYSTEM, read_at);
+            let _ = timeout(PLACEMENT_EVERY, changed).await;
+            // Replicas of the directory among them, or this node would go by what an old one says.
+            self.replicator.end_given_up().await;
+            // The topology is large, so it is read only after a change.
+            let applied = self.replicator.applied(GroupId::SYSTEM);
+            let is_another = applied.is_none()
+                || applied != read_at
+                || !topology.as_ref().is_some_and(|known| self.is_newest(known));
+            if is_another {
+                (topology, read_at) = (self.read_directory(&tell).await, applied);
+            } else {
+                // Shelves and groups repeat the steps that failed.
+                tell.send_modify(|_| {});
+            }
+            if let Some(topology) = &topology {
+                self.announce(topology).await;
+            }
+            if !self.replicator.leads(GroupId::SYSTEM) {
+                planner.stand_down(started.elapsed());
+            } else if let Some(topology) = &topology {
+                let groups = tell.borrow().groups.clone();
+                let health = self.replicator.health();
+                let situation = Situation {
+                    spots: &self.spots,
+                    groups: &groups,
+                    shelves: health.conditions(&self.spots, |shelf| topology.is_drained(shelf)),
+                };
+                self.carry_out(planner.plan(&situation, started.elapsed(), now_ms()))
+                    .await;
+            }
+        }
+    }
+
+    /// Whether no newer directory is known: one that was left behind knows nothing of what was decided since.
+    fn is_newest(&self, topology: &Topology) -> bool {
+        let recovered_ms = topology.cluster.recovered_ms.unwrap_or(0);
+        self.replicator.is_newest_directory(recovered_ms)
+    }
+
+    /// Reads what the directory says, and tells it to everybody here.
+    async fn read_directory(&self, tell: &watch::Sender<Known>) -> Option<Topology> {
+        let topology = match self.directory.topology(Read::Local).await {
+            Ok(topology) => topology.filter(|topology| self.is_newest(topology))?,
+            Err(error) => {
+                tracing::debug!(%error, "placement waits for the directory");
+                return None;
+            }
+        };
+        // Every node hears of it, and one tells.
+        let news = self.allowed.hear(&topology.cluster.mark());
+        if let Some(news) = news.filter(|_| self.replicator.leads(GroupId::SYSTEM)) {
+            let subject = Subject::Group(GroupId::SYSTEM);
+            self.journal.note(EventKind::LevelRaised, subject, news);
+        }
+        let rows = topology.assignments();
+        let groups = by_group(&rows);
+        let levels = Levels::of(&topology);
+        let plans = groups
+            .iter()
+            .map(|(group, rows)| group_plan(rows, *group, levels.of_group(*group)));
+        self.replicator.set_placement(plans.collect(), topology.given_up());
+        for shelf in self.shelves.iter() {
+            shelf.set_drained(topology.is_drained(shelf.id));
+        }
+        tell.send_replace(Known {
+            rows: rows.into(),
+            groups: groups.into(),
+            levels: levels.into(),
+        });
+        Some(topology)
+    }
+}

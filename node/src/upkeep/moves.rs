@@ -1,0 +1,53 @@
+//! Enters the planner's decisions into the directory, and tells the journal. The node that leads the system group does this.
+
+use directory::{ReplaceReplica, Subject};
+use placement::{Decisions, Move, Why};
+
+use super::Upkeep;
+use super::retire::retire;
+use crate::events::EventKind;
+
+impl Upkeep {
+    pub(super) async fn carry_out(&self, decisions: Decisions) {
+        for (row, reason) in decisions.abandoned {
+            let (group, replica) = (row.group, row.replica);
+            match retire(&self.directory, replica).await {
+                Ok(()) => tracing::info!(%group, %replica, reason, "a successor is given up"),
+                Err(error) => tracing::warn!(%group, %replica, reason, %error, "a successor stays for now"),
+            }
+        }
+        for row in decisions.homeless {
+            let place = self.names.place(row.place.shelf);
+            tracing::warn!(group = %row.group, place, "no shelf can take the place of a replica that is lost or drained");
+        }
+        if decisions.too_many_losses {
+            let text =
+                "many shelves were lost within ten minutes: no lost copy is replaced for now, somebody has to look";
+            self.journal.note(EventKind::Losses, Subject::Node(self.node), text);
+        }
+        for found in decisions.moves {
+            self.enter(found).await;
+        }
+    }
+
+    async fn enter(&self, Move { from, to, why }: Move) {
+        let (group, replica, shelf) = (from.group, from.replica, to);
+        if let Err(error) = self.directory.change(ReplaceReplica { replica, shelf }).await {
+            return tracing::warn!(%replica, %error, "no successor is planned yet");
+        }
+        let (here, there) = (self.names.place(from.place.shelf), self.names.place(to));
+        let text = match why {
+            Why::Lost => format!("group {group} has lost its copy on {here}, and gets a new one on {there}"),
+            Why::Away => {
+                format!("the copy of group {group} on {here} has been away for long: it gets a new one on {there}")
+            }
+            Why::Drained => format!("{here} is drained: the copy of group {group} moves to {there}"),
+            Why::Filling => format!("{here} fills up: the copy of group {group} moves to {there}"),
+            Why::Spread => {
+                format!("the copy of group {group} moves from {here} to {there}, so that copies are spread better")
+            }
+        };
+        self.journal
+            .note(EventKind::ReplicaPlanned, Subject::Group(group), text);
+    }
+}

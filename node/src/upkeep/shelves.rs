@@ -1,0 +1,123 @@
+//! Makes, retires and removes replicas on the shelves of this node, as the directory says.
+
+use std::collections::{BTreeMap, BTreeSet};
+use std::time::Instant;
+
+use directory::{AdvanceReplica, Read};
+use mail_model::{GroupId, ReplicaId};
+use placement::{LocalStep, OnShelf, ReplicaPlace, Stage, local_steps};
+use shelf::{ReplicaState, Shelf};
+use tokio::sync::watch;
+
+use super::retire::retire;
+use super::{Known, Upkeep};
+use crate::limits::RESTARTED_EVERY;
+use crate::shelves::{KeptShelf, machine_of};
+
+impl Upkeep {
+    /// Does what the directory wants of a shelf.
+    pub(super) async fn tend_shelf(&self, kept: &KeptShelf, mut known: watch::Receiver<Known>) {
+        // What is left of a retired replica is removed once after each start: its record stays, and does not say whether it was.
+        let mut removed = BTreeSet::new();
+        let mut restarted = Instant::now();
+        while known.changed().await.is_ok() {
+            if kept.is_in_use() && restarted.elapsed() >= RESTARTED_EVERY {
+                self.replicator.restart_stopped(kept.id).await;
+                restarted = Instant::now();
+            }
+            let rows = known.borrow_and_update().rows.clone();
+            let Some(shelf) = kept.in_use() else { continue };
+            let of_call = shelf.clone();
+            let Ok(on_shelf) = shelf.run_io(move || of_call.replicas()).await else {
+                // Its keeper knows.
+                continue;
+            };
+            let doubtful = on_shelf.iter().filter(|info| info.state == ReplicaState::Doubtful);
+            let doubtful: BTreeMap<ReplicaId, GroupId> = doubtful.map(|info| (info.id, info.group)).collect();
+            let is_retired = |replica: ReplicaId| rows.iter().any(|row| row.replica == replica && row.retired);
+            let on_shelf = on_shelf.iter().map(|info| OnShelf {
+                replica: info.id,
+                group: info.group,
+                // A doubtful one is as good as lost until it is given up, and then it is to be retired.
+                retired: match info.state {
+                    ReplicaState::Active => false,
+                    ReplicaState::Retired => true,
+                    ReplicaState::Doubtful => !is_retired(info.id),
+                },
+            });
+            let place = ReplicaPlace {
+                node: self.node,
+                shelf: kept.id,
+            };
+            let mut steps = local_steps(&rows, kept.id, &on_shelf.collect::<Vec<_>>());
+            if steps.iter().any(|step| matches!(step, LocalStep::Make(..))) {
+                // An old answer could name a replica that has run and was lost. It must not be made again.
+                let planned = self.planned().await;
+                steps.retain(|step| !matches!(step, LocalStep::Make(replica, _) if !planned.contains(replica)));
+            }
+            for step in steps {
+                // It may be the best that is left of its group.
+                if let LocalStep::GiveUp(replica) = step
+                    && let Some(group) = doubtful.get(&replica)
+                    && !self.replicator.has_majority(*group).await
+                {
+                    continue;
+                }
+                if matches!(step, LocalStep::Remove(replica) if !removed.insert(replica)) {
+                    continue;
+                }
+                // What one group cannot do now is no reason for the others to wait.
+                if let Err(error) = self.take(step, &shelf, place).await {
+                    if let LocalStep::Remove(replica) = step {
+                        removed.remove(&replica);
+                    }
+                    tracing::warn!(shelf = %kept.name, ?step, error = format!("{error:#}"), "a replica stays as it is for now");
+                }
+            }
+        }
+    }
+
+    async fn take(&self, step: LocalStep, shelf: &Shelf, place: ReplicaPlace) -> anyhow::Result<()> {
+        let of_call = shelf.clone();
+        match step {
+            LocalStep::Make(replica, group) => {
+                let made = shelf.run_io(move || of_call.create_replica(replica, group).map(drop));
+                made.await?;
+                tracing::info!(%replica, %group, shelf = %shelf.label().name, "replica made, to take the place of another one");
+                self.begin(shelf, place, replica).await?;
+            }
+            LocalStep::Announce(replica) => self.begin(shelf, place, replica).await?,
+            LocalStep::GiveUp(replica) => retire(&self.directory, replica).await?,
+            LocalStep::Retire(replica) => {
+                self.replicator.end_replica(replica).await;
+                shelf.run_io(move || of_call.retire_replica(replica)).await?;
+            }
+            LocalStep::Remove(replica) => shelf.run_io(move || of_call.remove_retired(replica)).await?,
+        }
+        Ok(())
+    }
+
+    /// Replicas that are still to be made, as the directory has it now; none when it cannot be asked.
+    async fn planned(&self) -> BTreeSet<ReplicaId> {
+        let topology = self.directory.topology(Read::Fresh).await.unwrap_or_else(|error| {
+            tracing::warn!(%error, "no replica is made for now");
+            None
+        });
+        let replicas = topology.into_iter().flat_map(|topology| topology.replicas);
+        let planned = replicas.filter(|info| info.record.stage == Stage::Planned && !info.record.retired);
+        planned.map(|info| info.id).collect()
+    }
+
+    /// Runs a replica that is made, and says so.
+    async fn begin(&self, shelf: &Shelf, place: ReplicaPlace, replica: ReplicaId) -> anyhow::Result<()> {
+        let of_call = shelf.clone();
+        let store = shelf.run_io(move || of_call.replica(replica)).await?;
+        if !self.replicator.runs(replica) {
+            let app = machine_of(store.group());
+            self.replicator.start_replica(store, place, app).await?;
+        }
+        let stage = Stage::Joining;
+        self.directory.change(AdvanceReplica { replica, stage }).await?;
+        Ok(())
+    }
+}
