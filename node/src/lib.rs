@@ -1,6 +1,8 @@
 //! A node of the cluster: listeners, sessions, boot, admin API.
 //!
-//! Must not know: consensus and databases, but for `boot`; the grammar of a protocol.
+//! Invariant: `boot` puts all modules together, and no module names `boot`.
+//!
+//! Must not know: openraft, RocksDB, the grammar of a protocol.
 
 pub mod accounts;
 mod admin;
@@ -11,13 +13,21 @@ pub mod connection;
 pub mod delivery;
 pub mod delivery_log;
 mod events;
+mod every_limit;
+mod http;
 pub mod limits;
 mod listener;
 mod metrics;
+mod names;
 mod refusals;
+mod replicator;
 pub mod services;
 pub mod session;
 mod shelves;
+mod systemd;
 #[cfg(test)]
 mod testing;
 mod upkeep;
+mod view;
+
+pub use every_limit::every_limit;

@@ -16,12 +16,12 @@ use cluster_config::admin::ShelfState;
 use metrics::{counter, describe_counter, describe_gauge, describe_histogram, gauge};
 use metrics_exporter_prometheus::{PrometheusBuilder, PrometheusHandle};
 
-use crate::admin::http;
 use crate::auth::LOGIN_OUTCOMES;
-use crate::boot::NodeView;
 use crate::events::EventKind;
+use crate::http;
 use crate::limits::GAUGES_EVERY;
 use crate::listener::{Acceptor, Admission, Stream};
+use crate::view::NodeView;
 
 /// The text format that Prometheus reads.
 const FORMAT: &str = "text/plain; version=0.0.4; charset=utf-8";

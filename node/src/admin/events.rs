@@ -5,7 +5,7 @@ use directory::{Event, Read, Subject};
 
 use super::Node;
 use super::failure::Fail;
-use crate::boot::Names;
+use crate::names::Names;
 
 pub(super) async fn list(node: Node, call: ListEvents) -> Result<Page<EventRow>, Fail> {
     let page = node

@@ -7,9 +7,9 @@ use replication::RecoveryError;
 
 use super::Node;
 use super::failure::Fail;
-use crate::boot::NodeView;
 use crate::events::EventKind;
 use crate::upkeep::retire_all_but;
+use crate::view::NodeView;
 
 pub(super) async fn recover(node: Node, call: RecoverGroup) -> Result<GroupLeft, Fail> {
     let (group, view) = (GroupId(call.group), &node.view);

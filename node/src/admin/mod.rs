@@ -17,7 +17,6 @@ mod drain;
 mod events;
 mod failure;
 mod groups;
-pub(crate) mod http;
 mod policy;
 mod queue;
 mod removed;
@@ -41,10 +40,11 @@ use tokio::time::timeout;
 use tokio_rustls::TlsAcceptor;
 
 use self::failure::{Fail, from_json};
-use crate::boot::NodeView;
+use crate::http;
 use crate::limits::HANDSHAKE_WITHIN;
 use crate::listener::{Acceptor, Admission, Stream};
 use crate::services::SharedServices;
+use crate::view::NodeView;
 
 /// What a call works with.
 #[derive(Clone)]

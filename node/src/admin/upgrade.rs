@@ -8,7 +8,7 @@ use mail_model::{Level, LevelMark};
 
 use super::Node;
 use super::failure::Fail;
-use crate::boot::supervisor;
+use crate::systemd;
 
 pub(super) async fn get(node: Node, _: GetUpgrade) -> Result<UpgradeReport, Fail> {
     let directory = &node.services.directory;
@@ -52,7 +52,7 @@ pub(super) async fn raise(node: Node, call: RaiseLevel) -> Result<Done, Fail> {
 
 pub(super) async fn restart(node: Node, _: RestartNode) -> Result<Done, Fail> {
     let name = &node.view.node;
-    if !supervisor::is_there() {
+    if !systemd::is_there() {
         return Err(Fail::refused(format_args!(
             "{name} was not started by systemd: restart it as it was started"
         )));

@@ -9,7 +9,7 @@ use directory::{Directory, Found, NewNode, NewReplica, NewShelf, Read};
 use mail_model::{LevelMark, NodeId};
 use replication::limits::LOG_KEEP_BYTES;
 use replication::quic::{PeerTable, QuicConfig, QuicTransport, Waits};
-use replication::{Incarnation, Replicator, ReplicatorConfig, SystemClock, TokioTypes};
+use replication::{Incarnation, Replicator, ReplicatorConfig, SystemClock};
 use rustls::pki_types::PrivateKeyDer;
 use tokio::net::lookup_host;
 use tokio::time::{sleep, timeout};
@@ -17,14 +17,12 @@ use tokio::time::{sleep, timeout};
 use super::setup::{Setup, node_socket};
 use crate::clock::now_ms;
 use crate::limits::{FOUND_EVERY, PEERS_EVERY, PEERS_WITHIN};
+use crate::replicator::NodeReplicator;
 
 /// The version of a cluster that this program founds (DESIGN D21).
 const CLUSTER_VERSION: u32 = 1;
 /// What the key of stateless resets is derived for.
 const RESET_KEY_CONTEXT: &str = "holdfast 2026-11 quic stateless reset";
-
-/// A node's part in the groups, on the system's clock and network.
-pub(crate) type NodeReplicator = Replicator<TokioTypes>;
 
 /// Knows the groups, runs nothing yet.
 pub(crate) fn replicator(setup: &Setup) -> NodeReplicator {

@@ -10,11 +10,9 @@
 mod groups;
 mod levels;
 mod make_shelves;
-mod names;
+mod others;
 mod setup;
 mod state_dir;
-pub(crate) mod supervisor;
-mod view;
 
 use std::path::Path;
 use std::sync::Arc;
@@ -35,17 +33,14 @@ use tokio::sync::{Notify, watch};
 use tokio::time::timeout;
 use tokio_util::task::TaskTracker;
 
-pub(crate) use self::groups::NodeReplicator;
-pub(crate) use self::names::Names;
 use self::setup::Setup;
 use self::state_dir::StateDir;
-pub(crate) use self::view::NodeView;
 use crate::accounts::Eraser;
 use crate::admin::AdminApi;
 use crate::auth::{Access, Authenticator};
 use crate::delivery::QueueWorker;
 use crate::delivery_log::DeliveryLog;
-use crate::events::{AllowedLevel, EventKind, Journal, others};
+use crate::events::{AllowedLevel, EventKind, Journal};
 use crate::limits::{
     BLOCK_CACHE_BYTES, DELIVERIES_END_WITHIN, EVENTS_END_WITHIN, GROUPS_END_WITHIN, SESSIONS_END_WITHIN,
     SHELVES_AWAITED, STOP_WITHIN, TRANSPORT_END_WITHIN, descriptors_wanted,
@@ -53,9 +48,12 @@ use crate::limits::{
 use crate::listener::{Admission, AdmissionLimits, Listeners, MailTls};
 use crate::metrics::Metrics;
 use crate::refusals::Refusals;
+use crate::replicator::NodeReplicator;
 use crate::services::{Services, Settings, SharedServices};
 use crate::shelves::{self, KeptShelf};
-use crate::upkeep::Upkeep;
+use crate::systemd;
+use crate::upkeep::{Upkeep, retire_shelf};
+use crate::view::NodeView;
 
 /// Where a node keeps views of large mailboxes, in its state directory.
 const VIEWS_DIR: &str = "views";
@@ -174,7 +172,7 @@ pub async fn run(file: &Path, name: &str, knows: Level) -> anyhow::Result<Ending
         this,
         format!("node {name} serves, version {version}"),
     );
-    supervisor::tell_ready(name);
+    systemd::tell_ready(name);
 
     let ending = tokio::select! {
         _ = stop_signals.0.recv() => Ok(Ending::Stop),
@@ -188,7 +186,7 @@ pub async fn run(file: &Path, name: &str, knows: Level) -> anyhow::Result<Ending
         Err(reason) => format!("node {name} stops: {reason}"),
     };
     journal.note(EventKind::NodeStops, this, text);
-    supervisor::tell_stopping();
+    systemd::tell_stopping();
     end_in_time();
     stop.send_replace(true);
     background.abort();
@@ -207,13 +205,18 @@ async fn keep_shelves(
     replicator: &NodeReplicator,
     journal: &Journal,
 ) -> anyhow::Result<Arc<[KeptShelf]>> {
+    let directory = Directory::new(Arc::new(replicator.clone()));
+    let retire: shelves::Retire = Arc::new(move |shelf| {
+        let directory = directory.clone();
+        Box::pin(async move { retire_shelf(&directory, shelf).await.map_err(|error| error.to_string()) })
+    });
     let common = shelves::Common {
         node: setup.id(),
         node_name: setup.node.name.to_string(),
         pool: pool.clone(),
         replicator: replicator.clone(),
         journal: journal.clone(),
-        directory: Directory::new(Arc::new(replicator.clone())),
+        retire,
         full_percent: setup.config.limits.shelf_full_percent,
         probation: Duration::from_secs(setup.config.limits.shelf_probation_s.into()),
         copies: setup.copies()?,

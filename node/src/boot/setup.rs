@@ -14,7 +14,7 @@ use nix::unistd::{Uid, User};
 use replication::{GroupPlan, ReplicaPlace};
 use shelf::ShelfConfig;
 
-use super::names::Names;
+use crate::names::Names;
 use crate::shelves::{Copies, ToKeep};
 
 /// See the module.

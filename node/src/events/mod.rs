@@ -9,7 +9,6 @@
 
 mod kind;
 mod level;
-pub(crate) mod others;
 
 use std::collections::VecDeque;
 use std::io;

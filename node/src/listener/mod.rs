@@ -27,10 +27,10 @@ use self::mail::MailPorts;
 use self::service::MailService;
 use self::unix::BoundUnix;
 use crate::admin::AdminApi;
-use crate::boot::NodeView;
 use crate::limits::{ADMIN_CONNECTIONS_MAX, ADMIN_CONNECTIONS_PER_CLIENT_MAX, METRICS_CONNECTIONS_MAX};
 use crate::metrics::Metrics;
 use crate::services::SharedServices;
+use crate::view::NodeView;
 
 pub(crate) use self::accept::{Acceptor, Stream};
 pub(crate) use self::admission::{Admission, AdmissionLimits};

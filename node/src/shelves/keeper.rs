@@ -9,7 +9,7 @@ use std::future::pending;
 use std::sync::{Arc, Mutex, MutexGuard, PoisonError};
 use std::time::{Instant, SystemTime};
 
-use directory::{Directory, Subject};
+use directory::Subject;
 use mail_model::ShelfId;
 use replication::Room;
 use shelf::limits::MENDED_PER_DAY_MAX;
@@ -25,13 +25,12 @@ use super::look::{InUse, Looker, Trouble, no_room};
 use super::scrub::Scrubs;
 use super::space::Space;
 use super::standing::Standing;
-use super::{scrub, story};
+use super::{Retire, scrub, story};
 use crate::clock::now_ms;
 use crate::events::Journal;
 use crate::limits::{
     SHELF_END_WITHIN, SLOW_AFTER, SLOW_CALLS_FOR, SLOW_CALLS_MAX, SPACE_EVERY, SPACE_UNANSWERED_MAX, WATCH_EVERY,
 };
-use crate::upkeep;
 
 /// Between what is wrong with a shelf and why it does not begin anew.
 const KEPT: &str = "; it does not begin anew yet: ";
@@ -91,7 +90,7 @@ pub(super) struct Keeper {
     pub(super) looker: Looker,
     pub(super) standing: Arc<Standing>,
     pub(super) journal: Journal,
-    pub(super) directory: Directory,
+    pub(super) retire: Retire,
     pub(super) health: Health,
     pub(super) case: Arc<Mutex<Case>>,
     pub(super) picture: watch::Sender<Picture>,
@@ -149,7 +148,7 @@ impl Keeper {
             };
             let (event, reason) = match news {
                 News::Done(done) => {
-                    (watching.doing, watching.misread) = (None, 0);
+                    watching.misread = 0;
                     self.take(done)
                 }
                 News::Space(space) => {
@@ -262,16 +261,7 @@ impl Keeper {
                 let looking = tokio::spawn(self.looker.clone().look(self.config.clone(), self.case.clone(), anew));
                 tokio::spawn(async move { Done::Looked(looking.await.unwrap_or_else(|error| Err(error.into()))) })
             }
-            Action::GiveUp => {
-                let (directory, id) = (self.directory.clone(), self.id);
-                tokio::spawn(async move {
-                    Done::GivenUp(
-                        upkeep::retire_shelf(&directory, id)
-                            .await
-                            .map_err(|error| error.to_string()),
-                    )
-                })
-            }
+            Action::GiveUp => give_up(&self.retire, self.id),
         }
     }
 
@@ -415,12 +405,20 @@ impl Keeper {
     }
 }
 
+/// Has the replicas of a shelf retired. A panic counts as a refusal, so the keeper tries again.
+fn give_up(retire: &Retire, shelf: ShelfId) -> JoinHandle<Done> {
+    let retiring = tokio::spawn(retire(shelf));
+    tokio::spawn(async move { Done::GivenUp(retiring.await.unwrap_or_else(|error| Err(error.to_string()))) })
+}
+
 /// The end of what is being done, if anything is. Cancel safe.
 async fn end_of(doing: &mut Option<JoinHandle<Done>>) -> Done {
     let done = match doing {
         Some(doing) => doing.await.ok(),
         None => None,
     };
+    // A handle panics if it is polled after its end.
+    *doing = None;
     match done {
         Some(done) => done,
         // It was cancelled, as everything is when the process ends.
@@ -449,4 +447,18 @@ fn watch_space(config: &ShelfConfig) -> mpsc::Receiver<Option<Space>> {
         tracing::error!(%error, "no thread to look at the room of a shelf");
     }
     receiver
+}
+
+#[cfg(test)]
+mod tests {
+    use super::*;
+
+    #[tokio::test(start_paused = true)]
+    async fn a_panic_while_replicas_are_retired_is_a_refusal() {
+        let retire: Retire = Arc::new(|_| Box::pin(async { panic!("a mistake") }));
+        let mut doing = Some(give_up(&retire, ShelfId([1; 16])));
+        let done = timeout(WATCH_EVERY, end_of(&mut doing)).await;
+        assert!(matches!(done, Ok(Done::GivenUp(Err(why))) if why.contains("a mistake")));
+        assert!(doing.is_none());
+    }
 }

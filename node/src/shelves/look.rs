@@ -23,8 +23,8 @@ use super::Copies;
 use super::case::Case;
 use super::health::Finding;
 use super::space::{Marks, Space};
-use crate::boot::NodeReplicator;
 use crate::limits::SHELF_END_WITHIN;
+use crate::replicator::NodeReplicator;
 
 /// What is wrong with a shelf that is to be made.
 const REPLACED: &str = "what was on it is lost, and a new disk takes its place, as an administrator says";

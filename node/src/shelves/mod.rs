@@ -21,8 +21,7 @@ use std::sync::Arc;
 use std::time::{Duration, Instant, SystemTime};
 
 use cluster_config::admin::{ShelfRow, ShelfState};
-use directory::Directory;
-use futures::future::join_all;
+use futures::future::{BoxFuture, join_all};
 use mail_model::{NodeId, ShelfId};
 use replication::Room;
 use shelf::{ErrorClass, Examination, SharedPool, Shelf, ShelfConfig, ShelfError, ShelfLabel};
@@ -37,9 +36,9 @@ use self::look::Looker;
 use self::scrub::Scrubs;
 use self::space::Marks;
 use self::standing::Standing;
-use crate::boot::NodeReplicator;
 use crate::events::Journal;
 use crate::limits::{MISREADS_SHOWN_FOR, PROBED_WITHIN};
+use crate::replicator::NodeReplicator;
 
 pub(crate) use self::keeper::Picture;
 pub(crate) use self::look::machine_of;
@@ -55,6 +54,9 @@ pub(crate) struct ToKeep {
 /// Small files of which each shelf keeps a copy, by their names.
 pub(crate) type Copies = Arc<[(&'static str, Vec<u8>)]>;
 
+/// Retires all replicas of a shelf in the cluster's directory, or says why that is not possible now.
+pub(crate) type Retire = Arc<dyn Fn(ShelfId) -> BoxFuture<'static, Result<(), String>> + Send + Sync>;
+
 /// What all shelves of a node have in common.
 pub(crate) struct Common {
     pub(crate) node: NodeId,
@@ -62,7 +64,7 @@ pub(crate) struct Common {
     pub(crate) pool: SharedPool,
     pub(crate) replicator: NodeReplicator,
     pub(crate) journal: Journal,
-    pub(crate) directory: Directory,
+    pub(crate) retire: Retire,
     /// How full a shelf may be, in hundredths.
     pub(crate) full_percent: u32,
     /// How long a shelf has to be well after trouble, the first time.
@@ -105,7 +107,7 @@ pub(crate) fn keep(shelves: Vec<ToKeep>, common: &Common) -> Vec<KeptShelf> {
             },
             standing: standing.clone(),
             journal: common.journal.clone(),
-            directory: common.directory.clone(),
+            retire: common.retire.clone(),
             health,
             case: Arc::default(),
             picture,

@@ -14,8 +14,8 @@ use tokio::sync::Notify;
 use tokio::task::spawn_blocking;
 use tokio::time::sleep;
 
-use crate::boot::NodeReplicator;
 use crate::limits::{MEND_WITHIN, SCRUB_BYTES_PER_SECOND, SCRUB_EVERY, SCRUB_LOOK_EVERY, SCRUB_RESUMED_AFTER};
+use crate::replicator::NodeReplicator;
 
 /// What the scrubs of a shelf have in common, over all its openings.
 #[derive(Default)]

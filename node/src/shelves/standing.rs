@@ -7,7 +7,7 @@ use mail_model::ShelfId;
 use replication::Room;
 
 use super::health::State;
-use crate::boot::NodeReplicator;
+use crate::replicator::NodeReplicator;
 
 /// See the module. Shared by the keepers of all shelves.
 pub(super) struct Standing {

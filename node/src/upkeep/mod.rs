@@ -25,10 +25,11 @@ use tokio::time::{sleep, timeout};
 
 use self::levels::Levels;
 pub(crate) use self::retire::{retire_all_but, retire_shelf};
-use crate::boot::{Names, NodeReplicator};
 use crate::clock::now_ms;
 use crate::events::{AllowedLevel, EventKind, Journal};
 use crate::limits::{PLACEMENT_EVERY, PLACEMENT_PAUSE};
+use crate::names::Names;
+use crate::replicator::NodeReplicator;
 use crate::shelves::KeptShelf;
 
 /// See the module.

@@ -38,6 +38,13 @@ const KEPT: &[(&str, &[&str])] = &[
 /// Rooms of a crate, each with what its sources do not name outside of tests. In the node, protocols hand mail to deliveries, and
 /// these to the mail store; `replication/src/lib.rs` draws the rooms of that crate.
 const ROOMS: &[(&str, &[&str])] = &[
+    ("node/src/", &["crate::boot"]),
+    (
+        "node/src/events/",
+        &["crate::admin", "crate::shelves", "crate::upkeep", "crate::view"],
+    ),
+    ("node/src/shelves/", &["crate::admin", "crate::upkeep", "crate::view"]),
+    ("node/src/upkeep/", &["crate::admin", "crate::view"]),
     ("node/src/session/smtp/", &["mailstore"]),
     (
         "node/src/delivery/",
@@ -428,7 +435,7 @@ fn bounds_of(text: &str) -> (BTreeSet<&str>, BTreeSet<&str>) {
 
 #[test]
 fn every_bound_is_shown_to_the_administrator() {
-    let all = node::limits::every_limit();
+    let all = node::every_limit();
     let mut findings = Vec::new();
     let mut files = 0;
     for (path, text) in sources() {

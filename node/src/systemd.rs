@@ -1,5 +1,4 @@
-//! What the program is told that started the node, if it wants to know (`sd_notify(3)`): when the node serves, that it is
-//! alive, and that it stops.
+//! Tells the service manager that the node serves, that it is alive, and that it stops (`sd_notify(3)`).
 //!
 //! Invariants
 //! - Nothing depends on it: without a `NOTIFY_SOCKET` nothing is said, and what cannot be said is one warning.
@@ -12,7 +11,7 @@ use tokio::time::{MissedTickBehavior, interval};
 
 use crate::limits::SIGNS_OF_LIFE_PER_WATCHDOG;
 
-/// Whether somebody started the node who wants to know, as systemd does. It starts it again when it ends with a failure.
+/// Whether a service manager has started the node. It starts the node again after a failure.
 pub(crate) fn is_there() -> bool {
     std::env::var_os("NOTIFY_SOCKET").is_some()
 }

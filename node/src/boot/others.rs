@@ -9,9 +9,9 @@ use directory::Subject;
 use mail_model::NodeId;
 use tokio::time::sleep;
 
-use super::{EventKind, Journal};
-use crate::boot::NodeView;
+use crate::events::{EventKind, Journal};
 use crate::limits::{EVENTS_SETTLE, OTHERS_EVERY};
+use crate::view::NodeView;
 
 /// How things are outside the shelves of this node.
 #[derive(Clone, Debug, Default, PartialEq, Eq)]

@@ -10,10 +10,10 @@ use replication::{ClockStatus, ReplicaStatus};
 use shelf::SharedPool;
 use tokio::sync::{Notify, watch};
 
-use super::groups::NodeReplicator;
-use super::names::Names;
 use crate::events::{AllowedLevel, Journal};
-use crate::limits::every_limit;
+use crate::every_limit;
+use crate::names::Names;
+use crate::replicator::NodeReplicator;
 use crate::shelves::KeptShelf;
 
 /// See the module.
