@@ -7,7 +7,7 @@
 
 use std::collections::{BTreeMap, BTreeSet};
 
-use cluster_config::admin::{MemberRow, NodeReport, ReplicaRow, ShelfRow, ShelfState};
+use cluster_config::admin::{MemberRow, NodeReport, ReplicaRow, ShelfRow, ShelfState, WorkerRow, WorkerState};
 use mail_model::{Votes, is_majority};
 use serde::Serialize;
 
@@ -80,6 +80,8 @@ pub struct NodeStatus {
     pub replicas: usize,
     /// Groups that it leads.
     pub leads: usize,
+    /// Its background workers.
+    pub workers: Vec<WorkerRow>,
 }
 
 /// One group.
@@ -186,7 +188,7 @@ impl NodeStatus {
                     NodeState::Isolated
                 },
                 reason: if unheard_by.is_empty() {
-                    report.clock
+                    report.clock.or_else(|| failing(&report.workers))
                 } else {
                     Some(unheard(unheard_by))
                 },
@@ -197,6 +199,7 @@ impl NodeStatus {
                 replicas: report.replicas.len(),
                 leads: report.replicas.iter().filter(|row| row.leads).count(),
                 shelves: report.shelves,
+                workers: report.workers,
             },
             Err(reason) => Self {
                 name,
@@ -209,6 +212,7 @@ impl NodeStatus {
                 shelves: Vec::new(),
                 replicas: 0,
                 leads: 0,
+                workers: Vec::new(),
             },
         }
     }
@@ -263,6 +267,16 @@ fn isolated(reports: &[&NodeReport]) -> BTreeMap<String, Vec<String>> {
         (deaf.len() * 2 > others).then(|| (node.node.clone(), deaf))
     };
     reports.iter().filter_map(|node| of(node)).collect()
+}
+
+/// Names the workers that have panicked lately, if there are any.
+fn failing(workers: &[WorkerRow]) -> Option<String> {
+    let failing = workers.iter().filter(|worker| worker.state == WorkerState::Failing);
+    let told = failing.map(|worker| {
+        let why = worker.last_panic.as_deref().unwrap_or_default();
+        format!("worker {} is failing: {why}", worker.name)
+    });
+    told.reduce(|all, next| format!("{all}; {next}"))
 }
 
 fn unheard(by: &[String]) -> String {
@@ -374,6 +388,7 @@ mod tests {
             dead_nodes: Vec::new(),
             last_group: None,
             clock: None,
+            workers: Vec::new(),
             knows: None,
             allowed: None,
         }
@@ -492,6 +507,27 @@ mod tests {
         assert!(!nobody.is_led());
         assert_eq!(nobody.groups[0].replicas.len(), 3);
         assert_eq!(nobody.survives_now, "nothing; without a majority already: group 0");
+    }
+
+    #[test]
+    fn a_failing_worker_is_told_and_is_not_in_order() {
+        let with = |state| {
+            let mut third = report("n3", 3, false, 4, 9);
+            third.workers.push(WorkerRow {
+                name: "queue".to_owned(),
+                state,
+                panics: 1,
+                last_panic: Some("no row".to_owned()),
+            });
+            status(Ok(third))
+        };
+        assert!(with(WorkerState::Running).is_in_order());
+        let failing = with(WorkerState::Failing);
+        assert!(!failing.is_in_order());
+        assert_eq!(
+            failing.nodes[2].reason.as_deref(),
+            Some("worker queue is failing: no row")
+        );
     }
 
     #[test]

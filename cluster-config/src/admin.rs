@@ -46,6 +46,7 @@ mod check;
 mod policy;
 mod removed;
 mod upgrade;
+mod workers;
 
 pub use addresses::{AddAddress, RemoveAddress};
 pub use check::{CheckAccount, CheckGroup, CheckRow, CompareGroup, CopiesRow, GroupCheckRow, GroupLeft, RecoverGroup};
@@ -54,6 +55,7 @@ pub use removed::{EraseAccount, ListRemoved, RemoveAccount, RemovedRow, RestoreA
 pub use upgrade::{
     AnnouncedRow, GetUpgrade, GroupLevelRow, LevelRow, NextLevelRow, RaiseLevel, RestartNode, UpgradeReport,
 };
+pub use workers::{WorkerRow, WorkerState};
 
 /// A password on its way. Shown as `Password(..)`.
 #[derive(Clone, PartialEq, Eq, Serialize, Deserialize)]
@@ -136,6 +138,9 @@ pub struct NodeReport {
     /// The level that the cluster may use, if the node has heard of it since its start.
     #[serde(default, skip_serializing_if = "Option::is_none")]
     pub allowed: Option<LevelRow>,
+    /// Its background workers; absent from an older node.
+    #[serde(default)]
+    pub workers: Vec<WorkerRow>,
 }
 
 /// What a node runs with.

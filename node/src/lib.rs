@@ -29,5 +29,6 @@ mod systemd;
 mod testing;
 mod upkeep;
 mod view;
+mod worker;
 
 pub use every_limit::every_limit;

@@ -57,6 +57,11 @@ pub const GAUGES_EVERY: Duration = Duration::from_secs(5);
 /// How often the service manager is told that the node is alive, in the time after which it would believe that it is not.
 pub const SIGNS_OF_LIFE_PER_WATCHDOG: u32 = 4;
 
+/// Pause before a background worker starts again after a panic.
+pub const WORKER_PAUSE: Duration = Duration::from_secs(5);
+/// A background worker counts as failing for so long after a panic.
+pub const WORKER_FAILING_FOR: Duration = Duration::from_secs(300);
+
 /// Block cache of all shelves of the process, in bytes.
 pub const BLOCK_CACHE_BYTES: usize = 128 << 20;
 /// Block cache while new shelves are made, in bytes: they hold next to nothing.
@@ -178,6 +183,8 @@ const _: () = assert!(PROXY_HEADER_BYTES_MAX > 16 + 216 && PROXY_HEADER_BYTES_MA
 const _: () = assert!(PROXY_HEADER_WITHIN.as_secs() <= SESSIONS_END_WITHIN.as_secs());
 const _: () =
     assert!(STALLED_AFTER.as_secs() < PROBED_WITHIN.as_secs() && PROBED_WITHIN.as_secs() < ADMIN_CALL_WITHIN.as_secs());
+// A worker that panics at each start never looks well in between.
+const _: () = assert!(WORKER_PAUSE.as_secs() < WORKER_FAILING_FOR.as_secs());
 // The last question may begin just before.
 const _: () = assert!(
     COMPARED_WITHIN.as_millis() as u64 + replication::limits::DIGEST_MS + replication::limits::ATTEMPT_MS
@@ -211,5 +218,5 @@ mail_model::limits_table!("node":
     COMPARED_FIRST_AFTER, COMPARED_AGAIN_AFTER, COMPARED_WITHIN,
     EVENTS_WAITING_MAX, EVENTS_RETRY_EVERY, EVENTS_SAVED_WITHIN, EVENTS_SETTLE, OTHERS_EVERY, PEERS_EVERY,
     PEERS_WITHIN, SHELVES_SAY_WITHIN, FOUND_EVERY, SESSIONS_END_WITHIN, DELIVERIES_END_WITHIN, EVENTS_END_WITHIN, GROUPS_END_WITHIN, TRANSPORT_END_WITHIN,
-    SHELF_END_WITHIN, RUNTIME_END_WITHIN, STOP_WITHIN,
+    SHELF_END_WITHIN, RUNTIME_END_WITHIN, STOP_WITHIN, WORKER_PAUSE, WORKER_FAILING_FOR,
 );

@@ -22,6 +22,7 @@ use crate::http;
 use crate::limits::GAUGES_EVERY;
 use crate::listener::{Acceptor, Admission, Stream};
 use crate::view::NodeView;
+use crate::worker::Worker;
 
 /// The text format that Prometheus reads.
 const FORMAT: &str = "text/plain; version=0.0.4; charset=utf-8";
@@ -35,6 +36,18 @@ pub(crate) struct Metrics {
 struct Shown {
     handle: PrometheusHandle,
     view: Arc<NodeView>,
+}
+
+impl Worker for Shown {
+    const NAME: &'static str = "gauges";
+
+    async fn work(&self) {
+        loop {
+            show(&self.view);
+            self.handle.run_upkeep();
+            tokio::time::sleep(GAUGES_EVERY).await;
+        }
+    }
 }
 
 impl Metrics {
@@ -148,16 +161,10 @@ impl Metrics {
         Ok(Self { handle })
     }
 
-    /// Keeps levels up to date, until the process ends.
-    pub(crate) fn keep_up(&self, view: Arc<NodeView>) {
+    /// The worker that keeps the gauges up to date.
+    pub(crate) fn gauges(&self, view: Arc<NodeView>) -> impl Worker + use<> {
         let handle = self.handle.clone();
-        tokio::spawn(async move {
-            loop {
-                show(&view);
-                handle.run_upkeep();
-                tokio::time::sleep(GAUGES_EVERY).await;
-            }
-        });
+        Shown { handle, view }
     }
 
     /// Answers on one port until the node stops.

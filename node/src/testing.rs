@@ -20,6 +20,7 @@ use crate::auth::{Access, Authenticator};
 use crate::delivery_log::DeliveryLog;
 use crate::refusals::Refusals;
 use crate::services::{Services, Settings, SharedServices};
+use crate::worker::Worker;
 
 /// Mail groups of the test node.
 pub(crate) const MAIL_GROUPS: u32 = 2;
@@ -150,7 +151,7 @@ pub(crate) async fn node_with_accounts(accounts: usize) -> TestNode {
     let (stop, stopping) = watch::channel(false);
     let delivery_log = DeliveryLog::open(dir.path(), 30).expect("opens");
     let access = Access::new(directory.clone());
-    let following = tokio::spawn(access.clone().run());
+    let following = spawn(access.clone());
     let services = Services {
         store,
         directory,
@@ -168,4 +169,9 @@ pub(crate) async fn node_with_accounts(accounts: usize) -> TestNode {
         _following: AbortOnDrop(following),
         _dir: dir,
     }
+}
+
+/// Runs a worker without a supervisor.
+pub(crate) fn spawn(worker: impl Worker) -> tokio::task::JoinHandle<()> {
+    tokio::spawn(async move { worker.work().await })
 }

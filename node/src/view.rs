@@ -15,6 +15,7 @@ use crate::every_limit;
 use crate::names::Names;
 use crate::replicator::NodeReplicator;
 use crate::shelves::KeptShelf;
+use crate::worker::Supervisor;
 
 /// See the module.
 pub(crate) struct NodeView {
@@ -33,6 +34,7 @@ pub(crate) struct NodeView {
     pub(crate) certificates: Vec<(&'static str, SystemTime)>,
     pub(crate) replicator: NodeReplicator,
     pub(crate) journal: Journal,
+    pub(crate) workers: Supervisor,
     /// The highest level that this program knows.
     pub(crate) knows: Level,
     /// The level that the cluster may use.
@@ -62,6 +64,7 @@ impl NodeView {
             dead_nodes: dead.into_iter().map(|node| self.names.node(node)).collect(),
             last_group: self.plan.groups.iter().map(|group| group.id.0).max(),
             clock: self.clock_ailment(),
+            workers: self.workers.rows(),
             knows: Some(self.knows.0),
             allowed: self.allowed.heard().map(Into::into),
         }

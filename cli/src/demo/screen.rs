@@ -256,6 +256,7 @@ mod tests {
             dead_nodes: Vec::new(),
             last_group: None,
             clock: None,
+            workers: Vec::new(),
             knows: None,
             allowed: None,
         };

@@ -462,6 +462,7 @@ fn node_report() -> NodeReport {
         dead_nodes: vec![],
         last_group: None,
         clock: None,
+        workers: Vec::new(),
         knows: Some(2),
         allowed: None,
     }

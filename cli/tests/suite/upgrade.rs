@@ -110,6 +110,7 @@ impl Played {
             dead_nodes: Vec::new(),
             last_group: Some(0),
             clock: None,
+            workers: Vec::new(),
             knows: Some(self.knows[number]),
             allowed: None,
         }

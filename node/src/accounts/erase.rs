@@ -15,6 +15,7 @@ use mailstore::limits::{SWEEP_EVERY, SWEEPS_PER_TURN};
 use mailstore::{Mailstore, StoreError};
 
 use crate::clock::now_ms;
+use crate::worker::Worker;
 
 /// Why an account waits for the next turn.
 #[derive(Debug, thiserror::Error)]
@@ -34,6 +35,22 @@ pub(crate) struct Eraser {
     kept_ms: u64,
 }
 
+impl Worker for Eraser {
+    const NAME: &'static str = "eraser";
+
+    /// Runs for ever. Cancel safe: every step may be repeated.
+    async fn work(&self) {
+        let mut turns = tokio::time::interval(SWEEP_EVERY);
+        turns.set_missed_tick_behavior(tokio::time::MissedTickBehavior::Delay);
+        loop {
+            turns.tick().await;
+            if let Err(error) = self.turn(now_ms()).await {
+                tracing::debug!(%error, "removed accounts are looked at later");
+            }
+        }
+    }
+}
+
 impl Eraser {
     /// For the groups that this node leads at each time; the mail of a removed account is kept for `kept`.
     pub(crate) fn new(store: Mailstore, directory: Directory, kept: Duration) -> Self {
@@ -42,18 +59,6 @@ impl Eraser {
             store,
             directory,
             kept_ms,
-        }
-    }
-
-    /// Runs for ever. Cancel safe: every step may be repeated.
-    pub(crate) async fn run(self) {
-        let mut turns = tokio::time::interval(SWEEP_EVERY);
-        turns.set_missed_tick_behavior(tokio::time::MissedTickBehavior::Delay);
-        loop {
-            turns.tick().await;
-            if let Err(error) = self.turn(now_ms()).await {
-                tracing::debug!(%error, "removed accounts are looked at later");
-            }
         }
     }
 

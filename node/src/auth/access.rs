@@ -23,6 +23,7 @@ use tokio_util::sync::CancellationToken;
 
 use super::authenticator::LoggedIn;
 use super::limits::{ACCESS_CHECKS_MAX, ACCESS_RETRY};
+use crate::worker::Worker;
 
 /// The passes of a node. Cheap to clone.
 #[derive(Clone)]
@@ -60,6 +61,20 @@ pub struct Pass {
     end: CancellationToken,
 }
 
+impl Worker for Access {
+    const NAME: &'static str = "access";
+
+    /// Ends passes until the node stops.
+    async fn work(&self) {
+        let mut feed = self.shared.directory.follow_access();
+        // After a panic, news may have been missed.
+        self.shared.registry().doubt(AccessNews::Anything);
+        while self.wait(&mut feed).await {
+            self.settle().await;
+        }
+    }
+}
+
 impl Access {
     /// No pass is given yet. [`Access::run`] has to run for any to end.
     #[must_use]
@@ -93,14 +108,6 @@ impl Access {
             account: user.account,
             number,
             end,
-        }
-    }
-
-    /// Ends passes until the node stops.
-    pub async fn run(self) {
-        let mut feed = self.shared.directory.follow_access();
-        while self.wait(&mut feed).await {
-            self.settle().await;
         }
     }
 
@@ -234,7 +241,7 @@ mod tests {
 
     fn follow(cluster: &Cluster) -> Following {
         let access = Access::new(cluster.directory.clone());
-        let task = tokio::spawn(access.clone().run());
+        let task = crate::testing::spawn(access.clone());
         Following { access, task }
     }
 

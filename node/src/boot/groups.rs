@@ -18,6 +18,7 @@ use super::setup::{Setup, node_socket};
 use crate::clock::now_ms;
 use crate::limits::{FOUND_EVERY, PEERS_EVERY, PEERS_WITHIN};
 use crate::replicator::NodeReplicator;
+use crate::worker::{Supervisor, Worker};
 
 /// The version of a cluster that this program founds (DESIGN D21).
 const CLUSTER_VERSION: u32 = 1;
@@ -43,6 +44,7 @@ pub(crate) fn replicator(setup: &Setup) -> NodeReplicator {
 pub(crate) async fn connect(
     setup: &Arc<Setup>,
     replicator: &NodeReplicator,
+    workers: &Supervisor,
 ) -> anyhow::Result<Option<Arc<QuicTransport>>> {
     let Some(at) = setup.node.listeners.get(&Listener::Quic) else {
         return Ok(None);
@@ -62,14 +64,23 @@ pub(crate) async fn connect(
     };
     let transport = Arc::new(QuicTransport::bind(config, Arc::new(replicator.clone()))?);
     replicator.connect(transport.clone());
-    let setup = setup.clone();
-    tokio::spawn(async move {
+    workers.start(PeerAddresses(setup.clone(), peers));
+    Ok(Some(transport))
+}
+
+/// Follows the other nodes to new addresses.
+struct PeerAddresses(Arc<Setup>, PeerTable);
+
+impl Worker for PeerAddresses {
+    const NAME: &'static str = "peer-addresses";
+
+    async fn work(&self) {
+        let Self(setup, peers) = self;
         loop {
             sleep(PEERS_EVERY).await;
-            find_peers(&setup, &peers).await;
+            find_peers(setup, peers).await;
         }
-    });
-    Ok(Some(transport))
+    }
 }
 
 /// Looks up the addresses of the other nodes. What cannot be found stays as it was.
@@ -108,30 +119,37 @@ fn reset_key(setup: &Setup) -> anyhow::Result<[u8; 32]> {
 }
 
 /// Lets the groups look after themselves, and founds the directory.
-pub(crate) fn tend(setup: &Arc<Setup>, replicator: &NodeReplicator, directory: &Directory) {
+pub(crate) fn tend(setup: &Arc<Setup>, replicator: &NodeReplicator, directory: &Directory, workers: &Supervisor) {
     replicator.watch_peers();
     replicator.tend_logs(LOG_KEEP_BYTES);
-    tokio::spawn(found_directory(setup.clone(), directory.clone()));
+    workers.start(Founder(setup.clone(), directory.clone()));
 }
 
-/// Has the directory say what the cluster consists of. Every node does, since to repeat it changes nothing and the one
-/// that founded the system group may be gone.
-async fn found_directory(setup: Arc<Setup>, directory: Directory) {
-    loop {
-        let outcome = match directory.topology(Read::Local).await {
-            Ok(Some(_)) => return,
-            Ok(None) => directory
-                .change(founding(&setup))
-                .await
-                .map(drop)
-                .map_err(|error| anyhow!(error)),
-            Err(error) => Err(error.into()),
-        };
-        match outcome {
-            Ok(()) => return tracing::info!("the directory is founded"),
-            Err(error) => tracing::debug!(%error, "the directory is not founded yet"),
+/// Enters nodes, shelves and groups into a new directory. Every node does this: a repetition changes nothing, and the node that
+/// founded the system group may be gone.
+struct Founder(Arc<Setup>, Directory);
+
+impl Worker for Founder {
+    const NAME: &'static str = "founder";
+
+    async fn work(&self) {
+        let Self(setup, directory) = self;
+        loop {
+            let outcome = match directory.topology(Read::Local).await {
+                Ok(Some(_)) => return,
+                Ok(None) => directory
+                    .change(founding(setup))
+                    .await
+                    .map(drop)
+                    .map_err(|error| anyhow!(error)),
+                Err(error) => Err(error.into()),
+            };
+            match outcome {
+                Ok(()) => return tracing::info!("the directory is founded"),
+                Err(error) => tracing::debug!(%error, "the directory is not founded yet"),
+            }
+            sleep(FOUND_EVERY).await;
         }
-        sleep(FOUND_EVERY).await;
     }
 }
 

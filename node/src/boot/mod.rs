@@ -13,32 +13,32 @@ mod make_shelves;
 mod others;
 mod setup;
 mod state_dir;
+mod workers;
 
 use std::path::Path;
 use std::sync::Arc;
 use std::time::{Duration, Instant, SystemTime};
 
 use anyhow::{Context, bail};
-use cluster_config::{CertificateError, FoundingPlan, certificate_end, check_service_certificate, tls};
+use cluster_config::{CertificateError, certificate_end, check_service_certificate, tls};
 use directory::{Directory, Subject};
 use mail_model::Level;
 use mailstore::Mailstore;
-use mailstore::front::{DeliveryCloser, Sweeper};
+use mailstore::front::DeliveryCloser;
 use nix::sys::resource::{Resource, getrlimit, setrlimit};
 use replication::GroupClient;
 use replication::quic::QuicTransport;
 use shelf::SharedPool;
 use tokio::signal::unix::{SignalKind, signal};
 use tokio::sync::{Notify, watch};
+use tokio::task::AbortHandle;
 use tokio::time::timeout;
 use tokio_util::task::TaskTracker;
 
 use self::setup::Setup;
 use self::state_dir::StateDir;
-use crate::accounts::Eraser;
 use crate::admin::AdminApi;
 use crate::auth::{Access, Authenticator};
-use crate::delivery::QueueWorker;
 use crate::delivery_log::DeliveryLog;
 use crate::events::{AllowedLevel, EventKind, Journal};
 use crate::limits::{
@@ -52,8 +52,9 @@ use crate::replicator::NodeReplicator;
 use crate::services::{Services, Settings, SharedServices};
 use crate::shelves::{self, KeptShelf};
 use crate::systemd;
-use crate::upkeep::{Upkeep, retire_shelf};
+use crate::upkeep::retire_shelf;
 use crate::view::NodeView;
+use crate::worker::Supervisor;
 
 /// Where a node keeps views of large mailboxes, in its state directory.
 const VIEWS_DIR: &str = "views";
@@ -105,6 +106,7 @@ pub async fn run(file: &Path, name: &str, knows: Level) -> anyhow::Result<Ending
     let mut stop_signals = (signal(SignalKind::terminate())?, signal(SignalKind::interrupt())?);
     let metrics = Metrics::install()?;
     let journal = Journal::open(&setup.node.state_dir, setup.id());
+    let supervisor = Supervisor::new(setup.id(), journal.clone());
     let listeners = Listeners::bind(&setup.node)?;
     look_at_certificate(&setup)?;
     let mail_tls = MailTls::new(tls::service_config(&setup.config.service_certificate(&setup.node))?);
@@ -114,28 +116,12 @@ pub async fn run(file: &Path, name: &str, knows: Level) -> anyhow::Result<Ending
     let pool = SharedPool::new(setup.node.shelves.len(), BLOCK_CACHE_BYTES)?;
     let replicator = groups::replicator(&setup);
     // Before its replicas run, a node asks the others what they saw from them.
-    let transport = groups::connect(&setup, &replicator).await?;
+    let transport = groups::connect(&setup, &replicator, &supervisor).await?;
     let shelves = keep_shelves(&setup, &pool, &replicator, &journal).await?;
 
     let (stop, stopping) = watch::channel(false);
     let services = services(&setup, &replicator, stopping.clone())?;
-    groups::tend(&setup, &replicator, &services.directory);
-    let background = background(&services, setup.config.limits.removed_mail_kept());
-    let telling = tokio::spawn(journal.clone().run(services.directory.clone()));
-    let allowed = AllowedLevel::default();
-    let placement = Upkeep {
-        node: setup.id(),
-        knows,
-        names: setup.names.clone(),
-        spots: FoundingPlan::spots(&setup.plan.nodes),
-        directory: services.directory.clone(),
-        replicator: replicator.clone(),
-        shelves: shelves.clone(),
-        journal: journal.clone(),
-        allowed: allowed.clone(),
-        replace_after: Duration::from_secs(setup.config.limits.replace_after_s.into()),
-    };
-    let placing = tokio::spawn(placement.run());
+    groups::tend(&setup, &replicator, &services.directory, &supervisor);
     let restart = Arc::new(Notify::new());
     let view = Arc::new(NodeView {
         plan: setup.plan.clone(),
@@ -150,10 +136,12 @@ pub async fn run(file: &Path, name: &str, knows: Level) -> anyhow::Result<Ending
         replicator: replicator.clone(),
         journal: journal.clone(),
         knows,
-        allowed,
+        allowed: AllowedLevel::default(),
+        workers: supervisor,
         restart: restart.clone(),
         stopping,
     });
+    let background = workers::start(&services, &view, &metrics);
     let admin = AdminApi::new(services.clone(), view.clone());
     let sessions = TaskTracker::new();
     let admission = Admission::new(AdmissionLimits::of(&setup.config.limits));
@@ -161,10 +149,9 @@ pub async fn run(file: &Path, name: &str, knows: Level) -> anyhow::Result<Ending
         &services,
         (mail_tls, admission),
         (admin, admin_tls),
-        (metrics, view.clone()),
+        (metrics, view),
         &sessions,
     )?;
-    let watching = tokio::spawn(others::watch(journal.clone(), view));
     let version = env!("CARGO_PKG_VERSION");
     let this = Subject::Node(setup.id());
     journal.note(
@@ -189,11 +176,8 @@ pub async fn run(file: &Path, name: &str, knows: Level) -> anyhow::Result<Ending
     systemd::tell_stopping();
     end_in_time();
     stop.send_replace(true);
-    background.abort();
-    placing.abort();
-    watching.abort();
+    background.iter().for_each(AbortHandle::abort);
     shut_down(&sessions, &services, &journal, &replicator, transport, &shelves).await;
-    telling.abort();
     tracing::info!("node has stopped");
     ending.map_err(anyhow::Error::msg)
 }
@@ -327,19 +311,6 @@ fn services(
         settings,
         stopping,
     }))
-}
-
-/// Work that no session waits for.
-fn background(services: &SharedServices, removed_mail_kept: Duration) -> tokio::task::JoinHandle<()> {
-    let store = &services.store;
-    let sweeper = Sweeper::new(store.clone());
-    let eraser = Eraser::new(store.clone(), services.directory.clone(), removed_mail_kept);
-    let closer = DeliveryCloser::new(store.clone());
-    let worker = QueueWorker::new(services);
-    let access = services.access.clone();
-    tokio::spawn(async move {
-        tokio::join!(sweeper.run(), eraser.run(), closer.run(), worker.run(), access.run());
-    })
 }
 
 /// From now on the process has this long; what hangs is left behind.

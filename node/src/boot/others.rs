@@ -1,6 +1,6 @@
 //! Tells the journal which other nodes fall silent, and how the clock of this one is.
 //!
-//! Invariant: what does not last is not told. Who answers late once is no event; hand-over does not wait for this.
+//! Invariant: only a state that lasts makes an event, so one late answer makes none. Changes of leaders do not wait for this.
 
 use std::collections::BTreeSet;
 use std::sync::Arc;
@@ -9,9 +9,10 @@ use directory::Subject;
 use mail_model::NodeId;
 use tokio::time::sleep;
 
-use crate::events::{EventKind, Journal};
+use crate::events::EventKind;
 use crate::limits::{EVENTS_SETTLE, OTHERS_EVERY};
 use crate::view::NodeView;
+use crate::worker::Worker;
 
 /// How things are outside the shelves of this node.
 #[derive(Clone, Debug, Default, PartialEq, Eq)]
@@ -52,37 +53,44 @@ impl Told {
     }
 }
 
-/// Goes on until it is aborted.
-pub(crate) async fn watch(journal: Journal, view: Arc<NodeView>) {
-    // Nodes that are started together do not hear each other at first.
-    sleep(EVENTS_SETTLE).await;
-    let mut told = Told::default();
-    loop {
-        let now = Picture {
-            silent: view.replicator.health().dead,
-            clock: view.clock_ailment(),
-        };
-        let (nodes, clock) = told.look(now);
-        for (node, is_silent) in nodes {
-            let (name, own) = (view.names.node(node), &view.node);
-            let (kind, text) = if is_silent {
-                (EventKind::NodeSilent, format!("node {name} does not answer {own}"))
-            } else {
-                (EventKind::NodeBack, format!("node {name} answers {own} again"))
+/// See the module.
+pub(super) struct Others(pub(super) Arc<NodeView>);
+
+impl Worker for Others {
+    const NAME: &'static str = "node-events";
+
+    async fn work(&self) {
+        let (view, journal) = (&self.0, &self.0.journal);
+        // Nodes that are started together do not hear each other at first.
+        sleep(EVENTS_SETTLE).await;
+        let mut told = Told::default();
+        loop {
+            let now = Picture {
+                silent: view.replicator.health().dead,
+                clock: view.clock_ailment(),
             };
-            journal.note(kind, Subject::Node(node), text);
-        }
-        if let Some(clock) = clock {
-            let (name, subject) = (&view.node, Subject::Node(view.id));
-            match clock {
-                Some(ailment) => journal.note(EventKind::ClockOff, subject, format!("node {name}: {ailment}")),
-                None => {
-                    let text = format!("the clock of node {name} is right again");
-                    journal.note(EventKind::ClockRight, subject, text);
+            let (nodes, clock) = told.look(now);
+            for (node, is_silent) in nodes {
+                let (name, own) = (view.names.node(node), &view.node);
+                let (kind, text) = if is_silent {
+                    (EventKind::NodeSilent, format!("node {name} does not answer {own}"))
+                } else {
+                    (EventKind::NodeBack, format!("node {name} answers {own} again"))
+                };
+                journal.note(kind, Subject::Node(node), text);
+            }
+            if let Some(clock) = clock {
+                let (name, subject) = (&view.node, Subject::Node(view.id));
+                match clock {
+                    Some(ailment) => journal.note(EventKind::ClockOff, subject, format!("node {name}: {ailment}")),
+                    None => {
+                        let text = format!("the clock of node {name} is right again");
+                        journal.note(EventKind::ClockRight, subject, text);
+                    }
                 }
             }
+            sleep(OTHERS_EVERY).await;
         }
-        sleep(OTHERS_EVERY).await;
     }
 }
 

@@ -15,6 +15,8 @@ pub(crate) enum EventKind {
     ClockOff,
     /// It is right again.
     ClockRight,
+    /// A background worker has panicked.
+    WorkerFailed,
     /// A shelf ended its work.
     ShelfFailed,
     /// Calls into it have not returned.
@@ -66,6 +68,7 @@ impl EventKind {
         Self::NodeBack,
         Self::ClockOff,
         Self::ClockRight,
+        Self::WorkerFailed,
         Self::ShelfFailed,
         Self::ShelfStalled,
         Self::ShelfLinkDown,
@@ -97,6 +100,7 @@ impl EventKind {
             Self::NodeBack => "node-back",
             Self::ClockOff => "clock-off",
             Self::ClockRight => "clock-right",
+            Self::WorkerFailed => "worker-failed",
             Self::ShelfFailed => "shelf-failed",
             Self::ShelfStalled => "shelf-stalled",
             Self::ShelfLinkDown => "shelf-link-down",
@@ -126,6 +130,7 @@ impl EventKind {
             self,
             Self::NodeSilent
                 | Self::ClockOff
+                | Self::WorkerFailed
                 | Self::ShelfFailed
                 | Self::ShelfStalled
                 | Self::ShelfLinkDown

@@ -94,7 +94,6 @@ impl Listeners {
         });
         let metrics = Arc::new(metrics);
         let metrics_admission = Admission::new(AdmissionLimits::total(METRICS_CONNECTIONS_MAX));
-        metrics.keep_up(view.clone());
         for bound in self.bound {
             let listener = bound.listener;
             let acceptor = Acceptor::tcp(listener.name(), bound.listen()?, stopping.clone());

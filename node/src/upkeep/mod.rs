@@ -31,6 +31,7 @@ use crate::limits::{PLACEMENT_EVERY, PLACEMENT_PAUSE};
 use crate::names::Names;
 use crate::replicator::NodeReplicator;
 use crate::shelves::KeptShelf;
+use crate::worker::Worker;
 
 /// See the module.
 pub(crate) struct Upkeep {
@@ -60,15 +61,19 @@ struct Known {
     levels: Arc<Levels>,
 }
 
-impl Upkeep {
+impl Worker for Upkeep {
+    const NAME: &'static str = "upkeep";
+
     /// Goes on until it is aborted.
-    pub(crate) async fn run(self) {
+    async fn work(&self) {
         let (tell, known) = watch::channel(Known::default());
         let shelves = self.shelves.iter().map(|shelf| self.tend_shelf(shelf, known.clone()));
         // A disk that hangs holds up its own shelf alone, and nothing waits for members that take long to compare.
         tokio::join!(self.look(tell), join_all(shelves), self.tend_groups(known.clone()));
     }
+}
 
+impl Upkeep {
     /// Reads the directory whenever it changes, and wakes shelves and groups at least every second. Plans successors while this
     /// node leads the system group.
     async fn look(&self, tell: watch::Sender<Known>) {

@@ -258,6 +258,7 @@ mod tests {
             dead_nodes: Vec::new(),
             last_group: None,
             clock: None,
+            workers: Vec::new(),
             knows: Some(2),
             allowed: None,
         };

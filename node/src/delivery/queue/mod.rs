@@ -22,6 +22,7 @@ use super::limits::{QUEUE_COUNT_TURNS, QUEUE_EVERY, QUEUE_PAGES_PER_TURN, QUEUES
 use crate::clock::now_ms;
 use crate::delivery_log::{DeliveryLog, DeliveryRecord, Outcome};
 use crate::services::{Services, Settings};
+use crate::worker::Worker;
 use attempt::Attempts;
 
 /// What the delivery log calls the way of a message that comes from the queue.
@@ -56,6 +57,23 @@ pub(crate) struct QueueWorker {
     settings: Settings,
 }
 
+impl Worker for QueueWorker {
+    const NAME: &'static str = "queue";
+
+    /// Runs for ever. Cancel safe: every step may be repeated.
+    async fn work(&self) {
+        let mut turns = tokio::time::interval(QUEUE_EVERY);
+        turns.set_missed_tick_behavior(tokio::time::MissedTickBehavior::Delay);
+        for turn in 0_u32.. {
+            turns.tick().await;
+            self.turn(now_ms()).await;
+            if turn % QUEUE_COUNT_TURNS == 0 {
+                self.count().await;
+            }
+        }
+    }
+}
+
 impl QueueWorker {
     /// For the groups that this node leads at each time.
     pub(crate) fn new(services: &Services) -> Self {
@@ -74,19 +92,6 @@ impl QueueWorker {
             directory,
             delivery_log,
             settings,
-        }
-    }
-
-    /// Runs for ever. Cancel safe: every step may be repeated.
-    pub(crate) async fn run(self) {
-        let mut turns = tokio::time::interval(QUEUE_EVERY);
-        turns.set_missed_tick_behavior(tokio::time::MissedTickBehavior::Delay);
-        for turn in 0_u32.. {
-            turns.tick().await;
-            self.turn(now_ms()).await;
-            if turn % QUEUE_COUNT_TURNS == 0 {
-                self.count().await;
-            }
         }
     }
 

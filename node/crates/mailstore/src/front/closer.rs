@@ -194,7 +194,7 @@ impl DeliveryCloser {
     }
 
     /// Runs for ever. Cancel safe: what is not closed stays open.
-    pub async fn run(self) {
+    pub async fn run(&self) {
         let mut turns = tokio::time::interval(CLOSE_EVERY);
         turns.set_missed_tick_behavior(tokio::time::MissedTickBehavior::Delay);
         loop {

@@ -21,7 +21,7 @@ impl Sweeper {
     }
 
     /// Runs for ever. Cancel safe: a sweep that was proposed takes effect or not.
-    pub async fn run(self) {
+    pub async fn run(&self) {
         let mut turns = tokio::time::interval(SWEEP_EVERY);
         turns.set_missed_tick_behavior(tokio::time::MissedTickBehavior::Delay);
         loop {

@@ -25,7 +25,7 @@ const MESSAGE: &str = "Message-ID: <one@example.org>\r\n\r\nx";
 async fn m13_a_message_that_one_group_does_not_take_is_queued_and_comes_once() {
     let node = faulty_node(2).await;
     let group = two_groups(&node).await;
-    let worker = tokio::spawn(crate::delivery::QueueWorker::new(&node.services).run());
+    let worker = crate::testing::spawn(crate::delivery::QueueWorker::new(&node.services));
     let mut client = greeted(&node.services, Profile::Smtp).await;
     let mut ids = Vec::new();
     for fault in [Fault::Refuses, Fault::LosesAnswers] {

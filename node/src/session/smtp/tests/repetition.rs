@@ -14,7 +14,7 @@ const ONE: [&str; 1] = ["user1@demo.test"];
 async fn a_message_whose_reply_was_lost_is_not_doubled() {
     let node = node_with_accounts(1).await;
     let services = &node.services;
-    tokio::spawn(DeliveryCloser::new(services.store.clone()).run());
+    crate::testing::spawn(DeliveryCloser::new(services.store.clone()));
     let mut client = greeted(services, Profile::Smtp).await;
     client
         .run("C: MAIL FROM:<ann@example.org>\nS: 250 …\nC: RCPT TO:<user1@demo.test>\nS: 250 …")
@@ -75,7 +75,7 @@ async fn a_server_that_comes_again_by_another_way_is_known_by_its_message() {
 async fn a_printer_that_says_the_same_again_and_hangs_up_without_a_word_is_heard_each_time() {
     let node = node_with_accounts(1).await;
     let services = &node.services;
-    tokio::spawn(DeliveryCloser::new(services.store.clone()).run());
+    crate::testing::spawn(DeliveryCloser::new(services.store.clone()));
     for round in 1..=3 {
         let mut printer = greeted(services, Profile::Smtp).await;
         let reply = deliver(&mut printer, &ONE, "Subject: out of paper\r\n\r\n").await;
@@ -89,7 +89,7 @@ async fn a_printer_that_says_the_same_again_and_hangs_up_without_a_word_is_heard
 async fn a_client_that_has_heard_the_reply_may_send_the_same_again() {
     let node = node_with_accounts(1).await;
     let services = &node.services;
-    tokio::spawn(DeliveryCloser::new(services.store.clone()).run());
+    crate::testing::spawn(DeliveryCloser::new(services.store.clone()));
     let mut client = greeted(services, Profile::Smtp).await;
     let reply = deliver(&mut client, &ONE, MESSAGE).await;
     assert!(reply.starts_with("250 2.0.0 delivered as "), "{reply}");

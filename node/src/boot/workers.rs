@@ -1,0 +1,80 @@
+//! Starts the background work of a node that serves.
+
+use std::sync::Arc;
+use std::time::Duration;
+
+use cluster_config::FoundingPlan;
+use directory::Directory;
+use mailstore::front::{DeliveryCloser, Sweeper};
+use tokio::task::AbortHandle;
+
+use super::others::Others;
+use crate::accounts::Eraser;
+use crate::delivery::QueueWorker;
+use crate::events::Journal;
+use crate::metrics::Metrics;
+use crate::services::Services;
+use crate::upkeep::Upkeep;
+use crate::view::NodeView;
+use crate::worker::Worker;
+
+/// Starts the workers. Returns those that have to end before the node shuts down; the others end with the process.
+pub(super) fn start(services: &Services, view: &Arc<NodeView>, metrics: &Metrics) -> Vec<AbortHandle> {
+    let Services { store, directory, .. } = services;
+    let (workers, limits) = (&view.workers, &view.config.limits);
+    workers.start(Reporter(view.journal.clone(), directory.clone()));
+    workers.start(metrics.gauges(view.clone()));
+    let upkeep = Upkeep {
+        node: view.id,
+        knows: view.knows,
+        names: view.names.clone(),
+        spots: FoundingPlan::spots(&view.plan.nodes),
+        directory: directory.clone(),
+        replicator: view.replicator.clone(),
+        shelves: view.shelves.clone(),
+        journal: view.journal.clone(),
+        allowed: view.allowed.clone(),
+        replace_after: Duration::from_secs(limits.replace_after_s.into()),
+    };
+    vec![
+        workers.start(upkeep),
+        workers.start(Others(view.clone())),
+        workers.start(services.access.clone()),
+        workers.start(QueueWorker::new(services)),
+        workers.start(DeliveryCloser::new(store.clone())),
+        workers.start(Sweeper::new(store.clone())),
+        workers.start(Eraser::new(
+            store.clone(),
+            directory.clone(),
+            limits.removed_mail_kept(),
+        )),
+    ]
+}
+
+/// Writes the events of this node into the directory.
+struct Reporter(Journal, Directory);
+
+impl Worker for Reporter {
+    const NAME: &'static str = "journal";
+
+    async fn work(&self) {
+        let Self(journal, directory) = self;
+        journal.clone().run(directory.clone()).await;
+    }
+}
+
+impl Worker for Sweeper {
+    const NAME: &'static str = "sweeper";
+
+    async fn work(&self) {
+        self.run().await;
+    }
+}
+
+impl Worker for DeliveryCloser {
+    const NAME: &'static str = "delivery-closer";
+
+    async fn work(&self) {
+        self.run().await;
+    }
+}
