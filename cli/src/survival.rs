@@ -11,6 +11,7 @@
 use std::collections::{BTreeMap, BTreeSet};
 use std::fmt;
 
+use cluster_config::admin::group_list;
 use serde::Serialize;
 
 /// One voter of a group.
@@ -112,9 +113,8 @@ impl Survived {
 impl fmt::Display for Survived {
     fn fmt(&self, f: &mut fmt::Formatter<'_>) -> fmt::Result {
         if !self.without_majority.is_empty() {
-            let lost: Vec<String> = self.without_majority.iter().map(u32::to_string).collect();
-            let what = if lost.len() == 1 { "group" } else { "groups" };
-            return write!(f, "nothing; without a majority already: {what} {}", lost.join(", "));
+            let lost = group_list(self.without_majority.iter().copied());
+            return write!(f, "nothing; without a majority already: {lost}");
         }
         let parts = [self.node_part(), self.shelf_part()];
         let parts: Vec<String> = parts.into_iter().flatten().collect();

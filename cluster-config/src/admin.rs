@@ -46,6 +46,7 @@ mod check;
 mod policy;
 mod removed;
 mod upgrade;
+mod words;
 mod workers;
 
 pub use addresses::{AddAddress, RemoveAddress};
@@ -55,6 +56,7 @@ pub use removed::{EraseAccount, ListRemoved, RemoveAccount, RemovedRow, RestoreA
 pub use upgrade::{
     AnnouncedRow, GetUpgrade, GroupLevelRow, LevelRow, NextLevelRow, RaiseLevel, RestartNode, UpgradeReport,
 };
+pub use words::group_list;
 pub use workers::{WorkerRow, WorkerState};
 
 /// A password on its way. Shown as `Password(..)`.
@@ -635,6 +637,9 @@ call!(change ScrubShelf, "shelf/scrub", Done);
 pub struct ReplaceShelf {
     /// Its name on the node.
     pub shelf: String,
+    /// Make it even if no disk seems to be mounted there.
+    #[serde(default)]
+    pub accept_risk: bool,
 }
 call!(change ReplaceShelf, "shelf/replace", Done);
 
@@ -647,6 +652,9 @@ pub struct DrainShelf {
     pub shelf: String,
     /// Whether it is to be empty.
     pub drained: bool,
+    /// Drain it even if the cluster survives less afterwards.
+    #[serde(default)]
+    pub accept_risk: bool,
 }
 call!(change DrainShelf, "shelf/drain", Drained);
 

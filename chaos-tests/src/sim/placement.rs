@@ -10,7 +10,7 @@ use std::time::Duration;
 
 use mail_model::{GroupId, ReplicaId, ShelfId};
 use placement::{
-    Assignment, Labels, LocalStep, Move, OnShelf, Planner, Situation, Spot, Stage, Why, by_group, group_plan,
+    Assignment, Drain, Labels, LocalStep, Move, OnShelf, Planner, Situation, Spot, Stage, Why, by_group, group_plan,
     is_in_motion, is_whole, local_steps, may_retire, vacancies, wanted_members,
 };
 use replication::simulation::{self, SimTypes};
@@ -141,7 +141,7 @@ impl Directory {
         let situation = Situation {
             spots: &self.spots,
             groups: &groups,
-            shelves: health.conditions(&self.spots, |shelf| Some(shelf) == drained),
+            shelves: health.conditions(&self.spots, |shelf| (Some(shelf) == drained).then_some(Drain::Safely)),
         };
         let decisions = planner.plan(&situation, simulation::elapsed(), wall_ms());
         for (row, _) in decisions.abandoned {

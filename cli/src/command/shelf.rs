@@ -48,14 +48,15 @@ pub(super) enum Shelf {
     /// Have all copies on a shelf moved to other shelves, such as before its disk is taken out
     ///
     /// The shelf goes on serving its copies until others have taken their places. holdfast events tells when it is empty.
+    /// A drain that would lower what the cluster survives is refused.
     #[command(after_help = "Examples:\n  holdfast shelf drain n1/shelf2\n  holdfast shelf drain --cancel n1/shelf2")]
     Drain(Drain),
     /// Have a new shelf made in the place of one whose disk is lost
     ///
-    /// Mount an empty disk in its place first. Nothing is made where there is anything, nor while a group would be left
-    /// without a majority of good copies.
+    /// Mount an empty disk in its place first. The command changes nothing if the directory is not empty, if no disk is mounted
+    /// there, or if a group would be left without a majority of good copies.
     #[command(after_help = "Example:\n  holdfast shelf replace n1/shelf2")]
-    Replace(Which),
+    Replace(Replace),
 }
 
 /// Which shelf is to be empty, or no longer.
@@ -66,6 +67,19 @@ pub(super) struct Drain {
     /// Stop, and let the shelf take copies again
     #[arg(long)]
     cancel: bool,
+    /// Drain it even if the cluster survives less afterwards
+    #[arg(long, conflicts_with = "cancel")]
+    accept_risk: bool,
+}
+
+/// Which shelf is to be made anew.
+#[derive(clap::Args)]
+pub(super) struct Replace {
+    #[command(flatten)]
+    which: Which,
+    /// Make it even if no disk seems to be mounted there
+    #[arg(long)]
+    accept_risk: bool,
 }
 
 /// One shelf of the cluster.
@@ -117,10 +131,18 @@ pub(super) fn run(global: &Global, shelf: &Shelf) -> anyhow::Result<()> {
             let then = "it is being looked at; holdfast shelf explain says how it is";
             order(global, &client, which, |shelf| LookAtShelf { shelf }, "looked at", then)
         }
-        Shelf::Drain(Drain { which, cancel }) => drain(global, &client, which, !cancel),
-        Shelf::Replace(which) => {
+        Shelf::Drain(arguments) => drain(global, &client, arguments),
+        Shelf::Replace(Replace { which, accept_risk }) => {
+            let accept_risk = *accept_risk;
             let then = "a new shelf is being made; holdfast events tells when its groups have all their copies again";
-            order(global, &client, which, |shelf| ReplaceShelf { shelf }, "replaced", then)
+            order(
+                global,
+                &client,
+                which,
+                |shelf| ReplaceShelf { shelf, accept_risk },
+                "replaced",
+                then,
+            )
         }
     }
 }
@@ -140,10 +162,17 @@ fn order<C: Call<Reply = Done>>(
     global.done(&format!("{what}: {then}"), &Changed { what, done })
 }
 
-fn drain(global: &Global, client: &AdminClient, which: &Which, drained: bool) -> anyhow::Result<()> {
+fn drain(global: &Global, client: &AdminClient, arguments: &Drain) -> anyhow::Result<()> {
+    let (which, drained, accept_risk) = (&arguments.which, !arguments.cancel, arguments.accept_risk);
     let (node, shelf) = which.find(client)?;
     let (node, shelf) = (node.name.to_string(), shelf.to_owned());
-    let Drained { copies } = global.block_on(client.anywhere(&DrainShelf { node, shelf, drained }))??;
+    let call = DrainShelf {
+        node,
+        shelf,
+        drained,
+        accept_risk,
+    };
+    let Drained { copies } = global.block_on(client.anywhere(&call))??;
     let what = &which.shelf;
     let (done, then) = match (drained, copies) {
         (true, 0) => ("drained", "it is empty".to_owned()),

@@ -1,47 +1,92 @@
-//! Having a shelf emptied: what it has moves to others, and it goes on serving until then.
+//! Drains a shelf: its replicas move to other shelves, and it serves them until then.
+//!
+//! The check here only tells the administrator early. The planner itself never weakens a group without consent, so two drains at
+//! once, or a failure during a drain, cannot do that either.
 
 use cluster_config::FoundingPlan;
-use cluster_config::admin::{DrainShelf, Drained};
+use cluster_config::admin::{DrainShelf, Drained, group_list};
 use directory::{DrainShelf as DrainInDirectory, Read, Topology};
-use mail_model::{GroupId, ShelfId};
-use placement::{Situation, by_group};
+use mail_model::{GroupId, Level, ShelfId};
+use placement::{Condition, DrainForecast, Room, Situation, by_group};
 
 use super::Node;
 use super::failure::Fail;
+use crate::view::NodeView;
 
 pub(super) async fn drain(node: Node, call: DrainShelf) -> Result<Drained, Fail> {
-    let DrainShelf {
-        node: of,
-        shelf,
-        drained,
-    } = call;
+    let name = format!("{}/{}", call.node, call.shelf);
     let directory = &node.services.directory;
     let topology = directory.topology(Read::Fresh).await?;
     let topology = topology.ok_or_else(|| Fail::unavailable("the directory is not founded yet"))?;
-    let is_meant = |found: ShelfId| node.view.names.place(found) == format!("{of}/{shelf}");
-    let id = topology.shelves.iter().map(|info| info.id).find(|id| is_meant(*id));
-    let id = id.ok_or_else(|| Fail::refused(format_args!("there is no shelf {of}/{shelf}")))?;
-    let spots = FoundingPlan::spots(&node.view.plan.nodes);
-    let health = node.view.replicator.health();
+    let mut shelves = topology.shelves.iter().map(|info| info.id);
+    let shelf = shelves.find(|id| node.view.names.place(*id) == name);
+    let shelf = shelf.ok_or_else(|| Fail::refused(format_args!("there is no shelf {name}")))?;
+    let DrainShelf {
+        drained, accept_risk, ..
+    } = call;
+    if accept_risk && topology.cluster.level < Level::RISKY_DRAINS {
+        return Err(Fail::refused(format_args!(
+            "--accept-risk needs level {}: holdfast upgrade status says how to get there",
+            Level::RISKY_DRAINS
+        )));
+    }
+    if drained {
+        check(&node.view, &topology, shelf, accept_risk)?;
+    }
+    directory
+        .change(DrainInDirectory {
+            shelf,
+            drained,
+            accept_risk,
+        })
+        .await?;
+    let rows = topology.replicas.iter().map(|info| &info.record);
+    let copies = rows.filter(|row| row.shelf == shelf && !row.retired).count();
+    Ok(Drained { copies })
+}
+
+/// Refuses a drain that the planner would not carry out.
+fn check(view: &NodeView, topology: &Topology, shelf: ShelfId, accept_risk: bool) -> Result<(), Fail> {
+    let spots = FoundingPlan::spots(&view.plan.nodes);
     let situation = Situation {
         spots: &spots,
         groups: &by_group(&topology.assignments()),
-        shelves: health.conditions(&spots, |shelf| topology.is_drained(shelf)),
+        shelves: view
+            .replicator
+            .health()
+            .conditions(&spots, |shelf| topology.drain(shelf)),
     };
-    if drained && let Some(group) = situation.forecast_drain(id).stuck.first() {
+    let DrainForecast { stuck, weakened } = situation.forecast_drain(shelf);
+    let others = spots.iter().map(|spot| spot.shelf).filter(|other| *other != shelf);
+    let closed = others.filter_map(|other| {
+        let why = why_closed(situation.shelves.get(&other)?)?;
+        Some(format!(" {} {why}.", view.names.place(other)))
+    });
+    let (name, closed): (String, String) = (view.names.place(shelf), closed.collect());
+    let list = |groups: &[GroupId]| group_list(groups.iter().map(|group| group.0));
+    if !stuck.is_empty() {
         return Err(Fail::refused(format_args!(
-            "the copy of group {group} on {of}/{shelf} cannot move: every other shelf has one already, is 85 % full, or is \
-             drained itself. The disk can be replaced without that, as if it were lost: the other copies serve meanwhile"
+            "{name} cannot be drained: no other shelf can take a replica of {}.{closed} You can replace its disk as if it were \
+             lost: the other replicas serve meanwhile",
+            list(&stuck)
         )));
     }
-    directory.change(DrainInDirectory { shelf: id, drained }).await?;
-    Ok(Drained {
-        copies: groups_on(&topology, id).count(),
-    })
+    if !weakened.is_empty() && !accept_risk {
+        return Err(Fail::refused(format_args!(
+            "draining {name} would lower what the cluster survives: two replicas of {} would share a node or a label, and one \
+             failure would take both.{closed} Nothing was changed. To drain it anyway, add --accept-risk",
+            list(&weakened)
+        )));
+    }
+    Ok(())
 }
 
-fn groups_on(topology: &Topology, shelf: ShelfId) -> impl Iterator<Item = GroupId> + '_ {
-    let here = topology.replicas.iter().map(|info| &info.record);
-    here.filter(move |row| row.shelf == shelf && !row.retired)
-        .map(|row| row.group)
+/// Why a shelf takes no replicas.
+fn why_closed(shelf: &Condition) -> Option<&'static str> {
+    match shelf.room {
+        _ if shelf.drain.is_some() => Some("is drained"),
+        _ if shelf.is_away => Some("is down"),
+        Room::Enough => None,
+        _ => Some("is too full"),
+    }
 }

@@ -15,6 +15,7 @@ use serde::de::DeserializeOwned;
 
 use crate::accounts::CreateError;
 use crate::auth::MakeError;
+use crate::upkeep::RetireError;
 
 /// A call that failed.
 #[derive(Debug)]
@@ -29,6 +30,11 @@ impl Fail {
     /// It cannot be done as asked.
     pub(super) fn refused(error: impl fmt::Display) -> Self {
         Self::new(FailureKind::Refused, error)
+    }
+
+    /// It is done in part, or may be.
+    pub(super) fn uncertain(error: impl fmt::Display) -> Self {
+        Self::new(FailureKind::Uncertain, error)
     }
 
     /// It cannot be done now.
@@ -72,6 +78,15 @@ impl From<ChangeError> for Fail {
             }
         };
         Self::new(kind, error)
+    }
+}
+
+impl From<RetireError> for Fail {
+    fn from(error: RetireError) -> Self {
+        match error {
+            RetireError::Read(error) => error.into(),
+            RetireError::Change(error) => error.into(),
+        }
     }
 }
 

@@ -11,6 +11,7 @@ use directory::DrainShelf;
 use super::Node;
 use super::failure::Fail;
 use crate::shelves::{KeptShelf, explain};
+use crate::upkeep::retire_shelf;
 
 pub(super) async fn get(node: Node, call: GetShelf) -> Result<ShelfReport, Fail> {
     let shelf = find(&node, &call.shelf)?;
@@ -22,7 +23,7 @@ pub(super) async fn get(node: Node, call: GetShelf) -> Result<ShelfReport, Fail>
             0 => "It is drained, and empty: its disk may be taken out. The node has it open still: use umount -l, or stop the \
                   node first."
                 .to_owned(),
-            copies => format!("It is drained: the copies of {copies} groups that it still has move to other shelves."),
+            copies => format!("It is drained: the copies of {copies} groups that it still has move as soon as other shelves can take them."),
         };
     }
     Ok(ShelfReport {
@@ -48,10 +49,34 @@ pub(super) async fn replace(node: Node, call: ReplaceShelf) -> Result<Done, Fail
     let remedy =
         "to replace its disk, take the old one away by umount -l, and wait until holdfast shelf list shows link-down";
     let shelf = out_of_use(&node, &call.shelf, remedy)?;
-    shelf.replace().await.map_err(Fail::refused)?;
-    // It was drained so that its disk could go.
-    let (shelf, drained) = (shelf.id, false);
-    node.services.directory.change(DrainShelf { shelf, drained }).await?;
+    let directory = &node.services.directory;
+    let prepared = shelf.prepare_replacement(call.accept_risk).await;
+    let replacement = prepared.map_err(|error| Fail::refused(format_args!("{error:#}")))?;
+    if replacement.is_some() {
+        // This is the first change, and the last step that may refuse.
+        retire_shelf(directory, shelf.id).await?;
+    }
+    let rest = async {
+        // It may have been drained so that its disk could go.
+        let (shelf, drained, accept_risk) = (shelf.id, false, false);
+        directory
+            .change(DrainShelf {
+                shelf,
+                drained,
+                accept_risk,
+            })
+            .await?;
+        match replacement {
+            Some(replacement) => replacement.reserve().await,
+            None => Ok(()),
+        }
+    };
+    rest.await.map_err(|error| {
+        Fail::uncertain(format_args!(
+            "the replicas of the old shelf are given up, but the new one is not made yet: {error:#}"
+        ))
+    })?;
+    shelf.look_now().await;
     Ok(Done {})
 }
 

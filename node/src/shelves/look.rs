@@ -22,6 +22,7 @@ use tokio::task::{JoinError, spawn_blocking};
 use super::Copies;
 use super::case::Case;
 use super::health::Finding;
+use super::mount;
 use super::space::{Marks, Space};
 use crate::limits::SHELF_END_WITHIN;
 use crate::replicator::NodeReplicator;
@@ -130,6 +131,9 @@ impl Looker {
             }
             Err(judged) => return Err(judged.into()),
         };
+        if let Err(error) = mount::remember(config) {
+            tracing::warn!(shelf = %config.name, %error, "the mount point of a shelf cannot be noted");
+        }
         for (name, bytes) in self.copies.iter() {
             if let Err(error) = keep_copy(config, name, bytes) {
                 tracing::warn!(%error, "a shelf lacks a copy of what its node is made from");

@@ -12,6 +12,8 @@ mod case;
 mod health;
 mod keeper;
 mod look;
+mod mount;
+mod replace;
 mod scrub;
 mod space;
 mod standing;
@@ -24,8 +26,8 @@ use cluster_config::admin::{ShelfRow, ShelfState};
 use futures::future::{BoxFuture, join_all};
 use mail_model::{NodeId, ShelfId};
 use replication::Room;
-use shelf::{ErrorClass, Examination, SharedPool, Shelf, ShelfConfig, ShelfError, ShelfLabel};
-use tokio::sync::{mpsc, oneshot, watch};
+use shelf::{Examination, SharedPool, Shelf, ShelfConfig, ShelfError};
+use tokio::sync::{Semaphore, mpsc, oneshot, watch};
 use tokio::task::spawn_blocking;
 use tokio::time::timeout;
 
@@ -82,6 +84,8 @@ pub(crate) struct KeptShelf {
     orders: mpsc::Sender<Order>,
     scrubs: Arc<Scrubs>,
     standing: Arc<Standing>,
+    /// Has one permit, for the replacement that is under way.
+    replacing: Semaphore,
 }
 
 /// Starts to keep every shelf.
@@ -121,6 +125,7 @@ pub(crate) fn keep(shelves: Vec<ToKeep>, common: &Common) -> Vec<KeptShelf> {
             config,
             picture: shown,
             orders: sender,
+            replacing: Semaphore::new(1),
             scrubs,
             standing: standing.clone(),
         }
@@ -194,16 +199,6 @@ impl KeptShelf {
     /// Has it looked at now, if it is not in use.
     pub(crate) async fn look_now(&self) {
         self.order(Order::Look).await;
-    }
-
-    /// Has a new shelf made in its directory, which must be empty, in the place of the one that is lost.
-    pub(crate) async fn replace(&self) -> Result<(), ShelfError> {
-        let (label, dir) = (ShelfLabel::new(&self.name, 0), self.config.dir.clone());
-        let stopped = ShelfError::new(&label, ErrorClass::Bug, "reserve", "the call did not end");
-        let reserved = spawn_blocking(move || shelf::reserve(&label, &dir)).await;
-        reserved.unwrap_or(Err(stopped))?;
-        self.look_now().await;
-        Ok(())
     }
 
     /// Tries its disk, in use or not.

@@ -24,7 +24,7 @@ use tokio::sync::watch;
 use tokio::time::{sleep, timeout};
 
 use self::levels::Levels;
-pub(crate) use self::retire::{retire_all_but, retire_shelf};
+pub(crate) use self::retire::{RetireError, retire_all_but, retire_shelf};
 use crate::clock::now_ms;
 use crate::events::{AllowedLevel, EventKind, Journal};
 use crate::limits::{PLACEMENT_EVERY, PLACEMENT_PAUSE};
@@ -109,7 +109,7 @@ impl Upkeep {
                 let situation = Situation {
                     spots: &self.spots,
                     groups: &groups,
-                    shelves: health.conditions(&self.spots, |shelf| topology.is_drained(shelf)),
+                    shelves: health.conditions(&self.spots, |shelf| topology.drain(shelf)),
                 };
                 self.carry_out(planner.plan(&situation, started.elapsed(), now_ms()))
                     .await;

@@ -41,6 +41,7 @@ impl Upkeep {
             Why::Away => {
                 format!("the copy of group {group} on {here} has been away for long: it gets a new one on {there}")
             }
+            Why::Crowded => format!("group {group} is less safe than it can be: its copy moves from {here} to {there}"),
             Why::Drained => format!("{here} is drained: the copy of group {group} moves to {there}"),
             Why::Filling => format!("{here} fills up: the copy of group {group} moves to {there}"),
             Why::Spread => {

@@ -175,7 +175,24 @@ fn i07_an_empty_directory_stands_for_no_shelf_until_somebody_says_that_the_disk_
     let refused = tool(&cluster, &["shelf", "replace", "n2/shelf2"], false);
     assert!(refused.contains("is not empty: it has thesis.txt"), "{refused}");
     fs::remove_file(shelf.join("thesis.txt")).expect("it is there");
-    tool(&cluster, &["shelf", "replace", "n2/shelf2"], true);
+    // The node remembers that the old disk was mounted at the shelf's directory.
+    let note = cluster.node_dir(2).join("mount-of-shelf2");
+    assert!(shelf.starts_with(fs::read_to_string(&note).expect("the mount point is noted")));
+    fs::write(note, shelf.as_os_str().as_encoded_bytes()).expect("it can be written");
+    let refused = tool(&cluster, &["shelf", "replace", "n2/shelf2"], false);
+    assert!(refused.contains("is its disk mounted?"), "{refused}");
+    // Without a majority nothing is left behind that could take effect later.
+    let replace = ["shelf", "replace", "n2/shelf2", "--accept-risk"];
+    cluster.kill_all(&[1, 3]);
+    assert_eq!(cluster.status().1, Some(4));
+    assert_eq!(cluster.tool(&replace).status.code(), Some(1));
+    assert_eq!(fs::read_dir(&shelf).expect("it is there").count(), 0);
+    [1, 3].into_iter().for_each(|node| cluster.start_node(node));
+    [1, 3].into_iter().for_each(|node| cluster.wait_until_up(node));
+    cluster.wait_until_led();
+    tool(&cluster, &replace, true);
+    // A second command is taken or refused, by how far the first one is. It does no harm.
+    assert!(matches!(cluster.tool(&replace).status.code(), Some(0 | 1)));
     cluster.wait_for_shelf(2, 2, &["suspect", "healthy"]);
     cluster.wait_until_whole();
     is_served(&cluster, 2, &mut delivered);

@@ -125,11 +125,12 @@ impl Directory {
     /// # Errors
     /// When it was refused, or could not be committed in time.
     pub async fn change(&self, command: impl Into<DirectoryCommand>) -> Result<Outcome, ChangeError> {
-        let payload = Bytes::from(record::seal(&command.into()));
+        let command = command.into();
+        let payload = Bytes::from(record::seal(&command));
         let command = Command {
             payload,
             blob: None,
-            level: Level::FIRST,
+            level: command.level(),
         };
         let applied = self.client.propose(GroupId::SYSTEM, command, CHANGE_WITHIN).await?;
         match record::open(&applied.reply) {

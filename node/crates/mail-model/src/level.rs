@@ -35,11 +35,18 @@ const LEVELS: &[LevelInfo] = &[
         program: "0.2.0",
         brings: "nothing that shows: what later releases add builds on it",
     },
+    LevelInfo {
+        program: "0.3.0",
+        brings: "holdfast shelf drain --accept-risk, which may move replicas to shelves where they are less safe",
+    },
 ];
 
 impl Level {
     /// The level that a group has before it has taken up another.
     pub const FIRST: Self = Self(0);
+
+    /// From this level on the directory remembers that an administrator has accepted the risk of a drain.
+    pub const RISKY_DRAINS: Self = Self(2);
 
     /// The highest level that this program knows.
     #[expect(clippy::cast_possible_truncation, reason = "a short list")]

@@ -7,7 +7,7 @@
 //! | `succession` | Which members should a group have, and what is the next step of a shelf? |
 //! | `scene` | Which replicas should move at this moment? |
 //! | `planner` | The same over time: how long has a shelf been away or full? |
-//! | `forecast` | What would a drain do? |
+//! | `forecast` | What would a drain do, and will a move make a group less safe? |
 //!
 //! Invariant: the crate is pure. The caller passes the time in, and carries the decisions out.
 //!
@@ -26,11 +26,11 @@ mod succession;
 mod testing;
 
 pub use assignment::{Assignment, GroupPlan, Groups, Members, ReplicaPlace, Stage, by_group};
-pub use forecast::DrainForecast;
+pub use forecast::{DrainForecast, crowded_nodes, will_crowd};
 pub use planner::{Decisions, Planner};
 pub use room::Room;
 pub use scene::{Move, Why};
-pub use situation::{Condition, Situation};
+pub use situation::{Condition, Drain, Situation};
 pub use spots::{Labels, Spot, place, replication_default};
 pub use succession::{
     LocalStep, OnShelf, group_plan, is_in_motion, is_whole, local_steps, may_retire, seats, vacancies, wanted_members,

@@ -3,8 +3,8 @@
 //!
 //! Invariants
 //! - At most one replica of a group is on its way, and [`ARRIVING_PER_SHELF_MAX`] on their way to a shelf.
-//! - What moves without need moves only to where it is as safe: no chain of such moves goes on for ever, since each makes
-//!   the copies of a group share less, or loads shelves more evenly.
+//! - An intact voter never moves to where it is less safe, unless an administrator has accepted that.
+//! - Every chain of moves ends: a move without need makes a group safer, or loads shelves more evenly.
 //!
 //! Must not know: clocks, disks, the directory.
 
@@ -14,7 +14,7 @@ use mail_model::{ReplicaId, ShelfId};
 
 use crate::assignment::{Assignment, Groups, Stage};
 use crate::limits::ARRIVING_PER_SHELF_MAX;
-use crate::spots::{Spot, place_one, shared_with};
+use crate::spots::{Shared, Spot, place_one, shared_with};
 use crate::succession::{is_in_motion, seats};
 
 /// What a shelf is good for, as far as replicas go.
@@ -34,6 +34,8 @@ pub(crate) enum Use {
     Away,
     /// An administrator wants it empty.
     Drained,
+    /// The same, even if its groups are less safe afterwards.
+    DrainedAtAnyRisk,
 }
 
 /// Why a replica gets a successor, the most urgent first.
@@ -41,13 +43,15 @@ pub(crate) enum Use {
 pub enum Why {
     /// It is lost.
     Lost,
+    /// It would fail together with another voter of its group, and a safer shelf can take it.
+    Crowded,
     /// An administrator wants its shelf empty.
     Drained,
     /// Its shelf has been away for long.
     Away,
     /// Its shelf fills up.
     Filling,
-    /// Its group is safer so, or shelves are loaded more evenly.
+    /// Shelves are loaded more evenly so.
     Spread,
 }
 
@@ -77,6 +81,15 @@ pub(crate) struct Plan {
     pub(crate) moves: Vec<Move>,
     /// Lost or drained replicas that no shelf can take.
     pub(crate) homeless: Vec<Assignment>,
+}
+
+/// What a replica shares with the rest of its group. Less is safer, and voters count first.
+#[derive(Clone, Copy, Debug, PartialEq, Eq, PartialOrd, Ord)]
+struct Risk {
+    /// With other voters, if it votes itself. This decides what the group survives.
+    voters: Shared,
+    /// With learners, too.
+    all: Shared,
 }
 
 /// Replicas of each shelf: all, and those on their way there.
@@ -113,25 +126,32 @@ impl Scene<'_> {
         let (mut plan, mut loads) = (Plan::default(), Loads::of(self.groups));
         let mut filling_moves = self.groups.values().any(|rows| self.is_leaving_a_filling_shelf(rows));
         let resting = self.groups.iter().filter(|(group, rows)| !is_in_motion(rows, **group));
-        for (group, rows) in resting.filter(|(_, rows)| !self.awaits_its_shelf(rows, just_lost)) {
-            let seats = seats(rows, *group).into_iter();
-            let leaving = seats.filter_map(|seat| Some((self.why_leaves(&seat)?, seat)));
-            let Some((why, from)) = leaving.min_by_key(|(why, _)| *why) else {
+        let ready = resting.filter(|(_, rows)| !self.awaits_its_shelf(rows, just_lost));
+        let seats = ready.flat_map(|(group, rows)| seats(rows, *group));
+        let mut leaving: Vec<_> = seats
+            .filter_map(|seat| Some((self.why_leaves(&seat, &loads)?, seat)))
+            .collect();
+        leaving.sort_by_key(|(why, _)| *why);
+        let mut decided = BTreeSet::new();
+        for (why, from) in leaving {
+            if decided.contains(&from.group) {
+                continue;
+            }
+            let to = self.place_for(&from, why, &loads);
+            let Some(to) = to.filter(|to| self.may_move(&from, *to, why)) else {
+                plan.homeless
+                    .extend(matches!(why, Why::Lost | Why::Drained).then_some(from));
+                // A group that lacks a replica moves no other.
+                decided.extend((why == Why::Lost).then_some(from.group));
                 continue;
             };
-            let must_leave = matches!(why, Why::Lost | Why::Drained);
-            match self.place_for(&from, why, &loads) {
-                None if must_leave => plan.homeless.push(from),
-                Some(to) if loads.arriving(to) >= ARRIVING_PER_SHELF_MAX => {}
-                Some(to) if must_leave || self.is_as_safe(&from, to) => {
-                    if why == Why::Filling && std::mem::replace(&mut filling_moves, true) {
-                        continue;
-                    }
-                    loads.add(to);
-                    plan.moves.push(Move { from, to, why });
-                }
-                _ => {}
+            decided.insert(from.group);
+            if loads.arriving(to) >= ARRIVING_PER_SHELF_MAX || why == Why::Filling && filling_moves {
+                continue;
             }
+            filling_moves |= why == Why::Filling;
+            loads.add(to);
+            plan.moves.push(Move { from, to, why });
         }
         plan
     }
@@ -143,9 +163,7 @@ impl Scene<'_> {
         let gain = |from: Assignment| {
             let why = Why::Spread;
             let to = self.place_for(&from, why, &loads)?;
-            let beside = self.beside(&from);
-            let shared = |shelf| shared_with(self.spots, shelf, &beside);
-            let (here, there) = (shared(from.place.shelf), shared(to));
+            let (here, there) = (self.risk(&from, from.place.shelf), self.risk(&from, to));
             let evens_out = loads.all(from.place.shelf) > loads.all(to) + 1;
             (there < here || there == here && evens_out).then_some((there == here, Move { from, to, why }))
         };
@@ -175,8 +193,9 @@ impl Scene<'_> {
             groups: &groups,
             uses: &uses,
         };
-        let why = anew.why_leaves(&before);
-        let to = why.and_then(|why| anew.place_for(&before, why, &Loads::of(&groups)));
+        let loads = Loads::of(&groups);
+        let why = anew.why_leaves(&before, &loads);
+        let to = why.and_then(|why| anew.place_for(&before, why, &loads));
         to != Some(arriving.place.shelf)
     }
 
@@ -196,10 +215,11 @@ impl Scene<'_> {
         self.uses.get(&shelf).copied().unwrap_or(Use::Closed)
     }
 
-    fn why_leaves(&self, seat: &Assignment) -> Option<Why> {
+    fn why_leaves(&self, seat: &Assignment, loads: &Loads) -> Option<Why> {
         match self.use_of(seat.place.shelf) {
             _ if seat.retired => Some(Why::Lost),
-            Use::Drained => Some(Why::Drained),
+            _ if self.is_crowded(seat, loads) => Some(Why::Crowded),
+            Use::Drained | Use::DrainedAtAnyRisk => Some(Why::Drained),
             Use::Away => Some(Why::Away),
             Use::Filling => Some(Why::Filling),
             Use::Open | Use::WasFilling | Use::OnProbation | Use::Closed => None,
@@ -216,10 +236,10 @@ impl Scene<'_> {
         filling.any(|row| left.contains(&row.replica))
     }
 
-    /// Shelves of the other replicas of its group.
-    fn beside(&self, from: &Assignment) -> Vec<ShelfId> {
+    /// Shelves of the other replicas of its group that `count`.
+    fn beside(&self, from: &Assignment, count: fn(&Assignment) -> bool) -> Vec<ShelfId> {
         let of_group = self.groups.get(&from.group).into_iter().flatten();
-        let others = of_group.filter(|row| !row.retired && row.replica != from.replica);
+        let others = of_group.filter(|row| !row.retired && row.replica != from.replica && count(row));
         others.map(|row| row.place.shelf).collect()
     }
 
@@ -231,22 +251,63 @@ impl Scene<'_> {
             Use::Open | Use::WasFilling => from.retired || spot.shelf != from.place.shelf,
             // Two copies on one node for want of another would be the greater risk.
             Use::OnProbation => from.retired,
-            Use::Closed | Use::Filling | Use::Away | Use::Drained => false,
+            Use::Closed | Use::Filling | Use::Away | Use::Drained | Use::DrainedAtAnyRisk => false,
         };
         let was_at = from.retired.then_some(from.place.shelf);
-        let beside = self.beside(from);
-        let best_of = |may_take: &dyn Fn(&Spot) -> bool| {
-            place_one(self.spots, |shelf| loads.all(shelf), &beside, was_at, may_take)
+        let beside = self.beside(from, |_| true);
+        let free = self
+            .spots
+            .iter()
+            .filter(|spot| may_take(spot) && !beside.contains(&spot.shelf));
+        let risks: BTreeMap<ShelfId, Risk> = free.map(|spot| (spot.shelf, self.risk(from, spot.shelf))).collect();
+        let least = risks.values().min()?;
+        let best = |may_have_filled: bool| {
+            place_one(
+                self.spots,
+                |shelf| loads.all(shelf),
+                &beside,
+                was_at,
+                |spot| {
+                    risks.get(&spot.shelf) == Some(least)
+                        && (may_have_filled || self.use_of(spot.shelf) != Use::WasFilling)
+                },
+            )
         };
-        // Where copies have moved away there are few, and it would fill up again with these.
-        let never_filled = best_of(&|spot| self.use_of(spot.shelf) != Use::WasFilling && may_take(spot));
-        let all = [never_filled, best_of(&may_take)].into_iter().flatten();
-        all.min_by_key(|shelf| shared_with(self.spots, *shelf, &beside))
+        // A shelf that was filling has few replicas, but it would fill up again.
+        best(false).or_else(|| best(true))
     }
 
-    fn is_as_safe(&self, from: &Assignment, to: ShelfId) -> bool {
-        let beside = self.beside(from);
-        shared_with(self.spots, to, &beside) <= shared_with(self.spots, from.place.shelf, &beside)
+    fn may_move(&self, from: &Assignment, to: ShelfId, why: Why) -> bool {
+        match why {
+            Why::Lost | Why::Crowded => true,
+            Why::Drained => !self.weakens(from, to) || self.use_of(from.place.shelf) == Use::DrainedAtAnyRisk,
+            Why::Away | Why::Filling | Why::Spread => self.risk(from, to) <= self.risk(from, from.place.shelf),
+        }
+    }
+
+    /// Whether the group would survive less after this move.
+    pub(crate) fn weakens(&self, from: &Assignment, to: ShelfId) -> bool {
+        self.risk(from, to).voters > self.risk(from, from.place.shelf).voters
+    }
+
+    /// See [`Why::Crowded`].
+    fn is_crowded(&self, seat: &Assignment, loads: &Loads) -> bool {
+        let here = self.risk(seat, seat.place.shelf).voters;
+        let is_safer = |to| self.risk(seat, to).voters < here;
+        here > Shared::default() && self.place_for(seat, Why::Crowded, loads).is_some_and(is_safer)
+    }
+
+    /// The risk of a replica if it were on `shelf`.
+    fn risk(&self, of: &Assignment, shelf: ShelfId) -> Risk {
+        let shared = |count| shared_with(self.spots, shelf, &self.beside(of, count));
+        Risk {
+            voters: if of.votes {
+                shared(|row| row.votes)
+            } else {
+                Shared::default()
+            },
+            all: shared(|_| true),
+        }
     }
 }
 

@@ -9,6 +9,15 @@ use crate::room::Room;
 use crate::scene::{Scene, Use};
 use crate::spots::Spot;
 
+/// Where the replicas of a drained shelf may go.
+#[derive(Clone, Copy, Debug, PartialEq, Eq)]
+pub enum Drain {
+    /// Only where they are as safe. They wait while there is no such shelf.
+    Safely,
+    /// To the best shelf that there is, even if the cluster survives less then.
+    AtAnyRisk,
+}
+
 /// How a shelf is at this moment. The default is a healthy shelf.
 #[derive(Clone, Copy, Debug, Default, PartialEq, Eq)]
 pub struct Condition {
@@ -19,14 +28,15 @@ pub struct Condition {
     /// How much room it has.
     pub room: Room,
     /// Whether an administrator wants it empty.
-    pub drain: bool,
+    pub drain: Option<Drain>,
 }
 
 impl Condition {
     /// What the shelf is good for, without regard to its history.
     pub(crate) fn present_use(self) -> Use {
         match self.room {
-            _ if self.drain => Use::Drained,
+            _ if self.drain == Some(Drain::Safely) => Use::Drained,
+            _ if self.drain == Some(Drain::AtAnyRisk) => Use::DrainedAtAnyRisk,
             _ if self.is_away => Use::Closed,
             Room::Enough if self.is_unfit => Use::OnProbation,
             Room::Enough => Use::Open,

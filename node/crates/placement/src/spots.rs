@@ -94,12 +94,8 @@ pub fn place(spots: &[Spot], groups: u32, replication: usize, next_replica: &mut
 
 /// What a replica on `shelf` shares with those on the shelves `beside`: less is safer.
 pub(crate) fn shared_with(spots: &[Spot], shelf: ShelfId, beside: &[ShelfId]) -> Shared {
-    let board = Board::new(spots);
-    let chosen: Vec<usize> = (0..spots.len())
-        .filter(|at| beside.contains(&spots[*at].shelf))
-        .collect();
-    let at = spots.iter().position(|spot| spot.shelf == shelf);
-    at.map_or_else(Shared::default, |at| board.shared(at, &chosen))
+    let find = |shelf: &ShelfId| spots.iter().find(|spot| spot.shelf == *shelf);
+    find(&shelf).map_or_else(Shared::default, |spot| Shared::of(spot, beside.iter().filter_map(find)))
 }
 
 /// Where the next replica of a group goes, beside those on the shelves `beside`: by the same rules, among the shelves that
@@ -232,22 +228,7 @@ impl<'a> Board<'a> {
     }
 
     fn shared(&self, at: usize, chosen: &[usize]) -> Shared {
-        let spot = &self.spots[at];
-        let count = |same: &dyn Fn(&Spot) -> bool| chosen.iter().filter(|other| same(&self.spots[**other])).count();
-        let label = |of: fn(&Labels) -> &Option<String>| {
-            let own = of(&spot.labels);
-            if own.is_none() {
-                0
-            } else {
-                count(&|other| of(&other.labels) == own)
-            }
-        };
-        Shared {
-            nodes: count(&|other| other.node == spot.node),
-            racks: label(|labels| &labels.rack),
-            enclosures: label(|labels| &labels.enclosure),
-            links: label(|labels| &labels.link),
-        }
+        Shared::of(&self.spots[at], chosen.iter().map(|other| &self.spots[*other]))
     }
 
     fn node_load(&mut self, at: usize) -> &mut NodeLoad {
@@ -256,6 +237,17 @@ impl<'a> Board<'a> {
 }
 
 impl Shared {
+    fn of<'s>(spot: &Spot, others: impl Iterator<Item = &'s Spot>) -> Self {
+        let same = |own: &Option<String>, other: &Option<String>| usize::from(own.is_some() && own == other);
+        let with = |other: &Spot| Self {
+            nodes: usize::from(spot.node == other.node),
+            racks: same(&spot.labels.rack, &other.labels.rack),
+            enclosures: same(&spot.labels.enclosure, &other.labels.enclosure),
+            links: same(&spot.labels.link, &other.labels.link),
+        };
+        others.map(with).fold(Self::default(), Self::plus)
+    }
+
     fn plus(self, more: Self) -> Self {
         Self {
             nodes: self.nodes + more.nodes,

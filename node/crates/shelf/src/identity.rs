@@ -197,8 +197,18 @@ pub fn reserve(label: &ShelfLabel, dir: &Path) -> Result<(), ShelfError> {
         Err(error) if error.kind() != std::io::ErrorKind::AlreadyExists => {
             Err(ShelfError::io(label, "make directory", dir.display(), &error))
         }
-        _ => begin(label, dir),
+        // An `init` may be at work there, so nothing is removed or written again.
+        _ if is_reserved(dir) => Ok(()),
+        _ => mark_unfinished(label, dir),
     }
+}
+
+/// Says whether [`reserve`] would find `dir` empty or missing. Changes nothing.
+///
+/// # Errors
+/// As those of [`reserve`].
+pub fn may_reserve(label: &ShelfLabel, dir: &Path) -> Result<(), ShelfError> {
+    if dir.exists() { check_empty(label, dir) } else { Ok(()) }
 }
 
 /// Whether a new shelf is wanted in `dir`, and not made yet.
@@ -207,10 +217,26 @@ pub fn is_reserved(dir: &Path) -> bool {
     dir.join(UNFINISHED).is_file() && !is_there(dir)
 }
 
-/// Notes that an `init` has begun. The directory must be empty but for what an unfinished `init` left, and for
-/// `lost+found`, which every ext4 mount point has.
+const INIT: &str = "init shelf";
+
+/// Notes that an `init` has begun, and removes the database of an earlier one.
 pub(crate) fn begin(label: &ShelfLabel, dir: &Path) -> Result<(), ShelfError> {
-    const INIT: &str = "init shelf";
+    mark_unfinished(label, dir)?;
+    match fs::remove_dir_all(dir.join(DATABASE)) {
+        Err(error) if error.kind() != std::io::ErrorKind::NotFound => {
+            Err(ShelfError::io(label, INIT, dir.display(), &error))
+        }
+        _ => Ok(()),
+    }
+}
+
+fn mark_unfinished(label: &ShelfLabel, dir: &Path) -> Result<(), ShelfError> {
+    check_empty(label, dir)?;
+    crashsafe::write_file(dir, UNFINISHED, b"").map_err(|error| ShelfError::io(label, INIT, dir.display(), &error))
+}
+
+/// The directory must be empty but for what an unfinished `init` left, and for `lost+found`, which every ext4 mount point has.
+fn check_empty(label: &ShelfLabel, dir: &Path) -> Result<(), ShelfError> {
     let io = |error: std::io::Error| ShelfError::io(label, INIT, dir.display(), &error);
     let mut names = Vec::new();
     for entry in fs::read_dir(dir).map_err(io)? {
@@ -228,11 +254,7 @@ pub(crate) fn begin(label: &ShelfLabel, dir: &Path) -> Result<(), ShelfError> {
         let detail = format_args!("{} is not empty: it has {other}", dir.display());
         return Err(ShelfError::new(label, ErrorClass::Refused, INIT, detail));
     }
-    crashsafe::write_file(dir, UNFINISHED, b"").map_err(io)?;
-    match fs::remove_dir_all(dir.join(DATABASE)) {
-        Err(error) if error.kind() != std::io::ErrorKind::NotFound => Err(io(error)),
-        _ => Ok(()),
-    }
+    Ok(())
 }
 
 /// Writes the identity: from now on this is a shelf.
@@ -247,4 +269,20 @@ pub(crate) fn finish(label: &ShelfLabel, dir: &Path, identity: &ShelfIdentity) -
     crashsafe::write_file(dir, UNFINISHED, &bytes)
         .and_then(|()| crashsafe::rename(dir, &dir.join(UNFINISHED), &dir.join(FILE)))
         .map_err(|error| ShelfError::io(label, "init shelf", dir.display(), &error))
+}
+
+#[cfg(test)]
+mod tests {
+    use super::*;
+
+    #[test]
+    fn a_second_reservation_leaves_the_database_alone_that_is_being_made() {
+        let (label, dir) = (ShelfLabel::new("a", 0), tempfile::tempdir().unwrap());
+        may_reserve(&label, dir.path()).unwrap();
+        assert!(!is_reserved(dir.path()));
+        reserve(&label, dir.path()).unwrap();
+        fs::create_dir(dir.path().join(DATABASE)).unwrap();
+        reserve(&label, dir.path()).unwrap();
+        assert!(is_reserved(dir.path()) && dir.path().join(DATABASE).exists());
+    }
 }

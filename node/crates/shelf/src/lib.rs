@@ -76,7 +76,7 @@ pub use engine::{Batch, BatchOp, Column, Engine, EngineSnapshot, KeyRange, RowVi
 pub use error::{ErrorClass, ShelfError, ShelfLabel};
 #[cfg(feature = "rocksdb")]
 pub use examine::{Examination, Finding, examine, probe};
-pub use identity::{ShelfIdentity, is_reserved, read as read_identity, reserve};
+pub use identity::{ShelfIdentity, is_reserved, may_reserve, read as read_identity, reserve};
 pub use incident::{Incident, Reread};
 pub use install::{Gathered, Staging};
 pub use level::read_level;

@@ -1,8 +1,8 @@
 //! DrainShelf: an administrator wants a shelf empty, or no longer.
 
-use mail_model::ShelfId;
+use mail_model::{Level, ShelfId};
 use minicbor::{Decode, Encode};
-use replication::StateTxn;
+use replication::{AppliedAt, StateTxn};
 
 use super::{Outcome, founded};
 use crate::key;
@@ -18,17 +18,22 @@ pub struct DrainShelf {
     /// Whether it is to be empty.
     #[n(1)]
     pub drained: bool,
+    /// Its replicas may move to shelves where they are less safe. Needs [`Level::RISKY_DRAINS`].
+    #[cbor(n(2), skip_if = "std::ops::Not::not")]
+    pub accept_risk: bool,
 }
 
 impl DrainShelf {
-    pub(super) fn apply(&self, txn: &mut StateTxn<'_>) -> Result<Outcome, Refused> {
+    pub(super) fn apply(&self, txn: &mut StateTxn<'_>, at: &AppliedAt) -> Result<Outcome, Refused> {
         founded(txn)?;
         let shelf = self.shelf;
         let Some(mut record) = rows::shelf(txn, shelf)? else {
             return Err(Rejection::NoSuchShelf { shelf }.into());
         };
-        if record.drained != self.drained {
-            record.drained = self.drained;
+        // Programs of lower levels skip the field.
+        let accepts_risk = self.drained && self.accept_risk && at.level >= Level::RISKY_DRAINS;
+        if (record.drained, record.accepts_risk) != (self.drained, accepts_risk) {
+            (record.drained, record.accepts_risk) = (self.drained, accepts_risk);
             rows::write(txn, key::shelf(shelf), &record);
         }
         Ok(Outcome::Done)
@@ -41,11 +46,26 @@ mod tests {
     use crate::testing::Replica;
 
     #[test]
+    fn only_a_drain_that_accepts_risk_needs_a_level() {
+        let level = |accept_risk| {
+            let (shelf, drained) = (ShelfId([1; 16]), true);
+            crate::DirectoryCommand::from(DrainShelf {
+                shelf,
+                drained,
+                accept_risk,
+            })
+            .level()
+        };
+        assert_eq!([false, true].map(level), [Level(0), Level(2)]);
+    }
+
+    #[test]
     fn a_shelf_is_drained_until_an_administrator_says_otherwise() {
         let mut directory = Replica::founded();
         let drain = |number: u8, drained| DrainShelf {
             shelf: ShelfId([0x10 + number; 16]),
             drained,
+            accept_risk: false,
         };
         directory.done(drain(2, true));
         directory.done(drain(2, true));

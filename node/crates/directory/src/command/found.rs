@@ -190,6 +190,7 @@ impl Found {
                 node: *node,
                 name: name.clone(),
                 drained: false,
+                accepts_risk: false,
             };
             rows::write(txn, key::shelf(*id), &shelf);
         }

@@ -35,7 +35,7 @@ mod set_credentials;
 mod set_policy;
 mod set_quota;
 
-use mail_model::{AccountId, Address, Domain, GroupId, LevelMark, ReplicaId};
+use mail_model::{AccountId, Address, Domain, GroupId, Level, LevelMark, ReplicaId};
 use minicbor::{Decode, Encode};
 use replication::{AppliedAt, StateTxn};
 
@@ -176,6 +176,14 @@ pub enum Outcome {
 }
 
 impl DirectoryCommand {
+    /// The lowest level at which the system group takes it.
+    pub(super) fn level(&self) -> Level {
+        match self {
+            Self::DrainShelf(command) if command.accept_risk => Level::RISKY_DRAINS,
+            _ => Level::FIRST,
+        }
+    }
+
     pub(super) fn apply(&self, txn: &mut StateTxn<'_>, at: &AppliedAt) -> Result<Outcome, Refused> {
         match self {
             Self::Found(command) => command.apply(txn, at),
@@ -200,7 +208,7 @@ impl DirectoryCommand {
             Self::ReplaceReplica(command) => command.apply(txn),
             Self::AdvanceReplica(command) => command.apply(txn),
             Self::NoteEvents(command) => command.apply(txn),
-            Self::DrainShelf(command) => command.apply(txn),
+            Self::DrainShelf(command) => command.apply(txn, at),
             Self::GoOnFrom(command) => command.apply(txn, at),
             Self::RestoreAccount(command) => command.apply(txn, at),
             Self::BeginErasure(command) => command.apply(txn, at),

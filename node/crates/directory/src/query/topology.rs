@@ -4,7 +4,7 @@ use std::collections::BTreeMap;
 
 use mail_model::{GroupId, Level, NodeId, NotRaised, ReplicaId, ShelfId, may_raise};
 use minicbor::{Decode, Encode};
-use placement::Assignment;
+use placement::{Assignment, Drain};
 use replication::{GivenUp, KeyRange, ReplicaPlace, ShelfError};
 
 use crate::key;
@@ -80,7 +80,21 @@ impl Topology {
     /// Whether an administrator wants a shelf empty.
     #[must_use]
     pub fn is_drained(&self, shelf: ShelfId) -> bool {
-        self.shelves.iter().any(|info| info.id == shelf && info.record.drained)
+        self.drain(shelf).is_some()
+    }
+
+    /// How a shelf is drained, if it is.
+    #[must_use]
+    pub fn drain(&self, shelf: ShelfId) -> Option<Drain> {
+        let info = self
+            .shelves
+            .iter()
+            .find(|info| info.id == shelf && info.record.drained)?;
+        Some(if info.record.accepts_risk {
+            Drain::AtAnyRisk
+        } else {
+            Drain::Safely
+        })
     }
 
     /// The groups that have not taken up the level of the cluster yet.

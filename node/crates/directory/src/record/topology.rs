@@ -100,6 +100,9 @@ pub struct Shelf {
     /// An administrator wants it empty: what it has moves to other shelves.
     #[cbor(n(2), skip_if = "std::ops::Not::not")]
     pub drained: bool,
+    /// The administrator accepts that its replicas move to shelves where they are less safe.
+    #[cbor(n(3), skip_if = "std::ops::Not::not")]
+    pub accepts_risk: bool,
 }
 
 /// One group.
@@ -189,6 +192,7 @@ mod tests {
             node,
             name,
             drained: false,
+            accepts_risk: false,
         };
         golden::check(&shelf, "01825002020202020202020202020202020202616e");
         let drained = Shelf { drained: true, ..shelf };

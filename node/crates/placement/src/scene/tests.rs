@@ -175,8 +175,44 @@ fn a_lost_replica_goes_where_nothing_else_is_left_too_and_not_all_at_once() {
     assert_eq!(alone.needed().homeless, [lost]);
 }
 
+#[test]
+fn a_drain_waits_for_a_shelf_that_is_as_safe_unless_risk_is_accepted() {
+    let mut world = World::of(&[2, 2, 2]);
+    let (drained, beside) = (shelf_id(2, 0), shelf_id(2, 1));
+    let share = world.on(drained).len();
+    world.uses.extend([(drained, Use::Drained), (beside, Use::Closed)]);
+    let plan = world.needed();
+    assert_eq!((plan.moves.len(), plan.homeless.len()), (0, share));
+    world.uses.insert(drained, Use::DrainedAtAnyRisk);
+    world.settle();
+    assert_eq!((world.on(drained).len(), world.shared_nodes()), (0, share));
+    // The node is back. Its groups become safe again at once, and before another drain goes on.
+    world.uses.extend([(beside, Use::Open), (shelf_id(0, 0), Use::Drained)]);
+    let moves = world.needed().moves;
+    let first = moves[..ARRIVING_PER_SHELF_MAX]
+        .iter()
+        .map(|found| (found.why, found.to));
+    assert_eq!(Vec::from_iter(first), [(Why::Crowded, beside); ARRIVING_PER_SHELF_MAX]);
+    world.settle();
+    assert_eq!(world.shared_nodes(), 0);
+}
+
+#[test]
+fn a_voter_of_the_system_group_may_move_beside_a_learner() {
+    let mut world = World::of(&[2, 2, 2, 2]);
+    world
+        .uses
+        .extend([0, 1].map(|shelf| (shelf_id(0, shelf), Use::Drained)));
+    world.settle();
+    let voters = world.groups[&GroupId::SYSTEM]
+        .iter()
+        .filter(|row| row.votes && !row.retired);
+    let nodes = BTreeSet::from_iter(voters.map(|row| row.place.node.0[0]));
+    assert_eq!(nodes, [1, 2, 3].into());
+}
+
 proptest! {
-    /// Whatever becomes of shelves, replicas come to rest, and every group has as many as before.
+    /// Whatever becomes of shelves, replicas come to rest, every group has as many as before, and no two voters meet on a node.
     #[test]
     fn replicas_come_to_rest(
         shelves in prop::collection::vec(1_u8..4, 3..7),
@@ -190,6 +226,9 @@ proptest! {
             world.uses.insert(shelf, how);
             world.settle();
             prop_assert_eq!(world.rows().filter(|row| !row.retired).count(), members);
+            let voters = Vec::from_iter(world.rows().filter(|row| row.votes && !row.retired));
+            let apart = BTreeSet::from_iter(voters.iter().map(|row| (row.group, row.place.node)));
+            prop_assert_eq!(apart.len(), voters.len());
         }
     }
 }

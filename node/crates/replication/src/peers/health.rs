@@ -5,7 +5,7 @@
 use std::collections::{BTreeMap, BTreeSet};
 
 use mail_model::{NodeId, ShelfId, Votes, is_majority};
-use placement::{Condition, Room, Spot};
+use placement::{Condition, Drain, Room, Spot};
 
 use crate::types::ReplicaPlace;
 
@@ -61,12 +61,12 @@ impl Health {
     }
 
     /// How each of the `spots` is, for the planner.
-    pub fn conditions(&self, spots: &[Spot], drained: impl Fn(ShelfId) -> bool) -> BTreeMap<ShelfId, Condition> {
+    pub fn conditions(&self, spots: &[Spot], drain: impl Fn(ShelfId) -> Option<Drain>) -> BTreeMap<ShelfId, Condition> {
         let condition = |place| Condition {
             is_away: self.is_bad(place),
             is_unfit: self.is_unfit(place),
             room: self.room(place),
-            drain: drained(place.shelf),
+            drain: drain(place.shelf),
         };
         spots.iter().map(|spot| (spot.shelf, condition(spot.place()))).collect()
     }

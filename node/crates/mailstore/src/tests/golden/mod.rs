@@ -19,6 +19,7 @@
 mod coverage;
 mod every_level;
 mod level_0;
+mod level_2;
 mod log;
 mod recorder;
 mod replay;
@@ -29,6 +30,7 @@ use std::fs;
 use std::io::Write as _;
 
 use log::{Entry, Log, Machine};
+use mail_model::Level;
 use recorder::{BY_HAND, Recorder};
 
 use crate::codec;
@@ -55,12 +57,31 @@ const LOGS: &[(&str, &str)] = &[
     ("level-0/directory-journal", "c6327d40ce5580ae"),
     ("level-0/directory-unreadable", "2dcfa2c5508e44ee"),
     ("level-0/directory-random", "b5d730018da6fda2"),
+    ("level-1/directory-drains", "386c7b6acb73a2a2"),
+    ("level-2/directory-drains", "29278043670f9d8a"),
     ("every-level/directory-levels", "99379bca0944d4ac"),
     ("every-level/directory-founded-at-a-level", "a8bfe4dfdccc9cfd"),
 ];
 
 /// What makes a log.
 type Script = (&'static str, Machine, fn(&mut Recorder));
+
+/// Logs that a later level applies differently, each with the last level at which it holds.
+const OUTDATED: &[(&str, Level)] = &[("level-1/directory-drains", Level(1))];
+
+/// The levels at which a log holds: that of its folder, and all later ones.
+fn levels_of(name: &str) -> Vec<Level> {
+    let number = name.strip_prefix("level-").and_then(|rest| rest.split_once('/'));
+    let first = number.map_or(0, |(number, _)| number.parse().expect("the number of a level"));
+    let outdated = OUTDATED.iter().find(|(log, _)| *log == name);
+    let last = outdated.map_or(Level::KNOWN, |(_, last)| *last);
+    (first..=last.0).map(Level).collect()
+}
+
+fn replay_at_its_levels(name: &str, log: &Log) -> String {
+    let replay = |level| replay::replay(&format!("{name} at level {level}"), log, level);
+    levels_of(name).into_iter().map(replay).collect()
+}
 
 fn logs() -> impl Iterator<Item = (&'static str, Log)> {
     LOGS.iter().map(|(name, sum)| {
@@ -78,7 +99,7 @@ fn logs() -> impl Iterator<Item = (&'static str, Log)> {
 fn old_logs_are_applied_as_ever() {
     let reports: Vec<String> = std::thread::scope(|scope| {
         let replays: Vec<_> = logs()
-            .map(|(name, log)| scope.spawn(move || replay::replay(name, &log)))
+            .map(|(name, log)| scope.spawn(move || replay_at_its_levels(name, &log)))
             .collect();
         replays
             .into_iter()
@@ -141,7 +162,11 @@ fn what_is_in_no_log_is_found() {
 fn every_script_has_its_log() {
     let known: BTreeSet<&str> = LOGS.iter().map(|(name, _)| *name).collect();
     let mut missing = Vec::new();
-    for (name, machine, script) in level_0::SCRIPTS.iter().chain(every_level::SCRIPTS) {
+    for (name, machine, script) in level_0::SCRIPTS
+        .iter()
+        .chain(level_2::SCRIPTS)
+        .chain(every_level::SCRIPTS)
+    {
         if log::path(name).exists() {
             missing.extend((!known.contains(name)).then(|| format!("{name}: not in the list of logs")));
         } else if std::env::var_os("HOLDFAST_RECORD_GOLDEN").is_some() {
@@ -155,8 +180,12 @@ fn every_script_has_its_log() {
 
 /// Writes a file that is not there yet.
 fn record(name: &str, machine: Machine, script: fn(&mut Recorder)) {
-    let log = Recorder::record(machine, script);
-    assert_eq!(replay::replay(name, &log), "", "the same log gives the same state");
+    let log = Recorder::record(machine, levels_of(name)[0], script);
+    assert_eq!(
+        replay_at_its_levels(name, &log),
+        "",
+        "the same log gives the same state"
+    );
     let (file, path) = (log.to_file(), log::path(name));
     fs::create_dir_all(path.parent().expect("a folder")).expect("a folder for the level");
     let mut new = fs::File::create_new(path).expect("no log is written over");

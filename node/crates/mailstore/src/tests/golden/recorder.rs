@@ -1,5 +1,6 @@
 //! The language of the scripts that make golden logs: commands go in one after the other, and what comes of them is kept.
 
+use mail_model::Level;
 use minicbor::{Decode, Encode};
 
 use super::log::{Entry, Log, Machine, Step};
@@ -83,9 +84,9 @@ impl Sealed {
 }
 
 impl Recorder {
-    pub(super) fn record(machine: Machine, script: fn(&mut Self)) -> Log {
+    pub(super) fn record(machine: Machine, level: Level, script: fn(&mut Self)) -> Log {
         let mut recorder = Self {
-            replica: Replica::new(machine),
+            replica: Replica::new(machine, level),
             log: Log {
                 machine,
                 steps: Vec::new(),

@@ -2,6 +2,8 @@
 
 use std::fmt::{Debug, Write as _};
 
+use mail_model::Level;
+
 use super::log::{Changes, Effects, Entry, Log, Row, Rows, Step};
 use super::replica::Replica;
 
@@ -12,8 +14,8 @@ const ROWS_TOLD: usize = 8;
 const BYTES_TOLD: usize = 400;
 
 /// Applies the log up to the first step that comes out differently. What is wrong with that one, in words; empty when all is well.
-pub(super) fn replay(name: &str, log: &Log) -> String {
-    let mut replica = Replica::new(log.machine);
+pub(super) fn replay(name: &str, log: &Log, level: Level) -> String {
+    let mut replica = Replica::new(log.machine, level);
     let (mut number, mut about) = (0, "");
     for step in &log.steps {
         let first = number + 1;

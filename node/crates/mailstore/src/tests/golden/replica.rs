@@ -19,6 +19,7 @@ const ROWS_SHOWN: usize = 500;
 pub(super) struct Replica {
     machine: Box<dyn StateMachine>,
     group: GroupId,
+    level: Level,
     store: ReplicaStore,
     /// The state as it was after the last step.
     rows: BTreeMap<Vec<u8>, Vec<u8>>,
@@ -26,7 +27,7 @@ pub(super) struct Replica {
 }
 
 impl Replica {
-    pub(super) fn new(machine: Machine) -> Self {
+    pub(super) fn new(machine: Machine, level: Level) -> Self {
         let (machine, group): (Box<dyn StateMachine>, _) = match machine {
             Machine::Mail => (Box::new(MailMachine), GroupId(1)),
             Machine::Directory => (Box::new(DirectoryMachine), GroupId::SYSTEM),
@@ -36,6 +37,7 @@ impl Replica {
         Self {
             machine,
             group,
+            level,
             store,
             rows: BTreeMap::new(),
             live: BTreeSet::new(),
@@ -60,7 +62,7 @@ impl Replica {
                 index: LogIndex(entry.index),
                 log_time_ms: entry.log_time_ms,
                 blob_len: entry.blob_len,
-                level: Level::FIRST,
+                level: self.level,
             };
             effects.push(Effects {
                 reply: self.machine.apply(&mut txn, &at, &entry.payload)?,

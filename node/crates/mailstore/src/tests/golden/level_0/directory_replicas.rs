@@ -35,7 +35,12 @@ fn shelf(number: u8) -> ShelfId {
 
 fn drain(number: u8, drained: bool) -> DirectoryCommand {
     let shelf = shelf(number);
-    DrainShelf { shelf, drained }.into()
+    DrainShelf {
+        shelf,
+        drained,
+        accept_risk: false,
+    }
+    .into()
 }
 
 fn advance(replica: u64, stage: Stage) -> DirectoryCommand {

@@ -179,6 +179,7 @@ impl Drawn {
             8 => DrainShelf {
                 shelf,
                 drained: self.dice.once_in(2),
+                accept_risk: false,
             }
             .into(),
             _ => {

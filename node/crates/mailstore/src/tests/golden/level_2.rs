@@ -1,0 +1,26 @@
+//! The scripts of level 2. The same commands are recorded at level 1, where the new field must have no effect.
+
+use directory::DrainShelf;
+use directory::testing::founding;
+
+use super::Script;
+use super::log::Machine::Directory;
+use super::recorder::Recorder;
+
+pub(super) const SCRIPTS: &[Script] = &[
+    ("level-1/directory-drains", Directory, drains),
+    ("level-2/directory-drains", Directory, drains),
+];
+
+fn drains(log: &mut Recorder) {
+    log.changed(founding());
+    log.about("the last drain says whether risk is accepted, and a cancelled drain accepts none");
+    let shelf = founding().shelves[0].id;
+    for (drained, accept_risk) in [(true, true), (true, true), (true, false), (true, true), (false, true)] {
+        log.changed(DrainShelf {
+            shelf,
+            drained,
+            accept_risk,
+        });
+    }
+}
