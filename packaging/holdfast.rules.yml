@@ -118,6 +118,17 @@ groups:
         labels: { severity: ticket }
         annotations:
           summary: "{{ $value | humanize }} wrong passwords a second: somebody is guessing"
+      - alert: HoldfastGroupsCrowded
+        expr: max(holdfast_groups_crowded) > 0
+        for: 15m
+        labels: { severity: ticket }
+        annotations:
+          summary: "{{ $value }} groups have several replicas on one node: `holdfast status` names it"
+      - alert: HoldfastWorkerFailed
+        expr: increase(holdfast_events_total{kind="worker-failed"}[1h]) > 0
+        labels: { severity: ticket }
+        annotations:
+          summary: "Background work of a node has panicked: `holdfast events` has the message"
       # The events that docs/admin/events.md marks with "now", where no other alert has them.
       - alert: HoldfastEventUrgent
         expr: sum by (kind) (increase(holdfast_events_total{kind=~"shelf-unmended|copies-differ|losses"}[1h])) > 0

@@ -3,12 +3,16 @@
 //! Invariants
 //! - What no node says is not guessed: a node that does not answer is down as far as this tool can tell, with all its
 //!   replicas; a group that nobody tells of has no leader.
+//! - A group is led only while it takes changes: a leader without a majority does not count.
 //! - A node that answers, and that most of the others do not hear, is no use to its groups: its replicas are down.
 
 use std::collections::{BTreeMap, BTreeSet};
 
-use cluster_config::admin::{MemberRow, NodeReport, ReplicaRow, ShelfRow, ShelfState, WorkerRow, WorkerState};
+use cluster_config::admin::{
+    MemberRow, NodeReport, ReplicaRow, ShelfRow, ShelfState, WorkerRow, WorkerState, group_list,
+};
 use mail_model::{Votes, is_majority};
+use placement::crowded_nodes;
 use serde::Serialize;
 
 use crate::survival::{Survival, Voter};
@@ -50,6 +54,19 @@ pub struct ClusterStatus {
     pub survives_now: String,
     /// The same in numbers and names, and what is survived without losing mail.
     pub survival: Survival,
+    /// Why the places of the replicas let the cluster survive less than its nodes allow. Empty if they do not.
+    pub weakened: Vec<Weakness>,
+}
+
+/// A node with several voters of groups of which another node has none.
+#[derive(Clone, Debug, PartialEq, Eq, Serialize)]
+pub struct Weakness {
+    /// Its name.
+    pub node: String,
+    /// The groups.
+    pub groups: BTreeSet<u32>,
+    /// The same in a sentence.
+    pub reason: String,
 }
 
 /// One node.
@@ -130,6 +147,7 @@ impl ClusterStatus {
         let tell = |number| group(number, reports(), &isolated);
         let groups: Vec<GroupStatus> = numbers.into_iter().map(tell).collect();
         let survival = Survival::of(&groups.iter().flat_map(GroupStatus::voters).collect::<Vec<_>>());
+        let weakened = weaknesses(&groups, reports(), answers.len());
         let nodes = answers
             .into_iter()
             .map(|(name, answer)| {
@@ -139,7 +157,11 @@ impl ClusterStatus {
                     Some(program) => format!("{reason}; it needs holdfast {program} or later"),
                     None => reason,
                 });
-                NodeStatus::of(name, answer, unheard)
+                let replicas = groups.iter().flat_map(|group| &group.replicas);
+                let leads = replicas
+                    .filter(|replica| replica.state == ReplicaState::Leader && replica.node == name)
+                    .count();
+                NodeStatus::of(name, answer, unheard, leads)
             })
             .collect();
         Self {
@@ -147,20 +169,22 @@ impl ClusterStatus {
             groups,
             survives_now: survival.service.to_string(),
             survival,
+            weakened,
         }
     }
 
-    /// Whether every group has a leader.
+    /// Whether every group takes changes.
     #[must_use]
     pub fn is_led(&self) -> bool {
         self.groups.iter().all(|group| group.leader.is_some())
     }
 
-    /// Whether nothing is down, and every group has a leader and its copies.
+    /// Whether nothing is down, and every group has a leader and its copies, as far apart as the nodes allow.
     #[must_use]
     pub fn is_in_order(&self) -> bool {
         let replicas = self.groups.iter().flat_map(|group| &group.replicas);
         self.is_led()
+            && self.weakened.is_empty()
             && self.nodes.iter().all(NodeStatus::is_in_order)
             && replicas.clone().all(|replica| replica.state != ReplicaState::Down)
             && !self.groups.iter().any(GroupStatus::lacks_copies)
@@ -178,7 +202,7 @@ impl ClusterStatus {
 }
 
 impl NodeStatus {
-    fn of(name: String, answer: Result<NodeReport, String>, unheard_by: &[String]) -> Self {
+    fn of(name: String, answer: Result<NodeReport, String>, unheard_by: &[String], leads: usize) -> Self {
         match answer {
             Ok(report) => Self {
                 name,
@@ -197,7 +221,7 @@ impl NodeStatus {
                 pid: Some(report.pid),
                 uptime_s: Some(report.uptime_s),
                 replicas: report.replicas.len(),
-                leads: report.replicas.iter().filter(|row| row.leads).count(),
+                leads,
                 shelves: report.shelves,
                 workers: report.workers,
             },
@@ -228,13 +252,6 @@ impl NodeStatus {
 }
 
 impl GroupStatus {
-    /// Whether so many of its voters run that it can have a leader.
-    #[must_use]
-    pub fn has_majority(&self) -> bool {
-        let replicas = self.replicas.iter();
-        is_majority(replicas.map(|replica| (replica.votes, replica.state != ReplicaState::Down)))
-    }
-
     /// Whether it makes do with one or two copies until others are complete, as after `group recover`. Of the system group each node
     /// has one that never votes, where there are more nodes than voters.
     fn lacks_copies(&self) -> bool {
@@ -254,6 +271,31 @@ impl GroupStatus {
             (self.group, voters.map(voter).collect())
         })
     }
+}
+
+/// Counts voters where they are now, and where the moves that are under way will leave them.
+fn weaknesses<'a>(
+    groups: &[GroupStatus],
+    reports: impl Iterator<Item = &'a NodeReport>,
+    nodes: usize,
+) -> Vec<Weakness> {
+    let now = groups.iter().flat_map(GroupStatus::voters).flat_map(|(group, voters)| {
+        let crowded = crowded_nodes(voters.into_iter().map(|voter| voter.node), nodes);
+        crowded.into_iter().map(move |node| (group, node))
+    });
+    let mut by_node: BTreeMap<String, BTreeSet<u32>> = BTreeMap::new();
+    for (group, node) in now.chain(reports.flat_map(|report| report.crowding.clone())) {
+        by_node.entry(node).or_default().insert(group);
+    }
+    let weakness = |(node, groups): (String, BTreeSet<u32>)| Weakness {
+        reason: format!(
+            "{node} has or gets several replicas of {}, and another node has none",
+            group_list(groups.iter().copied())
+        ),
+        node,
+        groups,
+    };
+    by_node.into_iter().map(weakness).collect()
 }
 
 /// Nodes that most of the others that answer do not hear, each with those that do not.
@@ -306,16 +348,21 @@ fn group<'a>(
         .max_by_key(|(is_live, row)| (*is_live, row.term, row.applied_index));
     let mut members = best.map(|(_, row)| row.members.clone()).unwrap_or_default();
     members.sort();
-    let leader = live
-        .values()
-        .filter(|row| row.leads)
-        .max_by_key(|row| row.term)
-        .map(|row| row.replica);
-    let committed = live.values().map(|row| row.committed_index).max();
     let votes = |member: &MemberRow| Votes {
         old: member.voted,
         new: member.votes,
     };
+    let has_majority = is_majority(
+        members
+            .iter()
+            .map(|member| (votes(member), live.contains_key(&member.replica))),
+    );
+    let leader = live
+        .values()
+        .filter(|row| row.leads && has_majority)
+        .max_by_key(|row| row.term)
+        .map(|row| row.replica);
+    let committed = live.values().map(|row| row.committed_index).max();
     let replica = |member: &MemberRow| {
         let row = live.get(&member.replica);
         let state = match row {
@@ -389,6 +436,7 @@ mod tests {
             last_group: None,
             clock: None,
             workers: Vec::new(),
+            crowding: Vec::new(),
             knows: None,
             allowed: None,
         }
@@ -445,18 +493,18 @@ mod tests {
         };
         let stays = (true, true);
         let joins = of([stays, stays, (false, true)], true);
-        assert!(joins.groups[0].is_changing && joins.groups[0].has_majority());
+        assert!(joins.groups[0].is_changing && joins.is_led());
         assert_eq!(
             joins.survives_now,
             "the loss of one node of n3 (not n1, n2), or of one shelf of n3/a (not n1/a, n2/a)"
         );
         // Two of the new ones run, and one of the old ones.
         let stuck = of([stays, (false, true), stays], false);
-        assert!(!stuck.groups[0].has_majority());
+        assert!(!stuck.is_led());
         assert_eq!(stuck.survives_now, "nothing; without a majority already: group 0");
         // One that is still learning is nobody's loss.
         let learns = of([stays, stays, (false, false)], false);
-        assert!(!learns.groups[0].is_changing && learns.groups[0].has_majority());
+        assert!(!learns.groups[0].is_changing && learns.is_led());
         assert_eq!(learns.survives_now, "no loss of a node or shelf");
         // Of the directory it is there to stay. Another group lacks a copy until it has learned all, though nothing is down.
         let mut learns = of([stays, stays, (false, false)], true);
@@ -531,6 +579,20 @@ mod tests {
     }
 
     #[test]
+    fn a_leader_without_a_majority_does_not_lead() {
+        let alone = ClusterStatus::of(vec![("n1".to_owned(), Ok(report("n1", 1, true, 4, 9)))], 0);
+        assert_eq!((alone.is_led(), alone.nodes[0].leads), (false, 0));
+    }
+
+    #[test]
+    fn a_move_that_will_weaken_a_group_is_not_in_order() {
+        let mut third = report("n3", 3, false, 4, 9);
+        third.crowding.push((0, "n2".to_owned()));
+        let status = status(Ok(third));
+        assert!(!status.is_in_order() && status.weakened[0].node == "n2");
+    }
+
+    #[test]
     fn a_wrong_clock_is_told_and_is_not_in_order() {
         let wrong = NodeReport {
             clock: Some("its clock is 9 s ahead".to_owned()),
@@ -589,6 +651,15 @@ mod tests {
             ("n1".to_owned(), Ok(first)),
             ("n2".to_owned(), Ok(crowded("n2", 2, false))),
         ];
+        // A third node could hold one of them.
+        let mut idle = report("n3", 3, false, 4, 9);
+        idle.replicas.clear();
+        let of_three = ClusterStatus::of([answers.clone(), vec![("n3".to_owned(), Ok(idle))]].concat(), 0);
+        assert!(of_three.is_led() && !of_three.is_in_order());
+        assert_eq!(
+            of_three.weakened[0].reason,
+            "n1 has or gets several replicas of group 0, and another node has none"
+        );
         let crowded = ClusterStatus::of(answers, 0);
         assert!(crowded.is_in_order());
         assert_eq!(["n1", "n2"].map(|node| crowded.can_spare(node)), [false, true]);
@@ -627,6 +698,6 @@ mod tests {
             ..report("n1", 1, true, 4, 9)
         };
         let status = ClusterStatus::of(vec![("n1".to_owned(), Ok(founded))], 32);
-        assert!(status.is_led() && status.groups.len() == 1);
+        assert_eq!(status.groups.len(), 1);
     }
 }

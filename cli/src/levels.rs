@@ -275,6 +275,7 @@ mod tests {
     /// A node as `holdfast status` shows it: up with this program, or down.
     fn node(name: &str, running: Option<(&str, u32)>) -> NodeStatus {
         NodeStatus {
+            workers: Vec::new(),
             name: name.to_owned(),
             state: if running.is_some() {
                 NodeState::Up
@@ -327,6 +328,7 @@ mod tests {
     fn cluster(running: [Option<(&str, u32)>; 3]) -> ClusterStatus {
         let names = ["n1", "n2", "n3"].into_iter();
         ClusterStatus {
+            weakened: Vec::new(),
             nodes: names.zip(running).map(|(name, running)| node(name, running)).collect(),
             groups: Vec::new(),
             survives_now: String::new(),

@@ -143,6 +143,9 @@ pub struct NodeReport {
     /// Its background workers; absent from an older node.
     #[serde(default)]
     pub workers: Vec<WorkerRow>,
+    /// Groups that will have several voters on one node without need when all moves are done, each with that node.
+    #[serde(default)]
+    pub crowding: Vec<(u32, String)>,
 }
 
 /// What a node runs with.

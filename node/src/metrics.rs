@@ -101,7 +101,11 @@ impl Metrics {
         describe_gauge!("holdfast_replicas", "replicas that run on this node");
         describe_gauge!(
             "holdfast_replicas_leading",
-            "replicas of this node that lead their group"
+            "replicas of this node that lead their group and reach a majority of it"
+        );
+        describe_gauge!(
+            "holdfast_groups_crowded",
+            "groups that have several voters on one node while another node has none"
         );
         describe_gauge!(
             "holdfast_replicas_behind_entries",
@@ -236,6 +240,8 @@ fn show(view: &NodeView) {
     gauge!("holdfast_replicas").set(replicas.len() as f64);
     gauge!("holdfast_replicas_leading").set(replicas.iter().filter(|replica| replica.leads).count() as f64);
     gauge!("holdfast_replicas_behind_entries").set(behind.sum::<u64>() as f64);
+    let crowded = report.crowding.chunk_by(|one, next| one.0 == next.0);
+    gauge!("holdfast_groups_crowded").set(crowded.count() as f64);
     gauge!("holdfast_nodes_silent").set(report.dead_nodes.len() as f64);
     gauge!("holdfast_clock_in_order").set(f64::from(u8::from(report.clock.is_none())));
 }

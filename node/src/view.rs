@@ -3,10 +3,11 @@
 use std::sync::Arc;
 use std::time::{Instant, SystemTime};
 
-use cluster_config::admin::{MemberRow, NodeReport, NodeSettings, ReplicaRow};
+use cluster_config::admin::{MemberRow, NodeReport, NodeSettings, ReplicaRow, ShelfRow};
 use cluster_config::{ClusterConfig, FoundingPlan};
-use mail_model::{Level, NodeId, ShelfId};
-use replication::{ClockStatus, ReplicaStatus};
+use mail_model::{Level, NodeId, ShelfId, is_majority};
+use placement::will_crowd;
+use replication::{ClockStatus, Health, ReplicaStatus};
 use shelf::SharedPool;
 use tokio::sync::{Notify, watch};
 
@@ -15,6 +16,7 @@ use crate::every_limit;
 use crate::names::Names;
 use crate::replicator::NodeReplicator;
 use crate::shelves::KeptShelf;
+use crate::upkeep::Known;
 use crate::worker::Supervisor;
 
 /// See the module.
@@ -35,6 +37,8 @@ pub(crate) struct NodeView {
     pub(crate) replicator: NodeReplicator,
     pub(crate) journal: Journal,
     pub(crate) workers: Supervisor,
+    /// Where replicas belong, as the directory said last.
+    pub(crate) known: watch::Sender<Known>,
     /// The highest level that this program knows.
     pub(crate) knows: Level,
     /// The level that the cluster may use.
@@ -47,37 +51,55 @@ pub(crate) struct NodeView {
 impl NodeView {
     /// All of it.
     pub(crate) fn report(&self) -> NodeReport {
-        let dead = self.replicator.health().dead;
+        let health = self.replicator.health();
         NodeReport {
             cluster: self.plan.cluster.to_string(),
             node: self.node.clone(),
             version: env!("CARGO_PKG_VERSION").to_owned(),
             pid: std::process::id(),
             uptime_s: self.started.elapsed().as_secs(),
-            shelves: self.shelves.iter().map(|shelf| shelf.row()).collect(),
+            shelves: self.shelves.iter().map(|shelf| self.shelf_row(shelf)).collect(),
             replicas: self
                 .replicator
                 .status()
                 .iter()
-                .map(|status| self.replica(status))
+                .map(|status| self.replica(status, &health))
                 .collect(),
-            dead_nodes: dead.into_iter().map(|node| self.names.node(node)).collect(),
+            dead_nodes: health.dead.iter().map(|node| self.names.node(*node)).collect(),
             last_group: self.plan.groups.iter().map(|group| group.id.0).max(),
             clock: self.clock_ailment(),
             workers: self.workers.rows(),
+            crowding: self.crowding(),
             knows: Some(self.knows.0),
             allowed: self.allowed.heard().map(Into::into),
         }
     }
 
+    /// See [`NodeReport::crowding`].
+    fn crowding(&self) -> Vec<(u32, String)> {
+        let groups = self.known.borrow().groups.clone();
+        let crowded = groups.iter().flat_map(|(group, rows)| {
+            let nodes = will_crowd(rows, self.plan.nodes.len()).into_iter();
+            nodes.map(|node| (group.0, self.names.node(node)))
+        });
+        crowded.collect()
+    }
+
+    /// How a shelf of this node is.
+    pub(crate) fn shelf_row(&self, shelf: &KeptShelf) -> ShelfRow {
+        let groups = self.known.borrow().groups.clone();
+        let mut rows = groups.values().flatten();
+        shelf.row(rows.all(|row| row.retired || row.place.shelf != shelf.id))
+    }
+
     /// The replicas that run on a shelf of this node.
     pub(crate) fn replicas_on(&self, shelf: ShelfId) -> Vec<ReplicaRow> {
-        let all = self.replicator.status();
+        let (all, health) = (self.replicator.status(), self.replicator.health());
         let here = all.iter().filter(|status| {
             let mut members = status.members.iter();
             members.any(|(replica, place, _)| *replica == status.replica && place.shelf == shelf)
         });
-        here.map(|status| self.replica(status)).collect()
+        here.map(|status| self.replica(status, &health)).collect()
     }
 
     /// What it runs with.
@@ -95,7 +117,12 @@ impl NodeView {
         clock_ailment(self.replicator.clock())
     }
 
-    fn replica(&self, status: &ReplicaStatus) -> ReplicaRow {
+    fn replica(&self, status: &ReplicaStatus, health: &Health) -> ReplicaRow {
+        // A leader without a majority takes no changes, though Raft still calls it the leader.
+        let reached = status
+            .members
+            .iter()
+            .map(|(_, place, votes)| (*votes, !health.is_bad(*place)));
         let members = status.members.iter().map(|(replica, place, votes)| MemberRow {
             replica: replica.0,
             node: self.names.node(place.node),
@@ -106,7 +133,7 @@ impl NodeView {
         ReplicaRow {
             replica: status.replica.0,
             group: status.group.0,
-            leads: status.leads,
+            leads: status.leads && is_majority(reached),
             term: status.term,
             committed_index: status.committed_index,
             applied_index: status.applied_index,

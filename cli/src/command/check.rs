@@ -4,12 +4,14 @@ use std::collections::BTreeSet;
 use std::process::ExitCode;
 
 use anyhow::ensure;
-use cluster_config::admin::{CheckAccount, CheckGroup, CheckRow, CompareGroup, CopiesRow, GetNode, GroupCheckRow};
+use cluster_config::admin::{
+    CheckAccount, CheckGroup, CheckRow, CompareGroup, CopiesRow, GetNode, GroupCheckRow, group_list,
+};
 use serde::Serialize;
 
-use super::{Global, account, block_on};
+use super::{Global, account, block_on, note};
 use crate::admin_client::{AdminClient, CallError};
-use crate::exit::FOUND;
+use crate::exit::{FOUND, NOT_DONE};
 use crate::limits::{COMPARE_AGAIN_AFTER, COMPARE_TRIES, STATUS_WITHIN};
 use crate::output::{self, Cell, Rows, Tone};
 use crate::progress::Progress;
@@ -63,6 +65,24 @@ struct CheckedAccount {
 }
 
 impl Checked {
+    /// The exit status, and the same in a sentence.
+    fn verdict(&self) -> (u8, Cell) {
+        let partial = self.groups.iter().filter(|of| of.copies < of.copies_of);
+        let partial: Vec<u32> = partial.map(|of| of.group).collect();
+        match self.findings().len() {
+            0 if partial.is_empty() => (0, Tone::Good.cell("all is well: the check found nothing wrong")),
+            0 => {
+                let groups = group_list(partial);
+                let text = format!(
+                    "not all was checked: some replicas of {groups} did not answer. Nothing is wrong with the rest"
+                );
+                (NOT_DONE, Tone::Warning.cell(text))
+            }
+            1 => (FOUND, Tone::Bad.cell("something is wrong: 1 finding")),
+            wrong => (FOUND, Tone::Bad.cell(format!("something is wrong: {wrong} findings"))),
+        }
+    }
+
     /// What is wrong, with what.
     fn findings(&self) -> Vec<String> {
         let accounts = self.accounts.iter().map(|of| (of.address.clone(), &of.row.findings));
@@ -87,8 +107,15 @@ pub(super) fn run(global: &Global, arguments: &Check) -> anyhow::Result<ExitCode
     } else {
         show(&checked)?;
     }
-    let is_well = checked.findings().is_empty();
-    Ok(if is_well { ExitCode::SUCCESS } else { FOUND.into() })
+    let (status, verdict) = checked.verdict();
+    if output::is_terminal() && !global.json {
+        output::gap()?;
+        output::line(&verdict.painted())?;
+    } else if status != 0 || !(global.json || global.quiet) {
+        // Standard output has records only.
+        note(&verdict.text);
+    }
+    Ok(status.into())
 }
 
 async fn check(client: &AdminClient, one: Option<&str>, progress: &Progress) -> anyhow::Result<Checked> {

@@ -59,9 +59,8 @@ pub(super) fn run(global: &Global, group: &Group) -> anyhow::Result<ExitCode> {
 /// What is left of each group that has no majority, and whether something is left of all of them. The system group comes first,
 /// since it knows of the others.
 async fn recover(client: &AdminClient, accept_data_loss: bool) -> anyhow::Result<(Vec<GroupLeft>, bool)> {
-    // A leader that was left alone may still think that it is one.
     let groups = status::gather(client).await.groups.into_iter();
-    let groups = groups.filter(|group| group.leader.is_none() || !group.has_majority());
+    let groups = groups.filter(|group| group.leader.is_none());
     let (system, mail): (Vec<u32>, Vec<u32>) = groups.map(|group| group.group).partition(|group| *group == 0);
     let (mut left, mut is_all) = (Vec::new(), true);
     for some in [&system[..]].into_iter().chain(mail.chunks(GROUPS_AT_ONCE)) {

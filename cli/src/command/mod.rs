@@ -251,7 +251,7 @@ pub fn run(cli: &Cli) -> anyhow::Result<ExitCode> {
         Command::Check(check) => check::run(global, check),
         Command::Queue(queue) => queue::run(global, queue).map(|()| ExitCode::SUCCESS),
         Command::Events(events) => events::run(global, events).map(|()| ExitCode::SUCCESS),
-        Command::Shelf(shelf) => shelf::run(global, shelf).map(|()| ExitCode::SUCCESS),
+        Command::Shelf(shelf) => shelf::run(global, shelf),
         Command::Node(node) => node::run(global, node),
         Command::Upgrade(upgrade) => upgrade::run(global, upgrade),
         Command::Trace(trace) => trace::run(global, trace),

@@ -1,5 +1,7 @@
 //! `holdfast shelf`: how the shelves of all nodes are, why, and what an administrator has done about it.
 
+use std::process::ExitCode;
+
 use anyhow::{Context, anyhow};
 use clap::Subcommand;
 use cluster_config::NodeConfig;
@@ -11,6 +13,7 @@ use serde::Serialize;
 
 use super::{Changed, Global, note, status};
 use crate::admin_client::AdminClient;
+use crate::exit::FOUND;
 use crate::limits::STATUS_WITHIN;
 use crate::output::{self, Cell, Rows, Tone};
 
@@ -33,7 +36,8 @@ pub(super) enum Shelf {
     /// Try the disk of a shelf: read files of it twice, and write one and read it back
     ///
     /// Of a shelf in use that is a file or two; of one that is not, all that it is opened by.
-    #[command(after_help = "Example:\n  holdfast shelf probe n1/shelf2")]
+    #[command(after_help = "Example:\n  holdfast shelf probe n1/shelf2\n\n\
+        Exit status: 0 every step was fine; 3 a step failed; 1 the disk could not be tried; 2 wrong usage")]
     Probe(Which),
     /// Have everything on a shelf read from its disk now, and what is damaged replaced by good copies
     ///
@@ -109,13 +113,13 @@ struct Listed {
     row: ShelfRow,
 }
 
-pub(super) fn run(global: &Global, shelf: &Shelf) -> anyhow::Result<()> {
+pub(super) fn run(global: &Global, shelf: &Shelf) -> anyhow::Result<ExitCode> {
     let client = AdminClient::new(global.cluster()?)?;
-    match shelf {
+    let done = match shelf {
         Shelf::List => list(global, &client),
         Shelf::Show(which) => show(global, &ask(global, &client, which)?),
         Shelf::Explain(which) => explain(global, &ask(global, &client, which)?),
-        Shelf::Probe(which) => probe(global, &client, which),
+        Shelf::Probe(which) => return probe(global, &client, which),
         Shelf::Scrub(which) => {
             let then = "all that it has is being read; holdfast events tells when that is done";
             order(
@@ -144,7 +148,8 @@ pub(super) fn run(global: &Global, shelf: &Shelf) -> anyhow::Result<()> {
                 then,
             )
         }
-    }
+    };
+    done.map(|()| ExitCode::SUCCESS)
 }
 
 /// Has a node do something with its shelf, and says what comes `then`.
@@ -185,12 +190,14 @@ fn drain(global: &Global, client: &AdminClient, arguments: &Drain) -> anyhow::Re
     global.done(&format!("{what}: {then}"), &Changed { what, done })
 }
 
-fn probe(global: &Global, client: &AdminClient, which: &Which) -> anyhow::Result<()> {
+fn probe(global: &Global, client: &AdminClient, which: &Which) -> anyhow::Result<ExitCode> {
     let (node, shelf) = which.find(client)?;
     let shelf = shelf.to_owned();
     let probed = global.block_on(client.call(node, &ProbeShelf { shelf }))??;
+    let is_fine = probed.steps.iter().all(|row| row.trouble.is_none());
+    let status = if is_fine { ExitCode::SUCCESS } else { FOUND.into() };
     if global.json {
-        return output::json(&probed);
+        return output::json(&probed).map(|()| status);
     }
     let step = |row: &ProbeRow| {
         let outcome = row.trouble.as_deref();
@@ -203,7 +210,7 @@ fn probe(global: &Global, client: &AdminClient, which: &Which) -> anyhow::Result
         rows: &probed.steps.iter().map(step).collect::<Vec<_>>(),
         none: "",
     })?;
-    Ok(())
+    Ok(status)
 }
 
 fn ask(global: &Global, client: &AdminClient, which: &Which) -> anyhow::Result<ShelfReport> {

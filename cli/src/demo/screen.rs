@@ -257,6 +257,7 @@ mod tests {
             last_group: None,
             clock: None,
             workers: Vec::new(),
+            crowding: Vec::new(),
             knows: None,
             allowed: None,
         };

@@ -463,6 +463,7 @@ fn node_report() -> NodeReport {
         last_group: None,
         clock: None,
         workers: Vec::new(),
+        crowding: Vec::new(),
         knows: Some(2),
         allowed: None,
     }

@@ -111,6 +111,7 @@ impl Played {
             last_group: Some(0),
             clock: None,
             workers: Vec::new(),
+            crowding: Vec::new(),
             knows: Some(self.knows[number]),
             allowed: None,
         }

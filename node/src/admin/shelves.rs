@@ -28,7 +28,7 @@ pub(super) async fn get(node: Node, call: GetShelf) -> Result<ShelfReport, Fail>
     }
     Ok(ShelfReport {
         node: node.view.node.clone(),
-        row: shelf.row(),
+        row: node.view.shelf_row(shelf),
         since_ms: picture.since_ms,
         means: explanation.means,
         next: explanation.next,

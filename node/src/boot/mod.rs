@@ -138,6 +138,7 @@ pub async fn run(file: &Path, name: &str, knows: Level) -> anyhow::Result<Ending
         knows,
         allowed: AllowedLevel::default(),
         workers: supervisor,
+        known: watch::Sender::default(),
         restart: restart.clone(),
         stopping,
     });

@@ -33,6 +33,7 @@ pub(super) fn start(services: &Services, view: &Arc<NodeView>, metrics: &Metrics
         replicator: view.replicator.clone(),
         shelves: view.shelves.clone(),
         journal: view.journal.clone(),
+        known: view.known.clone(),
         allowed: view.allowed.clone(),
         replace_after: Duration::from_secs(limits.replace_after_s.into()),
     };

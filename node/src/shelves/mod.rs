@@ -229,9 +229,11 @@ impl KeptShelf {
         self.in_use().map_or(0, |shelf| shelf.write_buffer_bytes())
     }
 
-    pub(crate) fn row(&self) -> ShelfRow {
+    /// How it is, for administrators. It `is_empty` if the directory has no replica on it.
+    pub(crate) fn row(&self, is_empty: bool) -> ShelfRow {
         let picture = self.picture();
         let reason = match picture.state {
+            State::Healthy if self.is_drained() && is_empty => Some(story::EMPTIED.to_owned()),
             State::Healthy if self.is_drained() => Some(story::DRAINED.to_owned()),
             State::Healthy if picture.room >= Room::NoLeaders => Some(story::of_little_room(picture.room).to_owned()),
             _ => Some(picture.reason).filter(|reason| !reason.is_empty()),

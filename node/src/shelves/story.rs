@@ -84,6 +84,8 @@ pub(super) fn of_scrub(name: &str, report: &ScrubReport) -> (EventKind, String) 
 
 /// Of a shelf that an administrator wants empty.
 pub(super) const DRAINED: &str = "it is drained: its copies move to other shelves";
+/// The same when its last replica has left.
+pub(super) const EMPTIED: &str = "it is drained and empty: its disk may be taken out";
 
 /// What a shelf does not do for want of room.
 pub(super) fn of_little_room(room: Room) -> &'static str {

@@ -45,6 +45,8 @@ pub(crate) struct Upkeep {
     pub(crate) replicator: NodeReplicator,
     pub(crate) shelves: Arc<[KeptShelf]>,
     pub(crate) journal: Journal,
+    /// Where it publishes what the directory says.
+    pub(crate) known: watch::Sender<Known>,
     /// Takes note of the level that the cluster may use.
     pub(crate) allowed: AllowedLevel,
     /// How long a shelf or node may be away before its replicas are made elsewhere.
@@ -53,11 +55,11 @@ pub(crate) struct Upkeep {
 
 /// What the directory said at the last look.
 #[derive(Clone, Default)]
-struct Known {
+pub(crate) struct Known {
     /// Every replica.
     rows: Arc<[Assignment]>,
     /// The same by group: there may be hundreds, and each is looked at every second.
-    groups: Arc<Groups>,
+    pub(crate) groups: Arc<Groups>,
     levels: Arc<Levels>,
 }
 
@@ -66,7 +68,7 @@ impl Worker for Upkeep {
 
     /// Goes on until it is aborted.
     async fn work(&self) {
-        let (tell, known) = watch::channel(Known::default());
+        let (tell, known) = (self.known.clone(), self.known.subscribe());
         let shelves = self.shelves.iter().map(|shelf| self.tend_shelf(shelf, known.clone()));
         // A disk that hangs holds up its own shelf alone, and nothing waits for members that take long to compare.
         tokio::join!(self.look(tell), join_all(shelves), self.tend_groups(known.clone()));

@@ -22,7 +22,7 @@ const ARROWS: &[(&str, &[&str])] = &[
     ("directory", &["mail-model", "placement", "replication"]),
     ("mailstore", &["mail-message", "mail-model", "replication"]),
     ("cluster-config", &["mail-model", "placement"]),
-    ("cli", &["cluster-config", "mail-model"]),
+    ("cli", &["cluster-config", "mail-model", "placement"]),
 ];
 
 /// Dependencies that one part of the house has to itself, and which crates that is.

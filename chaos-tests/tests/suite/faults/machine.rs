@@ -146,7 +146,7 @@ fn i07_an_empty_directory_stands_for_no_shelf_until_somebody_says_that_the_disk_
         "{found}"
     );
     is_served(&cluster, 2, &mut delivered);
-    let probed = tool(&cluster, &["shelf", "probe", "n2/shelf2"], true);
+    let probed = tool(&cluster, &["shelf", "probe", "n2/shelf2"], false);
     assert!(
         probed.starts_with("read the identity twice\t") && !probed.contains("fine"),
         "{probed}"

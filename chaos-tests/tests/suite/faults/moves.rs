@@ -7,7 +7,7 @@ use chaos_tests::fault_fs::{Fault, LinkError, may_mount};
 use chaos_tests::process::client::{Dialect, Imap, Smtp, Trouble, patiently};
 use chaos_tests::process::limits::{LOOK_EVERY, PATIENCE};
 use chaos_tests::process::{Cluster, Shape};
-use serde_json::Value;
+use serde_json::{Value, json};
 
 const SEED: u64 = 1;
 const USER: &str = "user1@demo.test";
@@ -88,6 +88,45 @@ fn a_drained_shelf_gets_empty_and_its_share_of_copies_again_afterwards() {
             .success()
     );
     wait_for_copies(&cluster, "n1/shelf1", |copies| copies > 0);
+}
+
+#[test]
+fn a_drain_that_would_weaken_the_cluster_needs_consent_and_is_undone_at_once() {
+    let mut cluster = Cluster::start(Shape::SMALL);
+    deliver(&cluster, 1, 1);
+    let drain = |cluster: &Cluster, arguments: &[&str]| {
+        let told = cluster.tool(&[&["shelf", "drain"], arguments].concat());
+        (told.status.code(), String::from_utf8_lossy(&told.stderr).into_owned())
+    };
+    assert_eq!(drain(&cluster, &["n3/shelf2"]).0, Some(0));
+    let (status, refusal) = drain(&cluster, &["n3/shelf1"]);
+    assert_eq!(status, Some(1));
+    assert!(
+        refusal.contains("n3/shelf2 is drained") && refusal.contains("--accept-risk"),
+        "{refusal}"
+    );
+    wait_for_copies(&cluster, "n3/shelf2", |copies| copies == 0);
+    assert_eq!(cluster.status().0["weakened"], json!([]));
+
+    cluster.kill(3);
+    cluster.wait_until_led();
+    let checked = cluster.tool(&["check"]);
+    assert_eq!(checked.status.code(), Some(1));
+    assert!(
+        String::from_utf8_lossy(&checked.stderr).contains("not all was checked"),
+        "{checked:?}"
+    );
+    assert_eq!(drain(&cluster, &["n3/shelf1", "--accept-risk"]).0, Some(0));
+    wait_for_copies(&cluster, "n3/shelf1", |copies| copies == 0);
+    assert_ne!(cluster.status().0["weakened"], json!([]));
+
+    for shelf in ["n3/shelf1", "n3/shelf2"] {
+        assert_eq!(drain(&cluster, &[shelf, "--cancel"]).0, Some(0));
+    }
+    cluster.start_node(3);
+    // This comes long before `replace_after_s`, and not before any node can be spared.
+    assert_eq!(cluster.wait_for_status(0)["survival"]["service"]["nodes_any"], 1);
+    assert_eq!(messages(&cluster, 3), 1);
 }
 
 #[test]

@@ -259,6 +259,7 @@ mod tests {
             last_group: None,
             clock: None,
             workers: Vec::new(),
+            crowding: Vec::new(),
             knows: Some(2),
             allowed: None,
         };
