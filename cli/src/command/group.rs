@@ -33,7 +33,7 @@ pub(super) enum Group {
 #[derive(Args)]
 pub(super) struct Recover {
     /// Do it
-    #[arg(long)]
+    #[arg(long, visible_alias = "accept-risk")]
     accept_data_loss: bool,
 }
 

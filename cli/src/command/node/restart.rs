@@ -19,7 +19,7 @@ use crate::output;
 use crate::progress::Progress;
 
 #[derive(clap::Args)]
-#[group(required = true, multiple = false)]
+#[command(group = clap::ArgGroup::new("which").args(["nodes", "all"]).required(true))]
 pub(in crate::command) struct Restart {
     /// Names of nodes in the cluster file, in the order in which they are restarted
     #[arg(value_name = "NODE")]
@@ -27,6 +27,9 @@ pub(in crate::command) struct Restart {
     /// Restart every node, in the order of the cluster file
     #[arg(long)]
     all: bool,
+    /// Also restart a node that some groups cannot do without, as in a cluster of two nodes
+    #[arg(long)]
+    accept_risk: bool,
 }
 
 /// A node that serves again, as JSON.
@@ -78,7 +81,7 @@ pub(super) fn run(global: &Global, restart: &Restart) -> anyhow::Result<ExitCode
     let mut restarted = Vec::new();
     let stopped = block_on(&progress, async {
         for node in &nodes {
-            let one = restart_one(&client, &progress, node).await?;
+            let one = restart_one(&client, &progress, node, restart.accept_risk).await?;
             if !global.json && !global.quiet {
                 let shown = progress.aside(|| output::line(&one.line()));
                 shown.map_err(|error| Stopped::before(error.into()))?;
@@ -121,9 +124,16 @@ fn left_alone(nodes: &[&str]) -> String {
 }
 
 /// Waits until a node can be spared, has it restart, and waits until all is in order again.
-async fn restart_one(client: &AdminClient, progress: &Progress, node: &NodeConfig) -> Result<Restarted, Stopped> {
+async fn restart_one(
+    client: &AdminClient,
+    progress: &Progress,
+    node: &NodeConfig,
+    accept_risk: bool,
+) -> Result<Restarted, Stopped> {
     let name = node.name.as_str();
-    let before = spared(client, progress, name).await.map_err(Stopped::before)?;
+    let before = spared(client, progress, name, accept_risk)
+        .await
+        .map_err(Stopped::before)?;
     let began = Instant::now();
     progress.say(format!("{name} restarts"));
     match client.call(node, &RestartNode {}).await {
@@ -154,11 +164,11 @@ async fn restart_one(client: &AdminClient, progress: &Progress, node: &NodeConfi
 }
 
 /// Waits until a node can be spared. Gives the process that runs there now.
-async fn spared(client: &AdminClient, progress: &Progress, name: &str) -> anyhow::Result<u32> {
+async fn spared(client: &AdminClient, progress: &Progress, name: &str, accept_risk: bool) -> anyhow::Result<u32> {
     let began = Instant::now();
     loop {
         let cluster = status::gather(client).await;
-        match readiness(&cluster, name, began.elapsed())? {
+        match readiness(&cluster, name, began.elapsed(), accept_risk)? {
             Some(pid) => return Ok(pid),
             None => progress.say(format!("waiting until {name} can be spared: holdfast status")),
         }
@@ -167,7 +177,7 @@ async fn spared(client: &AdminClient, progress: &Progress, name: &str) -> anyhow
 }
 
 /// The process of a node that can be spared; `None` while it cannot, and that may change.
-fn readiness(cluster: &ClusterStatus, name: &str, waited: Duration) -> anyhow::Result<Option<u32>> {
+fn readiness(cluster: &ClusterStatus, name: &str, waited: Duration, accept_risk: bool) -> anyhow::Result<Option<u32>> {
     let running = |node: &&NodeStatus| node.version.is_some();
     ensure!(
         cluster.nodes.iter().filter(running).all(|node| node.knows.is_some()),
@@ -179,12 +189,14 @@ fn readiness(cluster: &ClusterStatus, name: &str, waited: Duration) -> anyhow::R
         .iter()
         .find(|node| node.name == name)
         .and_then(|node| node.pid);
-    match pid.filter(|_| cluster.can_spare(name)) {
+    match pid.filter(|_| cluster.can_spare(name) || accept_risk && cluster.is_in_order()) {
         Some(pid) => Ok(Some(pid)),
-        None if waited < RESTARTED_WITHIN => Ok(None),
+        // Waiting would not change that.
         None if cluster.is_in_order() => bail!(
-            "{name} was not restarted: some accounts would have to wait meanwhile; holdfast status says what would be survived"
+            "{name} was not restarted: some groups have no majority without it, so their accounts would have to wait. To \
+             restart it anyway, add --accept-risk"
         ),
+        None if waited < RESTARTED_WITHIN => Ok(None),
         None => bail!("{name} was not restarted: first put in order what holdfast status says"),
     }
 }
@@ -275,19 +287,32 @@ mod tests {
     #[test]
     fn a_node_restarts_only_while_it_can_be_spared() {
         let all = cluster([Some(7), Some(8), Some(9)]);
-        assert_eq!(readiness(&all, "n2", AT_ONCE).unwrap(), Some(8));
+        assert_eq!(readiness(&all, "n2", AT_ONCE, false).unwrap(), Some(8));
         let without_n3 = cluster([Some(7), Some(8), None]);
-        assert_eq!(readiness(&without_n3, "n2", AT_ONCE).unwrap(), None);
-        assert_eq!(readiness(&without_n3, "n3", AT_ONCE).unwrap(), None);
-        let error = readiness(&without_n3, "n2", RESTARTED_WITHIN).unwrap_err().to_string();
+        assert_eq!(readiness(&without_n3, "n2", AT_ONCE, false).unwrap(), None);
+        assert_eq!(readiness(&without_n3, "n3", AT_ONCE, false).unwrap(), None);
+        let error = readiness(&without_n3, "n2", RESTARTED_WITHIN, false)
+            .unwrap_err()
+            .to_string();
         assert!(error.starts_with("n2 was not restarted: first put in order"), "{error}");
+    }
+
+    #[test]
+    fn a_node_that_is_always_needed_restarts_only_if_that_risk_is_accepted() {
+        let mut all = cluster([Some(7), Some(8), Some(9)]);
+        all.survival.service.nodes_not.push("n2".to_owned());
+        let error = readiness(&all, "n2", AT_ONCE, false).unwrap_err().to_string();
+        assert!(error.ends_with("add --accept-risk"), "{error}");
+        assert_eq!(readiness(&all, "n2", AT_ONCE, true).unwrap(), Some(8));
+        let without_n3 = cluster([Some(7), Some(8), None]);
+        assert_eq!(readiness(&without_n3, "n2", AT_ONCE, true).unwrap(), None);
     }
 
     #[test]
     fn nodes_of_before_there_were_levels_are_not_restarted_one_by_one() {
         let mut old = cluster([Some(7), Some(8), Some(9)]);
         old.nodes[2].knows = None;
-        let error = readiness(&old, "n1", AT_ONCE).unwrap_err().to_string();
+        let error = readiness(&old, "n1", AT_ONCE, false).unwrap_err().to_string();
         assert!(
             error.contains("stop all") && error.contains("docs/admin/upgrade.md"),
             "{error}"

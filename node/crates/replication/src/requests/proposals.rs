@@ -79,7 +79,7 @@ impl<C: GroupTypes> Requests<C> {
     async fn open_session(&self, group: GroupId, session: &ClientSession, deadline: Deadline<C>) -> Result<(), String> {
         let _turn = C::timeout(deadline.left(), session.opening.lock())
             .await
-            .map_err(|_| "its lane is being opened".to_owned())?;
+            .map_err(|_| "its client session is being opened".to_owned())?;
         while !session.is_open() {
             let command = LogCommand::bare(CommandKind::OpenSession, session.opener());
             let opened = self.insist(group, &command, Level::FIRST, || session.opener(), deadline);
