@@ -22,7 +22,7 @@ use std::sync::mpsc::{self, SyncSender};
 use tokio::task::spawn_blocking;
 
 pub use reader::{Found, Query};
-pub use record::{DeliveryRecord, Outcome};
+pub use record::{DeliveryRecord, LoggedOutcome};
 
 use limits::{FLUSH_WITHIN, RECORDS_QUEUED_MAX};
 use writer::{Order, Writer};

@@ -4,7 +4,7 @@ use cluster_config::admin::{Trace, TraceReply, TraceRow};
 
 use super::Node;
 use super::failure::Fail;
-use crate::delivery_log::{DeliveryRecord, Outcome, Query};
+use crate::delivery_log::{DeliveryRecord, LoggedOutcome, Query};
 
 pub(super) async fn trace(node: Node, call: Trace) -> Result<TraceReply, Fail> {
     if call.text.trim().is_empty() {
@@ -39,9 +39,9 @@ fn row(record: DeliveryRecord) -> TraceRow {
     }
 }
 
-fn told(outcome: &Outcome) -> (&'static str, String) {
+fn told(outcome: &LoggedOutcome) -> (&'static str, String) {
     match outcome {
-        Outcome::Accepted {
+        LoggedOutcome::Accepted {
             account,
             mailbox,
             uid,
@@ -61,8 +61,8 @@ fn told(outcome: &Outcome) -> (&'static str, String) {
             }
             ("accepted", detail)
         }
-        Outcome::Refused { code, enhanced, text } => ("refused", reply(*code, enhanced.as_deref(), text)),
-        Outcome::Deferred { code, enhanced, text } => ("deferred", reply(*code, enhanced.as_deref(), text)),
+        LoggedOutcome::Refused { code, enhanced, text } => ("refused", reply(*code, enhanced.as_deref(), text)),
+        LoggedOutcome::Deferred { code, enhanced, text } => ("deferred", reply(*code, enhanced.as_deref(), text)),
     }
 }
 
@@ -79,7 +79,7 @@ mod tests {
 
     #[test]
     fn a_record_tells_where_the_message_is_or_what_the_client_was_told() {
-        let accepted = Outcome::Accepted {
+        let accepted = LoggedOutcome::Accepted {
             account: 7,
             mailbox: Some(3),
             uid: Some(12),
@@ -91,7 +91,7 @@ mod tests {
             told(&accepted),
             ("accepted", "account 7 mailbox 3 uid 12, the same as abc".to_owned())
         );
-        let refused = Outcome::Refused {
+        let refused = LoggedOutcome::Refused {
             code: 550,
             enhanced: Some("5.1.1".to_owned()),
             text: "no such user".to_owned(),

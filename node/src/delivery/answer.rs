@@ -10,7 +10,7 @@ use mail_model::AccountId;
 use mailstore::DeliveryId;
 use mailstore::front::Accepted;
 
-use super::outcome::Outcome;
+use super::outcome::AccountResult;
 use super::resolve::Destination;
 use super::{Refusal, Transaction};
 
@@ -29,7 +29,7 @@ pub(crate) enum Answer {
 
 impl Answer {
     /// For what became of these accounts; `own` is the message that was sent just now.
-    pub(super) fn of<'a>(own: DeliveryId, outcomes: impl Iterator<Item = &'a Outcome>) -> Self {
+    pub(super) fn of<'a>(own: DeliveryId, outcomes: impl Iterator<Item = &'a AccountResult>) -> Self {
         let mut firsts = Vec::new();
         let mut is_queued = false;
         let mut refused: Option<Refusal> = None;
@@ -68,7 +68,7 @@ impl Answer {
 
 impl Transaction {
     /// One for all recipients, or one for each; `outcomes` are those of the addressees, in their order.
-    pub(super) fn answers(&self, outcomes: &[Outcome]) -> Vec<Answer> {
+    pub(super) fn answers(&self, outcomes: &[AccountResult]) -> Vec<Answer> {
         if !self.origin.answers_each {
             return vec![Answer::of(self.id, outcomes.iter())];
         }
@@ -114,7 +114,7 @@ mod tests {
     const OWN: DeliveryId = DeliveryId([1; 16]);
     const FIRST: DeliveryId = DeliveryId([2; 16]);
 
-    fn placed(delivery: DeliveryId) -> Outcome {
+    fn placed(delivery: DeliveryId) -> AccountResult {
         Ok(Accepted::Placed(Placed {
             mailbox: MailboxId(1),
             uid_validity: UidValidity::MIN,
@@ -124,7 +124,7 @@ mod tests {
         }))
     }
 
-    fn queued(delivery: DeliveryId) -> Outcome {
+    fn queued(delivery: DeliveryId) -> AccountResult {
         let source = GroupId(1);
         Ok(Accepted::Queued(Queued { source, delivery }))
     }

@@ -27,7 +27,7 @@ pub(crate) enum Refusal {
 }
 
 /// What became of one account.
-pub(super) type Outcome = Result<Accepted, Failure>;
+pub(super) type AccountResult = Result<Accepted, Failure>;
 
 /// Why an account does not have the message, as far as anybody can say.
 #[derive(Clone, Debug)]

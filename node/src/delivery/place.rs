@@ -6,7 +6,7 @@ use mailstore::front::{BodyWriter, DeliverRecipient, Deliveries, Delivery, OpenD
 use mailstore::{Mailstore, StoreError};
 use tokio::time::{Instant, timeout_at};
 
-use super::outcome::{Failure, Outcome};
+use super::outcome::{AccountResult, Failure};
 
 /// Delivers to all of `recipients`. The outcomes are theirs, in their order.
 pub(super) async fn place(
@@ -15,7 +15,7 @@ pub(super) async fn place(
     delivery: Delivery,
     recipients: Vec<DeliverRecipient>,
     deadline: Instant,
-) -> (Vec<Outcome>, Option<OpenDeliveries>) {
+) -> (Vec<AccountResult>, Option<OpenDeliveries>) {
     let count = recipients.len();
     let task = tokio::spawn(async move {
         let body = body.finish().await?;

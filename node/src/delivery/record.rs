@@ -6,11 +6,11 @@ use mailstore::DeliveryId;
 use mailstore::front::Accepted;
 
 use super::Transaction;
-use super::outcome::Outcome as Settled;
+use super::outcome::AccountResult;
 use super::resolve::Destination;
 use crate::clock::now_ms;
 use crate::connection::Peer;
-use crate::delivery_log::{DeliveryRecord, Outcome};
+use crate::delivery_log::{DeliveryRecord, LoggedOutcome};
 
 /// The enhanced code of a recipient whose quota is used up (RFC 3463).
 const MAILBOX_FULL: &str = "4.2.2";
@@ -25,7 +25,7 @@ pub(super) struct Facts {
 
 impl Transaction {
     /// What became of the accounts of a message that was whole, in their order.
-    pub(super) fn record_settled(&self, facts: &Facts, outcomes: &[Settled]) {
+    pub(super) fn record_settled(&self, facts: &Facts, outcomes: &[AccountResult]) {
         for ((given, Destination::Account(account)), outcome) in self.addressees().zip(outcomes) {
             let outcome = match outcome {
                 Ok(accepted) => accepted_as(account, accepted, self.id),
@@ -36,16 +36,16 @@ impl Transaction {
     }
 
     /// What became of one recipient.
-    pub(super) fn record(&self, facts: &Facts, given: &ForwardPath, outcome: Outcome) {
+    pub(super) fn record(&self, facts: &Facts, given: &ForwardPath, outcome: LoggedOutcome) {
         metrics::counter!(
             "holdfast_recipients_total",
             "protocol" => self.origin.service,
             "outcome" => match &outcome {
-                Outcome::Accepted { .. } => "accepted",
-                Outcome::Refused { .. } => "refused",
+                LoggedOutcome::Accepted { .. } => "accepted",
+                LoggedOutcome::Refused { .. } => "refused",
                 // No fault of the cluster, and tried again and again.
-                Outcome::Deferred { enhanced: Some(code), .. } if code == MAILBOX_FULL => "full",
-                Outcome::Deferred { .. } => "deferred",
+                LoggedOutcome::Deferred { enhanced: Some(code), .. } if code == MAILBOX_FULL => "full",
+                LoggedOutcome::Deferred { .. } => "deferred",
             }
         )
         .increment(1);
@@ -77,11 +77,11 @@ pub(super) fn text_of(sender: &ReversePath) -> String {
     }
 }
 
-fn accepted_as(account: &directory::Recipient, accepted: &Accepted, own: DeliveryId) -> Outcome {
+fn accepted_as(account: &directory::Recipient, accepted: &Accepted, own: DeliveryId) -> LoggedOutcome {
     let first = (accepted.delivery() != own).then(|| accepted.delivery().to_string());
     match accepted {
-        Accepted::Placed(placed) => Outcome::placed(account.account, placed, first),
-        Accepted::Queued(_) => Outcome::Accepted {
+        Accepted::Placed(placed) => LoggedOutcome::placed(account.account, placed, first),
+        Accepted::Queued(_) => LoggedOutcome::Accepted {
             account: account.account.0,
             mailbox: None,
             uid: None,

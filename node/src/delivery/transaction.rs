@@ -9,7 +9,7 @@ use tokio::time::Instant;
 
 use super::check::{Room, rooms};
 use super::limits::{ACCOUNTS_MAX, STORED_WITHIN};
-use super::outcome::{Failure, Outcome};
+use super::outcome::{AccountResult, Failure};
 use super::place::place;
 use super::record::{Facts, text_of};
 use super::resolve::{Destination, resolve};
@@ -35,7 +35,7 @@ pub(crate) struct Origin {
     /// out of reach may be queued.
     pub(crate) answers_each: bool,
     /// The words for a refusal there, as the delivery log has them.
-    pub(crate) words: fn(Refusal) -> delivery_log::Outcome,
+    pub(crate) words: fn(Refusal) -> delivery_log::LoggedOutcome,
 }
 
 /// See the module.
@@ -153,7 +153,7 @@ impl Transaction {
     }
 
     /// The message was refused for its form, with `words`, before it was whole.
-    pub(crate) fn refuse(self, mut message: Option<Message>, words: &delivery_log::Outcome) {
+    pub(crate) fn refuse(self, mut message: Option<Message>, words: &delivery_log::LoggedOutcome) {
         let message_id = message.as_mut().and_then(Message::message_id);
         let facts = Facts { message_id, bytes: 0 };
         for taken in &self.recipients {
@@ -199,7 +199,7 @@ impl Transaction {
         body: BodyWriter,
         facts: &Facts,
         deadline: Instant,
-    ) -> (Vec<Outcome>, Option<OpenDeliveries>) {
+    ) -> (Vec<AccountResult>, Option<OpenDeliveries>) {
         let rooms = self.rooms_for(facts.bytes).await;
         if !rooms.contains(&Room::Left) {
             tokio::spawn(body.abort());

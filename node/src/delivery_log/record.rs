@@ -37,13 +37,13 @@ pub struct DeliveryRecord {
     pub bytes: u64,
     /// What became of it.
     #[serde(flatten)]
-    pub outcome: Outcome,
+    pub outcome: LoggedOutcome,
 }
 
 /// Whether the recipient has the message, or why not.
 #[derive(Clone, Debug, PartialEq, Eq, Serialize, Deserialize)]
 #[serde(tag = "outcome", rename_all = "lowercase")]
-pub enum Outcome {
+pub enum LoggedOutcome {
     /// Committed: in a mailbox, or in a queue from where it will get there.
     Accepted {
         /// The id of the account.
@@ -86,7 +86,7 @@ pub enum Outcome {
     },
 }
 
-impl Outcome {
+impl LoggedOutcome {
     /// In the mailbox of `account`; `first` is the id of the transaction that this one repeats.
     #[must_use]
     pub fn placed(account: AccountId, placed: &Placed, first: Option<String>) -> Self {
@@ -117,11 +117,11 @@ impl DeliveryRecord {
         clip_some(&mut self.helo, NAME_BYTES_MAX);
         clip_some(&mut self.message_id, MESSAGE_ID_BYTES_MAX);
         match &mut self.outcome {
-            Outcome::Accepted { email, first, .. } => {
+            LoggedOutcome::Accepted { email, first, .. } => {
                 clip_some(email, NAME_BYTES_MAX);
                 clip_some(first, NAME_BYTES_MAX);
             }
-            Outcome::Refused { enhanced, text, .. } | Outcome::Deferred { enhanced, text, .. } => {
+            LoggedOutcome::Refused { enhanced, text, .. } | LoggedOutcome::Deferred { enhanced, text, .. } => {
                 clip_some(enhanced, NAME_BYTES_MAX);
                 clip(text, TEXT_BYTES_MAX);
             }

@@ -28,7 +28,7 @@ fn record(number: u64, recipient: &str) -> DeliveryRecord {
         recipient: recipient.to_owned(),
         message_id: Some(format!("message-{number}@example.org")),
         bytes: 4_096,
-        outcome: Outcome::Accepted {
+        outcome: LoggedOutcome::Accepted {
             account: 7,
             mailbox: Some(1),
             uid: Some(u32::try_from(number).unwrap() + 1),
@@ -52,7 +52,7 @@ async fn ids(log: &DeliveryLog, text: &str, limit: usize) -> Vec<String> {
 async fn a_record_is_found_by_id_message_id_and_part_of_an_address() {
     let dir = tempfile::tempdir().unwrap();
     let log = open(&dir);
-    let refused = Outcome::Refused {
+    let refused = LoggedOutcome::Refused {
         code: 550,
         enhanced: Some("5.1.1".to_owned()),
         text: "no such recipient here".to_owned(),

@@ -11,7 +11,7 @@ use bytes::Bytes;
 use mail_model::{AccountId, Address, Domain, GroupId, Level, LevelMark};
 use replication::{Command, GroupClient, ProposeError, Token};
 
-use super::command::{AddAccount, Announce, DirectoryCommand, GroupAtLevel, Outcome, RaiseLevel};
+use super::command::{AddAccount, Announce, ChangeReply, DirectoryCommand, GroupAtLevel, RaiseLevel};
 use super::limits::{CHANGE_WITHIN, LOCAL_READ_WITHIN, PAGE_ROWS_MAX, READ_INDEX_WITHIN};
 use super::query::{
     AccountSummary, AliasSummary, DomainSummary, JournalEntry, LoginRecord, LoginReply, Page, Recipient,
@@ -124,7 +124,7 @@ impl Directory {
     ///
     /// # Errors
     /// When it was refused, or could not be committed in time.
-    pub async fn change(&self, command: impl Into<DirectoryCommand>) -> Result<Outcome, ChangeError> {
+    pub async fn change(&self, command: impl Into<DirectoryCommand>) -> Result<ChangeReply, ChangeError> {
         let payload = Bytes::from(record::seal(&command.into()));
         let command = Command {
             payload,
@@ -133,7 +133,7 @@ impl Directory {
         };
         let applied = self.client.propose(GroupId::SYSTEM, command, CHANGE_WITHIN).await?;
         match record::open(&applied.reply) {
-            Ok(Outcome::Rejected(rejection)) => Err(rejection.into()),
+            Ok(ChangeReply::Rejected(rejection)) => Err(rejection.into()),
             Ok(outcome) => Ok(outcome),
             Err(reason) => Err(ChangeError::Unreadable(reason)),
         }
@@ -145,7 +145,7 @@ impl Directory {
     /// When it was refused, or could not be committed in time.
     pub async fn add_account(&self, command: AddAccount) -> Result<NewAccount, ChangeError> {
         match self.change(command).await? {
-            Outcome::AccountAdded {
+            ChangeReply::AccountAdded {
                 account,
                 group,
                 resumed,
@@ -164,7 +164,7 @@ impl Directory {
     /// When it was refused, or could not be committed in time.
     pub async fn announce(&self, command: Announce) -> Result<LevelMark, ChangeError> {
         match self.change(command).await? {
-            Outcome::AtLevel(mark) => Ok(mark),
+            ChangeReply::AtLevel(mark) => Ok(mark),
             other => Err(ChangeError::Unreadable(format!("{other:?} to an announcement"))),
         }
     }
@@ -464,7 +464,7 @@ mod tests {
             address: address("info@a.org"),
             targets: vec![Target::Account(ann)],
         };
-        assert_eq!(directory.change(command).await, Ok(Outcome::Done));
+        assert_eq!(directory.change(command).await, Ok(ChangeReply::Done));
         let found = directory.resolve(&address("info@a.org")).await.unwrap();
         assert_eq!(found[0].account, ann);
         client.lose_leader();

@@ -4,7 +4,7 @@
 
 use minicbor::{Decode, Encode};
 
-use super::command::{DirectoryCommand, Outcome};
+use super::command::{ChangeReply, DirectoryCommand};
 use super::query::{Reply, Request};
 use super::record::{
     self, Account, AddressOwner, Alias, AuthorityKey, Cluster, DomainRecord, Event, Group, Node, Policy,
@@ -25,7 +25,7 @@ const READERS: &[fn(&[u8])] = &[
     twice::<Replica>,
     twice::<Shelf>,
     twice::<DirectoryCommand>,
-    twice::<Outcome>,
+    twice::<ChangeReply>,
     twice::<Request>,
     twice::<Reply>,
     twice::<Event>,

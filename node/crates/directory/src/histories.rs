@@ -7,10 +7,10 @@ use proptest::prelude::*;
 use replication::{KeyRange, StateView};
 
 use super::command::{
-    ActivateAccount, AddAccount, AddAddress, AddAlias, AddDomain, AddDomainAlias, Announce, BeginErasure,
-    DirectoryCommand, DisableAccount, EnableAccount, EndErasure, GroupAtLevel, Outcome, PolicyChange, RaiseLevel,
-    RemoveAccount, RemoveAddress, RemoveAlias, RemoveDomain, RemoveDomainAlias, RestoreAccount, SetCatchAll,
-    SetCredentials, SetPolicy,
+    ActivateAccount, AddAccount, AddAddress, AddAlias, AddDomain, AddDomainAlias, Announce, BeginErasure, ChangeReply,
+    DirectoryCommand, DisableAccount, EnableAccount, EndErasure, GroupAtLevel, PolicyChange, RaiseLevel, RemoveAccount,
+    RemoveAddress, RemoveAlias, RemoveDomain, RemoveDomainAlias, RestoreAccount, SetCatchAll, SetCredentials,
+    SetPolicy,
 };
 use super::key;
 use super::naming;
@@ -315,7 +315,7 @@ proptest! {
         let mut before = levels(&replica.view());
         for command in commands {
             // A refused command that wrote something is caught by the replica itself.
-            if let Outcome::AccountAdded { account, resumed, .. } = replica.apply(command) {
+            if let ChangeReply::AccountAdded { account, resumed, .. } = replica.apply(command) {
                 prop_assert!(given.insert(account) != resumed, "account {} was given twice", account);
             }
             let view = replica.view();
@@ -406,14 +406,14 @@ fn commands_of_version_1_stay_readable() {
         &DirectoryCommand::from(GroupAtLevel { group, level }),
         "0182181e81820201",
     );
-    check(&Outcome::AtLevel(mark(1)), "01820481820165302e312e30");
-    let added = Outcome::AccountAdded {
+    check(&ChangeReply::AtLevel(mark(1)), "01820481820165302e312e30");
+    let added = ChangeReply::AccountAdded {
         account,
         group,
         resumed: true,
     };
     check(&added, "018201830702f5");
-    check(&Outcome::Rejected(Rejection::NoMailGroup), "01820281821180");
+    check(&ChangeReply::Rejected(Rejection::NoMailGroup), "01820281821180");
 }
 
 /// Incident i29, "rebuilding the directory broke authenticated sending": while commands change several rows at once, a

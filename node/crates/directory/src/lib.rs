@@ -35,8 +35,8 @@ pub mod testing;
 pub use access::{AccessFeed, AccessNews};
 pub use command::{
     ActivateAccount, AddAccount, AddAddress, AddAlias, AddDomain, AddDomainAlias, AdvanceReplica, Announce,
-    BeginErasure, DirectoryCommand, DisableAccount, DrainShelf, EnableAccount, EndErasure, Found, GoOnFrom,
-    GroupAtLevel, NewNode, NewReplica, NewShelf, NoteEvents, Outcome, PolicyChange, RaiseLevel, RemoveAccount,
+    BeginErasure, ChangeReply, DirectoryCommand, DisableAccount, DrainShelf, EnableAccount, EndErasure, Found,
+    GoOnFrom, GroupAtLevel, NewNode, NewReplica, NewShelf, NoteEvents, PolicyChange, RaiseLevel, RemoveAccount,
     RemoveAddress, RemoveAlias, RemoveDomain, RemoveDomainAlias, ReplaceReplica, RestoreAccount, RetireReplicas,
     SetCatchAll, SetCredentials, SetPolicy, SetQuota,
 };

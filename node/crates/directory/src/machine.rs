@@ -9,7 +9,7 @@ use bytes::Bytes;
 use mail_model::{Level, LogIndex, ReplicaId};
 use replication::{AppliedAt, GivenUp, ShelfError, StateMachine, StateTxn, StateView};
 
-use super::command::{DirectoryCommand, GoOnFrom, Outcome};
+use super::command::{ChangeReply, DirectoryCommand, GoOnFrom};
 use super::query;
 use super::record;
 use super::rejection::{Refused, Rejection};
@@ -30,7 +30,7 @@ impl StateMachine for DirectoryMachine {
         };
         match outcome {
             Ok(outcome) => Ok(record::seal(&outcome)),
-            Err(Refused::Rejection(rejection)) => Ok(record::seal(&Outcome::Rejected(rejection))),
+            Err(Refused::Rejection(rejection)) => Ok(record::seal(&ChangeReply::Rejected(rejection))),
             Err(Refused::Shelf(error)) => Err(error),
         }
     }

@@ -20,8 +20,8 @@ use replication::{
 use replication::{KeyRange, MemDisk, ReplicaStore, Shelf, StateTxn, StateView};
 
 use super::command::{
-    ActivateAccount, AddAccount, AddAddress, AddAlias, AddDomain, Announce, DirectoryCommand, Found, NewNode,
-    NewReplica, NewShelf, Outcome,
+    ActivateAccount, AddAccount, AddAddress, AddAlias, AddDomain, Announce, ChangeReply, DirectoryCommand, Found,
+    NewNode, NewReplica, NewShelf,
 };
 use super::machine::DirectoryMachine;
 use super::query::{LoginRecord, LoginReply, Recipient, Reply, Request, Resolution, Topology};
@@ -172,7 +172,7 @@ impl Replica {
         let reply = DirectoryMachine.apply(&mut txn, &self.at(), payload).expect("applies");
         let changes = txn.finish();
         self.has_written = !changes.batch.is_empty();
-        if matches!(record::open(&reply), Ok(Outcome::Rejected(_))) {
+        if matches!(record::open(&reply), Ok(ChangeReply::Rejected(_))) {
             assert!(!self.has_written, "a refused command wrote something");
         }
         self.store
@@ -181,25 +181,25 @@ impl Replica {
         reply
     }
 
-    pub(crate) fn apply(&mut self, command: impl Into<DirectoryCommand>) -> Outcome {
+    pub(crate) fn apply(&mut self, command: impl Into<DirectoryCommand>) -> ChangeReply {
         let reply = self.apply_payload(&record::seal(&command.into()));
         record::open(&reply).expect("an outcome")
     }
 
     pub(crate) fn done(&mut self, command: impl Into<DirectoryCommand>) {
-        assert_eq!(self.apply(command), Outcome::Done);
+        assert_eq!(self.apply(command), ChangeReply::Done);
     }
 
     pub(crate) fn refusal(&mut self, command: impl Into<DirectoryCommand>) -> Rejection {
         match self.apply(command) {
-            Outcome::Rejected(rejection) => rejection,
+            ChangeReply::Rejected(rejection) => rejection,
             other => panic!("not refused: {other:?}"),
         }
     }
 
     pub(crate) fn added(&mut self, command: AddAccount) -> (AccountId, GroupId) {
         match self.apply(command) {
-            Outcome::AccountAdded { account, group, .. } => (account, group),
+            ChangeReply::AccountAdded { account, group, .. } => (account, group),
             other => panic!("no account: {other:?}"),
         }
     }

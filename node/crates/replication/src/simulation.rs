@@ -12,13 +12,13 @@ use openraft::type_config::TypeConfigExt;
 use openraft_rt_sim::SimRuntime;
 
 use crate::rpc::{self, ReplyRow, RequestRow};
-use crate::types::{LogCommand, Outcome, ReplicaPlace};
+use crate::types::{LogCommand, ReplicaPlace, RequestOutcome};
 
 openraft::declare_raft_types!(
     /// openraft on virtual time.
     pub SimTypes:
         D = LogCommand,
-        R = Outcome,
+        R = RequestOutcome,
         NodeId = ReplicaId,
         Node = ReplicaPlace,
         AsyncRuntime = SimRuntime,

@@ -116,7 +116,7 @@ impl fmt::Display for LogCommand {
 
 /// What applying an entry answers to whoever proposed it.
 #[derive(Clone, Debug, PartialEq, Eq)]
-pub enum Outcome {
+pub enum RequestOutcome {
     /// The entry was not a command.
     Nothing,
     /// The request took effect at `index`, once; the same again when it comes again.
@@ -134,7 +134,7 @@ pub enum Outcome {
     NoSession(Option<Incarnation>),
 }
 
-impl fmt::Display for Outcome {
+impl fmt::Display for RequestOutcome {
     fn fmt(&self, f: &mut fmt::Formatter<'_>) -> fmt::Result {
         match self {
             Self::Nothing => f.write_str("nothing"),
@@ -176,7 +176,7 @@ pub(crate) type Entry = openraft::Entry<LeaderId, Payload>;
 pub trait GroupTypes:
     RaftTypeConfig<
         D = LogCommand,
-        R = Outcome,
+        R = RequestOutcome,
         NodeId = ReplicaId,
         Node = ReplicaPlace,
         Term = u64,
@@ -191,7 +191,7 @@ pub trait GroupTypes:
 impl<C> GroupTypes for C where
     C: RaftTypeConfig<
             D = LogCommand,
-            R = Outcome,
+            R = RequestOutcome,
             NodeId = ReplicaId,
             Node = ReplicaPlace,
             Term = u64,
@@ -210,7 +210,7 @@ openraft::declare_raft_types!(
     /// openraft on tokio.
     pub TokioTypes:
         D = LogCommand,
-        R = Outcome,
+        R = RequestOutcome,
         NodeId = ReplicaId,
         Node = ReplicaPlace,
         AsyncRuntime = openraft::impls::TokioRuntime,

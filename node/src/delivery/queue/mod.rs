@@ -20,7 +20,7 @@ use mailstore::{Mailstore, StoreError};
 
 use super::limits::{QUEUE_COUNT_TURNS, QUEUE_EVERY, QUEUE_PAGES_PER_TURN, QUEUES_AT_ONCE};
 use crate::clock::now_ms;
-use crate::delivery_log::{DeliveryLog, DeliveryRecord, Outcome};
+use crate::delivery_log::{DeliveryLog, DeliveryRecord, LoggedOutcome};
 use crate::services::{Services, Settings};
 use attempt::Attempts;
 
@@ -138,11 +138,11 @@ impl QueueWorker {
     fn record(&self, delivery: &QueuedDelivery, how: Settled) {
         let row = delivery.row();
         let (outcome, label) = match how {
-            Settled::Placed(placed) => (Outcome::placed(row.account, &placed, None), "delivered"),
+            Settled::Placed(placed) => (LoggedOutcome::placed(row.account, &placed, None), "delivered"),
             Settled::Undeliverable(why) => {
                 let (enhanced, text) = notice::status(why);
                 let (code, enhanced, text) = (550, Some(enhanced.to_owned()), text.to_owned());
-                (Outcome::Refused { code, enhanced, text }, "failed")
+                (LoggedOutcome::Refused { code, enhanced, text }, "failed")
             }
         };
         metrics::counter!("holdfast_queue_settled_total", "outcome" => label).increment(1);

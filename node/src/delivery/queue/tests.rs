@@ -15,7 +15,7 @@ use proptest::prelude::*;
 
 use super::QueueWorker;
 use crate::auth::testing::{FakeClient, address, founding};
-use crate::delivery_log::{DeliveryLog, Outcome, Query};
+use crate::delivery_log::{DeliveryLog, LoggedOutcome, Query};
 use crate::testing::settings;
 
 const THREE: GroupId = GroupId(3);
@@ -145,7 +145,7 @@ impl World {
     }
 
     /// What the delivery log has of a recipient.
-    async fn logged(&self, recipient: &str) -> Vec<Outcome> {
+    async fn logged(&self, recipient: &str) -> Vec<LoggedOutcome> {
         let found = self.delivery_log.search(Query::new(recipient, 100)).await.unwrap();
         found.records.into_iter().map(|record| record.outcome).collect()
     }
@@ -215,7 +215,7 @@ async fn m13_what_one_group_cannot_take_waits_in_another_and_arrives_as_it_was_s
         assert!(
             matches!(
                 logged.as_slice(),
-                [Outcome::Accepted {
+                [LoggedOutcome::Accepted {
                     account: 12,
                     queued: false,
                     ..
@@ -385,8 +385,8 @@ fn enqueue(world: &World, sender: &str, account: AccountId) {
 }
 
 /// Whether the delivery log says that the account was removed.
-fn is_gone(outcome: &Outcome) -> bool {
-    matches!(outcome, Outcome::Refused { code: 550, enhanced: Some(status), .. } if status == "5.1.1")
+fn is_gone(outcome: &LoggedOutcome) -> bool {
+    matches!(outcome, LoggedOutcome::Refused { code: 550, enhanced: Some(status), .. } if status == "5.1.1")
 }
 
 #[tokio::test]
@@ -440,7 +440,10 @@ async fn m13_a_removed_account_counts_as_gone_only_by_the_word_of_the_directory(
     enqueue(&world, CARL, postmaster.id());
     world.work_off().await;
     let logged = world.logged("gone@a.org").await;
-    assert!(matches!(logged.as_slice(), [Outcome::Accepted { .. }]), "{logged:?}");
+    assert!(
+        matches!(logged.as_slice(), [LoggedOutcome::Accepted { .. }]),
+        "{logged:?}"
+    );
     assert_eq!(world.count(0).await, 1, "it follows the account");
     world.directory.change(RemoveAccount { account: bob }).await.unwrap();
     enqueue(&world, "bob@a.org", AccountId(98));

@@ -17,7 +17,7 @@ use tokio::time::Instant;
 
 use super::error::{End, Failure};
 use super::limits::{APPEND_WITHIN, MULTIAPPEND_WITHIN};
-use super::outcome::{Done, DoneCode, Outcome};
+use super::outcome::{CommandResult, Done, DoneCode};
 use super::session::{Doing, Session};
 use crate::clock::internal_date_now;
 
@@ -109,7 +109,7 @@ impl Session {
     }
 
     /// The last message is whole, and with it the command.
-    pub(super) async fn append_end(&mut self) -> Outcome {
+    pub(super) async fn append_end(&mut self) -> CommandResult {
         match std::mem::replace(&mut self.doing, Doing::Nothing) {
             Doing::Append(incoming) => {
                 let mailbox = incoming.mailbox;
@@ -158,7 +158,7 @@ impl Incoming {
         Ok(())
     }
 
-    async fn finish(self) -> Outcome {
+    async fn finish(self) -> CommandResult {
         let last = match self.coming.finish().await {
             Ok(last) => last,
             Err(error) => {

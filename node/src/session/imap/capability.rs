@@ -3,7 +3,7 @@
 
 use imap_wire::response::{Capabilities, write_capability};
 
-use super::outcome::{Done, Outcome};
+use super::outcome::{CommandResult, Done};
 use super::session::Session;
 use crate::session::login;
 
@@ -22,7 +22,7 @@ impl Session {
         login::takes_passwords(&self.channel.connection, &self.services)
     }
 
-    pub(super) fn capability(&mut self) -> Outcome {
+    pub(super) fn capability(&mut self) -> CommandResult {
         let capabilities = self.capabilities();
         write_capability(&mut self.channel.out, &capabilities);
         Ok(Done::new("that is all"))

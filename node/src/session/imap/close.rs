@@ -4,11 +4,11 @@ use mailstore::front::{Expunges, Freshness};
 
 use super::error::Failure;
 use super::expunge::deleted;
-use super::outcome::{Done, Outcome};
+use super::outcome::{CommandResult, Done};
 use super::session::Session;
 
 impl Session {
-    pub(super) async fn close(&mut self) -> Outcome {
+    pub(super) async fn close(&mut self) -> CommandResult {
         if let Some(selected) = self.selected.as_mut().filter(|selected| selected.is_writable()) {
             // Nobody wants to hear of a mailbox that is being left, unless it cannot be left.
             let updates = selected.sync(Freshness::Latest, Expunges::HoldBack).await?;
@@ -24,7 +24,7 @@ impl Session {
         Ok(Done::new("closed"))
     }
 
-    pub(super) fn unselect(&mut self) -> Outcome {
+    pub(super) fn unselect(&mut self) -> CommandResult {
         self.leave();
         Ok(Done::new("no longer selected"))
     }

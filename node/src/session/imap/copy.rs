@@ -9,13 +9,13 @@ use mailstore::front::Freshness;
 use mailstore::{Account, Rejection};
 
 use super::error::Failure;
-use super::outcome::{CopyUid, Done, DoneCode, Outcome};
+use super::outcome::{CommandResult, CopyUid, Done, DoneCode};
 use super::selected::{Selected, Telling};
 use super::selection::{positions, uids};
 use super::session::Session;
 
 impl Session {
-    pub(super) async fn copy(&mut self, command: CopyCommand) -> Outcome {
+    pub(super) async fn copy(&mut self, command: CopyCommand) -> CommandResult {
         let account = self.account()?.clone();
         let selected = self.selected.as_mut().ok_or(Failure::Bad("no mailbox is selected"))?;
         let out = &mut self.channel.out;

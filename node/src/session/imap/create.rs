@@ -2,11 +2,11 @@
 
 use mail_model::MailboxName;
 
-use super::outcome::{Done, Outcome};
+use super::outcome::{CommandResult, Done};
 use super::session::Session;
 
 impl Session {
-    pub(super) async fn create(&mut self, name: MailboxName) -> Outcome {
+    pub(super) async fn create(&mut self, name: MailboxName) -> CommandResult {
         self.account()?.create(name).await?;
         Ok(Done::new("created"))
     }

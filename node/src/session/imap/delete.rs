@@ -3,11 +3,11 @@
 use mail_model::MailboxName;
 use mailstore::front::Freshness;
 
-use super::outcome::{Done, Outcome};
+use super::outcome::{CommandResult, Done};
 use super::session::Session;
 
 impl Session {
-    pub(super) async fn delete(&mut self, name: MailboxName) -> Outcome {
+    pub(super) async fn delete(&mut self, name: MailboxName) -> CommandResult {
         let account = self.account()?;
         let is_selected = match &self.selected {
             // By id, since a rename elsewhere may have changed the name.

@@ -5,14 +5,14 @@ use mail_model::{SystemFlags, Uid};
 use mailstore::front::{Freshness, MailboxView};
 
 use super::error::Failure;
-use super::outcome::{Done, Outcome};
+use super::outcome::{CommandResult, Done};
 use super::selected::Telling;
 use super::selection::ranges;
 use super::session::Session;
 
 impl Session {
     /// Expunges what has `\Deleted`, whoever set it; of a set of UIDs, if there is one.
-    pub(super) async fn expunge(&mut self, set: Option<&SequenceSet>) -> Outcome {
+    pub(super) async fn expunge(&mut self, set: Option<&SequenceSet>) -> CommandResult {
         let selected = self.selected.as_mut().ok_or(Failure::Bad("no mailbox is selected"))?;
         if !selected.is_writable() {
             return Err(Failure::read_only());

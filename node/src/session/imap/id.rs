@@ -3,11 +3,11 @@
 use imap_wire::command::IdPairs;
 use imap_wire::response::write_id;
 
-use super::outcome::{Done, Outcome};
+use super::outcome::{CommandResult, Done};
 use super::session::Session;
 
 impl Session {
-    pub(super) fn id(&mut self, client: &IdPairs) -> Outcome {
+    pub(super) fn id(&mut self, client: &IdPairs) -> CommandResult {
         tracing::debug!(?client, "a client says what it is");
         let ours = [("name", "Holdfast"), ("version", env!("CARGO_PKG_VERSION"))];
         write_id(&mut self.channel.out, &ours);

@@ -9,11 +9,11 @@ use mailstore::query::{MailboxInfo, MailboxList};
 use tokio::task::yield_now;
 
 use super::limits::NAMES_PER_TURN;
-use super::outcome::{Done, Outcome};
+use super::outcome::{CommandResult, Done};
 use super::session::Session;
 
 impl Session {
-    pub(super) async fn list(&mut self, command: ListCommand) -> Outcome {
+    pub(super) async fn list(&mut self, command: ListCommand) -> CommandResult {
         let ListTarget::Matching(pattern) = command.target else {
             write_separator(&mut self.channel.out, "LIST");
             return Ok(Done::new("that is all"));

@@ -8,13 +8,13 @@ use mail_model::PlainCredentials;
 
 use super::error::{End, Failure};
 use super::limits::LOGIN_FAILURES_MAX;
-use super::outcome::{Done, DoneCode, Outcome};
+use super::outcome::{CommandResult, Done, DoneCode};
 use super::session::Session;
 use crate::auth::LoginError;
 use crate::session::login;
 
 impl Session {
-    pub(super) async fn login(&mut self, command: Login) -> Outcome {
+    pub(super) async fn login(&mut self, command: Login) -> CommandResult {
         self.check_privacy()?;
         let credentials = PlainCredentials {
             authzid: String::new(),
@@ -34,7 +34,7 @@ impl Session {
     }
 
     /// Checks a password and takes the account up.
-    pub(super) async fn log_in(&mut self, credentials: &PlainCredentials) -> Outcome {
+    pub(super) async fn log_in(&mut self, credentials: &PlainCredentials) -> CommandResult {
         let checked = login::log_in(&self.services, "imap", &self.channel.connection, credentials).await;
         let (user, pass) = checked.map_err(|error| self.login_failed(&error))?;
         self.channel.admit(pass);

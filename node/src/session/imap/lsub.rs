@@ -12,11 +12,11 @@ use tokio::task::yield_now;
 
 use super::limits::NAMES_PER_TURN;
 use super::list::attributes;
-use super::outcome::{Done, Outcome};
+use super::outcome::{CommandResult, Done};
 use super::session::Session;
 
 impl Session {
-    pub(super) async fn lsub(&mut self, command: ListCommand) -> Outcome {
+    pub(super) async fn lsub(&mut self, command: ListCommand) -> CommandResult {
         let ListTarget::Matching(pattern) = command.target else {
             write_separator(&mut self.channel.out, "LSUB");
             return Ok(Done::new("that is all"));

@@ -8,12 +8,12 @@ use mailstore::command::Copied;
 
 use super::copy::{named, target};
 use super::error::Failure;
-use super::outcome::{CopyUid, Done, Outcome};
+use super::outcome::{CommandResult, CopyUid, Done};
 use super::selected::Telling;
 use super::session::Session;
 
 impl Session {
-    pub(super) async fn move_messages(&mut self, command: CopyCommand) -> Outcome {
+    pub(super) async fn move_messages(&mut self, command: CopyCommand) -> CommandResult {
         let account = self.account()?.clone();
         let selected = self.selected.as_mut().ok_or(Failure::Bad("no mailbox is selected"))?;
         if !selected.is_writable() {

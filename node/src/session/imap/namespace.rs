@@ -2,11 +2,11 @@
 
 use imap_wire::response::write_namespace;
 
-use super::outcome::{Done, Outcome};
+use super::outcome::{CommandResult, Done};
 use super::session::Session;
 
 impl Session {
-    pub(super) fn namespace(&mut self) -> Outcome {
+    pub(super) fn namespace(&mut self) -> CommandResult {
         write_namespace(&mut self.channel.out);
         Ok(Done::new("that is all"))
     }

@@ -3,12 +3,12 @@
 
 use mailstore::front::Freshness;
 
-use super::outcome::{Done, Outcome};
+use super::outcome::{CommandResult, Done};
 use super::selected::Telling;
 use super::session::Session;
 
 impl Session {
-    pub(super) async fn noop(&mut self) -> Outcome {
+    pub(super) async fn noop(&mut self) -> CommandResult {
         if let Some(selected) = &mut self.selected {
             let out = &mut self.channel.out;
             selected.tell(out, Freshness::Latest, Telling::ALL).await?;

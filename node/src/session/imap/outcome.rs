@@ -8,7 +8,7 @@ use mailstore::command::Copied;
 use super::error::Failure;
 
 /// A command's end: an acknowledgement, or why there is none.
-pub(super) type Outcome = Result<Done, Failure>;
+pub(super) type CommandResult = Result<Done, Failure>;
 
 /// See the module.
 #[derive(Debug)]

@@ -2,11 +2,11 @@
 
 use imap_wire::command::Rename;
 
-use super::outcome::{Done, Outcome};
+use super::outcome::{CommandResult, Done};
 use super::session::Session;
 
 impl Session {
-    pub(super) async fn rename(&mut self, command: Rename) -> Outcome {
+    pub(super) async fn rename(&mut self, command: Rename) -> CommandResult {
         self.account()?.rename(command.from, command.to).await?;
         if let Some(selected) = &mut self.selected {
             // INBOX has given its messages away.

@@ -5,17 +5,17 @@ use imap_wire::response::{self, Code, Status};
 use mail_model::{MailboxName, Uid};
 use mailstore::front::{MailboxView, SelectMode};
 
-use super::outcome::{Done, DoneCode, Outcome};
+use super::outcome::{CommandResult, Done, DoneCode};
 use super::selected::Selected;
 use super::session::Session;
 
 impl Session {
-    pub(super) async fn select(&mut self, name: MailboxName) -> Outcome {
+    pub(super) async fn select(&mut self, name: MailboxName) -> CommandResult {
         self.open(name, SelectMode::ReadWrite).await?;
         Ok(Done::with(DoneCode::ReadWrite, "selected"))
     }
 
-    pub(super) async fn examine(&mut self, name: MailboxName) -> Outcome {
+    pub(super) async fn examine(&mut self, name: MailboxName) -> CommandResult {
         self.open(name, SelectMode::ReadOnly).await?;
         Ok(Done::with(DoneCode::ReadOnly, "open for reading"))
     }

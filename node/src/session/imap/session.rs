@@ -18,7 +18,7 @@ use tokio::time::{Instant, sleep_until};
 use super::append::Incoming;
 use super::error::{End, Failure};
 use super::limits::{LOGIN_WITHIN, OUTPUT_KEEP_BYTES, READ_BYTES_QUIET, SENT_IN_PLACE_BYTES, TLS_HANDSHAKE_WITHIN};
-use super::outcome::{Done, Outcome};
+use super::outcome::{CommandResult, Done};
 use super::selected::{Selected, Telling};
 use crate::connection::Connection;
 use crate::services::SharedServices;
@@ -273,7 +273,7 @@ impl Session {
     pub(super) async fn end_command(
         &mut self,
         tag: &Tag,
-        outcome: Outcome,
+        outcome: CommandResult,
         telling: Option<Telling>,
     ) -> Result<(), End> {
         let told = match (&outcome, telling) {
@@ -297,7 +297,7 @@ impl Session {
 
     /// The one function that answers a command (DESIGN P1): OK for what is committed and applied, NO or BAD for what has
     /// not happened. For what is uncertain there is no answer, but an end.
-    pub(super) fn complete(&mut self, tag: &Tag, outcome: Outcome) -> Result<(), End> {
+    pub(super) fn complete(&mut self, tag: &Tag, outcome: CommandResult) -> Result<(), End> {
         let out = &mut self.channel.out;
         match outcome {
             Ok(done) => response::write_tagged(out, tag, Status::Ok, done.code.code().as_ref(), done.text),

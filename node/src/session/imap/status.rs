@@ -7,11 +7,11 @@ use mailstore::front::Freshness;
 use mailstore::query::MailboxInfo;
 use mailstore::{Rejection, StoreError};
 
-use super::outcome::{Done, Outcome};
+use super::outcome::{CommandResult, Done};
 use super::session::Session;
 
 impl Session {
-    pub(super) async fn status(&mut self, command: StatusCommand) -> Outcome {
+    pub(super) async fn status(&mut self, command: StatusCommand) -> CommandResult {
         let account = self.account()?;
         let info = account.mailbox(command.mailbox.clone(), Freshness::Latest).await?.info;
         if info.no_select {

@@ -12,13 +12,13 @@ use mailstore::front::{Freshness, Update, ViewEntry};
 use mailstore::record::KeywordBits;
 
 use super::error::Failure;
-use super::outcome::{Done, DoneCode, Outcome};
+use super::outcome::{CommandResult, Done, DoneCode};
 use super::selected::{Selected, Telling};
 use super::selection::{positions, uids};
 use super::session::Session;
 
 impl Session {
-    pub(super) async fn store(&mut self, command: Store) -> Outcome {
+    pub(super) async fn store(&mut self, command: Store) -> CommandResult {
         let selected = self.selected.as_mut().ok_or(Failure::Bad("no mailbox is selected"))?;
         if !selected.is_writable() {
             return Err(Failure::read_only());
@@ -86,7 +86,7 @@ impl Session {
 
     /// Messages that were expunged meanwhile have no flags any more; UIDs that are not there are no error. With `.SILENT`
     /// the client did not ask what came of it (RFC 2180, sections 4.2.1 to 4.2.3).
-    fn stored(&self, command: &Store, uids: &[Uid]) -> Outcome {
+    fn stored(&self, command: &Store, uids: &[Uid]) -> CommandResult {
         let is_gone = |selected: &Selected| uids.iter().any(|uid| selected.view.is_held_back(*uid));
         let some_gone = self.selected.as_ref().is_some_and(is_gone);
         match (command.numbering, command.silent) {

@@ -3,16 +3,16 @@
 
 use mail_model::MailboxName;
 
-use super::outcome::{Done, Outcome};
+use super::outcome::{CommandResult, Done};
 use super::session::Session;
 
 impl Session {
-    pub(super) async fn subscribe(&mut self, name: MailboxName) -> Outcome {
+    pub(super) async fn subscribe(&mut self, name: MailboxName) -> CommandResult {
         self.account()?.set_subscription(name, true).await?;
         Ok(Done::new("subscribed"))
     }
 
-    pub(super) async fn unsubscribe(&mut self, name: MailboxName) -> Outcome {
+    pub(super) async fn unsubscribe(&mut self, name: MailboxName) -> CommandResult {
         self.account()?.set_subscription(name, false).await?;
         Ok(Done::new("no longer subscribed"))
     }

@@ -3,7 +3,7 @@
 use smtp_wire::{Reply, replies};
 
 use crate::delivery::{Answer, Refusal};
-use crate::delivery_log::Outcome;
+use crate::delivery_log::LoggedOutcome;
 
 /// The reply to a sender or a recipient who is refused, and to a message that is.
 pub(super) fn refusal(refusal: Refusal) -> Reply {
@@ -31,11 +31,11 @@ pub(super) fn answer(answer: &Answer) -> Reply {
 }
 
 /// What the delivery log keeps of a reply that refuses.
-pub(super) fn logged(reply: &Reply) -> Outcome {
+pub(super) fn logged(reply: &Reply) -> LoggedOutcome {
     let (code, enhanced, text) = (reply.code(), reply.enhanced(), reply.text());
     if reply.is_permanent() {
-        Outcome::Refused { code, enhanced, text }
+        LoggedOutcome::Refused { code, enhanced, text }
     } else {
-        Outcome::Deferred { code, enhanced, text }
+        LoggedOutcome::Deferred { code, enhanced, text }
     }
 }

@@ -4,7 +4,7 @@ use mail_model::AccountId;
 use minicbor::{Decode, Encode};
 use replication::StateTxn;
 
-use super::{Outcome, existing};
+use super::{ChangeReply, existing};
 use crate::key;
 use crate::record::AccountState;
 use crate::rejection::{Refused, Rejection};
@@ -19,16 +19,16 @@ pub struct ActivateAccount {
 }
 
 impl ActivateAccount {
-    pub(super) fn apply(&self, txn: &mut StateTxn<'_>) -> Result<Outcome, Refused> {
+    pub(super) fn apply(&self, txn: &mut StateTxn<'_>) -> Result<ChangeReply, Refused> {
         let account = self.account;
         let mut record = existing(txn, account)?;
         match record.state {
             AccountState::Creating => {
                 record.state = AccountState::Active;
                 rows::write(txn, key::account(account), &record);
-                Ok(Outcome::Done)
+                Ok(ChangeReply::Done)
             }
-            AccountState::Active => Ok(Outcome::Done),
+            AccountState::Active => Ok(ChangeReply::Done),
             // An administrator has closed it: that is not undone by the end of its making.
             state @ AccountState::Disabled => Err(Rejection::WrongState { account, state }.into()),
         }

@@ -5,7 +5,7 @@ use mail_model::{AccountId, Address, GroupId};
 use minicbor::{Decode, Encode};
 use replication::{AppliedAt, KeyRange, StateTxn};
 
-use super::{Outcome, ensure_credentials, ensure_free, ensure_own_domain, founded};
+use super::{ChangeReply, ensure_credentials, ensure_free, ensure_own_domain, founded};
 use crate::key;
 use crate::limits::FOUND_ROWS_MAX;
 use crate::record::{Account, AccountState, AddressOwner, Cluster, Credential, Group};
@@ -27,7 +27,7 @@ pub struct AddAccount {
 }
 
 impl AddAccount {
-    pub(super) fn apply(&self, txn: &mut StateTxn<'_>, at: &AppliedAt) -> Result<Outcome, Refused> {
+    pub(super) fn apply(&self, txn: &mut StateTxn<'_>, at: &AppliedAt) -> Result<ChangeReply, Refused> {
         let cluster = founded(txn)?;
         ensure_own_domain(txn, self.address.domain())?;
         ensure_credentials(&self.credentials)?;
@@ -51,7 +51,7 @@ impl AddAccount {
         rows::write(txn, key::group(group), &record);
         rows::write(txn, key::address(&self.address), &AddressOwner { account });
         rows::write(txn, key::account(account), &self.record(group, at));
-        Ok(Outcome::AccountAdded {
+        Ok(ChangeReply::AccountAdded {
             account,
             group,
             resumed: false,
@@ -81,7 +81,7 @@ impl AddAccount {
     }
 
     /// Nobody has used the account yet, so the last word on password and quota counts.
-    fn resume(&self, txn: &mut StateTxn<'_>, at: &AppliedAt, account: AccountId, record: Account) -> Outcome {
+    fn resume(&self, txn: &mut StateTxn<'_>, at: &AppliedAt, account: AccountId, record: Account) -> ChangeReply {
         let group = record.group;
         let renewed = Account {
             quota_bytes: self.quota_bytes,
@@ -90,7 +90,7 @@ impl AddAccount {
             ..record
         };
         rows::write(txn, key::account(account), &renewed);
-        Outcome::AccountAdded {
+        ChangeReply::AccountAdded {
             account,
             group,
             resumed: true,
@@ -142,7 +142,7 @@ mod tests {
             quota_bytes: Some(7),
             ..add("ann@a.org")
         };
-        let resumed = Outcome::AccountAdded {
+        let resumed = ChangeReply::AccountAdded {
             account,
             group,
             resumed: true,

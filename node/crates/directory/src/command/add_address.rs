@@ -4,7 +4,7 @@ use mail_model::{AccountId, Address};
 use minicbor::{Decode, Encode};
 use replication::StateTxn;
 
-use super::{Outcome, ensure_free, ensure_own_domain, existing};
+use super::{ChangeReply, ensure_free, ensure_own_domain, existing};
 use crate::key;
 use crate::limits::ACCOUNT_ADDRESSES_MAX;
 use crate::record::AddressOwner;
@@ -23,12 +23,12 @@ pub struct AddAddress {
 }
 
 impl AddAddress {
-    pub(super) fn apply(&self, txn: &mut StateTxn<'_>) -> Result<Outcome, Refused> {
+    pub(super) fn apply(&self, txn: &mut StateTxn<'_>) -> Result<ChangeReply, Refused> {
         let account = self.account;
         let mut record = existing(txn, account)?;
         ensure_own_domain(txn, self.address.domain())?;
         if record.addresses.contains(&self.address) {
-            return Ok(Outcome::Done);
+            return Ok(ChangeReply::Done);
         }
         ensure_free(txn, &self.address)?;
         if record.addresses.len() >= ACCOUNT_ADDRESSES_MAX {
@@ -37,7 +37,7 @@ impl AddAddress {
         record.addresses.push(self.address.clone());
         rows::write(txn, key::address(&self.address), &AddressOwner { account });
         rows::write(txn, key::account(account), &record);
-        Ok(Outcome::Done)
+        Ok(ChangeReply::Done)
     }
 }
 

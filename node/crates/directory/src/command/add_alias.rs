@@ -4,7 +4,7 @@ use mail_model::Address;
 use minicbor::{Decode, Encode};
 use replication::StateTxn;
 
-use super::{Outcome, ensure_free, ensure_own_domain, founded};
+use super::{ChangeReply, ensure_free, ensure_own_domain, founded};
 use crate::key;
 use crate::limits::ALIAS_TARGETS_MAX;
 use crate::naming::{self, Namer};
@@ -25,7 +25,7 @@ pub struct AddAlias {
 }
 
 impl AddAlias {
-    pub(super) fn apply(&self, txn: &mut StateTxn<'_>) -> Result<Outcome, Refused> {
+    pub(super) fn apply(&self, txn: &mut StateTxn<'_>) -> Result<ChangeReply, Refused> {
         founded(txn)?;
         ensure_own_domain(txn, self.address.domain())?;
         if self.targets.is_empty() {
@@ -50,7 +50,7 @@ impl AddAlias {
         }
         naming::rename(txn, &Namer::Alias(&self.address), &before, &targets);
         rows::write(txn, key::alias(&self.address), &Alias { targets });
-        Ok(Outcome::Done)
+        Ok(ChangeReply::Done)
     }
 
     /// The target as it is stored, if it exists and does not lead back here.

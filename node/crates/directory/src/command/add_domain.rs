@@ -4,7 +4,7 @@ use mail_model::Domain;
 use minicbor::{Decode, Encode};
 use replication::StateTxn;
 
-use super::{Outcome, founded};
+use super::{ChangeReply, founded};
 use crate::key;
 use crate::record::{DomainRecord, Policy};
 use crate::rejection::{Refused, Rejection};
@@ -19,7 +19,7 @@ pub struct AddDomain {
 }
 
 impl AddDomain {
-    pub(super) fn apply(&self, txn: &mut StateTxn<'_>) -> Result<Outcome, Refused> {
+    pub(super) fn apply(&self, txn: &mut StateTxn<'_>) -> Result<ChangeReply, Refused> {
         founded(txn)?;
         let domain = self.domain.clone();
         if rows::domain(txn, &domain)?.is_some() {
@@ -38,7 +38,7 @@ impl AddDomain {
                 },
             );
         }
-        Ok(Outcome::Done)
+        Ok(ChangeReply::Done)
     }
 }
 

@@ -4,7 +4,7 @@ use mail_model::Domain;
 use minicbor::{Decode, Encode};
 use replication::StateTxn;
 
-use super::{Outcome, ensure_own_domain, founded};
+use super::{ChangeReply, ensure_own_domain, founded};
 use crate::key;
 use crate::record::{DomainKind, DomainRecord};
 use crate::rejection::{Refused, Rejection};
@@ -22,7 +22,7 @@ pub struct AddDomainAlias {
 }
 
 impl AddDomainAlias {
-    pub(super) fn apply(&self, txn: &mut StateTxn<'_>) -> Result<Outcome, Refused> {
+    pub(super) fn apply(&self, txn: &mut StateTxn<'_>) -> Result<ChangeReply, Refused> {
         founded(txn)?;
         ensure_own_domain(txn, &self.of)?;
         if rows::domain(txn, &self.alias)?.is_some() {
@@ -33,7 +33,7 @@ impl AddDomainAlias {
         rows::write(txn, key::domain(&self.alias), &DomainRecord { kind });
         // The way back says all in its key.
         txn.put(key::domain_alias(&self.of, &self.alias), &[1u8][..]);
-        Ok(Outcome::Done)
+        Ok(ChangeReply::Done)
     }
 }
 

@@ -4,7 +4,7 @@ use mail_model::ReplicaId;
 use minicbor::{Decode, Encode};
 use replication::{Stage, StateTxn};
 
-use super::{Outcome, founded};
+use super::{ChangeReply, founded};
 use crate::key;
 use crate::rejection::{Refused, Rejection};
 use crate::rows;
@@ -21,14 +21,14 @@ pub struct AdvanceReplica {
 }
 
 impl AdvanceReplica {
-    pub(super) fn apply(&self, txn: &mut StateTxn<'_>) -> Result<Outcome, Refused> {
+    pub(super) fn apply(&self, txn: &mut StateTxn<'_>) -> Result<ChangeReply, Refused> {
         founded(txn)?;
         let replica = self.replica;
         let Some(mut record) = rows::replica(txn, replica)? else {
             return Err(Rejection::NoSuchReplica { replica }.into());
         };
         if record.stage >= self.stage {
-            return Ok(Outcome::Done);
+            return Ok(ChangeReply::Done);
         }
         if record.retired {
             return Err(Rejection::ReplicaRetired { replica }.into());
@@ -42,7 +42,7 @@ impl AdvanceReplica {
             succeeded.retired = true;
             rows::write(txn, key::replica(before), &succeeded);
         }
-        Ok(Outcome::Done)
+        Ok(ChangeReply::Done)
     }
 }
 

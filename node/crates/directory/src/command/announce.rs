@@ -4,7 +4,7 @@ use mail_model::{Level, LevelMark, NodeId};
 use minicbor::{Decode, Encode};
 use replication::StateTxn;
 
-use super::{Outcome, ensure_program, founded};
+use super::{ChangeReply, ensure_program, founded};
 use crate::key;
 use crate::record::Node;
 use crate::rejection::{Refused, Rejection};
@@ -29,7 +29,7 @@ pub struct Announce {
 }
 
 impl Announce {
-    pub(super) fn apply(&self, txn: &mut StateTxn<'_>) -> Result<Outcome, Refused> {
+    pub(super) fn apply(&self, txn: &mut StateTxn<'_>) -> Result<ChangeReply, Refused> {
         let cluster = founded(txn)?;
         let node = self.node;
         let record = rows::node(txn, node)?.ok_or(Rejection::NoSuchNode { node })?;
@@ -49,10 +49,10 @@ impl Announce {
             rows::write(txn, key::node(node), &announced);
         }
         if self.seen.level <= cluster.level {
-            return Ok(Outcome::AtLevel(cluster.mark()));
+            return Ok(ChangeReply::AtLevel(cluster.mark()));
         }
         rows::write(txn, key::CLUSTER.to_vec(), &cluster.at(self.seen.clone()));
-        Ok(Outcome::AtLevel(self.seen.clone()))
+        Ok(ChangeReply::AtLevel(self.seen.clone()))
     }
 }
 
@@ -73,7 +73,7 @@ mod tests {
     fn a_node_says_what_it_knows_and_hears_where_the_cluster_is() {
         let mut replica = Replica::founded();
         assert_eq!(known(&replica), [None; 3]);
-        let at_first = Outcome::AtLevel(LevelMark::default());
+        let at_first = ChangeReply::AtLevel(LevelMark::default());
         assert_eq!(replica.apply(announce(2, 5)), at_first);
         assert_eq!(known(&replica), [None, Some(Level(5)), None]);
         let program = &replica.topology().nodes[1].record.program;
@@ -102,10 +102,10 @@ mod tests {
             seen: mark(seen),
             ..announce(1, 3)
         };
-        assert_eq!(replica.apply(with(2)), Outcome::AtLevel(mark(2)));
+        assert_eq!(replica.apply(with(2)), ChangeReply::AtLevel(mark(2)));
         assert_eq!(replica.topology().cluster.mark(), mark(2));
         // A shelf that was away has an older one.
-        assert_eq!(replica.apply(with(1)), Outcome::AtLevel(mark(2)));
+        assert_eq!(replica.apply(with(1)), ChangeReply::AtLevel(mark(2)));
         assert_eq!(replica.topology().cluster.mark(), mark(2));
     }
 

@@ -4,7 +4,7 @@ use mail_model::AccountId;
 use minicbor::{Decode, Encode};
 use replication::StateTxn;
 
-use super::{Outcome, existing};
+use super::{ChangeReply, existing};
 use crate::access;
 use crate::key;
 use crate::record::AccountState;
@@ -20,7 +20,7 @@ pub struct DisableAccount {
 }
 
 impl DisableAccount {
-    pub(super) fn apply(&self, txn: &mut StateTxn<'_>) -> Result<Outcome, Refused> {
+    pub(super) fn apply(&self, txn: &mut StateTxn<'_>) -> Result<ChangeReply, Refused> {
         let account = self.account;
         let mut record = existing(txn, account)?;
         match record.state {
@@ -28,9 +28,9 @@ impl DisableAccount {
                 record.state = AccountState::Disabled;
                 rows::write(txn, key::account(account), &record);
                 access::announce(txn, account);
-                Ok(Outcome::Done)
+                Ok(ChangeReply::Done)
             }
-            AccountState::Disabled => Ok(Outcome::Done),
+            AccountState::Disabled => Ok(ChangeReply::Done),
             // It has no mailboxes yet, so "what it holds stays" would be no true word.
             state @ AccountState::Creating => Err(Rejection::WrongState { account, state }.into()),
         }

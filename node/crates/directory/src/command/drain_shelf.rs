@@ -4,7 +4,7 @@ use mail_model::ShelfId;
 use minicbor::{Decode, Encode};
 use replication::StateTxn;
 
-use super::{Outcome, founded};
+use super::{ChangeReply, founded};
 use crate::key;
 use crate::rejection::{Refused, Rejection};
 use crate::rows;
@@ -21,7 +21,7 @@ pub struct DrainShelf {
 }
 
 impl DrainShelf {
-    pub(super) fn apply(&self, txn: &mut StateTxn<'_>) -> Result<Outcome, Refused> {
+    pub(super) fn apply(&self, txn: &mut StateTxn<'_>) -> Result<ChangeReply, Refused> {
         founded(txn)?;
         let shelf = self.shelf;
         let Some(mut record) = rows::shelf(txn, shelf)? else {
@@ -31,7 +31,7 @@ impl DrainShelf {
             record.drained = self.drained;
             rows::write(txn, key::shelf(shelf), &record);
         }
-        Ok(Outcome::Done)
+        Ok(ChangeReply::Done)
     }
 }
 

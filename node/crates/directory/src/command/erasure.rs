@@ -7,7 +7,7 @@ use mail_model::AccountId;
 use minicbor::{Decode, Encode};
 use replication::{AppliedAt, StateTxn};
 
-use super::{Outcome, restorable};
+use super::{ChangeReply, restorable};
 use crate::key;
 use crate::rejection::{Refused, Rejection};
 use crate::rows;
@@ -27,10 +27,10 @@ pub struct BeginErasure {
 }
 
 impl BeginErasure {
-    pub(super) fn apply(&self, txn: &mut StateTxn<'_>, at: &AppliedAt) -> Result<Outcome, Refused> {
+    pub(super) fn apply(&self, txn: &mut StateTxn<'_>, at: &AppliedAt) -> Result<ChangeReply, Refused> {
         let account = self.account;
         let mut removed = match restorable(txn, account) {
-            Err(Refused::Rejection(Rejection::MailErased { .. })) => return Ok(Outcome::Done),
+            Err(Refused::Rejection(Rejection::MailErased { .. })) => return Ok(ChangeReply::Done),
             removed => removed?,
         };
         if at.log_time_ms < removed.removed_ms.saturating_add(self.kept_ms) {
@@ -38,7 +38,7 @@ impl BeginErasure {
         }
         removed.is_erased = true;
         rows::write(txn, key::removed(account), &removed);
-        Ok(Outcome::Done)
+        Ok(ChangeReply::Done)
     }
 }
 
@@ -51,14 +51,14 @@ pub struct EndErasure {
 }
 
 impl EndErasure {
-    pub(super) fn apply(&self, txn: &mut StateTxn<'_>) -> Result<Outcome, Refused> {
+    pub(super) fn apply(&self, txn: &mut StateTxn<'_>) -> Result<ChangeReply, Refused> {
         let account = self.account;
         match restorable(txn, account) {
             Ok(_) => Err(Rejection::MailKept { account }.into()),
             Err(Refused::Rejection(Rejection::MailErased { .. })) => {
                 txn.delete(key::removed(account));
                 txn.put(key::erased(account), VALUE);
-                Ok(Outcome::Done)
+                Ok(ChangeReply::Done)
             }
             Err(refused) => Err(refused),
         }

@@ -6,7 +6,7 @@ use mail_model::{AccountId, ClusterId, GroupId, LevelMark, NodeId, ReplicaId, Sh
 use minicbor::{Decode, Encode};
 use replication::{AppliedAt, Stage, StateTxn};
 
-use super::Outcome;
+use super::ChangeReply;
 use crate::key;
 use crate::limits::{FOUND_REPLICAS_MAX, FOUND_ROWS_MAX, NAME_BYTES_MAX, PROGRAM_BYTES_MAX, SEALED_KEY_BYTES_MAX};
 use crate::record::{AuthorityKey, Cluster, Group, Node, Policy, Replica, Shelf};
@@ -89,17 +89,17 @@ fn is_first(mark: &LevelMark) -> bool {
 }
 
 impl Found {
-    pub(super) fn apply(&self, txn: &mut StateTxn<'_>, at: &AppliedAt) -> Result<Outcome, Refused> {
+    pub(super) fn apply(&self, txn: &mut StateTxn<'_>, at: &AppliedAt) -> Result<ChangeReply, Refused> {
         if let Some(Cluster { id: cluster, .. }) = rows::cluster(txn)? {
             return if cluster == self.cluster {
-                Ok(Outcome::Done)
+                Ok(ChangeReply::Done)
             } else {
                 Err(Rejection::FoundedAlready { cluster }.into())
             };
         }
         self.check().map_err(|reason| Rejection::BadFounding { reason })?;
         self.write(txn, at);
-        Ok(Outcome::Done)
+        Ok(ChangeReply::Done)
     }
 
     fn check(&self) -> Result<(), String> {
@@ -234,9 +234,9 @@ mod tests {
     #[test]
     fn founding_is_done_once_and_may_be_repeated() {
         let mut replica = TestReplica::new();
-        assert_eq!(replica.apply(founding()), Outcome::Done);
+        assert_eq!(replica.apply(founding()), ChangeReply::Done);
         let before = replica.rows();
-        assert_eq!(replica.apply(founding()), Outcome::Done);
+        assert_eq!(replica.apply(founding()), ChangeReply::Done);
         let other = Found {
             cluster: ClusterId([9; 16]),
             ..founding()

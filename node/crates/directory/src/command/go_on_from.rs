@@ -5,7 +5,7 @@ use mail_model::{AccountId, GroupId, ReplicaId};
 use minicbor::{Decode, Encode};
 use replication::{AppliedAt, KeyRange, StateTxn};
 
-use super::{Outcome, founded};
+use super::{ChangeReply, founded};
 use crate::key;
 use crate::limits::NUMBERS_SKIPPED;
 use crate::record::{Cluster, RemovedAccount};
@@ -22,7 +22,7 @@ pub struct GoOnFrom {
 }
 
 impl GoOnFrom {
-    pub(super) fn apply(&self, txn: &mut StateTxn<'_>, at: &AppliedAt) -> Result<Outcome, Refused> {
+    pub(super) fn apply(&self, txn: &mut StateTxn<'_>, at: &AppliedAt) -> Result<ChangeReply, Refused> {
         let cluster = founded(txn)?;
         let mut given_up = Vec::new();
         for row in rows::placed(txn)? {
@@ -50,7 +50,7 @@ impl GoOnFrom {
             ..cluster
         };
         rows::write(txn, key::CLUSTER.to_vec(), &renewed);
-        Ok(Outcome::Done)
+        Ok(ChangeReply::Done)
     }
 }
 

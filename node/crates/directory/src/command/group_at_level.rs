@@ -4,7 +4,7 @@ use mail_model::{GroupId, Level};
 use minicbor::{Decode, Encode};
 use replication::StateTxn;
 
-use super::{Outcome, founded};
+use super::{ChangeReply, founded};
 use crate::key;
 use crate::rejection::{Refused, Rejection};
 use crate::rows;
@@ -24,7 +24,7 @@ pub struct GroupAtLevel {
 }
 
 impl GroupAtLevel {
-    pub(super) fn apply(&self, txn: &mut StateTxn<'_>) -> Result<Outcome, Refused> {
+    pub(super) fn apply(&self, txn: &mut StateTxn<'_>) -> Result<ChangeReply, Refused> {
         founded(txn)?;
         let group = self.group;
         let mut record = rows::group(txn, group)?.ok_or(Rejection::NoSuchGroup { group })?;
@@ -32,7 +32,7 @@ impl GroupAtLevel {
             record.level = self.level;
             rows::write(txn, key::group(group), &record);
         }
-        Ok(Outcome::Done)
+        Ok(ChangeReply::Done)
     }
 }
 

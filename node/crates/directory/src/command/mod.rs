@@ -143,7 +143,7 @@ pub enum DirectoryCommand {
 
 /// What a command answers.
 #[derive(Clone, Debug, PartialEq, Eq, Encode, Decode)]
-pub enum Outcome {
+pub enum ChangeReply {
     /// It is so now; it may have been so before.
     #[n(0)]
     Done,
@@ -176,7 +176,7 @@ pub enum Outcome {
 }
 
 impl DirectoryCommand {
-    pub(super) fn apply(&self, txn: &mut StateTxn<'_>, at: &AppliedAt) -> Result<Outcome, Refused> {
+    pub(super) fn apply(&self, txn: &mut StateTxn<'_>, at: &AppliedAt) -> Result<ChangeReply, Refused> {
         match self {
             Self::Found(command) => command.apply(txn, at),
             Self::AddDomain(command) => command.apply(txn),

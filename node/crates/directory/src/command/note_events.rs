@@ -3,7 +3,7 @@
 use minicbor::{Decode, Encode};
 use replication::StateTxn;
 
-use super::{Outcome, founded};
+use super::{ChangeReply, founded};
 use crate::key;
 use crate::limits::{EVENTS_AT_ONCE_MAX, EVENTS_KEPT, EVENTS_LOOKED_BACK};
 use crate::record::{self, Event};
@@ -34,7 +34,7 @@ impl NoteEvents {
         record::open(bytes)
     }
 
-    pub(super) fn apply(&self, txn: &mut StateTxn<'_>) -> Result<Outcome, Refused> {
+    pub(super) fn apply(&self, txn: &mut StateTxn<'_>) -> Result<ChangeReply, Refused> {
         founded(txn)?;
         if self.events.len() > EVENTS_AT_ONCE_MAX {
             return Err(Rejection::too_many("events at once", EVENTS_AT_ONCE_MAX).into());
@@ -52,7 +52,7 @@ impl NoteEvents {
                 txn.delete(key::event(oldest));
             }
         }
-        Ok(Outcome::Done)
+        Ok(ChangeReply::Done)
     }
 }
 

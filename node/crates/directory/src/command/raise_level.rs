@@ -6,7 +6,7 @@ use mail_model::{LevelMark, NotRaised};
 use minicbor::{Decode, Encode};
 use replication::StateTxn;
 
-use super::{Outcome, ensure_program};
+use super::{ChangeReply, ensure_program};
 use crate::key;
 use crate::query::{self, Topology};
 use crate::rejection::{Refused, Rejection};
@@ -21,13 +21,13 @@ pub struct RaiseLevel {
 }
 
 impl RaiseLevel {
-    pub(super) fn apply(&self, txn: &mut StateTxn<'_>) -> Result<Outcome, Refused> {
+    pub(super) fn apply(&self, txn: &mut StateTxn<'_>) -> Result<ChangeReply, Refused> {
         let topology = query::topology(txn)?.ok_or(Rejection::NotFounded)?;
         ensure_program(&self.to.program)?;
         let raised = topology.may_raise(self.to.level);
         raised.map_err(|reason| rejection(&topology, reason))?;
         rows::write(txn, key::CLUSTER.to_vec(), &topology.cluster.at(self.to.clone()));
-        Ok(Outcome::Done)
+        Ok(ChangeReply::Done)
     }
 }
 

@@ -5,7 +5,7 @@ use mail_model::AccountId;
 use minicbor::{Decode, Encode};
 use replication::{AppliedAt, StateTxn};
 
-use super::{Outcome, existing};
+use super::{ChangeReply, existing};
 use crate::access;
 use crate::key;
 use crate::naming;
@@ -22,7 +22,7 @@ pub struct RemoveAccount {
 }
 
 impl RemoveAccount {
-    pub(super) fn apply(&self, txn: &mut StateTxn<'_>, at: &AppliedAt) -> Result<Outcome, Refused> {
+    pub(super) fn apply(&self, txn: &mut StateTxn<'_>, at: &AppliedAt) -> Result<ChangeReply, Refused> {
         let record = existing(txn, self.account)?;
         naming::ensure_unnamed(txn, &Target::Account(self.account))?;
         for address in &record.addresses {
@@ -47,7 +47,7 @@ impl RemoveAccount {
         };
         rows::write(txn, key::removed(self.account), &tombstone);
         access::announce(txn, self.account);
-        Ok(Outcome::Done)
+        Ok(ChangeReply::Done)
     }
 }
 

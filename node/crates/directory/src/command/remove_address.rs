@@ -4,7 +4,7 @@ use mail_model::{AccountId, Address};
 use minicbor::{Decode, Encode};
 use replication::StateTxn;
 
-use super::{Outcome, existing};
+use super::{ChangeReply, existing};
 use crate::key;
 use crate::naming;
 use crate::record::Target;
@@ -23,7 +23,7 @@ pub struct RemoveAddress {
 }
 
 impl RemoveAddress {
-    pub(super) fn apply(&self, txn: &mut StateTxn<'_>) -> Result<Outcome, Refused> {
+    pub(super) fn apply(&self, txn: &mut StateTxn<'_>) -> Result<ChangeReply, Refused> {
         let account = self.account;
         let mut record = existing(txn, account)?;
         let address = self.address.clone();
@@ -37,7 +37,7 @@ impl RemoveAddress {
         record.addresses.retain(|own| *own != self.address);
         txn.delete(key::address(&self.address));
         rows::write(txn, key::account(account), &record);
-        Ok(Outcome::Done)
+        Ok(ChangeReply::Done)
     }
 }
 

@@ -4,7 +4,7 @@ use mail_model::{AccountId, Address};
 use minicbor::{Decode, Encode};
 use replication::StateTxn;
 
-use super::{Outcome, founded};
+use super::{ChangeReply, founded};
 use crate::key;
 use crate::naming::{self, Namer};
 use crate::record::{Alias, Target};
@@ -23,7 +23,7 @@ pub struct RemoveAlias {
 }
 
 impl RemoveAlias {
-    pub(super) fn apply(&self, txn: &mut StateTxn<'_>) -> Result<Outcome, Refused> {
+    pub(super) fn apply(&self, txn: &mut StateTxn<'_>) -> Result<ChangeReply, Refused> {
         founded(txn)?;
         let address = self.address.clone();
         let Some(Alias { targets: before }) = rows::alias(txn, &address)? else {
@@ -50,7 +50,7 @@ impl RemoveAlias {
             rows::write(txn, key::alias(&self.address), &Alias { targets });
         }
         naming::rename(txn, &Namer::Alias(&self.address), &before, &targets);
-        Ok(Outcome::Done)
+        Ok(ChangeReply::Done)
     }
 }
 

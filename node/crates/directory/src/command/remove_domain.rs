@@ -4,7 +4,7 @@ use mail_model::Domain;
 use minicbor::{Decode, Encode};
 use replication::StateTxn;
 
-use super::{Outcome, ensure_own_domain, founded};
+use super::{ChangeReply, ensure_own_domain, founded};
 use crate::key;
 use crate::naming::{self, Namer};
 use crate::record::{self, DomainKind, Policy};
@@ -20,7 +20,7 @@ pub struct RemoveDomain {
 }
 
 impl RemoveDomain {
-    pub(super) fn apply(&self, txn: &mut StateTxn<'_>) -> Result<Outcome, Refused> {
+    pub(super) fn apply(&self, txn: &mut StateTxn<'_>) -> Result<ChangeReply, Refused> {
         founded(txn)?;
         ensure_own_domain(txn, &self.domain)?;
         self.ensure_unused(txn)?;
@@ -45,7 +45,7 @@ impl RemoveDomain {
                 },
             );
         }
-        Ok(Outcome::Done)
+        Ok(ChangeReply::Done)
     }
 
     fn ensure_unused(&self, rows: &dyn Rows) -> Result<(), Refused> {

@@ -4,7 +4,7 @@ use mail_model::Domain;
 use minicbor::{Decode, Encode};
 use replication::StateTxn;
 
-use super::{Outcome, founded};
+use super::{ChangeReply, founded};
 use crate::key;
 use crate::record::DomainKind;
 use crate::rejection::{Refused, Rejection};
@@ -19,14 +19,14 @@ pub struct RemoveDomainAlias {
 }
 
 impl RemoveDomainAlias {
-    pub(super) fn apply(&self, txn: &mut StateTxn<'_>) -> Result<Outcome, Refused> {
+    pub(super) fn apply(&self, txn: &mut StateTxn<'_>) -> Result<ChangeReply, Refused> {
         founded(txn)?;
         let domain = self.alias.clone();
         match rows::domain(txn, &domain)?.map(|record| record.kind) {
             Some(DomainKind::AliasOf(of)) => {
                 txn.delete(key::domain(&domain));
                 txn.delete(key::domain_alias(&of, &domain));
-                Ok(Outcome::Done)
+                Ok(ChangeReply::Done)
             }
             Some(DomainKind::Own { .. }) => Err(Rejection::DomainIsNoAlias { domain }.into()),
             None => Err(Rejection::NoSuchDomain { domain }.into()),

@@ -4,7 +4,7 @@ use mail_model::{ReplicaId, ShelfId};
 use minicbor::{Decode, Encode};
 use replication::{Stage, StateTxn, is_in_motion};
 
-use super::{Outcome, founded};
+use super::{ChangeReply, founded};
 use crate::key;
 use crate::limits::REPLICAS_MAX;
 use crate::record::Replica;
@@ -23,7 +23,7 @@ pub struct ReplaceReplica {
 }
 
 impl ReplaceReplica {
-    pub(super) fn apply(&self, txn: &mut StateTxn<'_>) -> Result<Outcome, Refused> {
+    pub(super) fn apply(&self, txn: &mut StateTxn<'_>) -> Result<ChangeReply, Refused> {
         let mut cluster = founded(txn)?;
         let Some(record) = rows::replica(txn, self.replica)? else {
             return Err(Rejection::NoSuchReplica { replica: self.replica }.into());
@@ -64,7 +64,7 @@ impl ReplaceReplica {
         };
         rows::write(txn, key::replica(replica), &successor);
         rows::write(txn, key::CLUSTER.to_vec(), &cluster);
-        Ok(Outcome::ReplicaPlanned { replica })
+        Ok(ChangeReply::ReplicaPlanned { replica })
     }
 }
 
@@ -98,7 +98,7 @@ mod tests {
         assert_eq!(directory.refusal(replace(1, 2)), taken);
         assert_eq!(directory.refusal(replace(1, 9)), refused("there is no such shelf"));
         let replica = ReplicaId(10);
-        assert_eq!(directory.apply(replace(1, 1)), Outcome::ReplicaPlanned { replica });
+        assert_eq!(directory.apply(replace(1, 1)), ChangeReply::ReplicaPlanned { replica });
         assert_eq!(
             directory.refusal(replace(1, 1)),
             refused("another replica of its group is on its way")

@@ -4,7 +4,7 @@ use mail_model::AccountId;
 use minicbor::{Decode, Encode};
 use replication::{AppliedAt, StateTxn};
 
-use super::{Outcome, ensure_credentials, ensure_free, ensure_own_domain, restorable};
+use super::{ChangeReply, ensure_credentials, ensure_free, ensure_own_domain, restorable};
 use crate::key;
 use crate::record::{Account, AccountState, AddressOwner, Credential};
 use crate::rejection::Refused;
@@ -22,7 +22,7 @@ pub struct RestoreAccount {
 }
 
 impl RestoreAccount {
-    pub(super) fn apply(&self, txn: &mut StateTxn<'_>, at: &AppliedAt) -> Result<Outcome, Refused> {
+    pub(super) fn apply(&self, txn: &mut StateTxn<'_>, at: &AppliedAt) -> Result<ChangeReply, Refused> {
         let account = self.account;
         let removed = restorable(txn, account)?;
         ensure_credentials(&self.credentials)?;
@@ -48,7 +48,7 @@ impl RestoreAccount {
         }
         rows::write(txn, key::account(account), &record);
         txn.delete(key::removed(account));
-        Ok(Outcome::Done)
+        Ok(ChangeReply::Done)
     }
 }
 

@@ -5,7 +5,7 @@ use mail_model::ReplicaId;
 use minicbor::{Decode, Encode};
 use replication::{AppliedAt, StateTxn, may_retire};
 
-use super::{Outcome, founded};
+use super::{ChangeReply, founded};
 use crate::key;
 use crate::rejection::{Refused, Rejection};
 use crate::rows;
@@ -22,7 +22,7 @@ pub struct RetireReplicas {
 }
 
 impl RetireReplicas {
-    pub(super) fn apply(&self, txn: &mut StateTxn<'_>, at: &AppliedAt) -> Result<Outcome, Refused> {
+    pub(super) fn apply(&self, txn: &mut StateTxn<'_>, at: &AppliedAt) -> Result<ChangeReply, Refused> {
         founded(txn)?;
         let mut records = Vec::with_capacity(self.replicas.len());
         for replica in &self.replicas {
@@ -40,7 +40,7 @@ impl RetireReplicas {
             record.lost_ms = (!self.accept_data_loss).then_some(at.log_time_ms);
             rows::write(txn, key::replica(*replica), &record);
         }
-        Ok(Outcome::Done)
+        Ok(ChangeReply::Done)
     }
 }
 

@@ -4,7 +4,7 @@ use mail_model::Domain;
 use minicbor::{Decode, Encode};
 use replication::StateTxn;
 
-use super::{Outcome, ensure_own_domain, founded};
+use super::{ChangeReply, ensure_own_domain, founded};
 use crate::key;
 use crate::naming::{self, Namer};
 use crate::record::{DomainKind, DomainRecord, Target};
@@ -23,7 +23,7 @@ pub struct SetCatchAll {
 }
 
 impl SetCatchAll {
-    pub(super) fn apply(&self, txn: &mut StateTxn<'_>) -> Result<Outcome, Refused> {
+    pub(super) fn apply(&self, txn: &mut StateTxn<'_>) -> Result<ChangeReply, Refused> {
         founded(txn)?;
         ensure_own_domain(txn, &self.domain)?;
         let target = self
@@ -47,7 +47,7 @@ impl SetCatchAll {
             catch_all: target,
         };
         rows::write(txn, key::domain(&self.domain), &DomainRecord { kind });
-        Ok(Outcome::Done)
+        Ok(ChangeReply::Done)
     }
 }
 

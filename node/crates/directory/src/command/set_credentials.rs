@@ -4,7 +4,7 @@ use mail_model::AccountId;
 use minicbor::{Decode, Encode};
 use replication::{AppliedAt, StateTxn};
 
-use super::{Outcome, ensure_credentials, existing};
+use super::{ChangeReply, ensure_credentials, existing};
 use crate::access;
 use crate::key;
 use crate::record::Credential;
@@ -23,14 +23,14 @@ pub struct SetCredentials {
 }
 
 impl SetCredentials {
-    pub(super) fn apply(&self, txn: &mut StateTxn<'_>, at: &AppliedAt) -> Result<Outcome, Refused> {
+    pub(super) fn apply(&self, txn: &mut StateTxn<'_>, at: &AppliedAt) -> Result<ChangeReply, Refused> {
         let mut record = existing(txn, self.account)?;
         ensure_credentials(&self.credentials)?;
         record.credentials.clone_from(&self.credentials);
         record.credential_version = at.index.0;
         rows::write(txn, key::account(self.account), &record);
         access::announce(txn, self.account);
-        Ok(Outcome::Done)
+        Ok(ChangeReply::Done)
     }
 }
 

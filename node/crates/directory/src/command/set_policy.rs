@@ -4,7 +4,7 @@ use mail_model::Domain;
 use minicbor::{Decode, Encode};
 use replication::StateTxn;
 
-use super::{Outcome, ensure_own_domain, founded};
+use super::{ChangeReply, ensure_own_domain, founded};
 use crate::key;
 use crate::limits::PAGE_ROWS_MAX;
 use crate::naming::{self, Namer};
@@ -45,7 +45,7 @@ pub struct SetPolicy {
 }
 
 impl SetPolicy {
-    pub(super) fn apply(&self, txn: &mut StateTxn<'_>) -> Result<Outcome, Refused> {
+    pub(super) fn apply(&self, txn: &mut StateTxn<'_>) -> Result<ChangeReply, Refused> {
         founded(txn)?;
         if self.changes.len() > PAGE_ROWS_MAX {
             return Err(Rejection::too_many("changes of policy at once", PAGE_ROWS_MAX).into());
@@ -66,7 +66,7 @@ impl SetPolicy {
         for (domain, record) in domains {
             rows::write(txn, key::domain(&domain), &record);
         }
-        Ok(Outcome::Done)
+        Ok(ChangeReply::Done)
     }
 }
 

@@ -4,7 +4,7 @@ use mail_model::AccountId;
 use minicbor::{Decode, Encode};
 use replication::StateTxn;
 
-use super::{Outcome, existing};
+use super::{ChangeReply, existing};
 use crate::key;
 use crate::rejection::Refused;
 use crate::rows;
@@ -21,11 +21,11 @@ pub struct SetQuota {
 }
 
 impl SetQuota {
-    pub(super) fn apply(&self, txn: &mut StateTxn<'_>) -> Result<Outcome, Refused> {
+    pub(super) fn apply(&self, txn: &mut StateTxn<'_>) -> Result<ChangeReply, Refused> {
         let mut record = existing(txn, self.account)?;
         record.quota_bytes = self.quota_bytes;
         rows::write(txn, key::account(self.account), &record);
-        Ok(Outcome::Done)
+        Ok(ChangeReply::Done)
     }
 }
 

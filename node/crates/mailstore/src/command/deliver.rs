@@ -94,12 +94,12 @@ pub struct Delivered {
     pub body: Option<LogIndex>,
     /// One per recipient.
     #[n(1)]
-    pub outcomes: Vec<Outcome>,
+    pub outcomes: Vec<RecipientOutcome>,
 }
 
 /// What became of one recipient.
 #[derive(Clone, Debug, PartialEq, Eq, Encode, Decode)]
-pub enum Outcome {
+pub enum RecipientOutcome {
     /// It is in the mailbox.
     #[n(0)]
     Stored {
@@ -162,13 +162,13 @@ impl GroupCommand for Deliver {
 /// What the rows say of a recipient before anything is stored for anybody.
 enum Before {
     /// Nothing is to be done any more.
-    Decided(Outcome),
+    Decided(RecipientOutcome),
     /// To be stored; with what is known of the same message.
     Open(Option<Box<Redelivery>>),
 }
 
 impl Before {
-    fn decided(self) -> Option<Outcome> {
+    fn decided(self) -> Option<RecipientOutcome> {
         match self {
             Self::Decided(outcome) => Some(outcome),
             Self::Open(_) => None,
@@ -199,19 +199,21 @@ impl Deliver {
             if let Some(placed) = known.stands_for(self.attempt()) {
                 let mut account = match AccountWork::begin(work, to.account) {
                     // It is being erased, and this row is still there. Other recipients get theirs.
-                    Err(Failure::Rejected(rejection)) => return Ok(Before::Decided(Outcome::Rejected(rejection))),
+                    Err(Failure::Rejected(rejection)) => {
+                        return Ok(Before::Decided(RecipientOutcome::Rejected(rejection)));
+                    }
                     begun => begun?,
                 };
                 account.row.suppressed += 1;
                 account.finish_quietly();
                 known.repeat(work.now_ms(), self.attempt());
                 known.write(work);
-                return Ok(Before::Decided(Outcome::Repeated(placed)));
+                return Ok(Before::Decided(RecipientOutcome::Repeated(placed)));
             }
             redelivery = Some(Box::new(known));
         }
         let heeds_quota = !matches!(self.spanning, Some(Spanning::Queued { heeds_quota: false, .. }));
-        let refusal = refusal(work, to, heeds_quota)?.map(Outcome::Rejected);
+        let refusal = refusal(work, to, heeds_quota)?.map(RecipientOutcome::Rejected);
         Ok(refusal.map_or(Before::Open(redelivery), Before::Decided))
     }
 
@@ -232,7 +234,7 @@ impl Deliver {
         to: &DeliverTo,
         body: StoredBody,
         redelivery: Option<Box<Redelivery>>,
-    ) -> Result<Outcome, Failure> {
+    ) -> Result<RecipientOutcome, Failure> {
         let new_thread = self.seed.thread(to.account, number);
         let thread = thread_of(work, to.account, &self.thread_keys, new_thread)?;
         let email = self.seed.email(to.account, number);
@@ -262,7 +264,7 @@ impl Deliver {
             redelivery.place(work.now_ms(), self.attempt(), placed);
             redelivery.write(work);
         }
-        Ok(Outcome::Stored {
+        Ok(RecipientOutcome::Stored {
             mailbox: INBOX,
             uid_validity,
             uid,

@@ -36,7 +36,7 @@ pub use close_deliveries::{CloseDeliveries, ClosedDelivery, Reach};
 pub use copy::{Copied, CopyMessages};
 pub use create_mailbox::CreateMailbox;
 pub use delete_mailbox::DeleteMailbox;
-pub use deliver::{Deliver, DeliverTo, Delivered, Outcome, Spanning};
+pub use deliver::{Deliver, DeliverTo, Delivered, RecipientOutcome, Spanning};
 pub use ensure_account::EnsureAccount;
 pub use erase_account::EraseAccount;
 pub use expunge::{Expunge, Expunged};

@@ -8,7 +8,7 @@ use futures::future::join_all;
 use mail_model::{AccountId, EmailId, GroupId, InternalDate, LogIndex, MailboxId, Uid, UidValidity};
 
 use super::{Body, Mailstore, OpenDeliveries, StoreError};
-use crate::command::{ClosedDelivery, Deliver, DeliverTo, Delivered, Outcome, Reach, Spanning};
+use crate::command::{ClosedDelivery, Deliver, DeliverTo, Delivered, Reach, RecipientOutcome, Spanning};
 use crate::id::{DeliveryId, DeliveryKey, IdSeed};
 use crate::limits::{COMMAND_WITHIN, DIRECT_WITHIN, RECIPIENTS_PER_COMMAND};
 use crate::rejection::Rejection;
@@ -309,9 +309,9 @@ fn by_group<'r>(
     groups
 }
 
-pub(super) fn placed(delivery: DeliveryId, outcome: Outcome) -> Result<Placed, StoreError> {
+pub(super) fn placed(delivery: DeliveryId, outcome: RecipientOutcome) -> Result<Placed, StoreError> {
     match outcome {
-        Outcome::Stored {
+        RecipientOutcome::Stored {
             mailbox,
             uid_validity,
             uid,
@@ -323,13 +323,13 @@ pub(super) fn placed(delivery: DeliveryId, outcome: Outcome) -> Result<Placed, S
             email,
             delivery,
         }),
-        Outcome::Repeated(row) => Ok(Placed {
+        RecipientOutcome::Repeated(row) => Ok(Placed {
             mailbox: row.mailbox,
             uid_validity: row.uid_validity,
             uid: row.uid,
             email: row.email,
             delivery: row.delivery,
         }),
-        Outcome::Rejected(rejection) => Err(rejection.into()),
+        RecipientOutcome::Rejected(rejection) => Err(rejection.into()),
     }
 }

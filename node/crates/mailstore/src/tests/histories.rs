@@ -9,7 +9,7 @@ use replication::piece::{PiecePlace, encode};
 
 use crate::command::{
     AppendItem, AppendMessages, CopyMessages, Deliver, DeliverTo, EnsureAccount, EraseAccount, Expunge, GroupCommand,
-    MoveMessages, Outcome, Pop3Quit, RenameMailbox, StoreFlags, StoreMode, Sweep,
+    MoveMessages, Pop3Quit, RecipientOutcome, RenameMailbox, StoreFlags, StoreMode, Sweep,
 };
 use crate::query::{CheckBodies, GetHotPage, GetMailbox};
 use crate::record::{BodyFacts, StructureRow};
@@ -219,7 +219,7 @@ impl Run {
                     },
                     Some(blob),
                 );
-                let is_stored = |outcome: &Outcome| matches!(outcome, Outcome::Stored { .. });
+                let is_stored = |outcome: &RecipientOutcome| matches!(outcome, RecipientOutcome::Stored { .. });
                 let stored: Vec<bool> = delivered.outcomes.iter().map(is_stored).collect();
                 assert_eq!(stored, [true, !self.erasing]);
                 self.boxes[0].add(Message {

@@ -31,7 +31,7 @@ use crate::api::{AppliedAt, StateMachine, Token};
 use crate::limits::{APPLY_BYTES_MAX, APPLY_ENTRIES_MAX, COPY_BYTES_MAX, COPY_ROWS_MAX};
 use crate::record::Record;
 use crate::types::{
-    CommandKind, Entry, GroupTypes, LeaderId, LogCommand, LogId, Outcome, ReplicaPlace, StoredMembership,
+    CommandKind, Entry, GroupTypes, LeaderId, LogCommand, LogId, ReplicaPlace, RequestOutcome, StoredMembership,
 };
 use crate::watched::Watched;
 
@@ -177,7 +177,7 @@ impl Machine {
     }
 
     /// Applies entries that follow what was applied before. Blocks on the disk.
-    fn apply_entries(&self, entries: &[Entry]) -> Result<(Vec<Outcome>, Vec<StateEvent>), ShelfError> {
+    fn apply_entries(&self, entries: &[Entry]) -> Result<(Vec<RequestOutcome>, Vec<StateEvent>), ShelfError> {
         let mut outcomes = Vec::with_capacity(entries.len());
         let mut events = Vec::new();
         let mut left = entries;
@@ -192,7 +192,7 @@ impl Machine {
     fn apply_some(
         &self,
         entries: &[Entry],
-        outcomes: &mut Vec<Outcome>,
+        outcomes: &mut Vec<RequestOutcome>,
         events: &mut Vec<StateEvent>,
     ) -> Result<usize, ShelfError> {
         let _turn = self.store.state_turn();
@@ -255,13 +255,18 @@ impl Machine {
     }
 
     /// `level` is the group's at this entry, and after it.
-    fn apply_one(&self, txn: &mut StateTxn<'_>, entry: &Entry, level: &mut Level) -> Result<Outcome, StateRowError> {
+    fn apply_one(
+        &self,
+        txn: &mut StateTxn<'_>,
+        entry: &Entry,
+        level: &mut Level,
+    ) -> Result<RequestOutcome, StateRowError> {
         match &entry.payload {
-            EntryPayload::Blank => Ok(Outcome::Nothing),
+            EntryPayload::Blank => Ok(RequestOutcome::Nothing),
             EntryPayload::Membership(membership) => {
                 let stored = StoredMembership::new(Some(entry.log_id), membership.clone());
                 state_rows::set_membership(txn, &stored);
-                Ok(Outcome::Nothing)
+                Ok(RequestOutcome::Nothing)
             }
             EntryPayload::Normal(command) => self.apply_command(txn, entry.log_id.index, command, level),
         }
@@ -273,15 +278,15 @@ impl Machine {
         index: u64,
         command: &LogCommand,
         level: &mut Level,
-    ) -> Result<Outcome, StateRowError> {
+    ) -> Result<RequestOutcome, StateRowError> {
         let log_time_ms = state_rows::advance_log_time(txn, command.log_time_ms)?;
         let outcome = match command.kind {
             CommandKind::OpenSession => sessions::open_session(txn, &command.request)?,
             CommandKind::Cancel => sessions::cancel(txn, &command.request)?,
-            CommandKind::Check => Outcome::Nothing,
+            CommandKind::Check => RequestOutcome::Nothing,
             CommandKind::Level => {
                 *level = take_up(txn, &command.payload)?;
-                Outcome::Nothing
+                RequestOutcome::Nothing
             }
             CommandKind::App => match sessions::look_up(txn, &command.request)? {
                 Known::Done(outcome) => outcome,
@@ -310,10 +315,10 @@ impl Machine {
         at: &AppliedAt,
         session: Session,
         command: &LogCommand,
-    ) -> Result<Outcome, StateRowError> {
+    ) -> Result<RequestOutcome, StateRowError> {
         let reply = Bytes::from(self.app.apply(txn, at, &command.payload)?);
         session.remember_reply(txn, &command.request, &reply)?;
-        Ok(Outcome::Reply { index: at.index, reply })
+        Ok(RequestOutcome::Reply { index: at.index, reply })
     }
 
     /// Shows the world what is written now.

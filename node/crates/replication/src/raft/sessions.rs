@@ -27,7 +27,7 @@ use shelf::{KeyRange, ShelfError, StateTxn};
 use super::state_rows::StateRowError;
 use crate::limits::{LANE_OUTCOMES_MAX, LANE_REPLY_BYTES_MAX};
 use crate::record::{open, seal};
-use crate::types::{Incarnation, Outcome, RequestId};
+use crate::types::{Incarnation, RequestId, RequestOutcome};
 
 const SESSION: u8 = 0x10;
 const OUTCOME: u8 = 0x12;
@@ -59,7 +59,7 @@ struct SessionOutcome {
 
 /// The reply follows the row.
 #[derive(Encode, Decode)]
-enum OutcomeRow {
+enum StoredOutcome {
     #[n(0)]
     Reply {
         #[n(0)]
@@ -72,7 +72,7 @@ enum OutcomeRow {
 /// What is known of a request before it is done.
 pub(crate) enum Known {
     /// It must not be done (again).
-    Done(Outcome),
+    Done(RequestOutcome),
     /// It may be done; the session is told of it then.
     New(Session),
 }
@@ -85,11 +85,11 @@ fn outcome_key(node: NodeId, counter: u64) -> Vec<u8> {
     [&[0xFF, OUTCOME], node.0.as_slice(), &counter.to_be_bytes()].concat()
 }
 
-fn outcome(row: &Bytes) -> Result<Outcome, StateRowError> {
+fn outcome(row: &Bytes) -> Result<RequestOutcome, StateRowError> {
     let (row, reply) = open("outcome", row)?;
     Ok(match row {
-        OutcomeRow::Reply { index } => Outcome::Reply { index, reply },
-        OutcomeRow::Cancelled => Outcome::Cancelled,
+        StoredOutcome::Reply { index } => RequestOutcome::Reply { index, reply },
+        StoredOutcome::Cancelled => RequestOutcome::Cancelled,
     })
 }
 
@@ -97,14 +97,14 @@ fn outcome(row: &Bytes) -> Result<Outcome, StateRowError> {
 ///
 /// # Errors
 /// When the shelf fails or a row is damaged.
-pub(crate) fn open_session(txn: &mut StateTxn<'_>, request: &RequestId) -> Result<Outcome, StateRowError> {
+pub(crate) fn open_session(txn: &mut StateTxn<'_>, request: &RequestId) -> Result<RequestOutcome, StateRowError> {
     let node = request.node;
     if let Some(session) = Session::read(txn, node)? {
         if session.incarnation > request.incarnation {
-            return Ok(Outcome::NoSession(Some(session.incarnation)));
+            return Ok(RequestOutcome::NoSession(Some(session.incarnation)));
         }
         if session.incarnation == request.incarnation {
-            return Ok(Outcome::Nothing);
+            return Ok(RequestOutcome::Nothing);
         }
         session.delete_rows(txn, node, u64::MAX)?;
     }
@@ -115,7 +115,7 @@ pub(crate) fn open_session(txn: &mut StateTxn<'_>, request: &RequestId) -> Resul
         rows_below: 0,
     };
     session.write(txn, node);
-    Ok(Outcome::Nothing)
+    Ok(RequestOutcome::Nothing)
 }
 
 /// What is known of a request.
@@ -124,13 +124,13 @@ pub(crate) fn open_session(txn: &mut StateTxn<'_>, request: &RequestId) -> Resul
 /// When the shelf fails or a row is damaged.
 pub(crate) fn look_up(txn: &StateTxn<'_>, request: &RequestId) -> Result<Known, StateRowError> {
     let Some(session) = Session::read(txn, request.node)? else {
-        return Ok(Known::Done(Outcome::NoSession(None)));
+        return Ok(Known::Done(RequestOutcome::NoSession(None)));
     };
     if session.incarnation > request.incarnation || session.is_acked(request) {
-        return Ok(Known::Done(Outcome::Stale));
+        return Ok(Known::Done(RequestOutcome::Stale));
     }
     if session.incarnation < request.incarnation {
-        return Ok(Known::Done(Outcome::NoSession(Some(session.incarnation))));
+        return Ok(Known::Done(RequestOutcome::NoSession(Some(session.incarnation))));
     }
     if let Some(known) = session.outcomes.iter().find(|known| known.counter == request.counter) {
         return Ok(Known::Done(outcome(&Bytes::copy_from_slice(&known.row))?));
@@ -147,12 +147,12 @@ pub(crate) fn look_up(txn: &StateTxn<'_>, request: &RequestId) -> Result<Known, 
 ///
 /// # Errors
 /// When the shelf fails or a row is damaged.
-pub(crate) fn cancel(txn: &mut StateTxn<'_>, request: &RequestId) -> Result<Outcome, StateRowError> {
+pub(crate) fn cancel(txn: &mut StateTxn<'_>, request: &RequestId) -> Result<RequestOutcome, StateRowError> {
     match look_up(txn, request)? {
         Known::Done(outcome) => Ok(outcome),
         Known::New(session) => {
-            session.remember(txn, request, seal(&OutcomeRow::Cancelled, &[]))?;
-            Ok(Outcome::Cancelled)
+            session.remember(txn, request, seal(&StoredOutcome::Cancelled, &[]))?;
+            Ok(RequestOutcome::Cancelled)
         }
     }
 }
@@ -185,7 +185,7 @@ impl Session {
         reply: &Bytes,
     ) -> Result<(), StateRowError> {
         let index = txn.index();
-        self.remember(txn, request, seal(&OutcomeRow::Reply { index }, reply))
+        self.remember(txn, request, seal(&StoredOutcome::Reply { index }, reply))
     }
 
     fn remember(mut self, txn: &mut StateTxn<'_>, request: &RequestId, row: Bytes) -> Result<(), StateRowError> {
@@ -261,7 +261,7 @@ mod tests {
         }
     }
 
-    fn known_outcome(txn: &StateTxn<'_>, request: &RequestId) -> Result<Option<Outcome>, StateRowError> {
+    fn known_outcome(txn: &StateTxn<'_>, request: &RequestId) -> Result<Option<RequestOutcome>, StateRowError> {
         Ok(match look_up(txn, request)? {
             Known::Done(outcome) => Some(outcome),
             Known::New(_) => None,
@@ -292,8 +292,8 @@ mod tests {
     }
 
     /// All of these tests are one entry.
-    fn replied(text: &'static str) -> Outcome {
-        Outcome::Reply {
+    fn replied(text: &'static str) -> RequestOutcome {
+        RequestOutcome::Reply {
             index: LogIndex(1),
             reply: reply(text),
         }
@@ -303,7 +303,10 @@ mod tests {
     fn a_request_that_comes_again_gets_its_first_reply() {
         let view = empty_view();
         let mut txn = StateTxn::new(&view, LogIndex(1));
-        assert_eq!(open_session(&mut txn, &request(1, 0, 0)).unwrap(), Outcome::Nothing);
+        assert_eq!(
+            open_session(&mut txn, &request(1, 0, 0)).unwrap(),
+            RequestOutcome::Nothing
+        );
         assert_eq!(known_outcome(&txn, &request(1, 1, 0)).unwrap(), None);
         remember_reply(&mut txn, &request(1, 1, 0), &reply("first")).unwrap();
         assert_eq!(known_outcome(&txn, &request(1, 1, 0)).unwrap(), Some(replied("first")));
@@ -319,7 +322,7 @@ mod tests {
         for counter in [1, 2] {
             assert_eq!(
                 known_outcome(&txn, &request(1, counter, 0)).unwrap(),
-                Some(Outcome::Stale)
+                Some(RequestOutcome::Stale)
             );
         }
         assert_eq!(known_outcome(&txn, &request(1, 3, 0)).unwrap(), Some(replied("three")));
@@ -330,10 +333,10 @@ mod tests {
         let view = empty_view();
         let mut txn = StateTxn::new(&view, LogIndex(1));
         open_session(&mut txn, &request(1, 0, 0)).unwrap();
-        assert_eq!(cancel(&mut txn, &request(1, 5, 0)).unwrap(), Outcome::Cancelled);
+        assert_eq!(cancel(&mut txn, &request(1, 5, 0)).unwrap(), RequestOutcome::Cancelled);
         assert_eq!(
             known_outcome(&txn, &request(1, 5, 0)).unwrap(),
-            Some(Outcome::Cancelled)
+            Some(RequestOutcome::Cancelled)
         );
         remember_reply(&mut txn, &request(1, 6, 0), &reply("done")).unwrap();
         assert_eq!(cancel(&mut txn, &request(1, 6, 0)).unwrap(), replied("done"));
@@ -345,22 +348,25 @@ mod tests {
         let mut txn = StateTxn::new(&view, LogIndex(1));
         assert_eq!(
             known_outcome(&txn, &request(2, 1, 0)).unwrap(),
-            Some(Outcome::NoSession(None))
+            Some(RequestOutcome::NoSession(None))
         );
         open_session(&mut txn, &request(2, 0, 0)).unwrap();
         remember_reply(&mut txn, &request(2, 1, 0), &reply("of 2")).unwrap();
         let known = Some(request(2, 0, 0).incarnation);
         assert_eq!(
             known_outcome(&txn, &request(3, 1, 0)).unwrap(),
-            Some(Outcome::NoSession(known))
+            Some(RequestOutcome::NoSession(known))
         );
         open_session(&mut txn, &request(3, 0, 0)).unwrap();
         assert_eq!(known_outcome(&txn, &request(3, 1, 0)).unwrap(), None);
-        assert_eq!(known_outcome(&txn, &request(2, 1, 0)).unwrap(), Some(Outcome::Stale));
+        assert_eq!(
+            known_outcome(&txn, &request(2, 1, 0)).unwrap(),
+            Some(RequestOutcome::Stale)
+        );
         let known = Some(request(3, 0, 0).incarnation);
         assert_eq!(
             open_session(&mut txn, &request(2, 0, 0)).unwrap(),
-            Outcome::NoSession(known)
+            RequestOutcome::NoSession(known)
         );
     }
     #[test]
@@ -376,7 +382,8 @@ mod tests {
             remember_reply(&mut txn, &request(1, counter, 1), &reply).unwrap();
         }
         for counter in 1..last {
-            let Some(Outcome::Reply { reply, .. }) = known_outcome(&txn, &request(1, counter, 1)).unwrap() else {
+            let Some(RequestOutcome::Reply { reply, .. }) = known_outcome(&txn, &request(1, counter, 1)).unwrap()
+            else {
                 panic!("{counter} is forgotten");
             };
             assert_eq!(reply.len() == large.len(), counter == 7);
@@ -387,7 +394,7 @@ mod tests {
         assert_eq!(rows_apart(&txn), 0);
         for counter in 1..last {
             let known = known_outcome(&txn, &request(1, counter, 1)).unwrap();
-            assert_eq!(known, Some(Outcome::Stale), "{counter}");
+            assert_eq!(known, Some(RequestOutcome::Stale), "{counter}");
         }
     }
 

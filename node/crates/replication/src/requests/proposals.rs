@@ -18,14 +18,14 @@ use crate::limits::{BLOB_BYTES_MAX, PAYLOAD_BYTES_MAX, SETTLE_MS_MAX};
 use crate::peers::{Deadline, Pauses};
 use crate::rpc::{self, ReplyRow};
 use crate::transport::Class;
-use crate::types::{CommandKind, GroupTypes, LogCommand, Outcome, RequestId};
+use crate::types::{CommandKind, GroupTypes, LogCommand, RequestId, RequestOutcome};
 
 /// Why a group does not take what makes it grow.
 const NO_SPACE: &str = "most of its shelves are full";
 
 /// How all attempts at one request ended.
 enum Settled {
-    Outcome(Outcome),
+    RequestOutcome(RequestOutcome),
     NotTaken(String),
     NoSpace,
     Unknown(String),
@@ -50,7 +50,7 @@ impl<C: GroupTypes> Requests<C> {
             let reason = match self.attempt(group, Class::Log, frame, number, deadline.left()).await {
                 Attempt::Answer(ReplyRow::Proposed { outcome, committed }, rest) => {
                     self.replicas.hear_committed(group, committed);
-                    return Settled::Outcome(outcome.with_reply(rest));
+                    return Settled::RequestOutcome(outcome.with_reply(rest));
                 }
                 Attempt::Answer(..) => "the reply does not fit the request".to_owned(),
                 Attempt::NotTaken(reason) => reason,
@@ -84,9 +84,9 @@ impl<C: GroupTypes> Requests<C> {
             let command = LogCommand::bare(CommandKind::OpenSession, session.opener());
             let opened = self.insist(group, &command, Level::FIRST, || session.opener(), deadline);
             match opened.await {
-                Settled::Outcome(Outcome::Nothing) => session.set_open(true),
-                Settled::Outcome(Outcome::NoSession(Some(known))) => session.supersede(known),
-                Settled::Outcome(odd) => return Err(format!("opening a lane was answered with {odd}")),
+                Settled::RequestOutcome(RequestOutcome::Nothing) => session.set_open(true),
+                Settled::RequestOutcome(RequestOutcome::NoSession(Some(known))) => session.supersede(known),
+                Settled::RequestOutcome(odd) => return Err(format!("opening a lane was answered with {odd}")),
                 Settled::NotTaken(reason) | Settled::Unknown(reason) => return Err(reason),
                 Settled::NoSpace => return Err(NO_SPACE.to_owned()),
             }
@@ -119,10 +119,10 @@ impl<C: GroupTypes> Requests<C> {
             };
             let settled = self.insist(group, &entry, command.level, || ticket.request(), deadline);
             match settled.await {
-                Settled::Outcome(Outcome::Reply { index, reply }) => return Ok(Applied { index, reply }),
+                Settled::RequestOutcome(RequestOutcome::Reply { index, reply }) => return Ok(Applied { index, reply }),
                 // The group no longer knows this incarnation, so nothing of it was done: begin anew.
-                Settled::Outcome(Outcome::NoSession(_)) if !deadline.is_over() => session.set_open(false),
-                Settled::Outcome(outcome) => return Err(odd_outcome(group, &outcome)),
+                Settled::RequestOutcome(RequestOutcome::NoSession(_)) if !deadline.is_over() => session.set_open(false),
+                Settled::RequestOutcome(outcome) => return Err(odd_outcome(group, &outcome)),
                 Settled::NotTaken(reason) => return Err(ProposeError::NotDone { group, reason }),
                 Settled::NoSpace => return Err(ProposeError::NoSpace { group }),
                 Settled::Unknown(reason) => return self.settle(group, &ticket, reason, end).await,
@@ -141,9 +141,9 @@ impl<C: GroupTypes> Requests<C> {
         let cancel = LogCommand::bare(CommandKind::Cancel, ticket.request());
         let settled = self.insist(group, &cancel, Level::FIRST, || ticket.request(), end);
         match settled.await {
-            Settled::Outcome(Outcome::Reply { index, reply }) => Ok(Applied { index, reply }),
-            Settled::Outcome(Outcome::Cancelled) => Err(ProposeError::NotDone { group, reason }),
-            Settled::Outcome(_) | Settled::NotTaken(_) | Settled::NoSpace | Settled::Unknown(_) => {
+            Settled::RequestOutcome(RequestOutcome::Reply { index, reply }) => Ok(Applied { index, reply }),
+            Settled::RequestOutcome(RequestOutcome::Cancelled) => Err(ProposeError::NotDone { group, reason }),
+            Settled::RequestOutcome(_) | Settled::NotTaken(_) | Settled::NoSpace | Settled::Unknown(_) => {
                 Err(ProposeError::Uncertain { group, reason })
             }
         }
@@ -158,7 +158,7 @@ fn check_size(bytes: usize, limit: usize) -> Result<(), ProposeError> {
 }
 
 /// The session was closed by a later start of this node, or forgot the request: what became of it cannot be known here.
-fn odd_outcome(group: GroupId, outcome: &Outcome) -> ProposeError {
+fn odd_outcome(group: GroupId, outcome: &RequestOutcome) -> ProposeError {
     let reason = format!("the group answered {outcome}");
     ProposeError::Uncertain { group, reason }
 }

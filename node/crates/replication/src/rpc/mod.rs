@@ -16,7 +16,7 @@ use openraft::EntryPayload;
 use openraft::raft::{AppendEntriesRequest, AppendEntriesResponse, VoteRequest, VoteResponse};
 
 use crate::record::{Record, RecordError, VoteRow, open, seal, seal_parts};
-use crate::types::{Entry, GroupTypes, LogCommand, LogId, Outcome};
+use crate::types::{Entry, GroupTypes, LogCommand, LogId, RequestOutcome};
 
 pub(crate) use self::rows::{AppendRow, OutcomeRow, ReplyRow, RequestRow, SeenRow};
 
@@ -193,26 +193,26 @@ pub(crate) fn proposed_parts(
     Ok((payload, blob))
 }
 
-pub(crate) fn outcome_reply(outcome: &Outcome, committed: &LogId) -> Bytes {
+pub(crate) fn outcome_reply(outcome: &RequestOutcome, committed: &LogId) -> Bytes {
     let (outcome, rest): (_, &[u8]) = match outcome {
-        Outcome::Nothing => (OutcomeRow::Nothing, &[]),
-        Outcome::Reply { index, reply } => (OutcomeRow::Reply { index: *index }, reply),
-        Outcome::Cancelled => (OutcomeRow::Cancelled, &[]),
-        Outcome::Stale => (OutcomeRow::Stale, &[]),
-        Outcome::NoSession(known) => (OutcomeRow::NoSession { known: *known }, &[]),
+        RequestOutcome::Nothing => (OutcomeRow::Nothing, &[]),
+        RequestOutcome::Reply { index, reply } => (OutcomeRow::Reply { index: *index }, reply),
+        RequestOutcome::Cancelled => (OutcomeRow::Cancelled, &[]),
+        RequestOutcome::Stale => (OutcomeRow::Stale, &[]),
+        RequestOutcome::NoSession(known) => (OutcomeRow::NoSession { known: *known }, &[]),
     };
     let committed = Some(committed.into());
     write_reply(&ReplyRow::Proposed { outcome, committed }, rest)
 }
 
 impl OutcomeRow {
-    pub(crate) fn with_reply(self, reply: Bytes) -> Outcome {
+    pub(crate) fn with_reply(self, reply: Bytes) -> RequestOutcome {
         match self {
-            Self::Nothing => Outcome::Nothing,
-            Self::Reply { index } => Outcome::Reply { index, reply },
-            Self::Cancelled => Outcome::Cancelled,
-            Self::Stale => Outcome::Stale,
-            Self::NoSession { known } => Outcome::NoSession(known),
+            Self::Nothing => RequestOutcome::Nothing,
+            Self::Reply { index } => RequestOutcome::Reply { index, reply },
+            Self::Cancelled => RequestOutcome::Cancelled,
+            Self::Stale => RequestOutcome::Stale,
+            Self::NoSession { known } => RequestOutcome::NoSession(known),
         }
     }
 }

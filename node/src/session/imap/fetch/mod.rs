@@ -32,7 +32,7 @@ use mailstore::{Account, StoreError};
 
 use super::error::Failure;
 use super::limits::{BATCH_BYTES, BATCH_MESSAGES, BATCHES_AT_ONCE, MESSAGES_PER_TURN, MESSAGES_READ_AHEAD};
-use super::outcome::{Done, Outcome};
+use super::outcome::{CommandResult, Done};
 use super::rows::{Page, Pages};
 use super::selected::{Selected, Telling};
 use super::selection::positions;
@@ -42,7 +42,7 @@ use message::{Known, Needs};
 use octets::Octets;
 
 impl Session {
-    pub(super) async fn fetch(&mut self, mut command: Fetch) -> Outcome {
+    pub(super) async fn fetch(&mut self, mut command: Fetch) -> CommandResult {
         require_uid(&mut command);
         let selected = self.selected.as_ref().ok_or(Failure::Bad("no mailbox is selected"))?;
         let positions = positions(&selected.view, command.numbering, &command.set)?;

@@ -16,7 +16,7 @@ use tokio::time::Instant;
 
 use super::error::Failure;
 use super::limits::{MESSAGES_PER_TURN, SEARCH_PROGRESS, SEARCH_WITHIN};
-use super::outcome::{Done, Outcome};
+use super::outcome::{CommandResult, Done};
 use super::rows::Pages;
 use super::selected::Selected;
 use super::selection::seq_at;
@@ -32,7 +32,7 @@ struct Clock {
 }
 
 impl Session {
-    pub(super) async fn search(&mut self, command: Search) -> Outcome {
+    pub(super) async fn search(&mut self, command: Search) -> CommandResult {
         let selected = self.selected.as_ref().ok_or(Failure::Bad("no mailbox is selected"))?;
         let criteria = Criteria::new(&command.key, &selected.view)?;
         let mut clock = Clock::new();
@@ -48,7 +48,7 @@ impl Session {
         self.tell_found(command.numbering, &found)
     }
 
-    fn tell_found(&mut self, numbering: Numbering, found: &[usize]) -> Outcome {
+    fn tell_found(&mut self, numbering: Numbering, found: &[usize]) -> CommandResult {
         let selected = self.selected.as_ref().ok_or(Failure::Bad("no mailbox is selected"))?;
         let entries = selected.view.entries();
         let number = |at: &usize| match numbering {

@@ -3,7 +3,7 @@
 use smtp_wire::Profile;
 
 use super::*;
-use crate::delivery_log::Outcome;
+use crate::delivery_log::LoggedOutcome;
 use crate::testing::node_with_accounts;
 
 #[tokio::test]
@@ -57,7 +57,7 @@ async fn recipients_in_two_groups_get_one_message_each_with_their_own_trace() {
             (record.protocol.as_str(), record.tls, record.node.as_str()),
             ("ESMTP", false, "n1")
         );
-        let Outcome::Accepted { uid, queued, first, .. } = &record.outcome else {
+        let LoggedOutcome::Accepted { uid, queued, first, .. } = &record.outcome else {
             panic!("{record:?}");
         };
         assert_eq!((*uid, *queued, first), (Some(1), false, &None));
@@ -193,7 +193,7 @@ async fn a_message_that_is_refused_on_its_way_is_in_no_mailbox_and_in_the_log() 
     let records = logged(&node.services, "user1@demo.test").await;
     assert_eq!(records.len(), 1);
     assert!(
-        matches!(records[0].outcome, Outcome::Refused { code: 500..600, .. }),
+        matches!(records[0].outcome, LoggedOutcome::Refused { code: 500..600, .. }),
         "{records:?}"
     );
 }

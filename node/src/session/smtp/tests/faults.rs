@@ -7,7 +7,7 @@ use smtp_wire::Profile;
 use smtp_wire::limits::FINAL_REPLY_TIME_MAX;
 
 use super::*;
-use crate::delivery_log::Outcome;
+use crate::delivery_log::LoggedOutcome;
 use crate::session::faults::{Fault, FaultyNode, faulty_node};
 
 /// Two accounts in different groups, and the group of the second.
@@ -61,7 +61,7 @@ async fn m13_a_message_that_one_group_does_not_take_is_queued_and_comes_once() {
         assert!(
             matches!(
                 taken.outcome,
-                Outcome::Accepted {
+                LoggedOutcome::Accepted {
                     queued: true,
                     uid: None,
                     ..
@@ -72,7 +72,7 @@ async fn m13_a_message_that_one_group_does_not_take_is_queued_and_comes_once() {
         assert!(
             matches!(
                 delivered.outcome,
-                Outcome::Accepted {
+                LoggedOutcome::Accepted {
                     queued: false,
                     uid: Some(_),
                     ..
@@ -104,7 +104,7 @@ async fn m13_a_message_that_no_group_takes_is_deferred() {
     let [first, second] = records.as_slice() else {
         panic!("{records:?}");
     };
-    let (Outcome::Deferred { code: 451, .. }, Outcome::Accepted { first: at_first, .. }) =
+    let (LoggedOutcome::Deferred { code: 451, .. }, LoggedOutcome::Accepted { first: at_first, .. }) =
         (&first.outcome, &second.outcome)
     else {
         panic!("{records:?}");

@@ -4,7 +4,7 @@ use directory::{AddAlias, DisableAccount, SetCatchAll, SetQuota};
 use smtp_wire::Profile;
 
 use super::*;
-use crate::delivery_log::Outcome;
+use crate::delivery_log::LoggedOutcome;
 use crate::testing::node_with_accounts;
 
 #[tokio::test]
@@ -92,7 +92,7 @@ async fn who_is_not_here_is_refused_for_good_and_logged() {
     let records = logged(services, "ann@example.org").await;
     assert_eq!(records.len(), 6);
     let nobody = &records[0];
-    let refused = Outcome::Refused {
+    let refused = LoggedOutcome::Refused {
         code: 550,
         enhanced: Some("5.1.1".to_owned()),
         text: "no such recipient here".to_owned(),

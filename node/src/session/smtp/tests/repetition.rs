@@ -4,7 +4,7 @@ use mailstore::front::DeliveryCloser;
 use smtp_wire::Profile;
 
 use super::*;
-use crate::delivery_log::Outcome;
+use crate::delivery_log::LoggedOutcome;
 use crate::testing::node_with_accounts;
 
 const MESSAGE: &str = "Message-ID: <same@example.org>\r\n\r\nthe same";
@@ -42,7 +42,7 @@ async fn a_message_whose_reply_was_lost_is_not_doubled() {
     assert_eq!(quota.suppressed, 2);
     let last = logged(services, "same@example.org").await.pop().unwrap();
     assert!(
-        matches!(&last.outcome, Outcome::Accepted { first: Some(id), .. } if *id == first.id),
+        matches!(&last.outcome, LoggedOutcome::Accepted { first: Some(id), .. } if *id == first.id),
         "{last:?}"
     );
 }

@@ -9,7 +9,7 @@ use super::recorder::Recorder;
 use directory::limits::PROGRAM_BYTES_MAX;
 use directory::testing::{address, announce, domain, founding, mark};
 use directory::{
-    AddAccount, AddDomain, Announce, DirectoryCommand, Found, GoOnFrom, GroupAtLevel, Outcome, RaiseLevel,
+    AddAccount, AddDomain, Announce, ChangeReply, DirectoryCommand, Found, GoOnFrom, GroupAtLevel, RaiseLevel,
     RemoveAccount, RestoreAccount,
 };
 
@@ -43,7 +43,7 @@ fn long_mark(level: u32, octets: usize) -> LevelMark {
 
 #[track_caller]
 fn hears(log: &mut Recorder, at: u32, command: Announce) {
-    assert_eq!(log.outcome(command), Outcome::AtLevel(mark(at)));
+    assert_eq!(log.outcome(command), ChangeReply::AtLevel(mark(at)));
 }
 
 fn levels(log: &mut Recorder) {
@@ -114,7 +114,7 @@ fn kept(log: &mut Recorder) {
         credentials: Vec::new(),
         quota_bytes: None,
     });
-    let Outcome::AccountAdded { account, .. } = outcome else {
+    let ChangeReply::AccountAdded { account, .. } = outcome else {
         panic!("no account")
     };
     log.changed(RemoveAccount { account });

@@ -7,7 +7,7 @@ use super::replica::Replica;
 use crate::codec;
 use crate::command::{Answer, AnyCommand, GroupCommand};
 use crate::rejection::Rejection;
-use directory::{DirectoryCommand, Outcome, Rejection as DirectoryRejection};
+use directory::{ChangeReply, DirectoryCommand, Rejection as DirectoryRejection};
 
 /// Entries after which one log index is left out: replication has entries of its own between those of the state machine.
 const OWN_ENTRY_EVERY: u64 = 10;
@@ -182,20 +182,20 @@ impl Recorder {
 
 /// Of the directory.
 impl Recorder {
-    pub(super) fn outcome(&mut self, command: impl Into<DirectoryCommand>) -> Outcome {
+    pub(super) fn outcome(&mut self, command: impl Into<DirectoryCommand>) -> ChangeReply {
         let reply = self.apply(Sealed::directory(command));
         codec::open("outcome", &reply).expect("an outcome")
     }
 
     #[track_caller]
     pub(super) fn changed(&mut self, command: impl Into<DirectoryCommand>) {
-        assert_eq!(self.outcome(command), Outcome::Done);
+        assert_eq!(self.outcome(command), ChangeReply::Done);
     }
 
     #[track_caller]
     pub(super) fn unchanged(&mut self, command: impl Into<DirectoryCommand>) -> DirectoryRejection {
         match self.outcome(command) {
-            Outcome::Rejected(rejection) => rejection,
+            ChangeReply::Rejected(rejection) => rejection,
             outcome => panic!("not refused: {outcome:?}"),
         }
     }

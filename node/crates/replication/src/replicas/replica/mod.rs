@@ -44,7 +44,9 @@ use crate::raft::machine::Machine;
 use crate::raft::network::PeerFactory;
 use crate::raft::seen::SeenTable;
 use crate::transport::Transport;
-use crate::types::{GroupTypes, InstantOf, LogCommand, LogId, Outcome, ReplicaPlace, StoredMembership, votes_of};
+use crate::types::{
+    GroupTypes, InstantOf, LogCommand, LogId, ReplicaPlace, RequestOutcome, StoredMembership, votes_of,
+};
 
 fn config(group: GroupId) -> Config {
     Config {
@@ -97,7 +99,7 @@ pub struct ReplicaStatus {
 /// A proposal's fate, as far as the leader knows it.
 pub(crate) enum Proposed {
     /// With the entry, which is committed.
-    Applied(Outcome, LogId),
+    Applied(RequestOutcome, LogId),
     /// Never appended.
     NotLeader(Option<ReplicaPlace>),
     /// Never appended.

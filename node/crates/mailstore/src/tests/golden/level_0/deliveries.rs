@@ -1,7 +1,9 @@
 //! Deliveries, and how the same message sent again is told from another one that looks like it, also when it comes from queues.
 
 use super::words::{INBOX, MINUTE_MS, deliver, ensure, id, inline, recent, stored, thread_key, to};
-use crate::command::{CloseDeliveries, ClosedDelivery, Deliver, DeliverTo, Outcome, Reach, SetQuota, Spanning, Sweep};
+use crate::command::{
+    CloseDeliveries, ClosedDelivery, Deliver, DeliverTo, Reach, RecipientOutcome, SetQuota, Spanning, Sweep,
+};
 use crate::limits::{
     CLOSES_PER_COMMAND, EPISODE_MS, KNOWN_MAX, PREFIX_BYTES_MAX, RECIPIENTS_PER_COMMAND, REDELIVERY_MS,
 };
@@ -83,7 +85,7 @@ fn send(log: &mut Recorder, number: u64, key: u64, spanning: Option<Spanning>) -
         ..deliver(number, inline("the same"), vec![to(ANN, Some(key))])
     };
     let outcomes = log.done_with_blob(command).outcomes;
-    matches!(outcomes[..], [Outcome::Stored { .. }])
+    matches!(outcomes[..], [RecipientOutcome::Stored { .. }])
 }
 
 fn closed(key: u64, delivery: u64, reach: Reach, heard_ms: u64) -> ClosedDelivery {

@@ -7,8 +7,8 @@ use crate::tests::golden::recorder::Recorder;
 use directory::limits::{FOUND_REPLICAS_MAX, FOUND_ROWS_MAX, NAME_BYTES_MAX, SEALED_KEY_BYTES_MAX};
 use directory::testing::{address, domain, founding};
 use directory::{
-    AddAccount, AddDomain, AdvanceReplica, DirectoryCommand, DrainShelf, Found, GoOnFrom, NewNode, NewReplica,
-    NewShelf, Outcome, RemoveAccount, ReplaceReplica, RetireReplicas,
+    AddAccount, AddDomain, AdvanceReplica, ChangeReply, DirectoryCommand, DrainShelf, Found, GoOnFrom, NewNode,
+    NewReplica, NewShelf, RemoveAccount, ReplaceReplica, RetireReplicas,
 };
 
 pub(super) fn script(log: &mut Recorder) {
@@ -129,7 +129,7 @@ fn successors(log: &mut Recorder) {
     log.unchanged(replace(4, 1));
     log.unchanged(replace(4, 9));
     let replica = ReplicaId(21);
-    assert_eq!(log.outcome(replace(4, 4)), Outcome::ReplicaPlanned { replica });
+    assert_eq!(log.outcome(replace(4, 4)), ChangeReply::ReplicaPlanned { replica });
     log.unchanged(replace(4, 4));
     log.unchanged(replace(5, 4));
     log.about("its stages only grow, and at the end its predecessor is retired");
@@ -180,7 +180,7 @@ fn alone(log: &mut Recorder) {
         credentials: Vec::new(),
         quota_bytes: None,
     };
-    let Outcome::AccountAdded { account, .. } = log.outcome(add("ann@a.org")) else {
+    let ChangeReply::AccountAdded { account, .. } = log.outcome(add("ann@a.org")) else {
         panic!("no account")
     };
     log.changed(RemoveAccount { account });

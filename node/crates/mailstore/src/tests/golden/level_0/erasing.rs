@@ -8,7 +8,7 @@ use super::words::{
 };
 use crate::command::{
     AppendMessages, CloseDeliveries, ClosedDelivery, CopyMessages, CreateMailbox, DeleteMailbox, EraseAccount, GoOn,
-    LockMaildrop, MoveMessages, Outcome, Reach, StoreMode, Sweep,
+    LockMaildrop, MoveMessages, Reach, RecipientOutcome, StoreMode, Sweep,
 };
 use crate::limits::{ERASED_ROWS, NUMBERS_SKIPPED, TOMBSTONE_MS};
 use crate::rejection::{LimitKind, Rejection};
@@ -116,7 +116,10 @@ fn last_uids(log: &mut Recorder) {
     let outcomes = log
         .done_with_blob(deliver(20, inline("too late"), vec![to(BOB, None)]))
         .outcomes;
-    assert_eq!(outcomes, [Outcome::Rejected(Rejection::Limit(LimitKind::Uids))]);
+    assert_eq!(
+        outcomes,
+        [RecipientOutcome::Rejected(Rejection::Limit(LimitKind::Uids))]
+    );
     let account = BOB;
     let append = |seed, messages| AppendMessages {
         account,

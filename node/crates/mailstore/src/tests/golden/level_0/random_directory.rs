@@ -9,7 +9,7 @@ use crate::tests::golden::recorder::Recorder;
 use directory::testing::{address, credential, domain, founding};
 use directory::{
     ActivateAccount, AddAccount, AddAddress, AddAlias, AddDomain, AddDomainAlias, AdvanceReplica, BeginErasure,
-    DirectoryCommand, DisableAccount, DrainShelf, EnableAccount, EndErasure, Event, GoOnFrom, NoteEvents, Outcome,
+    ChangeReply, DirectoryCommand, DisableAccount, DrainShelf, EnableAccount, EndErasure, Event, GoOnFrom, NoteEvents,
     PolicyChange, RemoveAccount, RemoveAddress, RemoveAlias, RemoveDomain, RemoveDomainAlias, ReplaceReplica,
     RestoreAccount, RetireReplicas, SetCatchAll, SetCredentials, SetPolicy, SetQuota, Subject, Target,
 };
@@ -29,7 +29,7 @@ pub(super) fn script(log: &mut Recorder) {
     for _ in 0..ENTRIES {
         log.wait(drawn.dice.below(MINUTE_MS));
         let command = drawn.command();
-        if let Outcome::AccountAdded { account, .. } = log.outcome(command) {
+        if let ChangeReply::AccountAdded { account, .. } = log.outcome(command) {
             drawn.last_account = drawn.last_account.max(account.0);
         }
     }
