@@ -188,8 +188,8 @@ impl Upgrade<'_> {
         let before = contents(&shelves);
         self.cluster.install(self.older);
         match self.older_knows {
-            Some(_) => self.ends(node),
-            None => self.uses_no_shelf(node),
+            Some(_) => self.assert_refuses_to_start(node),
+            None => self.assert_starts_without_shelves(node),
         }
         let after = contents(&shelves);
         let changed = differences(&before, &after);
@@ -203,7 +203,7 @@ impl Upgrade<'_> {
     }
 
     /// A program that knows levels ends, and names the release that is needed.
-    fn ends(&mut self, node: u16) {
+    fn assert_refuses_to_start(&mut self, node: u16) {
         let status = self.cluster.told(&["upgrade", "status"]);
         let needed = status["program"]
             .as_str()
@@ -215,7 +215,7 @@ impl Upgrade<'_> {
     }
 
     /// One that knows none runs on beside other nodes, without its shelves.
-    fn uses_no_shelf(&mut self, node: u16) {
+    fn assert_starts_without_shelves(&mut self, node: u16) {
         self.cluster.start_node(node);
         for shelf in 1..=SHAPE.shelves {
             let shelf = self.cluster.wait_for_shelf(node, shelf, &["link-down"]);

@@ -34,7 +34,7 @@ fn live(world: &World, what: &str, client: &mut Client, work: Work) {
         thread::sleep(LOOK_EVERY);
         let account = World::any_account(&mut client.rng);
         let Some(visit) = world.choose(None, &mut client.rng) else {
-            client.is_content();
+            client.reset_wait();
             continue;
         };
         let Some(_desk) = world.ledger.desk(account) else {
@@ -42,7 +42,7 @@ fn live(world: &World, what: &str, client: &mut Client, work: Work) {
         };
         let outcome = match work(world, visit, account, client) {
             Ok(()) => {
-                client.is_content();
+                client.reset_wait();
                 Ok(())
             }
             Err(Fault::Violation(violation)) => Err(violation),
@@ -68,7 +68,7 @@ fn curate(world: &World, visit: Visit, account: u32, client: &mut Client) -> Res
             1 => expunge(world, &mut session, account, uid, number)?,
             _ => flag(world, &mut session, account, uid, number)?,
         }
-        client.is_content();
+        client.reset_wait();
         thread::sleep(LOOK_EVERY);
     }
     Ok(session.log_out()?)

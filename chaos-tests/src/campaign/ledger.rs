@@ -157,7 +157,7 @@ impl Ledger {
     }
 
     /// Nothing waits in a queue any more.
-    pub(super) fn all_are_delivered(&self) {
+    pub(super) fn note_all_delivered(&self) {
         for book in &self.books {
             for fate in book.lock().expect("no client panics").fates.values_mut() {
                 fate.is_certain |= fate.is_queued;
@@ -434,7 +434,7 @@ mod tests {
         ledger.sends(ACCOUNT, 2, Form::Delivered);
         ledger.queued(ACCOUNT, 2);
         assert!(ledger.compare(ACCOUNT, &ledger.certain(ACCOUNT), &inbox(&[])).is_ok());
-        ledger.all_are_delivered();
+        ledger.note_all_delivered();
         assert!(ledger.settle(ACCOUNT, inbox(&[])).is_err());
         assert!(ledger.settle(ACCOUNT, inbox(&[seen(1, 2)])).is_ok());
     }

@@ -71,7 +71,7 @@ impl Report {
     ///
     /// # Panics
     /// When one of `counts` is ten or less.
-    pub fn must_have_done(&self, counts: &[u32]) {
+    pub fn assert_has_done(&self, counts: &[u32]) {
         assert!(
             counts.iter().all(|count| *count > 10),
             "next to nothing was done: {self}"
@@ -189,7 +189,7 @@ pub(crate) fn work_during(
         .and_then(|()| scan(&world, cluster))
         .and_then(|()| match may_rebuild {
             true => Ok(()),
-            false => nothing_was_rebuilt(cluster),
+            false => check_nothing_rebuilt(cluster),
         });
     outcome.map_err(|Violation(what)| {
         cluster.show();
@@ -212,7 +212,7 @@ impl Drop for EndOfClients<'_> {
 }
 
 /// Nothing but damage is a reason to give a copy up.
-fn nothing_was_rebuilt(cluster: &Cluster) -> Result<(), Violation> {
+fn check_nothing_rebuilt(cluster: &Cluster) -> Result<(), Violation> {
     let events = cluster.events(&[]);
     let is_rebuilding = |kind: &&String| ["shelf-damaged", "replica-planned"].contains(&kind.as_str());
     match events.iter().find(is_rebuilding) {
@@ -224,7 +224,7 @@ fn nothing_was_rebuilt(cluster: &Cluster) -> Result<(), Violation> {
 /// Asks every node for everything, all at once, and then the cluster for its own opinion.
 fn scan(world: &World, cluster: &Cluster) -> Result<(), Violation> {
     cluster.wait_until_delivered();
-    world.ledger.all_are_delivered();
+    world.ledger.note_all_delivered();
     thread::scope(|scope| {
         let scans = cluster.nodes().map(|node| {
             scope.spawn(move || {

@@ -72,7 +72,7 @@ fn deliver(world: &World, dialect: Dialect, preferred: u16, client: &mut Client)
     let mut outgoing = None;
     while world.has_time() && (world.goes_on() || outgoing.is_some()) {
         let Some(visit) = world.choose(Some(preferred), &mut client.rng) else {
-            client.is_content();
+            client.reset_wait();
             thread::sleep(LOOK_EVERY);
             continue;
         };
@@ -113,7 +113,7 @@ fn deliver_some(
         for (account, outcome) in accounts.into_iter().zip(outcomes) {
             match outcome {
                 Ok(words) => {
-                    client.is_content();
+                    client.reset_wait();
                     taken(world, dialect, account, number, &words);
                 }
                 Err(why) => {
@@ -149,7 +149,7 @@ fn taken(world: &World, dialect: Dialect, account: u32, number: u32, words: &str
 fn append(world: &World, client: &mut Client) {
     while world.goes_on() {
         let Some(visit) = world.choose(Some(APPEND_NODE), &mut client.rng) else {
-            client.is_content();
+            client.reset_wait();
             thread::sleep(LOOK_EVERY);
             continue;
         };
@@ -180,7 +180,7 @@ fn append_some(world: &World, visit: Visit, client: &mut Client) -> Result<(), F
         world
             .ledger
             .saw(account, Place::Inbox, put.uid_validity, put.uid, number)?;
-        client.is_content();
+        client.reset_wait();
         world.count(|counts| counts.appended += 1);
         pace(&mut client.rng);
     }

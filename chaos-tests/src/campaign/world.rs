@@ -58,7 +58,7 @@ impl Client {
     }
 
     /// Something was done for it, or nobody is there who could.
-    pub(super) fn is_content(&mut self) {
+    pub(super) fn reset_wait(&mut self) {
         self.waits_since = Instant::now();
     }
 }

@@ -5,9 +5,9 @@ use chaos_tests::fault_fs::may_mount;
 
 const SEED: u64 = 1;
 
-fn must_have_done_all(report: &Report) {
+fn assert_has_done_all(report: &Report) {
     let counts = &report.counts;
-    report.must_have_done(&[
+    report.assert_has_done(&[
         counts.smtp,
         counts.lmtp,
         counts.appended,
@@ -24,14 +24,14 @@ fn must_have_done_all(report: &Report) {
 
 #[test]
 fn nothing_acknowledged_is_lost_or_doubled_when_nodes_are_killed() {
-    must_have_done_all(&campaign::run_in_suite(SEED, 9, &[Harm::Kill]));
+    assert_has_done_all(&campaign::run_in_suite(SEED, 9, &[Harm::Kill]));
 }
 
 #[test]
 fn nothing_acknowledged_is_lost_or_doubled_whatever_strikes() {
     if may_mount() {
         let report = campaign::run_in_suite(SEED, 10, Harm::ALL);
-        must_have_done_all(&report);
+        assert_has_done_all(&report);
         assert_eq!(
             report.harms.len(),
             Harm::ALL.len(),

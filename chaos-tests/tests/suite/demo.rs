@@ -85,7 +85,7 @@ impl Follower {
     }
 
     /// Waits for an event of this kind. Each line until then is one of an event: its number, or a dash, or its evidence.
-    fn shows_only_events_up_to(mut self, kind: &str) {
+    fn assert_only_events_up_to(mut self, kind: &str) {
         let deadline = Instant::now() + PATIENCE;
         let shown = loop {
             let shown = std::fs::read_to_string(&self.shown).unwrap_or_default();
@@ -138,7 +138,7 @@ fn mail_outlives_the_kill_of_a_node_and_the_end_of_the_demo() {
     let status = demo.wait_for_status(3);
     assert_eq!(status["nodes"][0]["state"], "down", "{status:#}");
     deliver(&demo, 3, "user2@demo.test", "Subject: meanwhile\r\n\r\n");
-    follower.shows_only_events_up_to("node-silent");
+    follower.assert_only_events_up_to("node-silent");
 
     // The command that the demo shows brings it back, with everything.
     let (_, command) = down.split_once("start it: ").unwrap();

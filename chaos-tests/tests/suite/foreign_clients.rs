@@ -115,10 +115,10 @@ impl Exchange {
             (wait(smtp), wait(lmtp), append.join().expect("the clients run"))
         });
         for (program, answer) in smtp.into_iter().chain(lmtp) {
-            self.was_delivered(program, &answer);
+            self.check_delivery(program, &answer);
         }
         for (program, answer) in append {
-            self.was_appended(program, &answer);
+            self.check_append(program, &answer);
         }
     }
 
@@ -189,11 +189,11 @@ impl Exchange {
     fn append_refused(&mut self) {
         let refused = std::mem::take(&mut self.refused);
         for answer in Python::append(self.door(Route::Append), &refused) {
-            self.was_appended("imaplib", &answer);
+            self.check_append("imaplib", &answer);
         }
     }
 
-    fn was_delivered(&mut self, program: &'static str, answer: &Answer) {
+    fn check_delivery(&mut self, program: &'static str, answer: &Answer) {
         let errand = self.errand(answer.id);
         let message = &self.messages[answer.id];
         let how = format!("{:?} ({program}, {:?})", message.name, Route::of(answer.id));
@@ -211,7 +211,7 @@ impl Exchange {
         }
     }
 
-    fn was_appended(&mut self, program: &'static str, answer: &Answer) {
+    fn check_append(&mut self, program: &'static str, answer: &Answer) {
         let errand = self.errand(answer.id);
         let message = &self.messages[answer.id];
         let how = format!("{:?} ({program}, APPEND)", message.name);

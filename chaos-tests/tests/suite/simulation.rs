@@ -195,7 +195,7 @@ fn a_seed_makes_a_run() {
 /// Seeds for rules that are taken out.
 const SEEDS: std::ops::Range<u64> = 600..602;
 
-fn is_missed<R: std::fmt::Debug>(rule: R, run: impl Fn(u64, bool) -> Result<Report, Violation>) {
+fn assert_rule_is_needed<R: std::fmt::Debug>(rule: R, run: impl Fn(u64, bool) -> Result<Report, Violation>) {
     for seed in SEEDS {
         if let Err(violation) = run(seed, true) {
             panic!("{rule:?} holds, and seed {seed} fails: {violation}");
@@ -209,13 +209,13 @@ fn is_missed<R: std::fmt::Debug>(rule: R, run: impl Fn(u64, bool) -> Result<Repo
 #[test]
 fn each_safety_rule_is_missed_when_it_is_taken_out() {
     for rule in Rule::ALL {
-        is_missed(rule, |seed, is_in_force| rules::run(seed, *rule, is_in_force));
+        assert_rule_is_needed(rule, |seed, is_in_force| rules::run(seed, *rule, is_in_force));
     }
 }
 
 #[test]
 fn each_rule_of_levels_is_missed_when_it_is_taken_out() {
     for rule in LevelRule::ALL {
-        is_missed(rule, |seed, is_in_force| level_rules::run(seed, *rule, is_in_force));
+        assert_rule_is_needed(rule, |seed, is_in_force| level_rules::run(seed, *rule, is_in_force));
     }
 }

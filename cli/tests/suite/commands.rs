@@ -225,7 +225,7 @@ fn keys(value: &Value, all: &mut BTreeSet<String>) {
 
 /// Fails unless the page has every key of `value` in the row of `command`, or in the section that the row refers to.
 #[track_caller]
-fn documented(command: &str, value: &impl Serialize) {
+fn assert_documented(command: &str, value: &impl Serialize) {
     let page = page();
     let (_, json) = page.split_once("\n## JSON\n").unwrap();
     let (rows, status) = json.split_once("\n### `status`\n").unwrap();
@@ -246,7 +246,7 @@ fn text(text: &str) -> String {
 
 #[test]
 fn the_fields_of_lists_are_documented() {
-    documented(
+    assert_documented(
         "`account list`",
         &AccountRow {
             account: 1,
@@ -257,7 +257,7 @@ fn the_fields_of_lists_are_documented() {
             created_ms: 1,
         },
     );
-    documented(
+    assert_documented(
         "`account list --removed`",
         &RemovedRow {
             account: 1,
@@ -267,7 +267,7 @@ fn the_fields_of_lists_are_documented() {
         },
     );
     let (alias_of, catch_all) = (Some(text("b")), Some(text("c")));
-    documented(
+    assert_documented(
         "`domain list`",
         &DomainRow {
             domain: text("a"),
@@ -276,7 +276,7 @@ fn the_fields_of_lists_are_documented() {
             detail: Some(true),
         },
     );
-    documented(
+    assert_documented(
         "`policy show`",
         &PolicyRow {
             default_quota_bytes: Some(1),
@@ -284,14 +284,14 @@ fn the_fields_of_lists_are_documented() {
             postmaster: Some(text("p")),
         },
     );
-    documented(
+    assert_documented(
         "`alias list`",
         &AliasRow {
             address: text("a"),
             targets: vec![],
         },
     );
-    documented(
+    assert_documented(
         "`shelf probe`",
         &Probed {
             steps: vec![ProbeRow {
@@ -300,7 +300,7 @@ fn the_fields_of_lists_are_documented() {
             }],
         },
     );
-    documented(
+    assert_documented(
         "`queue`",
         &QueueRow {
             id: text("i"),
@@ -315,7 +315,7 @@ fn the_fields_of_lists_are_documented() {
             is_full: true,
         },
     );
-    documented(
+    assert_documented(
         "`trace`",
         &TraceRow {
             time_ms: 1,
@@ -333,7 +333,7 @@ fn the_fields_of_lists_are_documented() {
     );
     let findings = vec![text("f")];
     let (account, mailboxes, messages) = (1, 1, 1);
-    documented(
+    assert_documented(
         "`check`",
         &CheckRow {
             account,
@@ -342,7 +342,7 @@ fn the_fields_of_lists_are_documented() {
             findings: findings.clone(),
         },
     );
-    documented(
+    assert_documented(
         "`check`",
         &GroupCheckRow {
             group: 1,
@@ -351,7 +351,7 @@ fn the_fields_of_lists_are_documented() {
             findings: findings.clone(),
         },
     );
-    documented(
+    assert_documented(
         "`check`",
         &CopiesRow {
             copies: 1,
@@ -359,7 +359,7 @@ fn the_fields_of_lists_are_documented() {
             findings,
         },
     );
-    documented(
+    assert_documented(
         "`group recover`",
         &GroupLeft {
             group: 1,
@@ -373,7 +373,7 @@ fn the_fields_of_lists_are_documented() {
 
 #[test]
 fn the_fields_of_events_and_shelves_are_documented() {
-    documented(
+    assert_documented(
         "`events`",
         &EventRow {
             number: Some(1),
@@ -387,7 +387,7 @@ fn the_fields_of_events_and_shelves_are_documented() {
         },
     );
     let report = node_report();
-    documented(
+    assert_documented(
         "`shelf show`, `shelf explain`",
         &ShelfReport {
             node: text("n1"),
@@ -408,7 +408,7 @@ fn the_fields_of_events_and_shelves_are_documented() {
 #[test]
 fn the_fields_of_the_status_are_documented() {
     let answers = vec![(text("n1"), Ok(node_report())), (text("n2"), Err(text("refused")))];
-    documented("`status`", &ClusterStatus::of(answers, 0));
+    assert_documented("`status`", &ClusterStatus::of(answers, 0));
 }
 
 #[test]
@@ -425,7 +425,7 @@ fn the_fields_of_an_upgrade_are_documented() {
     };
     let levels = LevelStatus::of(&cluster, directory);
     assert!(levels.next.is_some());
-    documented("`upgrade status`, `upgrade finish`", &levels);
+    assert_documented("`upgrade status`, `upgrade finish`", &levels);
 }
 
 fn node_report() -> NodeReport {
@@ -499,11 +499,11 @@ fn what_needs_no_node_tells_json_as_documented() {
     let site = site();
     let checked = json(&holdfast(&site, &["config", "check", "--json"]));
     assert_eq!(checked["shelves"], 4);
-    documented("`config check`", &checked);
+    assert_documented("`config check`", &checked);
 
     let founded = json(&holdfast(&site, &["init", "--node", "n1", "--json"]));
     assert_eq!(founded["carry"][0]["node"], "n2");
-    documented("`init`", &founded);
+    assert_documented("`init`", &founded);
 
     let from = site.path().join("n1");
     let out = site.path().join("new");
@@ -527,11 +527,11 @@ fn what_needs_no_node_tells_json_as_documented() {
         .unwrap();
     let key = founded["recovery_key"].as_str().unwrap();
     std::io::Write::write_all(&mut issuing.stdin.take().unwrap(), key.as_bytes()).unwrap();
-    documented("`ca issue`", &json(&issuing.wait_with_output().unwrap()));
+    assert_documented("`ca issue`", &json(&issuing.wait_with_output().unwrap()));
 
     let pages = site.path().join("man");
     let written = json(&holdfast(&site, &["man", "--json", "--out", pages.to_str().unwrap()]));
-    documented("`man`", &written);
+    assert_documented("`man`", &written);
     for (name, _) in commands() {
         let page = pages.join(format!("{}.1", name.replace(' ', "-")));
         let page = fs::read_to_string(&page).unwrap_or_else(|error| panic!("{}: {error}", page.display()));
@@ -543,8 +543,8 @@ fn what_needs_no_node_tells_json_as_documented() {
 fn config_show_tells_every_value_and_limit_and_where_they_are_from() {
     let site = site();
     let shown = json(&holdfast(&site, &["config", "show", "--json"]));
-    documented("`config show`", &shown);
-    documented("`config show`", &LimitRow::from(cli::limits::table().remove(0)));
+    assert_documented("`config show`", &shown);
+    assert_documented("`config show`", &LimitRow::from(cli::limits::table().remove(0)));
     let of = |key: &str| {
         let rows = shown["settings"].as_array().unwrap();
         let row = rows

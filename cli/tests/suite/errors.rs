@@ -21,24 +21,25 @@ fn in_dir(dir: &Path, arguments: &[&str]) -> Failed {
 #[test]
 fn a_cluster_file_that_is_not_there_or_cannot_be_read_is_named_with_the_way_out() {
     let dir = tempfile::tempdir().unwrap();
-    in_dir(dir.path(), &["status"]).is(
+    in_dir(dir.path(), &["status"]).assert_is(
         1,
         &["no cluster.toml here", "--config FILE or --dir DIR", "holdfast demo"],
     );
     in_dir(dir.path(), &["--config", "x.toml", "status"])
-        .is(1, &["/x.toml: No such file", "/holdfast/docs/admin/cluster-file.md"]);
-    in_dir(dir.path(), &["--config", ".", "status"]).is(1, &["Is a directory", "name the file itself"]);
+        .assert_is(1, &["/x.toml: No such file", "/holdfast/docs/admin/cluster-file.md"]);
+    in_dir(dir.path(), &["--config", ".", "status"]).assert_is(1, &["Is a directory", "name the file itself"]);
     fs::write(dir.path().join("noise"), [0xff, 0xfe, 0]).unwrap();
-    in_dir(dir.path(), &["--config", "noise", "status"]).is(1, &["/noise: ", "UTF-8", "is it another file?"]);
+    in_dir(dir.path(), &["--config", "noise", "status"]).assert_is(1, &["/noise: ", "UTF-8", "is it another file?"]);
     fs::write(dir.path().join("large"), vec![b'#'; 5 << 20]).unwrap();
-    in_dir(dir.path(), &["--config", "large", "status"]).is(1, &["/large: it has 5242880 bytes", "at most 4194304"]);
+    in_dir(dir.path(), &["--config", "large", "status"])
+        .assert_is(1, &["/large: it has 5242880 bytes", "at most 4194304"]);
 }
 
 #[test]
 fn what_is_wrong_in_a_cluster_file_is_told_with_line_key_and_remedy() {
-    with_file("[cluster\n").is(1, &["cluster.toml:1: ", "unclosed table"]);
+    with_file("[cluster\n").assert_is(1, &["cluster.toml:1: ", "unclosed table"]);
     let groups = "[cluster]\nname = \"a\"\ngroups = \"many\"\n";
-    with_file(groups).is(
+    with_file(groups).assert_is(
         1,
         &[
             "cluster.toml:3: cluster: groups: ",
@@ -47,9 +48,9 @@ fn what_is_wrong_in_a_cluster_file_is_told_with_line_key_and_remedy() {
         ],
     );
     let misspelled = "[cluster]\nname = \"a\"\n[service]\nnames = [\"x.org\"]\n[[node]]\nname = \"n1\"\nhots = \"a\"\n";
-    with_file(misspelled).is(1, &["cluster.toml:7: node: hots: unknown field `hots`", "`host`"]);
+    with_file(misspelled).assert_is(1, &["cluster.toml:7: node: hots: unknown field `hots`", "`host`"]);
     let twofold = "[cluster]\nname = \"a\"\nreplication = 2\n[service]\nnames = []\nkey = \"a\"\n";
-    with_file(twofold).is(
+    with_file(twofold).assert_is(
         1,
         &[
             "things are wrong in the cluster file:\n",
@@ -64,11 +65,12 @@ fn what_is_wrong_in_a_cluster_file_is_told_with_line_key_and_remedy() {
 #[test]
 fn wrong_usage_is_status_2_and_says_what_would_be_right() {
     let site = Site::new();
-    site.run(&["stauts"]).is(2, &["a similar subcommand exists: 'status'"]);
+    site.run(&["stauts"])
+        .assert_is(2, &["a similar subcommand exists: 'status'"]);
     site.run(&["account", "quota", "a@b.c", "5X"])
-        .is(2, &["as in 500M or 5G"]);
+        .assert_is(2, &["as in 500M or 5G"]);
     site.run(&["ca", "issue", "--admin", "Ann", "--out", "x"])
-        .is(2, &["\"Ann\" is not a name; use 1 to 32 of a-z"]);
+        .assert_is(2, &["\"Ann\" is not a name; use 1 to 32 of a-z"]);
 }
 
 #[test]
@@ -77,10 +79,10 @@ fn a_certificate_that_is_missing_or_wrong_is_named_with_the_way_out() {
     site.node(0, Some((200, "{}")));
     fs::copy(site.path("n1/node.pem"), site.path("admin/admin.pem")).unwrap();
     let other_key = site.run(&["domain", "list"]);
-    other_key.is(1, &["admin/admin.pem with ", "admin/admin.key", "KeyMismatch"]);
+    other_key.assert_is(1, &["admin/admin.pem with ", "admin/admin.key", "KeyMismatch"]);
     fs::copy(site.path("n1/node.key"), site.path("admin/admin.key")).unwrap();
     let of_a_node = site.run(&["domain", "add", "a.b"]);
-    of_a_node.is(
+    of_a_node.assert_is(
         1,
         &[
             "admin/admin.pem is not an administrator's certificate",
@@ -89,10 +91,10 @@ fn a_certificate_that_is_missing_or_wrong_is_named_with_the_way_out() {
     );
     fs::write(site.path("admin/admin.pem"), "nothing").unwrap();
     site.run(&["domain", "list"])
-        .is(1, &["admin/admin.pem: there is none in it"]);
+        .assert_is(1, &["admin/admin.pem: there is none in it"]);
     fs::remove_dir_all(site.path("admin")).unwrap();
     let missing = site.run(&["domain", "list"]);
-    missing.is(
+    missing.assert_is(
         1,
         &[
             "admin/admin.pem: No such file",
@@ -113,7 +115,7 @@ fn a_stranger_is_told_that_the_clusters_are_two() {
         fs::copy(theirs.path("admin").join(file), ours.path("admin").join(file)).unwrap();
     }
     let refused = ours.run(&["domain", "add", "a.b"]);
-    refused.is(
+    refused.assert_is(
         1,
         &[
             "node n1 (127.0.0.1 port ",
@@ -124,7 +126,7 @@ fn a_stranger_is_told_that_the_clusters_are_two() {
     );
     fs::copy(theirs.path("admin/ca.pem"), ours.path("admin/ca.pem")).unwrap();
     let distrusted = ours.run(&["status"]);
-    distrusted.is(
+    distrusted.assert_is(
         1,
         &["admin/ca.pem does not vouch for", "same cluster, is the clock right"],
     );
@@ -136,12 +138,12 @@ fn nodes_that_do_not_answer_are_named_with_their_address() {
     let ports = [site.close(0), site.close(1)];
     let list = site.run(&["domain", "list"]);
     let places = ports.map(|port| format!("(127.0.0.1 port {port}) does not run, or listens elsewhere"));
-    list.is(1, &["no node can be asked:\n  node n1 ", &places[0], &places[1]]);
+    list.assert_is(1, &["no node can be asked:\n  node n1 ", &places[0], &places[1]]);
     let cut_off = "no node can be reached from here: all are down, or this machine is cut off\n  node n1: at ";
-    site.run(&["status"]).is(1, &[cut_off, "connection refused"]);
+    site.run(&["status"]).assert_is(1, &[cut_off, "connection refused"]);
     // No node and no password is asked for what cannot be an address.
     site.run(&["account", "add", "ann"])
-        .is(1, &["ann has no domain", "ann@example.org"]);
+        .assert_is(1, &["ann has no domain", "ann@example.org"]);
 }
 
 #[test]
@@ -164,7 +166,7 @@ fn a_refusal_is_final_and_says_where_to_look() {
     );
     site.node(1, Some((200, "{}")));
     let refused = site.run(&["account", "disable", "a@b.c"]);
-    refused.is(
+    refused.assert_is(
         1,
         &["no account has the address a@b.c; holdfast account list shows all accounts"],
     );
@@ -176,7 +178,8 @@ fn an_administrator_who_is_refused_does_not_hear_that_all_is_down() {
     let refused = "{\"kind\":\"refused\",\"error\":\"the certificate is not taken any more\"}";
     site.node(0, Some((409, refused)));
     site.node(1, Some((409, refused)));
-    site.run(&["status"]).is(1, &["the certificate is not taken any more"]);
+    site.run(&["status"])
+        .assert_is(1, &["the certificate is not taken any more"]);
 }
 
 #[test]
@@ -185,7 +188,7 @@ fn a_change_without_an_answer_is_status_5_and_asked_of_nobody_else() {
     site.node(0, None);
     site.node(1, Some((200, "{}")));
     let silent = site.run(&["domain", "add", "a.b"]);
-    silent.is(
+    silent.assert_is(
         5,
         &[
             "node n1 gave no answer",
@@ -209,7 +212,7 @@ fn what_a_node_calls_uncertain_is_status_5() {
         Some((504, "{\"kind\":\"uncertain\",\"error\":\"the leader did not say\"}")),
     );
     site.run(&["domain", "remove", "a.b"])
-        .is(5, &["it may have taken effect or not: the leader did not say"]);
+        .assert_is(5, &["it may have taken effect or not: the leader did not say"]);
 }
 
 #[test]
@@ -217,7 +220,7 @@ fn a_second_founding_names_what_is_there_and_touches_nothing() {
     let site = Site::new();
     let before = fs::read(site.path("n1/founding.toml")).unwrap();
     let again = site.run(&["init"]);
-    again.is(
+    again.assert_is(
         1,
         &[
             "the cluster was not founded",
@@ -236,7 +239,7 @@ fn a_demo_says_why_it_cannot_be() {
     let site = Site::new();
     fs::remove_file(site.path("cluster.toml")).unwrap();
     site.run(&["demo", "--json"])
-        .is(1, &["writes no JSON", "status --json"]);
+        .assert_is(1, &["writes no JSON", "status --json"]);
     let config = Failed::of(Command::new(tool()).args(["demo", "--config", "x"]).output().unwrap());
-    config.is(1, &["name its directory with --dir DIR"]);
+    config.assert_is(1, &["name its directory with --dir DIR"]);
 }

@@ -145,7 +145,7 @@ impl Failed {
     }
 
     #[track_caller]
-    pub(super) fn is(&self, status: i32, words: &[&str]) {
+    pub(super) fn assert_is(&self, status: i32, words: &[&str]) {
         let missing: Vec<_> = words.iter().filter(|word| !self.said.contains(**word)).collect();
         assert!(missing.is_empty(), "{missing:?} is not in: {}", self.said);
         assert_eq!(self.status, status, "{}", self.said);

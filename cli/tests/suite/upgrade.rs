@@ -178,7 +178,7 @@ fn finish_compares_the_copies_and_raises_one_level_after_the_other_as_far_as_all
     // Nothing is left that all know.
     played.lock().unwrap().done.clear();
     let again = site.run(&["upgrade", "finish"]);
-    again.is(1, &["not raised: n1 runs holdfast 0.3.0, which does not know level 3"]);
+    again.assert_is(1, &["not raised: n1 runs holdfast 0.3.0, which does not know level 3"]);
     assert!(played.lock().unwrap().done.is_empty());
 }
 
@@ -187,7 +187,7 @@ fn finish_raises_nothing_while_copies_differ() {
     let (site, played) = Played::begin([1, 1]);
     played.lock().unwrap().findings = vec!["its copy on n1/a differs from the others".to_owned()];
     let differ = site.run(&["upgrade", "finish"]);
-    differ.is(
+    differ.assert_is(
         1,
         &[
             "group 0: its copy on n1/a differs",
@@ -218,12 +218,12 @@ fn a_node_that_nobody_would_start_again_is_left_alone_and_so_are_the_others() {
     let (site, played) = Played::begin([0, 0]);
     played.lock().unwrap().refusal = Some("was not started by systemd: restart it as it was started");
     let refused = site.run(&["node", "restart", "n2", "n1"]);
-    refused.is(
+    refused.assert_is(
         1,
         &["n2 was not started by systemd: restart it as it was started; n1 was left as it was"],
     );
     assert!(played.lock().unwrap().done.is_empty());
     site.run(&["node", "restart", "n4"])
-        .is(1, &["has no node n4: it has n1, n2"]);
-    site.run(&["node", "restart"]).is(2, &["--all"]);
+        .assert_is(1, &["has no node n4: it has n1, n2"]);
+    site.run(&["node", "restart"]).assert_is(2, &["--all"]);
 }

@@ -60,8 +60,8 @@ fn crowds_are_admitted_up_to_what_one_address_may_and_turned_away_politely_beyon
     let memory = Memory::of(&cluster, 1);
     idle(&cluster, &mut beside);
     flood(&cluster);
-    beside.was_served();
-    memory.has_grown_by_less_than(IDLE as u64 * IDLE_BYTES_MAX + BESIDE_BYTES_MAX);
+    beside.stop_and_assert_served();
+    memory.assert_grew_less_than(IDLE as u64 * IDLE_BYTES_MAX + BESIDE_BYTES_MAX);
 }
 
 fn idle(cluster: &Cluster, beside: &mut Beside) {
@@ -79,7 +79,7 @@ fn idle(cluster: &Cluster, beside: &mut Beside) {
         );
         open.push(stream);
     }
-    beside.see_rounds(3);
+    beside.wait_for_rounds(3);
     // One address more than its share: the last one, since on a slow machine the first connections have timed out by now.
     let full = address(IDLE - 1);
     let more: Vec<_> = (0..100).map(|_| greeted(full, ports[0])).collect();
@@ -184,7 +184,7 @@ impl OverTls {
     }
 
     /// Reads up to a line that starts so.
-    fn says(&mut self, start: &str) {
+    fn read_up_to(&mut self, start: &str) {
         loop {
             let line = line(&mut self.said).expect("it passes on what it hears");
             if line.starts_with(start) {
@@ -234,10 +234,10 @@ fn an_octet_a_second_on_every_port_holds_up_nobody() {
     }
     let mut popper = retrieving(&cluster, "user1@demo.test");
     let (mut over_tls, mut typing) = (OverTls::connect(&cluster, 993), OverTls::connect(&cluster, 993));
-    over_tls.says("* OK");
+    over_tls.read_up_to("* OK");
     for command in ["LOGIN user1@demo.test demo", "SELECT INBOX"] {
         over_tls.send(format!("t {command}\r\n").as_bytes());
-        over_tls.says("t OK");
+        over_tls.read_up_to("t OK");
     }
     over_tls.send(b"t FETCH 1 BODY.PEEK[]\r\n");
     let mut beside = Beside::start(&cluster, 1);
@@ -251,11 +251,11 @@ fn an_octet_a_second_on_every_port_holds_up_nobody() {
         popper.read_exact(&mut [0]).expect("there is more");
         over_tls.read_one();
         typing.send(b"a");
-        beside.see_rounds(1);
+        beside.wait_for_rounds(1);
         thread::sleep(Duration::from_secs(1));
     }
-    beside.was_served();
-    memory.has_grown_by_less_than(BESIDE_BYTES_MAX);
+    beside.stop_and_assert_served();
+    memory.assert_grew_less_than(BESIDE_BYTES_MAX);
 }
 
 /// Tries a wrong password over POP3, and returns what was answered.
@@ -306,7 +306,7 @@ fn guessing_is_slowed_by_account_and_by_network_and_never_locks_the_owner_out() 
     let took = begun.elapsed();
     assert!(took >= Duration::from_secs(7), "26 guesses took {took:?}");
     assert!(log_ins > 0);
-    beside.was_served();
+    beside.stop_and_assert_served();
 }
 
 #[test]

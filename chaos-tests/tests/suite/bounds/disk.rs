@@ -92,7 +92,7 @@ impl Rig {
     }
 
     /// Waits until the operator's tool says that a node's shelf is full.
-    fn is_known_to_be_full(&self, node: u16) {
+    fn wait_until_full(&self, node: u16) {
         let deadline = Instant::now() + PATIENCE;
         loop {
             let (status, code) = self.cluster.status();
@@ -140,7 +140,7 @@ fn a_node_whose_system_disk_is_full_starts_and_uses_its_shelves() {
     cluster.wait_for_shelf(3, 1, &["suspect", "healthy"]);
     // From here on nothing is committed without it.
     cluster.kill(2);
-    Beside::start(&cluster, 3).was_served();
+    Beside::start(&cluster, 3).stop_and_assert_served();
     let log = fs::read_to_string(state_dir.join("log")).expect("there is a log");
     assert!(log.contains("serves without a pid file"), "it was not full:\n{log}");
 }
@@ -154,13 +154,13 @@ fn a_shelf_without_any_room_stops_and_comes_back_with_what_it_has_once_there_is_
     rig.fill(2, 100);
     // What its log had reserved is free once it has stopped, and may be room enough.
     rig.cluster.wait_for_shelf(2, 1, &["full", "suspect"]);
-    beside.was_served();
+    beside.stop_and_assert_served();
     rig.empty(2);
     rig.cluster.wait_for_shelf(2, 1, &["suspect", "healthy"]);
     // From here on nothing is committed without it.
     rig.cluster.kill(3);
     rig.deliver_until("what came back is one of two", Result::is_ok);
-    Beside::start(&rig.cluster, 1).was_served();
+    Beside::start(&rig.cluster, 1).stop_and_assert_served();
 }
 
 #[test]
@@ -175,14 +175,14 @@ fn full_shelves_take_no_more_mail_and_still_let_it_go_until_there_is_room() {
 
     // One of three: the others are a majority.
     rig.fill(2, 96);
-    rig.is_known_to_be_full(2);
-    Beside::start(&rig.cluster, 1).was_served();
+    rig.wait_until_full(2);
+    Beside::start(&rig.cluster, 1).stop_and_assert_served();
 
     rig.fill(3, 96);
     let no_space =
         |outcome: &Result<(), Trouble>| matches!(outcome, Err(Trouble::Refused(text)) if text.starts_with("452 4.3.1"));
     rig.deliver_until("two of three shelves are full", no_space);
-    rig.is_known_to_be_full(3);
+    rig.wait_until_full(3);
     let mut session = RawImap::log_in(&rig.cluster, 1, "user1@demo.test");
     let end = session.ask("APPEND INBOX {6+}\r\na: b\r\n");
     assert!(end.starts_with("NO [UNAVAILABLE] there is no space"), "{end}");
@@ -211,6 +211,6 @@ fn full_shelves_take_no_more_mail_and_still_let_it_go_until_there_is_room() {
 
     rig.empty(3);
     rig.deliver_until("there is room again", Result::is_ok);
-    Beside::start(&rig.cluster, 1).was_served();
+    Beside::start(&rig.cluster, 1).stop_and_assert_served();
     rig.cluster.wait_until_led();
 }

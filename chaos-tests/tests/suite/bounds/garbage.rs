@@ -45,9 +45,9 @@ fn garbage_on_every_port_is_answered_with_the_end_of_the_connection_at_most() {
     }
     udp(cluster.port(1, 900), &mut random);
     // The first node still talks to the others: what it delivers needs a majority.
-    beside.was_served();
+    beside.stop_and_assert_served();
     cluster.wait_until_whole();
-    memory.has_grown_by_less_than(BESIDE_BYTES_MAX);
+    memory.assert_grew_less_than(BESIDE_BYTES_MAX);
 }
 
 fn udp(port: u16, random: &mut StdRng) {
@@ -93,8 +93,8 @@ fn a_command_line_of_ten_megabytes_is_refused_and_never_held() {
             assert!(refused || port == 143, "port {port} says {said:?}");
         }
     }
-    beside.was_served();
-    memory.has_grown_by_less_than(BESIDE_BYTES_MAX);
+    beside.stop_and_assert_served();
+    memory.assert_grew_less_than(BESIDE_BYTES_MAX);
 }
 
 #[test]
@@ -126,8 +126,8 @@ fn literals_that_are_announced_and_never_sent_cost_next_to_nothing() {
         assert!(answer.starts_with('+'), "{answer:?}");
         session.send(b"Subject: never whole\r\n").expect("it is taken");
     }
-    beside.was_served();
-    memory.has_grown_by_less_than(BESIDE_BYTES_MAX);
+    beside.stop_and_assert_served();
+    memory.assert_grew_less_than(BESIDE_BYTES_MAX);
     drop(appending);
     let mut reader = RawImap::log_in(&cluster, 1, "user1@demo.test");
     assert!(reader.ask("SELECT INBOX").starts_with("OK"));

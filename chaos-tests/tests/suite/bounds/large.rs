@@ -35,8 +35,8 @@ fn a_thousand_levels_and_a_header_of_fifty_megabytes_are_mail_like_any() {
         let body = sent.windows(4).position(|end| end == b"\r\n\r\n").expect("a body") + 4;
         assert!(text == sent[body..], "the text of message {uid} is not what was sent");
     }
-    beside.was_served();
-    memory.has_grown_by_less_than(NODE_BYTES_MAX);
+    beside.stop_and_assert_served();
+    memory.assert_grew_less_than(NODE_BYTES_MAX);
 }
 
 /// A multipart in a multipart, and so on.

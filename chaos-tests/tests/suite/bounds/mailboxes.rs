@@ -51,8 +51,8 @@ fn mailboxes_and_names_beyond_the_limit_are_refused_and_those_that_are_there_wor
         assert!(end.starts_with("OK"), "{command}: {end}");
     }
     assert!(session.ask("CREATE more").starts_with("NO [LIMIT]"));
-    beside.was_served();
-    memory.has_grown_by_less_than(BESIDE_BYTES_MAX);
+    beside.stop_and_assert_served();
+    memory.assert_grew_less_than(BESIDE_BYTES_MAX);
 }
 
 #[test]
@@ -81,5 +81,5 @@ fn ten_thousand_flags_are_too_many_for_a_message_and_for_a_mailbox() {
     assert!(end.starts_with("OK"), "{end}");
     let end = session.ask(&format!("STORE 1 +FLAGS ({})", keywords(0, 10_000)));
     assert!(end.starts_with("NO [LIMIT]"), "ten thousand at once: {end}");
-    beside.was_served();
+    beside.stop_and_assert_served();
 }

@@ -28,7 +28,7 @@ struct Rig {
 }
 
 impl Rig {
-    fn start_says(&mut self, file: &str, parts: &[&str]) {
+    fn assert_start_fails(&mut self, file: &str, parts: &[&str]) {
         let file = self.cluster.dir().join(file);
         let said = self.cluster.run_failing_node(3, &file);
         for part in parts {
@@ -37,7 +37,7 @@ impl Rig {
     }
 
     /// Waits until the operator's tool says that the third node's shelf cannot be used, and why.
-    fn shelf_is_away(&self, why: &str) {
+    fn wait_until_shelf_is_away(&self, why: &str) {
         let deadline = Instant::now() + PATIENCE;
         loop {
             let shelf = self.cluster.wait_for_shelf(3, 1, &["link-down"]);
@@ -76,33 +76,33 @@ fn a_node_that_cannot_start_says_why_and_the_others_serve() {
     certificates(&mut rig);
     rig.cluster.start_node(3);
     rig.cluster.wait_until_up(3);
-    beside.was_served();
+    beside.stop_and_assert_served();
 }
 
 fn cluster_files(rig: &mut Rig) {
-    rig.start_says("none.toml", &["none.toml", "No such file"]);
+    rig.assert_start_fails("none.toml", &["none.toml", "No such file"]);
     let odd = rig.cluster.dir().join("odd.toml");
     fs::write(&odd, "[[node]\nname =").expect("writes");
-    rig.start_says("odd.toml", &["odd.toml:1", "/holdfast/docs/admin/cluster-file.md"]);
+    rig.assert_start_fails("odd.toml", &["odd.toml:1", "/holdfast/docs/admin/cluster-file.md"]);
     fs::write(&odd, b"[cluster]\nname = \"\xff\"").expect("writes");
-    rig.start_says("odd.toml", &["odd.toml"]);
+    rig.assert_start_fails("odd.toml", &["odd.toml"]);
     let file = fs::read_to_string(rig.cluster.dir().join("cluster.toml")).expect("it is there");
     let (base, other) = (rig.cluster.port(3, 0), rig.cluster.port(2, 0));
     let clash = file.replace(&format!("base_port = {base}"), &format!("base_port = {other}"));
     fs::write(&odd, clash).expect("writes");
     let imap = format!("port {} is also that of imap on node n2", other + 143);
-    rig.start_says("odd.toml", &[&imap, "choose another port"]);
+    rig.assert_start_fails("odd.toml", &[&imap, "choose another port"]);
 }
 
 fn taken_ports(rig: &mut Rig) {
     let at = ("127.0.0.1", rig.cluster.port(3, 143));
     let other = TcpListener::bind(at).expect("n3 is down");
     let taken = format!("take the imap port 127.0.0.1:{}", at.1);
-    rig.start_says("cluster.toml", &[&taken, "another port"]);
+    rig.assert_start_fails("cluster.toml", &[&taken, "another port"]);
     drop(other);
     let other = UdpSocket::bind(("127.0.0.1", rig.cluster.port(3, 900))).expect("n3 is down");
     let port = rig.cluster.port(3, 900).to_string();
-    rig.start_says("cluster.toml", &[&port, "in use"]);
+    rig.assert_start_fails("cluster.toml", &[&port, "in use"]);
     drop(other);
 }
 
@@ -113,10 +113,10 @@ fn shelves(rig: &mut Rig) {
     fs::rename(&shelf, &aside).expect("moves");
     rig.cluster.start_node(3);
     rig.cluster.wait_until_up(3);
-    rig.shelf_is_away("is its disk mounted?");
-    Beside::start(&rig.cluster, 3).was_served();
+    rig.wait_until_shelf_is_away("is its disk mounted?");
+    Beside::start(&rig.cluster, 3).stop_and_assert_served();
     fs::create_dir(&shelf).expect("makes");
-    rig.shelf_is_away("is empty: is its disk mounted?");
+    rig.wait_until_shelf_is_away("is empty: is its disk mounted?");
     assert_eq!(
         fs::read_dir(&shelf).expect("lists").count(),
         0,
@@ -126,7 +126,7 @@ fn shelves(rig: &mut Rig) {
     for entry in identity.filter_map(Result::ok).filter(|entry| entry.path().is_file()) {
         fs::copy(entry.path(), shelf.join(entry.file_name())).expect("copies");
     }
-    rig.shelf_is_away("belongs to another node");
+    rig.wait_until_shelf_is_away("belongs to another node");
     fs::remove_dir_all(&shelf).expect("removes");
     fs::rename(&aside, &shelf).expect("moves");
     rig.cluster.wait_for_shelf(3, 1, &["suspect"]);
@@ -135,21 +135,21 @@ fn shelves(rig: &mut Rig) {
     let wrapper = [&wrapper[..], &[shelf.as_os_str()]].concat();
     rig.cluster.start_node_under(3, &wrapper);
     rig.cluster.wait_until_up(3);
-    rig.shelf_is_away("Read-only file system");
+    rig.wait_until_shelf_is_away("Read-only file system");
     rig.cluster.kill(3);
 }
 
 fn certificates(rig: &mut Rig) {
     let (other_node, authority) = (rig.file_of(2, "node.pem"), rig.file_of(3, "ca.pem"));
     rig.with_file("node.pem", &other_node, |rig| {
-        rig.start_says("cluster.toml", &["the certificate of node n3 is for node"]);
+        rig.assert_start_fails("cluster.toml", &["the certificate of node n3 is for node"]);
     });
     rig.with_file("service.pem", &authority, |rig| {
         let parts = ["service.key", "is not that of the certificate", "service.pem"];
-        rig.start_says("cluster.toml", &parts);
+        rig.assert_start_fails("cluster.toml", &parts);
     });
     rig.with_file("service.pem", b"garbage", |rig| {
-        rig.start_says("cluster.toml", &["service.pem", "there is none in it"]);
+        rig.assert_start_fails("cluster.toml", &["service.pem", "there is none in it"]);
     });
     // Users see a warning; mail goes on.
     let key = KeyPair::generate().expect("random bytes");
@@ -161,7 +161,7 @@ fn certificates(rig: &mut Rig) {
         rig.with_file("service.key", key.serialize_pem().as_bytes(), |rig| {
             rig.cluster.start_node(3);
             rig.cluster.wait_until_up(3);
-            Beside::start(&rig.cluster, 3).was_served();
+            Beside::start(&rig.cluster, 3).stop_and_assert_served();
             rig.cluster.kill(3);
         });
     });

@@ -135,12 +135,12 @@ impl Beside {
             rounds,
             thread: Some(thread),
         };
-        beside.see_rounds(1);
+        beside.wait_for_rounds(1);
         beside
     }
 
     /// Waits for so many rounds from now on.
-    pub(crate) fn see_rounds(&mut self, rounds: usize) {
+    pub(crate) fn wait_for_rounds(&mut self, rounds: usize) {
         let (deadline, wanted) = (Instant::now() + PATIENCE, self.rounds.load(Ordering::SeqCst) + rounds);
         while self.rounds.load(Ordering::SeqCst) < wanted {
             if self.thread.as_ref().is_none_or(JoinHandle::is_finished) {
@@ -152,8 +152,8 @@ impl Beside {
     }
 
     /// Ends; everything that was asked for until now was done.
-    pub(crate) fn was_served(mut self) {
-        self.see_rounds(2);
+    pub(crate) fn stop_and_assert_served(mut self) {
+        self.wait_for_rounds(2);
         self.stop.store(true, Ordering::SeqCst);
         self.join();
     }
@@ -200,7 +200,7 @@ impl Memory {
     }
 
     /// It has never held more than so many bytes beyond what it had held before this was made.
-    pub(crate) fn has_grown_by_less_than(&self, bytes: u64) {
+    pub(crate) fn assert_grew_less_than(&self, bytes: u64) {
         let grown = field(self.pid, "VmHWM:").saturating_sub(self.before);
         assert!(grown < bytes, "memory has grown by {} MiB", grown >> 20);
     }

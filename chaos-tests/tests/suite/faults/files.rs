@@ -236,7 +236,7 @@ fn a_call_that_hangs_holds_up_no_other_and_is_done_when_the_hang_ends() {
     rig.mount.inject(Fault::Hang { calls, lasting: None });
     user.does(json!(["write", "log", 0, "B"]));
     user.begin(&json!(["sync", "log"]));
-    rig.see_held_up();
+    rig.wait_until_held_up();
     for number in 0..50 {
         other.does(json!(["open", "x", format!("db/{number}"), "c"]));
         other.does(json!(["write", "x", 0, "x"]));
@@ -257,7 +257,7 @@ fn a_hang_for_ever_ends_with_the_connection_and_the_mount_comes_back_with_all_fi
     let calls = Calls::All;
     rig.mount.inject(Fault::Hang { calls, lasting: None });
     user.begin(&json!(["read", "log", 0, 1]));
-    rig.see_held_up();
+    rig.wait_until_held_up();
     rig.mount.abort().expect("it can be aborted");
     assert_eq!(user.end(), Err("ECONNABORTED".to_owned()));
     assert_eq!(user.ask(&json!(["size", "db/CURRENT"])), Err("ENOTCONN".to_owned()));
@@ -281,7 +281,7 @@ fn a_process_that_hangs_can_be_killed_and_its_server_does_not_wait_for_itself() 
     let own = std::fs::metadata(rig.mount.at().join("db")).map(drop);
     assert_eq!(own.map_err(|error| error.raw_os_error()), Err(Some(nix::libc::EDEADLK)));
     user.begin(&json!(["write", "log", 0, "B"]));
-    rig.see_held_up();
+    rig.wait_until_held_up();
     user.kill(&rig.mount);
     assert_eq!(rig.behind("db/000001.log"), LOG, "what hung has no effect");
 }

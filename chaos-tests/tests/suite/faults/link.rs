@@ -26,7 +26,7 @@ fn rounds(harm: Harm) {
     }
     let report = campaign::run_in_suite(SEED, ROUNDS, &[harm]);
     let counts = &report.counts;
-    report.must_have_done(&[counts.smtp, counts.lmtp, counts.appended, counts.flagged]);
+    report.assert_has_done(&[counts.smtp, counts.lmtp, counts.appended, counts.flagged]);
 }
 
 #[test]
@@ -41,7 +41,7 @@ fn i06_a_link_that_lies_shows_nobody_a_wrong_byte_and_has_nothing_rebuilt() {
 
 /// A link is bad for so long under a running cluster: the shelf behind it is called what it is, keeps its replicas, and leads
 /// again when it has been well for a while. All the while every message is read at every node.
-fn link_is_bad(fault: Fault, lasting: Duration) {
+fn assert_survives_bad_link(fault: Fault, lasting: Duration) {
     if !may_mount() {
         return;
     }
@@ -62,7 +62,7 @@ fn link_is_bad(fault: Fault, lasting: Duration) {
         // It reads where nobody looks; while the shelf is not in use there is nothing to scrub.
         let _refused = cluster.tool(&["shelf", "scrub", "n2/shelf1"]);
         letters.deliver(&cluster, 2, 1);
-        letters.are_intact(&cluster);
+        letters.assert_intact(&cluster);
         let explained = cluster.tool(&["shelf", "explain", "n2/shelf1"]);
         let explained = String::from_utf8_lossy(&explained.stdout).into_owned();
         is_told |= LINK_TO_BLAME.iter().any(|words| explained.contains(words));
@@ -73,7 +73,7 @@ fn link_is_bad(fault: Fault, lasting: Duration) {
     }
     cluster.shelf(2, 1).end(bad);
     cluster.wait_for_shelf(2, 1, &["healthy"]);
-    letters.are_intact(&cluster);
+    letters.assert_intact(&cluster);
     assert_eq!(replicas(&cluster, 2), before, "nothing is rebuilt");
     let events = cluster.events(&[]);
     assert!(!events.iter().any(|kind| kind == "shelf-damaged"), "{events:?}");
@@ -82,7 +82,7 @@ fn link_is_bad(fault: Fault, lasting: Duration) {
 #[test]
 fn a_link_that_lies_for_a_minute_is_told_from_damage() {
     let (files, one_in) = (Files::All, 10);
-    link_is_bad(Fault::FlippedReads { files, one_in }, Duration::from_secs(60));
+    assert_survives_bad_link(Fault::FlippedReads { files, one_in }, Duration::from_secs(60));
 }
 
 #[test]
@@ -92,5 +92,5 @@ fn a_link_that_flaps_is_told_from_damage() {
         down: Duration::from_secs(2),
         error: LinkError::Io,
     };
-    link_is_bad(fault, Duration::from_secs(30));
+    assert_survives_bad_link(fault, Duration::from_secs(30));
 }

@@ -13,7 +13,7 @@ use chaos_tests::process::{Cluster, Shape};
 use nix::sys::signal::{Signal, kill};
 use serde_json::Value;
 
-use super::support::is_served;
+use super::support::assert_serves;
 
 const TWO_SHELVES: Shape = Shape {
     nodes: 3,
@@ -80,10 +80,10 @@ fn tool(cluster: &Cluster, arguments: &[&str], is_done: bool) -> String {
 }
 
 /// Kills a node, has another one asked meanwhile, and starts it again: so what the others have is complete.
-fn others_go_on_without(node: u16, asked: u16, cluster: &mut Cluster, delivered: &mut u32) {
+fn assert_serves_without(node: u16, asked: u16, cluster: &mut Cluster, delivered: &mut u32) {
     cluster.kill(node);
     cluster.wait_until_led();
-    is_served(cluster, asked, delivered);
+    assert_serves(cluster, asked, delivered);
     cluster.start_node(node);
     cluster.wait_until_up(node);
     cluster.wait_until_whole();
@@ -94,7 +94,7 @@ fn others_go_on_without(node: u16, asked: u16, cluster: &mut Cluster, delivered:
 fn i04_a_node_whose_system_disk_and_one_shelf_are_gone_is_back_after_one_command() {
     let mut cluster = Cluster::start(TWO_SHELVES);
     let mut delivered = 0;
-    is_served(&cluster, 2, &mut delivered);
+    assert_serves(&cluster, 2, &mut delivered);
     let before = kept_replicas(&cluster);
     assert!(!before.is_empty());
 
@@ -103,33 +103,33 @@ fn i04_a_node_whose_system_disk_and_one_shelf_are_gone_is_back_after_one_command
     while cluster.is_running(2) {
         thread::sleep(LOOK_EVERY);
     }
-    is_served(&cluster, 1, &mut delivered);
+    assert_serves(&cluster, 1, &mut delivered);
     lose_and_restore(&mut cluster);
     let again = kept_replicas(&cluster);
     assert!(
         before.iter().all(|replica| again.contains(replica)),
         "{again:?} after {before:?}"
     );
-    is_served(&cluster, 2, &mut delivered);
+    assert_serves(&cluster, 2, &mut delivered);
 
     // Killed: nothing is left that says what the shelf had acknowledged, so that its replicas must not vote again.
     let before = kept_replicas(&cluster);
     cluster.kill(2);
-    is_served(&cluster, 3, &mut delivered);
+    assert_serves(&cluster, 3, &mut delivered);
     lose_and_restore(&mut cluster);
     let again = kept_replicas(&cluster);
     assert!(
         again.iter().all(|replica| !before.contains(replica)),
         "{again:?} after {before:?}"
     );
-    others_go_on_without(1, 2, &mut cluster, &mut delivered);
+    assert_serves_without(1, 2, &mut cluster, &mut delivered);
 }
 
 #[test]
 fn i07_an_empty_directory_stands_for_no_shelf_until_somebody_says_that_the_disk_is_new() {
     let mut cluster = Cluster::start(TWO_SHELVES);
     let mut delivered = 0;
-    is_served(&cluster, 2, &mut delivered);
+    assert_serves(&cluster, 2, &mut delivered);
     let (shelf, away) = (cluster.node_dir(2).join("shelf2"), cluster.dir().join("not-mounted"));
 
     // The disk did not mount.
@@ -145,7 +145,7 @@ fn i07_an_empty_directory_stands_for_no_shelf_until_somebody_says_that_the_disk_
             .is_some_and(|reason| reason.contains("is its disk mounted?")),
         "{found}"
     );
-    is_served(&cluster, 2, &mut delivered);
+    assert_serves(&cluster, 2, &mut delivered);
     let probed = tool(&cluster, &["shelf", "probe", "n2/shelf2"], true);
     assert!(
         probed.starts_with("read the identity twice\t") && !probed.contains("fine"),
@@ -178,7 +178,7 @@ fn i07_an_empty_directory_stands_for_no_shelf_until_somebody_says_that_the_disk_
     tool(&cluster, &["shelf", "replace", "n2/shelf2"], true);
     cluster.wait_for_shelf(2, 2, &["suspect", "healthy"]);
     cluster.wait_until_whole();
-    is_served(&cluster, 2, &mut delivered);
+    assert_serves(&cluster, 2, &mut delivered);
     let probed = tool(&cluster, &["shelf", "probe", "n2/shelf2"], true);
     assert!(
         probed.lines().count() == 2 && probed.lines().all(|line| line.ends_with("\tfine")),
@@ -194,7 +194,7 @@ fn a_cluster_that_has_lost_two_machines_of_three_goes_on_when_an_administrator_s
         ..TWO_SHELVES
     });
     let mut delivered = 0;
-    (0..5).for_each(|_| is_served(&cluster, 3, &mut delivered));
+    (0..5).for_each(|_| assert_serves(&cluster, 3, &mut delivered));
     let nothing = tool(&cluster, &["group", "recover", "--accept-data-loss"], true);
     assert_eq!(nothing, "", "every group has a majority");
     cluster.kill_all(&[1, 2]);
@@ -226,14 +226,14 @@ fn a_cluster_that_has_lost_two_machines_of_three_goes_on_when_an_administrator_s
 
     tool(&cluster, &["group", "recover", "--accept-data-loss"], true);
     cluster.wait_until_led();
-    is_served(&cluster, 3, &mut delivered);
+    assert_serves(&cluster, 3, &mut delivered);
     for node in [1, 2] {
         fs::create_dir(cluster.node_dir(node)).expect("a new disk");
         restore(&mut cluster, node, &["--new-shelf", "shelf1"]);
-        is_served(&cluster, node, &mut delivered);
+        assert_serves(&cluster, node, &mut delivered);
     }
     cluster.wait_until_whole();
-    others_go_on_without(3, 1, &mut cluster, &mut delivered);
+    assert_serves_without(3, 1, &mut cluster, &mut delivered);
 }
 
 /// Loses n1 and n2, and has an administrator go on from n3.
@@ -242,11 +242,11 @@ fn go_on_from_n3(delivered: &mut u32) -> Cluster {
         shelves: 1,
         ..TWO_SHELVES
     });
-    is_served(&cluster, 1, delivered);
+    assert_serves(&cluster, 1, delivered);
     cluster.kill_all(&[1, 2]);
     tool(&cluster, &["group", "recover", "--accept-data-loss"], true);
     cluster.wait_until_led();
-    is_served(&cluster, 3, delivered);
+    assert_serves(&cluster, 3, delivered);
     cluster
 }
 
@@ -259,11 +259,11 @@ fn machines_that_were_given_up_come_back_with_their_old_disks_and_are_no_cluster
     }
     for node in [1, 2, 3] {
         cluster.wait_until_up(node);
-        is_served(&cluster, node, &mut delivered);
+        assert_serves(&cluster, node, &mut delivered);
     }
     cluster.wait_until_whole();
     // What they have now is the new state, the directory's too.
-    others_go_on_without(3, 1, &mut cluster, &mut delivered);
+    assert_serves_without(3, 1, &mut cluster, &mut delivered);
 }
 
 #[test]
@@ -277,12 +277,12 @@ fn machines_that_were_given_up_and_could_not_hear_of_it_follow_as_soon_as_they_d
     }
     cluster.wait_until_up(1);
     cluster.wait_until_led();
-    is_served(&cluster, 1, &mut 1);
+    assert_serves(&cluster, 1, &mut 1);
     cluster.start_node(3);
     cluster.wait_until_up(3);
     cluster.wait_until_whole();
     for node in [1, 2, 3] {
-        is_served(&cluster, node, &mut delivered);
+        assert_serves(&cluster, node, &mut delivered);
     }
     tool(&cluster, &["check"], true);
 }
@@ -295,7 +295,7 @@ fn a_cluster_of_one_shelf_that_cannot_tell_what_it_acknowledged_serves_what_it_h
         ..TWO_SHELVES
     });
     let mut delivered = 0;
-    (0..3).for_each(|_| is_served(&cluster, 1, &mut delivered));
+    (0..3).for_each(|_| assert_serves(&cluster, 1, &mut delivered));
     cluster.kill(1);
     lose_all_but_one_shelf(&cluster, 1);
     restore(&mut cluster, 1, &[]);
@@ -306,13 +306,13 @@ fn a_cluster_of_one_shelf_that_cannot_tell_what_it_acknowledged_serves_what_it_h
     assert!(told.contains(unknown) && told.contains("nothing was changed"), "{told}");
     tool(&cluster, &["group", "recover", "--accept-data-loss"], true);
     cluster.wait_until_led();
-    is_served(&cluster, 1, &mut delivered);
+    assert_serves(&cluster, 1, &mut delivered);
 
     cluster.kill(1);
     cluster.start_node(1);
     cluster.wait_until_up(1);
     cluster.wait_until_led();
-    is_served(&cluster, 1, &mut delivered);
+    assert_serves(&cluster, 1, &mut delivered);
     tool(&cluster, &["check"], true);
 }
 
@@ -337,7 +337,7 @@ fn a_machine_whose_disks_all_dropped_what_they_had_synced_serves_what_is_left() 
     };
     let mut cluster = Cluster::start_on_mounts(shape, 7);
     let mut delivered = 0;
-    (0..3).for_each(|_| is_served(&cluster, 1, &mut delivered));
+    (0..3).for_each(|_| assert_serves(&cluster, 1, &mut delivered));
     let lies: Vec<_> = (1..=3)
         .map(|shelf| cluster.shelf(1, shelf).inject(Fault::LyingSyncs))
         .collect();
@@ -345,7 +345,7 @@ fn a_machine_whose_disks_all_dropped_what_they_had_synced_serves_what_is_left() 
     let mut acknowledged = delivered;
     let (mut last, mut changes) = (marks(&cluster, 1), BTreeMap::new());
     while changes.len() < 3 || changes.values().any(|times| *times < 2) {
-        is_served(&cluster, 1, &mut acknowledged);
+        assert_serves(&cluster, 1, &mut acknowledged);
         let now = marks(&cluster, 1);
         for (name, _) in now.iter().filter(|(name, bytes)| last.get(*name) != Some(bytes)) {
             *changes.entry(name.clone()).or_insert(0) += 1;
@@ -363,8 +363,8 @@ fn a_machine_whose_disks_all_dropped_what_they_had_synced_serves_what_is_left() 
     assert!(told.contains("batches only, and had acknowledged"), "{told}");
     tool(&cluster, &["group", "recover", "--accept-data-loss"], true);
     cluster.wait_until_led();
-    is_served(&cluster, 1, &mut delivered);
+    assert_serves(&cluster, 1, &mut delivered);
     cluster.wait_until_whole();
-    is_served(&cluster, 1, &mut delivered);
+    assert_serves(&cluster, 1, &mut delivered);
     tool(&cluster, &["check"], true);
 }

@@ -102,7 +102,7 @@ fn nothing_acknowledged_is_lost_or_doubled_when_the_power_is_cut() {
     }
     let report = campaign::run_in_suite(SEED, ROUNDS, &[Harm::PowerCut]);
     let counts = &report.counts;
-    report.must_have_done(&[
+    report.assert_has_done(&[
         counts.smtp,
         counts.lmtp,
         counts.appended,

@@ -11,7 +11,7 @@ use chaos_tests::process::limits::{LOOK_EVERY, PATIENCE};
 use chaos_tests::process::{Cluster, Shape};
 use serde_json::Value;
 
-use super::support::{Letters, is_served_with, replicas};
+use super::support::{Letters, assert_serves_with, replicas};
 
 const SEED: u64 = 1;
 const THREE: Shape = Shape {
@@ -54,8 +54,8 @@ impl Rig {
     }
 
     /// Delivers at a node, and reads what was delivered so far there.
-    fn is_served(&mut self, node: u16) {
-        is_served_with(&self.cluster, node, &mut self.delivered, &self.body);
+    fn assert_serves(&mut self, node: u16) {
+        assert_serves_with(&self.cluster, node, &mut self.delivered, &self.body);
     }
 
     /// A node that leads some group.
@@ -67,7 +67,7 @@ impl Rig {
 
     /// Waits until every group is led from another node. One whose disk hangs may not know it yet: to follow another leader it
     /// has to write that down.
-    fn is_led_without(&self, node: u16) {
+    fn wait_until_led_without(&self, node: u16) {
         let (deadline, own) = (Instant::now() + PATIENCE, format!("n{node}/"));
         let is_elsewhere = |group: &Value| group["leader"].as_str().is_some_and(|leader| !leader.starts_with(&own));
         while !self.cluster.status().0["groups"]
@@ -82,17 +82,17 @@ impl Rig {
     }
 
     /// Waits until the journal tells this of a node's shelf, in this order.
-    fn is_told(&self, node: u16, wanted: &[&str]) {
+    fn wait_for_events(&self, node: u16, wanted: &[&str]) {
         let shelf = format!("n{node}/shelf1");
         self.cluster.wait_for_events(&["--shelf", &shelf], wanted);
     }
 
     /// Sees that a shelf that is in use again is worth a vote: without another node nothing is committed but with it.
-    fn counts(&mut self, node: u16) {
+    fn assert_votes(&mut self, node: u16) {
         let (other, last) = (1 + node % 3, 1 + (node + 1) % 3);
         self.cluster.kill(other);
         self.cluster.wait_until_led();
-        self.is_served(last);
+        self.assert_serves(last);
     }
 }
 
@@ -105,24 +105,24 @@ fn i03_a_link_that_returns_brings_its_shelf_back_without_a_restart() {
     let node = rig.leader();
     let (before, pid) = (replicas(&rig.cluster, node), rig.cluster.pid(node));
     assert!(!before.is_empty());
-    rig.is_served(node);
+    rig.assert_serves(node);
     let cut = rig.cluster.shelf(node, 1).inject(Fault::LinkCut(LinkError::Io));
-    rig.is_served(node);
+    rig.assert_serves(node);
     rig.cluster.wait_for_shelf(node, 1, &["link-down"]);
     assert_eq!(replicas(&rig.cluster, node), [] as [Value; 0]);
-    rig.is_served(node);
+    rig.assert_serves(node);
     rig.cluster.shelf(node, 1).end(cut);
     rig.cluster.wait_for_shelf(node, 1, IN_USE);
     assert_eq!((replicas(&rig.cluster, node), rig.cluster.pid(node)), (before, pid));
     rig.cluster.wait_for_shelf(node, 1, &["healthy"]);
-    rig.is_told(
+    rig.wait_for_events(
         node,
         &["shelf-failed", "shelf-link-down", "shelf-back", "shelf-healthy"],
     );
     let told = rig.cluster.tool(&["events", "--shelf", &format!("n{node}/shelf1")]);
     let told = String::from_utf8_lossy(&told.stdout);
     assert!(told.contains("verdict: transient link"), "{told}");
-    rig.counts(node);
+    rig.assert_votes(node);
 }
 
 #[test]
@@ -135,14 +135,14 @@ fn one_machine_with_three_shelves_loses_any_one_of_them_without_notice() {
     let mut reader = reader.expect("it lets in");
     reader.select("INBOX").expect("it is there");
     for shelf in 1..=ALONE.shelves {
-        rig.is_served(1);
+        rig.assert_serves(1);
         let cut = rig
             .cluster
             .shelf(1, shelf)
             .inject(Fault::LinkCut(LinkError::NotConnected));
-        rig.is_served(1);
+        rig.assert_serves(1);
         rig.cluster.wait_for_shelf(1, shelf, &["link-down"]);
-        rig.is_served(1);
+        rig.assert_serves(1);
         reader.noop().expect("its session goes on");
         rig.cluster.shelf(1, shelf).end(cut);
         rig.cluster.wait_for_shelf(1, shelf, IN_USE);
@@ -165,7 +165,7 @@ fn what_rots_on_any_shelf_of_one_machine_is_mended_there_and_kept_aside() {
         )
     });
     rig.body = noise.collect();
-    rig.is_served(1);
+    rig.assert_serves(1);
     let restart = |rig: &mut Rig| {
         rig.cluster.start_node(1);
         rig.cluster.wait_until_up(1);
@@ -219,17 +219,17 @@ fn i08_permissions_that_are_given_back_bring_a_shelf_back_without_a_restart() {
     let shelf = rig.cluster.wait_for_shelf(2, 1, &["link-down"]);
     let reason = shelf["reason"].as_str().unwrap_or_default();
     assert!(reason.contains("Permission denied"), "{shelf}");
-    rig.is_served(2);
+    rig.assert_serves(2);
     rig.cluster.shelf(2, 1).end(taken);
     rig.cluster.wait_for_shelf(2, 1, IN_USE);
     let read_only = rig.cluster.shelf(2, 1).inject(Fault::ReadOnly);
-    rig.is_served(2);
+    rig.assert_serves(2);
     rig.cluster.wait_for_shelf(2, 1, &["link-down"]);
-    rig.is_served(2);
+    rig.assert_serves(2);
     rig.cluster.shelf(2, 1).end(read_only);
     rig.cluster.wait_for_shelf(2, 1, IN_USE);
     assert_eq!(replicas(&rig.cluster, 2), before);
-    rig.counts(2);
+    rig.assert_votes(2);
 }
 
 #[test]
@@ -246,24 +246,24 @@ fn a_disk_that_hangs_leads_nothing_and_is_used_again_when_it_answers() {
     };
     // For a while: it keeps its replicas, and others lead.
     let held = rig.cluster.shelf(node, 1).inject(hang);
-    rig.is_served(node);
-    rig.is_led_without(node);
+    rig.assert_serves(node);
+    rig.wait_until_led_without(node);
     // On a machine that is busy it may have taken so long already that nobody waits for it any more.
     rig.cluster.wait_for_shelf(node, 1, &["suspect", "stalled"]);
-    rig.is_served(node);
+    rig.assert_serves(node);
     rig.cluster.shelf(node, 1).end(held);
     rig.cluster.wait_for_shelf(node, 1, &["healthy"]);
     assert_eq!(replicas(&rig.cluster, node), before);
-    rig.is_told(node, &["shelf-suspect", "shelf-healthy"]);
+    rig.wait_for_events(node, &["shelf-suspect", "shelf-healthy"]);
     // For long: nobody waits for it any more.
     let held = rig.cluster.shelf(node, 1).inject(hang);
-    rig.is_served(node);
+    rig.assert_serves(node);
     rig.cluster.wait_for_shelf(node, 1, &["stalled"]);
-    rig.is_served(node);
+    rig.assert_serves(node);
     rig.cluster.shelf(node, 1).end(held);
     rig.cluster.wait_for_shelf(node, 1, IN_USE);
     assert_eq!(replicas(&rig.cluster, node), before);
-    rig.counts(node);
+    rig.assert_votes(node);
 }
 
 #[test]
@@ -272,7 +272,7 @@ fn i06_whatever_file_of_a_shelf_rots_its_groups_get_all_their_copies_back() {
         return;
     }
     let mut rig = Rig::new();
-    (0..10).for_each(|_| rig.is_served(1));
+    (0..10).for_each(|_| rig.assert_serves(1));
     for (kind, begins_anew) in [
         (FileKind::Identity, false),
         // There is none before the first restart.
@@ -284,10 +284,10 @@ fn i06_whatever_file_of_a_shelf_rots_its_groups_get_all_their_copies_back() {
         // While nobody reads it: the same byte is wrong from now on.
         let rotten = rig.cluster.shelf(2, 1).rot(Files::Of(kind), 1, SEED);
         assert_eq!(rotten.expect("a file can be changed").len(), 1, "{kind:?}");
-        rig.is_served(3);
+        rig.assert_serves(3);
         rig.cluster.start_node(2);
         rig.cluster.wait_until_up(2);
-        rig.is_served(2);
+        rig.assert_serves(2);
         rig.cluster.wait_until_scrubbed(2, 1);
         rig.cluster.wait_until_whole();
         let after = replicas(&rig.cluster, 2);
@@ -299,11 +299,11 @@ fn i06_whatever_file_of_a_shelf_rots_its_groups_get_all_their_copies_back() {
             "{kind:?}: {after:?} after {before:?}"
         );
     }
-    rig.is_told(2, &["shelf-damaged", "shelf-back"]);
+    rig.wait_for_events(2, &["shelf-damaged", "shelf-back"]);
     let kept = fs::read_dir(rig.cluster.shelf(2, 1).files().join("damaged")).expect("it is there");
     let mut kept = kept.map(|entry| entry.expect("listed").file_name().to_string_lossy().into_owned());
     assert!(kept.any(|name| name.starts_with("db-")), "the damaged database is kept");
-    rig.counts(2);
+    rig.assert_votes(2);
     rig.cluster.start_node(3);
     rig.cluster.wait_until_up(3);
     rig.cluster.wait_until_led();
@@ -341,10 +341,10 @@ fn a_shelf_that_rots_in_many_places_at_once_is_made_anew_and_nobody_sees_a_wrong
     }
     cluster.start_node(2);
     cluster.wait_until_up(2);
-    letters.are_intact(&cluster);
+    letters.assert_intact(&cluster);
     cluster.wait_until_scrubbed(2, 1);
     cluster.wait_until_whole();
-    letters.are_intact(&cluster);
+    letters.assert_intact(&cluster);
     let after = replicas(&cluster, 2);
     assert_eq!(after.len(), before.len(), "{after:?} after {before:?}");
     let is_new = |replica: &Value| !before.contains(replica);

@@ -16,12 +16,12 @@ use tempfile::TempDir;
 
 /// Delivers a message at a node, and sees there that it and the `delivered` ones before it are there once. The node may put its
 /// clients off for a while, as it does when the machine is busy; it may not break off.
-pub(crate) fn is_served(cluster: &Cluster, node: u16, delivered: &mut u32) {
-    is_served_with(cluster, node, delivered, "x");
+pub(crate) fn assert_serves(cluster: &Cluster, node: u16, delivered: &mut u32) {
+    assert_serves_with(cluster, node, delivered, "x");
 }
 
 /// The same with another body than the shortest.
-pub(crate) fn is_served_with(cluster: &Cluster, node: u16, delivered: &mut u32, body: &str) {
+pub(crate) fn assert_serves_with(cluster: &Cluster, node: u16, delivered: &mut u32, body: &str) {
     *delivered += 1;
     // The same twice would be taken for one that was sent again.
     let message = format!("Subject: {delivered}\r\n\r\n{body}\r\n");
@@ -71,7 +71,7 @@ impl Letters {
     }
 
     /// Reads all of them at every node.
-    pub(crate) fn are_intact(&self, cluster: &Cluster) {
+    pub(crate) fn assert_intact(&self, cluster: &Cluster) {
         for node in cluster.nodes() {
             let read = patiently(Trouble::is_temporary, || {
                 let mut imap = Imap::log_in(cluster.port(node, 143), Self::TO, "demo")?;
@@ -120,7 +120,7 @@ impl Rig {
     }
 
     /// Waits until a call hangs.
-    pub(crate) fn see_held_up(&self) {
+    pub(crate) fn wait_until_held_up(&self) {
         let deadline = Instant::now() + PATIENCE;
         while self.mount.held_up() == 0 {
             assert!(Instant::now() < deadline, "no call hangs");

@@ -129,7 +129,7 @@ mod tests {
         names
     }
 
-    fn is_as_it_was(shelf: &Path) {
+    fn assert_unchanged(shelf: &Path) {
         assert_eq!(names(shelf), [DATABASE]);
         assert_eq!(names(&shelf.join(DATABASE)), ["000001.log", "CURRENT"]);
         assert_eq!(
@@ -144,7 +144,7 @@ mod tests {
         assert!(keep(dir.path()).expect("kept"));
         open_wrongly(dir.path());
         take_back(dir.path()).expect("taken back");
-        is_as_it_was(dir.path());
+        assert_unchanged(dir.path());
     }
 
     #[test]
@@ -160,7 +160,7 @@ mod tests {
                 fs::rename(at(from), at(to)).expect("renamed");
             }
             settle(dir.path()).expect("settled");
-            is_as_it_was(dir.path());
+            assert_unchanged(dir.path());
         }
     }
 

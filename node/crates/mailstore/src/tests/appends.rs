@@ -41,7 +41,7 @@ async fn three(cluster: &Cluster, account: &Account, mailbox: MailboxId) -> Appe
 }
 
 /// No message, no body, no upload.
-async fn nothing_is_left(cluster: &Cluster, account: &Account) {
+async fn assert_nothing_left(cluster: &Cluster, account: &Account) {
     assert_eq!(account.quota(Freshness::Latest).await.unwrap().messages, 0);
     let (blobs, uploads) = cluster.replica(ONE, |replica| {
         let uploads = (0x0C..=0x0E).map(|table| replica.count_rows(table)).sum::<usize>();
@@ -95,14 +95,14 @@ async fn a_refused_command_appends_none_and_frees_all() {
     ann.delete(name("gone")).await.unwrap();
     let outcome = appending.finish(small(&cluster, 4).await).await;
     assert_eq!(rejection(outcome), Some(Rejection::NoSuchMailbox));
-    nothing_is_left(&cluster, &ann).await;
+    assert_nothing_left(&cluster, &ann).await;
 
     // The quota is used up by the first two of them.
     ann.set_quota(Some(600_000)).await.unwrap();
     let appending = three(&cluster, &ann, inbox).await;
     let outcome = appending.finish(small(&cluster, 4).await).await;
     assert_eq!(rejection(outcome), Some(Rejection::OverQuota));
-    nothing_is_left(&cluster, &ann).await;
+    assert_nothing_left(&cluster, &ann).await;
     ann.set_quota(None).await.unwrap();
 
     // The last one has too many keywords.
@@ -114,14 +114,14 @@ async fn a_refused_command_appends_none_and_frees_all() {
     let outcome = appending.finish(last).await;
     let limit = LimitKind::KeywordsOfMessage;
     assert_eq!(rejection(outcome), Some(Rejection::Limit(limit)));
-    nothing_is_left(&cluster, &ann).await;
+    assert_nothing_left(&cluster, &ann).await;
 }
 
 #[tokio::test]
 async fn a_command_that_is_given_up_leaves_nothing() {
     let (cluster, ann, inbox) = with_inbox().await;
     three(&cluster, &ann, inbox).await.abort().await;
-    nothing_is_left(&cluster, &ann).await;
+    assert_nothing_left(&cluster, &ann).await;
 
     // Its session dies.
     let appending = three(&cluster, &ann, inbox).await;
@@ -131,7 +131,7 @@ async fn a_command_that_is_given_up_leaves_nothing() {
     drop(appending);
     assert_eq!(cluster.replica(ONE, |replica| replica.live_blobs().len()), 5);
     sweep(&cluster).await;
-    nothing_is_left(&cluster, &ann).await;
+    assert_nothing_left(&cluster, &ann).await;
 }
 
 #[tokio::test]
@@ -143,7 +143,7 @@ async fn p6_an_upload_without_an_answer_is_certainly_no_message() {
         cluster.plan(ONE, [Some(fault)]);
         let error = appending.finish(small(&cluster, 2).await).await.unwrap_err();
         assert_eq!(error.class(), ErrorClass::Temporary, "{fault:?}");
-        nothing_is_left(&cluster, &ann).await;
+        assert_nothing_left(&cluster, &ann).await;
     }
 }
 
@@ -175,7 +175,7 @@ async fn giving_up_does_not_wait_for_a_group_out_of_reach_again_and_again() {
     assert_eq!(cluster.proposals(ONE), before + 1);
     cluster.heal();
     sweep(&cluster).await;
-    nothing_is_left(&cluster, &ann).await;
+    assert_nothing_left(&cluster, &ann).await;
 }
 
 #[tokio::test]

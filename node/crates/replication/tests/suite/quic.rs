@@ -195,7 +195,7 @@ async fn votes_pass_while_bulk_fills_every_slot_and_window() {
     let bulk: Vec<_> = (0..2 * BULK.calls_max)
         .map(|_| a.spawn(2, Class::Bulk, request(b's', size)))
         .collect();
-    b.has_arrived(BULK.calls_max).await;
+    b.wait_for_requests(BULK.calls_max).await;
     for _ in 0..50 {
         let vote = request(b'e', 300);
         assert_eq!(a.call(2, Class::Vote, vote.clone()).await, Ok(vote));
@@ -227,7 +227,7 @@ async fn votes_pass_while_bulk_streams_without_pause() {
             })
         })
         .collect();
-    b.has_arrived(streams.len()).await;
+    b.wait_for_requests(streams.len()).await;
     for _ in 0..50 {
         let vote = request(b'e', 300);
         assert_eq!(a.call(2, Class::Vote, vote.clone()).await, Ok(vote));
@@ -246,7 +246,7 @@ async fn calls_in_flight_and_calls_that_wait_are_bounded() {
     let in_flight: Vec<_> = (0..BULK.calls_max)
         .map(|_| a.spawn(2, Class::Bulk, request(b's', 1)))
         .collect();
-    b.has_arrived(BULK.calls_max).await;
+    b.wait_for_requests(BULK.calls_max).await;
 
     let mut context = Context::from_waker(Waker::noop());
     let call = || a.transport.call(node_id(2), Class::Bulk, request(b's', 1), LONG);
@@ -279,7 +279,7 @@ async fn a_call_whose_handler_never_answers_ends_at_its_deadline_and_so_does_the
     assert!(start.elapsed() >= within - Duration::from_millis(50));
     let reason = reason(reply);
     assert!(reason.contains("deadline") || reason.contains("error 16"), "{reason}");
-    b.has_arrived(2).await;
+    b.wait_for_requests(2).await;
     eventually("the handler was dropped", || b.running() == 0).await;
 }
 
@@ -329,7 +329,7 @@ async fn a_peer_killed_in_the_middle_of_a_call_gives_no_reply_long_before_the_de
     let b = Apart::start(&ca, 2, "127.0.0.1:0".parse().expect("an address"));
     a.knows(&b.node);
     let call = a.spawn(2, Class::Log, request(b'h', 1));
-    b.node.has_arrived(1).await;
+    b.node.wait_for_requests(1).await;
     b.kill().await;
     let start = Instant::now();
     assert!(reason(call.await.expect("no panic")).contains("timed out"));
@@ -385,7 +385,7 @@ async fn no_handler_ever_sees_a_request_that_was_called_unreachable() {
 
     let mut seen = HashSet::new();
     for round in 1..=8 {
-        b.node.has_arrived(50).await;
+        b.node.wait_for_requests(50).await;
         let sight = b.node.seen();
         if round % 2 == 0 {
             b.node.transport.close(Duration::from_millis(20)).await;
@@ -394,7 +394,7 @@ async fn no_handler_ever_sees_a_request_that_was_called_unreachable() {
         seen.extend(sight.lock().expect("no panic").drain());
         b = Apart::start(&ca, 2, address);
     }
-    b.node.has_arrived(50).await;
+    b.node.wait_for_requests(50).await;
     stop.send_replace(true);
     let mut refused = 0;
     let mut answered = 0;
@@ -457,12 +457,12 @@ async fn a_peer_that_closed_is_unreachable_and_is_reached_at_its_new_address() {
 
     let moved = Node::start(&ca, 2);
     a.knows(&moved);
-    eventually_reached(&a, 2).await;
+    wait_until_reached(&a, 2).await;
     assert!(moved.arrived() > 0);
 }
 
 /// Calls until the pause between dials is over.
-async fn eventually_reached(from: &Node, to: u8) {
+async fn wait_until_reached(from: &Node, to: u8) {
     let start = Instant::now();
     while from.call(to, Class::Log, request(b'e', 1)).await.is_err() {
         assert!(start.elapsed() < LONG, "node {to} stays unreachable");
@@ -508,7 +508,7 @@ async fn a_closing_node_answers_what_it_has_begun_and_takes_nothing_new() {
     let (a, b) = (Node::waiting(&ca, 1, SHORT_DIAL), Node::start(&ca, 2));
     a.knows(&b);
     let begun = a.spawn(2, Class::Log, request(b's', 7));
-    b.has_arrived(1).await;
+    b.wait_for_requests(1).await;
     let closing = tokio::spawn({
         let b = b.transport.clone();
         async move { b.close(LONG).await }
@@ -533,7 +533,7 @@ async fn garbage_on_the_port_changes_nothing() {
     a.knows(&b);
     let socket = UdpSocket::bind("127.0.0.1:0").expect("a port");
     let held = a.spawn(2, Class::Log, request(b's', 1));
-    b.has_arrived(1).await;
+    b.wait_for_requests(1).await;
     let mut noise = 0x9E37_79B9_u32;
     for len in (1..1_400).step_by(7) {
         let datagram: Vec<u8> = (0..len)

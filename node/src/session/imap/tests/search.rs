@@ -52,7 +52,7 @@ async fn mailbox() -> (TestNode, Client) {
 }
 
 /// Runs searches: key, and the UIDs that it finds.
-async fn finds(client: &mut Client, searches: &[(&str, &str)]) {
+async fn assert_finds(client: &mut Client, searches: &[(&str, &str)]) {
     for (key, expected) in searches {
         let lines = client.command(&format!("SEARCH {key}")).await;
         let expected = format!("* SEARCH {expected}");
@@ -65,7 +65,7 @@ async fn finds(client: &mut Client, searches: &[(&str, &str)]) {
 #[tokio::test]
 async fn flags_and_numbers_are_searched_in_the_view() {
     let (_node, mut client) = mailbox().await;
-    finds(
+    assert_finds(
         &mut client,
         &[
             ("ALL", "1 2 3 4 5"),
@@ -102,7 +102,7 @@ async fn flags_and_numbers_are_searched_in_the_view() {
 #[tokio::test]
 async fn dates_and_sizes_are_searched_in_rows() {
     let (_node, mut client) = mailbox().await;
-    finds(
+    assert_finds(
         &mut client,
         &[
             ("BEFORE 3-Feb-2026", "1 2"),
@@ -125,7 +125,7 @@ async fn dates_and_sizes_are_searched_in_rows() {
 #[tokio::test]
 async fn envelopes_and_fields_are_searched_decoded() {
     let (_node, mut client) = mailbox().await;
-    finds(
+    assert_finds(
         &mut client,
         &[
             ("FROM ann", "1"),
@@ -169,7 +169,7 @@ async fn envelopes_and_fields_are_searched_decoded() {
 #[tokio::test]
 async fn texts_are_searched_in_what_people_read() {
     let (_node, mut client) = mailbox().await;
-    finds(
+    assert_finds(
         &mut client,
         &[
             ("BODY soup", "1 2"),

@@ -42,7 +42,7 @@ fn long_mark(level: u32, octets: usize) -> LevelMark {
 }
 
 #[track_caller]
-fn hears(log: &mut Recorder, at: u32, command: Announce) {
+fn assert_hears(log: &mut Recorder, at: u32, command: Announce) {
     assert_eq!(log.outcome(command), ChangeReply::AtLevel(mark(at)));
 }
 
@@ -62,7 +62,7 @@ fn levels(log: &mut Recorder) {
 fn announced(log: &mut Recorder) {
     log.about("a node says what its program knows, and hears at which level the cluster is");
     for knows in [0, 0, 2, 1] {
-        hears(log, 0, announce(1, knows));
+        assert_hears(log, 0, announce(1, knows));
     }
     log.about("what no node says");
     log.unchanged(announce(9, 1));
@@ -81,20 +81,20 @@ fn raised(log: &mut Recorder) {
     log.unchanged(raise(0));
     log.unchanged(raise(2));
     log.unchanged(raise(1));
-    hears(log, 0, announce(2, 0));
-    hears(log, 0, announce(3, 1));
+    assert_hears(log, 0, announce(2, 0));
+    assert_hears(log, 0, announce(3, 1));
     log.unchanged(raise(1));
-    hears(log, 0, announce(2, 2));
+    assert_hears(log, 0, announce(2, 2));
     let to = long_mark(1, PROGRAM_BYTES_MAX + 1);
     log.unchanged(RaiseLevel { to });
     log.changed(raise(1));
     log.unchanged(raise(1));
-    hears(log, 1, announce(3, 2));
+    assert_hears(log, 1, announce(3, 2));
     log.about("groups take it up, and every group has before the next one");
     log.unchanged(at_level(9, 1));
     log.changed(at_level(0, 1));
     log.unchanged(raise(2));
-    hears(log, 1, announce(1, 2));
+    assert_hears(log, 1, announce(1, 2));
     log.unchanged(raise(2));
     for group in [2, 1, 1] {
         log.changed(at_level(group, 1));
@@ -130,10 +130,10 @@ fn recovered(log: &mut Recorder) {
     log.changed(at_level(1, 4));
     for (seen, at) in [(4, 4), (3, 4), (4, 4)] {
         let seen = mark(seen);
-        hears(log, at, Announce { seen, ..announce(2, 5) });
+        assert_hears(log, at, Announce { seen, ..announce(2, 5) });
     }
     log.about("a node with a program that is too old hears so, too");
-    hears(log, 4, announce(3, 0));
+    assert_hears(log, 4, announce(3, 0));
 }
 
 fn founded_at_a_level(log: &mut Recorder) {
@@ -146,7 +146,7 @@ fn founded_at_a_level(log: &mut Recorder) {
     let level = mark(4);
     log.changed(Found { level, ..founding() });
     log.changed(founding());
-    hears(log, 3, announce(1, 4));
+    assert_hears(log, 3, announce(1, 4));
     let node = NodeId([2; 16]);
-    hears(log, 3, Announce { node, ..announce(1, 3) });
+    assert_hears(log, 3, Announce { node, ..announce(1, 3) });
 }

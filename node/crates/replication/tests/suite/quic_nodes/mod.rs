@@ -258,7 +258,7 @@ impl Node {
         *self.handler.arrived.borrow()
     }
 
-    pub(crate) async fn has_arrived(&self, count: usize) {
+    pub(crate) async fn wait_for_requests(&self, count: usize) {
         let mut arrived = self.handler.arrived.subscribe();
         let arrival = tokio::time::timeout(LONG, arrived.wait_for(|arrived| *arrived >= count));
         assert!(arrival.await.is_ok(), "{count} requests never arrived");
