@@ -169,3 +169,35 @@ pub(crate) async fn node_with_accounts(accounts: usize) -> TestNode {
         _dir: dir,
     }
 }
+
+/// A second front node over the same groups: it knows nothing of what the first one has seen.
+pub(crate) struct OtherNode {
+    pub(crate) services: SharedServices,
+    _dir: tempfile::TempDir,
+}
+
+impl OtherNode {
+    pub(crate) fn of(node: &TestNode) -> Self {
+        Self::over(node, Arc::new(node.replicator.clone()))
+    }
+
+    /// The same with another way to the groups. The directory is there in any case.
+    pub(crate) fn over(node: &TestNode, client: Arc<dyn GroupClient>) -> Self {
+        let directory = node.services.directory.clone();
+        let dir = tempfile::tempdir().expect("a directory");
+        let services = Services {
+            store: Mailstore::new(client),
+            auth: Authenticator::new(directory.clone()).expect("random bytes"),
+            directory,
+            access: node.services.access.clone(),
+            delivery_log: DeliveryLog::open(dir.path(), 30).expect("opens"),
+            refusals: Refusals::default(),
+            settings: node.services.settings.clone(),
+            stopping: node.services.stopping.clone(),
+        };
+        Self {
+            services: Arc::new(services),
+            _dir: dir,
+        }
+    }
+}

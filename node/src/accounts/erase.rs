@@ -114,9 +114,7 @@ impl Eraser {
 
 #[cfg(test)]
 mod tests {
-    use std::sync::Arc;
-
-    use directory::testing::{FakeClient, Replica as DirectoryReplica, credential};
+    use directory::testing::{Replica as DirectoryReplica, SystemGroup, credential};
     use directory::{RemoveAccount, RestoreAccount};
     use mail_model::{FlagSet, Uid};
     use mailstore::Account;
@@ -130,14 +128,14 @@ mod tests {
     const KEPT: Duration = Duration::from_secs(3);
 
     /// A group with an account that the directory knows, and the worker.
-    async fn with_eraser() -> (Cluster, Account, Arc<FakeClient>, Directory, Eraser) {
+    async fn with_eraser() -> (Cluster, Account, SystemGroup, Directory, Eraser) {
         let mut names = DirectoryReplica::with_domain("a.org");
         let id = names.active("ann@a.org");
         let group = names.account(id).group;
         let cluster = Cluster::new(&[ONE, TWO]);
         let ann = cluster.mailstore().account(id, group);
         ann.ensure(None).await.unwrap();
-        let client = Arc::new(FakeClient::new(names));
+        let client = names.into_group();
         let directory = Directory::new(client.clone());
         let eraser = Eraser::new(cluster.mailstore().clone(), directory.clone(), KEPT);
         (cluster, ann, client, directory, eraser)
@@ -172,7 +170,7 @@ mod tests {
         eraser.turn(u64::MAX).await.unwrap();
         assert!(is_there(&ann).await, "its time is not over");
         let faults = [Fault::NotDone, Fault::LostAnswer, Fault::Twice];
-        cluster.plan(ann.group(), faults.map(Some));
+        cluster.groups.plan(ann.group(), faults.map(Some));
         let mut turns = 0;
         while !directory.removed(None, Read::Local).await.unwrap().rows.is_empty() {
             eraser.turn(u64::MAX).await.unwrap();
@@ -188,7 +186,7 @@ mod tests {
         let (_cluster, ann, client, directory, eraser) = with_eraser().await;
         let account = ann.id();
         directory.change(RemoveAccount { account }).await.unwrap();
-        client.freeze_local_replica();
+        client.inner().freeze_local_replica(GroupId::SYSTEM);
         let credentials = vec![credential("new")];
         let restore = RestoreAccount { account, credentials };
         directory.change(restore).await.unwrap();
@@ -204,10 +202,11 @@ mod tests {
         let account = ann.id();
         directory.change(RemoveAccount { account }).await.unwrap();
         directory.change(BeginErasure { account, kept_ms: 0 }).await.unwrap();
-        client.freeze_local_replica();
+        client.inner().freeze_local_replica(GroupId::SYSTEM);
         let mut without_that = DirectoryReplica::with_domain("a.org");
         assert_eq!(without_that.active("ann@a.org"), account);
-        let _left_behind = client.go_on_from(without_that);
+        let groups = client.inner();
+        let _left_behind = groups.replica(GroupId::SYSTEM, |old| std::mem::replace(old, without_that.memory));
         eraser.turn(u64::MAX).await.unwrap();
         assert!(is_there(&ann).await);
     }

@@ -212,6 +212,8 @@ mod tests {
     use std::time::Duration;
 
     use directory::{DisableAccount, EnableAccount, RemoveAccount, SetQuota};
+    use mail_model::GroupId;
+    use replication::testing::Fault;
     use tokio::task::JoinHandle;
     use tokio::time::timeout;
 
@@ -289,7 +291,7 @@ mod tests {
     async fn a_replica_that_lags_behind_ends_nobody() {
         let cluster = Cluster::with_ann("old").await;
         cluster.change(DisableAccount { account: cluster.ann }).await;
-        cluster.client.freeze_local_replica();
+        cluster.client.inner().freeze_local_replica(GroupId::SYSTEM);
         cluster.change(EnableAccount { account: cluster.ann }).await;
         let following = follow(&cluster);
         let pass = admit(&cluster, &following.access, "old").await;
@@ -304,9 +306,9 @@ mod tests {
         assert!(!ends(&pass).await);
         cluster.change(DisableAccount { account: cluster.ann }).await;
         // The event is there, and nobody has looked yet.
-        cluster.client.lose_leader();
+        cluster.client.set(GroupId::SYSTEM, Fault::NoLeader);
         assert!(!ends(&pass).await);
-        cluster.client.find_leader();
+        cluster.client.heal();
         assert!(ends(&pass).await);
     }
 

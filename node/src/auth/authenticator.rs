@@ -277,13 +277,15 @@ fn let_in(record: &LoginRecord) -> LoggedIn {
 mod tests {
     use std::time::Duration;
 
+    use directory::testing::address;
     use directory::{DisableAccount, EnableAccount, RemoveAccount, SetCredentials};
+    use replication::testing::Fault;
 
     use super::super::limits::{
         ACCOUNT_DELAY_MAX, ACCOUNT_FAILURES_FREE, ATTEMPTS_AT_ONCE, DELAY_FIRST, KNOWN_DELAY_MAX, NETWORK_DELAY_MAX,
         NETWORK_FAILURES_FREE,
     };
-    use super::super::testing::{Cluster, HOME, TRAIN, address, secret};
+    use super::super::testing::{Cluster, HOME, TRAIN, secret};
     use super::*;
 
     #[tokio::test]
@@ -306,7 +308,7 @@ mod tests {
     #[tokio::test]
     async fn without_a_leader_the_right_password_lets_in_and_a_wrong_one_is_a_temporary_no() {
         let cluster = Cluster::with_ann("pencil").await;
-        cluster.client.lose_leader();
+        cluster.client.set(GroupId::SYSTEM, Fault::NoLeader);
         assert!(cluster.log_in("ann", "pencil").await.is_ok());
         for (name, password) in [("ann", "wrong"), ("bob", "pencil")] {
             let error = cluster.log_in(name, password).await.expect_err("kept out");
@@ -315,7 +317,7 @@ mod tests {
                 "{name}"
             );
         }
-        cluster.client.find_leader();
+        cluster.client.heal();
         assert_eq!(cluster.log_in("ann", "wrong").await, Err(LoginError::Denied));
     }
 
@@ -323,10 +325,10 @@ mod tests {
     async fn a_new_password_counts_before_the_local_replica_has_it() {
         let cluster = Cluster::with_ann("old").await;
         assert!(cluster.log_in("ann", "old").await.is_ok());
-        cluster.client.freeze_local_replica();
+        cluster.client.inner().freeze_local_replica(GroupId::SYSTEM);
         cluster.set_password("new").await;
         assert!(cluster.log_in("ann", "new").await.is_ok());
-        cluster.client.thaw_local_replica();
+        cluster.client.inner().thaw_local_replica(GroupId::SYSTEM);
         assert!(cluster.log_in("ann", "new").await.is_ok());
         assert_eq!(
             cluster.log_in("ann", "old").await,
@@ -343,13 +345,13 @@ mod tests {
         cluster.change(DisableAccount { account }).await;
         assert_eq!(cluster.log_in("ann", "pencil").await, Err(LoginError::Disabled));
         assert_eq!(cluster.log_in("ann", "wrong").await, Err(LoginError::Denied));
-        cluster.client.freeze_local_replica();
+        cluster.client.inner().freeze_local_replica(GroupId::SYSTEM);
         cluster.change(EnableAccount { account }).await;
         assert!(
             cluster.log_in("ann", "pencil").await.is_ok(),
             "the local replica's no is asked about"
         );
-        cluster.client.thaw_local_replica();
+        cluster.client.inner().thaw_local_replica(GroupId::SYSTEM);
         cluster.change(RemoveAccount { account }).await;
         assert_eq!(cluster.log_in("ann", "pencil").await, Err(LoginError::Denied));
     }

@@ -1,25 +1,13 @@
-//! What the tests of authentication share: a directory on a simulated shelf behind a client whose leader can be lost and
-//! whose local replica can fall behind.
+//! What the tests of authentication share: a directory in memory with one account.
 
 use std::net::{IpAddr, Ipv4Addr};
-use std::sync::{Arc, Mutex, MutexGuard};
-use std::time::Duration;
 
-use bytes::Bytes;
+use directory::testing::{SystemGroup, address, empty_group};
 use directory::{
-    ActivateAccount, AddAccount, AddDomain, Credential, Directory, DirectoryCommand, DirectoryMachine, Found, NewNode,
-    NewReplica, NewShelf, SetCredentials,
+    ActivateAccount, AddAccount, AddDomain, Credential, Directory, DirectoryCommand, Found, NewNode, NewReplica,
+    NewShelf, SetCredentials,
 };
-use mail_model::{
-    AccountId, Address, BlobId, ClusterId, Domain, GroupId, Level, LevelMark, LogIndex, NodeId, ReplicaId, Secret,
-    ShelfId,
-};
-use replication::{
-    Applied, AppliedAt, BoxFuture, CheckedPiece, Command, Feed, FeedEvent, GroupClient, ProposeError, QueryReply,
-    ReadError, StateMachine, Token,
-};
-use shelf::{MemDisk, ReplicaStore, Shelf, StateEvent, StateTxn, StateView};
-use tokio::sync::mpsc;
+use mail_model::{AccountId, ClusterId, Domain, GroupId, LevelMark, NodeId, ReplicaId, Secret, ShelfId};
 
 use super::authenticator::{Authenticator, LoggedIn, LoginError};
 
@@ -30,13 +18,9 @@ pub(super) fn secret(text: &str) -> Secret {
     Secret::new(text.to_owned())
 }
 
-pub(crate) fn address(text: &str) -> Address {
-    Address::new(text).expect("an address")
-}
-
 /// A cluster of one node whose one account is Ann's.
 pub(super) struct Cluster {
-    pub(super) client: Arc<FakeClient>,
+    pub(super) client: SystemGroup,
     pub(super) directory: Directory,
     pub(super) authenticator: Authenticator,
     pub(super) ann: AccountId,
@@ -44,7 +28,7 @@ pub(super) struct Cluster {
 
 impl Cluster {
     pub(super) async fn with_ann(password: &str) -> Self {
-        let client = Arc::new(FakeClient::new());
+        let client = empty_group();
         let directory = Directory::new(client.clone());
         let authenticator = Authenticator::new(directory.clone()).expect("random");
         let mut cluster = Self {
@@ -115,159 +99,5 @@ pub(crate) fn founding() -> Found {
         replicas: vec![replica(0), replica(1)],
         sealed_authority_key: Some("sealed".to_owned()),
         level: LevelMark::default(),
-    }
-}
-
-/// A client of the system group; see the fields.
-pub(crate) struct FakeClient {
-    inner: Mutex<Inner>,
-}
-
-struct Inner {
-    store: ReplicaStore,
-    index: u64,
-    leader_lost: bool,
-    /// What a local replica that no longer follows knows.
-    frozen: Option<(Token, StateView)>,
-    /// Who follows the group.
-    followers: Vec<mpsc::Sender<FeedEvent>>,
-    _shelf: Shelf,
-}
-
-impl FakeClient {
-    pub(crate) fn new() -> Self {
-        let shelf = Shelf::simulated(MemDisk::new("s").open()).expect("opens");
-        let store = shelf.create_replica(ReplicaId(1), GroupId::SYSTEM).expect("made");
-        let inner = Inner {
-            store,
-            index: 0,
-            leader_lost: false,
-            frozen: None,
-            followers: Vec::new(),
-            _shelf: shelf,
-        };
-        Self {
-            inner: Mutex::new(inner),
-        }
-    }
-
-    fn lock(&self) -> MutexGuard<'_, Inner> {
-        self.inner.lock().expect("not poisoned")
-    }
-
-    pub(super) fn lose_leader(&self) {
-        self.lock().leader_lost = true;
-    }
-
-    pub(super) fn find_leader(&self) {
-        self.lock().leader_lost = false;
-    }
-
-    pub(super) fn freeze_local_replica(&self) {
-        let mut inner = self.lock();
-        inner.frozen = Some((Token(inner.index), inner.view()));
-    }
-
-    pub(super) fn thaw_local_replica(&self) {
-        self.lock().frozen = None;
-    }
-}
-
-impl Inner {
-    fn view(&self) -> StateView {
-        self.store.state_view().expect("a view")
-    }
-
-    fn apply(&mut self, payload: &[u8]) -> Applied {
-        self.index += 1;
-        let index = LogIndex(self.index);
-        let at = AppliedAt {
-            group: GroupId::SYSTEM,
-            index,
-            log_time_ms: self.index,
-            blob_len: None,
-            level: Level::FIRST,
-        };
-        let view = self.view();
-        let mut txn = StateTxn::new(&view, index);
-        let reply = DirectoryMachine.apply(&mut txn, &at, payload).expect("applies");
-        let changes = txn.finish();
-        self.store.write_state(index, &changes.batch).expect("written");
-        for StateEvent { event, .. } in changes.events {
-            let (token, event) = (Token(index.0), Bytes::from(event));
-            let told = FeedEvent::Event { token, event };
-            self.followers
-                .retain(|follower| follower.try_send(told.clone()).is_ok());
-        }
-        let reply = Bytes::from(reply);
-        Applied { index, reply }
-    }
-
-    fn fresh(&self) -> Result<Token, ReadError> {
-        if self.leader_lost {
-            let reason = "no leader".to_owned();
-            return Err(ReadError::Unavailable {
-                group: GroupId::SYSTEM,
-                reason,
-            });
-        }
-        Ok(Token(self.index))
-    }
-
-    fn view_at(&self, at_least: Token) -> Result<(Token, StateView), ReadError> {
-        match &self.frozen {
-            Some((token, view)) if *token >= at_least => Ok((*token, view.clone())),
-            Some(_) => Ok((self.fresh()?, self.view())),
-            None => Ok((Token(self.index), self.view())),
-        }
-    }
-}
-
-impl GroupClient for FakeClient {
-    fn propose(&self, group: GroupId, command: Command, _: Duration) -> BoxFuture<'_, Result<Applied, ProposeError>> {
-        Box::pin(async move {
-            let mut inner = self.lock();
-            if inner.leader_lost {
-                let reason = "no leader".to_owned();
-                return Err(ProposeError::Uncertain { group, reason });
-            }
-            Ok(inner.apply(&command.payload))
-        })
-    }
-
-    fn read_index(&self, _: GroupId, _: Duration) -> BoxFuture<'_, Result<Token, ReadError>> {
-        Box::pin(async move { self.lock().fresh() })
-    }
-
-    fn query(
-        &self,
-        _: GroupId,
-        at_least: Token,
-        request: Bytes,
-        _: Duration,
-    ) -> BoxFuture<'_, Result<QueryReply, ReadError>> {
-        Box::pin(async move {
-            let (token, view) = self.lock().view_at(at_least)?;
-            let reply = Bytes::from(DirectoryMachine.query(&view, Level::FIRST, &request).expect("answers"));
-            Ok(QueryReply { token, reply })
-        })
-    }
-
-    fn read_blob(&self, id: BlobId, _: Duration) -> BoxFuture<'_, Result<CheckedPiece, ReadError>> {
-        Box::pin(async move { Err(ReadError::NoSuchBlob(id)) })
-    }
-
-    fn subscribe(&self, _: GroupId, _: u64) -> Feed {
-        let (follower, feed) = Feed::new();
-        self.lock().followers.push(follower);
-        feed
-    }
-
-    fn mail_groups(&self) -> Vec<GroupId> {
-        vec![GroupId(1)]
-    }
-
-    fn leads(&self, _: GroupId) -> bool {
-        !self.lock().leader_lost
     }
 }

@@ -409,15 +409,17 @@ fn unexpected(reply: &Reply) -> Unavailable {
 
 #[cfg(test)]
 mod tests {
+    use replication::testing::Fault;
+
     use super::super::command::{ActivateAccount, AddAlias, DisableAccount, RemoveAccount};
     use super::super::record::Target;
-    use super::super::testing::{FakeClient, Replica, address, announce, mark};
+    use super::super::testing::{Replica, SystemGroup, address, announce, mark};
     use super::*;
 
-    fn with_ann() -> (Arc<FakeClient>, Directory, AccountId) {
+    fn with_ann() -> (SystemGroup, Directory, AccountId) {
         let mut replica = Replica::with_domain("a.org");
         let ann = replica.active("ann@a.org");
-        let client = Arc::new(FakeClient::new(replica));
+        let client = replica.into_group();
         let directory = Directory::new(client.clone());
         (client, directory, ann)
     }
@@ -425,7 +427,7 @@ mod tests {
     #[tokio::test]
     async fn a_local_yes_is_served_while_the_leader_is_unreachable() {
         let (client, directory, ann) = with_ann();
-        client.lose_leader();
+        client.set(GroupId::SYSTEM, Fault::NoLeader);
         let found = directory.resolve(&address("ann@a.org")).await.unwrap();
         assert_eq!(found[0].account, ann);
         assert!(directory.may_send_as(ann, &address("ann@a.org")).await.unwrap());
@@ -437,7 +439,7 @@ mod tests {
     #[tokio::test]
     async fn a_no_becomes_temporary_while_the_leader_is_unreachable() {
         let (client, directory, ann) = with_ann();
-        client.lose_leader();
+        client.set(GroupId::SYSTEM, Fault::NoLeader);
         for name in ["bob@a.org", "ann@elsewhere.org"] {
             let error = directory.resolve(&address(name)).await.unwrap_err();
             assert!(
@@ -447,7 +449,7 @@ mod tests {
         }
         assert!(directory.may_send_as(ann, &address("bob@a.org")).await.is_err());
         assert!(directory.login_record("bob", Read::Fresh).await.is_err());
-        client.find_leader();
+        client.heal();
         let error = directory.resolve(&address("bob@a.org")).await.unwrap_err();
         assert_eq!(error, Unresolved::NoSuchUser);
         let error = directory.resolve(&address("ann@elsewhere.org")).await.unwrap_err();
@@ -459,7 +461,7 @@ mod tests {
     #[tokio::test]
     async fn what_the_local_replica_does_not_know_yet_is_found_by_read_index() {
         let (client, directory, ann) = with_ann();
-        client.freeze_local_replica();
+        client.inner().freeze_local_replica(GroupId::SYSTEM);
         let command = AddAlias {
             address: address("info@a.org"),
             targets: vec![Target::Account(ann)],
@@ -467,7 +469,7 @@ mod tests {
         assert_eq!(directory.change(command).await, Ok(ChangeReply::Done));
         let found = directory.resolve(&address("info@a.org")).await.unwrap();
         assert_eq!(found[0].account, ann);
-        client.lose_leader();
+        client.set(GroupId::SYSTEM, Fault::NoLeader);
         assert!(
             !directory
                 .resolve(&address("info@a.org"))
@@ -484,7 +486,7 @@ mod tests {
         let error = directory.resolve(&address("ann@a.org")).await.unwrap_err();
         assert_eq!(error, Unresolved::Disabled);
         assert!(error.is_permanent());
-        client.lose_leader();
+        client.set(GroupId::SYSTEM, Fault::NoLeader);
         assert!(
             !directory
                 .resolve(&address("ann@a.org"))
@@ -526,7 +528,7 @@ mod tests {
         let account = AccountId(77);
         let refused = directory.change(RemoveAccount { account }).await.unwrap_err();
         assert_eq!(refused, ChangeError::Rejected(Rejection::NoSuchAccount { account }));
-        client.lose_leader();
+        client.set(GroupId::SYSTEM, Fault::NoLeader);
         let lost = directory.change(RemoveAccount { account }).await.unwrap_err();
         assert!(matches!(lost, ChangeError::Proposal(ProposeError::Uncertain { .. })));
     }
@@ -562,7 +564,7 @@ mod tests {
             let account = directory.account(ann, read).await.unwrap().unwrap();
             assert_eq!(account.primary(), Some(&address("ann@a.org")));
         }
-        client.lose_leader();
+        client.set(GroupId::SYSTEM, Fault::NoLeader);
         assert!(directory.accounts(None, Read::Fresh).await.is_err());
     }
 }

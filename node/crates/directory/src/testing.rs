@@ -1,23 +1,15 @@
-//! What the directory's tests share: one replica on a simulated shelf, a small language over it, and a client whose leader
-//! can be lost and whose local replica can fall behind. The layers above use some of it.
+//! What the directory's tests share: a small language over a memory replica of the system group. The layers above use some of it.
 
 // What only the tests of this crate use.
 #![cfg_attr(not(test), allow(dead_code))]
 
 use std::collections::BTreeMap;
-use std::ops::ControlFlow;
-use std::sync::{Mutex, MutexGuard};
-use std::time::Duration;
+use std::sync::Arc;
 
 use bytes::Bytes;
-use mail_model::{
-    AccountId, Address, BlobId, ClusterId, Domain, GroupId, Level, LevelMark, LogIndex, NodeId, ReplicaId, ShelfId,
-};
-use replication::{
-    Applied, AppliedAt, BoxFuture, CheckedPiece, Command, Feed, GroupClient, ProposeError, QueryReply, ReadError,
-    StateMachine, Token,
-};
-use replication::{KeyRange, MemDisk, ReplicaStore, Shelf, StateTxn, StateView};
+use mail_model::{AccountId, Address, ClusterId, Domain, GroupId, Level, LevelMark, NodeId, ReplicaId, ShelfId};
+use replication::testing::{FaultyGroups, MemoryGroups, MemoryReplica};
+use replication::{ReplicaStore, StateMachine, StateView};
 
 use super::command::{
     ActivateAccount, AddAccount, AddAddress, AddAlias, AddDomain, Announce, ChangeReply, DirectoryCommand, Found,
@@ -116,24 +108,37 @@ pub fn announce(node: u8, knows: u32) -> Announce {
     }
 }
 
-/// One replica of the system group. Every applied command also checks that a refused one changed nothing.
+/// A client of the system group in memory, into which a test can inject faults.
+pub type SystemGroup = Arc<FaultyGroups<MemoryGroups<DirectoryMachine>>>;
+
+/// The system group before the cluster is founded.
+#[must_use]
+pub fn empty_group() -> SystemGroup {
+    Replica::new().into_group()
+}
+
+/// One replica of the system group. It asserts that a refused command changes nothing. Each entry takes a second of log time.
 pub struct Replica {
-    store: ReplicaStore,
-    index: u64,
+    /// The replica itself.
+    pub memory: MemoryReplica<DirectoryMachine>,
     /// Whether the last command wrote anything.
     pub(crate) has_written: bool,
-    _shelf: Shelf,
 }
 
 impl Replica {
     pub(crate) fn new() -> Self {
-        let shelf = Shelf::simulated(MemDisk::new("s").open()).expect("opens");
-        let store = shelf.create_replica(ReplicaId(1), GroupId::SYSTEM).expect("made");
+        let mut memory = MemoryReplica::new(GroupId::SYSTEM);
+        (memory.now_ms, memory.tick_ms) = (0, 1_000);
+        memory.invariant = |effects| {
+            let is_refused = matches!(record::open(&effects.reply), Ok(ChangeReply::Rejected(_)));
+            assert!(
+                !(is_refused && effects.has_written),
+                "a refused command wrote something"
+            );
+        };
         Self {
-            store,
-            index: 0,
+            memory,
             has_written: false,
-            _shelf: shelf,
         }
     }
 
@@ -154,31 +159,17 @@ impl Replica {
         replica
     }
 
-    fn at(&self) -> AppliedAt {
-        AppliedAt {
-            group: GroupId::SYSTEM,
-            index: LogIndex(self.index),
-            log_time_ms: 1_000 * self.index,
-            blob_len: None,
-            level: Level::FIRST,
-        }
+    /// The group that consists of this replica.
+    #[must_use]
+    pub fn into_group(self) -> SystemGroup {
+        Arc::new(FaultyGroups::new(MemoryGroups::new([self.memory])))
     }
 
     /// Applies an encoded command as the next entry and returns the encoded reply.
     pub(crate) fn apply_payload(&mut self, payload: &[u8]) -> Vec<u8> {
-        self.index += 1;
-        let view = self.view();
-        let mut txn = StateTxn::new(&view, LogIndex(self.index));
-        let reply = DirectoryMachine.apply(&mut txn, &self.at(), payload).expect("applies");
-        let changes = txn.finish();
-        self.has_written = !changes.batch.is_empty();
-        if matches!(record::open(&reply), Ok(ChangeReply::Rejected(_))) {
-            assert!(!self.has_written, "a refused command wrote something");
-        }
-        self.store
-            .write_state(LogIndex(self.index), &changes.batch)
-            .expect("written");
-        reply
+        let effects = self.memory.apply_payload(Bytes::copy_from_slice(payload), None);
+        self.has_written = effects.has_written;
+        effects.reply
     }
 
     pub(crate) fn apply(&mut self, command: impl Into<DirectoryCommand>) -> ChangeReply {
@@ -239,20 +230,15 @@ impl Replica {
     }
 
     pub(crate) fn store(&self) -> ReplicaStore {
-        self.store.clone()
+        self.memory.store.clone()
     }
 
     pub(crate) fn view(&self) -> StateView {
-        self.store.state_view().expect("a view")
+        self.memory.view()
     }
 
-    pub(crate) fn rows(&self) -> BTreeMap<Vec<u8>, Bytes> {
-        let mut rows = BTreeMap::new();
-        let mut visit = |key: &[u8], value: &[u8]| {
-            rows.insert(key.to_vec(), Bytes::copy_from_slice(value));
-            ControlFlow::Continue(())
-        };
-        self.view().scan(&KeyRange::all(), &mut visit).expect("scans");
+    pub(crate) fn rows(&self) -> BTreeMap<Vec<u8>, Vec<u8>> {
+        let mut rows = BTreeMap::from_iter(self.memory.rows());
         // The only counter that grows while nothing else changes.
         rows.remove(super::key::CLUSTER);
         rows
@@ -361,133 +347,5 @@ pub(super) fn resolve(view: &StateView, name: &str) -> Resolution {
     match ask(view, &Request::Resolve(address(name))) {
         Reply::Resolution(resolution) => resolution,
         other => panic!("another answer: {other:?}"),
-    }
-}
-
-/// A client of the system group whose leader can be lost. Its local replica is the group itself, until it is frozen.
-pub struct FakeClient {
-    inner: Mutex<Inner>,
-}
-
-struct Inner {
-    replica: Replica,
-    leader_lost: bool,
-    /// What a local replica that no longer follows knows.
-    frozen: Option<(Token, StateView)>,
-}
-
-impl FakeClient {
-    /// In front of this replica.
-    #[must_use]
-    pub fn new(replica: Replica) -> Self {
-        let inner = Inner {
-            replica,
-            leader_lost: false,
-            frozen: None,
-        };
-        Self {
-            inner: Mutex::new(inner),
-        }
-    }
-
-    fn lock(&self) -> MutexGuard<'_, Inner> {
-        self.inner.lock().expect("not poisoned")
-    }
-
-    pub(crate) fn lose_leader(&self) {
-        self.lock().leader_lost = true;
-    }
-
-    pub(crate) fn find_leader(&self) {
-        self.lock().leader_lost = false;
-    }
-
-    /// From now on the local replica hears of nothing new.
-    ///
-    /// # Panics
-    /// When it cannot be read.
-    pub fn freeze_local_replica(&self) {
-        let mut inner = self.lock();
-        inner.frozen = Some((Token(inner.replica.index), inner.replica.view()));
-    }
-
-    /// The group goes on from another copy; returns the one that is left behind.
-    #[must_use]
-    pub fn go_on_from(&self, replica: Replica) -> Replica {
-        std::mem::replace(&mut self.lock().replica, replica)
-    }
-}
-
-impl Inner {
-    fn check_leader(&self) -> Result<Token, ReadError> {
-        if self.leader_lost {
-            return Err(ReadError::Unavailable {
-                group: GroupId::SYSTEM,
-                reason: "no leader".to_owned(),
-            });
-        }
-        Ok(Token(self.replica.index))
-    }
-
-    fn view_at(&self, at_least: Token) -> Result<(Token, StateView), ReadError> {
-        match &self.frozen {
-            Some((token, view)) if *token >= at_least => Ok((*token, view.clone())),
-            Some(_) => Ok((self.check_leader()?, self.replica.view())),
-            None => Ok((Token(self.replica.index), self.replica.view())),
-        }
-    }
-}
-
-impl GroupClient for FakeClient {
-    fn propose(&self, group: GroupId, command: Command, _: Duration) -> BoxFuture<'_, Result<Applied, ProposeError>> {
-        Box::pin(async move {
-            let mut inner = self.lock();
-            if inner.leader_lost {
-                let reason = "no leader".to_owned();
-                return Err(ProposeError::Uncertain { group, reason });
-            }
-            let reply = inner.replica.apply_payload(&command.payload);
-            Ok(Applied {
-                index: LogIndex(inner.replica.index),
-                reply: Bytes::from(reply),
-            })
-        })
-    }
-
-    fn read_index(&self, _: GroupId, _: Duration) -> BoxFuture<'_, Result<Token, ReadError>> {
-        Box::pin(async move { self.lock().check_leader() })
-    }
-
-    fn query(
-        &self,
-        _: GroupId,
-        at_least: Token,
-        request: Bytes,
-        _: Duration,
-    ) -> BoxFuture<'_, Result<QueryReply, ReadError>> {
-        Box::pin(async move {
-            let (token, view) = self.lock().view_at(at_least)?;
-            let reply = DirectoryMachine.query(&view, Level::FIRST, &request).expect("answers");
-            Ok(QueryReply {
-                token,
-                reply: Bytes::from(reply),
-            })
-        })
-    }
-
-    fn read_blob(&self, id: BlobId, _: Duration) -> BoxFuture<'_, Result<CheckedPiece, ReadError>> {
-        Box::pin(async move { Err(ReadError::NoSuchBlob(id)) })
-    }
-
-    fn subscribe(&self, _: GroupId, _: u64) -> Feed {
-        Feed::new().1
-    }
-
-    fn mail_groups(&self) -> Vec<GroupId> {
-        vec![GroupId(1), GroupId(2)]
-    }
-
-    fn leads(&self, _: GroupId) -> bool {
-        !self.lock().leader_lost
     }
 }

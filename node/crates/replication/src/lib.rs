@@ -46,6 +46,8 @@ mod runtimes;
 #[cfg(feature = "simulation")]
 pub mod simulation;
 mod succession;
+#[cfg(feature = "testing")]
+pub mod testing;
 mod transport;
 mod types;
 mod watched;
@@ -69,7 +71,7 @@ pub use transport::{Class, Handler, Transport, TransportError};
 pub use types::{GroupTypes, Incarnation, ReplicaPlace, TokioTypes};
 
 // What the layer above needs of the shelf.
+#[cfg(feature = "testing")]
+pub use shelf::ReplicaStore;
 pub use shelf::limits::{PIECE_BYTES, PIECE_OVERHEAD_MAX};
 pub use shelf::{KeyRange, RowVisitor, ShelfError, ShelfLabel, StateTxn, StateView, piece};
-#[cfg(feature = "testing")]
-pub use shelf::{MemDisk, ReplicaStore, Shelf, StateEvent};

@@ -2,6 +2,7 @@
 
 use std::time::Duration;
 
+use directory::testing::{address, empty_group};
 use directory::{ActivateAccount, AddAccount, AddDomain, Credential, Directory, RemoveAccount};
 use mail_model::{AccountId, Domain, GroupId, ReplicaId};
 use mailstore::command::EnqueueFor;
@@ -14,7 +15,7 @@ use mailstore::{DeliveryId, DeliveryKey, Mailstore};
 use proptest::prelude::*;
 
 use super::QueueWorker;
-use crate::auth::testing::{FakeClient, address, founding};
+use crate::auth::testing::founding;
 use crate::delivery_log::{DeliveryLog, LoggedOutcome, Query};
 use crate::testing::settings;
 
@@ -189,7 +190,7 @@ async fn m13_what_one_group_cannot_take_waits_in_another_and_arrives_as_it_was_s
         let world = World::new(&[(ANN, ONE), (BOB, TWO)]).await;
         let store = world.cluster.mailstore();
         let body = world.cluster.body(&[ONE, TWO], &bytes).await;
-        world.cluster.plan(TWO, [Some(fault)]);
+        world.cluster.groups.plan(TWO, [Some(fault)]);
         let delivered = store
             .deliver(body, &transaction(world.now_ms()), &world.recipients())
             .await;
@@ -233,7 +234,7 @@ async fn m13_nothing_is_queued_where_nothing_is_committed_or_somebody_is_refused
     let store = world.cluster.mailstore();
     for fault in [Fault::NotDone, Fault::NoSpace] {
         for group in [ONE, TWO, THREE] {
-            world.cluster.plan(group, [Some(fault)]);
+            world.cluster.groups.plan(group, [Some(fault)]);
         }
         let delivered = world.send(store, &message(1)).await;
         assert!(delivered.answers.iter().all(|answer| {
@@ -243,14 +244,14 @@ async fn m13_nothing_is_queued_where_nothing_is_committed_or_somebody_is_refused
         }));
     }
     // One is not there: the client is told so and keeps the message for all of them.
-    world.cluster.plan(TWO, [Some(Fault::NotDone)]);
+    world.cluster.groups.plan(TWO, [Some(Fault::NotDone)]);
     let body = world.cluster.body(&[ONE, TWO, THREE], &message(2)).await;
     let mut recipients = world.recipients();
     recipients[0].account = AccountId(99);
     let delivered = store.deliver(body, &transaction(world.now_ms()), &recipients).await;
     assert!(delivered.answers[0].is_err() && delivered.answers[1].is_err() && delivered.answers[2].is_ok());
     // And LMTP has an answer for each.
-    world.cluster.plan(TWO, [Some(Fault::NotDone)]);
+    world.cluster.groups.plan(TWO, [Some(Fault::NotDone)]);
     let body = world.cluster.body(&[ONE, TWO, THREE], &message(3)).await;
     let mut lmtp = transaction(world.now_ms());
     lmtp.may_queue = false;
@@ -264,7 +265,7 @@ async fn m13_nothing_is_queued_where_nothing_is_committed_or_somebody_is_refused
 #[tokio::test]
 async fn m13_a_queued_message_is_delivered_beyond_the_quota() {
     let world = World::new(&[(ANN, ONE), (BOB, TWO)]).await;
-    world.cluster.plan(TWO, [Some(Fault::NotDone)]);
+    world.cluster.groups.plan(TWO, [Some(Fault::NotDone)]);
     let delivered = world.send(world.cluster.mailstore(), &message(1)).await;
     assert!(is_queued(&delivered.answers[1]));
     world.accounts[1].set_quota(Some(0)).await.unwrap();
@@ -277,10 +278,10 @@ async fn m13_a_queued_message_is_delivered_beyond_the_quota() {
 async fn a_group_in_which_nothing_waits_is_read_again_once_something_changes() {
     let world = World::new(&[(ANN, ONE), (BOB, TWO)]).await;
     world.worker.count().await;
-    let before = world.cluster.queries(ONE);
+    let before = world.cluster.groups.counts(ONE).queries;
     world.work().await;
-    assert_eq!(world.cluster.queries(ONE), before);
-    world.cluster.plan(TWO, [Some(Fault::NotDone)]);
+    assert_eq!(world.cluster.groups.counts(ONE).queries, before);
+    world.cluster.groups.plan(TWO, [Some(Fault::NotDone)]);
     let delivered = world.send(world.cluster.mailstore(), &message(1)).await;
     assert!(is_queued(&delivered.answers[1]));
     world.work_off().await;
@@ -290,13 +291,13 @@ async fn a_group_in_which_nothing_waits_is_read_again_once_something_changes() {
 #[tokio::test]
 async fn a_target_out_of_reach_is_tried_again_later_and_later() {
     let world = World::new(&[(ANN, ONE), (BOB, TWO)]).await;
-    world.cluster.plan(TWO, [Some(Fault::NotDone)]);
+    world.cluster.groups.plan(TWO, [Some(Fault::NotDone)]);
     drop(world.send(world.cluster.mailstore(), &message(1)).await);
     let store = world.cluster.mailstore();
     for (attempts, pause_ms) in (1..).zip([10_000, 20_000, 40_000]) {
         let due_ms = store.queued(ONE, u64::MAX, None).await.unwrap()[0].row().next_ms;
         world.pass(Duration::from_millis(due_ms - world.now_ms()));
-        world.cluster.plan(TWO, [Some(Fault::NotDone)]);
+        world.cluster.groups.plan(TWO, [Some(Fault::NotDone)]);
         world.work().await;
         let row = store.queued(ONE, u64::MAX, None).await.unwrap()[0].row().clone();
         assert_eq!((row.attempts, row.next_ms - world.now_ms()), (attempts, pause_ms));
@@ -309,7 +310,7 @@ async fn a_target_out_of_reach_is_tried_again_later_and_later() {
 #[tokio::test]
 async fn the_queue_takes_a_message_once_and_shares_its_body() {
     let world = World::new(&[(ANN, ONE), (BOB, TWO), (CAT, TWO)]).await;
-    world.cluster.plan(TWO, [Some(Fault::NotDone)]);
+    world.cluster.groups.plan(TWO, [Some(Fault::NotDone)]);
     let delivered = world.send(world.cluster.mailstore(), &message(1)).await;
     assert!(is_queued(&delivered.answers[1]) && is_queued(&delivered.answers[2]));
     assert_eq!(world.cluster.live_blobs(ONE), 1);
@@ -324,7 +325,7 @@ async fn m13_a_large_message_is_queued_also_where_everybody_else_has_it_already(
     let world = World::new(&[(ANN, ONE), (BOB, TWO)]).await;
     for _ in 0..2 {
         // Its piece, and the delivery; our reply is lost both times.
-        world.cluster.plan(TWO, [Some(Fault::NotDone)]);
+        world.cluster.groups.plan(TWO, [Some(Fault::NotDone)]);
         let delivered = world.send(world.cluster.mailstore(), &noise(600_000)).await;
         assert!(matches!(delivered.answers[0], Ok(Accepted::Placed(_))));
         assert!(is_queued(&delivered.answers[1]));
@@ -341,7 +342,7 @@ async fn founded() -> Directory {
     (second.id, second.group) = (ReplicaId(3), TWO);
     found.groups.push(TWO);
     found.replicas.push(second);
-    let directory = Directory::new(std::sync::Arc::new(FakeClient::new()));
+    let directory = Directory::new(empty_group());
     directory.change(found).await.unwrap();
     directory
 }
@@ -405,10 +406,12 @@ async fn m13_the_sender_is_told_once_of_what_cannot_be_delivered_and_nobody_of_a
             let clean = [None; 3];
             world
                 .cluster
+                .groups
                 .plan(group, clean.into_iter().chain([Some(Fault::LostAnswer)]));
         }
         world
             .cluster
+            .groups
             .plan(THREE, [Some(Fault::NotDone), Some(Fault::LostAnswer)]);
         world.pass(Duration::from_millis(QUEUE_RETRY_MS_MIN));
         world.work().await;
@@ -466,7 +469,7 @@ async fn m13_after_five_days_the_sender_is_told() {
     carl.ensure(None).await.unwrap();
     for is_back in [false, true] {
         let body = world.cluster.body(&[ONE, TWO], &message(u64::from(is_back))).await;
-        world.cluster.plan(bob.group, [Some(Fault::NotDone)]);
+        world.cluster.groups.plan(bob.group, [Some(Fault::NotDone)]);
         let mut delivery = transaction(world.now_ms());
         delivery.sender = Some("postmaster@a.org".to_owned());
         let delivered = store.deliver(body, &delivery, &[to(CAT, other), bob.clone()]).await;
@@ -475,7 +478,7 @@ async fn m13_after_five_days_the_sender_is_told() {
         world.pass(Duration::from_millis(QUEUED_MS));
         for _ in 0..2 {
             if !is_back {
-                world.cluster.plan(bob.group, [Some(Fault::NotDone)]);
+                world.cluster.groups.plan(bob.group, [Some(Fault::NotDone)]);
             }
             world.work().await;
             world.pass(Duration::from_millis(QUEUE_RETRY_MS_MAX));
@@ -640,12 +643,12 @@ async fn history(steps: Vec<(Step, [Vec<Option<Fault>>; 3])>) {
         if let Step::Send { node, .. } = step
             && node != last_node
         {
-            world.cluster.heal();
+            world.cluster.groups.heal();
             client.close().await;
             last_node = node;
         }
         for (group, faults) in [ONE, TWO, THREE].into_iter().zip(faults) {
-            world.cluster.plan(group, faults);
+            world.cluster.groups.plan(group, faults);
         }
         match step {
             Step::Send { message, node, heard } => client.send(&world, message, node, heard).await,
@@ -657,7 +660,7 @@ async fn history(steps: Vec<(Step, [Vec<Option<Fault>>; 3])>) {
             Step::Pass { seconds } => world.pass(Duration::from_secs(seconds)),
         }
     }
-    world.cluster.heal();
+    world.cluster.groups.heal();
     client.close().await;
     for message in 0..2 {
         while client.meant[message].1 {

@@ -7,8 +7,9 @@
 mod cluster;
 mod replica;
 
-pub use cluster::{Cluster, Fault};
-pub(crate) use replica::Replica;
+pub use cluster::Cluster;
+pub(crate) use replica::{MailReplica, Replica};
+pub use replication::testing::Fault;
 
 use mail_model::{AccountId, FlagSet, GroupId, InternalDate, Keyword, MailboxName, SystemFlags, Uid};
 

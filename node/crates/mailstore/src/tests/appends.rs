@@ -67,7 +67,7 @@ async fn d18_messages_of_one_command_are_one_entry_and_one_step() {
     let appended = appending.finish(last).await.unwrap();
     assert_eq!((appended.uids.first.get(), appended.uids.last.get()), (1, 4));
     // The pieces of the first three, and one entry that has the body of the last one.
-    assert_eq!(cluster.proposals(ONE), 1 + 1 + 3 + 1 + 1);
+    assert_eq!(cluster.groups.counts(ONE).proposals, 1 + 1 + 3 + 1 + 1);
     let after = ann.quota(Freshness::Latest).await.unwrap();
     assert_eq!((after.messages, after.modseq.0), (4, before.0 + 1));
     let view = ann.select(inbox, SelectMode::ReadOnly).await.unwrap();
@@ -140,7 +140,7 @@ async fn p6_an_upload_without_an_answer_is_certainly_no_message() {
     for fault in [Fault::LostAnswer, Fault::NotDone] {
         let mut appending = ann.appending(inbox);
         appending.push(small(&cluster, 1).await).await.unwrap();
-        cluster.plan(ONE, [Some(fault)]);
+        cluster.groups.plan(ONE, [Some(fault)]);
         let error = appending.finish(small(&cluster, 2).await).await.unwrap_err();
         assert_eq!(error.class(), ErrorClass::Temporary, "{fault:?}");
         assert_nothing_left(&cluster, &ann).await;
@@ -152,7 +152,7 @@ async fn p6_a_command_without_an_answer_is_uncertain_and_whole() {
     let (cluster, ann, inbox) = with_inbox().await;
     let mut appending = ann.appending(inbox);
     appending.push(small(&cluster, 1).await).await.unwrap();
-    cluster.plan(ONE, [None, Some(Fault::LostAnswer)]);
+    cluster.groups.plan(ONE, [None, Some(Fault::LostAnswer)]);
     let error = appending.finish(small(&cluster, 2).await).await.unwrap_err();
     assert_eq!(error.class(), ErrorClass::Uncertain);
     assert_eq!(ann.quota(Freshness::Latest).await.unwrap().messages, 2);
@@ -169,11 +169,11 @@ async fn giving_up_does_not_wait_for_a_group_out_of_reach_again_and_again() {
     for _ in 0..30 {
         tokio::task::yield_now().await;
     }
-    let before = cluster.proposals(ONE);
-    cluster.plan(ONE, [Some(Fault::NotDone); 10]);
+    let before = cluster.groups.counts(ONE).proposals;
+    cluster.groups.plan(ONE, [Some(Fault::NotDone); 10]);
     appending.abort().await;
-    assert_eq!(cluster.proposals(ONE), before + 1);
-    cluster.heal();
+    assert_eq!(cluster.groups.counts(ONE).proposals, before + 1);
+    cluster.groups.heal();
     sweep(&cluster).await;
     assert_nothing_left(&cluster, &ann).await;
 }

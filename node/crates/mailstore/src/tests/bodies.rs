@@ -8,7 +8,7 @@ use crate::front::{Account, Freshness, NewMessage};
 use crate::key;
 use crate::query::{BodiesReport, CheckBodies};
 use crate::record::BodyRow;
-use crate::testing::{ANN, Cluster, DATE, ONE, Replica, flags, message, name, noise, uid, uids};
+use crate::testing::{ANN, Cluster, DATE, MailReplica, ONE, Replica, flags, message, name, noise, uid, uids};
 
 /// A cluster in which Ann has a small message and one of several pieces.
 async fn with_two_messages() -> (Cluster, Account, MailboxId) {

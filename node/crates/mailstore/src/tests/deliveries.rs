@@ -157,7 +157,7 @@ async fn m13_each_recipient_has_its_own_answer() {
     bob.ensure(None).await.unwrap();
     let missing = mail_model::AccountId(99);
     let body = cluster.body(&[ONE, TWO], &message(1)).await;
-    cluster.plan(TWO, [Some(Fault::NotDone)]);
+    cluster.groups.plan(TWO, [Some(Fault::NotDone)]);
     let recipients = [to(ANN, ONE), to(BOB, TWO), to(missing, ONE), to(ANN, ONE)];
     let answers = cluster.mailstore().deliver(body, &once(), &recipients).await.answers;
     assert_eq!(placed(&answers[0]), placed(&answers[3]), "one account, one message");
@@ -176,7 +176,7 @@ async fn m13_each_recipient_has_its_own_answer() {
 async fn an_answer_that_was_lost_is_said_to_be_uncertain() {
     let (cluster, _) = Cluster::with_account(ANN).await;
     let body = cluster.body(&[ONE], &message(1)).await;
-    cluster.plan(ONE, [Some(Fault::LostAnswer)]);
+    cluster.groups.plan(ONE, [Some(Fault::LostAnswer)]);
     let answers = cluster
         .mailstore()
         .deliver(body, &once(), &[to(ANN, ONE)])
@@ -339,7 +339,7 @@ async fn i07_the_one_inbox_is_never_replaced_by_an_empty_one() {
     let before = ann.mailbox(name("INBOX"), Freshness::Latest).await.unwrap().info;
     // Whoever makes the account again, at any node and however often, finds the one that is there.
     let elsewhere = cluster.other_node().account(ANN, ONE);
-    cluster.plan(ONE, [Some(Fault::Twice)]);
+    cluster.groups.plan(ONE, [Some(Fault::Twice)]);
     assert!(!elsewhere.ensure(Some(7)).await.unwrap());
     assert_eq!(
         ann.mailbox(name("inbox"), Freshness::Latest).await.unwrap().info,
@@ -363,7 +363,7 @@ async fn m14_a_message_sent_again_after_a_lost_reply_is_stored_once_and_names_th
     let (cluster, ann) = Cluster::with_account(ANN).await;
     let store = cluster.mailstore().clone();
     let first = sent(CARL);
-    cluster.plan(ONE, [Some(Fault::LostAnswer)]);
+    cluster.groups.plan(ONE, [Some(Fault::LostAnswer)]);
     let body = cluster.body(&[ONE], &message(1)).await;
     let lost = store.deliver(body, &first, &[to(ANN, ONE)]).await;
     assert_eq!(lost.answers[0].as_ref().unwrap_err().class(), ErrorClass::Uncertain);
@@ -407,7 +407,7 @@ async fn m14_once_the_client_went_on_the_same_message_is_another_one() {
         let delivered = store.deliver(body, &sent(CARL), &[to(ANN, ONE)]).await;
         assert_eq!(ann.quota(Freshness::Latest).await.unwrap().messages, round);
         delivered.open.close();
-        cluster.plan(ONE, [Some(Fault::NotDone)]);
+        cluster.groups.plan(ONE, [Some(Fault::NotDone)]);
         closer.turn().await;
         closer.turn().await;
     }

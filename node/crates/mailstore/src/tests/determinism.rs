@@ -7,7 +7,7 @@ use super::histories::{run, steps};
 use crate::codec;
 use crate::command::{Answer, AnyCommand, CreateMailbox, EnsureAccount, EraseAccount, StoreFlags, StoreMode};
 use crate::rejection::Rejection;
-use crate::testing::{ANN, ONE, Replica, flags, name};
+use crate::testing::{ANN, MailReplica, ONE, Replica, flags, name};
 
 proptest! {
     #![proptest_config(ProptestConfig::with_cases(24))]
@@ -17,7 +17,7 @@ proptest! {
         let first = run(&steps);
         let mut second = Replica::new(ONE);
         for entries in first.log.chunks(batch) {
-            second.apply_entries(entries);
+            second.apply_entries(entries.iter().cloned());
         }
         prop_assert_eq!(first.rows(), second.rows());
     }
@@ -34,7 +34,7 @@ proptest! {
         replica.apply(EnsureAccount { account: ANN, quota_bytes: None }, None).unwrap();
         let before = replica.rows();
         let known = codec::open::<AnyCommand>("command", &payload).is_ok();
-        let (reply, _) = replica.apply_payload(Bytes::from(payload), Some(Bytes::from_static(b"blob")));
+        let reply = replica.apply_payload(Bytes::from(payload), Some(Bytes::from_static(b"blob"))).reply;
         let answer: Result<Answer<()>, _> = codec::open("reply", &reply);
         if !known {
             prop_assert_eq!(answer, Ok(Answer::Rejected(Rejection::Malformed)));

@@ -11,7 +11,7 @@ use crate::limits::TOMBSTONE_MS;
 use crate::query::CheckBodies;
 use crate::record::Pop3Identity;
 use crate::rejection::Rejection;
-use crate::testing::{ANN, BOB, Cluster, DATE, ONE, Replica, flags, message, name, noise, uid};
+use crate::testing::{ANN, BOB, Cluster, DATE, MailReplica, ONE, Replica, flags, message, name, noise, uid};
 use crate::{DeliveryId, DeliveryKey, LockId};
 
 /// One message for Ann and Bob, by a client that sends it again as long as it gets no reply.

@@ -13,7 +13,7 @@ use crate::command::{
 };
 use crate::query::{CheckBodies, GetHotPage, GetMailbox};
 use crate::record::{BodyFacts, StructureRow};
-use crate::testing::{ANN, BOB, DATE, ONE, Replica, keyword, name, uid};
+use crate::testing::{ANN, BOB, DATE, MailReplica, ONE, Replica, keyword, name, uid};
 use crate::{BodySource, DeliveryId, DeliveryKey, IdSeed, LockId};
 
 const KEYWORDS: [&str; 3] = ["red", "green", "blue"];

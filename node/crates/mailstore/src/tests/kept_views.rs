@@ -10,7 +10,7 @@ use crate::command::{AppendItem, AppendMessages, StoreMode, Sweep};
 use crate::front::{Account, Expunges, Freshness, MailboxView, SelectMode};
 use crate::limits::{KEPT_VIEW_MESSAGES_MIN, TOMBSTONE_MS};
 use crate::record::{BodyFacts, StructureRow};
-use crate::testing::{ANN, Cluster, DATE, ONE, flags, name};
+use crate::testing::{ANN, Cluster, DATE, MailReplica, ONE, flags, name};
 use crate::{BodySource, IdSeed};
 
 const KEYWORDS: [&str; 3] = ["red", "green", "blue"];

@@ -10,7 +10,7 @@ use crate::key;
 use crate::limits::{NUMBERS_SKIPPED, SWEEP_ROWS};
 use crate::query::MailboxInfo;
 use crate::rejection::{LimitKind, Rejection};
-use crate::testing::{ANN, Cluster, ONE, name, uid};
+use crate::testing::{ANN, Cluster, MailReplica, ONE, name, uid};
 
 async fn names(account: &Account) -> Vec<String> {
     let list = account.list(Freshness::Latest).await.unwrap();

@@ -9,7 +9,7 @@ use crate::front::{Account, ErrorClass, Freshness, NewMessage, SelectMode, Store
 use crate::key;
 use crate::limits::{KEPT_BODY_MS, KEYWORDS_PER_MAILBOX, KEYWORDS_PER_MESSAGE, TOMBSTONE_MS};
 use crate::rejection::{LimitKind, Rejection};
-use crate::testing::{ANN, Cluster, DATE, ONE, flags, keyword, message, name, uid, uids};
+use crate::testing::{ANN, Cluster, DATE, MailReplica, ONE, flags, keyword, message, name, uid, uids};
 
 async fn with_messages(count: u64) -> (Cluster, Account, mail_model::MailboxId) {
     let (cluster, ann) = Cluster::with_account(ANN).await;
@@ -177,7 +177,7 @@ async fn a_moved_message_is_in_one_mailbox_at_every_instant() {
     );
     assert_eq!(counts, (1, 2));
     assert_eq!(ann.quota(Freshness::Latest).await.unwrap().messages, 3);
-    cluster.plan(ONE, [Some(crate::testing::Fault::NotDone)]);
+    cluster.groups.plan(ONE, [Some(crate::testing::Fault::NotDone)]);
     let (done, error) = ann.move_messages(inbox, &uids(&[2]), trash).await.unwrap_err();
     assert!(done.is_empty());
     assert_eq!(error.class(), ErrorClass::Temporary);

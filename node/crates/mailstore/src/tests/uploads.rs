@@ -6,7 +6,7 @@ use mail_model::SystemFlags;
 
 use crate::front::{ErrorClass, Freshness, NewMessage, Sweeper};
 use crate::limits::UPLOAD_IDLE_MS;
-use crate::testing::{ANN, Cluster, DATE, Fault, ONE, TWO, flags, name, noise};
+use crate::testing::{ANN, Cluster, DATE, Fault, MailReplica, ONE, TWO, flags, name, noise};
 
 async fn append(cluster: &Cluster, body: crate::front::Body) -> Result<(), crate::StoreError> {
     let ann = cluster.mailstore().account(ANN, ONE);
@@ -81,12 +81,12 @@ async fn an_aborted_upload_leaves_nothing() {
 async fn a_group_that_cannot_take_a_piece_fails_for_itself() {
     let cluster = Cluster::new(&[ONE, TWO]);
     cluster.mailstore().account(ANN, ONE).ensure(None).await.unwrap();
-    cluster.plan(TWO, [None, Some(Fault::NotDone)]);
+    cluster.groups.plan(TWO, [None, Some(Fault::NotDone)]);
     let body = cluster.body(&[ONE, TWO], &noise(600_000)).await;
     append(&cluster, body).await.unwrap();
     let body = cluster.body(&[ONE, TWO], &noise(600_000)).await;
     assert!(body.source(TWO).is_ok());
-    cluster.plan(ONE, [Some(Fault::NotDone)]);
+    cluster.groups.plan(ONE, [Some(Fault::NotDone)]);
     let mut writer = cluster.mailstore().body_writer([ONE]);
     let pushed = writer.push(&noise(600_000)).await;
     let outcome = match pushed {

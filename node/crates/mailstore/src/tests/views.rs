@@ -6,7 +6,7 @@ use crate::command::StoreMode;
 use crate::front::{Account, Expunges, FeedNews, Freshness, MailboxView, NewMessage, SelectMode, Update};
 use crate::query::{GetChanges, GetMailbox, Position};
 use crate::rejection::Rejection;
-use crate::testing::{ANN, Cluster, DATE, ONE, flags, message, name, uid, uids};
+use crate::testing::{ANN, Cluster, DATE, MailReplica, ONE, flags, message, name, uid, uids};
 
 async fn append(cluster: &Cluster, account: &Account, number: u64) {
     let inbox = account.mailbox(name("INBOX"), Freshness::Latest).await.unwrap().info.id;
@@ -131,7 +131,7 @@ async fn m08_a_message_is_recent_in_one_session_of_the_cluster() {
 async fn m08_select_goes_on_when_the_claim_of_recent_fails() {
     let (cluster, ann) = Cluster::with_account(ANN).await;
     append(&cluster, &ann, 1).await;
-    cluster.plan(ONE, [Some(crate::testing::Fault::NotDone)]);
+    cluster.groups.plan(ONE, [Some(crate::testing::Fault::NotDone)]);
     let view = select(&ann, SelectMode::ReadWrite).await;
     assert_eq!((view.exists(), view.recent()), (1, 0));
     assert_eq!(
@@ -139,10 +139,10 @@ async fn m08_select_goes_on_when_the_claim_of_recent_fails() {
         1,
         "left to the next one"
     );
-    let before = cluster.proposals(ONE);
+    let before = cluster.groups.counts(ONE).proposals;
     select(&ann, SelectMode::ReadWrite).await;
     assert_eq!(
-        cluster.proposals(ONE),
+        cluster.groups.counts(ONE).proposals,
         before,
         "with nothing recent, nothing is proposed"
     );

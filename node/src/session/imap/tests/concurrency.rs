@@ -1,7 +1,7 @@
 //! Several sessions of one account, on one node and on two.
 
-use super::harness::{Client, OtherNode, check, run};
-use crate::testing::node_with_accounts;
+use super::harness::{Client, check, run};
+use crate::testing::{OtherNode, node_with_accounts};
 
 #[tokio::test]
 async fn expunges_are_told_only_where_they_may_be() {

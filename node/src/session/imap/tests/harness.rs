@@ -8,21 +8,16 @@
 //! - `S# number` skips so many lines.
 
 use std::net::IpAddr;
-use std::sync::Arc;
 use std::time::Duration;
 
 use mail_model::Secret;
-use mailstore::{Account, Mailstore};
-use replication::GroupClient;
+use mailstore::Account;
 use tokio::io::{AsyncBufReadExt, AsyncReadExt, AsyncWriteExt, BufReader, DuplexStream, ReadHalf, WriteHalf};
 use tokio::time::timeout;
 
 use super::super::serve;
-use crate::auth::Authenticator;
 use crate::connection::{Connection, Peer};
-use crate::delivery_log::DeliveryLog;
-use crate::refusals::Refusals;
-use crate::services::{Services, SharedServices};
+use crate::services::SharedServices;
 use crate::session::transcript::Stream;
 use crate::testing::{PASSWORD, TestNode, node_with_accounts};
 
@@ -256,36 +251,4 @@ pub(super) async fn account(node: &TestNode) -> Account {
 pub(super) async fn check(node: &TestNode) {
     let report = account(node).await.check().await.expect("checks");
     assert!(report.findings.is_empty(), "{:?}", report.findings);
-}
-
-/// A second front node over the same groups: it knows nothing of what the first one has seen.
-pub(super) struct OtherNode {
-    pub(super) services: SharedServices,
-    _dir: tempfile::TempDir,
-}
-
-impl OtherNode {
-    pub(super) fn of(node: &TestNode) -> Self {
-        Self::over(node, Arc::new(node.replicator.clone()))
-    }
-
-    /// The same with another way to the groups. The directory is there in any case.
-    pub(super) fn over(node: &TestNode, client: Arc<dyn GroupClient>) -> Self {
-        let directory = node.services.directory.clone();
-        let dir = tempfile::tempdir().expect("a directory");
-        let services = Services {
-            store: Mailstore::new(client),
-            auth: Authenticator::new(directory.clone()).expect("random bytes"),
-            directory,
-            access: node.services.access.clone(),
-            delivery_log: DeliveryLog::open(dir.path(), 30).expect("opens"),
-            refusals: Refusals::default(),
-            settings: node.services.settings.clone(),
-            stopping: node.services.stopping.clone(),
-        };
-        Self {
-            services: Arc::new(services),
-            _dir: dir,
-        }
-    }
 }

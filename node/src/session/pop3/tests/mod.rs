@@ -363,7 +363,7 @@ async fn without_knowing_whether_messages_were_deleted_nothing_is_said() {
     let mut client = logged_in(&node.services, 1, 8).await;
     client.run("C: DELE 1\nS: +OK …").await;
     node.groups
-        .set(account(&node.services).await.group(), Some(Fault::LosesAnswers));
+        .set(account(&node.services).await.group(), Fault::LostAnswer);
     client.run("C: QUIT\nS!").await;
     assert_eq!(left(&node.node).await, 0, "the answer was lost, not the command");
 }
@@ -374,8 +374,7 @@ async fn what_was_surely_not_deleted_is_said() {
     append(&node.node.services, b"a: b\r\n\r\n").await;
     let mut client = logged_in(&node.services, 1, 8).await;
     client.run("C: DELE 1\nS: +OK …").await;
-    node.groups
-        .set(account(&node.services).await.group(), Some(Fault::Refuses));
+    node.groups.set(account(&node.services).await.group(), Fault::NotDone);
     client
         .run("C: QUIT\nS: -ERR [SYS/TEMP] no message was deleted, try later\nS!")
         .await;
@@ -385,8 +384,7 @@ async fn what_was_surely_not_deleted_is_said() {
 #[tokio::test]
 async fn a_maildrop_that_cannot_be_locked_is_a_temporary_refusal() {
     let node = faulty_node(1).await;
-    node.groups
-        .set(account(&node.services).await.group(), Some(Fault::Refuses));
+    node.groups.set(account(&node.services).await.group(), Fault::NotDone);
     let mut client = connect(&node.services);
     let script = format!(
         "S: +OK …

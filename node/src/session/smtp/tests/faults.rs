@@ -28,8 +28,8 @@ async fn m13_a_message_that_one_group_does_not_take_is_queued_and_comes_once() {
     let worker = tokio::spawn(crate::delivery::QueueWorker::new(&node.services).run());
     let mut client = greeted(&node.services, Profile::Smtp).await;
     let mut ids = Vec::new();
-    for fault in [Fault::Refuses, Fault::LosesAnswers] {
-        node.groups.set(group, Some(fault));
+    for fault in [Fault::NotDone, Fault::LostAnswer] {
+        node.groups.set(group, fault);
         let reply = deliver(&mut client, &BOTH, &format!("Subject: {fault:?}\r\n\r\nx")).await;
         assert!(reply.starts_with("250 2.0.0 queued as "), "{reply}");
         ids.push(id_of(&reply).to_owned());
@@ -89,8 +89,8 @@ async fn m13_a_message_that_no_group_takes_is_deferred() {
     let two = two_groups(&node).await;
     let one = account(&node.services, "user1").await.group();
     let mut client = greeted(&node.services, Profile::Smtp).await;
-    node.groups.set(one, Some(Fault::Refuses));
-    node.groups.set(two, Some(Fault::LosesAnswers));
+    node.groups.set(one, Fault::NotDone);
+    node.groups.set(two, Fault::LostAnswer);
     let reply = deliver(&mut client, &BOTH, MESSAGE).await;
     assert_eq!(reply, "451 4.3.0 not stored for now, try later");
     node.groups.set(one, None);
@@ -120,7 +120,7 @@ async fn m13_a_message_that_no_group_takes_is_deferred() {
 async fn lmtp_answers_each_recipient_by_its_own_group() {
     let node = faulty_node(2).await;
     let group = two_groups(&node).await;
-    node.groups.set(group, Some(Fault::LosesAnswers));
+    node.groups.set(group, Fault::LostAnswer);
     let mut client = greeted(&node.services, Profile::Lmtp).await;
     let reply = deliver(&mut client, &BOTH, MESSAGE).await;
     assert!(reply.starts_with("250 2.0.0 delivered as "), "{reply}");
@@ -139,7 +139,7 @@ async fn a_group_that_hangs_makes_the_reply_451_in_time() {
     let node = faulty_node(2).await;
     let group = two_groups(&node).await;
     let mut client = greeted(&node.services, Profile::Smtp).await;
-    node.groups.set(group, Some(Fault::Hangs));
+    node.groups.set(group, Fault::Hangs);
     let begun = tokio::time::Instant::now();
     client.run("C: MAIL FROM:<ann@example.org>\nS: 250 …").await;
     client.run("C: RCPT TO:<user2@demo.test>\nS: 250 …").await;

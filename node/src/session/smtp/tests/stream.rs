@@ -1,6 +1,5 @@
 //! Large messages.
 
-use std::sync::atomic::Ordering;
 use std::time::Duration;
 
 use smtp_wire::Profile;
@@ -49,14 +48,14 @@ async fn a_message_of_twenty_megabytes_streams_into_both_groups() {
     // Before its end all of it is durable but the last piece or two, in each group.
     let pieces = LINES * 80 / PIECE;
     let arrived = tokio::time::timeout(Duration::from_secs(60), async {
-        while node.groups.pieces.load(Ordering::SeqCst) < 2 * (pieces - 1) {
+        while node.groups.total().blobs < 2 * (pieces - 1) {
             tokio::task::yield_now().await;
         }
     });
     arrived.await.expect("the pieces are stored while the message comes");
     client.run("C: .\nS: 250 2.0.0 delivered as …").await;
     // What was on its way at a time: three pieces for each group.
-    let in_flight = node.groups.in_flight_max.load(Ordering::SeqCst);
+    let in_flight = node.groups.total().in_flight_bytes_max;
     assert!(in_flight > PIECE / 2, "the pieces were counted: {in_flight}");
     assert!(in_flight <= 2 * 3 * (PIECE + 4_096), "{in_flight}");
     for name in ["user1", "user2"] {
@@ -76,7 +75,7 @@ async fn a_client_waits_when_the_groups_do() {
     let group = two_groups(&node).await;
     let mut client = greeted(&node.services, Profile::Smtp).await;
     begin(&mut client).await;
-    node.groups.set(group, Some(Fault::Hangs));
+    node.groups.set(group, Fault::Hangs);
     let mut sent = 0;
     while sent < LINES {
         let line = line(sent);

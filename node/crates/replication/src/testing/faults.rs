@@ -1,0 +1,285 @@
+//! A client that wraps another one, injects faults into its calls, and counts them.
+
+use std::collections::{BTreeMap, VecDeque};
+use std::future::{pending, ready};
+use std::sync::Mutex;
+use std::time::Duration;
+
+use bytes::Bytes;
+use mail_model::{BlobId, GroupId, Level, LogIndex};
+use tokio::sync::Semaphore;
+
+use super::lock;
+use crate::api::{
+    Applied, BoxFuture, CheckedPiece, Command, Feed, GroupClient, ProposeError, QueryReply, ReadError, Token,
+};
+
+const REASON: &str = "a test injects a fault";
+
+/// How a group fails. Calls that a fault does not name succeed.
+#[derive(Clone, Copy, Debug, PartialEq, Eq)]
+pub enum Fault {
+    /// A proposal is refused, and has no effect.
+    NotDone,
+    /// The same, because the shelves are full.
+    NoSpace,
+    /// A proposal takes effect, but its answer is lost.
+    LostAnswer,
+    /// Other proposals overtake it.
+    Slow,
+    /// A proposal is applied a second time under another index, as if exactly-once had failed.
+    Twice,
+    /// A proposal waits for [`FaultyGroups::release_one`].
+    Held,
+    /// Proposals and queries never return.
+    Hangs,
+    /// Proposals are uncertain and have no effect. ReadIndex fails. The local replica still answers what it knows.
+    NoLeader,
+    /// ReadIndex and queries fail.
+    Unreadable,
+    /// Blobs do not exist.
+    BlobsGone {
+        /// So many reads succeed first.
+        after: usize,
+    },
+    /// Blobs are damaged in all replicas.
+    BlobsDamaged {
+        /// So many reads succeed first.
+        after: usize,
+    },
+}
+
+/// The calls so far.
+#[derive(Clone, Copy, Debug, Default)]
+pub struct Counts {
+    /// Proposals, whatever became of them.
+    pub proposals: u64,
+    /// Proposals that met [`Fault::Held`].
+    pub held: u64,
+    /// Proposals that took effect.
+    pub applied: u64,
+    /// Those of them that had a blob.
+    pub blobs: usize,
+    /// Queries that were passed on.
+    pub queries: u64,
+    /// Queries and ReadIndex calls that a fault refused.
+    pub refused_reads: u64,
+    /// The most bytes of blobs that were in flight at one time.
+    pub in_flight_bytes_max: usize,
+    in_flight_bytes: usize,
+}
+
+#[derive(Default)]
+struct Group {
+    lasting: Option<Fault>,
+    planned: VecDeque<Option<Fault>>,
+    counts: Counts,
+}
+
+/// See the module.
+pub struct FaultyGroups<G> {
+    inner: G,
+    groups: Mutex<BTreeMap<GroupId, Group>>,
+    total: Mutex<Counts>,
+    released: Semaphore,
+}
+
+impl<G: GroupClient> FaultyGroups<G> {
+    /// Without a fault so far.
+    pub fn new(inner: G) -> Self {
+        Self {
+            inner,
+            groups: Mutex::default(),
+            total: Mutex::default(),
+            released: Semaphore::new(0),
+        }
+    }
+
+    /// The wrapped client.
+    pub fn inner(&self) -> &G {
+        &self.inner
+    }
+
+    /// All calls to a group meet this fault from now on; `None` ends it.
+    pub fn set(&self, group: GroupId, fault: impl Into<Option<Fault>>) {
+        self.with(group, |group| group.lasting = fault.into());
+    }
+
+    /// The same for every mail group.
+    pub fn set_all(&self, fault: Fault) {
+        for group in self.inner.mail_groups() {
+            self.set(group, fault);
+        }
+    }
+
+    /// The next proposals to a group meet these faults, one each; `None` lets one succeed. A plan goes before a lasting fault.
+    pub fn plan(&self, group: GroupId, faults: impl IntoIterator<Item = Option<Fault>>) {
+        self.with(group, |group| group.planned.extend(faults));
+    }
+
+    /// Ends all faults, lasting and planned. A call that hangs or is held keeps waiting.
+    pub fn heal(&self) {
+        for group in lock(&self.groups).values_mut() {
+            group.lasting = None;
+            group.planned.clear();
+        }
+    }
+
+    /// Lets one held proposal continue.
+    pub fn release_one(&self) {
+        self.released.add_permits(1);
+    }
+
+    /// The calls to one group.
+    pub fn counts(&self, group: GroupId) -> Counts {
+        self.with(group, |group| group.counts)
+    }
+
+    /// The calls to all groups.
+    pub fn total(&self) -> Counts {
+        *lock(&self.total)
+    }
+
+    fn with<T>(&self, group: GroupId, visit: impl FnOnce(&mut Group) -> T) -> T {
+        visit(lock(&self.groups).entry(group).or_default())
+    }
+
+    fn lasting(&self, group: GroupId) -> Option<Fault> {
+        self.with(group, |group| group.lasting)
+    }
+
+    fn count(&self, group: GroupId, count: impl Fn(&mut Counts)) {
+        self.with(group, |group| count(&mut group.counts));
+        count(&mut lock(&self.total));
+    }
+
+    fn refuse_read<T: Send + 'static>(&self, group: GroupId) -> BoxFuture<'_, Result<T, ReadError>> {
+        self.count(group, |counts| counts.refused_reads += 1);
+        let reason = REASON.to_owned();
+        Box::pin(ready(Err(ReadError::Unavailable { group, reason })))
+    }
+
+    async fn pass_on(&self, group: GroupId, command: Command, within: Duration) -> Result<Applied, ProposeError> {
+        let bytes = command.blob.as_ref().map_or(0, Bytes::len);
+        self.count(group, |counts| {
+            counts.in_flight_bytes += bytes;
+            counts.in_flight_bytes_max = counts.in_flight_bytes_max.max(counts.in_flight_bytes);
+        });
+        let applied = self.inner.propose(group, command, within).await;
+        self.count(group, |counts| {
+            counts.in_flight_bytes -= bytes;
+            counts.applied += u64::from(applied.is_ok());
+            counts.blobs += usize::from(applied.is_ok() && bytes > 0);
+        });
+        applied
+    }
+}
+
+impl<G: GroupClient> GroupClient for FaultyGroups<G> {
+    fn propose(
+        &self,
+        group: GroupId,
+        command: Command,
+        within: Duration,
+    ) -> BoxFuture<'_, Result<Applied, ProposeError>> {
+        Box::pin(async move {
+            let fault = self.with(group, |group| group.planned.pop_front().unwrap_or(group.lasting));
+            // As on a network, other tasks run before the proposal arrives.
+            for _ in 0..if fault == Some(Fault::Slow) { 9 } else { 1 } {
+                tokio::task::yield_now().await;
+            }
+            self.count(group, |counts| counts.proposals += 1);
+            let reason = REASON.to_owned();
+            match fault {
+                Some(Fault::NotDone) => Err(ProposeError::NotDone { group, reason }),
+                Some(Fault::NoSpace) => Err(ProposeError::NoSpace { group }),
+                Some(Fault::NoLeader) => Err(ProposeError::Uncertain { group, reason }),
+                Some(Fault::Hangs) => pending().await,
+                Some(Fault::LostAnswer) => {
+                    self.pass_on(group, command, within).await?;
+                    Err(ProposeError::Uncertain { group, reason })
+                }
+                Some(Fault::Twice) => {
+                    let reply = self.pass_on(group, command.clone(), within).await?.reply;
+                    let index = self.pass_on(group, command, within).await?.index;
+                    Ok(Applied { index, reply })
+                }
+                Some(Fault::Held) => {
+                    self.count(group, |counts| counts.held += 1);
+                    self.released.acquire().await.expect("is never closed").forget();
+                    self.pass_on(group, command, within).await
+                }
+                _ => self.pass_on(group, command, within).await,
+            }
+        })
+    }
+
+    fn read_index(&self, group: GroupId, within: Duration) -> BoxFuture<'_, Result<Token, ReadError>> {
+        match self.lasting(group) {
+            Some(Fault::NoLeader | Fault::Unreadable) => self.refuse_read(group),
+            _ => self.inner.read_index(group, within),
+        }
+    }
+
+    fn query(
+        &self,
+        group: GroupId,
+        at_least: Token,
+        request: Bytes,
+        within: Duration,
+    ) -> BoxFuture<'_, Result<QueryReply, ReadError>> {
+        match self.lasting(group) {
+            Some(Fault::Hangs) => Box::pin(pending()),
+            Some(Fault::Unreadable) => self.refuse_read(group),
+            Some(Fault::NoLeader) if self.inner.applied_here(group) < Some(at_least) => self.refuse_read(group),
+            _ => {
+                self.count(group, |counts| counts.queries += 1);
+                self.inner.query(group, at_least, request, within)
+            }
+        }
+    }
+
+    fn read_blob(&self, id: BlobId, within: Duration) -> BoxFuture<'_, Result<CheckedPiece, ReadError>> {
+        let error = self.with(id.group, |group| match group.lasting.as_mut()? {
+            Fault::BlobsGone { after: 0 } => Some(ReadError::NoSuchBlob(id)),
+            Fault::BlobsDamaged { after: 0 } => Some(ReadError::Damaged(id)),
+            Fault::BlobsGone { after } | Fault::BlobsDamaged { after } => {
+                *after -= 1;
+                None
+            }
+            _ => None,
+        });
+        match error {
+            Some(error) => Box::pin(ready(Err(error))),
+            None => self.inner.read_blob(id, within),
+        }
+    }
+
+    fn read_blobs(&self, group: GroupId, indexes: Vec<LogIndex>) -> BoxFuture<'_, Vec<Option<CheckedPiece>>> {
+        match self.lasting(group) {
+            // The caller then reads each blob alone, and meets the fault there.
+            Some(Fault::BlobsGone { .. } | Fault::BlobsDamaged { .. }) => Box::pin(ready(vec![None; indexes.len()])),
+            _ => self.inner.read_blobs(group, indexes),
+        }
+    }
+
+    fn subscribe(&self, group: GroupId, topic: u64) -> Feed {
+        self.inner.subscribe(group, topic)
+    }
+
+    fn mail_groups(&self) -> Vec<GroupId> {
+        self.inner.mail_groups()
+    }
+
+    fn leads(&self, group: GroupId) -> bool {
+        self.lasting(group) != Some(Fault::NoLeader) && self.inner.leads(group)
+    }
+
+    fn level(&self, group: GroupId) -> Level {
+        self.inner.level(group)
+    }
+
+    fn applied_here(&self, group: GroupId) -> Option<Token> {
+        self.inner.applied_here(group)
+    }
+}
