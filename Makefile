@@ -29,6 +29,7 @@ help:
 	@echo "make demo         build, and run a three-node cluster on this machine with accounts ready to use"
 	@echo "make test         build everything and run the whole suite"
 	@echo "make bench        measure what everything costs, beside Dovecot: half an hour; ARGS=mixed is one part, ARGS=--help lists them"
+	@echo "                  FROM=66f3db8 compares rate and CPU with the programs of that commit"
 	@echo "make bench-micro  count instructions of the hot paths; fails when one got a tenth dearer; ARGS=--update takes the new counts"
 	@echo "make profile      where the CPU of the nodes goes: ARGS=\"delivery --servers three-nodes\""
 	@echo "make chaos        strike real clusters while mail comes in: SEED=1 RUNS=1 ROUNDS=20 HARM=\"kill power-cut\"; needs /dev/fuse and root"
@@ -122,7 +123,11 @@ test: deps-test
 	$(RUN_TESTS) --workspace --locked
 
 bench: deps-bench build-all
+ifdef FROM
+	older=$$(.ci/older $(FROM)) && $(CARGO_TARGET_DIR)/debug/bench $(ARGS) --beside "$$older"
+else
 	$(CARGO_TARGET_DIR)/debug/bench $(ARGS)
+endif
 
 bench-micro: deps-micro build-all
 	$(CARGO_TARGET_DIR)/debug/bench micro $(ARGS)

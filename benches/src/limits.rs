@@ -24,6 +24,8 @@ pub(crate) const REPLY_LINE_BYTES_MAX: u64 = 4 << 10;
 pub(crate) const GROUPS: u16 = 16;
 /// Ports from the start of one cluster to that of the next, where their nodes are that many apart, too.
 pub(crate) const PORTS_PER_CLUSTER: u16 = 1_000;
+/// The ports of a second build lie this far above those of the first. No two listeners of a node are this far apart.
+pub(crate) const SECOND_BUILD_PORT_OFFSET: u16 = 500;
 /// Work that a server gets before the first turn at a cell counts.
 pub(crate) const WARM_UP: Duration = Duration::from_millis(500);
 

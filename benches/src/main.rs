@@ -54,8 +54,8 @@ struct Arguments {
 
 #[derive(clap::Subcommand)]
 enum What {
-    /// Everything, one after the other
-    All,
+    /// Everything, one after the other; with --beside, everything that can compare two builds
+    All(turns::SecondBuild),
     /// Appends and syncs per second of one shelf, with 1, 8, 64 and 512 writers
     Shelf(shelf_rates::Options),
     /// Durable delivery over LMTP, with 1, 16 and 64 connections
@@ -85,7 +85,7 @@ enum What {
 fn main() -> ExitCode {
     let arguments = Arguments::parse();
     let outcome = match &arguments.what {
-        What::All => all::run(&arguments.dir),
+        What::All(second) => all::run(&arguments.dir, second.beside.as_ref()),
         What::Shelf(options) => shelf_rates::run(&arguments.dir, options),
         What::Delivery(options) => delivery::run(&arguments.dir, options),
         What::Append(options) => append::run(&arguments.dir, options),

@@ -64,6 +64,13 @@ impl Findings {
         )?;
         writeln!(out, "{}\n", self.speeds(servers))?;
         writeln!(out, "{}\n", self.costs(servers))?;
+        if servers.iter().any(|server| server.is_second) {
+            writeln!(
+                out,
+                "This build divided by the second build: median (lowest to highest round).\n"
+            )?;
+            writeln!(out, "{}\n", self.builds(servers))?;
+        }
         out.flush()
     }
 
@@ -78,16 +85,51 @@ impl Findings {
 
     /// The middle of a server's speed over the first one's, round by round.
     fn times(&self, cell: usize, server: usize) -> f64 {
-        let rate = |server, round| {
+        let (server, other) = match self.shown {
+            Shown::Rate => (server, 0),
+            Shown::Time => (0, server),
+        };
+        median(self.ratios(cell, server, other, |turn| turn.rate))
+    }
+
+    /// A figure of `server` divided by that of `other`, for each round in which both have one. Ascending.
+    fn ratios(&self, cell: usize, server: usize, other: usize, of: fn(&Turn) -> f64) -> Vec<f64> {
+        let figure = |server, round| {
             let mut turns = self.turns.iter();
             let found = turns.find(|turn| turn.cell == cell && turn.server == server && turn.round == round);
-            found.map_or(0.0, |turn| turn.rate)
+            found.map_or(0.0, of)
         };
-        let of_round = |round| match self.shown {
-            Shown::Rate => ratio(rate(server, round), rate(0, round)),
-            Shown::Time => ratio(rate(0, round), rate(server, round)),
+        let of_round = |round| ratio(figure(server, round), figure(other, round));
+        let mut ratios: Vec<f64> = (1..=self.rounds).map(of_round).filter(|ratio| *ratio > 0.0).collect();
+        ratios.sort_by(f64::total_cmp);
+        ratios
+    }
+
+    /// Rate and CPU of a server divided by those of the next one, which runs the second build.
+    fn over_second(&self, cell: usize, server: usize) -> [String; 2] {
+        let shown = |of| {
+            let ratios = self.ratios(cell, server, server + 1, of);
+            match ratios.first().zip(ratios.last()) {
+                Some((low, high)) => format!("{:.2} ({low:.2} to {high:.2})", median(ratios.iter().copied())),
+                None => "–".to_owned(),
+            }
         };
-        median((1..=self.rounds).map(of_round).filter(|ratio| *ratio > 0.0))
+        [shown(|turn| turn.rate), shown(|turn| turn.server_cpu)]
+    }
+
+    fn builds(&self, servers: &[Server]) -> Table {
+        let mut header = self.head();
+        header.extend(["server".to_owned(), "× rate".to_owned(), format!("× CPU/{}", self.unit)]);
+        let mut rows = Vec::new();
+        for cell in self.measured() {
+            for (at, pair) in servers.windows(2).enumerate().filter(|(_, pair)| pair[1].is_second) {
+                let mut row = self.cells[cell].keys.clone();
+                row.push(pair[0].name.clone());
+                row.extend(self.over_second(cell, at));
+                rows.push(row);
+            }
+        }
+        table(header, rows.into_iter())
     }
 
     fn of_cell(&self, cell: usize, of: impl Fn(&Turn) -> f64) -> f64 {
@@ -203,8 +245,8 @@ mod tests {
         );
     }
 
-    #[test]
-    fn ratios_of_times_are_turned_round() {
+    /// The second server is twice as fast as the first one, and then four times.
+    fn two_rounds() -> Findings {
         let turn = |server, round, rate| Turn {
             cell: 0,
             server,
@@ -213,12 +255,12 @@ mod tests {
             rate,
             wait_p50: 0.0,
             wait_p99: 0.0,
-            server_cpu: 0.0,
+            server_cpu: 1.0 / rate,
             load_cpu: 0.0,
             other_cores: 0.0,
             disk: 0.0,
         };
-        let mut findings = Findings {
+        Findings {
             title: "x",
             heads: vec!["work"],
             cells: vec![Cell::new(["a"], "")],
@@ -226,7 +268,21 @@ mod tests {
             shown: Shown::Rate,
             turns: vec![turn(0, 1, 10.0), turn(1, 1, 20.0), turn(0, 2, 10.0), turn(1, 2, 40.0)],
             rounds: 2,
-        };
+        }
+    }
+
+    #[test]
+    fn a_slower_build_has_less_rate_and_more_cpu_than_the_second() {
+        assert_eq!(
+            two_rounds().over_second(0, 0),
+            ["0.38 (0.25 to 0.50)", "3.00 (2.00 to 4.00)"]
+        );
+        assert_eq!(two_rounds().over_second(0, 1), ["–", "–"]);
+    }
+
+    #[test]
+    fn ratios_of_times_are_turned_round() {
+        let mut findings = two_rounds();
         assert!((findings.times(0, 1) - 3.0).abs() < 1e-9);
         findings.shown = Shown::Time;
         assert!((findings.times(0, 1) - 0.375).abs() < 1e-9);

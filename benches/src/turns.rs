@@ -12,9 +12,9 @@ use clap::builder::RangedU64ValueParser;
 use tempfile::TempDir;
 use tokio::runtime::Runtime;
 
-use crate::limits::{GROUPS, PORTS_PER_CLUSTER, ROUNDS_MAX, SECONDS_MAX, WARM_UP};
+use crate::limits::{GROUPS, PORTS_PER_CLUSTER, ROUNDS_MAX, SECOND_BUILD_PORT_OFFSET, SECONDS_MAX, WARM_UP};
 use crate::report::Findings;
-use crate::server::{Server, Shape};
+use crate::server::{Build, Server, Shape};
 use crate::statistics::{quantile, ratio};
 use crate::{cpu, disk, imap};
 
@@ -35,6 +35,16 @@ pub(crate) struct TurnOptions {
     #[arg(long, value_enum, value_delimiter = ',', value_name = "SERVERS",
           default_values_t = [Kind::Dovecot, Kind::OneNode, Kind::ThreeShelves, Kind::ThreeNodes])]
     servers: Vec<Kind>,
+    #[command(flatten)]
+    second: SecondBuild,
+}
+
+/// The option that compares two builds.
+#[derive(clap::Args, Clone)]
+pub(crate) struct SecondBuild {
+    /// Also run each cluster with the programs in this directory, and compare rate and CPU; `.ci/older COMMIT` prints one
+    #[arg(long, value_name = "DIR", value_parser = Build::second)]
+    pub(crate) beside: Option<Build>,
 }
 
 /// A server that can be measured, in the order in which tables show them.
@@ -57,6 +67,10 @@ impl Kind {
 
     /// The same with another number of mail groups, where there are any.
     pub(crate) fn start_with(self, groups: u16, place: &Path, base_port: u16) -> anyhow::Result<Server> {
+        self.start_build(&Build::own()?, groups, place, base_port)
+    }
+
+    fn start_build(self, build: &Build, groups: u16, place: &Path, base_port: u16) -> anyhow::Result<Server> {
         let (nodes, shelves, at) = match self {
             Self::Dovecot => return Server::dovecot(&place.join("dovecot")),
             Self::OneNode => (1, 1, 0),
@@ -69,7 +83,7 @@ impl Kind {
             groups,
             base_port: base_port + at * PORTS_PER_CLUSTER,
         };
-        Server::holdfast(&place.join(format!("holdfast{nodes}x{shelves}")), shape)
+        Server::holdfast(&place.join(format!("holdfast{nodes}x{shelves}")), shape, build)
     }
 }
 
@@ -154,9 +168,18 @@ impl Bench {
         kinds.sort_unstable();
         kinds.dedup();
         ensure!(!kinds.is_empty(), "none of these servers is measured here");
+        let second = options.second.beside.as_ref();
+        ensure!(
+            second.is_none() || kinds != [Kind::Dovecot],
+            "--beside compares builds of Holdfast, but --servers names only Dovecot"
+        );
         let mut servers = Vec::new();
         for kind in kinds {
             servers.push(kind.start(place.path(), options.base_port)?);
+            if let Some(build) = second.filter(|_| kind != Kind::Dovecot) {
+                let base_port = options.base_port + SECOND_BUILD_PORT_OFFSET;
+                servers.push(kind.start_build(build, GROUPS, &place.path().join("second"), base_port)?);
+            }
         }
         Ok(Self {
             servers,

@@ -58,6 +58,7 @@ pub(super) fn start(dir: &Path) -> anyhow::Result<Server> {
     Ok(Server {
         name: "Dovecot".to_owned(),
         description: format!("Dovecot {version}, sdbox, mail_fsync=always, one copy"),
+        is_second: false,
         lmtp: vec![ports.lmtp],
         imap: vec![ports.imap],
         imaps: vec![ports.imaps],

@@ -13,7 +13,7 @@ use anyhow::{Context, bail, ensure};
 use serde_json::Value;
 
 use super::process::{Process, stop_all, wait_listening};
-use super::{Again, Halt, Server, loopback};
+use super::{Again, Build, Halt, Server, loopback};
 use crate::limits::{ACCOUNTS, LOOK_EVERY, START_WITHIN};
 
 const LMTP: u16 = 24;
@@ -50,11 +50,11 @@ impl Shape {
     }
 }
 
-pub(super) fn start(dir: &Path, shape: Shape) -> anyhow::Result<Server> {
-    let name = shape.name();
+pub(super) fn start(dir: &Path, shape: Shape, build: &Build) -> anyhow::Result<Server> {
+    let name = shape.name() + if build.is_second { " (second build)" } else { "" };
     fs::create_dir_all(dir).with_context(|| format!("make {}", dir.display()))?;
     let log = dir.with_extension("log");
-    let mut command = Command::new(program("holdfast")?);
+    let mut command = Command::new(build.tool());
     let numbers = [
         ("--nodes", u32::from(shape.nodes)),
         ("--shelves", u32::from(shape.shelves)),
@@ -88,11 +88,13 @@ pub(super) fn start(dir: &Path, shape: Shape) -> anyhow::Result<Server> {
     };
     Ok(Server {
         description: format!(
-            "Holdfast, {} groups, every message on {} of {} shelves",
+            "Holdfast, {} groups, every message on {} of {} shelves, programs in {}",
             shape.groups,
             (shape.nodes * shape.shelves).min(3),
-            shape.nodes * shape.shelves
+            shape.nodes * shape.shelves,
+            build.dir.display()
         ),
+        is_second: build.is_second,
         lmtp: shape.at_all(LMTP),
         imap: shape.at_all(IMAP),
         imaps: shape.at_all(IMAPS),
@@ -103,15 +105,10 @@ pub(super) fn start(dir: &Path, shape: Shape) -> anyhow::Result<Server> {
         again: Box::new(Nodes {
             dir: dir.to_owned(),
             shape,
+            build: build.clone(),
         }),
         name,
     })
-}
-
-/// A program beside this one.
-fn program(name: &str) -> anyhow::Result<PathBuf> {
-    let own = std::env::current_exe().context("find this program")?;
-    Ok(own.with_file_name(name))
 }
 
 fn wait_ready(lines: &Receiver<String>, log: &Path) -> anyhow::Result<()> {
@@ -133,11 +130,14 @@ fn wait_ready(lines: &Receiver<String>, log: &Path) -> anyhow::Result<()> {
 struct Nodes {
     dir: PathBuf,
     shape: Shape,
+    build: Build,
 }
 
 impl Again for Nodes {
     fn launch(&self) -> anyhow::Result<Vec<Process>> {
-        (1..=self.shape.nodes).map(|node| start_node(&self.dir, node)).collect()
+        (1..=self.shape.nodes)
+            .map(|node| start_node(&self.build, &self.dir, node))
+            .collect()
     }
 
     /// Every node listens, and every group is led.
@@ -147,7 +147,7 @@ impl Again for Nodes {
             wait_listening(process, self.shape.at(node, IMAP), &log)?;
         }
         let deadline = Instant::now() + START_WITHIN;
-        while !is_in_order(&self.dir)? {
+        while !tool(&self.build, &self.dir, &["status"])?.status.success() {
             ensure!(Instant::now() < deadline, "its groups have no leaders");
             thread::sleep(LOOK_EVERY);
         }
@@ -161,15 +161,19 @@ impl Again for Nodes {
         fs::remove_dir_all(&shelf)
             .and_then(|()| fs::create_dir(&shelf))
             .with_context(|| format!("empty {}", shelf.display()))?;
-        *last = start_node(&self.dir, node)?;
+        *last = start_node(&self.build, &self.dir, node)?;
         wait_listening(last, self.shape.at(node, IMAP), &self.dir.join(format!("n{node}/log")))?;
-        let told = tool(&self.dir, &["shelf", "replace", &format!("n{node}/shelf1")])?;
+        let told = tool(
+            &self.build,
+            &self.dir,
+            &["shelf", "replace", &format!("n{node}/shelf1")],
+        )?;
         ensure!(told.status.success(), "{}", String::from_utf8_lossy(&told.stderr));
         Ok(())
     }
 
     fn is_whole(&self) -> anyhow::Result<bool> {
-        let told = tool(&self.dir, &["status", "--json"])?;
+        let told = tool(&self.build, &self.dir, &["status", "--json"])?;
         let status: Value = serde_json::from_slice(&told.stdout).context("read what the tool says")?;
         let runs = |replica: &&Value| replica["state"] == "leader" || replica["state"] == "follower";
         let is_whole = |group: &Value| {
@@ -183,11 +187,11 @@ impl Again for Nodes {
     }
 }
 
-fn start_node(dir: &Path, node: u16) -> anyhow::Result<Process> {
+fn start_node(build: &Build, dir: &Path, node: u16) -> anyhow::Result<Process> {
     let log = dir.join(format!("n{node}/log"));
     let file = OpenOptions::new().append(true).create(true).open(&log);
     let file = file.with_context(|| format!("open {}", log.display()))?;
-    let mut command = Command::new(program("holdfast-node")?);
+    let mut command = Command::new(build.node());
     command
         .arg("--config")
         .arg(dir.join("cluster.toml"))
@@ -198,13 +202,8 @@ fn start_node(dir: &Path, node: u16) -> anyhow::Result<Process> {
     Process::start(command)
 }
 
-/// What `holdfast status` says with its exit code.
-fn is_in_order(dir: &Path) -> anyhow::Result<bool> {
-    Ok(tool(dir, &["status"])?.status.success())
-}
-
-fn tool(dir: &Path, arguments: &[&str]) -> anyhow::Result<Output> {
-    let mut command = Command::new(program("holdfast")?);
+fn tool(build: &Build, dir: &Path, arguments: &[&str]) -> anyhow::Result<Output> {
+    let mut command = Command::new(build.tool());
     command.arg("--dir").arg(dir).args(arguments).stdin(Stdio::null());
     command.output().context("run holdfast")
 }

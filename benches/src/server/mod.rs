@@ -2,6 +2,7 @@
 //!
 //! Invariant: no process outlives the run, whatever way it ends, unless this program itself is killed.
 
+mod build;
 mod dovecot;
 mod holdfast;
 mod process;
@@ -13,6 +14,7 @@ use std::time::{Duration, Instant};
 
 use anyhow::{Context, bail};
 
+pub(crate) use self::build::Build;
 pub(crate) use self::holdfast::Shape;
 use self::process::Process;
 use crate::limits::{LOOK_EVERY, SETTLE_WITHIN, SETTLED_CORES};
@@ -24,6 +26,8 @@ pub(crate) struct Server {
     pub(crate) name: String,
     /// What it is, for the text below the tables.
     pub(crate) description: String,
+    /// Whether it runs the second build. The server before it then runs this build, in the same shape.
+    pub(crate) is_second: bool,
     /// Where it takes mail: clients take them in turn.
     pub(crate) lmtp: Vec<SocketAddr>,
     /// Where it speaks IMAP without TLS, and with.
@@ -71,8 +75,8 @@ impl Server {
     ///
     /// # Errors
     /// When it does not start.
-    pub(crate) fn holdfast(dir: &Path, shape: Shape) -> anyhow::Result<Self> {
-        holdfast::start(dir, shape)
+    pub(crate) fn holdfast(dir: &Path, shape: Shape, build: &Build) -> anyhow::Result<Self> {
+        holdfast::start(dir, shape, build)
     }
 
     /// Dovecot from the distribution; it takes mail for any account.

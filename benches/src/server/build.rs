@@ -1,0 +1,58 @@
+//! Which programs a cluster of Holdfast runs.
+
+use std::path::PathBuf;
+
+use anyhow::{Context, ensure};
+
+/// A directory with `holdfast` and `holdfast-node`.
+#[derive(Clone, Debug)]
+pub(crate) struct Build {
+    pub(crate) dir: PathBuf,
+    /// Whether `--beside` has named it.
+    pub(crate) is_second: bool,
+}
+
+impl Build {
+    /// The programs in the directory of this one.
+    pub(crate) fn own() -> anyhow::Result<Self> {
+        let mut dir = std::env::current_exe().context("find this program")?;
+        dir.pop();
+        Ok(Self { dir, is_second: false })
+    }
+
+    /// Reads the value of `--beside`. Both programs have to be there.
+    pub(crate) fn second(dir: &str) -> anyhow::Result<Self> {
+        let build = Self {
+            dir: std::path::absolute(dir)?,
+            is_second: true,
+        };
+        for program in [build.tool(), build.node()] {
+            ensure!(program.is_file(), "there is no program {}", program.display());
+        }
+        Ok(build)
+    }
+
+    pub(super) fn tool(&self) -> PathBuf {
+        self.dir.join("holdfast")
+    }
+
+    pub(super) fn node(&self) -> PathBuf {
+        self.dir.join("holdfast-node")
+    }
+}
+
+#[cfg(test)]
+mod tests {
+    use super::*;
+
+    #[test]
+    fn a_second_build_needs_both_programs() {
+        let dir = tempfile::tempdir().unwrap();
+        let second = || Build::second(dir.path().to_str().unwrap());
+        for program in ["holdfast", "holdfast-node"] {
+            assert!(second().unwrap_err().to_string().ends_with(program));
+            std::fs::write(dir.path().join(program), "").unwrap();
+        }
+        assert_eq!(second().unwrap().dir, dir.path());
+    }
+}
