@@ -19,6 +19,7 @@
 mod coverage;
 mod every_level;
 mod level_0;
+mod limits;
 mod log;
 mod recorder;
 mod replay;

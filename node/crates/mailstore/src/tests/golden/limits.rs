@@ -1,0 +1,103 @@
+//! Golden limits: two programs that apply one log with different limits make replicas differ.
+//!
+//! `golden/level-N/limits.txt` has crate, name and value of each limit that came with level N. A limit keeps its value, since the
+//! program still applies entries of that level. Another value takes a new level and a new constant.
+//!
+//! The test searches the sources for the names of limits, so it also notices one that `apply` begins to read.
+
+use std::collections::BTreeSet;
+use std::fs;
+use std::path::{Path, PathBuf};
+
+use mail_model::Level;
+use mail_model::limits::Limit;
+
+/// The sources that `apply` runs: a crate, a file or folder in its `src`, and the names in that folder that it does not run.
+const SOURCES: &[(&str, &str, &[&str])] = &[
+    ("mailstore", "", &["front", "query", "testing", "tests"]),
+    ("directory", "", &["front.rs", "histories.rs", "query", "testing.rs"]),
+    // Commands call these two queries.
+    ("directory", "query/resolve.rs", &[]),
+    ("directory", "query/topology.rs", &[]),
+    // Decoding a command checks its addresses, names and keywords.
+    ("mail-model", "", &["lib.rs", "sasl.rs"]),
+    ("replication", "raft/sessions.rs", &[]),
+];
+
+/// The limits of this program, each with its crate.
+fn all_limits() -> Vec<(&'static str, Limit)> {
+    let tables = [
+        ("mail-model", mail_model::limits::table()),
+        ("replication", replication::limits::table()),
+        ("shelf", shelf::limits::table()),
+        ("directory", directory::limits::table()),
+        ("mailstore", crate::limits::table()),
+    ];
+    let mut all = Vec::new();
+    for (owner, table) in tables {
+        all.extend(table.into_iter().map(|limit| (owner, limit)));
+    }
+    all
+}
+
+fn in_crate(path: &str) -> PathBuf {
+    Path::new(env!("CARGO_MANIFEST_DIR")).join(path)
+}
+
+fn read(path: &Path) -> String {
+    fs::read_to_string(path).unwrap_or_else(|error| panic!("read {}: {error}", path.display()))
+}
+
+/// The words in the code at `path`, without comments and unit tests.
+fn words(path: &Path, left_out: &[&str]) -> BTreeSet<String> {
+    if path.is_dir() {
+        let paths = fs::read_dir(path).unwrap().map(|entry| entry.unwrap().path());
+        let paths = paths.filter(|path| path.is_dir() || path.extension().is_some_and(|kind| kind == "rs"));
+        let is_left_out = |path: &Path| path.ends_with("limits.rs") || left_out.iter().any(|name| path.ends_with(name));
+        return paths
+            .filter(|path| !is_left_out(path))
+            .flat_map(|path| words(&path, &[]))
+            .collect();
+    }
+    let text = read(path);
+    let lines = text.lines().take_while(|line| *line != "mod tests {");
+    let code = lines.filter(|line| !line.trim_start().starts_with("//"));
+    let words = code.flat_map(|line| line.split(|letter: char| !letter.is_alphanumeric() && letter != '_'));
+    words.map(str::to_owned).collect()
+}
+
+/// The limits that [`SOURCES`] name, as lines of a table.
+fn read_by_apply() -> BTreeSet<String> {
+    let limits = all_limits();
+    let mut lines = BTreeSet::new();
+    for (user, path, left_out) in SOURCES {
+        for word in words(&in_crate(&format!("../{user}/src/{path}")), left_out) {
+            // A range has two rows, `NAME.start` and `NAME.end`.
+            let named = limits
+                .iter()
+                .filter(|(_, limit)| limit.name.split('.').next() == Some(&word));
+            // If two crates have a limit of one name, each means its own.
+            let (own, others): (Vec<_>, Vec<_>) = named.partition(|(owner, _)| owner == user);
+            for (owner, Limit { name, value, .. }) in if own.is_empty() { others } else { own } {
+                lines.insert(format!("{owner} {name} {value}"));
+            }
+        }
+    }
+    lines
+}
+
+#[test]
+fn apply_reads_the_limits_of_its_levels_and_no_others() {
+    let mut golden = BTreeSet::new();
+    for level in 0..=Level::KNOWN.0 {
+        let table = read(&in_crate(&format!("golden/level-{level}/limits.txt")));
+        golden.extend(table.lines().filter(|line| !line.starts_with('#')).map(str::to_owned));
+    }
+    let found = read_by_apply();
+    assert!(
+        found == golden,
+        "a change to the limits of `apply` takes a new level\nonly in the tables: {:?}\nonly in this program: {:?}",
+        golden.difference(&found).collect::<Vec<_>>(),
+        found.difference(&golden).collect::<Vec<_>>(),
+    );
+}
