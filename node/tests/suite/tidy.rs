@@ -654,6 +654,21 @@ fn what_comments_cite_can_be_looked_up() {
     );
 }
 
+#[test]
+fn every_cited_incident_can_be_looked_up() {
+    let page = &pages()["docs/developer/testing.md"];
+    let mut findings = Vec::new();
+    for (path, text) in texts() {
+        // An incident's id can also be the name of a type, so the words around it decide.
+        let text = text.to_lowercase();
+        let cited = text.split("fn i").skip(1).chain(text.split("incident i").skip(1));
+        let numbers = cited.filter_map(|rest| rest.get(..2)?.parse::<u8>().ok());
+        let unknown = numbers.filter(|number| !page.contains(&format!("\n| i{number:02} |")));
+        findings.extend(unknown.map(|number| format!("{path}: i{number:02}")));
+    }
+    none("incidents that docs/developer/testing.md does not have", findings);
+}
+
 fn pages() -> BTreeMap<String, String> {
     let pages: BTreeMap<_, _> = texts().filter(|(path, _)| path.ends_with(".md")).collect();
     assert!(pages.contains_key("README.md"));
