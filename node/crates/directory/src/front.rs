@@ -11,7 +11,7 @@ use bytes::Bytes;
 use mail_model::{AccountId, Address, Domain, GroupId, Level, LevelMark};
 use replication::{Command, GroupClient, ProposeError, Token};
 
-use super::command::{AddAccount, Announce, DirectoryCommand, GroupAtLevel, Outcome, RaiseLevel};
+use super::command::{AddAccount, Announce, ChangeReply, DirectoryCommand, GroupAtLevel, RaiseLevel};
 use super::limits::{CHANGE_WITHIN, LOCAL_READ_WITHIN, PAGE_ROWS_MAX, READ_INDEX_WITHIN};
 use super::query::{
     AccountSummary, AliasSummary, DomainSummary, JournalEntry, LoginRecord, LoginReply, Page, Recipient,
@@ -124,7 +124,7 @@ impl Directory {
     ///
     /// # Errors
     /// When it was refused, or could not be committed in time.
-    pub async fn change(&self, command: impl Into<DirectoryCommand>) -> Result<Outcome, ChangeError> {
+    pub async fn change(&self, command: impl Into<DirectoryCommand>) -> Result<ChangeReply, ChangeError> {
         let command = command.into();
         let payload = Bytes::from(record::seal(&command));
         let command = Command {
@@ -134,7 +134,7 @@ impl Directory {
         };
         let applied = self.client.propose(GroupId::SYSTEM, command, CHANGE_WITHIN).await?;
         match record::open(&applied.reply) {
-            Ok(Outcome::Rejected(rejection)) => Err(rejection.into()),
+            Ok(ChangeReply::Rejected(rejection)) => Err(rejection.into()),
             Ok(outcome) => Ok(outcome),
             Err(reason) => Err(ChangeError::Unreadable(reason)),
         }
@@ -146,7 +146,7 @@ impl Directory {
     /// When it was refused, or could not be committed in time.
     pub async fn add_account(&self, command: AddAccount) -> Result<NewAccount, ChangeError> {
         match self.change(command).await? {
-            Outcome::AccountAdded {
+            ChangeReply::AccountAdded {
                 account,
                 group,
                 resumed,
@@ -165,7 +165,7 @@ impl Directory {
     /// When it was refused, or could not be committed in time.
     pub async fn announce(&self, command: Announce) -> Result<LevelMark, ChangeError> {
         match self.change(command).await? {
-            Outcome::AtLevel(mark) => Ok(mark),
+            ChangeReply::AtLevel(mark) => Ok(mark),
             other => Err(ChangeError::Unreadable(format!("{other:?} to an announcement"))),
         }
     }
@@ -410,15 +410,17 @@ fn unexpected(reply: &Reply) -> Unavailable {
 
 #[cfg(test)]
 mod tests {
+    use replication::testing::Fault;
+
     use super::super::command::{ActivateAccount, AddAlias, DisableAccount, RemoveAccount};
     use super::super::record::Target;
-    use super::super::testing::{FakeClient, Replica, address, announce, mark};
+    use super::super::testing::{Replica, SystemGroup, address, announce, mark};
     use super::*;
 
-    fn with_ann() -> (Arc<FakeClient>, Directory, AccountId) {
+    fn with_ann() -> (SystemGroup, Directory, AccountId) {
         let mut replica = Replica::with_domain("a.org");
         let ann = replica.active("ann@a.org");
-        let client = Arc::new(FakeClient::new(replica));
+        let client = replica.into_group();
         let directory = Directory::new(client.clone());
         (client, directory, ann)
     }
@@ -426,7 +428,7 @@ mod tests {
     #[tokio::test]
     async fn a_local_yes_is_served_while_the_leader_is_unreachable() {
         let (client, directory, ann) = with_ann();
-        client.lose_leader();
+        client.set(GroupId::SYSTEM, Fault::NoLeader);
         let found = directory.resolve(&address("ann@a.org")).await.unwrap();
         assert_eq!(found[0].account, ann);
         assert!(directory.may_send_as(ann, &address("ann@a.org")).await.unwrap());
@@ -438,7 +440,7 @@ mod tests {
     #[tokio::test]
     async fn a_no_becomes_temporary_while_the_leader_is_unreachable() {
         let (client, directory, ann) = with_ann();
-        client.lose_leader();
+        client.set(GroupId::SYSTEM, Fault::NoLeader);
         for name in ["bob@a.org", "ann@elsewhere.org"] {
             let error = directory.resolve(&address(name)).await.unwrap_err();
             assert!(
@@ -448,7 +450,7 @@ mod tests {
         }
         assert!(directory.may_send_as(ann, &address("bob@a.org")).await.is_err());
         assert!(directory.login_record("bob", Read::Fresh).await.is_err());
-        client.find_leader();
+        client.heal();
         let error = directory.resolve(&address("bob@a.org")).await.unwrap_err();
         assert_eq!(error, Unresolved::NoSuchUser);
         let error = directory.resolve(&address("ann@elsewhere.org")).await.unwrap_err();
@@ -460,15 +462,15 @@ mod tests {
     #[tokio::test]
     async fn what_the_local_replica_does_not_know_yet_is_found_by_read_index() {
         let (client, directory, ann) = with_ann();
-        client.freeze_local_replica();
+        client.inner().freeze_local_replica(GroupId::SYSTEM);
         let command = AddAlias {
             address: address("info@a.org"),
             targets: vec![Target::Account(ann)],
         };
-        assert_eq!(directory.change(command).await, Ok(Outcome::Done));
+        assert_eq!(directory.change(command).await, Ok(ChangeReply::Done));
         let found = directory.resolve(&address("info@a.org")).await.unwrap();
         assert_eq!(found[0].account, ann);
-        client.lose_leader();
+        client.set(GroupId::SYSTEM, Fault::NoLeader);
         assert!(
             !directory
                 .resolve(&address("info@a.org"))
@@ -485,7 +487,7 @@ mod tests {
         let error = directory.resolve(&address("ann@a.org")).await.unwrap_err();
         assert_eq!(error, Unresolved::Disabled);
         assert!(error.is_permanent());
-        client.lose_leader();
+        client.set(GroupId::SYSTEM, Fault::NoLeader);
         assert!(
             !directory
                 .resolve(&address("ann@a.org"))
@@ -527,7 +529,7 @@ mod tests {
         let account = AccountId(77);
         let refused = directory.change(RemoveAccount { account }).await.unwrap_err();
         assert_eq!(refused, ChangeError::Rejected(Rejection::NoSuchAccount { account }));
-        client.lose_leader();
+        client.set(GroupId::SYSTEM, Fault::NoLeader);
         let lost = directory.change(RemoveAccount { account }).await.unwrap_err();
         assert!(matches!(lost, ChangeError::Proposal(ProposeError::Uncertain { .. })));
     }
@@ -563,7 +565,7 @@ mod tests {
             let account = directory.account(ann, read).await.unwrap().unwrap();
             assert_eq!(account.primary(), Some(&address("ann@a.org")));
         }
-        client.lose_leader();
+        client.set(GroupId::SYSTEM, Fault::NoLeader);
         assert!(directory.accounts(None, Read::Fresh).await.is_err());
     }
 }

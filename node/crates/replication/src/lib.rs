@@ -44,6 +44,8 @@ mod rpc;
 mod runtimes;
 #[cfg(feature = "simulation")]
 pub mod simulation;
+#[cfg(feature = "testing")]
+pub mod testing;
 mod transport;
 mod types;
 mod watched;
@@ -65,7 +67,7 @@ pub use types::{GroupTypes, Incarnation, TokioTypes};
 pub use placement::{GroupPlan, Members, ReplicaPlace, Room};
 
 // What the layer above needs of the shelf.
+#[cfg(feature = "testing")]
+pub use shelf::ReplicaStore;
 pub use shelf::limits::{PIECE_BYTES, PIECE_OVERHEAD_MAX};
 pub use shelf::{KeyRange, RowVisitor, ShelfError, ShelfLabel, StateTxn, StateView, piece};
-#[cfg(feature = "testing")]
-pub use shelf::{MemDisk, ReplicaStore, Shelf, StateEvent};

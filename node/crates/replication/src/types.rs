@@ -106,7 +106,7 @@ impl fmt::Display for LogCommand {
 
 /// What applying an entry answers to whoever proposed it.
 #[derive(Clone, Debug, PartialEq, Eq)]
-pub enum Outcome {
+pub enum RequestOutcome {
     /// The entry was not a command.
     Nothing,
     /// The request took effect at `index`, once; the same again when it comes again.
@@ -124,7 +124,7 @@ pub enum Outcome {
     NoSession(Option<Incarnation>),
 }
 
-impl fmt::Display for Outcome {
+impl fmt::Display for RequestOutcome {
     fn fmt(&self, f: &mut fmt::Formatter<'_>) -> fmt::Result {
         match self {
             Self::Nothing => f.write_str("nothing"),
@@ -166,7 +166,7 @@ pub(crate) type Entry = openraft::Entry<LeaderId, Payload>;
 pub trait GroupTypes:
     RaftTypeConfig<
         D = LogCommand,
-        R = Outcome,
+        R = RequestOutcome,
         NodeId = ReplicaId,
         Node = ReplicaPlace,
         Term = u64,
@@ -181,7 +181,7 @@ pub trait GroupTypes:
 impl<C> GroupTypes for C where
     C: RaftTypeConfig<
             D = LogCommand,
-            R = Outcome,
+            R = RequestOutcome,
             NodeId = ReplicaId,
             Node = ReplicaPlace,
             Term = u64,
@@ -200,7 +200,7 @@ openraft::declare_raft_types!(
     /// openraft on tokio.
     pub TokioTypes:
         D = LogCommand,
-        R = Outcome,
+        R = RequestOutcome,
         NodeId = ReplicaId,
         Node = ReplicaPlace,
         AsyncRuntime = openraft::impls::TokioRuntime,

@@ -4,7 +4,7 @@ use mail_model::{Level, ShelfId};
 use minicbor::{Decode, Encode};
 use replication::{AppliedAt, StateTxn};
 
-use super::{Outcome, founded};
+use super::{ChangeReply, founded};
 use crate::key;
 use crate::rejection::{Refused, Rejection};
 use crate::rows;
@@ -24,7 +24,7 @@ pub struct DrainShelf {
 }
 
 impl DrainShelf {
-    pub(super) fn apply(&self, txn: &mut StateTxn<'_>, at: &AppliedAt) -> Result<Outcome, Refused> {
+    pub(super) fn apply(&self, txn: &mut StateTxn<'_>, at: &AppliedAt) -> Result<ChangeReply, Refused> {
         founded(txn)?;
         let shelf = self.shelf;
         let Some(mut record) = rows::shelf(txn, shelf)? else {
@@ -36,7 +36,7 @@ impl DrainShelf {
             (record.drained, record.accepts_risk) = (self.drained, accepts_risk);
             rows::write(txn, key::shelf(shelf), &record);
         }
-        Ok(Outcome::Done)
+        Ok(ChangeReply::Done)
     }
 }
 

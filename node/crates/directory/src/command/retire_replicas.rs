@@ -6,7 +6,7 @@ use minicbor::{Decode, Encode};
 use placement::may_retire;
 use replication::{AppliedAt, StateTxn};
 
-use super::{Outcome, founded};
+use super::{ChangeReply, founded};
 use crate::key;
 use crate::rejection::{Refused, Rejection};
 use crate::rows;
@@ -23,7 +23,7 @@ pub struct RetireReplicas {
 }
 
 impl RetireReplicas {
-    pub(super) fn apply(&self, txn: &mut StateTxn<'_>, at: &AppliedAt) -> Result<Outcome, Refused> {
+    pub(super) fn apply(&self, txn: &mut StateTxn<'_>, at: &AppliedAt) -> Result<ChangeReply, Refused> {
         founded(txn)?;
         let mut records = Vec::with_capacity(self.replicas.len());
         for replica in &self.replicas {
@@ -41,7 +41,7 @@ impl RetireReplicas {
             record.lost_ms = (!self.accept_data_loss).then_some(at.log_time_ms);
             rows::write(txn, key::replica(*replica), &record);
         }
-        Ok(Outcome::Done)
+        Ok(ChangeReply::Done)
     }
 }
 

@@ -20,6 +20,7 @@ mod coverage;
 mod every_level;
 mod level_0;
 mod level_2;
+mod limits;
 mod log;
 mod recorder;
 mod replay;
