@@ -2,6 +2,7 @@
 //!
 //! Invariants
 //! - What a pipe gets has one record a line and no header, whatever the width of any terminal.
+//! - Cells and JSON show what users and strangers wrote. Both escape the characters that steer a terminal.
 //! - Colors only repeat what the words say. Whether there are any is decided by `--color`, `NO_COLOR` and the terminal.
 
 use std::borrow::Cow;
@@ -39,8 +40,7 @@ pub(crate) struct Cell {
 
 impl<T: Into<String>> From<T> for Cell {
     fn from(text: T) -> Self {
-        let (text, tone) = (text.into(), Tone::Plain);
-        Self { text, tone }
+        Tone::Plain.cell(text)
     }
 }
 
@@ -54,7 +54,7 @@ impl Cell {
 impl Tone {
     /// A field in this tone.
     pub(crate) fn cell(self, text: impl Into<String>) -> Cell {
-        let text = text.into();
+        let text = escaped(&text.into());
         Cell { text, tone: self }
     }
 
@@ -76,6 +76,25 @@ impl Tone {
             Self::Faint => Some(Style::new().dimmed()),
         }
     }
+}
+
+/// Text that is safe to show on a terminal: an escape character, for example, becomes `\u{1b}`.
+pub(crate) fn escaped(text: &str) -> String {
+    escaped_by(text, |letter| letter.escape_unicode().to_string())
+}
+
+/// Escapes control characters other than tab and line feed, and the characters that reorder the text behind them.
+fn escaped_by(text: &str, escape: impl Fn(char) -> String) -> String {
+    let mut safe = String::with_capacity(text.len());
+    for letter in text.chars() {
+        let reorders = matches!(letter, '\u{202a}'..='\u{202e}' | '\u{2066}'..='\u{2069}');
+        if reorders || letter.is_control() && !matches!(letter, '\t' | '\n') {
+            safe.push_str(&escape(letter));
+        } else {
+            safe.push(letter);
+        }
+    }
+    safe
 }
 
 /// A list of records.
@@ -111,7 +130,7 @@ pub(crate) fn rows(list: &Rows<'_>) -> io::Result<()> {
 /// One record as a line. A tab or line end inside a field would be taken for one between fields.
 fn line_of(kind: Option<&str>, row: &[Cell]) -> String {
     let fields = kind.map(Cow::from).into_iter().chain(row.iter().map(|cell| {
-        let text = cell.text.replace(['\t', '\n', '\r'], " ");
+        let text = cell.text.replace(['\t', '\n'], " ");
         Cow::from(cell.tone.paint(&text).into_owned())
     }));
     fields.collect::<Vec<_>>().join("\t")
@@ -233,7 +252,9 @@ pub(crate) fn gap() -> io::Result<()> {
 /// # Errors
 /// When nobody takes the output.
 pub(crate) fn json<T: Serialize + ?Sized>(value: &T) -> anyhow::Result<()> {
-    line(&serde_json::to_string_pretty(value)?)?;
+    // Such characters occur only inside strings, where the escape means the same.
+    let text = serde_json::to_string_pretty(value)?;
+    line(&escaped_by(&text, |letter| format!("\\u{:04x}", u32::from(letter))))?;
     Ok(())
 }
 
