@@ -34,7 +34,7 @@ use crate::limits::{ANSWER_WITHIN, CONNECT_WITHIN};
 /// Why a call has no reply.
 #[derive(Debug, thiserror::Error)]
 pub enum CallError {
-    /// The node never got it.
+    /// The node never got it, or does not know the call.
     #[error("node {node} ({at}) {what}")]
     Unreachable {
         /// Whether one of the two does not believe the other's certificate.
@@ -66,6 +66,11 @@ pub enum CallError {
     #[error("no node can be asked:{}", .0.iter().map(|error| format!("\n  {error}")).collect::<String>())]
     Nobody(Vec<CallError>),
 }
+
+/// A node has no route for the path of a call.
+#[derive(Debug, thiserror::Error)]
+#[error("runs an older program that lacks this command: holdfast upgrade status shows what each node runs")]
+struct UnknownCall;
 
 fn silent(node: &str, is_change: bool, detail: &str) -> String {
     if is_change {
@@ -144,6 +149,7 @@ impl AdminClient {
             Ok(Ok(answer)) => return answer.map_err(|failure| CallError::Failed { failure }),
             // A node that refuses the certificate has not looked at what was asked.
             Ok(Err(error)) if alert(&error).is_some() => return Err(unreachable(&error)),
+            Ok(Err(error)) if error.is::<UnknownCall>() => return Err(unreachable(&error)),
             Ok(Err(error)) if has_ended(&error) => "it closed the connection".to_owned(),
             Ok(Err(error)) => format!("{error:#}"),
             Err(_) => format!("not within {} s", ANSWER_WITHIN.as_secs()),
@@ -337,6 +343,9 @@ async fn post<C: Call>(
         .body(Full::new(Bytes::from(serde_json::to_vec(call)?)))?;
     let response = sender.send_request(request).await?;
     let status = response.status();
+    if status == StatusCode::NOT_FOUND {
+        return Err(UnknownCall.into());
+    }
     let body = Limited::new(response.into_body(), REPLY_BYTES_MAX).collect().await;
     let body = body.map_err(|error| anyhow::anyhow!(error))?.to_bytes();
     if status == StatusCode::OK {
