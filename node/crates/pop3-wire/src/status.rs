@@ -52,7 +52,7 @@ pub(crate) const TLS_ACTIVE: &str = "-ERR TLS is already in use";
 pub(crate) const TLS_FIRST: &str = "-ERR passwords are taken over TLS only, send STLS first";
 pub(crate) const PASSWORDS_ABSENT: &str = "-ERR passwords are not taken on this connection";
 pub(crate) const BAD_BASE64: &str = "-ERR the response is not base64";
-pub(crate) const LOCKED_OUT: &str = "-ERR [AUTH] the account was closed or its password changed, log in again";
+pub(crate) const LOCKED_OUT: &str = "-ERR [AUTH] an administrator ended this session, log in again";
 pub(crate) const TOO_MANY_ERRORS: &str = "-ERR too many errors";
 
 pub(crate) fn challenge(base64: &str) -> String {

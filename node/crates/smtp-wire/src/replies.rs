@@ -244,11 +244,7 @@ pub(crate) fn shutting_down() -> Reply {
 }
 
 pub(crate) fn locked_out() -> Reply {
-    Reply::new(
-        421,
-        Detail(7, 0),
-        "the account was closed or its password changed, log in again",
-    )
+    Reply::new(421, Detail(7, 0), "an administrator ended this session, log in again")
 }
 
 /// Instead of a greeting: this client, or the node, has too many connections.

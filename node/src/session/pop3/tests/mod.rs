@@ -411,7 +411,7 @@ async fn a_client_that_is_locked_out_deletes_nothing() {
         .await
         .expect("disables");
     // How long it takes until this node has looked is not said; QUIT comes after.
-    let refusal = "-ERR [AUTH] the account was closed or its password changed, log in again";
+    let refusal = "-ERR [AUTH] an administrator ended this session, log in again";
     let answer = loop {
         let answer = client.ask("NOOP").await;
         if answer != "+OK" {
