@@ -44,13 +44,19 @@ macro_rules! call {
 mod addresses;
 mod check;
 mod policy;
+mod queue;
 mod removed;
+mod sessions;
+mod sizes;
 mod upgrade;
 
 pub use addresses::{AddAddress, RemoveAddress};
 pub use check::{CheckAccount, CheckGroup, CheckRow, CompareGroup, CopiesRow, GroupCheckRow, GroupLeft, RecoverGroup};
 pub use policy::{GetPolicy, PolicyChange, PolicyRow, SetDetail, SetPolicy};
+pub use queue::{ChangeQueue, QueueAction, QueueChanged, QueueFilter};
 pub use removed::{EraseAccount, ListRemoved, RemoveAccount, RemovedRow, RestoreAccount};
+pub use sessions::{EndSessions, ListSessions, SessionRow, SessionsEnded};
+pub use sizes::{FindAccount, GetUsage, ListMailboxes, MailboxRow, UsageRow};
 pub use upgrade::{
     AnnouncedRow, GetUpgrade, GroupLevelRow, LevelRow, NextLevelRow, RaiseLevel, RestartNode, UpgradeReport,
 };
@@ -763,6 +769,12 @@ mod tests {
             RecoverGroup::PATH,
             GetAuthority::PATH,
             ListQueue::PATH,
+            ChangeQueue::PATH,
+            FindAccount::PATH,
+            GetUsage::PATH,
+            ListMailboxes::PATH,
+            ListSessions::PATH,
+            EndSessions::PATH,
             Trace::PATH,
             ListEvents::PATH,
             ListUntold::PATH,

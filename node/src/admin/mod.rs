@@ -21,9 +21,11 @@ pub(crate) mod http;
 mod policy;
 mod queue;
 mod removed;
+mod sessions;
 mod shelves;
 mod trace;
 mod upgrade;
+mod usage;
 
 use std::future::Future;
 use std::sync::Arc;
@@ -96,6 +98,8 @@ impl AdminApi {
         let router = on(on(on(router, shelves::replace), shelves::probe), check::compare_group);
         let router = on(on(on(router, groups::recover), drain::drain), events::untold);
         let router = on(on(on(router, upgrade::get), upgrade::raise), upgrade::restart);
+        let router = on(on(on(router, usage::find), usage::get), usage::mailboxes);
+        let router = on(on(on(router, sessions::list), sessions::end), queue::change);
         let router = router
             .layer(DefaultBodyLimit::max(CALL_BYTES_MAX))
             .with_state(Node { services, view });

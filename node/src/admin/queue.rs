@@ -1,18 +1,16 @@
-//! What waits in the queue of a mail group.
+//! Lists, retries and removes what waits in the queue of a mail group.
 
-use cluster_config::admin::{ListQueue, Page, QueueRow};
+use cluster_config::admin::{ChangeQueue, ListQueue, Page, QueueChanged, QueueRow};
 use mail_model::GroupId;
 use mailstore::front::QueuedDelivery;
 
 use super::Node;
 use super::failure::Fail;
+use crate::delivery::QueueWorker;
 use crate::limits::QUEUE_ROWS_MAX;
 
 pub(super) async fn list(node: Node, call: ListQueue) -> Result<Page<QueueRow>, Fail> {
-    let group = GroupId(call.group);
-    if group == GroupId::SYSTEM {
-        return Err(Fail::refused("the system group holds no mail"));
-    }
+    let group = mail_group(call.group)?;
     let mut waiting: Vec<QueuedDelivery> = Vec::new();
     while waiting.len() <= QUEUE_ROWS_MAX {
         let page = node.services.store.queued(group, u64::MAX, waiting.last()).await?;
@@ -30,6 +28,23 @@ pub(super) async fn list(node: Node, call: ListQueue) -> Result<Page<QueueRow>, 
         rows: rows.collect(),
         more,
     })
+}
+
+pub(super) async fn change(node: Node, call: ChangeQueue) -> Result<QueueChanged, Fail> {
+    let (group, action) = (mail_group(call.group)?, call.action);
+    let worker = QueueWorker::new(&node.services);
+    let changed = Box::pin(worker.change(group, action, &call.filter)).await?;
+    let QueueChanged { delivered, removed, .. } = changed;
+    tracing::info!(%group, ?action, delivered, removed, "queue changed");
+    Ok(changed)
+}
+
+/// The group with this number, unless it is the system group.
+pub(super) fn mail_group(number: u32) -> Result<GroupId, Fail> {
+    match GroupId(number) {
+        GroupId::SYSTEM => Err(Fail::refused("the system group holds no mail")),
+        group => Ok(group),
+    }
 }
 
 fn row(group: u32, delivery: &QueuedDelivery) -> QueueRow {

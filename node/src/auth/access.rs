@@ -5,13 +5,16 @@
 //!
 //! Invariants
 //! - A pass is looked at once after it was given: what changed between the log-in and the pass is not missed.
-//! - A pass ends only on what ReadIndex has confirmed (DESIGN D16). Until that can be had, the account stays in doubt
-//!   and is looked at again.
+//! - A pass ends only by an administrator's call, or on what ReadIndex has confirmed (DESIGN D16). Until that can be
+//!   had, the account stays in doubt and is looked at again.
 //! - A pass ends once, and for ever.
 //!
 //! Must not know: protocols, and how they say good-bye.
 
+mod holders;
+
 use std::collections::BTreeMap;
+use std::net::IpAddr;
 use std::sync::{Arc, Mutex, MutexGuard, PoisonError};
 
 use directory::{AccessFeed, AccessNews, Account, AccountState, Directory, Read};
@@ -21,6 +24,7 @@ use tokio::sync::Notify;
 use tokio::time::sleep;
 use tokio_util::sync::CancellationToken;
 
+use self::holders::Holder;
 use super::authenticator::LoggedIn;
 use super::limits::{ACCESS_CHECKS_MAX, ACCESS_RETRY};
 
@@ -48,6 +52,7 @@ struct Registry {
 
 /// A pass, as the registry knows it.
 struct Given {
+    holder: Holder,
     credential_version: u64,
     end: CancellationToken,
 }
@@ -75,9 +80,15 @@ impl Access {
 
     /// Gives a pass to a session of `user`.
     #[must_use]
-    pub fn admit(&self, user: &LoggedIn) -> Pass {
+    pub fn admit(&self, user: &LoggedIn, protocol: &'static str, peer: IpAddr) -> Pass {
         let end = CancellationToken::new();
         let given = Given {
+            holder: Holder {
+                address: user.address.clone(),
+                protocol,
+                peer,
+                since_ms: crate::clock::now_ms(),
+            },
             credential_version: user.credential_version,
             end: end.clone(),
         };
@@ -220,6 +231,7 @@ mod tests {
 
     /// Time for a pass to end. Paused clocks make it short.
     const PATIENCE: Duration = Duration::from_secs(60);
+    const PEER: IpAddr = IpAddr::V4(std::net::Ipv4Addr::LOCALHOST);
 
     struct Following {
         access: Access,
@@ -240,7 +252,7 @@ mod tests {
 
     async fn admit(cluster: &Cluster, access: &Access, password: &str) -> Pass {
         let user = cluster.log_in("ann", password).await.expect("let in");
-        access.admit(&user)
+        access.admit(&user, "imap", PEER)
     }
 
     async fn ends(pass: &Pass) -> bool {
@@ -282,7 +294,7 @@ mod tests {
         let user = cluster.log_in("ann", "pencil").await.expect("let in");
         cluster.change(DisableAccount { account: cluster.ann }).await;
         let following = follow(&cluster);
-        assert!(ends(&following.access.admit(&user)).await);
+        assert!(ends(&following.access.admit(&user, "imap", PEER)).await);
     }
 
     #[tokio::test(start_paused = true)]

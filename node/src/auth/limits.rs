@@ -72,6 +72,8 @@ pub const KNOWN_AGE: Duration = Duration::from_secs(7 * 86_400);
 
 /// Accounts whose sessions may have to end, looked at at once.
 pub const ACCESS_CHECKS_MAX: usize = 16;
+/// Sessions that one answer to an administrator lists. Log-ins wait while the node collects them.
+pub const SESSIONS_LISTED_MAX: usize = 2_000;
 /// Pause before another look at accounts that could not be looked at.
 pub const ACCESS_RETRY: Duration = Duration::from_secs(1);
 
@@ -92,5 +94,5 @@ mail_model::limits_table!("node: auth":
     SCRAM_ITERATIONS, SCRAM_ITERATIONS_MIN, SCRAM_ITERATIONS_MAX, SALT_BYTES, SALT_BYTES_MAX, HASHES_QUEUED_MAX,
     HASH_WAIT, ATTEMPTS_AT_ONCE, ATTEMPT_WAIT, SUCCESSES_MAX, SUCCESS_AGE, METERS_MAX, FAILURE_DECAY, FAILURES_MAX, ACCOUNT_FAILURES_FREE,
     NETWORK_FAILURES_FREE, DELAY_FIRST, NETWORK_DELAY_MAX, ACCOUNT_DELAY_MAX, KNOWN_DELAY_MAX, KNOWN_MAX, KNOWN_AGE,
-    ACCESS_CHECKS_MAX, ACCESS_RETRY,
+    ACCESS_CHECKS_MAX, SESSIONS_LISTED_MAX, ACCESS_RETRY,
 );

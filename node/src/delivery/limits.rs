@@ -7,6 +7,8 @@ use mail_message::limits::TRACE_NAME_BYTES_MAX;
 use mail_model::{DOMAIN_BYTES_MAX, LOCAL_BYTES_MAX};
 use mailstore::limits::{COMMAND_WITHIN, PATH_BYTES_MAX, PREFIX_BYTES_MAX};
 
+use crate::limits::ADMIN_CALL_WITHIN;
+
 /// Accounts that the recipients of one message stand for. Each gets trace headers of its own, some 500 bytes, so that one
 /// message needs 2 MiB for them; a recipient that would lead past it is refused, over SMTP with 452 4.5.3.
 pub const ACCOUNTS_MAX: usize = 4_000;
@@ -31,16 +33,19 @@ pub const QUEUE_PAGES_PER_TURN: usize = 20;
 pub const QUEUES_AT_ONCE: usize = 8;
 /// Turns of the queue's worker after which it counts what waits.
 pub const QUEUE_COUNT_TURNS: u32 = 15;
+/// Time after which an administrator's retry or removal in one group begins no further delivery.
+pub const QUEUE_CHANGED_WITHIN: Duration = Duration::from_secs(60);
 /// Bytes of an undeliverable message that are read for its header.
 pub const NOTICE_HEADER_BYTES: usize = 16 << 10;
 
 const _: () = assert!(ACCOUNTS_MAX >= EXPANSION_RECIPIENTS_MAX);
 const _: () = assert!(COMMAND_WITHIN.as_secs() < STORED_WITHIN.as_secs());
+const _: () = assert!(QUEUE_CHANGED_WITHIN.as_secs() + 2 * COMMAND_WITHIN.as_secs() < ADMIN_CALL_WITHIN.as_secs());
 const _: () = assert!(2 * LOCAL_BYTES_MAX + DOMAIN_BYTES_MAX + 4 < PATH_BYTES_MAX);
 // Return-Path, Delivered-To and `for` with every byte of a local part quoted, the client's name, and what is ours.
 const _: () = assert!(3 * (2 * LOCAL_BYTES_MAX + DOMAIN_BYTES_MAX) + TRACE_NAME_BYTES_MAX + 1_024 < PREFIX_BYTES_MAX);
 
 mail_model::limits_table!("node: delivery":
     ACCOUNTS_MAX, QUOTA_WITHIN, QUOTAS_AT_ONCE, STORED_WITHIN, MESSAGE_ID_FIELD_BYTES, QUEUE_EVERY, QUEUE_PAGES_PER_TURN,
-    QUEUES_AT_ONCE, QUEUE_COUNT_TURNS, NOTICE_HEADER_BYTES,
+    QUEUES_AT_ONCE, QUEUE_COUNT_TURNS, QUEUE_CHANGED_WITHIN, NOTICE_HEADER_BYTES,
 );

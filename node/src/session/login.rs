@@ -59,7 +59,7 @@ pub(super) async fn log_in(
     }
     let outcome = outcome.and_then(|user| {
         if is_same(authzid, authcid, &user.address) {
-            let pass = services.access.admit(&user);
+            let pass = services.access.admit(&user, protocol, peer);
             Ok((user, pass))
         } else {
             Err(LoginError::Denied)

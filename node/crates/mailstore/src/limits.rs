@@ -182,6 +182,8 @@ pub const READ_WITHIN: Duration = Duration::from_secs(10);
 
 /// Time for the check of all bodies of a group.
 pub const CHECK_WITHIN: Duration = Duration::from_secs(90);
+/// Accounts of one group whose sizes are read at once for an administrator.
+pub const USAGES_AT_ONCE: usize = 4;
 
 /// Time that a SELECT gives the claim of `\Recent`; without it the messages are recent in a later session.
 pub const RECENT_WITHIN: Duration = Duration::from_secs(2);
@@ -244,6 +246,6 @@ mail_model::limits_table!("mailstore":
     UPLOAD_IDLE_MS, MAILDROP_LEASE_MS, REDELIVERY_MS, QUEUED_MS, EPISODE_MS, QUEUE_RETRY_MS_MIN, QUEUE_RETRY_MS_MAX,
     QUEUE_PAGE, QUEUE_COUNT_MAX, QUEUED_PER_COMMAND, KNOWN_MAX, PATH_BYTES_MAX, CLOSES_PER_COMMAND, CLOSES_WAITING_MAX,
     CLOSE_EVERY, PIECES_IN_FLIGHT, PIECES_READ_AHEAD, COMMAND_WITHIN, DIRECT_WITHIN, ENQUEUE_WITHIN, READ_WITHIN,
-    CHECK_WITHIN, RECENT_WITHIN, MAILDROP_RENEW, SWEEP_EVERY, SWEEPS_PER_TURN, FINDINGS_MAX, CHECKED_ROWS,
+    CHECK_WITHIN, USAGES_AT_ONCE, RECENT_WITHIN, MAILDROP_RENEW, SWEEP_EVERY, SWEEPS_PER_TURN, FINDINGS_MAX, CHECKED_ROWS,
     SOURCES_TRIED,
 );

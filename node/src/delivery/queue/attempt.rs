@@ -12,15 +12,24 @@ use mailstore::{Rejection, StoreError};
 use super::{QueueWorker, Settled, Undeliverable};
 
 /// Deliveries that leave the queue.
-type Done<'q> = Vec<(&'q QueuedDelivery, Settled)>;
+pub(super) type Done<'q> = Vec<(&'q QueuedDelivery, Settled)>;
 /// Deliveries that stay, each with the group where its account is now.
 type PutOff<'q> = Vec<(&'q QueuedDelivery, GroupId)>;
+
+/// Why attempts are made.
+#[derive(Clone, Copy)]
+pub(super) enum Occasion {
+    /// Their time has come.
+    Due { now_ms: u64 },
+    /// An administrator asks for an extra attempt. It is never the last one.
+    Asked,
+}
 
 /// The attempts at one page of a queue.
 pub(super) struct Attempts<'w, 'q> {
     worker: &'w QueueWorker,
     queue: &'w GroupQueue,
-    now_ms: u64,
+    occasion: Occasion,
     out_of_reach: &'w mut BTreeSet<GroupId>,
     done: Done<'q>,
     put_off: PutOff<'q>,
@@ -31,13 +40,13 @@ impl<'w, 'q> Attempts<'w, 'q> {
     pub(super) fn new(
         worker: &'w QueueWorker,
         queue: &'w GroupQueue,
-        now_ms: u64,
+        occasion: Occasion,
         out_of_reach: &'w mut BTreeSet<GroupId>,
     ) -> Self {
         Self {
             worker,
             queue,
-            now_ms,
+            occasion,
             out_of_reach,
             done: Vec::new(),
             put_off: Vec::new(),
@@ -55,7 +64,7 @@ impl<'w, 'q> Attempts<'w, 'q> {
         for delivery in std::mem::take(&mut batch.deliveries) {
             // Not to send a message again and again for nothing. At the end it is sent: the account may have it already.
             let row = delivery.row();
-            let may_wait = batch.heeds_quota() && !is_last_attempt(row, self.now_ms);
+            let may_wait = batch.heeds_quota() && !is_last_attempt(row, self.occasion);
             match may_wait && self.is_full(row).await {
                 true => self.put_off.push((delivery, target)),
                 false => ready.push(delivery),
@@ -127,7 +136,12 @@ impl<'w, 'q> Attempts<'w, 'q> {
             return false;
         }
         let account = self.worker.store.account(row.account, row.group);
-        let quota = account.quota(Freshness::Seen).await;
+        let freshness = match self.occasion {
+            Occasion::Due { .. } => Freshness::Seen,
+            // The administrator may have raised the quota a moment ago.
+            Occasion::Asked => Freshness::Latest,
+        };
+        let quota = account.quota(freshness).await;
         if let Err(StoreError::Unavailable(_)) = quota {
             self.out_of_reach.insert(row.group);
         }
@@ -136,7 +150,7 @@ impl<'w, 'q> Attempts<'w, 'q> {
 
     /// An attempt came to nothing: there is another one, in the group where the account is now, or it was the last.
     async fn try_again(&mut self, delivery: &'q QueuedDelivery, group: GroupId, why: Undeliverable) {
-        if is_last_attempt(delivery.row(), self.now_ms) {
+        if is_last_attempt(delivery.row(), self.occasion) {
             self.give_up(delivery, why).await;
         } else {
             self.put_off.push((delivery, group));
@@ -157,7 +171,10 @@ impl<'w, 'q> Attempts<'w, 'q> {
 
 /// Whether nothing comes after an attempt that is made now. Something does after the first one that follows a time in which nobody
 /// worked on the queue: all groups may have been away as long, and be about to return.
-fn is_last_attempt(row: &QueuedRow, now_ms: u64) -> bool {
+fn is_last_attempt(row: &QueuedRow, occasion: Occasion) -> bool {
+    let Occasion::Due { now_ms } = occasion else {
+        return false;
+    };
     let was_seen_to = now_ms.saturating_sub(row.next_ms) <= QUEUE_RETRY_MS_MAX;
     was_seen_to && row.queued_ms.saturating_add(QUEUED_MS) <= now_ms
 }

@@ -6,6 +6,7 @@
 //! Must not know: how a queue is stored.
 
 mod attempt;
+mod change;
 mod notice;
 #[cfg(test)]
 mod tests;
@@ -15,7 +16,7 @@ use std::collections::BTreeSet;
 use directory::Directory;
 use futures::StreamExt;
 use mail_model::GroupId;
-use mailstore::front::{LedQueues, Placed, QueueBatch, QueuedDelivery};
+use mailstore::front::{GroupQueue, LedQueues, Placed, QueueBatch, QueuedDelivery};
 use mailstore::{Mailstore, StoreError};
 
 use super::limits::{QUEUE_COUNT_TURNS, QUEUE_EVERY, QUEUE_PAGES_PER_TURN, QUEUES_AT_ONCE};
@@ -36,6 +37,8 @@ enum Undeliverable {
     Expired,
     /// It had no room for so long.
     Full,
+    /// An administrator removed it.
+    Removed,
 }
 
 /// How a delivery leaves the queue.
@@ -119,19 +122,24 @@ impl QueueWorker {
             if page.is_empty() {
                 break;
             }
-            let mut attempts = Attempts::new(self, &queue, now_ms, &mut out_of_reach);
+            let mut attempts = Attempts::new(self, &queue, attempt::Occasion::Due { now_ms }, &mut out_of_reach);
             for batch in QueueBatch::all_of(&page) {
                 attempts.make(batch).await;
             }
             let (done, put_off) = attempts.end();
             queue.put_off(&put_off).await?;
-            for (delivery, how) in &done {
-                self.record(delivery, *how);
-            }
-            let done: Vec<_> = done.iter().map(|(delivery, _)| *delivery).collect();
-            queue.complete(&done).await?;
+            self.settle(&mut queue, &done).await?;
         }
         Ok(())
+    }
+
+    /// Writes deliveries into the delivery log, and takes them out of the queue.
+    async fn settle(&self, queue: &mut GroupQueue, done: &[(&QueuedDelivery, Settled)]) -> Result<(), StoreError> {
+        for (delivery, how) in done {
+            self.record(delivery, *how);
+        }
+        let done: Vec<_> = done.iter().map(|(delivery, _)| *delivery).collect();
+        queue.complete(&done).await
     }
 
     /// A delivery is about to leave the queue. Its line is there twice when something fails in between.

@@ -16,6 +16,7 @@ pub(super) fn status(why: Undeliverable) -> (&'static str, &'static str) {
         Undeliverable::NoSuchAccount => ("5.1.1", "the account has been removed"),
         Undeliverable::Expired => ("4.4.7", "its mailbox could not be reached for five days"),
         Undeliverable::Full => ("5.2.2", "its mailbox has been full for five days"),
+        Undeliverable::Removed => ("5.0.0", "an administrator removed it from the queue"),
     }
 }
 
@@ -28,9 +29,9 @@ impl QueueWorker {
         delivery: &QueuedDelivery,
         why: Undeliverable,
     ) -> Result<(), String> {
-        // Nobody is told of a notice, but the postmaster of a mailbox that stays full.
+        // Nobody is told of a notice, but the postmaster of a mailbox that stays full, and of a removal.
         let sender = &delivery.row().sender;
-        if sender.is_empty() && why != Undeliverable::Full {
+        if sender.is_empty() && !matches!(why, Undeliverable::Full | Undeliverable::Removed) {
             return Ok(());
         }
         let sender = self.sender_here(sender).await;
@@ -81,6 +82,7 @@ impl QueueWorker {
                 Undeliverable::Full => {
                     Some("The postmaster hears of a full mailbox once in some days, not for each message.")
                 }
+                Undeliverable::Removed => Some("An attempt that had already begun may still have delivered it."),
                 Undeliverable::NoSuchAccount | Undeliverable::Expired => None,
             },
         };

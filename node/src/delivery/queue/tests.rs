@@ -1,5 +1,7 @@
 //! The queue (DESIGN M13, D17): what one group cannot take now is taken once, however the steps fail or repeat.
 
+mod change;
+
 use std::time::Duration;
 
 use directory::{ActivateAccount, AddAccount, AddDomain, Credential, Directory, RemoveAccount};

@@ -24,6 +24,7 @@ mod queue;
 mod queued;
 mod saved_views;
 mod sweeper;
+mod usage;
 mod view;
 
 use std::collections::HashMap;

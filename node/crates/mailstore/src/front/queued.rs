@@ -15,7 +15,7 @@ use super::deliver::placed;
 use super::{Body, BodyReader, BodyWriter, Mailstore, Placed, StoreError};
 use crate::command::{CompleteQueued, Deliver, DeliverTo, QueueName, Retry, RetryQueued, Spanning};
 use crate::id::{DeliveryId, DeliveryKey, IdSeed};
-use crate::limits::{COMMAND_WITHIN, DIRECT_WITHIN, RECIPIENTS_PER_COMMAND};
+use crate::limits::{COMMAND_WITHIN, DIRECT_WITHIN, READ_WITHIN, RECIPIENTS_PER_COMMAND};
 use crate::query::{GetBody, GetQueue};
 use crate::record::QueuedRow;
 
@@ -149,6 +149,26 @@ impl GroupQueue {
         self.store.queue_page(self.group, self.seen, query).await
     }
 
+    /// A page of the whole queue, behind `after` if that is given. The last page is empty.
+    ///
+    /// # Errors
+    /// See [`StoreError`].
+    pub async fn page(&self, after: Option<&QueuedDelivery>) -> Result<Vec<QueuedDelivery>, StoreError> {
+        let after = after.map(|last| (last.row.next_ms, last.name));
+        let query = GetQueue { by_ms: u64::MAX, after };
+        self.store.queue_page(self.group, self.seen, query).await
+    }
+
+    /// Later reads show all that the group has committed by now. A node that does not lead the group needs that.
+    ///
+    /// # Errors
+    /// See [`StoreError`].
+    pub async fn catch_up(&mut self) -> Result<(), StoreError> {
+        let latest = self.store.client().read_index(self.group, READ_WITHIN).await?;
+        self.seen = self.seen.max(latest);
+        Ok(())
+    }
+
     /// Delivers a batch that is not empty; an answer each, in their order. What was delivered before is not delivered again.
     ///
     /// # Errors
@@ -231,7 +251,7 @@ impl GroupQueue {
 
     /// The bytes of a queued message, without a prefix.
     async fn body(&self, body: LogIndex) -> Result<BodyReader, StoreError> {
-        let (row, _) = self.store.ask(self.group, Token::default(), GetBody { body }).await?;
+        let (row, _) = self.store.ask(self.group, self.seen, GetBody { body }).await?;
         Ok(self.store.read_body(self.group, Bytes::new(), &row, 0..u64::MAX))
     }
 }

@@ -1,0 +1,51 @@
+//! Sessions that are logged in. Each node knows only its own.
+
+use std::net::IpAddr;
+
+use serde::{Deserialize, Serialize};
+
+use super::{Call, Page};
+
+/// A page of the sessions of the node that is asked, by account and number.
+#[derive(Clone, Debug, PartialEq, Eq, Serialize, Deserialize)]
+pub struct ListSessions {
+    /// Only those of this account.
+    pub account: Option<u64>,
+    /// Account and number of the last row of the page before.
+    pub after: Option<(u64, u64)>,
+}
+call!(ListSessions, "session/list", Page<SessionRow>);
+
+/// One session.
+#[derive(Clone, Debug, PartialEq, Eq, Serialize, Deserialize)]
+pub struct SessionRow {
+    /// Its number on its node. A node counts anew after each start.
+    pub number: u64,
+    /// Id of the account.
+    pub account: u64,
+    /// The account's first address at the time of the log-in.
+    pub address: String,
+    /// `imap`, `pop3` or `smtp`.
+    pub protocol: String,
+    /// The client's address.
+    pub peer: IpAddr,
+    /// When it logged in, in milliseconds since 1970.
+    pub since_ms: u64,
+}
+
+/// Ends sessions of an account on the node that is asked.
+#[derive(Clone, Debug, PartialEq, Eq, Serialize, Deserialize)]
+pub struct EndSessions {
+    /// Id of the account.
+    pub account: u64,
+    /// Only the session with this number.
+    pub number: Option<u64>,
+}
+call!(change EndSessions, "session/end", SessionsEnded);
+
+/// See [`EndSessions`].
+#[derive(Clone, Copy, Debug, PartialEq, Eq, Serialize, Deserialize)]
+pub struct SessionsEnded {
+    /// How many sessions were ended.
+    pub ended: usize,
+}

@@ -1,0 +1,102 @@
+//! An administrator retries and removes queued deliveries.
+
+use cluster_config::admin::{QueueAction, QueueChanged, QueueFilter};
+use mailstore::limits::QUEUE_PAGE;
+
+use super::*;
+
+impl World {
+    /// Changes the whole queue of group `THREE`.
+    async fn change(&self, action: QueueAction) -> Result<QueueChanged, StoreError> {
+        self.worker.change(THREE, action, &QueueFilter::default()).await
+    }
+
+    fn refuse_once(&self, group: GroupId) {
+        self.cluster.plan(group, [Some(Fault::NotDone)]);
+    }
+}
+
+/// Delivered, removed, waiting.
+fn counts(changed: Result<QueueChanged, StoreError>) -> [usize; 3] {
+    let changed = changed.unwrap();
+    [changed.delivered, changed.removed, changed.waiting]
+}
+
+#[tokio::test]
+async fn a_retry_delivers_before_the_time_and_changes_nothing_if_it_fails() {
+    let (world, bob) = with_names().await;
+    enqueue(&world, CARL, bob);
+    let queued = || world.cluster.mailstore().queued(THREE, u64::MAX, None);
+    let before = queued().await.unwrap();
+    world.refuse_once(TWO);
+    assert_eq!(counts(world.change(QueueAction::Retry).await), [0, 0, 1]);
+    assert_eq!(queued().await.unwrap(), before);
+    assert_eq!(counts(world.change(QueueAction::Retry).await), [1, 0, 0]);
+    assert_eq!((world.count(0).await, world.count(1).await), (0, 1));
+    world.check();
+}
+
+#[tokio::test]
+async fn a_retry_beside_the_worker_places_the_message_once() {
+    let (world, bob) = with_names().await;
+    enqueue(&world, CARL, bob);
+    world.pass(Duration::from_millis(QUEUE_RETRY_MS_MIN));
+    let (changed, ()) = tokio::join!(world.change(QueueAction::Retry), world.work());
+    assert_eq!((changed.unwrap().waiting, world.count(1).await), (0, 1));
+    world.check();
+}
+
+#[tokio::test]
+async fn m13_a_removed_delivery_leaves_a_notice_and_a_line_in_the_log() {
+    for (sender, told) in [("bob@a.org", 1), ("carl@elsewhere.org", 0), ("", 0)] {
+        let (world, bob) = with_names().await;
+        enqueue(&world, sender, bob);
+        assert_eq!(counts(world.change(QueueAction::Remove).await), [0, 1, 0]);
+        world.work_off().await;
+        assert_eq!(
+            (world.count(told).await, world.count(1 - told).await),
+            (1, 0),
+            "<{sender}>"
+        );
+        let notice = String::from_utf8(bytes_of(&world.accounts[told], 1).await).unwrap();
+        for text in [notice, format!("{:?}", world.logged("gone@a.org").await)] {
+            assert!(text.contains("an administrator removed it from the queue"), "{text}");
+        }
+        world.check();
+    }
+}
+
+#[tokio::test]
+async fn m13_a_delivery_stays_until_its_notice_is_placed_and_the_notice_is_there_once() {
+    let (world, bob) = with_names().await;
+    enqueue(&world, CARL, bob);
+    world.refuse_once(world.accounts[0].group());
+    let untold = world.change(QueueAction::Remove).await.unwrap();
+    assert_eq!((untold.removed, untold.waiting, untold.troubles.len()), (0, 1, 1));
+    assert!(world.logged("gone@a.org").await.is_empty());
+    world.refuse_once(THREE);
+    let half_done = world.change(QueueAction::Remove).await.unwrap_err();
+    assert_eq!(half_done.class(), ErrorClass::Uncertain);
+    assert_eq!(counts(world.change(QueueAction::Remove).await), [0, 1, 0]);
+    assert_eq!((world.count(0).await, world.count(1).await), (1, 0));
+}
+
+#[tokio::test]
+async fn only_what_is_named_is_removed_also_behind_the_first_page() {
+    let (world, bob) = with_names().await;
+    for _ in 0..=QUEUE_PAGE {
+        enqueue(&world, CARL, bob);
+    }
+    let queue = world.cluster.mailstore().queue(THREE);
+    let first = queue.page(None).await.unwrap();
+    let id = queue.page(first.last()).await.unwrap()[0].id_text();
+    for (recipient, removed) in [("other@a.org", 0), ("Gone@a.org", 1)] {
+        let filter = QueueFilter {
+            ids: vec![id.to_uppercase()],
+            recipient: Some(recipient.to_owned()),
+        };
+        let changed = world.worker.change(THREE, QueueAction::Remove, &filter).await;
+        assert_eq!(counts(changed), [0, removed, 0]);
+    }
+    assert_eq!(queue.page(None).await.unwrap(), first);
+}
