@@ -1,6 +1,8 @@
 //! The demo as people meet it: real processes on real disks. Mail goes in at one node and is read at another, a node is
 //! killed and started again by the command that the demo shows, and the next demo on the same directory finds all mail.
 
+mod daily;
+
 use std::path::PathBuf;
 use std::process::{Child, Command, ExitStatus, Output};
 use std::thread;
@@ -121,6 +123,7 @@ fn mail_outlives_the_kill_of_a_node_and_the_end_of_the_demo() {
     assert!(out.join("node.key").is_file());
 
     paste(&mut demo);
+    daily::go_through(&demo);
     remove_restore_and_erase(&demo);
 
     // In at one node, out at another, byte for byte.

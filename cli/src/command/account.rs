@@ -2,14 +2,16 @@
 
 mod address;
 mod removed;
+mod usage;
 
 use std::io::{BufRead, Read, stdin};
+use std::process::ExitCode;
 
 use anyhow::{Context, bail};
 use clap::Subcommand;
 use cluster_config::admin::{
-    AccountMade, AccountRow, AddAccount, Call, ListAccounts, Password, RemoveAccount, SetAccountEnabled, SetPassword,
-    SetQuota,
+    AccountMade, AccountRow, AddAccount, Call, FindAccount, ListAccounts, Password, RemoveAccount, SetAccountEnabled,
+    SetPassword, SetQuota,
 };
 use serde::Serialize;
 
@@ -18,7 +20,7 @@ use crate::admin_client::AdminClient;
 use crate::limits::PASSWORD_BYTES_MAX;
 use crate::output::{self, Cell, Rows, Tone};
 
-/// Add, list, disable, enable and remove accounts; set addresses, passwords and quotas
+/// Add, list, show, disable, enable and remove accounts; set addresses, passwords and quotas
 #[derive(Subcommand)]
 #[command(
     after_help = "Examples:\n  holdfast account add ann@example.org\n  holdfast account list\n  \
@@ -37,11 +39,25 @@ pub(super) enum Account {
         password: PasswordFrom,
     },
     /// List all accounts
-    #[command(after_help = "Examples:\n  holdfast account list --json\n  holdfast account list --removed")]
+    #[command(
+        after_help = "Examples:\n  holdfast account list --json\n  holdfast account list --by-size | head\n  \
+        holdfast account list --removed"
+    )]
     List {
         /// List removed accounts instead, with their numbers, as long as they have mail
         #[arg(long)]
         removed: bool,
+        /// Show how much each account holds, the largest first; ends with status 3 if some groups do not answer
+        #[arg(long, conflicts_with = "removed")]
+        by_size: bool,
+    },
+    /// Show one account: its addresses, its quota, and how much it holds
+    #[command(after_help = "Example:\n  holdfast account show ann@example.org\n\n\
+        Sizes are what the quota counts: each message in full, even if others share its bytes on the disk.\n\
+        It ends with status 3 if the account's group does not answer. See also mailbox list and session list.")]
+    Show {
+        /// An address of it
+        address: String,
     },
     /// Keep an account from logging in and getting mail; what it has stays
     #[command(after_help = "Example:\n  holdfast account disable ann@example.org")]
@@ -156,18 +172,20 @@ impl std::str::FromStr for QuotaSize {
     }
 }
 
-pub(super) fn run(global: &Global, account: &Account) -> anyhow::Result<()> {
+pub(super) fn run(global: &Global, account: &Account) -> anyhow::Result<ExitCode> {
     let config = global.cluster()?;
     let removed_mail_days = config.limits.removed_mail_days;
     let client = AdminClient::new(config)?;
-    match account {
+    let done = match account {
         Account::Add {
             address,
             quota,
             password,
         } => add(global, &client, address, *quota, password),
-        Account::List { removed: false } => list(global, &client),
-        Account::List { removed: true } => removed::list(global, &client),
+        Account::Show { address } => return usage::show(global, &client, address),
+        Account::List { by_size: true, .. } => return usage::list(global, &client),
+        Account::List { removed: false, .. } => list(global, &client),
+        Account::List { removed: true, .. } => removed::list(global, &client),
         Account::Disable { address } => set_enabled(global, &client, address, false),
         Account::Enable { address } => set_enabled(global, &client, address, true),
         Account::Remove { address } => {
@@ -202,11 +220,18 @@ pub(super) fn run(global: &Global, account: &Account) -> anyhow::Result<()> {
                 &format!("has quota {}", shown_quota(size.0)),
             )
         }
-    }
+    };
+    done.map(|()| ExitCode::SUCCESS)
+}
+
+/// The account that has an address.
+pub(super) fn find(global: &Global, client: &AdminClient, address: &str) -> anyhow::Result<AccountRow> {
+    let address = address.to_owned();
+    ask(global, client, &FindAccount { address })
 }
 
 /// Asks about an account that should be there.
-fn ask<C: Call>(global: &Global, client: &AdminClient, call: &C) -> anyhow::Result<C::Reply> {
+pub(super) fn ask<C: Call>(global: &Global, client: &AdminClient, call: &C) -> anyhow::Result<C::Reply> {
     let answer = global.block_on(client.anywhere(call))?;
     answer.map_err(|error| error.advised("holdfast account list shows all accounts").into())
 }

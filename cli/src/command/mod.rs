@@ -11,10 +11,13 @@ pub(crate) mod domain;
 mod events;
 mod group;
 mod init;
+mod mailbox;
 mod man;
 mod node;
+mod parts;
 mod policy;
 mod queue;
+mod session;
 mod shelf;
 pub(crate) mod status;
 mod trace;
@@ -81,7 +84,7 @@ Exit status:
   0  done; for status and check: all is well
   1  not done, and nothing changed
   2  wrong usage
-  3  somebody has to look: something is down (status) or wrong (check), or not found (trace)
+  3  somebody has to look: something is down (status) or wrong (check), not found (trace), or done in part
   4  status: a group has no leader
   5  a change may have taken effect or not: look, then ask again";
 const GLOBAL: &str = "Options of every command";
@@ -99,6 +102,10 @@ enum Command {
     Domain(domain::Domain),
     #[command(subcommand)]
     Account(account::Account),
+    #[command(subcommand)]
+    Mailbox(mailbox::Mailbox),
+    #[command(subcommand)]
+    Session(session::Session),
     #[command(subcommand)]
     Alias(alias::Alias),
     #[command(subcommand)]
@@ -242,14 +249,16 @@ pub fn run(cli: &Cli) -> anyhow::Result<ExitCode> {
         Command::Init(init) => init::run(global, init).map(|()| ExitCode::SUCCESS),
         Command::Config(config) => config::run(global, config),
         Command::Status(status) => status::run(global, status),
-        Command::Account(account) => account::run(global, account).map(|()| ExitCode::SUCCESS),
+        Command::Account(account) => account::run(global, account),
+        Command::Mailbox(mailbox) => mailbox::run(global, mailbox).map(|()| ExitCode::SUCCESS),
+        Command::Session(session) => session::run(global, session),
         Command::Domain(domain) => domain::run(global, domain).map(|()| ExitCode::SUCCESS),
         Command::Alias(alias) => alias::run(global, alias).map(|()| ExitCode::SUCCESS),
         Command::Policy(policy) => policy::run(global, policy).map(|()| ExitCode::SUCCESS),
         Command::Group(group) => group::run(global, group),
         Command::Ca(ca) => ca::run(global, ca).map(|()| ExitCode::SUCCESS),
         Command::Check(check) => check::run(global, check),
-        Command::Queue(queue) => queue::run(global, queue).map(|()| ExitCode::SUCCESS),
+        Command::Queue(queue) => queue::run(global, queue),
         Command::Events(events) => events::run(global, events).map(|()| ExitCode::SUCCESS),
         Command::Shelf(shelf) => shelf::run(global, shelf).map(|()| ExitCode::SUCCESS),
         Command::Node(node) => node::run(global, node),

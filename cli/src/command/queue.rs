@@ -1,18 +1,28 @@
 //! `holdfast queue`: mail that was taken for people whose groups are out of reach, or whose mailboxes are full.
 
+mod change;
+
+use std::process::ExitCode;
+
 use cluster_config::admin::{ListQueue, QueueRow};
 
 use super::{Global, check, note};
 use crate::admin_client::AdminClient;
 use crate::output::{self, Cell, Rows};
 
-/// Show the mail that waits because a mailbox is full, or the group that has it is out of reach
+/// Show the mail that waits because a mailbox is full, or the group that has it is out of reach; retry or remove it
 #[derive(clap::Args)]
-#[command(after_help = "Examples:\n  holdfast queue\n  holdfast queue --json")]
-pub(super) struct Queue {}
+#[command(after_help = "Examples:\n  holdfast queue\n  holdfast queue --json\n  holdfast queue retry")]
+pub(super) struct Queue {
+    #[command(subcommand)]
+    change: Option<change::Change>,
+}
 
-pub(super) fn run(global: &Global, _: &Queue) -> anyhow::Result<()> {
+pub(super) fn run(global: &Global, queue: &Queue) -> anyhow::Result<ExitCode> {
     let client = AdminClient::new(global.cluster()?)?;
+    if let Some(change) = &queue.change {
+        return change::run(global, &client, change);
+    }
     let (rows, not_all) = global.block_on(list(&client))??;
     if global.json {
         output::json(&rows)?;
@@ -37,7 +47,7 @@ pub(super) fn run(global: &Global, _: &Queue) -> anyhow::Result<()> {
     for group in not_all {
         note(&format!("more waits in group {group}"));
     }
-    Ok(())
+    Ok(ExitCode::SUCCESS)
 }
 
 /// What waits, and the groups in which more does than they list.

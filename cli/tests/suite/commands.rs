@@ -225,7 +225,7 @@ fn keys(value: &Value, all: &mut BTreeSet<String>) {
 
 /// Fails unless the page has every key of `value` in the row of `command`, or in the section that the row refers to.
 #[track_caller]
-fn documented(command: &str, value: &impl Serialize) {
+pub(super) fn documented(command: &str, value: &impl Serialize) {
     let page = page();
     let (_, json) = page.split_once("\n## JSON\n").unwrap();
     let (rows, status) = json.split_once("\n### `status`\n").unwrap();

@@ -1,6 +1,7 @@
 //! The operator's tool as its users run it, and the clusters that it founds.
 
 mod commands;
+mod daily;
 mod errors;
 mod founding;
 mod site;

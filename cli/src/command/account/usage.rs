@@ -1,0 +1,128 @@
+//! `holdfast account show` and `account list --by-size`: how much accounts hold.
+//!
+//! Invariant: an account whose group does not answer is shown with an unknown size, never as empty.
+
+use std::cmp::Reverse;
+use std::collections::BTreeMap;
+use std::process::ExitCode;
+
+use cluster_config::admin::{AccountRow, GetUsage, UsageRow};
+use futures::StreamExt;
+use serde::Serialize;
+
+use crate::admin_client::{AdminClient, CallError};
+use crate::command::{Global, note, parts};
+use crate::exit::FOUND;
+use crate::limits::{USAGE_CALLS_AT_ONCE, USAGES_PER_CALL};
+use crate::output::{self, Cell, Rows, Tone};
+
+/// An account and what it holds.
+#[derive(Serialize)]
+struct Measured {
+    #[serde(flatten)]
+    row: AccountRow,
+    #[serde(flatten)]
+    usage: Option<UsageRow>,
+}
+
+pub(super) fn show(global: &Global, client: &AdminClient, address: &str) -> anyhow::Result<ExitCode> {
+    let row = super::find(global, client, address)?;
+    let (usage, status) = match global.block_on(of_group(client, row.group, vec![row.account]))? {
+        Ok(rows) => (rows.first().map(|(_, usage)| *usage), ExitCode::SUCCESS),
+        Err(error) => {
+            note(&error.to_string());
+            (None, FOUND.into())
+        }
+    };
+    if global.json {
+        return output::json(&Measured { row, usage }).map(|()| status);
+    }
+    let [used, quota, full, messages] = cells(usage);
+    let source = if row.quota_bytes.is_some() { "account" } else { "policy" };
+    let fields = [
+        ("addresses", row.addresses.join(" ").into()),
+        ("state", row.state.into()),
+        ("used", used),
+        ("quota", quota),
+        ("quota from", source.into()),
+        ("full", full),
+        ("messages", messages),
+        ("account", row.account.to_string().into()),
+        ("group", row.group.to_string().into()),
+        ("created (UTC)", output::time(row.created_ms).into()),
+    ];
+    output::rows(&Rows {
+        kind: None,
+        header: &["FIELD", "VALUE"],
+        rows: &fields.map(|(name, value)| vec![name.into(), value]),
+        none: "",
+    })?;
+    Ok(status)
+}
+
+pub(super) fn list(global: &Global, client: &AdminClient) -> anyhow::Result<ExitCode> {
+    let (accounts, failed) = global.block_on(largest_first(client))??;
+    if global.json {
+        output::json(&accounts)?;
+    } else {
+        output::rows(&Rows {
+            kind: None,
+            header: &["ADDRESS", "USED", "QUOTA", "FULL", "MESSAGES", "STATE", "GROUP"],
+            rows: &accounts.into_iter().map(row).collect::<Vec<_>>(),
+            none: "there is no account yet: holdfast account add ADDRESS makes one",
+        })?;
+    }
+    Ok(failed.unwrap_or(ExitCode::SUCCESS))
+}
+
+async fn largest_first(client: &AdminClient) -> anyhow::Result<(Vec<Measured>, Option<ExitCode>)> {
+    let rows = super::all(client).await?;
+    let mut groups: BTreeMap<u32, Vec<u64>> = BTreeMap::new();
+    for row in &rows {
+        groups.entry(row.group).or_default().push(row.account);
+    }
+    let asked = futures::stream::iter(groups).map(|(group, accounts)| of_group(client, group, accounts));
+    let (replies, failed) = parts::replies(asked.buffer_unordered(USAGE_CALLS_AT_ONCE).collect().await)?;
+    let known: BTreeMap<_, _> = replies.into_iter().flatten().collect();
+    let measured = |row: AccountRow| Measured {
+        usage: known.get(&row.account).copied(),
+        row,
+    };
+    let mut accounts: Vec<_> = rows.into_iter().map(measured).collect();
+    accounts.sort_by_key(|account| Reverse(account.usage.map(|usage| usage.used_bytes)));
+    Ok((accounts, failed))
+}
+
+async fn of_group(client: &AdminClient, group: u32, accounts: Vec<u64>) -> Result<Vec<(u64, UsageRow)>, CallError> {
+    let mut all = Vec::new();
+    for accounts in accounts.chunks(USAGES_PER_CALL).map(<[u64]>::to_vec) {
+        all.extend(client.anywhere(&GetUsage { group, accounts }).await?);
+    }
+    Ok(all)
+}
+
+fn row(Measured { row, usage }: Measured) -> Vec<Cell> {
+    let address = row.addresses.into_iter().next().unwrap_or_default().into();
+    let [used, quota, full, messages] = cells(usage);
+    let (state, group) = (row.state.into(), row.group.to_string().into());
+    vec![address, used, quota, full, messages, state, group]
+}
+
+/// Bytes used, quota, share of the quota, messages.
+fn cells(usage: Option<UsageRow>) -> [Cell; 4] {
+    let Some(usage) = usage else {
+        return ["unknown"; 4].map(|text| Tone::Warning.cell(text));
+    };
+    let percent = |limit| usage.used_bytes.saturating_mul(100).checked_div(limit);
+    let full = match usage.limit_bytes.and_then(percent) {
+        None => "-".into(),
+        Some(percent @ 100..) => Tone::Bad.cell(format!("{percent}%")),
+        Some(percent) => format!("{percent}%").into(),
+    };
+    [
+        output::bytes(usage.used_bytes).into(),
+        usage.limit_bytes.map_or("none".to_owned(), output::bytes).into(),
+        full,
+        usage.messages.to_string().into(),
+    ]
+}

@@ -1,0 +1,34 @@
+//! How a command ends that asks several nodes or groups, of which some may fail.
+
+use std::process::ExitCode;
+
+use super::note;
+use crate::admin_client::CallError;
+use crate::exit::{FOUND, UNCERTAIN};
+
+/// The replies to the parts of a command, and the exit status that its failed parts call for. Notes each failure.
+///
+/// # Errors
+/// When all parts failed.
+pub(super) fn replies<T>(answers: Vec<Result<T, CallError>>) -> Result<(Vec<T>, Option<ExitCode>), CallError> {
+    let (mut replies, mut errors) = (Vec::new(), Vec::new());
+    for answer in answers {
+        match answer {
+            Ok(reply) => replies.push(reply),
+            Err(error) => errors.push(error),
+        }
+    }
+    errors.sort_by_key(CallError::is_uncertain);
+    let Some(worst) = errors.pop() else {
+        return Ok((replies, None));
+    };
+    for error in &errors {
+        note(&error.to_string());
+    }
+    if replies.is_empty() {
+        return Err(worst);
+    }
+    note(&worst.to_string());
+    let status = if worst.is_uncertain() { UNCERTAIN } else { FOUND };
+    Ok((replies, Some(status.into())))
+}

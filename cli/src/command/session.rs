@@ -1,0 +1,139 @@
+//! `holdfast session`: who is logged in, on all nodes.
+
+use std::process::ExitCode;
+
+use anyhow::{Context, ensure};
+use clap::Subcommand;
+use cluster_config::NodeConfig;
+use cluster_config::admin::{EndSessions, ListSessions, SessionRow, SessionsEnded};
+use futures::future::join_all;
+use serde::Serialize;
+
+use super::{Global, account, parts};
+use crate::admin_client::{AdminClient, CallError};
+use crate::output::{self, Cell, Rows};
+
+/// Show who is logged in, and end sessions
+#[derive(Subcommand)]
+#[command(after_help = "Examples:\n  holdfast session list\n  holdfast session end ann@example.org")]
+pub(super) enum Session {
+    /// List the IMAP, POP3 and SMTP sessions that are logged in, on all nodes
+    #[command(
+        after_help = "Examples:\n  holdfast session list\n  holdfast session list ann@example.org --json\n\n\
+        It ends with status 3 if only some nodes answered."
+    )]
+    List {
+        /// Only the sessions of the account with this address
+        address: Option<String>,
+    },
+    /// End the sessions of an account, on all nodes
+    #[command(after_help = "Examples:\n  holdfast session end ann@example.org\n  \
+        holdfast session end ann@example.org --only n2/17\n\n\
+        A mail program may log in again at once. To keep it out, use account passwd or account disable.\n\
+        It ends with status 3 if only some nodes could be reached.")]
+    End {
+        /// An address of the account
+        address: String,
+        /// End only this session, as session list names it
+        #[arg(long, value_name = "NODE/NUMBER", value_parser = node_and_number)]
+        only: Option<(String, u64)>,
+    },
+}
+
+fn node_and_number(text: &str) -> Result<(String, u64), &'static str> {
+    text.split_once('/')
+        .and_then(|(node, number)| Some((node.to_owned(), number.parse().ok()?)))
+        .ok_or("write it as in n2/17: holdfast session list shows all sessions")
+}
+
+/// A session and its node.
+#[derive(Serialize)]
+struct Listed<'a> {
+    node: &'a str,
+    #[serde(flatten)]
+    row: SessionRow,
+}
+
+pub(super) fn run(global: &Global, session: &Session) -> anyhow::Result<ExitCode> {
+    let client = AdminClient::new(global.cluster()?)?;
+    match session {
+        Session::List { address } => list(global, &client, address.as_deref()),
+        Session::End { address, only } => end(global, &client, address, only.as_ref()),
+    }
+}
+
+fn list(global: &Global, client: &AdminClient, address: Option<&str>) -> anyhow::Result<ExitCode> {
+    let found = address.map(|address| account::find(global, client, address));
+    let account = found.transpose()?.map(|row| row.account);
+    let asked = client.config().nodes.iter().map(|node| of_node(client, node, account));
+    let (lists, failed) = parts::replies(global.block_on(join_all(asked))?)?;
+    let mut sessions: Vec<_> = lists.into_iter().flatten().collect();
+    sessions.sort_by_cached_key(|session| (session.row.address.clone(), session.row.since_ms));
+    if global.json {
+        output::json(&sessions)?;
+    } else {
+        output::rows(&Rows {
+            kind: None,
+            header: &["ADDRESS", "SESSION", "PROTOCOL", "CLIENT", "SINCE (UTC)"],
+            rows: &sessions.iter().map(row).collect::<Vec<_>>(),
+            none: "no session was found",
+        })?;
+    }
+    Ok(failed.unwrap_or(ExitCode::SUCCESS))
+}
+
+async fn of_node<'n>(
+    client: &AdminClient,
+    node: &'n NodeConfig,
+    account: Option<u64>,
+) -> Result<Vec<Listed<'n>>, CallError> {
+    let (mut all, mut after) = (Vec::new(), None);
+    loop {
+        let page = client.call(node, &ListSessions { account, after }).await?;
+        after = page.rows.last().map(|last| (last.account, last.number));
+        let node = node.name.as_str();
+        all.extend(page.rows.into_iter().map(|row| Listed { node, row }));
+        if !page.more || after.is_none() {
+            return Ok(all);
+        }
+    }
+}
+
+fn row(Listed { node, row }: &Listed<'_>) -> Vec<Cell> {
+    let fields = [
+        row.address.clone(),
+        format!("{node}/{}", row.number),
+        row.protocol.clone(),
+        row.peer.to_string(),
+        output::time(row.since_ms),
+    ];
+    fields.map(Cell::from).into()
+}
+
+fn end(global: &Global, client: &AdminClient, address: &str, only: Option<&(String, u64)>) -> anyhow::Result<ExitCode> {
+    let mut nodes = client.config().nodes.as_slice();
+    if let Some((name, _)) = only {
+        let node = nodes.iter().find(|node| node.name.as_str() == name);
+        nodes = std::slice::from_ref(node.with_context(|| format!("the cluster file has no node {name}"))?);
+    }
+    let call = EndSessions {
+        account: account::find(global, client, address)?.account,
+        number: only.map(|(_, number)| *number),
+    };
+    let asked = nodes.iter().map(|node| client.call(node, &call));
+    let (replies, failed) = parts::replies(global.block_on(join_all(asked))?)?;
+    let ended: usize = replies.iter().map(|reply| reply.ended).sum();
+    if let Some((node, number)) = only {
+        ensure!(
+            ended > 0,
+            "{address} has no session {node}/{number}: holdfast session list shows all sessions"
+        );
+    }
+    let text = match ended {
+        0 => format!("no session of {address} was found"),
+        1 => format!("1 session of {address} is ended"),
+        _ => format!("{ended} sessions of {address} are ended"),
+    };
+    global.done(&text, &SessionsEnded { ended })?;
+    Ok(failed.unwrap_or(ExitCode::SUCCESS))
+}

@@ -1,0 +1,157 @@
+//! Sizes, sessions, mailboxes and the queue against played nodes: some are down, some run an older program.
+
+use std::sync::Arc;
+use std::sync::atomic::{AtomicUsize, Ordering};
+
+use cluster_config::admin::{Call, ChangeQueue, FindAccount, GetNode, GetUsage, ListAccounts, ListQueue};
+use serde_json::{Value, json};
+
+use super::commands::documented;
+use super::site::Site;
+
+/// The exit status, standard output and standard error of a command line.
+fn run(site: &Site, line: &str) -> (i32, String, String) {
+    let output = site.output(&line.split(' ').collect::<Vec<_>>());
+    let text = |bytes| String::from_utf8(bytes).unwrap();
+    (output.status.code().unwrap(), text(output.stdout), text(output.stderr))
+}
+
+#[track_caller]
+fn assert_documented(site: &Site, line: &str, row: &str) {
+    let (_, shown, said) = run(site, &format!("{line} --json"));
+    documented(row, &serde_json::from_str::<Value>(&shown).expect(&said));
+}
+
+/// The first node replies by path, and says "not now" where it has no reply. The second one is down.
+fn site(mut reply: impl FnMut(&str) -> Option<Value> + Send + 'static) -> Site {
+    let mut site = Site::new();
+    site.play(0, move |path| match reply(path) {
+        Some(reply) => Some((200, reply.to_string())),
+        None => Some((503, json!({"kind": "unavailable", "error": "no leader"}).to_string())),
+    });
+    site.close(1);
+    site
+}
+
+fn account(id: u64, group: u64) -> Value {
+    json!({"account": id, "group": group, "state": "active", "addresses": [format!("u{id}@a.org")], "created_ms": 0})
+}
+
+fn usage(id: u64, bytes: u64) -> Value {
+    json!([id, {"used_bytes": bytes, "messages": 1, "limit_bytes": 1_000}])
+}
+
+#[test]
+fn an_older_node_is_named_or_passed_over_and_nothing_is_uncertain() {
+    let mut site = Site::new();
+    site.node(0, Some((404, "")));
+    site.node(1, Some((404, "")));
+    for line in [
+        "account show a@b.c",
+        "mailbox list a@b.c",
+        "session list",
+        "account disable a@b.c",
+    ] {
+        let (status, _, said) = run(&site, line);
+        assert_eq!(
+            (status, said.matches("runs an older program").count()),
+            (1, 2),
+            "{said}"
+        );
+    }
+    let mut mixed = Site::new();
+    mixed.node(0, Some((404, "")));
+    mixed.node(1, Some((200, "{}")));
+    assert_eq!(run(&mixed, "account disable a@b.c").0, 0);
+}
+
+#[test]
+fn the_largest_account_comes_first_and_an_unknown_size_last() {
+    let mut replies = vec![json!([usage(2, 20), usage(3, 100)])];
+    let site = site(move |path| match path {
+        ListAccounts::PATH => Some(json!({"rows": [account(1, 1), account(2, 2), account(3, 2)], "more": false})),
+        FindAccount::PATH => Some(account(1, 1)),
+        _ => replies.pop(),
+    });
+    let (status, shown, _) = run(&site, "account list --by-size");
+    let lines = "u3@a.org\t100 B\t1000 B\t10%\t1\tactive\t2\nu2@a.org\t20 B\t1000 B\t2%\t1\tactive\t2\n\
+        u1@a.org\tunknown\tunknown\tunknown\tunknown\tactive\t1\n";
+    assert_eq!((status, shown.as_str()), (3, lines));
+    let (status, shown, _) = run(&site, "account show u1@a.org");
+    assert!(status == 3 && shown.contains("used\tunknown\n"), "{status}: {shown}");
+}
+
+#[test]
+fn the_sizes_of_thousands_of_accounts_take_a_few_calls() {
+    let calls = Arc::new(AtomicUsize::new(0));
+    let counted = calls.clone();
+    let site = site(move |path| {
+        if path == GetUsage::PATH {
+            counted.fetch_add(1, Ordering::Relaxed);
+            return Some(json!([usage(1, 1)]));
+        }
+        let rows: Vec<_> = (0..3_000).map(|id| account(id, 1 + id % 2)).collect();
+        Some(json!({"rows": rows, "more": false}))
+    });
+    assert_documented(&site, "account list --by-size", "`account list`");
+    assert_eq!(calls.load(Ordering::Relaxed), 4);
+}
+
+#[test]
+fn all_pages_of_sessions_are_listed_and_a_node_that_is_down_is_named() {
+    let mut number = 0;
+    let site = site(move |_| {
+        number += 1;
+        let row = json!({"number": number, "account": 1, "address": "a@b.c", "protocol": "imap", "peer": "::1", "since_ms": 0});
+        Some(json!({"rows": [row], "more": number == 1}))
+    });
+    let (status, shown, said) = run(&site, "session list");
+    let line = |number| format!("a@b.c\tn1/{number}\timap\t::1\t1970-01-01 00:00:00\n");
+    assert_eq!((status, shown), (3, line(1) + &line(2)));
+    assert!(said.contains("node n2"), "{said}");
+    assert_documented(&site, "session list", "`session list`, `session end`");
+}
+
+#[test]
+fn sessions_may_have_ended_or_not_on_a_node_that_gives_no_answer() {
+    let mut site = Site::new();
+    site.play(0, |path| match path {
+        FindAccount::PATH => Some((200, account(1, 1).to_string())),
+        _ => Some((200, json!({"ended": 1}).to_string())),
+    });
+    site.node(1, None);
+    for (only, status) in [("", 5), (" --only n1/7", 0), (" --only n9/7", 1), (" --only 7", 2)] {
+        assert_eq!(run(&site, &format!("session end a@b.c{only}")).0, status, "{only}");
+    }
+    assert_documented(&site, "session end a@b.c", "`session list`, `session end`");
+}
+
+#[test]
+fn a_name_cannot_steer_the_terminal() {
+    let row = json!({"mailbox": 1, "name": "Büro\u{1b}[2J\u{9b}\u{202e}", "messages": 3, "unseen": 2, "deleted": 1,
+        "bytes": 9, "is_subscribed": false});
+    let site = site(move |_| Some(json!([row])));
+    let (_, shown, _) = run(&site, "mailbox list a@b.c");
+    assert_eq!(shown, "Büro\\u{1b}[2J\\u{9b}\\u{202e}\t9 B\t3\t2\t1\tno\t\n");
+    let (_, shown, _) = run(&site, "mailbox list a@b.c --json");
+    assert!(shown.contains(r"Büro\u001b[2J\u009b\u202e"), "{shown}");
+    assert_documented(&site, "mailbox list a@b.c", "`mailbox list`");
+}
+
+#[test]
+fn a_queue_that_is_listed_in_part_is_searched_and_what_stays_is_status_3() {
+    let replica = json!({"replica": 1, "group": 1, "leads": true, "term": 1, "committed_index": 1, "applied_index": 1,
+        "members": []});
+    let node = json!({"cluster": "c", "node": "n1", "version": "1", "pid": 1, "uptime_s": 1, "shelves": [],
+        "replicas": [replica], "dead_nodes": []});
+    let site = site(move |path| match path {
+        GetNode::PATH => Some(node.clone()),
+        ListQueue::PATH => Some(json!({"rows": [], "more": true})),
+        ChangeQueue::PATH => Some(json!({"delivered": 0, "removed": 1, "waiting": 1, "troubles": ["no notice"]})),
+        _ => None,
+    });
+    let (status, _, said) = run(&site, "queue remove abc");
+    assert_eq!((status, said.as_str()), (3, "holdfast: no notice\n"));
+    assert_eq!(run(&site, "queue remove").0, 2, "it never means all");
+    assert_documented(&site, "queue retry", "`queue`");
+}
