@@ -63,8 +63,8 @@ pub const ACCOUNTS_TOLD_AT_ONCE: usize = 16;
 pub const COMPARE_TRIES: u32 = 10;
 /// Time between two of these tries.
 pub const COMPARE_AGAIN_AFTER: Duration = Duration::from_secs(1);
-/// Groups that are brought back at once after most of their copies were lost.
-pub const GROUPS_AT_ONCE: usize = 32;
+/// Groups that are recovered at once. Each takes a connection, and a node takes 16 from one client.
+pub const GROUPS_AT_ONCE: usize = 12;
 
 /// Groups that are named when they have not taken up a level yet; of more only the number is told.
 pub const GROUPS_NAMED_MAX: usize = 10;
