@@ -272,10 +272,9 @@ impl ClusterConfig {
 /// What the system said, and what to do about it.
 fn unreadable(error: &io::Error) -> String {
     let advice = match error.kind() {
-        io::ErrorKind::NotFound => concat!(
-            "write one, as ",
-            crate::page!("docs/admin/cluster-file.md"),
-            " says, or name the one that is elsewhere"
+        io::ErrorKind::NotFound => &format!(
+            "write one, as {} says, or name the one that is elsewhere",
+            crate::page("docs/admin/cluster-file.md")
         ),
         io::ErrorKind::PermissionDenied => "become a user who may read it, or let this one read it",
         io::ErrorKind::IsADirectory => "name the file itself",

@@ -7,14 +7,6 @@
 //!
 //! Must not know: sockets, tasks, shelves' contents, Raft. Reads files, writes none.
 
-/// Where an administrator finds a page of the documentation: there `make install` puts it on each node.
-#[macro_export]
-macro_rules! page {
-    ($name:literal) => {
-        concat!("/usr/local/share/doc/holdfast/", $name)
-    };
-}
-
 pub mod admin;
 mod certificate;
 mod config;
@@ -27,6 +19,7 @@ pub mod limits;
 mod listener;
 mod name;
 mod network;
+mod page;
 mod placement;
 mod settings;
 pub mod tls;
@@ -42,5 +35,6 @@ pub use founding::{FoundingPlan, GroupPlan, NodePlan, PLAN_FILE, PlanError, Repl
 pub use listener::{ListenAt, Listener, Transport};
 pub use name::{InvalidName, Name};
 pub use network::{InvalidNetwork, Network, Networks};
+pub use page::page;
 pub use placement::{Spot, place, place_one, replication_default, shared_with, system_voters};
 pub use settings::Setting;

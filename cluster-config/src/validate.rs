@@ -37,7 +37,7 @@ pub(crate) fn parse(file: &Path, text: &str) -> Result<ClusterConfig, Vec<Proble
     let tables = match toml::from_str::<ClusterFile>(text) {
         Ok(tables) => tables,
         Err(error) => {
-            let advice = concat!(crate::page!("docs/admin/cluster-file.md"), " has every key");
+            let advice = format!("{} has every key", crate::page("docs/admin/cluster-file.md"));
             let key = error.span().map(|span| key_at(text, span.start)).unwrap_or_default();
             report.add(error.span(), &key, in_words(error.message().trim_end()), advice);
             return Err(report.problems);

@@ -13,11 +13,11 @@ use crate::output::{self, Cell, Rows};
 /// Show what happened to nodes, shelves and groups, and what the cluster decided and why
 #[derive(clap::Args)]
 #[command(
-    after_help = concat!("Examples:\n  holdfast events\n  holdfast events --shelf n1/shelf2\n  holdfast events --follow\n  \
+    after_help = "Examples:\n  holdfast events\n  holdfast events --shelf n1/shelf2\n  holdfast events --follow\n  \
     holdfast events --after 1200 --json\n\n\
-    The newest are shown last. ", cluster_config::page!("docs/admin/events.md"), " says what each kind of event means and what to do. One without a number \
-    is not in the journal yet, which takes events only while most nodes are up; its node keeps it until then. With --follow \
-    and --json each event is a line of its own.")
+    The newest are shown last. The page docs/admin/events.md says what each kind of event means and what to do. \
+    One without a number is not in the journal yet, which takes events only while most nodes are up; its node keeps it \
+    until then. With --follow and --json each event is a line of its own."
 )]
 pub(super) struct Events {
     /// Show all that follow the event of this number, instead of the newest

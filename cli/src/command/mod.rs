@@ -166,7 +166,7 @@ impl Global {
             (None, None) => bail!(
                 "there is no cluster.toml here and no {SYSTEM_FILE}: name one with --config FILE or --dir DIR, write one as \
                  {} says, or try holdfast demo, which needs none",
-                cluster_config::page!("docs/admin/cluster-file.md")
+                cluster_config::page("docs/admin/cluster-file.md")
             ),
         }
     }

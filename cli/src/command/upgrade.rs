@@ -20,12 +20,13 @@ use crate::output::{self, Cell, Rows, Tone};
 use crate::progress::Progress;
 
 /// Nodes of before there were levels understand no others.
-pub(super) const ALL_AT_ONCE: &str = concat!(
-    "nodes of the first release and later ones cannot run together: this once, stop all, and start them with the new program, \
-     as ",
-    cluster_config::page!("docs/admin/upgrade.md"),
-    " says"
-);
+pub(super) fn all_at_once() -> String {
+    format!(
+        "nodes of the first release and later ones cannot run together: this once, stop all, and start them with the new \
+         program, as {} says",
+        cluster_config::page("docs/admin/upgrade.md")
+    )
+}
 
 /// Show what runs on the nodes, and bring what a new release changes
 ///
@@ -75,7 +76,7 @@ async fn gather(client: &AdminClient) -> anyhow::Result<(ClusterStatus, LevelSta
     let mut running = cluster.nodes.iter().filter(|node| node.version.is_some()).peekable();
     ensure!(
         running.peek().is_none() || running.any(|node| node.knows.is_some()),
-        "{ALL_AT_ONCE}"
+        all_at_once()
     );
     // Whoever knows most can say most of the next level.
     let mut nodes: Vec<(&NodeConfig, Option<u32>)> = client

@@ -26,7 +26,7 @@ fn a_cluster_file_that_is_not_there_or_cannot_be_read_is_named_with_the_way_out(
         &["no cluster.toml here", "--config FILE or --dir DIR", "holdfast demo"],
     );
     in_dir(dir.path(), &["--config", "x.toml", "status"])
-        .is(1, &["/x.toml: No such file", "/holdfast/docs/admin/cluster-file.md"]);
+        .is(1, &["/x.toml: No such file", "docs/admin/cluster-file.md"]);
     in_dir(dir.path(), &["--config", ".", "status"]).is(1, &["Is a directory", "name the file itself"]);
     fs::write(dir.path().join("noise"), [0xff, 0xfe, 0]).unwrap();
     in_dir(dir.path(), &["--config", "noise", "status"]).is(1, &["/noise: ", "UTF-8", "is it another file?"]);
@@ -43,7 +43,7 @@ fn what_is_wrong_in_a_cluster_file_is_told_with_line_key_and_remedy() {
         &[
             "cluster.toml:3: cluster: groups: ",
             "expected a whole number",
-            "/holdfast/docs/admin/cluster-file.md",
+            "docs/admin/cluster-file.md",
         ],
     );
     let misspelled = "[cluster]\nname = \"a\"\n[service]\nnames = [\"x.org\"]\n[[node]]\nname = \"n1\"\nhots = \"a\"\n";

@@ -163,7 +163,7 @@ fn every_mistake_is_found_where_it_is() {
             "[cluster]",
             "[cluster",
             1,
-            "/holdfast/docs/admin/cluster-file.md has every key",
+            "docs/admin/cluster-file.md in Holdfast's repository has every key",
         ),
         (
             "\"mail.example.org\", ",

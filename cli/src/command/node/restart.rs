@@ -172,7 +172,7 @@ fn readiness(cluster: &ClusterStatus, name: &str, waited: Duration) -> anyhow::R
     ensure!(
         cluster.nodes.iter().filter(running).all(|node| node.knows.is_some()),
         "{}",
-        upgrade::ALL_AT_ONCE
+        upgrade::all_at_once()
     );
     let pid = cluster
         .nodes

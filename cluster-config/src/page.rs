@@ -1,0 +1,36 @@
+//! Where an administrator finds a page of the documentation.
+
+use std::env;
+use std::path::Path;
+
+/// Names a page, such as `docs/admin/events.md`, for a message: by its path if it was installed with this program.
+#[must_use]
+pub fn page(name: &str) -> String {
+    beside(&env::current_exe().unwrap_or_default(), name)
+}
+
+fn beside(program: &Path, name: &str) -> String {
+    let prefix = program.ancestors().nth(2);
+    match prefix.map(|prefix| prefix.join("share/doc/holdfast").join(name)) {
+        Some(installed) if installed.is_file() => installed.display().to_string(),
+        _ => format!("{name} in Holdfast's repository"),
+    }
+}
+
+#[cfg(test)]
+mod tests {
+    use std::fs;
+
+    use super::*;
+
+    #[test]
+    fn a_page_is_named_by_its_path_only_where_it_is_installed() {
+        let prefix = tempfile::tempdir().unwrap();
+        let program = prefix.path().join("bin/holdfast");
+        assert_eq!(beside(&program, "a.md"), "a.md in Holdfast's repository");
+        let pages = prefix.path().join("share/doc/holdfast");
+        fs::create_dir_all(&pages).unwrap();
+        fs::write(pages.join("a.md"), "").unwrap();
+        assert_eq!(Path::new(&beside(&program, "a.md")), pages.join("a.md"));
+    }
+}
