@@ -5,7 +5,6 @@
 //! - Every path is absolute, every node has at least one shelf, every listener that is on has an address and a port.
 
 use std::collections::BTreeMap;
-use std::fs;
 use std::io;
 use std::path::{Path, PathBuf};
 use std::time::{Duration, SystemTime};
@@ -15,13 +14,12 @@ use serde::{Deserialize, Serialize};
 
 use crate::certificate::{certificate_end, check_service_certificate};
 use crate::error::{ConfigError, Problem};
-use crate::limits::FILE_BYTES_MAX;
 use crate::listener::{ListenAt, Listener};
 use crate::name::Name;
 use crate::network::Networks;
 use crate::settings::Setting;
 use crate::tls::CertificateFiles;
-use crate::validate;
+use crate::{text, validate};
 
 /// In a node's state directory: locked by its process for as long as it lives.
 pub const LOCK_FILE: &str = "lock";
@@ -187,20 +185,12 @@ impl ClusterConfig {
     pub fn load(file: &Path) -> Result<Self, ConfigError> {
         let absolute = std::path::absolute(file);
         let named = absolute.as_deref().unwrap_or(file);
-        let read = |detail: String| ConfigError::Read {
+        let system = |error: &io::Error| ConfigError::Read {
             file: named.to_owned(),
-            detail,
+            detail: unreadable(error),
         };
-        let system = |error: &io::Error| read(unreadable(error));
         let file = absolute.as_ref().map_err(system)?;
-        let found = fs::metadata(file).map_err(|error| system(&error))?;
-        if found.len() > FILE_BYTES_MAX {
-            let size = found.len();
-            return Err(read(format!(
-                "it has {size} bytes, and a cluster file has at most {FILE_BYTES_MAX}; is it another file?"
-            )));
-        }
-        let text = fs::read_to_string(file).map_err(|error| system(&error))?;
+        let text = text::read_file(file).map_err(|error| system(&error))?;
         Self::parse(file, &text)
     }
 
@@ -278,7 +268,6 @@ fn unreadable(error: &io::Error) -> String {
         ),
         io::ErrorKind::PermissionDenied => "become a user who may read it, or let this one read it",
         io::ErrorKind::IsADirectory => "name the file itself",
-        io::ErrorKind::InvalidData => "it is no text in UTF-8; is it another file?",
         _ => return error.to_string(),
     };
     format!("{error}; {advice}")

@@ -7,8 +7,8 @@
 //! - The file carries a version; one of a later version is refused, unknown keys of this one are too.
 
 use std::collections::BTreeSet;
+use std::io;
 use std::path::Path;
-use std::{fs, io};
 
 use mail_model::{ClusterId, GroupId, NodeId, ReplicaId, ShelfId};
 use serde::{Deserialize, Serialize};
@@ -179,7 +179,7 @@ impl FoundingPlan {
     /// When it is not there, damaged, later than this program, or not consistent.
     pub fn load(state_dir: &Path) -> Result<Self, PlanError> {
         let file = state_dir.join(PLAN_FILE);
-        let text = fs::read_to_string(&file).map_err(|error| PlanError::Read {
+        let text = crate::text::read_file(&file).map_err(|error| PlanError::Read {
             file: file.display().to_string(),
             detail: error.to_string(),
             kind: error.kind(),

@@ -20,8 +20,10 @@ mod listener;
 mod name;
 mod network;
 mod page;
+mod pem;
 mod placement;
 mod settings;
+pub mod text;
 pub mod tls;
 mod validate;
 

@@ -2,8 +2,10 @@
 
 use mail_model::limits::MESSAGE_BYTES_MAX;
 
-/// Most bytes of a cluster file: one with hundreds of nodes is far below.
+/// Most bytes of a cluster file, certificate or list: a cluster file with hundreds of nodes is far below.
 pub const FILE_BYTES_MAX: u64 = 4 << 20;
+/// Most wrong keys of a cluster file that one run finds: each takes one more pass over the file.
+pub const WRONG_KEYS_MAX: usize = 100;
 
 /// Most bytes of a node's, shelf's or cluster's name: it stands in table columns, file names and metric labels.
 pub const NAME_BYTES_MAX: usize = 32;
@@ -108,5 +110,5 @@ mail_model::limits_table!("cluster-config":
     SHELF_PROBATION_S_DEFAULT, SHELF_PROBATION_S_MAX, REPLACE_AFTER_S_DEFAULT, REPLACE_AFTER_S_MAX,
     CONNECTIONS_DEFAULT, CONNECTIONS_HIGH, CONNECTIONS_PER_CLIENT_DEFAULT, CONNECTIONS_PER_CLIENT_PER_SECOND_DEFAULT,
     SOCKET_PATH_BYTES_MAX, GROUP_NAME_BYTES_MAX, CALL_BYTES_MAX, REPLY_BYTES_MAX, DEMO_PORT_STEP, DEMO_NODES_MAX,
-    DEMO_SHELVES_MAX,
+    DEMO_SHELVES_MAX, WRONG_KEYS_MAX,
 );

@@ -16,12 +16,13 @@ use std::sync::Arc;
 
 use mail_model::NodeId;
 use rustls::crypto::{CryptoProvider, aws_lc_rs};
-use rustls::pki_types::pem::{self, PemObject};
 use rustls::pki_types::{CertificateDer, PrivateKeyDer, ServerName};
 use rustls::server::WebPkiClientVerifier;
 use rustls::{ClientConfig, RootCertStore, ServerConfig};
 use x509_parser::extensions::GeneralName;
 use x509_parser::prelude::{FromDer, X509Certificate};
+
+use crate::pem;
 
 /// File name of the CA's certificate.
 pub const AUTHORITY_FILE: &str = "ca.pem";
@@ -74,7 +75,7 @@ impl TlsError {
     }
 }
 
-/// A certificate and its key, as PEM files.
+/// A certificate and its key, as files in PEM or DER.
 #[derive(Clone, Debug, PartialEq, Eq)]
 pub struct CertificateFiles {
     /// The certificate, then those between it and its root.
@@ -96,37 +97,24 @@ impl CertificateFiles {
     /// Reads both.
     ///
     /// # Errors
-    /// When one is missing or has no PEM section of its kind.
+    /// When one is missing or has nothing of its kind.
     pub fn read(&self) -> Result<(Vec<CertificateDer<'static>>, PrivateKeyDer<'static>), TlsError> {
         let chain = read_certificates(&self.chain)?;
-        let key =
-            PrivateKeyDer::from_pem_file(&self.key).map_err(|error| unreadable("private key", &self.key, &error))?;
+        let key = pem::key(&self.key).map_err(|error| unreadable("private key", &self.key, &error))?;
         Ok((chain, key))
     }
 }
 
 fn read_certificates(file: &Path) -> Result<Vec<CertificateDer<'static>>, TlsError> {
-    const WHAT: &str = "certificate";
-    let sections = CertificateDer::pem_file_iter(file).map_err(|error| unreadable(WHAT, file, &error))?;
-    let chain: Result<Vec<_>, _> = sections.collect();
-    let chain = chain.map_err(|error| unreadable(WHAT, file, &error))?;
-    if chain.is_empty() {
-        return Err(unreadable(WHAT, file, &pem::Error::NoItemsFound));
-    }
-    Ok(chain)
+    pem::certificates(file).map_err(|error| unreadable("certificate", file, &error))
 }
 
-fn unreadable(what: &'static str, file: &Path, error: &pem::Error) -> TlsError {
-    let (detail, kind) = match error {
-        pem::Error::Io(error) => (error.to_string(), Some(error.kind())),
-        pem::Error::NoItemsFound => ("there is none in it".to_owned(), None),
-        other => (other.to_string(), None),
-    };
+fn unreadable(what: &'static str, file: &Path, error: &io::Error) -> TlsError {
     TlsError::Read {
         what,
         file: file.to_owned(),
-        detail,
-        kind,
+        detail: error.to_string(),
+        kind: Some(error.kind()),
     }
 }
 

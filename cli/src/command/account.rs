@@ -3,7 +3,7 @@
 mod address;
 mod removed;
 
-use std::io::{BufRead, Read, stdin};
+use std::io::{Read, stdin};
 
 use anyhow::{Context, bail};
 use clap::Subcommand;
@@ -11,9 +11,10 @@ use cluster_config::admin::{
     AccountMade, AccountRow, AddAccount, Call, ListAccounts, Password, RemoveAccount, SetAccountEnabled, SetPassword,
     SetQuota,
 };
+use cluster_config::text;
 use serde::Serialize;
 
-use super::{Changed, Global, domain};
+use super::{Changed, Global, domain, note};
 use crate::admin_client::AdminClient;
 use crate::limits::PASSWORD_BYTES_MAX;
 use crate::output::{self, Cell, Rows, Tone};
@@ -317,10 +318,14 @@ fn shown_quota(quota: Option<u64>) -> String {
 impl PasswordFrom {
     fn read(&self) -> anyhow::Result<Password> {
         let password = if self.password_stdin {
-            let mut line = String::new();
-            let read = stdin().lock().take(PASSWORD_BYTES_MAX).read_line(&mut line);
-            read.context("read the password from standard input")?;
-            line.trim_end_matches(['\r', '\n']).to_owned()
+            let line = text::read_line(stdin().lock().take(PASSWORD_BYTES_MAX));
+            let line = line.context("read the password from standard input")?;
+            if text::trimmed(&line) != line {
+                note("the password begins or ends with a blank or an invisible character, which is part of it");
+            } else if let Some(odd) = text::lookalike(&line) {
+                note(&format!("the password has {odd}, which is part of it"));
+            }
+            line
         } else {
             // From the terminal itself: standard input may be a list of accounts that a loop reads.
             let asked = rpassword::prompt_password("Password: ");

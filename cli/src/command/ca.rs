@@ -1,14 +1,14 @@
 //! `holdfast ca`: certificates of a cluster that exists. The key of its CA is kept by the cluster, sealed; the recovery
 //! key opens it here, on the administrator's machine, and goes nowhere else.
 
-use std::io::{BufRead, IsTerminal, stdin};
+use std::io::{IsTerminal, stdin};
 use std::path::{Path, PathBuf};
 use std::time::SystemTime;
 
 use anyhow::{Context, anyhow, bail};
 use clap::{Args, Subcommand};
 use cluster_config::admin::GetAuthority;
-use cluster_config::{ClusterConfig, FoundingPlan, Name, tls};
+use cluster_config::{ClusterConfig, FoundingPlan, Name, text, tls};
 use mail_model::{ClusterId, NodeId};
 use serde::Serialize;
 
@@ -138,7 +138,7 @@ impl Kept {
 }
 
 fn read(file: &Path) -> anyhow::Result<String> {
-    std::fs::read_to_string(file).with_context(|| format!("read {}", file.display()))
+    text::read_file(file).with_context(|| format!("read {}", file.display()))
 }
 
 impl To {
@@ -172,9 +172,7 @@ fn read_key() -> anyhow::Result<RecoveryKey> {
     let line = if stdin().is_terminal() {
         rpassword::prompt_password("recovery key: ").context("read the recovery key")?
     } else {
-        let mut line = String::new();
-        stdin().lock().read_line(&mut line).context("read the recovery key")?;
-        line
+        text::read_filled_line(stdin().lock()).context("read the recovery key")?
     };
     if line.trim().is_empty() {
         bail!("no recovery key came on standard input: it is what holdfast init showed once");

@@ -15,6 +15,7 @@ use aws_lc_rs::digest::{SHA256, digest};
 use aws_lc_rs::{hkdf, rand};
 use base64::Engine;
 use base64::engine::general_purpose::STANDARD;
+use cluster_config::text::{is_dash, is_invisible};
 use mail_model::ClusterId;
 
 const KEY_BYTES: usize = 20;
@@ -186,7 +187,8 @@ impl FromStr for RecoveryKey {
     type Err = InvalidRecoveryKey;
 
     fn from_str(text: &str) -> Result<Self, InvalidRecoveryKey> {
-        let characters: Vec<char> = text.chars().filter(|c| !c.is_whitespace() && *c != '-').collect();
+        let counts = |c: &char| !c.is_whitespace() && !is_dash(*c) && !is_invisible(*c);
+        let characters: Vec<char> = text.chars().filter(counts).collect();
         if characters.len() != WRITTEN_CHARS {
             return Err(InvalidRecoveryKey::Length(characters.len()));
         }
@@ -230,6 +232,8 @@ mod tests {
             let text = key.to_string();
             assert_eq!((text.len(), text.split('-').count()), (44, 9), "{text}");
             assert_eq!(text.parse(), Ok(key.clone()));
+            let pasted = text.replace('-', "\u{2013}\u{200b}");
+            assert_eq!(pasted.parse(), Ok(key.clone()));
             let sloppy = text
                 .to_lowercase()
                 .replace('-', " ")

@@ -31,7 +31,7 @@ fn a_cluster_file_that_is_not_there_or_cannot_be_read_is_named_with_the_way_out(
     fs::write(dir.path().join("noise"), [0xff, 0xfe, 0]).unwrap();
     in_dir(dir.path(), &["--config", "noise", "status"]).is(1, &["/noise: ", "UTF-8", "is it another file?"]);
     fs::write(dir.path().join("large"), vec![b'#'; 5 << 20]).unwrap();
-    in_dir(dir.path(), &["--config", "large", "status"]).is(1, &["/large: it has 5242880 bytes", "at most 4194304"]);
+    in_dir(dir.path(), &["--config", "large", "status"]).is(1, &["/large: it has more than 4194304 bytes"]);
 }
 
 #[test]

@@ -506,7 +506,10 @@ fn check_tells_every_mistake_and_what_the_founding_decided_otherwise() {
         told.contains("cluster.toml:4: cluster: name: \"De mo\" is not a name"),
         "{told}"
     );
-    assert!(told.contains("port 21143 is also that of imap on node n1"), "{told}");
+    assert!(
+        told.contains("node n1 is on 127.0.0.1 too, and uses the same 11 ports"),
+        "{told}"
+    );
 }
 
 /// Has something made from the state directory of n1, with a recovery key as it was written down.

@@ -3,5 +3,6 @@
 mod commands;
 mod errors;
 mod founding;
+mod input;
 mod site;
 mod upgrade;

@@ -15,7 +15,12 @@ pub(super) fn check(report: &mut Report<'_>, tables: &[NodeTable], nodes: &[Node
     let located: Vec<Located<'_>> = nodes.iter().filter_map(|node| Located::of(tables, node)).collect();
     for (at, node) in located.iter().enumerate() {
         let before = located[..at].iter().filter(|other| other.node.host == node.node.host);
-        let same_host: Vec<&Located<'_>> = before.collect();
+        let mut same_host: Vec<&Located<'_>> = before.collect();
+        if let Some(what) = same_host.iter().find_map(|other| copied(node, other)) {
+            let advice = "correct the host, or give each node of one machine its own base_port and directories";
+            report.add(Some(node.table.host.span()), &node.key("host"), what, advice);
+            same_host.clear();
+        }
         ports(report, node, &same_host);
         paths(report, node, &same_host);
         if located.len() > 1 && !node.node.listeners.contains_key(&Listener::Quic) {
@@ -69,6 +74,24 @@ fn unique(report: &mut Report<'_>, tables: &[NodeTable]) {
             report.add(Some(id.span()), &format!("node {name}: id"), what, advice);
         }
     }
+}
+
+/// Says in one line what two nodes of one host share, if they share several ports: that has one cause.
+fn copied(node: &Located<'_>, other: &Located<'_>) -> Option<String> {
+    let (ours, theirs) = (&node.node.listeners, &other.node.listeners);
+    let shared = ours
+        .iter()
+        .filter(|(listener, at)| theirs.get(listener).is_some_and(|taken| meet(at, taken)));
+    let ports = Some(shared.count()).filter(|ports| *ports > 1)?;
+    let (name, host) = (&other.node.name, &node.node.host);
+    let mut what = format!("node {name} is on {host} too, and uses the same {ports} ports");
+    let taken = used(other);
+    for own in used(node) {
+        if taken.iter().any(|taken| taken.path == own.path) {
+            what += &format!(", {}", own.path.display());
+        }
+    }
+    Some(what)
 }
 
 fn ports(report: &mut Report<'_>, node: &Located<'_>, same_host: &[&Located<'_>]) {

@@ -122,7 +122,8 @@ fn listen_at(
     given: Option<&Spanned<ListenerTable>>,
     everywhere: &[IpAddr],
 ) -> Option<ListenAt> {
-    let key = format!("{key}: listeners: {}", listener.name());
+    let node = key;
+    let key = format!("{node}: listeners: {}", listener.name());
     let span = given.map_or_else(|| table.name.span(), Spanned::span);
     let given = given.map(Spanned::get_ref);
     if given.is_some_and(|given| given.enabled == Some(false)) {
@@ -152,8 +153,9 @@ fn listen_at(
         None => match base_port.checked_add(listener.standard_port()) {
             Some(port) => port,
             None => {
-                let what = format!("base_port {base_port} leaves no port for it");
-                report.add(Some(span), &key, what, "choose a base_port of at most 64000");
+                let what = format!("base_port {base_port} leaves no port for some listeners");
+                let span = table.base_port.as_ref().map(Spanned::span);
+                report.add(span, node, what, "choose a base_port of at most 64000");
                 return None;
             }
         },

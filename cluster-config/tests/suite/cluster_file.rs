@@ -284,7 +284,7 @@ fn every_mistake_is_found_where_it_is() {
         (
             "host = \"n1.example.org\"",
             "host = \"n1\"\nbase_port = 65000",
-            8,
+            10,
             "base_port 65000 leaves no port",
         ),
         (
@@ -444,20 +444,48 @@ fn nodes_on_one_host_share_neither_ports_nor_paths_nor_ids() {
         &format!("{id}\nstate_dir = \"/var/lib/holdfast\""),
     );
     let found: Vec<String> = problems(&same).iter().map(ToString::to_string).collect();
-    for expected in [
-        "node n2: id: node n1 has the same id",
-        "node n2: listeners: quic: port 900 is also that of quic on node n1",
-        "node n2: listeners: imap: port 143 is also that of imap on node n1",
-        "node n2: state_dir: /var/lib/holdfast is also that of node n1: state_dir",
+    assert_eq!(found.len(), 2, "{found:#?}");
+    assert!(
+        found[0].starts_with("node n2: id: node n1 has the same id"),
+        "{found:#?}"
+    );
+    let one_cause = "node n2: host: node n1 is on 192.0.2.2 too, and uses the same 9 ports, /var/lib/holdfast; ";
+    assert!(found[1].starts_with(one_cause), "{found:#?}");
+    let apart = same.replacen("host = \"192.0.2.2\"\n", "host = \"192.0.2.2\"\nbase_port = 2500\n", 1);
+    let found: Vec<String> = problems(&apart).into_iter().map(|problem| problem.what).collect();
+    assert_eq!(
+        found[1..],
+        [
+            "/var/lib/holdfast is also that of node n1: state_dir",
+            "port 2525 is also that of smtp on node n1"
+        ]
+    );
+}
+
+#[test]
+fn all_wrong_keys_are_told_in_one_run_and_each_once() {
+    let text = TWO_NODES
+        .replace("name = \"example\"", "name = 7")
+        .replace("host =", "hots =")
+        .replace("rack", "rak")
+        .replace("path = \"/srv/sun1\"", "")
+        .replace("port =", "prot =");
+    let found = problems(&format!("{text}[limit]\na = 1\n"));
+    let lines: Vec<usize> = found.iter().filter_map(|problem| problem.line).collect();
+    assert_eq!(lines, [2, 9, 15, 17, 23, 30, 36], "{found:#?}");
+}
+
+#[test]
+fn characters_of_word_processors_are_named_where_they_break_the_file() {
+    for (plain, pasted, line, name) in [
+        ("\"n1\"", "\u{201c}n1\u{201d}", 8, "a curly quotation mark (U+201C)"),
+        ("host = ", "host\u{a0}= ", 9, "a no-break space (U+00A0)"),
     ] {
-        assert!(
-            found.iter().any(|line| line.contains(expected)),
-            "{expected} is not in {found:#?}"
-        );
+        let found = problems(&TWO_NODES.replace(plain, pasted));
+        let found: Vec<_> = found.into_iter().map(|problem| (problem.line, problem.what)).collect();
+        assert_eq!(found, [(Some(line), format!("this line has {name}"))]);
     }
-    assert!(!found.iter().any(|line| line.contains("smtp: port")), "{found:#?}");
-    let apart = same.replacen("host = \"192.0.2.2\"\n", "host = \"192.0.2.2\"\nbase_port = 10000\n", 1);
-    assert!(!problems(&apart).iter().any(|problem| problem.what.starts_with("port")));
+    parse(&format!("# \u{201c}ours\u{201d}\n{TWO_NODES}")).unwrap();
 }
 
 #[test]

@@ -1,0 +1,123 @@
+//! Files of certificates and keys as people get them: PEM in any form that [`text`] reads, or DER.
+//!
+//! Invariant: a file of another kind is refused with what it is, and with the command that converts it.
+
+use std::fs::File;
+use std::io;
+use std::path::Path;
+
+use rustls::pki_types::pem::{Error, PemObject};
+use rustls::pki_types::{CertificateDer, PrivateKeyDer};
+use x509_parser::prelude::{FromDer, X509Certificate};
+
+use crate::text::{self, invalid};
+use crate::tls::provider;
+
+/// Marks of PEM sections, each with what to say if the wanted section is missing.
+const OTHER_SECTIONS: [(&str, &str); 5] = [
+    (
+        "CERTIFICATE REQUEST-----",
+        "it is a request for a certificate; take the file that the CA sent back",
+    ),
+    (
+        "BEGIN PKCS7-----",
+        "it is a PKCS #7 bundle; openssl pkcs7 -print_certs -in FILE converts it",
+    ),
+    ("BEGIN OPENSSH", "it is a key for SSH"),
+    (
+        "PRIVATE KEY-----",
+        "it has a private key only; are certificate and key swapped?",
+    ),
+    (
+        "BEGIN CERTIFICATE-----",
+        "it has a certificate only; are certificate and key swapped?",
+    ),
+];
+
+/// All certificates of a file in their order, at least one.
+pub(crate) fn certificates(file: &Path) -> io::Result<Vec<CertificateDer<'static>>> {
+    let bytes = text::read_bytes(File::open(file)?)?;
+    if let Some(chain) = der_chain(&bytes) {
+        return Ok(chain);
+    }
+    let text = sections(&bytes)?;
+    match CertificateDer::pem_slice_iter(text.as_bytes()).collect::<Result<Vec<_>, _>>() {
+        Ok(chain) if chain.is_empty() => Err(cause(&text, &Error::NoItemsFound)),
+        chain => chain.map_err(|error| cause(&text, &error)),
+    }
+}
+
+/// The first private key of a file.
+pub(crate) fn key(file: &Path) -> io::Result<PrivateKeyDer<'static>> {
+    let bytes = text::read_bytes(File::open(file)?)?;
+    // `try_from` looks at the first bytes only, and takes PKCS #12 for a key.
+    if let Ok(key) = PrivateKeyDer::try_from(bytes.as_slice())
+        && provider().key_provider.load_private_key(key.clone_key()).is_ok()
+    {
+        return Ok(key.clone_key());
+    }
+    let text = sections(&bytes)?;
+    PrivateKeyDer::from_pem_slice(text.as_bytes()).map_err(|error| match text.contains("ENCRYPTED") {
+        true => invalid("it has a passphrase; openssl pkey -in FILE writes the key without one"),
+        false => cause(&text, &error),
+    })
+}
+
+fn der_chain(mut bytes: &[u8]) -> Option<Vec<CertificateDer<'static>>> {
+    let mut chain = Vec::new();
+    loop {
+        let (rest, _) = X509Certificate::from_der(bytes).ok()?;
+        chain.push(bytes[..bytes.len() - rest.len()].to_vec().into());
+        if rest.trim_ascii().is_empty() {
+            return Some(chain);
+        }
+        bytes = rest;
+    }
+}
+
+/// The text with each mark at the start of a line: the PEM reader silently skips a section that begins anywhere else.
+fn sections(bytes: &[u8]) -> io::Result<String> {
+    let text = match (text::decode(bytes), String::from_utf8_lossy(bytes)) {
+        (Ok(text), _) => text,
+        // Comments between the sections may be in any encoding.
+        (Err(_), lossy) if lossy.contains("-----BEGIN") && !lossy.starts_with('{') => lossy.into_owned(),
+        // The tag of an ASN.1 sequence.
+        (Err(_), _) if bytes.starts_with(&[0x30]) => {
+            return Err(invalid(
+                "it is a binary file of another kind; if it is PKCS #12 (.pfx, .p12), openssl pkcs12 -nodes -in FILE \
+                 converts it",
+            ));
+        }
+        (Err(error), _) => return Err(error),
+    };
+    // Files that were joined have a byte-order mark in the middle, or no line end there.
+    let text = text
+        .replace(text::is_invisible, "")
+        .replace("----------BEGIN", "-----\n-----BEGIN");
+    let lines = text.lines().map(|line| line.trim().replace('\u{a0}', " ") + "\n");
+    Ok(lines.collect())
+}
+
+fn cause(text: &str, error: &Error) -> io::Error {
+    let other = OTHER_SECTIONS.iter().find(|(mark, _)| text.contains(mark));
+    let mut marks = text
+        .lines()
+        .filter(|line| line.contains("BEGIN ") || line.contains("END "));
+    if let Some(odd) = marks.find_map(text::lookalike) {
+        return invalid(format!("a BEGIN or END line has {odd}; copy the file itself again"));
+    }
+    invalid(match error {
+        Error::NoItemsFound
+            if text
+                .lines()
+                .any(|line| line.find("-----BEGIN").is_some_and(|at| at > 0)) =>
+        {
+            "something stands before -----BEGIN on its line; copy the file itself again"
+        }
+        Error::NoItemsFound => other.map_or("there is none in it", |(_, what)| what),
+        Error::MissingSectionEnd { .. } => {
+            "no line begins with -----END; was it cut off, or has it lost its line ends?"
+        }
+        _ => "its PEM text is damaged; copy the file itself again",
+    })
+}

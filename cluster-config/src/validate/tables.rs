@@ -1,0 +1,125 @@
+//! From the text of a cluster file to its tables: syntax, unknown and missing keys, and values of the wrong type.
+//!
+//! serde stops at the first wrong key. To find the others, this takes that key out and reads the rest again.
+
+use std::ops::Range;
+
+use serde::Deserialize;
+use toml::Spanned;
+use toml::de::{DeTable, DeValue, Deserializer, Error};
+
+use super::Report;
+use crate::file::ClusterFile;
+use crate::limits::WRONG_KEYS_MAX;
+use crate::settings::line_of;
+use crate::text::lookalike;
+
+type Span = Range<usize>;
+
+/// The tables, unless something is reported.
+pub(super) fn read(report: &mut Report<'_>) -> Option<ClusterFile> {
+    let parsed = DeTable::parse(report.text);
+    let mut root = parsed.inspect_err(|error| syntax(report, error)).ok()?;
+    // Tables that something was taken out of. A key that they lack was misspelled or wrong, and is reported already.
+    let mut reduced = Vec::new();
+    for _ in 0..WRONG_KEYS_MAX {
+        let error = match ClusterFile::deserialize(Deserializer::from(root.clone())) {
+            Ok(tables) => return reduced.is_empty().then_some(tables),
+            Err(error) => error,
+        };
+        let whole = root.span();
+        let wrong = error.span().unwrap_or(whole.clone());
+        if !(reduced.contains(&wrong) && error.message().starts_with("missing field")) {
+            add(report, &error);
+        }
+        reduced.push(take_from_table(root.get_mut(), whole, &wrong)?);
+    }
+    None
+}
+
+/// Takes out the innermost key or value at `wrong`. Returns the place of the table or array that had it.
+fn take_from_table(table: &mut DeTable<'_>, own: Span, wrong: &Span) -> Option<Span> {
+    let inner = table.iter_mut().find_map(|(_, value)| take_from_value(value, wrong));
+    inner.or_else(|| {
+        let mut entries = table.iter();
+        let (key, _) = entries.find(|(key, value)| key.span() == *wrong || value.span() == *wrong)?;
+        let key = key.clone();
+        table.remove(&key).map(|_| own)
+    })
+}
+
+fn take_from_value(value: &mut Spanned<DeValue<'_>>, wrong: &Span) -> Option<Span> {
+    let own = value.span();
+    match value.get_mut() {
+        DeValue::Table(table) => take_from_table(table, own, wrong),
+        DeValue::Array(items) => {
+            let inner = items.iter_mut().find_map(|item| take_from_value(item, wrong));
+            inner.or_else(|| {
+                let before = items.len();
+                *items = items.iter().filter(|item| item.span() != *wrong).cloned().collect();
+                (items.len() < before).then_some(own)
+            })
+        }
+        _ => None,
+    }
+}
+
+/// Reports a text that is no TOML. If a word processor or a web page has changed characters, that is the cause to name.
+fn syntax(report: &mut Report<'_>, error: &Error) {
+    let at = error.span().map(|span| line_of(report.text, span.start));
+    let lines = report.text.lines().zip(1..);
+    let odd = lines.filter_map(|(line, number)| Some((number, lookalike(line.split('#').next()?)?)));
+    let (here, others): (Vec<_>, Vec<_>) = odd.partition(|(number, _)| Some(*number) == at);
+    let Some((_, name)) = here.first() else {
+        return add(report, error);
+    };
+    let mut advice = "type it again with plain spaces, hyphens and quotation marks (\")".to_owned();
+    if !others.is_empty() {
+        let numbers: Vec<String> = others.iter().map(|(number, _)| number.to_string()).collect();
+        advice += &format!(", and these lines too: {}", numbers.join(", "));
+    }
+    report.add(error.span(), "", format!("this line has {name}"), advice);
+}
+
+fn add(report: &mut Report<'_>, error: &Error) {
+    let advice = format!("{} has every key", crate::page("docs/admin/cluster-file.md"));
+    let key = error
+        .span()
+        .map(|span| key_at(report.text, span.start))
+        .unwrap_or_default();
+    report.add(error.span(), &key, in_words(error.message().trim_end()), advice);
+}
+
+/// The table and key that stand at a byte of a file that cannot be read as a whole.
+fn key_at(text: &str, byte: usize) -> String {
+    let mut table = "";
+    for (number, line) in text.lines().enumerate() {
+        let line = line.trim();
+        let header = line.strip_prefix('[').map(|header| header.trim_start_matches('['));
+        if let Some((header, _)) = header.and_then(|header| header.split_once(']')) {
+            table = header.trim();
+        }
+        if number + 1 == line_of(text, byte) {
+            let key = line
+                .split_once('=')
+                .map(|(key, _)| key.trim())
+                .filter(|_| header.is_none());
+            let parts = [table, key.unwrap_or_default()];
+            let parts = parts.into_iter().filter(|part| !part.is_empty());
+            return parts.collect::<Vec<_>>().join(": ");
+        }
+    }
+    String::new()
+}
+
+/// What the reader of TOML says, without the names of our types.
+fn in_words(message: &str) -> String {
+    let numbers = ["expected u16", "expected u32", "expected u64", "expected usize"];
+    let words = numbers.iter().fold(message.to_owned(), |text, number| {
+        text.replace(number, "expected a whole number")
+    });
+    let words = words.replace("expected struct ", "expected the table ");
+    ["Table", "File"]
+        .iter()
+        .fold(words, |text, ours| text.replace(ours, ""))
+}
