@@ -14,7 +14,7 @@ use serde::Serialize;
 
 use super::Global;
 use crate::admin_client::AdminClient;
-use crate::found::{self, Authority, Recipient, RecoveryKey};
+use crate::found::{self, Authority, FoundError, Recipient, RecoveryKey};
 
 /// Issue certificates of the cluster's own CA
 #[derive(Subcommand)]
@@ -130,6 +130,14 @@ impl Kept {
         })
     }
 
+    /// The id of a node that the cluster file names.
+    pub(super) fn node(&self, name: &str) -> Result<NodeId, FoundError> {
+        let found = self.nodes.iter().find(|(known, _)| known == name);
+        found
+            .map(|(_, id)| *id)
+            .ok_or_else(|| FoundError::AddedLater(name.to_owned()))
+    }
+
     /// The CA itself, opened with the recovery key from standard input.
     pub(super) fn authority(&self) -> anyhow::Result<Authority> {
         let key = read_key()?.open(self.cluster, &self.sealed_key)?;
@@ -150,11 +158,7 @@ impl To {
             return Ok(Recipient::Service(config));
         };
         let node = config.node(name).with_context(|| no_node(config, name))?;
-        let id = kept.nodes.iter().find(|(known, _)| known == name).map(|(_, id)| *id);
-        Ok(Recipient::Node(
-            id.with_context(|| format!("the cluster has no node {name}"))?,
-            node,
-        ))
+        Ok(Recipient::Node(kept.node(name)?, node))
     }
 }
 

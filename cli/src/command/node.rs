@@ -85,6 +85,8 @@ fn restore(global: &Global, restore: &Restore) -> anyhow::Result<()> {
     let state_dir = restore.out.as_deref().unwrap_or(&node.state_dir);
     let from = restore.from.as_deref().or_else(|| copy_on_shelf(node));
     let kept = Kept::find(global, &config, from)?;
+    // Before anybody fetches the recovery key.
+    kept.node(&restore.node)?;
     let lost = Lost {
         node,
         state_dir,

@@ -33,6 +33,9 @@ pub enum FoundError {
     /// A node is named that the cluster file does not have.
     #[error("the cluster file has no node {0}: name one of its nodes with --node")]
     NoNode(String),
+    /// A node was written into the cluster file after the founding.
+    #[error("the cluster was founded without node {0}, and nodes cannot be added yet: take it out of the cluster file")]
+    AddedLater(String),
     /// Not all nodes can be on this machine.
     #[error(
         "the nodes are on several machines: name those on this one with --node; the files of the others go to bundles"

@@ -38,7 +38,7 @@ pub fn restore(
     now: SystemTime,
 ) -> Result<(), FoundError> {
     let name = lost.node.name.as_str();
-    let planned = plan.node(name).ok_or_else(|| FoundError::NoNode(name.to_owned()))?;
+    let planned = plan.node(name).ok_or_else(|| FoundError::AddedLater(name.to_owned()))?;
     let issued = authority.node(planned.id, &lost.node.host, now)?;
     let service = authority.service(config, now)?;
     let mut files = Files::owned_like(lost.state_dir);

@@ -75,3 +75,17 @@ fn a_chain_is_read_whole_in_every_form_and_other_files_are_named() {
         assert!(error.contains("PKCS #12"), "{error}");
     }
 }
+
+#[test]
+fn a_node_that_was_added_to_the_file_is_not_called_right_and_not_restored() {
+    let site = Site::new();
+    let more = "[[node]]\nname = 'n3'\nhost = '127.0.0.3'\nstate_dir = 'n3'\nshelf = [{ name = 'a', path = 'a ' }]\n";
+    let file = site.path("cluster.toml");
+    fs::write(&file, fs::read_to_string(&file).unwrap() + more).unwrap();
+    let checked = shown(&site, &["config", "check"]);
+    for words in ["differs from the cluster", "cannot be added", "/a \" has a blank"] {
+        assert!(checked.contains(words), "{checked}");
+    }
+    let restored = site.run(&["node", "restore", "n3", "--from", site.path("n1").to_str().unwrap()]);
+    restored.is(1, &["founded without node n3", "take it out of the cluster file"]);
+}

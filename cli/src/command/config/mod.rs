@@ -6,7 +6,7 @@ use std::process::ExitCode;
 use std::time::{Duration, SystemTime};
 
 use clap::Subcommand;
-use cluster_config::{ClusterConfig, FoundingPlan, PLAN_FILE};
+use cluster_config::{ClusterConfig, FoundingPlan, PLAN_FILE, Setting, text};
 
 use serde::Serialize;
 
@@ -47,6 +47,12 @@ fn check(global: &Global) -> anyhow::Result<()> {
     let config = global.cluster()?;
     let left = config.check_certificate(SystemTime::now())?;
     let shelves: usize = config.nodes.iter().map(|node| node.shelves.len()).sum();
+    let differences = differences(&config)?;
+    let verdict = if differences.is_empty() {
+        "is right"
+    } else {
+        "differs from the cluster that was founded"
+    };
     let checked = Checked {
         file: config.file.display().to_string(),
         cluster: config.name.as_str(),
@@ -54,13 +60,13 @@ fn check(global: &Global) -> anyhow::Result<()> {
         shelves,
         groups: config.groups,
         replication: config.replication,
-        warnings: warnings(&config, shelves, left)?,
+        warnings: [warnings(&config, shelves, left), differences].concat(),
     };
     if global.json {
         return output::json(&checked);
     }
     let text = format!(
-        "{} is right: cluster {}, {}, {}, {} with {}",
+        "{} {verdict}: cluster {}, {}, {}, {} with {}",
         checked.file,
         config.name,
         counted(config.nodes.len(), "node", "nodes"),
@@ -81,7 +87,7 @@ fn counted(number: usize, one: &str, many: &str) -> String {
     format!("{number} {}", if number == 1 { one } else { many })
 }
 
-fn warnings(config: &ClusterConfig, shelves: usize, left: Option<Duration>) -> anyhow::Result<Vec<String>> {
+fn warnings(config: &ClusterConfig, shelves: usize, left: Option<Duration>) -> Vec<String> {
     let mut lines = Vec::new();
     if config.replication == 1 {
         let why = if shelves < 3 {
@@ -101,13 +107,36 @@ fn warnings(config: &ClusterConfig, shelves: usize, left: Option<Duration>) -> a
             left.as_secs() / 86_400
         ));
     }
-    for node in &config.nodes {
-        if node.state_dir.join(PLAN_FILE).is_file() {
-            let plan = FoundingPlan::load(&node.state_dir)?;
-            let differences = plan.differences(config).into_iter();
-            lines.extend(differences.map(|line| format!("founded otherwise: {line}")));
-            break;
-        }
+    lines.extend(config.settings.iter().filter_map(unintended));
+    lines
+}
+
+/// Warns of a path or label that is legal, but probably not what its writer sees.
+fn unintended(Setting { key, value, from }: &Setting) -> Option<String> {
+    let in_part = |part: &str| match part {
+        "~" => Some("a ~, which is not the home directory here".to_owned()),
+        _ if part.trim_ascii() != part => Some("a blank before or after a name".to_owned()),
+        _ => text::lookalike(part),
+    };
+    let odd = value
+        .split('/')
+        .find_map(in_part)
+        .filter(|_| from.starts_with("line"))?;
+    Some(format!("{from}: {key}: {value:?} has {odd}"))
+}
+
+/// Where the file differs from the founding plan, if a node of this machine has that.
+fn differences(config: &ClusterConfig) -> anyhow::Result<Vec<String>> {
+    let mut dirs = config.nodes.iter().map(|node| &node.state_dir);
+    let Some(dir) = dirs.find(|dir| dir.join(PLAN_FILE).is_file()) else {
+        return Ok(Vec::new());
+    };
+    let differences = FoundingPlan::load(dir)?.differences(config).into_iter();
+    let mut lines: Vec<String> = differences.map(|line| format!("founded otherwise: {line}")).collect();
+    if !lines.is_empty() {
+        lines.push(
+            "nodes, shelves and groups cannot be added, renamed or removed yet: undo that in the file".to_owned(),
+        );
     }
     Ok(lines)
 }
