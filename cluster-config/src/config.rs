@@ -211,6 +211,13 @@ impl ClusterConfig {
         self.nodes.iter().find(|node| node.name.as_str() == name)
     }
 
+    /// All shelves, as `NODE/SHELF`.
+    pub fn shelf_names(&self) -> impl Iterator<Item = String> {
+        self.nodes
+            .iter()
+            .flat_map(|node| node.shelves.iter().map(|shelf| format!("{}/{}", node.name, shelf.name)))
+    }
+
     /// Where `node` finds the others.
     pub fn peers_of(&self, node: &Name) -> impl Iterator<Item = Peer> {
         self.nodes

@@ -19,6 +19,7 @@ pub mod limits;
 mod listener;
 mod name;
 mod network;
+mod new_address;
 mod page;
 mod pem;
 mod placement;
@@ -37,6 +38,7 @@ pub use founding::{FoundingPlan, GroupPlan, NodePlan, PLAN_FILE, PlanError, Repl
 pub use listener::{ListenAt, Listener, Transport};
 pub use name::{InvalidName, Name};
 pub use network::{InvalidNetwork, Network, Networks};
+pub use new_address::{UnusableAddress, new_address};
 pub use page::page;
 pub use placement::{Spot, place, place_one, replication_default, shared_with, system_voters};
 pub use settings::Setting;

@@ -14,6 +14,7 @@ use cluster_config::admin::{
 use cluster_config::text;
 use serde::Serialize;
 
+use super::size::{self, QuotaSize, Size};
 use super::{Changed, Global, domain, note};
 use crate::admin_client::AdminClient;
 use crate::limits::PASSWORD_BYTES_MAX;
@@ -77,6 +78,9 @@ pub(super) enum Account {
     Erase {
         /// An address that it had, or its number, which account list --removed shows
         account: String,
+        /// Do not ask; without a terminal nothing is asked anyway
+        #[arg(long)]
+        yes: bool,
     },
     #[command(subcommand)]
     Address(address::Address),
@@ -106,57 +110,6 @@ pub(super) struct PasswordFrom {
     password_stdin: bool,
 }
 
-/// A quota; 0 for no limit.
-#[derive(Clone, Copy, Debug, PartialEq, Eq)]
-pub(super) struct Size(u64);
-
-impl Size {
-    /// In bytes, if there is one.
-    pub(super) fn limit(self) -> Option<u64> {
-        Some(self.0).filter(|bytes| *bytes > 0)
-    }
-}
-
-impl std::str::FromStr for Size {
-    type Err = String;
-
-    fn from_str(text: &str) -> Result<Self, String> {
-        if text == "none" {
-            return Ok(Self(0));
-        }
-        let digits = text.trim_end_matches(|last: char| !last.is_ascii_digit());
-        let shift = match &text[digits.len()..] {
-            "" => 0,
-            "K" | "KiB" => 10,
-            "M" | "MiB" => 20,
-            "G" | "GiB" => 30,
-            "T" | "TiB" => 40,
-            _ => return Err("write it as in 500M or 5G".to_owned()),
-        };
-        let number: u64 = digits.parse().map_err(|_| "write it as in 500M or 5G".to_owned())?;
-        match number.checked_mul(1 << shift) {
-            None => Err("that is more than can be counted".to_owned()),
-            Some(0) => Err("write none for no limit".to_owned()),
-            Some(bytes) => Ok(Self(bytes)),
-        }
-    }
-}
-
-/// A quota, or none of its own.
-#[derive(Clone, Copy, Debug, PartialEq, Eq)]
-pub(super) struct QuotaSize(Option<u64>);
-
-impl std::str::FromStr for QuotaSize {
-    type Err = String;
-
-    fn from_str(text: &str) -> Result<Self, String> {
-        match text {
-            "default" => Ok(Self(None)),
-            _ => text.parse().map(|Size(bytes)| Self(Some(bytes))),
-        }
-    }
-}
-
 pub(super) fn run(global: &Global, account: &Account) -> anyhow::Result<()> {
     let config = global.cluster()?;
     let removed_mail_days = config.limits.removed_mail_days;
@@ -180,7 +133,7 @@ pub(super) fn run(global: &Global, account: &Account) -> anyhow::Result<()> {
             changed(global, address, "removed", &text)
         }
         Account::Restore { account, password } => removed::restore(global, &client, account, password),
-        Account::Erase { account } => removed::erase(global, &client, account),
+        Account::Erase { account, yes } => removed::erase(global, &client, account, *yes),
         Account::Address(change) => address::run(global, &client, change),
         Account::Passwd { address, password } => {
             let call = SetPassword {
@@ -191,16 +144,17 @@ pub(super) fn run(global: &Global, account: &Account) -> anyhow::Result<()> {
             changed(global, address, "password set", "has a new password")
         }
         Account::Quota { address, size } => {
+            size::explain(size.0);
             let call = SetQuota {
                 address: address.clone(),
-                quota_bytes: size.0,
+                quota_bytes: size.0.map(Size::bytes),
             };
             ask(global, &client, &call)?;
             changed(
                 global,
                 address,
                 "quota set",
-                &format!("has quota {}", shown_quota(size.0)),
+                &format!("has quota {}", shown_quota(call.quota_bytes)),
             )
         }
     }
@@ -233,10 +187,11 @@ fn add(
 ) -> anyhow::Result<()> {
     // Before anybody types a password twice for an address that cannot be.
     global.block_on(domain::expect(client, address))??;
+    size::explain(quota);
     let call = AddAccount {
         address: address.to_owned(),
         password: password.read()?,
-        quota_bytes: quota.map(|Size(bytes)| bytes),
+        quota_bytes: quota.map(Size::bytes),
     };
     let made = global.block_on(client.anywhere(&call))??;
     let text = format!("{address} is account {} in group {}", made.account, made.group);
@@ -281,6 +236,15 @@ fn list(global: &Global, client: &AdminClient) -> anyhow::Result<()> {
     let all = global.block_on(all(client))??;
     if global.json {
         return output::json(&all);
+    }
+    for address in all.iter().flat_map(|account| &account.addresses) {
+        // Earlier releases took such addresses. In the table some of them look right.
+        if !address.is_ascii() {
+            let typed = address.as_bytes().escape_ascii();
+            note(&format!(
+                "nobody can write to $'{typed}', as bash spells it: holdfast account address replaces it"
+            ));
+        }
     }
     output::rows(&Rows {
         kind: None,
@@ -344,21 +308,5 @@ impl PasswordFrom {
             );
         }
         Ok(Password(password))
-    }
-}
-
-#[cfg(test)]
-mod tests {
-    use super::*;
-
-    #[test]
-    fn quotas_are_written_with_a_unit_or_as_words() {
-        assert_eq!("5G".parse(), Ok(Size(5 << 30)));
-        assert_eq!("500MiB".parse(), Ok(Size(500 << 20)));
-        assert_eq!("none".parse(), Ok(QuotaSize(Some(0))));
-        assert_eq!("default".parse(), Ok(QuotaSize(None)));
-        for wrong in ["", "G", "5X", "-1G", "0", "99999999999T", "5 G"] {
-            assert!(wrong.parse::<Size>().is_err(), "{wrong:?}");
-        }
     }
 }

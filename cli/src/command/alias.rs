@@ -3,7 +3,7 @@
 use anyhow::bail;
 use clap::Subcommand;
 use cluster_config::admin::{AddAlias, AliasRow, ListAliases, RemoveAlias, SetCatchAll};
-use mail_model::Address;
+use mail_model::{Address, Domain};
 
 use super::{Changed, Global, domain};
 use crate::admin_client::AdminClient;
@@ -17,6 +17,8 @@ use crate::output::{self, Rows};
 )]
 pub(super) enum Alias {
     /// Let an address stand for others; @DOMAIN for whatever nobody else has
+    ///
+    /// An alias that exists keeps its targets, and gets these too. A catch-all gets this target instead.
     #[command(after_help = "Example:\n  holdfast alias add info@example.org ann@example.org bob@example.org")]
     Add {
         /// The alias, or @DOMAIN
@@ -43,7 +45,14 @@ pub(super) fn run(global: &Global, alias: &Alias) -> anyhow::Result<()> {
     match alias {
         Alias::Add { alias, targets } => {
             global.block_on(add(&client, alias, targets))??;
-            let text = format!("{alias} stands for {}", targets.join(" "));
+            // The change is made, even if no node answers now.
+            let text = match global.block_on(targets_of(&client, alias))? {
+                Ok(Some(all)) => format!("{alias} stands for {}", all.join(" ")),
+                _ => format!(
+                    "{alias} has got {}; holdfast alias list shows all its targets",
+                    targets.join(" ")
+                ),
+            };
             global.done(
                 &text,
                 &Changed {
@@ -104,10 +113,18 @@ async fn remove(client: &AdminClient, alias: &str, targets: &[String]) -> anyhow
     if targets.is_empty() {
         return Ok(true);
     }
-    let removed = Address::new(alias).ok();
-    let is_left = |row: &AliasRow| Address::new(&row.address).ok() == removed;
     // What was asked for is done, whether that can be seen or not.
-    Ok(all(client).await.is_ok_and(|all| !all.iter().any(is_left)))
+    Ok(matches!(targets_of(client, alias).await, Ok(None)))
+}
+
+/// All that an alias or catch-all stands for, if it exists.
+async fn targets_of(client: &AdminClient, alias: &str) -> anyhow::Result<Option<Vec<String>>> {
+    let listed = match alias.strip_prefix('@') {
+        Some(domain) => format!("@{}", Domain::new(domain)?),
+        None => Address::new(alias)?.to_string(),
+    };
+    let found = all(client).await?.into_iter().find(|row| row.address == listed);
+    Ok(found.map(|row| row.targets))
 }
 
 /// All aliases and catch-alls, however many.

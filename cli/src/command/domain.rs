@@ -97,14 +97,13 @@ const ADVICE: &str = "holdfast domain list shows all domains";
 const REMOVE_ADVICE: &str =
     "holdfast domain list shows all domains, holdfast account list and alias list their addresses";
 
-/// Sees that the domain of an address is one of the cluster. One that is not written in ASCII is the cluster's to judge.
+/// Sees that senders could write to a new address, and that its domain is one of the cluster.
 pub(super) async fn expect(client: &AdminClient, address: &str) -> anyhow::Result<()> {
-    let Some((_, domain)) = address.rsplit_once('@') else {
+    if !address.contains('@') {
         bail!("{address} has no domain: write the whole address, as in {address}@example.org");
-    };
-    if !domain.is_ascii() {
-        return Ok(());
     }
+    let address = cluster_config::new_address(address)?;
+    let domain = address.domain().as_str();
     let mut known = all(client).await?.into_iter();
     ensure!(
         known.any(|row| row.domain.eq_ignore_ascii_case(domain)),

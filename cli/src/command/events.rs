@@ -3,6 +3,7 @@
 
 use std::collections::VecDeque;
 
+use anyhow::ensure;
 use cluster_config::admin::{EventRow, ListEvents, ListUntold};
 
 use super::{Global, go_on, note};
@@ -34,8 +35,7 @@ pub(super) struct Events {
 impl Events {
     fn wants(&self, event: &EventRow) -> bool {
         let Some(wanted) = &self.shelf else { return true };
-        let name = event.subject.rsplit_once('/').map(|(_, name)| name);
-        event.about == "shelf" && (event.subject == *wanted || name == Some(wanted))
+        event.about == "shelf" && is_called(&event.subject, wanted)
     }
 
     /// Where to begin: the newest are enough for who asks for nothing in particular.
@@ -46,11 +46,21 @@ impl Events {
     }
 }
 
+/// Whether the shelf `NODE/SHELF` is meant by a name with or without a node.
+fn is_called(shelf: &str, wanted: &str) -> bool {
+    shelf == wanted || shelf.rsplit_once('/').is_some_and(|(_, name)| name == wanted)
+}
+
 pub(super) fn run(global: &Global, arguments: &Events) -> anyhow::Result<()> {
     let client = AdminClient::new(global.cluster()?)?;
     let mut shown = Shown::default();
     let (events, last) = global.block_on(news(&client, arguments.first(), &mut shown))??;
     let wanted: Vec<EventRow> = events.into_iter().filter(|event| arguments.wants(event)).collect();
+    // A shelf that was taken out of the cluster file still has its events.
+    if let Some(name) = arguments.shelf.as_ref().filter(|_| wanted.is_empty()) {
+        let is_known = client.config().shelf_names().any(|shelf| is_called(&shelf, name));
+        ensure!(is_known, "there is no shelf {name}: holdfast shelf list shows all");
+    }
     if arguments.follow {
         show_each(global, &wanted)?;
         return go_on(follow(global, &client, arguments, last, shown))?;

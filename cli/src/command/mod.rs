@@ -15,7 +15,9 @@ mod man;
 mod node;
 mod policy;
 mod queue;
+mod read_list;
 mod shelf;
+mod size;
 pub(crate) mod status;
 mod trace;
 mod upgrade;
@@ -117,6 +119,7 @@ enum Command {
     Check(check::Check),
     #[command(subcommand)]
     Ca(ca::Ca),
+    ReadList(read_list::ReadList),
     Completion(completion::Completion),
     Man(man::Man),
 }
@@ -255,6 +258,7 @@ pub fn run(cli: &Cli) -> anyhow::Result<ExitCode> {
         Command::Node(node) => node::run(global, node),
         Command::Upgrade(upgrade) => upgrade::run(global, upgrade),
         Command::Trace(trace) => trace::run(global, trace),
+        Command::ReadList(list) => read_list::run(list).map(|()| ExitCode::SUCCESS),
         Command::Completion(completion) => completion::run(completion).map(|()| ExitCode::SUCCESS),
         Command::Man(man) => man::run(global, man).map(|()| ExitCode::SUCCESS),
     }

@@ -7,8 +7,8 @@ use cluster_config::admin::{GetPolicy, PolicyChange, PolicyRow, SetPolicy, SetQu
 use futures::future;
 use futures::stream::{self, StreamExt};
 
-use super::account::{self, Size};
-use super::{Changed, Global};
+use super::size::{self, Size};
+use super::{Changed, Global, account};
 use crate::admin_client::AdminClient;
 use crate::limits::ACCOUNTS_TOLD_AT_ONCE;
 use crate::output::{self, Rows};
@@ -44,6 +44,7 @@ pub(super) fn run(global: &Global, policy: &Policy) -> anyhow::Result<()> {
     match policy {
         Policy::Show => show(global, &client),
         Policy::Set(set) => {
+            size::explain(set.default_quota);
             global.block_on(change(&client, set))??;
             let what = "policy";
             global.done("the policy is set", &Changed { what, done: "set" })

@@ -1,10 +1,11 @@
 //! Files and values as people save and type them: the tool gives the same result, or names the cause.
 
 use std::fs;
+use std::process::Command;
 
 use cluster_config::tls::CertificateFiles;
 
-use super::site::Site;
+use super::site::{Site, tool};
 
 /// What the tool shows when it succeeds.
 #[track_caller]
@@ -63,7 +64,7 @@ fn a_chain_is_read_whole_in_every_form_and_other_files_are_named() {
         assert!(error.contains(cause), "{cause}: {error}");
     }
     let export = "pkcs12 -export -in admin.pem -inkey admin.key -passout pass:x".split(' ');
-    let mut openssl = std::process::Command::new("openssl");
+    let mut openssl = Command::new("openssl");
     let bundle = openssl
         .current_dir(site.path("admin"))
         .args(export)
@@ -88,4 +89,91 @@ fn a_node_that_was_added_to_the_file_is_not_called_right_and_not_restored() {
     }
     let restored = site.run(&["node", "restore", "n3", "--from", site.path("n1").to_str().unwrap()]);
     restored.is(1, &["founded without node n3", "take it out of the cluster file"]);
+}
+
+/// A cluster whose first node has two accounts, a removed one and an alias, and takes every change.
+fn peopled() -> Site {
+    let mut site = Site::new();
+    site.close(1);
+    site.play(0, |path| {
+        let rows = match path {
+            "/v1/account/list" => {
+                r#"{"account":1,"group":1,"state":"active","addresses":["ann@a.b"],"created_ms":1},
+                {"account":2,"group":1,"state":"active","addresses":["\ufeffbob@a.b"],"created_ms":1}"#
+            }
+            "/v1/account/removed" => r#"{"account":3,"addresses":["eve@a.b"],"removed_ms":1,"kept_until_ms":2}"#,
+            "/v1/alias/list" => r#"{"address":"all@a.b","targets":["ann@a.b","cy@a.b"]}"#,
+            "/v1/domain/list" | "/v1/events" => "",
+            _ => return Some((200, "{}".to_owned())),
+        };
+        Some((200, format!(r#"{{"rows":[{rows}],"more":false}}"#)))
+    });
+    site
+}
+
+/// Runs bash in the directory of the cluster file, with the tool in its path. Returns what it shows.
+fn bash(site: &Site, script: &str) -> String {
+    let script = format!("PATH=$PWD:${{0%/*}}:$PATH\nexec 2>&1\n{script}");
+    let mut bash = Command::new("bash");
+    bash.current_dir(site.path("")).args(["-c", &script, tool()]);
+    String::from_utf8(bash.output().unwrap().stdout).unwrap()
+}
+
+#[test]
+fn an_address_that_gets_no_mail_is_not_given_but_can_be_found_and_removed() {
+    let site = peopled();
+    site.run(&["account", "add", "Jürgen@a.b"]).is(1, &["SMTPUTF8"]);
+    let typed = r"$'\xef\xbb\xbfbob@a.b'";
+    site.run(&["account", "list"]).is(0, &[typed]);
+    let removed = bash(&site, &format!("holdfast account remove {typed}"));
+    assert!(removed.starts_with("\u{feff}bob@a.b is removed"), "{removed}");
+}
+
+#[test]
+fn the_tool_says_what_a_value_came_to_mean() {
+    let site = peopled();
+    site.run(&["account", "quota", "ann@a.b", "500"])
+        .is(0, &["means 500 bytes"]);
+    assert_eq!(
+        bash(&site, "holdfast account quota ann@a.b 5368709120"),
+        "ann@a.b has quota 5.0 GiB\n"
+    );
+    assert_eq!(
+        shown(&site, &["alias", "add", "All@a.b", "cy@a.b"]),
+        "All@a.b stands for ann@a.b cy@a.b\n"
+    );
+    assert_eq!(shown(&site, &["events", "--shelf", "shelf2"]), "");
+    site.run(&["events", "--shelf", "n3/shelf2"])
+        .is(1, &["there is no shelf n3/shelf2"]);
+}
+
+#[test]
+fn erasing_asks_a_person_and_no_script() {
+    let site = peopled();
+    assert!(shown(&site, &["account", "erase", "eve@a.b"]).contains("is being erased"));
+    for (typed, option, asks, erases) in [("", "", true, false), ("y", "", true, true), ("", "--yes", false, true)] {
+        let erase = format!("echo {typed} | script -qc 'holdfast account erase eve@a.b {option}' /dev/null");
+        let said = bash(&site, &erase);
+        assert_eq!(
+            (said.contains("[y/N]"), said.contains("is being erased")),
+            (asks, erases),
+            "{said}"
+        );
+    }
+}
+
+#[test]
+fn import_mail_gives_mbsync_the_passwords_of_a_pasted_list() {
+    let site = Site::new();
+    fs::write(site.path("logins"), pasted("ann@a.b o\"l\\d new one\n\n")).unwrap();
+    fs::write(site.path("mbsync"), "#!/bin/sh\ngrep -E '^(User|Pass)' \"$2\"\n").unwrap();
+    let import = concat!(env!("CARGO_MANIFEST_DIR"), "/../packaging/import-mail");
+    let given = bash(
+        &site,
+        &format!("chmod +x mbsync && HOME=$PWD/n1 '{import}' localhost localhost <logins"),
+    );
+    assert_eq!(
+        given,
+        "User ann@a.b\nPass \"o\\\"l\\\\d\"\nUser ann@a.b\nPass \"new one\"\n"
+    );
 }

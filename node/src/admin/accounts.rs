@@ -12,7 +12,7 @@ use directory::{
 use mail_model::{AccountId, Secret};
 
 use super::Node;
-use super::failure::{Fail, address};
+use super::failure::{Fail, address, new_address};
 use crate::accounts;
 
 pub(super) async fn list(node: Node, call: ListAccounts) -> Result<Page<AccountRow>, Fail> {
@@ -40,7 +40,7 @@ fn row(summary: &AccountSummary) -> AccountRow {
 
 pub(super) async fn add(node: Node, call: AddAccount) -> Result<AccountMade, Fail> {
     let services = &node.services;
-    let address = address(&call.address)?;
+    let address = new_address(&call.address)?;
     let password = Secret::new(call.password.0);
     let (directory, store, auth) = (&services.directory, &services.store, &services.auth);
     let (account, group) = accounts::create(directory, store, auth, address, &password, call.quota_bytes).await?;
@@ -98,7 +98,7 @@ pub(super) async fn set_quota(node: Node, call: SetQuota) -> Result<Done, Fail> 
 
 pub(super) async fn add_address(node: Node, call: AddAddress) -> Result<Done, Fail> {
     let (account, _) = find(&node, &call.account).await?;
-    let address = address(&call.address)?;
+    let address = new_address(&call.address)?;
     node.services
         .directory
         .change(AddToAccount { account, address })

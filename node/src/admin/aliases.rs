@@ -6,7 +6,7 @@ use directory::{
 };
 
 use super::Node;
-use super::failure::{Fail, address, domain};
+use super::failure::{Fail, address, domain, new_address};
 
 pub(super) async fn list(node: Node, call: ListAliases) -> Result<Page<AliasRow>, Fail> {
     let after = call.after.as_deref().map(address).transpose()?;
@@ -62,7 +62,7 @@ async fn read_all(node: &Node, texts: &[String]) -> Result<Vec<Target>, Fail> {
 
 pub(super) async fn add(node: Node, call: AddAlias) -> Result<Done, Fail> {
     let command = AddToDirectory {
-        address: address(&call.address)?,
+        address: new_address(&call.address)?,
         targets: read_all(&node, &call.targets).await?,
     };
     node.services.directory.change(command).await?;

@@ -113,10 +113,15 @@ pub(super) fn from_json<C: DeserializeOwned>(body: &[u8]) -> Result<C, Fail> {
 
 /// Reads an address as an administrator writes it.
 pub(super) fn address(text: &str) -> Result<Address, Fail> {
-    Address::new(text).map_err(|error| Fail::refused(format_args!("{text}: {error}")))
+    Address::new(text).map_err(|error| Fail::refused(format_args!("{text:?}: {error}")))
+}
+
+/// Reads an address that an account or alias is to get.
+pub(super) fn new_address(text: &str) -> Result<Address, Fail> {
+    cluster_config::new_address(text).map_err(Fail::refused)
 }
 
 /// Reads a domain as an administrator writes it.
 pub(super) fn domain(text: &str) -> Result<Domain, Fail> {
-    Domain::new(text).map_err(|error| Fail::refused(format_args!("{text}: {error}")))
+    Domain::new(text).map_err(|error| Fail::refused(format_args!("{text:?}: {error}")))
 }

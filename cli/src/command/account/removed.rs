@@ -1,7 +1,10 @@
 //! Removed accounts, as long as they have mail: `holdfast account list --removed`, `restore` and `erase`.
 
-use anyhow::bail;
+use std::io::{IsTerminal, stderr, stdin};
+
+use anyhow::{bail, ensure};
 use cluster_config::admin::{AccountMade, EraseAccount, ListRemoved, RemovedRow, RestoreAccount};
+use cluster_config::text;
 
 use super::{Made, PasswordFrom};
 use crate::admin_client::AdminClient;
@@ -75,8 +78,11 @@ pub(super) fn restore(
     global.done(&text, &Made { changed, made })
 }
 
-pub(super) fn erase(global: &Global, client: &AdminClient, account: &str) -> anyhow::Result<()> {
+pub(super) fn erase(global: &Global, client: &AdminClient, account: &str, is_sure: bool) -> anyhow::Result<()> {
     let removed = meant(global.block_on(all(client))??, account)?;
+    if !is_sure && stdin().is_terminal() && stderr().is_terminal() {
+        confirm(&removed)?;
+    }
     let call = EraseAccount {
         account: removed.account,
     };
@@ -85,6 +91,14 @@ pub(super) fn erase(global: &Global, client: &AdminClient, account: &str) -> any
     let text =
         format!("the mail of {what} is being erased; holdfast account list --removed has it until nothing is left");
     global.done(&text, &Changed { what, done: "erased" })
+}
+
+fn confirm(removed: &RemovedRow) -> anyhow::Result<()> {
+    let (name, time) = (name(removed), output::time(removed.removed_ms));
+    anstream::eprint!("Erase all mail of {name}, removed {time} UTC? Nothing brings it back. [y/N] ");
+    let answer = text::read_line(stdin().lock())?.to_lowercase();
+    ensure!(matches!(answer.trim(), "y" | "yes"), "nothing was erased");
+    Ok(())
 }
 
 fn name(removed: &RemovedRow) -> &str {

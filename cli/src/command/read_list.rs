@@ -1,0 +1,117 @@
+//! `holdfast read-list`: turns a list of people, as somebody saved it, into lines that a shell loop reads safely.
+//!
+//! Invariants: it writes nothing unless every line is right. No error quotes a line, since that has passwords.
+
+use std::io::stdin;
+
+use anyhow::{Context, bail, ensure};
+use cluster_config::text::{self, lookalike, trimmed};
+use mail_model::Address;
+
+use crate::output;
+
+/// Check a list of addresses and passwords from standard input, and write it for a shell loop
+///
+/// Blanks or tabs separate the fields of a line. The last password may have blanks in it; between tabs each may. Empty lines,
+/// and lines that begin with #, are skipped. The list may be in UTF-8 or UTF-16, with any line ends. The output is UTF-8, with
+/// tabs between the fields.
+#[derive(clap::Args)]
+#[command(after_help = "Example:\n  holdfast read-list < people")]
+pub(super) struct ReadList {
+    /// How many passwords follow each address
+    #[arg(long, value_name = "NUMBER", default_value_t = 1)]
+    passwords: u8,
+}
+
+pub(super) fn run(list: &ReadList) -> anyhow::Result<()> {
+    let text = text::read(stdin().lock()).context("read the list from standard input")?;
+    for line in plain_lines(&text, list.passwords.into())? {
+        output::line(&line)?;
+    }
+    Ok(())
+}
+
+fn plain_lines(text: &str, passwords: usize) -> anyhow::Result<Vec<String>> {
+    let (mut lines, mut wrong) = (Vec::new(), String::new());
+    let numbered = text.lines().map(trimmed).zip(1..);
+    for (line, number) in numbered.filter(|(line, _)| !line.is_empty() && !line.starts_with('#')) {
+        let fields = fields(line, passwords);
+        match check(&fields, passwords) {
+            Ok(()) => lines.push(fields.join("\t")),
+            Err(error) => wrong += &format!("\n  line {number} {error}"),
+        }
+    }
+    ensure!(wrong.is_empty(), "the list cannot be used:{wrong}");
+    ensure!(!lines.is_empty(), "the list is empty");
+    Ok(lines)
+}
+
+fn fields(mut line: &str, passwords: usize) -> Vec<&str> {
+    let mut fields: Vec<&str> = line
+        .split('\t')
+        .map(trimmed)
+        .filter(|field| !field.is_empty())
+        .collect();
+    if fields.len() > passwords {
+        return fields;
+    }
+    fields.clear();
+    while fields.len() < passwords
+        && let Some((field, rest)) = line.split_once(char::is_whitespace)
+    {
+        fields.push(trimmed(field));
+        line = trimmed(rest);
+    }
+    fields.push(line);
+    fields
+}
+
+fn check(fields: &[&str], passwords: usize) -> anyhow::Result<()> {
+    if let Some(odd) = fields.iter().copied().find_map(lookalike) {
+        bail!("has {odd}; type it again");
+    }
+    let is_quoted = |field: &&str| field.starts_with('"') && field.ends_with('"');
+    ensure!(
+        !fields.iter().any(is_quoted),
+        "has quotation marks around a field; leave them out"
+    );
+    ensure!(
+        !fields[0].contains([',', ';']),
+        "has commas or semicolons between its fields; use blanks or tabs"
+    );
+    ensure!(
+        Address::new(fields[0]).is_ok(),
+        "does not begin with an address; put # before a heading"
+    );
+    let found = fields.len() - 1;
+    ensure!(found == passwords, "has {found} passwords instead of {passwords}");
+    Ok(())
+}
+
+#[cfg(test)]
+mod tests {
+    use super::*;
+
+    #[test]
+    fn every_person_is_read_with_the_right_passwords() {
+        let list = "# who\n a@x.org  old new one \n\nb@x.org\u{a0}#1 a\"b\nc@x.org\told one\tnew\t";
+        let plain = ["a@x.org\told\tnew one", "b@x.org\t#1\ta\"b", "c@x.org\told one\tnew"];
+        assert_eq!(plain_lines(list, 2).unwrap(), plain);
+    }
+
+    #[test]
+    fn every_wrong_line_is_named_and_no_password_is_shown() {
+        let list = "Address Password\na@x.org;secret\nb@x.org\nc@x.org \"secret\"\nd@x.org secret\u{2019}s\ne@x.org\tsecret\tEve";
+        let error = plain_lines(list, 1).unwrap_err().to_string();
+        for cause in [
+            "1 does not",
+            "2 has commas",
+            "3 has 0",
+            "4 has quot",
+            "5 has a curly",
+            "6 has 2",
+        ] {
+            assert!(error.contains(cause) && !error.contains("secret"), "{cause}: {error}");
+        }
+    }
+}

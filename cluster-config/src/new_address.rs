@@ -1,0 +1,68 @@
+//! Which addresses an account or alias may get: those that senders can write to.
+//!
+//! Invariant: only new addresses are checked, before a change is proposed. The directory takes more, and may hold others from
+//! earlier releases: these can still be named, to change or remove them.
+
+use mail_model::{Address, is_atom_byte};
+
+use crate::text::lookalike;
+
+/// An address that no mail would reach.
+#[derive(Clone, Debug, PartialEq, Eq, thiserror::Error)]
+#[error("nobody can write to {text:?}: {cause}")]
+pub struct UnusableAddress {
+    text: String,
+    cause: String,
+}
+
+/// Reads an address that an account or alias is to get.
+///
+/// # Errors
+/// When it is no address, or SMTP without SMTPUTF8 does not carry it as it is written (RFC 5321 4.1.2).
+pub fn new_address(text: &str) -> Result<Address, UnusableAddress> {
+    let unusable = |cause| UnusableAddress {
+        text: text.to_owned(),
+        cause,
+    };
+    let (local, _) = text.rsplit_once('@').unwrap_or_default();
+    if let Some(odd) = lookalike(local) {
+        return Err(unusable(format!("it has {odd}; type it again")));
+    }
+    if let Some(letter) = local.chars().find(|letter| !letter.is_ascii()) {
+        return Err(unusable(format!(
+            "{letter:?} before the @ needs SMTPUTF8, which Holdfast does not offer; spell it in ASCII"
+        )));
+    }
+    let is_quoted = local.strip_prefix('"').is_some_and(|rest| rest.ends_with('"'));
+    let special = local.bytes().find(|byte| !is_atom_byte(*byte) && *byte != b'.');
+    if let Some(letter) = special.filter(|_| !is_quoted).map(char::from) {
+        return Err(unusable(format!(
+            "it has {letter:?} before the @; write one address alone, as in ann@example.org"
+        )));
+    }
+    Address::new(text).map_err(|error| unusable(error.to_string()))
+}
+
+#[cfg(test)]
+mod tests {
+    use super::*;
+
+    #[test]
+    fn a_new_address_is_one_that_smtp_carries() {
+        for text in ["Ann.O'Neil+x@example.org", "ann@bücher.example", "\"a b\"@example.org"] {
+            assert_eq!(new_address(text), Ok(Address::new(text).unwrap()));
+        }
+        for (text, cause) in [
+            ("Jürgen@example.org", "'ü' before the @ needs SMTPUTF8"),
+            ("\"ü\"@example.org", "SMTPUTF8"),
+            ("\u{feff}ann@example.org", "a byte-order mark"),
+            (" ann@example.org", "' ' before"),
+            ("mailto:ann@example.org", "':' before"),
+            ("ann@example.org,bob@example.org", "'@' before"),
+        ] {
+            let error = new_address(text).unwrap_err().to_string();
+            assert!(error.contains(cause), "{error}");
+            assert!(Address::new(text).is_ok(), "an account that has {text:?} can be named");
+        }
+    }
+}
