@@ -22,8 +22,9 @@ SYSTEMDDIR ?= $(PREFIX)/lib/systemd/system
 SYSUSERSDIR ?= $(PREFIX)/lib/sysusers.d
 TMPFILESDIR ?= $(PREFIX)/lib/tmpfiles.d
 TARBALL ?= holdfast.tar.gz
+DEB ?= holdfast.deb
 
-.PHONY: help deps deps-test deps-micro deps-bench build install tarball demo test bench bench-micro profile chaos simulate outages upgrade-test fuzz
+.PHONY: help deps deps-test deps-micro deps-bench build install tarball deb demo test bench bench-micro profile chaos simulate outages upgrade-test fuzz
 
 help:
 	@echo "make demo         build, and run a three-node cluster on this machine with accounts ready to use"
@@ -37,6 +38,7 @@ help:
 	@echo "make upgrade-test upgrade a real cluster while mail comes in, and go back: FROM=66f3db8 starts from the programs of that commit"
 	@echo "make install      build, and install into PREFIX=/usr/local below DESTDIR, with a unit for systemd"
 	@echo "make tarball      the same as a tarball, to be unpacked at the root of other machines: TARBALL=holdfast.tar.gz"
+	@echo "make deb          the same as a package for Debian and Ubuntu, which installs into /usr: DEB=holdfast.deb"
 	@echo "make fuzz         feed parsers, frames and records with what breaks them: SECONDS=60 each, TARGETS=\"imap mime\""
 	@echo "make deps         install the system packages that building needs"
 
@@ -87,11 +89,12 @@ install:
 		$(DESTDIR)$(DATADIR)/holdfast
 	install -m 755 $(addprefix packaging/,check_holdfast copy-certificate import-mail) $(DESTDIR)$(DATADIR)/holdfast
 	for page in LICENSE *.md docs/*.md docs/*/*.md; do \
-		install -D -m 644 $$page $(DESTDIR)$(DOCDIR)/$$page || exit 1; \
+		install -D -m 644 $$page $(DESTDIR)$(DOCDIR)/$$page && \
+		sed -i 's|/usr/local/share/holdfast|$(DATADIR)/holdfast|g' $(DESTDIR)$(DOCDIR)/$$page || exit 1; \
 	done
-	install -d $(addprefix $(DESTDIR),$(MANDIR)/man1 $(BASHDIR) $(ZSHDIR) $(FISHDIR))
+	install -d $(addprefix $(DESTDIR),$(MANDIR)/man1 $(MANDIR)/man8 $(BASHDIR) $(ZSHDIR) $(FISHDIR))
 	$(BUILT)/holdfast --quiet man --out $(DESTDIR)$(MANDIR)/man1
-	$(BUILT)/holdfast-node --man >$(DESTDIR)$(MANDIR)/man1/holdfast-node.1
+	$(BUILT)/holdfast-node --man >$(DESTDIR)$(MANDIR)/man8/holdfast-node.8
 	packaging/commands-page $(BUILT)/holdfast >$(DESTDIR)$(DOCDIR)/docs/admin/commands.md
 	$(BUILT)/holdfast completion bash >$(DESTDIR)$(BASHDIR)/holdfast
 	$(BUILT)/holdfast completion zsh >$(DESTDIR)$(ZSHDIR)/_holdfast
@@ -103,6 +106,11 @@ tarball:
 	$(MAKE) --no-print-directory install DESTDIR="$$stage" && \
 	(cd "$$stage" && find . ! -type d -print0) | \
 	tar -C "$$stage" --null --files-from=- --owner=root:0 --group=root:0 -czf $(TARBALL)
+
+deb:
+	umask 022 && stage=$$(mktemp -d) && trap 'rm -rf "$$stage"' EXIT && \
+	$(MAKE) --no-print-directory install DESTDIR="$$stage/debian/holdfast" PREFIX=/usr ZSHDIR=/usr/share/zsh/vendor-completions && \
+	packaging/deb/build "$$stage" $(DEB)
 
 demo: build
 	@exec $(CARGO_TARGET_DIR)/debug/holdfast demo

@@ -28,7 +28,7 @@ const KNOWN: u32 = mail_model::Level::KNOWN.0;
     version,
     after_help = "Examples:\n  holdfast-node --config /etc/holdfast/cluster.toml --node n1 --init-shelves\n  \
         holdfast-node --config /etc/holdfast/cluster.toml --node n1\n  \
-        holdfast-node --man > /usr/local/share/man/man1/holdfast-node.1\n\n\
+        holdfast-node --man > holdfast-node.8\n\n\
         Exit status: 0 stopped in order, or done; 1 it could not start, or was not done; 2 wrong usage; \
         75 stopped in order, to be started again by systemd: holdfast node restart"
 )]
@@ -88,7 +88,10 @@ fn limits() -> io::Result<Vec<u8>> {
 
 fn man() -> io::Result<Vec<u8>> {
     let mut page = Vec::new();
-    clap_mangen::Man::new(Arguments::command()).render(&mut page)?;
+    // holdfast-node(1) is the page of the command `holdfast node`.
+    clap_mangen::Man::new(Arguments::command())
+        .section("8")
+        .render(&mut page)?;
     Ok(page)
 }
 
@@ -231,6 +234,7 @@ mod tests {
         let limits = String::from_utf8(limits().unwrap()).unwrap();
         assert!(limits.contains("\"RECIPIENTS_MAX\"") && limits.contains("\"replication: quic\""));
         let man = String::from_utf8(man().unwrap()).unwrap();
+        assert!(man.contains(".TH holdfast-node 8"), "{man}");
         assert!(man.contains("init\\-shelves") && man.contains("Examples"), "{man}");
     }
 }

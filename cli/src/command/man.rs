@@ -12,9 +12,9 @@ use super::{Cli, Global};
 /// Write the pages of the manual, one for each command
 #[derive(clap::Args)]
 #[command(after_help = "Example:
-  holdfast man --out /usr/local/share/man/man1
+  holdfast man --out ~/.local/share/man/man1
 
-The page of the node is written by holdfast-node --man.")]
+holdfast-node --man writes the page of the server, holdfast-node(8).")]
 pub(super) struct Man {
     /// The directory that they go to, which is made where it is missing
     #[arg(long, value_name = "DIR")]

@@ -17,7 +17,10 @@ use crate::found::{self, Lost};
 
 /// Restart nodes, and bring back one that has lost its system disk
 #[derive(Subcommand)]
-#[command(after_help = "Examples:\n  holdfast node restart --all\n  holdfast node restore n2")]
+#[command(
+    after_help = "Examples:\n  holdfast node restart --all\n  holdfast node restore n2\n\n\
+    The server itself has another page: man 8 holdfast-node."
+)]
 pub(super) enum Node {
     /// Restart nodes, one after the other, so that they run the program that is installed
     ///

@@ -5,7 +5,7 @@ use std::io::{Write, stdout};
 use std::path::Path;
 
 use cluster_config::admin::{ShelfRow, ShelfState};
-use cluster_config::{ClusterConfig, Listener, NodeConfig, Transport};
+use cluster_config::{ClusterConfig, Listener, NodeConfig, PID_FILE, Transport};
 use tokio::time::sleep;
 
 use super::accounts::{PASSWORD, address};
@@ -93,6 +93,8 @@ pub(crate) fn paste_lines(config: &ClusterConfig, programs: &Programs, dir: &Pat
         last.host,
         port(last, Listener::Imap)
     ));
+    let pid = quoted(&first.state_dir.join(PID_FILE));
+    lines.push(format!("to see a node fail: kill -9 $(cat {pid})"));
     lines.push(format!(
         "mail program: user {user}, password {PASSWORD}, server {}",
         last.host
