@@ -71,6 +71,27 @@ fn remove_restore_and_erase(demo: &Cluster) {
     assert_eq!(late.status.code(), Some(1), "nothing brings it back");
 }
 
+/// The address of an account finds the mail that was written to its alias, also if there was no room for it.
+fn trace_through_an_alias(demo: &Cluster) {
+    let (name, alias) = ("user2@demo.test", "info@demo.test");
+    let unusable = demo.tool(&["alias", "add", "büro@demo.test", name]);
+    assert!(String::from_utf8_lossy(&unusable.stderr).contains("SMTPUTF8"));
+    assert!(demo.tool(&["alias", "add", alias, name]).status.success());
+    deliver(demo, 1, alias, "Subject: first\r\n\r\n");
+    assert!(demo.tool(&["account", "quota", name, "1B"]).status.success());
+    let mut session = Smtp::connect(demo.port(1, 25), Dialect::Smtp).expect("it greets");
+    assert!(session.deliver("sender@example.org", &[alias.to_owned()], b"\r\n")[0].is_err());
+    assert!(demo.tool(&["account", "quota", name, "default"]).status.success());
+    let trace = |address| String::from_utf8(demo.tool(&["trace", address]).stdout).unwrap();
+    let found = trace(name);
+    assert!(
+        found.contains("<info@demo.test>\taccepted\tuser2@demo.test INBOX uid 1"),
+        "{found}"
+    );
+    assert!(found.contains("<info@demo.test>\tdeferred\t452 4.2.2"), "{found}");
+    assert!(!trace("user1@demo.test").contains(alias));
+}
+
 /// `holdfast events --follow`, as somebody has it open on a terminal.
 struct Follower {
     process: Child,
@@ -122,6 +143,7 @@ fn mail_outlives_the_kill_of_a_node_and_the_end_of_the_demo() {
 
     paste(&mut demo);
     remove_restore_and_erase(&demo);
+    trace_through_an_alias(&demo);
 
     // In at one node, out at another, byte for byte.
     let text = "Subject: kept\r\nMessage-ID: <kept@example.org>\r\n\r\nHello.\r\n.. and a dot\r\n";

@@ -13,6 +13,8 @@ use crate::limits::{ANSWER_WITHIN, TRACE_RECORDS, TRACE_RECORDS_MAX};
 use crate::output::{self, Cell, Rows, Tone};
 
 /// Show what became of a message, or of the mail from or to an address
+///
+/// The whole address of an account also finds its mail that came through aliases and its other addresses.
 #[derive(clap::Args)]
 #[command(
     after_help = "Examples:\n  holdfast trace ann@example.org\n  holdfast trace '<4711@example.net>'\n\n\
@@ -57,19 +59,12 @@ pub(super) fn run(global: &Global, arguments: &Trace) -> anyhow::Result<ExitCode
     let records = records.split_off(records.len().saturating_sub(limit));
     if global.json {
         output::json(&records)?;
+    } else if output::is_terminal() && !records.is_empty() {
+        output::line(&by_message(&records, output::width().into()))?;
     } else {
         output::rows(&Rows {
             kind: None,
-            header: &[
-                "TIME (UTC)",
-                "NODE",
-                "ID",
-                "FROM",
-                "TO",
-                "OUTCOME",
-                "DETAIL",
-                "MESSAGE-ID",
-            ],
+            header: &[],
             rows: &records.iter().map(row).collect::<Vec<_>>(),
             none: "nothing was found",
         })?;
@@ -95,18 +90,103 @@ pub(super) fn run(global: &Global, arguments: &Trace) -> anyhow::Result<ExitCode
 
 fn row(record: &TraceRow) -> Vec<Cell> {
     let message_id = record.message_id.as_ref().map(|id| format!("<{id}>"));
-    let tone = match record.outcome.as_str() {
-        "accepted" => Tone::Good,
-        _ => Tone::Warning,
-    };
     vec![
         output::time(record.time_ms).into(),
         record.node.clone().into(),
         record.id.clone().into(),
         format!("<{}>", record.sender).into(),
         format!("<{}>", record.recipient).into(),
-        tone.cell(&record.outcome),
+        outcome(record),
         record.detail.clone().into(),
         message_id.unwrap_or_default().into(),
     ]
+}
+
+fn outcome(record: &TraceRow) -> Cell {
+    match record.outcome.as_str() {
+        "accepted" => Tone::Good.cell(&record.outcome),
+        _ => Tone::Warning.cell(&record.outcome),
+    }
+}
+
+/// For a terminal: a heading for each message, and a line for each recipient. Ids and addresses are too long for a table.
+fn by_message(records: &[TraceRow], width: usize) -> String {
+    let heading = |record: &TraceRow| {
+        let mut cells: Vec<Cell> = vec![
+            format!("{} UTC", output::time(record.time_ms)).into(),
+            record.node.clone().into(),
+            format!("from <{}>", record.sender).into(),
+        ];
+        cells.extend(
+            record
+                .message_id
+                .iter()
+                .map(|id| Tone::Faint.cell(format!("Message-ID <{id}>"))),
+        );
+        cells.push(Tone::Faint.cell(format!("id {}", record.id)));
+        cells
+    };
+    let mut lines = Vec::new();
+    for message in records.chunk_by(|one, next| heading(one) == heading(next)) {
+        lines.push(flowed("", &heading(&message[0]), width));
+        for record in message {
+            let to = format!("to <{}>", record.recipient);
+            lines.push(flowed(
+                "  ",
+                &[outcome(record), to.into(), record.detail.clone().into()],
+                width,
+            ));
+        }
+    }
+    lines.join("\n")
+}
+
+/// Fields side by side. One that does not fit begins a new line, so that it can be copied whole.
+fn flowed(indent: &str, cells: &[Cell], width: usize) -> String {
+    const CONTINUED: &str = "    ";
+    let (mut text, mut column) = (String::new(), 0);
+    for mut cell in cells.iter().cloned() {
+        // Strangers choose some of these texts, and a terminal obeys control characters.
+        cell.text = cell.text.replace(char::is_control, " ");
+        let columns = cell.text.chars().count();
+        let mut gap = if text.is_empty() { indent } else { "  " };
+        if column > 0 && column + gap.len() + columns > width {
+            text.push('\n');
+            (gap, column) = (CONTINUED, 0);
+        }
+        text += gap;
+        text += &cell.painted();
+        column += gap.len() + columns;
+    }
+    text
+}
+
+#[cfg(test)]
+mod tests {
+    use super::*;
+
+    #[test]
+    fn a_message_fits_100_columns_and_has_one_line_for_each_recipient() {
+        let record = |name: &str| TraceRow {
+            time_ms: 0,
+            id: "0123456789abcdef".repeat(2),
+            node: "n1".to_owned(),
+            protocol: "ESMTPS".to_owned(),
+            peer: "192.0.2.1".to_owned(),
+            sender: "carol.miller@lists.example.net".to_owned(),
+            recipient: "info@example.org".to_owned(),
+            message_id: Some("19700101.4711@mail.example.net".to_owned()),
+            bytes: 1,
+            outcome: "accepted".to_owned(),
+            detail: format!("{name}@example.org INBOX uid 7"),
+        };
+        let shown = by_message(&[record("ann"), record("bob")], 100);
+        let lines = [
+            "1970-01-01 00:00:00 UTC  n1  from <carol.miller@lists.example.net>",
+            "    Message-ID <19700101.4711@mail.example.net>  id 0123456789abcdef0123456789abcdef",
+            "  accepted  to <info@example.org>  ann@example.org INBOX uid 7",
+            "  accepted  to <info@example.org>  bob@example.org INBOX uid 7",
+        ];
+        assert_eq!(anstream::adapter::strip_str(&shown).to_string(), lines.join("\n"));
+    }
 }

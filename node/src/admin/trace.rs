@@ -1,29 +1,70 @@
 //! Searching the delivery log of this node.
+//!
+//! Invariant: a search needs no majority. It shows a number where it cannot get a name in time.
+
+use std::collections::{BTreeMap, BTreeSet};
 
 use cluster_config::admin::{Trace, TraceReply, TraceRow};
+use directory::Read;
+use futures::future::join_all;
+use mail_model::{AccountId, MailboxId};
+use mailstore::front::Freshness;
+use tokio::time::timeout;
 
 use super::Node;
 use super::failure::Fail;
+use crate::delivery_log::limits::NAMES_WITHIN;
 use crate::delivery_log::{DeliveryRecord, Outcome, Query};
 
 pub(super) async fn trace(node: Node, call: Trace) -> Result<TraceReply, Fail> {
     if call.text.trim().is_empty() {
         return Err(Fail::refused("name an id, a Message-ID or an address"));
     }
-    let found = node
-        .services
-        .delivery_log
-        .search(Query::new(&call.text, call.limit))
-        .await;
+    let query = Query::new(&call.text, call.limit);
+    let account = match query.address() {
+        Some(address) => in_time(node.services.directory.account_of(&address, Read::Local)).await,
+        None => Some(None),
+    };
+    let found = node.services.delivery_log.search(query.or_for(account.flatten())).await;
     let found = found.map_err(|error| Fail::unavailable(format_args!("read the delivery log: {error}")))?;
+    let names = names(&node, &found.records).await;
     Ok(TraceReply {
-        records: found.records.into_iter().map(row).collect(),
-        is_whole: found.is_whole,
+        records: found.records.into_iter().map(|record| row(record, &names)).collect(),
+        // Without an answer of the directory, mail through aliases is missing.
+        is_whole: found.is_whole && account.is_some(),
     })
 }
 
-fn row(record: DeliveryRecord) -> TraceRow {
-    let (outcome, detail) = told(&record.outcome);
+/// The ids of an account and of its mailbox; a queued message is in none.
+type Place = (u64, Option<u64>);
+/// The address of the account and the name of the mailbox, as far as they are known.
+type Names = BTreeMap<Place, (Option<String>, Option<String>)>;
+
+async fn names(node: &Node, records: &[DeliveryRecord]) -> Names {
+    let places = records.iter().filter_map(|record| match record.outcome {
+        Outcome::Accepted { account, mailbox, .. } => Some((account, mailbox)),
+        _ => None,
+    });
+    let named = places.collect::<BTreeSet<Place>>().into_iter().map(|place| async move {
+        let id = AccountId(place.0);
+        let account = in_time(node.services.directory.account(id, Read::Local)).await??;
+        let handle = node.services.store.account(id, account.group);
+        let mailbox = match place.1 {
+            Some(mailbox) => in_time(handle.mailbox(MailboxId(mailbox), Freshness::Seen)).await,
+            None => None,
+        };
+        let address = account.primary().map(ToString::to_string);
+        Some((place, (address, mailbox.map(|mailbox| mailbox.info.name))))
+    });
+    join_all(named).await.into_iter().flatten().collect()
+}
+
+async fn in_time<T, E>(question: impl Future<Output = Result<T, E>>) -> Option<T> {
+    timeout(NAMES_WITHIN, question).await.ok()?.ok()
+}
+
+fn row(record: DeliveryRecord, names: &Names) -> TraceRow {
+    let (outcome, detail) = told(&record.outcome, names);
     TraceRow {
         time_ms: record.time_ms,
         id: record.id,
@@ -39,7 +80,7 @@ fn row(record: DeliveryRecord) -> TraceRow {
     }
 }
 
-fn told(outcome: &Outcome) -> (&'static str, String) {
+fn told(outcome: &Outcome, names: &Names) -> (&'static str, String) {
     match outcome {
         Outcome::Accepted {
             account,
@@ -49,9 +90,11 @@ fn told(outcome: &Outcome) -> (&'static str, String) {
             first,
             ..
         } => {
-            let mut detail = format!("account {account}");
+            let (address, name) = names.get(&(*account, *mailbox)).cloned().unwrap_or_default();
+            let mut detail = address.unwrap_or_else(|| format!("account {account}"));
             if let (Some(mailbox), Some(uid)) = (mailbox, uid) {
-                detail.push_str(&format!(" mailbox {mailbox} uid {uid}"));
+                let name = name.unwrap_or_else(|| format!("mailbox {mailbox}"));
+                detail.push_str(&format!(" {name} uid {uid}"));
             }
             if *queued {
                 detail.push_str(", queued");
@@ -88,7 +131,7 @@ mod tests {
             first: Some("abc".to_owned()),
         };
         assert_eq!(
-            told(&accepted),
+            told(&accepted, &Names::new()),
             ("accepted", "account 7 mailbox 3 uid 12, the same as abc".to_owned())
         );
         let refused = Outcome::Refused {
@@ -96,6 +139,9 @@ mod tests {
             enhanced: Some("5.1.1".to_owned()),
             text: "no such user".to_owned(),
         };
-        assert_eq!(told(&refused), ("refused", "550 5.1.1 no such user".to_owned()));
+        assert_eq!(
+            told(&refused, &Names::new()),
+            ("refused", "550 5.1.1 no such user".to_owned())
+        );
     }
 }

@@ -26,17 +26,18 @@ pub(super) struct Facts {
 impl Transaction {
     /// What became of the accounts of a message that was whole, in their order.
     pub(super) fn record_settled(&self, facts: &Facts, outcomes: &[Settled]) {
-        for ((given, Destination::Account(account)), outcome) in self.addressees().zip(outcomes) {
+        for ((given, destination), outcome) in self.addressees().zip(outcomes) {
+            let Destination::Account(account) = destination;
             let outcome = match outcome {
                 Ok(accepted) => accepted_as(account, accepted, self.id),
                 Err(failure) => (self.origin.words)(failure.refusal()),
             };
-            self.record(facts, given, outcome);
+            self.record(facts, given, std::slice::from_ref(destination), outcome);
         }
     }
 
-    /// What became of one recipient.
-    pub(super) fn record(&self, facts: &Facts, given: &ForwardPath, outcome: Outcome) {
+    /// What became of one recipient, at these of its destinations.
+    pub(super) fn record(&self, facts: &Facts, given: &ForwardPath, destinations: &[Destination], outcome: Outcome) {
         metrics::counter!(
             "holdfast_recipients_total",
             "protocol" => self.origin.service,
@@ -62,6 +63,13 @@ impl Transaction {
             helo: self.origin.hello.clone(),
             sender: text_of(&self.sender),
             recipient: given.to_string(),
+            accounts: match outcome {
+                Outcome::Accepted { .. } => Vec::new(),
+                _ => destinations
+                    .iter()
+                    .map(|Destination::Account(to)| to.account.0)
+                    .collect(),
+            },
             message_id: facts.message_id.clone(),
             bytes: facts.bytes,
             outcome,

@@ -102,30 +102,28 @@ impl Transaction {
     /// # Errors
     /// Why the message cannot go there; the others stay.
     pub(crate) async fn take(&mut self, given: ForwardPath) -> Result<(), Refusal> {
-        match self.destinations_of(&given).await {
-            Ok(destinations) => {
-                self.recipients.push(Taken { given, destinations });
-                Ok(())
-            }
-            Err(refusal) => {
-                self.record(&Facts::default(), &given, (self.origin.words)(refusal));
-                Err(refusal)
-            }
+        let (admitted, destinations) = match resolve(&self.services.directory, &given).await {
+            Ok(destinations) => (self.admit(&destinations).await, destinations),
+            Err(refusal) => (Err(refusal), Vec::new()),
+        };
+        match admitted {
+            Ok(()) => self.recipients.push(Taken { given, destinations }),
+            Err(refusal) => self.record(&Facts::default(), &given, &destinations, (self.origin.words)(refusal)),
         }
+        admitted
     }
 
-    async fn destinations_of(&mut self, given: &ForwardPath) -> Result<Vec<Destination>, Refusal> {
-        let destinations = resolve(&self.services.directory, given).await?;
+    async fn admit(&mut self, destinations: &[Destination]) -> Result<(), Refusal> {
         if self.addressees().count() + destinations.len() > ACCOUNTS_MAX {
             return Err(Refusal::TooManyRecipients);
         }
         // Without a word about its size a message still has one byte.
         let bytes = self.declared_bytes.unwrap_or(1);
-        let rooms = rooms(&self.services.store, &destinations, bytes, &mut self.mute).await;
+        let rooms = rooms(&self.services.store, destinations, bytes, &mut self.mute).await;
         // Of an alias, those with room have the mail at once; for the others it waits until they have, too.
         if rooms.contains(&Room::Left) {
             self.has_full_members |= rooms.iter().any(|room| *room != Room::Left);
-            return Ok(destinations);
+            return Ok(());
         }
         Err(match rooms.contains(&Room::Full) {
             true => Refusal::Full,
@@ -157,7 +155,7 @@ impl Transaction {
         let message_id = message.as_mut().and_then(Message::message_id);
         let facts = Facts { message_id, bytes: 0 };
         for taken in &self.recipients {
-            self.record(&facts, &taken.given, words.clone());
+            self.record(&facts, &taken.given, &taken.destinations, words.clone());
         }
         if let Some(message) = message {
             message.abort();

@@ -19,6 +19,8 @@ pub const NAME_BYTES_MAX: usize = 600;
 pub const MESSAGE_ID_BYTES_MAX: usize = 998;
 /// Longest text of a reply in a record, in bytes; what is longer is cut.
 pub const TEXT_BYTES_MAX: usize = 1_024;
+/// Most accounts that a record names; those of a larger alias are cut.
+pub const ACCOUNTS_PER_RECORD_MAX: usize = 1_000;
 
 /// Longest line that is read, in bytes; a longer one is damage, and is skipped.
 pub const LINE_BYTES_MAX: usize = 128 << 10;
@@ -29,6 +31,8 @@ pub const READ_BYTES: usize = 64 << 10;
 pub const RECORDS_FOUND_MAX: usize = 1_000;
 /// How long one search reads.
 pub const SEARCH_TIME_MAX: Duration = Duration::from_secs(20);
+/// How long a search waits for the names of accounts and mailboxes; then it shows their numbers.
+pub const NAMES_WITHIN: Duration = Duration::from_secs(2);
 
 /// How often a node on which nothing happens looks whether days have become too old.
 pub const EXPIRED_EVERY: Duration = Duration::from_secs(3_600);
@@ -40,11 +44,14 @@ const _: () = assert!(RECORDS_PER_WRITE < RECORDS_QUEUED_MAX);
 const _: () = assert!(GATHER.as_millis() < FLUSH_WITHIN.as_millis());
 const _: () = assert!(NAME_BYTES_MAX > mail_model::LOCAL_BYTES_MAX + mail_model::DOMAIN_BYTES_MAX + 3);
 const _: () = assert!(NAME_BYTES_MAX > smtp_wire::limits::HELLO_BYTES_MAX);
-// Ten names, one Message-ID and one text, each byte escaped as six, and the names of the fields.
-const _: () = assert!(LINE_BYTES_MAX > 6 * (10 * NAME_BYTES_MAX + MESSAGE_ID_BYTES_MAX + TEXT_BYTES_MAX) + 1_024);
+// Ten names, one Message-ID and one text, each byte escaped as six, the accounts, and the names of the fields.
+const _: () = assert!(
+    LINE_BYTES_MAX
+        > 6 * (10 * NAME_BYTES_MAX + MESSAGE_ID_BYTES_MAX + TEXT_BYTES_MAX) + 21 * ACCOUNTS_PER_RECORD_MAX + 1_024
+);
 const _: () = assert!(FLUSH_WITHIN.as_secs() < SEARCH_TIME_MAX.as_secs());
 
 mail_model::limits_table!("node: delivery log":
     RECORDS_QUEUED_MAX, RECORDS_PER_WRITE, GATHER, EXPIRED_EVERY, NAME_BYTES_MAX, MESSAGE_ID_BYTES_MAX, TEXT_BYTES_MAX, LINE_BYTES_MAX,
-    READ_BYTES, RECORDS_FOUND_MAX, SEARCH_TIME_MAX, FLUSH_WITHIN,
+    READ_BYTES, RECORDS_FOUND_MAX, SEARCH_TIME_MAX, FLUSH_WITHIN, ACCOUNTS_PER_RECORD_MAX, NAMES_WITHIN,
 );

@@ -8,6 +8,8 @@ use std::io::{self, Read, Seek, SeekFrom};
 use std::path::Path;
 use std::time::Instant;
 
+use mail_model::{AccountId, Address};
+
 use super::limits::{LINE_BYTES_MAX, READ_BYTES, RECORDS_FOUND_MAX, SEARCH_TIME_MAX};
 use super::record::DeliveryRecord;
 use super::writer::days_in;
@@ -16,6 +18,7 @@ use super::writer::days_in;
 #[derive(Clone, Debug, PartialEq, Eq)]
 pub struct Query {
     text: String,
+    account: Option<AccountId>,
     limit: usize,
 }
 
@@ -38,8 +41,21 @@ impl Query {
         let inside = text.strip_prefix('<').and_then(|text| text.strip_suffix('>'));
         Self {
             text: inside.unwrap_or(text).to_owned(),
+            account: None,
             limit: limit.min(RECORDS_FOUND_MAX),
         }
+    }
+
+    /// The text as an address, if it is a whole one.
+    #[must_use]
+    pub fn address(&self) -> Option<Address> {
+        Address::new(&self.text).ok()
+    }
+
+    /// Also finds the mail for this account that came by another address, an alias or a catch-all.
+    #[must_use]
+    pub fn or_for(self, account: Option<AccountId>) -> Self {
+        Self { account, ..self }
     }
 
     fn fits(&self, record: &DeliveryRecord) -> bool {
@@ -47,6 +63,7 @@ impl Query {
             || record.message_id.as_ref() == Some(&self.text)
             || contains(&record.recipient, &self.text)
             || contains(&record.sender, &self.text)
+            || self.account.is_some_and(|account| record.is_for(account))
     }
 }
 

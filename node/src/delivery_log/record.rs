@@ -6,7 +6,7 @@ use mail_model::AccountId;
 use mailstore::front::Placed;
 use serde::{Deserialize, Serialize};
 
-use super::limits::{MESSAGE_ID_BYTES_MAX, NAME_BYTES_MAX, TEXT_BYTES_MAX};
+use super::limits::{ACCOUNTS_PER_RECORD_MAX, MESSAGE_ID_BYTES_MAX, NAME_BYTES_MAX, TEXT_BYTES_MAX};
 
 /// What became of one recipient of one message.
 #[derive(Clone, Debug, PartialEq, Eq, Serialize, Deserialize)]
@@ -30,6 +30,9 @@ pub struct DeliveryRecord {
     pub sender: String,
     /// The forward path without brackets, as the client gave it.
     pub recipient: String,
+    /// The accounts that a refused or deferred message was for, if the recipient stands for any.
+    #[serde(default, skip_serializing_if = "Vec::is_empty")]
+    pub accounts: Vec<u64>,
     /// The Message-ID without brackets; absent where there is none, or the message never came.
     #[serde(default, skip_serializing_if = "Option::is_none")]
     pub message_id: Option<String>,
@@ -102,6 +105,14 @@ impl Outcome {
 }
 
 impl DeliveryRecord {
+    /// Whether the message was for this account, by whatever address.
+    pub(super) fn is_for(&self, AccountId(wanted): AccountId) -> bool {
+        match self.outcome {
+            Outcome::Accepted { account, .. } => account == wanted,
+            Outcome::Refused { .. } | Outcome::Deferred { .. } => self.accounts.contains(&wanted),
+        }
+    }
+
     /// Cuts what clients can make as long as they like, so that a line stays within what is read.
     pub(super) fn clip(&mut self) {
         for name in [
@@ -114,6 +125,7 @@ impl DeliveryRecord {
         ] {
             clip(name, NAME_BYTES_MAX);
         }
+        self.accounts.truncate(ACCOUNTS_PER_RECORD_MAX);
         clip_some(&mut self.helo, NAME_BYTES_MAX);
         clip_some(&mut self.message_id, MESSAGE_ID_BYTES_MAX);
         match &mut self.outcome {

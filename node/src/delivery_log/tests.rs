@@ -26,6 +26,7 @@ fn record(number: u64, recipient: &str) -> DeliveryRecord {
         helo: Some("client.example".to_owned()),
         sender: "ann@example.org".to_owned(),
         recipient: recipient.to_owned(),
+        accounts: Vec::new(),
         message_id: Some(format!("message-{number}@example.org")),
         bytes: 4_096,
         outcome: Outcome::Accepted {

@@ -156,6 +156,10 @@ impl QueueWorker {
             helo: None,
             sender: row.sender.clone(),
             recipient: row.recipient.clone(),
+            accounts: match how {
+                Settled::Placed(_) => Vec::new(),
+                Settled::Undeliverable(_) => vec![row.account.0],
+            },
             message_id: row.message_id.clone(),
             bytes: 0,
             outcome,
