@@ -1,7 +1,7 @@
 //! `holdfast account`: accounts and their passwords.
 
 mod address;
-mod removed;
+pub(super) mod removed;
 
 use std::io::{Read, stdin};
 

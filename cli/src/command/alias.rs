@@ -128,7 +128,7 @@ async fn targets_of(client: &AdminClient, alias: &str) -> anyhow::Result<Option<
 }
 
 /// All aliases and catch-alls, however many.
-async fn all(client: &AdminClient) -> anyhow::Result<Vec<AliasRow>> {
+pub(super) async fn all(client: &AdminClient) -> anyhow::Result<Vec<AliasRow>> {
     let mut all: Vec<AliasRow> = Vec::new();
     let mut after = None;
     loop {

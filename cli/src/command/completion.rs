@@ -1,5 +1,7 @@
 //! `holdfast completion`: what a shell needs to complete the command line of this tool.
 
+mod names;
+
 use std::io::{Write, stdout};
 
 use clap::CommandFactory;
@@ -8,6 +10,8 @@ use clap_complete::{Shell, generate};
 use super::Cli;
 
 /// Write a script that completes the commands and options of this tool in a shell
+///
+/// In bash, zsh and fish it also completes nodes, shelves, domains and addresses.
 #[derive(clap::Args)]
 #[command(after_help = "Examples:
   holdfast completion bash > /etc/bash_completion.d/holdfast
@@ -16,15 +20,39 @@ use super::Cli;
 pub(super) struct Completion {
     /// Which shell
     shell: Shell,
+    /// For the scripts: write the names that may follow these words of a command line
+    #[arg(last = true, hide = true)]
+    words: Vec<String>,
 }
 
 pub(super) fn run(completion: &Completion) -> anyhow::Result<()> {
-    let mut script = Vec::new();
-    generate(completion.shell, &mut Cli::command(), "holdfast", &mut script);
+    let text = match completion.words.as_slice() {
+        [] => script(completion.shell),
+        // An error would land in the middle of the line that somebody is typing.
+        words => names::after(words)
+            .unwrap_or_default()
+            .into_iter()
+            .map(|name| name + "\n")
+            .collect(),
+    };
     let mut out = stdout().lock();
-    out.write_all(&script)?;
+    out.write_all(text.as_bytes())?;
     out.flush()?;
     Ok(())
+}
+
+/// clap's script for commands and options, with ours for names. clap's own way to complete values is not stable yet.
+fn script(shell: Shell) -> String {
+    let mut script = Vec::new();
+    generate(shell, &mut Cli::command(), "holdfast", &mut script);
+    let script = String::from_utf8_lossy(&script).into_owned();
+    let wrapped = |ours: &str| script.replacen("_holdfast() {", &format!("{ours}\n_holdfast_syntax() {{"), 1);
+    match shell {
+        Shell::Bash => wrapped(include_str!("completion/names.bash")),
+        Shell::Zsh => wrapped(include_str!("completion/names.zsh")),
+        Shell::Fish => script + include_str!("completion/names.fish"),
+        _ => script,
+    }
 }
 
 #[cfg(test)]
@@ -34,9 +62,11 @@ mod tests {
     #[test]
     fn every_shell_learns_every_command() {
         for shell in [Shell::Bash, Shell::Zsh, Shell::Fish] {
-            let mut script = Vec::new();
-            generate(shell, &mut Cli::command(), "holdfast", &mut script);
-            let script = String::from_utf8(script).unwrap();
+            let script = script(shell);
+            assert!(
+                script.contains(&format!("completion {shell} -- ")),
+                "{shell} asks for no names"
+            );
             for word in ["status", "passwd", "alias-of", "check", "quiet", "finish", "restart"] {
                 assert!(script.contains(word), "{shell} does not learn {word}");
             }

@@ -177,3 +177,29 @@ fn import_mail_gives_mbsync_the_passwords_of_a_pasted_list() {
         "User ann@a.b\nPass \"o\\\"l\\\\d\"\nUser ann@a.b\nPass \"new one\"\n"
     );
 }
+
+#[test]
+fn bash_completes_the_names_of_the_cluster() {
+    let site = peopled();
+    // The line before the word that bash replaces, that word, and what is offered for it.
+    for (before, word, offered) in [
+        ("shelf explain ", "n2", "n2/shelf1 n2/shelf2"),
+        ("events --shelf=", "n1", "n1/shelf1 n1/shelf2"),
+        ("node restart n1 ", "", "n1 n2"),
+        ("account quota ", "a", "ann@a.b"),
+        ("account passwd ann", "@a", "@a.b"),
+        ("account erase ", "", "eve@a.b"),
+        ("alias remove ", "", "all@a.b"),
+        ("trace ", "a", "ann@a.b all@a.b"),
+        ("account add ", "a", ""),
+        ("account ", "qu", "quota"),
+    ] {
+        let script = format!(
+            "cd admin; . <(holdfast completion bash)
+            COMP_LINE='holdfast --dir .. {before}{word}'; COMP_POINT=${{#COMP_LINE}}
+            COMP_WORDS=(holdfast --dir .. {before} '{word}'); COMP_CWORD=$((${{#COMP_WORDS[@]}} - 1))
+            _holdfast holdfast '{word}'; echo -n ${{COMPREPLY[@]}}"
+        );
+        assert_eq!(bash(&site, &script), offered, "{before}{word}");
+    }
+}

@@ -14,7 +14,7 @@ use crate::output::{self, Cell, Rows, Tone};
 /// Where to look for what an administrator may have meant.
 const ADVICE: &str = "holdfast account list --removed shows those there are";
 
-async fn all(client: &AdminClient) -> anyhow::Result<Vec<RemovedRow>> {
+pub(in crate::command) async fn all(client: &AdminClient) -> anyhow::Result<Vec<RemovedRow>> {
     let mut all: Vec<RemovedRow> = Vec::new();
     loop {
         let after = all.last().map(|last| last.account);

@@ -1,0 +1,88 @@
+//! Which names of the cluster may come next on a command line that is half typed.
+//!
+//! Invariant: the line is only parsed, never run.
+
+use clap::{ArgMatches, CommandFactory, FromArgMatches};
+use tokio::time::timeout;
+
+use crate::admin_client::AdminClient;
+use crate::command::{Cli, Global, account, alias, domain, runtime};
+use crate::limits::STATUS_WITHIN;
+
+/// Stands for the next word, so that clap says which argument that is. No real argument has a NUL.
+const NEXT: &str = "\0";
+
+enum Kind {
+    Node,
+    Shelf,
+    Domain,
+    Account,
+    Removed,
+    Alias,
+    Recipient,
+}
+
+/// The names that may follow `words`, of which the first is the program.
+pub(super) fn after(words: &[String]) -> anyhow::Result<Vec<String>> {
+    let line = words.iter().map(String::as_str).chain([NEXT]);
+    let matches = Cli::command().ignore_errors(true).try_get_matches_from(line)?;
+    let Some(kind) = kind(&matches) else {
+        return Ok(Vec::new());
+    };
+    let global = Global::from_arg_matches(&matches)?;
+    runtime()?.block_on(async { timeout(STATUS_WITHIN, names(&global, kind)).await })?
+}
+
+fn kind(mut matches: &ArgMatches) -> Option<Kind> {
+    let mut command = Vec::new();
+    while let Some((name, below)) = matches.subcommand() {
+        command.push(name);
+        matches = below;
+    }
+    let is_next = |id: &&str| matches.get_raw(id).into_iter().flatten().any(|value| value == NEXT);
+    let argument = matches.ids().map(clap::Id::as_str).find(is_next)?;
+    Some(match (command.as_slice(), argument) {
+        // What is added has no name yet.
+        ([.., "add"], "address" | "domain") => return None,
+        (["account", "restore" | "erase"], "account") => Kind::Removed,
+        (_, "node" | "nodes") => Kind::Node,
+        (_, "shelf") => Kind::Shelf,
+        (_, "domain" | "alias_of" | "default_domain") => Kind::Domain,
+        (_, "account" | "address") => Kind::Account,
+        (_, "alias") => Kind::Alias,
+        (_, "targets" | "postmaster") | (["trace"], "what") => Kind::Recipient,
+        _ => return None,
+    })
+}
+
+async fn names(global: &Global, kind: Kind) -> anyhow::Result<Vec<String>> {
+    let config = global.cluster()?;
+    let client = || AdminClient::new(config.clone());
+    let accounts = async || {
+        anyhow::Ok(
+            account::all(&client()?)
+                .await?
+                .into_iter()
+                .flat_map(|row| row.addresses),
+        )
+    };
+    let aliases = async || anyhow::Ok(alias::all(&client()?).await?.into_iter().map(|row| row.address));
+    Ok(match kind {
+        Kind::Node => config.nodes.iter().map(|node| node.name.to_string()).collect(),
+        Kind::Shelf => config.shelf_names().collect(),
+        Kind::Domain => {
+            let rows = domain::all(&client()?).await?;
+            rows.into_iter().map(|row| row.domain).collect()
+        }
+        Kind::Account => accounts().await?.collect(),
+        Kind::Removed => {
+            let rows = account::removed::all(&client()?).await?;
+            rows.into_iter().flat_map(|row| row.addresses).collect()
+        }
+        Kind::Alias => aliases().await?.collect(),
+        Kind::Recipient => {
+            let aliases = aliases().await?.filter(|alias| !alias.starts_with('@'));
+            accounts().await?.chain(aliases).collect()
+        }
+    })
+}
