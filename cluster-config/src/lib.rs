@@ -6,14 +6,6 @@
 //!
 //! Must not know: sockets, tasks, shelves' contents, Raft. Reads files, writes none.
 
-/// Where an administrator finds a page of the documentation: there `make install` puts it on each node.
-#[macro_export]
-macro_rules! page {
-    ($name:literal) => {
-        concat!("/usr/local/share/doc/holdfast/", $name)
-    };
-}
-
 pub mod admin;
 mod certificate;
 mod config;
@@ -26,7 +18,11 @@ pub mod limits;
 mod listener;
 mod name;
 mod network;
+mod new_address;
+mod page;
+mod pem;
 mod settings;
+pub mod text;
 pub mod tls;
 mod validate;
 
@@ -40,4 +36,6 @@ pub use founding::{FoundedGroup, FoundingPlan, NodePlan, PLAN_FILE, PlanError, R
 pub use listener::{ListenAt, Listener, Transport};
 pub use name::{InvalidName, Name};
 pub use network::{InvalidNetwork, Network, Networks};
+pub use new_address::{UnusableAddress, new_address};
+pub use page::page;
 pub use settings::Setting;

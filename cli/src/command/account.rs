@@ -1,10 +1,10 @@
 //! `holdfast account`: accounts and their passwords.
 
 mod address;
-mod removed;
+pub(super) mod removed;
 mod usage;
 
-use std::io::{BufRead, Read, stdin};
+use std::io::{Read, stdin};
 use std::process::ExitCode;
 
 use anyhow::{Context, bail};
@@ -13,9 +13,11 @@ use cluster_config::admin::{
     AccountMade, AccountRow, AddAccount, Call, FindAccount, ListAccounts, Password, RemoveAccount, SetAccountEnabled,
     SetPassword, SetQuota,
 };
+use cluster_config::text;
 use serde::Serialize;
 
-use super::{Changed, Global, domain};
+use super::size::{self, QuotaSize, Size};
+use super::{Changed, Global, domain, note};
 use crate::admin_client::AdminClient;
 use crate::limits::PASSWORD_BYTES_MAX;
 use crate::output::{self, Cell, Rows, Tone};
@@ -92,6 +94,9 @@ pub(super) enum Account {
     Erase {
         /// An address that it had, or its number, which account list --removed shows
         account: String,
+        /// Do not ask; without a terminal nothing is asked anyway
+        #[arg(long)]
+        yes: bool,
     },
     #[command(subcommand)]
     Address(address::Address),
@@ -121,57 +126,6 @@ pub(super) struct PasswordFrom {
     password_stdin: bool,
 }
 
-/// A quota; 0 for no limit.
-#[derive(Clone, Copy, Debug, PartialEq, Eq)]
-pub(super) struct Size(u64);
-
-impl Size {
-    /// In bytes, if there is one.
-    pub(super) fn limit(self) -> Option<u64> {
-        Some(self.0).filter(|bytes| *bytes > 0)
-    }
-}
-
-impl std::str::FromStr for Size {
-    type Err = String;
-
-    fn from_str(text: &str) -> Result<Self, String> {
-        if text == "none" {
-            return Ok(Self(0));
-        }
-        let digits = text.trim_end_matches(|last: char| !last.is_ascii_digit());
-        let shift = match &text[digits.len()..] {
-            "" => 0,
-            "K" | "KiB" => 10,
-            "M" | "MiB" => 20,
-            "G" | "GiB" => 30,
-            "T" | "TiB" => 40,
-            _ => return Err("write it as in 500M or 5G".to_owned()),
-        };
-        let number: u64 = digits.parse().map_err(|_| "write it as in 500M or 5G".to_owned())?;
-        match number.checked_mul(1 << shift) {
-            None => Err("that is more than can be counted".to_owned()),
-            Some(0) => Err("write none for no limit".to_owned()),
-            Some(bytes) => Ok(Self(bytes)),
-        }
-    }
-}
-
-/// A quota, or none of its own.
-#[derive(Clone, Copy, Debug, PartialEq, Eq)]
-pub(super) struct QuotaSize(Option<u64>);
-
-impl std::str::FromStr for QuotaSize {
-    type Err = String;
-
-    fn from_str(text: &str) -> Result<Self, String> {
-        match text {
-            "default" => Ok(Self(None)),
-            _ => text.parse().map(|Size(bytes)| Self(Some(bytes))),
-        }
-    }
-}
-
 pub(super) fn run(global: &Global, account: &Account) -> anyhow::Result<ExitCode> {
     let config = global.cluster()?;
     let removed_mail_days = config.limits.removed_mail_days;
@@ -197,7 +151,7 @@ pub(super) fn run(global: &Global, account: &Account) -> anyhow::Result<ExitCode
             changed(global, address, "removed", &text)
         }
         Account::Restore { account, password } => removed::restore(global, &client, account, password),
-        Account::Erase { account } => removed::erase(global, &client, account),
+        Account::Erase { account, yes } => removed::erase(global, &client, account, *yes),
         Account::Address(change) => address::run(global, &client, change),
         Account::Passwd { address, password } => {
             let call = SetPassword {
@@ -208,16 +162,17 @@ pub(super) fn run(global: &Global, account: &Account) -> anyhow::Result<ExitCode
             changed(global, address, "password set", "has a new password")
         }
         Account::Quota { address, size } => {
+            size::explain(size.0);
             let call = SetQuota {
                 address: address.clone(),
-                quota_bytes: size.0,
+                quota_bytes: size.0.map(Size::bytes),
             };
             ask(global, &client, &call)?;
             changed(
                 global,
                 address,
                 "quota set",
-                &format!("has quota {}", shown_quota(size.0)),
+                &format!("has quota {}", shown_quota(call.quota_bytes)),
             )
         }
     };
@@ -257,10 +212,11 @@ fn add(
 ) -> anyhow::Result<()> {
     // Before anybody types a password twice for an address that cannot be.
     global.block_on(domain::expect(client, address))??;
+    size::explain(quota);
     let call = AddAccount {
         address: address.to_owned(),
         password: password.read()?,
-        quota_bytes: quota.map(|Size(bytes)| bytes),
+        quota_bytes: quota.map(Size::bytes),
     };
     let made = global.block_on(client.anywhere(&call))??;
     let text = format!("{address} is account {} in group {}", made.account, made.group);
@@ -306,6 +262,15 @@ fn list(global: &Global, client: &AdminClient) -> anyhow::Result<()> {
     if global.json {
         return output::json(&all);
     }
+    for address in all.iter().flat_map(|account| &account.addresses) {
+        // Earlier releases took such addresses. In the table some of them look right.
+        if !address.is_ascii() {
+            let typed = address.as_bytes().escape_ascii();
+            note(&format!(
+                "nobody can write to $'{typed}', as bash spells it: holdfast account address replaces it"
+            ));
+        }
+    }
     output::rows(&Rows {
         kind: None,
         header: &["ADDRESS", "STATE", "QUOTA", "ACCOUNT", "GROUP", "MORE ADDRESSES"],
@@ -342,10 +307,14 @@ fn shown_quota(quota: Option<u64>) -> String {
 impl PasswordFrom {
     fn read(&self) -> anyhow::Result<Password> {
         let password = if self.password_stdin {
-            let mut line = String::new();
-            let read = stdin().lock().take(PASSWORD_BYTES_MAX).read_line(&mut line);
-            read.context("read the password from standard input")?;
-            line.trim_end_matches(['\r', '\n']).to_owned()
+            let line = text::read_line(stdin().lock().take(PASSWORD_BYTES_MAX));
+            let line = line.context("read the password from standard input")?;
+            if text::trimmed(&line) != line {
+                note("the password begins or ends with a blank or an invisible character, which is part of it");
+            } else if let Some(odd) = text::lookalike(&line) {
+                note(&format!("the password has {odd}, which is part of it"));
+            }
+            line
         } else {
             // From the terminal itself: standard input may be a list of accounts that a loop reads.
             let asked = rpassword::prompt_password("Password: ");
@@ -364,21 +333,5 @@ impl PasswordFrom {
             );
         }
         Ok(Password(password))
-    }
-}
-
-#[cfg(test)]
-mod tests {
-    use super::*;
-
-    #[test]
-    fn quotas_are_written_with_a_unit_or_as_words() {
-        assert_eq!("5G".parse(), Ok(Size(5 << 30)));
-        assert_eq!("500MiB".parse(), Ok(Size(500 << 20)));
-        assert_eq!("none".parse(), Ok(QuotaSize(Some(0))));
-        assert_eq!("default".parse(), Ok(QuotaSize(None)));
-        for wrong in ["", "G", "5X", "-1G", "0", "99999999999T", "5 G"] {
-            assert!(wrong.parse::<Size>().is_err(), "{wrong:?}");
-        }
     }
 }

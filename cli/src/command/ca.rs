@@ -1,20 +1,20 @@
 //! `holdfast ca`: certificates of a cluster that exists. The key of its CA is kept by the cluster, sealed; the recovery
 //! key opens it here, on the administrator's machine, and goes nowhere else.
 
-use std::io::{BufRead, IsTerminal, stdin};
+use std::io::{IsTerminal, stdin};
 use std::path::{Path, PathBuf};
 use std::time::SystemTime;
 
 use anyhow::{Context, anyhow, bail};
 use clap::{Args, Subcommand};
 use cluster_config::admin::GetAuthority;
-use cluster_config::{ClusterConfig, FoundingPlan, Name, tls};
+use cluster_config::{ClusterConfig, FoundingPlan, Name, text, tls};
 use mail_model::{ClusterId, NodeId};
 use serde::Serialize;
 
 use super::Global;
 use crate::admin_client::AdminClient;
-use crate::found::{self, Authority, Recipient, RecoveryKey};
+use crate::found::{self, Authority, FoundError, Recipient, RecoveryKey};
 
 /// Issue certificates of the cluster's own CA
 #[derive(Subcommand)]
@@ -130,6 +130,14 @@ impl Kept {
         })
     }
 
+    /// The id of a node that the cluster file names.
+    pub(super) fn node(&self, name: &str) -> Result<NodeId, FoundError> {
+        let found = self.nodes.iter().find(|(known, _)| known == name);
+        found
+            .map(|(_, id)| *id)
+            .ok_or_else(|| FoundError::AddedLater(name.to_owned()))
+    }
+
     /// The CA itself, opened with the recovery key from standard input.
     pub(super) fn authority(&self) -> anyhow::Result<Authority> {
         let key = read_key()?.open(self.cluster, &self.sealed_key)?;
@@ -138,7 +146,7 @@ impl Kept {
 }
 
 fn read(file: &Path) -> anyhow::Result<String> {
-    std::fs::read_to_string(file).with_context(|| format!("read {}", file.display()))
+    text::read_file(file).with_context(|| format!("read {}", file.display()))
 }
 
 impl To {
@@ -150,11 +158,7 @@ impl To {
             return Ok(Recipient::Service(config));
         };
         let node = config.node(name).with_context(|| no_node(config, name))?;
-        let id = kept.nodes.iter().find(|(known, _)| known == name).map(|(_, id)| *id);
-        Ok(Recipient::Node(
-            id.with_context(|| format!("the cluster has no node {name}"))?,
-            node,
-        ))
+        Ok(Recipient::Node(kept.node(name)?, node))
     }
 }
 
@@ -172,9 +176,7 @@ fn read_key() -> anyhow::Result<RecoveryKey> {
     let line = if stdin().is_terminal() {
         rpassword::prompt_password("recovery key: ").context("read the recovery key")?
     } else {
-        let mut line = String::new();
-        stdin().lock().read_line(&mut line).context("read the recovery key")?;
-        line
+        text::read_filled_line(stdin().lock()).context("read the recovery key")?
     };
     if line.trim().is_empty() {
         bail!("no recovery key came on standard input: it is what holdfast init showed once");

@@ -17,8 +17,10 @@ mod node;
 mod parts;
 mod policy;
 mod queue;
+mod read_list;
 mod session;
 mod shelf;
+mod size;
 pub(crate) mod status;
 mod trace;
 mod upgrade;
@@ -124,6 +126,7 @@ enum Command {
     Check(check::Check),
     #[command(subcommand)]
     Ca(ca::Ca),
+    ReadList(read_list::ReadList),
     Completion(completion::Completion),
     Man(man::Man),
 }
@@ -173,7 +176,7 @@ impl Global {
             (None, None) => bail!(
                 "there is no cluster.toml here and no {SYSTEM_FILE}: name one with --config FILE or --dir DIR, write one as \
                  {} says, or try holdfast demo, which needs none",
-                cluster_config::page!("docs/admin/cluster-file.md")
+                cluster_config::page("docs/admin/cluster-file.md")
             ),
         }
     }
@@ -264,6 +267,7 @@ pub fn run(cli: &Cli) -> anyhow::Result<ExitCode> {
         Command::Node(node) => node::run(global, node),
         Command::Upgrade(upgrade) => upgrade::run(global, upgrade),
         Command::Trace(trace) => trace::run(global, trace),
+        Command::ReadList(list) => read_list::run(list).map(|()| ExitCode::SUCCESS),
         Command::Completion(completion) => completion::run(completion).map(|()| ExitCode::SUCCESS),
         Command::Man(man) => man::run(global, man).map(|()| ExitCode::SUCCESS),
     }

@@ -4,5 +4,6 @@ mod commands;
 mod daily;
 mod errors;
 mod founding;
+mod input;
 mod site;
 mod upgrade;

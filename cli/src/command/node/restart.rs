@@ -182,7 +182,7 @@ fn readiness(cluster: &ClusterStatus, name: &str, waited: Duration, accept_risk:
     ensure!(
         cluster.nodes.iter().filter(running).all(|node| node.knows.is_some()),
         "{}",
-        upgrade::ALL_AT_ONCE
+        upgrade::all_at_once()
     );
     let pid = cluster
         .nodes

@@ -1,0 +1,205 @@
+//! Files and values as people save and type them: the tool gives the same result, or names the cause.
+
+use std::fs;
+use std::process::Command;
+
+use cluster_config::tls::CertificateFiles;
+
+use super::site::{Site, tool};
+
+/// What the tool shows when it succeeds.
+#[track_caller]
+fn shown(site: &Site, arguments: &[&str]) -> String {
+    let output = site.output(arguments);
+    assert!(output.status.success(), "{}", String::from_utf8_lossy(&output.stderr));
+    String::from_utf8(output.stdout).unwrap()
+}
+
+/// A text that was copied with its fence, and saved by PowerShell.
+fn pasted(text: &str) -> Vec<u8> {
+    let text = format!("\u{feff}```\n{text}```\n").replace('\n', "\r\n");
+    text.encode_utf16().flat_map(u16::to_le_bytes).collect()
+}
+
+#[test]
+fn a_node_is_reached_with_files_that_were_pasted_on_windows() {
+    let mut site = Site::new();
+    site.node(0, Some((200, "{}")));
+    for name in ["cluster.toml", "admin/ca.pem", "admin/admin.pem", "admin/admin.key"] {
+        let file = site.path(name);
+        fs::write(&file, pasted(&fs::read_to_string(&file).unwrap())).unwrap();
+    }
+    shown(&site, &["domain", "add", "a.b"]);
+}
+
+#[test]
+fn a_chain_is_read_whole_in_every_form_and_other_files_are_named() {
+    let site = Site::new();
+    let [leaf, ca, key] =
+        ["admin/admin.pem", "admin/ca.pem", "admin/admin.key"].map(|name| fs::read_to_string(site.path(name)).unwrap());
+    let files = CertificateFiles::named(&site.path(""), "tried");
+    let read = |chain: &[u8], key: &[u8]| {
+        fs::write(&files.chain, chain).unwrap();
+        fs::write(&files.key, key).unwrap();
+        files.read()
+    };
+    let right = read(format!("{leaf}{ca}").as_bytes(), key.as_bytes()).unwrap();
+    for chain in [
+        format!("{leaf}\u{feff}{ca}").into_bytes(),
+        format!("{}{ca}", leaf.trim_end()).into_bytes(),
+        format!("{leaf}{ca}").replace('\n', " \n\u{a0} ").into_bytes(),
+        [b"friendlyName: J\xfcrgen\n", leaf.as_bytes(), ca.as_bytes()].concat(),
+        [&*right.0[0], &*right.0[1]].concat(),
+    ] {
+        assert_eq!(read(&chain, right.1.secret_der()).unwrap(), right);
+    }
+    for (chain, key, cause) in [
+        (&*key, &*leaf, "swapped"),
+        (&leaf, &key.replace("PRIVATE", "ENCRYPTED PRIVATE"), "passphrase"),
+        (&leaf.replace("CERTIFICATE", "CERTIFICATE REQUEST"), &key, "a request"),
+        (&leaf.replace("--", "\u{2014}"), &key, "a typographic dash"),
+        (&leaf[..100], &key, "cut off"),
+    ] {
+        let error = read(chain.as_bytes(), key.as_bytes()).unwrap_err().to_string();
+        assert!(error.contains(cause), "{cause}: {error}");
+    }
+    let export = "pkcs12 -export -in admin.pem -inkey admin.key -passout pass:x".split(' ');
+    let mut openssl = Command::new("openssl");
+    let bundle = openssl
+        .current_dir(site.path("admin"))
+        .args(export)
+        .output()
+        .unwrap()
+        .stdout;
+    for chain in [leaf.as_bytes(), &bundle] {
+        let error = read(chain, &bundle).unwrap_err().to_string();
+        assert!(error.contains("PKCS #12"), "{error}");
+    }
+}
+
+#[test]
+fn a_node_that_was_added_to_the_file_is_not_called_right_and_not_restored() {
+    let site = Site::new();
+    let more = "[[node]]\nname = 'n3'\nhost = '127.0.0.3'\nstate_dir = 'n3'\nshelf = [{ name = 'a', path = 'a ' }]\n";
+    let file = site.path("cluster.toml");
+    fs::write(&file, fs::read_to_string(&file).unwrap() + more).unwrap();
+    let checked = shown(&site, &["config", "check"]);
+    for words in ["differs from the cluster", "cannot be added", "/a \" has a blank"] {
+        assert!(checked.contains(words), "{checked}");
+    }
+    let restored = site.run(&["node", "restore", "n3", "--from", site.path("n1").to_str().unwrap()]);
+    restored.assert_is(1, &["founded without node n3", "take it out of the cluster file"]);
+}
+
+/// A cluster whose first node has two accounts, a removed one and an alias, and takes every change.
+fn peopled() -> Site {
+    let mut site = Site::new();
+    site.close(1);
+    site.play(0, |path| {
+        let rows = match path {
+            "/v1/account/list" => {
+                r#"{"account":1,"group":1,"state":"active","addresses":["ann@a.b"],"created_ms":1},
+                {"account":2,"group":1,"state":"active","addresses":["\ufeffbob@a.b"],"created_ms":1}"#
+            }
+            "/v1/account/removed" => r#"{"account":3,"addresses":["eve@a.b"],"removed_ms":1,"kept_until_ms":2}"#,
+            "/v1/alias/list" => r#"{"address":"all@a.b","targets":["ann@a.b","cy@a.b"]}"#,
+            "/v1/domain/list" | "/v1/events" => "",
+            _ => return Some((200, "{}".to_owned())),
+        };
+        Some((200, format!(r#"{{"rows":[{rows}],"more":false}}"#)))
+    });
+    site
+}
+
+/// Runs bash in the directory of the cluster file, with the tool in its path. Returns what it shows.
+fn bash(site: &Site, script: &str) -> String {
+    let script = format!("PATH=$PWD:${{0%/*}}:$PATH\nexec 2>&1\n{script}");
+    let mut bash = Command::new("bash");
+    bash.current_dir(site.path("")).args(["-c", &script, tool()]);
+    String::from_utf8(bash.output().unwrap().stdout).unwrap()
+}
+
+#[test]
+fn an_address_that_gets_no_mail_is_not_given_but_can_be_found_and_removed() {
+    let site = peopled();
+    site.run(&["account", "add", "Jürgen@a.b"]).assert_is(1, &["SMTPUTF8"]);
+    let typed = r"$'\xef\xbb\xbfbob@a.b'";
+    site.run(&["account", "list"]).assert_is(0, &[typed]);
+    let removed = bash(&site, &format!("holdfast account remove {typed}"));
+    assert!(removed.starts_with("\u{feff}bob@a.b is removed"), "{removed}");
+}
+
+#[test]
+fn the_tool_says_what_a_value_came_to_mean() {
+    let site = peopled();
+    site.run(&["account", "quota", "ann@a.b", "500"])
+        .assert_is(0, &["means 500 bytes"]);
+    assert_eq!(
+        bash(&site, "holdfast account quota ann@a.b 5368709120"),
+        "ann@a.b has quota 5.0 GiB\n"
+    );
+    assert_eq!(
+        shown(&site, &["alias", "add", "All@a.b", "cy@a.b"]),
+        "All@a.b stands for ann@a.b cy@a.b\n"
+    );
+    assert_eq!(shown(&site, &["events", "--shelf", "shelf2"]), "");
+    site.run(&["events", "--shelf", "n3/shelf2"])
+        .assert_is(1, &["there is no shelf n3/shelf2"]);
+}
+
+#[test]
+fn erasing_asks_a_person_and_no_script() {
+    let site = peopled();
+    assert!(shown(&site, &["account", "erase", "eve@a.b"]).contains("is being erased"));
+    for (typed, option, asks, erases) in [("", "", true, false), ("y", "", true, true), ("", "--yes", false, true)] {
+        let erase = format!("echo {typed} | script -qc 'holdfast account erase eve@a.b {option}' /dev/null");
+        let said = bash(&site, &erase);
+        assert_eq!(
+            (said.contains("[y/N]"), said.contains("is being erased")),
+            (asks, erases),
+            "{said}"
+        );
+    }
+}
+
+#[test]
+fn import_mail_gives_mbsync_the_passwords_of_a_pasted_list() {
+    let site = Site::new();
+    fs::write(site.path("logins"), pasted("ann@a.b o\"l\\d new one\n\n")).unwrap();
+    fs::write(site.path("mbsync"), "#!/bin/sh\ngrep -E '^(User|Pass)' \"$2\"\n").unwrap();
+    let import = concat!(env!("CARGO_MANIFEST_DIR"), "/../packaging/import-mail");
+    let given = bash(
+        &site,
+        &format!("chmod +x mbsync && HOME=$PWD/n1 '{import}' localhost localhost <logins"),
+    );
+    assert_eq!(
+        given,
+        "User ann@a.b\nPass \"o\\\"l\\\\d\"\nUser ann@a.b\nPass \"new one\"\n"
+    );
+}
+
+#[test]
+fn bash_completes_the_names_of_the_cluster() {
+    let site = peopled();
+    // The line before the word that bash replaces, that word, and what is offered for it.
+    for (before, word, offered) in [
+        ("shelf explain ", "n2", "n2/shelf1 n2/shelf2"),
+        ("events --shelf=", "n1", "n1/shelf1 n1/shelf2"),
+        ("node restart n1 ", "", "n1 n2"),
+        ("account quota ", "a", "ann@a.b"),
+        ("account passwd ann", "@a", "@a.b"),
+        ("account erase ", "", "eve@a.b"),
+        ("alias remove ", "", "all@a.b"),
+        ("trace ", "a", "ann@a.b all@a.b"),
+        ("account add ", "a", ""),
+        ("account ", "qu", "quota"),
+    ] {
+        let script = format!(
+            "cd admin; . <(holdfast completion bash)
+            COMP_LINE='holdfast --dir .. {before}{word}'; COMP_POINT=${{#COMP_LINE}}
+            COMP_WORDS=(holdfast --dir .. {before} '{word}'); COMP_CWORD=$((${{#COMP_WORDS[@]}} - 1))
+            _holdfast holdfast '{word}'; echo -n ${{COMPREPLY[@]}}"
+        );
+        assert_eq!(bash(&site, &script), offered, "{before}{word}");
+    }
+}
