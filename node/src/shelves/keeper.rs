@@ -25,7 +25,7 @@ use super::look::{InUse, Looker, Trouble, no_room};
 use super::scrub::Scrubs;
 use super::space::Space;
 use super::standing::Standing;
-use super::{scrub, story};
+use super::{garbage, scrub, story};
 use crate::clock::now_ms;
 use crate::events::Journal;
 use crate::limits::{
@@ -273,7 +273,7 @@ impl Keeper {
         match done {
             Done::Released => (Event::Released, self.picture.borrow().reason.clone()),
             Done::Looked(Ok(InUse { shelf, doubt })) => {
-                self.begin_to_scrub(shelf.clone());
+                self.begin_upkeep(shelf.clone());
                 self.picture.send_modify(|picture| {
                     (picture.opened, picture.doubt) = (Some(shelf), doubt.clone());
                 });
@@ -305,8 +305,10 @@ impl Keeper {
         }
     }
 
-    /// Ends with the opening.
-    fn begin_to_scrub(&self, shelf: Shelf) {
+    /// Starts the background work on a shelf in use. It ends with the opening.
+    fn begin_upkeep(&self, shelf: Shelf) {
+        let replicator = self.looker.replicator.clone();
+        tokio::spawn(garbage::run(shelf.clone(), replicator, self.scrubs.clone()));
         let (name, id, journal) = (self.name.clone(), self.id, self.journal.clone());
         let tell = move |report: &ScrubReport| {
             let (kind, text) = story::of_scrub(&name, report);

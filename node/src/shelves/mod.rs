@@ -9,6 +9,7 @@
 
 mod calls;
 mod case;
+mod garbage;
 mod health;
 mod keeper;
 mod look;

@@ -113,16 +113,16 @@ async fn scrub(shelf: &Shelf, replicator: &NodeReplicator) -> Result<ScrubReport
 }
 
 /// Runs what reads for long, away from the threads of the shelf.
-async fn on_a_thread<T: Send + 'static>(
+pub(super) async fn on_a_thread<T: Send + 'static>(
     shelf: &Shelf,
     call: impl FnOnce() -> Result<T, ShelfError> + Send + 'static,
 ) -> Result<T, ShelfError> {
-    let failed = |error| ShelfError::new(shelf.label(), ErrorClass::Bug, "scrub", error);
+    let failed = |error| ShelfError::new(shelf.label(), ErrorClass::Bug, "run background work", error);
     spawn_blocking(call).await.unwrap_or_else(|error| Err(failed(error)))
 }
 
 /// Has a good copy take the place of a damaged piece. Returns whether the damage is gone.
-async fn mend(shelf: &Shelf, replicator: &NodeReplicator, piece: DamagedPiece) -> bool {
+pub(super) async fn mend(shelf: &Shelf, replicator: &NodeReplicator, piece: DamagedPiece) -> bool {
     let DamagedPiece { replica, index } = piece;
     let mended = replicator.mend_piece(replica, index, MEND_WITHIN).await;
     if let Err(error) = &mended {

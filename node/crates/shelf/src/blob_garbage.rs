@@ -1,98 +1,223 @@
-//! When RocksDB gets back the room of deleted bodies.
+//! Garbage collection: gets back the room of deleted bodies, by copying the other pieces out of their blob files.
 //!
-//! It does so by copying what is still needed out of the oldest blob files, whenever it compacts their keys, and no matter
-//! whether anything there was deleted: on a large shelf that would be most of what the disk does. So it may only while there
-//! is much to gain.
+//! RocksDB could copy them during compactions. But one piece that it cannot read there stops all writes, at every opening again.
+//! `docs/developer/shelves.md` has the steps of a round, and what a crash leaves.
 //!
 //! Invariants
-//! - Copying gains a quarter of what it copies at least, or room that the disk needs; it ends when half of that is gained.
-//! - The copies of one compaction are bounded, since the old files stay until it ends, and the disk may be nearly full.
+//! - A damaged piece is reported and stays where it is. It costs the room of its file at most.
+//! - A collection begins when a quarter is garbage, or when the disk needs the room. It ends when half of that is left.
+//! - A round is bounded, and the next one waits for its end: the old files stay until then, and the disk may be nearly full.
+//! - A collector copies out of each file once.
 
+use std::cmp::Reverse;
+use std::collections::BTreeSet;
+use std::fs::File;
+use std::io;
 use std::time::Instant;
 
-use nix::sys::statvfs::statvfs;
-use parking_lot::Mutex;
+use crate::blob_files::{BlobFile, BlobFiles, Held};
+use crate::blob_records::{self, BlobKey};
+use crate::committer::Core;
+use crate::engine::{Column, KeyRange};
+use crate::error::ShelfError;
+use crate::key::{self, Prefix};
+use crate::limits::{GARBAGE_PAGE_BYTES, GARBAGE_ROUND_BYTES};
+use crate::load;
+use crate::record::ReplicaState;
+use crate::scrub::DamagedPiece;
+use crate::shelf::Shelf;
 
-use crate::limits::{BLOB_FILE_BYTES, GARBAGE_FILES_AT_ONCE, GARBAGE_LOOK_EVERY};
-use crate::rocks_engine::Db;
-
-/// How much of the blob files that one compaction may copy has to be garbage before RocksDB compacts for that alone: nothing. The
-/// oldest ones may have none at all, and whatever there is comes only behind them.
-const WORTH_A_COMPACTION: &str = "0";
-
-/// Whether bodies are copied, and when that was last asked.
-#[derive(Default)]
-pub(crate) struct BlobGarbage(Mutex<Asked>);
-
-#[derive(Default)]
-struct Asked {
-    at: Option<Instant>,
-    is_collected: bool,
+/// What one step of a collector came to.
+#[derive(Clone, Copy, Debug, PartialEq, Eq)]
+pub enum Collected {
+    /// There is more to do.
+    More,
+    /// This piece cannot be read. If the caller replaces it before the next step, its file goes with the others.
+    Damaged(DamagedPiece),
+    /// Nothing can be gained now.
+    Idle,
 }
 
-/// What the blob files of a shelf hold, and what is left of its disk, in bytes.
-#[derive(Clone, Copy, Debug)]
-struct Held {
-    all: u64,
-    garbage: u64,
-    free: u64,
+/// Collects the garbage of one opening, step by step.
+pub struct Collector {
+    shelf: Shelf,
+    bytes_per_second: u64,
+    round: Option<Round>,
+    /// Whether the last look began a round.
+    is_collecting: bool,
+    /// Files that a round has taken. Those that are still there hold a piece that could not be copied.
+    taken: BTreeSet<u64>,
 }
 
-impl Held {
-    fn is_worth_it(self, is_collected: bool) -> bool {
-        let much = (self.all / 4).min(self.free);
-        self.garbage > if is_collected { much / 2 } else { much }
+#[derive(Default)]
+struct Round {
+    /// Files that are not begun yet.
+    files: Vec<u64>,
+    /// Keys that are left of the present file.
+    keys: std::vec::IntoIter<BlobKey>,
+    /// The lowest and the highest key so far.
+    span: Option<(BlobKey, BlobKey)>,
+    /// The database's last change when all was copied.
+    copied_at: Option<u64>,
+}
+
+impl Shelf {
+    /// A collector of garbage that copies at this rate at most.
+    #[must_use]
+    pub fn collector(&self, bytes_per_second: u64) -> Collector {
+        Collector {
+            shelf: self.clone(),
+            bytes_per_second,
+            round: None,
+            is_collecting: false,
+            taken: BTreeSet::new(),
+        }
     }
 }
 
-impl BlobGarbage {
-    /// Looks now and then whether there is much to gain, and has RocksDB go on accordingly. A look that fails changes nothing.
-    pub(crate) fn look(&self, db: &Db, blobs: &rocksdb::ColumnFamily) {
-        // Whoever comes meanwhile need not wait.
-        let Some(mut asked) = self.0.try_lock() else { return };
-        if asked.at.is_some_and(|at| at.elapsed() < GARBAGE_LOOK_EVERY) {
-            return;
-        }
-        asked.at = Some(Instant::now());
-        let number = |name: &str| db.property_int_value_cf(blobs, name).ok().flatten();
-        let (Some(all), Some(garbage), Some(files)) = (
-            number("rocksdb.live-blob-file-size"),
-            number("rocksdb.live-blob-file-garbage-size"),
-            number("rocksdb.num-blob-files"),
-        ) else {
-            return;
+impl Collector {
+    /// Does the next step, and waits as long as the rate and others ask for. Blocks.
+    ///
+    /// # Errors
+    /// When the shelf is closed or has failed. After any other error the next step tries the same again.
+    pub fn step(&mut self) -> Result<Collected, ShelfError> {
+        let core = self.shelf.core().clone();
+        let engine = core.engine()?;
+        let Some(files) = engine.blob_files() else {
+            return Ok(Collected::Idle);
         };
-        let free = statvfs(db.path()).map_or(u64::MAX, |found| found.blocks_available() * found.fragment_size());
-        let is_worth_it = Held { all, garbage, free }.is_worth_it(asked.is_collected);
-        // A collection that goes on is told how much of the shelf a compaction may copy now.
-        if !is_worth_it && !asked.is_collected {
-            return;
+        let Some(round) = &mut self.round else {
+            return self.begin_round(files);
+        };
+        if round.keys.len() > 0 {
+            let began = Instant::now();
+            let (bytes, damaged) = round.copy_page(&core, files)?;
+            self.shelf.keep_pace(began, bytes as u64, self.bytes_per_second)?;
+            return Ok(damaged.map_or(Collected::More, Collected::Damaged));
         }
-        let options = [
-            ("enable_blob_garbage_collection", is_worth_it.to_string()),
-            (
-                "blob_garbage_collection_age_cutoff",
-                share(files, at_once(free)).to_string(),
-            ),
-            ("blob_garbage_collection_force_threshold", WORTH_A_COMPACTION.to_owned()),
-        ];
-        match db.set_options_cf(blobs, &options.each_ref().map(|(name, value)| (*name, value.as_str()))) {
-            Ok(()) => asked.is_collected = is_worth_it,
-            Err(error) => tracing::warn!(%error, "the room of deleted bodies cannot be had back for now"),
+        match (round.files.last(), round.copied_at) {
+            (Some(&number), _) => round.begin_file(keys_of(&core, files, number)?),
+            (None, None) => round.copied_at = Some(files.flush().map_err(|error| core.fail(error))?),
+            (None, Some(change)) if files.has_snapshot_before(change)? => return Ok(Collected::Idle),
+            (None, Some(_)) => {
+                if let Some((lowest, highest)) = round.span {
+                    engine.reclaim_range(&KeyRange::new(lowest, [&highest[..], &[0]].concat()));
+                }
+                self.round = None;
+            }
         }
+        Ok(Collected::More)
+    }
+
+    fn begin_round(&mut self, files: &BlobFiles) -> Result<Collected, ShelfError> {
+        let held = files.held()?;
+        let mut chosen = Vec::new();
+        if is_worth_it(held, self.is_collecting) {
+            let (stay, others): (Vec<_>, _) = files
+                .list()?
+                .into_iter()
+                .partition(|file| self.taken.contains(&file.number));
+            chosen = choose(others, held.free, self.is_collecting);
+            self.taken = stay.iter().map(|file| file.number).collect();
+            self.taken.extend(&chosen);
+        }
+        self.is_collecting = !chosen.is_empty();
+        if !self.is_collecting {
+            return Ok(Collected::Idle);
+        }
+        self.round = Some(Round {
+            files: chosen,
+            ..Round::default()
+        });
+        Ok(Collected::More)
     }
 }
 
-/// How many files one compaction may copy where so many bytes are free: an eighth of them, or the copies themselves would fill the
-/// disk.
-fn at_once(free: u64) -> u64 {
-    (free / 8 / BLOB_FILE_BYTES).clamp(1, GARBAGE_FILES_AT_ONCE)
+impl Round {
+    /// Goes on to the next file, which has these keys.
+    fn begin_file(&mut self, keys: Vec<BlobKey>) {
+        self.files.pop();
+        for &key in &keys {
+            let (lowest, highest) = self.span.unwrap_or((key, key));
+            self.span = Some((lowest.min(key), highest.max(key)));
+        }
+        self.keys = keys.into_iter();
+    }
+
+    /// Copies pieces until the page is full or one is damaged. Returns their bytes, and the damaged one.
+    fn copy_page(&mut self, core: &Core, files: &BlobFiles) -> Result<(usize, Option<DamagedPiece>), ShelfError> {
+        let (mut bytes, mut damaged) = (0, None);
+        while let Some(key) = self.keys.as_slice().first()
+            && bytes < GARBAGE_PAGE_BYTES
+            && damaged.is_none()
+        {
+            let copied = files.copy(key, || core.engine()?.get(Column::Blob, key));
+            match copied.map_err(|error| core.fail(error))? {
+                Ok(copied) => bytes += copied,
+                Err(error) if error.is_damaged_blob() => damaged = piece_in_use(core, key)?,
+                Err(error) => return Err(core.lost(error)),
+            }
+            self.keys.next();
+        }
+        // Or a user's next write would wait for all of it.
+        core.sync()?;
+        Ok((bytes, damaged))
+    }
 }
 
-/// The share of so many blob files that holds as many as one compaction may copy.
-fn share(files: u64, at_once: u64) -> f64 {
-    // RocksDB rounds down.
-    ((at_once as f64 + 0.5) / files.max(1) as f64).min(1.0)
+fn keys_of(core: &Core, files: &BlobFiles, number: u64) -> Result<Vec<BlobKey>, ShelfError> {
+    let path = files.path(number);
+    match File::open(&path).and_then(blob_records::keys) {
+        Ok(keys) => Ok(keys),
+        // Its last piece was deleted meanwhile.
+        Err(error) if error.kind() == io::ErrorKind::NotFound => Ok(Vec::new()),
+        Err(error) => match ShelfError::io(&core.label, "read blob file", path.display(), &error) {
+            // A scrub replaces its pieces. The other files must not wait for that.
+            error if error.is_damaged_blob() => Ok(Vec::new()),
+            error => Err(error),
+        },
+    }
+}
+
+/// The piece under a key, unless it belongs to a replica that does not run or to a snapshot that is being gathered.
+fn piece_in_use(core: &Core, key: &[u8]) -> Result<Option<DamagedPiece>, ShelfError> {
+    let Some((replica, index)) = key::replica_of(key).zip(key::last_index(key)) else {
+        return Ok(None);
+    };
+    let row = load::row(core, replica)?.filter(|row| row.state == ReplicaState::Active);
+    let is_in_use = row.is_some_and(|row| Prefix::new(replica, row.generation).blob(index) == key);
+    Ok(is_in_use.then_some(DamagedPiece { replica, index }))
+}
+
+fn is_worth_it(held: Held, is_collecting: bool) -> bool {
+    let much = (held.all / 4).min(held.free);
+    held.garbage > if is_collecting { much / 2 } else { much }
+}
+
+/// The files of the next round: those with the largest share of garbage. Together they are at most an eighth of the `free` bytes,
+/// unless the first one is larger.
+fn choose(mut files: Vec<BlobFile>, free: u64, is_collecting: bool) -> Vec<u64> {
+    files.sort_by_key(|file| Reverse((file.garbage_bytes * 1_000).div_ceil(file.bytes.max(1))));
+    let mut left = Held {
+        all: files.iter().map(|file| file.bytes).sum(),
+        garbage: files.iter().map(|file| file.garbage_bytes).sum(),
+        free,
+    };
+    let (mut chosen, mut bytes) = (Vec::new(), 0);
+    for file in files {
+        bytes += file.bytes;
+        let is_taken = match chosen.is_empty() {
+            true => is_worth_it(left, is_collecting),
+            false => is_worth_it(left, true) && bytes <= GARBAGE_ROUND_BYTES.min(free / 8),
+        };
+        if !is_taken {
+            break;
+        }
+        left.all -= file.garbage_bytes;
+        left.garbage -= file.garbage_bytes;
+        chosen.push(file.number);
+    }
+    chosen
 }
 
 #[cfg(test)]
@@ -101,9 +226,9 @@ mod tests {
 
     #[test]
     fn bodies_are_copied_while_a_quarter_is_garbage_or_the_disk_needs_the_room() {
-        let is_worth_it = |garbage, free, is_collected| {
+        let is_worth_it = |garbage, free, is_collecting| {
             let all = 1_000;
-            Held { all, garbage, free }.is_worth_it(is_collected)
+            is_worth_it(Held { all, garbage, free }, is_collecting)
         };
         assert!(!is_worth_it(0, 0, false) && !is_worth_it(0, 0, true));
         assert!(!is_worth_it(250, 10_000, false) && is_worth_it(251, 10_000, false));
@@ -112,17 +237,18 @@ mod tests {
     }
 
     #[test]
-    fn a_compaction_copies_so_many_files_at_most() {
-        let free = 100 << 30;
-        let eligible = |files: u64| (share(files, at_once(free)) * files as f64) as u64;
-        assert_eq!((at_once(5 << 30), at_once(0)), (2, 1));
-        assert_eq!(
-            (eligible(1), eligible(GARBAGE_FILES_AT_ONCE)),
-            (1, GARBAGE_FILES_AT_ONCE)
-        );
-        assert_eq!(
-            (eligible(100), eligible(33_333)),
-            (GARBAGE_FILES_AT_ONCE, GARBAGE_FILES_AT_ONCE)
-        );
+    fn a_round_takes_the_emptiest_files_as_far_as_their_copies_have_room() {
+        let chosen = |bytes: u64, free| {
+            let file = |(number, percent)| BlobFile {
+                number,
+                bytes,
+                garbage_bytes: bytes * percent / 100,
+            };
+            choose((0..).zip([0, 60, 10, 90, 70]).map(file).collect(), free, false)
+        };
+        assert_eq!(chosen(100, u64::MAX), [3, 4, 1]);
+        assert_eq!(chosen(100, 1_600), [3, 4]);
+        assert_eq!(chosen(100, 100), [3]);
+        assert_eq!(chosen(GARBAGE_ROUND_BYTES / 2, u64::MAX), [3, 4]);
     }
 }

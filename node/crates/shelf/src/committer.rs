@@ -225,6 +225,11 @@ impl Core {
             .map_err(|error| self.fail(error))
     }
 
+    /// Makes all that is written durable, past the queue. Blocks.
+    pub(crate) fn sync(&self) -> Result<(), ShelfError> {
+        self.engine()?.sync().map_err(|error| self.fail(error))
+    }
+
     /// Writes the next number, durably, with nothing else. Only before any replica is open. Blocks.
     pub(crate) fn renumber(&self) -> Result<(), ShelfError> {
         let engine = self.engine()?;

@@ -282,9 +282,15 @@ pub trait Engine: Send + Sync {
         Ok(true)
     }
 
-    /// Has blobs whose keys were deleted as one range give their room back now. Takes as long as there are many keys in it. Nothing to
+    /// Has the deleted and replaced blobs of a range give their room back now. Takes as long as there are many keys in it. Nothing to
     /// do for an engine that has no files.
     fn reclaim_range(&self, _deleted: &KeyRange) {}
+
+    /// The files that hold its blobs, if it has files.
+    #[cfg(feature = "rocksdb")]
+    fn blob_files(&self) -> Option<&crate::blob_files::BlobFiles> {
+        None
+    }
 }
 
 /// All columns as they were at one instant. Holding it keeps old data on disk; it holds the engine open.

@@ -223,6 +223,11 @@ impl ShelfError {
         })
     }
 
+    /// Of a failed read of blobs: whether only a blob is damaged. A damaged table has lost keys, too, and nobody knows which.
+    pub(crate) fn is_damaged_blob(&self) -> bool {
+        self.class == ErrorClass::Medium && !self.file().is_some_and(|file| file.ends_with(".sst"))
+    }
+
     /// What was being done.
     #[must_use]
     pub fn operation(&self) -> &'static str {

@@ -123,6 +123,11 @@ impl Prefix {
     }
 }
 
+/// The replica at the start of a key.
+pub(crate) fn replica_of(key: &[u8]) -> Option<ReplicaId> {
+    key.first_chunk().map(|id| ReplicaId(u64::from_be_bytes(*id)))
+}
+
 /// The index at the end of a key of an entry, a blob or a freed-blob record.
 pub(crate) fn last_index(key: &[u8]) -> Option<LogIndex> {
     let (_, index) = key.split_last_chunk::<8>()?;

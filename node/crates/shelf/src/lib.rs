@@ -19,7 +19,11 @@ mod aside;
 #[cfg(feature = "rocksdb")]
 mod before;
 #[cfg(feature = "rocksdb")]
+mod blob_files;
+#[cfg(feature = "rocksdb")]
 mod blob_garbage;
+#[cfg(feature = "rocksdb")]
+mod blob_records;
 mod clean_stop;
 mod committer;
 mod crashsafe;
@@ -71,6 +75,8 @@ mod tail;
 mod verdict;
 mod watch;
 
+#[cfg(feature = "rocksdb")]
+pub use blob_garbage::{Collected, Collector};
 pub use committer::Done;
 pub use engine::{Batch, BatchOp, Column, Engine, EngineSnapshot, KeyRange, RowVisitor, prefix_end};
 pub use error::{ErrorClass, ShelfError, ShelfLabel};

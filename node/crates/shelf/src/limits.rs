@@ -107,7 +107,7 @@ pub const WAL_BYTES_MAX: u64 = 256 << 20;
 
 /// Size at which RocksDB starts a new blob file: what garbage collection rewrites at a time.
 pub const BLOB_FILE_BYTES: u64 = 256 << 20;
-/// How often a shelf that is written to looks whether deleted bodies take much room.
+/// How often a shelf looks whether deleted bodies take much room.
 pub const GARBAGE_LOOK_EVERY: Duration = Duration::from_secs(60);
 /// How often deletions are written to a file for their own sake.
 pub const RECLAIM_EVERY: Duration = Duration::from_secs(60);
@@ -115,8 +115,14 @@ pub const RECLAIM_EVERY: Duration = Duration::from_secs(60);
 pub const DELETIONS_TOGETHER: usize = 4_096;
 /// How long a read that went wrong may spend on having the system forget files, where the error names none.
 pub const FORGET_WITHIN: Duration = Duration::from_secs(1);
-/// Blob files out of which one compaction may copy what is still needed.
-pub const GARBAGE_FILES_AT_ONCE: u64 = 8;
+/// Size of the blob files that one round of garbage collection empties.
+pub const GARBAGE_ROUND_BYTES: u64 = 8 * BLOB_FILE_BYTES;
+/// What garbage collection copies before it syncs and lets others go first.
+pub const GARBAGE_PAGE_BYTES: usize = COMMIT_BYTES_MAX;
+/// How far garbage collection skips ahead in a blob file after a failed read.
+pub const SECTOR_BYTES: u64 = 4_096;
+/// Failed reads after which it leaves the rest of that file alone: each may take a disk seconds.
+pub const BAD_SECTORS_MAX: u32 = 64;
 /// Files that RocksDB keeps open per shelf.
 pub const OPEN_FILES_MAX: i32 = 1_024;
 /// Flushes and compactions that one shelf may run at once. RocksDB gives a quarter of them to flushes.
@@ -149,6 +155,6 @@ mail_model::limits_table!("shelf":
     SCRUB_PROBES_MAX,
     RELEASE_POLL, BLOB_WRITE_BUFFER_BYTES, WRITE_BUFFER_BYTES,
     MEMTABLE_FILTER_BYTES, MEMTABLE_BYTES_MAX, WAL_BYTES_MAX, BLOB_FILE_BYTES, GARBAGE_LOOK_EVERY, RECLAIM_EVERY, DELETIONS_TOGETHER, FORGET_WITHIN,
-    GARBAGE_FILES_AT_ONCE, OPEN_FILES_MAX, BACKGROUND_JOBS,
+    GARBAGE_ROUND_BYTES, GARBAGE_PAGE_BYTES, SECTOR_BYTES, BAD_SECTORS_MAX, OPEN_FILES_MAX, BACKGROUND_JOBS,
     BACKGROUND_FLUSHES, FILE_READ_BYTES, FIRST_PAGE_ROWS, ROWS_PER_TOUCH,
 );

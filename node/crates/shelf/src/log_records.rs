@@ -55,16 +55,20 @@ fn trap_in(block: &[u8]) -> Option<usize> {
         }
         let end = at + HEADER_BYTES + usize::from(u16::from_le_bytes([*l0, *l1]));
         // The checksum is that of the kind and all after it.
-        let is_whole = block.get(at + HEADER_BYTES - 1..end).is_some_and(|checked| {
-            let unmasked = u32::from_le_bytes([*c0, *c1, *c2, *c3]).wrapping_sub(MASK_DELTA);
-            unmasked.rotate_left(15) == crc32c::crc32c(checked)
-        });
+        let is_whole = block
+            .get(at + HEADER_BYTES - 1..end)
+            .is_some_and(|checked| has_checksum(checked, [*c0, *c1, *c2, *c3]));
         if !is_whole {
             return None;
         }
         at = end;
     }
     None
+}
+
+/// Whether `stored` is the checksum of these bytes, in RocksDB's masked form.
+pub(crate) fn has_checksum(bytes: &[u8], stored: [u8; 4]) -> bool {
+    u32::from_le_bytes(stored).wrapping_sub(MASK_DELTA).rotate_left(15) == crc32c::crc32c(bytes)
 }
 
 #[cfg(test)]

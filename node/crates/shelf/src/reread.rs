@@ -207,6 +207,11 @@ impl Engine for RereadEngine {
     fn reclaim_range(&self, deleted: &KeyRange) {
         self.engine.reclaim_range(deleted);
     }
+
+    #[cfg(feature = "rocksdb")]
+    fn blob_files(&self) -> Option<&crate::blob_files::BlobFiles> {
+        self.engine.blob_files()
+    }
 }
 
 struct RereadSnapshot {

@@ -22,7 +22,7 @@ use rocksdb::{
     WriteBufferManager,
 };
 
-use crate::blob_garbage::BlobGarbage;
+use crate::blob_files::BlobFiles;
 use crate::disk_bytes;
 use crate::engine::{Batch, BatchOp, Column, Engine, EngineSnapshot, KeyRange, RowVisitor};
 use crate::error::{ErrorClass, ShelfError, ShelfLabel};
@@ -73,7 +73,7 @@ pub struct RocksEngine {
     label: ShelfLabel,
     db: Arc<Db>,
     memtables: WriteBufferManager,
-    garbage: BlobGarbage,
+    blob_files: BlobFiles,
     /// When deletions were last written to a file for their own sake.
     reclaimed: Mutex<Option<Instant>>,
     /// Goes after the database.
@@ -154,12 +154,12 @@ impl RocksEngine {
         db: Result<Db, rocksdb::Error>,
         memtables: WriteBufferManager,
     ) -> Result<Self, ShelfError> {
-        let db = db.map_err(|error| ShelfError::rocks(label, "open database", &error))?;
+        let db = Arc::new(db.map_err(|error| ShelfError::rocks(label, "open database", &error))?);
         Ok(Self {
             label: label.clone(),
-            db: Arc::new(db),
+            blob_files: BlobFiles::new(label.clone(), db.clone()),
+            db,
             memtables,
-            garbage: BlobGarbage::default(),
             reclaimed: Mutex::default(),
             home: None,
         })
@@ -217,16 +217,12 @@ impl Engine for RocksEngine {
                 }
             }
         }
+        let _until_written = self.blob_files.before_write(batch);
         self.db.write(rows).map_err(|error| self.error("write batch", &error))
     }
 
     fn sync(&self) -> Result<(), ShelfError> {
-        self.db
-            .flush_wal(true)
-            .map_err(|error| self.error("sync log", &error))?;
-        self.garbage
-            .look(&self.db, family(&self.label, &self.db, Column::Blob)?);
-        Ok(())
+        self.db.flush_wal(true).map_err(|error| self.error("sync log", &error))
     }
 
     fn get(&self, column: Column, key: &[u8]) -> Result<Option<Bytes>, ShelfError> {
@@ -315,6 +311,10 @@ impl Engine for RocksEngine {
         self.db.compact_range_cf_opt(blobs, from, to, &options);
     }
 
+    fn blob_files(&self) -> Option<&BlobFiles> {
+        Some(&self.blob_files)
+    }
+
     fn forget_cached(&self, file: Option<&str>, within: Duration) {
         let dir = self.db.path();
         let forgotten = match file {
@@ -329,8 +329,17 @@ impl Engine for RocksEngine {
 }
 
 #[cfg(test)]
-mod tests {
+pub(crate) mod tests {
     use super::*;
+
+    /// An empty database, open, and its directory.
+    pub(crate) fn scratch() -> (tempfile::TempDir, RocksEngine) {
+        let dir = tempfile::tempdir().expect("temporary directory");
+        let (label, pool) = (ShelfLabel::new("s", 1), SharedPool::new(1, 1 << 20).expect("pool"));
+        create(&label, dir.path(), &pool).expect("created");
+        let engine = RocksEngine::open(&label, dir.path(), &pool).expect("opens");
+        (dir, engine)
+    }
 
     /// A tenth of what a delivery costs: lost when somebody builds with flags of their own.
     #[test]
@@ -358,70 +367,21 @@ mod tests {
     }
 
     #[test]
-    fn the_room_of_deleted_bodies_comes_back_and_nothing_is_copied_before() {
-        room_comes_back(4, 4, |body| body % 4 != 0, 33);
-    }
-
-    #[test]
-    fn clean_files_in_front_do_not_keep_the_room_of_deleted_bodies() {
-        // People mostly delete what came lately.
-        room_comes_back(24, 2, |body| body > 16 && body % 2 != 0, 85);
-    }
-
-    /// Deletes some of the bodies in so many blob files, and waits until those take so many hundredths of what they took.
-    fn room_comes_back(files: u8, bodies: u8, is_deleted: fn(u8) -> bool, percent: u64) {
-        let dir = tempfile::tempdir().expect("temporary directory");
-        let label = ShelfLabel::new("s", 1);
-        let pool = SharedPool::new(1, 1 << 20).expect("pool");
-        create(&label, dir.path(), &pool).expect("created");
-        let open = || RocksEngine::open(&label, dir.path(), &pool).expect("opens");
-        let number = |engine: &RocksEngine, name: &str| {
-            let blobs = family(&label, &engine.db, Column::Blob).expect("there");
-            let number = engine.db.property_int_value_cf(blobs, name);
-            number.expect("asked").expect("told")
-        };
-        let held = |engine: &RocksEngine| number(engine, "rocksdb.total-blob-file-size");
-        let deadline = std::time::Instant::now() + std::time::Duration::from_secs(60);
-        let pause = || std::thread::sleep(std::time::Duration::from_millis(10));
-        let compact = |engine: &RocksEngine| {
-            let blobs = family(&label, &engine.db, Column::Blob).expect("there");
-            engine.db.flush_cf(blobs).expect("flushed");
-            engine.db.compact_range_cf(blobs, None::<&[u8]>, None::<&[u8]>);
-        };
-        let engine = open();
-        let all = 0..files * bodies;
-        for first in all.clone().step_by(bodies.into()) {
-            let mut batch = Batch::new();
-            (first..first + bodies).for_each(|body| batch.put(Column::Blob, [body], vec![body; 64 << 10]));
-            engine.write(&batch).expect("written");
-            compact(&engine);
-        }
-        let full = held(&engine);
+    fn deleted_bodies_count_as_garbage_without_any_further_write() {
+        let (_dir, engine) = scratch();
         let mut batch = Batch::new();
-        all.clone()
-            .filter(|body| is_deleted(*body))
-            .for_each(|body| batch.delete(Column::Blob, [body]));
+        (0..4_u8).for_each(|body| batch.put(Column::Blob, [body], vec![body; 64 << 10]));
         engine.write(&batch).expect("written");
-        // Whoever is full waits for nothing else to be written.
+        engine.reclaim_range(&KeyRange::all());
+        let mut batch = Batch::new();
+        (1..4_u8).for_each(|body| batch.delete(Column::Blob, [body]));
+        engine.write(&batch).expect("written");
         assert!(engine.reclaim().expect("flushed") && !engine.reclaim().expect("just done"));
-        // The database finds in the background what is garbage by that.
-        while number(&engine, "rocksdb.live-blob-file-garbage-size") * 4 <= full {
-            assert!(std::time::Instant::now() < deadline, "too little is garbage");
-            pause();
-        }
-        drop(engine);
-        // The first sync of an opening looks at once.
-        let engine = open();
-        assert_eq!(held(&engine), full);
-        engine.sync().expect("synced");
-        while held(&engine) * 100 > full * percent {
-            assert!(std::time::Instant::now() < deadline, "{} of {full} stay", held(&engine));
-            pause();
-        }
-        for body in all.filter(|body| !is_deleted(*body)) {
-            let kept = engine.get(Column::Blob, &[body]).expect("read").expect("there");
-            assert!(kept.len() == 64 << 10 && kept.iter().all(|byte| *byte == body));
-        }
+        engine
+            .db
+            .wait_for_compact(&rocksdb::WaitForCompactOptions::default())
+            .expect("compacted");
+        assert_eq!(engine.blob_files.held().expect("told").garbage / (64 << 10), 3);
     }
 
     #[test]

@@ -91,7 +91,7 @@ fn column_options(column: Column, pool: &SharedPool) -> Result<Options, rocksdb:
         options.set_blob_compression_type(DBCompressionType::None);
         // Deletions give no room back before they are merged with what they delete, and a full shelf gets nothing else to merge.
         options.add_compact_on_deletion_collector_factory(DELETIONS_TOGETHER, DELETIONS_TOGETHER, 0.75);
-        // Until there is garbage to collect: `blob_garbage.rs`.
+        // A compaction that meets a damaged body would stop all writes. `blob_garbage.rs` collects instead.
         options.set_enable_blob_gc(false);
     }
     Ok(options)

@@ -110,7 +110,7 @@ impl Shelf {
         self.core().engine()?.forget_cached(None, Duration::MAX);
         Ok(Scrub {
             shelf: self.clone(),
-            bytes_per_second: bytes_per_second.max(1),
+            bytes_per_second,
             row,
         })
     }
@@ -201,11 +201,8 @@ impl Scrub {
         };
         let damaged = self.read(&part)?;
         self.row.damaged += damaged.len() as u64;
-        let due = (self.row.bytes - bytes_before).saturating_mul(1_000_000) / self.bytes_per_second;
         self.shelf
-            .core()
-            .pause(Duration::from_micros(due).saturating_sub(began.elapsed()));
-        self.shelf.give_way()?;
+            .keep_pace(began, self.row.bytes - bytes_before, self.bytes_per_second)?;
         Ok(Scrubbed::Page(damaged))
     }
 
@@ -259,10 +256,7 @@ impl Scrub {
         self.row.place = match (scanned, part.blobs) {
             (Ok(()), _) if bytes < SCRUB_PAGE_BYTES => part.end.clone(),
             (Ok(()), _) => next,
-            // A damaged table has lost keys, too, and there is no telling which.
-            (Err(error), Some((replica, prefix)))
-                if error.class() == ErrorClass::Medium && !error.file().is_some_and(|file| file.ends_with(".sst")) =>
-            {
+            (Err(error), Some((replica, prefix))) if error.is_damaged_blob() => {
                 let first = key::index_at(&next[1..]);
                 place(
                     part.column,

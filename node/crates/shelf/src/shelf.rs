@@ -247,6 +247,13 @@ impl Shelf {
         Ok(())
     }
 
+    /// Pauses long work that has moved so many bytes since it `began`, as its rate demands. Then gives way. Blocks.
+    pub(crate) fn keep_pace(&self, began: Instant, bytes: u64, bytes_per_second: u64) -> Result<(), ShelfError> {
+        let due = Duration::from_micros(bytes.saturating_mul(1_000_000) / bytes_per_second.max(1));
+        self.core().pause(due.saturating_sub(began.elapsed()));
+        self.give_way()
+    }
+
     /// The turn of one among those who move much to or from this shelf. It holds the bytes that were moved since calls
     /// that somebody waits for went first.
     pub fn bulk_turn(&self) -> impl Future<Output = OwnedMutexGuard<usize>> + Send + 'static + use<> {

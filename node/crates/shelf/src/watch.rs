@@ -179,6 +179,11 @@ impl Engine for WatchedEngine {
     fn reclaim_range(&self, deleted: &KeyRange) {
         self.engine.reclaim_range(deleted);
     }
+
+    #[cfg(feature = "rocksdb")]
+    fn blob_files(&self) -> Option<&crate::blob_files::BlobFiles> {
+        self.engine.blob_files()
+    }
 }
 
 struct WatchedSnapshot {

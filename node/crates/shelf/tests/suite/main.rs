@@ -2,6 +2,7 @@
 
 mod committer;
 mod engine_conformance;
+mod garbage;
 mod histories;
 mod kill;
 mod levels;

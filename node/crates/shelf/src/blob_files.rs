@@ -1,0 +1,210 @@
+//! The blob files of a database: how much garbage each has, and how a piece gets out of one. `blob_garbage.rs` decides when.
+//!
+//! Invariants
+//! - A copy never changes the value of a key. A write to that key after the copy began cancels the copy.
+//! - No writer waits while a copy reads.
+
+use std::path::PathBuf;
+use std::sync::Arc;
+
+use bytes::Bytes;
+use nix::sys::statvfs::statvfs;
+use parking_lot::{Mutex, MutexGuard};
+use rocksdb::ColumnFamily;
+
+use crate::engine::{Batch, BatchOp, Column};
+use crate::error::{ErrorClass, ShelfError, ShelfLabel};
+use crate::rocks_engine::{Db, family};
+
+const ASK: &str = "ask for blob files";
+
+/// One blob file.
+#[derive(Clone, Copy, Debug)]
+pub(crate) struct BlobFile {
+    pub(crate) number: u64,
+    pub(crate) bytes: u64,
+    /// What no key refers to any more, as far as compactions have found that out.
+    pub(crate) garbage_bytes: u64,
+}
+
+/// What the blob files of a shelf hold, and what is left of its disk, in bytes.
+#[derive(Clone, Copy, Debug)]
+pub(crate) struct Held {
+    pub(crate) all: u64,
+    pub(crate) garbage: u64,
+    pub(crate) free: u64,
+}
+
+/// The blob files of one open database.
+pub struct BlobFiles {
+    label: ShelfLabel,
+    db: Arc<Db>,
+    /// The key that is being copied, until somebody changes it. Locked during every write of blobs.
+    copied: Mutex<Option<Vec<u8>>>,
+    one_copy_at_a_time: Mutex<()>,
+}
+
+impl BlobFiles {
+    pub(crate) fn new(label: ShelfLabel, db: Arc<Db>) -> Self {
+        Self {
+            label,
+            db,
+            copied: Mutex::default(),
+            one_copy_at_a_time: Mutex::default(),
+        }
+    }
+
+    /// Cancels the copy of a key that `batch` changes. The caller holds the result until the batch is written.
+    pub(crate) fn before_write(&self, batch: &Batch) -> Option<MutexGuard<'_, Option<Vec<u8>>>> {
+        let mut ops = batch.ops().iter().filter(|op| column_of(op) == Column::Blob).peekable();
+        ops.peek()?;
+        let mut copied = self.copied.lock();
+        copied.take_if(|key| ops.any(|op| changes(op, key)));
+        Some(copied)
+    }
+
+    /// Writes the value of `key` again, so that it goes to a new file. `read` gets that value. Returns the bytes written.
+    ///
+    /// # Errors
+    /// The outer one when the write fails, the inner one when `read` does.
+    pub(crate) fn copy(
+        &self,
+        key: &[u8],
+        read: impl FnOnce() -> Result<Option<Bytes>, ShelfError>,
+    ) -> Result<Result<usize, ShelfError>, ShelfError> {
+        let _turn = self.one_copy_at_a_time.lock();
+        *self.copied.lock() = Some(key.to_vec());
+        let value = read();
+        let mut copied = self.copied.lock();
+        match (copied.take(), value) {
+            (Some(_), Ok(Some(value))) => {
+                let written = self.db.put_cf(self.column()?, key, &value);
+                written.map_err(|error| ShelfError::rocks(&self.label, "copy piece", &error))?;
+                Ok(Ok(value.len()))
+            }
+            (_, value) => Ok(value.map(|_| 0)),
+        }
+    }
+
+    /// The sums over all files. Much cheaper than [`BlobFiles::list`].
+    pub(crate) fn held(&self) -> Result<Held, ShelfError> {
+        let dir = self.db.path();
+        let room = statvfs(dir).map_err(|errno| ShelfError::io(&self.label, ASK, dir.display(), &errno.into()))?;
+        Ok(Held {
+            all: self.number("rocksdb.live-blob-file-size")?,
+            garbage: self.number("rocksdb.live-blob-file-garbage-size")?,
+            free: room.blocks_available() * room.fragment_size(),
+        })
+    }
+
+    /// All files. RocksDB's bindings tell them only as text.
+    pub(crate) fn list(&self) -> Result<Vec<BlobFile>, ShelfError> {
+        let text = self.property("rocksdb.sstables")?;
+        let lines = text.lines().filter(|line| line.starts_with("blob_file_number:"));
+        lines
+            .map(|line| parse(line).ok_or_else(|| self.unexpected(line)))
+            .collect()
+    }
+
+    pub(crate) fn path(&self, number: u64) -> PathBuf {
+        self.db.path().join(format!("{number:06}.blob"))
+    }
+
+    /// Writes all memtables to files, so that the copies no longer take room in the write-ahead log. Returns the database's number
+    /// of a change that is not older than any copy.
+    pub(crate) fn flush(&self) -> Result<u64, ShelfError> {
+        let change = self.db.latest_sequence_number();
+        for column in Column::ALL {
+            let flushed = self.db.flush_cf(family(&self.label, &self.db, column)?);
+            flushed.map_err(|error| ShelfError::rocks(&self.label, "write copies", &error))?;
+        }
+        Ok(change)
+    }
+
+    /// Whether a snapshot still sees the database as it was before this change.
+    pub(crate) fn has_snapshot_before(&self, change: u64) -> Result<bool, ShelfError> {
+        // 0 means that there is none.
+        Ok((1..change).contains(&self.number("rocksdb.oldest-snapshot-sequence")?))
+    }
+
+    fn column(&self) -> Result<&ColumnFamily, ShelfError> {
+        family(&self.label, &self.db, Column::Blob)
+    }
+
+    fn property(&self, name: &str) -> Result<String, ShelfError> {
+        let value = self.db.property_value_cf(self.column()?, name);
+        value.ok().flatten().ok_or_else(|| self.unexpected(name))
+    }
+
+    fn number(&self, name: &str) -> Result<u64, ShelfError> {
+        self.property(name)?.parse().map_err(|_| self.unexpected(name))
+    }
+
+    fn unexpected(&self, what: &str) -> ShelfError {
+        ShelfError::new(
+            &self.label,
+            ErrorClass::Bug,
+            ASK,
+            format_args!("unexpected answer: {what}"),
+        )
+    }
+}
+
+fn parse(line: &str) -> Option<BlobFile> {
+    let field = |name| line.split(' ').skip_while(|word| *word != name).nth(1)?.parse().ok();
+    Some(BlobFile {
+        number: field("blob_file_number:")?,
+        bytes: field("total_blob_bytes:")?,
+        garbage_bytes: field("garbage_blob_bytes:")?,
+    })
+}
+
+fn column_of(op: &BatchOp) -> Column {
+    let (BatchOp::Put { column, .. } | BatchOp::Delete { column, .. } | BatchOp::DeleteRange { column, .. }) = op;
+    *column
+}
+
+fn changes(op: &BatchOp, copied: &[u8]) -> bool {
+    match op {
+        BatchOp::Put { key, .. } | BatchOp::Delete { key, .. } => key == copied,
+        BatchOp::DeleteRange { from, to, .. } => (from.as_slice()..to.as_slice()).contains(&copied),
+    }
+}
+
+#[cfg(test)]
+mod tests {
+    use super::*;
+    use crate::engine::Engine;
+    use crate::rocks_engine::tests::scratch;
+
+    #[test]
+    fn a_copy_never_undoes_a_write_that_came_after_its_read() {
+        let (_dir, engine) = scratch();
+        let write = |change: fn(&mut Batch)| {
+            let mut batch = Batch::new();
+            change(&mut batch);
+            engine.write(&batch).unwrap();
+        };
+        let get = || engine.get(Column::Blob, &[5]);
+        let copy_during = |change| {
+            write(|batch| batch.put(Column::Blob, [5], "old"));
+            let copied = engine
+                .blob_files()
+                .unwrap()
+                .copy(&[5], || get().inspect(|_| write(change)));
+            (copied.unwrap().unwrap(), get().unwrap())
+        };
+        assert_eq!(
+            copy_during(|batch| batch.put(Column::Blob, [5], "new")),
+            (0, Some("new".into()))
+        );
+        assert_eq!(copy_during(|batch| batch.delete(Column::Blob, [5])), (0, None));
+        assert_eq!(
+            copy_during(|batch| batch.delete_range(Column::Blob, [5], [6])),
+            (0, None)
+        );
+        let copied = (3, Some("old".into()));
+        assert_eq!(copy_during(|batch| batch.delete_range(Column::Blob, [4], [5])), copied);
+        assert_eq!(copy_during(|batch| batch.delete(Column::Log, [5])), copied);
+    }
+}

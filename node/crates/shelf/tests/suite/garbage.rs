@@ -1,0 +1,140 @@
+//! Garbage collection on real files: the room comes back, and a damaged piece harms nothing else.
+
+use std::fs;
+use std::path::PathBuf;
+
+use bytes::Bytes;
+use mail_model::{GroupId, LogIndex, ReplicaId};
+use shelf::{Collected, Collector, DamagedPiece, LogEntry, Shelf};
+
+use crate::rig::{PATIENCE, REPLICA, Rig};
+
+const PIECES: u8 = 8;
+const PIECE_BYTES: usize = 10_000;
+const ROTTEN: u8 = 3;
+const DAMAGED: DamagedPiece = DamagedPiece {
+    replica: REPLICA,
+    index: LogIndex(ROTTEN as u64),
+};
+
+fn body(number: u8) -> Bytes {
+    vec![b'a' + number; PIECE_BYTES].into()
+}
+
+fn blob_files(rig: &Rig) -> Vec<PathBuf> {
+    let files = fs::read_dir(rig.path("shelf/db")).expect("lists");
+    let files = files.map(|file| file.expect("listed").path());
+    files
+        .filter(|path| path.extension().is_some_and(|end| end == "blob"))
+        .collect()
+}
+
+/// A shelf with one blob file, half of which is garbage.
+fn half_deleted(is_rotten: bool) -> (Rig, Shelf) {
+    let (rig, removed) = (Rig::new(), ReplicaId(REPLICA.0 + 1));
+    let (shelf, _) = rig.sound();
+    for id in [REPLICA, removed] {
+        let entry = |number: u8| LogEntry::new(LogIndex(number.into()), Bytes::new(), Some(body(number)));
+        let store = shelf.create_replica(id, GroupId(1)).expect("created");
+        store.append(
+            (0..PIECES).map(entry).collect(),
+            Box::new(|done| done.expect("durable")),
+        );
+    }
+    assert!(shelf.close(PATIENCE));
+    let (shelf, _) = rig.sound();
+    shelf.retire_replica(removed).expect("retired");
+    shelf.remove_retired(removed).expect("removed");
+    if is_rotten {
+        let file = blob_files(&rig).remove(0);
+        let mut bytes = fs::read(&file).expect("reads");
+        bytes[usize::from(ROTTEN) * PIECE_BYTES + PIECE_BYTES / 2] ^= 1;
+        fs::write(file, bytes).expect("written");
+    }
+    (rig, shelf)
+}
+
+/// Steps until the collector is idle or has found damage.
+fn collect(collector: &mut Collector) -> Collected {
+    let mut steps = (0..100).map(|_| collector.step().expect("goes on"));
+    steps.find(|step| *step != Collected::More).expect("it comes to an end")
+}
+
+fn unreadable(shelf: &Shelf) -> Vec<u8> {
+    let store = shelf.replica(REPLICA).expect("opens");
+    let is_right = |number: u8| {
+        store
+            .blob(LogIndex(number.into()))
+            .is_ok_and(|read| read == Some(body(number)))
+    };
+    (0..PIECES).filter(|number| !is_right(*number)).collect()
+}
+
+/// Closes the shelf, which has to take writes until then. Returns how many pieces its files hold, deleted ones included.
+fn pieces_on_disk(rig: &Rig, shelf: &Shelf) -> u8 {
+    shelf.ask_for_scrub().expect("it takes writes");
+    assert!(shelf.close(PATIENCE));
+    let sizes = blob_files(rig)
+        .into_iter()
+        .map(|file| fs::metadata(file).expect("there").len());
+    (sizes.sum::<u64>() / PIECE_BYTES as u64).try_into().expect("a few")
+}
+
+#[test]
+fn a_rotten_piece_is_reported_and_its_file_goes_once_it_is_replaced() {
+    let (rig, shelf) = half_deleted(true);
+    let mut collector = shelf.collector(u64::MAX);
+    assert_eq!(collect(&mut collector), Collected::Damaged(DAMAGED));
+    let store = shelf.replica(REPLICA).expect("opens");
+    store.restore_blob(DAMAGED.index, body(ROTTEN)).expect("written");
+    assert_eq!(collect(&mut collector), Collected::Idle);
+    assert_eq!(unreadable(&shelf), []);
+    assert_eq!(pieces_on_disk(&rig, &shelf), PIECES);
+}
+
+#[test]
+fn a_rotten_piece_without_a_good_copy_keeps_its_file_and_is_tried_once() {
+    let (rig, shelf) = half_deleted(true);
+    let mut collector = shelf.collector(u64::MAX);
+    assert_eq!(collect(&mut collector), Collected::Damaged(DAMAGED));
+    assert_eq!(collect(&mut collector), Collected::Idle);
+    assert_eq!(collector.step().expect("looks"), Collected::Idle);
+    assert_eq!(unreadable(&shelf), [ROTTEN]);
+    assert_eq!(pieces_on_disk(&rig, &shelf), 3 * PIECES - 1);
+}
+
+#[test]
+fn nobody_is_asked_to_replace_a_piece_of_a_retired_replica() {
+    let (rig, shelf) = half_deleted(true);
+    shelf.retire_replica(REPLICA).expect("retired");
+    assert_eq!(collect(&mut shelf.collector(u64::MAX)), Collected::Idle);
+    assert_eq!(pieces_on_disk(&rig, &shelf), 3 * PIECES - 1);
+}
+
+#[test]
+fn a_round_ends_only_after_the_views_that_see_its_old_files() {
+    let (rig, shelf) = half_deleted(false);
+    let store = shelf.replica(REPLICA).expect("opens");
+    let older = store.state_view().expect("taken");
+    let mut collector = shelf.collector(u64::MAX);
+    assert_eq!(collect(&mut collector), Collected::Idle);
+    let newer = store.state_view().expect("taken");
+    drop(older);
+    assert_eq!(collector.step().expect("compacts"), Collected::More);
+    drop(newer);
+    assert_eq!(pieces_on_disk(&rig, &shelf), PIECES);
+}
+
+#[test]
+fn the_next_opening_gets_the_room_back_wherever_a_round_was_interrupted() {
+    for steps in 2..=4 {
+        let (rig, shelf) = half_deleted(false);
+        let mut collector = shelf.collector(u64::MAX);
+        (0..steps).for_each(|_| assert_eq!(collector.step().expect("goes on"), Collected::More));
+        assert!(shelf.close(PATIENCE));
+        let (shelf, _) = rig.sound();
+        assert_eq!(collect(&mut shelf.collector(u64::MAX)), Collected::Idle);
+        assert_eq!(unreadable(&shelf), []);
+        assert_eq!(pieces_on_disk(&rig, &shelf), PIECES, "after {steps} steps");
+    }
+}
