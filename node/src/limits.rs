@@ -103,6 +103,8 @@ pub const SCRUB_RESUMED_AFTER: Duration = Duration::from_secs(60);
 pub const SCRUB_BYTES_PER_SECOND: u64 = 20 << 20;
 /// How fast garbage collection copies bodies, at most. The disk reads them once and writes them twice.
 pub const GARBAGE_BYTES_PER_SECOND: u64 = 20 << 20;
+/// Least time between two events about pieces of one shelf that were replaced outside of a scrub.
+pub const MENDS_TOLD_EVERY: Duration = Duration::from_secs(60);
 /// How long other replicas may take to hand over a good copy of a damaged piece.
 pub const MEND_WITHIN: Duration = Duration::from_secs(10);
 /// How long a start waits for shelves that are slow to open.
@@ -221,7 +223,7 @@ mail_model::limits_table!("node":
     SIGNS_OF_LIFE_PER_WATCHDOG, BLOCK_CACHE_BYTES, NEW_SHELVES_CACHE_BYTES, SLOW_AFTER, SLOW_CALLS_MAX, SLOW_CALLS_FOR, UNFIT_AFTER, STALLED_AFTER,
     WATCH_EVERY, MISREADS_MAX, MISREADS_FOR, MISREADS_SHOWN_FOR, PROBED_WITHIN, RELAPSE_WITHIN, PROBATION_TIMES_MAX, LOOK_AGAIN_MIN, LOOK_AGAIN_MAX,
     TRIALS_MAX, RENEWED_WITHIN, SCRUB_EVERY, SCRUB_LOOK_EVERY, SCRUB_RESUMED_AFTER, SCRUB_BYTES_PER_SECOND, MEND_WITHIN,
-    GARBAGE_BYTES_PER_SECOND,
+    GARBAGE_BYTES_PER_SECOND, MENDS_TOLD_EVERY,
     SHELVES_AWAITED, SPACE_EVERY, SPACE_UNANSWERED_MAX, EVIDENCE_SHOWN, PLACEMENT_EVERY, PLACEMENT_PAUSE,
     SUCCESSOR_AFTER_MS, RESTARTED_EVERY, RESTED_FOR, ARRIVING_PER_SHELF_MAX, WORKING_BYTES, FILLED_FOR, ARRIVAL_STOPPED_MAX, MENDED_AGAIN_AFTER, COMPARED_AT_ONCE, COMPARED_EVERY,
     COMPARED_FIRST_AFTER, COMPARED_AGAIN_AFTER, COMPARED_WITHIN, LOSSES_WITHIN_MS,

@@ -29,9 +29,9 @@ pub(crate) enum EventKind {
     ShelfRoom,
     /// All that it has was read, and nothing is damaged.
     ShelfScrubbed,
-    /// The same, and what was damaged is good again.
+    /// Damaged pieces were replaced by good ones.
     ShelfMended,
-    /// The same, and not all that was damaged could be replaced.
+    /// A scrub found damaged pieces, and not all of them could be replaced.
     ShelfUnmended,
     /// It is in use again, and leads nothing yet.
     ShelfBack,

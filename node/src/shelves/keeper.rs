@@ -25,7 +25,7 @@ use super::look::{InUse, Looker, Trouble, no_room};
 use super::scrub::Scrubs;
 use super::space::Space;
 use super::standing::Standing;
-use super::{garbage, scrub, story};
+use super::{garbage, mends, scrub, story};
 use crate::clock::now_ms;
 use crate::events::Journal;
 use crate::limits::{
@@ -309,6 +309,11 @@ impl Keeper {
     fn begin_upkeep(&self, shelf: Shelf) {
         let replicator = self.looker.replicator.clone();
         tokio::spawn(garbage::run(shelf.clone(), replicator, self.scrubs.clone()));
+        let (name, id, journal) = (self.name.clone(), self.id, self.journal.clone());
+        tokio::spawn(mends::run(shelf.mended_in_use(), move |pieces| {
+            let (kind, text) = story::of_mends(&name, pieces);
+            journal.note(kind, Subject::Shelf(id), text);
+        }));
         let (name, id, journal) = (self.name.clone(), self.id, self.journal.clone());
         let tell = move |report: &ScrubReport| {
             let (kind, text) = story::of_scrub(&name, report);

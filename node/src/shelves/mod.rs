@@ -13,6 +13,7 @@ mod garbage;
 mod health;
 mod keeper;
 mod look;
+mod mends;
 mod scrub;
 mod space;
 mod standing;

@@ -82,6 +82,15 @@ pub(super) fn of_scrub(name: &str, report: &ScrubReport) -> (EventKind, String) 
     }
 }
 
+/// The event for pieces that were replaced outside of a scrub.
+pub(super) fn of_mends(name: &str, pieces: u64) -> (EventKind, String) {
+    let text = match pieces {
+        1 => format!("a damaged piece of a body on shelf {name} was replaced by a good copy"),
+        _ => format!("{pieces} damaged pieces of bodies on shelf {name} were replaced by good copies"),
+    };
+    (EventKind::ShelfMended, text)
+}
+
 /// Of a shelf that an administrator wants empty.
 pub(super) const DRAINED: &str = "it is drained: its copies move to other shelves";
 

@@ -6,5 +6,6 @@ mod link;
 mod machine;
 mod moves;
 mod power;
+mod rotten_piece;
 mod shelves;
 mod support;

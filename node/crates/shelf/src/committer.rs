@@ -34,6 +34,7 @@ use crate::queue::{Queue, Waiting};
 use crate::record;
 use crate::replica::Replica;
 use crate::reread::RereadEngine;
+use crate::scrub::DamagedPiece;
 use crate::watch::{Watch, WatchedEngine};
 
 /// Told once whether an operation is durable. Runs on the committer's thread: it hands on and returns.
@@ -429,9 +430,9 @@ impl Core {
     }
 
     /// A damaged piece was replaced.
-    pub(crate) fn note_mended(&self) {
+    pub(crate) fn note_mended(&self, piece: DamagedPiece) {
         metrics::counter!("shelf_mended_pieces_total", "shelf" => self.label.name.to_string()).increment(1);
-        self.incidents.note_mended();
+        self.incidents.note_mended(piece);
     }
 
     /// In a simulation: callbacks of batches that will never be synced.

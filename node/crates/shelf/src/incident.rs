@@ -16,6 +16,7 @@ use tokio::sync::watch;
 use crate::engine::Column;
 use crate::error::ShelfError;
 use crate::limits::{INCIDENTS_KEPT, MENDED_KEPT};
+use crate::scrub::DamagedPiece;
 
 /// How often a piece was mended is asked for this long back.
 const DAY: Duration = Duration::from_secs(24 * 60 * 60);
@@ -48,6 +49,8 @@ pub enum Reread {
 struct Kept {
     incidents: VecDeque<Incident>,
     mended: VecDeque<SystemTime>,
+    /// What a scrub has found in its present page. It reports these itself.
+    scrubbed: Vec<DamagedPiece>,
 }
 
 /// The incidents of one opening.
@@ -56,6 +59,8 @@ pub(crate) struct Incidents {
     kept: Mutex<Kept>,
     /// The number of the last one.
     last: watch::Sender<u64>,
+    /// How many pieces were mended that no scrub had found.
+    mended_in_use: watch::Sender<u64>,
 }
 
 impl Incidents {
@@ -89,9 +94,22 @@ impl Incidents {
         self.after(seen)
     }
 
+    /// A scrub has read a page, and found these pieces damaged.
+    pub(crate) fn note_scrubbed(&self, damaged: &[DamagedPiece]) {
+        self.kept.lock().scrubbed = damaged.to_vec();
+    }
+
+    /// See [`crate::Shelf::mended_in_use`].
+    pub(crate) fn mended_in_use(&self) -> watch::Receiver<u64> {
+        self.mended_in_use.subscribe()
+    }
+
     /// A damaged piece was replaced by a good one.
-    pub(crate) fn note_mended(&self) {
+    pub(crate) fn note_mended(&self, piece: DamagedPiece) {
         let mut kept = self.kept.lock();
+        if !kept.scrubbed.contains(&piece) {
+            self.mended_in_use.send_modify(|count| *count += 1);
+        }
         if kept.mended.len() == MENDED_KEPT {
             kept.mended.pop_front();
         }

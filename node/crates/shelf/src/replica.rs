@@ -26,6 +26,7 @@ use crate::key::{Generation, Prefix};
 use crate::limits::{BLOB_BYTES_MAX, HEAD_BYTES_MAX};
 use crate::log_reader;
 use crate::piece;
+use crate::scrub::DamagedPiece;
 use crate::shelf::Shelf;
 use crate::state::StateView;
 use crate::state_cache::{NotInMemory, StateCache};
@@ -95,6 +96,8 @@ pub(crate) struct Replica {
     pub(crate) cache: StateCache,
     /// Held by whoever changes the applied state.
     changing: Mutex<()>,
+    /// Held while a blob is put back.
+    mending: Mutex<()>,
     /// Name of the snapshot that is gathered since this opening of the shelf; held during each step.
     pub(crate) gathers: Mutex<Option<Vec<u8>>>,
     /// A whole snapshot waits to be installed.
@@ -110,6 +113,7 @@ impl Replica {
             changed: Condvar::new(),
             cache: StateCache::default(),
             changing: Mutex::default(),
+            mending: Mutex::default(),
             gathers: Mutex::default(),
             installs: AtomicBool::default(),
         }
@@ -430,15 +434,29 @@ impl ReplicaStore {
     /// When they cannot be written; the shelf has failed then.
     pub fn restore_blob(&self, index: LogIndex, record: Bytes) -> Result<(), ShelfError> {
         let key = Prefix::new(self.replica.id, self.replica.generation()).blob(index);
+        // Several readers may have met the same damage. A second one would count it again, and keep the good bytes aside.
+        let _turn = self.replica.mending.lock();
+        if self.has_blob(&key, &record)? {
+            return Ok(());
+        }
         // What came as lost was never this disk's to keep.
         let is_disks_fault = self.keep_damaged(index, &key)?;
         let mut batch = Batch::new();
         batch.put(Column::Blob, key, record);
         self.core.write_synced(&batch)?;
         if is_disks_fault {
-            self.core.note_mended();
+            let replica = self.id();
+            self.core.note_mended(DamagedPiece { replica, index });
         }
         Ok(())
+    }
+
+    /// Whether a reader gets exactly this record.
+    fn has_blob(&self, key: &[u8], record: &Bytes) -> Result<bool, ShelfError> {
+        let engine = self.core.engine()?;
+        let is_same = |found: Result<Option<Bytes>, _>| found.is_ok_and(|found| found.as_ref() == Some(record));
+        // Unchecked first: a checked read of damage is slow, and counts as an incident.
+        Ok(is_same(engine.get_unchecked(Column::Blob, key)) && is_same(engine.get(Column::Blob, key)))
     }
 
     /// Keeps a damaged blob aside, of which nobody has a better copy: its replica may be given up one day. Blocks.

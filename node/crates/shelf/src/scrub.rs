@@ -200,6 +200,7 @@ impl Scrub {
             return self.end();
         };
         let damaged = self.read(&part)?;
+        self.shelf.core().incidents.note_scrubbed(&damaged);
         self.row.damaged += damaged.len() as u64;
         self.shelf
             .keep_pace(began, self.row.bytes - bytes_before, self.bytes_per_second)?;
@@ -269,6 +270,7 @@ impl Scrub {
     }
 
     fn end(&mut self) -> Result<Scrubbed, ShelfError> {
+        self.shelf.core().incidents.note_scrubbed(&[]);
         self.row.ended = now();
         self.note(key::last_scrub())?;
         let mut batch = Batch::new();

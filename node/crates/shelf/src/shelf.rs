@@ -318,6 +318,12 @@ impl Shelf {
         self.core().incidents.mended_lately()
     }
 
+    /// Counts the damaged pieces of this opening that were replaced and are in no scrub's report.
+    #[must_use]
+    pub fn mended_in_use(&self) -> tokio::sync::watch::Receiver<u64> {
+        self.core().incidents.mended_in_use()
+    }
+
     /// The error that ended this opening, if one did.
     #[must_use]
     pub fn failure(&self) -> Option<ShelfError> {

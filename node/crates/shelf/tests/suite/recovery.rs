@@ -252,7 +252,10 @@ fn a_scrub_finds_what_rots_in_a_file_of_bodies() {
     assert_eq!(damaged, [DamagedPiece { replica, index }]);
     let store = shelf.replica(REPLICA).expect("opens");
     assert!(store.blob(index).is_err());
-    store.restore_blob(index, good.clone()).expect("written");
+    for _reader in 0..2 {
+        store.restore_blob(index, good.clone()).expect("written");
+    }
+    assert_eq!((shelf.mended_lately(), *shelf.mended_in_use().borrow()), (1, 1));
     let (damaged, report) = scrub();
     assert_eq!((damaged.len(), report.damaged), (0, 0));
     // What was there is kept, although the database refuses to read it.

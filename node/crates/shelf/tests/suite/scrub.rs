@@ -121,6 +121,7 @@ fn what_was_mended_counts_once_and_only_if_it_was() {
     assert_eq!(found[0].index, LogIndex(1));
     store.restore_blob(LogIndex(1), good).expect("written");
     begun.note_mended();
+    assert_eq!(*shelf.mended_in_use().borrow(), 0, "the scrub reports it");
     // It ends before the next page: what was found in this one is read again, and only what is still damaged counts.
     drop((begun, store, shelf));
     let shelf = open(&disk);

@@ -1,0 +1,105 @@
+//! One rotten piece in old mail costs that piece, whoever meets it first: garbage collection or a reader.
+
+use std::fs;
+use std::ops::ControlFlow;
+use std::path::{Path, PathBuf};
+use std::time::Instant;
+
+use chaos_tests::process::limits::PATIENCE;
+use chaos_tests::process::{Cluster, Shape};
+use shelf::{Batch, Column, Engine, KeyRange, RocksEngine, SharedPool, ShelfLabel};
+
+use super::support::{Letters, is_served, replicas};
+
+const THREE: Shape = Shape {
+    nodes: 3,
+    shelves: 1,
+    groups: 1,
+    accounts: 3,
+};
+
+/// Puts all pieces of a closed database into one file, beside so much deleted mail. Deleting by IMAP would take an hour to reach the
+/// disk. Then flips a bit in the first piece, and returns the file.
+fn age_and_rot(db: &Path, deleted_bytes: usize) -> PathBuf {
+    let pool = SharedPool::new(1, 1 << 20).expect("pool");
+    let engine = RocksEngine::open(&ShelfLabel::new("aged", 1), db, &pool).expect("opens");
+    let (mut written, mut deleted, mut first) = (Batch::new(), Batch::new(), None);
+    let scanned = engine.scan_once(Column::Blob, &KeyRange::all(), &mut |key, piece| {
+        written.put(Column::Blob, key, piece.to_vec());
+        first.get_or_insert_with(|| piece.to_vec());
+        ControlFlow::Continue(())
+    });
+    scanned.expect("reads");
+    written.put(Column::Blob, [0xFF; 20], vec![0; deleted_bytes]);
+    deleted.delete(Column::Blob, [0xFF; 20]);
+    for batch in [written, deleted] {
+        engine.write(&batch).expect("written");
+        engine.reclaim_range(&KeyRange::all());
+    }
+    drop(engine);
+    let files = fs::read_dir(db)
+        .expect("lists")
+        .map(|file| file.expect("listed").path());
+    let file = files
+        .filter(|path| path.extension().is_some_and(|end| end == "blob"))
+        .max();
+    let (file, first) = (file.expect("a file of bodies"), first.expect("a piece"));
+    let mut bytes = fs::read(&file).expect("reads");
+    let at = bytes.windows(first.len()).position(|part| part == first);
+    bytes[at.expect("it is there") + first.len() / 2] ^= 1;
+    fs::write(&file, bytes).expect("written");
+    file
+}
+
+fn restart_rotten(cluster: &mut Cluster, node: u16, deleted_bytes: usize) -> PathBuf {
+    cluster.stop_node(node);
+    let file = age_and_rot(&cluster.node_dir(node).join("shelf1/db"), deleted_bytes);
+    cluster.start_node(node);
+    cluster.wait_until_up(node);
+    file
+}
+
+/// The events of a shelf, without those that a busy machine causes.
+fn events(cluster: &Cluster, shelf: &str) -> Vec<String> {
+    let mut events = cluster.events(&["--shelf", shelf]);
+    events.retain(|kind| kind != "shelf-suspect" && kind != "shelf-healthy");
+    events
+}
+
+#[test]
+fn a_rotten_piece_is_replaced_with_one_event_and_its_shelf_stays_in_use() {
+    let mut cluster = Cluster::start(THREE);
+    cluster.wait_until_whole();
+    let mut letters = Letters::default();
+    letters.deliver(&cluster, 1, 10);
+    letters.are_intact(&cluster);
+    let before = replicas(&cluster, 2);
+
+    // Garbage collection meets it, while new mail comes and nobody reads the old.
+    let file = restart_rotten(&mut cluster, 2, 1 << 20);
+    let (deadline, mut delivered) = (Instant::now() + PATIENCE, 0);
+    while file.exists() || delivered < 10 {
+        assert!(
+            Instant::now() < deadline,
+            "the file stays: {:?}",
+            events(&cluster, "n2/shelf1")
+        );
+        is_served(&cluster, 2, &mut delivered);
+    }
+    assert_eq!(replicas(&cluster, 2), before, "{:?}", events(&cluster, "n2/shelf1"));
+    cluster.wait_for_events(&["--shelf", "n2/shelf1"], &["shelf-mended"]);
+
+    // A reader meets it.
+    restart_rotten(&mut cluster, 3, 0);
+    cluster.wait_until_whole();
+    letters.are_intact(&cluster);
+
+    for (node, shelf) in [(2, "n2/shelf1"), (3, "n3/shelf1")] {
+        cluster.wait_for_events(&["--shelf", shelf], &["shelf-mended"]);
+        cluster.wait_until_scrubbed(node, 1);
+        cluster.wait_for_events(&["--shelf", shelf], &["shelf-scrubbed"]);
+        let mut told = events(&cluster, shelf);
+        told.retain(|kind| kind != "shelf-scrubbed");
+        assert_eq!(told, ["shelf-mended"], "{shelf}");
+    }
+}
