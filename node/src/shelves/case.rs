@@ -2,9 +2,9 @@
 
 use std::time::SystemTime;
 
-use shelf::{Incident, Judgement, Reread, Trial, judge};
+use shelf::{Incident, Judgement, Reread, Shelf, Trial, Verdict, judge};
 
-use crate::limits::{EVIDENCE_SHOWN, TRIALS_MAX};
+use crate::limits::{EVIDENCE_SHOWN, MISREADS_SHOWN_FOR, TRIALS_MAX};
 
 /// See the module.
 #[derive(Clone, Default)]
@@ -13,6 +13,14 @@ pub(super) struct Case {
     since: Option<SystemTime>,
     incidents: Vec<Incident>,
     trials: Vec<Trial>,
+    /// Why the shelf began anew, until it fails again. People are shown it; no decision rests on it.
+    anew: Option<Anew>,
+}
+
+#[derive(Clone)]
+struct Anew {
+    verdict: Option<Verdict>,
+    because: String,
 }
 
 impl Case {
@@ -25,10 +33,28 @@ impl Case {
         }
     }
 
+    /// Of a healthy shelf: what it misread within a day.
+    pub(super) fn lately(shelf: &Shelf) -> Self {
+        let mut case = Self::since(SystemTime::now() - MISREADS_SHOWN_FOR);
+        case.set_misread(shelf.incidents());
+        case
+    }
+
+    /// Of a shelf that has just begun anew. `verdict` is that over its disk; a new disk has none.
+    pub(super) fn anew(verdict: Option<Verdict>, because: String) -> Self {
+        Self {
+            anew: Some(Anew { verdict, because }),
+            ..Self::default()
+        }
+    }
+
     /// Takes note of something that happened to the shelf, or was tried with it, and judges anew.
     pub(super) fn note(&mut self, trial: Trial) -> Judgement {
         if self.trials.len() >= TRIALS_MAX {
             self.trials.remove(0);
+        }
+        if !matches!(trial, Trial::Opened(_)) {
+            self.anew = None;
         }
         self.trials.push(trial);
         judge(&self.incidents, &self.trials)
@@ -45,16 +71,25 @@ impl Case {
         !self.trials.is_empty()
     }
 
+    /// What is or was wrong; `None` when no error was seen.
+    pub(super) fn verdict(&self) -> Option<Verdict> {
+        let is_fine = |trial: &Trial| matches!(trial, Trial::Opened(found) if found.is_sound());
+        let of_misreads = || (!self.incidents.is_empty()).then(|| judge(&self.incidents, &[]).verdict);
+        match &self.anew {
+            Some(anew) => anew.verdict.or_else(of_misreads),
+            None if self.trials.iter().all(is_fine) => of_misreads(),
+            None => Some(judge(&self.incidents, &self.trials).verdict),
+        }
+    }
+
     /// The verdict and what was seen lately, a line each, the oldest first; nothing when there was no trouble.
     pub(super) fn evidence(&self) -> Vec<String> {
-        if self.incidents.is_empty() && self.trials.is_empty() {
-            return Vec::new();
-        }
-        let verdict = format!("verdict: {}", judge(&self.incidents, &self.trials).verdict);
+        let verdict = self.verdict().map(|verdict| format!("verdict: {verdict}"));
+        let anew = self.anew.iter().map(|anew| format!("began anew: {}", anew.because));
         let last = |count: usize| count.saturating_sub(EVIDENCE_SHOWN);
         let misreads = self.incidents.iter().skip(last(self.incidents.len())).map(of_misread);
         let trials = self.trials.iter().skip(last(self.trials.len())).flat_map(of_trial);
-        [verdict].into_iter().chain(misreads).chain(trials).collect()
+        verdict.into_iter().chain(anew).chain(misreads).chain(trials).collect()
     }
 }
 
@@ -80,7 +115,7 @@ fn of_trial(trial: &Trial) -> Vec<String> {
 
 #[cfg(test)]
 mod tests {
-    use shelf::{Column, ErrorClass, Next, ShelfError, ShelfLabel, Verdict};
+    use shelf::{Column, ErrorClass, Examination, Finding, Next, RestartVerdict, ShelfError, ShelfLabel};
 
     use super::*;
 
@@ -124,5 +159,32 @@ mod tests {
         );
         let last = format!("ended its work: sync log on shelf a: {}", 3 * TRIALS_MAX - 1);
         assert_eq!(evidence.last(), Some(&last));
+    }
+
+    #[test]
+    fn a_shelf_that_is_back_keeps_the_verdict_on_what_happened() {
+        let back = |mut case: Case, trouble: Option<ErrorClass>| {
+            if let Some(class) = trouble {
+                case.note(Trial::Failed(ShelfError::new(
+                    &ShelfLabel::new("a", 1),
+                    class,
+                    "use",
+                    "no",
+                )));
+                let (step, trouble) = ("read".to_owned(), Some((class, "no".to_owned())));
+                let findings = vec![Finding { step, trouble }];
+                case.note(Trial::Looked(Examination { findings }));
+            }
+            case.note(Trial::Opened(RestartVerdict::CleanStop));
+            case.verdict()
+        };
+        let rebuilt = || Case::anew(Some(Verdict::MediaDamage), "a damaged table".to_owned());
+        assert_eq!(back(Case::default(), None), None);
+        assert_eq!(back(rebuilt(), None), Some(Verdict::MediaDamage));
+        assert_eq!(back(rebuilt(), Some(ErrorClass::Link)), Some(Verdict::TransientLink));
+        assert_eq!(
+            back(Case::default(), Some(ErrorClass::Permission)),
+            Some(Verdict::NoPermission)
+        );
     }
 }

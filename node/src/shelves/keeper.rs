@@ -13,7 +13,7 @@ use directory::{Directory, Subject};
 use mail_model::ShelfId;
 use replication::Room;
 use shelf::limits::MENDED_PER_DAY_MAX;
-use shelf::{ErrorClass, Incident, ScrubReport, Shelf, ShelfConfig, Trial};
+use shelf::{ErrorClass, Incident, ScrubReport, Shelf, ShelfConfig, Trial, Verdict};
 use tokio::sync::{mpsc, oneshot, watch};
 use tokio::task::{JoinHandle, spawn_blocking};
 use tokio::time::{MissedTickBehavior, interval, timeout};
@@ -46,6 +46,8 @@ pub(crate) struct Picture {
     pub(crate) reason: String,
     /// What was seen that says so, a line each.
     pub(crate) evidence: Vec<String>,
+    /// What that evidence comes to.
+    pub(super) verdict: Option<Verdict>,
     /// What it had lost when it was opened last: the replicas that it had then are doubtful.
     pub(crate) doubt: Option<String>,
     /// When a suspect shelf is trusted again, if it stays well.
@@ -106,6 +108,7 @@ impl Picture {
             since_ms: now_ms(),
             reason: String::new(),
             evidence: Vec::new(),
+            verdict: None,
             doubt: None,
             trusted_at: None,
             space: None,
@@ -205,11 +208,13 @@ impl Keeper {
             *self.case() = Case::since(SystemTime::now());
         }
         if state != before.state {
+            let verdict = self.case().verdict();
             let now = Picture {
                 state,
                 since_ms: now_ms(),
                 reason,
                 evidence: self.case().evidence(),
+                verdict,
                 trusted_at,
                 ..before.clone()
             };
@@ -224,8 +229,9 @@ impl Keeper {
         {
             // Of one that is healthy nothing is kept: single misreads happen to good disks, and who asks is shown the last.
             let evidence = self.case().evidence();
+            let verdict = self.case().verdict();
             self.picture.send_modify(|picture| {
-                (picture.trusted_at, picture.evidence) = (trusted_at, evidence);
+                (picture.trusted_at, picture.evidence, picture.verdict) = (trusted_at, evidence, verdict);
                 if !reason.is_empty() {
                     picture.reason = reason;
                 }

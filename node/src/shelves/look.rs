@@ -103,9 +103,13 @@ impl Looker {
     }
 
     fn open(&self, config: &ShelfConfig, case: &Mutex<Case>, anew: bool) -> Result<InUse, Trouble> {
+        let known = || case.lock().unwrap_or_else(PoisonError::into_inner);
         if let Some(space) = Space::of(&config.dir)
             && self.marks.room(space, Room::Nothing) == Room::Nothing
         {
+            let label = ShelfLabel::new(&config.name, config.epoch);
+            let error = ShelfError::new(&label, ErrorClass::Full, "open shelf", no_room(space));
+            known().note(Trial::NotOpened(error));
             return Err(Trouble::new(Finding::NoRoom, no_room(space)));
         }
         if is_reserved(&config.dir) {
@@ -118,6 +122,7 @@ impl Looker {
                 shelf: self.id,
             };
             shelf::init(&config.name, &config.dir, &identity, &self.pool)?;
+            *known() = Case::anew(None, REPLACED.to_owned());
         }
         let in_use = match open_sound(config, &self.pool, case)? {
             Ok(in_use) => in_use,
@@ -125,7 +130,7 @@ impl Looker {
                 // Where the old one is now is in the trace.
                 shelf::renew(config, &self.pool)?;
                 // What was wrong with it says nothing of what is there now.
-                *case.lock().unwrap_or_else(PoisonError::into_inner) = Case::default();
+                *known() = Case::anew(Some(judged.verdict), judged.because);
                 open_sound(config, &self.pool, case)?.map_err(Trouble::from)?
             }
             Err(judged) => return Err(judged.into()),

@@ -20,7 +20,7 @@ mod standing;
 mod story;
 
 use std::sync::Arc;
-use std::time::{Duration, Instant, SystemTime};
+use std::time::{Duration, Instant};
 
 use cluster_config::admin::{ShelfRow, ShelfState};
 use directory::Directory;
@@ -41,7 +41,7 @@ use self::space::Marks;
 use self::standing::Standing;
 use crate::boot::NodeReplicator;
 use crate::events::Journal;
-use crate::limits::{MISREADS_SHOWN_FOR, PROBED_WITHIN};
+use crate::limits::PROBED_WITHIN;
 
 pub(crate) use self::keeper::Picture;
 pub(crate) use self::look::machine_of;
@@ -155,11 +155,7 @@ impl KeptShelf {
     pub(crate) fn evidence(&self) -> Vec<String> {
         let picture = self.picture();
         match (picture.state, picture.opened) {
-            (State::Healthy, Some(shelf)) => {
-                let mut case = Case::since(SystemTime::now() - MISREADS_SHOWN_FOR);
-                case.set_misread(shelf.incidents());
-                case.evidence()
-            }
+            (State::Healthy, Some(shelf)) => Case::lately(&shelf).evidence(),
             _ => picture.evidence,
         }
     }

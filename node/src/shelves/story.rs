@@ -1,10 +1,11 @@
-//! What is told of a shelf: events for the journal, and an explanation for whoever asks. Pure.
+//! What is told of a shelf: events for the journal, and an explanation for whoever asks. Asks no disk.
 
 use std::time::{Duration, Instant};
 
 use replication::Room;
-use shelf::ScrubReport;
+use shelf::{ScrubReport, Verdict};
 
+use super::case::Case;
 use super::health::State;
 use super::keeper::Picture;
 use crate::events::EventKind;
@@ -124,8 +125,46 @@ pub(crate) struct Explanation {
     pub(crate) advice: String,
 }
 
+/// What was wrong lately with a shelf that is in use.
+fn last_trouble(picture: &Picture) -> Option<Verdict> {
+    let Some(shelf) = &picture.opened else {
+        return picture.verdict;
+    };
+    let verdict = match picture.state {
+        State::Healthy => Case::lately(shelf).verdict(),
+        _ => picture.verdict,
+    };
+    // A piece may be damaged although the database read it without an error.
+    verdict.or((shelf.mended_lately() > 0).then_some(Verdict::MediaDamage))
+}
+
+/// What is left for a human when a shelf is in use after this trouble.
+fn advice_after(trouble: Option<Verdict>) -> &'static str {
+    match trouble {
+        Some(Verdict::MediaDamage) => {
+            "Check the disk with smartctl -a, and replace it if it reports errors or if damage comes again. \
+             holdfast shelf scrub looks for more damage."
+        }
+        Some(Verdict::DamagedInFlight) => {
+            "Check cable, controller and network first: a bad link may have written the wrong bytes. Then check the disk \
+             with smartctl -a. holdfast shelf scrub looks for more damage."
+        }
+        Some(Verdict::TransientLink | Verdict::LinkDown) => {
+            "If this comes again and again, look at cable, controller or network first: what is wrong with a disk \
+             itself shows as damage."
+        }
+        Some(Verdict::Hanging) => "Read in the kernel's log why the disk did not answer.",
+        Some(Verdict::NoSpace) => "Find out what filled its file system, and keep room there.",
+        Some(Verdict::NoPermission) => "Find out what changed its permissions, or made its file system read-only.",
+        Some(Verdict::NewerProgram | Verdict::Unknown) | None => {
+            "Nothing, unless this comes again. A disk that is often slow is overloaded or about to fail."
+        }
+    }
+}
+
 /// Explains how a shelf is.
 pub(crate) fn explain(picture: &Picture, now: Instant) -> Explanation {
+    let trouble = last_trouble(picture);
     let (means, next, advice) = match picture.state {
         State::Starting => (
             "It is being opened for the first time since the node started.",
@@ -137,16 +176,27 @@ pub(crate) fn explain(picture: &Picture, now: Instant) -> Explanation {
             "It takes up all its work again by itself once there is room.",
             "Make room on its file system, or let users delete mail: that is taken however full it is.",
         ),
-        State::Healthy => (
-            "It is in use, and nothing is known to be wrong with it.",
-            "",
-            "Nothing.",
-        ),
+        State::Healthy => match trouble {
+            None => (
+                "It is in use, and nothing is known to be wrong with it.",
+                "",
+                "Nothing.",
+            ),
+            Some(Verdict::TransientLink) => (
+                "It is in use. Within the last day it misread, and read the right bytes at another try.",
+                "",
+                advice_after(trouble),
+            ),
+            Some(_) => (
+                "It is in use. Damage was found on it within the last day. Nobody was served a wrong byte.",
+                "Good copies from other shelves replace damaged pieces of messages. holdfast events shows what was replaced.",
+                advice_after(trouble),
+            ),
+        },
         State::Suspect => (
             "It is in use and leads nothing, since it was in trouble lately.",
             "",
-            "If this comes again and again, look at cable, controller or network first: what is wrong with a disk \
-             itself shows as damage.",
+            advice_after(trouble),
         ),
         State::Failed => (
             "It has ended its work. Its groups are served by their other replicas.",
@@ -242,5 +292,24 @@ mod tests {
         assert_eq!(kind(Room::NoGrowth, Room::NoLeaders), None);
         assert_eq!(kind(Room::NoLeaders, Room::NoReplicas), Some(EventKind::ShelfRoom));
         assert_eq!(kind(Room::NoReplicas, Room::Enough), None);
+    }
+
+    #[test]
+    fn the_advice_for_a_shelf_that_is_back_fits_what_happened() {
+        for (verdict, word) in [
+            (Some(Verdict::TransientLink), "cable"),
+            (Some(Verdict::MediaDamage), "smartctl"),
+            (Some(Verdict::NoSpace), "room"),
+            (Some(Verdict::NoPermission), "permissions"),
+            (None, "slow"),
+        ] {
+            let back = Picture {
+                verdict,
+                ..picture(State::Suspect, "")
+            };
+            let advice = explain(&back, Instant::now()).advice;
+            assert!(advice.contains(word), "{advice}");
+            assert_eq!(advice.contains("cable"), word == "cable", "{advice}");
+        }
     }
 }

@@ -101,5 +101,10 @@ fn a_rotten_piece_is_replaced_with_one_event_and_its_shelf_stays_in_use() {
         let mut told = events(&cluster, shelf);
         told.retain(|kind| kind != "shelf-scrubbed");
         assert_eq!(told, ["shelf-mended"], "{shelf}");
+        let explained = cluster.told(&["shelf", "explain", shelf]).to_string();
+        assert!(
+            explained.contains("smartctl") && !explained.contains("nothing is known"),
+            "{explained}"
+        );
     }
 }

@@ -353,6 +353,8 @@ fn a_shelf_that_rots_in_many_places_at_once_is_made_anew_and_nobody_sees_a_wrong
     let explained = cluster.tool(&["events", "--shelf", "n2/shelf1"]);
     let explained = String::from_utf8_lossy(&explained.stdout).into_owned();
     assert!(explained.contains("media damage"), "{explained}");
+    let (_, rebuilt) = explained.rsplit_once("is in use again").expect("it is back");
+    assert!(rebuilt.contains("verdict: media damage"), "{explained}");
     let kept = std::fs::read_dir(cluster.shelf(2, 1).files().join("damaged")).expect("it is there");
     let mut kept = kept.map(|entry| entry.expect("listed").file_name().to_string_lossy().into_owned());
     assert!(kept.any(|name| name.starts_with("db-")), "the damaged database is kept");

@@ -272,7 +272,10 @@ impl Case<'_> {
     fn link_was_bad(&self) -> bool {
         self.trials.iter().any(|trial| match trial {
             Trial::Failed(error) | Trial::NotOpened(error) => error.class() == ErrorClass::Link,
-            Trial::Looked(found) => found.first_of(ErrorClass::Link).is_some() || found.nothing_works(),
+            Trial::Looked(found) => {
+                let is_cut_off = found.nothing_works() && found.first_of(ErrorClass::Permission).is_none();
+                is_cut_off || found.first_of(ErrorClass::Link).is_some()
+            }
             Trial::Opened(_) => false,
         })
     }
