@@ -25,7 +25,7 @@ use super::look::{InUse, Looker, Trouble, no_room};
 use super::scrub::Scrubs;
 use super::space::Space;
 use super::standing::Standing;
-use super::{garbage, mends, scrub, story};
+use super::{access, garbage, mends, scrub, story};
 use crate::clock::now_ms;
 use crate::events::Journal;
 use crate::limits::{
@@ -313,6 +313,7 @@ impl Keeper {
 
     /// Starts the background work on a shelf in use. It ends with the opening.
     fn begin_upkeep(&self, shelf: Shelf) {
+        tokio::spawn(access::run(shelf.clone()));
         let replicator = self.looker.replicator.clone();
         tokio::spawn(garbage::run(shelf.clone(), replicator, self.scrubs.clone()));
         let (name, id, journal) = (self.name.clone(), self.id, self.journal.clone());

@@ -7,6 +7,7 @@
 //!
 //! Must not know: where replicas ought to be, what administrators ask.
 
+mod access;
 mod calls;
 mod case;
 mod garbage;

@@ -222,6 +222,13 @@ fn i08_permissions_that_are_given_back_bring_a_shelf_back_without_a_restart() {
     rig.is_served(2);
     rig.cluster.shelf(2, 1).end(taken);
     rig.cluster.wait_for_shelf(2, 1, IN_USE);
+    // Its open files go on working, so no write fails.
+    let taken = rig.cluster.shelf(2, 1).inject(Fault::NoPermission);
+    rig.cluster.wait_for_shelf(2, 1, &["link-down"]);
+    let told = rig.cluster.told(&["shelf", "explain", "n2/shelf1"]).to_string();
+    assert!(told.contains("verdict: no permission"), "{told}");
+    rig.cluster.shelf(2, 1).end(taken);
+    rig.cluster.wait_for_shelf(2, 1, IN_USE);
     let read_only = rig.cluster.shelf(2, 1).inject(Fault::ReadOnly);
     rig.is_served(2);
     rig.cluster.wait_for_shelf(2, 1, &["link-down"]);

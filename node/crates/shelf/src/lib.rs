@@ -15,6 +15,7 @@
     allow(dead_code, reason = "what only a shelf in a directory needs goes with its engine")
 )]
 
+mod access;
 mod aside;
 #[cfg(feature = "rocksdb")]
 mod before;

@@ -1,0 +1,36 @@
+//! Whether the system still lets this process use a shelf that is open.
+//!
+//! Open files outlive a change of permissions. Without this check the database would notice one only when it needs a new file.
+
+use nix::errno::Errno;
+use nix::fcntl::{AT_FDCWD, AtFlags};
+use nix::unistd::{AccessFlags, faccessat};
+
+use crate::error::ShelfError;
+use crate::identity::DATABASE;
+use crate::shelf::Shelf;
+
+impl Shelf {
+    /// Ends this opening if its directories may no longer be read and written. Blocks.
+    ///
+    /// # Errors
+    /// When that is so, or the shelf is closed or has failed.
+    pub fn check_access(&self) -> Result<(), ShelfError> {
+        let core = self.core();
+        core.check_open()?;
+        let all = AccessFlags::R_OK | AccessFlags::W_OK | AccessFlags::X_OK;
+        for dir in core
+            .dir
+            .get()
+            .into_iter()
+            .flat_map(|dir| [dir.clone(), dir.join(DATABASE)])
+        {
+            // Other errors are judged where data is read or written.
+            if let Err(errno @ (Errno::EACCES | Errno::EROFS)) = faccessat(AT_FDCWD, &dir, all, AtFlags::AT_EACCESS) {
+                let error = ShelfError::io(&core.label, "check permissions", dir.display(), &errno.into());
+                return Err(core.fail(error));
+            }
+        }
+        Ok(())
+    }
+}
