@@ -3,9 +3,13 @@
 //! Its reader (11.8) never ends when the byte that tells a record's kind says that the log was recycled, which ours never
 //! are: one rotten bit, and the opening would hang for ever. Such a log is damaged, and that is said here.
 //!
+//! The reader also takes a header of zeros for padding, and skips the rest of its block. If a new batch begins the next block, it
+//! reports nothing, and the batches in that hole are missing.
+//!
 //! A log has blocks of 32 KiB. A record has a masked CRC-32C (4 bytes), a length (2) and its kind (1), all little-endian,
 //! and lies in one block. After one that is damaged, the reader goes on with the next block.
 
+use std::fmt;
 use std::fs::{self, File};
 use std::io::{self, Read};
 use std::path::Path;
@@ -14,56 +18,85 @@ const BLOCK_BYTES: usize = 32 << 10;
 const HEADER_BYTES: usize = 7;
 const MASK_DELTA: u32 = 0xa282_ead8;
 
-/// Where a log of the database in `dir` has a record that its reader would not come past.
-pub(crate) fn find_trap(dir: &Path) -> io::Result<Option<String>> {
+/// Kinds of the records that continue a batch from the block before.
+const CONTINUING: [u8; 2] = [3, 4];
+
+/// A place in a log that RocksDB's reader gets wrong.
+#[derive(Debug, PartialEq, Eq)]
+pub(crate) struct Trap {
+    pub(crate) file: String,
+    pub(crate) at: usize,
+    pub(crate) kind: TrapKind,
+}
+
+#[derive(Clone, Copy, Debug, PartialEq, Eq)]
+pub(crate) enum TrapKind {
+    /// The reader would never end.
+    Recycled,
+    /// It would skip batches in silence.
+    Hole,
+}
+
+impl fmt::Display for Trap {
+    fn fmt(&self, f: &mut fmt::Formatter<'_>) -> fmt::Result {
+        let what = match self.kind {
+            TrapKind::Recycled => "a record of a kind that is never written",
+            TrapKind::Hole => "a hole of zeros",
+        };
+        write!(f, "{} has {what}, at {}", self.file, self.at)
+    }
+}
+
+/// The first trap of each log of the database in `dir`, in the order of their names.
+pub(crate) fn find_traps(dir: &Path) -> io::Result<Vec<Trap>> {
+    let mut traps = Vec::new();
     for entry in fs::read_dir(dir)? {
         let entry = entry?;
-        let name = entry.file_name();
-        let name = name.to_string_lossy();
-        if !name.ends_with(".log") && !name.starts_with("MANIFEST-") {
+        let file = entry.file_name().to_string_lossy().into_owned();
+        if !file.ends_with(".log") && !file.starts_with("MANIFEST-") {
             continue;
         }
-        let mut file = match File::open(entry.path()) {
+        match File::open(entry.path()) {
             // An old one may go meanwhile.
-            Err(error) if error.kind() == io::ErrorKind::NotFound => continue,
-            file => file?,
-        };
-        let mut block = Vec::with_capacity(BLOCK_BYTES);
-        for number in 0_u64.. {
-            block.clear();
-            file.by_ref().take(BLOCK_BYTES as u64).read_to_end(&mut block)?;
-            if let Some(at) = trap_in(&block) {
-                let at = number * BLOCK_BYTES as u64 + at as u64;
-                return Ok(Some(format!(
-                    "{name} has a record of a kind that is never written, at {at}"
-                )));
+            Err(error) if error.kind() == io::ErrorKind::NotFound => {}
+            log => traps.extend(trap_in(&log?)?.map(|(at, kind)| Trap { file, at, kind })),
+        }
+    }
+    traps.sort_by(|one, other| one.file.cmp(&other.file));
+    Ok(traps)
+}
+
+fn trap_in(log: &File) -> io::Result<Option<(usize, TrapKind)>> {
+    let mut block = Vec::with_capacity(BLOCK_BYTES);
+    // Where the zeros began that the reader is skipping.
+    let mut zeros = None;
+    for start in (0..).step_by(BLOCK_BYTES) {
+        block.clear();
+        log.take(BLOCK_BYTES as u64).read_to_end(&mut block)?;
+        let mut at = 0;
+        while let Some(&[c0, c1, c2, c3, l0, l1, kind]) = block.get(at..at + HEADER_BYTES) {
+            if matches!(kind, 5..=8 | 11 | 131) {
+                return Ok(Some((start + at, TrapKind::Recycled)));
             }
-            if block.len() < BLOCK_BYTES {
+            if [l0, l1, kind] == [0; 3] {
+                zeros.get_or_insert(start + at);
                 break;
             }
+            let end = at + HEADER_BYTES + usize::from(u16::from_le_bytes([l0, l1]));
+            // The checksum is that of the kind and all after it.
+            let checked = block.get(at + HEADER_BYTES - 1..end);
+            let is_whole = checked.is_some_and(|checked| has_checksum(checked, [c0, c1, c2, c3]));
+            match zeros.take() {
+                _ if !is_whole => break,
+                Some(hole) if !CONTINUING.contains(&kind) => return Ok(Some((hole, TrapKind::Hole))),
+                _ => at = end,
+            }
+        }
+        if block.len() < BLOCK_BYTES {
+            break;
         }
     }
     Ok(None)
-}
-
-/// Where the reader would stand still in this block.
-fn trap_in(block: &[u8]) -> Option<usize> {
-    let mut at = 0;
-    while let Some([c0, c1, c2, c3, l0, l1, kind]) = block.get(at..at + HEADER_BYTES) {
-        if matches!(kind, 5..=8 | 11 | 131) {
-            return Some(at);
-        }
-        let end = at + HEADER_BYTES + usize::from(u16::from_le_bytes([*l0, *l1]));
-        // The checksum is that of the kind and all after it.
-        let is_whole = block
-            .get(at + HEADER_BYTES - 1..end)
-            .is_some_and(|checked| has_checksum(checked, [*c0, *c1, *c2, *c3]));
-        if !is_whole {
-            return None;
-        }
-        at = end;
-    }
-    None
 }
 
 /// Whether `stored` is the checksum of these bytes, in RocksDB's masked form.
@@ -92,7 +125,7 @@ mod tests {
         }
         engine.sync().expect("synced");
         drop(engine);
-        assert_eq!(find_trap(dir.path()).expect("read"), None);
+        assert_eq!(find_traps(dir.path()).expect("read"), []);
         let logs = fs::read_dir(dir.path())
             .expect("listed")
             .map(|entry| entry.expect("listed").path());

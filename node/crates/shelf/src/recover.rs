@@ -17,15 +17,17 @@
 
 use std::path::{Path, PathBuf};
 use std::time::Duration;
-use std::{io, thread};
+use std::{fs, io, thread};
 
 use crate::before;
+use crate::crashsafe;
 use crate::disk_bytes;
 use crate::error::{ErrorClass, ShelfError, ShelfLabel};
 use crate::examine;
 use crate::identity::DATABASE;
 use crate::limits::{REREAD_PAUSE, REREADS_MAX};
 use crate::load;
+use crate::log_records::{self, Trap, TrapKind};
 use crate::rocks_engine::{RocksEngine, SharedPool, Unreadable};
 
 const OPEN: &str = "open database";
@@ -70,13 +72,11 @@ impl Recovery<'_> {
         if let Some(recovered) = self.attempt(all, false)? {
             return Ok(recovered);
         }
+        self.cut_off_holes()?;
         for _ in 0..=REREADS_MAX {
             let found = self.look()?;
             if found.end == Unreadable::CutOff && found.batch < self.acknowledged {
-                let (batch, acknowledged) = (found.batch, self.acknowledged);
-                let detail =
-                    format_args!("its log is unreadable after batch {batch}, and {acknowledged} were acknowledged");
-                return Err(ShelfError::damage(self.label, OPEN, detail));
+                return Err(self.unreadable_after(found.batch));
             }
             if let Some(recovered) = self.attempt(found, true)? {
                 return Ok(recovered);
@@ -84,6 +84,71 @@ impl Recovery<'_> {
         }
         let detail = "each reading of its log ends elsewhere";
         Err(ShelfError::new(self.label, ErrorClass::Link, OPEN, detail))
+    }
+
+    fn unreadable_after(&self, batch: u64) -> ShelfError {
+        let acknowledged = self.acknowledged;
+        let detail = format_args!("its log is unreadable after batch {batch}, and {acknowledged} were acknowledged");
+        ShelfError::damage(self.label, OPEN, detail)
+    }
+
+    /// Ends each write-ahead log at its first hole, unless something acknowledged lies behind it. A power cut may leave a hole in
+    /// what was not synced, and RocksDB cannot be told to stop there.
+    fn cut_off_holes(&self) -> Result<(), ShelfError> {
+        // The next reading reports a log that cannot be read.
+        let find = || log_records::find_traps(&self.database()).unwrap_or_default();
+        let traps = find();
+        let is_hole = |trap: &Trap| trap.kind == TrapKind::Hole && trap.file.ends_with(".log");
+        if traps.is_empty() || !traps.iter().all(is_hole) {
+            return Ok(());
+        }
+        self.expect_steady_logs()?;
+        if find() != traps || !before::keep(self.dir).map_err(|error| self.io(&error))? {
+            return Ok(());
+        }
+        let shortened = traps.iter().try_for_each(|hole| self.shorten(hole));
+        let outcome = shortened.and_then(|()| match self.look()?.batch {
+            batch if batch < self.acknowledged => Err(self.unreadable_after(batch)),
+            _ => Ok(()),
+        });
+        let settle = if outcome.is_ok() {
+            before::forget
+        } else {
+            before::take_back
+        };
+        settle(self.dir).map_err(|error| self.io(&error))?;
+        outcome
+    }
+
+    /// Replaces a log by a copy that ends at its hole. The old file keeps its second name and its bytes.
+    fn shorten(&self, hole: &Trap) -> Result<(), ShelfError> {
+        let read = |dir: PathBuf| {
+            let path = dir.join(&hole.file);
+            disk_bytes::forget(&fs::File::open(&path)?)?;
+            let mut bytes = fs::read(path)?;
+            bytes.truncate(hole.at);
+            io::Result::Ok(bytes)
+        };
+        let copy = || {
+            crashsafe::write_file(&self.database(), &hole.file, &read(self.database())?)?;
+            Ok(read(self.database())? == read(self.dir.join(before::BEFORE))?)
+        };
+        match copy().map_err(|error| self.io(&error))? {
+            true => Ok(()),
+            false => Err(ShelfError::new(
+                self.label,
+                ErrorClass::Link,
+                OPEN,
+                "a copy of its log differs",
+            )),
+        }
+    }
+
+    fn expect_steady_logs(&self) -> Result<(), ShelfError> {
+        let database = self.database();
+        let logs = examine::logs(&database);
+        logs.iter()
+            .try_for_each(|log| examine::steady(self.label, &database.join(log)))
     }
 
     /// Reads it without writing, again and again while it has less than was acknowledged.
@@ -110,10 +175,7 @@ impl Recovery<'_> {
     fn read(&self) -> Result<Reach, ShelfError> {
         match self.read_as(Unreadable::Refuse) {
             Err(error) if error.class() == ErrorClass::Medium => {
-                let database = self.database();
-                for log in examine::logs(&database) {
-                    examine::steady(self.label, &database.join(log))?;
-                }
+                self.expect_steady_logs()?;
                 self.read_as(Unreadable::CutOff)
             }
             outcome => outcome,

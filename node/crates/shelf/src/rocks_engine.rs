@@ -187,10 +187,10 @@ impl RocksEngine {
     }
 }
 
-/// Keeps RocksDB from a log that it would read for ever.
+/// Keeps RocksDB from a log that it would read for ever, or with a hole.
 fn expect_readable(label: &ShelfLabel, dir: &Path) -> Result<(), ShelfError> {
     const READ: &str = "read logs";
-    match log_records::find_trap(dir) {
+    match log_records::find_traps(dir).map(|traps| traps.into_iter().next()) {
         Ok(None) => Ok(()),
         Ok(Some(trap)) => Err(ShelfError::damage(label, READ, trap)),
         // Whoever opens a database that is not there is told so.

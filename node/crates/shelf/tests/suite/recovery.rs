@@ -8,7 +8,7 @@ use std::sync::mpsc;
 use bytes::Bytes;
 use mail_model::{GroupId, LogIndex, ReplicaId};
 use shelf::piece::{self, PiecePlace};
-use shelf::{DamagedPiece, ErrorClass, LogEntry, RestartVerdict, Scrubbed, Shelf, examine};
+use shelf::{DamagedPiece, ErrorClass, LogEntry, Opened, RestartVerdict, Scrubbed, Shelf, examine};
 
 use crate::rig::{PATIENCE, REPLICA, Rig, copy_dir};
 
@@ -124,6 +124,32 @@ fn what_was_acknowledged_is_not_cut_off_with_a_damaged_record() {
     bytes[middle] ^= 1;
     fs::write(&log, &bytes).expect("written");
     assert_eq!(entries(&rig.sound().0), 20);
+}
+
+#[test]
+fn a_log_ends_at_a_hole_of_zeros_unless_that_loses_what_was_acknowledged() {
+    let rig = Rig::stopped_suddenly();
+    let log = rig.log();
+    let bytes = fs::read(&log).expect("reads");
+    let next = |at: &usize| Some(at + 7 + usize::from(u16::from_le_bytes(*bytes.get(at + 4..)?.first_chunk()?)));
+    let records: Vec<_> = std::iter::successors(Some(0), next).collect();
+    // The last entry but one is in the hole, and the last one begins the next block.
+    let [.., lost, last, _end] = records[..] else {
+        panic!("{records:?}")
+    };
+    let zeros = vec![0; (32 << 10) - lost];
+    fs::write(&log, [&bytes[..lost], &zeros, &bytes[last..]].concat()).expect("written");
+    let before = contents(&rig.path("shelf/db"));
+    let error = rig.open().err().expect("damaged");
+    assert!(error.to_string().contains("were acknowledged"), "{error}");
+    assert!(contents(&rig.path("shelf/db")) == before, "nothing was written");
+
+    // Nobody knows of an acknowledgement.
+    fs::remove_dir_all(rig.path("state/marks")).expect("removed");
+    let Ok(Opened::Doubtful(doubtful)) = rig.open() else {
+        panic!("it opens, without a mark")
+    };
+    assert_eq!(entries(&doubtful.doubt_replicas().expect("noted")), 18);
 }
 
 #[test]
