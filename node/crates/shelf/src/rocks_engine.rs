@@ -2,8 +2,9 @@
 //!
 //! Invariants
 //! - Nothing is written without the write-ahead log; `sync` is one sync of that log.
-//! - Background errors are never resumed (`max_bgerror_resume_count=0`): RocksDB's own resume can report success without
-//!   having done anything, so the first error stays until the shelf is closed.
+//! - A background error stays until the shelf is closed (`max_bgerror_resume_count=0`): RocksDB's own resume can report success
+//!   without having done anything. That option does not cover a full disk: RocksDB flushes again once there is room. The log
+//!   still has all that the failed flush held, and a write that fails meanwhile ends the opening.
 //! - Recovery refuses a log that it cannot read to its end, unless it is told to cut off the rest. Who may say so, and
 //!   whether something acknowledged is missing, is decided above (`recover.rs`, DESIGN D10).
 //! - A database is made by [`create`] alone; opening never makes one.

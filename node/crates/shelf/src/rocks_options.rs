@@ -16,8 +16,10 @@ use crate::rocks_engine::{SharedPool, Unreadable};
 ///
 /// Each log says how long the one before it was (`track_and_verify_wals`): a power cut may take the end of one and leave
 /// the next, and a listing may lack one, and what is recovered must have no hole.
-const TEXT_OPTIONS: &str =
-    "max_bgerror_resume_count=0;track_and_verify_wals=true;file_checksum_gen_factory=FileChecksumGenCrc32cFactory";
+///
+/// An opening must not append to the old manifest (`reuse_manifest_on_open`), or `before.rs` could not take it back.
+const TEXT_OPTIONS: &str = "max_bgerror_resume_count=0;track_and_verify_wals=true;reuse_manifest_on_open=false;\
+                            file_checksum_gen_factory=FileChecksumGenCrc32cFactory";
 
 /// The same for columns. A row's place in a memtable is looked for from where the last one went that begins with the same 13
 /// bytes, which are replica, generation and table. Without that a write costs a third more.
@@ -189,6 +191,7 @@ mod tests {
             "max_bgerror_resume_count=0",
             "file_checksum_gen_factory=FileChecksumGenCrc32cFactory",
             "paranoid_checks=true",
+            "reuse_manifest_on_open=false",
             "wal_recovery_mode=kAbsoluteConsistency",
             "recycle_log_file_num=0",
             "manual_wal_flush=false",

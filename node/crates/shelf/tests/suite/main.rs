@@ -2,6 +2,7 @@
 
 mod committer;
 mod engine_conformance;
+mod full_disk;
 mod garbage;
 mod histories;
 mod kill;
