@@ -302,6 +302,14 @@ impl Shelf {
         core.incidents.wait_after(seen).await
     }
 
+    /// Makes all that is written durable, applied state included. Blocks.
+    ///
+    /// # Errors
+    /// When that fails; the shelf has failed then.
+    pub fn sync(&self) -> Result<(), ShelfError> {
+        self.core().sync()
+    }
+
     /// Has what was deleted give its room back soon, and not when enough else was written. Returns whether that was done: it is not
     /// done all the time. Blocks.
     ///

@@ -3,7 +3,7 @@
 //!
 //! Invariants
 //! - State and applied log id change in one batch, which is written after the entries that it reflects.
-//! - Replies and feed events leave only after that batch is written.
+//! - Replies and feed events leave only after that batch is written. In the system group it is also synced first.
 //! - The group's level never falls.
 
 use std::io;
@@ -13,7 +13,7 @@ use std::sync::atomic::{AtomicBool, AtomicU32, Ordering};
 
 use bytes::Bytes;
 use futures::{Stream, StreamExt};
-use mail_model::{Level, LogIndex};
+use mail_model::{GroupId, Level, LogIndex};
 use openraft::storage::{
     ApplyResponder, EntryResponder, RaftSnapshotBuilder, RaftStateMachine, Snapshot, SnapshotMeta,
 };
@@ -165,6 +165,10 @@ impl Machine {
         responders: Vec<Option<ApplyResponder<C>>>,
     ) -> Result<(), ShelfError> {
         let (outcomes, events) = self.apply_entries(entries)?;
+        if self.store.group() == GroupId::SYSTEM {
+            // A node reads this state without asking a leader (DESIGN D16), so a power cut must not take it back.
+            self.store.shelf().sync()?;
+        }
         if let Some(last) = entries.last() {
             self.publish(LogIndex(last.log_id.index), events);
         }
@@ -483,8 +487,8 @@ impl<C: GroupTypes> RaftSnapshotBuilder<C> for Machine {
 
 #[cfg(test)]
 mod tests {
-    use mail_model::{GroupId, NodeId, ReplicaId};
-    use shelf::{MemDisk, MemFaults, Shelf};
+    use mail_model::{NodeId, ReplicaId};
+    use shelf::{Crash, MemDisk, MemFaults, Shelf};
 
     use super::*;
     use crate::raft::conformance::Nothing;
@@ -553,6 +557,20 @@ mod tests {
             };
             machine.apply_entries(&[entry]).unwrap();
             assert_eq!(machine.log_time().unwrap(), log_time);
+        }
+    }
+
+    #[test]
+    fn only_the_system_group_keeps_its_applied_state_through_a_power_cut() {
+        for (group, kept) in [(GroupId::SYSTEM, 1), (GroupId(1), 0)] {
+            let disk = MemDisk::new("mem");
+            let shelf = || Shelf::simulated(disk.open()).unwrap();
+            let open = |store| Machine::open(store, Arc::new(Nothing), Arc::default()).unwrap();
+            let machine = open(shelf().create_replica(ReplicaId(1), group).unwrap());
+            machine.apply_and_tell::<TokioTypes>(&[blank(1)], vec![None]).unwrap();
+            disk.crash(Crash::LoseUnsynced);
+            let machine = open(shelf().replica(ReplicaId(1)).unwrap());
+            assert_eq!(*machine.applied().borrow(), Token(kept));
         }
     }
 }
