@@ -19,14 +19,13 @@ use openraft::storage::{
 };
 use openraft::{EntryPayload, OptionalSend};
 use shelf::{ErrorClass, Gathered, KeyRange, ReplicaStore, ShelfError, Staging, StateEvent, StateTxn, StateView};
-use tokio::sync::oneshot;
 
 use super::digest::Digests;
 use super::feed::FeedHub;
-use super::io_error;
 use super::level::{level_of, take_up};
 use super::sessions::{self, Known, Session};
 use super::state_rows::{self, StateRowError};
+use super::{durably, io_error};
 use crate::api::{AppliedAt, StateMachine, Token};
 use crate::limits::{APPLY_BYTES_MAX, APPLY_ENTRIES_MAX, COPY_BYTES_MAX, COPY_ROWS_MAX};
 use crate::record::Record;
@@ -450,10 +449,8 @@ impl<C: GroupTypes> RaftStateMachine<C> for Machine {
                 gather.await.map_err(io_error)?
             }
         };
-        let (done, installed) = oneshot::channel();
-        // Whoever waits may be gone with its group; the install goes on all the same.
-        gathered.install(LogIndex(last.index), Box::new(move |outcome| drop(done.send(outcome))));
-        installed.await.map_err(io::Error::other)?.map_err(io_error)?;
+        let installed = durably(&self.store, |done| gathered.install(LogIndex(last.index), done));
+        installed.await.map_err(io_error)?;
         self.read_level().await.map_err(io_error)?;
         self.has_snapshot.store(true, Ordering::Relaxed);
         self.applied.replace(Token(last.index));

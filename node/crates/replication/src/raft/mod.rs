@@ -39,7 +39,7 @@ fn io_error(error: ShelfError) -> io::Error {
     io::Error::other(error)
 }
 
-/// Has a replica's log or vote changed by `change`, and waits until that is durable.
+/// Has a replica's log, vote or state changed by `change`, and waits until that is durable or the shelf has failed.
 ///
 /// # Errors
 /// When it cannot be written; the shelf has failed then.
@@ -48,5 +48,31 @@ pub(crate) async fn durably(store: &ReplicaStore, change: impl FnOnce(Done) + Se
     // Whoever waits may be gone; it is written all the same.
     change(Box::new(move |outcome| drop(tell.send(outcome))));
     let closed = |error| ShelfError::new(store.shelf().label(), ErrorClass::Closed, "write log", error);
-    told.await.unwrap_or_else(|error| Err(closed(error)))
+    tokio::select! {
+        biased;
+        outcome = told => outcome.unwrap_or_else(|error| Err(closed(error))),
+        // A batch that hangs in the disk never calls back.
+        error = store.shelf().failed() => Err(error),
+    }
+}
+
+#[cfg(test)]
+mod tests {
+    use futures::FutureExt;
+    use mail_model::{GroupId, ReplicaId};
+    use shelf::{MemDisk, Shelf};
+
+    use super::*;
+
+    #[test]
+    fn nobody_waits_for_a_write_that_hangs_once_its_shelf_has_failed() {
+        let shelf = Shelf::simulated(MemDisk::new("mem").open()).unwrap();
+        let store = shelf.create_replica(ReplicaId(1), GroupId(1)).unwrap();
+        let mut hanging = None;
+        let mut waiting = Box::pin(durably(&store, |done| hanging = Some(done)));
+        assert!(waiting.as_mut().now_or_never().is_none());
+        shelf.fail(ErrorClass::Stalled, "a sync has not returned");
+        let outcome = waiting.now_or_never().expect("it has ended");
+        assert_eq!(outcome.unwrap_err().class(), ErrorClass::Stalled);
+    }
 }

@@ -12,6 +12,7 @@ use std::collections::BTreeSet;
 use std::sync::{PoisonError, RwLock, RwLockReadGuard};
 use std::time::Duration;
 
+use futures::future::join_all;
 use mail_model::{ReplicaId, ShelfId};
 use openraft::type_config::TypeConfigExt;
 
@@ -87,9 +88,9 @@ impl<C: GroupTypes> Replicas<C> {
         let mut nodes = self.plans.other_nodes(self.peers.node());
         nodes.retain(|node| !self.peers.health().dead.contains(node));
         self.ask_what_was_seen(nodes, ids, true).await;
-        for replica in running.iter().filter(|replica| self.retired.has(replica.id())) {
-            self.end_for_good(replica).await;
-        }
+        // All at once: a disk that hangs must not keep those on other shelves running.
+        let retired = running.iter().filter(|replica| self.retired.has(replica.id()));
+        join_all(retired.map(|replica| self.end_for_good(replica))).await;
     }
 
     async fn end_for_good(&self, replica: &Replica<C>) {

@@ -11,7 +11,7 @@
 //! - A restarted leader has to win an election (`enable_leader_restore` is off): entries may have been committed on two
 //!   followers before its own disk had them.
 //! - A proposal that openraft refused before appending it is the only one that is reported as not taken.
-//! - Stopping never waits for a disk.
+//! - Stopping waits for a disk that hangs only until its shelf has failed (DESIGN D11).
 
 mod answers;
 mod following;
