@@ -7,6 +7,8 @@
 //! - A reader's error is fatal to a leader, so a blob that is missing or damaged here is first asked of another replica. If
 //!   nobody has it and its entry is applied, it travels as lost ([`piece::lost`]): one piece must not keep a group from being
 //!   copied.
+//! - openraft does not wait for the readers of a leader that steps down. They may ask for entries that the next leader has cut off,
+//!   so they get no error.
 //! - A blob of a later program is not damaged. Its replica stops, and leaves the lead to one that knows it.
 
 use std::fmt::Debug;
@@ -26,7 +28,7 @@ use super::{durably, io_error, pieces, state_rows};
 use crate::api::BoxFuture;
 use crate::limits::{READ_BYTES_MAX, REPLICATE_BYTES_MAX};
 use crate::record::{Record, RecordError};
-use crate::types::{Entry, GroupTypes, LogId, Vote};
+use crate::types::{Entry, GroupTypes, LeaderId, LogId, Vote};
 
 /// Where a replica gets the stored record of a blob from when its own is missing or damaged.
 pub(crate) trait BlobSource: Send + Sync + 'static {
@@ -57,6 +59,8 @@ pub(crate) struct LogStore {
     /// Bytes appended; whoever purges sets it back.
     grown: Arc<AtomicU64>,
     synced: Synced,
+    /// Of a reader: the leader that the vote named when openraft asked for it.
+    reads_for: Option<LeaderId>,
 }
 
 impl LogStore {
@@ -68,6 +72,7 @@ impl LogStore {
             source,
             grown,
             synced: Synced::default(),
+            reads_for: None,
         }
     }
 
@@ -92,6 +97,11 @@ impl LogStore {
         call: impl FnOnce() -> Result<T, ShelfError> + Send + 'static,
     ) -> Result<T, ShelfError> {
         self.store.shelf().run_io(call).await
+    }
+
+    /// The leader and term of the present vote.
+    fn voted_for(&self) -> Option<LeaderId> {
+        Some(Vote::from_record(&self.store.vote()?).ok()?.leader_id)
     }
 
     /// Entries of `range` as far as the log has them, without blobs.
@@ -252,9 +262,14 @@ impl<C: GroupTypes> RaftLogReader<C> for LogStore {
     }
 
     async fn limited_get_log_entries(&mut self, start: u64, end: u64) -> Result<Vec<Entry>, io::Error> {
-        let entries = self.read_page_with_blobs(start..end).await?;
+        let read = self.read_page_with_blobs(start..end).await;
+        if !read.as_ref().is_ok_and(|entries| !entries.is_empty()) && self.reads_for != self.voted_for() {
+            // openraft takes this for a heartbeat, sees that the leader has changed, and ends the stream.
+            return Ok(Vec::new());
+        }
+        let entries = read?;
         if entries.is_empty() && start < end {
-            // Purged meanwhile. An empty answer would be taken for the end of the log.
+            // Purged meanwhile. After an empty answer a leader would ask again for ever.
             let text = format!(
                 "entries from {start} on are no longer in the log of replica {}",
                 self.store.id()
@@ -288,7 +303,10 @@ impl<C: GroupTypes> RaftLogStorage<C> for LogStore {
     }
 
     async fn get_log_reader(&mut self) -> Self {
-        self.clone()
+        Self {
+            reads_for: self.voted_for(),
+            ..self.clone()
+        }
     }
 
     async fn save_vote(&mut self, vote: &Vote) -> Result<(), io::Error> {
@@ -348,6 +366,7 @@ mod tests {
 
     use super::*;
     use crate::raft::pieces::of_later_program;
+    use crate::types::TokioTypes;
 
     /// Nobody may be asked for anything.
     struct Nobody;
@@ -366,5 +385,23 @@ mod tests {
         let read = log.checked_blob(LogIndex(1), Some(of_later_program())).await;
         let error = read.unwrap_err().downcast::<ShelfError>().unwrap();
         assert_eq!(error.class(), ErrorClass::Newer, "{error}");
+    }
+
+    #[tokio::test]
+    async fn missing_entries_are_an_error_only_for_a_reader_of_the_present_leader() {
+        let shelf = Shelf::simulated(MemDisk::new("mem").open()).unwrap();
+        let store = shelf.create_replica(ReplicaId(1), GroupId(1)).unwrap();
+        let vote =
+            |term, leader| store.save_vote(Vote::new_committed(term, ReplicaId(leader)).to_record(), report("vote"));
+        let mut log = LogStore::new(store.clone(), Arc::new(Nobody), Arc::default());
+        vote(1, 1);
+        let mut reader = RaftLogStorage::<TokioTypes>::get_log_reader(&mut log).await;
+        let mut read = async || RaftLogReader::<TokioTypes>::limited_get_log_entries(&mut reader, 5, 7).await;
+        assert_eq!(read().await.unwrap_err().kind(), io::ErrorKind::NotFound);
+        // Another replica leads, and then this one again, with new readers.
+        for (term, leader) in [(2, 2), (3, 1)] {
+            vote(term, leader);
+            assert!(read().await.unwrap().is_empty());
+        }
     }
 }
