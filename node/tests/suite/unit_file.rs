@@ -89,6 +89,7 @@ fn the_unit_grants_what_a_node_asks_for_and_waits_for_it() {
     );
     assert_eq!(one("AmbientCapabilities"), "CAP_NET_BIND_SERVICE");
     assert_eq!(one("CapabilityBoundingSet"), "CAP_NET_BIND_SERVICE");
+    assert!(!unit().contains_key("ProcSubset"), "jemalloc reads /proc/sys/vm");
     for family in ["AF_INET", "AF_INET6", "AF_UNIX"] {
         assert!(one("RestrictAddressFamilies").contains(family));
     }
