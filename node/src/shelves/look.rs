@@ -12,7 +12,7 @@ use std::sync::{Arc, Mutex, PoisonError};
 use directory::DirectoryMachine;
 use mail_model::{GroupId, NodeId, ShelfId};
 use mailstore::MailMachine;
-use replication::{ReplicaPlace, Room, Starting, StateMachine};
+use replication::{ReplicaPlace, Room, StartError, Starting, StateMachine};
 use shelf::{
     ErrorClass, Judgement, Next, Opened, ReplicaState, ReplicaStore, SharedPool, Shelf, ShelfConfig, ShelfError,
     ShelfIdentity, ShelfLabel, Trial, Verdict, examine, is_reserved, keep_copy, read_identity, read_level,
@@ -170,9 +170,14 @@ impl Looker {
         self.replicator.keep_doubtful(doubtful).await;
         let outcomes = self.replicator.start_replicas(starting).await;
         for ((group, replica), outcome) in names.into_iter().zip(outcomes) {
-            let Err(error) = outcome else { continue };
-            // Those that have forgotten something are doubtful now, and get successors (`placement`).
-            tracing::error!(shelf = %name, %group, %replica, %error, "replica cannot run");
+            match outcome {
+                Ok(()) => {}
+                Err(StartError::GivenUp { .. }) => {
+                    tracing::info!(shelf = %name, %group, %replica, "replica is retired")
+                }
+                // Those that have forgotten something are doubtful now, and get successors (`placement`).
+                Err(error) => tracing::error!(shelf = %name, %group, %replica, %error, "replica cannot run"),
+            }
         }
         if let Err(error) = self.replicator.found().await {
             tracing::error!(error, "a group could not be founded");

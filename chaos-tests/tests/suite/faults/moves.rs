@@ -106,6 +106,10 @@ fn copies_that_are_away_for_long_are_made_on_the_other_shelf_of_their_node() {
     wait_for_copies(&cluster, "n2/shelf1", |copies| copies > 0);
     cluster.wait_until_whole();
     assert_eq!([1, 2, 3].map(|node| messages(&cluster, node)), [2; 3]);
+    // The old copies are no work for a human.
+    let log = std::fs::read_to_string(cluster.node_dir(2).join("log")).expect("there is a log");
+    let mut errors = log.lines().filter(|line| line.contains("ERROR"));
+    assert_eq!(errors.find(|line| line.contains("is retired")), None);
     let checked = cluster.tool(&["check"]);
     assert!(checked.status.success(), "{}", String::from_utf8_lossy(&checked.stderr));
 }
