@@ -206,19 +206,24 @@ pub fn admin_client_config(own: &Credentials) -> Result<ClientConfig, TlsError> 
     member_client(own, "TLS to a node", ADMIN_PROTOCOL)
 }
 
-/// How mail clients are met.
+/// How mail clients are met. They get tickets to resume their sessions at this node.
+///
+/// The keys of the tickets are random, change every six hours, and never leave the process. Keys that all nodes derive from a
+/// stored secret would give up forward secrecy.
 ///
 /// # Errors
 /// When a file cannot be read, or the key is not that of the certificate.
 pub fn service_config(files: &CertificateFiles) -> Result<ServerConfig, TlsError> {
     const WHAT: &str = "TLS for mail clients";
     let (chain, key) = files.read()?;
-    ServerConfig::builder_with_provider(provider())
+    let mut config = ServerConfig::builder_with_provider(provider())
         .with_safe_default_protocol_versions()
         .map_err(|error| set_up(WHAT, &error))?
         .with_no_client_auth()
         .with_single_cert(chain, key)
-        .map_err(|error| set_up(WHAT, &error))
+        .map_err(|error| set_up(WHAT, &error))?;
+    config.ticketer = aws_lc_rs::Ticketer::new().map_err(|error| set_up(WHAT, &error))?;
+    Ok(config)
 }
 
 fn member_server(own: &Credentials, what: &'static str, protocol: &[u8]) -> Result<ServerConfig, TlsError> {

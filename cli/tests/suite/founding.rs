@@ -11,9 +11,9 @@ use std::time::{Duration, SystemTime};
 use cli::found::{self, FoundError, Founding, Places};
 use cluster_config::{ClusterConfig, FoundingPlan, check_service_certificate, demo, tls};
 use mail_model::NodeId;
-use rustls::pki_types::CertificateDer;
 use rustls::pki_types::pem::PemObject;
-use rustls::{ClientConfig, ClientConnection, ServerConfig, ServerConnection};
+use rustls::pki_types::{CertificateDer, ServerName};
+use rustls::{ClientConfig, ClientConnection, HandshakeKind, ServerConfig, ServerConnection};
 
 /// A cluster file in a directory of its own.
 struct Site {
@@ -114,7 +114,15 @@ fn handshake(
     name: NodeId,
     server: ServerConfig,
 ) -> Result<(ClientConnection, ServerConnection), rustls::Error> {
-    let mut client = ClientConnection::new(Arc::new(client), tls::server_name(name))?;
+    handshake_with(client, tls::server_name(name), server)
+}
+
+fn handshake_with(
+    client: ClientConfig,
+    name: ServerName<'static>,
+    server: ServerConfig,
+) -> Result<(ClientConnection, ServerConnection), rustls::Error> {
+    let mut client = ClientConnection::new(Arc::new(client), name)?;
     let mut server = ServerConnection::new(Arc::new(server))?;
     while client.is_handshaking() || server.is_handshaking() || client.wants_write() || server.wants_write() {
         let mut bytes = Vec::new();
@@ -202,18 +210,41 @@ fn an_administrator_is_no_node_and_cannot_serve_as_one() {
     assert!(handshake(tls::admin_client_config(&site.admin()).unwrap(), id, posing).is_err());
 }
 
-#[test]
-fn a_client_without_a_certificate_is_refused() {
-    let (site, plan) = Site::founded();
+/// A client that trusts the cluster's CA and has no certificate.
+fn anonymous(site: &Site) -> ClientConfig {
     let mut roots = rustls::RootCertStore::empty();
     roots
         .add(CertificateDer::from_pem_file(site.config.admin_authority()).unwrap())
         .unwrap();
-    let config = ClientConfig::builder_with_provider(Arc::new(rustls::crypto::aws_lc_rs::default_provider()))
+    ClientConfig::builder_with_provider(Arc::new(rustls::crypto::aws_lc_rs::default_provider()))
         .with_safe_default_protocol_versions()
         .unwrap()
         .with_root_certificates(roots)
-        .with_no_client_auth();
+        .with_no_client_auth()
+}
+
+#[test]
+fn a_mail_client_resumes_its_session_however_many_others_came_between() {
+    let (site, _) = Site::founded();
+    let server = tls::service_config(&site.config.service_certificate(site.config.node("n1").unwrap())).unwrap();
+    let name = ServerName::try_from(site.config.service.names[0].to_string()).unwrap();
+    let connect = |client| {
+        handshake_with(client, name.clone(), server.clone())
+            .unwrap()
+            .0
+            .handshake_kind()
+    };
+    let phone = anonymous(&site);
+    connect(phone.clone());
+    // More than rustls keeps in memory.
+    (0..300).for_each(|_| assert_eq!(connect(anonymous(&site)), Some(HandshakeKind::Full)));
+    assert_eq!(connect(phone), Some(HandshakeKind::Resumed));
+}
+
+#[test]
+fn a_client_without_a_certificate_is_refused() {
+    let (site, plan) = Site::founded();
+    let config = anonymous(&site);
     let server = tls::node_server_config(&site.member("n2")).unwrap();
     let error = handshake(config, plan.node("n2").unwrap().id, server).err().unwrap();
     assert_eq!(error, rustls::Error::NoCertificatesPresented);
