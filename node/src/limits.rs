@@ -106,10 +106,16 @@ pub const SCRUB_LOOK_EVERY: Duration = Duration::from_secs(3_600);
 pub const SCRUB_RESUMED_AFTER: Duration = Duration::from_secs(60);
 /// How fast that reads, at most: a shelf of ten terabytes in less than a week.
 pub const SCRUB_BYTES_PER_SECOND: u64 = 20 << 20;
+/// How fast garbage collection copies bodies, at most. The disk reads them once and writes them twice.
+pub const GARBAGE_BYTES_PER_SECOND: u64 = 20 << 20;
+/// Least time between two events about pieces of one shelf that were replaced outside of a scrub.
+pub const MENDS_TOLD_EVERY: Duration = Duration::from_secs(60);
 /// How long other replicas may take to hand over a good copy of a damaged piece.
 pub const MEND_WITHIN: Duration = Duration::from_secs(10);
 /// How long a start waits for shelves that are slow to open.
 pub const SHELVES_AWAITED: Duration = Duration::from_secs(10);
+/// Time between checks of the permissions of a shelf in use.
+pub const ACCESS_EVERY: Duration = Duration::from_secs(2);
 /// Time between looks at the free space of a shelf.
 pub const SPACE_EVERY: Duration = Duration::from_secs(2);
 /// A shelf whose file system cannot be asked for its room so many times in a row is cut off.
@@ -214,7 +220,9 @@ mail_model::limits_table!("node":
     SIGNS_OF_LIFE_PER_WATCHDOG, BLOCK_CACHE_BYTES, NEW_SHELVES_CACHE_BYTES, SLOW_AFTER, SLOW_CALLS_MAX, SLOW_CALLS_FOR, UNFIT_AFTER, STALLED_AFTER,
     WATCH_EVERY, MISREADS_MAX, MISREADS_FOR, MISREADS_SHOWN_FOR, PROBED_WITHIN, RELAPSE_WITHIN, PROBATION_TIMES_MAX, LOOK_AGAIN_MIN, LOOK_AGAIN_MAX,
     TRIALS_MAX, RENEWED_WITHIN, SCRUB_EVERY, SCRUB_LOOK_EVERY, SCRUB_RESUMED_AFTER, SCRUB_BYTES_PER_SECOND, MEND_WITHIN,
-    SHELVES_AWAITED, SPACE_EVERY, SPACE_UNANSWERED_MAX, EVIDENCE_SHOWN, PLACEMENT_EVERY, PLACEMENT_PAUSE, RESTARTED_EVERY, WORKING_BYTES, MENDED_AGAIN_AFTER, COMPARED_AT_ONCE, COMPARED_EVERY,
+    GARBAGE_BYTES_PER_SECOND, MENDS_TOLD_EVERY, ACCESS_EVERY,
+    SHELVES_AWAITED, SPACE_EVERY, SPACE_UNANSWERED_MAX, EVIDENCE_SHOWN, PLACEMENT_EVERY, PLACEMENT_PAUSE,
+    RESTARTED_EVERY, WORKING_BYTES, MENDED_AGAIN_AFTER, COMPARED_AT_ONCE, COMPARED_EVERY,
     COMPARED_FIRST_AFTER, COMPARED_AGAIN_AFTER, COMPARED_WITHIN,
     EVENTS_WAITING_MAX, EVENTS_RETRY_EVERY, EVENTS_SAVED_WITHIN, EVENTS_SETTLE, OTHERS_EVERY, PEERS_EVERY,
     PEERS_WITHIN, SHELVES_SAY_WITHIN, FOUND_EVERY, SESSIONS_END_WITHIN, DELIVERIES_END_WITHIN, EVENTS_END_WITHIN, GROUPS_END_WITHIN, TRANSPORT_END_WITHIN,

@@ -13,7 +13,7 @@ use directory::Subject;
 use mail_model::ShelfId;
 use replication::Room;
 use shelf::limits::MENDED_PER_DAY_MAX;
-use shelf::{ErrorClass, Incident, ScrubReport, Shelf, ShelfConfig, Trial};
+use shelf::{ErrorClass, Incident, ScrubReport, Shelf, ShelfConfig, Trial, Verdict};
 use tokio::sync::{mpsc, oneshot, watch};
 use tokio::task::{JoinHandle, spawn_blocking};
 use tokio::time::{MissedTickBehavior, interval, timeout};
@@ -25,7 +25,7 @@ use super::look::{InUse, Looker, Trouble, no_room};
 use super::scrub::Scrubs;
 use super::space::Space;
 use super::standing::Standing;
-use super::{Retire, scrub, story};
+use super::{Retire, access, garbage, mends, scrub, story};
 use crate::clock::now_ms;
 use crate::events::Journal;
 use crate::limits::{
@@ -45,6 +45,8 @@ pub(crate) struct Picture {
     pub(crate) reason: String,
     /// What was seen that says so, a line each.
     pub(crate) evidence: Vec<String>,
+    /// What that evidence comes to.
+    pub(super) verdict: Option<Verdict>,
     /// What it had lost when it was opened last: the replicas that it had then are doubtful.
     pub(crate) doubt: Option<String>,
     /// When a suspect shelf is trusted again, if it stays well.
@@ -105,6 +107,7 @@ impl Picture {
             since_ms: now_ms(),
             reason: String::new(),
             evidence: Vec::new(),
+            verdict: None,
             doubt: None,
             trusted_at: None,
             space: None,
@@ -204,11 +207,13 @@ impl Keeper {
             *self.case() = Case::since(SystemTime::now());
         }
         if state != before.state {
+            let verdict = self.case().verdict();
             let now = Picture {
                 state,
                 since_ms: now_ms(),
                 reason,
                 evidence: self.case().evidence(),
+                verdict,
                 trusted_at,
                 ..before.clone()
             };
@@ -223,8 +228,9 @@ impl Keeper {
         {
             // Of one that is healthy nothing is kept: single misreads happen to good disks, and who asks is shown the last.
             let evidence = self.case().evidence();
+            let verdict = self.case().verdict();
             self.picture.send_modify(|picture| {
-                (picture.trusted_at, picture.evidence) = (trusted_at, evidence);
+                (picture.trusted_at, picture.evidence, picture.verdict) = (trusted_at, evidence, verdict);
                 if !reason.is_empty() {
                     picture.reason = reason;
                 }
@@ -269,7 +275,7 @@ impl Keeper {
         match done {
             Done::Released => (Event::Released, self.picture.borrow().reason.clone()),
             Done::Looked(Ok(InUse { shelf, doubt })) => {
-                self.begin_to_scrub(shelf.clone());
+                self.begin_upkeep(shelf.clone());
                 self.picture.send_modify(|picture| {
                     (picture.opened, picture.doubt) = (Some(shelf), doubt.clone());
                 });
@@ -301,8 +307,16 @@ impl Keeper {
         }
     }
 
-    /// Ends with the opening.
-    fn begin_to_scrub(&self, shelf: Shelf) {
+    /// Starts the background work on a shelf in use. It ends with the opening.
+    fn begin_upkeep(&self, shelf: Shelf) {
+        tokio::spawn(access::run(shelf.clone()));
+        let replicator = self.looker.replicator.clone();
+        tokio::spawn(garbage::run(shelf.clone(), replicator, self.scrubs.clone()));
+        let (name, id, journal) = (self.name.clone(), self.id, self.journal.clone());
+        tokio::spawn(mends::run(shelf.mended_in_use(), move |pieces| {
+            let (kind, text) = story::of_mends(&name, pieces);
+            journal.note(kind, Subject::Shelf(id), text);
+        }));
         let (name, id, journal) = (self.name.clone(), self.id, self.journal.clone());
         let tell = move |report: &ScrubReport| {
             let (kind, text) = story::of_scrub(&name, report);

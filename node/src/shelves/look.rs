@@ -12,7 +12,7 @@ use std::sync::{Arc, Mutex, PoisonError};
 use directory::DirectoryMachine;
 use mail_model::{GroupId, NodeId, ShelfId};
 use mailstore::MailMachine;
-use replication::{ReplicaPlace, Room, Starting, StateMachine};
+use replication::{ReplicaPlace, Room, StartError, Starting, StateMachine};
 use shelf::{
     ErrorClass, Judgement, Next, Opened, ReplicaState, ReplicaStore, SharedPool, Shelf, ShelfConfig, ShelfError,
     ShelfIdentity, ShelfLabel, Trial, Verdict, examine, is_reserved, keep_copy, read_identity, read_level,
@@ -104,9 +104,13 @@ impl Looker {
     }
 
     fn open(&self, config: &ShelfConfig, case: &Mutex<Case>, anew: bool) -> Result<InUse, Trouble> {
+        let known = || case.lock().unwrap_or_else(PoisonError::into_inner);
         if let Some(space) = Space::of(&config.dir)
             && self.marks.room(space, Room::Nothing) == Room::Nothing
         {
+            let label = ShelfLabel::new(&config.name, config.epoch);
+            let error = ShelfError::new(&label, ErrorClass::Full, "open shelf", no_room(space));
+            known().note(Trial::NotOpened(error));
             return Err(Trouble::new(Finding::NoRoom, no_room(space)));
         }
         if is_reserved(&config.dir) {
@@ -119,6 +123,7 @@ impl Looker {
                 shelf: self.id,
             };
             shelf::init(&config.name, &config.dir, &identity, &self.pool)?;
+            *known() = Case::anew(None, REPLACED.to_owned());
         }
         let in_use = match open_sound(config, &self.pool, case)? {
             Ok(in_use) => in_use,
@@ -126,7 +131,7 @@ impl Looker {
                 // Where the old one is now is in the trace.
                 shelf::renew(config, &self.pool)?;
                 // What was wrong with it says nothing of what is there now.
-                *case.lock().unwrap_or_else(PoisonError::into_inner) = Case::default();
+                *known() = Case::anew(Some(judged.verdict), judged.because);
                 open_sound(config, &self.pool, case)?.map_err(Trouble::from)?
             }
             Err(judged) => return Err(judged.into()),
@@ -169,9 +174,14 @@ impl Looker {
         self.replicator.keep_doubtful(doubtful).await;
         let outcomes = self.replicator.start_replicas(starting).await;
         for ((group, replica), outcome) in names.into_iter().zip(outcomes) {
-            let Err(error) = outcome else { continue };
-            // Those that have forgotten something are doubtful now, and get successors (`placement`).
-            tracing::error!(shelf = %name, %group, %replica, %error, "replica cannot run");
+            match outcome {
+                Ok(()) => {}
+                Err(StartError::GivenUp { .. }) => {
+                    tracing::info!(shelf = %name, %group, %replica, "replica is retired")
+                }
+                // Those that have forgotten something are doubtful now, and get successors (`placement`).
+                Err(error) => tracing::error!(shelf = %name, %group, %replica, %error, "replica cannot run"),
+            }
         }
         if let Err(error) = self.replicator.found().await {
             tracing::error!(error, "a group could not be founded");

@@ -7,11 +7,14 @@
 //!
 //! Must not know: where replicas ought to be, what administrators ask.
 
+mod access;
 mod calls;
 mod case;
+mod garbage;
 mod health;
 mod keeper;
 mod look;
+mod mends;
 mod mount;
 mod replace;
 mod scrub;
@@ -20,7 +23,7 @@ mod standing;
 mod story;
 
 use std::sync::Arc;
-use std::time::{Duration, Instant, SystemTime};
+use std::time::{Duration, Instant};
 
 use cluster_config::admin::{ShelfRow, ShelfState};
 use futures::future::{BoxFuture, join_all};
@@ -39,7 +42,7 @@ use self::scrub::Scrubs;
 use self::space::Marks;
 use self::standing::Standing;
 use crate::events::Journal;
-use crate::limits::{MISREADS_SHOWN_FOR, PROBED_WITHIN};
+use crate::limits::PROBED_WITHIN;
 use crate::replicator::NodeReplicator;
 
 pub(crate) use self::keeper::Picture;
@@ -160,11 +163,7 @@ impl KeptShelf {
     pub(crate) fn evidence(&self) -> Vec<String> {
         let picture = self.picture();
         match (picture.state, picture.opened) {
-            (State::Healthy, Some(shelf)) => {
-                let mut case = Case::since(SystemTime::now() - MISREADS_SHOWN_FOR);
-                case.set_misread(shelf.incidents());
-                case.evidence()
-            }
+            (State::Healthy, Some(shelf)) => Case::lately(&shelf).evidence(),
             _ => picture.evidence,
         }
     }

@@ -222,6 +222,13 @@ fn i08_permissions_that_are_given_back_bring_a_shelf_back_without_a_restart() {
     rig.assert_serves(2);
     rig.cluster.shelf(2, 1).end(taken);
     rig.cluster.wait_for_shelf(2, 1, IN_USE);
+    // Its open files go on working, so no write fails.
+    let taken = rig.cluster.shelf(2, 1).inject(Fault::NoPermission);
+    rig.cluster.wait_for_shelf(2, 1, &["link-down"]);
+    let told = rig.cluster.told(&["shelf", "explain", "n2/shelf1"]).to_string();
+    assert!(told.contains("verdict: no permission"), "{told}");
+    rig.cluster.shelf(2, 1).end(taken);
+    rig.cluster.wait_for_shelf(2, 1, IN_USE);
     let read_only = rig.cluster.shelf(2, 1).inject(Fault::ReadOnly);
     rig.assert_serves(2);
     rig.cluster.wait_for_shelf(2, 1, &["link-down"]);
@@ -353,6 +360,8 @@ fn a_shelf_that_rots_in_many_places_at_once_is_made_anew_and_nobody_sees_a_wrong
     let explained = cluster.tool(&["events", "--shelf", "n2/shelf1"]);
     let explained = String::from_utf8_lossy(&explained.stdout).into_owned();
     assert!(explained.contains("media damage"), "{explained}");
+    let (_, rebuilt) = explained.rsplit_once("is in use again").expect("it is back");
+    assert!(rebuilt.contains("verdict: media damage"), "{explained}");
     let kept = std::fs::read_dir(cluster.shelf(2, 1).files().join("damaged")).expect("it is there");
     let mut kept = kept.map(|entry| entry.expect("listed").file_name().to_string_lossy().into_owned());
     assert!(kept.any(|name| name.starts_with("db-")), "the damaged database is kept");

@@ -34,6 +34,7 @@ use crate::queue::{Queue, Waiting};
 use crate::record;
 use crate::replica::Replica;
 use crate::reread::RereadEngine;
+use crate::scrub::DamagedPiece;
 use crate::watch::{Watch, WatchedEngine};
 
 /// Told once whether an operation is durable. Runs on the committer's thread: it hands on and returns.
@@ -223,6 +224,11 @@ impl Core {
             .write(batch)
             .and_then(|()| engine.sync())
             .map_err(|error| self.fail(error))
+    }
+
+    /// Makes all that is written durable, past the queue. Blocks.
+    pub(crate) fn sync(&self) -> Result<(), ShelfError> {
+        self.engine()?.sync().map_err(|error| self.fail(error))
     }
 
     /// Writes the next number, durably, with nothing else. Only before any replica is open. Blocks.
@@ -424,9 +430,9 @@ impl Core {
     }
 
     /// A damaged piece was replaced.
-    pub(crate) fn note_mended(&self) {
+    pub(crate) fn note_mended(&self, piece: DamagedPiece) {
         metrics::counter!("shelf_mended_pieces_total", "shelf" => self.label.name.to_string()).increment(1);
-        self.incidents.note_mended();
+        self.incidents.note_mended(piece);
     }
 
     /// In a simulation: callbacks of batches that will never be synced.

@@ -15,11 +15,16 @@
     allow(dead_code, reason = "what only a shelf in a directory needs goes with its engine")
 )]
 
+mod access;
 mod aside;
 #[cfg(feature = "rocksdb")]
 mod before;
 #[cfg(feature = "rocksdb")]
+mod blob_files;
+#[cfg(feature = "rocksdb")]
 mod blob_garbage;
+#[cfg(feature = "rocksdb")]
+mod blob_records;
 mod clean_stop;
 mod committer;
 mod crashsafe;
@@ -71,6 +76,8 @@ mod tail;
 mod verdict;
 mod watch;
 
+#[cfg(feature = "rocksdb")]
+pub use blob_garbage::{Collected, Collector};
 pub use committer::Done;
 pub use engine::{Batch, BatchOp, Column, Engine, EngineSnapshot, KeyRange, RowVisitor, prefix_end};
 pub use error::{ErrorClass, ShelfError, ShelfLabel};

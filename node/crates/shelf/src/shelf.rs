@@ -247,6 +247,13 @@ impl Shelf {
         Ok(())
     }
 
+    /// Pauses long work that has moved so many bytes since it `began`, as its rate demands. Then gives way. Blocks.
+    pub(crate) fn keep_pace(&self, began: Instant, bytes: u64, bytes_per_second: u64) -> Result<(), ShelfError> {
+        let due = Duration::from_micros(bytes.saturating_mul(1_000_000) / bytes_per_second.max(1));
+        self.core().pause(due.saturating_sub(began.elapsed()));
+        self.give_way()
+    }
+
     /// The turn of one among those who move much to or from this shelf. It holds the bytes that were moved since calls
     /// that somebody waits for went first.
     pub fn bulk_turn(&self) -> impl Future<Output = OwnedMutexGuard<usize>> + Send + 'static + use<> {
@@ -295,6 +302,14 @@ impl Shelf {
         core.incidents.wait_after(seen).await
     }
 
+    /// Makes all that is written durable, applied state included. Blocks.
+    ///
+    /// # Errors
+    /// When that fails; the shelf has failed then.
+    pub fn sync(&self) -> Result<(), ShelfError> {
+        self.core().sync()
+    }
+
     /// Has what was deleted give its room back soon, and not when enough else was written. Returns whether that was done: it is not
     /// done all the time. Blocks.
     ///
@@ -309,6 +324,12 @@ impl Shelf {
     #[must_use]
     pub fn mended_lately(&self) -> usize {
         self.core().incidents.mended_lately()
+    }
+
+    /// Counts the damaged pieces of this opening that were replaced and are in no scrub's report.
+    #[must_use]
+    pub fn mended_in_use(&self) -> tokio::sync::watch::Receiver<u64> {
+        self.core().incidents.mended_in_use()
     }
 
     /// The error that ended this opening, if one did.

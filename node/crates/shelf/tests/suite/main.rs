@@ -2,6 +2,8 @@
 
 mod committer;
 mod engine_conformance;
+mod full_disk;
+mod garbage;
 mod histories;
 mod kill;
 mod levels;
