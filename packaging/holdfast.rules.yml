@@ -31,13 +31,13 @@ groups:
         labels: { severity: page }
         annotations:
           summary: "Shelf {{ $labels.shelf }} of {{ $labels.instance }} is not in use"
-          description: "`holdfast shelf explain` tells the reason, and what to do. Nothing is lost while the other copies are well."
+          description: "`holdfast shelf explain` tells the reason, and what to do. Nothing is lost while the other replicas are well."
       - alert: HoldfastShelfDamaged
         expr: holdfast_shelf_state{state="damaged"} == 1
         labels: { severity: page }
         annotations:
           summary: "Shelf {{ $labels.shelf }} of {{ $labels.instance }} is damaged"
-          description: "`holdfast shelf explain` has the evidence. Its groups have one copy less than they should."
+          description: "`holdfast shelf explain` has the evidence. Its groups have one replica less than they should."
       - alert: HoldfastShelfFilling
         expr: holdfast_shelf_free_bytes / holdfast_shelf_bytes < 0.15
         for: 10m

@@ -179,7 +179,7 @@ impl ClusterStatus {
         self.groups.iter().all(|group| group.leader.is_some())
     }
 
-    /// Whether nothing is down, and every group has a leader and its copies, as far apart as the nodes allow.
+    /// Whether nothing is down, and every group has a leader and its replicas, as far apart as the nodes allow.
     #[must_use]
     pub fn is_in_order(&self) -> bool {
         let replicas = self.groups.iter().flat_map(|group| &group.replicas);
@@ -191,7 +191,7 @@ impl ClusterStatus {
     }
 
     /// Whether a node may stop now without anybody having to wait: all is in order, and every group goes on without it. Where
-    /// no group has a second copy, all in order is as good as it gets.
+    /// no group has a second replica, all in order is as good as it gets.
     #[must_use]
     pub fn can_spare(&self, node: &str) -> bool {
         let voters = |group: &GroupStatus| group.replicas.iter().filter(|replica| replica.votes.any()).count();
@@ -252,7 +252,7 @@ impl NodeStatus {
 }
 
 impl GroupStatus {
-    /// Whether it makes do with one or two copies until others are complete, as after `group recover`. Of the system group each node
+    /// Whether it makes do with one or two replicas until others are complete, as after `group recover`. Of the system group each node
     /// has one that never votes, where there are more nodes than voters.
     fn lacks_copies(&self) -> bool {
         let voters = self.replicas.iter().filter(|replica| replica.votes.any()).count();
@@ -506,7 +506,7 @@ mod tests {
         let learns = of([stays, stays, (false, false)], false);
         assert!(!learns.groups[0].is_changing && learns.is_led());
         assert_eq!(learns.survives_now, "no loss of a node or shelf");
-        // Of the directory it is there to stay. Another group lacks a copy until it has learned all, though nothing is down.
+        // Of the directory it is there to stay. Another group lacks a replica until it has learned all, though nothing is down.
         let mut learns = of([stays, stays, (false, false)], true);
         assert!(learns.is_in_order());
         learns.groups[0].group = 1;
@@ -635,7 +635,7 @@ mod tests {
         let spared = |status: &ClusterStatus| ["n1", "n2", "n3"].map(|node| status.can_spare(node));
         assert_eq!(spared(&status(Ok(report("n3", 3, false, 4, 9)))), [true; 3]);
         assert_eq!(spared(&status(Err("refused".to_owned()))), [false; 3]);
-        // Two of three copies are on one node.
+        // Two of three replicas are on one node.
         let crowded = |node: &str, replica, leads| {
             let mut report = report(node, replica, leads, 4, 9);
             let members = report.replicas[0].members.iter_mut();

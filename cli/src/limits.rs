@@ -59,7 +59,7 @@ pub const DEMO_LOG_LINES: usize = 5;
 /// Accounts whose groups are told a new default quota at once.
 pub const ACCOUNTS_TOLD_AT_ONCE: usize = 16;
 
-/// How often the leader of a group is looked for to compare its copies.
+/// How often the leader of a group is looked for to compare its replicas.
 pub const COMPARE_TRIES: u32 = 10;
 /// Time between two of these tries.
 pub const COMPARE_AGAIN_AFTER: Duration = Duration::from_secs(1);

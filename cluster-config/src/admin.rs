@@ -670,7 +670,7 @@ call!(change DrainShelf, "shelf/drain", Drained);
 /// See [`DrainShelf`].
 #[derive(Clone, Copy, Debug, PartialEq, Eq, Serialize, Deserialize)]
 pub struct Drained {
-    /// Copies of groups that are on it now.
+    /// Replicas of groups that are on it now.
     pub copies: usize,
 }
 

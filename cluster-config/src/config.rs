@@ -93,7 +93,7 @@ pub struct Limits {
     pub shelf_full_percent: u32,
     /// Seconds for which a shelf that was in trouble has to be well before it leads groups again.
     pub shelf_probation_s: u32,
-    /// Seconds for which a shelf or node may be away before its copies are made elsewhere.
+    /// Seconds for which a shelf or node may be away before its replicas are made elsewhere.
     pub replace_after_s: u32,
 }
 

@@ -50,7 +50,7 @@ pub const SHELF_PROBATION_S_DEFAULT: u32 = 60;
 /// The most that it may be.
 pub const SHELF_PROBATION_S_MAX: u32 = 3_600;
 
-/// Seconds for which a shelf or node may be away before its copies are made elsewhere, when the file names no number: longer
+/// Seconds for which a shelf or node may be away before its replicas are made elsewhere, when the file names no number: longer
 /// than a machine takes to start again.
 pub const REPLACE_AFTER_S_DEFAULT: u32 = 900;
 /// The most that it may be: a month.

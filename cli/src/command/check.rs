@@ -19,7 +19,7 @@ use crate::progress::Progress;
 /// Check whether what is stored agrees with itself
 ///
 /// Of an account: counts, references, UIDs, quota and tombstones. Without one: of all accounts, the bodies that groups
-/// keep for them, and whether all copies of a group are alike.
+/// keep for them, and whether all replicas of a group are alike.
 #[derive(clap::Args)]
 #[command(after_help = "Examples:\n  holdfast check\n  holdfast check ann@example.org\n\n\
     Exit status: 0 all is well; 3 something is wrong; 1 not all could be checked; 2 wrong usage")]
@@ -153,7 +153,7 @@ async fn check(client: &AdminClient, one: Option<&str>, progress: &Progress) -> 
     Ok(checked)
 }
 
-/// Compares the copies of a group. Leaders change places now and then, and between two of them nobody can.
+/// Compares the replicas of a group. Leaders change places now and then, and between two of them nobody can.
 pub(super) async fn compare(client: &AdminClient, group: u32) -> Result<CopiesRow, CallError> {
     let mut tries = 1;
     loop {
@@ -215,7 +215,7 @@ fn show(checked: &Checked) -> std::io::Result<()> {
         output::gap()?;
         output::rows(&Rows {
             kind: None,
-            header: &["GROUP", "VERDICT", "BODIES", "REFERENCES", "COPIES COMPARED"],
+            header: &["GROUP", "VERDICT", "BODIES", "REFERENCES", "REPLICAS COMPARED"],
             rows: &groups,
             none: "",
         })?;

@@ -1,4 +1,4 @@
-//! `holdfast group`: groups that have lost most of their copies for good.
+//! `holdfast group`: groups that have lost most of their replicas for good.
 
 use std::collections::BTreeSet;
 use std::process::ExitCode;
@@ -13,14 +13,14 @@ use crate::exit::FOUND;
 use crate::limits::GROUPS_AT_ONCE;
 use crate::output::{self, Rows};
 
-/// Bring back groups that have lost most of their copies
+/// Bring back groups that have lost most of their replicas
 #[derive(Subcommand)]
 #[command(after_help = "Example:\n  holdfast group recover")]
 pub(super) enum Group {
-    /// Have groups without a majority go on from the copy that has most of what is left
+    /// Have groups without a majority go on from the replica that has most of what is left
     ///
-    /// Only for copies that never come back: a node or shelf that returns loses nothing. Without --accept-data-loss nothing is
-    /// changed, and you read what would be lost. With it, the other copies are given up for ever, and what was
+    /// Only for replicas that never come back: a node or shelf that returns loses nothing. Without --accept-data-loss nothing is
+    /// changed, and you read what would be lost. With it, the other replicas are given up for ever, and what was
     /// acknowledged after the last write shown is lost.
     #[command(
         after_help = "Examples:\n  holdfast group recover\n  holdfast group recover --accept-data-loss\n\n\
@@ -50,7 +50,7 @@ pub(super) fn run(global: &Global, group: &Group) -> anyhow::Result<ExitCode> {
         return Ok(if is_all { ExitCode::SUCCESS } else { FOUND.into() });
     }
     note(
-        "nothing was changed. If any of the copies that would be given up may come back, wait for them. \
+        "nothing was changed. If any of the replicas that would be given up may come back, wait for them. \
          If not: holdfast group recover --accept-data-loss",
     );
     Ok(FOUND.into())
@@ -76,7 +76,7 @@ async fn recover(client: &AdminClient, accept_data_loss: bool) -> anyhow::Result
                 Ok(row) => left.push(row),
                 // Such as that it is about to have a leader.
                 Err(CallError::Failed { failure }) if failure.kind == FailureKind::Refused => note(&failure.error),
-                // No copy of it is left, or none that answers: the others go on all the same.
+                // No replica of it is left, or none that answers: the others go on all the same.
                 Err(error @ CallError::Nobody(_)) if !some.contains(&0) => {
                     note(&error.to_string());
                     is_all = false;
@@ -102,7 +102,7 @@ fn show(left: &[GroupLeft]) -> std::io::Result<()> {
         kind: None,
         header: &["GROUP", "GOES ON FROM", "LAST WRITE (UTC)", "GIVEN UP FOR EVER"],
         rows: &left.iter().map(row).collect::<Vec<_>>(),
-        none: "every group has a majority of its copies",
+        none: "every group has a majority of its replicas",
     })?;
     let lacking = left.iter().filter_map(|left| Some((&left.from, left.lacks.as_ref()?)));
     for (shelf, lacks) in lacking.collect::<BTreeSet<_>>() {

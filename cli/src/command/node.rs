@@ -36,7 +36,7 @@ pub(super) enum Node {
     /// Make the state directory of a node anew; the recovery key is read from standard input
     ///
     /// The node is the same as before, and goes on with the shelves that it still has: with what they have if nothing of
-    /// it is missing, else with new copies from the other nodes. Run this on its machine, or carry the files there.
+    /// it is missing, else with new replicas from the other nodes. Run this on its machine, or carry the files there.
     #[command(after_help = "\
 Examples:
   holdfast node restore n2

@@ -49,16 +49,16 @@ pub(super) enum Shelf {
     /// Nodes do so by themselves every few seconds where a disk may come back, and never where a shelf is damaged.
     #[command(after_help = "Example:\n  holdfast shelf reopen n1/shelf2")]
     Reopen(Which),
-    /// Have all copies on a shelf moved to other shelves, such as before its disk is taken out
+    /// Have all replicas on a shelf moved to other shelves, such as before its disk is taken out
     ///
-    /// The shelf goes on serving its copies until others have taken their places. holdfast events tells when it is empty.
+    /// The shelf goes on serving its replicas until others have taken their places. holdfast events tells when it is empty.
     /// A drain that would lower what the cluster survives is refused.
     #[command(after_help = "Examples:\n  holdfast shelf drain n1/shelf2\n  holdfast shelf drain --cancel n1/shelf2")]
     Drain(Drain),
     /// Have a new shelf made in the place of one whose disk is lost
     ///
     /// Mount an empty disk in its place first. The command changes nothing if the directory is not empty, if no disk is mounted
-    /// there, or if a group would be left without a majority of good copies.
+    /// there, or if a group would be left without a majority of good replicas.
     #[command(after_help = "Example:\n  holdfast shelf replace n1/shelf2")]
     Replace(Replace),
 }
@@ -68,7 +68,7 @@ pub(super) enum Shelf {
 pub(super) struct Drain {
     #[command(flatten)]
     which: Which,
-    /// Stop, and let the shelf take copies again
+    /// Stop, and let the shelf take replicas again
     #[arg(long)]
     cancel: bool,
     /// Drain it even if the cluster survives less afterwards
@@ -138,7 +138,7 @@ pub(super) fn run(global: &Global, shelf: &Shelf) -> anyhow::Result<ExitCode> {
         Shelf::Drain(arguments) => drain(global, &client, arguments),
         Shelf::Replace(Replace { which, accept_risk }) => {
             let accept_risk = *accept_risk;
-            let then = "a new shelf is being made; holdfast events tells when its groups have all their copies again";
+            let then = "a new shelf is being made; holdfast events tells when its groups have all their replicas again";
             order(
                 global,
                 &client,
@@ -183,9 +183,9 @@ fn drain(global: &Global, client: &AdminClient, arguments: &Drain) -> anyhow::Re
         (true, 0) => ("drained", "it is empty".to_owned()),
         (true, copies) => (
             "being drained",
-            format!("its copies of {copies} groups move to other shelves; holdfast events tells when it is empty"),
+            format!("its replicas of {copies} groups move to other shelves; holdfast events tells when it is empty"),
         ),
-        (false, _) => ("in use again", "it takes copies again".to_owned()),
+        (false, _) => ("in use again", "it takes replicas again".to_owned()),
     };
     global.done(&format!("{what}: {then}"), &Changed { what, done })
 }

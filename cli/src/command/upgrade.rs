@@ -43,7 +43,7 @@ pub(super) enum Upgrade {
     /// Bring the highest level that all nodes know; older programs cannot run in the cluster after that
     ///
     /// There is no way back. holdfast upgrade status says beforehand what the level brings, and which release it needs. All has
-    /// to be in order, and the copies of every group are compared first. Interrupted, it goes on when it is run again.
+    /// to be in order, and the replicas of every group are compared first. Interrupted, it goes on when it is run again.
     #[command(after_help = "Example:\n  holdfast upgrade finish\n\n\
         Exit status: 0 done, or nothing was to be done; 1 not done, and nothing changed; 2 wrong usage; 3 begun, and not \
         every group or not every level is there yet; 5 it may have taken effect or not")]
@@ -204,27 +204,27 @@ async fn raise_all(client: &AdminClient, progress: &Progress, is_begun: &mut boo
     }
 }
 
-/// Fails unless all copies of every group are there and alike.
+/// Fails unless all replicas of every group are there and alike.
 async fn compare_all(client: &AdminClient, progress: &Progress, cluster: &ClusterStatus) -> anyhow::Result<()> {
     for (done, group) in cluster.groups.iter().map(|group| group.group).enumerate() {
         progress.count(
-            &format!("comparing the copies of group {group}"),
+            &format!("comparing the replicas of group {group}"),
             done,
             cluster.groups.len(),
         );
         let compared = check::compare(client, group).await;
         let compared =
-            compared.with_context(|| format!("not raised: the copies of group {group} cannot be compared"))?;
+            compared.with_context(|| format!("not raised: the replicas of group {group} cannot be compared"))?;
         for finding in &compared.findings {
             progress.aside(|| note(&format!("group {group}: {finding}")));
         }
         ensure!(
             compared.findings.is_empty(),
-            "not raised: the copies of group {group} differ: holdfast check"
+            "not raised: the replicas of group {group} differ: holdfast check"
         );
         ensure!(
             compared.copies == compared.copies_of,
-            "not raised: only {} of {} copies of group {group} could be compared: holdfast status",
+            "not raised: only {} of {} replicas of group {group} could be compared: holdfast status",
             compared.copies,
             compared.copies_of
         );

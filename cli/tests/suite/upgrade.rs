@@ -187,13 +187,13 @@ fn finish_compares_the_copies_and_raises_one_level_after_the_other_as_far_as_all
 #[test]
 fn finish_raises_nothing_while_copies_differ() {
     let (site, played) = Played::begin([1, 1]);
-    played.lock().unwrap().findings = vec!["its copy on n1/a differs from the others".to_owned()];
+    played.lock().unwrap().findings = vec!["its replica on n1/a differs from the others".to_owned()];
     let differ = site.run(&["upgrade", "finish"]);
     differ.assert_is(
         1,
         &[
-            "group 0: its copy on n1/a differs",
-            "not raised: the copies of group 0 differ: holdfast check",
+            "group 0: its replica on n1/a differs",
+            "not raised: the replicas of group 0 differ: holdfast check",
         ],
     );
     assert_eq!(played.lock().unwrap().done, ["compare"]);

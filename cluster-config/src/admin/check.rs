@@ -46,7 +46,7 @@ pub struct GroupCheckRow {
     pub findings: Vec<String>,
 }
 
-/// Compares what all copies of a group hold, at one entry of its log. The node that leads the group can.
+/// Compares what all replicas of a group hold, at one entry of its log. The node that leads the group can.
 #[derive(Clone, Debug, PartialEq, Eq, Serialize, Deserialize)]
 pub struct CompareGroup {
     /// Which group.
@@ -57,7 +57,7 @@ call!(CompareGroup, "check/copies", CopiesRow);
 /// See [`CompareGroup`].
 #[derive(Clone, Debug, PartialEq, Eq, Serialize, Deserialize)]
 pub struct CopiesRow {
-    /// Copies that answered.
+    /// Replicas that answered.
     pub copies: u64,
     /// All that the group has.
     pub copies_of: u64,
@@ -65,7 +65,7 @@ pub struct CopiesRow {
     pub findings: Vec<String>,
 }
 
-/// Has a group that has lost most of its copies for good go on from what this node has of it, or only says what that would
+/// Has a group that has lost most of its replicas for good go on from what this node has of it, or only says what that would
 /// cost.
 #[derive(Clone, Debug, PartialEq, Eq, Serialize, Deserialize)]
 pub struct RecoverGroup {
@@ -81,13 +81,13 @@ call!(change RecoverGroup, "group/recover", GroupLeft);
 pub struct GroupLeft {
     /// The group.
     pub group: u32,
-    /// The shelf of the copy that it goes on from, as `node/shelf`.
+    /// The shelf of the replica that it goes on from, as `node/shelf`.
     pub from: String,
-    /// When that copy was last written to, in milliseconds since 1970: what was acknowledged later is lost.
+    /// When that replica was last written to, in milliseconds since 1970: what was acknowledged later is lost.
     pub written_ms: u64,
-    /// What that copy lacks besides, as far as its shelf knows: it had lost something that it had acknowledged, or may have.
+    /// What that replica lacks besides, as far as its shelf knows: it had lost something that it had acknowledged, or may have.
     #[serde(default, skip_serializing_if = "Option::is_none")]
     pub lacks: Option<String>,
-    /// Shelves of the copies that are given up for ever.
+    /// Shelves of the replicas that are given up for ever.
     pub given_up: Vec<String>,
 }

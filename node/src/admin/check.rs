@@ -1,4 +1,4 @@
-//! The consistency checks of one account, of the bodies of a group, and of its copies.
+//! The consistency checks of one account, of the bodies of a group, and of its replicas.
 
 use std::time::Instant;
 
@@ -52,24 +52,24 @@ pub(super) async fn compare_group(node: Node, call: CompareGroup) -> Result<Copi
         }
         if began.elapsed() > COMPARED_WITHIN {
             return Err(Fail::unavailable(
-                "its copies are still being read; ask again in a while",
+                "its replicas are still being read; ask again in a while",
             ));
         }
     };
     let findings = match comparison.odd_ones() {
         _ if comparison.is_equal() => Vec::new(),
-        None => vec!["its copies differ, and no majority agrees".to_owned()],
+        None => vec!["its replicas differ, and no majority agrees".to_owned()],
         Some(odd_ones) => {
             let places = odd_ones
                 .into_iter()
                 .map(|(_, place)| node.view.names.place(place.shelf));
             places
-                .map(|place| format!("its copy on {place} differs from the others"))
+                .map(|place| format!("its replica on {place} differs from the others"))
                 .collect()
         }
     };
     if !findings.is_empty() {
-        tracing::error!(%group, ?comparison, "copies of a group differ");
+        tracing::error!(%group, ?comparison, "replicas of a group differ");
     }
     Ok(CopiesRow {
         copies: comparison.digests.len() as u64,

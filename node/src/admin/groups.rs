@@ -1,4 +1,4 @@
-//! Groups that have lost most of their copies for good.
+//! Groups that have lost most of their replicas for good.
 
 use cluster_config::admin::{GroupLeft, RecoverGroup};
 use directory::Subject;
@@ -37,8 +37,9 @@ pub(super) async fn recover(node: Node, call: RecoverGroup) -> Result<GroupLeft,
     }
     view.replicator.go_on_alone(&survivor).await?;
     let (from, given_up) = (&left.from, left.given_up.join(" and "));
-    let text =
-        format!("group {group} goes on from its copy on {from} alone, as an administrator wants; given up: {given_up}");
+    let text = format!(
+        "group {group} goes on from its replica on {from} alone, as an administrator wants; given up: {given_up}"
+    );
     view.journal
         .note(EventKind::GroupRecovered, Subject::Group(group), text);
     Ok(left)

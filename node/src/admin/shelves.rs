@@ -23,7 +23,7 @@ pub(super) async fn get(node: Node, call: GetShelf) -> Result<ShelfReport, Fail>
             0 => "It is drained, and empty: its disk may be taken out. The node has it open still: use umount -l, or stop the \
                   node first."
                 .to_owned(),
-            copies => format!("It is drained: the copies of {copies} groups that it still has move as soon as other shelves can take them."),
+            copies => format!("It is drained: the replicas of {copies} groups that it still has move as soon as other shelves can take them."),
         };
     }
     Ok(ShelfReport {

@@ -7,8 +7,8 @@ use shelf::{Collected, ErrorClass, Shelf, ShelfError};
 use tokio::time::sleep;
 
 use super::scrub::{Scrubs, mend, on_a_thread};
-use crate::boot::NodeReplicator;
 use crate::limits::GARBAGE_BYTES_PER_SECOND;
+use crate::replicator::NodeReplicator;
 
 /// Collects until the shelf is closed or fails, and returns the error that says so.
 pub(super) async fn run(shelf: Shelf, replicator: NodeReplicator, scrubs: Arc<Scrubs>) -> Result<(), ShelfError> {

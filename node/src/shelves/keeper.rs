@@ -285,7 +285,7 @@ impl Keeper {
                     self.journal.note_with(kind, Subject::Shelf(self.id), text, evidence);
                     return (
                         Event::OpenedInDoubt,
-                        format!("{lost}; the copies that it had do not run"),
+                        format!("{lost}; the replicas that it had do not run"),
                     );
                 }
                 let reason = self.picture.borrow().reason.clone();

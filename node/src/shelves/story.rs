@@ -47,7 +47,8 @@ pub(super) fn of_change(name: &str, before: State, now: &Picture, at: Instant) -
 
 /// The event that it is when a shelf has lost something that it had acknowledged, or may have.
 pub(super) fn of_doubt(name: &str, lost: &str) -> (EventKind, String) {
-    let text = format!("shelf {name} may lack writes that it had acknowledged, so the copies on it do not run: {lost}");
+    let text =
+        format!("shelf {name} may lack writes that it had acknowledged, so the replicas on it do not run: {lost}");
     (EventKind::ShelfDamaged, text)
 }
 
@@ -93,7 +94,7 @@ pub(super) fn of_mends(name: &str, pieces: u64) -> (EventKind, String) {
 }
 
 /// Of a shelf that an administrator wants empty.
-pub(super) const DRAINED: &str = "it is drained: its copies move to other shelves";
+pub(super) const DRAINED: &str = "it is drained: its replicas move to other shelves";
 /// The same when its last replica has left.
 pub(super) const EMPTIED: &str = "it is drained and empty: its disk may be taken out";
 
@@ -239,7 +240,7 @@ pub(crate) fn explain(picture: &Picture, now: Instant) -> Explanation {
             minutes_until(picture.trusted_at, now)
         ),
         State::Damaged => {
-            "Its database is put aside, and it begins anew with new copies, as soon as no group needs it for a \
+            "Its database is put aside, and it begins anew with new replicas, as soon as no group needs it for a \
                            majority; at most once a day."
                 .to_owned()
         }

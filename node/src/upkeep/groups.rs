@@ -115,10 +115,10 @@ impl Upkeep {
 
     /// Retires the replicas that differ from most of their group, so that they get successors.
     async fn settle(&self, group: GroupId, comparison: &Comparison) -> Found {
-        tracing::error!(%group, ?comparison, "copies of a group differ");
+        tracing::error!(%group, ?comparison, "replicas of a group differ");
         let subject = Subject::Group(group);
         let Some(odd_ones) = comparison.odd_ones() else {
-            let text = format!("the copies of group {group} differ, and no majority agrees: somebody has to look");
+            let text = format!("the replicas of group {group} differ, and no majority agrees: somebody has to look");
             self.journal.note(EventKind::CopiesDiffer, subject, text);
             return Found::Differ;
         };
@@ -132,7 +132,7 @@ impl Upkeep {
                     format!("it stays for now: {error}")
                 }
             };
-            let text = format!("the copy of group {group} on {place} differs from the others: {given_up}");
+            let text = format!("the replica of group {group} on {place} differs from the others: {given_up}");
             self.journal.note(EventKind::CopyDiffers, subject, text);
         }
         found
@@ -148,7 +148,7 @@ impl Upkeep {
             match self.directory.change(AdvanceReplica { replica, stage }).await {
                 Ok(_) => {
                     let place = self.names.place(row.place.shelf);
-                    let text = format!("group {group} has all its copies: the new one on {place} is complete");
+                    let text = format!("group {group} has all its replicas: the new one on {place} is complete");
                     self.journal.note(EventKind::GroupWhole, Subject::Group(group), text);
                     let before = rows.iter().find(|before| Some(before.replica) == row.succeeds);
                     if let Some(before) = before.filter(|before| !before.retired) {

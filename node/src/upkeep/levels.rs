@@ -31,7 +31,7 @@ impl Levels {
 
 impl Upkeep {
     /// Has the directory say what this node's program knows. It also learns what the node's shelves say, since a directory that went
-    /// on from an older copy may have forgotten that the cluster was raised.
+    /// on from an older replica may have forgotten that the cluster was raised.
     pub(super) async fn announce(&self, topology: &Topology) {
         let cluster = topology.cluster.mark();
         // A node that does not know it ends.

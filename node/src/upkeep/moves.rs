@@ -22,7 +22,7 @@ impl Upkeep {
         }
         if decisions.too_many_losses {
             let text =
-                "many shelves were lost within ten minutes: no lost copy is replaced for now, somebody has to look";
+                "many shelves were lost within ten minutes: no lost replica is replaced for now, somebody has to look";
             self.journal.note(EventKind::Losses, Subject::Node(self.node), text);
         }
         for found in decisions.moves {
@@ -37,15 +37,17 @@ impl Upkeep {
         }
         let (here, there) = (self.names.place(from.place.shelf), self.names.place(to));
         let text = match why {
-            Why::Lost => format!("group {group} has lost its copy on {here}, and gets a new one on {there}"),
+            Why::Lost => format!("group {group} has lost its replica on {here}, and gets a new one on {there}"),
             Why::Away => {
-                format!("the copy of group {group} on {here} has been away for long: it gets a new one on {there}")
+                format!("the replica of group {group} on {here} has been away for long: it gets a new one on {there}")
             }
-            Why::Crowded => format!("group {group} is less safe than it can be: its copy moves from {here} to {there}"),
-            Why::Drained => format!("{here} is drained: the copy of group {group} moves to {there}"),
-            Why::Filling => format!("{here} fills up: the copy of group {group} moves to {there}"),
+            Why::Crowded => {
+                format!("group {group} is less safe than it can be: its replica moves from {here} to {there}")
+            }
+            Why::Drained => format!("{here} is drained: the replica of group {group} moves to {there}"),
+            Why::Filling => format!("{here} fills up: the replica of group {group} moves to {there}"),
             Why::Spread => {
-                format!("the copy of group {group} moves from {here} to {there}, so that copies are spread better")
+                format!("the replica of group {group} moves from {here} to {there}, so that replicas are spread better")
             }
         };
         self.journal

@@ -225,7 +225,7 @@ fn a_cluster_that_has_lost_two_machines_of_three_goes_on_when_an_administrator_s
             .any(|line| line.starts_with("-\t") && line.contains("\tnode-silent\t"))
     };
     let deadline = Instant::now() + PATIENCE;
-    while !wait_for_events(&tool(&cluster, &["events"], true)) {
+    while !is_told(&tool(&cluster, &["events"], true)) {
         assert!(Instant::now() < deadline, "nobody tells that two nodes are silent");
         thread::sleep(LOOK_EVERY);
     }

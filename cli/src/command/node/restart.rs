@@ -240,7 +240,7 @@ mod tests {
 
     use super::*;
 
-    /// Three nodes with a copy each of one group, led by n1. A number is the process of a node that answers.
+    /// Three nodes with a replica each of one group, led by n1. A number is the process of a node that answers.
     fn cluster(pids: [Option<u32>; 3]) -> ClusterStatus {
         let names = ["n1", "n2", "n3"];
         let member = |(replica, node): (u64, &str)| MemberRow {

@@ -241,7 +241,7 @@ pub enum Rejection {
         #[n(0)]
         replica: ReplicaId,
     },
-    /// The last good copies are not given up without an administrator.
+    /// The last good replicas are not given up without an administrator.
     #[n(27)]
     #[error("group {group} would be left without a majority of good replicas")]
     NoMajorityLeft {

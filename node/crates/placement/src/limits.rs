@@ -13,7 +13,7 @@ pub const SUCCESSOR_AFTER_MS: u64 = 5_000;
 pub const RESTED_FOR: Duration = Duration::from_secs(5);
 /// Replicas on their way to a shelf at once: how much room and time they take shows only then.
 pub const ARRIVING_PER_SHELF_MAX: usize = 4;
-/// A shelf that was filling up takes no copies for room or balance alone for so long, or they would go back and forth.
+/// A shelf that was filling up takes no replicas for room or balance alone for so long, or they would go back and forth.
 pub const FILLED_FOR: Duration = Duration::from_secs(7 * 86_400);
 /// A replica on its way to a shelf that has been away, or full, for so long goes elsewhere.
 pub const ARRIVAL_STOPPED_MAX: Duration = Duration::from_secs(120);

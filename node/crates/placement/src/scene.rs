@@ -249,7 +249,7 @@ impl Scene<'_> {
             // It may have been full, and what has moved away would come back.
             Use::WasFilling if matches!(why, Why::Filling | Why::Spread) => false,
             Use::Open | Use::WasFilling => from.retired || spot.shelf != from.place.shelf,
-            // Two copies on one node for want of another would be the greater risk.
+            // Two replicas on one node for want of another would be the greater risk.
             Use::OnProbation => from.retired,
             Use::Closed | Use::Filling | Use::Away | Use::Drained | Use::DrainedAtAnyRisk => false,
         };

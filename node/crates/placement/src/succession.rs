@@ -272,7 +272,7 @@ mod tests {
         let rows = [founding(1), founding(2), retired(founding(3))];
         assert_eq!(may_retire(&rows, &lost(&[1])), Err(GROUP));
         assert_eq!(may_retire(&rows, &lost(&[3])), Ok(()), "it was given up already");
-        assert_eq!(may_retire(&rows[..1], &lost(&[1])), Err(GROUP), "the only copy");
+        assert_eq!(may_retire(&rows[..1], &lost(&[1])), Err(GROUP), "the only replica");
         let learner = Assignment {
             votes: false,
             ..founding(4)

@@ -14,7 +14,7 @@ use crate::engine::{Batch, Column, Engine, KeyRange};
 use crate::error::ShelfError;
 use crate::key::{self, Generation, LASTING, Prefix};
 use crate::limits::PURGE_BLOBS_MAX;
-use crate::record::{self, EntryRecord, MarkerRecord, ReplicaRow, ReplicaState};
+use crate::record::{self, EntryRecord, MarkerRecord, ReplicaRecord, ReplicaState};
 use crate::replica::Replica;
 use crate::tail::LogEntry;
 
@@ -161,7 +161,7 @@ fn install(
     for column in [Column::State, Column::Blob, Column::Log] {
         batch.delete_range(column, old.start(), old.end());
     }
-    let row = ReplicaRow {
+    let row = ReplicaRecord {
         group: replica.group.0,
         generation,
         state: ReplicaState::Active,

@@ -6,7 +6,7 @@ use bytes::Bytes;
 use mail_model::ShelfId;
 
 use crate::error::ShelfLabel;
-use crate::record::{self, EntryRecord, MarkerRecord, ReplicaRow, ScrubRow};
+use crate::record::{self, EntryRecord, MarkerRecord, ReplicaRecord, ScrubRow};
 use crate::{high_water, key, piece};
 
 /// Kinds of records that [`record()`] knows.
@@ -30,7 +30,7 @@ pub fn record(kind: u8, bytes: &[u8]) {
     match kind % KINDS {
         0 => twice!(EntryRecord<'_>, bytes),
         1 => twice!(MarkerRecord, bytes),
-        2 => twice!(ReplicaRow, bytes),
+        2 => twice!(ReplicaRecord, bytes),
         3 => a_piece(&Bytes::copy_from_slice(bytes)),
         4 => sealed(bytes),
         5 => twice!(ScrubRow, bytes),

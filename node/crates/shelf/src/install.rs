@@ -24,7 +24,7 @@ use crate::engine::{Batch, Column, KeyRange};
 use crate::error::{ErrorClass, ShelfError};
 use crate::key::{self, Generation, Prefix};
 use crate::load;
-use crate::record::{self, ReplicaRow, ReplicaState};
+use crate::record::{self, ReplicaRecord, ReplicaState};
 use crate::replica::ReplicaStore;
 use crate::state::StateView;
 
@@ -100,12 +100,12 @@ impl ReplicaStore {
             batch.delete_range(*column, prefix.start(), prefix.end());
         }
         let key = key::replica_record(self.id());
-        let value = record::seal_record(&key, &ReplicaRow { staging: tag, ..row });
+        let value = record::seal_record(&key, &ReplicaRecord { staging: tag, ..row });
         batch.put(Column::Shelf, key, value);
         self.core.write_synced(&batch)
     }
 
-    fn row(&self) -> Result<ReplicaRow, ShelfError> {
+    fn row(&self) -> Result<ReplicaRecord, ShelfError> {
         let missing = || ShelfError::damage(&self.core.label, "stage snapshot", "the replica's record is gone");
         load::row(&self.core, self.id())?.ok_or_else(missing)
     }

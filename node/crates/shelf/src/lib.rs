@@ -97,7 +97,7 @@ pub use replica::{LogBounds, ReplicaStore, StateTurn};
 #[cfg(feature = "rocksdb")]
 pub use rocks_engine::{RocksEngine, SharedPool};
 pub use scrub::{DamagedPiece, Scrub, ScrubReport, Scrubbed};
-pub use shelf::{ReplicaInfo, Shelf};
+pub use shelf::{Shelf, StoredReplica};
 pub use state::{StateChanges, StateEvent, StateTxn, StateView};
 pub use tail::LogEntry;
 #[cfg(feature = "rocksdb")]

@@ -13,7 +13,7 @@ use crate::engine::{Column, Engine, EngineSnapshot, KeyRange};
 use crate::error::{ErrorClass, ShelfError, ShelfLabel};
 use crate::key::{self, LASTING, Prefix};
 use crate::log_reader;
-use crate::record::{self, MarkerRecord, ReplicaRow};
+use crate::record::{self, MarkerRecord, ReplicaRecord};
 use crate::replica::{Inner, Replica};
 
 /// Number of the last batch on disk; 0 on a new shelf.
@@ -29,7 +29,7 @@ pub(crate) fn sequence(label: &ShelfLabel, engine: &dyn Engine) -> Result<u64, S
 }
 
 /// What the shelf says about a replica.
-pub(crate) fn row(core: &Core, id: ReplicaId) -> Result<Option<ReplicaRow>, ShelfError> {
+pub(crate) fn row(core: &Core, id: ReplicaId) -> Result<Option<ReplicaRecord>, ShelfError> {
     let key = key::replica_record(id);
     let value = core.engine()?.get(Column::Shelf, &key);
     let row = value.and_then(|value| {
@@ -41,7 +41,7 @@ pub(crate) fn row(core: &Core, id: ReplicaId) -> Result<Option<ReplicaRow>, Shel
 }
 
 /// Everything that a replica keeps in memory.
-pub(crate) fn replica(core: &Core, id: ReplicaId, row: &ReplicaRow) -> Result<Replica, ShelfError> {
+pub(crate) fn replica(core: &Core, id: ReplicaId, row: &ReplicaRecord) -> Result<Replica, ShelfError> {
     let snapshot = core.engine()?.snapshot()?;
     let prefix = Prefix::new(id, LASTING);
     let purged = marker(core, snapshot.as_ref(), prefix)?;

@@ -142,7 +142,7 @@ pub enum ReplicaState {
 
 /// What the shelf column says about a replica.
 #[derive(Clone, Debug, PartialEq, Eq, Encode, Decode)]
-pub(crate) struct ReplicaRow {
+pub(crate) struct ReplicaRecord {
     #[n(0)]
     pub(crate) group: u32,
     #[n(1)]
@@ -177,7 +177,7 @@ pub(crate) struct ScrubRow {
     pub(crate) mended: u64,
 }
 
-impl ReplicaRow {
+impl ReplicaRecord {
     pub(crate) fn group(&self) -> GroupId {
         GroupId(self.group)
     }
@@ -228,17 +228,17 @@ mod tests {
 
         // A fourth state of a replica.
         let row = seal(b"key", &[0x84, 3, 2, 3, 0xF6]);
-        let error = unseal_record::<ReplicaRow>(&label(), "read", b"key", &row).expect_err("unknown state");
+        let error = unseal_record::<ReplicaRecord>(&label(), "read", b"key", &row).expect_err("unknown state");
         assert_eq!(error.class(), ErrorClass::Newer, "{error}");
         let row = seal(b"key", &[0x84, 3, 2]);
-        let error = unseal_record::<ReplicaRow>(&label(), "read", b"key", &row).expect_err("cut short");
+        let error = unseal_record::<ReplicaRecord>(&label(), "read", b"key", &row).expect_err("cut short");
         assert_eq!(error.class(), ErrorClass::Medium, "{error}");
     }
 
     #[test]
     fn records_of_version_1_stay_readable() {
         // Bytes as written by the first version: these literals must never change.
-        let row = ReplicaRow {
+        let row = ReplicaRecord {
             group: 3,
             generation: 2,
             state: ReplicaState::Retired,

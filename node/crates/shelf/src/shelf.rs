@@ -29,13 +29,13 @@ use crate::key::{self, FIRST_GENERATION, LASTING, Prefix};
 use crate::limits::{GIVE_WAY_PAUSE, GIVE_WAY_PAUSES_MAX, IO_THREADS, RELEASE_POLL};
 use crate::load;
 use crate::mem_engine::MemEngine;
-use crate::record::{self, ReplicaRow, ReplicaState};
+use crate::record::{self, ReplicaRecord, ReplicaState};
 use crate::replica::{Replica, ReplicaStore};
 use crate::watch::InFlight;
 
 /// One row of a shelf's list of replicas.
 #[derive(Clone, Debug, PartialEq, Eq)]
-pub struct ReplicaInfo {
+pub struct StoredReplica {
     /// Its id, given once and never again.
     pub id: ReplicaId,
     /// The group whose replica it is.
@@ -420,7 +420,7 @@ impl Shelf {
     ///
     /// # Errors
     /// When a record cannot be read.
-    pub fn replicas(&self) -> Result<Vec<ReplicaInfo>, ShelfError> {
+    pub fn replicas(&self) -> Result<Vec<StoredReplica>, ShelfError> {
         let core = self.core();
         let mut rows = Vec::new();
         let mut outcome = Ok(());
@@ -453,7 +453,7 @@ impl Shelf {
             if core.engine()?.get(Column::Shelf, &key)?.is_some() {
                 return Err(self.refused("create replica", id, "this id was given before"));
             }
-            let row = ReplicaRow {
+            let row = ReplicaRecord {
                 group: group.0,
                 generation: FIRST_GENERATION,
                 state: ReplicaState::Active,
@@ -534,7 +534,7 @@ impl Shelf {
         let row = row()?;
         let key = key::replica_record(id);
         let mut batch = Batch::new();
-        let record = record::seal_record(&key, &ReplicaRow { state, ..row });
+        let record = record::seal_record(&key, &ReplicaRecord { state, ..row });
         batch.put(Column::Shelf, key, record);
         core.write_synced(&batch)
     }
@@ -615,11 +615,11 @@ fn new_core(
     Ok(Core::new(label, engine, sequence, simulated))
 }
 
-fn read_row(core: &Core, key: &[u8], value: &Bytes) -> Result<ReplicaInfo, ShelfError> {
-    let row: ReplicaRow = record::unseal_record(&core.label, "read replica record", key, value)?;
+fn read_row(core: &Core, key: &[u8], value: &Bytes) -> Result<StoredReplica, ShelfError> {
+    let row: ReplicaRecord = record::unseal_record(&core.label, "read replica record", key, value)?;
     let id = key::last_index(key).map(|index| ReplicaId(index.0));
     let id = id.ok_or_else(|| ShelfError::damage(&core.label, "read replica record", "key is cut short"))?;
-    Ok(ReplicaInfo {
+    Ok(StoredReplica {
         id,
         group: row.group(),
         state: row.state,

@@ -23,7 +23,7 @@ pub struct Announce {
     #[n(2)]
     pub program: String,
     /// The highest level that its shelves say. The cluster was raised to it once, so a directory that was recovered from an older
-    /// copy learns of it here.
+    /// replica learns of it here.
     #[n(3)]
     pub seen: LevelMark,
 }

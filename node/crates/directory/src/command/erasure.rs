@@ -1,7 +1,7 @@
 //! BeginErasure and EndErasure: the mail of a removed account goes for good.
 //!
 //! Invariant: a group erases nothing before the first of the two is committed. From then on the account cannot be restored, unless
-//! the directory goes on from a copy that lacks it: whoever erases repeats it first.
+//! the directory goes on from a replica that lacks it: whoever erases repeats it first.
 
 use mail_model::AccountId;
 use minicbor::{Decode, Encode};

@@ -45,7 +45,7 @@ pub struct NewReplica {
     /// Its identity.
     #[n(0)]
     pub id: ReplicaId,
-    /// What it is a copy of.
+    /// What it is a replica of.
     #[n(1)]
     pub group: GroupId,
     /// Where it lies.

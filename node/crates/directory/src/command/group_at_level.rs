@@ -11,7 +11,7 @@ use crate::rows;
 
 /// Notes which level is in force in a group. Levels only grow, so an older one changes nothing.
 ///
-/// It may be above that of the cluster: a directory that was recovered from an older copy hears of that by
+/// It may be above that of the cluster: a directory that was recovered from an older replica hears of that by
 /// [`super::Announce`].
 #[derive(Clone, Debug, PartialEq, Eq, Encode, Decode)]
 pub struct GroupAtLevel {

@@ -1,4 +1,4 @@
-//! ReplaceReplica: another shelf is to get a copy, and to take the place of one that is lost or has to move.
+//! ReplaceReplica: another shelf is to get a replica, and to take the place of one that is lost or has to move.
 
 use mail_model::{ReplicaId, ShelfId};
 use minicbor::{Decode, Encode};

@@ -1,5 +1,5 @@
 //! RetireReplicas: some replicas are lost. Refused where that would leave a group without a majority of good ones, so that
-//! nodes which all find their own disk damaged cannot give up the last copy between them.
+//! nodes which all find their own disk damaged cannot give up the last replica between them.
 
 use mail_model::ReplicaId;
 use minicbor::{Decode, Encode};

@@ -25,7 +25,7 @@ pub struct Cluster {
     /// Log time of the founding, in milliseconds since 1970.
     #[n(5)]
     pub founded_ms: u64,
-    /// When the directory last went on from one replica alone, in milliseconds since 1970: of two copies that contradict each
+    /// When the directory last went on from one replica alone, in milliseconds since 1970: of two replicas that contradict each
     /// other, the later one counts.
     #[n(6)]
     pub recovered_ms: Option<u64>,
@@ -119,7 +119,7 @@ pub struct Group {
 /// One replica. Its row stays for ever, since its id does.
 #[derive(Clone, Debug, PartialEq, Eq, Encode, Decode)]
 pub struct Replica {
-    /// The group that it is a copy of.
+    /// The group that it is a replica of.
     #[n(0)]
     pub group: GroupId,
     /// Where it lies.

@@ -63,7 +63,7 @@ impl<C: GroupTypes> Groups<C> {
         }
         match is_majority(answers) {
             true => Ok(()),
-            false => Err("most of its copies do not answer".to_owned()),
+            false => Err("most of its replicas do not answer".to_owned()),
         }
     }
 

@@ -52,10 +52,10 @@ pub struct Survivor {
 #[derive(Debug, thiserror::Error)]
 pub enum RecoveryError {
     /// Nothing has to be given up.
-    #[error("most copies of group {0} answer: nothing has to be given up")]
+    #[error("most replicas of group {0} answer: nothing has to be given up")]
     HasMajority(GroupId),
     /// Another node may be asked.
-    #[error("no copy of group {0} on this node has all that is left")]
+    #[error("no replica of group {0} on this node has all that is left")]
     NotHere(GroupId),
     /// The shelf of the replica reports an error.
     #[error(transparent)]
@@ -65,7 +65,7 @@ pub enum RecoveryError {
     Start(#[from] StartError),
 }
 
-/// A copy that answers.
+/// A replica that answers.
 struct Copy {
     replica: ReplicaId,
     last: Option<LogId>,
@@ -73,7 +73,7 @@ struct Copy {
 }
 
 impl<C: GroupTypes> Groups<C> {
-    /// The members of a group as a replica of this node has them, doubtful ones last; and copies that are no members for it, since it
+    /// The members of a group as a replica of this node has them, doubtful ones last; and replicas that are no members for it, since it
     /// has missed that or they are still to be, and which may have more.
     async fn members_on_disk(&self, group: GroupId) -> Result<Roster, RecoveryError> {
         let running = self.replicas.of_group(group).into_iter().next();

@@ -166,7 +166,7 @@ impl<C: GroupTypes> Groups<C> {
             return Ok(false);
         }
         if !comparison.is_comparable() {
-            let reason = "its copies are at different levels, and cannot be compared".to_owned();
+            let reason = "its replicas are at different levels, and cannot be compared".to_owned();
             return Err(MendError::NotTaken { group, reason });
         }
         if !comparison.is_equal() {
