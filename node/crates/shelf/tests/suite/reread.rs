@@ -127,7 +127,8 @@ fn state_that_is_wrong_each_time_ends_the_opening_and_a_blob_does_not() {
     assert!(view.get(&3_u64.to_be_bytes()).is_err());
     assert_eq!(shelf.failure().map(|error| error.class()), Some(ErrorClass::Medium));
     let outcomes: Vec<_> = shelf.incidents().iter().map(|incident| incident.outcome).collect();
-    assert_eq!(outcomes, [Reread::WrongEachTime; 2]);
+    // Only the checksum of the blob was wrong, so putting it back read it once more.
+    assert_eq!(outcomes, [Reread::WrongEachTime; 3]);
 }
 
 #[test]
