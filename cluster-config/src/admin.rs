@@ -592,6 +592,9 @@ pub struct TraceRow {
     pub outcome: String,
     /// Where it is, or what the client was told.
     pub detail: String,
+    /// The same with names for the numbers of account and mailbox; absent from an older node.
+    #[serde(default)]
+    pub detail_by_name: Option<String>,
 }
 
 /// Asks the node that has it how a shelf is, and why.

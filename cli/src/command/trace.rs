@@ -97,9 +97,13 @@ fn row(record: &TraceRow) -> Vec<Cell> {
         format!("<{}>", record.sender).into(),
         format!("<{}>", record.recipient).into(),
         outcome(record),
-        record.detail.clone().into(),
+        detail(record),
         message_id.unwrap_or_default().into(),
     ]
+}
+
+fn detail(record: &TraceRow) -> Cell {
+    record.detail_by_name.as_deref().unwrap_or(&record.detail).into()
 }
 
 fn outcome(record: &TraceRow) -> Cell {
@@ -131,11 +135,7 @@ fn by_message(records: &[TraceRow], width: usize) -> String {
         lines.push(flowed("", &heading(&message[0]), width));
         for record in message {
             let to = format!("to <{}>", record.recipient);
-            lines.push(flowed(
-                "  ",
-                &[outcome(record), to.into(), record.detail.clone().into()],
-                width,
-            ));
+            lines.push(flowed("  ", &[outcome(record), to.into(), detail(record)], width));
         }
     }
     lines.join("\n")
@@ -178,7 +178,8 @@ mod tests {
             message_id: Some("19700101.4711@mail.example.net".to_owned()),
             bytes: 1,
             outcome: "accepted".to_owned(),
-            detail: format!("{name}@example.org INBOX uid 7"),
+            detail: "account 4 mailbox 1 uid 7".to_owned(),
+            detail_by_name: Some(format!("{name}@example.org INBOX uid 7")),
         };
         let shown = by_message(&[record("ann"), record("bob")], 100);
         let lines = [

@@ -318,6 +318,7 @@ fn the_fields_of_lists_are_documented() {
     assert_documented(
         "`trace`",
         &TraceRow {
+            detail_by_name: None,
             time_ms: 1,
             id: text("i"),
             node: text("n"),

@@ -64,7 +64,8 @@ async fn in_time<T, E>(question: impl Future<Output = Result<T, E>>) -> Option<T
 }
 
 fn row(record: DeliveryRecord, names: &Names) -> TraceRow {
-    let (outcome, detail) = told(&record.outcome, names);
+    let (outcome, detail) = told(&record.outcome, &Names::new());
+    let (_, by_name) = told(&record.outcome, names);
     TraceRow {
         time_ms: record.time_ms,
         id: record.id,
@@ -77,6 +78,7 @@ fn row(record: DeliveryRecord, names: &Names) -> TraceRow {
         bytes: record.bytes,
         outcome: outcome.to_owned(),
         detail,
+        detail_by_name: Some(by_name),
     }
 }
 
