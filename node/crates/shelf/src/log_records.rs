@@ -12,14 +12,20 @@
 use std::fmt;
 use std::fs::{self, File};
 use std::io::{self, Read};
+use std::ops::Range;
 use std::path::Path;
 
 const BLOCK_BYTES: usize = 32 << 10;
 const HEADER_BYTES: usize = 7;
 const MASK_DELTA: u32 = 0xa282_ead8;
 
-/// Kinds of the records that continue a batch from the block before.
-const CONTINUING: [u8; 2] = [3, 4];
+/// Kinds of records: a whole batch, or its first, a middle or its last part.
+const FULL: u8 = 1;
+const FIRST: u8 = 2;
+const MIDDLE: u8 = 3;
+const LAST: u8 = 4;
+/// A batch begins with the number of its first change (8 bytes) and the count of its changes (4).
+const BATCH_HEAD: usize = 12;
 
 /// A place in a log that RocksDB's reader gets wrong.
 #[derive(Debug, PartialEq, Eq)]
@@ -74,7 +80,7 @@ fn trap_in(log: &File) -> io::Result<Option<(usize, TrapKind)>> {
         block.clear();
         log.take(BLOCK_BYTES as u64).read_to_end(&mut block)?;
         let mut at = 0;
-        while let Some(&[c0, c1, c2, c3, l0, l1, kind]) = block.get(at..at + HEADER_BYTES) {
+        while let Some(&[.., l0, l1, kind]) = block.get(at..at + HEADER_BYTES) {
             if matches!(kind, 5..=8 | 11 | 131) {
                 return Ok(Some((start + at, TrapKind::Recycled)));
             }
@@ -82,14 +88,10 @@ fn trap_in(log: &File) -> io::Result<Option<(usize, TrapKind)>> {
                 zeros.get_or_insert(start + at);
                 break;
             }
-            let end = at + HEADER_BYTES + usize::from(u16::from_le_bytes([l0, l1]));
-            // The checksum is that of the kind and all after it.
-            let checked = block.get(at + HEADER_BYTES - 1..end);
-            let is_whole = checked.is_some_and(|checked| has_checksum(checked, [c0, c1, c2, c3]));
-            match zeros.take() {
-                _ if !is_whole => break,
-                Some(hole) if !CONTINUING.contains(&kind) => return Ok(Some((hole, TrapKind::Hole))),
-                _ => at = end,
+            match (zeros.take(), record_at(&block, at)) {
+                (_, None) => break,
+                (Some(hole), _) if !matches!(kind, MIDDLE | LAST) => return Ok(Some((hole, TrapKind::Hole))),
+                (_, Some((_, data))) => at += HEADER_BYTES + data.len(),
             }
         }
         if block.len() < BLOCK_BYTES {
@@ -97,6 +99,42 @@ fn trap_in(log: &File) -> io::Result<Option<(usize, TrapKind)>> {
         }
     }
     Ok(None)
+}
+
+/// The numbers of the changes that a write-ahead log has before its first damage, and the hash of the bytes that say so.
+pub(crate) fn intact_changes(log: &File) -> io::Result<(Range<u64>, blake3::Hash)> {
+    let (mut block, mut hasher) = (Vec::with_capacity(BLOCK_BYTES), blake3::Hasher::new());
+    let (mut changes, mut head, mut is_intact) = (0..0, Vec::new(), true);
+    while log.take(BLOCK_BYTES as u64).read_to_end(&mut block)? > 0 {
+        hasher.update(&block);
+        let mut at = 0;
+        while is_intact && at + HEADER_BYTES <= block.len() {
+            let Some((kind, data)) = record_at(&block, at) else {
+                is_intact = false;
+                break;
+            };
+            at += HEADER_BYTES + data.len();
+            if matches!(kind, FULL | FIRST) {
+                head.clear();
+            }
+            head.extend(data.iter().take(BATCH_HEAD - head.len()));
+            if let (FULL | LAST, Some((first, &[n0, n1, n2, n3]))) = (kind, head.split_first_chunk()) {
+                let (first, count) = (u64::from_le_bytes(*first), u32::from_le_bytes([n0, n1, n2, n3]));
+                changes.start = if changes.is_empty() { first } else { changes.start };
+                changes.end = first.saturating_add(count.into());
+            }
+        }
+        block.clear();
+    }
+    Ok((changes, hasher.finalize()))
+}
+
+/// Kind and data of the record at `at`, if it is complete and has its checksum.
+fn record_at(block: &[u8], at: usize) -> Option<(u8, &[u8])> {
+    let (&[c0, c1, c2, c3, l0, l1], rest) = block.get(at..)?.split_first_chunk()?;
+    // The checksum is that of the kind and all after it.
+    let checked = rest.get(..=usize::from(u16::from_le_bytes([l0, l1])))?;
+    has_checksum(checked, [c0, c1, c2, c3]).then_some((checked[0], &checked[1..]))
 }
 
 /// Whether `stored` is the checksum of these bytes, in RocksDB's masked form.

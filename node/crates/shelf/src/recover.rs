@@ -10,7 +10,7 @@
 //!
 //! Invariants
 //! - What cannot be read is cut off only after every log said the same twice, past every cache, and when the opening ends
-//!   at the very change at which the reading before it ended.
+//!   at the very change at which the reading before it ended. No log may go on intact after that change.
 //! - Less than was acknowledged is believed only after [`REREADS_MAX`] more readings found no more.
 //! - What was acknowledged is never cut off: a log that is damaged before that stays as it is, and is not opened.
 //! - One opening at a time, in all processes: the shelf is locked before anything is settled or read.
@@ -176,10 +176,27 @@ impl Recovery<'_> {
         match self.read_as(Unreadable::Refuse) {
             Err(error) if error.class() == ErrorClass::Medium => {
                 self.expect_steady_logs()?;
-                self.read_as(Unreadable::CutOff)
+                let reach = self.read_as(Unreadable::CutOff)?;
+                self.expect_end_at(reach.change).map(|()| reach)
             }
             outcome => outcome,
         }
+    }
+
+    /// Fails if a log goes on intact after `change`: then the reading that ended there has misread. That the opening ends there
+    /// too proves little, since two misreads may hit the same record.
+    fn expect_end_at(&self, change: u64) -> Result<(), ShelfError> {
+        let is_in_doubt = |path: PathBuf| {
+            let (changes, hash) = log_records::intact_changes(&fs::File::open(&path)?)?;
+            io::Result::Ok(changes.contains(&(change + 1)) || hash != disk_bytes::digest(&path)?.0)
+        };
+        for log in examine::logs(&self.database()) {
+            if is_in_doubt(self.database().join(&log)).map_err(|error| self.io(&error))? {
+                let detail = format_args!("two readings of {log} differ");
+                return Err(ShelfError::new(self.label, ErrorClass::Link, OPEN, detail));
+            }
+        }
+        Ok(())
     }
 
     fn read_as(&self, end: Unreadable) -> Result<Reach, ShelfError> {
@@ -248,5 +265,47 @@ impl Recovery<'_> {
             class => class,
         };
         ShelfError::new(self.label, class, OPEN, format_args!("{}: {error}", self.dir.display()))
+    }
+}
+
+#[cfg(test)]
+mod tests {
+    use super::*;
+    use crate::engine::{Batch, Column, Engine};
+    use crate::rocks_engine::create;
+
+    #[test]
+    fn a_reading_is_believed_only_if_it_ends_where_the_log_is_damaged() {
+        let (dir, label) = (tempfile::tempdir().unwrap(), &ShelfLabel::new("s", 1));
+        let (dir, pool, acknowledged) = (dir.path(), &SharedPool::new(1, 1 << 20).unwrap(), 0);
+        let recovery = Recovery {
+            label,
+            dir,
+            pool,
+            acknowledged,
+        };
+        let database = recovery.database();
+        create(label, &database, pool).unwrap();
+        let engine = RocksEngine::open(label, &database, pool).unwrap();
+        let mut ends = vec![engine.last_change()];
+        for bytes in [10, 80_000, 10, 40_000] {
+            let mut batch = Batch::new();
+            batch.put(Column::Log, [1], vec![7; bytes]);
+            batch.put(Column::Log, [2], [7].to_vec());
+            engine.write(&batch).unwrap();
+            ends.push(engine.last_change());
+        }
+        engine.sync().unwrap();
+        drop(engine);
+        let first_believed = || ends.iter().position(|end| recovery.expect_end_at(*end).is_ok());
+        assert_eq!(first_believed(), Some(4));
+        let log = database.join(examine::logs(&database).into_iter().max().unwrap());
+        let mut bytes = fs::read(&log).unwrap();
+        bytes.pop();
+        fs::write(&log, &bytes).unwrap();
+        assert_eq!((first_believed(), recovery.read().unwrap().change), (Some(3), ends[3]));
+        bytes[50_000] ^= 1;
+        fs::write(&log, &bytes).unwrap();
+        assert_eq!((first_believed(), recovery.read().unwrap().change), (Some(1), ends[1]));
     }
 }
