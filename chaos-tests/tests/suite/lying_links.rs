@@ -107,7 +107,7 @@ fn write_for_ever(shelf: &Shelf) {
         shelf.create_replica(REPLICA, GROUP)
     };
     let store = store.expect("opens");
-    for index in count(&store).. {
+    for index in count(&store).expect("the link is well").. {
         let (sender, receiver) = mpsc::channel();
         let text = index.to_string().repeat(500);
         let blob = piece::encode(text.as_bytes(), piece::PiecePlace::Whole).expect("small");
@@ -121,22 +121,22 @@ fn write_for_ever(shelf: &Shelf) {
 }
 
 /// Entries of the log, each of which is read with its blob.
-fn count(store: &ReplicaStore) -> u64 {
-    let read = store
-        .read_log(LogIndex(0)..LogIndex(u64::MAX), usize::MAX, true)
-        .expect("reads");
-    assert!(
-        read.iter()
-            .all(|entry| entry.blob.as_ref().is_some_and(|blob| piece::verify(blob).is_ok()))
-    );
-    read.len() as u64
+fn count(store: &ReplicaStore) -> Result<u64, String> {
+    let read = store.read_log(LogIndex(0)..LogIndex(u64::MAX), usize::MAX, true);
+    let read = read.map_err(|error| error.to_string())?;
+    for entry in &read {
+        let blob = entry.blob.as_ref().ok_or("a blob cannot be read")?;
+        piece::verify(blob).expect("no wrong bytes are handed out");
+    }
+    Ok(read.len() as u64)
 }
 
 /// What an opening comes to, in one line.
 fn open(config: &ShelfConfig, pool: &SharedPool) -> String {
     match shelf::open(config, pool) {
         Ok(Opened::Sound(shelf, _)) => {
-            let found = shelf.replica(REPLICA).map(|store| count(&store));
+            let found = shelf.replica(REPLICA).map_err(|error| error.to_string());
+            let found = found.and_then(|store| count(&store));
             let said = found.map_or_else(|error| format!("failed: {error}"), |count| format!("has {count}"));
             assert!(shelf.close(PATIENCE));
             said
