@@ -6,12 +6,12 @@ use nix::errno::Errno;
 use nix::fcntl::{AT_FDCWD, AtFlags};
 use nix::unistd::{AccessFlags, faccessat};
 
-use crate::error::ShelfError;
+use crate::error::{ErrorClass, ShelfError};
 use crate::identity::DATABASE;
 use crate::shelf::Shelf;
 
 impl Shelf {
-    /// Ends this opening if its directories may no longer be read and written. Blocks.
+    /// Ends this opening if its directories are gone, or may no longer be read and written. Blocks.
     ///
     /// # Errors
     /// When that is so, or the shelf is closed or has failed.
@@ -25,11 +25,18 @@ impl Shelf {
             .into_iter()
             .flat_map(|dir| [dir.clone(), dir.join(DATABASE)])
         {
-            // Other errors are judged where data is read or written.
-            if let Err(errno @ (Errno::EACCES | Errno::EROFS)) = faccessat(AT_FDCWD, &dir, all, AtFlags::AT_EACCESS) {
-                let error = ShelfError::io(&core.label, "check permissions", dir.display(), &errno.into());
-                return Err(core.fail(error));
-            }
+            let error = match faccessat(AT_FDCWD, &dir, all, AtFlags::AT_EACCESS) {
+                Err(errno @ (Errno::EACCES | Errno::EROFS)) => {
+                    ShelfError::io(&core.label, "check permissions", dir.display(), &errno.into())
+                }
+                Err(Errno::ENOENT) => {
+                    let detail = format_args!("{} is gone; is its disk mounted?", dir.display());
+                    ShelfError::new(&core.label, ErrorClass::Link, "check directory", detail)
+                }
+                // Other errors are judged where data is read or written.
+                _ => continue,
+            };
+            return Err(core.fail(error));
         }
         Ok(())
     }
