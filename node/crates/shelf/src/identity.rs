@@ -208,6 +208,10 @@ pub fn reserve(label: &ShelfLabel, dir: &Path) -> Result<(), ShelfError> {
 /// # Errors
 /// As those of [`reserve`].
 pub fn may_reserve(label: &ShelfLabel, dir: &Path) -> Result<(), ShelfError> {
+    if is_there(dir) {
+        let detail = format_args!("{} has a shelf already", dir.display());
+        return Err(ShelfError::new(label, ErrorClass::Refused, INIT, detail));
+    }
     if dir.exists() { check_empty(label, dir) } else { Ok(()) }
 }
 

@@ -23,6 +23,7 @@ use crate::committer::Core;
 use crate::engine::{Batch, Column, Engine, KeyRange};
 use crate::error::{ErrorClass, ShelfError, ShelfLabel};
 use crate::high_water::HighWater;
+use crate::identity;
 use crate::incident::Incident;
 use crate::io_pool::IoPool;
 use crate::key::{self, FIRST_GENERATION, LASTING, Prefix};
@@ -591,7 +592,8 @@ impl Shelf {
 
 /// Notes an orderly stop, and lets go of the engine once the last view has.
 fn release(core: &Core, engine: Arc<dyn Engine>, at_stop: Option<&AtStop>) {
-    if let Some(at_stop) = at_stop {
+    // The disk may have been unmounted a moment ago. An empty mount point stays empty.
+    if let Some(at_stop) = at_stop.filter(|at_stop| identity::is_there(&at_stop.dir)) {
         let noted = engine
             .sync()
             .and_then(|()| clean_stop::write(&core.label, &at_stop.dir, core.sequence()));

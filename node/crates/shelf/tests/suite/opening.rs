@@ -249,13 +249,18 @@ fn closing_waits_for_views_and_says_when_they_are_still_held() {
 }
 
 #[test]
-fn a_shelf_whose_disk_was_unmounted_ends_although_its_files_are_open() {
-    let rig = Rig::new();
-    let (shelf, _) = rig.sound();
-    shelf.check_access().expect("it is there");
-    fs::rename(rig.path("shelf"), rig.path("away")).expect("moved");
-    fs::create_dir(rig.path("shelf")).expect("the mount point stays");
-    assert_eq!(shelf.check_access().expect_err("gone").class(), ErrorClass::Link);
-    assert!(shelf.failure().is_some() && shelf.close(PATIENCE));
-    assert_eq!(fs::read_dir(rig.path("shelf")).expect("listed").count(), 0);
+fn a_shelf_whose_disk_was_unmounted_ends_and_leaves_the_mount_point_empty() {
+    for is_checked in [true, false] {
+        let rig = Rig::new();
+        let (shelf, _) = rig.sound();
+        shelf.check_access().expect("it is there");
+        fs::rename(rig.path("shelf"), rig.path("away")).expect("moved");
+        fs::create_dir(rig.path("shelf")).expect("the mount point stays");
+        if is_checked {
+            assert!(shelf.check_access().is_err());
+            assert_eq!(shelf.failure().map(|error| error.class()), Some(ErrorClass::Link));
+        }
+        assert!(shelf.close(PATIENCE));
+        assert_eq!(fs::read_dir(rig.path("shelf")).expect("listed").count(), 0);
+    }
 }
