@@ -83,15 +83,14 @@ fn cluster_files(rig: &mut Rig) {
     rig.assert_start_fails("none.toml", &["none.toml", "No such file"]);
     let odd = rig.cluster.dir().join("odd.toml");
     fs::write(&odd, "[[node]\nname =").expect("writes");
-    rig.assert_start_fails("odd.toml", &["odd.toml:1", "/holdfast/docs/admin/cluster-file.md"]);
+    rig.assert_start_fails("odd.toml", &["odd.toml:1", "docs/admin/cluster-file.md"]);
     fs::write(&odd, b"[cluster]\nname = \"\xff\"").expect("writes");
     rig.assert_start_fails("odd.toml", &["odd.toml"]);
     let file = fs::read_to_string(rig.cluster.dir().join("cluster.toml")).expect("it is there");
     let (base, other) = (rig.cluster.port(3, 0), rig.cluster.port(2, 0));
     let clash = file.replace(&format!("base_port = {base}"), &format!("base_port = {other}"));
     fs::write(&odd, clash).expect("writes");
-    let imap = format!("port {} is also that of imap on node n2", other + 143);
-    rig.assert_start_fails("odd.toml", &[&imap, "choose another port"]);
+    rig.assert_start_fails("odd.toml", &["node n2 is on 127.0.0.1 too", "its own base_port"]);
 }
 
 fn taken_ports(rig: &mut Rig) {
