@@ -2,6 +2,7 @@
 
 use std::collections::BTreeSet;
 use std::process::ExitCode;
+use std::time::Instant;
 
 use anyhow::ensure;
 use cluster_config::admin::{
@@ -12,7 +13,7 @@ use serde::Serialize;
 use super::{Global, account, block_on, note};
 use crate::admin_client::{AdminClient, CallError};
 use crate::exit::{FOUND, NOT_DONE};
-use crate::limits::{COMPARE_AGAIN_AFTER, COMPARE_TRIES, STATUS_WITHIN};
+use crate::limits::{COMPARE_AGAIN_AFTER, COMPARE_TRIES, MISSING_AWAITED, STATUS_WITHIN};
 use crate::output::{self, Cell, Rows, Tone};
 use crate::progress::Progress;
 
@@ -143,11 +144,18 @@ async fn check(client: &AdminClient, one: Option<&str>, progress: &Progress) -> 
         let row = row.map_err(|error| error.advised("holdfast account list shows all accounts"))?;
         checked.accounts.push(CheckedAccount { address, row });
     }
+    let mut first_missed = None;
     for group in groups {
         let done = checked.accounts.len() + checked.groups.len();
         progress.count(&format!("checking group {group}"), done, all);
         let row = client.anywhere(&CheckGroup { group }).await?;
-        let copies = compare(client, group).await?;
+        let mut copies = compare(client, group).await?;
+        while copies.copies < copies.copies_of
+            && first_missed.get_or_insert_with(Instant::now).elapsed() < MISSING_AWAITED
+        {
+            tokio::time::sleep(COMPARE_AGAIN_AFTER).await;
+            copies = compare(client, group).await?;
+        }
         checked.groups.push(CheckedGroup::of(row, copies));
     }
     Ok(checked)
