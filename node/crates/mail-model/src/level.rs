@@ -39,6 +39,11 @@ const LEVELS: &[LevelInfo] = &[
         program: "0.3.0",
         brings: "holdfast shelf drain --accept-risk, which may move replicas to shelves where they are less safe",
     },
+    LevelInfo {
+        program: "0.4.0",
+        brings: "special folders that people choose, deleting in full mailboxes, bounds for each account, a time zone, \
+                 and send-as rights",
+    },
 ];
 
 impl Level {
@@ -47,6 +52,10 @@ impl Level {
 
     /// From this level on the directory remembers that an administrator has accepted the risk of a drain.
     pub const RISKY_DRAINS: Self = Self(2);
+
+    /// From this level on mail groups follow the present rules for special folders, subscriptions, quota and the size of an
+    /// account. The directory keeps a time zone, a policy for the `From` field, and send-as rights.
+    pub const ACCOUNT_RULES: Self = Self(3);
 
     /// The highest level that this program knows.
     #[expect(clippy::cast_possible_truncation, reason = "a short list")]
