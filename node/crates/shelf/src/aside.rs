@@ -10,8 +10,12 @@ use std::path::{Path, PathBuf};
 
 use mail_model::{LogIndex, ReplicaId};
 
+use crate::committer::Core;
 use crate::crashsafe;
+use crate::engine::Column;
+use crate::error::ShelfError;
 use crate::limits::PIECES_ASIDE_MAX;
+use crate::piece;
 
 const FOLDER: &str = "damaged";
 
@@ -25,8 +29,29 @@ fn folder(shelf: &Path) -> io::Result<PathBuf> {
     Ok(folder)
 }
 
+/// Keeps a damaged blob aside, as far as it can be read at all. Returns false for the record that stands for a lost one
+/// ([`piece::lost`]).
+pub(crate) fn keep_damaged(core: &Core, replica: ReplicaId, index: LogIndex, key: &[u8]) -> Result<bool, ShelfError> {
+    let found = core.engine()?.get_unchecked(Column::Blob, key);
+    if matches!(&found, Ok(Some(record)) if *record == piece::lost()) {
+        return Ok(false);
+    }
+    let Some(dir) = core.dir.get() else {
+        return Ok(true);
+    };
+    let kept = match found {
+        Ok(Some(damaged)) => keep_piece(dir, replica, index, &damaged).map_err(|error| error.to_string()),
+        Ok(None) => Ok(()),
+        Err(error) => Err(error.to_string()),
+    };
+    if let Err(error) = kept {
+        tracing::warn!(shelf = %core.label.name, %index, error, "a damaged piece cannot be kept aside");
+    }
+    Ok(true)
+}
+
 /// Keeps the damaged record of a piece that is about to be replaced.
-pub(crate) fn keep_piece(shelf: &Path, replica: ReplicaId, index: LogIndex, record: &[u8]) -> io::Result<()> {
+fn keep_piece(shelf: &Path, replica: ReplicaId, index: LogIndex, record: &[u8]) -> io::Result<()> {
     let folder = folder(shelf)?;
     if fs::read_dir(&folder)?.count() >= PIECES_ASIDE_MAX {
         return Ok(());

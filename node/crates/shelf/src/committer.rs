@@ -323,11 +323,11 @@ impl Core {
         let mut bytes = 0;
         for one in queued {
             let Op::Install { generation, .. } = one.op else {
-                encode::encode(engine.as_ref(), &one.replica, &one.op, &mut batch)?;
+                encode::encode(self, &one.replica, &one.op, &mut batch)?;
                 continue;
             };
             bytes += self.write_numbered(engine.as_ref(), std::mem::take(&mut batch))?;
-            encode::encode(engine.as_ref(), &one.replica, &one.op, &mut batch)?;
+            encode::encode(self, &one.replica, &one.op, &mut batch)?;
             one.replica.note_installing();
             bytes += self.write_numbered(engine.as_ref(), std::mem::take(&mut batch))?;
             one.replica.note_installed(generation);

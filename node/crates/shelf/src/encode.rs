@@ -10,13 +10,15 @@ use std::ops::ControlFlow;
 use bytes::Bytes;
 use mail_model::LogIndex;
 
+use crate::committer::Core;
 use crate::engine::{Batch, Column, Engine, KeyRange};
-use crate::error::ShelfError;
+use crate::error::{ErrorClass, ShelfError};
 use crate::key::{self, Generation, LASTING, Prefix};
 use crate::limits::PURGE_BLOBS_MAX;
 use crate::record::{self, EntryRecord, MarkerRecord, ReplicaRecord, ReplicaState};
 use crate::replica::Replica;
 use crate::tail::LogEntry;
+use crate::{aside, piece};
 
 /// What a replica asks of the committer.
 pub(crate) enum Op {
@@ -55,7 +57,7 @@ impl Op {
 }
 
 /// Adds the rows of one operation to `batch`.
-pub(crate) fn encode(engine: &dyn Engine, replica: &Replica, op: &Op, batch: &mut Batch) -> Result<(), ShelfError> {
+pub(crate) fn encode(core: &Core, replica: &Replica, op: &Op, batch: &mut Batch) -> Result<(), ShelfError> {
     let lasting = Prefix::new(replica.id, LASTING);
     let installed = Prefix::new(replica.id, replica.generation());
     match op {
@@ -63,7 +65,7 @@ pub(crate) fn encode(engine: &dyn Engine, replica: &Replica, op: &Op, batch: &mu
             .iter()
             .for_each(|entry| append(lasting, installed, entry, batch)),
         Op::Truncate(after) => truncate(lasting, installed, *after, batch),
-        Op::Purge { upto, marker } => purge(engine, lasting, installed, (*upto, marker), batch)?,
+        Op::Purge { upto, marker } => purge(core.engine()?.as_ref(), lasting, installed, (*upto, marker), batch)?,
         Op::Vote(vote) => {
             for (column, key) in [
                 (Column::Vote, lasting.vote()),
@@ -73,7 +75,7 @@ pub(crate) fn encode(engine: &dyn Engine, replica: &Replica, op: &Op, batch: &mu
                 batch.put(column, key, value);
             }
         }
-        Op::Install { generation, upto } => install(engine, replica, (*generation, *upto), batch)?,
+        Op::Install { generation, upto } => install(core, replica, (*generation, *upto), batch)?,
     }
     Ok(())
 }
@@ -141,22 +143,28 @@ fn purge(
 
 /// Switches to the gathered rows and drops the old ones. Entries past `upto` stay in the log, so their blobs move along;
 /// that is rare (a snapshot is installed where the log was behind), hence the plain copy.
+///
+/// A damaged blob is kept aside and marked as lost. The next reader or scrub fetches it from another replica.
 fn install(
-    engine: &dyn Engine,
+    core: &Core,
     replica: &Replica,
     (generation, upto): (Generation, LogIndex),
     batch: &mut Batch,
 ) -> Result<(), ShelfError> {
     let old = Prefix::new(replica.id, replica.generation());
     let new = Prefix::new(replica.id, generation);
-    if let Some(first) = upto.0.checked_add(1) {
-        let later = KeyRange::new(old.blob(LogIndex(first)), old.end());
-        engine.snapshot()?.scan(Column::Blob, &later, &mut |key, value| {
-            if let Some(index) = key::last_index(key) {
-                batch.put(Column::Blob, new.blob(index), value.to_vec());
+    let engine = core.engine()?;
+    for index in entries_after(engine.as_ref(), replica, upto)? {
+        let record = match engine.get(Column::Blob, &old.blob(index)) {
+            Err(error) if error.class() == ErrorClass::Medium => {
+                aside::keep_damaged(core, replica.id, index, &old.blob(index))?;
+                Some(piece::lost())
             }
-            ControlFlow::Continue(())
-        })?;
+            read => read?,
+        };
+        if let Some(record) = record {
+            batch.put(Column::Blob, new.blob(index), record);
+        }
     }
     for column in [Column::State, Column::Blob, Column::Log] {
         batch.delete_range(column, old.start(), old.end());
@@ -171,4 +179,16 @@ fn install(
     let value = record::seal_record(&key, &row);
     batch.put(Column::Shelf, key, value);
     Ok(())
+}
+
+/// The indexes of the entries that the log has after `upto`.
+fn entries_after(engine: &dyn Engine, replica: &Replica, upto: LogIndex) -> Result<Vec<LogIndex>, ShelfError> {
+    let log = Prefix::new(replica.id, LASTING);
+    let range = KeyRange::new(log.entry(upto), log.entries_end());
+    let mut indexes = Vec::new();
+    engine.snapshot()?.scan(Column::Log, &range, &mut |key, _| {
+        indexes.extend(key::last_index(key).filter(|index| *index > upto));
+        ControlFlow::Continue(())
+    })?;
+    Ok(indexes)
 }

@@ -248,7 +248,10 @@ pub fn open(config: &ShelfConfig, pool: &SharedPool) -> Result<Opened, ShelfErro
         tracing::info!(shelf = %config.name, ?verdict, "shelf opened");
         return Ok(Opened::Sound(trusted(shelf, found.shelf, config)?, verdict));
     }
-    tracing::error!(shelf = %config.name, ?verdict, "shelf may have lost what it acknowledged");
+    // A new shelf in the place of a lost one meets the marks of the old one.
+    if clean_stop != Some(0) {
+        tracing::error!(shelf = %config.name, ?verdict, "shelf may have lost what it acknowledged");
+    }
     Ok(Opened::Doubtful(Doubtful {
         shelf,
         verdict,

@@ -25,7 +25,6 @@ use crate::error::{ErrorClass, ShelfError};
 use crate::key::{Generation, Prefix};
 use crate::limits::{BLOB_BYTES_MAX, HEAD_BYTES_MAX};
 use crate::log_reader;
-use crate::piece;
 use crate::scrub::DamagedPiece;
 use crate::shelf::Shelf;
 use crate::state::StateView;
@@ -440,7 +439,7 @@ impl ReplicaStore {
             return Ok(());
         }
         // What came as lost was never this disk's to keep.
-        let is_disks_fault = self.keep_damaged(index, &key)?;
+        let is_disks_fault = aside::keep_damaged(&self.core, self.id(), index, &key)?;
         let mut batch = Batch::new();
         batch.put(Column::Blob, key, record);
         self.core.write_synced(&batch)?;
@@ -465,28 +464,7 @@ impl ReplicaStore {
     /// When the shelf is closed or has failed.
     pub fn keep_lost(&self, index: LogIndex) -> Result<(), ShelfError> {
         let key = Prefix::new(self.replica.id, self.replica.generation()).blob(index);
-        self.keep_damaged(index, &key).map(drop)
-    }
-
-    /// Keeps a damaged blob aside, as far as it can be read at all. Returns false for the record that stands for a lost one
-    /// ([`piece::lost`]).
-    fn keep_damaged(&self, index: LogIndex, key: &[u8]) -> Result<bool, ShelfError> {
-        let found = self.core.engine()?.get_unchecked(Column::Blob, key);
-        if matches!(&found, Ok(Some(record)) if *record == piece::lost()) {
-            return Ok(false);
-        }
-        let Some(dir) = self.core.dir.get() else {
-            return Ok(true);
-        };
-        let kept = match found {
-            Ok(Some(damaged)) => aside::keep_piece(dir, self.id(), index, &damaged).map_err(|error| error.to_string()),
-            Ok(None) => Ok(()),
-            Err(error) => Err(error.to_string()),
-        };
-        if let Err(error) = kept {
-            tracing::warn!(shelf = %self.core.label.name, %index, error, "a damaged piece cannot be kept aside");
-        }
-        Ok(true)
+        aside::keep_damaged(&self.core, self.id(), index, &key).map(drop)
     }
 
     /// The applied state as it is now. Blocks.

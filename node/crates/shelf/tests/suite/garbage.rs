@@ -104,6 +104,22 @@ fn a_rotten_piece_without_a_good_copy_keeps_its_file_and_is_tried_once() {
 }
 
 #[test]
+fn a_rotten_piece_behind_an_installed_snapshot_is_kept_aside_and_can_be_replaced() {
+    let (rig, shelf) = half_deleted(true);
+    let store = shelf.replica(REPLICA).expect("opens");
+    let (done, is_done) = std::sync::mpsc::channel();
+    let snapshot = store.stage(b"empty").expect("begun").complete();
+    snapshot.install(LogIndex(0), Box::new(move |outcome| drop(done.send(outcome))));
+    is_done.recv().expect("answered").expect("installed");
+    assert_eq!(unreadable(&shelf), [0, ROTTEN]);
+    let kept = fs::read(rig.path(&format!("shelf/damaged/piece-{REPLICA}-{ROTTEN}")));
+    assert_eq!(kept.expect("kept").len(), PIECE_BYTES);
+    store.restore_blob(DAMAGED.index, body(ROTTEN)).expect("written");
+    assert_eq!(unreadable(&shelf), [0]);
+    assert!(shelf.close(PATIENCE));
+}
+
+#[test]
 fn nobody_is_asked_to_replace_a_piece_of_a_retired_replica() {
     let (rig, shelf) = half_deleted(true);
     shelf.retire_replica(REPLICA).expect("retired");
