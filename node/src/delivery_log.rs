@@ -9,9 +9,11 @@
 //!
 //! Must not know: protocols.
 
+mod files;
 pub mod limits;
 mod reader;
 mod record;
+mod repeats;
 mod writer;
 
 use std::io;
@@ -42,8 +44,7 @@ struct Inner {
 }
 
 impl DeliveryLog {
-    /// Opens the log below a node's state directory; makes its directory where there is none. Days older than `days` go,
-    /// now and whenever a day begins; today's stays always.
+    /// Opens the log below a node's state directory; makes its directory where there is none. It keeps `days` days.
     ///
     /// # Errors
     /// When the directory cannot be made, or the writer's thread not be started.

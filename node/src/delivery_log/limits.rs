@@ -34,8 +34,21 @@ pub const SEARCH_TIME_MAX: Duration = Duration::from_secs(20);
 /// How long a search waits for the names of accounts and mailboxes; then it shows their numbers.
 pub const NAMES_WITHIN: Duration = Duration::from_secs(2);
 
-/// How often a node on which nothing happens looks whether days have become too old.
-pub const EXPIRED_EVERY: Duration = Duration::from_secs(3_600);
+/// How often the writer looks for old days and for room, and writes the refusals that it has folded.
+pub const TENDED_EVERY: Duration = Duration::from_secs(60);
+/// How long after its start a node removes no file because of its date. Clocks are often wrong at a start.
+pub const EXPIRED_FIRST_AFTER: Duration = Duration::from_secs(3_600);
+/// The least time between two files that go because of their dates.
+pub const EXPIRED_EVERY: Duration = Duration::from_secs(23 * 3_600);
+
+/// The log takes at most one of so many parts of its file system.
+pub const DISK_PARTS: u64 = 10;
+/// The log stops growing when its file system has only so many bytes free.
+pub const FREE_BYTES_MIN: u64 = 256 << 20;
+/// The refusals of one day take at most one of so many parts of the log: less than half of it in a month.
+pub const REFUSAL_PARTS: u64 = 64;
+/// Different refusals that are remembered in order to fold their repetitions.
+pub const REPEATS_MAX: usize = 1_024;
 
 /// How long somebody waits for the writer to have written.
 pub const FLUSH_WITHIN: Duration = Duration::from_secs(2);
@@ -54,4 +67,5 @@ const _: () = assert!(FLUSH_WITHIN.as_secs() < SEARCH_TIME_MAX.as_secs());
 mail_model::limits_table!("node: delivery log":
     RECORDS_QUEUED_MAX, RECORDS_PER_WRITE, GATHER, EXPIRED_EVERY, NAME_BYTES_MAX, MESSAGE_ID_BYTES_MAX, TEXT_BYTES_MAX, LINE_BYTES_MAX,
     READ_BYTES, RECORDS_FOUND_MAX, SEARCH_TIME_MAX, FLUSH_WITHIN, ACCOUNTS_PER_RECORD_MAX, NAMES_WITHIN,
+    TENDED_EVERY, EXPIRED_FIRST_AFTER, DISK_PARTS, FREE_BYTES_MIN, REFUSAL_PARTS, REPEATS_MAX,
 );

@@ -10,9 +10,9 @@ use std::time::Instant;
 
 use mail_model::{AccountId, Address};
 
+use super::files::days_in;
 use super::limits::{LINE_BYTES_MAX, READ_BYTES, RECORDS_FOUND_MAX, SEARCH_TIME_MAX};
 use super::record::DeliveryRecord;
-use super::writer::days_in;
 
 /// What is looked for.
 #[derive(Clone, Debug, PartialEq, Eq)]

@@ -105,6 +105,11 @@ impl LoggedOutcome {
 }
 
 impl DeliveryRecord {
+    /// Whether the message was refused or deferred.
+    pub(super) fn is_refusal(&self) -> bool {
+        !matches!(self.outcome, LoggedOutcome::Accepted { .. })
+    }
+
     /// Whether the message was for this account, by whatever address.
     pub(super) fn is_for(&self, AccountId(wanted): AccountId) -> bool {
         match self.outcome {

@@ -109,6 +109,26 @@ async fn the_newest_records_come_first_over_days_and_restarts() {
 }
 
 #[tokio::test]
+async fn a_refusal_that_is_repeated_takes_two_lines() {
+    let dir = tempfile::tempdir().unwrap();
+    let log = open(&dir);
+    let refused = |number, recipient| DeliveryRecord {
+        bytes: 0,
+        outcome: LoggedOutcome::Refused {
+            code: 550,
+            enhanced: None,
+            text: "no".to_owned(),
+        },
+        ..record(number, recipient)
+    };
+    log.record(refused(0, "b@demo.test"));
+    (1..=1_000).for_each(|number| log.record(refused(number, "a@demo.test")));
+    assert_eq!(ids(&log, "", 10).await, ["id-1000", "id-1", "id-0"]);
+    let text = fs::read_to_string(dir.path().join(DIR).join("2026-11-24.jsonl")).unwrap();
+    assert!(text.ends_with(",\"repeats\":998}\n"), "{text}");
+}
+
+#[tokio::test]
 async fn only_the_owner_may_read_the_log() {
     let dir = tempfile::tempdir().unwrap();
     let log = open(&dir);
@@ -130,7 +150,6 @@ async fn old_days_go_and_nothing_else_does() {
         fs::write(name(file), "").unwrap();
     }
     let log = DeliveryLog::open(dir.path(), 2).unwrap();
-    assert!(!name("2000-01-01.jsonl").exists());
     for number in 0..3 {
         log.record(DeliveryRecord {
             time_ms: TUESDAY_MS + number * DAY_MS,

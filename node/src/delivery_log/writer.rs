@@ -1,25 +1,24 @@
-//! The thread that writes the log, and takes old days away.
+//! The thread that writes the log.
 //!
-//! Invariants
-//! - A line is written whole with its line feed; after a crash in the middle of one the next begins on a line of its own.
-//! - Only files that are named as days of the log are ever removed.
+//! Invariant: a line is written whole with its line feed; after a crash in the middle of one the next begins on a line of its own.
 
-use std::fs::{self, DirBuilder, File, OpenOptions};
+use std::fs::{DirBuilder, File, OpenOptions};
 use std::io::{self, Read, Seek, SeekFrom, Write};
 use std::os::unix::fs::{DirBuilderExt, OpenOptionsExt};
-use std::path::{Path, PathBuf};
+use std::path::Path;
 use std::sync::mpsc::{Receiver, RecvTimeoutError, SyncSender};
 use std::thread;
+use std::time::Instant;
 
+use jiff::Timestamp;
 use jiff::civil::Date;
 use jiff::tz::TimeZone;
-use jiff::{Span, Timestamp};
 
-use super::limits::{EXPIRED_EVERY, GATHER, RECORDS_PER_WRITE};
+use super::files::Files;
+use super::limits::{GATHER, RECORDS_PER_WRITE, TENDED_EVERY};
 use super::record::DeliveryRecord;
-
-/// Behind the day in the name of a file.
-const SUFFIX: &str = ".jsonl";
+use super::repeats::{Line, Repeats};
+use crate::clock::now_ms;
 
 /// What the writer is asked.
 pub(super) enum Order {
@@ -31,8 +30,8 @@ pub(super) enum Order {
 
 /// Owner of the files.
 pub(super) struct Writer {
-    dir: PathBuf,
-    days: u32,
+    files: Files,
+    repeats: Repeats,
     /// The file of the day that was last written.
     open: Option<(Date, File)>,
     is_failing: bool,
@@ -41,52 +40,63 @@ pub(super) struct Writer {
 impl Writer {
     pub(super) fn open(dir: &Path, days: u32) -> io::Result<Self> {
         DirBuilder::new().recursive(true).mode(0o700).create(dir)?;
-        let writer = Self {
-            dir: dir.to_owned(),
-            days,
+        Ok(Self {
+            files: Files::open(dir, days),
+            repeats: Repeats::default(),
             open: None,
             is_failing: false,
-        };
-        writer.expire(Timestamp::now().to_zoned_datetime(TimeZone::UTC).date());
-        Ok(writer)
+        })
     }
 
     /// Works until the last handle is gone and everything is written.
     pub(super) fn run(mut self, orders: &Receiver<Order>) {
-        let mut records = Vec::new();
+        let mut lines = Vec::new();
         let mut flushes = Vec::new();
+        let mut tended = Instant::now();
         loop {
-            let first = match orders.recv_timeout(EXPIRED_EVERY) {
+            if tended.elapsed() >= TENDED_EVERY {
+                tended = Instant::now();
+                self.write_repeats();
+                self.files.tend(day_at(now_ms()), tended);
+            }
+            let first = match orders.recv_timeout(TENDED_EVERY) {
                 Ok(first) => first,
-                Err(RecvTimeoutError::Timeout) => {
-                    self.expire(Timestamp::now().to_zoned_datetime(TimeZone::UTC).date());
-                    continue;
-                }
-                Err(RecvTimeoutError::Disconnected) => return,
+                Err(RecvTimeoutError::Timeout) => continue,
+                Err(RecvTimeoutError::Disconnected) => return self.write_repeats(),
             };
+            let mut taken = 0;
             for order in std::iter::once(first).chain(orders.try_iter()).take(RECORDS_PER_WRITE) {
+                taken += 1;
                 match order {
-                    Order::Write(record) => records.push(*record),
+                    Order::Write(record) => lines.extend(self.repeats.pass(*record)),
                     Order::Flush(done) => flushes.push(done),
                 }
             }
-            self.write(&records);
-            let wrote_all = records.len() + flushes.len() < RECORDS_PER_WRITE;
+            self.write(&lines);
+            lines.clear();
             let is_asked = !flushes.is_empty();
-            records.clear();
+            if is_asked {
+                self.write_repeats();
+            }
             for done in flushes.drain(..) {
                 // Who asked may have stopped waiting.
                 let _ = done.send(());
             }
-            if wrote_all && !is_asked {
+            if taken < RECORDS_PER_WRITE && !is_asked {
                 thread::sleep(GATHER);
             }
         }
     }
 
-    /// Writes records, those of one day at a time.
-    fn write(&mut self, records: &[DeliveryRecord]) {
-        for same_day in records.chunk_by(|one, next| day_of(one) == day_of(next)) {
+    fn write_repeats(&mut self) {
+        let lines = self.repeats.take();
+        self.write(&lines);
+    }
+
+    /// Writes lines, those of one day at a time.
+    fn write(&mut self, lines: &[Line]) {
+        let day_of = |line: &Line| day_at(line.record.time_ms);
+        for same_day in lines.chunk_by(|one, next| day_of(one) == day_of(next)) {
             match self.write_day(day_of(&same_day[0]), same_day) {
                 Ok(()) => self.is_failing = false,
                 Err(error) => {
@@ -94,46 +104,40 @@ impl Writer {
                     count_lost(same_day.len() as u64);
                     // Said once, until it works again: a full disk would fill the trace as well.
                     if !std::mem::replace(&mut self.is_failing, true) {
-                        tracing::warn!(dir = %self.dir.display(), %error, "the delivery log cannot be written");
+                        tracing::warn!(dir = %self.files.dir.display(), %error, "the delivery log cannot be written");
                     }
                 }
             }
         }
     }
 
-    fn write_day(&mut self, day: Date, records: &[DeliveryRecord]) -> io::Result<()> {
-        let mut lines = Vec::new();
-        for record in records {
-            serde_json::to_writer(&mut lines, record)?;
-            lines.push(b'\n');
+    fn write_day(&mut self, day: Date, lines: &[Line]) -> io::Result<()> {
+        let mut bytes = Vec::new();
+        for line in lines {
+            let before = bytes.len();
+            serde_json::to_writer(&mut bytes, line)?;
+            bytes.push(b'\n');
+            if !self
+                .files
+                .take(day, (bytes.len() - before) as u64, line.record.is_refusal())
+            {
+                bytes.truncate(before);
+                count_lost(1);
+            }
         }
-        self.file_of(day)?.write_all(&lines)
+        self.file_of(day)?.write_all(&bytes)
     }
 
     fn file_of(&mut self, day: Date) -> io::Result<&mut File> {
         let open = match self.open.take() {
             Some(open) if open.0 == day => open,
             _ => {
-                let file = open_day(&self.dir.join(format!("{day}{SUFFIX}")))?;
-                self.expire(day);
+                let file = open_day(&self.files.path(day))?;
+                self.files.expire(day, Instant::now());
                 (day, file)
             }
         };
         Ok(&mut self.open.insert(open).1)
-    }
-
-    /// Removes the days before the last `days` of them, `today` counted.
-    fn expire(&self, today: Date) {
-        let kept = Span::new().try_days(i64::from(self.days.max(1)) - 1);
-        let Ok(first) = kept.and_then(|kept| today.checked_sub(kept)) else {
-            return;
-        };
-        let days = days_in(&self.dir).unwrap_or_default();
-        for (_, path) in days.into_iter().filter(|(day, _)| *day < first) {
-            if let Err(error) = fs::remove_file(&path) {
-                tracing::warn!(path = %path.display(), %error, "an old delivery log cannot be removed");
-            }
-        }
     }
 }
 
@@ -156,27 +160,8 @@ fn open_day(path: &Path) -> io::Result<File> {
     Ok(file)
 }
 
-/// The days that have a file, oldest first.
-pub(super) fn days_in(dir: &Path) -> io::Result<Vec<(Date, PathBuf)>> {
-    let mut days = Vec::new();
-    for entry in fs::read_dir(dir)? {
-        let path = entry?.path();
-        let name = path.file_name().and_then(|name| name.to_str());
-        let day = name.and_then(|name| name.strip_suffix(SUFFIX)).and_then(read_day);
-        days.extend(day.map(|day| (day, path)));
-    }
-    days.sort_unstable();
-    Ok(days)
-}
-
-/// A day exactly as it is written in names of files.
-fn read_day(text: &str) -> Option<Date> {
-    let day: Date = text.parse().ok()?;
-    (day.to_string() == text).then_some(day)
-}
-
-fn day_of(record: &DeliveryRecord) -> Date {
-    let time = i64::try_from(record.time_ms)
+fn day_at(time_ms: u64) -> Date {
+    let time = i64::try_from(time_ms)
         .ok()
         .and_then(|ms| Timestamp::from_millisecond(ms).ok());
     time.unwrap_or(Timestamp::MAX).to_zoned_datetime(TimeZone::UTC).date()

@@ -1,0 +1,199 @@
+//! The files of the log, one for each day: how large they may grow, and when they go.
+//!
+//! Invariants
+//! - Only files that are named as days of the log are ever removed, the oldest first.
+//! - Refusals, which anybody can cause, take a small part of the room each day.
+//! - A wrong clock costs one file when it jumps, and one for each day that it stays wrong.
+
+use std::path::{Path, PathBuf};
+use std::time::Instant;
+use std::{fs, io};
+
+use jiff::civil::Date;
+use nix::sys::statvfs::statvfs;
+
+use super::limits::{DISK_PARTS, EXPIRED_EVERY, EXPIRED_FIRST_AFTER, FREE_BYTES_MIN, REFUSAL_PARTS};
+
+/// Behind the day in the name of a file.
+const SUFFIX: &str = ".jsonl";
+
+/// See the module.
+pub(super) struct Files {
+    pub(super) dir: PathBuf,
+    days: u32,
+    bytes: u64,
+    bytes_max: u64,
+    /// The bytes of refusals that this process has written on one day.
+    refusals: (Date, u64),
+    /// When the next file may go because of its date alone.
+    next_expiry: Instant,
+}
+
+impl Files {
+    pub(super) fn open(dir: &Path, days: u32) -> Self {
+        let mut files = Self {
+            dir: dir.to_owned(),
+            days: days.max(1),
+            bytes: 0,
+            bytes_max: u64::MAX,
+            refusals: (Date::MIN, 0),
+            next_expiry: Instant::now() + EXPIRED_FIRST_AFTER,
+        };
+        files.measure();
+        files
+    }
+
+    pub(super) fn path(&self, day: Date) -> PathBuf {
+        self.dir.join(format!("{day}{SUFFIX}"))
+    }
+
+    /// Removes what is too old, and looks how much room there is.
+    pub(super) fn tend(&mut self, today: Date, now: Instant) {
+        self.expire(today, now);
+        self.measure();
+    }
+
+    fn measure(&mut self) {
+        let days = days_in(&self.dir).unwrap_or_default();
+        self.bytes = days.iter().map(|(_, path)| size(path)).sum();
+        if let Ok(disk) = statvfs(&self.dir) {
+            let [total, free] = [disk.blocks(), disk.blocks_available()].map(|blocks| blocks * disk.fragment_size());
+            self.bytes_max = room(total, free, self.bytes);
+        }
+    }
+
+    /// Takes the room for a line, from older days if necessary. Returns false if there is none.
+    pub(super) fn take(&mut self, day: Date, bytes: u64, is_refusal: bool) -> bool {
+        if is_refusal {
+            let before = if self.refusals.0 == day { self.refusals.1 } else { 0 };
+            self.refusals = (day, before + bytes);
+            if before + bytes > self.bytes_max / REFUSAL_PARTS {
+                return false;
+            }
+        }
+        while self.bytes + bytes > self.bytes_max {
+            let older = self.before(day);
+            if !older.first().is_some_and(|(_, path)| self.remove(path)) {
+                return false;
+            }
+        }
+        self.bytes += bytes;
+        true
+    }
+
+    /// Removes the days before the last `days` of them, `today` counted. The number of files does not depend on the clock. Their
+    /// age does, so that removes one file at a time.
+    pub(super) fn expire(&mut self, today: Date, now: Instant) {
+        let older = self.before(today);
+        let (surplus, kept) = older.split_at(older.len().saturating_sub(self.days as usize - 1));
+        for (_, path) in surplus {
+            self.remove(path);
+        }
+        if let Some((day, path)) = kept.first()
+            && (today - *day).get_days().unsigned_abs() >= self.days
+            && now >= self.next_expiry
+        {
+            self.remove(path);
+            self.next_expiry = now + EXPIRED_EVERY;
+        }
+    }
+
+    fn before(&self, today: Date) -> Vec<(Date, PathBuf)> {
+        let days = days_in(&self.dir).unwrap_or_default();
+        days.into_iter().filter(|(day, _)| *day < today).collect()
+    }
+
+    fn remove(&mut self, path: &Path) -> bool {
+        let bytes = size(path);
+        if let Err(error) = fs::remove_file(path) {
+            tracing::warn!(path = %path.display(), %error, "an old delivery log cannot be removed");
+            return false;
+        }
+        self.bytes = self.bytes.saturating_sub(bytes);
+        true
+    }
+}
+
+/// The bytes that the log may take of a file system. If others fill that, the log stops growing, and does not shrink.
+fn room(total: u64, free: u64, used: u64) -> u64 {
+    let share = total / DISK_PARTS;
+    share.min(used + free.saturating_sub(FREE_BYTES_MIN.min(share)))
+}
+
+fn size(path: &Path) -> u64 {
+    fs::metadata(path).map_or(0, |file| file.len())
+}
+
+/// The days that have a file, oldest first.
+pub(super) fn days_in(dir: &Path) -> io::Result<Vec<(Date, PathBuf)>> {
+    let mut days = Vec::new();
+    for entry in fs::read_dir(dir)? {
+        let path = entry?.path();
+        let name = path.file_name().and_then(|name| name.to_str());
+        let day = name.and_then(|name| name.strip_suffix(SUFFIX)).and_then(read_day);
+        days.extend(day.map(|day| (day, path)));
+    }
+    days.sort_unstable();
+    Ok(days)
+}
+
+/// A day exactly as it is written in names of files.
+fn read_day(text: &str) -> Option<Date> {
+    let day: Date = text.parse().ok()?;
+    (day.to_string() == text).then_some(day)
+}
+
+#[cfg(test)]
+mod tests {
+    use jiff::civil::date;
+
+    use super::*;
+
+    /// The first five days of March, with 1,000 bytes each.
+    fn five_days(dir: &Path) -> Files {
+        for day in 1..=5 {
+            fs::write(dir.join(format!("2026-03-0{day}.jsonl")), [b'x'; 1_000]).unwrap();
+        }
+        Files::open(dir, 30)
+    }
+
+    fn left(dir: &Path) -> Vec<i8> {
+        days_in(dir).unwrap().iter().map(|(day, _)| day.day()).collect()
+    }
+
+    #[test]
+    fn a_clock_that_jumps_ahead_costs_one_day_a_day() {
+        let dir = tempfile::tempdir().unwrap();
+        let (mut files, start, wrong) = (five_days(dir.path()), Instant::now(), date(2038, 1, 1));
+        let later = start + EXPIRED_FIRST_AFTER;
+        files.tend(wrong, start);
+        files.tend(date(2026, 3, 30), later);
+        assert_eq!(left(dir.path()), [1, 2, 3, 4, 5]);
+        files.tend(date(2026, 3, 31), later);
+        (0..5).for_each(|_| files.tend(wrong, later));
+        assert_eq!(left(dir.path()), [2, 3, 4, 5]);
+        files.tend(wrong, later + EXPIRED_EVERY);
+        assert_eq!(left(dir.path()), [3, 4, 5]);
+    }
+
+    #[test]
+    fn a_full_log_gives_up_its_oldest_days_and_a_flood_of_refusals_takes_none() {
+        let dir = tempfile::tempdir().unwrap();
+        let (mut files, today) = (five_days(dir.path()), date(2026, 3, 5));
+        files.bytes_max = 100 * REFUSAL_PARTS;
+        assert_eq!((0..10_000).filter(|_| files.take(today, 10, true)).count(), 10);
+        assert_eq!(left(dir.path()), [1, 2, 3, 4, 5]);
+        assert!(files.take(today, 2_000, false));
+        assert_eq!(left(dir.path()), [2, 3, 4, 5]);
+        assert_eq!((0..10).filter(|_| files.take(today, 1_000, false)).count(), 3);
+        assert_eq!(left(dir.path()), [5]);
+        assert!(files.take(date(2026, 3, 6), 10, true));
+    }
+
+    #[test]
+    fn the_log_takes_a_tenth_of_a_disk_and_not_its_last_bytes() {
+        assert_eq!(room(100 << 30, 50 << 30, 7), 10 << 30);
+        assert_eq!(room(100 << 30, FREE_BYTES_MIN + 1, 7), 8);
+        assert_eq!(room(100 << 30, 0, 7), 7);
+    }
+}
