@@ -65,7 +65,7 @@ pub use upgrade::{
 pub use words::group_list;
 pub use workers::{WorkerRow, WorkerState};
 
-/// A password on its way. Shown as `Password(..)`.
+/// A password on its way. Shown as `Password(..)`. Its field must have `password` in its name: the journal leaves those out.
 #[derive(Clone, PartialEq, Eq, Serialize, Deserialize)]
 #[serde(transparent)]
 pub struct Password(pub String);

@@ -128,6 +128,8 @@ pub const RENEWED_WITHIN: Duration = Duration::from_secs(24 * 3_600);
 pub const EVENTS_WAITING_MAX: usize = 1_000;
 /// Pause before the journal is offered events again that it could not take.
 pub const EVENTS_RETRY_EVERY: Duration = Duration::from_secs(1);
+/// How long an event waits for further changes of the same administrator.
+pub const EVENTS_SERIES_WITHIN: Duration = Duration::from_secs(2);
 /// How long the state directory may hold up an event.
 pub const EVENTS_SAVED_WITHIN: Duration = Duration::from_secs(1);
 /// How long after the start of a node nothing is told of the others, which may be starting too.
@@ -224,7 +226,7 @@ mail_model::limits_table!("node":
     SHELVES_AWAITED, SPACE_EVERY, SPACE_UNANSWERED_MAX, EVIDENCE_SHOWN, PLACEMENT_EVERY, PLACEMENT_PAUSE,
     RESTARTED_EVERY, WORKING_BYTES, MENDED_AGAIN_AFTER, COMPARED_AT_ONCE, COMPARED_EVERY,
     COMPARED_FIRST_AFTER, COMPARED_AGAIN_AFTER, COMPARED_WITHIN,
-    EVENTS_WAITING_MAX, EVENTS_RETRY_EVERY, EVENTS_SAVED_WITHIN, EVENTS_SETTLE, OTHERS_EVERY, PEERS_EVERY,
+    EVENTS_WAITING_MAX, EVENTS_RETRY_EVERY, EVENTS_SAVED_WITHIN, EVENTS_SERIES_WITHIN, EVENTS_SETTLE, OTHERS_EVERY, PEERS_EVERY,
     PEERS_WITHIN, SHELVES_SAY_WITHIN, FOUND_EVERY, SESSIONS_END_WITHIN, DELIVERIES_END_WITHIN, EVENTS_END_WITHIN, GROUPS_END_WITHIN, TRANSPORT_END_WITHIN,
     SHELF_END_WITHIN, RUNTIME_END_WITHIN, STOP_WITHIN, WORKER_PAUSE, WORKER_FAILING_FOR,
 );

@@ -23,6 +23,7 @@ pub(super) async fn list(node: Node, call: ListEvents) -> Result<Page<EventRow>,
 }
 
 pub(super) async fn untold(node: Node, _: ListUntold) -> Result<Vec<EventRow>, Fail> {
+    node.view.journal.end_series();
     let events = node.view.journal.untold().into_iter();
     Ok(events.map(|event| row(&node.view.names, None, event)).collect())
 }

@@ -22,6 +22,10 @@ use crate::upkeep::RetireError;
 pub(super) struct Fail(Failure);
 
 impl Fail {
+    pub(super) fn kind(&self) -> FailureKind {
+        self.0.kind
+    }
+
     fn new(kind: FailureKind, error: impl fmt::Display) -> Self {
         let error = error.to_string();
         Self(Failure { kind, error })

@@ -4,12 +4,13 @@
 //! Invariants
 //! - Nobody is answered but the holder of an administrator's certificate of this cluster.
 //! - A failure says whether the change may still take effect (DESIGN P6).
-//! - Who changed what is in the trace.
+//! - Who changed what is in the journal.
 //!
 //! Must not know: how the tool looks.
 
 mod accounts;
 mod aliases;
+mod audit;
 mod authority;
 mod check;
 mod domains;
@@ -41,6 +42,7 @@ use tokio::net::TcpStream;
 use tokio::time::timeout;
 use tokio_rustls::TlsAcceptor;
 
+use self::audit::Audit;
 use self::failure::{Fail, from_json};
 use crate::http;
 use crate::limits::HANDSHAKE_WITHIN;
@@ -148,22 +150,23 @@ where
     let handle = move |State(node): State<Node>, Extension(who): Extension<Administrator>, body: axum::body::Bytes| {
         let answer = answer.clone();
         async move {
-            let call = node.admit(&who).and_then(|()| from_json(&body));
-            answered::<C, A>(&who, call.map(|call| answer(node, call))).await
+            let outcome = async {
+                node.admit(&who)?;
+                let call: C = from_json(&body)?;
+                let audit = Audit::begin(&node.view.journal, &who.0, &call);
+                let outcome = answer(node, call).await;
+                if let Some(audit) = audit {
+                    audit.end(outcome.as_ref().err().map(Fail::kind));
+                }
+                outcome
+            };
+            answered::<C>(&who, outcome.await)
         }
     };
     router.route(C::PATH, post(handle))
 }
 
-async fn answered<C, A>(who: &Administrator, answer: Result<A, Fail>) -> Response
-where
-    C: Call,
-    A: Future<Output = Result<C::Reply, Fail>>,
-{
-    let outcome = match answer {
-        Ok(answer) => answer.await,
-        Err(fail) => Err(fail),
-    };
+fn answered<C: Call>(who: &Administrator, outcome: Result<C::Reply, Fail>) -> Response {
     let (administrator, call) = (&who.0, C::PATH);
     match outcome {
         Ok(reply) => {

@@ -17,6 +17,8 @@ pub(crate) enum EventKind {
     ClockRight,
     /// A background worker has panicked.
     WorkerFailed,
+    /// An administrator has changed something.
+    AdminChange,
     /// A shelf ended its work.
     ShelfFailed,
     /// Calls into it have not returned.
@@ -69,6 +71,7 @@ impl EventKind {
         Self::ClockOff,
         Self::ClockRight,
         Self::WorkerFailed,
+        Self::AdminChange,
         Self::ShelfFailed,
         Self::ShelfStalled,
         Self::ShelfLinkDown,
@@ -101,6 +104,7 @@ impl EventKind {
             Self::ClockOff => "clock-off",
             Self::ClockRight => "clock-right",
             Self::WorkerFailed => "worker-failed",
+            Self::AdminChange => "admin-change",
             Self::ShelfFailed => "shelf-failed",
             Self::ShelfStalled => "shelf-stalled",
             Self::ShelfLinkDown => "shelf-link-down",

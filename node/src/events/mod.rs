@@ -15,7 +15,7 @@ use std::io;
 use std::path::{Path, PathBuf};
 use std::sync::{Arc, Mutex, MutexGuard, PoisonError};
 
-use directory::limits::EVENTS_AT_ONCE_MAX;
+use directory::limits::{EVENT_EVIDENCE_MAX, EVENTS_AT_ONCE_MAX};
 use directory::{ChangeError, Directory, Event, NoteEvents, Rejection, Subject};
 use mail_model::NodeId;
 use tokio::sync::watch;
@@ -25,7 +25,7 @@ use tokio::time::{sleep, timeout};
 pub(crate) use self::kind::EventKind;
 pub(crate) use self::level::AllowedLevel;
 use crate::clock::now_ms;
-use crate::limits::{EVENTS_RETRY_EVERY, EVENTS_SAVED_WITHIN, EVENTS_WAITING_MAX};
+use crate::limits::{EVENTS_RETRY_EVERY, EVENTS_SAVED_WITHIN, EVENTS_SERIES_WITHIN, EVENTS_WAITING_MAX};
 
 /// Its file in the state directory.
 const FILE: &str = "untold-events";
@@ -39,6 +39,8 @@ pub(crate) struct Journal {
 struct Inner {
     node: NodeId,
     file: PathBuf,
+    /// An event that waits for more lines. Lock it before `queue`.
+    series: Mutex<Option<Event>>,
     queue: Mutex<VecDeque<Event>>,
     /// Its length, for who waits for news, or for the end of them.
     waiting: watch::Sender<usize>,
@@ -55,6 +57,7 @@ impl Journal {
             inner: Arc::new(Inner {
                 node,
                 file,
+                series: Mutex::default(),
                 queue,
                 waiting,
             }),
@@ -68,21 +71,62 @@ impl Journal {
 
     /// The same with what was seen that says so, a line each.
     pub(crate) fn note_with(&self, kind: EventKind, subject: Subject, text: impl Into<String>, evidence: Vec<String>) {
-        let (name, text) = (kind.as_str(), text.into());
+        self.end_series();
+        self.enqueue(self.event(kind, subject, text.into(), evidence));
+    }
+
+    /// Notes one line about this node. Lines that follow soon under the same text join its event, so that a script with thousands of
+    /// changes does not push all else out of the journal.
+    pub(crate) fn note_in_series(&self, kind: EventKind, text: String, line: String) {
+        let event = self.event(kind, Subject::Node(self.inner.node), text, vec![line]);
+        let mut series = self.series();
+        if let Some(open) = series.as_mut()
+            && open.text == event.text
+            && open.evidence.len() < EVENT_EVIDENCE_MAX
+        {
+            open.evidence.extend(event.evidence);
+        } else if let Some(before) = series.replace(event) {
+            self.enqueue(before);
+        } else {
+            let journal = self.clone();
+            tokio::spawn(async move {
+                sleep(EVENTS_SERIES_WITHIN).await;
+                journal.end_series();
+            });
+        }
+    }
+
+    /// Waits for no more lines.
+    pub(crate) fn end_series(&self) {
+        if let Some(event) = self.series().take() {
+            self.enqueue(event);
+        }
+    }
+
+    fn series(&self) -> MutexGuard<'_, Option<Event>> {
+        self.inner.series.lock().unwrap_or_else(PoisonError::into_inner)
+    }
+
+    /// Makes an event, counts it, and writes it into the trace.
+    fn event(&self, kind: EventKind, subject: Subject, text: String, evidence: Vec<String>) -> Event {
+        let name = kind.as_str();
         metrics::counter!("holdfast_events_total", "kind" => name).increment(1);
         if kind.is_trouble() {
             tracing::warn!(kind = name, ?evidence, "{text}");
         } else {
             tracing::info!(kind = name, ?evidence, "{text}");
         }
-        let event = Event {
+        Event {
             time_ms: now_ms(),
             node: self.inner.node,
             kind: name.to_owned(),
             subject,
             text,
             evidence,
-        };
+        }
+    }
+
+    fn enqueue(&self, event: Event) {
         let mut queue = self.queue();
         if queue.len() >= EVENTS_WAITING_MAX {
             // The first ones say how it began.
@@ -127,6 +171,7 @@ impl Journal {
 
     /// Waits until everything noted is in the journal. Cancel safe.
     pub(crate) async fn told(&self) {
+        self.end_series();
         let _ = self.inner.waiting.subscribe().wait_for(|waiting| *waiting == 0).await;
     }
 

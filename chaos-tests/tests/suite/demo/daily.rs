@@ -14,6 +14,10 @@ pub(super) fn go_through(demo: &Cluster) {
         assert!(added.status.success(), "{added:?}");
     }
     run(demo, &["alias", "add", TEAM, ANN, BOB], 0);
+    let events = run(demo, &["events"], 0);
+    for part in ["administrator founder", "alias add address=\"team@demo.test\""] {
+        assert!(events.contains(part), "{events}");
+    }
     fill_a_mailbox(demo);
     retry_and_remove(demo);
     list_and_end_sessions(demo);
