@@ -229,9 +229,9 @@ fn show(view: &NodeView) {
     gauge!("holdfast_block_cache_bytes").set(view.pool.cache_used_bytes() as f64);
     gauge!("holdfast_groups").set(view.plan.groups.len() as f64);
     gauge!("holdfast_uptime_seconds").set(view.started.elapsed().as_secs_f64());
-    for (name, end) in &view.certificates {
+    for (name, end) in [("service", view.certificate.end()), ("node", view.node_certificate_end)] {
         let end = end.duration_since(UNIX_EPOCH).unwrap_or_default();
-        gauge!("holdfast_certificate_end_seconds", "certificate" => *name).set(end.as_secs_f64());
+        gauge!("holdfast_certificate_end_seconds", "certificate" => name).set(end.as_secs_f64());
     }
     let replicas = &report.replicas;
     let behind = replicas

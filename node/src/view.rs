@@ -11,6 +11,7 @@ use replication::{ClockStatus, Health, ReplicaStatus};
 use shelf::SharedPool;
 use tokio::sync::{Notify, watch};
 
+use crate::certificate::ServiceCertificate;
 use crate::events::{AllowedLevel, Journal};
 use crate::every_limit;
 use crate::names::Names;
@@ -32,8 +33,10 @@ pub(crate) struct NodeView {
     pub(crate) shelves: Arc<[KeptShelf]>,
     /// What those share.
     pub(crate) pool: SharedPool,
-    /// The certificates that this process uses, with their ends.
-    pub(crate) certificates: Vec<(&'static str, SystemTime)>,
+    /// What mail programs see.
+    pub(crate) certificate: Arc<ServiceCertificate>,
+    /// When the certificate ends that other nodes and administrators see.
+    pub(crate) node_certificate_end: SystemTime,
     pub(crate) replicator: NodeReplicator,
     pub(crate) journal: Journal,
     pub(crate) workers: Supervisor,

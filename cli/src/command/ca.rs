@@ -205,7 +205,7 @@ fn next_step(config: &ClusterConfig, recipient: Recipient<'_>) -> String {
                 .iter()
                 .map(|node| format!("{} of {}", node.state_dir.display(), node.name));
             format!(
-                "put both in place of those in {}, with the same owner, then restart the nodes one after the other",
+                "put both in place of those in {}, with the same owner, then systemctl reload each node",
                 dirs.collect::<Vec<_>>().join(", ")
             )
         }

@@ -11,16 +11,17 @@ mod groups;
 mod levels;
 mod make_shelves;
 mod others;
+mod reload;
 mod setup;
 mod state_dir;
 mod workers;
 
 use std::path::Path;
 use std::sync::Arc;
-use std::time::{Duration, Instant, SystemTime};
+use std::time::{Duration, Instant};
 
 use anyhow::{Context, bail};
-use cluster_config::{CertificateError, certificate_end, check_service_certificate, tls};
+use cluster_config::{certificate_end, tls};
 use directory::{Directory, Subject};
 use mail_model::Level;
 use mailstore::Mailstore;
@@ -39,6 +40,7 @@ use self::setup::Setup;
 use self::state_dir::StateDir;
 use crate::admin::AdminApi;
 use crate::auth::{Access, Authenticator};
+use crate::certificate::ServiceCertificate;
 use crate::delivery_log::DeliveryLog;
 use crate::events::{AllowedLevel, EventKind, Journal};
 use crate::limits::{
@@ -94,6 +96,8 @@ impl Ending {
 /// # Errors
 /// When it cannot start, or meets a level that it does not know.
 pub async fn run(file: &Path, name: &str, knows: Level) -> anyhow::Result<Ending> {
+    // First of all: without a handler this signal ends the process.
+    let hangup = signal(SignalKind::hangup())?;
     let setup = Arc::new(Setup::load(file, name, knows)?);
     let mut state = StateDir::lock(&setup.node.state_dir)?;
     state.write_pid();
@@ -108,9 +112,10 @@ pub async fn run(file: &Path, name: &str, knows: Level) -> anyhow::Result<Ending
     let journal = Journal::open(&setup.node.state_dir, setup.id());
     let supervisor = Supervisor::new(setup.id(), journal.clone());
     let listeners = Listeners::bind(&setup.node)?;
-    look_at_certificate(&setup)?;
-    let mail_tls = MailTls::new(tls::service_config(&setup.config.service_certificate(&setup.node))?);
-    let certificates = certificates(&setup)?;
+    let files = setup.config.service_certificate(&setup.node);
+    let certificate = ServiceCertificate::load(files, setup.config.service.names.clone())?;
+    let mail_tls = MailTls::new(certificate.tls());
+    let node_certificate_end = certificate_end(&setup.node.node_certificate())?;
     let admin_tls = tls::admin_server_config(&setup.credentials)?;
 
     let pool = SharedPool::new(setup.node.shelves.len(), BLOCK_CACHE_BYTES)?;
@@ -132,7 +137,8 @@ pub async fn run(file: &Path, name: &str, knows: Level) -> anyhow::Result<Ending
         names: setup.names.clone(),
         shelves: shelves.clone(),
         pool,
-        certificates,
+        certificate,
+        node_certificate_end,
         replicator: replicator.clone(),
         journal: journal.clone(),
         knows,
@@ -142,7 +148,7 @@ pub async fn run(file: &Path, name: &str, knows: Level) -> anyhow::Result<Ending
         restart: restart.clone(),
         stopping,
     });
-    let background = workers::start(&services, &view, &metrics);
+    let background = workers::start(&services, &view, &metrics, hangup);
     let admin = AdminApi::new(services.clone(), view.clone());
     let sessions = TaskTracker::new();
     let admission = Admission::new(AdmissionLimits::of(&setup.config.limits));
@@ -217,37 +223,6 @@ async fn keep_shelves(
         bail!("none of the shelves of node {} can be used:{reasons}", setup.node.name);
     }
     Ok(kept)
-}
-
-/// Says what mail programs will complain about. The node serves all the same: a warning there is less than no mail, and
-/// other servers deliver without looking.
-///
-/// # Errors
-/// What there is no TLS with.
-fn look_at_certificate(setup: &Setup) -> Result<(), CertificateError> {
-    let files = setup.config.service_certificate(&setup.node);
-    let checked = check_service_certificate(&files, &setup.config.service.names, SystemTime::now());
-    for problem in checked.err().into_iter().flatten() {
-        match problem {
-            CertificateError::Uncovered { .. } | CertificateError::Expired { .. } | CertificateError::NotYet { .. } => {
-                tracing::error!(%problem, "mail programs will not trust this node");
-            }
-            CertificateError::Read(_) | CertificateError::Unusable { .. } | CertificateError::OtherKey { .. } => {
-                return Err(problem);
-            }
-        }
-    }
-    Ok(())
-}
-
-/// The certificates that this process has read, with their ends.
-fn certificates(setup: &Setup) -> anyhow::Result<Vec<(&'static str, SystemTime)>> {
-    let service = setup.config.service_certificate(&setup.node);
-    let own = setup.node.node_certificate();
-    Ok(vec![
-        ("service", certificate_end(&service)?),
-        ("node", certificate_end(&own)?),
-    ])
 }
 
 /// Lets go of everything, top down, each step within its own time.

@@ -6,9 +6,11 @@ use std::time::Duration;
 use cluster_config::FoundingPlan;
 use directory::Directory;
 use mailstore::front::{DeliveryCloser, Sweeper};
+use tokio::signal::unix::Signal;
 use tokio::task::AbortHandle;
 
 use super::others::Others;
+use super::reload::Reload;
 use crate::accounts::Eraser;
 use crate::delivery::QueueWorker;
 use crate::events::Journal;
@@ -19,7 +21,7 @@ use crate::view::NodeView;
 use crate::worker::Worker;
 
 /// Starts the workers. Returns those that have to end before the node shuts down; the others end with the process.
-pub(super) fn start(services: &Services, view: &Arc<NodeView>, metrics: &Metrics) -> Vec<AbortHandle> {
+pub(super) fn start(services: &Services, view: &Arc<NodeView>, metrics: &Metrics, hangup: Signal) -> Vec<AbortHandle> {
     let Services { store, directory, .. } = services;
     let (workers, limits) = (&view.workers, &view.config.limits);
     workers.start(Reporter(view.journal.clone(), directory.clone()));
@@ -39,6 +41,10 @@ pub(super) fn start(services: &Services, view: &Arc<NodeView>, metrics: &Metrics
     };
     vec![
         workers.start(upkeep),
+        workers.start(Reload {
+            view: view.clone(),
+            hangup: hangup.into(),
+        }),
         workers.start(Others(view.clone())),
         workers.start(services.access.clone()),
         workers.start(QueueWorker::new(services)),

@@ -17,6 +17,10 @@ pub(crate) enum EventKind {
     ClockRight,
     /// A background worker has panicked.
     WorkerFailed,
+    /// A node could not read its certificate again, and keeps the old one.
+    ReloadFailed,
+    /// A node has read its certificate for mail programs again.
+    NodeReloaded,
     /// An administrator has changed something.
     AdminChange,
     /// A shelf ended its work.
@@ -71,6 +75,8 @@ impl EventKind {
         Self::ClockOff,
         Self::ClockRight,
         Self::WorkerFailed,
+        Self::ReloadFailed,
+        Self::NodeReloaded,
         Self::AdminChange,
         Self::ShelfFailed,
         Self::ShelfStalled,
@@ -104,6 +110,8 @@ impl EventKind {
             Self::ClockOff => "clock-off",
             Self::ClockRight => "clock-right",
             Self::WorkerFailed => "worker-failed",
+            Self::ReloadFailed => "reload-failed",
+            Self::NodeReloaded => "node-reloaded",
             Self::AdminChange => "admin-change",
             Self::ShelfFailed => "shelf-failed",
             Self::ShelfStalled => "shelf-stalled",
@@ -135,6 +143,7 @@ impl EventKind {
             Self::NodeSilent
                 | Self::ClockOff
                 | Self::WorkerFailed
+                | Self::ReloadFailed
                 | Self::ShelfFailed
                 | Self::ShelfStalled
                 | Self::ShelfLinkDown

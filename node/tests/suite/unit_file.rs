@@ -97,7 +97,7 @@ fn the_unit_grants_what_a_node_asks_for_and_waits_for_it() {
 
 #[test]
 fn a_node_that_is_to_restart_and_one_that_cannot_start_are_started_again_for_ever() {
-    assert_eq!(one("Restart"), "on-failure");
+    assert_eq!(one("Restart"), "always");
     assert_eq!((Ending::Stop.status(), Ending::Restart.status()), (0, 75));
     // Else systemd may take a status for no failure, or for a last one.
     for key in ["SuccessExitStatus", "RestartPreventExitStatus", "RestartMode"] {
