@@ -118,6 +118,11 @@ groups:
         labels: { severity: ticket }
         annotations:
           summary: "{{ $value | humanize }} wrong passwords a second: somebody is guessing"
+      - alert: HoldfastPasswordGuessing
+        expr: increase(holdfast_events_total{kind="password-guessing"}[1h]) > 0
+        labels: { severity: ticket }
+        annotations:
+          summary: "Somebody guesses the password of an account: `holdfast events` names it"
       - alert: HoldfastGroupsCrowded
         expr: max(holdfast_groups_crowded) > 0
         for: 15m

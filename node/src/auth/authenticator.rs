@@ -4,6 +4,7 @@
 //! that says no, read fresh and, where something newer is known, check again. Every way to "wrong" takes the same steps, so
 //! that time does not tell whether a name exists.
 
+use std::collections::BTreeMap;
 use std::hash::{BuildHasher, RandomState};
 use std::net::IpAddr;
 use std::sync::{Arc, Mutex, MutexGuard, PoisonError};
@@ -13,12 +14,15 @@ use directory::{AccountState, Credential, Directory, LoginRecord, Read, Unavaila
 use mail_model::{AccountId, Address, GroupId, Secret};
 
 use super::credential;
-use super::limits::ATTEMPT_WAIT;
+use super::known::{Day, KnownClients};
+use super::limits::{ATTEMPT_WAIT, DELAY_FIRST};
 use super::password::{self, UnfitPassword};
 use super::pool::{Busy, HashPool};
 use super::success_cache::SuccessCache;
-use super::throttle::{Aim, Line, Network, Standing, Throttle};
-use super::turns::Turns;
+use super::throttle::{Aim, Attempt, Standing, Throttle};
+use super::turns::{Turn, Turns};
+use crate::clock::now_ms;
+use crate::network::Network;
 
 /// Somebody who has proved to be the owner of an account.
 #[derive(Clone, Debug, PartialEq, Eq)]
@@ -48,6 +52,9 @@ pub enum LoginError {
     /// Temporary: too many passwords are being checked.
     #[error("the server is busy checking passwords")]
     Busy,
+    /// Temporary: the password was not checked, since too many from there were wrong.
+    #[error("too many wrong passwords from this network, try again tomorrow or from another one")]
+    Stopped,
     /// Temporary: the directory cannot say no for certain.
     #[error(transparent)]
     Unavailable(#[from] Unavailable),
@@ -68,7 +75,7 @@ fn label(outcome: &Result<LoggedIn, LoginError>) -> &'static str {
     let [accepted, denied, unavailable] = LOGIN_OUTCOMES;
     match outcome {
         Ok(_) => accepted,
-        Err(error) if error.is_permanent() => denied,
+        Err(LoginError::Denied | LoginError::Disabled | LoginError::Stopped) => denied,
         Err(_) => unavailable,
     }
 }
@@ -97,8 +104,9 @@ pub enum MakeError {
 pub struct Authenticator {
     directory: Directory,
     pool: HashPool,
-    turns: Turns<Line>,
-    names: RandomState,
+    at_account: Turns<(Network, Aim)>,
+    from_site: Turns<Network>,
+    hasher: RandomState,
     memory: Arc<Mutex<Memory>>,
 }
 
@@ -106,6 +114,8 @@ pub struct Authenticator {
 struct Memory {
     successes: SuccessCache,
     throttle: Throttle,
+    known: KnownClients,
+    guessed: BTreeMap<Address, IpAddr>,
 }
 
 impl Authenticator {
@@ -117,12 +127,15 @@ impl Authenticator {
         let memory = Memory {
             successes: SuccessCache::new().ok_or(MakeError::NoRandomness)?,
             throttle: Throttle::default(),
+            known: KnownClients::default(),
+            guessed: BTreeMap::new(),
         };
         Ok(Self {
             directory,
             pool: HashPool::for_this_machine(),
-            turns: Turns::new(),
-            names: RandomState::new(),
+            at_account: Turns::new(),
+            from_site: Turns::new(),
+            hasher: RandomState::new(),
             memory: Arc::new(Mutex::new(memory)),
         })
     }
@@ -151,57 +164,104 @@ impl Authenticator {
     /// # Errors
     /// When the name or the password is wrong, the account is not in use, or nobody can say for now.
     pub async fn log_in(&self, name: &str, password: &Secret, peer: IpAddr) -> Result<LoggedIn, LoginError> {
-        let outcome = self.attempt(name, password, Network::of(peer)).await;
+        // The keyboards of phones put a blank behind a name that they complete.
+        let outcome = self.attempt(name.trim(), password, peer).await;
         metrics::counter!("holdfast_logins_total", "outcome" => label(&outcome)).increment(1);
         outcome
     }
 
-    async fn attempt(&self, name: &str, password: &Secret, network: Network) -> Result<LoggedIn, LoginError> {
+    async fn attempt(&self, name: &str, password: &Secret, peer: IpAddr) -> Result<LoggedIn, LoginError> {
         let password = Arc::new(password::prepare(password));
         let local = self.directory.login_record(name, Read::Local).await?;
-        let aim = self.aim(name, local.as_ref());
-        let line = self.memory().throttle.line(network, aim, now());
-        let turn = tokio::time::timeout(ATTEMPT_WAIT, self.turns.take(line));
+        let attempt = self.describe(name, &password, peer, local.as_ref());
+        let is_repetition = self.memory().throttle.is_repetition(&attempt, now());
+        let turns = tokio::time::timeout(ATTEMPT_WAIT, self.wait(&attempt, is_repetition));
         // Held to the end: the next one in line sees what came of this one.
-        let _turn = turn.await.map_err(|_| LoginError::Busy)?;
-        let delay = self.memory().throttle.delay(network, aim, now());
-        if !delay.is_zero() {
-            tokio::time::sleep(delay).await;
+        let _turns = turns.await.map_err(|_| LoginError::Busy)?;
+        if self.memory().throttle.is_stopped(&attempt, now()) {
+            return Err(LoginError::Stopped);
         }
-        let standing = self.memory().throttle.standing(network, aim, now());
-        let outcome = self.decide(name, &password, local, standing).await;
-        match &outcome {
-            Ok(_) => self.memory().throttle.succeeded(network, aim, now()),
-            Err(LoginError::Denied) => self.memory().throttle.failed(network, aim, now()),
-            Err(_) => {}
+        let standing = self.memory().throttle.standing(&attempt, now());
+        let proved = !is_repetition && self.proves(local.as_ref(), &password, standing).await?;
+        let outcome = self.decide(name, &password, local.as_ref(), proved, standing).await;
+        let mut memory = self.memory();
+        if let Ok(user) = &outcome {
+            memory.known.note(user.account, peer, today());
+        } else if outcome == Err(LoginError::Denied)
+            && memory.throttle.failed(&attempt, now())
+            && let Some(record) = local
+        {
+            tracing::warn!(account = %record.address, client = %peer, "somebody guesses the password of an account");
+            memory.guessed.insert(record.address, peer);
         }
         outcome
     }
 
-    fn aim(&self, name: &str, record: Option<&LoginRecord>) -> Aim {
-        match record {
-            Some(record) => Aim::Account(record.account),
-            None => Aim::Unknown(self.names.hash_one(name.to_ascii_lowercase())),
+    fn describe(&self, name: &str, password: &Secret, peer: IpAddr, record: Option<&LoginRecord>) -> Attempt {
+        let name = self.hasher.hash_one(name.to_ascii_lowercase());
+        let aim = version(record).map_or(Aim::Unknown(name), |(account, version)| Aim::Account(account, version));
+        Attempt {
+            networks: Network::all(peer),
+            aim,
+            guess: self.hasher.hash_one((aim, name, password.expose())),
+            is_known: record.is_some_and(|record| self.memory().known.knows(record.account, peer, today())),
         }
+    }
+
+    /// Waits until the password may be checked. A delay holds up only the same network at the same account.
+    async fn wait(
+        &self,
+        attempt: &Attempt,
+        is_repetition: bool,
+    ) -> (Turn<'_, (Network, Aim)>, Option<Turn<'_, Network>>) {
+        let [client, site, _] = attempt.networks;
+        let at_account = self.at_account.take((client, attempt.aim)).await;
+        let delay = match is_repetition {
+            true => DELAY_FIRST,
+            false => self.memory().throttle.delay(attempt, now()),
+        };
+        if !delay.is_zero() {
+            tokio::time::sleep(delay).await;
+        }
+        match attempt.is_known || is_repetition {
+            true => (at_account, None),
+            false => (at_account, Some(self.from_site.take(site).await)),
+        }
+    }
+
+    /// Begins with the clients that [`Self::known_clients`] gave an earlier process.
+    pub(super) fn recall(&self, known_clients: &str) {
+        self.memory().known = KnownClients::from_text(known_clients);
+    }
+
+    /// From where accounts have logged in, if that has changed since the last call. Takes long with many accounts.
+    pub(super) fn known_clients(&self) -> Option<String> {
+        let changed = {
+            let known = &mut self.memory().known;
+            std::mem::take(&mut known.is_changed).then(|| known.clone())
+        };
+        changed.map(|known| known.to_text(today()))
+    }
+
+    /// The accounts at which somebody has begun to guess since the last call, each with an address of a guesser.
+    pub(super) fn take_guessed(&self) -> BTreeMap<Address, IpAddr> {
+        std::mem::take(&mut self.memory().guessed)
     }
 
     async fn decide(
         &self,
         name: &str,
         password: &Arc<Secret>,
-        local: Option<LoginRecord>,
+        local: Option<&LoginRecord>,
+        proved: bool,
         standing: Standing,
     ) -> Result<LoggedIn, LoginError> {
-        let proved = self.proves(local.as_ref(), password, standing).await?;
-        if let Some(record) = local
-            .as_ref()
-            .filter(|record| proved && record.state == AccountState::Active)
-        {
+        if let Some(record) = local.filter(|record| proved && record.state == AccountState::Active) {
             return Ok(let_in(record));
         }
         // The local replica says no. It may lag behind; only what ReadIndex covers is permanent.
         let fresh = self.directory.login_record(name, Read::Fresh).await?;
-        let same = version(local.as_ref()) == version(fresh.as_ref());
+        let same = version(local) == version(fresh.as_ref());
         let proved = if same {
             proved
         } else {
@@ -259,6 +319,10 @@ fn now() -> Instant {
     tokio::time::Instant::now().into_std()
 }
 
+fn today() -> Day {
+    now_ms() / 86_400_000
+}
+
 /// What a password was checked against.
 fn version(record: Option<&LoginRecord>) -> Option<(AccountId, u64)> {
     record.map(|record| (record.account, record.credential_version))
@@ -282,16 +346,16 @@ mod tests {
     use replication::testing::Fault;
 
     use super::super::limits::{
-        ACCOUNT_DELAY_MAX, ACCOUNT_FAILURES_FREE, ATTEMPTS_AT_ONCE, DELAY_FIRST, KNOWN_DELAY_MAX, NETWORK_DELAY_MAX,
+        ACCOUNT_DELAY_MAX, ACCOUNT_FAILURES_FREE, ATTEMPTS_AT_ONCE, GUESSES_MAX, KNOWN_DELAY_MAX, NETWORK_DELAY_MAX,
         NETWORK_FAILURES_FREE,
     };
-    use super::super::testing::{Cluster, HOME, TRAIN, secret};
+    use super::super::testing::{Cluster, HOME, TRAIN, another_guess, secret};
     use super::*;
 
     #[tokio::test]
     async fn the_right_password_lets_in_by_every_name() {
         let cluster = Cluster::with_ann("pencil").await;
-        for name in ["ann", "ANN@a.org", "ann@a.org"] {
+        for name in ["ann", "ANN@a.org", "ann@a.org", "ann@a.org ", "\u{a0}ann"] {
             let logged_in = cluster.log_in(name, "pencil").await.expect("let in");
             assert_eq!(
                 (logged_in.account, logged_in.address),
@@ -374,7 +438,7 @@ mod tests {
     }
 
     #[tokio::test(start_paused = true)]
-    async fn failures_slow_down_and_never_lock_out() {
+    async fn failures_slow_down_and_do_not_lock_the_owner_out() {
         let cluster = Cluster::with_ann("pencil").await;
         assert!(cluster.log_in("ann", "pencil").await.is_ok());
         let timed = async |password: &str, from| {
@@ -382,13 +446,13 @@ mod tests {
             let outcome = cluster.authenticator.log_in("ann", &secret(password), from).await;
             (outcome.is_ok(), start.elapsed())
         };
-        for _ in 0..=ACCOUNT_FAILURES_FREE {
-            assert!(!timed("wrong", TRAIN).await.0);
+        for number in 0..=ACCOUNT_FAILURES_FREE {
+            assert!(!timed(&number.to_string(), TRAIN).await.0);
         }
         let (let_in, took) = timed("pencil", TRAIN).await;
         assert!(let_in && took >= DELAY_FIRST, "{took:?}");
-        for _ in 0..20 {
-            timed("wrong", TRAIN).await;
+        for number in 10..30 {
+            timed(&number.to_string(), TRAIN).await;
         }
         let (let_in, took) = timed("pencil", HOME).await;
         assert!(let_in && took <= ACCOUNT_DELAY_MAX, "{took:?}");
@@ -398,7 +462,7 @@ mod tests {
     async fn guess(cluster: &Cluster, from: IpAddr, until: tokio::time::Instant) -> u64 {
         let mut answered = 0;
         while tokio::time::Instant::now() < until {
-            let outcome = cluster.authenticator.log_in("ann", &secret("guess"), from).await;
+            let outcome = cluster.authenticator.log_in("ann", &another_guess(), from).await;
             answered += u64::from(outcome == Err(LoginError::Denied));
         }
         answered
@@ -443,6 +507,37 @@ mod tests {
                 "{answered} guesses in {seconds} s, where {most} are allowed"
             );
         }
+    }
+
+    #[tokio::test(start_paused = true)]
+    async fn a_newcomer_gets_in_beside_a_guesser_behind_the_same_address() {
+        let cluster = Cluster::with_ann("pencil").await;
+        let account = cluster.add_unfinished("bob@a.org", "pen").await;
+        cluster.change(directory::ActivateAccount { account }).await;
+        let until = tokio::time::Instant::now() + Duration::from_secs(600);
+        let guessers = futures::future::join_all((0..64).map(|_| guess(&cluster, HOME, until)));
+        let newcomer = async {
+            tokio::time::sleep(Duration::from_secs(60)).await;
+            cluster.log_in("bob", "pen").await
+        };
+        let (answered, newcomer) = tokio::join!(guessers, newcomer);
+        assert_eq!(newcomer.map(|user| user.account), Ok(account));
+        assert!(answered.iter().sum::<u64>() < u64::from(GUESSES_MAX) + ATTEMPTS_AT_ONCE as u64);
+    }
+
+    #[tokio::test(start_paused = true)]
+    async fn ten_phones_with_an_old_password_slow_nobody_and_get_in_if_it_is_set_again() {
+        let cluster = Cluster::with_ann("new").await;
+        for _ in 0..100 {
+            let phones = futures::future::join_all((0..10).map(|_| cluster.log_in("ann", "old")));
+            assert_eq!(phones.await, vec![Err(LoginError::Denied); 10]);
+        }
+        let begun = tokio::time::Instant::now();
+        assert!(cluster.log_in("ann", "new").await.is_ok() && begun.elapsed().is_zero());
+        assert!(cluster.authenticator.take_guessed().is_empty());
+        cluster.client.inner().freeze_local_replica(GroupId::SYSTEM);
+        cluster.set_password("old").await;
+        assert!(cluster.log_in("ann", "old").await.is_ok());
     }
 
     #[tokio::test]

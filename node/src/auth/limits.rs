@@ -35,19 +35,18 @@ pub const HASHES_QUEUED_MAX: usize = 256;
 /// How long a log-in waits for its turn to be hashed.
 pub const HASH_WAIT: Duration = Duration::from_secs(7);
 
-/// Attempts to log in from one network that are looked at at once, those that wait because of earlier failures included; and
-/// as many to each account that is known there. So guessing in parallel is at most so many times as fast as one after the
-/// other: one guess a second from one network.
+/// Attempts from one network at one account that are under way at once, delayed ones included. A limit of guesses can be passed by
+/// that many. The same number of unknown clients of one site have their passwords checked at once.
 pub const ATTEMPTS_AT_ONCE: usize = 8;
-/// How long an attempt waits for those before it. Then it is told to come again.
-pub const ATTEMPT_WAIT: Duration = Duration::from_secs(6);
+/// How long an attempt waits for its turn, its delay included. Then it is told to come again.
+pub const ATTEMPT_WAIT: Duration = Duration::from_secs(14);
 
 /// Successful log-ins that are remembered, so that the tenth connection of a mail program costs no hash.
 pub const SUCCESSES_MAX: usize = 16_384;
 /// How long they are.
 pub const SUCCESS_AGE: Duration = Duration::from_secs(300);
 
-/// Networks and accounts whose failures are counted, of each. When full, the least conspicuous goes.
+/// Networks and accounts whose failures are counted, of each. When full, the less conspicuous half goes.
 pub const METERS_MAX: usize = 16_384;
 /// One failure is forgotten after each such time.
 pub const FAILURE_DECAY: Duration = Duration::from_secs(30);
@@ -65,10 +64,31 @@ pub const NETWORK_DELAY_MAX: Duration = Duration::from_secs(8);
 pub const ACCOUNT_DELAY_MAX: Duration = Duration::from_secs(2);
 /// Longest delay of somebody who has logged in from the same network lately.
 pub const KNOWN_DELAY_MAX: Duration = Duration::from_secs(1);
-/// Pairs of network and account that have logged in and are remembered.
-pub const KNOWN_MAX: usize = 16_384;
-/// How long they are.
-pub const KNOWN_AGE: Duration = Duration::from_secs(7 * 86_400);
+/// Networks from which one account is remembered to have logged in.
+pub const KNOWN_PER_ACCOUNT_MAX: usize = 32;
+/// For how many days they are: longer than a holiday.
+pub const KNOWN_DAYS: u64 = 30;
+/// How often a node stores them, and reports accounts at which somebody guesses.
+pub const LOGINS_NOTED_EVERY: Duration = Duration::from_secs(30);
+/// The least time between two such reports: guessers must not fill the journal.
+pub const GUESSING_TOLD_EVERY: Duration = Duration::from_secs(3_600);
+
+/// Different wrong passwords in a day, from one network at one account.
+pub const GUESSES_MAX: u32 = 30;
+/// The same if that network or that account has had many failures.
+pub const SUSPECT_GUESSES_MAX: u32 = 5;
+/// The same if the owner logs in from there. High, since the stop hits the owner too, as at a webmail server.
+pub const KNOWN_GUESSES_MAX: u32 = 1_000;
+/// Failures of a network in a day that count as many.
+pub const NETWORK_DAILY_FAILURES: u32 = 500;
+/// Failures at an account in a day that count as many.
+pub const ACCOUNT_DAILY_FAILURES: u32 = 300;
+/// Each wider network may fail so many times as often as the narrower one.
+pub const WIDER_FACTOR: u32 = 3;
+/// How long these are counted, from the first one on.
+pub const TALLY_AGE: Duration = Duration::from_secs(86_400);
+/// Counts of each of the four kinds that a node keeps: 30 MiB in all.
+pub const TALLIES_MAX: usize = 100_000;
 
 /// Accounts whose sessions may have to end, looked at at once.
 pub const ACCESS_CHECKS_MAX: usize = 16;
@@ -81,18 +101,23 @@ const _: () = assert!(ARGON2_MEMORY_KIB <= ARGON2_MEMORY_KIB_MAX);
 const _: () = assert!(ARGON2_PASSES <= ARGON2_PASSES_MAX && ARGON2_LANES <= ARGON2_LANES_MAX);
 const _: () = assert!(SCRAM_ITERATIONS_MIN <= SCRAM_ITERATIONS && SCRAM_ITERATIONS <= SCRAM_ITERATIONS_MAX);
 const _: () = assert!(SALT_BYTES <= SALT_BYTES_MAX);
-const _: () = assert!(ACCOUNT_FAILURES_FREE < FAILURES_MAX && NETWORK_FAILURES_FREE < FAILURES_MAX);
+const _: () =
+    assert!(ACCOUNT_FAILURES_FREE < FAILURES_MAX && WIDER_FACTOR.pow(2) * NETWORK_FAILURES_FREE < FAILURES_MAX);
 const _: () = assert!(DELAY_FIRST.as_millis() <= KNOWN_DELAY_MAX.as_millis());
 const _: () = assert!(KNOWN_DELAY_MAX.as_millis() <= ACCOUNT_DELAY_MAX.as_millis());
 const _: () = assert!(ACCOUNT_DELAY_MAX.as_millis() <= NETWORK_DELAY_MAX.as_millis());
 // Clients give up on a silent server after thirty seconds at the earliest: the turn, the delay, two hashes and ReadIndex
 // must fit.
-const _: () = assert!(ATTEMPT_WAIT.as_secs() + NETWORK_DELAY_MAX.as_secs() + 2 * HASH_WAIT.as_secs() < 30);
+const _: () = assert!(ATTEMPT_WAIT.as_secs() + 2 * HASH_WAIT.as_secs() < 30);
+const _: () = assert!(NETWORK_DELAY_MAX.as_secs() < ATTEMPT_WAIT.as_secs());
+const _: () = assert!(SUSPECT_GUESSES_MAX < GUESSES_MAX && GUESSES_MAX < KNOWN_GUESSES_MAX);
 
 mail_model::limits_table!("node: auth":
     ARGON2_MEMORY_KIB, ARGON2_PASSES, ARGON2_LANES, ARGON2_MEMORY_KIB_MAX, ARGON2_PASSES_MAX, ARGON2_LANES_MAX,
     SCRAM_ITERATIONS, SCRAM_ITERATIONS_MIN, SCRAM_ITERATIONS_MAX, SALT_BYTES, SALT_BYTES_MAX, HASHES_QUEUED_MAX,
     HASH_WAIT, ATTEMPTS_AT_ONCE, ATTEMPT_WAIT, SUCCESSES_MAX, SUCCESS_AGE, METERS_MAX, FAILURE_DECAY, FAILURES_MAX, ACCOUNT_FAILURES_FREE,
-    NETWORK_FAILURES_FREE, DELAY_FIRST, NETWORK_DELAY_MAX, ACCOUNT_DELAY_MAX, KNOWN_DELAY_MAX, KNOWN_MAX, KNOWN_AGE,
+    NETWORK_FAILURES_FREE, DELAY_FIRST, NETWORK_DELAY_MAX, ACCOUNT_DELAY_MAX, KNOWN_DELAY_MAX,
+    KNOWN_PER_ACCOUNT_MAX, KNOWN_DAYS, LOGINS_NOTED_EVERY, GUESSING_TOLD_EVERY, GUESSES_MAX, SUSPECT_GUESSES_MAX, KNOWN_GUESSES_MAX,
+    NETWORK_DAILY_FAILURES, ACCOUNT_DAILY_FAILURES, WIDER_FACTOR, TALLY_AGE, TALLIES_MAX,
     ACCESS_CHECKS_MAX, SESSIONS_LISTED_MAX, ACCESS_RETRY,
 );

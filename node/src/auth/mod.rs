@@ -8,7 +8,7 @@
 //! - A right password lets in by what the local replica knows. "Wrong" is said only once ReadIndex has shown that nothing
 //!   newer is known; otherwise the answer is temporary.
 //! - An unknown name costs what a wrong password costs.
-//! - Failures slow down whoever makes them, also when they come all at once; nobody is locked out.
+//! - Failures slow down whoever makes them, also when they come all at once, and stop a guesser in the end (`throttle.rs`).
 //!
 //! Must not know: protocols, and how they word a refusal.
 
@@ -16,11 +16,14 @@ mod access;
 mod argon2id;
 mod authenticator;
 mod credential;
+mod known;
 pub mod limits;
+mod notes;
 mod password;
 mod pool;
 mod scram;
 mod success_cache;
+mod tally;
 mod throttle;
 mod turns;
 
@@ -30,5 +33,5 @@ pub(crate) mod testing;
 pub use access::{Access, Pass};
 pub(crate) use authenticator::LOGIN_OUTCOMES;
 pub use authenticator::{Authenticator, LoggedIn, LoginError, MakeError};
+pub(crate) use notes::LoginNotes;
 pub use password::UnfitPassword;
-pub(crate) use throttle::Network;

@@ -3,8 +3,7 @@
 //! Why it is safe: an entry is a MAC of account, credential version and password under a key that is drawn at start and
 //! lives in this process's memory only, so whoever reads an entry without the key learns nothing, and whoever reads the key
 //! could read passwords as they arrive. An entry answers for one version of the credentials: a new password makes it
-//! useless at once. It says nothing about the account's state, which is looked at each time. Failures are not kept, so
-//! guessing gets no cheaper.
+//! useless at once. It says nothing about the account's state, which is looked at each time.
 //!
 //! Invariants: at most [`SUCCESSES_MAX`] entries, none older than [`SUCCESS_AGE`] counts; `order` holds them by age.
 

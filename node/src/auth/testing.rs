@@ -1,6 +1,7 @@
 //! What the tests of authentication share: a directory in memory with one account.
 
 use std::net::{IpAddr, Ipv4Addr};
+use std::sync::atomic::{AtomicU64, Ordering};
 
 use directory::testing::{SystemGroup, address, empty_group};
 use directory::{
@@ -16,6 +17,12 @@ pub(super) const TRAIN: IpAddr = IpAddr::V4(Ipv4Addr::new(198, 51, 100, 7));
 
 pub(super) fn secret(text: &str) -> Secret {
     Secret::new(text.to_owned())
+}
+
+/// A wrong password that nobody has tried yet.
+pub(super) fn another_guess() -> Secret {
+    static NEXT: AtomicU64 = AtomicU64::new(0);
+    Secret::new(NEXT.fetch_add(1, Ordering::Relaxed).to_string())
 }
 
 /// A cluster of one node whose one account is Ann's.

@@ -1,41 +1,36 @@
-//! How long an attempt to log in has to wait, and behind whom, from what came before. Pure: time comes in, a delay goes out.
+//! Slows the guessing of passwords, and stops it. Pure: the caller passes the time.
 //!
-//! Failures are counted per network and per account, and forgotten one by one with time. Both only slow down, with a bound:
-//! nobody can lock an owner out by guessing at the account. Who has logged in to this account from this network lately
-//! waits a second at most.
+//! | what is counted | for how long | what it leads to |
+//! |---|---|---|
+//! | failures of a network, and of an account | minutes | a delay; a second at most for a known client |
+//! | failures of a network at one account | a day | no more attempts from there at that account |
+//! | failures of a network, and of an account | a day | clients that are not known reach that stop sooner |
 //!
-//! Invariants: memory is bounded by [`METERS_MAX`] and [`KNOWN_MAX`]; a delay never exceeds [`NETWORK_DELAY_MAX`].
+//! Invariants
+//! - Only failures at the same account from the same network stop an attempt. So a guesser locks out no neighbour, and no owner who
+//!   is elsewhere. A new password ends the stop.
+//! - Networks count at three sizes. One that is over its own allowance adds nothing more to the wider ones.
+//! - The same wrong password counts once a day: a forgotten phone is no guesser.
 
 use std::collections::HashMap;
 use std::hash::Hash;
-use std::net::{IpAddr, Ipv6Addr};
 use std::time::{Duration, Instant};
 
 use mail_model::AccountId;
 
 use super::limits::{
-    ACCOUNT_DELAY_MAX, ACCOUNT_FAILURES_FREE, DELAY_FIRST, FAILURE_DECAY, FAILURES_MAX, KNOWN_AGE, KNOWN_DELAY_MAX,
-    KNOWN_MAX, METERS_MAX, NETWORK_DELAY_MAX, NETWORK_FAILURES_FREE,
+    ACCOUNT_DAILY_FAILURES, ACCOUNT_DELAY_MAX, ACCOUNT_FAILURES_FREE, DELAY_FIRST, FAILURE_DECAY, FAILURES_MAX,
+    GUESSES_MAX, KNOWN_DELAY_MAX, KNOWN_GUESSES_MAX, METERS_MAX, NETWORK_DAILY_FAILURES, NETWORK_DELAY_MAX,
+    NETWORK_FAILURES_FREE, SUSPECT_GUESSES_MAX, WIDER_FACTOR,
 };
-
-/// Where somebody comes from: an IPv4 address, or the /64 that one IPv6 subscriber has.
-#[derive(Clone, Copy, Debug, PartialEq, Eq, Hash)]
-pub(crate) struct Network(IpAddr);
-
-impl Network {
-    pub(crate) fn of(peer: IpAddr) -> Self {
-        match peer.to_canonical() {
-            IpAddr::V4(address) => Self(address.into()),
-            IpAddr::V6(address) => Self(Ipv6Addr::from_bits(address.to_bits() >> 64 << 64).into()),
-        }
-    }
-}
+use super::tally::{Tally, keep_higher_half};
+use crate::network::Network;
 
 /// Whom an attempt is aimed at.
 #[derive(Clone, Copy, Debug, PartialEq, Eq, Hash)]
 pub(super) enum Aim {
-    /// By whichever of its names.
-    Account(AccountId),
+    /// By whichever of its names, with the version of its credentials.
+    Account(AccountId, u64),
     /// A name of nobody, as a hash: names come from strangers and have no bound worth the memory.
     Unknown(u64),
 }
@@ -52,69 +47,110 @@ pub(super) enum Standing {
     Conspicuous,
 }
 
-/// With whom an attempt takes turns: with all from its network, or, where the account is known there, with those at this
-/// account only.
-pub(super) type Line = (Network, Option<Aim>);
+/// One attempt to log in.
+#[derive(Clone, Copy)]
+pub(super) struct Attempt {
+    /// Where it comes from, the narrowest first.
+    pub(super) networks: [Network; 3],
+    pub(super) aim: Aim,
+    /// A keyed hash of aim, name and password.
+    pub(super) guess: u64,
+    /// Whether the account has logged in from there lately.
+    pub(super) is_known: bool,
+}
+
+impl Attempt {
+    /// Each network with its allowance, if that of the narrowest one is `narrowest`.
+    fn allowances(&self, narrowest: u32) -> impl Iterator<Item = (Network, u32)> {
+        let allowances = (0..).map(move |size| narrowest * WIDER_FACTOR.pow(size));
+        self.networks.into_iter().zip(allowances)
+    }
+
+    /// Calls `add` for each network, up to the first whose sum is then over its allowance.
+    fn count(&self, narrowest: u32, mut add: impl FnMut(Network) -> u32) {
+        for (network, allowance) in self.allowances(narrowest) {
+            if add(network) > allowance {
+                break;
+            }
+        }
+    }
+}
 
 #[derive(Default)]
 pub(super) struct Throttle {
     networks: Meters<Network>,
     aims: Meters<Aim>,
-    known: HashMap<(Network, Aim), Instant>,
+    networks_today: Tally<Network>,
+    aims_today: Tally<Aim>,
+    pairs_today: Tally<(Network, Aim)>,
+    wrong: Tally<u64>,
 }
 
 impl Throttle {
-    /// The standing of whoever attempts to log in from `network` to `aim`.
-    pub(super) fn standing(&self, network: Network, aim: Aim, now: Instant) -> Standing {
-        if self.is_known(network, aim, now) {
+    pub(super) fn standing(&self, attempt: &Attempt, now: Instant) -> Standing {
+        if attempt.is_known {
             Standing::Known
-        } else if self.networks.level(&network, now) <= NETWORK_FAILURES_FREE {
+        } else if self.network_delay(attempt, now).is_zero() {
             Standing::Unremarkable
         } else {
             Standing::Conspicuous
         }
     }
 
-    /// The line in which such an attempt waits for its turn.
-    pub(super) fn line(&self, network: Network, aim: Aim, now: Instant) -> Line {
-        (network, Some(aim).filter(|_| self.is_known(network, aim, now)))
-    }
-
-    fn is_known(&self, network: Network, aim: Aim, now: Instant) -> bool {
-        let known = self.known.get(&(network, aim));
-        known.is_some_and(|since| now.saturating_duration_since(*since) < KNOWN_AGE)
-    }
-
-    /// How long an attempt from `network` at `aim` waits before it is looked at.
-    pub(super) fn delay(&self, network: Network, aim: Aim, now: Instant) -> Duration {
-        let by_network = delay(
-            self.networks.level(&network, now),
-            NETWORK_FAILURES_FREE,
-            NETWORK_DELAY_MAX,
+    /// How long an attempt waits before its password is checked.
+    pub(super) fn delay(&self, attempt: &Attempt, now: Instant) -> Duration {
+        let by_aim = delay(
+            self.aims.level(&attempt.aim, now),
+            ACCOUNT_FAILURES_FREE,
+            ACCOUNT_DELAY_MAX,
         );
-        let by_aim = delay(self.aims.level(&aim, now), ACCOUNT_FAILURES_FREE, ACCOUNT_DELAY_MAX);
-        let is_known = self.is_known(network, aim, now);
-        let most = if is_known { KNOWN_DELAY_MAX } else { NETWORK_DELAY_MAX };
-        by_network.max(by_aim).min(most)
+        let most = if attempt.is_known {
+            KNOWN_DELAY_MAX
+        } else {
+            NETWORK_DELAY_MAX
+        };
+        self.network_delay(attempt, now).max(by_aim).min(most)
     }
 
-    /// An attempt was wrong.
-    pub(super) fn failed(&mut self, network: Network, aim: Aim, now: Instant) {
-        self.networks.add(network, now);
-        self.aims.add(aim, now);
+    fn network_delay(&self, attempt: &Attempt, now: Instant) -> Duration {
+        let of = |(network, free)| delay(self.networks.level(&network, now), free, NETWORK_DELAY_MAX);
+        attempt
+            .allowances(NETWORK_FAILURES_FREE)
+            .map(of)
+            .max()
+            .unwrap_or_default()
     }
 
-    /// An attempt was right. Earlier failures stay counted: else whoever has one account could clear the way to another.
-    pub(super) fn succeeded(&mut self, network: Network, aim: Aim, now: Instant) {
-        if self.known.len() >= KNOWN_MAX && !self.known.contains_key(&(network, aim)) {
-            let oldest = self
-                .known
-                .iter()
-                .min_by_key(|(_, since)| **since)
-                .map(|(pair, _)| *pair);
-            oldest.and_then(|pair| self.known.remove(&pair));
+    /// Whether this very password was wrong before.
+    pub(super) fn is_repetition(&self, attempt: &Attempt, now: Instant) -> bool {
+        self.wrong.get(&attempt.guess, now) > 0
+    }
+
+    /// Whether the guesses from there at that account are used up for today.
+    pub(super) fn is_stopped(&self, attempt: &Attempt, now: Instant) -> bool {
+        let is_used_up = |(network, most)| self.pairs_today.get(&(network, attempt.aim), now) >= most;
+        if attempt.is_known {
+            return is_used_up((attempt.networks[0], KNOWN_GUESSES_MAX));
         }
-        self.known.insert((network, aim), now);
+        let is_over = |(network, most)| self.networks_today.get(&network, now) >= most;
+        let is_suspect = self.aims_today.get(&attempt.aim, now) >= ACCOUNT_DAILY_FAILURES
+            || attempt.allowances(NETWORK_DAILY_FAILURES).any(is_over);
+        let most = if is_suspect { SUSPECT_GUESSES_MAX } else { GUESSES_MAX };
+        attempt.allowances(most).any(is_used_up)
+    }
+
+    /// Counts a wrong password. Returns true once a day for an account at which somebody guesses. No success takes a failure back:
+    /// else whoever has one account could clear the way to another.
+    pub(super) fn failed(&mut self, attempt: &Attempt, now: Instant) -> bool {
+        if self.wrong.add(attempt.guess, now) > 1 {
+            return false;
+        }
+        let aim = attempt.aim;
+        attempt.count(NETWORK_FAILURES_FREE, |network| self.networks.add(network, now));
+        attempt.count(NETWORK_DAILY_FAILURES, |network| self.networks_today.add(network, now));
+        attempt.count(GUESSES_MAX, |network| self.pairs_today.add((network, aim), now));
+        self.aims.add(aim, now);
+        self.aims_today.add(aim, now) == GUESSES_MAX
     }
 }
 
@@ -157,138 +193,136 @@ impl<K: Copy + Eq + Hash> Meters<K> {
         self.meters.get(key).map_or(0, |meter| meter.level(now))
     }
 
-    fn add(&mut self, key: K, now: Instant) {
+    /// Counts one more, and returns the level.
+    fn add(&mut self, key: K, now: Instant) -> u32 {
         if self.meters.len() >= METERS_MAX && !self.meters.contains_key(&key) {
-            self.make_room(now);
+            keep_higher_half(&mut self.meters, |meter| meter.level(now));
         }
         let failures = self.level(&key, now).saturating_add(1).min(FAILURES_MAX);
         self.meters.insert(key, Meter { failures, at: now });
-    }
-
-    /// Drops what is forgotten anyway, else the one with the fewest failures.
-    fn make_room(&mut self, now: Instant) {
-        self.meters.retain(|_, meter| meter.level(now) > 0);
-        if self.meters.len() >= METERS_MAX {
-            let least = self.meters.iter().min_by_key(|(_, meter)| (meter.level(now), meter.at));
-            let least = least.map(|(key, _)| *key);
-            least.and_then(|key| self.meters.remove(&key));
-        }
+        failures
     }
 }
 
 #[cfg(test)]
 mod tests {
+    use super::super::limits::TALLY_AGE;
     use super::*;
 
-    const ANN: Aim = Aim::Account(AccountId(1));
+    const ANN: Aim = Aim::Account(AccountId(1), 1);
+    const BOB: Aim = Aim::Account(AccountId(2), 1);
 
-    fn network(text: &str) -> Network {
-        Network::of(text.parse().expect("an address"))
-    }
-
-    fn fail(throttle: &mut Throttle, from: Network, aim: Aim, times: u32, now: Instant) {
-        for _ in 0..times {
-            throttle.failed(from, aim, now);
+    fn from(address: &str, aim: Aim) -> Attempt {
+        Attempt {
+            networks: Network::all(address.parse().expect("an address")),
+            aim,
+            guess: 0,
+            is_known: false,
         }
     }
 
-    #[test]
-    fn a_few_mistakes_cost_nothing_and_then_each_doubles_the_delay() {
-        let (mut throttle, now) = (Throttle::default(), Instant::now());
-        let home = network("192.0.2.1");
-        fail(&mut throttle, home, ANN, ACCOUNT_FAILURES_FREE, now);
-        assert_eq!(throttle.delay(home, ANN, now), Duration::ZERO);
-        let mut delays = Vec::new();
-        for _ in 0..5 {
-            fail(&mut throttle, home, ANN, 1, now);
-            delays.push(throttle.delay(home, ANN, now).as_millis());
+    fn known(attempt: Attempt) -> Attempt {
+        Attempt {
+            is_known: true,
+            ..attempt
         }
-        assert_eq!(delays, [250, 500, 1_000, 2_000, 2_000]);
     }
 
-    #[test]
-    fn guessing_from_elsewhere_slows_the_owner_by_a_bounded_time_and_hardly_where_the_owner_is_known() {
-        let (mut throttle, now) = (Throttle::default(), Instant::now());
-        let (home, train) = (network("192.0.2.1"), network("198.51.100.7"));
-        throttle.succeeded(home, ANN, now);
-        // Ten thousand, from everywhere.
-        for n in 0..1_000_u32 {
-            fail(&mut throttle, Network::of(IpAddr::from(n.to_be_bytes())), ANN, 10, now);
-        }
-        assert_eq!(throttle.delay(train, ANN, now), ACCOUNT_DELAY_MAX);
-        assert_eq!(throttle.delay(home, ANN, now), KNOWN_DELAY_MAX);
-        assert_eq!(throttle.delay(home, Aim::Account(AccountId(2)), now), Duration::ZERO);
-        assert_eq!(
-            throttle.delay(home, ANN, now + KNOWN_AGE),
-            Duration::ZERO,
-            "forgotten on both sides"
-        );
+    /// A throttle whose time stands still.
+    struct Rig {
+        throttle: Throttle,
+        now: Instant,
+        guesses: u64,
     }
 
-    #[test]
-    fn a_network_that_tries_many_names_is_slowed_for_all_of_them() {
-        let (mut throttle, now) = (Throttle::default(), Instant::now());
-        let bad = network("203.0.113.1");
-        for n in 0..u64::from(FAILURES_MAX) {
-            throttle.failed(bad, Aim::Unknown(n), now);
-        }
-        assert_eq!(throttle.delay(bad, ANN, now), NETWORK_DELAY_MAX);
-        assert_eq!(throttle.delay(network("203.0.113.2"), ANN, now), Duration::ZERO);
-    }
-
-    #[test]
-    fn who_guesses_waits_with_others_who_do_and_the_owner_with_neither_them_nor_strangers() {
-        let (mut throttle, now) = (Throttle::default(), Instant::now());
-        let (bad, home) = (network("203.0.113.1"), network("192.0.2.1"));
-        let bob = Aim::Account(AccountId(2));
-        for from in [bad, home] {
-            throttle.succeeded(from, bob, now);
-            fail(&mut throttle, from, ANN, NETWORK_FAILURES_FREE, now);
-            assert_eq!(throttle.standing(from, ANN, now), Standing::Unremarkable);
-            assert_eq!(
-                (throttle.line(from, ANN, now), throttle.line(from, bob, now)),
-                ((from, None), (from, Some(bob)))
-            );
-        }
-        fail(&mut throttle, bad, ANN, 1, now);
-        assert_eq!(throttle.standing(bad, ANN, now), Standing::Conspicuous);
-        assert_eq!(throttle.standing(bad, bob, now), Standing::Known);
-        assert_eq!(
-            throttle.standing(bad, bob, now + KNOWN_AGE),
-            Standing::Unremarkable,
-            "forgotten on both sides"
-        );
-    }
-
-    #[test]
-    fn failures_are_forgotten_one_by_one() {
-        let (mut throttle, now) = (Throttle::default(), Instant::now());
-        let home = network("192.0.2.1");
-        fail(&mut throttle, home, ANN, ACCOUNT_FAILURES_FREE + 2, now);
-        let later = |times| throttle.delay(home, ANN, now + FAILURE_DECAY * times).as_millis();
-        assert_eq!([later(0), later(1), later(2)], [500, 250, 0]);
-    }
-
-    #[test]
-    fn a_subscriber_is_one_network_whatever_the_address() {
-        assert_eq!(network("2001:db8:1:2::7"), network("2001:db8:1:2:ffff::1"));
-        assert_ne!(network("2001:db8:1:2::7"), network("2001:db8:1:3::7"));
-        assert_eq!(network("::ffff:192.0.2.1"), network("192.0.2.1"));
-    }
-
-    #[test]
-    fn a_flood_of_names_does_not_push_out_the_conspicuous() {
-        let (mut throttle, now) = (Throttle::default(), Instant::now());
-        let bad = network("203.0.113.1");
-        fail(&mut throttle, bad, ANN, 10, now);
-        for n in 0..(METERS_MAX as u64 + 50) {
-            throttle.failed(bad, Aim::Unknown(n), now);
-            if n % 4 == 0 {
-                throttle.succeeded(bad, Aim::Unknown(n), now);
+    impl Rig {
+        fn new() -> Self {
+            Self {
+                throttle: Throttle::default(),
+                now: Instant::now(),
+                guesses: 0,
             }
         }
-        assert_eq!(throttle.aims.meters.len(), METERS_MAX);
-        assert!(throttle.known.len() <= KNOWN_MAX);
-        assert_eq!(throttle.aims.level(&ANN, now), 10);
+
+        /// Tries different passwords, and returns how many were checked.
+        fn guess(&mut self, mut attempt: Attempt, times: u32) -> u32 {
+            for checked in 0..times {
+                if self.throttle.is_stopped(&attempt, self.now) {
+                    return checked;
+                }
+                self.guesses += 1;
+                attempt.guess = self.guesses;
+                self.throttle.failed(&attempt, self.now);
+            }
+            times
+        }
+
+        /// The delay, unless the attempt is stopped.
+        fn wait(&self, attempt: Attempt) -> Option<Duration> {
+            (!self.throttle.is_stopped(&attempt, self.now)).then(|| self.throttle.delay(&attempt, self.now))
+        }
+    }
+
+    #[test]
+    fn a_few_mistakes_cost_nothing_then_each_doubles_the_delay_and_time_takes_them_back() {
+        let (mut rig, home) = (Rig::new(), from("192.0.2.1", ANN));
+        let rising = [ACCOUNT_FAILURES_FREE, 1, 1, 1, 1, 1].map(|times| {
+            rig.guess(home, times);
+            rig.wait(home).unwrap().as_millis()
+        });
+        assert_eq!(rising, [0, 250, 500, 1_000, 2_000, 2_000]);
+        let later = |times| rig.throttle.delay(&home, rig.now + FAILURE_DECAY * times).as_millis();
+        assert_eq!([3, 4, 5].map(later), [500, 250, 0]);
+    }
+
+    #[test]
+    fn a_guesser_is_stopped_for_a_day_or_until_there_is_a_new_password() {
+        let (mut rig, guesser) = (Rig::new(), from("192.0.2.1", ANN));
+        assert_eq!(rig.guess(guesser, 86_400), GUESSES_MAX);
+        assert!(rig.wait(from("192.0.2.1", BOB)).is_some(), "a neighbour");
+        assert_eq!(rig.wait(from("192.0.2.2", ANN)), Some(ACCOUNT_DELAY_MAX));
+        assert!(rig.wait(from("192.0.2.1", Aim::Account(AccountId(1), 2))).is_some());
+        assert_eq!(rig.guess(known(guesser), 86_400), KNOWN_GUESSES_MAX - GUESSES_MAX);
+        rig.now += TALLY_AGE;
+        assert_eq!(rig.wait(guesser), Some(Duration::ZERO));
+    }
+
+    #[test]
+    fn a_site_with_many_networks_gains_little() {
+        let mut rig = Rig::new();
+        let guesses = (0..1_000).map(|net| rig.guess(from(&format!("2001:db8:1:{net}::1"), ANN), 1));
+        assert_eq!(guesses.sum::<u32>(), WIDER_FACTOR * GUESSES_MAX);
+        assert_eq!(rig.wait(from("2001:db8:1:ffff::1", BOB)), Some(NETWORK_DELAY_MAX));
+        assert_eq!(rig.wait(from("2001:db8:2::1", BOB)), Some(Duration::ZERO));
+    }
+
+    #[test]
+    fn guessers_from_everywhere_get_few_tries_each_and_do_not_stop_the_owner() {
+        let (mut rig, home) = (Rig::new(), from("192.0.2.1", ANN));
+        let guesses: Vec<_> = (0..200)
+            .map(|net| rig.guess(from(&format!("10.{net}.0.1"), ANN), 100))
+            .collect();
+        assert_eq!(guesses.last(), Some(&SUSPECT_GUESSES_MAX));
+        assert_eq!(rig.wait(home), Some(ACCOUNT_DELAY_MAX));
+        assert_eq!(rig.wait(known(home)), Some(KNOWN_DELAY_MAX));
+        assert_eq!(rig.wait(from("192.0.2.1", BOB)), Some(Duration::ZERO));
+    }
+
+    #[test]
+    fn a_network_that_tries_many_names_gets_few_tries_at_each_and_pushes_out_no_count() {
+        let (mut rig, bad) = (Rig::new(), |aim| from("203.0.113.1", aim));
+        rig.guess(bad(ANN), 10);
+        for name in 0..METERS_MAX as u64 + 50 {
+            rig.guess(bad(Aim::Unknown(name)), 1);
+        }
+        assert!(rig.throttle.aims.meters.len() <= METERS_MAX);
+        assert_eq!(rig.throttle.aims.level(&ANN, rig.now), 10);
+        let attempts = [bad(BOB), known(bad(BOB)), from("203.0.113.2", BOB)];
+        let standings = attempts.map(|attempt| rig.throttle.standing(&attempt, rig.now));
+        assert_eq!(
+            standings,
+            [Standing::Conspicuous, Standing::Known, Standing::Unremarkable]
+        );
+        assert_eq!(rig.guess(bad(BOB), 100), SUSPECT_GUESSES_MAX);
     }
 }

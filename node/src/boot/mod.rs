@@ -148,7 +148,7 @@ pub async fn run(file: &Path, name: &str, knows: Level) -> anyhow::Result<Ending
         restart: restart.clone(),
         stopping,
     });
-    let background = workers::start(&services, &view, &metrics, hangup);
+    let background = workers::start(&services, &view, &metrics, &setup.node.state_dir, hangup);
     let admin = AdminApi::new(services.clone(), view.clone());
     let sessions = TaskTracker::new();
     let admission = Admission::new(AdmissionLimits::of(&setup.config.limits));

@@ -1,5 +1,6 @@
 //! Starts the background work of a node that serves.
 
+use std::path::Path;
 use std::sync::Arc;
 use std::time::Duration;
 
@@ -12,17 +13,24 @@ use tokio::task::AbortHandle;
 use super::others::Others;
 use super::reload::Reload;
 use crate::accounts::Eraser;
+use crate::auth::LoginNotes;
 use crate::delivery::QueueWorker;
 use crate::events::Journal;
 use crate::metrics::Metrics;
-use crate::services::Services;
+use crate::services::{Services, SharedServices};
 use crate::upkeep::Upkeep;
 use crate::view::NodeView;
 use crate::worker::Worker;
 
 /// Starts the workers. Returns those that have to end before the node shuts down; the others end with the process.
-pub(super) fn start(services: &Services, view: &Arc<NodeView>, metrics: &Metrics, hangup: Signal) -> Vec<AbortHandle> {
-    let Services { store, directory, .. } = services;
+pub(super) fn start(
+    services: &SharedServices,
+    view: &Arc<NodeView>,
+    metrics: &Metrics,
+    state_dir: &Path,
+    hangup: Signal,
+) -> Vec<AbortHandle> {
+    let Services { store, directory, .. } = &**services;
     let (workers, limits) = (&view.workers, &view.config.limits);
     workers.start(Reporter(view.journal.clone(), directory.clone()));
     workers.start(metrics.gauges(view.clone()));
@@ -46,6 +54,12 @@ pub(super) fn start(services: &Services, view: &Arc<NodeView>, metrics: &Metrics
             hangup: hangup.into(),
         }),
         workers.start(Others(view.clone())),
+        workers.start(LoginNotes::open(
+            services.clone(),
+            view.journal.clone(),
+            view.id,
+            state_dir,
+        )),
         workers.start(services.access.clone()),
         workers.start(QueueWorker::new(services)),
         workers.start(DeliveryCloser::new(store.clone())),

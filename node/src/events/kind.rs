@@ -17,6 +17,8 @@ pub(crate) enum EventKind {
     ClockRight,
     /// A background worker has panicked.
     WorkerFailed,
+    /// Somebody has tried many passwords at an account.
+    PasswordGuessing,
     /// A node could not read its certificate again, and keeps the old one.
     ReloadFailed,
     /// A node has read its certificate for mail programs again.
@@ -75,6 +77,7 @@ impl EventKind {
         Self::ClockOff,
         Self::ClockRight,
         Self::WorkerFailed,
+        Self::PasswordGuessing,
         Self::ReloadFailed,
         Self::NodeReloaded,
         Self::AdminChange,
@@ -110,6 +113,7 @@ impl EventKind {
             Self::ClockOff => "clock-off",
             Self::ClockRight => "clock-right",
             Self::WorkerFailed => "worker-failed",
+            Self::PasswordGuessing => "password-guessing",
             Self::ReloadFailed => "reload-failed",
             Self::NodeReloaded => "node-reloaded",
             Self::AdminChange => "admin-change",
@@ -143,6 +147,7 @@ impl EventKind {
             Self::NodeSilent
                 | Self::ClockOff
                 | Self::WorkerFailed
+                | Self::PasswordGuessing
                 | Self::ReloadFailed
                 | Self::ShelfFailed
                 | Self::ShelfStalled

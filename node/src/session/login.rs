@@ -67,7 +67,7 @@ pub(super) async fn log_in(
     });
     let user = authcid.as_str();
     match &outcome {
-        Err(LoginError::Denied) => {
+        Err(LoginError::Denied | LoginError::Stopped) => {
             if let Some(untold) = services.refusals.count(Refused::LogIn, peer) {
                 // docs/admin/monitoring.md has a filter for this line. What the client chose comes last, and quoted.
                 tracing::info!(client = %peer, protocol, untold, user, "log-in denied");

@@ -262,7 +262,9 @@ fn an_octet_a_second_on_every_port_holds_up_nobody() {
 fn guess(port: u16, from: Ipv4Addr, user: &str) -> String {
     let (line, mut stream) = greeted(from, port);
     assert!(line.starts_with("+OK"), "{line:?}");
-    write!(stream, "USER {user}\r\nPASS guess\r\n").expect("it is taken");
+    // The same one again would not count.
+    let password = stream.local_addr().expect("it is connected");
+    write!(stream, "USER {user}\r\nPASS {password}\r\n").expect("it is taken");
     let mut said = String::new();
     while said.matches('\n').count() < 2 {
         let mut octets = [0; 256];

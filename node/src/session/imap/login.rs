@@ -48,7 +48,9 @@ impl Session {
             LoginError::Denied => Code::AuthenticationFailed,
             // Said to those only who know the password.
             LoginError::Disabled => Code::ContactAdmin,
-            LoginError::NotReady | LoginError::Busy | LoginError::Unavailable(_) => Code::Unavailable,
+            LoginError::NotReady | LoginError::Busy | LoginError::Stopped | LoginError::Unavailable(_) => {
+                Code::Unavailable
+            }
         };
         self.login_failures += u32::from(error.is_permanent());
         if self.login_failures >= LOGIN_FAILURES_MAX {

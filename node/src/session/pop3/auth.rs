@@ -26,7 +26,9 @@ impl Session {
         let (user, pass) = user.map_err(|error| match error {
             LoginError::Denied => Refusal::Credentials,
             LoginError::Disabled => Refusal::AccountDisabled,
-            LoginError::NotReady | LoginError::Busy | LoginError::Unavailable(_) => Refusal::Temporary,
+            LoginError::NotReady | LoginError::Busy | LoginError::Stopped | LoginError::Unavailable(_) => {
+                Refusal::Temporary
+            }
         })?;
         let account = self.services.store.account(user.account, user.group);
         let locked = LockedMaildrop::open(account).await.map_err(|error| refusal(&error))?;

@@ -17,7 +17,9 @@ impl Session {
             }
             Err(LoginError::Denied) => replies::bad_credentials(),
             Err(LoginError::Disabled) => replies::account_disabled(),
-            Err(LoginError::NotReady | LoginError::Busy | LoginError::Unavailable(_)) => replies::cannot_authenticate(),
+            Err(LoginError::NotReady | LoginError::Busy | LoginError::Stopped | LoginError::Unavailable(_)) => {
+                replies::cannot_authenticate()
+            }
         };
         Ok(self.pump.machine.refuse(reply)?)
     }

@@ -1,0 +1,66 @@
+//! Counts for a day, in bounded memory.
+//!
+//! Invariant: it keeps at most [`TALLIES_MAX`] counts. When it is full, the lower half goes.
+
+use std::collections::HashMap;
+use std::hash::Hash;
+use std::time::Instant;
+
+use super::limits::{TALLIES_MAX, TALLY_AGE};
+
+/// For each key a count, and when its day began.
+pub(super) struct Tally<K>(HashMap<K, (u32, Instant)>);
+
+impl<K> Default for Tally<K> {
+    fn default() -> Self {
+        Self(HashMap::new())
+    }
+}
+
+impl<K: Eq + Hash> Tally<K> {
+    pub(super) fn get(&self, key: &K, now: Instant) -> u32 {
+        self.0.get(key).map_or(0, |entry| count(entry, now))
+    }
+
+    /// Counts one more, and returns the sum.
+    pub(super) fn add(&mut self, key: K, now: Instant) -> u32 {
+        if self.0.len() >= TALLIES_MAX {
+            keep_higher_half(&mut self.0, |entry| count(entry, now));
+        }
+        let entry = self.0.entry(key).or_insert((0, now));
+        *entry = match count(entry, now) {
+            0 => (1, now),
+            before => (before.saturating_add(1), entry.1),
+        };
+        entry.0
+    }
+}
+
+fn count((count, since): &(u32, Instant), now: Instant) -> u32 {
+    if now < *since + TALLY_AGE { *count } else { 0 }
+}
+
+/// Makes room in a full table, for many entries at once: a flood does not pay a search for each.
+pub(super) fn keep_higher_half<K: Eq + Hash, V>(table: &mut HashMap<K, V>, height: impl Fn(&V) -> u32) {
+    let mut entries: Vec<_> = table.drain().collect();
+    let half = entries.len() / 2;
+    entries.select_nth_unstable_by_key(half, |(_, value)| height(value));
+    table.extend(entries.drain(half..));
+}
+
+#[cfg(test)]
+mod tests {
+    use super::*;
+
+    #[test]
+    fn a_count_outlasts_a_flood_and_ends_with_its_day() {
+        let (mut tally, now) = (Tally::default(), Instant::now());
+        tally.add(0, now);
+        for key in 0..2 * TALLIES_MAX {
+            tally.add(key, now);
+        }
+        assert!(tally.0.len() <= TALLIES_MAX);
+        assert_eq!(tally.add(0, now + TALLY_AGE / 2), 3);
+        assert_eq!(tally.add(0, now + TALLY_AGE), 1);
+    }
+}
