@@ -25,4 +25,4 @@ pub use mailbox_name::{InvalidName, MailboxName, SEPARATOR, SpecialUse};
 pub use message::{EmailId, InternalDate, ModSeq, SeqNum, ThreadId, Uid, UidValidity};
 pub use quorum::{Votes, is_majority};
 pub use raise::{NotRaised, may_raise};
-pub use sasl::{LoginExchange, LoginStep, PlainCredentials, SaslError, Secret, read_plain};
+pub use sasl::{LoginExchange, LoginStep, PlainCredentials, SaslError, Secret, login_text, read_plain};

@@ -2,11 +2,14 @@
 //! base64. Shared by the wire machines, which own lines, base64 and cancelling.
 //!
 //! Invariants: a [`Secret`] never shows itself in a trace; names and passwords that exist are not empty, hold no NUL
-//! and keep to [`SASL_TEXT_BYTES_MAX`].
+//! and came in at most [`SASL_TEXT_BYTES_MAX`] octets.
 //!
 //! Must not know: which password is right, and who may act for whom.
 
+use std::borrow::Cow;
 use std::fmt;
+
+use encoding_rs::WINDOWS_1252;
 
 use crate::limits::SASL_TEXT_BYTES_MAX;
 
@@ -16,9 +19,6 @@ pub enum SaslError {
     /// PLAIN without exactly two NULs, or LOGIN with one.
     #[error("the response does not have the form of its mechanism")]
     Form,
-    /// A name or password that is not UTF-8.
-    #[error("names and passwords are UTF-8")]
-    Utf8,
     /// No name, or no password.
     #[error("name and password must not be empty")]
     Empty,
@@ -68,7 +68,7 @@ pub struct PlainCredentials {
 /// Reads the one response of PLAIN: `[authzid] NUL authcid NUL password`.
 ///
 /// # Errors
-/// When it does not have that form, or a part is empty, too long or not UTF-8.
+/// When it does not have that form, or a part is empty or too long.
 pub fn read_plain(response: &[u8]) -> Result<PlainCredentials, SaslError> {
     let mut parts = response.split(|byte| *byte == 0);
     let (Some(authzid), Some(authcid), Some(password), None) = (parts.next(), parts.next(), parts.next(), parts.next())
@@ -97,8 +97,13 @@ fn text(bytes: &[u8]) -> Result<String, SaslError> {
     if bytes.contains(&0) {
         return Err(SaslError::Form);
     }
-    let text = std::str::from_utf8(bytes).map_err(|_| SaslError::Utf8)?;
-    Ok(text.to_owned())
+    Ok(login_text(bytes).into_owned())
+}
+
+/// A name or password as a client sent it: in UTF-8, or else in Windows-1252, which includes Latin-1, as older programs do.
+#[must_use]
+pub fn login_text(bytes: &[u8]) -> Cow<'_, str> {
+    std::str::from_utf8(bytes).map_or_else(|_| WINDOWS_1252.decode_without_bom_handling(bytes).0, Cow::Borrowed)
 }
 
 /// What follows an answer in LOGIN.
@@ -170,6 +175,12 @@ mod tests {
     use super::*;
 
     #[test]
+    fn a_password_is_the_same_in_the_charset_of_older_programs() {
+        assert_eq!(read_plain(b"\0ann\0gr\xFCn\x80").unwrap().password.expose(), "grün€");
+        assert_eq!(login_text("grün€".as_bytes()), "grün€");
+    }
+
+    #[test]
     fn plain_reads_its_three_parts() {
         let read = read_plain(b"boss\0ann@example.org\0s\xC3\xA9same").unwrap();
         assert_eq!(
@@ -189,8 +200,6 @@ mod tests {
             (b"\0ann\0x\0", SaslError::Form),
             (b"\0\0x", SaslError::Empty),
             (b"\0ann\0", SaslError::Empty),
-            (b"\0ann\0\xFF", SaslError::Utf8),
-            (b"\xFF\0ann\0x", SaslError::Utf8),
             (long.as_bytes(), SaslError::TooLong),
         ];
         for (response, expected) in cases {

@@ -40,7 +40,6 @@ impl std::fmt::Debug for InitialResponse {
 pub(crate) enum BadCommand {
     Unknown,
     ControlCharacter,
-    NotUtf8,
     /// Shown with how it should look.
     Usage(&'static str),
     Mechanism,
@@ -53,7 +52,7 @@ impl Command {
         if line.iter().any(u8::is_ascii_control) {
             return Err(BadCommand::ControlCharacter);
         }
-        let line = std::str::from_utf8(line).map_err(|_| BadCommand::NotUtf8)?;
+        let line = &*mail_model::login_text(line);
         let (verb, argument) = line.split_once(' ').unwrap_or((line, ""));
         let words: Vec<&str> = argument.split(' ').filter(|word| !word.is_empty()).collect();
         match verb.to_ascii_uppercase().as_str() {
@@ -178,7 +177,6 @@ mod tests {
             (b"AUTH", BadCommand::Usage("AUTH mechanism [initial-response]")),
             (b"AUTH CRAM-MD5", BadCommand::Mechanism),
             (b"AUTH PLAIN %", BadCommand::Base64),
-            (b"USER \xFF", BadCommand::NotUtf8),
             (b"NOOP\0", BadCommand::ControlCharacter),
         ] {
             assert_eq!(Command::read(line), Err(fault), "{line:?}");

@@ -109,7 +109,6 @@ pub(crate) fn bad_command(fault: BadCommand) -> String {
     let text = match fault {
         BadCommand::Unknown => "unknown command",
         BadCommand::ControlCharacter => "a command holds no control characters",
-        BadCommand::NotUtf8 => "names and passwords are UTF-8",
         BadCommand::Usage(usage) => return format!("-ERR expected {usage}"),
         BadCommand::Mechanism => "the mechanism is PLAIN",
         BadCommand::Base64 => return BAD_BASE64.to_owned(),

@@ -1,6 +1,6 @@
 //! LOGIN (RFC 3501 6.2.3).
 
-use mail_model::{SASL_TEXT_BYTES_MAX, Secret};
+use mail_model::{SASL_TEXT_BYTES_MAX, Secret, login_text};
 
 use crate::refusal::{Parse, Refusal};
 use crate::syntax::Cursor;
@@ -15,17 +15,17 @@ pub struct Login {
 }
 
 pub(super) fn read(cursor: &mut Cursor<'_>) -> Parse<Login> {
-    let name = cursor.astring_text("a user name")?;
+    let name = cursor.astring("a user name")?;
     cursor.space()?;
-    let password = cursor.astring_text("a password")?;
+    let password = cursor.astring("a password")?;
     if name.len() > SASL_TEXT_BYTES_MAX || password.len() > SASL_TEXT_BYTES_MAX {
         return Err(Refusal::bad(format!(
             "name and password have at most {SASL_TEXT_BYTES_MAX} octets"
         )));
     }
     Ok(Login {
-        name,
-        password: Secret::new(password),
+        name: login_text(&name).into_owned(),
+        password: Secret::new(login_text(&password).into_owned()),
     })
 }
 
