@@ -30,6 +30,8 @@ pub const EVENTS_REMEMBERED: usize = 4_000;
 pub const EVENTS_EVERY: Duration = Duration::from_secs(1);
 /// Longest line taken as a password from standard input, in bytes.
 pub const PASSWORD_BYTES_MAX: u64 = 4_096;
+/// A password with fewer characters counts as weak.
+pub const PASSWORD_LENGTH_MIN: usize = 8;
 /// Accounts whose sizes one call asks for.
 pub const USAGES_PER_CALL: usize = 1_000;
 /// Groups that are asked at once for the sizes of their accounts: fewer than a node takes connections of one client.
@@ -90,7 +92,8 @@ const _: () = assert!(DEMO_LOOK_EVERY.as_millis() < DEMO_SHOW_EVERY.as_millis())
 
 mail_model::limits_table!("cli":
     CONNECT_WITHIN, ANSWER_WITHIN, STATUS_WITHIN, PROGRESS_AFTER, PROGRESS_EVERY, TERMINAL_WIDTH, TABLE_WRAPPED_MIN, TRACE_RECORDS, TRACE_RECORDS_MAX,
-    EVENTS_SHOWN, EVENTS_PER_CALL, EVENTS_REMEMBERED, EVENTS_EVERY, PASSWORD_BYTES_MAX, USAGES_PER_CALL, USAGE_CALLS_AT_ONCE, DEMO_GROUPS,
+    EVENTS_SHOWN, EVENTS_PER_CALL, EVENTS_REMEMBERED, EVENTS_EVERY, PASSWORD_BYTES_MAX, PASSWORD_LENGTH_MIN,
+    USAGES_PER_CALL, USAGE_CALLS_AT_ONCE, DEMO_GROUPS,
     DEMO_ACCOUNTS, DEMO_ACCOUNTS_MAX, DEMO_ACCOUNTS_AT_ONCE, DEMO_READY_WITHIN, DEMO_LOOK_EVERY, DEMO_SHOW_EVERY,
     DEMO_GREET_WITHIN, DEMO_STOP_WITHIN, DEMO_LOG_LINES, COMPARE_TRIES, COMPARE_AGAIN_AFTER, MISSING_AWAITED,
     ACCOUNTS_TOLD_AT_ONCE, GROUPS_AT_ONCE, GROUPS_NAMED_MAX, TAKEN_UP_WITHIN,

@@ -49,6 +49,8 @@ pub struct ClusterConfig {
     pub admin_dir: PathBuf,
     /// Administrators whose certificates are not taken any more.
     pub refused_admins: Vec<Name>,
+    /// Whether the tool refuses a weak password. Otherwise it warns.
+    pub refuse_weak_passwords: bool,
     /// What mail clients see.
     pub service: ServiceConfig,
     /// Bounds that the operator sets.

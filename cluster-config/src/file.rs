@@ -29,6 +29,7 @@ pub(crate) struct ClusterTable {
     pub(crate) replication: Option<Spanned<usize>>,
     pub(crate) admin_dir: Option<Spanned<PathBuf>>,
     pub(crate) refused_admins: Option<Spanned<Vec<Spanned<String>>>>,
+    pub(crate) refuse_weak_passwords: Option<Spanned<bool>>,
 }
 
 #[derive(Deserialize)]

@@ -98,6 +98,12 @@ fn cluster(rows: &mut Rows<'_>, config: &ClusterConfig, file: &ClusterFile) {
         span(&given.refused_admins),
         "default: none",
     );
+    rows.add(
+        "cluster: refuse_weak_passwords",
+        config.refuse_weak_passwords,
+        span(&given.refuse_weak_passwords),
+        DEFAULT,
+    );
 }
 
 fn service(rows: &mut Rows<'_>, config: &ClusterConfig, file: &ClusterFile) {

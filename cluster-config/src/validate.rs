@@ -188,6 +188,10 @@ fn cluster(report: &mut Report<'_>, path: &Path, file: &ClusterFile) -> Option<C
         replication,
         admin_dir,
         refused_admins,
+        refuse_weak_passwords: cluster
+            .refuse_weak_passwords
+            .as_ref()
+            .is_some_and(|given| *given.get_ref()),
         service,
         limits,
         nodes,

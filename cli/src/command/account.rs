@@ -1,25 +1,23 @@
 //! `holdfast account`: accounts and their passwords.
 
 mod address;
+mod password;
 pub(super) mod removed;
 mod usage;
 
-use std::io::{Read, stdin};
 use std::process::ExitCode;
 
-use anyhow::{Context, bail};
 use clap::Subcommand;
 use cluster_config::admin::{
-    AccountMade, AccountRow, AddAccount, Call, FindAccount, ListAccounts, Password, RemoveAccount, SetAccountEnabled,
+    AccountMade, AccountRow, AddAccount, Call, FindAccount, ListAccounts, RemoveAccount, SetAccountEnabled,
     SetPassword, SetQuota,
 };
-use cluster_config::text;
 use serde::Serialize;
 
+use self::password::PasswordFrom;
 use super::size::{self, QuotaSize, Size};
 use super::{Changed, Global, domain, note};
 use crate::admin_client::AdminClient;
-use crate::limits::PASSWORD_BYTES_MAX;
 use crate::output::{self, Cell, Rows, Tone};
 
 /// Add, list, show, disable, enable and remove accounts; set addresses, passwords and quotas
@@ -118,14 +116,6 @@ pub(super) enum Account {
     },
 }
 
-/// Where a password comes from.
-#[derive(clap::Args)]
-pub(super) struct PasswordFrom {
-    /// Read the password as one line from standard input; without it, it is asked for on the terminal
-    #[arg(long)]
-    password_stdin: bool,
-}
-
 pub(super) fn run(global: &Global, account: &Account) -> anyhow::Result<ExitCode> {
     let config = global.cluster()?;
     let removed_mail_days = config.limits.removed_mail_days;
@@ -156,7 +146,7 @@ pub(super) fn run(global: &Global, account: &Account) -> anyhow::Result<ExitCode
         Account::Passwd { address, password } => {
             let call = SetPassword {
                 address: address.clone(),
-                password: password.read()?,
+                password: password.read(client.config(), address)?,
             };
             ask(global, &client, &call)?;
             changed(global, address, "password set", "has a new password")
@@ -215,7 +205,7 @@ fn add(
     size::explain(quota);
     let call = AddAccount {
         address: address.to_owned(),
-        password: password.read()?,
+        password: password.read(client.config(), address)?,
         quota_bytes: quota.map(Size::bytes),
     };
     let made = global.block_on(client.anywhere(&call))??;
@@ -301,37 +291,5 @@ fn shown_quota(quota: Option<u64>) -> String {
         None => "default".to_owned(),
         Some(0) => "none".to_owned(),
         Some(bytes) => output::bytes(bytes),
-    }
-}
-
-impl PasswordFrom {
-    fn read(&self) -> anyhow::Result<Password> {
-        let password = if self.password_stdin {
-            let line = text::read_line(stdin().lock().take(PASSWORD_BYTES_MAX));
-            let line = line.context("read the password from standard input")?;
-            if text::trimmed(&line) != line {
-                note("the password begins or ends with a blank or an invisible character, which is part of it");
-            } else if let Some(odd) = text::lookalike(&line) {
-                note(&format!("the password has {odd}, which is part of it"));
-            }
-            line
-        } else {
-            // From the terminal itself: standard input may be a list of accounts that a loop reads.
-            let asked = rpassword::prompt_password("Password: ");
-            let password = asked.context(
-                "there is no terminal to ask for the password, and nothing was changed: \
-                give it as one line with --password-stdin",
-            )?;
-            if rpassword::prompt_password("Again: ")? != password {
-                bail!("the two passwords differ, and nothing was changed: try again");
-            }
-            password
-        };
-        if password.is_empty() {
-            bail!(
-                "the password is empty, and nothing was changed: give one on the terminal, or as one line with --password-stdin"
-            );
-        }
-        Ok(Password(password))
     }
 }

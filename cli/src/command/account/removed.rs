@@ -69,7 +69,7 @@ pub(super) fn restore(
     let removed = meant(global.block_on(all(client))??, account)?;
     let call = RestoreAccount {
         account: removed.account,
-        password: password.read()?,
+        password: password.read(client.config(), account)?,
     };
     let made: AccountMade = global.block_on(client.anywhere(&call))??;
     let what = name(&removed);

@@ -1,0 +1,85 @@
+//! Reads a new password, and says if it is easy to guess.
+
+use std::io::{Read, stdin};
+
+use anyhow::{Context, bail};
+use cluster_config::admin::Password;
+use cluster_config::{ClusterConfig, text};
+use zxcvbn::{Score, zxcvbn};
+
+use crate::command::note;
+use crate::limits::{PASSWORD_BYTES_MAX, PASSWORD_LENGTH_MIN};
+
+/// Where a password comes from.
+#[derive(clap::Args)]
+pub(crate) struct PasswordFrom {
+    /// Read the password as one line from standard input; without it, it is asked for on the terminal
+    #[arg(long)]
+    password_stdin: bool,
+}
+
+impl PasswordFrom {
+    /// Reads the password for the account with this address.
+    pub(super) fn read(&self, config: &ClusterConfig, address: &str) -> anyhow::Result<Password> {
+        let password = if self.password_stdin {
+            let line = text::read_line(stdin().lock().take(PASSWORD_BYTES_MAX));
+            let line = line.context("read the password from standard input")?;
+            if text::trimmed(&line) != line {
+                note("the password begins or ends with a blank or an invisible character, which is part of it");
+            } else if let Some(odd) = text::lookalike(&line) {
+                note(&format!("the password has {odd}, which is part of it"));
+            }
+            line
+        } else {
+            // From the terminal itself: standard input may be a list of accounts that a loop reads.
+            let asked = rpassword::prompt_password("Password: ");
+            let password = asked.context(
+                "there is no terminal to ask for the password, and nothing was changed: \
+                give it as one line with --password-stdin",
+            )?;
+            if rpassword::prompt_password("Again: ")? != password {
+                bail!("the two passwords differ, and nothing was changed: try again");
+            }
+            password
+        };
+        if password.is_empty() {
+            bail!(
+                "the password is empty, and nothing was changed: give one on the terminal, or as one line with --password-stdin"
+            );
+        }
+        match weakness(&password, address) {
+            Some(why) if config.refuse_weak_passwords => {
+                bail!("the password of {address} {why}, and nothing was changed: try some unrelated words")
+            }
+            Some(why) => note(&format!("the password of {address} {why}")),
+            None => {}
+        }
+        Ok(Password(password))
+    }
+}
+
+/// Why a guesser who is allowed a million tries would find it.
+fn weakness(password: &str, address: &str) -> Option<String> {
+    if password.chars().count() < PASSWORD_LENGTH_MIN {
+        return Some(format!("has fewer than {PASSWORD_LENGTH_MIN} characters"));
+    }
+    let mut names = vec![address];
+    names.extend(address.split('@').chain(address.split(['@', '.'])));
+    (zxcvbn(password, &names).score() < Score::Two).then(|| "is common, or easy to guess".to_owned())
+}
+
+#[cfg(test)]
+mod tests {
+    use super::*;
+
+    #[test]
+    fn short_common_and_obvious_passwords_are_weak() {
+        let is_weak = |password| weakness(password, "ann.kowalczyk@a.org").is_some();
+        for weak in ["x", "ä7#kö!ü", "P@ssw0rd", "qwertyuiop", "123456789", "Ann.Kowalczyk1"] {
+            assert!(is_weak(weak), "{weak}");
+        }
+        for good in ["all along the watchtower", "k7Qz-p2x", "Schlüssel§ 1£€"] {
+            assert!(!is_weak(good), "{good}");
+        }
+    }
+}
