@@ -9,6 +9,7 @@ mod admin;
 pub mod auth;
 pub mod boot;
 mod certificate;
+mod client_network;
 mod clock;
 pub mod connection;
 pub mod delivery;

@@ -9,7 +9,7 @@ use std::sync::{Mutex, PoisonError};
 // Stops with the clock of a test.
 use tokio::time::Instant;
 
-use crate::auth::Network;
+use crate::client_network::{ClientNetwork, NetworkSize};
 use crate::limits::{REFUSALS_NETWORKS_MAX, REFUSALS_TOLD_EVERY};
 
 /// What was refused.
@@ -30,13 +30,13 @@ struct Told {
 /// See the module.
 #[derive(Default)]
 pub(crate) struct Refusals {
-    told: Mutex<HashMap<(Refused, Network), Told>>,
+    told: Mutex<HashMap<(Refused, ClientNetwork), Told>>,
 }
 
 impl Refusals {
     /// Counts a refusal. When it is to be told: how many before it were not.
     pub(crate) fn count(&self, refused: Refused, client: IpAddr) -> Option<u64> {
-        let (key, now) = ((refused, Network::of(client)), Instant::now());
+        let (key, now) = ((refused, ClientNetwork::of(client, NetworkSize::Host)), Instant::now());
         let is_recent = |told: &Told| now.saturating_duration_since(told.at) < REFUSALS_TOLD_EVERY;
         let mut all = self.told.lock().unwrap_or_else(PoisonError::into_inner);
         if let Some(told) = all.get_mut(&key).filter(|told| is_recent(told)) {

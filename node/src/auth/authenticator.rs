@@ -21,8 +21,8 @@ use super::pool::{Busy, HashPool};
 use super::success_cache::SuccessCache;
 use super::throttle::{Aim, Attempt, Standing, Throttle};
 use super::turns::{Turn, Turns};
+use crate::client_network::ClientNetwork;
 use crate::clock::now_ms;
-use crate::network::Network;
 
 /// Somebody who has proved to be the owner of an account.
 #[derive(Clone, Debug, PartialEq, Eq)]
@@ -104,8 +104,8 @@ pub enum MakeError {
 pub struct Authenticator {
     directory: Directory,
     pool: HashPool,
-    at_account: Turns<(Network, Aim)>,
-    from_site: Turns<Network>,
+    at_account: Turns<(ClientNetwork, Aim)>,
+    from_site: Turns<ClientNetwork>,
     hasher: RandomState,
     memory: Arc<Mutex<Memory>>,
 }
@@ -201,7 +201,7 @@ impl Authenticator {
         let name = self.hasher.hash_one(name.to_ascii_lowercase());
         let aim = version(record).map_or(Aim::Unknown(name), |(account, version)| Aim::Account(account, version));
         Attempt {
-            networks: Network::all(peer),
+            networks: ClientNetwork::all_of(peer),
             aim,
             guess: self.hasher.hash_one((aim, name, password.expose())),
             is_known: record.is_some_and(|record| self.memory().known.knows(record.account, peer, today())),
@@ -213,7 +213,7 @@ impl Authenticator {
         &self,
         attempt: &Attempt,
         is_repetition: bool,
-    ) -> (Turn<'_, (Network, Aim)>, Option<Turn<'_, Network>>) {
+    ) -> (Turn<'_, (ClientNetwork, Aim)>, Option<Turn<'_, ClientNetwork>>) {
         let [client, site, _] = attempt.networks;
         let at_account = self.at_account.take((client, attempt.aim)).await;
         let delay = match is_repetition {

@@ -8,7 +8,7 @@ use std::net::IpAddr;
 use mail_model::AccountId;
 
 use super::limits::{KNOWN_DAYS, KNOWN_PER_ACCOUNT_MAX};
-use crate::network::Network;
+use crate::client_network::{ClientNetwork, NetworkSize};
 
 /// Days since 1970.
 pub(super) type Day = u64;
@@ -32,7 +32,9 @@ impl KnownClients {
             return;
         }
         let clients = self.accounts.entry(account).or_default();
-        clients.retain(|(known, _)| Network::of(*known) != Network::of(peer));
+        clients.retain(|(known, _)| {
+            ClientNetwork::of(*known, NetworkSize::Host) != ClientNetwork::of(peer, NetworkSize::Host)
+        });
         if clients.len() >= KNOWN_PER_ACCOUNT_MAX {
             clients.remove(0);
         }
@@ -42,7 +44,13 @@ impl KnownClients {
 
     fn last_day(&self, account: AccountId, peer: IpAddr) -> Option<Day> {
         let mut clients = self.accounts.get(&account)?.iter();
-        Some(clients.find(|(known, _)| Network::of(*known) == Network::of(peer))?.1)
+        Some(
+            clients
+                .find(|(known, _)| {
+                    ClientNetwork::of(*known, NetworkSize::Host) == ClientNetwork::of(peer, NetworkSize::Host)
+                })?
+                .1,
+        )
     }
 
     pub(super) fn to_text(&self, today: Day) -> String {

@@ -24,7 +24,7 @@ use super::limits::{
     NETWORK_FAILURES_FREE, SUSPECT_GUESSES_MAX, WIDER_FACTOR,
 };
 use super::tally::{Tally, keep_higher_half};
-use crate::network::Network;
+use crate::client_network::ClientNetwork;
 
 /// Whom an attempt is aimed at.
 #[derive(Clone, Copy, Debug, PartialEq, Eq, Hash)]
@@ -51,7 +51,7 @@ pub(super) enum Standing {
 #[derive(Clone, Copy)]
 pub(super) struct Attempt {
     /// Where it comes from, the narrowest first.
-    pub(super) networks: [Network; 3],
+    pub(super) networks: [ClientNetwork; 3],
     pub(super) aim: Aim,
     /// A keyed hash of aim, name and password.
     pub(super) guess: u64,
@@ -61,13 +61,13 @@ pub(super) struct Attempt {
 
 impl Attempt {
     /// Each network with its allowance, if that of the narrowest one is `narrowest`.
-    fn allowances(&self, narrowest: u32) -> impl Iterator<Item = (Network, u32)> {
+    fn allowances(&self, narrowest: u32) -> impl Iterator<Item = (ClientNetwork, u32)> {
         let allowances = (0..).map(move |size| narrowest * WIDER_FACTOR.pow(size));
         self.networks.into_iter().zip(allowances)
     }
 
     /// Calls `add` for each network, up to the first whose sum is then over its allowance.
-    fn count(&self, narrowest: u32, mut add: impl FnMut(Network) -> u32) {
+    fn count(&self, narrowest: u32, mut add: impl FnMut(ClientNetwork) -> u32) {
         for (network, allowance) in self.allowances(narrowest) {
             if add(network) > allowance {
                 break;
@@ -78,11 +78,11 @@ impl Attempt {
 
 #[derive(Default)]
 pub(super) struct Throttle {
-    networks: Meters<Network>,
+    networks: Meters<ClientNetwork>,
     aims: Meters<Aim>,
-    networks_today: Tally<Network>,
+    networks_today: Tally<ClientNetwork>,
     aims_today: Tally<Aim>,
-    pairs_today: Tally<(Network, Aim)>,
+    pairs_today: Tally<(ClientNetwork, Aim)>,
     wrong: Tally<u64>,
 }
 
@@ -214,7 +214,7 @@ mod tests {
 
     fn from(address: &str, aim: Aim) -> Attempt {
         Attempt {
-            networks: Network::all(address.parse().expect("an address")),
+            networks: ClientNetwork::all_of(address.parse().expect("an address")),
             aim,
             guess: 0,
             is_known: false,
