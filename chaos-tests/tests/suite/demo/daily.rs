@@ -2,6 +2,7 @@
 
 use chaos_tests::process::Cluster;
 use chaos_tests::process::client::{Dialect, Imap, Pop3, Smtp, patiently};
+use nix::sys::signal::{Signal, kill};
 
 const ANN: &str = "ann@demo.test";
 const BOB: &str = "bob@demo.test";
@@ -21,6 +22,7 @@ pub(super) fn go_through(demo: &Cluster) {
     fill_a_mailbox(demo);
     retry_and_remove(demo);
     list_and_end_sessions(demo);
+    reload(demo);
     run(demo, &["alias", "remove", TEAM], 0);
     for name in [ANN, BOB] {
         run(demo, &["account", "remove", name], 0);
@@ -94,4 +96,12 @@ fn list_and_end_sessions(demo: &Cluster) {
     assert!(laptop.noop().is_err() && fetcher.uidl().is_err() && other.noop().is_ok());
     assert_eq!(run(demo, &["session", "list", ANN], 0), "");
     Pop3::log_in(demo.port(1, 110), ANN, "demo").unwrap().quit().unwrap();
+}
+
+fn reload(demo: &Cluster) {
+    let mut session = Imap::log_in(demo.port(1, 143), ANN, "demo").unwrap();
+    kill(demo.pid(1), Signal::SIGHUP).unwrap();
+    let reloaded = || run(demo, &["events"], 0).find("node-reloaded").ok_or("no event");
+    patiently(|_| true, reloaded).unwrap();
+    session.noop().unwrap();
 }
