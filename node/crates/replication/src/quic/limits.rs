@@ -117,6 +117,9 @@ pub const CONNECTIONS_MAX: usize = 1_024;
 /// Handshakes at a time; each costs a signature. Past half of it, a peer must first prove its address.
 pub const HANDSHAKES_MAX: usize = 64;
 
+/// Further handshakes at a time, only for callers that have proved to be at the address of a node.
+pub const HANDSHAKES_RESERVED: usize = 64;
+
 /// Time for one handshake, as seen by the node that answers.
 pub const HANDSHAKE_MAX: Duration = Duration::from_secs(3);
 
@@ -183,6 +186,7 @@ const _: () = assert!(DIAL_MAX.as_millis() < HANDSHAKE_MAX.as_millis());
 mail_model::limits_table!("replication: quic":
     VOTE, LOG, BULK, SERVED_PER_CALL, STREAMS_AT_FIRST, CALLS_WAITING_MAX, STREAM_WINDOW_BYTES,
     CONNECTIONS_PER_PEER_AND_CLASS, CONNECTIONS_MAX, HANDSHAKES_MAX, HANDSHAKE_MAX, ATTEMPT_BYTES_MAX,
+    HANDSHAKES_RESERVED,
     ATTEMPTS_BYTES_MAX, CONNECTION_ID_BYTES, DIAL_MAX, FIRST_RTT, ADDRESSES_PER_PEER_MAX, ATTEMPTS_PER_CALL_MAX,
     BACK_OFF_MIN, BACK_OFF_MAX, IDLE_MAX, KEEP_ALIVE, REQUEST_HEAD_MAX, HANDLE_MAX, FAREWELL_MAX, SOCKET_BUFFER_BYTES,
 );

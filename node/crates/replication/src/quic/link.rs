@@ -42,7 +42,7 @@ pub(super) struct Links {
     /// Where the endpoint runs. Connections are driven there, too, and not where the call happens to be made.
     runtime: Handle,
     configs: HashMap<Class, quinn::ClientConfig>,
-    peers: PeerTable,
+    pub(super) peers: PeerTable,
     /// For one address.
     dial_max: Duration,
     links: Mutex<HashMap<(NodeId, Class), Arc<Link>>>,

@@ -1,7 +1,7 @@
 //! Where each node is to be found: a table that the layer above keeps up to date while calls are made.
 
 use std::collections::HashMap;
-use std::net::SocketAddr;
+use std::net::{IpAddr, SocketAddr};
 use std::sync::{Arc, PoisonError, RwLock};
 
 use mail_model::NodeId;
@@ -40,6 +40,13 @@ impl PeerTable {
     pub fn addresses(&self, node: NodeId) -> Arc<[SocketAddr]> {
         let rows = self.rows.read().unwrap_or_else(PoisonError::into_inner);
         rows.get(&node).cloned().unwrap_or_default()
+    }
+
+    /// Whether a node is listed at this address, with any port.
+    pub(super) fn lists(&self, address: IpAddr) -> bool {
+        let rows = self.rows.read().unwrap_or_else(PoisonError::into_inner);
+        let mut listed = rows.values().flat_map(|addresses| addresses.iter());
+        listed.any(|listed| listed.ip().to_canonical() == address.to_canonical())
     }
 
     pub(super) fn knows(&self, node: NodeId) -> bool {

@@ -5,11 +5,12 @@
 //! - Until the handler is called, whatever goes wrong is told to the peer by a code that says so; afterwards, never by
 //!   such a code.
 //! - A peer has at most its share of connections, requests and bytes, and takes nothing from another peer's share.
+//! - Strangers cannot take the handshakes that peers need, also not with forged addresses.
 //! - What is over a bound is refused at once and not kept: the caller knows its deadline and can ask again, and what
 //!   waits unread would fill the window that requests to healthy shelves come through.
 
 use std::collections::{HashMap, VecDeque};
-use std::net::SocketAddr;
+use std::net::{IpAddr, SocketAddr};
 use std::sync::atomic::{AtomicU64, Ordering};
 use std::sync::{Arc, Mutex, PoisonError, Weak};
 use std::time::Duration;
@@ -24,8 +25,8 @@ use tokio::time::{Instant, timeout, timeout_at};
 use super::frame::{Budget, Code, FrameError, VERSION, class_of, label, read_bytes, read_request_head, reply_head};
 use super::identity::peer_of;
 use super::limits::{
-    CONNECTIONS_MAX, CONNECTIONS_PER_PEER_AND_CLASS, ClassLimits, HANDLE_MAX, HANDSHAKES_MAX, REQUEST_HEAD_MAX,
-    SERVED_PER_CALL,
+    CONNECTIONS_MAX, CONNECTIONS_PER_PEER_AND_CLASS, ClassLimits, HANDLE_MAX, HANDSHAKES_MAX, HANDSHAKES_RESERVED,
+    REQUEST_HEAD_MAX, SERVED_PER_CALL,
 };
 use super::link::Links;
 use crate::transport::{Class, Handler};
@@ -37,6 +38,10 @@ pub(super) struct Server {
     gates: Mutex<HashMap<(NodeId, Class), Weak<Gate>>>,
     connections: Arc<Semaphore>,
     handshakes: Arc<Semaphore>,
+    /// Handshakes that only peers get.
+    reserved: Arc<Semaphore>,
+    /// Where each node called from last. A machine with several addresses may not use the listed one.
+    sources: Mutex<HashMap<NodeId, IpAddr>>,
     refused: Arc<AtomicU64>,
     closing: watch::Receiver<bool>,
     at_work: watch::Sender<usize>,
@@ -59,6 +64,8 @@ impl Server {
             gates: Mutex::default(),
             connections: Arc::new(Semaphore::new(CONNECTIONS_MAX)),
             handshakes: Arc::new(Semaphore::new(HANDSHAKES_MAX)),
+            reserved: Arc::new(Semaphore::new(HANDSHAKES_RESERVED)),
+            sources: Mutex::default(),
             refused,
             closing,
             at_work,
@@ -74,21 +81,23 @@ impl Server {
     }
 
     fn take(self: &Arc<Self>, incoming: Incoming) {
-        let connection = self.connections.clone().try_acquire_owned();
-        let handshake = self.handshakes.clone().try_acquire_owned();
-        let (Ok(connection), Ok(handshake)) = (connection, handshake) else {
-            incoming.refuse();
-            return;
-        };
-        let crowded = self.handshakes.available_permits() < HANDSHAKES_MAX / 2;
+        let crowded = self.handshakes.available_permits() <= HANDSHAKES_MAX / 2;
         if crowded && incoming.may_retry() {
             // Costs nothing here, and a sender of forged addresses never sees it.
             let _ = incoming.retry();
             return;
         }
+        let from = incoming.remote_address();
+        let is_peer = incoming.remote_address_validated() && self.is_peer(from.ip());
+        let handshakes = if is_peer { &self.reserved } else { &self.handshakes };
+        let connection = self.connections.clone().try_acquire_owned();
+        let (Ok(connection), Ok(handshake)) = (connection, handshakes.clone().try_acquire_owned()) else {
+            self.refuse(from, "no room for another connection");
+            incoming.refuse();
+            return;
+        };
         let server = self.clone();
         tokio::spawn(async move {
-            let from = incoming.remote_address();
             match timeout(server.handshake_max, incoming).await {
                 Ok(Ok(accepted)) => {
                     drop(handshake);
@@ -99,6 +108,16 @@ impl Server {
             }
             drop(connection);
         });
+    }
+
+    fn is_peer(&self, address: IpAddr) -> bool {
+        let sources = self.sources.lock().unwrap_or_else(PoisonError::into_inner);
+        sources.values().any(|source| *source == address) || self.links.peers.lists(address)
+    }
+
+    fn note_source(&self, node: NodeId, address: IpAddr) {
+        let mut sources = self.sources.lock().unwrap_or_else(PoisonError::into_inner);
+        sources.insert(node, address);
     }
 
     fn refuse(&self, from: SocketAddr, reason: &str) {
@@ -119,6 +138,7 @@ impl Server {
             connection.close(Code::NotServed.number(), b"the certificate names no node");
             return;
         };
+        self.note_source(from, connection.remote_address().ip());
         let gate = self.gate(from, class);
         gate.enter(&connection);
         tracing::debug!(%from, class = label(class), at = %connection.remote_address(), "peer connected");

@@ -9,7 +9,7 @@ use std::task::{Context, Poll, Waker};
 use std::time::{Duration, Instant};
 
 use crate::quic_nodes::{
-    Apart, Authority, LONG, Node, PATIENT, SHORT_DIAL, eventually, node_id, raw_client, raw_server,
+    Apart, Authority, LONG, Node, PATIENT, SHORT_DIAL, eventually, node_id, raw_client, raw_server, stall_handshakes,
 };
 use bytes::Bytes;
 use replication::quic::limits::{BULK, CALLS_WAITING_MAX, CONNECTIONS_PER_PEER_AND_CLASS, LOG, VOTE};
@@ -577,4 +577,19 @@ async fn a_connection_of_another_protocol_is_refused() {
     let refused = crate::quic_nodes::try_raw_client(&ca, 1, b"h3", &b).await;
     assert!(refused.is_err());
     eventually("the refusal is counted", || b.transport.refused_handshakes() > 0).await;
+}
+
+#[tokio::test(flavor = "multi_thread", worker_threads = 2)]
+async fn a_peer_connects_while_strangers_hold_all_their_handshakes() {
+    let ca = Authority::new();
+    let [a, b, c] = [1, 2, 3].map(|number| Node::start(&ca, number));
+    b.knows(&a);
+    c.knows(&a);
+    stall_handshakes(&ca, &a).await;
+    assert_eq!(c.call(1, Class::Vote, request(b'e', 9)).await, unreachable(1));
+    a.knows(&b);
+    assert_eq!(b.call(1, Class::Vote, request(b'e', 9)).await, Ok(request(b'e', 9)));
+    // The address that it has called from is enough.
+    a.peers.remove(node_id(2));
+    assert_eq!(b.call(1, Class::Log, request(b'e', 9)).await, Ok(request(b'e', 9)));
 }

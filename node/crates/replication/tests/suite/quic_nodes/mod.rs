@@ -11,7 +11,7 @@ use mail_model::NodeId;
 use quinn::crypto::rustls::{QuicClientConfig, QuicServerConfig};
 use quinn::{Connection, Endpoint};
 use rcgen::{BasicConstraints, CertificateParams, IsCa, Issuer, KeyPair, date_time_ymd};
-use replication::quic::limits::VOTE;
+use replication::quic::limits::{HANDSHAKES_MAX, VOTE};
 use replication::quic::{PeerTable, QuicConfig, QuicTransport, Waits, server_name};
 use replication::{BoxFuture, Class, Handler, Transport, TransportError};
 use rustls::pki_types::{CertificateDer, PrivateKeyDer};
@@ -354,4 +354,30 @@ pub(crate) fn raw_server(ca: &Authority, number: u8, protocol: &[u8], reply: Vec
         connection.closed().await;
     });
     (endpoint, address)
+}
+
+/// Begins handshakes with `to` from an address of no node, and finishes none, until `to` has no room for more.
+pub(crate) async fn stall_handshakes(ca: &Authority, to: &Node) {
+    const RETRY_PACKET: u8 = 0b1011_0000;
+    let relay = tokio::net::UdpSocket::bind("127.0.0.77:0").await.expect("a port");
+    let endpoint = Endpoint::client(ANY_PORT).expect("a port");
+    let (caller, called) = (endpoint.local_addr().expect("bound"), to.transport.local_addr());
+    let (config, name) = (raw_config(ca, 9, b"holdfast-vote/2"), server_name(node_id(to.number)));
+    let connect = |_| endpoint.connect_with(config.clone(), relay.local_addr().expect("bound"), &name);
+    let _attempts: Vec<_> = (0..2 * HANDSHAKES_MAX).map(connect).collect();
+    let mut packet = vec![0; 2_000];
+    // The caller proves its address, and hears nothing else.
+    let forward = async {
+        loop {
+            let (len, from) = relay.recv_from(&mut packet).await.expect("a packet");
+            if from == caller || packet[0] & RETRY_PACKET == RETRY_PACKET {
+                let target = if from == caller { called } else { caller };
+                relay.send_to(&packet[..len], target).await.expect("it is sent");
+            }
+        }
+    };
+    tokio::select! {
+        () = forward => {}
+        () = eventually("a handshake is refused", || to.transport.refused_handshakes() > 0) => {}
+    }
 }
