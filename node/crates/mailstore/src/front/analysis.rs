@@ -23,6 +23,11 @@ impl Analysis {
         self.reader.push(bytes);
     }
 
+    /// Bytes of memory that it holds.
+    pub(super) fn state_bytes(&self) -> usize {
+        self.reader.state_bytes()
+    }
+
     /// The structure as it is stored, and the thread keys.
     pub(super) fn finish(self) -> (StructureRow, Vec<ThreadKey>) {
         let structure = self.reader.finish();

@@ -11,6 +11,7 @@ use futures::FutureExt;
 use futures::future::BoxFuture;
 use mail_model::limits::MESSAGE_BYTES_MAX;
 use mail_model::{GroupId, LogIndex};
+use replication::PIECE_BYTES;
 use replication::piece::{self, EncodedPiece, PieceCutter, PieceError, PieceSummary};
 use tokio::task::JoinSet;
 
@@ -26,6 +27,15 @@ use crate::state::BodySource;
 struct Target {
     group: GroupId,
     failed: Option<StoreError>,
+}
+
+/// What a message holds before it is in a mailbox.
+#[derive(Clone, Copy, Debug, Default, PartialEq, Eq)]
+pub struct Footprint {
+    /// Memory of this node.
+    pub memory_bytes: u64,
+    /// Uploaded bytes before compression, counted once for each group.
+    pub disk_bytes: u64,
 }
 
 /// Takes the bytes of one message.
@@ -67,6 +77,16 @@ impl BodyWriter {
     #[must_use]
     pub fn size(&self) -> u64 {
         self.size
+    }
+
+    /// What the message holds now, if all the pieces that may be in flight are.
+    #[must_use]
+    pub fn footprint(&self) -> Footprint {
+        let pieces_bytes = self.size.min(((PIECES_IN_FLIGHT + 1) * PIECE_BYTES) as u64);
+        Footprint {
+            memory_bytes: pieces_bytes + self.analysis.state_bytes() as u64,
+            disk_bytes: (self.pieces.len() * self.targets.len()) as u64 * PIECE_BYTES as u64,
+        }
     }
 
     /// The next bytes. Waits while too much is on its way. Not cancel safe: afterwards only [`BodyWriter::abort`] helps.

@@ -40,7 +40,7 @@ use replication::{Command, GroupClient, Token};
 pub use account::Account;
 pub use append::{Appending, NewMessage};
 pub use body_reader::BodyReader;
-pub use body_writer::{Body, BodyWriter};
+pub use body_writer::{Body, BodyWriter, Footprint};
 pub use closer::{DeliveryCloser, OpenDeliveries};
 pub use deliver::{Accepted, DeliverRecipient, Deliveries, Delivery, Placed, Queued};
 pub use error::{ErrorClass, StoreError};
