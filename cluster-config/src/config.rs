@@ -72,6 +72,8 @@ pub struct ServiceConfig {
     pub lmtp_from: Networks,
     /// Balancers in front of the nodes: they, and nobody else, name their client in a PROXY header.
     pub proxy_from: Networks,
+    /// Relays and webmail servers: the limits for one network do not apply to them.
+    pub trusted_from: Networks,
 }
 
 /// Bounds that the operator sets.
@@ -89,6 +91,8 @@ pub struct Limits {
     pub connections_per_client_max: u32,
     /// New ones that one client address may make a second, for longer than a moment.
     pub connections_per_client_per_second: u32,
+    /// Whether the file sets one of these two. They then count connections that have logged in, too.
+    pub is_per_client_written: bool,
     /// How full the file system of a shelf may be, in percent, before its groups take nothing that makes them grow.
     pub shelf_full_percent: u32,
     /// Seconds for which a shelf that was in trouble has to be well before it leads groups again.

@@ -40,6 +40,7 @@ pub(crate) struct ServiceTable {
     pub(crate) plaintext_passwords_from: Option<Spanned<Vec<Spanned<String>>>>,
     pub(crate) lmtp_from: Option<Spanned<Vec<Spanned<String>>>>,
     pub(crate) proxy_from: Option<Spanned<Vec<Spanned<String>>>>,
+    pub(crate) trusted_from: Option<Spanned<Vec<Spanned<String>>>>,
 }
 
 #[derive(Default, Deserialize)]

@@ -133,6 +133,12 @@ fn service(rows: &mut Rows<'_>, config: &ClusterConfig, file: &ClusterFile) {
         span(&given.proxy_from),
         "default: none",
     );
+    rows.add(
+        "service: trusted_from",
+        &service.trusted_from,
+        span(&given.trusted_from),
+        "default: none",
+    );
 }
 
 fn limits(rows: &mut Rows<'_>, config: &ClusterConfig, file: &ClusterFile) {

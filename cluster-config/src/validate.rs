@@ -266,6 +266,11 @@ fn service(report: &mut Report<'_>, table: &ServiceTable) -> ServiceConfig {
         ),
         lmtp_from: report.networks("service: lmtp_from", table.lmtp_from.as_ref(), Networks::loopback()),
         proxy_from: report.networks("service: proxy_from", table.proxy_from.as_ref(), Networks::default()),
+        trusted_from: report.networks(
+            "service: trusted_from",
+            table.trusted_from.as_ref(),
+            Networks::default(),
+        ),
     }
 }
 
@@ -352,6 +357,8 @@ fn limits(report: &mut Report<'_>, table: &LimitsTable) -> Limits {
             1..=CONNECTIONS_HIGH,
             CONNECTIONS_DEFAULT,
         ),
+        is_per_client_written: table.connections_per_client_max.is_some()
+            || table.connections_per_client_per_second.is_some(),
         connections_per_client_max: report.number(
             "limits: connections_per_client_max",
             table.connections_per_client_max.as_ref(),

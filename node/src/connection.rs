@@ -9,11 +9,13 @@ use std::net::IpAddr;
 use std::sync::Arc;
 
 use bytes::BytesMut;
+use mail_model::AccountId;
 use rustls::ServerConfig;
 use tokio::io::{AsyncRead, AsyncReadExt, AsyncWrite, AsyncWriteExt};
 use tokio_rustls::TlsAcceptor;
 
 use crate::limits::SOCKET_READ_BYTES;
+use crate::listener::Ticket;
 
 /// Both directions of a stream.
 trait Duplex: AsyncRead + AsyncWrite + Send + Sync + Unpin {}
@@ -42,6 +44,8 @@ impl Peer {
 
 /// See the module.
 pub struct Connection {
+    /// Its place at the listener. The first field: the place is free before the client sees the stream end.
+    ticket: Option<Ticket>,
     /// `None` only while TLS is being taken up.
     stream: Option<Box<dyn Duplex>>,
     peer: Peer,
@@ -57,6 +61,7 @@ impl Connection {
         S: AsyncRead + AsyncWrite + Send + Sync + Unpin + 'static,
     {
         Self {
+            ticket: None,
             stream: Some(Box::new(stream)),
             peer,
             tls,
@@ -87,6 +92,17 @@ impl Connection {
     #[must_use]
     pub fn is_secure(&self) -> bool {
         self.is_secure
+    }
+
+    /// Holds a place for as long as the connection lives.
+    pub(crate) fn with_ticket(mut self, ticket: Ticket) -> Self {
+        self.ticket = Some(ticket);
+        self
+    }
+
+    /// Counts the connection for an account that has logged in. Returns whether the account may have one more.
+    pub(crate) fn count_for(&self, account: AccountId) -> bool {
+        self.ticket.as_ref().is_none_or(|ticket| ticket.log_in(account))
     }
 
     /// Whether STARTTLS may be offered now.

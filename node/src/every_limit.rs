@@ -6,6 +6,7 @@ pub fn every_limit() -> Vec<mail_model::Limit> {
     let tables = [
         crate::limits::table(),
         crate::auth::limits::table(),
+        crate::budget::limits::table(),
         crate::session::limits::table(),
         crate::delivery::limits::table(),
         crate::session::imap::limits::table(),

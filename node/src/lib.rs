@@ -8,6 +8,7 @@ pub mod accounts;
 mod admin;
 pub mod auth;
 pub mod boot;
+pub mod budget;
 mod client_network;
 mod clock;
 pub mod connection;

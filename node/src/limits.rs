@@ -41,8 +41,15 @@ pub const REFUSALS_TOLD_EVERY: Duration = Duration::from_secs(60);
 /// Networks of which that is told within this time. Those of others are in the metrics only.
 pub const REFUSALS_NETWORKS_MAX: usize = 1_024;
 
-/// Connections of administrators at once.
-pub const ADMIN_CONNECTIONS_MAX: usize = 64;
+/// Connections of one account from one address. A program that watches every folder has one for each.
+pub const ACCOUNT_CONNECTIONS_PER_CLIENT_MAX: usize = 256;
+/// Connections of one account from all addresses: a mailbox that some hundred people share.
+pub const ACCOUNT_CONNECTIONS_MAX: usize = 2_048;
+/// Hosts of administrators, or of LMTP clients, that a node remembers. Strangers never displace their connections.
+pub const VOUCHED_HOSTS_MAX: usize = 32;
+
+/// Connections to the admin port at once. The first handshake of a new host has time until so many others have come.
+pub const ADMIN_CONNECTIONS_MAX: usize = 1_024;
 /// How long an administrator's tool may take for the head of a request.
 pub const ADMIN_HEAD_WITHIN: Duration = Duration::from_secs(10);
 /// How long one call may take, the longest check of an account included.
@@ -184,6 +191,7 @@ pub const RUNTIME_END_WITHIN: Duration = Duration::from_millis(200);
 /// The process is gone after this, whatever hangs.
 pub const STOP_WITHIN: Duration = Duration::from_secs(25);
 
+const _: () = assert!(VOUCHED_HOSTS_MAX * ADMIN_CONNECTIONS_PER_CLIENT_MAX < ADMIN_CONNECTIONS_MAX);
 // Two unix addresses are the most that a header has before its fields.
 const _: () = assert!(PROXY_HEADER_BYTES_MAX > 16 + 216 && PROXY_HEADER_BYTES_MAX <= 16 + u16::MAX as usize);
 const _: () = assert!(PROXY_HEADER_WITHIN.as_secs() <= SESSIONS_END_WITHIN.as_secs());
@@ -217,6 +225,7 @@ const _: () = assert!(
 mail_model::limits_table!("node":
     HANDSHAKE_WITHIN, PROXY_HEADER_BYTES_MAX, PROXY_HEADER_WITHIN, BACKLOG, ACCEPT_PAUSE, KEEPALIVE_AFTER, KEEPALIVE_EVERY, KEEPALIVE_PROBES, SOCKET_READ_BYTES,
     CLIENTS_SWEPT_AT, REFUSALS_TOLD_EVERY, REFUSALS_NETWORKS_MAX, ADMIN_CONNECTIONS_MAX, ADMIN_CONNECTIONS_PER_CLIENT_MAX, ADMIN_HEAD_WITHIN, ADMIN_CALL_WITHIN, QUEUE_ROWS_MAX, METRICS_CONNECTIONS_MAX, GAUGES_EVERY,
+    ACCOUNT_CONNECTIONS_PER_CLIENT_MAX, ACCOUNT_CONNECTIONS_MAX, VOUCHED_HOSTS_MAX,
     SIGNS_OF_LIFE_PER_WATCHDOG, BLOCK_CACHE_BYTES, NEW_SHELVES_CACHE_BYTES, SLOW_AFTER, SLOW_CALLS_MAX, SLOW_CALLS_FOR, UNFIT_AFTER, STALLED_AFTER,
     WATCH_EVERY, MISREADS_MAX, MISREADS_FOR, MISREADS_SHOWN_FOR, PROBED_WITHIN, RELAPSE_WITHIN, PROBATION_TIMES_MAX, LOOK_AGAIN_MIN, LOOK_AGAIN_MAX,
     TRIALS_MAX, RENEWED_WITHIN, SCRUB_EVERY, SCRUB_LOOK_EVERY, SCRUB_RESUMED_AFTER, SCRUB_BYTES_PER_SECOND, MEND_WITHIN,

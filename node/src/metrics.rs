@@ -17,6 +17,7 @@ use metrics::{counter, describe_counter, describe_gauge, describe_histogram, gau
 use metrics_exporter_prometheus::{PrometheusBuilder, PrometheusHandle};
 
 use crate::auth::LOGIN_OUTCOMES;
+use crate::budget::Reached;
 use crate::events::EventKind;
 use crate::http;
 use crate::limits::GAUGES_EVERY;
@@ -162,6 +163,7 @@ impl Metrics {
             "holdfast_node_silence_seconds",
             "time between two answers of another node; a tenth of a second while all is well"
         );
+        describe_limits();
         Ok(Self { handle })
     }
 
@@ -184,10 +186,28 @@ impl Metrics {
             };
             let router = router.clone();
             tokio::spawn(async move {
-                let _ticket = ticket;
-                http::serve(stream, router).await;
+                http::serve(ticket.guard(stream), router).await;
             });
         }
+    }
+}
+
+fn describe_limits() {
+    describe_gauge!(
+        "holdfast_unfinished_bytes",
+        "memory and disk that messages hold while they arrive"
+    );
+    describe_counter!(
+        "holdfast_connections_displaced_total",
+        "connections without a log-in that were closed to make room for newer ones"
+    );
+    counter!("holdfast_connections_displaced_total").increment(0);
+    describe_counter!(
+        "holdfast_limit_reached_total",
+        "times that a client was refused for now or slowed down, by limit"
+    );
+    for limit in Reached::ALL {
+        counter!("holdfast_limit_reached_total", "limit" => limit.as_str()).increment(0);
     }
 }
 

@@ -10,12 +10,14 @@ use std::sync::{Mutex, PoisonError};
 use tokio::time::Instant;
 
 use crate::auth::Network;
+use crate::budget::Reached;
 use crate::limits::{REFUSALS_NETWORKS_MAX, REFUSALS_TOLD_EVERY};
 
 /// What was refused.
 #[derive(Clone, Copy, Debug, PartialEq, Eq, Hash)]
 pub(crate) enum Refused {
     Connection,
+    Limit(Reached),
     LogIn,
     /// With the right password, to an account that is disabled.
     Disabled,
@@ -34,6 +36,14 @@ pub(crate) struct Refusals {
 }
 
 impl Refusals {
+    /// A client has reached a limit. Counts that in the metrics, and tells it in the trace if it is due.
+    pub(crate) fn report(&self, limit: Reached, client: IpAddr) {
+        metrics::counter!("holdfast_limit_reached_total", "limit" => limit.as_str()).increment(1);
+        if let Some(untold) = self.count(Refused::Limit(limit), client) {
+            tracing::warn!(%client, limit = limit.as_str(), untold, "limit reached");
+        }
+    }
+
     /// Counts a refusal. When it is to be told: how many before it were not.
     pub(crate) fn count(&self, refused: Refused, client: IpAddr) -> Option<u64> {
         let (key, now) = ((refused, Network::of(client)), Instant::now());

@@ -9,6 +9,7 @@ use mailstore::Mailstore;
 use tokio::sync::watch;
 
 use crate::auth::{Access, Authenticator};
+use crate::budget::Budgets;
 use crate::delivery_log::DeliveryLog;
 use crate::refusals::Refusals;
 
@@ -24,6 +25,8 @@ pub struct Services {
     pub access: Access,
     /// One line per accepted or refused recipient.
     pub delivery_log: DeliveryLog,
+    /// What one network or account may use.
+    pub(crate) budgets: Budgets,
     /// Which refusals are told in the trace.
     pub(crate) refusals: Refusals,
     /// What the operator set.
@@ -47,6 +50,8 @@ pub struct Settings {
     pub lmtp_from: Networks,
     /// Balancers: their connections start with a PROXY header that says for whom they are.
     pub proxy_from: Networks,
+    /// Relays and webmail servers: the limits for one network do not apply to them.
+    pub trusted_from: Networks,
 }
 
 /// How sessions hold it.

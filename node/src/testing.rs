@@ -17,6 +17,7 @@ use tokio::task::JoinHandle;
 
 use crate::accounts;
 use crate::auth::{Access, Authenticator};
+use crate::budget::Budgets;
 use crate::delivery_log::DeliveryLog;
 use crate::refusals::Refusals;
 use crate::services::{Services, Settings, SharedServices};
@@ -74,6 +75,7 @@ pub(crate) fn settings() -> Settings {
         plaintext_passwords_from: Networks::loopback(),
         lmtp_from: Networks::loopback(),
         proxy_from: Networks::default(),
+        trusted_from: Networks::default(),
     }
 }
 
@@ -159,6 +161,7 @@ pub(crate) async fn node_with_accounts(accounts: usize) -> TestNode {
         access,
         delivery_log,
         refusals: Refusals::default(),
+        budgets: Budgets::default(),
         settings: settings(),
         stopping,
     };
@@ -198,6 +201,7 @@ impl OtherNode {
             access: node.services.access.clone(),
             delivery_log: DeliveryLog::open(dir.path(), 30).expect("opens"),
             refusals: Refusals::default(),
+            budgets: Budgets::default(),
             settings: node.services.settings.clone(),
             stopping: node.services.stopping.clone(),
         };

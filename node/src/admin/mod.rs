@@ -44,7 +44,7 @@ use tokio_rustls::TlsAcceptor;
 use self::failure::{Fail, from_json};
 use crate::http;
 use crate::limits::HANDSHAKE_WITHIN;
-use crate::listener::{Acceptor, Admission, Stream};
+use crate::listener::{Acceptor, Admission, Stream, Ticket};
 use crate::services::SharedServices;
 use crate::view::NodeView;
 
@@ -114,13 +114,13 @@ impl AdminApi {
             };
             let (api, tls) = (self.clone(), tls.clone());
             tokio::spawn(async move {
-                let _ticket = ticket;
-                api.connection(stream, tls).await;
+                api.connection(stream, tls, ticket).await;
             });
         }
     }
 
-    async fn connection(&self, stream: TcpStream, tls: Arc<ServerConfig>) {
+    async fn connection(&self, stream: TcpStream, tls: Arc<ServerConfig>, ticket: Ticket) {
+        let stream = ticket.guard(stream);
         let stream = match timeout(HANDSHAKE_WITHIN, TlsAcceptor::from(tls).accept(stream)).await {
             Ok(Ok(stream)) => stream,
             // Whoever merely looks whether the port is open ends here, too.
@@ -130,6 +130,7 @@ impl AdminApi {
         let chain = stream.get_ref().1.peer_certificates().unwrap_or_default();
         match tls::peer_admin(chain) {
             Ok(name) => {
+                ticket.vouch();
                 let router = self.router.clone().layer(Extension(Administrator(name)));
                 http::serve(stream, router).await;
             }

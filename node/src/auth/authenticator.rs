@@ -48,6 +48,9 @@ pub enum LoginError {
     /// Temporary: too many passwords are being checked.
     #[error("the server is busy checking passwords")]
     Busy,
+    /// Temporary: the password is right, but the account has all the connections that it may have.
+    #[error("this account has too many connections, close some of them")]
+    TooManyConnections,
     /// Temporary: the directory cannot say no for certain.
     #[error(transparent)]
     Unavailable(#[from] Unavailable),

@@ -39,6 +39,7 @@ use self::setup::Setup;
 use self::state_dir::StateDir;
 use crate::admin::AdminApi;
 use crate::auth::{Access, Authenticator};
+use crate::budget::Budgets;
 use crate::delivery_log::DeliveryLog;
 use crate::events::{AllowedLevel, EventKind, Journal};
 use crate::limits::{
@@ -145,7 +146,7 @@ pub async fn run(file: &Path, name: &str, knows: Level) -> anyhow::Result<Ending
     let background = workers::start(&services, &view, &metrics);
     let admin = AdminApi::new(services.clone(), view.clone());
     let sessions = TaskTracker::new();
-    let admission = Admission::new(AdmissionLimits::of(&setup.config.limits));
+    let admission = Admission::new(AdmissionLimits::of(&setup.config));
     listeners.serve(
         &services,
         (mail_tls, admission),
@@ -300,6 +301,7 @@ fn services(
         plaintext_passwords_from: service.plaintext_passwords_from.clone(),
         lmtp_from: service.lmtp_from.clone(),
         proxy_from: service.proxy_from.clone(),
+        trusted_from: service.trusted_from.clone(),
     };
     let delivery_log = DeliveryLog::open(&setup.node.state_dir, limits.delivery_log_days);
     Ok(Arc::new(Services {
@@ -309,6 +311,7 @@ fn services(
         directory,
         delivery_log: delivery_log.context("open the delivery log")?,
         refusals: Refusals::default(),
+        budgets: Budgets::default(),
         settings,
         stopping,
     }))

@@ -10,6 +10,7 @@ use tokio::task::AbortHandle;
 
 use super::others::Others;
 use crate::accounts::Eraser;
+use crate::budget::DiskWatch;
 use crate::delivery::QueueWorker;
 use crate::events::Journal;
 use crate::metrics::Metrics;
@@ -40,6 +41,7 @@ pub(super) fn start(services: &Services, view: &Arc<NodeView>, metrics: &Metrics
     vec![
         workers.start(upkeep),
         workers.start(Others(view.clone())),
+        workers.start(DiskWatch(services.budgets.uploads.clone(), view.clone())),
         workers.start(services.access.clone()),
         workers.start(QueueWorker::new(services)),
         workers.start(DeliveryCloser::new(store.clone())),

@@ -5,7 +5,7 @@
 
 use mail_message::FieldReader;
 use mailstore::StoreError;
-use mailstore::front::BodyWriter;
+use mailstore::front::{BodyWriter, Footprint};
 
 use super::limits::MESSAGE_ID_FIELD_BYTES;
 
@@ -55,6 +55,11 @@ impl Message {
             self.end_header();
         }
         self.message_id.clone()
+    }
+
+    /// What it holds now.
+    pub(crate) fn footprint(&self) -> Footprint {
+        self.body.as_ref().map(BodyWriter::footprint).unwrap_or_default()
     }
 
     /// Gives it up.

@@ -1,41 +1,68 @@
-//! How many connections there may be, in total and per client, and how fast one client may make them.
+//! Which connections get a place. A stranger is a client that has not logged in and is not trusted.
+//!
+//! | what is full | a further connection |
+//! |---|---|
+//! | the rate of a host, site or provider; the places of a host | is refused |
+//! | the places of a site or provider | displaces the oldest stranger of that network |
+//! | the places of the node | displaces the oldest stranger, and is refused if there is none |
+//! | the places of an account | cannot log in |
 //!
 //! Invariants
-//! - What was admitted is counted until its ticket is dropped, however the connection ends.
-//! - A client may make as many at once as it may have open, and from then on only so many a second. What is refused costs
-//!   it nothing: it gets in again as soon as its allowance has filled up.
-//! - What is remembered of a client is forgotten once it would make no difference.
+//! - A connection counts until its ticket is dropped or it is displaced. Only strangers are displaced.
+//! - A refused connection costs its client nothing, and displaces nobody.
+//! - A log-in frees the place and the rate of the client's networks: many people can share one address.
 
-use std::collections::HashMap;
-use std::net::{IpAddr, Ipv6Addr};
-use std::sync::{Arc, Mutex, PoisonError};
+#[cfg(test)]
+mod tests;
+
+use std::collections::{BTreeSet, HashMap, VecDeque};
+use std::sync::{Arc, Mutex, MutexGuard, PoisonError};
 use std::time::Duration;
 
-use cluster_config::Limits;
-// Stops with the clock of a test.
-use tokio::time::Instant;
+use cluster_config::{ClusterConfig, Networks};
+use mail_model::AccountId;
 
+use super::cut::{Cuttable, Cutter};
+use crate::budget::{Client, Payer, Rate};
 use crate::connection::Peer;
-use crate::limits::CLIENTS_SWEPT_AT;
+use crate::limits::{
+    ACCOUNT_CONNECTIONS_MAX, ACCOUNT_CONNECTIONS_PER_CLIENT_MAX, ADMIN_CONNECTIONS_MAX,
+    ADMIN_CONNECTIONS_PER_CLIENT_MAX, VOUCHED_HOSTS_MAX,
+};
 
 /// What is allowed.
-#[derive(Clone, Copy, Debug)]
+#[derive(Clone, Debug)]
 pub(crate) struct AdmissionLimits {
     pub(super) total_max: usize,
     pub(super) client_max: usize,
     /// Time after which a client may make one more connection.
     pub(super) client_every: Duration,
+    /// Whether the two limits of a client count connections that have logged in, too.
+    pub(super) counts_logged_in: bool,
+    pub(super) trusted: Networks,
 }
 
 impl AdmissionLimits {
     /// For mail clients, as the cluster file says.
-    pub(crate) fn of(limits: &Limits) -> Self {
+    pub(crate) fn of(config: &ClusterConfig) -> Self {
+        let limits = &config.limits;
         let count = |number: u32| usize::try_from(number).unwrap_or(usize::MAX);
         Self {
             total_max: count(limits.connections_max),
             client_max: count(limits.connections_per_client_max),
             client_every: Duration::from_secs(1) / limits.connections_per_client_per_second.max(1),
+            counts_logged_in: limits.is_per_client_written,
+            trusted: config.service.trusted_from.clone(),
         }
+    }
+
+    /// For administrators.
+    pub(super) fn admin() -> Self {
+        Self::total(ADMIN_CONNECTIONS_MAX).with_client_max(ADMIN_CONNECTIONS_PER_CLIENT_MAX)
+    }
+
+    pub(crate) fn with_client_max(self, client_max: usize) -> Self {
+        Self { client_max, ..self }
     }
 
     /// For a port where clients are not told apart.
@@ -44,27 +71,54 @@ impl AdmissionLimits {
             total_max,
             client_max: total_max,
             client_every: Duration::ZERO,
+            counts_logged_in: false,
+            trusted: Networks::default(),
         }
     }
 }
 
-/// What is remembered of one client.
-struct Client {
-    open: usize,
-    /// When its allowance is full again: each connection moves it by `client_every`.
-    full_at: Instant,
+/// Connections that are counted together.
+#[derive(Clone, Copy, PartialEq, Eq, Hash)]
+enum Set {
+    Of(Payer),
+    /// Those of an account from one host.
+    AccountAt(AccountId, Payer),
 }
 
-#[derive(Default)]
+const STRANGERS: Set = Set::Of(Payer::Strangers);
+
+/// One connection.
+struct Place {
+    /// Who it was before any log-in. A balancer is trusted until it has named its client.
+    client: Client,
+    /// Whether its networks are still charged for it in the rate.
+    is_charged: bool,
+    sets: Vec<Set>,
+    cutter: Arc<Cutter>,
+}
+
 struct Counts {
-    total: usize,
-    clients: HashMap<IpAddr, Client>,
-    swept_at: usize,
+    /// By their numbers, which rise.
+    places: HashMap<u64, Place>,
+    next: u64,
+    /// Includes those of displaced connections whose sessions have not ended yet.
+    tickets: usize,
+    /// Has no empty sets.
+    members: HashMap<Set, BTreeSet<u64>>,
+    rate: Rate,
+    /// See [`Ticket::vouch`]. The latest host comes first.
+    vouched: VecDeque<Payer>,
 }
 
 struct Inner {
     limits: AdmissionLimits,
     counts: Mutex<Counts>,
+}
+
+impl Inner {
+    fn counts(&self) -> MutexGuard<'_, Counts> {
+        self.counts.lock().unwrap_or_else(PoisonError::into_inner)
+    }
 }
 
 /// See the module. Cheap to clone; clones count together.
@@ -76,27 +130,21 @@ pub(crate) struct Admission {
 /// The right to one connection.
 pub(crate) struct Ticket {
     inner: Arc<Inner>,
-    /// `None` for the machine itself, and as long as nobody is named; both count in the total alone.
-    client: Option<IpAddr>,
-}
-
-impl Ticket {
-    /// Counts the connection for the client that it turned out to be for; whether that one may have one more. Once.
-    pub(crate) fn name(&mut self, peer: Peer) -> bool {
-        assert!(self.client.is_none(), "a connection is for one client");
-        let Some(client) = client(peer) else { return true };
-        let mut counts = self.inner.counts.lock().unwrap_or_else(PoisonError::into_inner);
-        if !counts.admit(client, &self.inner.limits) {
-            return false;
-        }
-        self.client = Some(client);
-        true
-    }
+    number: u64,
+    cutter: Arc<Cutter>,
 }
 
 impl Admission {
     pub(crate) fn new(limits: AdmissionLimits) -> Self {
-        let counts = Mutex::default();
+        let at_once = u32::try_from(limits.client_max).unwrap_or(u32::MAX);
+        let counts = Mutex::new(Counts {
+            places: HashMap::new(),
+            next: 0,
+            tickets: 0,
+            members: HashMap::new(),
+            rate: Rate::new(at_once.into(), limits.client_every * at_once),
+            vouched: VecDeque::new(),
+        });
         Self {
             inner: Arc::new(Inner { limits, counts }),
         }
@@ -104,175 +152,154 @@ impl Admission {
 
     /// Takes a connection in, or not.
     pub(crate) fn admit(&self, peer: Peer) -> Option<Ticket> {
-        let mut ticket = self.admit_unnamed()?;
-        ticket.name(peer).then_some(ticket)
+        self.admit_unnamed().filter(|ticket| ticket.name(peer))
     }
 
-    /// Takes a connection in of which is not known yet for whom it is, or not.
+    /// Takes a connection in whose client is not known yet, or not.
     pub(crate) fn admit_unnamed(&self) -> Option<Ticket> {
-        let mut counts = self.inner.counts.lock().unwrap_or_else(PoisonError::into_inner);
-        if counts.total >= self.inner.limits.total_max {
+        let (mut counts, total_max) = (self.inner.counts(), self.inner.limits.total_max);
+        // The node has two file descriptors for each place.
+        if counts.places.len() - counts.len(STRANGERS) >= total_max || counts.tickets / 2 >= total_max {
             return None;
         }
-        counts.total += 1;
-        Some(Ticket {
-            inner: self.inner.clone(),
-            client: None,
-        })
+        let (number, cutter) = (counts.next, Arc::<Cutter>::default());
+        counts.next += 1;
+        counts.tickets += 1;
+        let place = Place {
+            client: Client::Trusted,
+            is_charged: false,
+            sets: Vec::new(),
+            cutter: cutter.clone(),
+        };
+        counts.places.insert(number, place);
+        let inner = self.inner.clone();
+        Some(Ticket { inner, number, cutter })
     }
 }
 
-impl Counts {
-    fn admit(&mut self, client: IpAddr, limits: &AdmissionLimits) -> bool {
-        let now = Instant::now();
-        self.sweep(now);
-        let known = self.clients.entry(client).or_insert(Client { open: 0, full_at: now });
-        let full_at = known.full_at.max(now) + limits.client_every;
-        let at_once = limits.client_every * u32::try_from(limits.client_max).unwrap_or(u32::MAX);
-        if known.open >= limits.client_max || full_at > now + at_once {
+impl Ticket {
+    /// Counts the connection for its client, once. Returns whether that client may have one more.
+    pub(crate) fn name(&self, peer: Peer) -> bool {
+        let (mut counts, limits) = (self.inner.counts(), &self.inner.limits);
+        let client = Client::at(peer.ip(), &limits.trusted);
+        let mut sets = Vec::new();
+        if let Some(host) = client.payers().next() {
+            if counts.len(Set::Of(host)) >= limits.client_max || !counts.rate.wait(client).is_zero() {
+                return false;
+            }
+            sets.push(Set::Of(host));
+            if !counts.vouched.contains(&host) {
+                for network in client.payers().skip(1) {
+                    if counts.len(Set::Of(network)) >= limits.client_max * network.hosts() as usize {
+                        counts.displace_oldest(Set::Of(network));
+                    }
+                    sets.push(Set::Of(network));
+                }
+                sets.push(STRANGERS);
+            }
+        }
+        if counts.places.len() > limits.total_max && !counts.displace_oldest(STRANGERS) {
             return false;
         }
-        known.open += 1;
-        known.full_at = full_at;
+        counts.rate.charge(client, 1);
+        if let Some(place) = counts.places.get_mut(&self.number) {
+            (place.client, place.is_charged) = (client, true);
+        }
+        counts.move_to(self.number, sets);
         true
     }
 
-    /// Forgets whom it can, now and then, so that it costs little for each connection.
-    fn sweep(&mut self, now: Instant) {
-        if self.clients.len() >= self.swept_at.max(CLIENTS_SWEPT_AT) {
-            self.clients.retain(|_, client| client.open > 0 || client.full_at > now);
-            self.swept_at = 2 * self.clients.len();
+    /// The client has proved the password of `account`. Returns whether the account may have one more connection.
+    pub(crate) fn log_in(&self, account: AccountId) -> bool {
+        let (mut counts, counts_host) = (self.inner.counts(), self.inner.limits.counts_logged_in);
+        let Some(place) = counts.places.get_mut(&self.number) else {
+            return false;
+        };
+        let client = place.client;
+        let Some(host) = client.payers().next() else {
+            return true;
+        };
+        // Also before a refusal: a program that tries again and again must not use up the rate of its neighbours.
+        if std::mem::take(&mut place.is_charged) {
+            counts.rate.refund(client.payers().skip(usize::from(counts_host)));
         }
+        let (here, anywhere) = (Set::AccountAt(account, host), Set::Of(Payer::Account(account)));
+        // An operator who allows one client more may have done so for one account.
+        let is_full = |set, most: usize| counts.len(set) >= most.max(self.inner.limits.client_max);
+        if is_full(here, ACCOUNT_CONNECTIONS_PER_CLIENT_MAX) || is_full(anywhere, ACCOUNT_CONNECTIONS_MAX) {
+            return false;
+        }
+        let mut sets = vec![here, anywhere];
+        sets.extend(counts_host.then_some(Set::Of(host)));
+        counts.move_to(self.number, sets);
+        true
     }
-}
 
-/// Whom a connection is counted for: one IPv4 address, or one IPv6 network of 64 bits, which is what one host has. Nobody
-/// for the machine itself, by its usual address; what comes from another one of its own is a client like any.
-fn client(peer: Peer) -> Option<IpAddr> {
-    match peer.ip() {
-        ip if ip == IpAddr::from([127, 0, 0, 1]) || ip == IpAddr::from(Ipv6Addr::LOCALHOST) => None,
-        IpAddr::V4(v4) => Some(v4.into()),
-        IpAddr::V6(v6) => Some(Ipv6Addr::from_bits(v6.to_bits() & (u128::MAX << 64)).into()),
+    /// The client is known without an account, by its certificate for example. Its connection is never displaced, and
+    /// neither are later ones of its host. The limits of one host still apply.
+    pub(crate) fn vouch(&self) {
+        let mut counts = self.inner.counts();
+        let place = counts.places.get(&self.number);
+        let Some(host) = place.and_then(|place| place.client.payers().next()) else {
+            return;
+        };
+        counts.move_to(self.number, vec![Set::Of(host)]);
+        counts.vouched.retain(|known| *known != host);
+        counts.vouched.push_front(host);
+        counts.vouched.truncate(VOUCHED_HOSTS_MAX);
+    }
+
+    /// Makes the stream of the connection fail when it is displaced.
+    pub(crate) fn guard<S>(&self, stream: S) -> Cuttable<S> {
+        let cutter = self.cutter.clone();
+        Cuttable { stream, cutter }
     }
 }
 
 impl Drop for Ticket {
     fn drop(&mut self) {
-        let mut counts = self.inner.counts.lock().unwrap_or_else(PoisonError::into_inner);
-        counts.total -= 1;
-        if let Some(client) = self.client
-            && let Some(known) = counts.clients.get_mut(&client)
-        {
-            known.open -= 1;
-            if known.open == 0 && known.full_at <= Instant::now() {
-                counts.clients.remove(&client);
-            }
-        }
+        let mut counts = self.inner.counts();
+        counts.tickets -= 1;
+        counts.remove(self.number);
     }
 }
 
-#[cfg(test)]
-mod tests {
-    use super::*;
-
-    fn from(address: &str) -> Peer {
-        Peer::Ip(address.parse().unwrap())
+impl Counts {
+    fn len(&self, set: Set) -> usize {
+        self.members.get(&set).map_or(0, BTreeSet::len)
     }
 
-    fn admission(total_max: usize, client_max: usize) -> Admission {
-        Admission::new(AdmissionLimits {
-            client_max,
-            ..AdmissionLimits::total(total_max)
-        })
-    }
-
-    #[tokio::test]
-    async fn one_client_cannot_take_the_places_of_all() {
-        let admission = admission(4, 2);
-        let first = admission.admit(from("192.0.2.1")).unwrap();
-        let _second = admission.admit(from("::ffff:192.0.2.1")).unwrap();
-        assert!(admission.admit(from("192.0.2.1")).is_none());
-        let _other = admission.admit(from("192.0.2.2")).unwrap();
-        drop(first);
-        assert!(admission.admit(from("192.0.2.1")).is_some());
-    }
-
-    #[tokio::test]
-    async fn the_addresses_of_one_ipv6_host_count_together() {
-        let admission = admission(4, 1);
-        let _first = admission.admit(from("2001:db8::1")).unwrap();
-        assert!(admission.admit(from("2001:db8::2")).is_none());
-        assert!(admission.admit(from("2001:db8:0:1::1")).is_some());
-    }
-
-    #[tokio::test]
-    async fn who_comes_by_way_of_a_balancer_counts_as_itself() {
-        let admission = admission(4, 1);
-        let mut first = admission.admit_unnamed().unwrap();
-        let mut second = admission.admit_unnamed().unwrap();
-        assert!(first.name(from("192.0.2.1")));
-        assert!(!second.name(from("192.0.2.1")), "it has one");
-        drop(second);
-        let mut third = admission.admit_unnamed().unwrap();
-        assert!(third.name(from("192.0.2.2")));
-        drop((first, third));
-        assert!(admission.inner.counts.lock().unwrap().clients.is_empty());
-        let _all: Vec<_> = (0..4).map(|_| admission.admit_unnamed().unwrap()).collect();
-        assert!(admission.admit_unnamed().is_none(), "unnamed ones count in the total");
-    }
-
-    #[tokio::test]
-    async fn the_machine_itself_counts_in_the_total_alone() {
-        let admission = admission(3, 1);
-        let _first = admission.admit(from("127.0.0.1")).unwrap();
-        let _second = admission.admit(from("::1")).unwrap();
-        let third = admission.admit(Peer::Local).unwrap();
-        assert!(admission.admit(Peer::Local).is_none());
-        drop(third);
-        let _other = admission.admit(from("127.0.0.2")).unwrap();
-        assert!(admission.admit(from("127.0.0.2")).is_none());
-    }
-
-    #[tokio::test(start_paused = true)]
-    async fn a_client_that_connects_again_and_again_is_held_to_its_rate_and_nobody_else_is() {
-        let limits = AdmissionLimits {
-            client_max: 10,
-            client_every: Duration::from_millis(100),
-            ..AdmissionLimits::total(1_000)
+    /// Makes a connection a member of these sets and no others.
+    fn move_to(&mut self, number: u64, sets: Vec<Set>) {
+        let Some(place) = self.places.get_mut(&number) else {
+            return;
         };
-        let admission = Admission::new(limits);
-        let admitted = |from_address: &str, times: usize| {
-            let tries = (0..times).filter(|_| admission.admit(from(from_address)).is_some());
-            tries.count()
-        };
-        assert_eq!(admitted("192.0.2.1", 100), 10);
-        assert_eq!(admitted("192.0.2.2", 5), 5);
-        tokio::time::sleep(Duration::from_millis(350)).await;
-        assert_eq!(
-            admitted("192.0.2.1", 100),
-            3,
-            "what was refused meanwhile costs nothing"
-        );
-        tokio::time::sleep(Duration::from_mins(1)).await;
-        assert_eq!(
-            admitted("192.0.2.1", 100),
-            10,
-            "and no more than before however long it waits"
-        );
-    }
-
-    #[tokio::test(start_paused = true)]
-    async fn clients_that_came_once_are_forgotten() {
-        let limits = AdmissionLimits {
-            client_max: 10,
-            client_every: Duration::from_millis(100),
-            ..AdmissionLimits::total(1_000)
-        };
-        let admission = Admission::new(limits);
-        for number in 0..20 * u32::try_from(CLIENTS_SWEPT_AT).unwrap() {
-            assert!(admission.admit(Peer::Ip(IpAddr::from(number.to_be_bytes()))).is_some());
-            tokio::time::advance(Duration::from_millis(1)).await;
+        for set in std::mem::replace(&mut place.sets, sets) {
+            if let Some(members) = self.members.get_mut(&set) {
+                members.remove(&number);
+                if members.is_empty() {
+                    self.members.remove(&set);
+                }
+            }
         }
-        assert!(admission.inner.counts.lock().unwrap().clients.len() <= 2 * CLIENTS_SWEPT_AT);
+        for set in &place.sets {
+            self.members.entry(*set).or_default().insert(number);
+        }
+    }
+
+    fn remove(&mut self, number: u64) -> Option<Place> {
+        self.move_to(number, Vec::new());
+        self.places.remove(&number)
+    }
+
+    /// Returns whether the set had a member.
+    fn displace_oldest(&mut self, set: Set) -> bool {
+        let oldest = self.members.get(&set).and_then(BTreeSet::first).copied();
+        let Some(place) = oldest.and_then(|number| self.remove(number)) else {
+            return false;
+        };
+        place.cutter.cut();
+        metrics::counter!("holdfast_connections_displaced_total").increment(1);
+        true
     }
 }

@@ -92,7 +92,7 @@ impl MailPorts {
     }
 
     /// A connection that a balancer made: from its header on it is that of the client.
-    async fn proxied(self: Arc<Self>, port: Port, mut stream: Stream, balancer: Peer, mut ticket: Ticket) {
+    async fn proxied(self: Arc<Self>, port: Port, mut stream: Stream, balancer: Peer, ticket: Ticket) {
         let found = match &mut stream {
             Stream::Tcp(stream) => proxy::client(stream, balancer.ip()).await,
             Stream::Unix(_) => Ok(balancer.ip()),
@@ -115,7 +115,7 @@ impl MailPorts {
         Box::pin(self.session(port, stream, client, ticket)).await;
     }
 
-    async fn session(self: Arc<Self>, port: Port, stream: Stream, peer: Peer, _ticket: Ticket) {
+    async fn session(self: Arc<Self>, port: Port, stream: Stream, peer: Peer, ticket: Ticket) {
         let Port {
             name: listener,
             service,
@@ -124,12 +124,18 @@ impl MailPorts {
         let open = metrics::gauge!("holdfast_connections", "listener" => listener);
         open.increment(1.0);
         let _closed = OnDrop(move || open.decrement(1.0));
+        if service.is_for_named_networks() {
+            ticket.vouch();
+        }
         let connection = match stream {
             Stream::Unix(stream) => Connection::plain(stream, peer, None),
-            Stream::Tcp(stream) if !service.is_secure => Connection::plain(stream, peer, Some(self.tls.0.clone())),
+            Stream::Tcp(stream) if !service.is_secure => {
+                Connection::plain(ticket.guard(stream), peer, Some(self.tls.0.clone()))
+            }
             Stream::Tcp(stream) => {
                 // Nobody waits for a turn: what costs is done at one go by the thread that has the client's hello, and the
                 // rest is waiting for the client, which must not hold up another one.
+                let stream = ticket.guard(stream);
                 let secured = timeout(HANDSHAKE_WITHIN, Connection::secure(stream, peer, self.tls.0.clone()));
                 match secured.await {
                     Ok(Ok(connection)) => connection,
@@ -140,7 +146,7 @@ impl MailPorts {
         };
         let services = self.services.clone();
         drop(self);
-        service.serve(connection, services).await;
+        service.serve(connection.with_ticket(ticket), services).await;
     }
 }
 
@@ -251,6 +257,31 @@ with connect(SMTP_PORT, named(CLIENT), own="127.0.0.2") as connection:
     lines = connection.makefile("rb")
     assert lines.readline().startswith(b"220 ") and lines.readline().startswith(b"500 ")
 "#;
+    /// Fills three places, and goes on connecting.
+    const DISPLACE: &str = r#"
+import socket, ssl, sys
+IMAP_PORT, IMAPS_PORT = map(int, sys.argv[1:])
+
+def greeted(port, own):
+    connection = socket.create_connection(("127.0.0.1", port), timeout=20, source_address=(own, 0))
+    if port == IMAPS_PORT:
+        connection = ssl._create_unverified_context().wrap_socket(connection)
+    lines = connection.makefile("rwb", 0)
+    assert lines.readline().startswith(b"* OK")
+    return lines
+
+def run(lines, command):
+    lines.write(b"a " + command + b"\r\n")
+    assert lines.readline().startswith(b"a OK"), command
+
+user = greeted(IMAP_PORT, "127.0.0.2")
+run(user, b"LOGIN user1@demo.test demo")
+strangers = [greeted(port, "127.0.0.3") for port in [IMAP_PORT, IMAPS_PORT]]
+newcomers = [greeted(IMAP_PORT, "127.0.0.4") for _ in strangers]
+assert [one.readline() for one in strangers] == [b"", b""]
+for one in [user] + newcomers:
+    run(one, b"NOOP")
+"#;
     /// Time for that, and for the socket to go.
     const PATIENCE: Duration = Duration::from_secs(60);
 
@@ -273,6 +304,19 @@ with connect(SMTP_PORT, named(CLIENT), own="127.0.0.2") as connection:
             admission,
             sessions: TaskTracker::new(),
         })
+    }
+
+    /// Opens a port for each listener, and returns their numbers.
+    async fn open(ports: &Arc<MailPorts>, listeners: &[Listener]) -> Vec<String> {
+        let mut numbers = Vec::new();
+        for &listener in listeners {
+            let socket = TcpListener::bind("127.0.0.1:0").await.expect("a port");
+            numbers.push(socket.local_addr().expect("an address").port().to_string());
+            let acceptor = Acceptor::tcp(listener.name(), socket, ports.services.stopping.clone());
+            let service = MailService::of(listener).expect("a service");
+            tokio::spawn(ports.clone().run(service, acceptor));
+        }
+        numbers
     }
 
     /// Runs a script to its end.
@@ -343,6 +387,13 @@ with connect(SMTP_PORT, named(CLIENT), own="127.0.0.2") as connection:
     }
 
     #[tokio::test]
+    async fn a_full_node_hangs_up_on_strangers_and_keeps_who_has_logged_in() {
+        let node = node_with_accounts(1).await;
+        let ports = ports_for(&node, Admission::new(AdmissionLimits::total(3)));
+        python(DISPLACE, &open(&ports, &[Listener::Imap, Listener::Imaps]).await).await;
+    }
+
+    #[tokio::test]
     async fn behind_a_balancer_the_client_is_who_the_header_says_and_nobody_else_may_say_so() {
         let mut node = node_with_accounts(1).await;
         let balancer = Networks::new(vec!["127.0.0.1".parse().expect("a network")]).expect("leaves others out");
@@ -353,14 +404,11 @@ with connect(SMTP_PORT, named(CLIENT), own="127.0.0.2") as connection:
             ..AdmissionLimits::total(100)
         };
         let ports = ports_for(&node, Admission::new(limits));
-        let mut numbers = Vec::new();
-        for listener in [Listener::Smtp, Listener::Lmtp, Listener::Imap, Listener::Imaps] {
-            let socket = TcpListener::bind("127.0.0.1:0").await.expect("a port");
-            numbers.push(socket.local_addr().expect("an address").port().to_string());
-            let acceptor = Acceptor::tcp(listener.name(), socket, node.services.stopping.clone());
-            let service = MailService::of(listener).expect("a service");
-            tokio::spawn(ports.clone().run(service, acceptor));
-        }
+        let numbers = open(
+            &ports,
+            &[Listener::Smtp, Listener::Lmtp, Listener::Imap, Listener::Imaps],
+        )
+        .await;
         python(BALANCE, &numbers).await;
     }
 }

@@ -3,7 +3,7 @@
 //!
 //! Invariants
 //! - A port is opened only by what really serves it; one that is taken is a clear error before anything else starts.
-//! - Connections are bounded in total and per client, handshakes in time; accepting never spins.
+//! - Connections are bounded in total, per network and per account, handshakes in time; accepting never spins.
 //! - When the node stops, nothing is accepted any more.
 //!
 //! Must not know: what is said on a connection.
@@ -11,6 +11,7 @@
 mod accept;
 mod admission;
 mod bind;
+mod cut;
 mod mail;
 mod proxy;
 mod service;
@@ -27,13 +28,13 @@ use self::mail::MailPorts;
 use self::service::MailService;
 use self::unix::BoundUnix;
 use crate::admin::AdminApi;
-use crate::limits::{ADMIN_CONNECTIONS_MAX, ADMIN_CONNECTIONS_PER_CLIENT_MAX, METRICS_CONNECTIONS_MAX};
+use crate::limits::METRICS_CONNECTIONS_MAX;
 use crate::metrics::Metrics;
 use crate::services::SharedServices;
 use crate::view::NodeView;
 
 pub(crate) use self::accept::{Acceptor, Stream};
-pub(crate) use self::admission::{Admission, AdmissionLimits};
+pub(crate) use self::admission::{Admission, AdmissionLimits, Ticket};
 
 /// TLS as mail clients are met with.
 #[derive(Clone)]
@@ -88,10 +89,7 @@ impl Listeners {
         });
         let admin = Arc::new(admin);
         let admin_tls = Arc::new(admin_tls);
-        let admin_admission = Admission::new(AdmissionLimits {
-            client_max: ADMIN_CONNECTIONS_PER_CLIENT_MAX,
-            ..AdmissionLimits::total(ADMIN_CONNECTIONS_MAX)
-        });
+        let admin_admission = Admission::new(AdmissionLimits::admin());
         let metrics = Arc::new(metrics);
         let metrics_admission = Admission::new(AdmissionLimits::total(METRICS_CONNECTIONS_MAX));
         for bound in self.bound {

@@ -6,6 +6,7 @@ use line_wire::{AuthPolicy, Tls};
 use mail_model::{Address, PlainCredentials};
 
 use crate::auth::{LoggedIn, LoginError, Pass};
+use crate::budget::Reached;
 use crate::connection::Connection;
 use crate::refusals::Refused;
 use crate::services::Services;
@@ -59,6 +60,10 @@ pub(super) async fn log_in(
     }
     let outcome = outcome.and_then(|user| {
         if is_same(authzid, authcid, &user.address) {
+            if !connection.count_for(user.account) {
+                services.refusals.report(Reached::AccountConnections, peer);
+                return Err(LoginError::TooManyConnections);
+            }
             let pass = services.access.admit(&user, protocol, peer);
             Ok((user, pass))
         } else {

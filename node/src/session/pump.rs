@@ -12,6 +12,8 @@
 //!
 //! Must not know: what is said.
 
+use std::time::Instant;
+
 use line_wire::{Machine, WrongAnswer};
 use tokio::sync::watch;
 use tokio::time::sleep_until;
@@ -49,13 +51,19 @@ impl From<WrongAnswer> for End {
 pub(super) struct Pump<M> {
     pub(super) channel: Channel,
     pub(super) machine: M,
+    /// When the session times out, whatever the client says until then.
+    pub(super) due: Option<Instant>,
 }
 
 impl<M: Machine> Pump<M> {
     /// Joins a machine to its client.
     pub(super) fn new(connection: Connection, machine: M, stopping: watch::Receiver<bool>) -> Self {
         let channel = Channel::new(connection, &PACE, stopping);
-        Self { channel, machine }
+        Self {
+            channel,
+            machine,
+            due: None,
+        }
     }
 
     /// What the machine tells or asks next; sends and reads until there is something. Not cancel safe.
@@ -91,8 +99,14 @@ impl<M: Machine> Pump<M> {
             tracing::error!("a session waits for a client that waits for the session");
             return Err(Gone);
         }
-        let deadline = self.machine.deadline(now());
-        let deadline = self.channel.ends_at.map_or(deadline, |ends_at| deadline.min(ends_at));
+        let (since, ends_at) = (now(), self.due.into_iter().chain(self.channel.ends_at).min());
+        // The timer below never fires for a client that talks without a pause.
+        if ends_at.is_some_and(|ends_at| ends_at <= since) {
+            self.machine.time_out();
+            return Ok(());
+        }
+        let deadline = self.machine.deadline(since);
+        let deadline = ends_at.map_or(deadline, |ends_at| deadline.min(ends_at));
         tokio::select! {
             biased;
             heard = self.channel.hear(room) => match heard? {
@@ -207,6 +221,15 @@ mod tests {
         let event = pump.next().await;
         assert_eq!(event, Ok(pop3_wire::Event::Closed(pop3_wire::CloseReason::TimedOut)));
         assert_eq!(now() - begun, CONNECTION_WITHIN);
+    }
+
+    #[tokio::test(start_paused = true)]
+    async fn waiting_input_does_not_hold_off_the_deadline_of_a_message() {
+        let (mut client, mut pump, _stop) = smtp();
+        client.send(b"HELO a\r\n").await;
+        pump.due = Some(now());
+        let event = pump.next().await;
+        assert_eq!(event, Ok(smtp_wire::Event::Closed(smtp_wire::CloseReason::TimedOut)));
     }
 
     #[tokio::test(start_paused = true)]

@@ -14,6 +14,8 @@ pub enum Refusal {
     AccountDisabled,
     /// The maildrop is locked by another session.
     InUse,
+    /// The account has all the connections that it may have.
+    TooManyConnections,
     /// It cannot be done now, and trying later may help; nothing has changed.
     Temporary,
     /// Another session deleted the message, and its bytes are no longer kept.
@@ -28,6 +30,7 @@ impl Refusal {
             Self::Credentials => "-ERR [AUTH] name or password is wrong",
             Self::AccountDisabled => "-ERR [AUTH] the account is disabled",
             Self::InUse => "-ERR [IN-USE] the maildrop is open in another session",
+            Self::TooManyConnections => "-ERR [SYS/TEMP] this account has too many connections, close some of them",
             Self::Temporary => "-ERR [SYS/TEMP] not possible for now, try later",
             Self::Gone => "-ERR the message was deleted in another session",
             Self::TlsUnavailable => "-ERR [SYS/TEMP] TLS cannot be started for now",

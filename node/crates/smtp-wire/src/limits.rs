@@ -65,8 +65,9 @@ pub const COMMAND_TIMEOUT: Duration = Duration::from_mins(5);
 /// How long a client may pause within a message (RFC 5321 4.5.3.2.5).
 pub const DATA_TIMEOUT: Duration = Duration::from_mins(3);
 
-/// How long a client may take for one whole message, so that dripping bytes hold no connection for ever.
-pub const MESSAGE_TIMEOUT: Duration = Duration::from_hours(2);
+/// How long a client may take for one whole message: 64 MiB at 32 kbit/s. The machine applies it to each DATA and BDAT
+/// command, refused ones included. The session applies it to all chunks of a message together.
+pub const MESSAGE_TIMEOUT: Duration = Duration::from_hours(6);
 
 /// By when the reply after the end of data is sent, 451 if nothing better is known. Senders wait ten minutes
 /// (RFC 5321 4.5.3.2.6), but each second of it is one in which the connection can break and the message be sent twice.

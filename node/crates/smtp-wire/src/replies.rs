@@ -333,6 +333,32 @@ pub fn no_space() -> Reply {
     Reply::new(452, Detail(3, 1), "no space for now, try later")
 }
 
+/// Unfinished messages hold all the memory or disk that they may.
+#[must_use]
+pub fn too_many_messages_at_once() -> Reply {
+    Reply::new(452, Detail(3, 1), "too many messages are arriving at once, try later")
+}
+
+/// The network or account has used up its allowance of messages or bytes.
+#[must_use]
+pub fn too_much_mail() -> Reply {
+    Reply::new(
+        451,
+        Detail(7, 1),
+        "too much mail from your network or account, try later",
+    )
+}
+
+/// The account has all the connections that it may have.
+#[must_use]
+pub fn too_many_account_connections() -> Reply {
+    Reply::new(
+        454,
+        Detail(7, 0),
+        "this account has too many connections, close some of them",
+    )
+}
+
 /// Name or password is wrong.
 #[must_use]
 pub fn bad_credentials() -> Reply {

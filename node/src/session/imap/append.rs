@@ -4,13 +4,14 @@
 //! Invariants
 //! - What can be refused beforehand is refused before the message is sent: a mailbox that is not there, a full quota.
 //! - All messages of the command are in the mailbox when OK is sent, or none of them is there at all.
-//! - A message has a time to be whole in, however lively it drips, and those after the first one have one together.
+//! - A message has a deadline and a least rate. The messages after the first one share one deadline.
 //! - A failure while a message comes is told at its end, since the client cannot be stopped; the bytes are dropped until
 //!   then.
 
+use imap_wire::response::Code;
 use imap_wire::{Append, AppendMessage, Tag};
 use mail_model::{FlagSet, InternalDate, MailboxId, MailboxName, Uid};
-use mailstore::front::{Appending, BodyWriter, Freshness, NewMessage};
+use mailstore::front::{Appending, BodyWriter, Footprint, Freshness, NewMessage};
 use mailstore::query::Quota;
 use mailstore::{Rejection, StoreError};
 use tokio::time::Instant;
@@ -19,6 +20,7 @@ use super::error::{End, Failure};
 use super::limits::{APPEND_WITHIN, MULTIAPPEND_WITHIN};
 use super::outcome::{CommandResult, Done, DoneCode};
 use super::session::{Doing, Session};
+use crate::budget::{Client, Reached, Upload};
 use crate::clock::internal_date_now;
 
 /// Messages on their way into a mailbox.
@@ -31,8 +33,8 @@ pub(super) struct Incoming {
     /// Octets of all that were announced.
     announced: u64,
     coming: Coming,
-    /// When the command has to be whole.
-    ends_at: Instant,
+    /// What the command takes of the budgets, and when it has to be whole.
+    upload: Upload,
 }
 
 /// The message that comes.
@@ -40,7 +42,7 @@ struct Coming {
     flags: FlagSet,
     date: InternalDate,
     /// What takes its bytes, or why they are dropped.
-    writer: Result<BodyWriter, StoreError>,
+    writer: Result<BodyWriter, Failure>,
 }
 
 impl Session {
@@ -54,7 +56,7 @@ impl Session {
     /// The message that came is whole, and another one is announced.
     pub(super) async fn append_next(&mut self, tag: &Tag, message: AppendMessage) -> Result<(), End> {
         let outcome = match std::mem::replace(&mut self.doing, Doing::Nothing) {
-            Doing::Append(incoming) => incoming.next(message).await,
+            Doing::Append(incoming) => incoming.next(message, |limit| self.refusal(limit, NO_BUDGET)).await,
             other => {
                 self.doing = other;
                 Err(NOTHING_COMES)
@@ -90,6 +92,12 @@ impl Session {
         if !quota.fits(announced) {
             return Err(StoreError::from(Rejection::OverQuota).into());
         }
+        let upload = self
+            .services
+            .budgets
+            .uploads
+            .begin(Client::Account(account.id()), APPEND_WITHIN);
+        let upload = upload.map_err(|limit| self.refusal(limit, NO_BUDGET))?;
         let appending = account.appending(info.id);
         Ok(Box::new(Incoming {
             mailbox: info.id,
@@ -97,14 +105,25 @@ impl Session {
             announced,
             coming: Coming::new(&appending, message),
             appending,
-            ends_at: Instant::now() + APPEND_WITHIN,
+            upload,
         }))
     }
 
     /// The next octets of the message. Waits while the mail store has too many in hand.
     pub(super) async fn append_octets(&mut self, octets: &[u8]) {
-        if let Doing::Append(incoming) = &mut self.doing {
-            incoming.coming.push(octets).await;
+        let Doing::Append(incoming) = &mut self.doing else {
+            return;
+        };
+        incoming.coming.push(octets).await;
+        incoming.upload.count_arrived(octets.len());
+        if let Ok(writer) = &incoming.coming.writer
+            && let Err(limit) = incoming.upload.hold(writer.footprint())
+        {
+            self.services
+                .refusals
+                .report(limit, self.channel.connection.peer().ip());
+            Box::pin(incoming.coming.fail(Failure::no(Code::Unavailable, NO_BUDGET))).await;
+            incoming.upload.release_message();
         }
     }
 
@@ -127,35 +146,46 @@ impl Session {
     }
 }
 
+const NO_BUDGET: &str = "too many messages are arriving at once, try again later";
 const NOTHING_COMES: Failure = Failure::Bad("no message is being appended");
 
 impl Incoming {
-    /// When it has to be whole.
+    /// When the session ends, unless more arrives.
     pub(super) fn ends_at(&self) -> Instant {
-        self.ends_at
+        self.upload.deadline()
     }
 
     /// Goes on with the next message. If it is refused, everything is given up.
-    async fn next(mut self: Box<Self>, message: AppendMessage) -> Result<Box<Self>, Failure> {
-        match self.take_next(message).await {
+    async fn next(
+        mut self: Box<Self>,
+        message: AppendMessage,
+        refusal: impl FnOnce(Reached) -> Failure,
+    ) -> Result<Box<Self>, Failure> {
+        let taken = self.take_next(message).await;
+        match taken.and_then(|kept| self.upload.next_message(kept).map_err(refusal)) {
             Ok(()) => Ok(self),
             Err(error) => {
                 self.abort().await;
-                Err(error.into())
+                Err(error)
             }
         }
     }
 
-    async fn take_next(&mut self, message: AppendMessage) -> Result<(), StoreError> {
+    /// Returns what the message before still holds.
+    async fn take_next(&mut self, message: AppendMessage) -> Result<Footprint, Failure> {
         self.announced = self.announced.saturating_add(message.size);
         if !self.quota.fits(self.announced) {
-            return Err(Rejection::OverQuota.into());
+            return Err(StoreError::from(Rejection::OverQuota).into());
         }
         let next = Coming::new(&self.appending, message);
         let whole = std::mem::replace(&mut self.coming, next).finish().await?;
+        let kept = Footprint {
+            memory_bytes: whole.body.structure().bytes.len() as u64,
+            disk_bytes: whole.body.facts().size,
+        };
         self.appending.push(whole).await?;
-        self.ends_at = self.ends_at.min(Instant::now() + MULTIAPPEND_WITHIN);
-        Ok(())
+        self.upload.end_within(MULTIAPPEND_WITHIN);
+        Ok(kept)
     }
 
     async fn finish(self) -> CommandResult {
@@ -163,7 +193,7 @@ impl Incoming {
             Ok(last) => last,
             Err(error) => {
                 self.appending.abort().await;
-                return Err(error.into());
+                return Err(error);
             }
         };
         let appended = self.appending.finish(last).await.map_err(Failure::of_target)?;
@@ -193,14 +223,17 @@ impl Coming {
     async fn push(&mut self, octets: &[u8]) {
         let Ok(writer) = &mut self.writer else { return };
         if let Err(error) = writer.push(octets).await {
-            let failed = std::mem::replace(&mut self.writer, Err(error.of_upload()));
-            if let Ok(writer) = failed {
-                writer.abort().await;
-            }
+            Box::pin(self.fail(error.of_upload().into())).await;
         }
     }
 
-    async fn finish(self) -> Result<NewMessage, StoreError> {
+    async fn fail(&mut self, failure: Failure) {
+        if let Ok(writer) = std::mem::replace(&mut self.writer, Err(failure)) {
+            writer.abort().await;
+        }
+    }
+
+    async fn finish(self) -> Result<NewMessage, Failure> {
         Ok(NewMessage {
             body: self.writer?.finish().await.map_err(StoreError::of_upload)?,
             flags: self.flags,

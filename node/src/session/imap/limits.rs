@@ -72,12 +72,20 @@ pub const SEARCH_FIELD_BYTES_MAX: usize = 256 << 10;
 /// Octets that SEARCH looks at before others have their turn: less than a millisecond.
 pub const SEARCH_BYTES_PER_TURN: usize = 64 << 10;
 
-/// How long a client may take for the message of one APPEND, so that dripping octets hold no session for ever.
-pub const APPEND_WITHIN: Duration = Duration::from_hours(2);
+/// How long a client may take for the message of one APPEND: as long as over SMTP.
+pub const APPEND_WITHIN: Duration = smtp_wire::limits::MESSAGE_TIMEOUT;
 /// How long it may take for further messages of the same command, all together: an idle upload of the first one is swept
 /// later.
 pub const MULTIAPPEND_WITHIN: Duration = Duration::from_mins(45);
 
+/// COPY and MOVE of more messages than this are heavy commands.
+pub const LIGHT_MESSAGES_MAX: usize = 1_000;
+/// How long a heavy command waits for its turn; then `NO [UNAVAILABLE]`.
+pub const TURN_WITHIN: Duration = Duration::from_mins(5);
+/// How often it checks meanwhile whether its session has to end.
+pub const TURN_CHECKED_EVERY: Duration = Duration::from_secs(1);
+
+const _: () = assert!(TURN_WITHIN.as_secs() < SEARCH_WITHIN.as_secs());
 const _: () = assert!(OUTPUT_KEEP_BYTES <= OUTPUT_BYTES);
 const _: () = assert!(SENT_IN_PLACE_BYTES <= OUTPUT_BYTES);
 const _: () = assert!(WRITE_BYTES >= OUTPUT_BYTES, "a full buffer is one write");
@@ -97,5 +105,5 @@ mail_model::limits_table!("node: imap":
     TLS_HANDSHAKE_WITHIN, LOGIN_WITHIN, LOGIN_FAILURES_MAX, SMALL_MESSAGE_BYTES, BATCH_BYTES, BATCH_MESSAGES, BATCHES_AT_ONCE,
     MESSAGES_READ_AHEAD, FILTERED_BYTES_KEPT, SENT_IN_PLACE_BYTES, ROWS_READ_PER_WANTED, MESSAGES_PER_TURN, NAMES_PER_TURN,
     SEARCH_WITHIN, SEARCH_PROGRESS, SEARCH_STRINGS_MAX, SEARCH_FIELD_BYTES_MAX, SEARCH_BYTES_PER_TURN, APPEND_WITHIN,
-    MULTIAPPEND_WITHIN,
+    MULTIAPPEND_WITHIN, LIGHT_MESSAGES_MAX, TURN_WITHIN, TURN_CHECKED_EVERY,
 );

@@ -45,6 +45,7 @@ impl Session {
 
     fn login_failed(&mut self, error: &LoginError) -> Failure {
         let code = match error {
+            LoginError::TooManyConnections => Code::Unavailable,
             LoginError::Denied => Code::AuthenticationFailed,
             // Said to those only who know the password.
             LoginError::Disabled => Code::ContactAdmin,

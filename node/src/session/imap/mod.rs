@@ -21,6 +21,7 @@ mod delete;
 mod error;
 mod expunge;
 mod fetch;
+mod heavy;
 mod id;
 mod idle;
 pub mod limits;

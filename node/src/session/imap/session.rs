@@ -236,6 +236,7 @@ impl Session {
 
     /// Runs a command; `None` when its answer comes with a later event.
     async fn execute(&mut self, tag: &Tag, command: Command) -> Result<Option<Done>, Failure> {
+        let _turn = self.turn_if(self.is_bulk(&command)).await?;
         let done = match command {
             Command::Authenticate(command) => return self.authenticate(tag, command).await,
             Command::Idle => return self.idle(tag).await.map(|()| None),

@@ -24,6 +24,7 @@ impl Session {
     async fn open(&self, credentials: &PlainCredentials) -> Result<(LockedMaildrop, Maildrop, Pass), Refusal> {
         let user = log_in(&self.services, "pop3", &self.pump.channel.connection, credentials).await;
         let (user, pass) = user.map_err(|error| match error {
+            LoginError::TooManyConnections => Refusal::TooManyConnections,
             LoginError::Denied => Refusal::Credentials,
             LoginError::Disabled => Refusal::AccountDisabled,
             LoginError::NotReady | LoginError::Busy | LoginError::Unavailable(_) => Refusal::Temporary,

@@ -15,6 +15,7 @@ impl Session {
                 self.pump.channel.admit(pass);
                 return Ok(self.pump.machine.accept()?);
             }
+            Err(LoginError::TooManyConnections) => replies::too_many_account_connections(),
             Err(LoginError::Denied) => replies::bad_credentials(),
             Err(LoginError::Disabled) => replies::account_disabled(),
             Err(LoginError::NotReady | LoginError::Busy | LoginError::Unavailable(_)) => replies::cannot_authenticate(),

@@ -8,12 +8,17 @@
 use bytes::Bytes;
 use smtp_wire::{Fault, MessageFacts};
 
+use super::budget::Charge;
 use super::session::{End, Session};
 use super::words;
 use crate::delivery::Answer;
 
 impl Session {
     pub(super) fn data_start(&mut self) -> Result<(), End> {
+        self.charge_start();
+        if let Some(reply) = self.charge.refusal() {
+            return Ok(self.pump.machine.refuse(reply)?);
+        }
         let transaction = self.transaction.as_ref().ok_or(End)?;
         self.message = Some(transaction.start_message());
         Ok(self.pump.machine.accept()?)
@@ -22,17 +27,25 @@ impl Session {
     pub(super) async fn chunk(&mut self, bytes: &Bytes) {
         if let Some(message) = &mut self.message {
             message.push(bytes).await;
+            self.charge_chunk(bytes.len());
         }
     }
 
     /// The machine answers for every recipient, once the rest of the message is swallowed.
     pub(super) fn data_refused(&mut self, fault: Fault) {
+        self.charge = Charge::None;
         if let Some(transaction) = self.transaction.take() {
             transaction.refuse(self.message.take(), &words::logged(&fault.reply()));
         }
     }
 
     pub(super) async fn data_end(&mut self, facts: MessageFacts) -> Result<(), End> {
+        // The message stays charged until it is delivered.
+        let charge = std::mem::take(&mut self.charge);
+        if let Some(reply) = charge.refusal() {
+            while self.pump.machine.conclude(&reply)? > 0 {}
+            return Ok(());
+        }
         // Replies to what the client sent ahead do not wait for this one.
         self.pump.flush().await?;
         let (transaction, message) = self.transaction.take().zip(self.message.take()).ok_or(End)?;

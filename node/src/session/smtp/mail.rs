@@ -3,6 +3,7 @@
 use mail_model::ReversePath;
 use smtp_wire::{MailRequest, Profile};
 
+use super::budget::Charge;
 use super::session::{End, Session};
 use super::words;
 use crate::delivery::{Origin, Refusal, Transaction, check_sender};
@@ -19,6 +20,8 @@ impl Session {
         }
         let transaction = Transaction::new(self.services.clone(), self.origin(), sender, declared_bytes);
         self.transaction = Some(transaction);
+        // A message that was deferred at its first BDAT has ended without an event.
+        self.charge = Charge::None;
         Ok(self.pump.machine.accept()?)
     }
 

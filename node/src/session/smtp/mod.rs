@@ -8,6 +8,7 @@
 //! listener.
 
 mod auth;
+mod budget;
 mod data;
 mod mail;
 mod rcpt;

@@ -1,16 +1,46 @@
 //! RCPT (RFC 5321 3.3).
 
 use mail_model::ForwardPath;
+use tokio::time::timeout;
 
 use super::session::{End, Session};
 use super::words;
+use crate::budget::Reached;
 
 impl Session {
     pub(super) async fn rcpt(&mut self, recipient: ForwardPath) -> Result<(), End> {
-        let transaction = self.transaction.as_mut().ok_or(End)?;
-        match transaction.take(recipient).await {
-            Ok(()) => Ok(self.pump.machine.accept()?),
-            Err(refusal) => Ok(self.pump.machine.refuse(words::refusal(refusal))?),
+        if let Some(reply) = self.charge.refusal() {
+            return Ok(self.pump.machine.refuse(reply)?);
         }
+        let transaction = self.transaction.as_mut().ok_or(End)?;
+        let Err(refusal) = transaction.take(recipient).await else {
+            return Ok(self.pump.machine.accept()?);
+        };
+        let reply = words::refusal(refusal);
+        let is_permanent = reply.is_permanent();
+        self.pump.machine.refuse(reply)?;
+        if is_permanent {
+            self.slow_down().await?;
+        }
+        Ok(())
+    }
+
+    /// Slows a network that guesses addresses, and with it the questions to the leader of the system group.
+    ///
+    /// The pause follows the reply, so that no refusal is out of date when it is sent (DESIGN D16). A client that hangs up
+    /// gains nothing: its connection counts until the pause is over.
+    async fn slow_down(&mut self) -> Result<(), End> {
+        let pause = self.services.budgets.senders.count_refused(self.client());
+        if pause.is_zero() {
+            return Ok(());
+        }
+        let peer = self.pump.channel.connection.peer();
+        self.services.refusals.report(Reached::RefusedRecipients, peer.ip());
+        let sent = self.pump.flush().await;
+        let mut stopping = self.services.stopping.clone();
+        if timeout(pause, stopping.wait_for(|stopping| *stopping)).await.is_ok() {
+            line_wire::Machine::shut_down(&mut self.pump.machine);
+        }
+        Ok(sent?)
     }
 }

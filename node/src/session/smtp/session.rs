@@ -3,6 +3,7 @@
 use smtp_wire::limits::{CHUNK_BYTES_MAX, FINAL_REPLY_TIME_MAX, HELLO_BYTES_MAX, RECIPIENTS_MAX};
 use smtp_wire::{AuthPolicy, Config, Event, Profile, Server, replies};
 
+use super::budget::Charge;
 use crate::auth::LoggedIn;
 use crate::connection::Connection;
 use crate::delivery::limits::{ACCOUNTS_MAX, STORED_WITHIN};
@@ -30,6 +31,8 @@ pub(super) struct Session {
     pub(super) user: Option<LoggedIn>,
     /// From an accepted MAIL to the end of its message.
     pub(super) transaction: Option<Transaction>,
+    /// What its message takes of the budgets.
+    pub(super) charge: Charge,
     /// What has come of its message.
     pub(super) message: Option<Message>,
     /// What the client was told to be delivered, until it shows that it has heard so (DESIGN M14).
@@ -56,6 +59,7 @@ impl Session {
             profile,
             user: None,
             transaction: None,
+            charge: Charge::None,
             message: None,
             unheard: Vec::new(),
         }
@@ -68,6 +72,7 @@ impl Session {
             if self.take(event).await.is_err() {
                 break;
             }
+            self.pump.due = self.charge.deadline();
         }
         // The client's last words may have led to no event.
         self.close_heard();
@@ -124,6 +129,7 @@ impl Session {
     /// Gives the transaction up.
     fn reset(&mut self) {
         self.transaction = None;
+        self.charge = Charge::None;
         if let Some(message) = self.message.take() {
             message.abort();
         }

@@ -43,6 +43,7 @@ impl Session {
         } else {
             open
         };
+        let _turn = self.turn_if(!open.is_empty()).await?;
         self.search_messages(&criteria, &open, &mut found, &mut clock).await?;
         found.sort_unstable();
         self.tell_found(command.numbering, &found)

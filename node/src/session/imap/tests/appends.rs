@@ -170,12 +170,12 @@ async fn a_client_that_breaks_off_between_messages_leaves_nothing() {
 #[tokio::test]
 async fn later_messages_have_one_time_together_before_the_first_is_swept() {
     let (node, mut slow) = node_and_client().await;
-    slow.run("C: a APPEND INBOX {5}\nS: + go on\nC: 12345 {1000000}\nS: + go on")
+    slow.run("C: a APPEND INBOX {5}\nS: + go on\nC: 12345 {9000000}\nS: + go on")
         .await;
     tokio::time::pause();
     let begun = Instant::now();
-    while slow.try_send(b"x").await.is_ok() && begun.elapsed() < 2 * MULTIAPPEND_WITHIN {
-        tokio::time::sleep(Duration::from_mins(10)).await;
+    while slow.try_send(&vec![b'x'; 40_000]).await.is_ok() && begun.elapsed() < 2 * MULTIAPPEND_WITHIN {
+        tokio::time::sleep(Duration::from_mins(1)).await;
     }
     assert_eq!(slow.line().await.as_deref(), Some("* BYE no command for too long"));
     let lasted = begun.elapsed();

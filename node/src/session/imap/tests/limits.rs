@@ -5,8 +5,8 @@ use std::time::Duration;
 use imap_wire::limits::{AUTOLOGOUT, AUTOLOGOUT_BEFORE_LOGIN};
 use tokio::time::Instant;
 
-use super::super::limits::APPEND_WITHIN;
 use super::harness::{Client, check, node_and_client};
+use crate::budget::limits::UPLOAD_LAG_MAX;
 use crate::testing::node_with_accounts;
 
 #[tokio::test]
@@ -117,20 +117,20 @@ async fn a_client_that_never_reads_is_given_up() {
 }
 
 #[tokio::test]
-async fn a_message_that_drips_in_has_two_hours_like_one_over_smtp() {
+async fn a_message_that_drips_in_is_given_up() {
     let (node, mut slow) = node_and_client().await;
     slow.run("C: a APPEND INBOX {1000000}\nS: + go on").await;
     tokio::time::pause();
     let begun = Instant::now();
     // Often enough for no silence to end it.
-    while slow.try_send(b"x").await.is_ok() && begun.elapsed() < 2 * APPEND_WITHIN {
-        tokio::time::sleep(Duration::from_mins(10)).await;
+    while slow.try_send(b"x").await.is_ok() && begun.elapsed() < 2 * UPLOAD_LAG_MAX {
+        tokio::time::sleep(Duration::from_mins(1)).await;
     }
     let bye = slow.line().await;
     assert_eq!(bye.as_deref(), Some("* BYE no command for too long"));
     let lasted = begun.elapsed();
     assert!(
-        lasted >= APPEND_WITHIN && lasted < APPEND_WITHIN + Duration::from_mins(20),
+        lasted >= UPLOAD_LAG_MAX && lasted < UPLOAD_LAG_MAX + Duration::from_mins(2),
         "{lasted:?}"
     );
     tokio::time::resume();

@@ -2,6 +2,7 @@
 
 mod appends;
 mod bodies;
+mod budgets;
 mod concurrency;
 mod faults;
 mod harness;

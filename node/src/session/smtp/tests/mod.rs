@@ -1,5 +1,6 @@
 //! SMTP, LMTP and submission over a stream in memory, against a node in memory.
 
+mod budgets;
 mod deliveries;
 mod faults;
 mod lmtp;

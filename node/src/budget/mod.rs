@@ -1,0 +1,67 @@
+//! What one network or account may use of this node: memory and disk for unfinished messages, mail over time, refused
+//! recipients, heavy commands. The listener counts connections.
+//!
+//! Invariants
+//! - Each node counts for itself, in memory. Nothing here is stored or sent.
+//! - Every refusal is temporary.
+//!
+//! Must not know: protocols, and their words for a refusal.
+
+mod disk_watch;
+pub mod limits;
+mod payer;
+mod rate;
+mod senders;
+mod turns;
+mod uploads;
+
+pub(crate) use self::disk_watch::DiskWatch;
+pub(crate) use self::payer::{Client, Payer};
+pub(crate) use self::rate::Rate;
+pub(crate) use self::turns::Turn;
+pub(crate) use self::uploads::Upload;
+
+/// The budgets of a node.
+#[derive(Default)]
+pub(crate) struct Budgets {
+    pub(crate) uploads: uploads::Uploads,
+    pub(crate) senders: senders::Senders,
+    pub(crate) turns: turns::Turns,
+}
+
+/// A limit that a client has reached.
+#[derive(Clone, Copy, Debug, PartialEq, Eq, Hash)]
+pub(crate) enum Reached {
+    UploadMemory,
+    UploadDisk,
+    Messages,
+    MessageBytes,
+    RefusedRecipients,
+    AccountConnections,
+    HeavyCommands,
+}
+
+impl Reached {
+    pub(crate) const ALL: [Self; 7] = [
+        Self::UploadMemory,
+        Self::UploadDisk,
+        Self::Messages,
+        Self::MessageBytes,
+        Self::RefusedRecipients,
+        Self::AccountConnections,
+        Self::HeavyCommands,
+    ];
+
+    /// Its name in metrics and traces.
+    pub(crate) fn as_str(self) -> &'static str {
+        match self {
+            Self::UploadMemory => "upload-memory",
+            Self::UploadDisk => "upload-disk",
+            Self::Messages => "messages",
+            Self::MessageBytes => "message-bytes",
+            Self::RefusedRecipients => "refused-recipients",
+            Self::AccountConnections => "account-connections",
+            Self::HeavyCommands => "heavy-commands",
+        }
+    }
+}
