@@ -106,6 +106,12 @@ groups:
         labels: { severity: ticket }
         annotations:
           summary: "{{ $labels.instance }} has no room for clients at {{ $labels.listener }}"
+      - alert: HoldfastLimitReached
+        expr: sum by (instance, limit) (increase(holdfast_limit_reached_total{limit!="refused-recipients"}[10m])) > 0
+        for: 15m
+        labels: { severity: ticket }
+        annotations:
+          summary: "{{ $labels.instance }} keeps refusing clients at its limit {{ $labels.limit }}"
       - alert: HoldfastBalancerRefused
         expr: sum by (instance, listener) (increase(holdfast_proxy_headers_refused_total[10m])) > 0
         for: 10m
