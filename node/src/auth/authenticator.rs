@@ -55,6 +55,9 @@ pub enum LoginError {
     /// Temporary: the password was not checked, since too many from there were wrong.
     #[error("too many wrong passwords from this network, try again tomorrow or from another one")]
     Stopped,
+    /// Temporary: the password is right, but the account has all the connections that it may have.
+    #[error("this account has too many connections, close some of them")]
+    TooManyConnections,
     /// Temporary: the directory cannot say no for certain.
     #[error(transparent)]
     Unavailable(#[from] Unavailable),

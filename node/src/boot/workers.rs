@@ -14,6 +14,7 @@ use super::others::Others;
 use super::reload::Reload;
 use crate::accounts::Eraser;
 use crate::auth::LoginNotes;
+use crate::budget::DiskWatch;
 use crate::delivery::QueueWorker;
 use crate::events::Journal;
 use crate::metrics::Metrics;
@@ -60,6 +61,7 @@ pub(super) fn start(
             view.id,
             state_dir,
         )),
+        workers.start(DiskWatch(services.budgets.uploads.clone(), view.clone())),
         workers.start(services.access.clone()),
         workers.start(QueueWorker::new(services)),
         workers.start(DeliveryCloser::new(store.clone())),
