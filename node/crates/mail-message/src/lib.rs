@@ -45,4 +45,7 @@ pub use search::{SearchScope, TextSearch};
 pub use section::{Section, SectionBytes, SectionText};
 pub use text_match::{TextMatch, fold};
 pub use transfer::{TransferEncoding, TransferReader};
-pub use write::{FailureReport, Received, delivered_to_field, return_path_field, rfc5322_date};
+pub use write::{
+    Additions, Author, Completion, FailureReport, HeaderTooLarge, Received, delivered_to_field, return_path_field,
+    rfc5322_date, was_authenticated,
+};

@@ -102,6 +102,21 @@ pub const SEARCHED_BYTES: usize = 8 << 10;
 /// Longest name of a host in a header field that a delivery writes, in octets; the rest is cut off.
 pub const TRACE_NAME_BYTES_MAX: usize = 255;
 
+/// Longest line that a program may write, without its CR LF (RFC 5322 2.1.1).
+pub const WRITTEN_LINE_BYTES_MAX: usize = 998;
+
+/// Longest line of quoted-printable and base64 (RFC 2045 6.7, 6.8).
+pub const ENCODED_LINE_BYTES_MAX: usize = 76;
+
+/// Largest header of a submitted message, or of a part of it; a larger one is refused. 1,000 recipients take a tenth of it.
+pub const SUBMITTED_HEADER_BYTES_MAX: usize = 512 << 10;
+
+/// Bytes of a submitted part without a transfer encoding that are held back, to see whether it needs one.
+pub const SUBMITTED_HELD_BYTES_MAX: usize = 1 << 20;
+
+/// Most addresses in the From fields of a submitted message.
+pub const AUTHORS_MAX: usize = 32;
+
 const _: () = assert!(RETAINED_BYTES_MAX + WORKING_BYTES_MAX <= STATE_BYTES_MAX);
 const _: () = assert!(RETAINED_BYTES_MAX <= RECORD_BYTES_MAX);
 const _: () = assert!(size_of::<crate::Part>() <= PART_BYTES_MAX);
@@ -111,6 +126,7 @@ const _: () = assert!(PARTS_MAX < u32::MAX as usize && NEST_MAX < PARTS_MAX);
 const _: () = assert!(REFERENCES_MAX >= 2);
 
 mail_model::limits_table!("mail-message":
+    WRITTEN_LINE_BYTES_MAX, ENCODED_LINE_BYTES_MAX, SUBMITTED_HEADER_BYTES_MAX, SUBMITTED_HELD_BYTES_MAX, AUTHORS_MAX,
     FIELD_NAME_BYTES_MAX, FIELD_BYTES_MAX, BOUNDARY_BYTES_MAX, DELIMITER_BYTES_MAX, NEST_MAX, PARTS_MAX, PARAMS_MAX,
     LANGUAGES_MAX, ENVELOPE_TEXT_BYTES_MAX, ENVELOPE_RESERVE_BYTES, ADDRESSES_KEPT, MIME_TEXT_BYTES_MAX, VALUE_OVERHEAD, TYPE_BYTES, ENCODING_BYTES,
     MESSAGE_ID_BYTES_MAX, REFERENCES_MAX,

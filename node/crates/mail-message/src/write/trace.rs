@@ -55,6 +55,21 @@ impl Received<'_> {
     }
 }
 
+/// Whether the client had logged in, according to the fields that a delivery has put before a message (RFC 3848).
+#[must_use]
+pub fn was_authenticated(trace: &[u8]) -> bool {
+    let trace = String::from_utf8_lossy(trace);
+    let Some((_, received)) = trace.split_once("\r\nReceived:") else {
+        return false;
+    };
+    // The client chooses the word after "from", and the recipient further on.
+    let mut words = received
+        .split_ascii_whitespace()
+        .skip(2)
+        .skip_while(|word| *word != "by");
+    words.nth(3).is_some_and(|protocol| protocol.ends_with('A'))
+}
+
 /// The Return-Path field: the one place where the sender of the envelope is kept.
 #[must_use]
 pub fn return_path_field(reverse_path: &ReversePath) -> String {

@@ -1,0 +1,310 @@
+//! Completes a submitted message while it streams through (RFC 6409 section 8): adds Date, Message-ID and From where they are
+//! missing, removes Bcc, ends every line with CR LF, and encodes long lines anew.
+//!
+//! Invariants
+//! - A message that needs none of this comes out byte for byte.
+//! - Nothing is encoded anew inside `multipart/signed` or `multipart/encrypted`, or under a DKIM signature.
+//! - Memory holds one header and [`SUBMITTED_HELD_BYTES_MAX`] of its body. The header names the encoding, so a part without one
+//!   stays as it is if its first long line comes later.
+
+#[cfg(test)]
+mod tests;
+
+use std::mem::{replace, take};
+
+use mail_model::InternalDate;
+
+use super::authors::{Author, authors};
+use super::date::rfc5322_date;
+use super::long_lines::{Piece, Recoder, Recoding, append_folded};
+use super::raw_header::{add_missing, lines, remove, value_of};
+use crate::budget::Budget;
+use crate::limits::{
+    BOUNDARY_BYTES_MAX, MIME_TEXT_BYTES_MAX, NEST_MAX, SUBMITTED_HEADER_BYTES_MAX, SUBMITTED_HELD_BYTES_MAX,
+    WRITTEN_LINE_BYTES_MAX,
+};
+use crate::params::{content_type, single_token};
+
+const ENCODING: &str = "Content-Transfer-Encoding";
+const BYTE_ORDER_MARK: &[u8] = b"\xef\xbb\xbf";
+
+/// Values for the fields that a message may lack.
+#[derive(Clone, Debug)]
+pub struct Additions {
+    /// When it is submitted.
+    pub date: InternalDate,
+    /// With angle brackets.
+    pub message_id: String,
+    /// The sender of the envelope, if there is one.
+    pub from: Option<String>,
+}
+
+/// A header has more than [`SUBMITTED_HEADER_BYTES_MAX`].
+#[derive(Clone, Copy, Debug, PartialEq, Eq, thiserror::Error)]
+#[error("a header is too large")]
+pub struct HeaderTooLarge;
+
+/// What a header belongs to.
+#[derive(Clone, Copy, PartialEq, Eq)]
+enum Entity {
+    Message,
+    Part,
+    /// A part of a digest holds a message, unless it says otherwise (RFC 2046 5.1.5).
+    DigestPart,
+}
+
+enum State {
+    Header(Entity),
+    /// In a body without a transfer encoding, which has had no long line so far.
+    Holding(Entity),
+    Body(Recoder),
+    Failed,
+}
+
+impl State {
+    fn body(recoding: Recoding) -> Self {
+        Self::Body(Recoder::new(recoding))
+    }
+}
+
+/// See the module.
+pub struct Completion {
+    /// Until the header of the message itself has ended.
+    additions: Option<Additions>,
+    authors: Vec<Author>,
+    state: State,
+    /// The header that is not written yet, and what is held of its body.
+    header: Vec<u8>,
+    held: Vec<u8>,
+    /// The boundary of each open multipart, and the kind of its parts.
+    multiparts: Vec<(Vec<u8>, Entity)>,
+    /// What has come of the current line and was not passed on.
+    line: Vec<u8>,
+    is_in_long_line: bool,
+}
+
+impl Completion {
+    /// For one message.
+    #[must_use]
+    pub fn new(additions: Additions) -> Self {
+        Self {
+            additions: Some(additions),
+            authors: Vec::new(),
+            state: State::Header(Entity::Message),
+            header: Vec::new(),
+            held: Vec::new(),
+            multiparts: Vec::new(),
+            line: Vec::new(),
+            is_in_long_line: false,
+        }
+    }
+
+    /// Takes the next bytes, and appends to `out` what is ready.
+    pub fn push(&mut self, mut bytes: &[u8], out: &mut Vec<u8>) {
+        let full = WRITTEN_LINE_BYTES_MAX + "\r\n".len();
+        let mut line = take(&mut self.line);
+        while !bytes.is_empty() {
+            let room = bytes.len().min(full - line.len());
+            let end = memchr::memchr(b'\n', &bytes[..room]);
+            line.extend_from_slice(&bytes[..end.unwrap_or(room)]);
+            bytes = &bytes[end.map_or(room, |end| end + 1)..];
+            let ends_line = end.is_some();
+            if ends_line || line.len() == full {
+                let text = line.strip_suffix(b"\r").unwrap_or(&line);
+                let is_long = replace(&mut self.is_in_long_line, !ends_line) || text.len() > WRITTEN_LINE_BYTES_MAX;
+                self.take_piece(
+                    Piece {
+                        text,
+                        is_long,
+                        ends_line,
+                    },
+                    out,
+                );
+                // A last CR waits for its LF.
+                let done = if ends_line { line.len() } else { text.len() };
+                line.drain(..done);
+            }
+        }
+        self.line = line;
+    }
+
+    /// Appends the rest to `out`, and returns the authors that the client has named.
+    ///
+    /// # Errors
+    /// The output is incomplete then, and the message has to be refused.
+    pub fn finish(mut self, out: &mut Vec<u8>) -> Result<Vec<Author>, HeaderTooLarge> {
+        if !self.line.is_empty() || self.is_in_long_line {
+            self.push(b"\n", out);
+        }
+        self.end_part(out);
+        match self.state {
+            State::Failed => Err(HeaderTooLarge),
+            _ => Ok(self.authors),
+        }
+    }
+
+    fn take_piece(&mut self, piece: Piece<'_>, out: &mut Vec<u8>) {
+        if let Some((open, next)) = self.delimiter(piece) {
+            self.end_part(out);
+            self.multiparts.truncate(open);
+            self.state = next;
+            return piece.append_to(out);
+        }
+        match self.state {
+            State::Header(entity) if piece.text.is_empty() && !piece.is_long => self.end_header(entity, out),
+            State::Header(_) if self.header.len() > SUBMITTED_HEADER_BYTES_MAX => {
+                self.multiparts.clear();
+                self.state = State::Failed;
+            }
+            State::Header(_) => piece.append_to(&mut self.header),
+            State::Holding(entity) if piece.is_long => {
+                self.quote_held(entity, out);
+                self.take_piece(piece, out);
+            }
+            State::Holding(_) if self.held.len() + piece.text.len() + 2 > SUBMITTED_HELD_BYTES_MAX => {
+                self.end_part(out);
+                self.state = State::body(Recoding::Keep);
+                piece.append_to(out);
+            }
+            State::Holding(_) => piece.append_to(&mut self.held),
+            State::Body(ref mut recoder) => recoder.push(piece, out),
+            State::Failed => {}
+        }
+    }
+
+    /// If the line is a delimiter: how many multiparts stay open, and what follows it.
+    fn delimiter(&self, piece: Piece<'_>) -> Option<(usize, State)> {
+        let text = piece.text.strip_prefix(b"--").filter(|_| !piece.is_long)?;
+        let mut open = self.multiparts.iter().enumerate().rev();
+        open.find_map(
+            |(depth, (boundary, parts))| match text.strip_prefix(&boundary[..])?.trim_ascii_end() {
+                b"" => Some((depth + 1, State::Header(*parts))),
+                b"--" => Some((depth, State::body(Recoding::Keep))),
+                _ => None,
+            },
+        )
+    }
+
+    /// Writes what is held back.
+    fn end_part(&mut self, out: &mut Vec<u8>) {
+        match self.state {
+            State::Header(_) => {
+                self.complete_header();
+                self.write_header(out);
+            }
+            State::Holding(_) => {
+                self.write_header(out);
+                out.extend_from_slice(b"\r\n");
+                out.extend(take(&mut self.held));
+            }
+            State::Body(_) | State::Failed => {}
+        }
+    }
+
+    fn end_header(&mut self, entity: Entity, out: &mut Vec<u8>) {
+        self.complete_header();
+        self.state = self.begin_body(entity);
+        if !matches!(self.state, State::Holding(_)) {
+            self.write_header(out);
+            out.extend_from_slice(b"\r\n");
+        }
+    }
+
+    /// Changes only the header of the message itself.
+    fn complete_header(&mut self) {
+        let Some(additions) = self.additions.take() else { return };
+        let header = &mut self.header;
+        // It would hide the first field from us, but not from every reader.
+        if header.starts_with(BYTE_ORDER_MARK) {
+            header.drain(..BYTE_ORDER_MARK.len());
+        }
+        remove(header, |field| {
+            let is_needed = ["Date", "Message-ID", "From"].iter().any(|name| field.is(name));
+            field.is("Bcc") || field.is("Resent-Bcc") || is_needed && matches!(&field.value()[..], b"" | b"<>")
+        });
+        self.authors = authors(header);
+        if let Some(from) = &additions.from {
+            add_missing(header, "From", from);
+        }
+        add_missing(header, "Date", &rfc5322_date(additions.date));
+        add_missing(header, "Message-ID", &additions.message_id);
+    }
+
+    fn is_dkim_signed(&self) -> bool {
+        value_of(&self.header, "DKIM-Signature").is_some()
+    }
+
+    fn write_header(&mut self, out: &mut Vec<u8>) {
+        match self.is_dkim_signed() {
+            true => out.extend(take(&mut self.header)),
+            false => append_folded(&take(&mut self.header), out),
+        }
+    }
+
+    /// Decides by the header how its body is treated.
+    fn begin_body(&mut self, entity: Entity) -> State {
+        let keep = State::body(Recoding::Keep);
+        if self.is_dkim_signed() {
+            return keep;
+        }
+        let kind = value_of(&self.header, "Content-Type")
+            .and_then(|value| content_type(&value, &mut Budget::new(MIME_TEXT_BYTES_MAX)));
+        let (media_type, subtype, boundary) = match kind {
+            Some(kind) => (
+                kind.media_type.to_ascii_lowercase(),
+                kind.subtype.to_ascii_lowercase(),
+                kind.boundary,
+            ),
+            None if entity == Entity::DigestPart => return State::Header(Entity::Message),
+            None => Default::default(),
+        };
+        let encoding = value_of(&self.header, ENCODING).unwrap_or_else(|| b"7bit".to_vec());
+        let encoding = single_token(&encoding).to_ascii_lowercase();
+        match (&media_type[..], &subtype[..], &encoding[..]) {
+            (b"multipart", b"signed" | b"encrypted", _) => keep,
+            (b"multipart", ..) => {
+                let parts = if subtype == b"digest" {
+                    Entity::DigestPart
+                } else {
+                    Entity::Part
+                };
+                let boundary = boundary.as_deref().unwrap_or_default().trim_ascii_end();
+                if (1..=BOUNDARY_BYTES_MAX).contains(&boundary.len()) && self.multiparts.len() < NEST_MAX {
+                    self.multiparts.push((boundary.to_vec(), parts));
+                }
+                keep
+            }
+            (.., b"base64") => State::body(Recoding::BreakBase64),
+            (.., b"quoted-printable") => State::body(Recoding::BreakQuoted),
+            (b"message", b"rfc822" | b"global", _) => State::Header(Entity::Message),
+            // RFC 2045 6.4 allows them no encoding.
+            (b"message", ..) => keep,
+            (.., b"7bit" | b"8bit" | b"binary") => State::Holding(entity),
+            _ => keep,
+        }
+    }
+
+    /// Makes the part quoted-printable.
+    fn quote_held(&mut self, entity: Entity, out: &mut Vec<u8>) {
+        if entity == Entity::Message {
+            add_missing(&mut self.header, "MIME-Version", "1.0");
+        }
+        remove(&mut self.header, |field| field.is(ENCODING));
+        add_missing(&mut self.header, ENCODING, "quoted-printable");
+        self.write_header(out);
+        out.extend_from_slice(b"\r\n");
+        let mut recoder = Recoder::new(Recoding::Quote);
+        for line in lines(&take(&mut self.held)) {
+            let text = line.strip_suffix(b"\r\n").unwrap_or(line);
+            recoder.push(
+                Piece {
+                    text,
+                    is_long: false,
+                    ends_line: true,
+                },
+                out,
+            );
+        }
+        self.state = State::Body(recoder);
+    }
+}

@@ -1,0 +1,161 @@
+//! Completed messages, read again by another parser.
+
+use mail_parser::MessageParser;
+use proptest::prelude::*;
+
+use super::*;
+
+const ADDED: &str = "From: <ann@a.org>\r\nDate: Thu, 01 Jan 1970 00:00:00 +0000\r\nMessage-ID: <1@a.org>\r\n";
+const COMPLETE: &str = "from: bob@a.org\r\nDATE: today\r\nMessage-Id:\r\n <2@a.org>\r\n";
+
+fn completion() -> Completion {
+    Completion::new(Additions {
+        date: InternalDate::default(),
+        message_id: "<1@a.org>".to_owned(),
+        from: Some("<ann@a.org>".to_owned()),
+    })
+}
+
+/// Also checks that the size of chunks does not matter.
+fn complete(message: &str) -> String {
+    let [whole, cut] = [usize::MAX, 7].map(|size| {
+        let (mut completion, mut out) = (completion(), Vec::new());
+        message
+            .as_bytes()
+            .chunks(size)
+            .for_each(|chunk| completion.push(chunk, &mut out));
+        completion.finish(&mut out).unwrap();
+        String::from_utf8_lossy(&out).into_owned()
+    });
+    assert_eq!(whole, cut);
+    whole
+}
+
+fn multipart(subtype: &str, parts: &[&str]) -> String {
+    let parts: String = parts.iter().map(|part| format!("--{subtype}\r\n{part}\r\n")).collect();
+    format!("Content-Type: multipart/{subtype}; boundary={subtype}\r\n\r\n{parts}--{subtype}--\r\n")
+}
+
+fn contents(message: &mail_parser::Message<'_>) -> Vec<Vec<u8>> {
+    let parts = message.parts.iter();
+    parts
+        .flat_map(|part| part.message().map_or_else(|| vec![part.contents().to_vec()], contents))
+        .collect()
+}
+
+#[track_caller]
+fn assert_short_and_alike(message: &str) {
+    let completed = complete(message);
+    assert!(completed.lines().all(|line| line.len() <= 998), "{completed}");
+    let [before, after] = [message, &completed].map(|text| MessageParser::new().parse(text).unwrap());
+    assert_eq!(contents(&before), contents(&after), "{completed}");
+    assert_eq!(
+        (before.subject(), before.to(), before.references()),
+        (after.subject(), after.to(), after.references())
+    );
+}
+
+#[test]
+fn missing_fields_are_added_and_blind_recipients_removed() {
+    for (sent, before, after) in [
+        ("", "", ""),
+        ("To: a@b", "To: a@b\r\n", ""),
+        ("To: a@b\n\nBcc: text\nend", "To: a@b\r\n", "\r\nBcc: text\r\nend\r\n"),
+        (
+            "bcc : c@d,\r\n e@f,\r\ng@h\r\nTo: a@b\r\nResent-Bcc: i@k\r\n\r\n",
+            "To: a@b\r\n",
+            "\r\n",
+        ),
+        ("\u{feff}Bcc: c@d\r\nDate: \r\nMessage-ID: <>\r\n\r\n", "", "\r\n"),
+    ] {
+        assert_eq!(complete(sent), format!("{before}{ADDED}{after}"));
+    }
+}
+
+#[test]
+fn complete_and_signed_messages_stay_as_they_are() {
+    let long = "word ".repeat(400);
+    let part = format!("X-Long: {long}\r\n\r\n{long}\r\n");
+    for rest in [
+        format!("\r\n{}\r\n= ä \r\n", "x".repeat(998)),
+        format!("List-Unsubscribe: <https://a.org/{}>\r\n\r\n", "a,b".repeat(400)),
+        format!("DKIM-Signature: v=1\r\n{part}"),
+        multipart(
+            "mixed",
+            &[&multipart("signed", &[&part, "\r\nsignature"]), "X: no body"],
+        ),
+        multipart(
+            "mixed",
+            &["Content-Type: message/rfc822\r\n\r\nBcc: c@d\r\n\r\nforwarded"],
+        ),
+    ] {
+        let message = format!("{COMPLETE}{rest}");
+        assert_eq!(complete(&message), message);
+    }
+}
+
+#[test]
+fn long_lines_become_short_and_read_the_same() {
+    let html = format!(
+        "Content-Type: text/html; charset=utf-8\r\n{ENCODING}: 8bit\r\n\r\na=3D \r\n{}\r\n",
+        "<p class=\"ä\">".repeat(300)
+    );
+    let base64 = format!("{ENCODING}: BASE64\r\n\r\n{}\r\n", "YWJj".repeat(900));
+    let quoted = format!(
+        "{ENCODING}: quoted-printable\r\n\r\n{}=\r\nend\r\n",
+        "=3D=41 a".repeat(400)
+    );
+    let nested = [
+        &multipart("signed", &["\r\na", "\r\nb"]),
+        &multipart("digest", &[&format!("\r\n{html}")]),
+        &format!("Content-Type: message/rfc822\r\n\r\n{html}"),
+        &html,
+        &base64,
+        &quoted,
+    ];
+    for message in [
+        &html,
+        &multipart("mixed", &nested.map(String::as_str)),
+        &format!("Subject: {}end\r\n\r\nx\r\n", "word ".repeat(500)),
+        &format!("Subject: {}\r\n\r\nx\r\n", "日本語".repeat(200)),
+        &format!("To: {}c@d\r\n\r\nx\r\n", "\"A,B\"<a@b>,".repeat(300)),
+        &format!("References: {}\r\n\r\nx\r\n", "<a@b>".repeat(500)),
+    ] {
+        assert_short_and_alike(message);
+    }
+    assert!(complete(&html).contains("\r\nMIME-Version: 1.0\r\n"));
+}
+
+#[test]
+fn no_length_of_a_line_loses_a_blank_or_makes_a_delimiter() {
+    for len in 985..1_070 {
+        let parts = ["--mixed", " "].map(|end| format!("\r\n{}{end}\r\nnext", "x".repeat(len)));
+        let completed = complete(&multipart("mixed", &[&parts[0]]));
+        assert_eq!(completed.matches("\r\n--mixed").count(), 2);
+        assert_short_and_alike(&format!("Subject: x\r\n{}\r\n", parts[1]));
+    }
+}
+
+#[test]
+fn a_large_body_streams_through_and_a_large_header_is_refused() {
+    let many = format!("X: {}\r\n", "x".repeat(900)).repeat(1_200);
+    let message = format!("{COMPLETE}\r\n{many}");
+    let (mut streaming, mut out) = (completion(), Vec::new());
+    streaming.push(message.as_bytes(), &mut out);
+    assert!(out == message.as_bytes());
+    let mut refused = completion();
+    refused.push(multipart("mixed", &[&many, "\r\nx"]).as_bytes(), &mut out);
+    assert_eq!(refused.finish(&mut out), Err(HeaderTooLarge));
+}
+
+proptest! {
+    #![proptest_config(ProptestConfig::with_cases(64))]
+
+    #[test]
+    fn completing_twice_changes_nothing_more(
+        message in "(\r\n|\r\n\r\n|\r\n--b\r\n|Content-Type: multipart/mixed; boundary=b\r\n|Bcc:|To:|[a=, -]{499}){0,16}"
+    ) {
+        let once = complete(&format!("{COMPLETE}X: {message}"));
+        prop_assert_eq!(complete(&once), once);
+    }
+}

@@ -1,0 +1,189 @@
+//! Makes lines short enough for SMTP (RFC 5322 2.1.1).
+//!
+//! Invariant: a reader decodes the same text as before. A line that cannot be broken without a change stays long.
+
+use super::raw_header::{RawField, fields, lines};
+use crate::limits::{ENCODED_LINE_BYTES_MAX, WRITTEN_LINE_BYTES_MAX};
+
+/// Fields in which a blank between two items means nothing.
+const LISTS: [&str; 5] = ["To", "Cc", "Reply-To", "References", "In-Reply-To"];
+
+/// What is done to the lines of a body.
+#[derive(Clone, Copy, Debug, PartialEq, Eq)]
+pub(super) enum Recoding {
+    Keep,
+    /// Long lines of base64 are broken.
+    BreakBase64,
+    /// Long lines of quoted-printable get soft line breaks.
+    BreakQuoted,
+    /// All lines become quoted-printable.
+    Quote,
+}
+
+/// A line without its end, or a piece of a long line.
+#[derive(Clone, Copy)]
+pub(super) struct Piece<'a> {
+    pub(super) text: &'a [u8],
+    pub(super) is_long: bool,
+    pub(super) ends_line: bool,
+}
+
+impl Piece<'_> {
+    pub(super) fn append_to(self, out: &mut Vec<u8>) {
+        out.extend_from_slice(self.text);
+        if self.ends_line {
+            out.extend_from_slice(b"\r\n");
+        }
+    }
+}
+
+/// Writes the body of one part.
+pub(super) struct Recoder {
+    recoding: Recoding,
+    column: usize,
+    /// Digits of an escape that are still to come.
+    digits_due: u8,
+}
+
+impl Recoder {
+    pub(super) fn new(recoding: Recoding) -> Self {
+        Self {
+            recoding,
+            column: 0,
+            digits_due: 0,
+        }
+    }
+
+    pub(super) fn push(&mut self, piece: Piece<'_>, out: &mut Vec<u8>) {
+        let bytes = piece.text.iter().copied();
+        match self.recoding {
+            Recoding::BreakBase64 if piece.is_long => bytes.for_each(|byte| self.put_base64(byte, out)),
+            Recoding::BreakQuoted if piece.is_long => bytes.for_each(|byte| self.put_quoted(byte, out)),
+            Recoding::Quote => self.quote(piece.text, out),
+            _ => out.extend_from_slice(piece.text),
+        }
+        if piece.ends_line {
+            out.extend_from_slice(b"\r\n");
+            *self = Self::new(self.recoding);
+        }
+    }
+
+    fn quote(&mut self, text: &[u8], out: &mut Vec<u8>) {
+        for (at, &byte) in text.iter().enumerate() {
+            // Readers drop a blank at the end of a line.
+            let is_inner_blank = byte == b' ' && at + 1 < text.len();
+            if is_inner_blank || byte.is_ascii_graphic() && byte != b'=' {
+                self.put_quoted(byte, out);
+            } else {
+                escape(byte).into_iter().for_each(|byte| self.put_quoted(byte, out));
+            }
+        }
+    }
+
+    fn put_base64(&mut self, byte: u8, out: &mut Vec<u8>) {
+        if self.column == ENCODED_LINE_BYTES_MAX {
+            out.extend_from_slice(b"\r\n");
+            self.column = 0;
+        }
+        self.put(&[byte], out);
+    }
+
+    fn put_quoted(&mut self, byte: u8, out: &mut Vec<u8>) {
+        if self.digits_due > 0 {
+            self.digits_due -= 1;
+            return self.put(&[byte], out);
+        }
+        if self.column + "=XX=".len() > ENCODED_LINE_BYTES_MAX {
+            out.extend_from_slice(b"=\r\n");
+            self.column = 0;
+        }
+        self.digits_due = if byte == b'=' { 2 } else { 0 };
+        match (self.column, byte) {
+            // The new line must not look like a delimiter.
+            (0, b'-') => self.put(&escape(byte), out),
+            _ => self.put(&[byte], out),
+        }
+    }
+
+    fn put(&mut self, bytes: &[u8], out: &mut Vec<u8>) {
+        out.extend_from_slice(bytes);
+        self.column += bytes.len();
+    }
+}
+
+fn escape(byte: u8) -> [u8; 3] {
+    let digit = |value: u8| b"0123456789ABCDEF"[usize::from(value)];
+    [b'=', digit(byte >> 4), digit(byte & 15)]
+}
+
+/// Whether a line with its CR LF is too long.
+fn is_long(line: &[u8]) -> bool {
+    line.len() > WRITTEN_LINE_BYTES_MAX + 2
+}
+
+/// Writes a header, and folds the lines that are too long.
+pub(super) fn append_folded(header: &[u8], out: &mut Vec<u8>) {
+    for field in fields(header) {
+        let start = out.len();
+        let is_list = LISTS.iter().any(|name| field.is(name));
+        for line in lines(field.0) {
+            match is_long(line) {
+                true => fold(line, is_list, out),
+                false => out.extend_from_slice(line),
+            }
+        }
+        if lines(&out[start..]).any(is_long)
+            && let Some(subject) = encoded_subject(field)
+        {
+            out.truncate(start);
+            out.extend_from_slice(&subject);
+        }
+    }
+}
+
+/// Folds before blanks, and in a list also between its items.
+fn fold(line: &[u8], is_list: bool, out: &mut Vec<u8>) {
+    let is_blank = |byte: u8| matches!(byte, b' ' | b'\t');
+    let mut is_quoted = false;
+    let words = line.trim_ascii_end().chunk_by(|&before, &next| {
+        is_quoted ^= before == b'"';
+        let ends_item = is_list && !is_quoted && matches!((before, next), (b',', _) | (b'>', b'<'));
+        !(ends_item || is_blank(next) && !is_blank(before))
+    });
+    let mut column = 0;
+    for word in words {
+        // A word that fits on no line stays where it is.
+        if column > 0 && column + word.len() > WRITTEN_LINE_BYTES_MAX && word.len() < WRITTEN_LINE_BYTES_MAX {
+            let blank: &[u8] = if is_blank(word[0]) { b"" } else { b" " };
+            out.extend_from_slice(b"\r\n");
+            out.extend_from_slice(blank);
+            column = blank.len();
+        }
+        out.extend_from_slice(word);
+        column += word.len();
+    }
+    // A line of blanks must not become the empty line that ends the header.
+    out.extend_from_slice(if column == 0 { b" \r\n" } else { b"\r\n" });
+}
+
+/// A Subject field as encoded words (RFC 2047), between which a fold adds no blank.
+fn encoded_subject(field: RawField<'_>) -> Option<Vec<u8>> {
+    let value = field.value();
+    if !field.is("Subject") || str::from_utf8(&value).is_err() {
+        return None;
+    }
+    let text = crate::decode_text(&value);
+    if text.is_empty() || text.contains(char::REPLACEMENT_CHARACTER) {
+        return None;
+    }
+    let room = (ENCODED_LINE_BYTES_MAX - "Subject: =?utf-8?q??=".len()) / "=XX".len();
+    let (mut out, mut rest) = (b"Subject:".to_vec(), &text[..]);
+    while !rest.is_empty() {
+        let (word, later) = rest.split_at(rest.floor_char_boundary(room));
+        out.extend_from_slice(b" =?utf-8?q?");
+        out.extend(word.bytes().flat_map(escape));
+        out.extend_from_slice(b"?=\r\n");
+        rest = later;
+    }
+    Some(out)
+}

@@ -1,0 +1,63 @@
+//! A whole header in memory, as it was written. Its lines end with CR LF, and the empty line is not part of it.
+
+/// One field with all its lines.
+#[derive(Clone, Copy)]
+pub(super) struct RawField<'a>(pub(super) &'a [u8]);
+
+impl<'a> RawField<'a> {
+    /// Name and value, if it begins like a field.
+    fn split(self) -> Option<(&'a [u8], &'a [u8])> {
+        let colon = memchr::memchr(b':', self.0)?;
+        let name = self.0[..colon].trim_ascii_end();
+        let is_name = !name.is_empty() && name.iter().all(u8::is_ascii_graphic);
+        is_name.then(|| (name, &self.0[colon + 1..]))
+    }
+
+    pub(super) fn is(self, wanted: &str) -> bool {
+        self.split()
+            .is_some_and(|(name, _)| name.eq_ignore_ascii_case(wanted.as_bytes()))
+    }
+
+    /// Unfolded and trimmed.
+    pub(super) fn value(self) -> Vec<u8> {
+        let (_, value) = self.split().unwrap_or_default();
+        let mut value = value.trim_ascii().to_vec();
+        value.retain(|byte| !matches!(byte, b'\r' | b'\n'));
+        value
+    }
+}
+
+/// The lines of `bytes`, each with its end.
+pub(super) fn lines(bytes: &[u8]) -> impl Iterator<Item = &[u8]> {
+    bytes.split_inclusive(|byte| *byte == b'\n')
+}
+
+/// The fields of a header. A line that is no field belongs to the one before it, because some programs fold without a blank.
+pub(super) fn fields(mut header: &[u8]) -> impl Iterator<Item = RawField<'_>> {
+    std::iter::from_fn(move || {
+        let mut lines = lines(header);
+        let first = lines.next()?.len();
+        let folds = lines.take_while(|line| RawField(line).split().is_none());
+        let (field, rest) = header.split_at(first + folds.map(<[u8]>::len).sum::<usize>());
+        header = rest;
+        Some(RawField(field))
+    })
+}
+
+/// The value of the first field of that name.
+pub(super) fn value_of(header: &[u8], name: &str) -> Option<Vec<u8>> {
+    fields(header).find(|field| field.is(name)).map(RawField::value)
+}
+
+/// Removes the fields that `is_unwanted` names.
+pub(super) fn remove(header: &mut Vec<u8>, is_unwanted: impl Fn(RawField<'_>) -> bool) {
+    let kept = fields(header).filter(|field| !is_unwanted(*field));
+    *header = kept.flat_map(|field| field.0).copied().collect();
+}
+
+/// Adds a field at the end, unless the header has one of that name.
+pub(super) fn add_missing(header: &mut Vec<u8>, name: &str, value: &str) {
+    if value_of(header, name).is_none() {
+        header.extend_from_slice(format!("{name}: {value}\r\n").as_bytes());
+    }
+}
