@@ -4,6 +4,10 @@
 //!
 //! Must not know: what is said on it.
 
+mod ending;
+
+pub use ending::{OnSocket, Socket};
+
 use std::io;
 use std::net::IpAddr;
 use std::sync::Arc;
@@ -16,9 +20,9 @@ use tokio_rustls::TlsAcceptor;
 use crate::limits::SOCKET_READ_BYTES;
 
 /// Both directions of a stream.
-trait Duplex: AsyncRead + AsyncWrite + Send + Sync + Unpin {}
+trait Duplex: OnSocket + AsyncRead + AsyncWrite + Send + Sync + Unpin {}
 
-impl<S: AsyncRead + AsyncWrite + Send + Sync + Unpin> Duplex for S {}
+impl<S: OnSocket + AsyncRead + AsyncWrite + Send + Sync + Unpin> Duplex for S {}
 
 /// Who is at the other end.
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
@@ -47,6 +51,8 @@ pub struct Connection {
     peer: Peer,
     tls: Option<Arc<ServerConfig>>,
     is_secure: bool,
+    /// A read or write has failed. The system reports a reset only once, and later reads look like an orderly end.
+    is_broken: bool,
 }
 
 impl Connection {
@@ -54,13 +60,14 @@ impl Connection {
     #[must_use]
     pub fn plain<S>(stream: S, peer: Peer, tls: Option<Arc<ServerConfig>>) -> Self
     where
-        S: AsyncRead + AsyncWrite + Send + Sync + Unpin + 'static,
+        S: OnSocket + AsyncRead + AsyncWrite + Send + Sync + Unpin + 'static,
     {
         Self {
             stream: Some(Box::new(stream)),
             peer,
             tls,
             is_secure: false,
+            is_broken: false,
         }
     }
 
@@ -70,7 +77,7 @@ impl Connection {
     /// When the handshake fails.
     pub async fn secure<S>(stream: S, peer: Peer, tls: Arc<ServerConfig>) -> io::Result<Self>
     where
-        S: AsyncRead + AsyncWrite + Send + Sync + Unpin + 'static,
+        S: OnSocket + AsyncRead + AsyncWrite + Send + Sync + Unpin + 'static,
     {
         let mut connection = Self::plain(stream, peer, Some(tls));
         connection.start_tls().await?;
@@ -123,7 +130,12 @@ impl Connection {
     pub async fn read(&mut self, buffer: &mut BytesMut, limit: usize) -> io::Result<usize> {
         buffer.reserve(limit.min(SOCKET_READ_BYTES));
         let mut some = bytes::BufMut::limit(buffer, limit.min(SOCKET_READ_BYTES));
-        self.stream()?.read_buf(&mut some).await
+        let read = self.stream()?.read_buf(&mut some).await;
+        // Many clients end TLS without its closing alert.
+        self.is_broken |= read
+            .as_ref()
+            .is_err_and(|error| error.kind() != io::ErrorKind::UnexpectedEof);
+        read
     }
 
     /// Sends all of `bytes`. Not cancel safe: a part may be sent.
@@ -131,9 +143,13 @@ impl Connection {
     /// # Errors
     /// When the connection is broken.
     pub async fn write_all(&mut self, bytes: &[u8]) -> io::Result<()> {
+        // It stays broken if this fails or is cancelled.
+        let was_broken = std::mem::replace(&mut self.is_broken, true);
         let stream = self.stream()?;
         stream.write_all(bytes).await?;
-        stream.flush().await
+        stream.flush().await?;
+        self.is_broken = was_broken;
+        Ok(())
     }
 
     /// Ends it in order, so that the client gets what was sent.

@@ -25,6 +25,23 @@ pub const STORED_WITHIN: Duration = Duration::from_secs(28);
 /// Bytes of the Message-ID field that are looked at for the delivery log.
 pub const MESSAGE_ID_FIELD_BYTES: usize = 4 << 10;
 
+/// Time that a submission waits for the note about its foreign From field.
+pub const FOREIGN_FROM_NOTED_WITHIN: Duration = Duration::from_secs(2);
+
+/// How often a node reads the time zone from the policy.
+pub const TIME_ZONE_EVERY: Duration = Duration::from_secs(1);
+/// The same until the directory has answered for the first time.
+pub const TIME_ZONE_FIRST_EVERY: Duration = Duration::from_millis(50);
+
+/// Time for a client that sent QUIT ahead of our `250` to end the connection.
+pub const CLIENT_ENDS_WITHIN: Duration = Duration::from_secs(1);
+/// Time for a client that has ended the connection to acknowledge our last octets.
+pub const ACKNOWLEDGED_WITHIN: Duration = Duration::from_secs(3);
+/// Time between the closing alert of a TLS client and its FIN. A client that takes longer waits for our alert.
+pub const FIN_AFTER_ALERT_WITHIN: Duration = Duration::from_millis(100);
+/// First pause between two looks at such a connection. Each further pause is twice as long.
+pub const ACKNOWLEDGED_PAUSE_MIN: Duration = Duration::from_millis(1);
+
 /// How often the groups led here are looked at for queued deliveries that are due.
 pub const QUEUE_EVERY: Duration = Duration::from_secs(2);
 /// Pages of one group's queue that are worked off, before the next turn.
@@ -48,4 +65,6 @@ const _: () = assert!(3 * (2 * LOCAL_BYTES_MAX + DOMAIN_BYTES_MAX) + TRACE_NAME_
 mail_model::limits_table!("node: delivery":
     ACCOUNTS_MAX, QUOTA_WITHIN, QUOTAS_AT_ONCE, STORED_WITHIN, MESSAGE_ID_FIELD_BYTES, QUEUE_EVERY, QUEUE_PAGES_PER_TURN,
     QUEUES_AT_ONCE, QUEUE_COUNT_TURNS, QUEUE_CHANGED_WITHIN, NOTICE_HEADER_BYTES,
+    FOREIGN_FROM_NOTED_WITHIN, TIME_ZONE_EVERY, TIME_ZONE_FIRST_EVERY, CLIENT_ENDS_WITHIN, ACKNOWLEDGED_WITHIN,
+    ACKNOWLEDGED_PAUSE_MIN, FIN_AFTER_ALERT_WITHIN,
 );

@@ -2,7 +2,7 @@
 //!
 //! Invariants
 //! - A message that fails on its way is still taken to its end, since the client listens only then.
-//! - What the client was told to be delivered is closed once it goes on, and what has no Message-ID with our reply; all else
+//! - What the client was told to be delivered is closed once it has heard so, and what has no Message-ID with our reply; all else
 //!   stays open, and is found again when the client sends it again (DESIGN M14).
 
 use bytes::Bytes;

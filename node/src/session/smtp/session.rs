@@ -34,6 +34,9 @@ pub(super) struct Session {
     pub(super) message: Option<Message>,
     /// What the client was told to be delivered, until it shows that it has heard so (DESIGN M14).
     pub(super) unheard: Vec<OpenDeliveries>,
+    /// The client was still waiting when the last of these replies was ready. A proxy acknowledges a reply also for a client that
+    /// has left.
+    was_waiting: bool,
 }
 
 impl Session {
@@ -58,6 +61,7 @@ impl Session {
             transaction: None,
             message: None,
             unheard: Vec::new(),
+            was_waiting: false,
         }
     }
 
@@ -72,6 +76,9 @@ impl Session {
         // The client's last words may have led to no event.
         self.close_heard();
         self.reset();
+        if self.has_left_after_reply().await {
+            self.unheard.drain(..).for_each(OpenDeliveries::close);
+        }
         self.pump.close().await;
     }
 
@@ -89,7 +96,13 @@ impl Session {
                 self.data_refused(fault);
                 Ok(())
             }
-            Event::DataEnd(facts) => self.data_end(facts).await,
+            Event::DataEnd(facts) => {
+                self.was_waiting = false;
+                self.data_end(facts).await?;
+                // The reply is not sent yet.
+                self.was_waiting = self.pump.channel.connection.is_peer_waiting();
+                Ok(())
+            }
             Event::Reset => {
                 self.reset();
                 Ok(())
@@ -99,6 +112,8 @@ impl Session {
             Event::Quit => Err(End),
             Event::Closed(reason) => {
                 tracing::debug!(?reason, "SMTP connection closed");
+                // A time-out, or another end on our part, says nothing of what the client has heard.
+                self.was_waiting = false;
                 Err(End)
             }
         }
@@ -119,6 +134,14 @@ impl Session {
         if !self.pump.machine.is_final_reply_unseen() {
             self.unheard.drain(..).for_each(OpenDeliveries::close);
         }
+    }
+
+    /// Whether the client ends the connection in order after it has received our `250`. That counts as heard (DESIGN M14).
+    async fn has_left_after_reply(&mut self) -> bool {
+        !self.unheard.is_empty()
+            && self.was_waiting
+            && self.pump.flush().await.is_ok()
+            && self.pump.channel.connection.ends_in_order().await
     }
 
     /// Gives the transaction up.

@@ -2,8 +2,11 @@
 
 use mailstore::front::DeliveryCloser;
 use smtp_wire::Profile;
+use tokio::net::{TcpListener, TcpStream};
+use tokio::task::JoinHandle;
 
 use super::*;
+use crate::connection::Connection;
 use crate::delivery_log::LoggedOutcome;
 use crate::testing::node_with_accounts;
 
@@ -105,4 +108,61 @@ async fn a_client_that_has_heard_the_reply_may_send_the_same_again() {
         assert_eq!(again, format!("250 2.0.0 delivered before as {}", id_of(&reply)));
     }
     assert_eq!(inbox(services, "user1").await.len(), 2);
+}
+
+/// A session over TCP that waits for the end of its message, and a second handle to the client's socket.
+async fn before_the_end(
+    services: &SharedServices,
+    tls: Option<&TestTls>,
+) -> (Client, std::net::TcpStream, JoinHandle<()>) {
+    let listener = TcpListener::bind("127.0.0.1:0").await.unwrap();
+    let socket = std::net::TcpStream::connect(listener.local_addr().unwrap()).unwrap();
+    socket.set_nonblocking(true).unwrap();
+    let (stream, from) = listener.accept().await.unwrap();
+    let connection = Connection::plain(stream, Peer::Ip(from.ip()), tls.map(|tls| tls.server.clone()));
+    let session = tokio::spawn(serve(connection, services.clone(), Profile::Smtp));
+    let mut client = Client::over(TcpStream::from_std(socket.try_clone().unwrap()).unwrap());
+    client.run("S: 220 …").await;
+    if let Some(tls) = tls {
+        client.run("C: EHLO client.example").await;
+        while client.line().await.unwrap().starts_with("250-") {}
+        client.run("C: STARTTLS\nS: 220 …").await;
+        client = client.start_tls(tls).await;
+    }
+    client
+        .run("C: HELO client.example\nS: 250 …\nC: MAIL FROM:<>\nS: 250 …")
+        .await;
+    client
+        .run("C: RCPT TO:<user1@demo.test>\nS: 250 …\nC: DATA\nS: 354 …")
+        .await;
+    (client, socket, session)
+}
+
+#[tokio::test]
+async fn a_client_that_reads_the_reply_and_hangs_up_has_heard_it() {
+    let node = node_with_accounts(1).await;
+    let tls = TestTls::new();
+    for (tls, end) in [(None, "."), (Some(&tls), "."), (None, ".\r\nQUIT"), (None, ".")] {
+        let (mut client, socket, session) = before_the_end(&node.services, tls).await;
+        let reply = client.ask(&format!("{MESSAGE}\r\n{end}")).await;
+        assert!(reply.starts_with("250 2.0.0 delivered as "), "{reply}");
+        if end != "." {
+            client.run("S: 221 …").await;
+        }
+        drop((client, socket));
+        session.await.unwrap();
+    }
+    assert_eq!(inbox(&node.services, "user1").await.len(), 4);
+}
+
+#[tokio::test]
+async fn a_proxy_that_takes_the_reply_after_its_client_has_left_has_not_heard_it() {
+    let node = node_with_accounts(1).await;
+    for expected in ["delivered as", "delivered before as"] {
+        let (mut proxy, socket, session) = before_the_end(&node.services, None).await;
+        proxy.send(format!("{MESSAGE}\r\n.\r\n").as_bytes()).await;
+        socket.shutdown(std::net::Shutdown::Write).unwrap();
+        proxy.run(&format!("S: 250 2.0.0 {expected} …")).await;
+        session.await.unwrap();
+    }
 }
