@@ -46,6 +46,7 @@ mod check;
 mod policy;
 mod queue;
 mod removed;
+mod send_as;
 mod sessions;
 mod sizes;
 mod upgrade;
@@ -54,9 +55,10 @@ mod workers;
 
 pub use addresses::{AddAddress, RemoveAddress};
 pub use check::{CheckAccount, CheckGroup, CheckRow, CompareGroup, CopiesRow, GroupCheckRow, GroupLeft, RecoverGroup};
-pub use policy::{GetPolicy, PolicyChange, PolicyRow, SetDetail, SetPolicy};
+pub use policy::{ForeignFromRule, GetPolicy, PolicyChange, PolicyRow, SetDetail, SetPolicy};
 pub use queue::{ChangeQueue, QueueAction, QueueChanged, QueueFilter};
 pub use removed::{EraseAccount, ListRemoved, RemoveAccount, RemovedRow, RestoreAccount};
+pub use send_as::{ForeignFromRow, ListForeignFrom, ListSendAs, SendAsRow, SetSendAs};
 pub use sessions::{EndSessions, ListSessions, SessionRow, SessionsEnded};
 pub use sizes::{FindAccount, GetUsage, ListMailboxes, MailboxRow, UsageRow};
 pub use upgrade::{

@@ -38,10 +38,23 @@ pub struct FoundingPlan {
     pub next_replica: ReplicaId,
     /// The key of the cluster's CA, sealed under the recovery key, for the system group to keep.
     pub sealed_authority_key: String,
+    /// The first policy. Plans of programs before level 3 have none, and these programs refuse a plan that has one.
+    #[serde(default, skip_serializing_if = "Option::is_none")]
+    pub policy: Option<PolicyPlan>,
     /// All nodes.
     pub nodes: Vec<NodePlan>,
     /// All groups; group 0 is the system group.
     pub groups: Vec<FoundedGroup>,
+}
+
+/// The policy that a cluster begins with.
+#[derive(Clone, Debug, Default, PartialEq, Eq, Serialize, Deserialize)]
+#[serde(deny_unknown_fields)]
+pub struct PolicyPlan {
+    /// The quota of accounts without one of their own; `None` is no limit.
+    pub default_quota_bytes: Option<u64>,
+    /// An IANA name; `None` is UTC.
+    pub time_zone: Option<String>,
 }
 
 /// One node of a plan.
@@ -186,6 +199,7 @@ impl FoundingPlan {
             name: name.to_string(),
             next_replica,
             sealed_authority_key,
+            policy: None,
             nodes,
             groups,
         };

@@ -32,7 +32,9 @@ pub use config::{
     SHELVES_MADE_NOTE, ServiceConfig, ShelfDir,
 };
 pub use error::{ConfigError, Problem};
-pub use founding::{FoundedGroup, FoundingPlan, NodePlan, PLAN_FILE, PlanError, ReplicaPlan, Role, ShelfPlan};
+pub use founding::{
+    FoundedGroup, FoundingPlan, NodePlan, PLAN_FILE, PlanError, PolicyPlan, ReplicaPlan, Role, ShelfPlan,
+};
 pub use listener::{ListenAt, Listener, Transport};
 pub use name::{InvalidName, Name};
 pub use network::{InvalidNetwork, Network, Networks};

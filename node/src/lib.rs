@@ -27,6 +27,7 @@ mod shelves;
 mod systemd;
 #[cfg(test)]
 mod testing;
+mod time_zone;
 mod upkeep;
 mod view;
 mod worker;

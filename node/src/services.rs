@@ -11,6 +11,7 @@ use tokio::sync::watch;
 use crate::auth::{Access, Authenticator};
 use crate::delivery_log::DeliveryLog;
 use crate::refusals::Refusals;
+use crate::time_zone::ClusterZone;
 
 /// Shared by all sessions of a node.
 pub struct Services {
@@ -18,6 +19,8 @@ pub struct Services {
     pub store: Mailstore,
     /// Domains, addresses and accounts.
     pub directory: Directory,
+    /// Dates new mail.
+    pub(crate) zone: ClusterZone,
     /// Checks passwords.
     pub auth: Authenticator,
     /// Ends sessions of who is locked out.

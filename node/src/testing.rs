@@ -20,6 +20,7 @@ use crate::auth::{Access, Authenticator};
 use crate::delivery_log::DeliveryLog;
 use crate::refusals::Refusals;
 use crate::services::{Services, Settings, SharedServices};
+use crate::time_zone::ClusterZone;
 use crate::worker::Worker;
 
 /// Mail groups of the test node.
@@ -131,6 +132,7 @@ pub(crate) async fn node_with_accounts(accounts: usize) -> TestNode {
             .collect(),
         sealed_authority_key: Some("sealed".to_owned()),
         level: LevelMark::default(),
+        policy: None,
     };
     directory.change(found).await.expect("founds");
     let domain = Domain::new("demo.test").expect("a domain");
@@ -153,6 +155,7 @@ pub(crate) async fn node_with_accounts(accounts: usize) -> TestNode {
     let access = Access::new(directory.clone());
     let following = spawn(access.clone());
     let services = Services {
+        zone: ClusterZone::default(),
         store,
         directory,
         auth,
@@ -192,6 +195,7 @@ impl OtherNode {
         let directory = node.services.directory.clone();
         let dir = tempfile::tempdir().expect("a directory");
         let services = Services {
+            zone: node.services.zone.clone(),
             store: Mailstore::new(client),
             auth: Authenticator::new(directory.clone()).expect("random bytes"),
             directory,

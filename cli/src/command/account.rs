@@ -2,6 +2,7 @@
 
 mod address;
 pub(super) mod removed;
+mod send_as;
 mod usage;
 
 use std::io::{Read, stdin};
@@ -100,6 +101,8 @@ pub(super) enum Account {
     },
     #[command(subcommand)]
     Address(address::Address),
+    #[command(subcommand)]
+    SendAs(send_as::SendAs),
     /// Set the password of an account
     #[command(after_help = "Example:\n  holdfast account passwd ann@example.org")]
     Passwd {
@@ -153,6 +156,7 @@ pub(super) fn run(global: &Global, account: &Account) -> anyhow::Result<ExitCode
         Account::Restore { account, password } => removed::restore(global, &client, account, password),
         Account::Erase { account, yes } => removed::erase(global, &client, account, *yes),
         Account::Address(change) => address::run(global, &client, change),
+        Account::SendAs(command) => send_as::run(global, &client, command),
         Account::Passwd { address, password } => {
             let call = SetPassword {
                 address: address.clone(),

@@ -5,10 +5,11 @@ use std::path::PathBuf;
 use std::time::SystemTime;
 
 use anyhow::Context;
-use cluster_config::ClusterConfig;
+use cluster_config::{ClusterConfig, PolicyPlan};
 use serde::Serialize;
 
 use super::Global;
+use super::size::{self, Size};
 use crate::found::{self, Founding, Places};
 use crate::output;
 
@@ -24,6 +25,9 @@ pub(super) struct Init {
     /// Where the files of nodes on other machines go, to be carried there [default: bundles, beside the cluster file]
     #[arg(long, value_name = "DIR")]
     bundles: Option<PathBuf>,
+    /// How much accounts may hold that have no quota of their own; none for no limit
+    #[arg(long, value_name = "SIZE", default_value = "10G")]
+    default_quota: Size,
 }
 
 /// What a founding made, as JSON.
@@ -36,6 +40,8 @@ struct Founded {
     admin_dir: String,
     /// Directories to carry to other machines.
     carry: Vec<Carried>,
+    #[serde(flatten)]
+    policy: PolicyPlan,
 }
 
 #[derive(Serialize)]
@@ -57,7 +63,9 @@ pub(super) fn run(global: &Global, init: &Init) -> anyhow::Result<()> {
         here: &init.node,
         bundles: &bundles,
     };
-    let founding = found::prepare(&config, places, now).context("the cluster was not founded")?;
+    size::explain(Some(init.default_quota));
+    let founding =
+        found::prepare(&config, places, init.default_quota.limit(), now).context("the cluster was not founded")?;
     let founded = Founded::of(&config, &founding);
     show_key(global, &founded).context("show the recovery key")?;
     founding
@@ -86,6 +94,7 @@ impl Founded {
             recovery_key: founding.recovery_key().to_string(),
             admin_dir: config.admin_dir.display().to_string(),
             carry: founding.bundles().iter().map(carried).collect(),
+            policy: plan.policy.clone().unwrap_or_default(),
         }
     }
 }
@@ -111,6 +120,14 @@ fn next_steps(config: &ClusterConfig, founded: &Founded) -> std::io::Result<()> 
     output::line(&format!(
         "administrator's certificate: {}",
         config.admin_certificate().chain.display()
+    ))?;
+    output::line(&format!(
+        "default quota: {}; time zone: {}; holdfast policy set changes both",
+        founded
+            .policy
+            .default_quota_bytes
+            .map_or("none".to_owned(), output::bytes),
+        founded.policy.time_zone.as_deref().unwrap_or("UTC")
     ))?;
     let file = config.file.display();
     for Carried { node, from, to } in &founded.carry {

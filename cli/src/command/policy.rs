@@ -3,7 +3,7 @@
 
 use anyhow::ensure;
 use clap::{Args, Subcommand};
-use cluster_config::admin::{GetPolicy, PolicyChange, PolicyRow, SetPolicy, SetQuota};
+use cluster_config::admin::{ForeignFromRule, GetPolicy, PolicyChange, PolicyRow, SetPolicy, SetQuota};
 use futures::future;
 use futures::stream::{self, StreamExt};
 
@@ -13,7 +13,7 @@ use crate::admin_client::AdminClient;
 use crate::limits::ACCOUNTS_TOLD_AT_ONCE;
 use crate::output::{self, Rows};
 
-/// Show and set the default quota, the default domain, and who is postmaster
+/// Show and set the default quota and domain, the postmaster, the time zone, and rules for senders
 #[derive(Subcommand)]
 #[command(after_help = "Examples:\n  holdfast policy show\n  holdfast policy set --default-quota 5G")]
 pub(super) enum Policy {
@@ -37,6 +37,16 @@ pub(super) struct Set {
     /// Who gets mail for postmaster; first for the account that was made first
     #[arg(long, value_name = "ADDRESS")]
     postmaster: Option<String>,
+    /// The time zone in which new mail is dated, as in Europe/Berlin or UTC
+    #[arg(long, value_name = "ZONE")]
+    time_zone: Option<String>,
+    /// What happens to submitted mail with a From address that the account may not send as; warn only lists it in account
+    /// send-as missing
+    #[arg(long, value_name = "RULE", value_parser = ["refuse", "warn"])]
+    foreign_from: Option<String>,
+    /// All IP addresses and networks from which an account may send as anybody, with commas between them; or none
+    #[arg(long, value_name = "NETWORKS", value_delimiter = ',')]
+    send_as_hosts: Option<Vec<String>>,
 }
 
 pub(super) fn run(global: &Global, policy: &Policy) -> anyhow::Result<()> {
@@ -61,6 +71,9 @@ fn show(global: &Global, client: &AdminClient) -> anyhow::Result<()> {
         default_quota_bytes,
         default_domain,
         postmaster,
+        time_zone,
+        foreign_from,
+        send_as_hosts,
     } = policy;
     let rows = [
         (
@@ -71,6 +84,21 @@ fn show(global: &Global, client: &AdminClient) -> anyhow::Result<()> {
         (
             "postmaster",
             postmaster.unwrap_or_else(|| "the first account".to_owned()),
+        ),
+        ("time zone", time_zone.unwrap_or_else(|| "UTC".to_owned())),
+        (
+            "foreign From",
+            match foreign_from {
+                ForeignFromRule::Warn => "warn".to_owned(),
+                ForeignFromRule::Refuse => "refuse".to_owned(),
+            },
+        ),
+        (
+            "send-as hosts",
+            match send_as_hosts.is_empty() {
+                true => "none".to_owned(),
+                false => send_as_hosts.join(","),
+            },
         ),
     ];
     output::rows(&Rows {
@@ -90,6 +118,14 @@ async fn change(client: &AdminClient, set: &Set) -> anyhow::Result<()> {
         set.postmaster
             .clone()
             .map(|address| PolicyChange::Postmaster(Some(address).filter(|address| address != "first"))),
+        set.time_zone.clone().map(PolicyChange::TimeZone),
+        set.foreign_from.as_deref().map(|rule| match rule {
+            "warn" => PolicyChange::ForeignFrom(ForeignFromRule::Warn),
+            _ => PolicyChange::ForeignFrom(ForeignFromRule::Refuse),
+        }),
+        set.send_as_hosts
+            .clone()
+            .map(|hosts| PolicyChange::SendAsHosts(if hosts == ["none"] { Vec::new() } else { hosts })),
     ];
     let changes = changes.into_iter().flatten().collect();
     client.anywhere(&SetPolicy { changes }).await?;

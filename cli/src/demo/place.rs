@@ -114,7 +114,8 @@ impl Place {
             here: &[],
             bundles: &bundles,
         };
-        let founding = found::prepare(config, places, SystemTime::now()).context("the cluster was not founded")?;
+        let founding =
+            found::prepare(config, places, None, SystemTime::now()).context("the cluster was not founded")?;
         let recovery_key = founding.recovery_key().to_string();
         founding.write().context("the cluster was not founded")?;
         Ok(Some(recovery_key))

@@ -110,7 +110,12 @@ pub struct Founding {
 ///
 /// # Errors
 /// When something exists where the founding would write, or a certificate cannot be made.
-pub fn prepare(config: &ClusterConfig, places: Places<'_>, now: SystemTime) -> Result<Founding, FoundError> {
+pub fn prepare(
+    config: &ClusterConfig,
+    places: Places<'_>,
+    default_quota_bytes: Option<u64>,
+    now: SystemTime,
+) -> Result<Founding, FoundError> {
     if let Some(unknown) = places.here.iter().find(|name| config.node(name).is_none()) {
         return Err(FoundError::NoNode(unknown.clone()));
     }
@@ -123,7 +128,8 @@ pub fn prepare(config: &ClusterConfig, places: Places<'_>, now: SystemTime) -> R
     let authority = Authority::make(&config.name, now)?;
     let recovery_key = RecoveryKey::make()?;
     let sealed = recovery_key.seal(cluster, authority.key_der())?;
-    let plan = plan::assemble(config, cluster, nodes, sealed)?;
+    let mut plan = plan::assemble(config, cluster, nodes, sealed)?;
+    plan.policy = Some(plan::policy(default_quota_bytes));
     proven(&recovery_key, &plan, &authority)?;
     let mut files = Files::default();
     let mut bundles = Vec::new();

@@ -4,7 +4,8 @@
 //! of the file.
 
 use aws_lc_rs::rand;
-use cluster_config::{ClusterConfig, FoundedGroup, FoundingPlan, Name, NodePlan, ShelfPlan};
+use cluster_config::{ClusterConfig, FoundedGroup, FoundingPlan, Name, NodePlan, PolicyPlan, ShelfPlan};
+use jiff::tz::TimeZone;
 use mail_model::{ClusterId, NodeId, ReplicaId, ShelfId};
 
 use super::{FoundError, RecoveryError};
@@ -50,6 +51,16 @@ pub(super) fn assemble(
         groups,
         next_replica,
     )?)
+}
+
+/// The first policy, with the time zone of this machine. A zone without an IANA name counts as UTC.
+pub(super) fn policy(default_quota_bytes: Option<u64>) -> PolicyPlan {
+    let zone = TimeZone::system();
+    let name = zone.iana_name().filter(|name| !["UTC", "Etc/UTC"].contains(name));
+    PolicyPlan {
+        default_quota_bytes,
+        time_zone: name.map(str::to_owned),
+    }
 }
 
 /// The name of the administrator that a cluster is founded with.

@@ -12,9 +12,9 @@ use cli::cluster_status::ClusterStatus;
 use cli::command::Cli;
 use cli::levels::LevelStatus;
 use cluster_config::admin::{
-    AccountRow, AliasRow, CheckRow, CopiesRow, DomainRow, EventRow, GroupCheckRow, GroupLeft, LevelRow, LimitRow,
-    MemberRow, NodeReport, PolicyRow, ProbeRow, Probed, QueueRow, RemovedRow, ReplicaRow, ShelfReport, ShelfRow,
-    ShelfState, TraceRow, UpgradeReport,
+    AccountRow, AliasRow, CheckRow, CopiesRow, DomainRow, EventRow, ForeignFromRow, ForeignFromRule, GroupCheckRow,
+    GroupLeft, LevelRow, LimitRow, MemberRow, NodeReport, PolicyRow, ProbeRow, Probed, QueueRow, RemovedRow,
+    ReplicaRow, ShelfReport, ShelfRow, ShelfState, TraceRow, UpgradeReport,
 };
 use serde::Serialize;
 use serde_json::Value;
@@ -282,6 +282,18 @@ fn the_fields_of_lists_are_documented() {
             default_quota_bytes: Some(1),
             default_domain: Some(text("d")),
             postmaster: Some(text("p")),
+            time_zone: Some(text("z")),
+            foreign_from: ForeignFromRule::Warn,
+            send_as_hosts: Vec::new(),
+        },
+    );
+    assert_documented(
+        "`account send-as missing`",
+        &ForeignFromRow {
+            address: text("a"),
+            from: text("f"),
+            peer: text("p"),
+            seen_ms: 1,
         },
     );
     assert_documented(

@@ -52,7 +52,7 @@ impl Site {
             here,
             bundles: &bundles,
         };
-        found::prepare(&self.config, places, SystemTime::now())
+        found::prepare(&self.config, places, None, SystemTime::now())
     }
 
     fn path(&self, name: &str) -> PathBuf {
@@ -77,6 +77,7 @@ impl Site {
     /// The same with something to read from standard input.
     fn holdfast_told(&self, told: &str, args: &[&str]) -> Output {
         let mut tool = Command::new(env!("CARGO_BIN_EXE_holdfast"))
+            .env("TZ", "Asia/Tokyo")
             .arg("--dir")
             .arg(self.dir.path())
             .args(args)
@@ -459,11 +460,16 @@ fn init_shows_a_key_that_works_and_check_is_content() {
         "{shown}"
     );
 
-    let made = site.holdfast(&["init"]);
+    let made = site.holdfast_told("", &["init"]);
     let shown = String::from_utf8(made.stdout).unwrap();
     assert!(made.status.success(), "{shown}");
     let plan = FoundingPlan::load(&site.path("n1")).unwrap();
     assert!(shown.contains(&plan.cluster.to_string()), "{shown}");
+    assert!(
+        shown.contains("default quota: 10.0 GiB; time zone: Asia/Tokyo;"),
+        "{shown}"
+    );
+    assert_eq!(plan.policy.unwrap().default_quota_bytes, Some(10 << 30));
     let keys: Vec<found::RecoveryKey> = shown.lines().filter_map(|line| line.parse().ok()).collect();
     assert_eq!(keys.len(), 1, "{shown}");
     keys[0].open(plan.cluster, &plan.sealed_authority_key).unwrap();

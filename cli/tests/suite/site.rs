@@ -46,7 +46,7 @@ impl Site {
             here: &[],
             bundles: &bundles,
         };
-        found::prepare(&config, places, SystemTime::now())
+        found::prepare(&config, places, None, SystemTime::now())
             .unwrap()
             .write()
             .unwrap();

@@ -18,6 +18,26 @@ pub struct PolicyRow {
     pub default_domain: Option<String>,
     /// Who gets mail for `postmaster`; absent for the account that was made first.
     pub postmaster: Option<String>,
+    /// The zone in which new mail is dated; absent for UTC.
+    #[serde(default)]
+    pub time_zone: Option<String>,
+    /// What submission does with a From field that the account may not send as.
+    #[serde(default)]
+    pub foreign_from: ForeignFromRule,
+    /// Networks from which every account may send as anybody.
+    #[serde(default)]
+    pub send_as_hosts: Vec<String>,
+}
+
+/// See [`PolicyRow::foreign_from`].
+#[derive(Clone, Copy, Debug, Default, PartialEq, Eq, Serialize, Deserialize)]
+#[serde(rename_all = "lowercase")]
+pub enum ForeignFromRule {
+    /// It takes the message, and notes the field for administrators.
+    #[default]
+    Warn,
+    /// It notes the field, and refuses the message.
+    Refuse,
 }
 
 /// Changes what holds for the whole cluster: all of it, or nothing.
@@ -38,6 +58,12 @@ pub enum PolicyChange {
     DefaultDomain(String),
     /// An address; none for the account that was made first.
     Postmaster(Option<String>),
+    /// An IANA name, such as `Europe/Berlin` or `UTC`.
+    TimeZone(String),
+    /// The new rule.
+    ForeignFrom(ForeignFromRule),
+    /// The whole list of IP addresses and networks.
+    SendAsHosts(Vec<String>),
 }
 
 /// Says whether `ann+anything` reaches `ann` in a domain.

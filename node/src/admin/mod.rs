@@ -20,6 +20,7 @@ mod groups;
 mod policy;
 mod queue;
 mod removed;
+mod send_as;
 mod sessions;
 mod shelves;
 mod trace;
@@ -89,6 +90,7 @@ impl AdminApi {
         );
         let router = on(on(router, accounts::add_address), accounts::remove_address);
         let router = on(on(on(router, policy::get), policy::set), policy::set_detail);
+        let router = on(on(on(router, send_as::set), send_as::list), send_as::missing);
         let router = on(on(on(router, removed::list), removed::restore), removed::erase);
         let router = on(on(on(router, domains::list), domains::add), domains::remove);
         let router = on(on(on(router, aliases::list), aliases::add), aliases::remove);

@@ -1,11 +1,14 @@
 //! What holds for the whole cluster, and for each domain of it.
 
-use cluster_config::admin::{Done, GetPolicy, PolicyChange, PolicyRow, SetDetail, SetPolicy};
-use directory::{PolicyChange as Change, Read, SetPolicy as SetInDirectory};
+use cluster_config::admin::{Done, ForeignFromRule, GetPolicy, PolicyChange, PolicyRow, SetDetail, SetPolicy};
+use cluster_config::{Network, Networks};
+use directory::{DirectoryCommand, PolicyChange as Change, Read, SetPolicy as SetInDirectory};
+use mail_model::Level;
 
 use super::Node;
 use super::aliases::{read, shown};
 use super::failure::{Fail, domain};
+use crate::time_zone::look_up;
 
 pub(super) async fn get(node: Node, _: GetPolicy) -> Result<PolicyRow, Fail> {
     let policy = node.services.directory.policy(Read::Fresh).await?;
@@ -17,6 +20,12 @@ pub(super) async fn get(node: Node, _: GetPolicy) -> Result<PolicyRow, Fail> {
         default_quota_bytes: policy.default_quota_bytes,
         default_domain: policy.default_domain.as_ref().map(ToString::to_string),
         postmaster,
+        time_zone: policy.time_zone,
+        foreign_from: match policy.refuses_foreign_from {
+            true => ForeignFromRule::Refuse,
+            false => ForeignFromRule::Warn,
+        },
+        send_as_hosts: policy.send_as_hosts,
     })
 }
 
@@ -28,11 +37,46 @@ pub(super) async fn set(node: Node, call: SetPolicy) -> Result<Done, Fail> {
             PolicyChange::DefaultDomain(name) => Change::DefaultDomain(Some(domain(name)?)),
             PolicyChange::Postmaster(None) => Change::Postmaster(None),
             PolicyChange::Postmaster(Some(text)) => Change::Postmaster(Some(read(&node, text).await?)),
+            PolicyChange::TimeZone(name) => Change::TimeZone(time_zone(&node, name).await?),
+            PolicyChange::ForeignFrom(rule) => Change::RefusesForeignFrom(*rule == ForeignFromRule::Refuse),
+            PolicyChange::SendAsHosts(hosts) => Change::SendAsHosts(networks(hosts)?),
         });
     }
-    node.services.directory.change(SetInDirectory { changes }).await?;
+    let command = DirectoryCommand::from(SetInDirectory { changes });
+    ensure_level(&node, command.level()).await?;
+    node.services.directory.change(command).await?;
     tracing::info!(changes = ?call.changes, "policy changed");
     Ok(Done {})
+}
+
+/// Refuses a call that the cluster's level does not allow yet.
+pub(super) async fn ensure_level(node: &Node, level: Level) -> Result<(), Fail> {
+    if !level.is_first() && node.services.directory.level(Read::Fresh).await? < level {
+        return Err(Fail::refused(format_args!(
+            "this needs level {level}: holdfast upgrade status says how to get there"
+        )));
+    }
+    Ok(())
+}
+
+/// The name as the zone data spells it; `None` for UTC, which needs no such data.
+async fn time_zone(node: &Node, name: &str) -> Result<Option<String>, Fail> {
+    if name.eq_ignore_ascii_case("UTC") {
+        return Ok(None);
+    }
+    match look_up(name).await {
+        Some(zone) => Ok(Some(zone.iana_name().unwrap_or(name).to_owned())),
+        None => Err(Fail::refused(format_args!(
+            "node {} knows no time zone {name:?}: write it as in Europe/Berlin, or install tzdata there",
+            node.services.settings.node
+        ))),
+    }
+}
+
+fn networks(hosts: &[String]) -> Result<Vec<String>, Fail> {
+    let parsed: Result<Vec<Network>, _> = hosts.iter().map(|host| host.trim().parse()).collect();
+    let networks = parsed.and_then(Networks::new).map_err(Fail::refused)?;
+    Ok(networks.iter().map(Network::to_string).collect())
 }
 
 pub(super) async fn set_detail(node: Node, call: SetDetail) -> Result<Done, Fail> {

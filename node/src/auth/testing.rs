@@ -99,5 +99,6 @@ pub(crate) fn founding() -> Found {
         replicas: vec![replica(0), replica(1)],
         sealed_authority_key: Some("sealed".to_owned()),
         level: LevelMark::default(),
+        policy: None,
     }
 }

@@ -5,7 +5,7 @@ use std::sync::Arc;
 
 use anyhow::anyhow;
 use cluster_config::{Listener, Peer, Role, tls};
-use directory::{Directory, Found, NewNode, NewReplica, NewShelf, Read};
+use directory::{Directory, FirstPolicy, Found, NewNode, NewReplica, NewShelf, Read};
 use mail_model::{LevelMark, NodeId};
 use replication::limits::LOG_KEEP_BYTES;
 use replication::quic::{PeerTable, QuicConfig, QuicTransport, Waits};
@@ -183,5 +183,10 @@ fn founding(setup: &Setup) -> Found {
         replicas: replicas.collect(),
         sealed_authority_key: Some(plan.sealed_authority_key.clone()),
         level: LevelMark::of(setup.knows),
+        policy: plan.policy.clone().map(|policy| FirstPolicy {
+            default_quota_bytes: policy.default_quota_bytes,
+            time_zone: policy.time_zone,
+            refuses_foreign_from: true,
+        }),
     }
 }

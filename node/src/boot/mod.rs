@@ -52,6 +52,7 @@ use crate::replicator::NodeReplicator;
 use crate::services::{Services, Settings, SharedServices};
 use crate::shelves::{self, KeptShelf};
 use crate::systemd;
+use crate::time_zone::ClusterZone;
 use crate::upkeep::retire_shelf;
 use crate::view::NodeView;
 use crate::worker::Supervisor;
@@ -303,6 +304,7 @@ fn services(
     };
     let delivery_log = DeliveryLog::open(&setup.node.state_dir, limits.delivery_log_days);
     Ok(Arc::new(Services {
+        zone: ClusterZone::default(),
         store: Mailstore::with_views_in(setup.node.state_dir.join(VIEWS_DIR), client),
         auth: Authenticator::new(directory.clone())?,
         access: Access::new(directory.clone()),

@@ -14,6 +14,7 @@ use crate::delivery::QueueWorker;
 use crate::events::Journal;
 use crate::metrics::Metrics;
 use crate::services::Services;
+use crate::time_zone::ZoneFollower;
 use crate::upkeep::Upkeep;
 use crate::view::NodeView;
 use crate::worker::Worker;
@@ -43,6 +44,12 @@ pub(super) fn start(services: &Services, view: &Arc<NodeView>, metrics: &Metrics
         workers.start(services.access.clone()),
         workers.start(QueueWorker::new(services)),
         workers.start(DeliveryCloser::new(store.clone())),
+        workers.start(ZoneFollower {
+            zone: services.zone.clone(),
+            directory: directory.clone(),
+            journal: view.journal.clone(),
+            node: view.id,
+        }),
         workers.start(Sweeper::new(store.clone())),
         workers.start(Eraser::new(
             store.clone(),

@@ -3,11 +3,13 @@
 //! Invariant: what was uploaded of a message that is given up is freed, if its groups can be reached, and nobody waits for
 //! it.
 
-use mail_message::FieldReader;
+use mail_message::{Author, FieldReader};
 use mailstore::StoreError;
 use mailstore::front::BodyWriter;
 
+use super::Refusal;
 use super::limits::MESSAGE_ID_FIELD_BYTES;
+use super::submission::Submission;
 
 const MESSAGE_ID: &[&str] = &["Message-ID"];
 
@@ -18,19 +20,40 @@ pub(crate) struct Message {
     /// Until its header is over.
     fields: Option<FieldReader<'static>>,
     message_id: Option<String>,
+    /// Of a submitted message, until it is whole.
+    submission: Option<Box<Submission>>,
 }
 
 impl Message {
-    pub(super) fn new(writer: BodyWriter) -> Self {
+    pub(super) fn new(writer: BodyWriter, submission: Option<Box<Submission>>) -> Self {
         Self {
             body: Ok(writer),
             fields: Some(FieldReader::new(MESSAGE_ID, MESSAGE_ID_FIELD_BYTES)),
             message_id: None,
+            submission,
         }
     }
 
     /// Takes the next bytes. After a fault it takes the rest, too, and drops it.
     pub(crate) async fn push(&mut self, bytes: &[u8]) {
+        let completed = self.submission.as_mut().map(|submission| submission.push(bytes));
+        self.store(completed.as_deref().unwrap_or(bytes)).await;
+    }
+
+    /// Stores the rest of a submitted message, and returns its authors.
+    pub(super) async fn end_submission(&mut self) -> Result<Vec<Author>, Refusal> {
+        let Some(submission) = self.submission.take() else {
+            return Ok(Vec::new());
+        };
+        let submitted = submission.finish()?;
+        self.store(&submitted.rest).await;
+        if let Ok(writer) = &mut self.body {
+            writer.set_sent_hash(submitted.sent_hash);
+        }
+        Ok(submitted.authors)
+    }
+
+    async fn store(&mut self, bytes: &[u8]) {
         if self.fields.as_mut().is_some_and(|fields| fields.push(bytes)) {
             self.end_header();
         }

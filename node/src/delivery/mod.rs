@@ -5,11 +5,13 @@
 //!
 //! | when | step | file |
 //! |---|---|---|
-//! | somebody who has logged in sends | whether the sender is one of their addresses | `sender` |
+//! | somebody who has logged in sends | whether the sender is an address that they may send as | `sender` |
 //! | a recipient is named | which accounts it stands for | `resolve` |
 //! | | whether these have room | `check` |
-//! | the message comes in | its bytes go to the groups of these accounts | `message` |
-//! | it is whole | each account gets trace headers of its own | `trace` |
+//! | the message comes in | a submitted one is completed | `submission` |
+//! | | its bytes go to the groups of these accounts | `message` |
+//! | it is whole | whether the account that submits it may use its From field | `sender` |
+//! | | each account gets trace headers of its own | `trace` |
 //! | | it is placed in the mailboxes, or queued | `place` |
 //! | at each end | what became of each account | `outcome` |
 //! | | what the sender hears | `answer` |
@@ -20,7 +22,8 @@
 //! Invariants
 //! - A recipient is refused for good only on the word of ReadIndex (DESIGN D16); after a message was accepted nothing bounces.
 //! - Every recipient that was accepted or refused is one line of the delivery log.
-//! - A message streams through: of one that arrives a few pieces are in memory, whatever its size.
+//! - A message streams through: of one that arrives a few pieces are in memory, whatever its size. A submitted one may
+//!   also hold a header and the beginning of a part.
 //!
 //! Must not know: the protocol that a message came by, and its words for a refusal.
 
@@ -34,6 +37,7 @@ mod queue;
 mod record;
 mod resolve;
 mod sender;
+mod submission;
 mod trace;
 mod transaction;
 
@@ -42,5 +46,5 @@ pub(crate) use mailstore::front::OpenDeliveries;
 pub(crate) use message::Message;
 pub(crate) use outcome::Refusal;
 pub(crate) use queue::QueueWorker;
-pub(crate) use sender::check_sender;
+pub(crate) use sender::{check_sender, is_send_as_host};
 pub(crate) use transaction::{Origin, Transaction};

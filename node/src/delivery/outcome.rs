@@ -1,13 +1,17 @@
 //! What became of each account of a message, and why somebody is refused.
 
 use mailstore::front::{Accepted, ErrorClass};
-use mailstore::{Rejection, StoreError};
+use mailstore::{LimitKind, Rejection, StoreError};
 
 /// Why a sender, a recipient or a message is refused.
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
 pub(crate) enum Refusal {
     /// The sender is none of the account's addresses. For good.
     SenderNotOwned,
+    /// The account may not send as an address in the From field. For good.
+    FromNotOwned,
+    /// A submitted message has a header that is too large to be completed. For good.
+    HeaderTooLarge,
     /// Nobody has this address. For good.
     NoSuchRecipient,
     /// The domain is not of this cluster. For good.
@@ -48,6 +52,8 @@ impl Failure {
             Self::Full => Refusal::Full,
             Self::TooSmall => Refusal::TooLarge,
             Self::Store(error) if error.rejection() == Some(Rejection::OverQuota) => Refusal::Full,
+            // A submitted message grows when it is encoded anew.
+            Self::Store(error) if error.rejection() == Some(Rejection::Limit(LimitKind::Size)) => Refusal::TooLarge,
             Self::Store(StoreError::NoSpace(_)) => Refusal::NoSpace,
             Self::Store(_) | Self::Late => Refusal::Later,
         }

@@ -2,10 +2,10 @@
 
 use std::collections::BTreeSet;
 
-use mail_model::{ForwardPath, GroupId, ReversePath};
+use mail_model::{AccountId, ForwardPath, GroupId, ReversePath};
 use mailstore::DeliveryId;
 use mailstore::front::{BodyWriter, DeliverRecipient, Delivery};
-use tokio::time::Instant;
+use tokio::time::{Instant, timeout_at};
 
 use super::check::{Room, rooms};
 use super::limits::{ACCOUNTS_MAX, STORED_WITHIN};
@@ -13,8 +13,10 @@ use super::outcome::{AccountResult, Failure};
 use super::place::place;
 use super::record::{Facts, text_of};
 use super::resolve::{Destination, resolve};
+use super::sender::check_authors;
+use super::submission::Submission;
 use super::{Answer, Message, OpenDeliveries, Refusal};
-use crate::clock::{internal_date_now, now_ms};
+use crate::clock::now_ms;
 use crate::connection::Peer;
 use crate::delivery_log;
 use crate::services::SharedServices;
@@ -27,6 +29,8 @@ pub(crate) struct Origin {
     pub(crate) protocol: String,
     /// Whoever hands it over.
     pub(crate) peer: Peer,
+    /// The account that has logged in. Its messages are completed, and their From fields checked.
+    pub(crate) submitter: Option<AccountId>,
     /// Whether nobody between can read along.
     pub(crate) is_secure: bool,
     /// What the client calls itself.
@@ -147,10 +151,11 @@ impl Transaction {
         let groups = self
             .addressees()
             .map(|(_, Destination::Account(account))| account.group);
-        Message::new(self.services.store.body_writer(groups))
+        let submission = self.origin.submitter.map(|_| Box::new(Submission::new(self)));
+        Message::new(self.services.store.body_writer(groups), submission)
     }
 
-    /// The message was refused for its form, with `words`, before it was whole.
+    /// The message was refused for its form, with `words`.
     pub(crate) fn refuse(self, mut message: Option<Message>, words: &delivery_log::LoggedOutcome) {
         let message_id = message.as_mut().and_then(Message::message_id);
         let facts = Facts { message_id, bytes: 0 };
@@ -165,6 +170,14 @@ impl Transaction {
     /// The message is whole: it has so many bytes.
     pub(crate) async fn deliver(mut self, mut message: Message, bytes: u64) -> Delivered {
         let deadline = Instant::now() + STORED_WITHIN;
+        if let Some(account) = self.origin.submitter {
+            let checked = Box::pin(timeout_at(deadline, self.end_submission(account, &mut message)));
+            if let Err(refusal) = checked.await.unwrap_or(Err(Refusal::Later)) {
+                return self.refuse_submission(message, refusal);
+            }
+        }
+        // Completing changes the size.
+        let bytes = message.body.as_ref().map_or(bytes, BodyWriter::size);
         let message_id = message.message_id();
         let facts = Facts { message_id, bytes };
         let (outcomes, open) = match message.body {
@@ -188,6 +201,21 @@ impl Transaction {
             answers,
             open,
             has_message_id: facts.message_id.is_some(),
+        }
+    }
+
+    async fn end_submission(&self, account: AccountId, message: &mut Message) -> Result<(), Refusal> {
+        let authors = message.end_submission().await?;
+        check_authors(&self.services.directory, account, self.origin.peer.ip(), authors).await
+    }
+
+    fn refuse_submission(self, message: Message, refusal: Refusal) -> Delivered {
+        let words = (self.origin.words)(refusal);
+        self.refuse(Some(message), &words);
+        Delivered {
+            answers: vec![Answer::Refused(refusal)],
+            open: None,
+            has_message_id: true,
         }
     }
 
@@ -223,7 +251,7 @@ impl Transaction {
 
     /// The delivery to all addressees, each of whom has room or not.
     fn delivery(&self, rooms: &[Room], facts: &Facts) -> (Delivery, Vec<DeliverRecipient>) {
-        let date = internal_date_now();
+        let date = self.services.zone.now();
         let received = self.received(date);
         let recipients = self.addressees().zip(rooms).map(|((given, destination), room)| {
             let Destination::Account(account) = destination;

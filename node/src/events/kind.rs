@@ -15,6 +15,8 @@ pub(crate) enum EventKind {
     ClockOff,
     /// It is right again.
     ClockRight,
+    /// A machine has no data for the time zone of the cluster.
+    TimeZoneMissing,
     /// A background worker has panicked.
     WorkerFailed,
     /// A shelf ended its work.
@@ -68,6 +70,7 @@ impl EventKind {
         Self::NodeBack,
         Self::ClockOff,
         Self::ClockRight,
+        Self::TimeZoneMissing,
         Self::WorkerFailed,
         Self::ShelfFailed,
         Self::ShelfStalled,
@@ -100,6 +103,7 @@ impl EventKind {
             Self::NodeBack => "node-back",
             Self::ClockOff => "clock-off",
             Self::ClockRight => "clock-right",
+            Self::TimeZoneMissing => "time-zone-missing",
             Self::WorkerFailed => "worker-failed",
             Self::ShelfFailed => "shelf-failed",
             Self::ShelfStalled => "shelf-stalled",
@@ -130,6 +134,7 @@ impl EventKind {
             self,
             Self::NodeSilent
                 | Self::ClockOff
+                | Self::TimeZoneMissing
                 | Self::WorkerFailed
                 | Self::ShelfFailed
                 | Self::ShelfStalled

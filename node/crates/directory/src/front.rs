@@ -17,7 +17,7 @@ use super::query::{
     AccountSummary, AliasSummary, DomainSummary, JournalEntry, LoginRecord, LoginReply, Page, Recipient,
     RemovedSummary, Reply, Request, Resolution, Topology,
 };
-use super::record::{self, Account, Policy};
+use super::record::{self, Account, Policy, Sending};
 use super::rejection::Rejection;
 
 /// The directory cannot be read as the question needs it. Always temporary.
@@ -255,6 +255,42 @@ impl Directory {
             Reply::Identities(addresses) => Ok(addresses),
             other => Err(unexpected(&other)),
         }
+    }
+
+    /// The send-as rights of an account, and the notes about it. Needs [`Level::ACCOUNT_RULES`].
+    ///
+    /// # Errors
+    /// When the directory cannot answer.
+    pub async fn sending(&self, account: AccountId, read: Read) -> Result<Sending, Unavailable> {
+        match self.ask(&Request::Sending(account), read).await? {
+            Reply::Sending(sending) => Ok(sending),
+            other => Err(unexpected(&other)),
+        }
+    }
+
+    /// A page of the accounts that have such rights or notes, by id, after `after`. Needs [`Level::ACCOUNT_RULES`].
+    ///
+    /// # Errors
+    /// When the directory cannot answer.
+    pub async fn senders(
+        &self,
+        after: Option<AccountId>,
+        read: Read,
+    ) -> Result<Page<(AccountId, Sending)>, Unavailable> {
+        let limit = page_rows();
+        match self.ask(&Request::Senders { after, limit }, read).await? {
+            Reply::Senders(page) => Ok(page),
+            other => Err(unexpected(&other)),
+        }
+    }
+
+    /// The level of the cluster.
+    ///
+    /// # Errors
+    /// When the directory cannot answer.
+    pub async fn level(&self, read: Read) -> Result<Level, Unavailable> {
+        let topology = self.topology(read).await?;
+        Ok(topology.map_or(Level::FIRST, |topology| topology.cluster.level))
     }
 
     /// An account by its id; `None` also for a removed one.

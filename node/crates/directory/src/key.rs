@@ -26,6 +26,7 @@ pub(super) const REMOVED: &[u8] = &[0x15];
 /// The domain aliases of a domain.
 pub(super) const DOMAIN_ALIASES: &[u8] = &[0x16];
 pub(super) const ERASED: &[u8] = &[0x17];
+pub(super) const SENDING: &[u8] = &[0x18];
 
 /// The key of the cluster's CA, sealed.
 pub(super) const AUTHORITY: &[u8] = &[0x20];
@@ -70,6 +71,10 @@ pub(super) fn removed(id: AccountId) -> Vec<u8> {
 
 pub(super) fn erased(id: AccountId) -> Vec<u8> {
     [ERASED, &id.0.to_be_bytes()].concat()
+}
+
+pub(super) fn sending(id: AccountId) -> Vec<u8> {
+    [SENDING, &id.0.to_be_bytes()].concat()
 }
 
 fn of_address(table: &[u8], address: &Address) -> Vec<u8> {

@@ -35,10 +35,10 @@ pub mod testing;
 pub use access::{AccessFeed, AccessNews};
 pub use command::{
     ActivateAccount, AddAccount, AddAddress, AddAlias, AddDomain, AddDomainAlias, AdvanceReplica, Announce,
-    BeginErasure, ChangeReply, DirectoryCommand, DisableAccount, DrainShelf, EnableAccount, EndErasure, Found,
-    GoOnFrom, GroupAtLevel, NewNode, NewReplica, NewShelf, NoteEvents, PolicyChange, RaiseLevel, RemoveAccount,
-    RemoveAddress, RemoveAlias, RemoveDomain, RemoveDomainAlias, ReplaceReplica, RestoreAccount, RetireReplicas,
-    SetCatchAll, SetCredentials, SetPolicy, SetQuota,
+    BeginErasure, ChangeReply, DirectoryCommand, DisableAccount, DrainShelf, EnableAccount, EndErasure, FirstPolicy,
+    Found, GoOnFrom, GroupAtLevel, NewNode, NewReplica, NewShelf, NoteEvents, NoteForeignFrom, PolicyChange,
+    RaiseLevel, RemoveAccount, RemoveAddress, RemoveAlias, RemoveDomain, RemoveDomainAlias, ReplaceReplica,
+    RestoreAccount, RetireReplicas, SetCatchAll, SetCredentials, SetPolicy, SetQuota, SetSendAs,
 };
 pub use front::{ChangeError, Directory, NewAccount, Read, Unavailable, Unresolved};
 pub use machine::DirectoryMachine;
@@ -47,7 +47,7 @@ pub use query::{
     RemovedSummary, ReplicaInfo, ShelfInfo, Topology,
 };
 pub use record::{
-    Account, AccountState, Cluster, Credential, DomainKind, Event, Group, Node, Policy, RemovedAccount, Replica, Shelf,
-    Subject, Target,
+    Account, AccountState, Cluster, Credential, DomainKind, Event, ForeignFrom, Group, Node, Policy, RemovedAccount,
+    Replica, SendAs, Sending, Shelf, Subject, Target,
 };
 pub use rejection::Rejection;

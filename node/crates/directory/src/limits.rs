@@ -32,6 +32,24 @@ pub const EXPANSION_RECIPIENTS_MAX: usize = 1_000;
 /// Addresses that the answer to "as whom may it send" lists.
 pub const IDENTITIES_MAX: usize = 1_000;
 
+/// Send-as rights of one account. An account that needs more gets the right to a whole domain.
+pub const SEND_AS_RIGHTS_MAX: usize = 500;
+
+/// Networks from which every account may send as anybody.
+pub const SEND_AS_HOSTS_MAX: usize = 200;
+
+/// Bytes of a time zone's name, a network or an IP address.
+pub const POLICY_TEXT_BYTES_MAX: usize = 64;
+
+/// Foreign From addresses that the directory remembers for one account.
+pub const FOREIGN_FROMS_MAX: usize = 20;
+
+/// Bytes of one of them.
+pub const FOREIGN_FROM_BYTES_MAX: usize = 512;
+
+/// Log time after which another note may replace such a note: a day.
+pub const FOREIGN_FROM_RENEWED_MS: u64 = 86_400_000;
+
 /// Bytes of the name of a node or a shelf.
 pub const NAME_BYTES_MAX: usize = 64;
 
@@ -105,6 +123,8 @@ const _: () = assert!(EVENTS_AT_ONCE_MAX * (EVENT_EVIDENCE_MAX + 2) * (EVENT_LIN
 const _: () = assert!((EVENTS_AT_ONCE_MAX as u64) < EVENTS_LOOKED_BACK && EVENTS_LOOKED_BACK < EVENTS_KEPT);
 const _: () = assert!(ALIAS_TARGETS_MAX <= EXPANSION_RECIPIENTS_MAX);
 const _: () = assert!(EXPANSION_RECIPIENTS_MAX * 2 < EXPANSION_ROWS_MAX);
+const _: () = assert!(SEND_AS_RIGHTS_MAX * ADDRESS_ENCODED_MAX < PAYLOAD_BYTES_MAX);
+const _: () = assert!(LOCAL_BYTES_MAX + DOMAIN_BYTES_MAX < FOREIGN_FROM_BYTES_MAX);
 const _: () = assert!(ACCOUNT_ADDRESSES_MAX <= IDENTITIES_MAX);
 const _: () = assert!(LOCAL_READ_WITHIN.as_millis() < READ_INDEX_WITHIN.as_millis());
 const _: () = assert!(READ_INDEX_WITHIN.as_millis() < CHANGE_WITHIN.as_millis());
@@ -115,4 +135,6 @@ mail_model::limits_table!("mailstore: directory":
     SEALED_KEY_BYTES_MAX, PROGRAM_BYTES_MAX, FOUND_ROWS_MAX, FOUND_REPLICAS_MAX, REPLICAS_MAX, NUMBERS_SKIPPED,
     PAGE_ROWS_MAX, PAGE_BYTES_MAX, EVENTS_AT_ONCE_MAX, EVENT_KIND_BYTES_MAX, EVENT_LINE_BYTES_MAX, EVENT_EVIDENCE_MAX,
     EVENTS_KEPT, EVENTS_LOOKED_BACK, LOCAL_READ_WITHIN, READ_INDEX_WITHIN, CHANGE_WITHIN,
+    SEND_AS_RIGHTS_MAX, SEND_AS_HOSTS_MAX, POLICY_TEXT_BYTES_MAX, FOREIGN_FROMS_MAX, FOREIGN_FROM_BYTES_MAX,
+    FOREIGN_FROM_RENEWED_MS,
 );

@@ -11,7 +11,7 @@ use replication::{KeyRange, RowVisitor, ShelfError, StateTxn, StateView};
 use super::key;
 use super::record::{
     self, Account, AddressOwner, Alias, AuthorityKey, Cluster, DomainKind, DomainRecord, Event, Group, Node, Policy,
-    RemovedAccount, Replica, Shelf, Target,
+    RemovedAccount, Replica, Sending, Shelf, Target,
 };
 
 /// Rows that can be read: so that a command and a query answer the same question by the same code.
@@ -152,6 +152,10 @@ pub(super) fn assignments(rows: &dyn Rows) -> Result<Vec<Assignment>, ShelfError
 
 pub(super) fn account(rows: &dyn Rows, id: AccountId) -> Result<Option<Account>, ShelfError> {
     read(rows, &key::account(id))
+}
+
+pub(super) fn sending(rows: &dyn Rows, id: AccountId) -> Result<Sending, ShelfError> {
+    Ok(read(rows, &key::sending(id))?.unwrap_or_default())
 }
 
 pub(super) fn removed(rows: &dyn Rows, id: AccountId) -> Result<Option<RemovedAccount>, ShelfError> {

@@ -84,6 +84,7 @@ pub fn founding() -> Found {
         replicas: replicas.collect(),
         sealed_authority_key: Some("sealed".to_owned()),
         level: LevelMark::default(),
+        policy: None,
     }
 }
 

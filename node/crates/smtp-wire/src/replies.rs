@@ -321,6 +321,18 @@ pub fn sender_not_owned() -> Reply {
     Reply::new(553, Detail(7, 1), "the sender is none of your addresses")
 }
 
+/// The From field names somebody whom the account may not send as.
+#[must_use]
+pub fn from_not_owned() -> Reply {
+    Reply::new(550, Detail(7, 1), "you may not send as the address in the From field")
+}
+
+/// A header of a submitted message is too large to be completed.
+#[must_use]
+pub fn header_too_large() -> Reply {
+    Reply::new(552, Detail(3, 4), "the header of the message is too large")
+}
+
 /// Nothing was committed, or it is not known in time whether it was; the client keeps the message.
 #[must_use]
 pub fn try_later() -> Reply {

@@ -23,6 +23,7 @@ use super::limits::{QUEUE_COUNT_TURNS, QUEUE_EVERY, QUEUE_PAGES_PER_TURN, QUEUES
 use crate::clock::now_ms;
 use crate::delivery_log::{DeliveryLog, DeliveryRecord, LoggedOutcome};
 use crate::services::{Services, Settings};
+use crate::time_zone::ClusterZone;
 use crate::worker::Worker;
 use attempt::Attempts;
 
@@ -58,6 +59,7 @@ pub(crate) struct QueueWorker {
     queues: LedQueues,
     delivery_log: DeliveryLog,
     settings: Settings,
+    zone: ClusterZone,
 }
 
 impl Worker for QueueWorker {
@@ -85,16 +87,24 @@ impl QueueWorker {
             services.directory.clone(),
             services.delivery_log.clone(),
             services.settings.clone(),
+            services.zone.clone(),
         )
     }
 
-    fn over(store: Mailstore, directory: Directory, delivery_log: DeliveryLog, settings: Settings) -> Self {
+    fn over(
+        store: Mailstore,
+        directory: Directory,
+        delivery_log: DeliveryLog,
+        settings: Settings,
+        zone: ClusterZone,
+    ) -> Self {
         Self {
             queues: LedQueues::new(store.clone()),
             store,
             directory,
             delivery_log,
             settings,
+            zone,
         }
     }
 

@@ -1,13 +1,12 @@
 //! Notices about queued mail that cannot be delivered: who is told, and what.
 
 use directory::{Recipient, Unresolved};
-use mail_message::{FailureReport, delivered_to_field, return_path_field};
+use mail_message::{FailureReport, delivered_to_field, return_path_field, was_authenticated};
 use mail_model::{Address, InternalDate, ReversePath};
 use mailstore::StoreError;
 use mailstore::front::{GroupQueue, OwnMessage, OwnRecipient, QueuedDelivery};
 
 use super::{QueueWorker, Undeliverable};
-use crate::clock::internal_date_now;
 use crate::delivery::limits::NOTICE_HEADER_BYTES;
 
 /// The enhanced status code (RFC 3463), and the reason in words.
@@ -36,7 +35,9 @@ impl QueueWorker {
         }
         let sender = self.sender_here(sender).await;
         let (to, key) = match sender.map_err(|error| error.to_string())? {
-            Some(sender) => (Ok(sender), delivery.notice_key()),
+            Some(sender) if was_authenticated(&delivery.row().prefix) => (Ok(sender), delivery.notice_key()),
+            // Anybody can name a sender, and notices pass the quota.
+            Some(sender) => (Ok(sender), delivery.daily_key()),
             // The postmaster hears of a mailbox, and not of each message.
             None if why == Undeliverable::Full => (self.directory.resolve_postmaster().await, delivery.full_key()),
             None => (self.directory.resolve_postmaster().await, delivery.notice_key()),
@@ -47,8 +48,8 @@ impl QueueWorker {
             Err(StoreError::Damaged(_)) => Vec::new(),
             header => header.map_err(|error| error.to_string())?,
         };
-        let date = internal_date_now();
-        let bytes = &self.notice(delivery, &header, why, date);
+        let date = self.zone.now();
+        let bytes = &self.notice(delivery, &header, why, date, key == delivery.daily_key());
         let message = OwnMessage { bytes, date, key };
         let sent = self.store.place_own(&message, to.iter().map(addressed)).await;
         sent.map_err(|error| error.to_string())
@@ -65,7 +66,14 @@ impl QueueWorker {
         }
     }
 
-    fn notice(&self, delivery: &QueuedDelivery, header: &[u8], why: Undeliverable, date: InternalDate) -> Vec<u8> {
+    fn notice(
+        &self,
+        delivery: &QueuedDelivery,
+        header: &[u8],
+        why: Undeliverable,
+        date: InternalDate,
+        is_daily: bool,
+    ) -> Vec<u8> {
         let row = delivery.row();
         let (status, reason) = status(why);
         let report = FailureReport {
@@ -79,6 +87,9 @@ impl QueueWorker {
             status,
             reason,
             remark: match why {
+                _ if is_daily => Some(
+                    "The sender had not logged in. You get one such notice a day: other messages may have failed too.",
+                ),
                 Undeliverable::Full => {
                     Some("The postmaster hears of a full mailbox once in some days, not for each message.")
                 }

@@ -1,6 +1,7 @@
 //! The queue (DESIGN M13, D17): what one group cannot take now is taken once, however the steps fail or repeat.
 
 mod change;
+mod forged;
 
 use std::time::Duration;
 
@@ -20,6 +21,7 @@ use super::QueueWorker;
 use crate::auth::testing::founding;
 use crate::delivery_log::{DeliveryLog, LoggedOutcome, Query};
 use crate::testing::settings;
+use crate::time_zone::ClusterZone;
 
 const THREE: GroupId = GroupId(3);
 const CAT: AccountId = AccountId(13);
@@ -72,7 +74,13 @@ impl World {
         let dir = tempfile::tempdir().unwrap();
         let delivery_log = DeliveryLog::open(dir.path(), 30).unwrap();
         let store = cluster.mailstore().clone();
-        let worker = QueueWorker::over(store, directory.clone(), delivery_log.clone(), settings());
+        let worker = QueueWorker::over(
+            store,
+            directory.clone(),
+            delivery_log.clone(),
+            settings(),
+            ClusterZone::default(),
+        );
         Self {
             cluster,
             accounts: handles,
@@ -376,10 +384,14 @@ async fn with_names() -> (World, AccountId) {
 
 /// Queues a message in group 3 for an account that group `TWO` does not have.
 fn enqueue(world: &World, sender: &str, account: AccountId) {
+    enqueue_with(world, sender, account, "");
+}
+
+fn enqueue_with(world: &World, sender: &str, account: AccountId, prefix: &str) {
     let to = EnqueueFor {
         account,
         group: TWO,
-        prefix: Vec::new(),
+        prefix: prefix.into(),
         key: DeliveryKey([u8::try_from(account.0).unwrap(); 16]),
         recipient: "gone@a.org".to_owned(),
         heeds_quota: false,

@@ -19,11 +19,13 @@ use super::error::{End, Failure};
 use super::limits::{APPEND_WITHIN, MULTIAPPEND_WITHIN};
 use super::outcome::{CommandResult, Done, DoneCode};
 use super::session::{Doing, Session};
-use crate::clock::internal_date_now;
+use crate::time_zone::ClusterZone;
 
 /// Messages on their way into a mailbox.
 pub(super) struct Incoming {
     mailbox: MailboxId,
+    /// For messages that come without a date.
+    zone: ClusterZone,
     /// Those that are whole.
     appending: Appending,
     /// What the account may hold, as it was before the first of them.
@@ -92,10 +94,11 @@ impl Session {
         }
         let appending = account.appending(info.id);
         Ok(Box::new(Incoming {
+            zone: self.services.zone.clone(),
             mailbox: info.id,
             quota,
             announced,
-            coming: Coming::new(&appending, message),
+            coming: Coming::new(&appending, message, &self.services.zone),
             appending,
             ends_at: Instant::now() + APPEND_WITHIN,
         }))
@@ -151,7 +154,7 @@ impl Incoming {
         if !self.quota.fits(self.announced) {
             return Err(Rejection::OverQuota.into());
         }
-        let next = Coming::new(&self.appending, message);
+        let next = Coming::new(&self.appending, message, &self.zone);
         let whole = std::mem::replace(&mut self.coming, next).finish().await?;
         self.appending.push(whole).await?;
         self.ends_at = self.ends_at.min(Instant::now() + MULTIAPPEND_WITHIN);
@@ -182,10 +185,10 @@ impl Incoming {
 }
 
 impl Coming {
-    fn new(appending: &Appending, message: AppendMessage) -> Self {
+    fn new(appending: &Appending, message: AppendMessage, zone: &ClusterZone) -> Self {
         Self {
             flags: message.flags.unwrap_or_default(),
-            date: message.date.unwrap_or_else(internal_date_now),
+            date: message.date.unwrap_or_else(|| zone.now()),
             writer: Ok(appending.writer()),
         }
     }

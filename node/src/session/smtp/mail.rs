@@ -24,10 +24,13 @@ impl Session {
 
     /// Who has logged in sends under addresses of their own.
     async fn check_sender(&self, sender: &ReversePath) -> Result<(), Refusal> {
+        let peer = self.pump.channel.connection.peer().ip();
         match (self.profile, &self.user) {
             (Profile::Smtp | Profile::Lmtp, _) => Ok(()),
             (Profile::Submission, None) => Err(Refusal::SenderNotOwned),
-            (Profile::Submission, Some(user)) => check_sender(&self.services.directory, user.account, sender).await,
+            (Profile::Submission, Some(user)) => {
+                check_sender(&self.services.directory, user.account, peer, sender).await
+            }
         }
     }
 
@@ -41,6 +44,7 @@ impl Session {
             },
             protocol: machine.protocol().to_string(),
             peer: connection.peer(),
+            submitter: self.user.as_ref().map(|user| user.account),
             is_secure: connection.is_secure(),
             hello: machine.hello().map(|hello| hello.name.clone()),
             answers_each: self.profile == Profile::Lmtp,

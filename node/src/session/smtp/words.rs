@@ -9,6 +9,8 @@ use crate::delivery_log::LoggedOutcome;
 pub(super) fn refusal(refusal: Refusal) -> Reply {
     match refusal {
         Refusal::SenderNotOwned => replies::sender_not_owned(),
+        Refusal::FromNotOwned => replies::from_not_owned(),
+        Refusal::HeaderTooLarge => replies::header_too_large(),
         Refusal::NoSuchRecipient => replies::no_such_recipient(),
         Refusal::NotOurDomain => replies::relay_refused(),
         Refusal::RecipientDisabled => replies::recipient_disabled(),

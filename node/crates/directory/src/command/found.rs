@@ -2,12 +2,12 @@
 
 use std::collections::BTreeSet;
 
-use mail_model::{AccountId, ClusterId, GroupId, LevelMark, NodeId, ReplicaId, ShelfId};
+use mail_model::{AccountId, ClusterId, GroupId, Level, LevelMark, NodeId, ReplicaId, ShelfId};
 use minicbor::{Decode, Encode};
 use placement::Stage;
 use replication::{AppliedAt, StateTxn};
 
-use super::ChangeReply;
+use super::{ChangeReply, ensure_policy_text};
 use crate::key;
 use crate::limits::{FOUND_REPLICAS_MAX, FOUND_ROWS_MAX, NAME_BYTES_MAX, PROGRAM_BYTES_MAX, SEALED_KEY_BYTES_MAX};
 use crate::record::{AuthorityKey, Cluster, Group, Node, Policy, Replica, Shelf};
@@ -56,6 +56,20 @@ pub struct NewReplica {
     pub learner: bool,
 }
 
+/// The policy to found a cluster with. The fields are those of [`Policy`].
+#[derive(Clone, Debug, Default, PartialEq, Eq, Encode, Decode)]
+pub struct FirstPolicy {
+    /// `None` is no limit.
+    #[n(0)]
+    pub default_quota_bytes: Option<u64>,
+    /// `None` is UTC.
+    #[n(1)]
+    pub time_zone: Option<String>,
+    /// Whether submission refuses a foreign From field.
+    #[n(2)]
+    pub refuses_foreign_from: bool,
+}
+
 /// Founds the cluster. Repeating it for the same cluster changes nothing, so every node may propose it at its start.
 #[derive(Clone, Debug, PartialEq, Eq, Encode, Decode)]
 pub struct Found {
@@ -83,6 +97,10 @@ pub struct Found {
     /// The level that it begins at: the highest one that the proposing program knows, since nothing of an older one is there.
     #[cbor(n(7), skip_if = "is_first")]
     pub level: LevelMark,
+    /// Counts if the cluster begins at [`Level::ACCOUNT_RULES`] or later. The group itself is still at level 0 then. That is safe,
+    /// because older programs refuse a founding plan with a policy, and so never apply this entry.
+    #[n(8)]
+    pub policy: Option<FirstPolicy>,
 }
 
 fn is_first(mark: &LevelMark) -> bool {
@@ -99,8 +117,20 @@ impl Found {
             };
         }
         self.check().map_err(|reason| Rejection::BadFounding { reason })?;
+        ensure_policy_text(&self.first_policy().time_zone.unwrap_or_default())?;
         self.write(txn, at);
         Ok(ChangeReply::Done)
+    }
+
+    fn first_policy(&self) -> Policy {
+        let counts = self.level.level >= Level::ACCOUNT_RULES;
+        let first = self.policy.clone().filter(|_| counts).unwrap_or_default();
+        Policy {
+            default_quota_bytes: first.default_quota_bytes,
+            time_zone: first.time_zone,
+            refuses_foreign_from: first.refuses_foreign_from,
+            ..Policy::default()
+        }
     }
 
     fn check(&self) -> Result<(), String> {
@@ -177,7 +207,7 @@ impl Found {
             program: self.level.program.clone(),
         };
         rows::write(txn, key::CLUSTER.to_vec(), &cluster);
-        rows::write(txn, key::POLICY.to_vec(), &Policy::default());
+        rows::write(txn, key::POLICY.to_vec(), &self.first_policy());
         if let Some(sealed) = self.sealed_authority_key.clone() {
             rows::write(txn, key::AUTHORITY.to_vec(), &AuthorityKey { sealed });
         }

@@ -21,6 +21,7 @@ mod found;
 mod go_on_from;
 mod group_at_level;
 mod note_events;
+mod note_foreign_from;
 mod raise_level;
 mod remove_account;
 mod remove_address;
@@ -34,6 +35,7 @@ mod set_catch_all;
 mod set_credentials;
 mod set_policy;
 mod set_quota;
+mod set_send_as;
 
 use mail_model::{AccountId, Address, Domain, GroupId, Level, LevelMark, ReplicaId};
 use minicbor::{Decode, Encode};
@@ -51,10 +53,11 @@ pub use disable_account::DisableAccount;
 pub use drain_shelf::DrainShelf;
 pub use enable_account::EnableAccount;
 pub use erasure::{BeginErasure, EndErasure};
-pub use found::{Found, NewNode, NewReplica, NewShelf};
+pub use found::{FirstPolicy, Found, NewNode, NewReplica, NewShelf};
 pub use go_on_from::GoOnFrom;
 pub use group_at_level::GroupAtLevel;
 pub use note_events::NoteEvents;
+pub use note_foreign_from::NoteForeignFrom;
 pub use raise_level::RaiseLevel;
 pub use remove_account::RemoveAccount;
 pub use remove_address::RemoveAddress;
@@ -68,8 +71,11 @@ pub use set_catch_all::SetCatchAll;
 pub use set_credentials::SetCredentials;
 pub use set_policy::{PolicyChange, SetPolicy};
 pub use set_quota::SetQuota;
+pub use set_send_as::SetSendAs;
 
-use super::limits::{CREDENTIAL_BYTES_MAX, CREDENTIALS_MAX, PROGRAM_BYTES_MAX, SCHEME_BYTES_MAX};
+use super::limits::{
+    CREDENTIAL_BYTES_MAX, CREDENTIALS_MAX, POLICY_TEXT_BYTES_MAX, PROGRAM_BYTES_MAX, SCHEME_BYTES_MAX,
+};
 use super::record::{Account, Cluster, Credential, DomainKind, RemovedAccount};
 use super::rejection::{Refused, Rejection};
 use super::rows::{self, Rows};
@@ -139,6 +145,10 @@ pub enum DirectoryCommand {
     RaiseLevel(#[n(0)] RaiseLevel),
     #[n(30)]
     GroupAtLevel(#[n(0)] GroupAtLevel),
+    #[n(31)]
+    SetSendAs(#[n(0)] SetSendAs),
+    #[n(32)]
+    NoteForeignFrom(#[n(0)] NoteForeignFrom),
 }
 
 /// What a command answers.
@@ -177,9 +187,12 @@ pub enum ChangeReply {
 
 impl DirectoryCommand {
     /// The lowest level at which the system group takes it.
-    pub(super) fn level(&self) -> Level {
+    #[must_use]
+    pub fn level(&self) -> Level {
         match self {
             Self::DrainShelf(command) if command.accept_risk => Level::RISKY_DRAINS,
+            Self::SetPolicy(command) if command.needs_account_rules() => Level::ACCOUNT_RULES,
+            Self::SetSendAs(_) | Self::NoteForeignFrom(_) => Level::ACCOUNT_RULES,
             _ => Level::FIRST,
         }
     }
@@ -203,7 +216,7 @@ impl DirectoryCommand {
             Self::AddAlias(command) => command.apply(txn),
             Self::RemoveAlias(command) => command.apply(txn),
             Self::SetCatchAll(command) => command.apply(txn),
-            Self::SetPolicy(command) => command.apply(txn),
+            Self::SetPolicy(command) => command.apply(txn, at),
             Self::RetireReplicas(command) => command.apply(txn, at),
             Self::ReplaceReplica(command) => command.apply(txn),
             Self::AdvanceReplica(command) => command.apply(txn),
@@ -216,6 +229,8 @@ impl DirectoryCommand {
             Self::Announce(command) => command.apply(txn),
             Self::RaiseLevel(command) => command.apply(txn),
             Self::GroupAtLevel(command) => command.apply(txn),
+            Self::SetSendAs(command) => command.apply(txn, at),
+            Self::NoteForeignFrom(command) => command.apply(txn, at),
         }
     }
 }
@@ -260,12 +275,31 @@ into_command!(
     EndErasure,
     Announce,
     RaiseLevel,
-    GroupAtLevel
+    GroupAtLevel,
+    SetSendAs,
+    NoteForeignFrom
 );
 
 /// The cluster, which every command but the first needs.
 fn founded(rows: &dyn Rows) -> Result<Cluster, Refused> {
     rows::cluster(rows)?.ok_or_else(|| Rejection::NotFounded.into())
+}
+
+/// Refuses a command of [`Level::ACCOUNT_RULES`] below that level, where older programs cannot read it.
+fn ensure_account_rules(at: &AppliedAt) -> Result<(), Refused> {
+    if at.level < Level::ACCOUNT_RULES {
+        let reason = format!("it needs level {}", Level::ACCOUNT_RULES);
+        return Err(Rejection::Unreadable { reason }.into());
+    }
+    Ok(())
+}
+
+/// Checks only the length: whether a time zone exists depends on the machine.
+fn ensure_policy_text(text: &str) -> Result<(), Refused> {
+    if text.len() > POLICY_TEXT_BYTES_MAX {
+        return Err(Rejection::too_many("octets of a time zone or a network", POLICY_TEXT_BYTES_MAX).into());
+    }
+    Ok(())
 }
 
 /// An account that exists.

@@ -36,6 +36,9 @@ impl RemoveAccount {
             txn.delete(key::address(address));
         }
         txn.delete(key::account(self.account));
+        if txn.get(&key::sending(self.account))?.is_some() {
+            txn.delete(key::sending(self.account));
+        }
         let tombstone = RemovedAccount {
             group: record.group,
             address: record.primary().cloned(),

@@ -2,11 +2,11 @@
 
 use mail_model::Domain;
 use minicbor::{Decode, Encode};
-use replication::StateTxn;
+use replication::{AppliedAt, StateTxn};
 
-use super::{ChangeReply, ensure_own_domain, founded};
+use super::{ChangeReply, ensure_account_rules, ensure_own_domain, ensure_policy_text, founded};
 use crate::key;
-use crate::limits::PAGE_ROWS_MAX;
+use crate::limits::{PAGE_ROWS_MAX, SEND_AS_HOSTS_MAX};
 use crate::naming::{self, Namer};
 use crate::record::{DomainKind, DomainRecord, Policy, Target};
 use crate::rejection::{Refused, Rejection};
@@ -34,6 +34,15 @@ pub enum PolicyChange {
         #[n(1)]
         on: bool,
     },
+    /// See [`Policy::time_zone`].
+    #[n(5)]
+    TimeZone(#[n(0)] Option<String>),
+    /// See [`Policy::refuses_foreign_from`].
+    #[n(6)]
+    RefusesForeignFrom(#[n(0)] bool),
+    /// See [`Policy::send_as_hosts`].
+    #[n(7)]
+    SendAsHosts(#[n(0)] Vec<String>),
 }
 
 /// Changes policy: all of it or, when one change is refused, nothing.
@@ -45,7 +54,17 @@ pub struct SetPolicy {
 }
 
 impl SetPolicy {
-    pub(super) fn apply(&self, txn: &mut StateTxn<'_>) -> Result<ChangeReply, Refused> {
+    pub(super) fn needs_account_rules(&self) -> bool {
+        use PolicyChange::{RefusesForeignFrom, SendAsHosts, TimeZone};
+        self.changes
+            .iter()
+            .any(|change| matches!(change, TimeZone(_) | RefusesForeignFrom(_) | SendAsHosts(_)))
+    }
+
+    pub(super) fn apply(&self, txn: &mut StateTxn<'_>, at: &AppliedAt) -> Result<ChangeReply, Refused> {
+        if self.needs_account_rules() {
+            ensure_account_rules(at)?;
+        }
         founded(txn)?;
         if self.changes.len() > PAGE_ROWS_MAX {
             return Err(Rejection::too_many("changes of policy at once", PAGE_ROWS_MAX).into());
@@ -88,6 +107,18 @@ fn prepare(
         PolicyChange::Postmaster(target) => {
             let target = target.as_ref().map(|target| naming::settle(txn, target));
             policy.postmaster = target.transpose()?;
+        }
+        PolicyChange::TimeZone(name) => {
+            ensure_policy_text(name.as_deref().unwrap_or_default())?;
+            policy.time_zone.clone_from(name);
+        }
+        PolicyChange::RefusesForeignFrom(refuses) => policy.refuses_foreign_from = *refuses,
+        PolicyChange::SendAsHosts(hosts) => {
+            if hosts.len() > SEND_AS_HOSTS_MAX {
+                return Err(Rejection::too_many("send-as hosts", SEND_AS_HOSTS_MAX).into());
+            }
+            hosts.iter().try_for_each(|host| ensure_policy_text(host))?;
+            policy.send_as_hosts.clone_from(hosts);
         }
         PolicyChange::Detail { domain, on } => {
             ensure_own_domain(txn, domain)?;

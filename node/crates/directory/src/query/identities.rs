@@ -9,7 +9,7 @@ use replication::{KeyRange, ShelfError};
 use crate::key;
 use crate::limits::{EXPANSION_DEPTH_MAX, IDENTITIES_MAX};
 use crate::naming;
-use crate::record::{AccountState, Target};
+use crate::record::{AccountState, SendAs, Target};
 use crate::rows::{self, Rows};
 
 /// Those addresses, without details, at most [`IDENTITIES_MAX`]; the one that the account is called by comes first.
@@ -46,21 +46,30 @@ fn add_aliases(rows: &dyn Rows, found: &mut Vec<Address>, of: &Target, id: Accou
     Ok(())
 }
 
-/// Whether `address` is one of those, whatever its detail.
+/// Whether `address` is one of those, whatever its detail, or a send-as right of the account covers it.
 pub(super) fn may_send_as(rows: &dyn Rows, id: AccountId, address: &Address) -> Result<bool, ShelfError> {
-    let active = rows::account(rows, id)?.is_some_and(|account| account.state == AccountState::Active);
-    let Some((address, domain)) = rows::canonical(rows, address)?.filter(|_| active) else {
+    if !rows::account(rows, id)?.is_some_and(|account| account.state == AccountState::Active) {
         return Ok(false);
-    };
-    if stands_for(rows, &address, id)? {
-        return Ok(true);
     }
-    // Where the address with its detail is itself somebody's, it is theirs alone.
-    let taken = rows::owner(rows, &address)?.is_some() || rows::alias(rows, &address)?.is_some();
-    match address.split_detail().filter(|_| domain.detail && !taken) {
-        Some((base, _)) => stands_for(rows, &base, id),
-        None => Ok(false),
+    let mut forms = vec![address.clone()];
+    if let Some((address, domain)) = rows::canonical(rows, address)? {
+        if stands_for(rows, &address, id)? {
+            return Ok(true);
+        }
+        // Where the address with its detail is itself somebody's, it is theirs alone.
+        let taken = rows::owner(rows, &address)?.is_some() || rows::alias(rows, &address)?.is_some();
+        if let Some((base, _)) = address.split_detail().filter(|_| domain.detail && !taken) {
+            if stands_for(rows, &base, id)? {
+                return Ok(true);
+            }
+            forms.push(base);
+        }
+        forms.push(address);
     }
+    Ok(rows::sending(rows, id)?.rights.iter().any(|right| match right {
+        SendAs::Address(address) => forms.contains(address),
+        SendAs::Domain(domain) => forms.iter().any(|form| form.domain() == domain),
+    }))
 }
 
 /// Whether `address` is an address of the account, or an alias that names it and nobody else.

@@ -6,7 +6,7 @@ use replication::{KeyRange, ShelfError};
 
 use crate::key;
 use crate::limits::{PAGE_BYTES_MAX, PAGE_ROWS_MAX};
-use crate::record::{self, Account, AccountState, Alias, DomainKind, DomainRecord, RemovedAccount, Target};
+use crate::record::{self, Account, AccountState, Alias, DomainKind, DomainRecord, RemovedAccount, Sending, Target};
 use crate::rows::{self, Rows};
 
 /// Some rows of a listing.
@@ -140,6 +140,16 @@ pub(super) fn removed(
             Some(RemovedSummary { account, record })
         },
     )
+}
+
+pub(super) fn senders(
+    rows: &dyn Rows,
+    after: Option<AccountId>,
+    limit: u32,
+) -> Result<Page<(AccountId, Sending)>, ShelfError> {
+    page(rows, key::SENDING, after.map(key::sending), limit, |row, sending| {
+        Some((AccountId(key::last_u64(row)?), sending))
+    })
 }
 
 /// The rows of `table` that follow the key `after`; at least one, if there is one and one is asked for.

@@ -20,7 +20,7 @@ pub(super) use resolve::{Reach, Resolution, reach};
 pub(crate) use topology::topology;
 pub use topology::{GroupInfo, NodeInfo, ReplicaInfo, ShelfInfo, Topology};
 
-use super::record::{self, Account, Policy};
+use super::record::{self, Account, Policy, Sending};
 use super::rows;
 
 /// A question, as it travels to the replica that answers it.
@@ -94,6 +94,17 @@ pub(super) enum Request {
         #[n(1)]
         limit: u32,
     },
+    /// From level 3 on.
+    #[n(24)]
+    Sending(#[n(0)] AccountId),
+    /// From level 3 on.
+    #[n(25)]
+    Senders {
+        #[n(0)]
+        after: Option<AccountId>,
+        #[n(1)]
+        limit: u32,
+    },
 }
 
 /// An answer, one variant per kind of question.
@@ -129,6 +140,10 @@ pub(super) enum Reply {
     AuthorityKey(#[n(0)] Option<String>),
     #[n(23)]
     Events(#[n(0)] Page<JournalEntry>),
+    #[n(24)]
+    Sending(#[n(0)] Sending),
+    #[n(25)]
+    Senders(#[n(0)] Page<(AccountId, Sending)>),
 }
 
 /// Answers an encoded request by an encoded reply.
@@ -153,6 +168,8 @@ fn reply(view: &StateView, request: &Request) -> Result<Reply, ShelfError> {
         Request::Domains { after, limit } => Reply::Domains(listing::domains(view, after.as_ref(), *limit)?),
         Request::Aliases { after, limit } => Reply::Aliases(listing::aliases(view, after.as_ref(), *limit)?),
         Request::Removed { after, limit } => Reply::Removed(listing::removed(view, *after, *limit)?),
+        Request::Sending(id) => Reply::Sending(rows::sending(view, *id)?),
+        Request::Senders { after, limit } => Reply::Senders(listing::senders(view, *after, *limit)?),
         Request::Topology => Reply::Topology(topology(view)?),
         Request::AuthorityKey => Reply::AuthorityKey(rows::authority_key(view)?),
         Request::Policy => Reply::Policy(rows::policy(view)?),

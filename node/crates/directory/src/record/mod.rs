@@ -9,6 +9,7 @@ mod alias;
 mod domain;
 mod event;
 mod policy;
+mod sending;
 mod topology;
 
 use minicbor::{Decode, Encode};
@@ -22,6 +23,7 @@ pub use domain::DomainKind;
 pub(super) use domain::DomainRecord;
 pub use event::{Event, Subject};
 pub use policy::Policy;
+pub use sending::{ForeignFrom, SendAs, Sending};
 pub(super) use topology::AuthorityKey;
 pub use topology::{Cluster, Group, Node, Replica, Shelf};
 

@@ -17,6 +17,15 @@ pub struct Policy {
     /// Who gets mail for `postmaster` where no address of that name exists; `None` is the account made first.
     #[n(3)]
     pub postmaster: Option<Target>,
+    /// The IANA name of the zone in which new mail is dated; `None` is UTC. Only front nodes look the name up.
+    #[n(4)]
+    pub time_zone: Option<String>,
+    /// Whether submission refuses a From field that the account may not send as. Otherwise it only notes the field.
+    #[cbor(n(5), skip_if = "std::ops::Not::not")]
+    pub refuses_foreign_from: bool,
+    /// Networks, as text, from which every account may send as anybody.
+    #[cbor(n(6), skip_if = "Vec::is_empty")]
+    pub send_as_hosts: Vec<String>,
 }
 
 #[cfg(test)]
@@ -31,6 +40,7 @@ mod tests {
             default_quota_bytes: Some(2),
             default_domain: Some(Domain::new("b.c").unwrap()),
             postmaster: Some(Target::Account(mail_model::AccountId(7))),
+            ..Policy::default()
         };
         golden::check(&policy, "0184f60263622e6382018107");
     }

@@ -39,6 +39,7 @@ pub struct BodyWriter {
     size: u64,
     pieces: Vec<PieceSummary>,
     in_flight: JoinSet<(usize, Result<(), StoreError>)>,
+    sent_hash: Option<[u8; 32]>,
 }
 
 impl Mailstore {
@@ -58,6 +59,7 @@ impl Mailstore {
             size: 0,
             pieces: Vec::new(),
             in_flight: JoinSet::new(),
+            sent_hash: None,
         }
     }
 }
@@ -67,6 +69,12 @@ impl BodyWriter {
     #[must_use]
     pub fn size(&self) -> u64 {
         self.size
+    }
+
+    /// For a message that was changed on its way: a repetition is recognized by this BLAKE3 hash of what the client sent
+    /// (DESIGN M14).
+    pub fn set_sent_hash(&mut self, hash: [u8; 32]) {
+        self.sent_hash = Some(hash);
     }
 
     /// The next bytes. Waits while too much is on its way. Not cancel safe: afterwards only [`BodyWriter::abort`] helps.
@@ -115,6 +123,7 @@ impl BodyWriter {
             root: piece::root_of(&self.pieces).map_err(|error| broken(&error))?,
         };
         Ok(Body {
+            sent_hash: self.sent_hash.unwrap_or(facts.root),
             store: self.store.clone(),
             facts,
             structure,
@@ -216,6 +225,8 @@ enum Parts {
 pub struct Body {
     store: Mailstore,
     pub(super) facts: BodyFacts,
+    /// The BLAKE3 hash of the message as its client sent it.
+    pub(super) sent_hash: [u8; 32],
     structure: StructureRow,
     pub(super) thread_keys: Vec<ThreadKey>,
     upload: UploadId,

@@ -98,7 +98,7 @@ fn look_of(body: &Body, sender: &str) -> blake3::Hasher {
     hasher
         .update(&(sender.len() as u64).to_be_bytes())
         .update(sender.as_bytes());
-    hasher.update(&body.facts.root);
+    hasher.update(&body.sent_hash);
     hasher
 }
 

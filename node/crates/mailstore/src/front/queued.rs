@@ -45,6 +45,12 @@ impl QueuedDelivery {
         key_of(&[b"notice", &self.name.key.0, &self.name.delivery.0])
     }
 
+    /// The key of one notice for all deliveries that were queued on the same day.
+    #[must_use]
+    pub fn daily_key(&self) -> DeliveryKey {
+        key_of(&[b"daily", &(self.row.queued_ms / 86_400_000).to_be_bytes()])
+    }
+
     /// The key of the notice that its account is full: the same for all deliveries to that account.
     #[must_use]
     pub fn full_key(&self) -> DeliveryKey {

@@ -166,3 +166,28 @@ async fn a_removed_account_submits_no_more_over_an_open_connection() {
         .run("S: 421 4.7.0 an administrator ended this session, log in again\nS!")
         .await;
 }
+
+/// The test node is at level 0, where a foreign From field passes.
+#[tokio::test]
+async fn a_completed_message_is_there_once_after_a_lost_reply() {
+    let node = node_with_accounts(2).await;
+    let sent = "From: boss@demo.test\r\nBcc: user2@demo.test\r\n\r\ntext";
+    let huge = format!("X: {}\r\n\r\n", "x".repeat(600_000));
+    let mut replies = Vec::new();
+    for message in [sent, sent, &huge] {
+        // The end of a stream in memory never counts as heard.
+        let mut client = logged_in(&node.services).await;
+        client
+            .run("C: MAIL FROM:<user1@demo.test>\nS: 250 …\nC: RCPT TO:<user2@demo.test>\nS: 250 …")
+            .await;
+        client.run("C: DATA\nS: 354 …").await;
+        replies.push(client.ask(&format!("{message}\r\n.")).await);
+    }
+    let id = id_of(&replies[0]);
+    assert_eq!(replies[1], format!("250 2.0.0 delivered before as {id}"));
+    assert!(replies[2].starts_with("552 5.3.4 "), "{replies:?}");
+    let [stored] = <[_; 1]>::try_from(inbox(&node.services, "user2").await).unwrap();
+    assert!(stored.contains("\r\nFrom: boss@demo.test\r\nDate: "), "{stored}");
+    assert!(stored.ends_with(&format!(" +0000\r\nMessage-ID: <{id}@mail.demo.test>\r\n\r\ntext\r\n")));
+    assert!(mail_message::was_authenticated(stored.as_bytes()));
+}

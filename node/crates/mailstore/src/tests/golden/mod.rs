@@ -25,6 +25,7 @@ mod log;
 mod recorder;
 mod replay;
 mod replica;
+mod sending;
 
 use std::collections::BTreeSet;
 use std::fs;
@@ -62,6 +63,9 @@ const LOGS: &[(&str, &str)] = &[
     ("level-2/directory-drains", "29278043670f9d8a"),
     ("every-level/directory-levels", "99379bca0944d4ac"),
     ("every-level/directory-founded-at-a-level", "a8bfe4dfdccc9cfd"),
+    ("every-level/directory-founded-with-a-policy", "47f31d0c08af43b3"),
+    ("level-3/directory-policy", "b8c70efb2933dbdb"),
+    ("level-3/directory-senders", "b45f204e81d317bd"),
 ];
 
 /// What makes a log.
@@ -167,6 +171,7 @@ fn every_script_has_its_log() {
         .iter()
         .chain(level_2::SCRIPTS)
         .chain(every_level::SCRIPTS)
+        .chain(sending::SCRIPTS)
     {
         if log::path(name).exists() {
             missing.extend((!known.contains(name)).then(|| format!("{name}: not in the list of logs")));

@@ -1,0 +1,49 @@
+//! Send-as rights, and the accounts that send without one.
+
+use serde::{Deserialize, Serialize};
+
+use super::{Call, Done};
+
+/// Gives an account a send-as right, or takes it away.
+#[derive(Clone, Debug, PartialEq, Eq, Serialize, Deserialize)]
+pub struct SetSendAs {
+    /// An address of the account.
+    pub account: String,
+    /// An address, or `@` and a domain.
+    pub from: String,
+    /// Whether the account may send as that.
+    pub allowed: bool,
+}
+call!(change SetSendAs, "send-as/set", Done);
+
+/// All send-as rights.
+#[derive(Clone, Copy, Debug, PartialEq, Eq, Serialize, Deserialize)]
+pub struct ListSendAs {}
+call!(ListSendAs, "send-as/list", Vec<SendAsRow>);
+
+/// One right.
+#[derive(Clone, Debug, PartialEq, Eq, Serialize, Deserialize)]
+pub struct SendAsRow {
+    /// The first address of the account.
+    pub address: String,
+    /// As in [`SetSendAs`].
+    pub from: String,
+}
+
+/// The From fields that accounts have submitted and still have no right to.
+#[derive(Clone, Copy, Debug, PartialEq, Eq, Serialize, Deserialize)]
+pub struct ListForeignFrom {}
+call!(ListForeignFrom, "send-as/missing", Vec<ForeignFromRow>);
+
+/// One such field.
+#[derive(Clone, Debug, PartialEq, Eq, Serialize, Deserialize)]
+pub struct ForeignFromRow {
+    /// The first address of the account.
+    pub address: String,
+    /// The address in the field, or the text of a field without one.
+    pub from: String,
+    /// The IP address of the client.
+    pub peer: String,
+    /// When it was seen, in milliseconds since 1970; renewed at most once a day.
+    pub seen_ms: u64,
+}

@@ -1,0 +1,105 @@
+//! SetSendAs: gives an account a send-as right, or takes it away.
+
+use mail_model::AccountId;
+use minicbor::{Decode, Encode};
+use replication::{AppliedAt, StateTxn};
+
+use super::{ChangeReply, ensure_account_rules, existing};
+use crate::limits::SEND_AS_RIGHTS_MAX;
+use crate::record::{SendAs, Sending};
+use crate::rejection::{Refused, Rejection};
+use crate::{key, rows};
+
+/// Sets one right. A repetition changes nothing.
+#[derive(Clone, Debug, PartialEq, Eq, Encode, Decode)]
+pub struct SetSendAs {
+    /// The account that sends.
+    #[n(0)]
+    pub account: AccountId,
+    /// As whom it sends.
+    #[n(1)]
+    pub right: SendAs,
+    /// Whether it may.
+    #[n(2)]
+    pub allowed: bool,
+}
+
+impl SetSendAs {
+    pub(super) fn apply(&self, txn: &mut StateTxn<'_>, at: &AppliedAt) -> Result<ChangeReply, Refused> {
+        ensure_account_rules(at)?;
+        existing(txn, self.account)?;
+        let mut sending = rows::sending(txn, self.account)?;
+        match (sending.rights.contains(&self.right), self.allowed) {
+            (false, true) => sending.rights.push(self.right.clone()),
+            (true, false) => sending.rights.retain(|right| *right != self.right),
+            _ => return Ok(ChangeReply::Done),
+        }
+        if sending.rights.len() > SEND_AS_RIGHTS_MAX {
+            return Err(Rejection::too_many("send-as rights of an account", SEND_AS_RIGHTS_MAX).into());
+        }
+        if sending == Sending::default() {
+            txn.delete(key::sending(self.account));
+        } else {
+            rows::write(txn, key::sending(self.account), &sending);
+        }
+        Ok(ChangeReply::Done)
+    }
+}
+
+#[cfg(test)]
+mod tests {
+    use mail_model::Level;
+
+    use super::*;
+    use crate::command::{AddDomainAlias, DisableAccount, RemoveAccount, RestoreAccount};
+    use crate::testing::{Replica, address, domain};
+
+    fn ann_with(right: SendAs) -> (Replica, SetSendAs) {
+        let mut replica = Replica::with_domain("a.org");
+        replica.memory.level = Level::ACCOUNT_RULES;
+        replica.done(AddDomainAlias {
+            alias: domain("a.net"),
+            of: domain("a.org"),
+        });
+        replica.active("boss+own@a.org");
+        let command = SetSendAs {
+            account: replica.active("ann@a.org"),
+            right,
+            allowed: true,
+        };
+        replica.done(command.clone());
+        (replica, command)
+    }
+
+    #[test]
+    fn a_right_covers_other_names_of_the_domain_and_details() {
+        let tried = ["boss@a.org", "boss+x@a.net", "boss+own@a.org", "boss@b.org"];
+        for (right, expected) in [
+            (SendAs::Address(address("boss@a.org")), [true, true, false, false]),
+            (SendAs::Address(address("boss@b.org")), [false, false, false, true]),
+            (SendAs::Domain(domain("a.org")), [true, true, true, false]),
+        ] {
+            let (mut replica, command) = ann_with(right);
+            let ann = command.account;
+            assert_eq!(tried.map(|from| replica.may_send_as(ann, from)), expected);
+            replica.done(SetSendAs {
+                allowed: false,
+                ..command
+            });
+            assert_eq!(tried.map(|from| replica.may_send_as(ann, from)), [false; 4]);
+        }
+    }
+
+    #[test]
+    fn a_disabled_or_restored_account_has_no_rights() {
+        let (mut replica, SetSendAs { account, .. }) = ann_with(SendAs::Domain(domain("a.org")));
+        replica.done(DisableAccount { account });
+        assert!(!replica.may_send_as(account, "boss@a.org"));
+        replica.done(RemoveAccount { account });
+        replica.done(RestoreAccount {
+            account,
+            credentials: Vec::new(),
+        });
+        assert!(replica.may_send_as(account, "ann@a.org") && !replica.may_send_as(account, "boss@a.org"));
+    }
+}

@@ -1,0 +1,70 @@
+//! As whom an account may send besides itself, and as whom it has tried to send without a right.
+//!
+//! Invariant: the row exists only while its account does, and only if it holds something.
+
+use std::fmt;
+
+use mail_model::{Address, Domain};
+use minicbor::{Decode, Encode};
+
+use crate::limits::{FOREIGN_FROM_RENEWED_MS, FOREIGN_FROMS_MAX};
+
+/// A send-as right. It names text, so the address or domain need not exist in this cluster.
+#[derive(Clone, Debug, PartialEq, Eq, Encode, Decode)]
+pub enum SendAs {
+    /// One address.
+    #[n(0)]
+    Address(#[n(0)] Address),
+    /// Every address of a domain.
+    #[n(1)]
+    Domain(#[n(0)] Domain),
+}
+
+impl fmt::Display for SendAs {
+    fn fmt(&self, f: &mut fmt::Formatter<'_>) -> fmt::Result {
+        match self {
+            Self::Address(address) => address.fmt(f),
+            Self::Domain(domain) => write!(f, "@{domain}"),
+        }
+    }
+}
+
+/// A From field that the account had no right to.
+#[derive(Clone, Debug, PartialEq, Eq, Encode, Decode)]
+pub struct ForeignFrom {
+    /// The address, or the text of a field without one.
+    #[n(0)]
+    pub from: String,
+    /// The IP address of the client.
+    #[n(1)]
+    pub peer: String,
+    /// Log time of the note, in milliseconds since 1970.
+    #[n(2)]
+    pub noted_ms: u64,
+}
+
+/// See the module.
+#[derive(Clone, Debug, Default, PartialEq, Eq, Encode, Decode)]
+pub struct Sending {
+    /// The rights, in the order in which they were given.
+    #[n(0)]
+    pub rights: Vec<SendAs>,
+    /// The notes, the oldest first; one for each address.
+    #[n(1)]
+    pub foreign: Vec<ForeignFrom>,
+}
+
+impl Sending {
+    /// Whether a note about `from` would be kept. No note is replaced on its first day, so one account causes few writes.
+    #[must_use]
+    pub fn takes_note(&self, from: &str, now_ms: u64) -> bool {
+        self.replaced_by(from)
+            .is_none_or(|at| now_ms.saturating_sub(self.foreign[at].noted_ms) >= FOREIGN_FROM_RENEWED_MS)
+    }
+
+    /// The position of the note that has to go for one about `from`.
+    pub(crate) fn replaced_by(&self, from: &str) -> Option<usize> {
+        let same = self.foreign.iter().position(|note| note.from == from);
+        same.or((self.foreign.len() >= FOREIGN_FROMS_MAX).then_some(0))
+    }
+}

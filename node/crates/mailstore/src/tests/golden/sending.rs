@@ -1,0 +1,110 @@
+//! The scripts for what level 3 adds to the directory: the first policy, the time zone, and the rules for senders.
+
+use directory::limits::{
+    FOREIGN_FROM_BYTES_MAX, FOREIGN_FROM_RENEWED_MS, FOREIGN_FROMS_MAX, POLICY_TEXT_BYTES_MAX, SEND_AS_HOSTS_MAX,
+    SEND_AS_RIGHTS_MAX,
+};
+use directory::testing::{address, domain, founding, mark};
+use directory::{
+    AddAccount, AddDomain, FirstPolicy, Found, NoteForeignFrom, PolicyChange, RemoveAccount, SendAs, SetPolicy,
+    SetSendAs,
+};
+use mail_model::AccountId;
+
+use super::Script;
+use super::log::Machine::Directory;
+use super::recorder::Recorder;
+
+pub(super) const SCRIPTS: &[Script] = &[
+    ("every-level/directory-founded-with-a-policy", Directory, first_policy),
+    ("level-3/directory-policy", Directory, policy),
+    ("level-3/directory-senders", Directory, senders),
+];
+
+fn found(level: u32, time_zone: &str) -> Found {
+    let policy = FirstPolicy {
+        default_quota_bytes: Some(1 << 30),
+        time_zone: Some(time_zone.to_owned()),
+        refuses_foreign_from: true,
+    };
+    Found {
+        level: mark(level),
+        policy: Some(policy),
+        ..founding()
+    }
+}
+
+fn too_long() -> String {
+    "x".repeat(POLICY_TEXT_BYTES_MAX + 1)
+}
+
+fn first_policy(log: &mut Recorder) {
+    log.about("the first founding sets the policy");
+    log.unchanged(found(3, &too_long()));
+    log.changed(found(3, "Asia/Tokyo"));
+    log.changed(found(3, "Europe/Oslo"));
+}
+
+fn policy(log: &mut Recorder) {
+    use PolicyChange::{RefusesForeignFrom, SendAsHosts, TimeZone};
+    let set = |changes| SetPolicy { changes };
+    log.about("a founding at level 2 sets no policy");
+    log.changed(found(2, "Asia/Tokyo"));
+    log.about("zones and networks are text of a bounded length");
+    log.changed(set(vec![SendAsHosts(vec!["192.0.2.0/24".to_owned()])]));
+    log.changed(set(vec![
+        TimeZone(Some("Mars/Olympus".to_owned())),
+        RefusesForeignFrom(true),
+    ]));
+    log.unchanged(set(vec![RefusesForeignFrom(false), TimeZone(Some(too_long()))]));
+    log.unchanged(set(vec![SendAsHosts(vec![too_long()])]));
+    log.unchanged(set(vec![SendAsHosts(vec!["::1".to_owned(); SEND_AS_HOSTS_MAX + 1])]));
+    log.changed(set(vec![
+        TimeZone(None),
+        RefusesForeignFrom(false),
+        SendAsHosts(Vec::new()),
+    ]));
+}
+
+fn senders(log: &mut Recorder) {
+    let account = AccountId(1);
+    let set = |right, allowed| SetSendAs {
+        account,
+        right,
+        allowed,
+    };
+    let whole_domain = |number| set(SendAs::Domain(domain(&format!("d{number}.org"))), true);
+    let note = |from| NoteForeignFrom {
+        account,
+        from,
+        peer: "192.0.2.7".to_owned(),
+    };
+    log.changed(founding());
+    log.changed(AddDomain {
+        domain: domain("a.org"),
+    });
+    log.outcome(AddAccount {
+        address: address("ann@a.org"),
+        credentials: Vec::new(),
+        quota_bytes: None,
+    });
+    log.about("a repetition changes nothing, and the row goes with the last right");
+    for allowed in [true, true, false, false] {
+        log.changed(set(SendAs::Address(address("boss@a.org")), allowed));
+    }
+    log.about("rights are bounded");
+    (0..SEND_AS_RIGHTS_MAX).for_each(|number| log.changed(whole_domain(number)));
+    log.unchanged(whole_domain(SEND_AS_RIGHTS_MAX));
+    log.about("a note stays for a day, then the same or the oldest one is replaced");
+    for number in (0..=FOREIGN_FROMS_MAX).chain([3]) {
+        log.changed(note(format!("{number}@b.org")));
+    }
+    log.wait(FOREIGN_FROM_RENEWED_MS);
+    log.changed(note("3@b.org".to_owned()));
+    log.changed(note("new@b.org".to_owned()));
+    log.unchanged(note("x".repeat(FOREIGN_FROM_BYTES_MAX + 1)));
+    log.about("the row goes with the account");
+    log.changed(RemoveAccount { account });
+    log.unchanged(whole_domain(0));
+    log.unchanged(note("new@b.org".to_owned()));
+}

@@ -1,0 +1,34 @@
+//! Notices to senders whom anybody may have named.
+
+use mail_message::Received;
+
+use super::*;
+
+#[tokio::test]
+async fn a_sender_who_has_not_logged_in_gets_one_notice_a_day() {
+    for (hello, protocol, each_day) in [
+        ("pc", "ESMTPS", 1),
+        ("x by y with ESMTPA", "LMTP", 1),
+        ("by", "ESMTPSA", 3),
+    ] {
+        let (world, _) = with_names().await;
+        let received = Received {
+            hello,
+            peer: Some([192, 0, 2, 7].into()),
+            by: "mail.a.org",
+            protocol,
+            id: "1",
+            only_recipient: None,
+            date: DATE,
+        };
+        let prefix = format!("Return-Path: <bob@a.org>\r\n{}", received.field());
+        for day in 1..=2 {
+            for number in 0..3 {
+                enqueue_with(&world, &format!("bob+{number}@a.org"), AccountId(99), &prefix);
+            }
+            world.work_off().await;
+            assert_eq!(world.count(1).await, day * each_day, "{protocol}");
+            world.pass(Duration::from_hours(24));
+        }
+    }
+}
