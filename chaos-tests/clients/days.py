@@ -41,6 +41,9 @@ def first(demo):
     demo.tool(f"alias add old-team@demo.test team@demo.test {DORA}")
     demo.tool(f"alias add @other.test {DORA}")
     demo.tool(f"policy set --default-quota 2G --postmaster {POSTMASTER}")
+    if "--time-zone" in demo.tool("policy set --help"):
+        demo.tool("policy set --time-zone Asia/Tokyo --foreign-from warn --send-as-hosts 192.0.2.0/24")
+        demo.tool(f"account send-as add {ANN} team@demo.test")
 
     with smtplib.SMTP("127.0.0.1", demo.port(1, 25), "client.example") as smtp:
         for name in ("plain", "alternatives", "attachment", "forwarded", "header in utf-8", "no header", "large"):

@@ -126,6 +126,15 @@ impl Imap {
         }
     }
 
+    /// Sends any command, and returns the text of its untagged responses.
+    ///
+    /// # Errors
+    /// When it does not end with `OK`.
+    pub fn untagged(&mut self, command: &str) -> Result<String, Trouble> {
+        let (responses, _) = self.command(command)?;
+        Ok(responses.into_iter().map(|response| response.text + "\n").collect())
+    }
+
     /// Does nothing.
     ///
     /// # Errors

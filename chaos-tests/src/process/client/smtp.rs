@@ -36,6 +36,15 @@ impl Smtp {
         Ok(Self { wire, dialect })
     }
 
+    /// Logs in with the base64 text of AUTH PLAIN.
+    ///
+    /// # Errors
+    /// When the server refuses.
+    pub fn log_in(&mut self, plain: &str) -> Result<(), Trouble> {
+        self.wire.send(format!("AUTH PLAIN {plain}\r\n").as_bytes())?;
+        reply(&mut self.wire, "235").map(drop)
+    }
+
     /// Sends a message, whose lines end with CR LF. One outcome for each recipient, in their order; they are one and the
     /// same over SMTP.
     pub fn deliver(&mut self, from: &str, to: &[String], message: &[u8]) -> Vec<Taken> {

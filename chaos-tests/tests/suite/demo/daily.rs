@@ -1,4 +1,4 @@
-//! An administrator's day: who fills the disks, what waits for a full mailbox, and who is logged in.
+//! An administrator's day: who fills the disks, what waits for a full mailbox, who is logged in, and who sends as whom.
 
 use chaos_tests::process::Cluster;
 use chaos_tests::process::client::{Dialect, Imap, Pop3, Smtp, patiently};
@@ -17,6 +17,8 @@ pub(super) fn go_through(demo: &Cluster) {
     fill_a_mailbox(demo);
     retry_and_remove(demo);
     list_and_end_sessions(demo);
+    send_as_others(demo);
+    change_the_time_zone(demo);
     run(demo, &["alias", "remove", TEAM], 0);
     for name in [ANN, BOB] {
         run(demo, &["account", "remove", name], 0);
@@ -90,4 +92,69 @@ fn list_and_end_sessions(demo: &Cluster) {
     assert!(laptop.noop().is_err() && fetcher.uidl().is_err() && other.noop().is_ok());
     assert_eq!(run(demo, &["session", "list", ANN], 0), "");
     Pop3::log_in(demo.port(1, 110), ANN, "demo").unwrap().quit().unwrap();
+}
+
+fn send_as_others(demo: &Cluster) {
+    let tool = |line: &str, status| run(demo, &line.split(' ').collect::<Vec<_>>(), status);
+    let mut ann = Smtp::connect(demo.port(2, 587), Dialect::Smtp).unwrap();
+    ann.log_in("AGFubgBkZW1v").unwrap();
+    let mut send = |sender: &str, from: &str| {
+        let message = format!("From: Ann <{from}>\r\n\r\n");
+        ann.deliver(sender, &[BOB.to_owned()], message.as_bytes()).remove(0)
+    };
+    send(ANN, ANN).unwrap();
+    assert!(send(ANN, TEAM).unwrap_err().to_string().contains("550 5.7.1"));
+    tool("account send-as add ann@demo.test team@demo.test", 0);
+    send(TEAM, TEAM).unwrap();
+    assert_eq!(tool("account send-as list", 0), "ann@demo.test\tteam@demo.test\n");
+    tool("policy set --foreign-from warn", 0);
+    send(ANN, BOB).unwrap();
+    send(BOB, BOB).unwrap_err();
+    let listed = || Some(tool("account send-as missing", 0)).filter(|rows| !rows.is_empty());
+    let missing = patiently(|()| true, || listed().ok_or(())).unwrap();
+    assert!(
+        missing.starts_with("ann@demo.test\tbob@demo.test\t127.0.0.1\t"),
+        "{missing}"
+    );
+    tool("policy set --send-as-hosts 0.0.0.0/0", 1);
+    tool(
+        "policy set --foreign-from refuse --send-as-hosts 10.0.0.0/8,127.0.0.1",
+        0,
+    );
+    send(BOB, BOB).unwrap();
+    assert_eq!(listed(), None);
+    tool("policy set --send-as-hosts none", 0);
+    for status in [0, 1] {
+        tool("account send-as remove ann@demo.test team@demo.test", status);
+    }
+}
+
+fn change_the_time_zone(demo: &Cluster) {
+    run(demo, &["policy", "set", "--time-zone", "Mars/Olympus"], 1);
+    run(demo, &["policy", "set", "--time-zone", "pacific/kiritimati"], 0);
+    assert_eq!(demo.told(&["policy", "show"])["time_zone"], "Pacific/Kiritimati");
+    let mut bob = Imap::log_in(demo.port(3, 143), BOB, "demo").unwrap();
+    let last_date = |bob: &mut Imap| {
+        bob.select("INBOX").unwrap();
+        let fetched = bob.untagged("FETCH * INTERNALDATE").unwrap();
+        fetched.split('"').nth(1).unwrap().trim().to_owned()
+    };
+    // A node follows the policy within a second.
+    let delivered = || {
+        super::deliver(demo, 3, BOB, "Subject: morning\r\n\r\n");
+        Some(last_date(&mut bob))
+            .filter(|date| date.ends_with(" +1400"))
+            .ok_or(())
+    };
+    let date = patiently(|()| true, delivered).unwrap();
+    let (day, _) = date.split_once(' ').unwrap();
+    assert_eq!(
+        bob.untagged(&format!("SEARCH * ON {day}")).unwrap(),
+        bob.untagged("SEARCH *").unwrap()
+    );
+    bob.append("INBOX", "", b"x", true).unwrap();
+    assert!(last_date(&mut bob).ends_with(" +1400"));
+    let own = "17-Jul-2020 23:00:00 +0000";
+    bob.untagged(&format!("APPEND INBOX \"{own}\" {{1+}}\r\nx")).unwrap();
+    assert_eq!(last_date(&mut bob), own);
 }
