@@ -46,6 +46,7 @@ mod check;
 mod policy;
 mod queue;
 mod removed;
+mod send_as;
 mod sessions;
 mod shelves;
 mod sizes;
@@ -55,9 +56,10 @@ mod workers;
 
 pub use addresses::{AddAddress, RemoveAddress};
 pub use check::{CheckAccount, CheckGroup, CheckRow, CompareGroup, CopiesRow, GroupCheckRow, GroupLeft, RecoverGroup};
-pub use policy::{GetPolicy, PolicyChange, PolicyRow, SetDetail, SetPolicy};
+pub use policy::{ForeignFromRule, GetPolicy, PolicyChange, PolicyRow, SetDetail, SetPolicy};
 pub use queue::{ChangeQueue, QueueAction, QueueChanged, QueueFilter};
 pub use removed::{EraseAccount, ListRemoved, RemoveAccount, RemovedRow, RestoreAccount};
+pub use send_as::{ForeignFromRow, ListForeignFrom, ListSendAs, SendAsRow, SetSendAs};
 pub use sessions::{EndSessions, ListSessions, SessionRow, SessionsEnded};
 pub use shelves::{
     DrainShelf, Drained, GetShelf, LookAtShelf, ProbeRow, ProbeShelf, Probed, ReplaceShelf, ScrubShelf, ShelfReport,

@@ -4,6 +4,10 @@
 //!
 //! Must not know: what is said on it.
 
+mod ending;
+
+pub use ending::{OnSocket, Socket};
+
 use std::io;
 use std::net::IpAddr;
 use std::sync::Arc;
@@ -18,9 +22,9 @@ use crate::limits::SOCKET_READ_BYTES;
 use crate::listener::Ticket;
 
 /// Both directions of a stream.
-trait Duplex: AsyncRead + AsyncWrite + Send + Sync + Unpin {}
+trait Duplex: OnSocket + AsyncRead + AsyncWrite + Send + Sync + Unpin {}
 
-impl<S: AsyncRead + AsyncWrite + Send + Sync + Unpin> Duplex for S {}
+impl<S: OnSocket + AsyncRead + AsyncWrite + Send + Sync + Unpin> Duplex for S {}
 
 /// Who is at the other end.
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
@@ -51,6 +55,8 @@ pub struct Connection {
     peer: Peer,
     tls: Option<Arc<ServerConfig>>,
     is_secure: bool,
+    /// A read or write has failed. The system reports a reset only once, and later reads look like an orderly end.
+    is_broken: bool,
 }
 
 impl Connection {
@@ -58,7 +64,7 @@ impl Connection {
     #[must_use]
     pub fn plain<S>(stream: S, peer: Peer, tls: Option<Arc<ServerConfig>>) -> Self
     where
-        S: AsyncRead + AsyncWrite + Send + Sync + Unpin + 'static,
+        S: OnSocket + AsyncRead + AsyncWrite + Send + Sync + Unpin + 'static,
     {
         Self {
             ticket: None,
@@ -66,6 +72,7 @@ impl Connection {
             peer,
             tls,
             is_secure: false,
+            is_broken: false,
         }
     }
 
@@ -75,7 +82,7 @@ impl Connection {
     /// When the handshake fails.
     pub async fn secure<S>(stream: S, peer: Peer, tls: Arc<ServerConfig>) -> io::Result<Self>
     where
-        S: AsyncRead + AsyncWrite + Send + Sync + Unpin + 'static,
+        S: OnSocket + AsyncRead + AsyncWrite + Send + Sync + Unpin + 'static,
     {
         let mut connection = Self::plain(stream, peer, Some(tls));
         connection.start_tls().await?;
@@ -139,7 +146,12 @@ impl Connection {
     pub async fn read(&mut self, buffer: &mut BytesMut, limit: usize) -> io::Result<usize> {
         buffer.reserve(limit.min(SOCKET_READ_BYTES));
         let mut some = bytes::BufMut::limit(buffer, limit.min(SOCKET_READ_BYTES));
-        self.stream()?.read_buf(&mut some).await
+        let read = self.stream()?.read_buf(&mut some).await;
+        // Many clients end TLS without its closing alert.
+        self.is_broken |= read
+            .as_ref()
+            .is_err_and(|error| error.kind() != io::ErrorKind::UnexpectedEof);
+        read
     }
 
     /// Sends all of `bytes`. Not cancel safe: a part may be sent.
@@ -147,9 +159,13 @@ impl Connection {
     /// # Errors
     /// When the connection is broken.
     pub async fn write_all(&mut self, bytes: &[u8]) -> io::Result<()> {
+        // It stays broken if this fails or is cancelled.
+        let was_broken = std::mem::replace(&mut self.is_broken, true);
         let stream = self.stream()?;
         stream.write_all(bytes).await?;
-        stream.flush().await
+        stream.flush().await?;
+        self.is_broken = was_broken;
+        Ok(())
     }
 
     /// Ends it in order, so that the client gets what was sent.

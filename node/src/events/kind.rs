@@ -15,6 +15,8 @@ pub(crate) enum EventKind {
     ClockOff,
     /// It is right again.
     ClockRight,
+    /// A machine has no data for the time zone of the cluster.
+    TimeZoneMissing,
     /// A background worker has panicked.
     WorkerFailed,
     /// Somebody has tried many passwords at an account.
@@ -76,6 +78,7 @@ impl EventKind {
         Self::NodeBack,
         Self::ClockOff,
         Self::ClockRight,
+        Self::TimeZoneMissing,
         Self::WorkerFailed,
         Self::PasswordGuessing,
         Self::ReloadFailed,
@@ -112,6 +115,7 @@ impl EventKind {
             Self::NodeBack => "node-back",
             Self::ClockOff => "clock-off",
             Self::ClockRight => "clock-right",
+            Self::TimeZoneMissing => "time-zone-missing",
             Self::WorkerFailed => "worker-failed",
             Self::PasswordGuessing => "password-guessing",
             Self::ReloadFailed => "reload-failed",
@@ -146,6 +150,7 @@ impl EventKind {
             self,
             Self::NodeSilent
                 | Self::ClockOff
+                | Self::TimeZoneMissing
                 | Self::WorkerFailed
                 | Self::PasswordGuessing
                 | Self::ReloadFailed

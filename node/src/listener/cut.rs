@@ -9,6 +9,8 @@ use std::task::{Context, Poll};
 use futures::task::AtomicWaker;
 use tokio::io::{AsyncRead, AsyncWrite, ReadBuf};
 
+use crate::connection::{OnSocket, Socket};
+
 /// Cuts one stream off.
 #[derive(Default)]
 pub(super) struct Cutter {
@@ -40,6 +42,12 @@ impl Cutter {
 pub(crate) struct Cuttable<S> {
     pub(super) stream: S,
     pub(super) cutter: Arc<Cutter>,
+}
+
+impl<S: OnSocket> OnSocket for Cuttable<S> {
+    fn socket(&self) -> Option<Socket<'_>> {
+        self.stream.socket()
+    }
 }
 
 impl<S: AsyncRead + Unpin> AsyncRead for Cuttable<S> {
