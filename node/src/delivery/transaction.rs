@@ -74,7 +74,7 @@ pub(crate) struct Delivered {
     pub(crate) answers: Vec<Answer>,
     /// To be closed once the client is known to have heard that the message was taken; dropped if it never is (DESIGN M14).
     pub(crate) open: Option<OpenDeliveries>,
-    /// Without a Message-ID, the answer counts as heard as soon as it is sent.
+    /// Without a Message-ID of the client's own, the answer counts as heard as soon as it is sent.
     pub(crate) has_message_id: bool,
 }
 
@@ -200,7 +200,8 @@ impl Transaction {
         Delivered {
             answers,
             open,
-            has_message_id: facts.message_id.is_some(),
+            // One that submission has added begins with the id of the transaction.
+            has_message_id: facts.message_id.is_some_and(|id| !id.starts_with(&*self.id_text)),
         }
     }
 

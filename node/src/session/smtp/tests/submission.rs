@@ -171,10 +171,15 @@ async fn a_removed_account_submits_no_more_over_an_open_connection() {
 #[tokio::test]
 async fn a_completed_message_is_there_once_after_a_lost_reply() {
     let node = node_with_accounts(2).await;
-    let sent = "From: boss@demo.test\r\nBcc: user2@demo.test\r\n\r\ntext";
+    crate::testing::spawn(mailstore::front::DeliveryCloser::new(node.services.store.clone()));
+    // Without an id of its own each one counts: machines repeat themselves.
+    let alarm = "Subject: door open\r\n\r\ntext";
+    let sent = "Message-ID: <1@a>\r\nFrom: boss@demo.test\r\nBcc: user2@demo.test\r\n\r\ntext";
+    // What counts is what the client sent, also if the completed messages are equal.
+    let other = sent.replace("Bcc", "BCC");
     let huge = format!("X: {}\r\n\r\n", "x".repeat(600_000));
     let mut replies = Vec::new();
-    for message in [sent, sent, &huge] {
+    for message in [sent, sent, &huge, &other, alarm, alarm] {
         // The end of a stream in memory never counts as heard.
         let mut client = logged_in(&node.services).await;
         client
@@ -186,8 +191,9 @@ async fn a_completed_message_is_there_once_after_a_lost_reply() {
     let id = id_of(&replies[0]);
     assert_eq!(replies[1], format!("250 2.0.0 delivered before as {id}"));
     assert!(replies[2].starts_with("552 5.3.4 "), "{replies:?}");
-    let [stored] = <[_; 1]>::try_from(inbox(&node.services, "user2").await).unwrap();
+    let [stored, _, _, last] = <[_; 4]>::try_from(inbox(&node.services, "user2").await).unwrap();
     assert!(stored.contains("\r\nFrom: boss@demo.test\r\nDate: "), "{stored}");
-    assert!(stored.ends_with(&format!(" +0000\r\nMessage-ID: <{id}@mail.demo.test>\r\n\r\ntext\r\n")));
+    let id = id_of(&replies[5]);
+    assert!(last.ends_with(&format!(" +0000\r\nMessage-ID: <{id}@mail.demo.test>\r\n\r\ntext\r\n")));
     assert!(mail_message::was_authenticated(stored.as_bytes()));
 }
