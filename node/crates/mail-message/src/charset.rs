@@ -101,8 +101,9 @@ impl CharsetReader {
                         self.line.extend_from_slice(now);
                         rest = later;
                         if self.line.len() >= CHARSET_LINE_BYTES_MAX || self.line.last() == Some(&b'\n') {
-                            out.push_str(&decode(&self.line));
-                            self.line.clear();
+                            let whole = before_cut_character(&self.line);
+                            out.push_str(&decode(&self.line[..whole]));
+                            self.line.drain(..whole);
                         }
                     }
                 }
@@ -116,6 +117,17 @@ impl CharsetReader {
             Streaming::Known(decoder) => decode_piece(decoder, b"", true, out),
             Streaming::Lines(decode) => out.push_str(&decode(&self.line)),
         }
+    }
+}
+
+/// The length of `line`, without its last character if that is UTF-8 and not whole. HTML often comes as one long line.
+fn before_cut_character(line: &[u8]) -> usize {
+    if line.ends_with(b"\n") {
+        return line.len();
+    }
+    match std::str::from_utf8(line) {
+        Err(error) if error.error_len().is_none() => error.valid_up_to(),
+        _ => line.len(),
     }
 }
 

@@ -10,14 +10,17 @@
 
 mod address_list;
 mod base_subject;
+mod body_text;
 mod budget;
 mod charset;
 mod date;
 mod encoded_word;
 mod field_scan;
+mod flowed_text;
 mod header_draft;
 mod header_filter;
 mod header_text;
+mod html_text;
 mod imap_form;
 pub mod limits;
 mod message_id;

@@ -74,6 +74,9 @@ pub const RECORD_BYTES_MAX: usize = 1 << 20;
 /// Most bytes of a text that is searched for; the session refuses longer ones.
 pub const SEARCH_KEY_BYTES_MAX: usize = 4 << 10;
 
+/// Most bytes of the name of an HTML tag or entity. The longest entity has 32.
+pub(crate) const HTML_NAME_BYTES_MAX: usize = 40;
+
 /// Bytes of text that are decoded at a time where a charset can only be read in whole lines.
 pub(crate) const CHARSET_LINE_BYTES_MAX: usize = 8 << 10;
 
@@ -113,7 +116,7 @@ const _: () = assert!(REFERENCES_MAX >= 2);
 mail_model::limits_table!("mail-message":
     FIELD_NAME_BYTES_MAX, FIELD_BYTES_MAX, BOUNDARY_BYTES_MAX, DELIMITER_BYTES_MAX, NEST_MAX, PARTS_MAX, PARAMS_MAX,
     LANGUAGES_MAX, ENVELOPE_TEXT_BYTES_MAX, ENVELOPE_RESERVE_BYTES, ADDRESSES_KEPT, MIME_TEXT_BYTES_MAX, VALUE_OVERHEAD, TYPE_BYTES, ENCODING_BYTES,
-    MESSAGE_ID_BYTES_MAX, REFERENCES_MAX,
+    MESSAGE_ID_BYTES_MAX, REFERENCES_MAX, HTML_NAME_BYTES_MAX,
     IN_REPLY_TO_MAX, THREAD_FIELD_BYTES_MAX, BASE_SUBJECT_BYTES_MAX, PART_BYTES_MAX, STATE_BYTES_MAX,
     RECORD_BYTES_MAX, SEARCH_KEY_BYTES_MAX, CHARSET_LINE_BYTES_MAX, QUOTED_BYTES_MAX, ENCODED_WORD_BYTES_MAX,
     BLANKS_HELD_MAX, SEARCHED_BYTES, TRACE_NAME_BYTES_MAX,

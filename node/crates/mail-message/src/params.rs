@@ -62,7 +62,7 @@ pub(crate) fn content_type(value: &[u8], budget: &mut Budget) -> Option<ContentT
 /// Reads Content-Disposition.
 pub(crate) fn disposition(value: &[u8], budget: &mut Budget) -> Option<Disposition> {
     let mut cursor = Cursor::new(value);
-    let kind = cursor.token();
+    let kind = cursor.word();
     if kind.is_empty() {
         return None;
     }
@@ -73,7 +73,7 @@ pub(crate) fn disposition(value: &[u8], budget: &mut Budget) -> Option<Dispositi
 
 /// The one token that Content-Transfer-Encoding holds.
 pub(crate) fn single_token(value: &[u8]) -> &[u8] {
-    Cursor::new(value).token()
+    Cursor::new(value).word()
 }
 
 /// Reads Content-Language.
@@ -155,6 +155,18 @@ impl<'a> Cursor<'a> {
             self.at += 1;
         }
         self.bytes.get(start..self.at).unwrap_or_default()
+    }
+
+    /// A token, which some programs put in quotes.
+    fn word(&mut self) -> &'a [u8] {
+        self.skip_blank();
+        let is_quoted = self.skip_byte(b'"');
+        let token = self.token();
+        if is_quoted {
+            self.skip_blank();
+            self.skip_byte(b'"');
+        }
+        token
     }
 
     fn params(&mut self, budget: &mut Budget, mut each: impl FnMut(&[u8], &[u8])) -> Vec<Param> {
@@ -417,5 +429,15 @@ mod tests {
     fn languages_are_a_list() {
         let read = languages(b" en, de-DE (Swiss),,fr", &mut Budget::new(1_000));
         assert_eq!(read, [&b"en"[..], b"de-DE", b"fr"].map(RawText::from));
+    }
+
+    #[test]
+    fn quotes_around_a_token_do_not_count() {
+        for value in [" \"base64\"", "(x) \" base64 \";", "base64;"] {
+            assert_eq!(single_token(value.as_bytes()), b"base64", "{value}");
+        }
+        let read = disposition(b" \"attachment\"; filename=\"a\"", &mut Budget::new(1_000)).unwrap();
+        assert_eq!(&*read.kind, b"attachment");
+        assert_eq!(param_value(&read.params, "filename").unwrap(), "a");
     }
 }

@@ -13,7 +13,7 @@ use thiserror::Error;
 
 use crate::imap_form;
 use crate::limits::RECORD_BYTES_MAX;
-use crate::part::{Envelope, Structure};
+use crate::part::{Envelope, Part, PartKind, Structure};
 
 const FORMAT_VERSION: u8 = 1;
 
@@ -22,7 +22,10 @@ const FORMAT_VERSION: u8 = 1;
 const TO_ENVELOPE: [u64; 4] = [1, 1, 0, 7];
 
 /// Raised whenever the reader gives another structure for the same bytes.
-pub const PARSER_VERSION: u32 = 3;
+pub const PARSER_VERSION: u32 = 4;
+
+/// The first reader that understands a Content-Transfer-Encoding in quotes.
+const READS_QUOTED_ENCODINGS: u32 = 4;
 
 /// A structure as it is stored.
 #[derive(Clone, Debug, PartialEq, Eq, Encode, Decode)]
@@ -63,6 +66,21 @@ impl StructureRow {
             parser_version: PARSER_VERSION,
             structure,
         }
+    }
+
+    /// Whether an older reader has probably missed the encoding of an attachment. Texts, reports and OpenPGP parts mostly have
+    /// none, so they are no sign of that.
+    #[must_use]
+    pub fn may_lack_encoding(&self) -> bool {
+        let lacks = |Part { kind, mime, .. }: &Part| {
+            *kind == PartKind::Basic
+                && mime.encoding.is_none()
+                && !mime.media_type.eq_ignore_ascii_case(b"message")
+                && !mime.subtype.to_ascii_lowercase().starts_with(b"pgp-")
+        };
+        let is_encrypted = |part: &Part| part.mime.subtype.eq_ignore_ascii_case(b"encrypted");
+        let parts = &self.structure.parts;
+        self.parser_version < READS_QUOTED_ENCODINGS && parts.iter().any(lacks) && !parts.iter().any(is_encrypted)
     }
 
     /// The bytes to store.

@@ -2,24 +2,24 @@
 //!
 //! What is searched: headers of the message (TEXT alone) and of messages in it, encoded words decoded, field by field; of the fields
 //! that say what a part is, its names and description, since nobody looks for "text/plain" in a body (TEXT has them whole, too);
-//! text parts, and such message/* parts as have no parts inside (delivery reports), with transfer encoding and charset
-//! decoded. Not searched: what stands between parts, and anything else. HTML is searched as it is written.
+//! text parts, and such message/* parts as have no parts inside (delivery reports), as people read them
+//! (`body_text.rs`). Not searched: what stands between parts, and anything else.
 //!
 //! Invariants: no occurrence reaches from one field or part into the next; a piece of a few kilobytes and one field
 //! are all that is held.
 
 use std::ops::Range;
 
+use crate::body_text::{BodyText, Markup};
 use crate::budget::Budget;
-use crate::charset::CharsetReader;
 use crate::encoded_word::decode_text;
 use crate::field_scan::ScannedField;
 use crate::header_text::HeaderLines;
 use crate::limits::{MIME_TEXT_BYTES_MAX, SEARCHED_BYTES};
-use crate::params::{content_type, disposition, param_value};
+use crate::params::{content_type, disposition, param_value, single_token};
 use crate::part::{Part, PartKind, Structure};
 use crate::text_match::TextMatch;
-use crate::transfer::{TransferEncoding, TransferReader};
+use crate::transfer::TransferEncoding;
 
 /// Where a key may stand.
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
@@ -37,7 +37,8 @@ pub struct TextSearch {
     segments: Vec<Segment>,
     current: Option<Current>,
     offset: u64,
-    decoded: Vec<u8>,
+    /// What the last header says. Structures of older readers lack an encoding that stands in quotes.
+    encoding: Option<TransferEncoding>,
     text: String,
 }
 
@@ -50,10 +51,7 @@ struct Segment {
 
 enum Content {
     Header,
-    Body {
-        encoding: TransferEncoding,
-        charset: Vec<u8>,
-    },
+    Body { markup: Markup, charset: Vec<u8> },
 }
 
 /// The stretch that is being read.
@@ -65,7 +63,7 @@ struct Current {
 
 enum Reader {
     Header(HeaderLines),
-    Body(TransferReader, CharsetReader),
+    Body(BodyText),
 }
 
 impl TextSearch {
@@ -97,7 +95,7 @@ impl TextSearch {
             segments,
             current: None,
             offset: 0,
-            decoded: Vec::new(),
+            encoding: None,
             text: String::new(),
         }
     }
@@ -160,11 +158,10 @@ impl TextSearch {
         let Some(segment) = self.segments.pop_if(|next| next.range.start <= self.offset) else {
             return false;
         };
+        let encoding = self.encoding.take().unwrap_or(TransferEncoding::Identity);
         let reader = match segment.content {
             Content::Header => Reader::Header(HeaderLines::default()),
-            Content::Body { encoding, charset } => {
-                Reader::Body(TransferReader::new(encoding), CharsetReader::new(&charset))
-            }
+            Content::Body { markup, charset } => Reader::Body(BodyText::new(encoding, &charset, markup)),
         };
         self.keys.iter_mut().for_each(|(_, key)| key.restart());
         let is_message_header = segment.is_message_header;
@@ -180,7 +177,7 @@ impl TextSearch {
         let Self {
             keys,
             current,
-            decoded,
+            encoding,
             text,
             ..
         } = self;
@@ -194,13 +191,18 @@ impl TextSearch {
         };
         match reader {
             Reader::Header(lines) => {
-                lines.push(bytes, |_| true, |field| match_field(keys, *is_message_header, &field));
+                lines.push(
+                    bytes,
+                    |_| true,
+                    |field| {
+                        *encoding = encoding.or_else(|| encoding_in(&field));
+                        match_field(keys, *is_message_header, &field);
+                    },
+                );
             }
-            Reader::Body(transfer, charset) => {
-                decoded.clear();
-                transfer.push(bytes, decoded);
+            Reader::Body(body) => {
                 text.clear();
-                charset.push(decoded, text);
+                body.push(bytes, text);
                 match_text(keys, *is_message_header, text);
             }
         }
@@ -218,19 +220,23 @@ impl TextSearch {
         match reader {
             Reader::Header(mut lines) => {
                 if let Some(field) = lines.scan.end() {
+                    self.encoding = self.encoding.or_else(|| encoding_in(&field));
                     match_field(&mut self.keys, is_message_header, &field);
                 }
             }
-            Reader::Body(transfer, mut charset) => {
-                self.decoded.clear();
-                transfer.finish(&mut self.decoded);
+            Reader::Body(body) => {
                 self.text.clear();
-                charset.push(&self.decoded, &mut self.text);
-                charset.finish(&mut self.text);
+                body.finish(&mut self.text);
                 match_text(&mut self.keys, is_message_header, &self.text);
             }
         }
     }
+}
+
+fn encoding_in(field: &ScannedField) -> Option<TransferEncoding> {
+    let is_encoding = field.name.eq_ignore_ascii_case(b"content-transfer-encoding");
+    let token = is_encoding.then(|| single_token(&field.value))?;
+    (!token.is_empty()).then(|| TransferEncoding::of(Some(token)))
 }
 
 fn match_text(keys: &mut [(SearchScope, TextMatch)], is_message_header: bool, text: &str) {
@@ -284,7 +290,7 @@ fn body_content(part: &Part) -> Content {
         .iter()
         .find(|param| param.name.eq_ignore_ascii_case(b"charset"));
     Content::Body {
-        encoding: TransferEncoding::of(part.mime.encoding.as_deref()),
+        markup: Markup::of(&part.mime),
         charset: charset.map_or_else(Vec::new, |param| param.value.to_vec()),
     }
 }
@@ -352,5 +358,65 @@ mod tests {
         let mut search = TextSearch::new(&StructureReader::new().finish(), 0, &[(SearchScope::Text, "")]);
         assert!(search.push(b"x"));
         assert_eq!(search.finish(), [true]);
+    }
+
+    #[test]
+    fn the_text_is_searched_as_people_read_it() {
+        let long = format!("x{}Ende", "ü".repeat(5_000));
+        for (kind, body, read, unread) in [
+            (
+                "html",
+                "<table><td>Ihre\r\n  <b>Sen</b>dung</td>",
+                "ihre sendung",
+                "table",
+            ),
+            (
+                "html",
+                "10&nbsp;000 Ver&shy;tr&auml;&zwnj;ge",
+                "10 000 Verträge",
+                "nbsp",
+            ),
+            ("html", "<p>I&rsquo;m</p><p>da&szlig", "I'm daß", "mda"),
+            ("html", long.as_str(), "üEnde", "Ã"),
+            (
+                "plain",
+                "<b>invoice\r\nnumber &amp;",
+                "<b>invoice  number &amp;",
+                "invoicenumber",
+            ),
+            (
+                "plain; format=flowed",
+                ">> one \r\n>> two\r\n> three ",
+                "one two > three ",
+                "onetwo",
+            ),
+            (
+                "plain; Format=Flowed; DelSp=Yes",
+                "> 請求 \r\n> 書 a  \r\nb\r\nc",
+                "請求書 a b c",
+                "求 書",
+            ),
+            (
+                "plain\r\nContent-Transfer-Encoding: \"base64\"",
+                "d29yZA==",
+                "word",
+                "d29y",
+            ),
+        ] {
+            let message = format!("Content-Type: text/{kind}\r\n\r\n{body}");
+            let mut reader = StructureReader::new();
+            reader.push(message.as_bytes());
+            let mut structure = reader.finish();
+            // As an older reader stored it.
+            structure.parts[0].mime.encoding = None;
+            for cut in [1, 3, usize::MAX] {
+                let mut search =
+                    TextSearch::new(&structure, 0, &[(SearchScope::Body, read), (SearchScope::Body, unread)]);
+                for chunk in message.as_bytes().chunks(cut) {
+                    search.push(chunk);
+                }
+                assert_eq!(search.finish(), [true, false], "{read} in pieces of {cut}");
+            }
+        }
     }
 }

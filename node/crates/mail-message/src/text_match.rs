@@ -1,31 +1,47 @@
 //! Case-insensitive substring search over text that streams by.
 //!
-//! Invariants: an occurrence is found however the text is cut; state is one number besides the key; each byte of text
+//! Invariants: an occurrence is found however the text is cut; state is a number and a flag besides the key; each byte of text
 //! costs constant time on average (Knuth, Morris, Pratt). Letters compare by [`fold`].
 
 use unicode_normalization::char::decompose_canonical;
 
 /// `text` with differences of case taken away: upper case, then lower case, of each character, so that also forms of
 /// one letter that differ in lower case alone (final sigma) become equal. Letters with marks are taken apart, since programs write them
-/// as one character or as several. A tab is a space, since header lines are folded by either.
+/// as one character or as several.
+///
+/// What a reader cannot tell apart is equal, too: any run of white space is one blank, invisible characters are left out, and
+/// typographic quotes and hyphens are those of the keyboard.
 #[must_use]
 pub fn fold(text: &str) -> String {
     let mut out = String::with_capacity(text.len());
-    fold_into(text, &mut out);
+    fold_into(text, &mut false, &mut out);
     out
 }
 
-fn fold_into(text: &str, out: &mut String) {
+fn fold_into(text: &str, is_after_blank: &mut bool, out: &mut String) {
     for letter in text.chars() {
-        if letter == '\t' {
-            out.push(' ');
-        } else if letter.is_ascii() {
-            out.push(letter.to_ascii_lowercase());
-        } else {
-            for letter in letter.to_uppercase().flat_map(char::to_lowercase) {
-                decompose_canonical(letter, |part| out.push(part));
+        let is_blank = letter.is_whitespace();
+        match letter {
+            _ if is_blank && *is_after_blank => {}
+            _ if is_blank => out.push(' '),
+            '\0'..='\x7f' => out.push(letter.to_ascii_lowercase()),
+            // The soft hyphen, joiners, spaces without width, and marks of direction.
+            '\u{ad}'
+            | '\u{34f}'
+            | '\u{200b}'..='\u{200f}'
+            | '\u{202a}'..='\u{202e}'
+            | '\u{2060}'..='\u{2069}'
+            | '\u{feff}' => continue,
+            '\u{2010}' | '\u{2011}' => out.push('-'),
+            '\u{2018}'..='\u{201b}' => out.push('\''),
+            '\u{201c}'..='\u{201f}' => out.push('"'),
+            _ => {
+                for letter in letter.to_uppercase().flat_map(char::to_lowercase) {
+                    decompose_canonical(letter, |part| out.push(part));
+                }
             }
         }
+        *is_after_blank = is_blank;
     }
 }
 
@@ -37,6 +53,7 @@ pub struct TextMatch {
     borders: Vec<usize>,
     /// Bytes of the key that the text so far ends with.
     matched: usize,
+    is_after_blank: bool,
     found: bool,
     folded: String,
 }
@@ -52,6 +69,7 @@ impl TextMatch {
             key,
             borders,
             matched: 0,
+            is_after_blank: false,
             found,
             folded: String::new(),
         }
@@ -64,7 +82,7 @@ impl TextMatch {
         }
         let mut folded = std::mem::take(&mut self.folded);
         folded.clear();
-        fold_into(text, &mut folded);
+        fold_into(text, &mut self.is_after_blank, &mut folded);
         for byte in folded.bytes() {
             while self.matched > 0 && self.key.get(self.matched) != Some(&byte) {
                 self.matched = self.borders.get(self.matched - 1).copied().unwrap_or(0);
@@ -84,6 +102,7 @@ impl TextMatch {
     /// What follows is another text: no occurrence reaches over this place.
     pub fn restart(&mut self) {
         self.matched = 0;
+        self.is_after_blank = false;
     }
 
     /// Whether the key was found.
@@ -144,10 +163,10 @@ mod tests {
 
     proptest! {
         #[test]
-        fn a_key_is_found_where_it_is_and_only_there(key in "[abA]{1,6}", text in "[abB]{0,40}", cut in 1_usize..8) {
+        fn a_key_is_found_where_it_is_and_only_there(key in "[abA ]{1,6}", text in "[abB \n\u{ad}]{0,40}", cut in 1_usize..8) {
             let mut search = TextMatch::new(&key);
-            for piece in text.as_bytes().chunks(cut) {
-                search.push(std::str::from_utf8(piece).expect("ASCII"));
+            for piece in text.chars().collect::<Vec<_>>().chunks(cut) {
+                search.push(&String::from_iter(piece));
             }
             prop_assert_eq!(search.is_found(), fold(&text).contains(&fold(&key)));
         }

@@ -66,7 +66,11 @@ impl Account {
         }
     }
 
-    async fn read_structure(&self, body: LogIndex) -> Result<Vec<u8>, StoreError> {
+    /// The same, read again in any case.
+    ///
+    /// # Errors
+    /// See [`StoreError`].
+    pub async fn read_structure(&self, body: LogIndex) -> Result<Vec<u8>, StoreError> {
         let body = match self.ask(Freshness::Seen, GetBody { body }).await {
             // It was there a moment ago: its message was expunged and its time is over.
             Err(StoreError::Rejected(Rejection::BodyGone)) => return Err(StoreError::Expunged),

@@ -27,6 +27,8 @@ pub(super) struct Needs {
     pub(super) envelope: bool,
     /// Of which parts it is made.
     pub(super) parts: bool,
+    /// How they are encoded.
+    pub(super) encodings: bool,
     /// The message itself.
     pub(super) octets: bool,
 }
@@ -43,6 +45,7 @@ impl Needs {
                 FetchItem::Section(item) => !item.section.part.is_empty() || item.section.text != SectionText::Whole,
                 _ => false,
             }),
+            encodings: any(|item| matches!(item, FetchItem::Body | FetchItem::BodyStructure)),
             octets: any(|item| matches!(item, FetchItem::Section(_))),
         }
     }
@@ -78,7 +81,11 @@ impl<'a> Known<'a> {
                 StructureRow::append_envelope(&row, &mut known.envelope)?;
             }
             if needs.parts {
-                known.structure = Some(StructureRow::decode(&row)?.structure);
+                let mut row = StructureRow::decode(&row)?;
+                if needs.encodings && row.may_lack_encoding() {
+                    row = StructureRow::decode(&Box::pin(account.read_structure(summary.hot.body)).await?)?;
+                }
+                known.structure = Some(row.structure);
             }
         }
         Ok(known)
@@ -176,4 +183,43 @@ async fn write_items(
     }
     reply.finish(&mut channel.out);
     Ok(())
+}
+
+#[cfg(test)]
+mod tests {
+    use mail_model::Uid;
+    use mailstore::front::Freshness;
+
+    use super::super::super::tests::harness::{account, node_and_client};
+    use super::*;
+
+    #[tokio::test]
+    async fn an_attachment_gets_the_encoding_that_an_older_reader_missed() {
+        let (node, mut client) = node_and_client().await;
+        client
+            .append(
+                "INBOX",
+                b"Content-Type: image/png\r\nContent-Transfer-Encoding: \"base64\"\r\n\r\nAAAA",
+            )
+            .await;
+        let account = account(&node).await;
+        let inbox = account
+            .mailbox(mail_model::MailboxName::inbox(), Freshness::Latest)
+            .await
+            .unwrap()
+            .info
+            .id;
+        let mut summary = account.summaries(inbox, &[Uid::MIN], true).await.unwrap().0.remove(0);
+        let stored = summary.structure.as_mut().unwrap();
+        let mut old = StructureRow::decode(&stored.bytes).unwrap();
+        (old.parser_version, old.structure.parts[0].mime.encoding) = (3, None);
+        stored.bytes = old.encode();
+        let known = Known::read(&account, &summary, Needs::of(&[FetchItem::BodyStructure]))
+            .await
+            .unwrap();
+        assert_eq!(
+            known.structure.unwrap().parts[0].mime.encoding.as_deref(),
+            Some(&b"base64"[..])
+        );
+    }
 }

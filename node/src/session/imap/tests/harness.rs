@@ -27,7 +27,7 @@ const STREAM_BYTES: usize = 8 << 10;
 const PATIENCE: Duration = Duration::from_secs(120);
 
 /// One end of a session.
-pub(super) struct Client {
+pub(crate) struct Client {
     reader: BufReader<ReadHalf<Box<dyn Stream>>>,
     writer: WriteHalf<Box<dyn Stream>>,
 }
@@ -140,7 +140,7 @@ impl Client {
     }
 
     /// Appends a message, and returns the tagged answer.
-    pub(super) async fn append(&mut self, mailbox: &str, message: &[u8]) -> String {
+    pub(crate) async fn append(&mut self, mailbox: &str, message: &[u8]) -> String {
         self.send(format!("tag APPEND {mailbox} {{{}+}}\r\n", message.len()).as_bytes())
             .await;
         self.send(message).await;
@@ -229,14 +229,14 @@ fn matches(line: &str, pattern: &str) -> bool {
 }
 
 /// A node with one account, and a client of it that has selected the INBOX.
-pub(super) async fn node_and_client() -> (TestNode, Client) {
+pub(crate) async fn node_and_client() -> (TestNode, Client) {
     let node = node_with_accounts(1).await;
     let client = Client::selected(&node.services).await;
     (node, client)
 }
 
 /// The account of `user1`.
-pub(super) async fn account(node: &TestNode) -> Account {
+pub(crate) async fn account(node: &TestNode) -> Account {
     let services = &node.services;
     let password = Secret::new(PASSWORD.to_owned());
     let user = services

@@ -4,7 +4,7 @@ mod appends;
 mod bodies;
 mod concurrency;
 mod faults;
-mod harness;
+pub(super) mod harness;
 mod limits;
 mod log_in;
 mod mailboxes;

@@ -1,0 +1,80 @@
+//! The body of a text part as people read it, piece by piece: transfer encoding, charset and markup are decoded, in this order.
+
+use crate::charset::CharsetReader;
+use crate::flowed_text::FlowedText;
+use crate::html_text::HtmlText;
+use crate::params::param_value;
+use crate::part::MimeFields;
+use crate::transfer::{TransferEncoding, TransferReader};
+
+/// How a text is written.
+pub(crate) enum Markup {
+    Plain,
+    Flowed(FlowedText),
+    Html(HtmlText),
+}
+
+impl Markup {
+    pub(crate) fn of(mime: &MimeFields) -> Self {
+        let says = |name, value| param_value(&mime.params, name).is_some_and(|said| said.eq_ignore_ascii_case(value));
+        let is = |subtype: &[u8]| mime.subtype.eq_ignore_ascii_case(subtype);
+        if is(b"html") || is(b"x-amp-html") || is(b"watch-html") {
+            Self::Html(HtmlText::default())
+        } else if says("format", "flowed") {
+            Self::Flowed(FlowedText::new(says("delsp", "yes")))
+        } else {
+            Self::Plain
+        }
+    }
+
+    fn push(&mut self, source: &str, out: &mut String) {
+        match self {
+            Self::Plain => out.push_str(source),
+            Self::Flowed(flowed) => flowed.push(source, out),
+            Self::Html(html) => html.push(source, out),
+        }
+    }
+}
+
+/// See the head of this file.
+pub(crate) struct BodyText {
+    transfer: TransferReader,
+    charset: CharsetReader,
+    markup: Markup,
+    decoded: Vec<u8>,
+    source: String,
+}
+
+impl BodyText {
+    pub(crate) fn new(encoding: TransferEncoding, charset: &[u8], markup: Markup) -> Self {
+        Self {
+            transfer: TransferReader::new(encoding),
+            charset: CharsetReader::new(charset),
+            markup,
+            decoded: Vec::new(),
+            source: String::new(),
+        }
+    }
+
+    /// Appends to `out` the text that `bytes` complete.
+    pub(crate) fn push(&mut self, bytes: &[u8], out: &mut String) {
+        self.transfer.push(bytes, &mut self.decoded);
+        self.charset.push(&self.decoded, &mut self.source);
+        self.markup.push(&self.source, out);
+        self.decoded.clear();
+        self.source.clear();
+    }
+
+    /// Appends what is left.
+    pub(crate) fn finish(mut self, out: &mut String) {
+        self.transfer.finish(&mut self.decoded);
+        self.charset.push(&self.decoded, &mut self.source);
+        self.charset.finish(&mut self.source);
+        self.markup.push(&self.source, out);
+        match &mut self.markup {
+            Markup::Plain => {}
+            Markup::Flowed(flowed) => flowed.finish(out),
+            Markup::Html(html) => html.finish(out),
+        }
+    }
+}

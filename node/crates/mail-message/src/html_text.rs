@@ -1,0 +1,229 @@
+//! The text that a reader sees of HTML that streams by: no tags, comments, styles or scripts, and entities as their characters.
+//!
+//! Invariants: it holds one name of a tag or entity, of at most [`HTML_NAME_BYTES_MAX`]. A tag that breaks the line becomes a
+//! blank; any other tag joins the text on its two sides. Styles are not evaluated: text that they hide counts as text.
+//!
+//! The tokenizers of browsers hold whole attributes and comments, and an inline image is an attribute of megabytes.
+
+use encoding_rs::WINDOWS_1252;
+use mail_parser::decoders::html::add_html_token;
+
+use crate::limits::HTML_NAME_BYTES_MAX;
+
+/// Elements whose content nobody sees, by their end tags.
+const UNSEEN: [&str; 4] = ["</script", "</style", "</template", "</title"];
+
+/// Elements that separate words, in alphabetical order.
+#[rustfmt::skip]
+const BREAKING: &[&str] = &[
+    "address", "article", "aside", "blockquote", "body", "br", "button", "caption", "center", "dd", "details", "div", "dl", "dt",
+    "fieldset", "figcaption", "figure", "footer", "form", "h1", "h2", "h3", "h4", "h5", "h6", "header", "hr", "img", "legend", "li",
+    "main", "nav", "ol", "option", "p", "pre", "section", "summary", "table", "td", "th", "tr", "ul",
+];
+
+#[derive(Clone, Copy, Debug, Default)]
+enum At {
+    #[default]
+    Text,
+    Entity,
+    /// Behind `<`.
+    TagName,
+    /// Behind the name of a tag; `last` is the last character that was no blank.
+    Attributes {
+        last: char,
+    },
+    Value {
+        quote: char,
+    },
+    Comment {
+        dashes: u8,
+    },
+    /// In an element of [`UNSEEN`], behind `matched` bytes of its `end`.
+    Unseen {
+        end: &'static str,
+        matched: usize,
+    },
+}
+
+/// See the head of this file.
+#[derive(Debug, Default)]
+pub(crate) struct HtmlText {
+    at: At,
+    /// The name of the current tag in lower case, or the current entity from its `&` on.
+    name: String,
+}
+
+impl HtmlText {
+    /// Appends to `out` the text that `html` completes.
+    pub(crate) fn push(&mut self, html: &str, out: &mut String) {
+        for letter in html.chars() {
+            self.at = match self.at {
+                At::Text => self.in_text(letter, out),
+                At::Entity => self.in_entity(letter, out),
+                At::TagName => self.in_tag_name(letter, out),
+                At::Attributes { last } => self.in_attributes(last, letter, out),
+                At::Value { quote } if letter == quote => At::Attributes { last: quote },
+                At::Value { quote } => At::Value { quote },
+                At::Comment { dashes: 2.. } if letter == '>' => At::Text,
+                At::Comment { dashes } if letter == '-' => At::Comment {
+                    dashes: dashes.saturating_add(1),
+                },
+                At::Comment { .. } => At::Comment { dashes: 0 },
+                At::Unseen { end, matched } => in_unseen(end, matched, letter),
+            };
+        }
+    }
+
+    /// Appends what is left.
+    pub(crate) fn finish(&mut self, out: &mut String) {
+        if matches!(self.at, At::Entity) {
+            self.end_entity(false, out);
+        }
+    }
+
+    fn in_text(&mut self, letter: char, out: &mut String) -> At {
+        self.name.clear();
+        match letter {
+            '<' => At::TagName,
+            '&' => {
+                self.name.push('&');
+                At::Entity
+            }
+            _ => {
+                out.push(letter);
+                At::Text
+            }
+        }
+    }
+
+    fn in_entity(&mut self, letter: char, out: &mut String) -> At {
+        if (letter.is_ascii_alphanumeric() || letter == '#') && self.name.len() < HTML_NAME_BYTES_MAX {
+            self.name.push(letter);
+            return At::Entity;
+        }
+        let is_known = self.end_entity(letter == ';', out);
+        if is_known && letter == ';' {
+            At::Text
+        } else {
+            self.in_text(letter, out)
+        }
+    }
+
+    /// Appends the character of the entity, or else its letters. Returns whether it has a character.
+    fn end_entity(&self, has_semicolon: bool, out: &mut String) -> bool {
+        // Only numbers and the names of Latin-1 may lack the semicolon: `&lang=en` in an address stays.
+        let counts = |letter: &char| has_semicolon || self.name.starts_with("&#") || *letter <= '\u{ff}';
+        let letter = entity(&self.name).filter(counts);
+        match letter {
+            Some(letter) => out.push(letter),
+            None => out.push_str(&self.name),
+        }
+        letter.is_some()
+    }
+
+    fn in_tag_name(&mut self, letter: char, out: &mut String) -> At {
+        let is_first = self.name.is_empty();
+        if is_first && !letter.is_ascii_alphabetic() && !matches!(letter, '/' | '!' | '?') {
+            out.push('<');
+            return self.in_text(letter, out);
+        }
+        if !is_first && (letter.is_ascii_whitespace() || matches!(letter, '/' | '>')) {
+            return self.in_attributes(' ', letter, out);
+        }
+        if self.name.len() + letter.len_utf8() <= HTML_NAME_BYTES_MAX {
+            self.name.push(letter.to_ascii_lowercase());
+        }
+        // `<!-->` is a whole comment.
+        if self.name == "!--" {
+            At::Comment { dashes: 2 }
+        } else {
+            At::TagName
+        }
+    }
+
+    fn in_attributes(&mut self, last: char, letter: char, out: &mut String) -> At {
+        match letter {
+            '>' => {
+                if BREAKING.binary_search(&self.name.trim_start_matches('/')).is_ok() {
+                    out.push(' ');
+                }
+                let end = UNSEEN.into_iter().find(|end| last != '/' && end[2..] == self.name);
+                self.name.clear();
+                end.map_or(At::Text, |end| At::Unseen { end, matched: 0 })
+            }
+            '"' | '\'' if last == '=' => At::Value { quote: letter },
+            _ if letter.is_ascii_whitespace() => At::Attributes { last },
+            _ => At::Attributes { last: letter },
+        }
+    }
+}
+
+fn in_unseen(end: &'static str, matched: usize, letter: char) -> At {
+    let goes_on = end[matched..].starts_with(letter.to_ascii_lowercase());
+    let matched = if goes_on {
+        matched + 1
+    } else {
+        usize::from(letter == '<')
+    };
+    if matched == end.len() {
+        At::Attributes { last: ' ' }
+    } else {
+        At::Unseen { end, matched }
+    }
+}
+
+/// The character of `&name` or `&#number`.
+fn entity(written: &str) -> Option<char> {
+    let mut decoded = String::new();
+    add_html_token(&mut decoded, format!("{written};").as_bytes(), false);
+    let letter: char = decoded.parse().ok()?;
+    match u8::try_from(letter) {
+        // Browsers read these numbers as windows-1252.
+        Ok(byte @ 0x80..=0x9F) => WINDOWS_1252.decode_without_bom_handling(&[byte]).0.parse().ok(),
+        _ => Some(letter),
+    }
+}
+
+#[cfg(test)]
+mod tests {
+    use super::*;
+
+    #[test]
+    fn only_what_a_reader_sees_is_left() {
+        assert!(BREAKING.is_sorted());
+        for (html, text) in [
+            (
+                "best&auml;tigt &#220;&#xDC; I&#39;m &amp;lt; &euro;&#128;",
+                "bestätigt ÜÜ I'm &lt; €€",
+            ),
+            (
+                "R&D &nothing; &; ?a&lang=en &auml&ouml &#8364",
+                "R&D &nothing; &; ?a&lang=en äö €",
+            ),
+            ("<B>Rech</B><o:p></o:p>nu<wbr>ng", "Rechnung"),
+            ("<TD>a</td>b<br/>c", " a b c"),
+            ("1 < 2 <3 <<i>4", "1 < 2 <3 <4"),
+            ("<a title = \"a > b\" x='>' y=it's>link</a>", "link"),
+            ("<!DOCTYPE html><?xml x?>a<!-- <p> -> it's --->b<!-->c", "abc"),
+            (
+                "<!--[if mso]>old<![endif]--><!--[if !mso]><!-->new<!--<![endif]-->",
+                "new",
+            ),
+            ("<style x>p>b{}</STYLE >a<script>'<p>'<</script>b<title/>c", "abc"),
+        ] {
+            let (mut reader, mut out) = (HtmlText::default(), String::new());
+            reader.push(html, &mut out);
+            reader.finish(&mut out);
+            assert_eq!(out, text, "{html}");
+        }
+    }
+
+    #[test]
+    fn nothing_long_is_held() {
+        for start in ["<", "&", "<img src=\"", "<!--", "<style>"] {
+            let mut reader = HtmlText::default();
+            reader.push(&format!("{start}{}", "a".repeat(10_000)), &mut String::new());
+            assert!(reader.name.capacity() <= 2 * HTML_NAME_BYTES_MAX, "{start}");
+        }
+    }
+}
