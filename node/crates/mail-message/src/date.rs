@@ -1,12 +1,31 @@
 //! The Date field (RFC 5322 3.3, 4.3), read leniently: order and separators as RFC 5322 has them, or as asctime and
 //! old programs do; day names, comments and commas are passed by; years of two digits, zones by name.
+//!
+//! Scripts also write ISO 8601, or the date of their country. Of numbers alone the day comes before the month, unless the year
+//! comes first or there is no such month.
 
 use minicbor::{Decode, Encode};
+use unicode_normalization::char::is_combining_mark;
 
+use crate::encoded_word::decode_text;
 use crate::params::comment_len;
+use crate::text_match::fold;
 
-const MONTHS: [&[u8]; 12] = [
-    b"jan", b"feb", b"mar", b"apr", b"may", b"jun", b"jul", b"aug", b"sep", b"oct", b"nov", b"dec",
+/// How the names of the months begin, without accents: in English, German, Dutch, the Scandinavian languages, French, Spanish,
+/// Portuguese and Italian.
+const MONTHS: [&[&str]; 12] = [
+    &["jan", "ene", "gen"],
+    &["feb", "fev"],
+    &["mar", "mrz", "maer", "mrt", "maar"],
+    &["apr", "avr", "abr"],
+    &["may", "mai", "maj", "mei", "mag"],
+    &["jun", "juin", "giu"],
+    &["jul", "juil", "lug"],
+    &["aug", "aou", "ago"],
+    &["sep", "set"],
+    &["oct", "okt", "out", "ott"],
+    &["nov"],
+    &["dec", "dez", "des", "dic"],
 ];
 const DAY_SECONDS: i64 = 86_400;
 
@@ -26,7 +45,11 @@ impl SentDate {
     #[must_use]
     pub fn parse(value: &[u8]) -> Option<Self> {
         let mut draft = Draft::default();
-        let plain = without_comments(value);
+        let mut plain = without_comments(value);
+        if !plain.is_ascii() || plain.contains(&b'?') {
+            let text = fold(&decode_text(&plain)).replace(is_combining_mark, "");
+            plain = without_comments(text.as_bytes());
+        }
         let mut rest = plain.as_slice();
         while let Some((byte, after)) = rest.split_first() {
             rest = match byte {
@@ -116,10 +139,18 @@ struct Draft {
 impl Draft {
     fn number<'a>(&mut self, bytes: &'a [u8]) -> Option<&'a [u8]> {
         let (number, digits, rest) = take_number(bytes)?;
-        if self.time.is_none() && rest.first().is_some_and(|byte| matches!(byte, b':' | b'.')) && digits <= 2 {
+        let is_time = match rest {
+            [b':', ..] => true,
+            // Before that, dots stand between day, month and year.
+            [b'.', b'0'..=b'9', ..] => self.day.is_some() && self.month.is_some(),
+            _ => false,
+        };
+        if self.time.is_none() && is_time && digits <= 2 {
             return self.time(number, rest);
         }
-        if self.day.is_none() && digits <= 2 {
+        if self.year.is_some() && self.month.is_none() && digits <= 2 {
+            self.month = Some(u8::try_from(number).ok()?);
+        } else if self.day.is_none() && digits <= 2 {
             self.day = Some(u8::try_from(number).ok()?);
         } else if self.month.is_none() && digits <= 2 && self.day.is_some() {
             self.month = Some(u8::try_from(number).ok()?);
@@ -185,8 +216,11 @@ impl Draft {
             .position(|byte| !byte.is_ascii_alphabetic())
             .unwrap_or(bytes.len());
         let (word, rest) = bytes.split_at(len);
-        let starts = |month: &&[u8]| word.get(..3).is_some_and(|head| head.eq_ignore_ascii_case(month));
-        if let Some(nth) = MONTHS.iter().position(starts)
+        let begins = |name: &&str| {
+            word.get(..name.len())
+                .is_some_and(|head| head.eq_ignore_ascii_case(name.as_bytes()))
+        };
+        if let Some(nth) = MONTHS.iter().position(|names| names.iter().any(begins))
             && self.time.is_none_or(|_| self.month.is_none())
         {
             self.month = u8::try_from(nth + 1).ok();
@@ -205,11 +239,15 @@ impl Draft {
             b"MST" | b"PDT" => -7,
             b"PST" => -8,
             b"PM" => return self.afternoon(),
-            b"AM" => return,
+            b"AM" => return self.morning(),
             // Military letters were used with either sign, so they say no more than UTC (RFC 5322 4.3).
             _ => 0,
         };
         self.zone_minutes.get_or_insert(hours * 60);
+    }
+
+    fn morning(&mut self) {
+        self.time = self.time.map(|time| if time / 3600 == 12 { time % 3600 } else { time });
     }
 
     fn afternoon(&mut self) {
@@ -219,7 +257,9 @@ impl Draft {
     }
 
     fn date(self) -> Option<SentDate> {
-        let day = day_number(self.year?, self.month?, self.day?)?;
+        let (month, day) = (self.month?, self.day?);
+        let (month, day) = if month > 12 { (day, month) } else { (month, day) };
+        let day = day_number(self.year?, month, day)?;
         let offset_minutes = self.zone_minutes.unwrap_or(0);
         let local = day * DAY_SECONDS + self.time.unwrap_or(0);
         Some(SentDate {
@@ -266,6 +306,9 @@ mod tests {
             ("1 Jan 1970 00:00:00 +9999", 0, 0),
             ("1 Jan 1970", 0, 0),
             ("Thu, 1 Jan 1970 01:00:00 PM", 13 * 3600, 0),
+            ("1 Jan 1970 12:30 AM", 1_800, 0),
+            ("1 Jan 1970 00.30.00", 1_800, 0),
+            ("1970-01-02T01:00:00.250+01:00", 86_400, 60),
         ];
         for (value, utc_seconds, offset_minutes) in cases {
             let read = SentDate::parse(value.as_bytes());
@@ -313,5 +356,44 @@ mod tests {
         }
         assert_eq!(day_number(1970, 1, 1), Some(0));
         assert_eq!(day_number(2024, 13, 1), None);
+    }
+
+    #[test]
+    fn dates_are_read_as_scripts_and_countries_write_them() {
+        for (value, month, day) in [
+            ("2020-03-05", 3, 5),
+            ("2020/03/05 14:30:00 -0500", 3, 5),
+            ("2020.03.05", 3, 5),
+            ("2020年3月5日 14:30", 3, 5),
+            ("05.03.2020 14:30", 3, 5),
+            ("3/25/2020 2:30 PM", 3, 25),
+            ("Do, 5. März 2020 14:30", 3, 5),
+            ("=?utf-8?q?5_M=C3=A4r_2020?=", 3, 5),
+            ("Sa, 05 Dez 2020 14:30:00 +0100", 12, 5),
+            ("tis, 5 maj 2020", 5, 5),
+            ("mån, 5 okt 2020", 10, 5),
+            ("mar., 4 août 2020", 8, 4),
+            ("5 juil. 2020", 7, 5),
+            ("martes, 7 de enero de 2020", 1, 7),
+        ] {
+            assert_eq!(
+                SentDate::parse(value.as_bytes()).map(|sent| sent.day()),
+                day_number(2020, month, day),
+                "{value}"
+            );
+        }
+        assert_eq!(
+            SentDate::parse(b"5 M\xe4r 2020").map(|sent| sent.day()),
+            day_number(2020, 3, 5)
+        );
+    }
+
+    #[test]
+    fn a_date_that_an_older_reader_got_wrong_is_read_again() {
+        let mut reader = crate::StructureReader::new();
+        reader.push(b"Date: 2020-03-05\r\n\r\n");
+        let mut structure = reader.finish();
+        structure.sent = SentDate::parse(b"3 May 2020");
+        assert_eq!(structure.sent_date().map(|sent| sent.day()), day_number(2020, 3, 5));
     }
 }

@@ -232,7 +232,7 @@ pub struct Structure {
     /// Thread keys of the message.
     #[n(2)]
     pub thread: ThreadKeys,
-    /// The Date field, where it can be read.
+    /// The Date field as the reader of that time understood it. Older programs use it; see [`Structure::sent_date`].
     #[n(3)]
     pub sent: Option<SentDate>,
     /// Base subject (RFC 5256 2.1).
@@ -245,6 +245,13 @@ impl Structure {
     #[must_use]
     pub fn envelope(&self) -> Option<&Envelope> {
         self.parts.first().and_then(|part| part.envelope.as_deref())
+    }
+
+    /// The Date field as this program reads it, whichever program has stored the structure.
+    #[must_use]
+    pub fn sent_date(&self) -> Option<SentDate> {
+        let written = self.envelope().and_then(|envelope| envelope.date.as_deref());
+        written.and_then(SentDate::parse).or(self.sent)
     }
 
     /// RFC822.SIZE in bytes, with `prefix_len` bytes before the body.

@@ -75,7 +75,7 @@ impl<'a> Facts<'a> {
             Test::Larger(size) => self.hot.map(|hot| u64::from(hot.size) > *size),
             Test::Smaller(size) => self.hot.map(|hot| u64::from(hot.size) < *size),
             Test::Sent(orders, day) => self.structure.map(|structure| {
-                let sent = structure.sent.as_ref();
+                let sent = structure.sent_date();
                 sent.is_some_and(|sent| orders.contains(&sent.day().cmp(day)))
             }),
             Test::Subject(text) => self.structure.map(|structure| in_subject(structure, text)),
