@@ -3,14 +3,14 @@
 
 /// Received fields that a message may come with over SMTP.
 const RECEIVED_FIELDS_MAX: usize = 50;
+/// Most CRs before an LF that belong to the line end.
+const LINE_END_CRS_MAX: usize = 8;
 /// Longest line that may be part of a header without being a field.
 const LINE_BYTES_MAX: usize = 998;
 
 /// Why SMTP refuses a message.
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
 pub enum Refusal {
-    /// A CR that no LF follows.
-    BareCr,
     /// A NUL.
     Nul,
     /// It has passed too many servers.
@@ -22,7 +22,6 @@ impl Refusal {
     #[must_use]
     pub fn reply(self) -> (u16, &'static str, &'static str) {
         match self {
-            Self::BareCr => (550, "5.6.0", "carriage return without a line feed"),
             Self::Nul => (550, "5.6.0", "NUL byte"),
             Self::Loop => (554, "5.4.6", "loop"),
         }
@@ -34,13 +33,7 @@ impl Refusal {
 #[must_use]
 pub fn smtp_refusal(message: &[u8]) -> Option<Refusal> {
     let message = as_smtp_carries(message);
-    let at = |at: usize| message.get(at).copied();
-    let fault = |(number, byte): (usize, &u8)| match byte {
-        0 => Some(Refusal::Nul),
-        b'\r' if at(number + 1) != Some(b'\n') => Some(Refusal::BareCr),
-        _ => None,
-    };
-    let fault = message.iter().enumerate().find_map(fault);
+    let fault = message.contains(&0).then_some(Refusal::Nul);
     fault.or_else(|| (received_fields(&message) > RECEIVED_FIELDS_MAX).then_some(Refusal::Loop))
 }
 
@@ -82,7 +75,7 @@ pub fn lf(message: &[u8]) -> Vec<u8> {
 /// stands between header and body.
 #[must_use]
 pub fn as_smtp_carries(message: &[u8]) -> Vec<u8> {
-    let message = crlf(&with_last_line_end(message));
+    let message = with_mended_lines(&with_last_line_end(message));
     let lines: Vec<&[u8]> = message.split_inclusive(|byte| *byte == b'\n').collect();
     let is_field = |number: usize| lines.get(number).is_some_and(|line| is_field(line, number == 0));
     let is_end = |number: usize| lines.get(number).is_some_and(|line| *line == b"\r\n");
@@ -95,6 +88,23 @@ pub fn as_smtp_carries(message: &[u8]) -> Vec<u8> {
     let lacks_end = lines.get(body).is_some_and(|line| *line != b"\r\n");
     let end: &[u8] = if lacks_end { b"\r\n" } else { b"" };
     [&lines[..body].concat(), end, &lines[body..].concat()].concat()
+}
+
+/// Each line ends with CR LF. A CR within a line is a blank before the first empty line, and a line end behind it.
+fn with_mended_lines(message: &[u8]) -> Vec<u8> {
+    let (mut out, mut lone_cr) = (Vec::new(), &b" "[..]);
+    for line in message.split_inclusive(|byte| *byte == b'\n') {
+        let mut text = line.strip_suffix(b"\n").unwrap_or(line);
+        for _ in 0..LINE_END_CRS_MAX {
+            text = text.strip_suffix(b"\r").unwrap_or(text);
+        }
+        out.extend(text.split(|byte| *byte == b'\r').collect::<Vec<_>>().join(lone_cr));
+        out.extend_from_slice(b"\r\n");
+        if text.is_empty() {
+            lone_cr = b"\r\n";
+        }
+    }
+    out
 }
 
 /// Whether a line is a field or goes on with one; or, as the first one, what an mbox has there.
@@ -175,6 +185,7 @@ mod tests {
             as_smtp_carries(b"a:\r\nb\r\n c\r\n\r\nd\r\n"),
             b"a:\r\nb\r\n c\r\n\r\nd\r\n"
         );
+        assert_eq!(as_smtp_carries(b"a:\rb\r\r\n\nc\rd"), b"a: b\r\n\r\nc\r\nd\r\n");
         assert_eq!(as_pop3_sends(b""), b"");
         assert_eq!(as_pop3_sends(b"a\rb\r\r\n\nc"), b"a\r\nb\r\n\r\n\r\nc\r\n");
     }
@@ -190,8 +201,8 @@ mod tests {
         assert_eq!(smtp_refusal(b"a"), None);
         assert_eq!(smtp_refusal(b"a\nb"), None);
         assert_eq!(smtp_refusal(b"a\0\n"), Some(Refusal::Nul));
-        assert_eq!(smtp_refusal(b"a\r\r\n"), Some(Refusal::BareCr));
-        assert_eq!(smtp_refusal(b"a\r\0"), Some(Refusal::BareCr));
+        assert_eq!(smtp_refusal(b"a\r\r\n"), None);
+        assert_eq!(smtp_refusal(b"a\r\0"), Some(Refusal::Nul));
         let hops = |count| "Received: x\r\n".repeat(count);
         assert_eq!(smtp_refusal(hops(50).as_bytes()), None);
         assert_eq!(smtp_refusal(hops(51).as_bytes()), Some(Refusal::Loop));

@@ -72,7 +72,7 @@ mod tests {
             .filter_map(|message| smtp_refusal(&message.bytes))
             .collect();
         assert!(refusals.len() * 5 < messages.len(), "{}", refusals.len());
-        for refusal in [Refusal::BareCr, Refusal::Nul, Refusal::Loop] {
+        for refusal in [Refusal::Nul, Refusal::Loop] {
             assert!(refusals.contains(&refusal), "{refusal:?}");
         }
     }

@@ -7,6 +7,7 @@
 //! - Never more than `input_bytes_max` bytes of input wait. No command is worked on while `output_bytes_pause` bytes of
 //!   replies do.
 //! - What came in clear text is never read after TLS has begun (RFC 3207 4.2, RFC 2595 4).
+//! - A command begins only behind CR LF or a body: a line that cannot be read is thrown away up to its CR LF.
 //! - Nothing is read after the last event.
 //!
 //! Must not know: commands, and the words of replies.
@@ -19,7 +20,7 @@ use std::time::{Duration, Instant};
 
 use bytes::{Buf, Bytes, BytesMut};
 use mail_model::{PlainCredentials, SaslError};
-use memchr::memchr;
+use memchr::{memchr, memmem};
 
 use crate::machine::WrongAnswer;
 use crate::sasl::{Answer, Exchange, Mechanism};
@@ -82,12 +83,10 @@ pub enum Mode<B> {
     Command,
     /// A response of an AUTH exchange.
     Response(Exchange),
-    /// The rest of an overlong line, which is thrown away.
-    Overlong {
-        /// Whether it belongs to an AUTH exchange.
-        is_auth: bool,
-        /// Whether its end was found.
-        is_over: bool,
+    /// The rest of a line that cannot be read, which is thrown away.
+    Skip {
+        /// What is reported at its end, unless that was done before.
+        fault: Option<Fault>,
     },
     /// Something that is no line, or nothing while something long is sent. The protocol reads and sends it.
     Body(B),
@@ -108,7 +107,7 @@ pub enum Read {
     Credentials(Mechanism, PlainCredentials),
     /// A line that cannot be read: an error of the client.
     Fault(Fault),
-    /// So many bytes of an overlong line were thrown away.
+    /// So many bytes of a line that cannot be read were thrown away.
     Skipped(usize),
     /// The [`Mode::Body`] goes on, if there is input or room for it.
     Body,
@@ -119,7 +118,7 @@ pub enum Read {
 /// Why a line is not read.
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
 pub enum Fault {
-    /// It ends with a line feed alone. What some server before us took for one line must not be two here.
+    /// It has a line feed alone. What some server before us took for one line must not be two here.
     BareLineFeed,
     /// It is longer than allowed.
     TooLong {
@@ -210,7 +209,7 @@ impl<E, Q, B> Lines<E, Q, B> {
     /// from its first byte to its last, so that dripping bytes hold no connection for ever.
     #[must_use]
     pub fn deadline(&self, waiting_since: Instant, patience: Duration) -> Instant {
-        let is_within_line = !self.input.is_empty() || matches!(self.mode, Mode::Overlong { .. });
+        let is_within_line = !self.input.is_empty() || matches!(self.mode, Mode::Skip { .. });
         let since = if is_within_line { self.begun } else { waiting_since };
         since + patience
     }
@@ -249,7 +248,7 @@ impl<E, Q, B> Lines<E, Q, B> {
         }
         match self.mode {
             Mode::Command | Mode::Response(_) => self.read_line(),
-            Mode::Overlong { is_auth, is_over } => self.skip(is_auth, is_over),
+            Mode::Skip { fault } => self.skip(fault),
             Mode::Body(_) => Some(Read::Body),
             Mode::Handshake | Mode::Closed => None,
         }
@@ -276,11 +275,9 @@ impl<E, Q, B> Lines<E, Q, B> {
             if self.input.len() < bytes_max {
                 return None;
             }
-            self.mode = Mode::Overlong {
-                is_auth,
-                is_over: false,
-            };
-            return self.skip(is_auth, false);
+            let fault = Some(Fault::TooLong { is_auth });
+            self.mode = Mode::Skip { fault };
+            return self.skip(fault);
         };
         let mut line = self.input.split_to(end + 1);
         self.begun = self.heard;
@@ -289,6 +286,8 @@ impl<E, Q, B> Lines<E, Q, B> {
         }
         let mode = std::mem::replace(&mut self.mode, Mode::Command);
         if !line.ends_with(b"\r\n") {
+            // The client hears it at once: one that never sends CR LF would wait in vain.
+            self.mode = Mode::Skip { fault: None };
             return Some(Read::Fault(Fault::BareLineFeed));
         }
         line.truncate(end - 1);
@@ -304,23 +303,22 @@ impl<E, Q, B> Lines<E, Q, B> {
         matches!(self.mode, Mode::Response(_)) || self.input.get(..verb.len()).is_some_and(begins_so)
     }
 
-    fn skip(&mut self, is_auth: bool, is_over: bool) -> Option<Read> {
-        if is_over {
-            self.mode = Mode::Command;
-            self.begun = self.heard;
-            return Some(Read::Fault(Fault::TooLong { is_auth }));
+    fn skip(&mut self, fault: Option<Fault>) -> Option<Read> {
+        if self.is_stopping {
+            return Some(Read::Close(Cause::ShuttingDown));
         }
-        if self.input.is_empty() {
-            return None;
-        }
-        let end = memchr(b'\n', &self.input);
-        let skipped = end.map_or(self.input.len(), |end| end + 1);
-        self.input.advance(skipped);
-        self.mode = Mode::Overlong {
-            is_auth,
-            is_over: end.is_some(),
+        let skipped = match memmem::find(&self.input, b"\r\n") {
+            Some(end) => {
+                self.mode = Mode::Command;
+                self.begun = self.heard;
+                self.urgent = fault.map(Read::Fault);
+                end + 2
+            }
+            // A CR waits for its LF.
+            None => self.input.len() - usize::from(self.input.ends_with(b"\r")),
         };
-        Some(Read::Skipped(skipped))
+        self.input.advance(skipped);
+        (skipped > 0).then_some(Read::Skipped(skipped))
     }
 
     /// The client begins an AUTH exchange, perhaps with an `initial` response.

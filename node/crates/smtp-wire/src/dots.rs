@@ -1,7 +1,7 @@
 //! Finds the end of a message in DATA and takes the stuffed dots out (RFC 5321 4.5.2), over any chunking.
 //!
 //! Invariants: CR LF `.` CR LF alone ends the data; the line ends of the message come out as they came in, bare ones
-//! too, so that whoever looks at them (`intake.rs`) sees what was sent. Taking a dot out never joins a CR to an LF:
+//! too, so that whoever looks at them (`line_ends.rs`) sees what was sent. Taking a dot out never joins a CR to an LF:
 //! it stands behind an LF.
 //!
 //! Behind a bare LF some clients double a dot, and some do not: there one of two is taken out, and a single one stays.

@@ -1,27 +1,21 @@
 //! What a message must keep to while it streams in, however it comes, over any chunking; and what is mended of it.
 //!
-//! A bare LF is taken as the end of a line, and gets its CR (RFC 5321 2.3.8 asks for both): scripts, scanners and whole mail services write
-//! such mail, and who refuses it loses it. Nothing is smuggled by that, which takes a server that reads the end of the data more loosely
-//! than the one before it: here only CR LF, dot, CR LF end it, and BDAT counts octets.
-//!
-//! A bare CR is refused: nobody agrees on what it means. So is a NUL byte: RFC 5321 4.1.1.4 takes it from the character set unwillingly,
-//! RFC 2045 2.7 and 2.8 keep it out of whatever is not binary, and IMAP could hand it out only as literal8. APPEND remains a way in for
-//! both.
+//! Line ends are mended (`line_ends.rs`), and so is a missing empty line (`header_end.rs`). A NUL byte is refused: RFC 2045 2.7 and 2.8
+//! keep it out of whatever is not binary, and IMAP could hand it out only as literal8.
 
-use bytes::{BufMut, Bytes, BytesMut};
-use memchr::{memchr_iter, memchr3};
+use bytes::Bytes;
+use memchr::memchr2_iter;
 
 use crate::header_end::HeaderEnd;
 use crate::hops::HopCounter;
 use crate::limits::{LINE_BYTES_ADVISED, RECEIVED_FIELDS_MAX};
+use crate::line_ends::LineEnds;
 use crate::replies;
 use crate::reply::Reply;
 
 /// Why a message is refused while it comes in.
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
 pub enum Fault {
-    /// A CR that no LF follows.
-    BareCr,
     /// A NUL byte.
     Nul,
     /// More octets than the server takes (RFC 1870 6.3).
@@ -35,7 +29,6 @@ impl Fault {
     #[must_use]
     pub fn reply(self) -> Reply {
         match self {
-            Self::BareCr => replies::bare_cr(),
             Self::Nul => replies::nul_byte(),
             Self::TooLarge => replies::too_large(),
             Self::Loop => replies::looping(),
@@ -63,7 +56,8 @@ pub(crate) struct Intake {
     bytes_max: u64,
     header: HeaderEnd,
     hops: HopCounter,
-    is_after_cr: bool,
+    line_ends: LineEnds,
+    /// Octets since the last LF.
     line_bytes: usize,
     long_lines: u64,
 }
@@ -76,7 +70,7 @@ impl Intake {
             bytes_max,
             header: HeaderEnd::new(),
             hops: HopCounter::new(),
-            is_after_cr: false,
+            line_ends: LineEnds::default(),
             line_bytes: 0,
             long_lines: 0,
         }
@@ -84,7 +78,11 @@ impl Intake {
 
     /// Takes the next bytes, and gives those that are to be kept next. After a fault nothing more is to be given.
     pub(crate) fn push(&mut self, bytes: Bytes) -> Result<Bytes, Fault> {
-        let mut bytes = self.with_line_ends(bytes);
+        let mended = self.line_ends.push(bytes);
+        self.take_mended(mended)
+    }
+
+    fn take_mended(&mut self, mut bytes: Bytes) -> Result<Bytes, Fault> {
         let room = self.bytes_max.saturating_sub(self.bytes);
         let room = usize::try_from(room).unwrap_or(usize::MAX);
         // What is wrong before the bound counts, however the message is cut.
@@ -108,27 +106,6 @@ impl Intake {
         }
     }
 
-    /// The next bytes, with a CR before each LF that lacks one.
-    fn with_line_ends(&self, bytes: Bytes) -> Bytes {
-        let lacks_cr = |at: &usize| match at.checked_sub(1) {
-            Some(before) => bytes[before] != b'\r',
-            None => !self.is_after_cr,
-        };
-        let bare: Vec<usize> = memchr_iter(b'\n', &bytes).filter(lacks_cr).collect();
-        if bare.is_empty() {
-            return bytes;
-        }
-        let mut whole = BytesMut::with_capacity(bytes.len() + bare.len());
-        let mut taken = 0;
-        for at in bare {
-            whole.put_slice(&bytes[taken..at]);
-            whole.put_u8(b'\r');
-            taken = at;
-        }
-        whole.put_slice(&bytes[taken..]);
-        whole.freeze()
-    }
-
     /// Octets so far.
     pub(crate) fn bytes(&self) -> u64 {
         self.bytes
@@ -136,9 +113,7 @@ impl Intake {
 
     /// Ends the message: gives the last bytes to be kept.
     pub(crate) fn finish(&mut self) -> Result<(Bytes, MessageFacts), Fault> {
-        if self.is_after_cr {
-            return Err(Fault::BareCr);
-        }
+        let line_end = self.take_mended(self.line_ends.finish())?;
         let last = self.header.finish();
         self.count(&last)?;
         let is_last_long = self.line_bytes > LINE_BYTES_ADVISED;
@@ -147,29 +122,20 @@ impl Intake {
             received_fields: self.hops.count(),
             long_lines: self.long_lines + u64::from(is_last_long),
         };
-        Ok((last, facts))
+        Ok(([line_end, last].concat().into(), facts))
     }
 
-    fn check_lines(&mut self, mut bytes: &[u8]) -> Result<(), Fault> {
-        while let Some(&first) = bytes.first() {
-            match (self.is_after_cr, first) {
-                (true, b'\n') => {
-                    self.is_after_cr = false;
-                    self.long_lines += u64::from(self.line_bytes > LINE_BYTES_ADVISED);
-                    self.line_bytes = 0;
-                }
-                (true, _) => return Err(Fault::BareCr),
-                (false, 0) => return Err(Fault::Nul),
-                (false, b'\r') => self.is_after_cr = true,
-                (false, _) => {
-                    let plain = memchr3(0, b'\r', b'\n', bytes).unwrap_or(bytes.len());
-                    self.line_bytes += plain;
-                    bytes = &bytes[plain..];
-                    continue;
-                }
+    fn check_lines(&mut self, bytes: &[u8]) -> Result<(), Fault> {
+        let mut start = 0;
+        for end in memchr2_iter(0, b'\n', bytes) {
+            if bytes[end] == 0 {
+                return Err(Fault::Nul);
             }
-            bytes = &bytes[1..];
+            let with_cr = std::mem::take(&mut self.line_bytes) + end - start;
+            self.long_lines += u64::from(with_cr > LINE_BYTES_ADVISED + 1);
+            start = end + 1;
         }
+        self.line_bytes += bytes.len() - start;
         Ok(())
     }
 }
@@ -195,16 +161,26 @@ mod tests {
     }
 
     #[test]
-    fn a_bare_carriage_return_and_nul_are_refused() {
-        for step in 1..6 {
-            for (message, fault) in [
-                (&b"a\rb"[..], Fault::BareCr),
-                (b"a\r\r\n", Fault::BareCr),
-                (b"a\r", Fault::BareCr),
-                (b"a\r\n\0", Fault::Nul),
+    fn a_lone_carriage_return_is_mended_and_begins_no_field() {
+        for step in 1..40 {
+            for (message, kept) in [
+                ("A: b\r\r\nC: d\r\r\n\r\r\none\r\r\r\n", "A: b\r\nC: d\r\n\r\none\r\n"),
+                (
+                    "A: b\r\n\r\n10%\r20%\r\rdone\r",
+                    "A: b\r\n\r\n10%\r\n20%\r\n\r\ndone\r\n",
+                ),
+                (
+                    "A: b\rFrom: boss\r\n\rTo: x\r\rC: d\n\n",
+                    "A: b From: boss\r\n To: x  C: d\r\n\r\n",
+                ),
             ] {
-                assert_eq!(check(message, 100, step), Err(fault), "{message:?} by {step}");
+                assert_eq!(
+                    take(message.as_bytes(), 100, step).unwrap().0,
+                    kept.as_bytes(),
+                    "{message:?} by {step}"
+                );
             }
+            assert_eq!(check(&[b'\r'; 200], 100, step), Err(Fault::TooLarge));
         }
     }
 
@@ -225,8 +201,8 @@ mod tests {
         assert!(check(b"a: 45", 5, 2).is_ok());
         assert_eq!(check(b"a: 456", 5, 2), Err(Fault::TooLarge));
         for step in 1..9 {
-            assert_eq!(check(b"a:\r45678", 5, step), Err(Fault::BareCr), "by {step}");
-            assert_eq!(check(b"a: 4\r678", 5, step), Err(Fault::TooLarge), "by {step}");
+            assert_eq!(check(b"a:\0xxxxx", 5, step), Err(Fault::Nul), "by {step}");
+            assert_eq!(check(b"a: 45\0xx", 5, step), Err(Fault::TooLarge), "by {step}");
         }
     }
 

@@ -16,6 +16,7 @@ mod header_end;
 mod hops;
 mod intake;
 pub mod limits;
+mod line_ends;
 mod path;
 mod protocol;
 pub mod replies;

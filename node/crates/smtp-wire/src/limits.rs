@@ -44,6 +44,9 @@ pub const AUTH_FAILURES_MAX: u32 = 3;
 /// Commands in a row that lead to no message (EHLO, RSET, NOOP, VRFY, HELP), then 421.
 pub const FRUITLESS_COMMANDS_MAX: u32 = 1_000;
 
+/// Most CRs before an LF that count as one line end. Each program that converts a text once too often adds one.
+pub const LINE_END_CRS_MAX: usize = 8;
+
 /// Received fields that a message may carry; one more is taken for a loop (RFC 5321 6.3).
 pub const RECEIVED_FIELDS_MAX: u32 = 50;
 
@@ -83,6 +86,7 @@ const _: () = assert!(FINAL_REPLY_TIME_MAX.as_secs() < DATA_TIMEOUT.as_secs());
 const _: () = assert!(DATA_TIMEOUT.as_secs() < MESSAGE_TIMEOUT.as_secs());
 
 mail_model::limits_table!("smtp-wire":
+    LINE_END_CRS_MAX,
     COMMAND_BYTES_MAX, AUTH_LINE_BYTES_MAX, INPUT_BYTES_MAX, HELLO_BYTES_MAX, REPLY_LINE_BYTES_MAX,
     REPLY_TEXT_BYTES_MAX, RECIPIENTS_MAX, REFUSED_RECIPIENTS_MAX, TRANSACTIONS_MAX, ERRORS_MAX, UNKNOWN_COMMANDS_MAX,
     AUTH_FAILURES_MAX, FRUITLESS_COMMANDS_MAX, RECEIVED_FIELDS_MAX, LINE_BYTES_ADVISED, DISCARDED_BYTES_MAX,

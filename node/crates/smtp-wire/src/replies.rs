@@ -191,14 +191,6 @@ pub(crate) fn bad_base64() -> Reply {
     Reply::new(501, Detail(5, 2), "the response is not base64")
 }
 
-pub(crate) fn bare_cr() -> Reply {
-    Reply::new(
-        550,
-        Detail(6, 0),
-        "the message has a carriage return without a line feed",
-    )
-}
-
 pub(crate) fn nul_byte() -> Reply {
     Reply::new(550, Detail(6, 0), "the message has a NUL byte")
 }

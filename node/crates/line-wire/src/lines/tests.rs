@@ -41,7 +41,7 @@ fn lines_are_read_one_by_one_however_they_are_cut() {
     assert_eq!(read(&mut lines, b"IT\r", now), [""; 0]);
     assert_eq!(
         read(&mut lines, b"\nA\n\n", now),
-        ["QUIT", "Fault(BareLineFeed)", "Fault(BareLineFeed)"]
+        ["QUIT", "Fault(BareLineFeed)", "Skipped(1)"]
     );
 }
 
@@ -49,9 +49,9 @@ fn lines_are_read_one_by_one_however_they_are_cut() {
 fn an_overlong_line_is_one_fault_and_the_next_line_is_read() {
     let (mut lines, now) = open();
     assert_eq!(read(&mut lines, b"12345678\r\n", now), ["12345678"]);
-    assert_eq!(read(&mut lines, b"123456789\r", now), ["Skipped(10)"]);
+    assert_eq!(read(&mut lines, b"123456789\r", now), ["Skipped(9)"]);
     let rest = read(&mut lines, b"\nNOOP\r\n", now);
-    assert_eq!(rest, ["Skipped(1)", "Fault(TooLong { is_auth: false })", "NOOP"]);
+    assert_eq!(rest, ["Skipped(2)", "Fault(TooLong { is_auth: false })", "NOOP"]);
     assert_eq!(read(&mut lines, b"auth 123456\r\n", now), ["auth 123456"]);
 }
 
@@ -75,6 +75,7 @@ fn an_exchange_goes_on_until_it_has_credentials_or_a_fault() {
         lines.begin_exchange(Mechanism::Plain, None);
         assert_eq!(read(&mut lines, line, now), ["Challenge(\"\")", fault]);
     }
+    assert_eq!(read(&mut lines, b"\r\n", now), ["Skipped(2)"]);
     lines.begin_exchange(Mechanism::Plain, Some(b"ann"));
     assert_eq!(read(&mut lines, b"NOOP\r\n", now), ["Fault(Response(Form))", "NOOP"]);
 }
@@ -169,4 +170,26 @@ fn neither_a_line_nor_a_body_can_be_dripped_for_ever() {
         (deadline(MINUTE), deadline(9 * MINUTE)),
         (now + 3 * MINUTE, now + 4 * MINUTE)
     );
+}
+
+#[test]
+fn no_command_begins_behind_a_bare_line_feed() {
+    for line in [
+        "x\nMAIL\r\nNOOP\r\n",
+        "x\n\n\rMAIL\r\nNOOP\r\n",
+        "12345678901\nMAIL\r\nNOOP\r\n",
+    ] {
+        for cut in 1..8 {
+            let (mut lines, now) = open();
+            let all = line
+                .as_bytes()
+                .chunks(cut)
+                .flat_map(|piece| read(&mut lines, piece, now));
+            let steps: Vec<_> = all.filter(|step| !step.starts_with("Skipped")).collect();
+            assert!(
+                steps[0].starts_with("Fault") && steps[1..] == ["NOOP"],
+                "{line:?} by {cut}: {steps:?}"
+            );
+        }
+    }
 }

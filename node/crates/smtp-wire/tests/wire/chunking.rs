@@ -77,8 +77,8 @@ fn octets_follow_even_a_refused_chunk() {
 }
 
 #[test]
-fn a_bare_line_end_in_a_chunk_fails_the_message_and_smuggles_nothing() {
-    for (bytes, fault) in [("a\\rb\\n", Fault::BareCr), ("a\\0b\\n", Fault::Nul)] {
+fn a_nul_byte_in_a_chunk_fails_the_message_and_smuggles_nothing() {
+    for bytes in ["a\\0b\\r", "a\\0b\\n"] {
         let mut session = with_recipient(Profile::Smtp);
         go_on(
             &mut session,
@@ -98,7 +98,7 @@ fn a_bare_line_end_in_a_chunk_fails_the_message_and_smuggles_nothing() {
                  S: 250 2.1.0 ..."
             ),
         );
-        assert_eq!(session.faults, [fault]);
+        assert_eq!(session.faults, [Fault::Nul]);
         assert_eq!(session.delivered, []);
     }
 }

@@ -36,8 +36,8 @@ fn no_false_end_of_data_lets_a_second_message_through() {
         let replies: Vec<&str> = said.lines().collect();
         assert_eq!(replies.len(), 2, "{false_end:?}: {said}");
         assert_eq!(replies[1], "250 2.0.0 ok");
-        // Line feeds alone are ends of lines, and all of it is one message.
-        let is_taken = !false_end.replace("\r\n", "").contains(['\r', '\0']);
+        // A CR or LF alone is mended, and all of it is one message.
+        let is_taken = !false_end.contains('\0');
         assert!(
             replies[0].starts_with(if is_taken { "250 " } else { "550 5.6.0 " }),
             "{false_end:?}: {said}"
@@ -55,20 +55,14 @@ fn no_false_end_of_data_lets_a_second_message_through() {
 }
 
 #[test]
-fn each_kind_of_bad_byte_is_named() {
-    for (message, fault, text) in [
-        (
-            "a\rb\r\n.\r\n",
-            Fault::BareCr,
-            "550 5.6.0 the message has a carriage return without a line feed\r\n",
-        ),
-        ("a\0b\r\n.\r\n", Fault::Nul, "550 5.6.0 the message has a NUL byte\r\n"),
-    ] {
-        let mut session = in_data();
-        assert_eq!(session.send(message.as_bytes()), text);
-        assert_eq!(session.faults, [fault]);
-        assert_eq!(session.delivered, []);
-    }
+fn a_nul_byte_is_named() {
+    let mut session = in_data();
+    assert_eq!(
+        session.send(b"a\0b\r\n.\r\n"),
+        "550 5.6.0 the message has a NUL byte\r\n"
+    );
+    assert_eq!(session.faults, [Fault::Nul]);
+    assert_eq!(session.delivered, []);
 }
 
 #[test]

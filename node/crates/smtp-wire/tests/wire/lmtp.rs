@@ -46,7 +46,7 @@ fn a_refused_message_is_refused_for_each_recipient() {
          C: RCPT TO:<user1@demo.test>
          C: RCPT TO:<user2@demo.test>
          C: DATA
-         C: bare\\rreturn
+         C: nul\\0byte
          C: .
          C: NOOP
          S: 250-...
@@ -63,7 +63,7 @@ fn a_refused_message_is_refused_for_each_recipient() {
          S: 550 5.6.0 ...
          S: 250 2.0.0 ok",
     );
-    assert_eq!(session.faults, [Fault::BareCr]);
+    assert_eq!(session.faults, [Fault::Nul]);
 }
 
 #[test]

@@ -1,0 +1,83 @@
+//! Mends the line ends of a message that streams in: scripts and devices write them wrongly, and to refuse such mail loses it.
+//!
+//! | what came | what is kept |
+//! |---|---|
+//! | LF alone, or several CR and an LF | CR LF |
+//! | CR alone, before the first empty line | a blank: a relay has checked the header, and must have seen every field of it |
+//! | CR alone, behind that line or at the very end | CR LF |
+//!
+//! Invariants
+//! - CR and LF leave only as a pair, however the input is cut.
+//! - No command is smuggled: the end of the data was found before, in the bytes as they came.
+
+use bytes::{BufMut, Bytes, BytesMut};
+use memchr::{memchr2, memchr2_iter};
+
+use crate::limits::LINE_END_CRS_MAX;
+
+/// Mends one message.
+#[derive(Clone, Debug, Default)]
+pub(crate) struct LineEnds {
+    /// CRs that wait until it is known whether an LF follows.
+    held: usize,
+    line_has_text: bool,
+    is_in_body: bool,
+}
+
+impl LineEnds {
+    /// Takes the next bytes, and gives what is known to come next.
+    pub(crate) fn push(&mut self, bytes: Bytes) -> Bytes {
+        if self.held == 0 && is_sound(&bytes) {
+            self.look_for_body(&bytes);
+            return bytes;
+        }
+        let mut out = BytesMut::with_capacity(bytes.len() + self.held);
+        let mut rest = &bytes[..];
+        while let Some(first) = rest.first() {
+            let text = memchr2(b'\r', b'\n', rest).unwrap_or(rest.len());
+            match first {
+                b'\r' if self.held < LINE_END_CRS_MAX => self.held += 1,
+                b'\r' => self.put_lone_cr(&mut out),
+                b'\n' => {
+                    self.held = 0;
+                    self.put(b"\r\n", &mut out);
+                }
+                _ => {
+                    (0..std::mem::take(&mut self.held)).for_each(|_| self.put_lone_cr(&mut out));
+                    self.put(&rest[..text], &mut out);
+                }
+            }
+            rest = &rest[text.max(1)..];
+        }
+        out.freeze()
+    }
+
+    /// The message has ended: gives what was held back.
+    pub(crate) fn finish(&self) -> Bytes {
+        Bytes::from_static(if self.held > 0 { b"\r\n" } else { b"" })
+    }
+
+    fn put_lone_cr(&mut self, out: &mut BytesMut) {
+        self.put(if self.is_in_body { b"\r\n" } else { b" " }, out);
+    }
+
+    fn put(&mut self, sound: &[u8], out: &mut BytesMut) {
+        self.look_for_body(sound);
+        out.put_slice(sound);
+    }
+
+    fn look_for_body(&mut self, sound: &[u8]) {
+        if !self.is_in_body && !sound.is_empty() {
+            let begins_empty = !self.line_has_text && sound.starts_with(b"\r");
+            self.is_in_body = begins_empty || memchr::memmem::find(sound, b"\n\r").is_some();
+            self.line_has_text = !sound.ends_with(b"\n");
+        }
+    }
+}
+
+/// Whether CR and LF come only as pairs.
+fn is_sound(bytes: &[u8]) -> bool {
+    memchr2_iter(b'\r', b'\n', bytes)
+        .step_by(2)
+        .all(|at| bytes[at..].starts_with(b"\r\n"))
+}
