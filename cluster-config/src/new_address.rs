@@ -1,4 +1,4 @@
-//! Which addresses an account or alias may get: those that senders can write to.
+//! Which addresses an account or alias may get: those that all senders can write to.
 //!
 //! Invariant: only new addresses are checked, before a change is proposed. The directory takes more, and may hold others from
 //! earlier releases: these can still be named, to change or remove them.
@@ -7,9 +7,9 @@ use mail_model::{Address, is_atom_byte};
 
 use crate::text::lookalike;
 
-/// An address that no mail would reach.
+/// An address that some senders or all cannot write to.
 #[derive(Clone, Debug, PartialEq, Eq, thiserror::Error)]
-#[error("nobody can write to {text:?}: {cause}")]
+#[error("{text:?} cannot be a new address: {cause}")]
 pub struct UnusableAddress {
     text: String,
     cause: String,
@@ -30,7 +30,7 @@ pub fn new_address(text: &str) -> Result<Address, UnusableAddress> {
     }
     if let Some(letter) = local.chars().find(|letter| !letter.is_ascii()) {
         return Err(unusable(format!(
-            "{letter:?} before the @ needs SMTPUTF8, which Holdfast does not offer; spell it in ASCII"
+            "{letter:?} before the @ needs SMTPUTF8, which many mail servers and programs lack; spell it in ASCII"
         )));
     }
     let is_quoted = local.strip_prefix('"').is_some_and(|rest| rest.ends_with('"'));

@@ -1,7 +1,7 @@
 //! The envelope of a message (RFC 5321 2.3.1): who sent it, and whom it is for. Local parts are unquoted, domains
 //! normalised, and source routes gone.
 //!
-//! Invariant: all that a mailbox holds is printable ASCII, so that nothing from outside can end a line of a reply or of a
+//! Invariant: a mailbox holds no control character, so that nothing from outside can end a line of a reply or of a
 //! header.
 //!
 //! Must not know: which addresses exist, how a protocol writes a path.
@@ -30,12 +30,12 @@ pub struct Mailbox {
 }
 
 impl Mailbox {
-    /// A mailbox of its two parts, `local` unquoted. `None` unless that has 1 to [`LOCAL_BYTES_MAX`] octets, all of them
-    /// printable ASCII.
+    /// A mailbox of its two parts, `local` unquoted. `None` unless that has 1 to [`LOCAL_BYTES_MAX`] octets, and
+    /// neither control characters nor line separators.
     #[must_use]
     pub fn new(local: String, host: Host) -> Option<Self> {
-        let is_legal =
-            (1..=LOCAL_BYTES_MAX).contains(&local.len()) && local.bytes().all(|byte| matches!(byte, b' '..=b'~'));
+        let breaks = |c: char| c.is_control() || matches!(c, '\u{2028}' | '\u{2029}');
+        let is_legal = (1..=LOCAL_BYTES_MAX).contains(&local.len()) && !local.contains(breaks);
         is_legal.then_some(Self { local, host })
     }
 
@@ -132,10 +132,10 @@ impl fmt::Display for ForwardPath {
     }
 }
 
-/// Whether an atom may have `byte` (RFC 5322 3.2.3, `atext`).
+/// Whether an atom may have `byte` (RFC 5322 3.2.3, `atext`; RFC 6532 3.2 adds UTF-8).
 #[must_use]
 pub fn is_atom_byte(byte: u8) -> bool {
-    byte.is_ascii_alphanumeric() || b"!#$%&'*+-/=?^_`{|}~".contains(&byte)
+    !byte.is_ascii() || byte.is_ascii_alphanumeric() || b"!#$%&'*+-/=?^_`{|}~".contains(&byte)
 }
 
 fn is_dot_string(local: &str) -> bool {
@@ -181,7 +181,7 @@ mod tests {
             format!("{longest}x"),
             String::new(),
             "a\r\nb".to_owned(),
-            "\u{e4}".to_owned(),
+            "\u{85}".to_owned(),
         ] {
             assert_eq!(Mailbox::new(local.clone(), domain()), None, "{local}");
         }

@@ -14,7 +14,6 @@ pub use mail::{BodyType, MailRequest};
 
 use mail_model::ForwardPath;
 
-use crate::path::BadPath;
 use crate::replies;
 use crate::reply::Reply;
 
@@ -23,7 +22,7 @@ use crate::reply::Reply;
 pub(crate) enum Command {
     Hello(Hello),
     Mail(MailRequest),
-    Rcpt(ForwardPath),
+    Rcpt { recipient: ForwardPath, needs_utf8: bool },
     Data,
     Bdat { bytes: u64, is_last: bool },
     Reset,
@@ -49,8 +48,10 @@ pub(crate) enum BadCommand {
     Usage(&'static str),
     /// How many octets follow is not known, so nothing after it can be read.
     Bdat,
-    Sender(BadPath),
-    Recipient(BadPath),
+    Sender,
+    Recipient,
+    /// An address beyond ASCII in a transaction without SMTPUTF8.
+    NeedsUtf8,
     ParameterValue,
     UnknownParameter,
     BinaryBody,
@@ -68,9 +69,9 @@ impl BadCommand {
             Self::NoArgumentAllowed => replies::no_argument_allowed(),
             Self::Usage(usage) => replies::usage(usage),
             Self::Bdat => replies::usage("BDAT size [LAST]"),
-            Self::Sender(BadPath::Syntax) => replies::bad_sender(),
-            Self::Recipient(BadPath::Syntax) => replies::bad_recipient(),
-            Self::Sender(BadPath::EightBit) | Self::Recipient(BadPath::EightBit) => replies::no_smtputf8(),
+            Self::Sender => replies::bad_sender(),
+            Self::Recipient => replies::bad_recipient(),
+            Self::NeedsUtf8 => replies::no_smtputf8(),
             Self::ParameterValue => replies::bad_parameter(),
             Self::UnknownParameter => replies::unknown_parameter(),
             Self::BinaryBody => replies::no_binarymime(),
@@ -125,9 +126,10 @@ fn alone(command: Command, argument: &[u8]) -> Result<Command, BadCommand> {
     }
 }
 
-/// The text after `prefix` and spaces, which some clients put there; `prefix` in any case.
+/// The text after `prefix` and a colon, around which some clients put spaces; `prefix` in any case.
 fn after_prefix<'a>(argument: &'a [u8], prefix: &[u8]) -> Option<&'a [u8]> {
     let (found, rest) = argument.split_at_checked(prefix.len())?;
+    let rest = rest.trim_ascii_start().strip_prefix(b":")?;
     found.eq_ignore_ascii_case(prefix).then(|| rest.trim_ascii_start())
 }
 

@@ -1,4 +1,4 @@
-//! Reads the paths of MAIL and RCPT (RFC 5321 4.1.2).
+//! Reads the paths of MAIL and RCPT (RFC 5321 4.1.2), with UTF-8 (RFC 6531 3.3).
 //!
 //! Lenient where others are: dots may stand anywhere in an unquoted local part, since whole providers once gave out such
 //! addresses; brackets may be missing, and a name may stand alone, as old devices have it. Source routes are read and dropped
@@ -18,13 +18,9 @@ pub(crate) enum Path {
     Mailbox(Mailbox),
 }
 
-/// Why a path was not read.
+/// What was read is no path.
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
-pub(crate) enum BadPath {
-    Syntax,
-    /// Bytes over 127, which only SMTPUTF8 would allow.
-    EightBit,
-}
+pub(crate) struct BadPath;
 
 /// Reads a path at the start of `input`, and returns what follows it.
 pub(crate) fn read_path(input: &[u8]) -> Result<(Path, &[u8]), BadPath> {
@@ -33,7 +29,7 @@ pub(crate) fn read_path(input: &[u8]) -> Result<(Path, &[u8]), BadPath> {
         let (bare, rest) = input.split_at(end);
         return match read_inside(bare)? {
             (path @ Path::Mailbox(_), []) => Ok((path, rest)),
-            _ => Err(BadPath::Syntax),
+            _ => Err(BadPath),
         };
     };
     if let Some(rest) = inside.strip_prefix(b">") {
@@ -41,8 +37,7 @@ pub(crate) fn read_path(input: &[u8]) -> Result<(Path, &[u8]), BadPath> {
     }
     match read_inside(inside)? {
         (path, [b'>', rest @ ..]) => Ok((path, rest)),
-        (_, [byte, ..]) => Err(fault_of(*byte)),
-        (_, []) => Err(BadPath::Syntax),
+        _ => Err(BadPath),
     }
 }
 
@@ -55,16 +50,8 @@ fn read_inside(input: &[u8]) -> Result<(Path, &[u8]), BadPath> {
     };
     let end = rest.iter().position(|byte| *byte == b'>').unwrap_or(rest.len());
     let (host, rest) = rest.split_at(end);
-    let mailbox = Mailbox::new(local, read_host(host)?).ok_or(BadPath::Syntax)?;
+    let mailbox = Mailbox::new(local, read_host(host)?).ok_or(BadPath)?;
     Ok((Path::Mailbox(mailbox), rest))
-}
-
-fn fault_of(byte: u8) -> BadPath {
-    if byte.is_ascii() {
-        BadPath::Syntax
-    } else {
-        BadPath::EightBit
-    }
 }
 
 /// `@a,@b:` in front of the mailbox.
@@ -72,9 +59,9 @@ fn skip_source_route(input: &[u8]) -> Result<&[u8], BadPath> {
     if !input.starts_with(b"@") {
         return Ok(input);
     }
-    let end = input.iter().position(|byte| *byte == b':').ok_or(BadPath::Syntax)?;
+    let end = input.iter().position(|byte| *byte == b':').ok_or(BadPath)?;
     for hop in input[..end].split(|byte| *byte == b',') {
-        read_domain(hop.strip_prefix(b"@").ok_or(BadPath::Syntax)?)?;
+        read_domain(hop.strip_prefix(b"@").ok_or(BadPath)?)?;
     }
     Ok(&input[end + 1..])
 }
@@ -87,19 +74,18 @@ fn read_local(input: &[u8]) -> Result<(String, &[u8]), BadPath> {
                 .iter()
                 .position(|byte| !is_atom_byte(*byte) && *byte != b'.')
                 .unwrap_or(input.len());
-            let local = input[..end].iter().copied().map(char::from).collect();
-            (local, &input[end..])
+            (input[..end].to_vec(), &input[end..])
         }
     };
     if local.is_empty() || local.len() > LOCAL_BYTES_MAX {
-        return Err(rest.first().map_or(BadPath::Syntax, |byte| fault_of(*byte)));
+        return Err(BadPath);
     }
-    Ok((local, rest))
+    Ok((String::from_utf8(local).map_err(|_| BadPath)?, rest))
 }
 
 /// What follows an opening quote, up to the closing one.
-fn read_quoted(input: &[u8]) -> Result<(String, &[u8]), BadPath> {
-    let mut local = String::new();
+fn read_quoted(input: &[u8]) -> Result<(Vec<u8>, &[u8]), BadPath> {
+    let mut local = Vec::new();
     let mut bytes = input.iter().enumerate();
     while let Some((at, byte)) = bytes.next() {
         let byte = match byte {
@@ -107,12 +93,12 @@ fn read_quoted(input: &[u8]) -> Result<(String, &[u8]), BadPath> {
             b'\\' => bytes.next().map_or(0, |(_, escaped)| *escaped),
             byte => *byte,
         };
-        if !matches!(byte, b' '..=b'~') {
-            return Err(fault_of(byte));
+        if byte.is_ascii_control() {
+            return Err(BadPath);
         }
-        local.push(char::from(byte));
+        local.push(byte);
     }
-    Err(BadPath::Syntax)
+    Err(BadPath)
 }
 
 fn read_host(input: &[u8]) -> Result<Host, BadPath> {
@@ -122,7 +108,7 @@ fn read_host(input: &[u8]) -> Result<Host, BadPath> {
             .strip_suffix(b"]")
             .and_then(read_literal)
             .map(Host::Literal)
-            .ok_or(BadPath::Syntax),
+            .ok_or(BadPath),
     }
 }
 
@@ -135,12 +121,12 @@ fn read_literal(input: &[u8]) -> Option<IpAddr> {
 }
 
 fn read_domain(input: &[u8]) -> Result<Domain, BadPath> {
-    let is_legal = |byte: &u8| byte.is_ascii_alphanumeric() || matches!(byte, b'-' | b'.' | b'_');
-    if let Some(byte) = input.iter().find(|byte| !is_legal(byte)) {
-        return Err(fault_of(*byte));
+    let is_legal = |byte: &u8| !byte.is_ascii() || byte.is_ascii_alphanumeric() || matches!(byte, b'-' | b'.' | b'_');
+    if !input.iter().all(is_legal) {
+        return Err(BadPath);
     }
-    let text = std::str::from_utf8(input).map_err(|_| BadPath::EightBit)?;
-    Domain::new(text).map_err(|_| BadPath::Syntax)
+    let text = std::str::from_utf8(input).map_err(|_| BadPath)?;
+    Domain::new(text).map_err(|_| BadPath)
 }
 
 #[cfg(test)]
@@ -169,6 +155,8 @@ mod tests {
             ("<\"plain\"@d.example>", "plain@d.example|"),
             ("<\"a\\\"b\"@d.example>", "\"a\\\"b\"@d.example|"),
             ("<a..b.@d.example>", "\"a..b.\"@d.example|"),
+            ("<Jörg@Bücher.example>", "Jörg@xn--bcher-kva.example|"),
+            ("<\"ä ö\"@b>", "\"ä ö\"@b|"),
             ("<root> X", "name| X"),
             ("scanner@lab.example", "scanner@lab.example|"),
             ("scanner@lab.example SIZE=1", "scanner@lab.example| SIZE=1"),
@@ -180,7 +168,7 @@ mod tests {
     }
 
     #[test]
-    fn what_is_no_path_is_told_from_what_needs_smtputf8() {
+    fn what_is_no_path_is_refused() {
         for text in [
             "",
             "a",
@@ -201,13 +189,12 @@ mod tests {
             "<a@b@c>",
             "<a@-b>",
             "<a@b..c>",
+            "<a\u{9b}@b>",
         ] {
-            assert_eq!(shown(text), "Syntax", "{text}");
+            assert_eq!(shown(text), "BadPath", "{text}");
         }
-        for text in ["<\u{e4}@b>", "<x\u{e4}@b>", "<a@b\u{fc}cher.example>", "<\"\u{e4}\"@b>"] {
-            assert_eq!(shown(text), "EightBit", "{text}");
-        }
+        assert_eq!(read_path(b"<\xe4@b>"), Err(BadPath));
         let long = format!("<{}@b>", "x".repeat(LOCAL_BYTES_MAX + 1));
-        assert_eq!(shown(&long), "Syntax");
+        assert_eq!(shown(&long), "BadPath");
     }
 }

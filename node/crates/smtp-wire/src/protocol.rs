@@ -13,12 +13,16 @@ pub struct Protocol {
     pub is_encrypted: bool,
     /// AUTH.
     pub is_authenticated: bool,
+    /// SMTPUTF8 (RFC 6531 4.3).
+    pub is_utf8: bool,
 }
 
 impl fmt::Display for Protocol {
     fn fmt(&self, f: &mut fmt::Formatter<'_>) -> fmt::Result {
         // RFC 3848 has no name for plain SMTP with TLS or AUTH, both of which take EHLO.
         f.write_str(match (self.is_lmtp, self.is_extended) {
+            (true, _) if self.is_utf8 => "UTF8LMTP",
+            (false, _) if self.is_utf8 => "UTF8SMTP",
             (true, _) => "LMTP",
             (false, true) => "ESMTP",
             (false, false) => return f.write_str("SMTP"),
@@ -40,6 +44,7 @@ mod tests {
                 is_extended,
                 is_encrypted,
                 is_authenticated,
+                is_utf8: false,
             }
             .to_string()
         };

@@ -120,7 +120,7 @@ pub(crate) fn bad_recipient() -> Reply {
 }
 
 pub(crate) fn no_smtputf8() -> Reply {
-    Reply::new(553, Detail(6, 7), "addresses beyond ASCII are not supported")
+    Reply::new(553, Detail(6, 7), "an address beyond ASCII needs MAIL with SMTPUTF8")
 }
 
 pub(crate) fn bad_parameter() -> Reply {

@@ -47,6 +47,8 @@ pub struct Server {
     lines: Lines<Event, Question, Body>,
     hello: Option<Hello>,
     is_authenticated: bool,
+    /// Whether the last MAIL said SMTPUTF8.
+    is_utf8: bool,
     transaction: Option<Transaction>,
     tally: Tally,
     is_final_reply_unseen: bool,
@@ -185,6 +187,7 @@ impl Server {
             lines: Lines::new(&RULES, now),
             hello: None,
             is_authenticated: false,
+            is_utf8: false,
             transaction: None,
             tally: Tally::default(),
             is_final_reply_unseen: false,
@@ -278,6 +281,7 @@ impl Server {
             is_extended: self.hello.as_ref().is_some_and(|hello| hello.verb != HelloVerb::Helo),
             is_encrypted: self.config.tls == Tls::Active,
             is_authenticated: self.is_authenticated,
+            is_utf8: self.is_utf8,
         }
     }
 

@@ -1,9 +1,9 @@
-//! MAIL (RFC 5321 4.1.1.2) with SIZE (RFC 1870), BODY (RFC 6152) and AUTH (RFC 4954 5).
+//! MAIL (RFC 5321 4.1.1.2) with SIZE (RFC 1870), BODY (RFC 6152), AUTH (RFC 4954 5) and SMTPUTF8 (RFC 6531).
 
 use mail_model::ReversePath;
 
 use super::{BadCommand, Command, after_prefix, number, parameters};
-use crate::path::{BadPath, Path, read_path};
+use crate::path::{Path, read_path};
 
 /// What a client says its message is made of (RFC 6152 3). Both are kept as they come.
 #[derive(Clone, Copy, Debug, Default, PartialEq, Eq)]
@@ -24,11 +24,14 @@ pub struct MailRequest {
     pub declared_bytes: Option<u64>,
     /// As declared.
     pub body: BodyType,
+    /// SMTPUTF8: addresses and header fields may have UTF-8.
+    pub is_utf8: bool,
 }
 
 pub(super) fn read(argument: &[u8]) -> Result<Command, BadCommand> {
-    let path = after_prefix(argument, b"FROM:").ok_or(BadCommand::Usage("MAIL FROM:<address>"))?;
-    let (path, rest) = read_path(path).map_err(BadCommand::Sender)?;
+    let path = after_prefix(argument, b"FROM").ok_or(BadCommand::Usage("MAIL FROM:<address>"))?;
+    let (path, rest) = read_path(path).map_err(|_| BadCommand::Sender)?;
+    let needs_utf8 = !argument[..argument.len() - rest.len()].is_ascii();
     let reverse_path = match path {
         Path::Mailbox(mailbox) => ReversePath::Mailbox(mailbox),
         // Nobody could tell whoever has only a name, as old devices do, of anything.
@@ -38,8 +41,9 @@ pub(super) fn read(argument: &[u8]) -> Result<Command, BadCommand> {
         reverse_path,
         declared_bytes: None,
         body: BodyType::SevenBit,
+        is_utf8: false,
     };
-    for (key, value) in parameters(rest).ok_or(BadCommand::Sender(BadPath::Syntax))? {
+    for (key, value) in parameters(rest).ok_or(BadCommand::Sender)? {
         match (key.as_slice(), value) {
             (b"SIZE", Some(value)) => {
                 request.declared_bytes = Some(number(value).ok_or(BadCommand::ParameterValue)?);
@@ -47,10 +51,13 @@ pub(super) fn read(argument: &[u8]) -> Result<Command, BadCommand> {
             (b"BODY", Some(value)) => request.body = body_type(value)?,
             // Says on whose word the message was submitted elsewhere. Nothing here trusts it.
             (b"AUTH", Some(value)) if !value.is_empty() => {}
-            (b"SIZE" | b"BODY" | b"AUTH", _) => return Err(BadCommand::ParameterValue),
-            (b"SMTPUTF8", None) => return Err(BadCommand::Sender(BadPath::EightBit)),
+            (b"SMTPUTF8", None) => request.is_utf8 = true,
+            (b"SIZE" | b"BODY" | b"AUTH" | b"SMTPUTF8", _) => return Err(BadCommand::ParameterValue),
             _ => return Err(BadCommand::UnknownParameter),
         }
+    }
+    if needs_utf8 && !request.is_utf8 {
+        return Err(BadCommand::NeedsUtf8);
     }
     Ok(Command::Mail(request))
 }
@@ -77,7 +84,7 @@ mod tests {
 
     #[test]
     fn a_sender_is_read_with_its_parameters() {
-        let request = read("mail from: <Ann@example.org> size=12 body=8bitmime AUTH=<>").unwrap();
+        let request = read("mail  from : <Ann@example.org> size=12 body=8bitmime AUTH=<>").unwrap();
         assert_eq!(request.reverse_path.to_string(), "<Ann@example.org>");
         assert_eq!(request.declared_bytes, Some(12));
         assert_eq!(request.body, BodyType::EightBitMime);
@@ -92,10 +99,10 @@ mod tests {
         for (text, expected) in [
             ("MAIL", BadCommand::Usage("MAIL FROM:<address>")),
             ("MAIL <a@b>", BadCommand::Usage("MAIL FROM:<address>")),
-            ("MAIL FROM:<a@b>SIZE=1", BadCommand::Sender(BadPath::Syntax)),
-            ("MAIL FROM:root", BadCommand::Sender(BadPath::Syntax)),
-            ("MAIL FROM:<\u{e4}@b>", BadCommand::Sender(BadPath::EightBit)),
-            ("MAIL FROM:<a@b> SMTPUTF8", BadCommand::Sender(BadPath::EightBit)),
+            ("MAIL FROM:<a@b>SIZE=1", BadCommand::Sender),
+            ("MAIL FROM:root", BadCommand::Sender),
+            ("MAIL FROM:<\u{e4}@b>", BadCommand::NeedsUtf8),
+            ("MAIL FROM:<a@b> SMTPUTF8=1", BadCommand::ParameterValue),
             ("MAIL FROM:<a@b> SIZE=+1", BadCommand::ParameterValue),
             ("MAIL FROM:<a@b> SIZE", BadCommand::ParameterValue),
             ("MAIL FROM:<a@b> SIZE=99999999999999999999", BadCommand::ParameterValue),

@@ -18,7 +18,7 @@ impl Server {
         match command {
             Command::Hello(hello) => self.take_hello(hello),
             Command::Mail(request) => self.take_mail(request),
-            Command::Rcpt(recipient) => self.take_rcpt(recipient),
+            Command::Rcpt { recipient, needs_utf8 } => self.take_rcpt(recipient, needs_utf8),
             Command::Data => self.take_data(),
             Command::Bdat { bytes, is_last } => self.take_bdat(bytes, is_last),
             Command::Reset => {
@@ -78,6 +78,7 @@ impl Server {
             "PIPELINING".to_owned(),
             format!("SIZE {}", self.config.message_bytes_max),
             "8BITMIME".to_owned(),
+            "SMTPUTF8".to_owned(),
             "CHUNKING".to_owned(),
             "ENHANCEDSTATUSCODES".to_owned(),
         ];
@@ -110,6 +111,7 @@ impl Server {
             return self.close(&replies::too_many_transactions(), CloseReason::TooManyTransactions);
         }
         self.tally.transactions += 1;
+        self.is_utf8 = request.is_utf8;
         self.lines.ask(Question::Mail, Event::Mail(request));
     }
 
@@ -118,12 +120,15 @@ impl Server {
         self.say(&replies::sender_ok());
     }
 
-    fn take_rcpt(&mut self, recipient: ForwardPath) {
+    fn take_rcpt(&mut self, recipient: ForwardPath, needs_utf8: bool) {
         let Some(transaction) = &self.transaction else {
             return self.fail(&replies::mail_first());
         };
         if transaction.intake.is_some() || transaction.failure.is_some() {
             return self.fail(&replies::chunks_begun());
+        }
+        if needs_utf8 && !self.is_utf8 {
+            return self.fail(&replies::no_smtputf8());
         }
         if transaction.recipients >= RECIPIENTS_MAX {
             return self.say(&replies::too_many_recipients());

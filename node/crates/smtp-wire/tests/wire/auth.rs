@@ -22,6 +22,7 @@ fn mail_is_submitted_after_a_log_in_only() {
          S: 250-PIPELINING
          S: 250-SIZE 2000
          S: 250-8BITMIME
+         S: 250-SMTPUTF8
          S: 250-CHUNKING
          S: 250-ENHANCEDSTATUSCODES
          S: 250-STARTTLS
@@ -128,6 +129,7 @@ fn passwords_are_not_taken_before_tls_where_that_is_the_policy() {
          S: 250-PIPELINING
          S: 250-SIZE 2000
          S: 250-8BITMIME
+         S: 250-SMTPUTF8
          S: 250-CHUNKING
          S: 250-ENHANCEDSTATUSCODES
          S: 250 STARTTLS
@@ -140,6 +142,7 @@ fn passwords_are_not_taken_before_tls_where_that_is_the_policy() {
          S: 250-PIPELINING
          S: 250-SIZE 2000
          S: 250-8BITMIME
+         S: 250-SMTPUTF8
          S: 250-CHUNKING
          S: 250-ENHANCEDSTATUSCODES
          S: 250 AUTH PLAIN LOGIN

@@ -12,6 +12,7 @@ fn a_message_is_delivered_to_the_accepted_recipients() {
          S: 250-PIPELINING
          S: 250-SIZE 2000
          S: 250-8BITMIME
+         S: 250-SMTPUTF8
          S: 250-CHUNKING
          S: 250 ENHANCEDSTATUSCODES
          C: MAIL FROM:<Ann@example.org> SIZE=100 BODY=8BITMIME
@@ -58,6 +59,7 @@ fn pipelined_commands_are_answered_in_their_order() {
          C: RSET
          C: QUIT
          C: NOOP
+         S: 250-...
          S: 250-...
          S: 250-...
          S: 250-...
@@ -141,9 +143,7 @@ fn each_malformed_path_or_parameter_has_its_reply() {
          C: MAIL FROM:a@b@c.example
          S: 501 5.1.7 ...
          C: MAIL FROM:<\u{e4}@b.example>
-         S: 553 5.6.7 addresses beyond ASCII are not supported
-         C: MAIL FROM:<a@b.example> SMTPUTF8
-         S: 553 5.6.7 ...
+         S: 553 5.6.7 an address beyond ASCII needs MAIL with SMTPUTF8
          C: MAIL FROM:<a@b.example> BODY=BINARYMIME
          S: 555 5.6.1 ...
          C: MAIL FROM:<a@b.example> RET=HDRS
@@ -195,10 +195,12 @@ fn lines_end_with_crlf_and_nothing_less() {
         config(Profile::Smtp),
         "C- NOOP\\n
          S: 500 5.5.2 command lines end with CR LF
+         C: MAIL FROM:<a@b.example>
          C: NOOP\\rNOOP
          S: 500 5.5.2 a command holds no control characters
          C- \\n
          S: 500 5.5.2 command lines end with CR LF
+         C: QUIT
          C: HELO a
          S: 250 ...",
     );
@@ -282,4 +284,27 @@ fn whether_the_final_reply_was_seen_is_known_by_what_follows_it() {
     assert!(session.server.is_final_reply_unseen());
     session.send(b"QUIT\r\n");
     assert!(!session.server.is_final_reply_unseen());
+}
+
+#[test]
+fn addresses_have_utf8_only_in_a_transaction_that_says_so() {
+    let session = play(
+        config(Profile::Smtp),
+        "C: HELO a
+         S: 250 ...
+         C: MAIL FROM :<jörg@bücher.example> smtputf8
+         S: 250 ...
+         C: RCPT TO : <用户@demo.test>
+         S: 250 ...
+         C: DATA
+         S: 354 ...
+         C: .
+         S: 250 ...
+         C: MAIL FROM:<>
+         S: 250 ...
+         C: RCPT TO:<用户@demo.test>
+         S: 553 5.6.7 ...",
+    );
+    assert_eq!(session.delivered[0].sender, "<jörg@xn--bcher-kva.example>");
+    assert_eq!(session.delivered[0].recipients, ["用户@demo.test"]);
 }

@@ -36,6 +36,7 @@ fn what_came_in_clear_text_behind_starttls_is_never_read() {
          S: 250-PIPELINING
          S: 250-SIZE 2000
          S: 250-8BITMIME
+         S: 250-SMTPUTF8
          S: 250-CHUNKING
          S: 250 ENHANCEDSTATUSCODES
          C: STARTTLS

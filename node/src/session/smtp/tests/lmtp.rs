@@ -17,6 +17,7 @@ async fn every_accepted_recipient_has_a_reply_of_its_own() {
         S: 250-PIPELINING
         S: 250-SIZE 67108864
         S: 250-8BITMIME
+        S: 250-SMTPUTF8
         S: 250-CHUNKING
         S: 250 ENHANCEDSTATUSCODES
         C: MAIL FROM:<ann@example.org>

@@ -38,8 +38,8 @@ fn connect_from(services: &SharedServices, profile: Profile, peer: Peer, tls: Op
 async fn greeted(services: &SharedServices, profile: Profile) -> Client {
     let mut client = connect(services, profile);
     let script = match profile {
-        Profile::Lmtp => "S: 220 …\nC: LHLO client.example\nS# 6",
-        Profile::Smtp | Profile::Submission => "S: 220 …\nC: EHLO client.example\nS# 6",
+        Profile::Lmtp => "S: 220 …\nC: LHLO client.example\nS# 7",
+        Profile::Smtp | Profile::Submission => "S: 220 …\nC: EHLO client.example\nS# 7",
     };
     client.run(script).await;
     client

@@ -54,7 +54,7 @@ async fn a_server_that_comes_again_by_another_way_is_known_by_its_message() {
     let cut = |from: &'static str, recipients: &'static [&'static str], message: &'static str| async move {
         let from = Peer::Ip(from.parse().unwrap());
         let mut client = connect_from(services, Profile::Smtp, from, None);
-        client.run("S: 220 …\nC: EHLO client.example\nS# 6").await;
+        client.run("S: 220 …\nC: EHLO client.example\nS# 7").await;
         deliver(&mut client, recipients, message).await
     };
     let other = "Message-ID: <other@example.org>\r\n\r\nthe same";

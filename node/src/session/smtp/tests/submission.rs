@@ -17,7 +17,7 @@ fn plain(authzid: &str, name: &str, password: &str) -> String {
 /// A client on this machine, which may send its password in clear.
 async fn logged_in(services: &SharedServices) -> Client {
     let mut client = connect_from(services, Profile::Submission, LOCAL, None);
-    client.run("S: 220 …\nC: EHLO pc.example\nS# 7").await;
+    client.run("S: 220 …\nC: EHLO pc.example\nS# 8").await;
     let reply = client
         .ask(&format!("AUTH PLAIN {}", plain("", "user1@demo.test", PASSWORD)))
         .await;
@@ -57,7 +57,7 @@ async fn nobody_submits_without_a_password_or_with_a_wrong_one() {
     let script = format!(
         "S: 220 …
          C: EHLO pc.example
-         S# 7
+         S# 8
          C: MAIL FROM:<user1@demo.test>
          S: 530 5.7.0 …
          C: AUTH PLAIN {wrong}
@@ -90,6 +90,7 @@ async fn i20_auth_is_offered_only_where_it_can_succeed() {
         S: 250-PIPELINING
         S: 250-SIZE 67108864
         S: 250-8BITMIME
+        S: 250-SMTPUTF8
         S: 250-CHUNKING
         S: 250-ENHANCEDSTATUSCODES
         S: 250 STARTTLS
@@ -103,16 +104,16 @@ async fn i20_auth_is_offered_only_where_it_can_succeed() {
         Peer::Ip(ELSEWHERE.into()),
         Some(&tls),
     );
-    client.run("S: 220 …\nC: EHLO pc.example\nS# 6\nS: 250 STARTTLS").await;
+    client.run("S: 220 …\nC: EHLO pc.example\nS# 7\nS: 250 STARTTLS").await;
     client.run("C: STARTTLS\nS: 220 2.0.0 ready for TLS").await;
     let mut client = client.start_tls(&tls).await;
     // Once offered, it works.
-    client.run("C: EHLO pc.example\nS# 6\nS: 250 AUTH PLAIN LOGIN").await;
+    client.run("C: EHLO pc.example\nS# 7\nS: 250 AUTH PLAIN LOGIN").await;
     let reply = client
         .ask(&format!("AUTH PLAIN {}", plain("", "user1", PASSWORD)))
         .await;
     assert_eq!(reply, "235 2.7.0 authenticated");
-    client.run("C: EHLO pc.example\nS# 5\nS: 250 ENHANCEDSTATUSCODES").await;
+    client.run("C: EHLO pc.example\nS# 6\nS: 250 ENHANCEDSTATUSCODES").await;
 }
 
 #[tokio::test]
@@ -140,7 +141,7 @@ async fn i32_no_password_is_taken_in_clear_from_elsewhere() {
     let tls = TestTls::new();
     for tls in [None, Some(&tls)] {
         let mut client = connect_from(&node.services, Profile::Submission, Peer::Ip(ELSEWHERE.into()), tls);
-        client.run("S: 220 …\nC: EHLO pc.example\nS# 6").await;
+        client.run("S: 220 …\nC: EHLO pc.example\nS# 7").await;
         if tls.is_some() {
             client.run("S# 1").await;
         }

@@ -13,7 +13,7 @@ async fn after_starttls_the_client_begins_anew_and_nothing_in_clear_is_left() {
     // A command that somebody put behind STARTTLS in clear is never answered.
     let script = "S: 220 …
         C: EHLO client.example
-        S# 6
+        S# 7
         S: 250 STARTTLS
         C: MAIL FROM:<ann@example.org>
         S: 250 …
@@ -24,7 +24,7 @@ async fn after_starttls_the_client_begins_anew_and_nothing_in_clear_is_left() {
     let script = "C: MAIL FROM:<ann@example.org>
         S: 503 5.5.1 say who you are first
         C: EHLO client.example
-        S# 5
+        S# 6
         S: 250 ENHANCEDSTATUSCODES
         C: STARTTLS
         S: 503 5.5.1 TLS is already in use";
