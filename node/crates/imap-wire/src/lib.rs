@@ -2,6 +2,7 @@
 //!
 //! Served besides: LITERAL+ (RFC 7888), SASL-IR (RFC 4959), IDLE (RFC 2177), UIDPLUS (RFC 4315), NAMESPACE (RFC 2342),
 //! UNSELECT (RFC 3691), MOVE (RFC 6851), ID (RFC 2971), CHILDREN (RFC 3348), SPECIAL-USE (RFC 6154).
+//! ENABLE (RFC 5161) turns on UTF8=ACCEPT (RFC 6855, RFC 9755).
 //!
 //! - [`ImapServer`] takes what the client sends and gives one [`Event`] at a time, when asked.
 //! - [`Command`] and what it is made of are legal values; text from the wire ends here.
@@ -23,5 +24,7 @@ pub use command::{Append, AppendMessage, AuthResponse, Command, Numbering, Tagge
 pub use refusal::{Refusal, RefusalKind, Rejected};
 pub use server::{Event, ImapServer};
 pub use state::SessionState;
-pub use syntax::{CalendarDate, InvalidMutf7, ListPattern, NumberRanges, SequenceSet, decode_mutf7, encode_mutf7};
+pub use syntax::{
+    CalendarDate, Encoding, InvalidMutf7, ListPattern, NumberRanges, SequenceSet, decode_mutf7, encode_mutf7,
+};
 pub use tag::Tag;

@@ -9,8 +9,8 @@ use mail_model::{KEYWORD_BYTES_MAX, NAME_BYTES_MAX, SASL_TEXT_BYTES_MAX};
 /// Longest line without its literals. RFC 2683 3.2.1.5 asks for 8,000 octets; clients with long UID sets send more.
 /// A longer one ends the connection, since nothing says where its command ends.
 pub const LINE_BYTES_MAX: usize = 64 << 10;
-/// The same before log-in; OAuth tokens and Kerberos tickets have to fit.
-pub const LINE_BYTES_MAX_BEFORE_LOGIN: usize = 16 << 10;
+/// The same before log-in; OAuth tokens, Kerberos tickets and a full ID have to fit.
+pub const LINE_BYTES_MAX_BEFORE_LOGIN: usize = 32 << 10;
 
 /// Largest literal that is collected: names, patterns, search strings, passwords.
 pub const LITERAL_BYTES_MAX: usize = 16 << 10;

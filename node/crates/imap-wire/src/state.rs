@@ -46,6 +46,7 @@ impl Command {
             | Self::Lsub(_)
             | Self::Status(_)
             | Self::Idle
+            | Self::Enable(_)
             | Self::Namespace => state.is_authenticated(),
             Self::Check
             | Self::Close

@@ -27,7 +27,12 @@ impl Session {
             if pattern.matches(&info.name)
                 && let Ok(name) = MailboxName::new(&info.name)
             {
-                write_list(&mut self.channel.out, &attributes(&all, info), &name);
+                write_list(
+                    &mut self.channel.out,
+                    &attributes(&all, info),
+                    &name,
+                    self.machine.encoding(),
+                );
                 self.channel.relieve().await?;
             }
         }

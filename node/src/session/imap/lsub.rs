@@ -23,7 +23,7 @@ impl Session {
         };
         let all = self.account()?.list(Freshness::Latest).await?;
         for (name, attributes) in matching(&all, &pattern).await {
-            write_lsub(&mut self.channel.out, &attributes, &name);
+            write_lsub(&mut self.channel.out, &attributes, &name, self.machine.encoding());
             self.channel.relieve().await?;
         }
         Ok(Done::new("that is all"))

@@ -18,6 +18,7 @@ mod close;
 mod copy;
 mod create;
 mod delete;
+mod enable;
 mod error;
 mod expunge;
 mod fetch;

@@ -263,6 +263,7 @@ impl Session {
             Command::Store(command) => self.store(command).await,
             Command::Copy(command) => self.copy(command).await,
             Command::Move(command) => self.move_messages(command).await,
+            Command::Enable(command) => self.enable(command),
             Command::Namespace => self.namespace(),
             Command::Id(pairs) => self.id(&pairs),
         };

@@ -31,7 +31,12 @@ impl Session {
             };
             numbers.push((item, number));
         }
-        write_status(&mut self.channel.out, &command.mailbox, &numbers);
+        write_status(
+            &mut self.channel.out,
+            &command.mailbox,
+            &numbers,
+            self.machine.encoding(),
+        );
         Ok(Done::new("that is all"))
     }
 }

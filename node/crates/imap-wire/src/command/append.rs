@@ -29,6 +29,8 @@ pub struct AppendMessage {
     pub date: Option<InternalDate>,
     /// Octets of the message, at least one.
     pub size: u64,
+    /// The client says that its header may have UTF-8 (RFC 6855 4).
+    pub is_utf8: bool,
 }
 
 /// What the arguments before a literal announce.
@@ -66,9 +68,20 @@ pub(crate) fn read_message(cursor: &mut Cursor<'_>, marker: LiteralMarker) -> Pa
     if date.is_some() {
         cursor.space()?;
     }
+    let is_utf8 = cursor.eat_word("UTF8");
+    if is_utf8 {
+        cursor.space()?;
+        cursor.open()?;
+        cursor.eat(b'~');
+    }
     if cursor.position() != marker.start {
         return Err(cursor.unexpected("the literal of the message"));
     }
     let size = marker.size;
-    Ok(AppendMessage { flags, date, size })
+    Ok(AppendMessage {
+        flags,
+        date,
+        size,
+        is_utf8,
+    })
 }

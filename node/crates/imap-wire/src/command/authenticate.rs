@@ -45,7 +45,7 @@ pub(super) fn read(cursor: &mut Cursor<'_>) -> Parse<Authenticate> {
             "a mechanism has at most {MECHANISM_BYTES_MAX} characters"
         )));
     }
-    let initial = if cursor.eat(b' ') {
+    let initial = if cursor.has_more() {
         let base64 = cursor.take_while("an initial response", |byte| byte.is_ascii_graphic())?;
         Some(if base64 == b"=" {
             AuthResponse(Vec::new())

@@ -77,6 +77,7 @@ pub(super) fn read(cursor: &mut Cursor<'_>, numbering: Numbering) -> Parse<Fetch
     let set = read_sequence_set(cursor)?;
     cursor.space()?;
     let items = if cursor.eat(b'(') {
+        cursor.skip_blanks();
         read_list(cursor)?
     } else {
         read_macro_or_item(cursor)?
@@ -94,11 +95,11 @@ fn read_list(cursor: &mut Cursor<'_>) -> Parse<Vec<FetchItem>> {
         if items.len() > FETCH_ITEMS_MAX {
             return Err(Refusal::bad(format!("FETCH has at most {FETCH_ITEMS_MAX} items")));
         }
-        if !cursor.eat(b' ') {
+        if !cursor.has_more() {
             break;
         }
     }
-    cursor.expect(b')')?;
+    cursor.close()?;
     Ok(items)
 }
 

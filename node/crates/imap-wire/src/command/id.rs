@@ -12,12 +12,9 @@ pub(super) fn read(cursor: &mut Cursor<'_>) -> Parse<IdPairs> {
     if cursor.eat_word("NIL") {
         return Ok(IdPairs::default());
     }
-    cursor.expect(b'(')?;
+    cursor.open()?;
     let mut pairs = Vec::new();
     while !cursor.eat(b')') {
-        if !pairs.is_empty() {
-            cursor.space()?;
-        }
         if pairs.len() == ID_PAIRS_MAX {
             return Err(Refusal::bad(format!("ID has at most {ID_PAIRS_MAX} fields")));
         }
@@ -30,6 +27,7 @@ pub(super) fn read(cursor: &mut Cursor<'_>) -> Parse<IdPairs> {
         }
         let text = |octets: &[u8]| String::from_utf8_lossy(octets).into_owned();
         pairs.push((text(&field), value.as_deref().map(text)));
+        cursor.skip_blanks();
     }
     Ok(IdPairs(pairs))
 }

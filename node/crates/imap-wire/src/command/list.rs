@@ -6,7 +6,7 @@
 use crate::limits::PATTERN_BYTES_MAX;
 use crate::refusal::{Parse, Refusal};
 use crate::response::Code;
-use crate::syntax::{Cursor, ListPattern, decode_mutf7, is_list_char};
+use crate::syntax::{Cursor, Encoding, ListPattern, is_list_char};
 
 /// The arguments of LIST or LSUB.
 #[derive(Clone, Debug, PartialEq, Eq)]
@@ -34,7 +34,9 @@ pub(super) fn read_list(cursor: &mut Cursor<'_>) -> Parse<ListCommand> {
         cursor.space()?;
     }
     let command = read(cursor)?;
-    if cursor.eat_word(" RETURN (") {
+    if cursor.has_more() && cursor.eat_word("RETURN") {
+        cursor.space()?;
+        cursor.open()?;
         read_options(cursor, &["SPECIAL-USE", "CHILDREN"])?;
     }
     Ok(ListCommand {
@@ -46,6 +48,7 @@ pub(super) fn read_list(cursor: &mut Cursor<'_>) -> Parse<ListCommand> {
 /// The options behind an opening parenthesis. Returns whether there are any.
 fn read_options(cursor: &mut Cursor<'_>, known: &[&str]) -> Parse<bool> {
     let mut any = false;
+    cursor.skip_blanks();
     while !cursor.eat(b')') {
         let option = cursor.atom("an option")?;
         if !known.iter().any(|known| known.eq_ignore_ascii_case(option)) {
@@ -54,16 +57,16 @@ fn read_options(cursor: &mut Cursor<'_>, known: &[&str]) -> Parse<bool> {
                 known.join(" and ")
             )));
         }
-        cursor.eat(b' ');
+        cursor.skip_blanks();
         any = true;
     }
     Ok(any)
 }
 
 pub(super) fn read(cursor: &mut Cursor<'_>) -> Parse<ListCommand> {
-    let reference = decode(&cursor.astring("a reference")?)?;
+    let reference = decode(&cursor.astring("a reference")?, cursor.encoding);
     cursor.space()?;
-    let pattern = decode(&cursor.string_or("a pattern", is_list_char)?)?;
+    let pattern = decode(&cursor.string_or("a pattern", is_list_char)?, cursor.encoding);
     let target = if pattern.is_empty() {
         ListTarget::Separator
     } else {
@@ -75,8 +78,11 @@ pub(super) fn read(cursor: &mut Cursor<'_>) -> Parse<ListCommand> {
     Ok(ListCommand { target, only_special })
 }
 
-fn decode(wire: &[u8]) -> Parse<String> {
-    decode_mutf7(wire).map_err(|error| Refusal::no(Code::Cannot, error.to_string()))
+/// A pattern makes no mailbox. So one that is not encoded, such as `R&D*`, can stand for what it says.
+fn decode(wire: &[u8], encoding: Encoding) -> String {
+    encoding
+        .decode(wire)
+        .unwrap_or_else(|_| String::from_utf8_lossy(wire).into_owned())
 }
 
 #[cfg(test)]
@@ -124,13 +130,7 @@ mod tests {
 
     #[test]
     fn broken_patterns_are_refused() {
-        for text in [
-            "LIST \"\"",
-            "LIST \"\" (",
-            "LIST \"\" &AGE-",
-            "LIST * *",
-            "LIST \"\" * x",
-        ] {
+        for text in ["LIST \"\"", "LIST \"\" (", "LIST * *", "LIST \"\" * x"] {
             assert!(read_for_test(text).is_err(), "{text}");
         }
         let long = "x".repeat(PATTERN_BYTES_MAX + 1);

@@ -8,6 +8,7 @@
 pub(crate) mod append;
 mod authenticate;
 mod copy;
+mod enable;
 mod expunge;
 mod fetch;
 mod id;
@@ -26,6 +27,7 @@ pub use append::{Append, AppendMessage};
 pub(crate) use authenticate::read_auth_line;
 pub use authenticate::{AuthResponse, Authenticate};
 pub use copy::CopyCommand;
+pub use enable::Enable;
 pub use fetch::{Fetch, FetchItem, SectionForm, SectionItem};
 pub use id::IdPairs;
 pub use list::{ListCommand, ListTarget};
@@ -38,7 +40,7 @@ pub use status::{StatusCommand, StatusItem};
 pub use store::{Store, StoreAction};
 
 use crate::refusal::{Parse, Refusal};
-use crate::syntax::{Cursor, Naming, SequenceSet, read_mailbox};
+use crate::syntax::{Cursor, Encoding, Naming, SequenceSet, read_mailbox};
 use crate::tag::Tag;
 
 /// A command with its tag.
@@ -120,6 +122,8 @@ pub enum Command {
     Namespace,
     /// ID (RFC 2971)
     Id(IdPairs),
+    /// ENABLE (RFC 5161)
+    Enable(Enable),
 }
 
 /// Tag and verb of a command, and where its arguments begin.
@@ -133,8 +137,9 @@ pub(crate) struct Head<'a> {
 ///
 /// # Errors
 /// The tag, as far as it could be read, and why there is no command.
-pub(crate) fn read_head(bytes: &[u8]) -> Result<Head<'_>, (Option<Tag>, Refusal)> {
+pub(crate) fn read_head(bytes: &[u8], encoding: Encoding) -> Result<Head<'_>, (Option<Tag>, Refusal)> {
     let mut cursor = Cursor::new(bytes);
+    cursor.encoding = encoding;
     let tag = cursor
         .take_while("a tag", |byte| byte != b' ')
         .map_err(|refusal| (None, refusal))?;
@@ -191,6 +196,7 @@ fn read_with_arguments(verb: &str, cursor: &mut Cursor<'_>) -> Parse<Command> {
         "COPY" => |cursor| copy::read(cursor, Numbering::Sequence).map(Command::Copy),
         "MOVE" => |cursor| copy::read(cursor, Numbering::Sequence).map(Command::Move),
         "ID" => |cursor| id::read(cursor).map(Command::Id),
+        "ENABLE" => |cursor| enable::read(cursor).map(Command::Enable),
         "UID" => read_uid,
         _ => return Err(Refusal::bad("unknown command")),
     };
@@ -218,6 +224,31 @@ fn read_uid(cursor: &mut Cursor<'_>) -> Parse<Command> {
 #[cfg(test)]
 pub(crate) fn read_for_test(text: &str) -> Parse<Command> {
     let head = format!("a {text}");
-    let mut head = read_head(head.as_bytes()).map_err(|(_, refusal)| refusal)?;
+    let mut head = read_head(head.as_bytes(), Encoding::Ascii).map_err(|(_, refusal)| refusal)?;
     read_arguments(&head.verb, &mut head.arguments)
+}
+
+#[cfg(test)]
+mod tests {
+    use super::*;
+
+    #[test]
+    fn superfluous_blanks_change_no_command() {
+        for plain in [
+            "NOOP",
+            "LOGIN a b",
+            "AUTHENTICATE PLAIN",
+            "ENABLE X utf8=accept",
+            "ID (\"a\" NIL \"b\" \"c\")",
+            "STATUS a (UNSEEN RECENT)",
+            "LIST (SPECIAL-USE) \"\" % RETURN (CHILDREN)",
+            "UID FETCH 1 (UID BODY[HEADER.FIELDS (a b)])",
+            "STORE 1 +FLAGS a b",
+            "STORE 1 FLAGS (a b)",
+            "SEARCH CHARSET UTF-8 OR (SEEN) (NEW TO a) ALL",
+        ] {
+            let wide = plain.replace(' ', "   ").replace('(', "( ").replace(')', " )") + " ";
+            assert_eq!(read_for_test(&wide), Ok(read_for_test(plain).unwrap()), "{wide}");
+        }
+    }
 }

@@ -17,6 +17,7 @@ pub struct Search {
 
 pub(super) fn read(cursor: &mut Cursor<'_>, numbering: Numbering) -> Parse<Search> {
     if cursor.eat_word("CHARSET ") {
+        cursor.skip_blanks();
         read_charset(cursor)?;
         cursor.space()?;
     }

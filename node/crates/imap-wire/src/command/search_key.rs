@@ -115,11 +115,11 @@ impl KeyReader {
     /// `search-key *(SP search-key)`, as one key.
     pub(super) fn read_all(&mut self, cursor: &mut Cursor<'_>, depth: usize) -> Parse<SearchKey> {
         let first = self.read(cursor, depth)?;
-        if cursor.peek() != Some(b' ') {
+        if !cursor.has_more() {
             return Ok(first);
         }
-        let mut keys = vec![first];
-        while cursor.eat(b' ') {
+        let mut keys = vec![first, self.read(cursor, depth)?];
+        while cursor.has_more() {
             keys.push(self.read(cursor, depth)?);
         }
         Ok(SearchKey::And(keys))
@@ -136,8 +136,9 @@ impl KeyReader {
             )));
         }
         if cursor.eat(b'(') {
+            cursor.skip_blanks();
             let keys = self.read_all(cursor, depth + 1)?;
-            cursor.expect(b')')?;
+            cursor.close()?;
             return Ok(keys);
         }
         if cursor.peek().is_some_and(|byte| byte.is_ascii_digit() || byte == b'*') {

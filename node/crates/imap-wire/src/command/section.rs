@@ -71,6 +71,7 @@ pub(super) fn read_section(cursor: &mut Cursor<'_>) -> Parse<Section> {
         return Ok(Section::MESSAGE);
     }
     let text = read_section_text(cursor, !part.is_empty())?;
+    cursor.skip_blanks();
     cursor.expect(b']')?;
     Ok(Section { part, text })
 }
@@ -97,7 +98,7 @@ fn read_section_text(cursor: &mut Cursor<'_>, is_part: bool) -> Parse<SectionTex
 /// `SP header-list`
 fn read_field_names(cursor: &mut Cursor<'_>) -> Parse<Vec<FieldName>> {
     cursor.space()?;
-    cursor.expect(b'(')?;
+    cursor.open()?;
     let mut names = Vec::new();
     loop {
         if names.len() == FIELD_NAMES_MAX {
@@ -106,11 +107,11 @@ fn read_field_names(cursor: &mut Cursor<'_>) -> Parse<Vec<FieldName>> {
             )));
         }
         names.push(FieldName::read(cursor)?);
-        if !cursor.eat(b' ') {
+        if !cursor.has_more() {
             break;
         }
     }
-    cursor.expect(b')')?;
+    cursor.close()?;
     Ok(names)
 }
 

@@ -55,7 +55,7 @@ impl StatusItem {
 pub(super) fn read(cursor: &mut Cursor<'_>) -> Parse<StatusCommand> {
     let mailbox = read_mailbox(cursor, Naming::Existing)?;
     cursor.space()?;
-    cursor.expect(b'(')?;
+    cursor.open()?;
     let mut items = Vec::new();
     loop {
         let start = cursor.clone();
@@ -67,11 +67,11 @@ pub(super) fn read(cursor: &mut Cursor<'_>) -> Parse<StatusCommand> {
         if !items.contains(&item) {
             items.push(item);
         }
-        if !cursor.eat(b' ') {
+        if !cursor.has_more() {
             break;
         }
     }
-    cursor.expect(b')')?;
+    cursor.close()?;
     Ok(StatusCommand { mailbox, items })
 }
 

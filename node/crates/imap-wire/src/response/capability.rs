@@ -4,6 +4,8 @@
 
 use bytes::{BufMut as _, BytesMut};
 
+use crate::command::Enable;
+
 /// What decides over the capabilities.
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
 pub struct Capabilities {
@@ -15,8 +17,8 @@ pub struct Capabilities {
     pub passwords: bool,
 }
 
-/// Some clients read the capabilities once, before they log in, and look for IDLE there.
-const ALWAYS: &str = " IMAP4rev1 LITERAL+ SASL-IR ID IDLE";
+/// Some clients read the capabilities once, before they log in, and look for IDLE and ENABLE there.
+const ALWAYS: &str = " IMAP4rev1 LITERAL+ SASL-IR ENABLE UTF8=ACCEPT ID IDLE";
 const PASSWORDS: &str = " AUTH=PLAIN AUTH=LOGIN";
 const NO_PASSWORDS: &str = " LOGINDISABLED";
 const AUTHENTICATED: &str = " NAMESPACE UIDPLUS MULTIAPPEND UNSELECT MOVE CHILDREN SPECIAL-USE";
@@ -46,6 +48,15 @@ pub fn write_capability(out: &mut BytesMut, capabilities: &Capabilities) {
     out.put_slice(b"\r\n");
 }
 
+/// Appends ENABLED (RFC 5161 3.2).
+pub fn write_enabled(out: &mut BytesMut, enabled: Enable) {
+    out.put_slice(b"* ENABLED");
+    if enabled.utf8 {
+        out.put_slice(b" UTF8=ACCEPT");
+    }
+    out.put_slice(b"\r\n");
+}
+
 #[cfg(test)]
 mod tests {
     use super::super::written;
@@ -63,11 +74,11 @@ mod tests {
         };
         assert_eq!(
             line(false, true, false),
-            "* CAPABILITY IMAP4rev1 LITERAL+ SASL-IR ID IDLE STARTTLS LOGINDISABLED\r\n"
+            "* CAPABILITY IMAP4rev1 LITERAL+ SASL-IR ENABLE UTF8=ACCEPT ID IDLE STARTTLS LOGINDISABLED\r\n"
         );
         assert_eq!(
             line(false, false, true),
-            "* CAPABILITY IMAP4rev1 LITERAL+ SASL-IR ID IDLE AUTH=PLAIN AUTH=LOGIN\r\n"
+            "* CAPABILITY IMAP4rev1 LITERAL+ SASL-IR ENABLE UTF8=ACCEPT ID IDLE AUTH=PLAIN AUTH=LOGIN\r\n"
         );
         let after = line(true, true, true);
         assert!(

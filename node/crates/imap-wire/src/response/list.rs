@@ -5,6 +5,7 @@ use mail_model::{MailboxName, SEPARATOR, SpecialUse};
 
 use super::put;
 use super::string::write_mailbox;
+use crate::syntax::Encoding;
 
 /// An attribute of a name.
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
@@ -40,16 +41,16 @@ impl ListAttribute {
 }
 
 /// Appends a LIST.
-pub fn write_list(out: &mut BytesMut, attributes: &[ListAttribute], name: &MailboxName) {
+pub fn write_list(out: &mut BytesMut, attributes: &[ListAttribute], name: &MailboxName, encoding: Encoding) {
     put_head(out, "LIST", attributes);
-    write_mailbox(out, name);
+    write_mailbox(out, name, encoding);
     out.put_slice(b"\r\n");
 }
 
 /// Appends an LSUB.
-pub fn write_lsub(out: &mut BytesMut, attributes: &[ListAttribute], name: &MailboxName) {
+pub fn write_lsub(out: &mut BytesMut, attributes: &[ListAttribute], name: &MailboxName, encoding: Encoding) {
     put_head(out, "LSUB", attributes);
-    write_mailbox(out, name);
+    write_mailbox(out, name, encoding);
     out.put_slice(b"\r\n");
 }
 
@@ -83,15 +84,15 @@ mod tests {
             ListAttribute::SpecialUse(SpecialUse::Sent),
         ];
         assert_eq!(
-            written(|out| write_list(out, &attributes, &name)),
+            written(|out| write_list(out, &attributes, &name, Encoding::Ascii)),
             "* LIST (\\HasNoChildren \\Sent) \"/\" Sent\r\n"
         );
         assert_eq!(
-            written(|out| write_lsub(out, &[ListAttribute::NoSelect], &name)),
+            written(|out| write_lsub(out, &[ListAttribute::NoSelect], &name, Encoding::Ascii)),
             "* LSUB (\\Noselect) \"/\" Sent\r\n"
         );
         assert_eq!(
-            written(|out| write_list(out, &[], &MailboxName::inbox())),
+            written(|out| write_list(out, &[], &MailboxName::inbox(), Encoding::Ascii)),
             "* LIST () \"/\" INBOX\r\n"
         );
         assert_eq!(

@@ -6,6 +6,7 @@ use mail_model::{FlagSet, MailboxName, SeqNum};
 use super::string::write_mailbox;
 use super::{put, put_flag_list, put_number};
 use crate::command::StatusItem;
+use crate::syntax::Encoding;
 
 /// Appends FLAGS: the flags that messages of the mailbox can have.
 pub fn write_flags(out: &mut BytesMut, flags: &FlagSet) {
@@ -40,9 +41,9 @@ pub fn write_search(out: &mut BytesMut, numbers: impl IntoIterator<Item = u32>) 
 }
 
 /// Appends STATUS with its items and their numbers.
-pub fn write_status(out: &mut BytesMut, name: &MailboxName, items: &[(StatusItem, u64)]) {
+pub fn write_status(out: &mut BytesMut, name: &MailboxName, items: &[(StatusItem, u64)], encoding: Encoding) {
     out.put_slice(b"* STATUS ");
-    write_mailbox(out, name);
+    write_mailbox(out, name, encoding);
     out.put_slice(b" (");
     for (at, (item, number)) in items.iter().enumerate() {
         if at > 0 {
@@ -74,7 +75,7 @@ mod tests {
             (written(|out| write_search(out, [2, 84, 882])), "* SEARCH 2 84 882\r\n"),
             (written(|out| write_search(out, [])), "* SEARCH\r\n"),
             (
-                written(|out| write_status(out, &name, &items)),
+                written(|out| write_status(out, &name, &items, Encoding::Ascii)),
                 "* STATUS \"a b\" (MESSAGES 231 UIDNEXT 44292)\r\n",
             ),
         ];

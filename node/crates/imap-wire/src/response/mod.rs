@@ -2,7 +2,7 @@
 //!
 //! Invariants
 //! - Whatever the arguments are, what is written is one well-formed reply: texts lose their control characters, strings
-//!   that cannot be quoted become literals, names are in modified UTF-7.
+//!   that cannot be quoted become literals, names are in the client's encoding.
 //! - Nothing is kept: a reply is in the buffer or it is not.
 //!
 //! Must not know: what the reply means for the session, and when it may be sent.
@@ -21,7 +21,7 @@ use std::fmt::Write as _;
 
 use bytes::{BufMut as _, BytesMut};
 
-pub use capability::{Capabilities, write_capability};
+pub use capability::{Capabilities, write_capability, write_enabled};
 pub use code::{Code, write_uid_set};
 pub use fetch::FetchReply;
 pub use id::write_id;

@@ -5,25 +5,28 @@ use mail_model::MailboxName;
 
 use super::put;
 use crate::limits::QUOTED_BYTES_MAX;
-use crate::syntax::{encode_mutf7, is_astring_char};
+use crate::syntax::{Encoding, encode_mutf7, is_astring_char};
 
 /// Appends `string`. NUL, which no string can carry, is dropped.
 pub fn write_string(out: &mut BytesMut, octets: &[u8]) {
     let quotable = |byte: &u8| matches!(byte, 0x20..=0x7E);
     if octets.len() <= QUOTED_BYTES_MAX && octets.iter().all(quotable) {
-        out.put_u8(b'"');
-        for byte in octets {
-            if matches!(byte, b'"' | b'\\') {
-                out.put_u8(b'\\');
-            }
-            out.put_u8(*byte);
-        }
-        out.put_u8(b'"');
-        return;
+        return put_quoted(out, octets);
     }
     let nuls = octets.iter().filter(|byte| **byte == 0).count();
     put(out, format_args!("{{{}}}\r\n", octets.len() - nuls));
     out.extend(octets.iter().filter(|byte| **byte != 0));
+}
+
+fn put_quoted(out: &mut BytesMut, octets: &[u8]) {
+    out.put_u8(b'"');
+    for byte in octets {
+        if matches!(byte, b'"' | b'\\') {
+            out.put_u8(b'\\');
+        }
+        out.put_u8(*byte);
+    }
+    out.put_u8(b'"');
 }
 
 /// Appends `nstring`.
@@ -44,9 +47,15 @@ pub fn write_astring(out: &mut BytesMut, octets: &[u8]) {
     }
 }
 
-/// Appends `mailbox`, in modified UTF-7.
-pub fn write_mailbox(out: &mut BytesMut, name: &MailboxName) {
-    write_astring(out, encode_mutf7(name.as_str()).as_bytes());
+/// Appends `mailbox`.
+pub fn write_mailbox(out: &mut BytesMut, name: &MailboxName, encoding: Encoding) {
+    let name = name.as_str();
+    match encoding {
+        Encoding::Ascii => write_astring(out, encode_mutf7(name).as_bytes()),
+        Encoding::Utf8 if name.is_ascii() => write_astring(out, name.as_bytes()),
+        // Some clients read UTF-8 in quotes only, not in a literal. A name has no control characters.
+        Encoding::Utf8 => put_quoted(out, name.as_bytes()),
+    }
 }
 
 #[cfg(test)]
@@ -73,7 +82,10 @@ mod tests {
     #[test]
     fn a_mailbox_is_written_in_modified_utf7() {
         let name = MailboxName::new("Entw\u{fc}rfe & mehr").unwrap();
-        assert_eq!(written(|out| write_mailbox(out, &name)), "\"Entw&APw-rfe &- mehr\"");
+        assert_eq!(
+            written(|out| write_mailbox(out, &name, Encoding::Ascii)),
+            "\"Entw&APw-rfe &- mehr\""
+        );
     }
 
     proptest! {
@@ -93,7 +105,7 @@ mod tests {
         fn mailbox_names_read_back(text in "\\PC{1,40}") {
             if let Ok(name) = MailboxName::new(&text) {
                 let mut out = BytesMut::new();
-                write_mailbox(&mut out, &name);
+                write_mailbox(&mut out, &name, Encoding::Ascii);
                 prop_assert_eq!(read_mailbox(&mut Cursor::new(&out), Naming::New), Ok(name));
             }
         }

@@ -18,12 +18,8 @@ pub(super) enum Line {
     Missing,
     /// Longer than allowed, whole or not.
     TooLong,
-    /// A line, without its end.
-    Whole {
-        text: Bytes,
-        /// Whether LF came without CR.
-        bare_lf: bool,
-    },
+    /// A line, without its end: CR LF, or LF alone.
+    Whole(Bytes),
 }
 
 impl Input {
@@ -58,10 +54,7 @@ impl Input {
         if text.len() > len_max {
             return Line::TooLong;
         }
-        Line::Whole {
-            bare_lf: text.len() == line.len(),
-            text: with_end.slice(..text.len()),
-        }
+        Line::Whole(with_end.slice(..text.len()))
     }
 
     /// Takes at most `len_max` octets, whatever they are; `None` when there are none.
@@ -104,10 +97,10 @@ mod tests {
             assert!(matches!(input.take_line(3), Line::Missing));
         }
         input.extend(b"\nrest");
-        assert!(matches!(input.take_line(3), Line::Whole { text, bare_lf: false } if text == "abc"));
+        assert!(matches!(input.take_line(3), Line::Whole(text) if text == "abc"));
         assert_eq!(input.len(), 4);
         input.extend(b"\n");
-        assert!(matches!(input.take_line(4), Line::Whole { text, bare_lf: true } if text == "rest"));
+        assert!(matches!(input.take_line(4), Line::Whole(text) if text == "rest"));
     }
 
     #[test]

@@ -18,7 +18,7 @@ const TOO_LARGE: &str = "the literal is too large";
 impl ImapServer {
     /// A line of the collected command ends in `marker`.
     pub(super) fn step_marker(&mut self, marker: LiteralMarker) -> Step {
-        let mut head = match read_head(&self.command) {
+        let mut head = match read_head(&self.command, self.encoding) {
             Ok(head) => head,
             Err((tag, _)) => return self.step_collect(marker, tag),
         };
@@ -28,8 +28,6 @@ impl ImapServer {
         }
         let announced = if !self.state.is_authenticated() {
             Err(not_now())
-        } else if self.bare_lf {
-            Err(Refusal::bad("a line ends in CR and LF"))
         } else {
             append::read_announced(&mut head.arguments, marker)
         };
@@ -40,6 +38,7 @@ impl ImapServer {
                 let command = AppendUnderWay {
                     tag: tag.clone(),
                     messages: 1,
+                    is_utf8: message.is_utf8,
                 };
                 self.step_offer(command, marker, Event::Append(Append { tag, mailbox, message }))
             }
@@ -112,7 +111,6 @@ impl ImapServer {
     /// Ends the collected command, whose literal is not wanted.
     fn refuse_literal(&mut self, marker: LiteralMarker, tag: Option<Tag>, refusal: Refusal) -> Step {
         self.command = Vec::new();
-        self.bare_lf = false;
         if !marker.synchronizing && !self.may_skip(marker.size) {
             return self.fatal(TOO_LARGE);
         }
@@ -167,29 +165,28 @@ impl ImapServer {
     }
 
     pub(super) fn step_append_tail(&mut self) -> Step {
-        let (line, bare_lf) = match self.line() {
+        let line = match self.line() {
             Ok(line) => line,
             Err(step) => return step,
         };
         let Mode::AppendTail { mut command } = std::mem::replace(&mut self.mode, Mode::Line) else {
             return Step::Again;
         };
+        let mut cursor = Cursor::new(&line);
+        let closed = if command.is_utf8 { cursor.close() } else { Ok(()) };
         let Some(marker) = literal_marker(&line) else {
-            return if line.is_empty() && !bare_lf {
+            return if closed.and_then(|()| cursor.end()).is_ok() {
                 Step::Event(Event::AppendEnd { tag: command.tag })
             } else {
                 self.reject(Some(command.tag), Refusal::bad("APPEND ends after its last message"))
             };
         };
-        let read = if bare_lf {
-            Err(Refusal::bad("a line ends in CR and LF"))
-        } else {
-            append::read_message(&mut Cursor::new(&line), marker)
-        };
+        let read = closed.and_then(|()| append::read_message(&mut cursor, marker));
         let tag = command.tag.clone();
         match read {
             Ok(message) => {
                 command.messages += 1;
+                command.is_utf8 = message.is_utf8;
                 self.step_offer(command, marker, Event::AppendNext { tag, message })
             }
             Err(refusal) => self.refuse_literal(marker, Some(tag), refusal),
@@ -212,7 +209,7 @@ impl ImapServer {
     }
 
     pub(super) fn step_skip_line(&mut self) -> Step {
-        let (line, _) = match self.line() {
+        let line = match self.line() {
             Ok(line) => line,
             Err(step) => return step,
         };

@@ -29,7 +29,7 @@ use crate::limits::{
 };
 use crate::refusal::{Refusal, RefusalKind};
 use crate::state::SessionState;
-use crate::syntax::literal_marker;
+use crate::syntax::{Encoding, literal_marker};
 use crate::tag::Tag;
 
 /// See the module.
@@ -39,8 +39,7 @@ pub struct ImapServer {
     input: Input,
     /// The command that is being collected: its lines, with CRLF between them, and its literals.
     command: Vec<u8>,
-    /// Whether a line of that command ended in a bare LF.
-    bare_lf: bool,
+    encoding: Encoding,
     mode: Mode,
     /// Bad commands since the last good one.
     errors: u32,
@@ -83,6 +82,8 @@ struct AppendUnderWay {
     tag: Tag,
     /// How many, that being decided about included.
     messages: usize,
+    /// The last one stands in `UTF8 (`: a parenthesis follows it.
+    is_utf8: bool,
 }
 
 /// What one step of the machine gives.
@@ -104,7 +105,7 @@ impl ImapServer {
             state: SessionState::NotAuthenticated,
             input: Input::default(),
             command: Vec::new(),
-            bare_lf: false,
+            encoding: Encoding::Ascii,
             mode: Mode::Line,
             errors: 0,
         }
@@ -144,6 +145,17 @@ impl ImapServer {
     /// Says where the session stands now; commands after this are judged by it.
     pub fn set_state(&mut self, state: SessionState) {
         self.state = state;
+    }
+
+    /// How the client writes and reads text.
+    #[must_use]
+    pub fn encoding(&self) -> Encoding {
+        self.encoding
+    }
+
+    /// The client has enabled UTF8=ACCEPT, for the rest of the connection.
+    pub fn enable_utf8(&mut self) {
+        self.encoding = Encoding::Utf8;
     }
 
     /// Accepts the announced message: its octets follow as events.
@@ -214,7 +226,7 @@ impl ImapServer {
     }
 
     /// The next line, or the step that there is instead.
-    fn line(&mut self) -> Result<(bytes::Bytes, bool), Step> {
+    fn line(&mut self) -> Result<bytes::Bytes, Step> {
         let len_max = if self.state.is_authenticated() {
             LINE_BYTES_MAX
         } else {
@@ -223,16 +235,15 @@ impl ImapServer {
         match self.input.take_line(len_max) {
             Line::Missing => Err(Step::Wait),
             Line::TooLong => Err(self.fatal("the line is too long")),
-            Line::Whole { text, bare_lf } => Ok((text, bare_lf)),
+            Line::Whole(text) => Ok(text),
         }
     }
 
     fn step_line(&mut self) -> Step {
-        let (line, bare_lf) = match self.line() {
+        let line = match self.line() {
             Ok(line) => line,
             Err(step) => return step,
         };
-        self.bare_lf |= bare_lf;
         let line_start = self.command.len();
         if line_start + line.len() > COMMAND_BYTES_MAX {
             return self.fatal("the command is too long");
@@ -249,14 +260,11 @@ impl ImapServer {
 
     fn step_command_end(&mut self) -> Step {
         let octets = std::mem::take(&mut self.command);
-        let bare_lf = std::mem::take(&mut self.bare_lf);
-        let mut head = match read_head(&octets) {
+        let mut head = match read_head(&octets, self.encoding) {
             Ok(head) => head,
             Err((tag, refusal)) => return self.reject(tag, refusal),
         };
-        let read = if bare_lf {
-            Err(Refusal::bad("a line ends in CR and LF"))
-        } else if head.verb == command::append::VERB {
+        let read = if head.verb == command::append::VERB {
             Err(Refusal::bad("APPEND ends in a mailbox and the literal of a message"))
         } else {
             command::read_arguments(&head.verb, &mut head.arguments)
@@ -274,14 +282,16 @@ impl ImapServer {
 
     /// A line that is no command: the end of IDLE, or an answer of AUTHENTICATE.
     fn step_exchange(&mut self) -> Step {
-        let (line, _) = match self.line() {
+        let line = match self.line() {
             Ok(line) => line,
             Err(step) => return step,
         };
         match std::mem::replace(&mut self.mode, Mode::Line) {
-            Mode::Idle { tag } if line.eq_ignore_ascii_case(b"DONE") => Step::Event(Event::IdleDone { tag }),
+            Mode::Idle { tag } if line.trim_ascii().eq_ignore_ascii_case(b"DONE") => {
+                Step::Event(Event::IdleDone { tag })
+            }
             Mode::Idle { tag } => self.reject(Some(tag), Refusal::bad("IDLE ends in DONE")),
-            Mode::Auth { tag } => match read_auth_line(&line) {
+            Mode::Auth { tag } => match read_auth_line(line.trim_ascii()) {
                 Ok(Some(response)) => Step::Event(Event::AuthLine(response)),
                 Ok(None) => self.reject(Some(tag), Refusal::bad("cancelled")),
                 Err(refusal) => self.reject(Some(tag), refusal),

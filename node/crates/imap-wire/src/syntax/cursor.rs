@@ -2,6 +2,7 @@
 //!
 //! Invariants
 //! - The bytes are whole: each literal follows its `{n}` and CRLF; the CRLF that ends the command is not there.
+//! - Superfluous blanks do not count: between words, inside parentheses, and at the end.
 //! - A reader that fails says what it wanted; it never panics, whatever the bytes are.
 //!
 //! Must not know: where bytes come from, how long a command may be.
@@ -9,7 +10,7 @@
 use std::borrow::Cow;
 use std::num::NonZeroU32;
 
-use super::{is_astring_char, is_atom_char};
+use super::{Encoding, is_astring_char, is_atom_char};
 use crate::refusal::{Parse, Refusal};
 
 /// The end of a line that announces a literal (RFC 3501 4.3, RFC 7888).
@@ -50,11 +51,17 @@ pub(crate) fn literal_marker(line: &[u8]) -> Option<LiteralMarker> {
 pub(crate) struct Cursor<'a> {
     bytes: &'a [u8],
     at: usize,
+    /// How mailbox names are written.
+    pub(crate) encoding: Encoding,
 }
 
 impl<'a> Cursor<'a> {
     pub(crate) const fn new(bytes: &'a [u8]) -> Self {
-        Self { bytes, at: 0 }
+        Self {
+            bytes,
+            at: 0,
+            encoding: Encoding::Ascii,
+        }
     }
 
     pub(crate) const fn position(&self) -> usize {
@@ -99,11 +106,34 @@ impl<'a> Cursor<'a> {
     }
 
     pub(crate) fn space(&mut self) -> Parse<()> {
-        self.expect(b' ')
+        self.expect(b' ').map(|()| self.skip_blanks())
+    }
+
+    pub(crate) fn skip_blanks(&mut self) {
+        while self.eat(b' ') {}
+    }
+
+    /// Takes the blanks behind a member of a list. Returns whether another member follows.
+    pub(crate) fn has_more(&mut self) -> bool {
+        let is_separated = self.eat(b' ');
+        self.skip_blanks();
+        is_separated && !matches!(self.peek(), None | Some(b')'))
+    }
+
+    /// The start of a list.
+    pub(crate) fn open(&mut self) -> Parse<()> {
+        self.expect(b'(').map(|()| self.skip_blanks())
+    }
+
+    /// The end of a list.
+    pub(crate) fn close(&mut self) -> Parse<()> {
+        self.skip_blanks();
+        self.expect(b')')
     }
 
     /// The end of the command.
-    pub(crate) fn end(&self) -> Parse<()> {
+    pub(crate) fn end(&mut self) -> Parse<()> {
+        self.skip_blanks();
         match self.peek() {
             None => Ok(()),
             Some(_) => Err(self.unexpected("the end of the command")),
@@ -255,7 +285,12 @@ impl<'a> Cursor<'a> {
     pub(crate) fn string_or(&mut self, wanted: &str, belongs: impl Fn(u8) -> bool) -> Parse<Cow<'a, [u8]>> {
         match self.peek() {
             Some(b'"' | b'{') => self.string(wanted),
-            _ => self.take_while(wanted, belongs).map(Cow::Borrowed),
+            _ => {
+                // Libraries that quote nothing send UTF-8 so.
+                let is_utf8 = self.encoding == Encoding::Utf8;
+                self.take_while(wanted, |byte| belongs(byte) || is_utf8 && !byte.is_ascii())
+                    .map(Cow::Borrowed)
+            }
         }
     }
 

@@ -13,16 +13,15 @@ use crate::response::Code;
 
 /// `flag-list`
 pub(crate) fn read_flag_list(cursor: &mut Cursor<'_>) -> Parse<FlagSet> {
-    cursor.expect(b'(')?;
+    cursor.open()?;
     let mut flags = FlagSet::default();
     loop {
-        while cursor.eat(b' ') {}
         if cursor.eat(b')') {
             return Ok(flags);
         }
         read_flag(cursor, &mut flags)?;
-        if !cursor.eat(b' ') {
-            cursor.expect(b')')?;
+        if !cursor.has_more() {
+            cursor.close()?;
             return Ok(flags);
         }
     }
@@ -33,7 +32,7 @@ pub(crate) fn read_flags(cursor: &mut Cursor<'_>) -> Parse<FlagSet> {
     let mut flags = FlagSet::default();
     loop {
         read_flag(cursor, &mut flags)?;
-        if !cursor.eat(b' ') {
+        if !cursor.has_more() {
             return Ok(flags);
         }
     }

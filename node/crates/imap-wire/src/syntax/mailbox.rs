@@ -7,6 +7,25 @@ use super::mutf7::decode_mutf7;
 use crate::refusal::{Parse, Refusal};
 use crate::response::Code;
 
+/// How a client writes and reads text.
+#[derive(Clone, Copy, Debug, PartialEq, Eq)]
+pub enum Encoding {
+    /// Mailbox names are in modified UTF-7.
+    Ascii,
+    /// After `ENABLE UTF8=ACCEPT`, names and header fields are in UTF-8 (RFC 6855 3).
+    Utf8,
+}
+
+impl Encoding {
+    /// The text of a name or pattern, or why there is none.
+    pub(crate) fn decode(self, wire: &[u8]) -> Result<String, String> {
+        match self {
+            Self::Ascii => decode_mutf7(wire).map_err(|error| error.to_string()),
+            Self::Utf8 => String::from_utf8(wire.to_vec()).map_err(|_| "the name is not UTF-8".to_owned()),
+        }
+    }
+}
+
 /// What the name is for. Decides the reply when it can never name a mailbox (RFC 5530).
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
 pub(crate) enum Naming {
@@ -23,7 +42,10 @@ pub(crate) fn read_mailbox(cursor: &mut Cursor<'_>, naming: Naming) -> Parse<Mai
         Naming::Existing => Code::NonExistent,
         Naming::New => Code::Cannot,
     };
-    let text = decode_mutf7(&wire).map_err(|error| Refusal::no(code.clone(), error.to_string()))?;
+    let text = cursor
+        .encoding
+        .decode(&wire)
+        .map_err(|error| Refusal::no(code.clone(), error))?;
     MailboxName::new(&text).map_err(|error: InvalidName| Refusal::no(code, error.to_string()))
 }
 

@@ -16,6 +16,7 @@ pub use date::CalendarDate;
 pub(crate) use date::{read_date, read_date_time, write_date_time};
 pub(crate) use flags::{read_flag_list, read_flags};
 pub use list_pattern::ListPattern;
+pub use mailbox::Encoding;
 pub(crate) use mailbox::{Naming, read_mailbox};
 pub use mutf7::{InvalidMutf7, decode_mutf7, encode_mutf7};
 pub(crate) use sequence_set::read_sequence_set;

@@ -6,12 +6,12 @@ use crate::harness::{selected_transcript, transcript};
 fn capability_changes_with_the_log_in() {
     transcript(
         "C: a CAPABILITY
-         S: * CAPABILITY IMAP4rev1 LITERAL+ SASL-IR ID IDLE STARTTLS AUTH=PLAIN AUTH=LOGIN
+         S: * CAPABILITY IMAP4rev1 LITERAL+ SASL-IR ENABLE UTF8=ACCEPT ID IDLE STARTTLS AUTH=PLAIN AUTH=LOGIN
          S: a OK done
          C: b LOGIN ann secret
          S: b OK logged in
          C: c capability
-         S: * CAPABILITY IMAP4rev1 LITERAL+ SASL-IR ID IDLE NAMESPACE UIDPLUS MULTIAPPEND UNSELECT MOVE CHILDREN SPECIAL-USE
+         S: * CAPABILITY IMAP4rev1 LITERAL+ SASL-IR ENABLE UTF8=ACCEPT ID IDLE NAMESPACE UIDPLUS MULTIAPPEND UNSELECT MOVE CHILDREN SPECIAL-USE
          S: c OK done",
     );
 }

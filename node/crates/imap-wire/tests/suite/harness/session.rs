@@ -207,11 +207,12 @@ impl Session {
                     .zip(1..)
                     .map(|(item, number)| (*item, number))
                     .collect();
-                response::write_status(&mut self.out, &status.mailbox, &items);
+                response::write_status(&mut self.out, &status.mailbox, &items, self.machine.encoding());
             }
             Command::Search(search) => self.on_search(&search),
             Command::Fetch(fetch) => self.on_fetch(&fetch),
             Command::Store(store) => self.on_store(&store),
+            Command::Enable(enable) => response::write_enabled(&mut self.out, enable),
             Command::Namespace => response::write_namespace(&mut self.out),
             Command::Id(pairs) => response::write_id(&mut self.out, &[("fields", &pairs.0.len().to_string())]),
             Command::Expunge => response::write_expunge(&mut self.out, SeqNum::MIN),
@@ -277,7 +278,11 @@ impl Session {
         self.end(tag, Status::Ok, Some(&mode), "selected");
     }
 
-    fn on_list(&mut self, list: &ListCommand, write: fn(&mut BytesMut, &[ListAttribute], &MailboxName)) {
+    fn on_list(
+        &mut self,
+        list: &ListCommand,
+        write: fn(&mut BytesMut, &[ListAttribute], &MailboxName, imap_wire::Encoding),
+    ) {
         let ListTarget::Matching(pattern) = &list.target else {
             return response::write_separator(&mut self.out, "LIST");
         };
@@ -289,7 +294,12 @@ impl Session {
                 ListAttribute::HasNoChildren
             }];
             attributes.extend(SpecialUse::by_attribute(&format!("\\{name}")).map(ListAttribute::SpecialUse));
-            write(&mut self.out, &attributes, &MailboxName::new(name).unwrap());
+            write(
+                &mut self.out,
+                &attributes,
+                &MailboxName::new(name).unwrap(),
+                self.machine.encoding(),
+            );
         }
     }
 
