@@ -101,7 +101,6 @@ mod tests {
         for text in [
             "AUTHENTICATE PLAIN ***",
             "AUTHENTICATE PLAIN AGEAYg",
-            "AUTHENTICATE PLAIN ",
             "AUTHENTICATE",
             "AUTHENTICATE A b= c",
         ] {

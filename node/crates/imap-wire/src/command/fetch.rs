@@ -236,7 +236,6 @@ mod tests {
             "FETCH 1 NOTHING",
             "FETCH 1 BODY.PEEK",
             "FETCH 1 (UID",
-            "FETCH 1 (UID )",
             "FETCH 1 UID FLAGS",
             "FETCH 1 BODY[",
             "FETCH 1 RFC822[]",

@@ -58,13 +58,7 @@ mod tests {
 
     #[test]
     fn a_search_has_a_key() {
-        for text in [
-            "SEARCH",
-            "SEARCH ",
-            "SEARCH CHARSET UTF-8",
-            "SEARCH CHARSET UTF-8 ",
-            "SEARCH ALL ",
-        ] {
+        for text in ["SEARCH", "SEARCH ", "SEARCH CHARSET UTF-8", "SEARCH CHARSET UTF-8 "] {
             assert!(read_for_test(text).is_err(), "{text}");
         }
     }

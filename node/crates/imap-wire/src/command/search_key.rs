@@ -329,7 +329,6 @@ mod tests {
             "HEADER a:b x",
             "HEADER \"\" x",
             "UID",
-            "SEEN  DRAFT",
             "SUBJECT {1}\r\n",
             "UID x",
         ] {

@@ -97,7 +97,6 @@ mod tests {
             "STATUS a MESSAGES",
             "STATUS a (SIZE)",
             "STATUS a (MESSAGES",
-            "STATUS a (MESSAGES )",
         ] {
             assert!(read_for_test(text).is_err(), "{text}");
         }

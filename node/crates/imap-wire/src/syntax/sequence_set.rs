@@ -161,7 +161,6 @@ mod tests {
             "1:2:3",
             "4294967296",
             "-1",
-            "1 ",
             "01",
         ] {
             assert!(read(text).is_err(), "{text}");

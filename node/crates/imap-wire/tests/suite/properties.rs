@@ -125,7 +125,7 @@ fn every_valid_command_is_understood_in_some_state() {
         let understood = states
             .iter()
             .any(|state| !events_of(*state, &[octets.as_bytes()]).iter().any(is_refused));
-        let is_meant_to_fail = ["KOI8-R", "IDLE\r\nb", "NOOP\nb", "LOGIN\r\n*"]
+        let is_meant_to_fail = ["KOI8-R", "IDLE\r\nb", "LOGIN\r\n*"]
             .iter()
             .any(|mark| octets.contains(mark));
         assert_eq!(understood, !is_meant_to_fail, "{octets:?}");

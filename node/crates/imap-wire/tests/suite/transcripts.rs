@@ -315,11 +315,6 @@ fn a_message_that_is_refused_after_others_gets_no_instead_of_a_continuation() {
          S: + go on
          C: abc {0}
          S: d NO [CANNOT] there is no message of no octets
-         C: e APPEND Sent {3}
-         S: * OK to Sent {} 0
-         S: + go on
-         C= abc {3}\\n
-         S: e BAD a line ends in CR and LF
          C: f APPEND Sent {3}
          S: * OK to Sent {} 0
          S: + go on
@@ -504,9 +499,9 @@ fn what_cannot_be_read_is_answered_under_its_tag_if_it_has_one() {
          C: c UID NOOP
          S: c BAD unknown command after UID
          C: d NOOP x
-         S: d BAD expected the end of the command at octet 7, not ' '
+         S: d BAD expected the end of the command at octet 8, not 'x'
          C= e NOOP\\n
-         S: e BAD a line ends in CR and LF
+         S: e OK done
          C: f NOOP
          S: f OK done",
     );

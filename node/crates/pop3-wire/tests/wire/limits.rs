@@ -38,6 +38,7 @@ fn lines_end_with_crlf_and_nothing_less() {
         open(),
         "C- QUIT\\n
          S: -ERR command lines end with CR LF
+         C: QUIT
          C: USER\\rann
          S: -ERR a command holds no control characters
          C- \\n

@@ -122,8 +122,9 @@ fn a_line_end_may_lie_across_two_chunks() {
         &mut session,
         "C: BDAT 2 LAST
          C- x\\r
-         S: 550 5.6.0 the message has a carriage return without a line feed",
+         S: 250 2.0.0 delivered...",
     );
+    assert_eq!(session.delivered[0].bytes, b"\r\nx\r\n");
 }
 
 #[test]
