@@ -19,6 +19,7 @@ fuzz_target!(|message: &[u8]| {
             row
         );
     }
+    let _ = (StructureRow::downgraded(message), mail_message::downgraded(message));
     let _ = StructureRow::append_envelope(message, &mut Vec::new());
     let keys = [(SearchScope::Text, "ab"), (SearchScope::Body, "x")];
     let search = |cut: usize| {

@@ -267,7 +267,7 @@ fn list(global: &Global, client: &AdminClient) -> anyhow::Result<()> {
         if !address.is_ascii() {
             let typed = address.as_bytes().escape_ascii();
             note(&format!(
-                "nobody can write to $'{typed}', as bash spells it: holdfast account address replaces it"
+                "only senders with SMTPUTF8 can write to $'{typed}', as bash spells it: holdfast account address replaces it"
             ));
         }
     }

@@ -147,7 +147,8 @@ impl Transaction {
         let groups = self
             .addressees()
             .map(|(_, Destination::Account(account))| account.group);
-        Message::new(self.services.store.body_writer(groups))
+        let is_utf8 = mail_message::Received::is_utf8(&self.origin.protocol);
+        Message::new(self.services.store.body_writer(groups).with_utf8(is_utf8))
     }
 
     /// The message was refused for its form, with `words`, before it was whole.

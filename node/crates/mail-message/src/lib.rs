@@ -14,6 +14,7 @@ mod body_text;
 mod budget;
 mod charset;
 mod date;
+mod downgrade;
 mod encoded_word;
 mod field_scan;
 mod flowed_text;
@@ -36,6 +37,7 @@ mod write;
 
 pub use charset::{CharsetReader, decode_charset};
 pub use date::{SentDate, day_number};
+pub use downgrade::{Downgrader, Edits, downgraded};
 pub use encoded_word::{decode_text, unfold};
 pub use header_filter::HeaderFilter;
 pub use header_text::{Field, FieldReader};

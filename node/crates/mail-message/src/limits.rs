@@ -71,6 +71,12 @@ pub const STATE_BYTES_MAX: usize = 1 << 20;
 /// Most bytes of a stored record.
 pub const RECORD_BYTES_MAX: usize = 1 << 20;
 
+/// Bytes that the downgraded fields of one message may take, [`VALUE_OVERHEAD`] included.
+pub const EDITS_BYTES_MAX: usize = 96 << 10;
+
+/// Encoded bytes on one line of a downgraded field. With the name of the field, the line keeps to 76 (RFC 2047 2).
+pub(crate) const ENCODED_PIECE_BYTES_MAX: usize = 42;
+
 /// Most bytes of a text that is searched for; the session refuses longer ones.
 pub const SEARCH_KEY_BYTES_MAX: usize = 4 << 10;
 
@@ -116,7 +122,7 @@ const _: () = assert!(REFERENCES_MAX >= 2);
 mail_model::limits_table!("mail-message":
     FIELD_NAME_BYTES_MAX, FIELD_BYTES_MAX, BOUNDARY_BYTES_MAX, DELIMITER_BYTES_MAX, NEST_MAX, PARTS_MAX, PARAMS_MAX,
     LANGUAGES_MAX, ENVELOPE_TEXT_BYTES_MAX, ENVELOPE_RESERVE_BYTES, ADDRESSES_KEPT, MIME_TEXT_BYTES_MAX, VALUE_OVERHEAD, TYPE_BYTES, ENCODING_BYTES,
-    MESSAGE_ID_BYTES_MAX, REFERENCES_MAX, HTML_NAME_BYTES_MAX,
+    MESSAGE_ID_BYTES_MAX, REFERENCES_MAX, HTML_NAME_BYTES_MAX, EDITS_BYTES_MAX, ENCODED_PIECE_BYTES_MAX,
     IN_REPLY_TO_MAX, THREAD_FIELD_BYTES_MAX, BASE_SUBJECT_BYTES_MAX, PART_BYTES_MAX, STATE_BYTES_MAX,
     RECORD_BYTES_MAX, SEARCH_KEY_BYTES_MAX, CHARSET_LINE_BYTES_MAX, QUOTED_BYTES_MAX, ENCODED_WORD_BYTES_MAX,
     BLANKS_HELD_MAX, SEARCHED_BYTES, TRACE_NAME_BYTES_MAX,

@@ -161,6 +161,11 @@ impl StructureReader {
         }
     }
 
+    /// Whether the next line belongs to a header.
+    pub(crate) fn is_in_header(&self) -> bool {
+        self.in_header
+    }
+
     /// Bytes of memory held, at most `limits::STATE_BYTES_MAX` whatever was read.
     #[must_use]
     pub fn state_bytes(&self) -> usize {

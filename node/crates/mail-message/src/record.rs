@@ -4,6 +4,8 @@
 //! version adds is skipped. [`PARSER_VERSION`] tells which rules of reading gave the structure: a row of an older one
 //! is as valid as ever, and parsing anew is a command of its own.
 //!
+//! A third field has the downgraded form, if the body has one. Only [`StructureRow::downgraded`] reads it.
+//!
 //! Invariants: a row is at most `RECORD_BYTES_MAX` long, because a reader keeps no more than that; a decoded row keeps
 //! the invariants of [`Structure`], or is damage.
 
@@ -11,6 +13,7 @@ use minicbor::bytes::ByteSlice;
 use minicbor::{Decode, Decoder, Encode};
 use thiserror::Error;
 
+use crate::downgrade::Edits;
 use crate::imap_form;
 use crate::limits::RECORD_BYTES_MAX;
 use crate::part::{Envelope, Part, PartKind, Structure};
@@ -36,6 +39,14 @@ pub struct StructureRow {
     /// What was read.
     #[n(1)]
     pub structure: Structure,
+}
+
+/// The third field of a row.
+#[derive(Decode)]
+struct DowngradedForm<'a> {
+    /// The edits, and the row of what they give.
+    #[b(2)]
+    form: Option<(Edits, &'a ByteSlice)>,
 }
 
 /// Why a stored row cannot be read.
@@ -86,11 +97,30 @@ impl StructureRow {
     /// The bytes to store.
     #[must_use]
     pub fn encode(&self) -> Vec<u8> {
-        let mut bytes = vec![FORMAT_VERSION];
-        // Writing to a Vec does not fail, and no field here has an encoder that does.
-        let written = minicbor::encode(self, &mut bytes);
-        assert!(written.is_ok(), "{written:?}");
-        bytes
+        with_version(self)
+    }
+
+    /// The same with the downgraded form: its `edits`, and its `structure`.
+    #[must_use]
+    pub fn encode_with_downgrade(&self, edits: &Edits, structure: Structure) -> Vec<u8> {
+        let row = Self::new(structure).encode();
+        with_version((
+            self.parser_version,
+            &self.structure,
+            (edits, <&ByteSlice>::from(&row[..])),
+        ))
+    }
+
+    /// The edits that give the downgraded form of a body, and the row of that form. Without edits it is the row itself.
+    ///
+    /// # Errors
+    /// As [`StructureRow::decode`], as far as it reads.
+    pub fn downgraded(bytes: &[u8]) -> Result<(Edits, &[u8]), RecordError> {
+        match minicbor::decode::<DowngradedForm<'_>>(fields(bytes)?)?.form {
+            Some((edits, row)) if edits.are_in_order() => Ok((edits, row)),
+            Some(_) => Err(RecordError::Illegal("edits are out of order")),
+            None => Ok((Edits::default(), bytes)),
+        }
     }
 
     /// Reads stored bytes.
@@ -122,6 +152,14 @@ impl StructureRow {
         imap_form::append_envelope(&envelope, out);
         Ok(())
     }
+}
+
+fn with_version(fields: impl Encode<()>) -> Vec<u8> {
+    let mut bytes = vec![FORMAT_VERSION];
+    // Writing to a Vec does not fail, and no field here has an encoder that does.
+    let written = minicbor::encode(fields, &mut bytes);
+    assert!(written.is_ok(), "{written:?}");
+    bytes
 }
 
 /// What follows the version.

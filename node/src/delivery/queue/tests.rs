@@ -182,6 +182,33 @@ async fn bytes_of(account: &Account, at: u32) -> Vec<u8> {
 }
 
 #[tokio::test]
+async fn mail_with_smtputf8_gets_its_downgraded_form_through_the_queue_too() {
+    for (protocol, has_downgrade) in [("UTF8SMTPS", true), ("ESMTPS", false)] {
+        let world = World::new(&[(ANN, ONE), (BOB, TWO)]).await;
+        world
+            .cluster
+            .groups
+            .inner()
+            .replica(TWO, |replica| replica.level = mail_model::Level::ACCOUNT_RULES);
+        let mut recipients = world.recipients();
+        recipients[1]
+            .prefix
+            .extend(format!("Received: from with by b with {protocol}\r\n\tid 1; now\r\n").bytes());
+        let body = world.cluster.body(&[ONE, TWO], "Subject: ä\r\n\r\n".as_bytes()).await;
+        let mut delivery = transaction(world.now_ms());
+        delivery.sender = Some("jörg@a.example".to_owned());
+        world.cluster.groups.plan(TWO, [Some(Fault::NotDone)]);
+        let delivered = world.cluster.mailstore().deliver(body, &delivery, &recipients).await;
+        assert!(is_queued(&delivered.answers[1]));
+        world.work_off().await;
+        let bob = &world.accounts[1];
+        let inbox = bob.mailbox(name("INBOX"), Freshness::Latest).await.unwrap().info.id;
+        let (found, _) = bob.summaries(inbox, &[uid(1)], false).await.unwrap();
+        assert_eq!(found[0].hot.has_downgrade, has_downgrade, "{protocol}");
+    }
+}
+
+#[tokio::test]
 async fn m13_what_one_group_cannot_take_waits_in_another_and_arrives_as_it_was_sent() {
     let cases = [
         (message(1), Fault::NotDone),

@@ -186,7 +186,7 @@ impl Coming {
         Self {
             flags: message.flags.unwrap_or_default(),
             date: message.date.unwrap_or_else(internal_date_now),
-            writer: Ok(appending.writer()),
+            writer: Ok(appending.writer().with_utf8(message.is_utf8)),
         }
     }
 

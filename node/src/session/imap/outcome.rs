@@ -27,6 +27,7 @@ pub(super) enum DoneCode {
     Capability(Capabilities),
     AppendUid(UidValidity, Vec<Uid>),
     CopyUid(CopyUid),
+    Downgraded(Vec<Uid>),
 }
 
 /// COPYUID (RFC 4315, section 3): messages and their copies, in the same order.
@@ -61,6 +62,7 @@ impl DoneCode {
             Self::Capability(capabilities) => Code::Capability(*capabilities),
             Self::AppendUid(validity, uids) => Code::AppendUid(*validity, uids),
             Self::CopyUid(copy) => copy.code(),
+            Self::Downgraded(uids) => Code::Downgraded(uids),
         })
     }
 }

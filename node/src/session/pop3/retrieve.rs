@@ -59,7 +59,10 @@ impl Outgoing {
         let maildrop = locked.maildrop();
         let item = maildrop.items().get(index).ok_or(StoreError::Expunged)?;
         let (found, _) = locked.account.details(maildrop.mailbox(), &[item.uid], false).await?;
-        let details = found.into_iter().next().ok_or(StoreError::Expunged)?;
+        let mut details = found.into_iter().next().ok_or(StoreError::Expunged)?;
+        if details.summary.hot.has_downgrade {
+            details = locked.account.downgraded(maildrop.mailbox(), item.uid).await?;
+        }
         let rest = lines.is_some().then_some(TOP_BYTES);
         let mut message = Self {
             account: locked.account.clone(),

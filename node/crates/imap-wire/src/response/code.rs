@@ -40,6 +40,8 @@ pub enum Code<'a> {
     AppendUid(UidValidity, &'a [Uid]),
     /// The UIDs of copied messages and of their copies, in the same order (RFC 4315).
     CopyUid(UidValidity, &'a [Uid], &'a [Uid]),
+    /// The UIDs of messages that were sent in their downgraded form (RFC 6858 3).
+    Downgraded(&'a [Uid]),
     /// The message or part is larger than allowed (RFC 4469).
     TooBig,
     /// A part of the service is not there at the moment.
@@ -99,6 +101,7 @@ impl Code<'_> {
             Self::Unseen(_) => "UNSEEN",
             Self::AppendUid(..) => "APPENDUID",
             Self::CopyUid(..) => "COPYUID",
+            Self::Downgraded(_) => "DOWNGRADED",
             Self::TooBig => "TOOBIG",
             Self::Unavailable => "UNAVAILABLE",
             Self::AuthenticationFailed => "AUTHENTICATIONFAILED",
@@ -144,6 +147,10 @@ impl Code<'_> {
                 write_uid_set(out, from);
                 out.put_u8(b' ');
                 write_uid_set(out, to);
+            }
+            Self::Downgraded(uids) => {
+                out.put_u8(b' ');
+                write_uid_set(out, uids);
             }
             _ => {}
         }

@@ -5,8 +5,9 @@
 use mail_model::{AccountId, InternalDate};
 
 use super::date::rfc5322_date;
+use crate::downgrade::downgraded;
 
-/// See the module. All texts are printable ASCII.
+/// See the module. The two paths may have UTF-8; all other texts are printable ASCII.
 #[derive(Clone, Copy, Debug)]
 pub struct FailureReport<'a> {
     /// The name of this server.
@@ -51,6 +52,13 @@ impl FailureReport<'_> {
         };
         let remark = self.remark.map_or_else(String::new, |remark| format!("{remark}\r\n"));
         let (date, arrived) = (rfc5322_date(self.date), rfc5322_date(self.arrived));
+        let (charset, final_recipient) = match recipient.is_ascii() {
+            true => ("us-ascii", format!("rfc822; {recipient}")),
+            false => (
+                "utf-8\r\nContent-Transfer-Encoding: 8bit",
+                format!("utf-8; {}", xtext(recipient)),
+            ),
+        };
         let text = format!(
             "From: Mail delivery <MAILER-DAEMON@{host}>\r\n\
              To: <{to}>\r\n\
@@ -62,7 +70,7 @@ impl FailureReport<'_> {
              Content-Type: multipart/report; report-type=delivery-status;\r\n boundary=\"{id}\"\r\n\
              \r\n\
              --{id}\r\n\
-             Content-Type: text/plain; charset=us-ascii\r\n\
+             Content-Type: text/plain; charset={charset}\r\n\
              \r\n\
              Your message of {arrived}\r\n\
              to <{recipient}>, account {account},\r\n\
@@ -77,7 +85,7 @@ impl FailureReport<'_> {
              Original-Envelope-Id: {id}\r\n\
              Arrival-Date: {arrived}\r\n\
              \r\n\
-             Final-Recipient: rfc822; {recipient}\r\n\
+             Final-Recipient: {final_recipient}\r\n\
              Action: failed\r\n\
              Status: {status}\r\n\
              \r\n\
@@ -86,7 +94,7 @@ impl FailureReport<'_> {
              Content-Transfer-Encoding: 8bit\r\n\
              \r\n"
         );
-        let mut message = text.into_bytes();
+        let mut message = downgraded(text.as_bytes());
         for line in lines_of_header(header) {
             message.extend_from_slice(line);
             message.extend_from_slice(b"\r\n");
@@ -94,6 +102,15 @@ impl FailureReport<'_> {
         message.extend_from_slice(format!("\r\n--{id}--\r\n").as_bytes());
         message
     }
+}
+
+/// An address with UTF-8, in ASCII (RFC 6533 3).
+fn xtext(address: &str) -> String {
+    let written = |letter: char| match letter.is_ascii_graphic() && !matches!(letter, '+' | '=' | '\\') {
+        true => letter.to_string(),
+        false => format!("\\x{{{:X}}}", u32::from(letter)),
+    };
+    address.chars().map(written).collect()
 }
 
 /// The whole lines of a header, without their ends, up to the empty line.
@@ -213,5 +230,21 @@ mod tests {
         let lines: Vec<_> = lines_of_header(b"A: b\r\nC: d").collect();
         assert_eq!(lines, [b"A: b"]);
         assert_eq!(lines_of_header(b"").count(), 0);
+    }
+
+    #[test]
+    fn a_report_has_utf8_only_in_its_text() {
+        let report = FailureReport {
+            sender: "jörg@a.example",
+            recipient: "ann+ä@b.example",
+            ..REPORT
+        };
+        let message = String::from_utf8(report.message(b"")).unwrap();
+        let beyond: Vec<_> = message.lines().filter(|line| !line.is_ascii()).collect();
+        assert!(
+            matches!(beyond[..], [line] if line.starts_with("to <ann+ä@")),
+            "{beyond:?}"
+        );
+        assert!(message.contains("charset=utf-8\r\n") && message.contains("utf-8; ann\\x{2B}\\x{E4}@b.example\r\n"));
     }
 }

@@ -33,6 +33,23 @@ pub struct Received<'a> {
 }
 
 impl Received<'_> {
+    /// Whether `protocol` is one with SMTPUTF8 (RFC 6531 4.3).
+    #[must_use]
+    pub fn is_utf8(protocol: &str) -> bool {
+        protocol.starts_with("UTF8")
+    }
+
+    /// The protocol that the `fields` of a delivery name.
+    #[must_use]
+    pub fn protocol_in(fields: &[u8]) -> Option<&str> {
+        let (_, field) = std::str::from_utf8(fields).ok()?.split_once("\nReceived:")?;
+        let words: Vec<_> = field.split_ascii_whitespace().collect();
+        words.windows(3).find_map(|words| match words {
+            ["with", protocol, "id"] => Some(*protocol),
+            _ => None,
+        })
+    }
+
     /// The field with its folds and last CR LF.
     #[must_use]
     pub fn field(&self) -> String {

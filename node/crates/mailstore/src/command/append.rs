@@ -1,6 +1,6 @@
 //! AppendMessages: APPEND and MULTIAPPEND (RFC 3501, section 6.3.11; RFC 3502): all messages or none.
 
-use mail_model::{AccountId, EmailId, FlagSet, InternalDate, MailboxId, ThreadId, UidValidity};
+use mail_model::{AccountId, EmailId, FlagSet, InternalDate, Level, MailboxId, ThreadId, UidValidity};
 use minicbor::{Decode, Encode};
 
 use crate::command::GroupCommand;
@@ -46,6 +46,9 @@ pub struct AppendItem {
     /// What another server called it, for import.
     #[n(4)]
     pub pop3: Option<Pop3Identity>,
+    /// As in [`crate::command::DeliverTo`].
+    #[n(5)]
+    pub downgraded_size: Option<u32>,
 }
 
 /// Where the messages are: APPENDUID (RFC 4315, section 3).
@@ -64,6 +67,13 @@ pub struct Appended {
 
 impl GroupCommand for AppendMessages {
     type Reply = Appended;
+
+    fn level(&self) -> Level {
+        match self.messages.iter().any(|item| item.downgraded_size.is_some()) {
+            true => Level::ACCOUNT_RULES,
+            false => Level::FIRST,
+        }
+    }
 
     fn apply(&self, work: &mut Work<'_, '_>) -> Result<Appended, Failure> {
         let mut uids: Option<UidRange> = None;
@@ -87,6 +97,7 @@ impl GroupCommand for AppendMessages {
                 thread,
                 prefix: Vec::new(),
                 pop3: item.pop3.clone(),
+                downgraded_size: item.downgraded_size,
                 body,
             };
             let uid = account.add(self.mailbox, new)?;

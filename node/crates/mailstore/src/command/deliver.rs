@@ -10,7 +10,7 @@
 //! A delivery over several groups may come more than once, from its front node and from the queue of another group
 //! (DESIGN D17): by the same rows it is placed once.
 
-use mail_model::{AccountId, EmailId, InternalDate, LogIndex, MailboxId, SystemFlags, Uid, UidValidity};
+use mail_model::{AccountId, EmailId, InternalDate, Level, LogIndex, MailboxId, SystemFlags, Uid, UidValidity};
 use minicbor::{Decode, Encode};
 
 use crate::command::GroupCommand;
@@ -84,6 +84,9 @@ pub struct DeliverTo {
     /// What the same message sent again looks like; `None` where no client could send it again.
     #[n(2)]
     pub key: Option<DeliveryKey>,
+    /// From level 3: the message has a downgraded form, of which POP3 sends so many bytes.
+    #[n(3)]
+    pub downgraded_size: Option<u32>,
 }
 
 /// What became of the recipients, in their order.
@@ -126,6 +129,13 @@ pub enum RecipientOutcome {
 
 impl GroupCommand for Deliver {
     type Reply = Delivered;
+
+    fn level(&self) -> Level {
+        match self.recipients.iter().any(|to| to.downgraded_size.is_some()) {
+            true => Level::ACCOUNT_RULES,
+            false => Level::FIRST,
+        }
+    }
 
     fn apply(&self, work: &mut Work<'_, '_>) -> Result<Delivered, Failure> {
         if self.recipients.len() > RECIPIENTS_PER_COMMAND {
@@ -247,6 +257,7 @@ impl Deliver {
             thread,
             prefix: to.prefix.clone(),
             pop3: None,
+            downgraded_size: to.downgraded_size,
             body,
         };
         let uid = account.add(INBOX, new)?;

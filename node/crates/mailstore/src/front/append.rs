@@ -175,6 +175,7 @@ impl Appending {
                 date: message.date,
                 thread_keys: message.body.thread_keys.clone(),
                 pop3: message.pop3.clone(),
+                downgraded_size: message.body.downgraded_size(b""),
             });
         }
         let command = AppendMessages {

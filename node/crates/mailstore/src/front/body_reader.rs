@@ -6,10 +6,12 @@
 
 use std::borrow::Cow;
 use std::ops::Range;
+use std::sync::Arc;
 
 use bytes::Bytes;
 use futures::stream::{self, BoxStream};
 use futures::{StreamExt, TryStreamExt};
+use mail_message::Edits;
 use mail_model::{BlobId, GroupId, LogIndex};
 use replication::CheckedPiece;
 use replication::piece::{PiecePlace, PieceSummary};
@@ -34,14 +36,15 @@ impl Account {
     #[must_use]
     pub fn read(&self, details: &Details, range: Range<u64>) -> BodyReader {
         let prefix = Bytes::copy_from_slice(&details.cold.prefix);
-        self.store().read_body(self.group(), prefix, &details.body, range)
+        self.store()
+            .read_body(self.group(), prefix, &details.body, details.edits.clone(), range)
     }
 
     /// Whole bodies of one piece, as far as a replica of this node has them, in one read. `None` says nothing about a
     /// message: read it alone.
     pub async fn read_bodies(&self, messages: &[&Details]) -> Vec<Option<Bytes>> {
         let pieces = messages.iter().map(|details| match details.body.pieces.as_slice() {
-            [piece] => Some(*piece),
+            [piece] if details.edits.is_none() => Some(*piece),
             _ => None,
         });
         let pieces: Vec<Option<Piece>> = pieces.collect();
@@ -76,7 +79,9 @@ impl Account {
             Err(StoreError::Rejected(Rejection::BodyGone)) => return Err(StoreError::Expunged),
             body => body?,
         };
-        let mut reader = self.store().read_body(self.group(), Bytes::new(), &body, 0..u64::MAX);
+        let mut reader = self
+            .store()
+            .read_body(self.group(), Bytes::new(), &body, None, 0..u64::MAX);
         let mut analysis = Analysis::default();
         while let Some(bytes) = reader.next().await? {
             analysis.push(&bytes);
@@ -86,32 +91,42 @@ impl Account {
 }
 
 impl Mailstore {
-    /// Reads `range` of a prefix and a body of `group`.
-    pub(super) fn read_body(&self, group: GroupId, prefix: Bytes, body: &BodyRow, range: Range<u64>) -> BodyReader {
+    /// Reads `range` of a prefix and a body of `group`. With `edits`, the range and the size of the body count edited bytes.
+    pub(super) fn read_body(
+        &self,
+        group: GroupId,
+        prefix: Bytes,
+        body: &BodyRow,
+        edits: Option<Arc<Edits>>,
+        range: Range<u64>,
+    ) -> BodyReader {
         let prefix_len = prefix.len() as u64;
         let total = prefix_len + body.facts.size;
         let (from, to) = (range.start.min(total), range.end.min(total));
         let prefix = slice(&prefix, 0, &(from..to));
         let mut wanted = Vec::new();
-        let mut start = prefix_len;
+        let (mut start, mut stored) = (prefix_len, 0);
         let count = body.pieces.len();
         for (number, piece) in (0..).zip(&body.pieces) {
-            let end = start + u64::from(piece.plain_len);
+            let stored_end = stored + u64::from(piece.plain_len);
+            let end = prefix_len + edits.as_ref().map_or(stored_end, |edits| edits.position(stored_end));
             if start < to && from < end {
                 let place = if count == 1 {
                     PiecePlace::Whole
                 } else {
                     PiecePlace::Part(number)
                 };
-                wanted.push((*piece, place, start));
+                wanted.push((*piece, place, start, stored));
             }
-            start = end;
+            (start, stored) = (end, stored_end);
         }
         let store = self.clone();
-        let pieces = stream::iter(wanted).map(move |(piece, place, start)| {
-            let store = store.clone();
+        let pieces = stream::iter(wanted).map(move |(piece, place, start, stored)| {
+            let (store, edits) = (store.clone(), edits.clone());
             async move {
                 let plain = store.piece(group, &piece, place).await?;
+                let edited = edits.and_then(|edits| edits.apply(&plain, stored));
+                let plain = edited.map_or(plain, Bytes::from);
                 Ok(slice(&plain, start, &(from..to)).unwrap_or_default())
             }
         });

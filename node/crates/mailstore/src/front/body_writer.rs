@@ -10,11 +10,12 @@ use bytes::Bytes;
 use futures::FutureExt;
 use futures::future::BoxFuture;
 use mail_model::limits::MESSAGE_BYTES_MAX;
-use mail_model::{GroupId, LogIndex};
+use mail_model::{GroupId, Level, LogIndex};
 use replication::piece::{self, EncodedPiece, PieceCutter, PieceError, PieceSummary};
 use tokio::task::JoinSet;
 
 use super::analysis::Analysis;
+use super::downgrade::{DowngradeFacts, Downgrading};
 use super::{Mailstore, Pop3Counter, StoreError};
 use crate::command::{AbortUpload, UploadPiece};
 use crate::id::{ThreadKey, UploadId};
@@ -35,6 +36,7 @@ pub struct BodyWriter {
     targets: Vec<Target>,
     cutter: PieceCutter,
     analysis: Analysis,
+    downgrading: Option<Box<Downgrading>>,
     pop3: Pop3Counter,
     size: u64,
     pieces: Vec<PieceSummary>,
@@ -54,6 +56,7 @@ impl Mailstore {
             targets: groups.into_iter().map(|group| Target { group, failed: None }).collect(),
             cutter: PieceCutter::default(),
             analysis: Analysis::default(),
+            downgrading: None,
             pop3: Pop3Counter::default(),
             size: 0,
             pieces: Vec::new(),
@@ -63,6 +66,14 @@ impl Mailstore {
 }
 
 impl BodyWriter {
+    /// Says, before the first byte, whether the sender has announced UTF-8 in headers. If so, the message gets a downgraded form.
+    #[must_use]
+    pub fn with_utf8(mut self, is_utf8: bool) -> Self {
+        let keeps_mark = |target: &Target| self.store.client().level(target.group) >= Level::ACCOUNT_RULES;
+        self.downgrading = (is_utf8 && self.targets.iter().all(keeps_mark)).then(Box::default);
+        self
+    }
+
     /// Bytes so far.
     #[must_use]
     pub fn size(&self) -> u64 {
@@ -80,6 +91,9 @@ impl BodyWriter {
         }
         self.pop3.push(bytes);
         self.analysis.push(bytes);
+        if let Some(downgrading) = &mut self.downgrading {
+            downgrading.push(bytes);
+        }
         for piece in self.cutter.push(bytes).map_err(|error| broken(&error))? {
             self.upload(piece).await?;
         }
@@ -94,7 +108,11 @@ impl BodyWriter {
         let last = std::mem::take(&mut self.cutter)
             .finish()
             .map_err(|error| broken(&error))?;
-        let (structure, thread_keys) = std::mem::take(&mut self.analysis).finish();
+        let (mut structure, thread_keys) = std::mem::take(&mut self.analysis).finish();
+        let downgrade = self
+            .downgrading
+            .take()
+            .and_then(|form| form.finish(&mut structure.bytes));
         let parts = if self.pieces.is_empty() {
             self.pieces.push(last.summary);
             Parts::Inline {
@@ -118,6 +136,7 @@ impl BodyWriter {
             store: self.store.clone(),
             facts,
             structure,
+            downgrade,
             thread_keys,
             upload: self.upload,
             pieces: u32::try_from(self.pieces.len()).unwrap_or(u32::MAX),
@@ -217,6 +236,7 @@ pub struct Body {
     store: Mailstore,
     pub(super) facts: BodyFacts,
     structure: StructureRow,
+    pub(super) downgrade: Option<DowngradeFacts>,
     pub(super) thread_keys: Vec<ThreadKey>,
     upload: UploadId,
     pieces: u32,

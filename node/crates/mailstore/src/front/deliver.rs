@@ -277,6 +277,7 @@ impl Mailstore {
             account: keyed.to.account,
             prefix: keyed.to.prefix.clone(),
             key: keyed.key,
+            downgraded_size: body.downgraded_size(&keyed.to.prefix),
         };
         let command = Deliver {
             seed: IdSeed::random(),

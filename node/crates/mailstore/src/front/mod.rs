@@ -14,6 +14,7 @@ mod body_reader;
 mod body_writer;
 mod closer;
 mod deliver;
+mod downgrade;
 mod error;
 mod feed;
 mod kept_views;

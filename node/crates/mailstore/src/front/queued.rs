@@ -8,6 +8,7 @@
 use std::collections::BTreeMap;
 
 use bytes::Bytes;
+use mail_message::Received;
 use mail_model::{AccountId, GroupId, InternalDate, LogIndex};
 use replication::Token;
 
@@ -179,11 +180,13 @@ impl GroupQueue {
         };
         let BatchName { target, body, .. } = batch.name;
         let mut reader = self.body(body).await.map_err(BatchError::Source)?;
-        let body = copy(&mut reader, self.store.body_writer([target])).await?;
+        let is_utf8 = Received::protocol_in(&first.row.prefix).is_some_and(Received::is_utf8);
+        let body = copy(&mut reader, self.store.body_writer([target]).with_utf8(is_utf8)).await?;
         let to = |delivery: &&QueuedDelivery| DeliverTo {
             account: delivery.row.account,
             prefix: delivery.row.prefix.clone(),
             key: Some(delivery.name.key),
+            downgraded_size: body.downgraded_size(&delivery.row.prefix),
         };
         let recipients: Vec<_> = batch.deliveries.iter().map(to).collect();
         let from = FromQueue {
@@ -252,7 +255,7 @@ impl GroupQueue {
     /// The bytes of a queued message, without a prefix.
     async fn body(&self, body: LogIndex) -> Result<BodyReader, StoreError> {
         let (row, _) = self.store.ask(self.group, self.seen, GetBody { body }).await?;
-        Ok(self.store.read_body(self.group, Bytes::new(), &row, 0..u64::MAX))
+        Ok(self.store.read_body(self.group, Bytes::new(), &row, None, 0..u64::MAX))
     }
 }
 
@@ -334,10 +337,12 @@ impl Mailstore {
         let mut groups: BTreeMap<GroupId, Vec<DeliverTo>> = BTreeMap::new();
         for OwnRecipient { account, group, prefix } in recipients {
             let key = Some(message.key);
-            groups
-                .entry(group)
-                .or_default()
-                .push(DeliverTo { account, prefix, key });
+            groups.entry(group).or_default().push(DeliverTo {
+                account,
+                prefix,
+                key,
+                downgraded_size: None,
+            });
         }
         for (group, recipients) in groups {
             for recipients in recipients.chunks(RECIPIENTS_PER_COMMAND) {

@@ -1,7 +1,10 @@
 //! GetDetails: what is known of some messages, as much of it as is asked for: structure, and what leads to their octets.
 //! Expunged ones too, while their bodies are kept (DESIGN M11).
 
+use std::sync::Arc;
+
 use bytes::Bytes;
+use mail_message::Edits;
 use mail_model::{AccountId, LogIndex, MailboxId, Uid};
 use minicbor::{Decode, Encode};
 use replication::ShelfError;
@@ -58,6 +61,8 @@ pub struct Details {
     pub cold: ColdRow,
     /// Pieces and checksum.
     pub body: BodyRow,
+    /// What changes in the pieces on their way out, if this is the downgraded form.
+    pub(crate) edits: Option<Arc<Edits>>,
 }
 
 /// The same as its rows are stored: whoever asked reads them, and nobody on the way. Those that were not asked for are empty.
@@ -87,6 +92,7 @@ impl DetailRows {
             summary: self.summary()?,
             cold: codec::open("cold row", &self.cold)?,
             body: codec::open("body row", &self.body)?,
+            edits: None,
         })
     }
 

@@ -6,7 +6,7 @@
 //! | offset | bytes | field |
 //! |---|---|---|
 //! | 0 | 1 | version |
-//! | 1 | 1 | system flags (bits 0 to 4); bit 7: the cold row has a POP3 identity |
+//! | 1 | 1 | system flags (bits 0 to 4); bit 6: there is a downgraded form; bit 7: the cold row has a POP3 identity |
 //! | 2 | 8 | modseq |
 //! | 10 | 8 | created modseq |
 //! | 18 | 8 | INTERNALDATE, seconds since 1970, signed |
@@ -26,6 +26,7 @@ use crate::codec::CodecError;
 use crate::limits::KEYWORDS_PER_MAILBOX;
 
 const VERSION: u8 = 1;
+const HAS_DOWNGRADE: u8 = 1 << 6;
 const HAS_POP3: u8 = 1 << 7;
 
 /// Shortest hot row: that of a message without keywords.
@@ -115,6 +116,8 @@ pub struct HotRow {
     pub body: LogIndex,
     /// The cold row has a [`Pop3Identity`].
     pub has_pop3_identity: bool,
+    /// The message has a downgraded form, which [`crate::Account::downgraded`] gives. `pop3_size` is of that form.
+    pub has_downgrade: bool,
 }
 
 impl HotRow {
@@ -123,7 +126,8 @@ impl HotRow {
     pub fn to_bytes(&self) -> Vec<u8> {
         let mut row = Vec::with_capacity(HOT_ROW_BYTES_MIN + self.keywords.0.len());
         row.put_u8(VERSION);
-        row.put_u8(self.flags.bits() | if self.has_pop3_identity { HAS_POP3 } else { 0 });
+        let downgrade = if self.has_downgrade { HAS_DOWNGRADE } else { 0 };
+        row.put_u8(self.flags.bits() | downgrade | if self.has_pop3_identity { HAS_POP3 } else { 0 });
         row.put_u64_le(self.modseq.0);
         row.put_u64_le(self.created_modseq.0);
         row.put_i64_le(self.date.utc_seconds);
@@ -164,6 +168,7 @@ impl HotRow {
             body: LogIndex(row.get_u64_le()),
             keywords: KeywordBits(row.to_vec()),
             has_pop3_identity: bits & HAS_POP3 != 0,
+            has_downgrade: bits & HAS_DOWNGRADE != 0,
         })
     }
 }
@@ -226,6 +231,7 @@ mod tests {
             pop3_size: 4_100,
             body: LogIndex(77),
             has_pop3_identity: true,
+            has_downgrade: false,
         }
     }
 

@@ -30,6 +30,7 @@ pub(crate) struct NewInstance {
     pub(crate) thread: ThreadId,
     pub(crate) prefix: Vec<u8>,
     pub(crate) pop3: Option<Pop3Identity>,
+    pub(crate) downgraded_size: Option<u32>,
     pub(crate) body: StoredBody,
 }
 
@@ -48,9 +49,12 @@ impl AccountWork<'_, '_, '_> {
             created_modseq: self.modseq,
             date: new.date,
             size: size(new.body.facts.size).map_err(too_large)?,
-            pop3_size: size(new.body.facts.pop3_size).map_err(too_large)?,
+            pop3_size: new
+                .downgraded_size
+                .unwrap_or(size(new.body.facts.pop3_size).map_err(too_large)?),
             body: new.body.id,
             has_pop3_identity: new.pop3.is_some(),
+            has_downgrade: new.downgraded_size.is_some(),
         };
         let cold = ColdRow {
             email: new.email,

@@ -202,6 +202,7 @@ impl Run {
                     account,
                     prefix: b"P: 1\r\n".to_vec(),
                     key: Some(DeliveryKey([self.seed; 16])),
+                    downgraded_size: None,
                 };
                 let recipients = vec![to(ANN), to(BOB)];
                 let (thread_keys, date) = (Vec::new(), DATE);
@@ -242,6 +243,7 @@ impl Run {
                     date: DATE,
                     thread_keys: Vec::new(),
                     pop3: None,
+                    downgraded_size: None,
                 };
                 let command = AppendMessages {
                     account: ANN,

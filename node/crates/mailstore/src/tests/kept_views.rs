@@ -78,6 +78,7 @@ async fn fill(cluster: &Cluster, account: &Account, count: usize) {
                     date: DATE,
                     thread_keys: Vec::new(),
                     pop3: None,
+                    downgraded_size: None,
                 };
                 count
             ],

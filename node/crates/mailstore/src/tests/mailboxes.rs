@@ -46,6 +46,7 @@ async fn fill(cluster: &Cluster, mailbox: MailboxId, count: u32) {
                 date: crate::testing::DATE,
                 thread_keys: Vec::new(),
                 pop3: None,
+                downgraded_size: None,
             };
             let seed = crate::IdSeed::random();
             let command = AppendMessages {

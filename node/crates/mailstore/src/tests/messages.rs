@@ -286,6 +286,7 @@ async fn m02_apply_takes_structure_and_sizes_as_the_command_gives_them() {
                 account: ANN,
                 prefix: Vec::new(),
                 key: None,
+                downgraded_size: None,
             }],
         };
         replica.apply(command, Some(record)).unwrap();
@@ -356,6 +357,7 @@ async fn m04_ids_do_not_depend_on_group_or_log_position() {
                 account: ANN,
                 prefix: Vec::new(),
                 key: None,
+                downgraded_size: None,
             }],
         };
         let outcomes = replica.apply(command, Some(record)).unwrap().outcomes;

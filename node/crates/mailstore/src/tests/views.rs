@@ -204,6 +204,7 @@ async fn changes_come_in_pages_without_loss() {
             date: DATE,
             thread_keys: Vec::new(),
             pop3: None,
+            downgraded_size: None,
         };
         let append = |messages| crate::command::AppendMessages {
             account: ANN,

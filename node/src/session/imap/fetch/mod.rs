@@ -10,6 +10,8 @@
 //! `\Seen` is set when everything was sent, of all messages by one command, and committed before OK (DESIGN M8); a client
 //! that breaks off in between has not seen them.
 //!
+//! A client without UTF8=ACCEPT gets the downgraded form of a message that has one, in every item (RFC 6858).
+//!
 //! Messages that another session expunged are sent as long as they are kept; for those that are not there is `NO
 //! [EXPUNGEISSUED]` when all others were sent (DESIGN M11).
 
@@ -22,17 +24,18 @@ use std::collections::VecDeque;
 use futures::future::join_all;
 use futures::join;
 use futures::stream::{self, StreamExt as _};
-use imap_wire::Numbering;
 use imap_wire::command::{Fetch, FetchItem};
 use imap_wire::response::Code;
+use imap_wire::{Encoding, Numbering};
 use mail_model::{SystemFlags, Uid};
+use mailstore::StoreError;
 use mailstore::command::StoreMode;
+use mailstore::front::MailboxView;
 use mailstore::query::{Details, Summary};
-use mailstore::{Account, StoreError};
 
 use super::error::Failure;
 use super::limits::{BATCH_BYTES, BATCH_MESSAGES, BATCHES_AT_ONCE, MESSAGES_PER_TURN, MESSAGES_READ_AHEAD};
-use super::outcome::{CommandResult, Done};
+use super::outcome::{CommandResult, Done, DoneCode};
 use super::rows::{Page, Pages};
 use super::selected::{Selected, Telling};
 use super::selection::positions;
@@ -53,12 +56,18 @@ impl Session {
             command: &command,
             needs: Needs::of(&command.items),
             unseen: Vec::new(),
+            downgrades: self.machine.encoding() == Encoding::Ascii,
+            downgraded: Vec::new(),
             gone: false,
             damaged: false,
         };
         answers.write(&positions).await?;
         let Answers {
-            unseen, gone, damaged, ..
+            unseen,
+            downgraded,
+            gone,
+            damaged,
+            ..
         } = answers;
         if sets_seen {
             self.set_seen(&unseen, Telling::during(command.numbering)).await?;
@@ -69,6 +78,9 @@ impl Session {
         }
         if gone {
             return Err(Failure::no(Code::ExpungeIssued, "some of the messages were expunged"));
+        }
+        if !downgraded.is_empty() {
+            return Ok(Done::with(DoneCode::Downgraded(downgraded), "that is all"));
         }
         Ok(Done::new("that is all"))
     }
@@ -97,6 +109,10 @@ struct Answers<'a> {
     needs: Needs,
     /// What was sent and is not `\Seen`.
     unseen: Vec<Uid>,
+    /// The client expects ASCII in headers.
+    downgrades: bool,
+    /// What was sent in its downgraded form.
+    downgraded: Vec<Uid>,
     /// Some messages are gone for good.
     gone: bool,
     /// Some are there, and no copy is whole. The others are sent all the same.
@@ -143,10 +159,20 @@ impl Answers<'_> {
         for (at, summary) in page {
             // A page is long for a client that reads slowly.
             self.channel.check()?;
-            let Some(summary) = summary else {
+            let Some(mut summary) = summary else {
                 self.gone = true;
                 continue;
             };
+            if self.downgrades && summary.hot.has_downgrade {
+                match downgraded(&self.selected.view, summary.uid).await {
+                    Ok(details) => summary = details.summary,
+                    Err(error) => {
+                        self.pass_over(at, error)?;
+                        continue;
+                    }
+                }
+                self.downgraded.push(summary.uid);
+            }
             match Known::read(self.selected.view.account(), &summary, self.needs).await {
                 Ok(known) => {
                     let items = &self.command.items;
@@ -162,7 +188,8 @@ impl Answers<'_> {
     async fn write_messages(&mut self, positions: &[usize]) -> Result<(), Failure> {
         let mut reader = Reader {
             pages: Pages::new(&self.selected.view, positions),
-            account: self.selected.view.account(),
+            view: &self.selected.view,
+            downgrades: self.downgrades,
             structure: self.needs.structure(),
             batches: VecDeque::new(),
         };
@@ -181,6 +208,9 @@ impl Answers<'_> {
             self.channel.check()?;
             let written = match octets {
                 Ok(octets) => {
+                    if self.downgrades && octets.summary().hot.has_downgrade {
+                        self.downgraded.push(octets.summary().uid);
+                    }
                     let items = &self.command.items;
                     message::write(self.channel, self.selected, at, items, self.needs, &octets).await
                 }
@@ -224,7 +254,8 @@ type Message = (usize, Result<Octets, StoreError>);
 /// time running.
 struct Reader<'a> {
     pages: Pages<'a>,
-    account: &'a Account,
+    view: &'a MailboxView,
+    downgrades: bool,
     structure: bool,
     /// Of the last page, what was not read yet.
     batches: VecDeque<Page<Details>>,
@@ -237,7 +268,10 @@ impl Reader<'_> {
             self.batches = batches(self.pages.details(self.structure).await?);
         }
         let count = self.batches.len().min(BATCHES_AT_ONCE);
-        let loads = self.batches.drain(..count).map(|batch| load(self.account, batch));
+        let loads = self
+            .batches
+            .drain(..count)
+            .map(|batch| load(self.view, batch, self.downgrades));
         Ok(join_all(loads).await.into_iter().flatten().collect())
     }
 }
@@ -263,7 +297,13 @@ fn batches(page: Page<Details>) -> VecDeque<Page<Details>> {
     batches
 }
 
-async fn load(account: &Account, batch: Page<Details>) -> Vec<Message> {
+/// Boxed, so that other messages need no room for it.
+async fn downgraded(view: &MailboxView, uid: Uid) -> Result<Details, StoreError> {
+    Box::pin(view.account().downgraded(view.mailbox(), uid)).await
+}
+
+async fn load(view: &MailboxView, batch: Page<Details>, downgrades: bool) -> Vec<Message> {
+    let account = view.account();
     let listed: Vec<&Details> = batch.iter().filter_map(|(_, details)| details.as_ref()).collect();
     let bodies = if listed.len() > 1 {
         account.read_bodies(&listed).await
@@ -276,8 +316,14 @@ async fn load(account: &Account, batch: Page<Details>) -> Vec<Message> {
         let body = details.as_ref().and_then(|_| bodies.next().flatten());
         (at, details, body)
     });
-    let load = |(at, details, body)| async move {
+    let load = |(at, details, body): (_, Option<Details>, _)| async move {
         let octets = match details {
+            Some(details) if downgrades && details.summary.hot.has_downgrade => {
+                match downgraded(view, details.summary.uid).await {
+                    Ok(details) => Octets::load(account.clone(), details, None).await,
+                    Err(error) => Err(error),
+                }
+            }
             Some(details) => Octets::load(account.clone(), details, body).await,
             None => Err(StoreError::Expunged),
         };

@@ -195,3 +195,23 @@ async fn a_closed_account_says_good_bye_to_its_sessions_and_a_new_password_to_th
     later.run(good_bye).await;
     other.run("C: b NOOP\nS: b OK done").await;
 }
+
+#[tokio::test]
+async fn a_full_id_and_bare_line_feeds_are_taken() {
+    let node = node_with_accounts(1).await;
+    let mut client = Client::connect(&node.services);
+    let pairs: Vec<_> = (0..30)
+        .map(|number| format!("\"{number:030}\" \"{}\"", "x".repeat(1_024)))
+        .collect();
+    client.command(&format!("ID ({})", pairs.join(" "))).await;
+    let script = format!(
+        r"C= a LOGIN {{15+}}\nuser1@demo.test {} \n
+          S: a OK …
+          C= b APPEND  INBOX  {{3+}}\na\nb \n
+          S: b OK …",
+        crate::testing::PASSWORD
+    );
+    client.run(&script).await;
+    client.command("SELECT INBOX").await;
+    assert_eq!(client.fetch_literal(1, "BODY.PEEK[]").await, b"a\nb");
+}

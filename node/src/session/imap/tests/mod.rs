@@ -12,3 +12,4 @@ mod messages;
 mod search;
 mod structure;
 mod tls;
+mod utf8;

@@ -17,6 +17,7 @@
 //! Invariant: a file is never written again. Whoever thinks that one has to be has found a change that would make replicas differ.
 
 mod coverage;
+mod downgrades;
 mod every_level;
 mod level_0;
 mod level_2;
@@ -58,6 +59,7 @@ const LOGS: &[(&str, &str)] = &[
     ("level-0/directory-journal", "c6327d40ce5580ae"),
     ("level-0/directory-unreadable", "2dcfa2c5508e44ee"),
     ("level-0/directory-random", "b5d730018da6fda2"),
+    ("level-3/mail-downgrades", "45e5fd89377d9780"),
     ("level-1/directory-drains", "386c7b6acb73a2a2"),
     ("level-2/directory-drains", "29278043670f9d8a"),
     ("every-level/directory-levels", "99379bca0944d4ac"),
@@ -165,6 +167,7 @@ fn every_script_has_its_log() {
     let mut missing = Vec::new();
     for (name, machine, script) in level_0::SCRIPTS
         .iter()
+        .chain(downgrades::SCRIPTS)
         .chain(level_2::SCRIPTS)
         .chain(every_level::SCRIPTS)
     {

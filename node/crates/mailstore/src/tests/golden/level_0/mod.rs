@@ -16,7 +16,7 @@ mod random_directory;
 mod random_mail;
 mod unreadable;
 mod uploads;
-mod words;
+pub(super) mod words;
 
 use super::Script;
 use super::log::Machine::{Directory, Mail};

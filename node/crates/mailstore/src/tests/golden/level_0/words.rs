@@ -40,7 +40,7 @@ pub(super) fn structure(bytes: usize) -> StructureRow {
 }
 
 /// A message that comes with its command.
-pub(super) fn inline(text: &str) -> BodySource {
+pub(crate) fn inline(text: &str) -> BodySource {
     BodySource::Inline {
         facts: facts(text.as_bytes()),
         structure: structure(3),
@@ -60,17 +60,18 @@ pub(super) fn thread_key(text: &str) -> ThreadKey {
     ThreadKey::of_message_id(text.as_bytes())
 }
 
-pub(super) fn ensure(account: AccountId, quota_bytes: Option<u64>) -> EnsureAccount {
+pub(crate) fn ensure(account: AccountId, quota_bytes: Option<u64>) -> EnsureAccount {
     EnsureAccount { account, quota_bytes }
 }
 
-pub(super) fn item(source: BodySource) -> AppendItem {
+pub(crate) fn item(source: BodySource) -> AppendItem {
     AppendItem {
         source,
         flags: flags(SystemFlags::NONE, &[]),
         date: DATE,
         thread_keys: Vec::new(),
         pop3: None,
+        downgraded_size: None,
     }
 }
 
@@ -82,7 +83,7 @@ pub(super) fn item_with_uidl(source: BodySource, uidl: &str, order: Option<u32>)
     }
 }
 
-pub(super) fn append(mailbox: MailboxId, seed: u64, messages: Vec<AppendItem>) -> AppendMessages {
+pub(crate) fn append(mailbox: MailboxId, seed: u64, messages: Vec<AppendItem>) -> AppendMessages {
     AppendMessages {
         account: ANN,
         mailbox,
@@ -92,7 +93,7 @@ pub(super) fn append(mailbox: MailboxId, seed: u64, messages: Vec<AppendItem>) -
 }
 
 /// A delivery that stands for itself; the number makes its ids and its time.
-pub(super) fn deliver(number: u64, source: BodySource, recipients: Vec<DeliverTo>) -> Deliver {
+pub(crate) fn deliver(number: u64, source: BodySource, recipients: Vec<DeliverTo>) -> Deliver {
     Deliver {
         seed: IdSeed(id(number)),
         source,
@@ -105,11 +106,12 @@ pub(super) fn deliver(number: u64, source: BodySource, recipients: Vec<DeliverTo
     }
 }
 
-pub(super) fn to(account: AccountId, key: Option<u64>) -> DeliverTo {
+pub(crate) fn to(account: AccountId, key: Option<u64>) -> DeliverTo {
     DeliverTo {
         account,
         prefix: b"Delivered-To: ann@test.example\r\n".to_vec(),
         key: key.map(|key| DeliveryKey(id(key))),
+        downgraded_size: None,
     }
 }
 
@@ -134,7 +136,7 @@ pub(super) fn expunge(mailbox: MailboxId, uids: UidSet) -> Expunge {
     Expunge { account, mailbox, uids }
 }
 
-pub(super) fn copy(from: MailboxId, uids: UidSet, to: MailboxId) -> CopyMessages {
+pub(crate) fn copy(from: MailboxId, uids: UidSet, to: MailboxId) -> CopyMessages {
     let account = ANN;
     CopyMessages {
         account,

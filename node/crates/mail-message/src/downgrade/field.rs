@@ -1,0 +1,218 @@
+//! One header field in ASCII (RFC 6858 2). The RFC drops what it cannot show. Here that is encoded instead, since a POP3 client
+//! deletes the original.
+//!
+//! | what has UTF-8 | becomes |
+//! |---|---|
+//! | a name, a subject, other text | encoded words (RFC 2047) |
+//! | the domain of an address | A-labels |
+//! | the local part of an address | [`INVALID`], with the real address in its name |
+//! | a MIME parameter, except the boundary | the form of RFC 2231 |
+//! | anything else, such as a message id | `%` and two digits for each byte |
+
+use mail_model::{Domain, Host, Mailbox};
+
+use crate::address_list::address_list;
+use crate::budget::Budget;
+use crate::encoded_word::{decode_text, unfold};
+use crate::limits::{ENCODED_PIECE_BYTES_MAX, STATE_BYTES_MAX};
+use crate::params::{Param, content_type, disposition, param_value};
+use crate::part::{EnvelopeAddress, RawText};
+
+/// An address that belongs to nobody (RFC 6858 2.1).
+const INVALID: &str = "<invalid@internationalized-address.invalid>";
+
+/// A whole `field` in ASCII, with the line end that it had; `None` if it stays as it is.
+pub(super) fn in_ascii(field: &[u8]) -> Option<Vec<u8>> {
+    if field.is_ascii() {
+        return None;
+    }
+    let (name, rest) = std::str::from_utf8(field).ok()?.split_once(':')?;
+    let lower = name.trim_ascii_end().to_ascii_lowercase();
+    if !lower.bytes().all(|byte| byte.is_ascii_graphic()) {
+        return None;
+    }
+    let (folded, line_end) = rest.split_at(rest.trim_end_matches(['\r', '\n']).len());
+    let value = unfold(folded.as_bytes());
+    let budget = &mut Budget::new(STATE_BYTES_MAX);
+    let ascii = match lower.strip_prefix("resent-").unwrap_or(&lower) {
+        "return-path" => INVALID.to_owned(),
+        "from" | "sender" | "reply-to" | "to" | "cc" | "bcc" | "mail-followup-to" | "disposition-notification-to" => {
+            addresses(&value, budget)
+        }
+        "content-type" => {
+            let read = content_type(&value, budget)?;
+            format!(
+                "{}/{}{}",
+                escaped(&read.media_type),
+                escaped(&read.subtype),
+                params(&read.params)
+            )
+        }
+        "content-disposition" => {
+            let read = disposition(&value, budget)?;
+            escaped(&read.kind) + &params(&read.params)
+        }
+        "subject" | "comments" | "keywords" | "organization" | "thread-topic" | "content-description" => {
+            encoded_words(&decode_text(&value))
+        }
+        other if other.starts_with("x-") => encoded_words(&decode_text(&value)),
+        _ => escaped(folded.trim_ascii_start().as_bytes()),
+    };
+    Some(format!("{name}: {ascii}{line_end}").into_bytes())
+}
+
+fn addresses(value: &[u8], budget: &mut Budget) -> String {
+    let mut rows = Vec::new();
+    address_list(value, 0, budget, &mut rows);
+    let (mut list, mut separator) = (String::new(), "");
+    for row in &rows {
+        let (written, next) = match (&row.mailbox, &row.host) {
+            (None, _) => (";".to_owned(), ",\r\n "),
+            (Some(group), None) => (format!("{separator}{} :", phrase(group)), "\r\n "),
+            (Some(_), Some(_)) => (format!("{separator}{}", address(row)), ",\r\n "),
+        };
+        list.push_str(&written);
+        separator = next;
+    }
+    list
+}
+
+fn address(row: &EnvelopeAddress) -> String {
+    let text = |part: &Option<RawText>| String::from_utf8_lossy(part.as_deref().unwrap_or_default()).into_owned();
+    let (name, local, host) = (text(&row.name), text(&row.mailbox), text(&row.host));
+    let domain = Domain::new(&host).ok().filter(|_| local.is_ascii());
+    match domain.and_then(|domain| Mailbox::new(local.clone(), Host::Domain(domain))) {
+        Some(mailbox) if name.is_empty() => mailbox.to_string(),
+        Some(mailbox) => format!("{}\r\n <{mailbox}>", phrase(name.as_bytes())),
+        None => format!(
+            "{}\r\n {INVALID}",
+            phrase(format!("{name} ({local}@{host})").as_bytes())
+        ),
+    }
+}
+
+fn phrase(written: &[u8]) -> String {
+    let text = decode_text(written);
+    if text.bytes().all(|byte| matches!(byte, b' '..=b'~')) {
+        quoted(&text)
+    } else {
+        encoded_words(&text)
+    }
+}
+
+fn quoted(text: &str) -> String {
+    format!("\"{}\"", text.replace('\\', "\\\\").replace('"', "\\\""))
+}
+
+fn params(all: &[Param]) -> String {
+    // The pieces of one value have the same name before their `*`.
+    let base = |param: &Param| {
+        escaped(&param.name)
+            .split('*')
+            .next()
+            .unwrap_or_default()
+            .to_ascii_lowercase()
+    };
+    let mut encoded: Vec<String> = all.iter().filter(|param| !param.value.is_ascii()).map(base).collect();
+    encoded.retain(|name| name != "boundary");
+    encoded.sort_unstable();
+    encoded.dedup();
+    let mut out = String::new();
+    for param in all.iter().filter(|param| !encoded.contains(&base(param))) {
+        let value = quoted(&String::from_utf8_lossy(&param.value));
+        out += &format!(";\r\n {}={value}", escaped(&param.name));
+    }
+    for name in encoded {
+        let pieces = pieces(&param_value(all, &name).unwrap_or_default(), '%', "-._");
+        for (number, piece) in pieces.iter().enumerate() {
+            out += &match number {
+                0 if pieces.len() == 1 => format!(";\r\n {name}*=utf-8''{piece}"),
+                0 => format!(";\r\n {name}*0*=utf-8''{piece}"),
+                _ => format!(";\r\n {name}*{number}*={piece}"),
+            };
+        }
+    }
+    out
+}
+
+fn encoded_words(text: &str) -> String {
+    format!("=?utf-8?q?{}?=", pieces(text, '=', "-").join("?=\r\n =?utf-8?q?"))
+}
+
+/// `text` in pieces that each fit a line and cut no character. Letters, digits and `plain` stay; other bytes get `mark`.
+fn pieces(text: &str, mark: char, plain: &str) -> Vec<String> {
+    let mut pieces: Vec<String> = Vec::new();
+    for letter in text.chars() {
+        let mut written = letter.to_string();
+        if !letter.is_ascii_alphanumeric() && !plain.contains(letter) {
+            written = written.bytes().map(|byte| format!("{mark}{byte:02X}")).collect();
+        }
+        match pieces.last_mut() {
+            Some(last) if last.len() + written.len() <= ENCODED_PIECE_BYTES_MAX => last.push_str(&written),
+            _ => pieces.push(written),
+        }
+    }
+    pieces
+}
+
+fn escaped(bytes: &[u8]) -> String {
+    let mut out = String::with_capacity(bytes.len());
+    for byte in bytes {
+        if byte.is_ascii() {
+            out.push(char::from(*byte));
+        } else {
+            out += &format!("%{byte:02X}");
+        }
+    }
+    out
+}
+
+#[cfg(test)]
+mod tests {
+    use mail_parser::{MessageParser, MimeHeaders};
+
+    use super::*;
+    use crate::downgraded;
+
+    #[test]
+    fn each_kind_of_field_has_its_form() {
+        for (field, ascii) in [
+            (
+                "From: \"Olé, C\" <Ann@bücher.example>",
+                "From: =?utf-8?q?Ol=C3=A9=2C=20C?= <Ann@xn--bcher-kva.example>",
+            ),
+            (
+                "Resent-To: G: a@b, ö@b;, \"c d\"@e",
+                "Resent-To: \"G\" : a@b, =?utf-8?q?=28=C3=B6=40b=29?= <invalid@internationalized-address.invalid>;, \"c d\"@e",
+            ),
+            ("To: =?utf-8?q?a=0D=0AB?= <a@ä>", "To: =?utf-8?q?a=0D=0AB?= <a@xn--4ca>"),
+            (
+                "Subject: =?iso-8859-1?q?=E4?= ö",
+                "Subject: =?utf-8?q?=C3=A4=20=C3=B6?=",
+            ),
+            ("References: <a@b> <ä@b>", "References: <a@b> <%C3%A4@b>"),
+            (
+                "Content-Type: text/plain; name*0=ä; name*1=.txt; charset=utf-8",
+                "Content-Type: text/plain; charset=\"utf-8\"; name*=utf-8''%C3%A4.txt",
+            ),
+        ] {
+            assert_eq!(
+                String::from_utf8(unfold(&in_ascii(field.as_bytes()).unwrap())).unwrap(),
+                ascii
+            );
+        }
+    }
+
+    #[test]
+    fn another_reader_gets_long_texts_back() {
+        let text = "請求書 ☕ für_März?".repeat(9);
+        let header = format!("Subject: {text}\r\nContent-Disposition: attachment; filename=\"{text}\"\r\n\r\nx");
+        let ascii = String::from_utf8(downgraded(header.as_bytes())).unwrap();
+        assert!(
+            ascii.is_ascii() && ascii.lines().all(|line| line.len() <= 76),
+            "{ascii}"
+        );
+        let read = MessageParser::new().parse(&ascii).unwrap();
+        assert_eq!((read.subject(), read.attachment_name()), (Some(&*text), Some(&*text)));
+    }
+}

@@ -1,0 +1,24 @@
+//! The script of level 3 for messages that have a downgraded form.
+
+use super::Script;
+use super::level_0::words::{append, copy, deliver, ensure, inline, item, to};
+use super::log::Machine::Mail;
+use super::recorder::Recorder;
+use crate::state::INBOX;
+use crate::testing::{ANN, BOB, uids};
+
+pub(super) const SCRIPTS: &[Script] = &[("level-3/mail-downgrades", Mail, script)];
+
+fn script(log: &mut Recorder) {
+    log.done(ensure(ANN, None));
+    log.done(ensure(BOB, None));
+    log.about("each recipient has its own mark and size for POP3");
+    let mut delivery = deliver(1, inline("one"), vec![to(ANN, None), to(BOB, None)]);
+    delivery.recipients[0].downgraded_size = Some(70);
+    log.done_with_blob(delivery);
+    let mut appended = item(inline("two"));
+    appended.downgraded_size = Some(30);
+    log.done_with_blob(append(INBOX, 2, vec![appended]));
+    log.about("COPY keeps both");
+    log.done(copy(INBOX, uids(&[1, 2]).into_iter().collect(), INBOX));
+}
