@@ -179,7 +179,7 @@ mod maildir {
     fn messages() -> Vec<Vec<u8>> {
         let fits = |bytes: &Vec<u8>| {
             let has_header_end = bytes.windows(4).any(|window| window == b"\r\n\r\n");
-            let is_mended = !as_smtp_carries(bytes).starts_with(bytes);
+            let is_mended = !as_smtp_carries(bytes).starts_with(bytes) || bytes.ends_with(b"\r");
             smtp_refusal(bytes).is_none() && has_header_end && !is_mended && bytes.len() <= MESSAGE_BYTES_MAX
         };
         let mut messages: Vec<_> = mail::of_our_own(SEED, 150)

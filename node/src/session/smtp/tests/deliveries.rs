@@ -182,7 +182,7 @@ async fn a_message_that_is_refused_on_its_way_is_in_no_mailbox_and_in_the_log() 
         S: 354 …
         C: Subject: x
         C:
-        C= smuggled\\r.\\r
+        C= smuggled\\r\\n\\0.\\r\\n
         C: MAIL FROM:<mallory@example.org>
         C: .
         S: 5…
