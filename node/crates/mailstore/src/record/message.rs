@@ -1,12 +1,12 @@
 //! One message in one mailbox (DESIGN M1): the hot row that every question about many messages reads, packed, and the
 //! cold row with what is asked for message by message.
 //!
-//! Layout of the hot row, version 1, little-endian; the order keeps what a scan over flags needs in front:
+//! Layout of the hot row, little-endian; the order keeps what a scan over flags needs in front:
 //!
 //! | offset | bytes | field |
 //! |---|---|---|
-//! | 0 | 1 | version |
-//! | 1 | 1 | system flags (bits 0 to 4); bit 6: there is a downgraded form; bit 7: the cold row has a POP3 identity |
+//! | 0 | 1 | version: 1, or 2 for a message with a downgraded form |
+//! | 1 | 1 | system flags (bits 0 to 4); bit 7: the cold row has a POP3 identity |
 //! | 2 | 8 | modseq |
 //! | 10 | 8 | created modseq |
 //! | 18 | 8 | INTERNALDATE, seconds since 1970, signed |
@@ -26,7 +26,8 @@ use crate::codec::CodecError;
 use crate::limits::KEYWORDS_PER_MAILBOX;
 
 const VERSION: u8 = 1;
-const HAS_DOWNGRADE: u8 = 1 << 6;
+/// The same layout. No bit beside the flags is free for this: level 0 stores any that a command sets.
+const VERSION_WITH_DOWNGRADE: u8 = 2;
 const HAS_POP3: u8 = 1 << 7;
 
 /// Shortest hot row: that of a message without keywords.
@@ -125,9 +126,12 @@ impl HotRow {
     #[must_use]
     pub fn to_bytes(&self) -> Vec<u8> {
         let mut row = Vec::with_capacity(HOT_ROW_BYTES_MIN + self.keywords.0.len());
-        row.put_u8(VERSION);
-        let downgrade = if self.has_downgrade { HAS_DOWNGRADE } else { 0 };
-        row.put_u8(self.flags.bits() | downgrade | if self.has_pop3_identity { HAS_POP3 } else { 0 });
+        row.put_u8(if self.has_downgrade {
+            VERSION_WITH_DOWNGRADE
+        } else {
+            VERSION
+        });
+        row.put_u8(self.flags.bits() | if self.has_pop3_identity { HAS_POP3 } else { 0 });
         row.put_u64_le(self.modseq.0);
         row.put_u64_le(self.created_modseq.0);
         row.put_i64_le(self.date.utc_seconds);
@@ -148,7 +152,8 @@ impl HotRow {
         if row.len() < HOT_ROW_BYTES_MIN || row.len() > HOT_ROW_BYTES_MAX {
             return Err(bad("wrong length"));
         }
-        if row.get_u8() != VERSION {
+        let version = row.get_u8();
+        if !matches!(version, VERSION | VERSION_WITH_DOWNGRADE) {
             return Err(bad("unknown version"));
         }
         let bits = row.get_u8();
@@ -168,7 +173,7 @@ impl HotRow {
             body: LogIndex(row.get_u64_le()),
             keywords: KeywordBits(row.to_vec()),
             has_pop3_identity: bits & HAS_POP3 != 0,
-            has_downgrade: bits & HAS_DOWNGRADE != 0,
+            has_downgrade: version == VERSION_WITH_DOWNGRADE,
         })
     }
 }
@@ -255,7 +260,7 @@ mod tests {
         let row = sample().to_bytes();
         assert!(HotRow::from_bytes(&row[..HOT_ROW_BYTES_MIN - 1]).is_err());
         assert!(HotRow::from_bytes(&[&row[..], &[0; 125]].concat()).is_err());
-        assert!(HotRow::from_bytes(&[&[2], &row[1..]].concat()).is_err());
+        assert!(HotRow::from_bytes(&[&[3], &row[1..]].concat()).is_err());
     }
 
     #[test]

@@ -59,7 +59,7 @@ const LOGS: &[(&str, &str)] = &[
     ("level-0/directory-journal", "c6327d40ce5580ae"),
     ("level-0/directory-unreadable", "2dcfa2c5508e44ee"),
     ("level-0/directory-random", "b5d730018da6fda2"),
-    ("level-3/mail-downgrades", "45e5fd89377d9780"),
+    ("level-3/mail-downgrades", "eb39f96d27da8470"),
     ("level-1/directory-drains", "386c7b6acb73a2a2"),
     ("level-2/directory-drains", "29278043670f9d8a"),
     ("every-level/directory-levels", "99379bca0944d4ac"),
