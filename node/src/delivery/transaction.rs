@@ -151,8 +151,9 @@ impl Transaction {
         let groups = self
             .addressees()
             .map(|(_, Destination::Account(account))| account.group);
+        let is_utf8 = mail_message::Received::is_utf8(&self.origin.protocol);
         let submission = self.origin.submitter.map(|_| Box::new(Submission::new(self)));
-        Message::new(self.services.store.body_writer(groups), submission)
+        Message::new(self.services.store.body_writer(groups).with_utf8(is_utf8), submission)
     }
 
     /// The message was refused for its form, with `words`.

@@ -10,14 +10,18 @@
 
 mod address_list;
 mod base_subject;
+mod body_text;
 mod budget;
 mod charset;
 mod date;
+mod downgrade;
 mod encoded_word;
 mod field_scan;
+mod flowed_text;
 mod header_draft;
 mod header_filter;
 mod header_text;
+mod html_text;
 mod imap_form;
 pub mod limits;
 mod message_id;
@@ -33,6 +37,7 @@ mod write;
 
 pub use charset::{CharsetReader, decode_charset};
 pub use date::{SentDate, day_number};
+pub use downgrade::{Downgrader, Edits, downgraded};
 pub use encoded_word::{decode_text, unfold};
 pub use header_filter::HeaderFilter;
 pub use header_text::{Field, FieldReader};

@@ -4,6 +4,8 @@
 //! version adds is skipped. [`PARSER_VERSION`] tells which rules of reading gave the structure: a row of an older one
 //! is as valid as ever, and parsing anew is a command of its own.
 //!
+//! A third field has the downgraded form, if the body has one. Only [`StructureRow::downgraded`] reads it.
+//!
 //! Invariants: a row is at most `RECORD_BYTES_MAX` long, because a reader keeps no more than that; a decoded row keeps
 //! the invariants of [`Structure`], or is damage.
 
@@ -11,9 +13,10 @@ use minicbor::bytes::ByteSlice;
 use minicbor::{Decode, Decoder, Encode};
 use thiserror::Error;
 
+use crate::downgrade::Edits;
 use crate::imap_form;
 use crate::limits::RECORD_BYTES_MAX;
-use crate::part::{Envelope, Structure};
+use crate::part::{Envelope, Part, PartKind, Structure};
 
 const FORMAT_VERSION: u8 = 1;
 
@@ -22,7 +25,10 @@ const FORMAT_VERSION: u8 = 1;
 const TO_ENVELOPE: [u64; 4] = [1, 1, 0, 7];
 
 /// Raised whenever the reader gives another structure for the same bytes.
-pub const PARSER_VERSION: u32 = 3;
+pub const PARSER_VERSION: u32 = 4;
+
+/// The first reader that understands a Content-Transfer-Encoding in quotes.
+const READS_QUOTED_ENCODINGS: u32 = 4;
 
 /// A structure as it is stored.
 #[derive(Clone, Debug, PartialEq, Eq, Encode, Decode)]
@@ -33,6 +39,14 @@ pub struct StructureRow {
     /// What was read.
     #[n(1)]
     pub structure: Structure,
+}
+
+/// The third field of a row.
+#[derive(Decode)]
+struct DowngradedForm<'a> {
+    /// The edits, and the row of what they give.
+    #[b(2)]
+    form: Option<(Edits, &'a ByteSlice)>,
 }
 
 /// Why a stored row cannot be read.
@@ -65,14 +79,48 @@ impl StructureRow {
         }
     }
 
+    /// Whether an older reader has probably missed the encoding of an attachment. Texts, reports and OpenPGP parts mostly have
+    /// none, so they are no sign of that.
+    #[must_use]
+    pub fn may_lack_encoding(&self) -> bool {
+        let lacks = |Part { kind, mime, .. }: &Part| {
+            *kind == PartKind::Basic
+                && mime.encoding.is_none()
+                && !mime.media_type.eq_ignore_ascii_case(b"message")
+                && !mime.subtype.to_ascii_lowercase().starts_with(b"pgp-")
+        };
+        let is_encrypted = |part: &Part| part.mime.subtype.eq_ignore_ascii_case(b"encrypted");
+        let parts = &self.structure.parts;
+        self.parser_version < READS_QUOTED_ENCODINGS && parts.iter().any(lacks) && !parts.iter().any(is_encrypted)
+    }
+
     /// The bytes to store.
     #[must_use]
     pub fn encode(&self) -> Vec<u8> {
-        let mut bytes = vec![FORMAT_VERSION];
-        // Writing to a Vec does not fail, and no field here has an encoder that does.
-        let written = minicbor::encode(self, &mut bytes);
-        assert!(written.is_ok(), "{written:?}");
-        bytes
+        with_version(self)
+    }
+
+    /// The same with the downgraded form: its `edits`, and its `structure`.
+    #[must_use]
+    pub fn encode_with_downgrade(&self, edits: &Edits, structure: Structure) -> Vec<u8> {
+        let row = Self::new(structure).encode();
+        with_version((
+            self.parser_version,
+            &self.structure,
+            (edits, <&ByteSlice>::from(&row[..])),
+        ))
+    }
+
+    /// The edits that give the downgraded form of a body, and the row of that form. Without edits it is the row itself.
+    ///
+    /// # Errors
+    /// As [`StructureRow::decode`], as far as it reads.
+    pub fn downgraded(bytes: &[u8]) -> Result<(Edits, &[u8]), RecordError> {
+        match minicbor::decode::<DowngradedForm<'_>>(fields(bytes)?)?.form {
+            Some((edits, row)) if edits.are_in_order() => Ok((edits, row)),
+            Some(_) => Err(RecordError::Illegal("edits are out of order")),
+            None => Ok((Edits::default(), bytes)),
+        }
     }
 
     /// Reads stored bytes.
@@ -104,6 +152,14 @@ impl StructureRow {
         imap_form::append_envelope(&envelope, out);
         Ok(())
     }
+}
+
+fn with_version(fields: impl Encode<()>) -> Vec<u8> {
+    let mut bytes = vec![FORMAT_VERSION];
+    // Writing to a Vec does not fail, and no field here has an encoder that does.
+    let written = minicbor::encode(fields, &mut bytes);
+    assert!(written.is_ok(), "{written:?}");
+    bytes
 }
 
 /// What follows the version.

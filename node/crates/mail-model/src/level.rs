@@ -42,7 +42,7 @@ const LEVELS: &[LevelInfo] = &[
     LevelInfo {
         program: "0.4.0",
         brings: "special folders that people choose, deleting in full mailboxes, bounds for each account, a time zone, \
-                 and send-as rights",
+                 send-as rights, and UTF-8 headers in a form for older mail programs",
     },
 ];
 
@@ -54,7 +54,8 @@ impl Level {
     pub const RISKY_DRAINS: Self = Self(2);
 
     /// From this level on mail groups follow the present rules for special folders, subscriptions, quota and the size of an
-    /// account. The directory keeps a time zone, a policy for the `From` field, and send-as rights.
+    /// account, and mark messages that have a downgraded form.
+    /// The directory keeps a time zone, a policy for the `From` field, and send-as rights.
     pub const ACCOUNT_RULES: Self = Self(3);
 
     /// The highest level that this program knows.

@@ -120,7 +120,7 @@ pub(crate) fn bad_recipient() -> Reply {
 }
 
 pub(crate) fn no_smtputf8() -> Reply {
-    Reply::new(553, Detail(6, 7), "addresses beyond ASCII are not supported")
+    Reply::new(553, Detail(6, 7), "an address beyond ASCII needs MAIL with SMTPUTF8")
 }
 
 pub(crate) fn bad_parameter() -> Reply {
@@ -189,14 +189,6 @@ pub(crate) fn unknown_mechanism() -> Reply {
 
 pub(crate) fn bad_base64() -> Reply {
     Reply::new(501, Detail(5, 2), "the response is not base64")
-}
-
-pub(crate) fn bare_cr() -> Reply {
-    Reply::new(
-        550,
-        Detail(6, 0),
-        "the message has a carriage return without a line feed",
-    )
 }
 
 pub(crate) fn nul_byte() -> Reply {

@@ -17,6 +17,7 @@ pub struct Search {
 
 pub(super) fn read(cursor: &mut Cursor<'_>, numbering: Numbering) -> Parse<Search> {
     if cursor.eat_word("CHARSET ") {
+        cursor.skip_blanks();
         read_charset(cursor)?;
         cursor.space()?;
     }
@@ -57,13 +58,7 @@ mod tests {
 
     #[test]
     fn a_search_has_a_key() {
-        for text in [
-            "SEARCH",
-            "SEARCH ",
-            "SEARCH CHARSET UTF-8",
-            "SEARCH CHARSET UTF-8 ",
-            "SEARCH ALL ",
-        ] {
+        for text in ["SEARCH", "SEARCH ", "SEARCH CHARSET UTF-8", "SEARCH CHARSET UTF-8 "] {
             assert!(read_for_test(text).is_err(), "{text}");
         }
     }

@@ -10,12 +10,13 @@ use bytes::Bytes;
 use futures::FutureExt;
 use futures::future::BoxFuture;
 use mail_model::limits::MESSAGE_BYTES_MAX;
-use mail_model::{GroupId, LogIndex};
+use mail_model::{GroupId, Level, LogIndex};
 use replication::PIECE_BYTES;
 use replication::piece::{self, EncodedPiece, PieceCutter, PieceError, PieceSummary};
 use tokio::task::JoinSet;
 
 use super::analysis::Analysis;
+use super::downgrade::{DowngradeFacts, Downgrading};
 use super::{Mailstore, Pop3Counter, StoreError};
 use crate::command::{AbortUpload, UploadPiece};
 use crate::id::{ThreadKey, UploadId};
@@ -45,6 +46,7 @@ pub struct BodyWriter {
     targets: Vec<Target>,
     cutter: PieceCutter,
     analysis: Analysis,
+    downgrading: Option<Box<Downgrading>>,
     pop3: Pop3Counter,
     size: u64,
     pieces: Vec<PieceSummary>,
@@ -65,6 +67,7 @@ impl Mailstore {
             targets: groups.into_iter().map(|group| Target { group, failed: None }).collect(),
             cutter: PieceCutter::default(),
             analysis: Analysis::default(),
+            downgrading: None,
             pop3: Pop3Counter::default(),
             size: 0,
             pieces: Vec::new(),
@@ -75,6 +78,14 @@ impl Mailstore {
 }
 
 impl BodyWriter {
+    /// Says, before the first byte, whether the sender has announced UTF-8 in headers. If so, the message gets a downgraded form.
+    #[must_use]
+    pub fn with_utf8(mut self, is_utf8: bool) -> Self {
+        let keeps_mark = |target: &Target| self.store.client().level(target.group) >= Level::ACCOUNT_RULES;
+        self.downgrading = (is_utf8 && self.targets.iter().all(keeps_mark)).then(Box::default);
+        self
+    }
+
     /// Bytes so far.
     #[must_use]
     pub fn size(&self) -> u64 {
@@ -108,6 +119,9 @@ impl BodyWriter {
         }
         self.pop3.push(bytes);
         self.analysis.push(bytes);
+        if let Some(downgrading) = &mut self.downgrading {
+            downgrading.push(bytes);
+        }
         for piece in self.cutter.push(bytes).map_err(|error| broken(&error))? {
             self.upload(piece).await?;
         }
@@ -122,7 +136,11 @@ impl BodyWriter {
         let last = std::mem::take(&mut self.cutter)
             .finish()
             .map_err(|error| broken(&error))?;
-        let (structure, thread_keys) = std::mem::take(&mut self.analysis).finish();
+        let (mut structure, thread_keys) = std::mem::take(&mut self.analysis).finish();
+        let downgrade = self
+            .downgrading
+            .take()
+            .and_then(|form| form.finish(&mut structure.bytes));
         let parts = if self.pieces.is_empty() {
             self.pieces.push(last.summary);
             Parts::Inline {
@@ -147,6 +165,7 @@ impl BodyWriter {
             store: self.store.clone(),
             facts,
             structure,
+            downgrade,
             thread_keys,
             upload: self.upload,
             pieces: u32::try_from(self.pieces.len()).unwrap_or(u32::MAX),
@@ -248,6 +267,7 @@ pub struct Body {
     /// The BLAKE3 hash of the message as its client sent it.
     pub(super) sent_hash: [u8; 32],
     structure: StructureRow,
+    pub(super) downgrade: Option<DowngradeFacts>,
     pub(super) thread_keys: Vec<ThreadKey>,
     upload: UploadId,
     pieces: u32,

@@ -12,7 +12,8 @@ use crate::api::{AppliedAt, StateMachine};
 /// One entry of a log.
 #[derive(Clone, Debug)]
 pub struct Entry {
-    payload: Bytes,
+    /// The command.
+    pub payload: Bytes,
     blob: Option<Bytes>,
     log_time_ms: u64,
 }

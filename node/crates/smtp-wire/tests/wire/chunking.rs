@@ -67,6 +67,7 @@ fn octets_follow_even_a_refused_chunk() {
          S: 250-...
          S: 250-...
          S: 250-...
+         S: 250-...
          S: 250 ...
          S: 503 5.5.1 MAIL comes first
          S: 250 ...
@@ -77,8 +78,8 @@ fn octets_follow_even_a_refused_chunk() {
 }
 
 #[test]
-fn a_bare_line_end_in_a_chunk_fails_the_message_and_smuggles_nothing() {
-    for (bytes, fault) in [("a\\rb\\n", Fault::BareCr), ("a\\0b\\n", Fault::Nul)] {
+fn a_nul_byte_in_a_chunk_fails_the_message_and_smuggles_nothing() {
+    for bytes in ["a\\0b\\r", "a\\0b\\n"] {
         let mut session = with_recipient(Profile::Smtp);
         go_on(
             &mut session,
@@ -98,7 +99,7 @@ fn a_bare_line_end_in_a_chunk_fails_the_message_and_smuggles_nothing() {
                  S: 250 2.1.0 ..."
             ),
         );
-        assert_eq!(session.faults, [fault]);
+        assert_eq!(session.faults, [Fault::Nul]);
         assert_eq!(session.delivered, []);
     }
 }
@@ -121,8 +122,9 @@ fn a_line_end_may_lie_across_two_chunks() {
         &mut session,
         "C: BDAT 2 LAST
          C- x\\r
-         S: 550 5.6.0 the message has a carriage return without a line feed",
+         S: 250 2.0.0 delivered...",
     );
+    assert_eq!(session.delivered[0].bytes, b"\r\nx\r\n");
 }
 
 #[test]

@@ -12,6 +12,7 @@ fn each_accepted_recipient_has_a_reply_after_the_data() {
          S: 250-PIPELINING
          S: 250-SIZE 2000
          S: 250-8BITMIME
+         S: 250-SMTPUTF8
          S: 250-CHUNKING
          S: 250 ENHANCEDSTATUSCODES
          C: MAIL FROM:<a@b.example>
@@ -46,9 +47,10 @@ fn a_refused_message_is_refused_for_each_recipient() {
          C: RCPT TO:<user1@demo.test>
          C: RCPT TO:<user2@demo.test>
          C: DATA
-         C: bare\\rreturn
+         C: nul\\0byte
          C: .
          C: NOOP
+         S: 250-...
          S: 250-...
          S: 250-...
          S: 250-...
@@ -63,7 +65,7 @@ fn a_refused_message_is_refused_for_each_recipient() {
          S: 550 5.6.0 ...
          S: 250 2.0.0 ok",
     );
-    assert_eq!(session.faults, [Fault::BareCr]);
+    assert_eq!(session.faults, [Fault::Nul]);
 }
 
 #[test]
@@ -75,6 +77,7 @@ fn smtp_greetings_are_refused_and_data_needs_a_recipient() {
          C: HELO a
          S: 500 this port wants LHLO
          C: LHLO a
+         S: 250-...
          S: 250-...
          S: 250-...
          S: 250-...

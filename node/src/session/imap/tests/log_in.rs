@@ -12,16 +12,16 @@ async fn capabilities_follow_the_log_in() {
     let mut client = Client::connect(&node.services);
     client
         .run(
-            "S: * OK [CAPABILITY IMAP4rev1 LITERAL+ SASL-IR ID IDLE AUTH=PLAIN AUTH=LOGIN] mail.demo.test Holdfast is ready
+            "S: * OK [CAPABILITY IMAP4rev1 LITERAL+ SASL-IR ENABLE UTF8=ACCEPT ID IDLE AUTH=PLAIN AUTH=LOGIN] mail.demo.test Holdfast is ready
              C: a CAPABILITY
-             S: * CAPABILITY IMAP4rev1 LITERAL+ SASL-IR ID IDLE AUTH=PLAIN AUTH=LOGIN
+             S: * CAPABILITY IMAP4rev1 LITERAL+ SASL-IR ENABLE UTF8=ACCEPT ID IDLE AUTH=PLAIN AUTH=LOGIN
              S: a OK that is all
              C: b NOOP
              S: b OK done
              C: c SELECT INBOX
              S: c BAD …
              C: d LOGIN user1@demo.test demo
-             S: d OK [CAPABILITY IMAP4rev1 LITERAL+ SASL-IR ID IDLE NAMESPACE UIDPLUS MULTIAPPEND UNSELECT MOVE CHILDREN SPECIAL-USE] logged in
+             S: d OK [CAPABILITY IMAP4rev1 LITERAL+ SASL-IR ENABLE UTF8=ACCEPT ID IDLE NAMESPACE UIDPLUS MULTIAPPEND UNSELECT MOVE CHILDREN SPECIAL-USE] logged in
              C: e LOGIN user1@demo.test demo
              S: e BAD …
              C: f ID (\"name\" \"transcript\")
@@ -131,7 +131,7 @@ async fn i32_no_password_is_taken_in_clear_from_a_foreign_network() {
     let mut client = Client::connect_from(&node.services, [192, 0, 2, 7].into());
     client
         .run(
-            "S: * OK [CAPABILITY IMAP4rev1 LITERAL+ SASL-IR ID IDLE LOGINDISABLED] …
+            "S: * OK [CAPABILITY IMAP4rev1 LITERAL+ SASL-IR ENABLE UTF8=ACCEPT ID IDLE LOGINDISABLED] …
              C: a LOGIN user1@demo.test demo
              S: a NO [PRIVACYREQUIRED] …
              C: b AUTHENTICATE PLAIN
@@ -194,4 +194,24 @@ async fn a_closed_account_says_good_bye_to_its_sessions_and_a_new_password_to_th
     services.directory.change(command).await.expect("changes");
     later.run(good_bye).await;
     other.run("C: b NOOP\nS: b OK done").await;
+}
+
+#[tokio::test]
+async fn a_full_id_and_bare_line_feeds_are_taken() {
+    let node = node_with_accounts(1).await;
+    let mut client = Client::connect(&node.services);
+    let pairs: Vec<_> = (0..30)
+        .map(|number| format!("\"{number:030}\" \"{}\"", "x".repeat(1_024)))
+        .collect();
+    client.command(&format!("ID ({})", pairs.join(" "))).await;
+    let script = format!(
+        r"C= a LOGIN {{15+}}\nuser1@demo.test {} \n
+          S: a OK …
+          C= b APPEND  INBOX  {{3+}}\na\nb \n
+          S: b OK …",
+        crate::testing::PASSWORD
+    );
+    client.run(&script).await;
+    client.command("SELECT INBOX").await;
+    assert_eq!(client.fetch_literal(1, "BODY.PEEK[]").await, b"a\nb");
 }
