@@ -98,7 +98,7 @@ impl<M: StateMachine> GroupClient for MemoryGroups<M> {
             _ => (Token(group.replica.applied), group.replica.view()),
         };
         assert!(token >= at_least, "a token from the future");
-        let reply = group.replica.machine.query(&view, Level::FIRST, &request);
+        let reply = group.replica.machine.query(&view, group.replica.level, &request);
         let reply = reply.expect("readable").into();
         Box::pin(ready(Ok(QueryReply { token, reply })))
     }
@@ -124,6 +124,10 @@ impl<M: StateMachine> GroupClient for MemoryGroups<M> {
 
     fn leads(&self, _: GroupId) -> bool {
         true
+    }
+
+    fn level(&self, group: GroupId) -> Level {
+        self.group(group).replica.level
     }
 
     fn applied_here(&self, group: GroupId) -> Option<Token> {

@@ -12,7 +12,8 @@ use crate::api::{AppliedAt, StateMachine};
 /// One entry of a log.
 #[derive(Clone, Debug)]
 pub struct Entry {
-    payload: Bytes,
+    /// The command.
+    pub payload: Bytes,
     blob: Option<Bytes>,
     log_time_ms: u64,
 }
@@ -35,6 +36,8 @@ pub struct MemoryReplica<M> {
     pub store: ReplicaStore,
     /// The index of the last entry.
     pub applied: u64,
+    /// The level at which it applies entries and answers queries. The first one at first.
+    pub level: Level,
     /// The log time, in milliseconds since 1970.
     pub now_ms: u64,
     /// The log time advances by this much before each new entry. Zero at first.
@@ -60,6 +63,7 @@ impl<M: StateMachine> MemoryReplica<M> {
             group,
             store: shelf.create_replica(ReplicaId(1), group).expect("a replica"),
             applied: 0,
+            level: Level::FIRST,
             now_ms: 1_800_000_000_000,
             tick_ms: 0,
             invariant: |_| (),
@@ -100,7 +104,7 @@ impl<M: StateMachine> MemoryReplica<M> {
                     .blob
                     .as_ref()
                     .map(|blob| u32::try_from(blob.len()).expect("small")),
-                level: Level::FIRST,
+                level: self.level,
             };
             txn.set_index(at.index);
             reply = self.machine.apply(&mut txn, &at, &entry.payload).expect("applies");
