@@ -5,7 +5,6 @@ use std::collections::BTreeMap;
 
 use imap_wire::Numbering;
 use imap_wire::command::{Store, StoreAction};
-use imap_wire::response::Code;
 use mail_model::{Keyword, SystemFlags, Uid};
 use mailstore::command::StoreMode;
 use mailstore::front::{Freshness, Update, ViewEntry};
@@ -45,7 +44,7 @@ impl Session {
             // The flags are stored; what came of them is told later.
             Err(failure) => tracing::debug!(?failure, "changes are told later"),
         }
-        self.stored(&command, &uids)
+        Ok(self.stored(&command, &uids))
     }
 
     async fn tell_stored(
@@ -84,17 +83,14 @@ impl Session {
         Ok(())
     }
 
-    /// Messages that were expunged meanwhile have no flags any more; UIDs that are not there are no error. With `.SILENT`
-    /// the client did not ask what came of it (RFC 2180, sections 4.2.1 to 4.2.3).
-    fn stored(&self, command: &Store, uids: &[Uid]) -> CommandResult {
+    /// Messages that were expunged meanwhile have no flags any more, and that is no error. RFC 2180, section 4.2.3, suggests NO,
+    /// but the other messages have their flags, and mail programs show a NO as a failure.
+    fn stored(&self, command: &Store, uids: &[Uid]) -> Done {
         let is_gone = |selected: &Selected| uids.iter().any(|uid| selected.view.is_held_back(*uid));
-        let some_gone = self.selected.as_ref().is_some_and(is_gone);
-        match (command.numbering, command.silent) {
-            (Numbering::Sequence, true) if some_gone => Ok(Done::with(DoneCode::ExpungeIssued, "stored")),
-            (Numbering::Sequence, false) if some_gone => {
-                Err(Failure::no(Code::ExpungeIssued, "some of the messages were expunged"))
-            }
-            _ => Ok(Done::new("stored")),
+        if command.numbering == Numbering::Sequence && self.selected.as_ref().is_some_and(is_gone) {
+            Done::with(DoneCode::ExpungeIssued, "stored")
+        } else {
+            Done::new("stored")
         }
     }
 }

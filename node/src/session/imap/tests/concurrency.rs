@@ -36,7 +36,7 @@ async fn expunges_are_told_only_where_they_may_be() {
            2S: d OK [EXPUNGEISSUED] stored
            2C: d STORE 1:2 +FLAGS (\Answered)
            2S: * 2 FETCH (FLAGS (\Answered \Flagged \Seen))
-           2S: d NO [EXPUNGEISSUED] some of the messages were expunged
+           2S: d OK [EXPUNGEISSUED] stored
            2C: e COPY 1:2 Archive
            2S: * 1 EXPUNGE
            2S: e NO [EXPUNGEISSUED] some of the messages were expunged
