@@ -58,7 +58,7 @@ pub use policy::{GetPolicy, PolicyChange, PolicyRow, SetDetail, SetPolicy};
 pub use queue::{ChangeQueue, QueueAction, QueueChanged, QueueFilter};
 pub use removed::{EraseAccount, ListRemoved, RemoveAccount, RemovedRow, RestoreAccount};
 pub use sessions::{EndSessions, ListSessions, SessionRow, SessionsEnded};
-pub use sizes::{FindAccount, GetUsage, ListMailboxes, MailboxRow, UsageRow};
+pub use sizes::{ChooseUse, FindAccount, GetUsage, ListMailboxes, MailboxRow, UsageRow};
 pub use upgrade::{
     AnnouncedRow, GetUpgrade, GroupLevelRow, LevelRow, NextLevelRow, RaiseLevel, RestartNode, UpgradeReport,
 };
@@ -792,6 +792,7 @@ mod tests {
             FindAccount::PATH,
             GetUsage::PATH,
             ListMailboxes::PATH,
+            ChooseUse::PATH,
             ListSessions::PATH,
             EndSessions::PATH,
             Trace::PATH,

@@ -1,13 +1,14 @@
 //! `holdfast mailbox`: the mailboxes of an account.
 
 use clap::Subcommand;
-use cluster_config::admin::{ListMailboxes, MailboxRow};
+use cluster_config::admin::{ChooseUse, ListMailboxes, MailboxRow};
+use mail_model::SpecialUse;
 
-use super::{Global, account};
+use super::{Changed, Global, account};
 use crate::admin_client::AdminClient;
 use crate::output::{self, Cell, Rows};
 
-/// Show the mailboxes (folders) of an account
+/// Show the mailboxes (folders) of an account, and choose their special uses
 #[derive(Subcommand)]
 #[command(after_help = "Example:\n  holdfast mailbox list ann@example.org")]
 pub(super) enum Mailbox {
@@ -19,12 +20,74 @@ pub(super) enum Mailbox {
         /// An address of the account
         address: String,
     },
+    /// Choose the mailbox in which mail programs keep drafts, sent mail, junk, deleted mail or the archive
+    #[command(
+        after_help = "Examples:\n  holdfast mailbox use ann@example.org sent 'Sent Items'\n  \
+        holdfast mailbox use ann@example.org sent --by-name\n\n\
+        Each use has one mailbox, and a mailbox may have several uses. No mailbox below Trash has one.\n\
+        Without a choice the name decides: Sent, else a usual name such as Sent Items or Gesendet.\n\
+        No message is moved. Mail programs notice the change when they next list the mailboxes."
+    )]
+    Use {
+        /// An address of the account
+        address: String,
+        /// What the mailbox is for
+        #[arg(value_name = "USE", ignore_case = true, value_parser = SpecialUse::ALL.map(SpecialUse::mailbox))]
+        special: String,
+        /// The name of the mailbox, as `mailbox list` shows it
+        #[arg(required_unless_present = "by_name")]
+        mailbox: Option<String>,
+        /// Forget the choice, and let the names of the mailboxes decide
+        #[arg(long, conflicts_with = "mailbox")]
+        by_name: bool,
+    },
 }
 
-pub(super) fn run(global: &Global, Mailbox::List { address }: &Mailbox) -> anyhow::Result<()> {
+pub(super) fn run(global: &Global, command: &Mailbox) -> anyhow::Result<()> {
     let client = AdminClient::new(global.cluster()?)?;
-    let address = address.clone();
-    let mailboxes = account::ask(global, &client, &ListMailboxes { address })?;
+    match command {
+        Mailbox::List { address } => list(global, &client, address.clone()),
+        Mailbox::Use {
+            address,
+            special,
+            mailbox,
+            ..
+        } => choose(global, &client, address, special, mailbox.as_deref()),
+    }
+}
+
+fn choose(
+    global: &Global,
+    client: &AdminClient,
+    address: &str,
+    special: &str,
+    mailbox: Option<&str>,
+) -> anyhow::Result<()> {
+    let call = ChooseUse {
+        address: address.to_owned(),
+        special_use: format!("\\{special}"),
+        mailbox: mailbox.map(str::to_owned),
+    };
+    let answer = global.block_on(client.anywhere(&call))?;
+    answer.map_err(|error| error.advised("holdfast mailbox list shows the mailboxes of an account"))?;
+    let text = match mailbox {
+        Some(name) => format!("{address} uses {name} as the {special} mailbox"),
+        None => format!("{address} gets the {special} mailbox by its name"),
+    };
+    global.done(
+        &text,
+        &Changed {
+            what: address,
+            done: "use set",
+        },
+    )
+}
+
+fn list(global: &Global, client: &AdminClient, address: String) -> anyhow::Result<()> {
+    let mut mailboxes = account::ask(global, client, &ListMailboxes { address })?;
+    for mailbox in mailboxes.iter_mut().filter(|mailbox| mailbox.special_uses.is_empty()) {
+        mailbox.special_uses.extend(mailbox.special_use.clone());
+    }
     if global.json {
         return output::json(&mailboxes);
     }
@@ -44,7 +107,7 @@ fn row(mailbox: &MailboxRow) -> Vec<Cell> {
         mailbox.unseen.to_string(),
         mailbox.deleted.to_string(),
         if mailbox.is_subscribed { "yes" } else { "no" }.to_owned(),
-        mailbox.special_use.clone().unwrap_or_default(),
+        mailbox.special_uses.join(" "),
     ];
     fields.map(Cell::from).into()
 }

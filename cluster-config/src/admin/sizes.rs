@@ -2,7 +2,7 @@
 
 use serde::{Deserialize, Serialize};
 
-use super::{AccountRow, Call};
+use super::{AccountRow, Call, Done};
 
 /// Looks an account up by any of its addresses.
 #[derive(Clone, Debug, PartialEq, Eq, Serialize, Deserialize)]
@@ -41,6 +41,18 @@ pub struct ListMailboxes {
 }
 call!(ListMailboxes, "mailbox/list", Vec<MailboxRow>);
 
+/// Chooses the mailbox of a special use (RFC 6154).
+#[derive(Clone, Debug, PartialEq, Eq, Serialize, Deserialize)]
+pub struct ChooseUse {
+    /// An address of the account.
+    pub address: String,
+    /// The use, as in `\Sent`.
+    pub special_use: String,
+    /// The whole name of the mailbox; `None` lets the names decide.
+    pub mailbox: Option<String>,
+}
+call!(change ChooseUse, "mailbox/use", Done);
+
 /// One mailbox.
 #[derive(Clone, Debug, PartialEq, Eq, Serialize, Deserialize)]
 pub struct MailboxRow {
@@ -48,8 +60,11 @@ pub struct MailboxRow {
     pub mailbox: u64,
     /// Its whole name, with `/` between levels.
     pub name: String,
-    /// Its special use (RFC 6154), as in `\Sent`.
+    /// Its first special use (RFC 6154), as in `\Sent`.
     pub special_use: Option<String>,
+    /// All its special uses. Older nodes leave this out.
+    #[serde(default)]
+    pub special_uses: Vec<String>,
     /// Messages in it.
     pub messages: u32,
     /// Messages without `\Seen`.

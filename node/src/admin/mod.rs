@@ -22,6 +22,7 @@ mod queue;
 mod removed;
 mod sessions;
 mod shelves;
+mod special_use;
 mod trace;
 mod upgrade;
 mod usage;
@@ -99,6 +100,7 @@ impl AdminApi {
         let router = on(on(on(router, groups::recover), drain::drain), events::untold);
         let router = on(on(on(router, upgrade::get), upgrade::raise), upgrade::restart);
         let router = on(on(on(router, usage::find), usage::get), usage::mailboxes);
+        let router = on(router, special_use::choose);
         let router = on(on(on(router, sessions::list), sessions::end), queue::change);
         let router = router
             .layer(DefaultBodyLimit::max(CALL_BYTES_MAX))

@@ -40,12 +40,14 @@ pub(super) async fn mailboxes(node: Node, call: ListMailboxes) -> Result<Vec<Mai
     let (id, account) = accounts::find(&node, &call.address).await?;
     let account = node.services.store.account(id, account.group);
     let list = account.list(Freshness::Latest).await?;
-    let subscribed = BTreeSet::from_iter(list.subscriptions);
-    let rows = list.mailboxes.into_iter().map(|info| MailboxRow {
+    let subscribed = BTreeSet::from_iter(&list.subscriptions);
+    let uses = |info| list.uses_of(info).map(|special| special.attribute().to_owned());
+    let rows = list.mailboxes.iter().map(|info| MailboxRow {
         mailbox: info.id.0,
         is_subscribed: subscribed.contains(&info.name),
-        name: info.name,
-        special_use: info.special_use.map(|special| special.attribute().to_owned()),
+        name: info.name.clone(),
+        special_use: uses(info).next(),
+        special_uses: uses(info).collect(),
         messages: info.messages,
         unseen: info.unseen,
         deleted: info.deleted,

@@ -87,6 +87,7 @@ mod tests {
             messages: 1,
             modseq: ModSeq(1),
             suppressed: 0,
+            has_most_messages: None,
         };
         for (own, policy, used, bytes, expected) in [
             (None, None, u64::MAX, 1, Room::Left),

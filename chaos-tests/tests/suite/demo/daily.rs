@@ -47,6 +47,11 @@ fn fill_a_mailbox(demo: &Cluster) {
         mailboxes.contains("\nSent\t8.0 KiB\t1\t1\t0\tyes\t\\Sent\n"),
         "{mailboxes}"
     );
+    run(demo, &["mailbox", "use", BOB, "drafts", "Sent"], 0);
+    assert!(run(demo, &["mailbox", "list", BOB], 0).contains("\t\\Drafts \\Sent\n"));
+    run(demo, &["mailbox", "use", BOB, "drafts", "--by-name"], 0);
+    run(demo, &["mailbox", "use", BOB, "trash", "INBOX"], 1);
+    assert_eq!(run(demo, &["mailbox", "list", BOB], 0), mailboxes);
     run(demo, &["account", "show", "nobody@demo.test"], 1);
 }
 

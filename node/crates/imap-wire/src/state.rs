@@ -37,7 +37,7 @@ impl Command {
             }
             Self::Select(_)
             | Self::Examine(_)
-            | Self::Create(_)
+            | Self::Create(..)
             | Self::Delete(_)
             | Self::Rename(_)
             | Self::Subscribe(_)

@@ -11,8 +11,8 @@ use crate::event::AccountEvent;
 use crate::key;
 use crate::query::AnyQuery;
 use crate::record::{
-    AccountRow, BodyRow, ColdRow, DeliveryRow, Due, ErasedRow, HotRow, KeptRows, KeywordsRow, MailboxRow, MaildropRow,
-    QueuedRow, StructureRow, TombstoneRow, UploadPieceRow, UploadRow,
+    AccountRow, BodyRow, ColdRow, DeliveryRow, Due, ErasedRow, HotRow, KeptRow, KeptRows, KeywordsRow, MailboxRow,
+    MaildropRow, QueuedRow, StructureRow, TombstoneRow, UploadPieceRow, UploadRow,
 };
 use crate::rejection::Rejection;
 use crate::uid_set::UidSet;
@@ -26,7 +26,7 @@ macro_rules! kinds {
 kinds! {
     AccountRow, BodyRow, ColdRow, DeliveryRow, Due, KeptRows, KeywordsRow, MailboxRow, MaildropRow, QueuedRow,
     StructureRow, TombstoneRow, UploadPieceRow, UploadRow, AnyCommand, AnyQuery, AccountEvent, Rejection, UidSet,
-    Appended, Copied, Delivered, Expunged, Stored, Swept, ErasedRow,
+    Appended, Copied, Delivered, Expunged, Stored, Swept, ErasedRow, KeptRow,
 }
 
 /// Reads `bytes` as the record that `kind` says, of the kinds there are.
@@ -55,5 +55,5 @@ fn hot(bytes: &[u8]) {
 fn keys(bytes: &[u8]) {
     let _ = (key::uid_of(bytes), key::change_of(bytes), key::index_of(bytes));
     let _ = (key::queued_of(bytes), key::queue_due_of(bytes));
-    let _ = (key::due_of(bytes), key::after_account(bytes));
+    let _ = (key::due_of(bytes), key::after_account(bytes), key::kept_of(bytes));
 }

@@ -32,9 +32,10 @@ const DELIVERY: u8 = 0x13;
 const QUEUED: u8 = 0x14;
 const QUEUE_DUE: u8 = 0x15;
 const ERASED: u8 = 0x16;
+const KEPT: u8 = 0x17;
 
 /// The tables whose keys begin with an account: all that is stored of one.
-const OF_ACCOUNT: [u8; 13] = [
+const OF_ACCOUNT: [u8; 14] = [
     ACCOUNT,
     MAILBOX,
     NAME,
@@ -48,6 +49,7 @@ const OF_ACCOUNT: [u8; 13] = [
     UIDL,
     MAILDROP,
     DELIVERY,
+    KEPT,
 ];
 
 /// Builds a key from its table and parts.
@@ -224,6 +226,29 @@ pub(crate) fn all_tombstones() -> KeyRange {
 
 pub(crate) fn tombstones(account: AccountId, mailbox: MailboxId) -> KeyRange {
     Key::mailbox(TOMBSTONE, account, mailbox).range()
+}
+
+/// A message that the change `modseq` expunged, while its body is kept.
+pub(crate) fn kept(account: AccountId, modseq: ModSeq, mailbox: MailboxId, uid: Uid) -> Vec<u8> {
+    Key::account(KEPT, account)
+        .number(modseq.0)
+        .number(mailbox.0)
+        .uid(uid.get())
+        .0
+}
+
+/// Kept messages from the change `modseq` on.
+pub(crate) fn kept_since(account: AccountId, modseq: ModSeq) -> KeyRange {
+    let from = Key::account(KEPT, account).number(modseq.0).0;
+    KeyRange {
+        from,
+        to: Key::account(KEPT, account).range().to,
+    }
+}
+
+pub(crate) fn kept_of(key: &[u8]) -> Option<(ModSeq, MailboxId, Uid)> {
+    let uid = Uid::new(u32::from_be_bytes(key.get(25..29)?.try_into().ok()?))?;
+    Some((ModSeq(number_at(key, 9)?), MailboxId(number_at(key, 17)?), uid))
 }
 
 /// Something to be done once log time has passed `due_ms`; `what` is a [`crate::record::Due`], sealed.

@@ -27,8 +27,25 @@ pub const RECIPIENTS_PER_COMMAND: usize = 64;
 /// Messages that one STORE, EXPUNGE or MOVE entry changes (DESIGN D18).
 pub const MESSAGES_PER_COMMAND: usize = 1_000;
 
-/// Messages that one COPY, or a RENAME of INBOX, may carry: one entry, one batch.
+/// Messages up to which a COPY, or a RENAME of INBOX, is one entry. More take steps of [`MESSAGES_PER_COMMAND`].
 pub const MESSAGES_PER_COPY: usize = 10_000;
+
+/// Messages of one mailbox. A session that selects it needs some 40 bytes for each.
+pub const MESSAGES_PER_MAILBOX: u64 = 2_000_000;
+
+/// Messages of one account, whatever its quota is.
+pub const MESSAGES_PER_ACCOUNT: u64 = 5_000_000;
+
+/// An account is charged at least so many bytes for each of its messages: their rows take about as much.
+pub const CHARGED_BYTES_MIN: u64 = 1 << 10;
+
+/// How often a full account may copy all that it holds to Trash. A program repeats a COPY whose reply it has lost.
+pub const OVERDRAFT_TIMES: u64 = 2;
+
+/// An account keeps as many bytes of expunged messages as its quota says, and at least so many (M11).
+pub const KEPT_BYTES_MIN: u64 = 64 << 20;
+/// The same for an account without a quota.
+pub const KEPT_BYTES_WITHOUT_QUOTA: u64 = 16 << 30;
 
 /// Messages of one MULTIAPPEND: one entry, one batch.
 pub const MESSAGES_PER_APPEND: usize = 500;
@@ -232,6 +249,8 @@ const _: () = assert!(STRUCTURE_BYTES_MAX + KEYWORDS_PER_MESSAGE * 132 + APPEND_
 const _: () = assert!(PIECES_MAX * PIECE_RECORD_BYTES <= PAYLOAD_BYTES_MAX);
 const _: () = assert!(CLOSES_PER_COMMAND * 64 <= PAYLOAD_BYTES_MAX);
 const _: () = assert!(CLOSES_PER_COMMAND <= CLOSES_WAITING_MAX);
+const _: () = assert!(MESSAGES_PER_COPY as u64 <= MESSAGES_PER_MAILBOX && MESSAGES_PER_MAILBOX <= MESSAGES_PER_ACCOUNT);
+const _: () = assert!(MESSAGES_PER_COPY as u64 * CHARGED_BYTES_MIN <= KEPT_BYTES_MIN);
 const _: () = assert!(KEPT_BODY_MS < TOMBSTONE_MS);
 const _: () = assert!(MESSAGES_PER_COMMAND <= MESSAGES_PER_COPY);
 const _: () = assert!(KEPT_VIEW_MESSAGES_MIN <= SAVED_VIEW_MESSAGES_MIN);
@@ -240,6 +259,7 @@ const _: () = assert!(KEPT_VIEW_MESSAGES_MIN <= PAGE_ROWS && PAGE_ROWS <= KEPT_V
 mail_model::limits_table!("mailstore":
     PIECES_MAX, PREFIX_BYTES_MAX, STRUCTURE_BYTES_MAX, THREAD_KEYS_MAX, RECIPIENTS_PER_COMMAND,
     MESSAGES_PER_COMMAND, MESSAGES_PER_COPY, MESSAGES_PER_APPEND, APPEND_BYTES_MAX, APPEND_ITEM_BYTES,
+    MESSAGES_PER_MAILBOX, MESSAGES_PER_ACCOUNT, CHARGED_BYTES_MIN, OVERDRAFT_TIMES, KEPT_BYTES_MIN, KEPT_BYTES_WITHOUT_QUOTA,
     APPENDS_IN_FLIGHT, APPEND_BYTES_IN_FLIGHT, UID_RANGES_MAX, MAILBOXES_MAX, SUBSCRIPTIONS_MAX, KEYWORDS_PER_MAILBOX,
     KEYWORDS_PER_MESSAGE, UIDL_BYTES_MAX, NUMBERS_SKIPPED, PAGE_ROWS, LOADS_AT_ONCE, KEPT_VIEW_MESSAGES_MIN, KEPT_VIEWS_MESSAGES_MAX,
     SAVED_VIEW_MESSAGES_MIN, SAVED_VIEW_CHANGED_PART, SAVED_VIEWS_MAX, CATCH_UP_PAGES, DETAILS_PER_QUERY, DETAILS_PER_READ, DETAILS_BYTES, SWEEP_ROWS, ERASED_ROWS, KEPT_BODY_MS, TOMBSTONE_MS,

@@ -41,9 +41,9 @@ impl StateMachine for MailMachine {
         codec::open::<AnyCommand>("command", payload).map_or(true, |command| command.grows())
     }
 
-    fn query(&self, view: &StateView, _: Level, request: &[u8]) -> Result<Vec<u8>, ShelfError> {
+    fn query(&self, view: &StateView, level: Level, request: &[u8]) -> Result<Vec<u8>, ShelfError> {
         let outcome = match codec::open::<AnyQuery>("query", request) {
-            Ok(query) => query.run(view),
+            Ok(query) => query.run(view, level),
             Err(_) => Err(Rejection::Malformed.into()),
         };
         match outcome {

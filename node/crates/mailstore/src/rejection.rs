@@ -38,6 +38,14 @@ pub enum LimitKind {
     #[n(7)]
     #[error("the mailbox name is too long")]
     NameLength,
+    /// [`crate::limits::MESSAGES_PER_MAILBOX`]
+    #[n(8)]
+    #[error("too many messages in this mailbox")]
+    MessagesOfMailbox,
+    /// [`crate::limits::MESSAGES_PER_ACCOUNT`]
+    #[n(9)]
+    #[error("too many messages in this account")]
+    MessagesOfAccount,
 }
 
 /// Why nothing was done.
@@ -107,4 +115,8 @@ pub enum Rejection {
     #[n(15)]
     #[error("the request makes no sense to this version")]
     Malformed,
+    /// The mailbox cannot have this special use.
+    #[n(16)]
+    #[error("a mailbox below Trash has no special use, and INBOX cannot be Trash or Junk")]
+    UnfitForUse,
 }

@@ -8,7 +8,7 @@ use std::collections::BTreeMap;
 use std::ops::ControlFlow;
 
 use bytes::Bytes;
-use mail_model::LogIndex;
+use mail_model::{Level, LogIndex};
 use minicbor::{Decode, Encode};
 use replication::{AppliedAt, KeyRange, RowVisitor, ShelfError, ShelfLabel, StateTxn, StateView};
 
@@ -171,6 +171,11 @@ impl<'t, 'v> Work<'t, 'v> {
     /// Log time of the command, in milliseconds since 1970.
     pub(crate) fn now_ms(&self) -> u64 {
         self.at.log_time_ms
+    }
+
+    /// The level at which the command is applied.
+    pub(crate) fn level(&self) -> Level {
+        self.at.level
     }
 
     /// The entry being applied.

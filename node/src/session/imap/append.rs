@@ -12,6 +12,7 @@ use imap_wire::{Append, AppendMessage, Tag};
 use mail_model::{FlagSet, InternalDate, MailboxId, MailboxName, Uid};
 use mailstore::front::{Appending, BodyWriter, Freshness, NewMessage};
 use mailstore::query::Quota;
+use mailstore::record::Amount;
 use mailstore::{Rejection, StoreError};
 use tokio::time::Instant;
 
@@ -28,8 +29,10 @@ pub(super) struct Incoming {
     appending: Appending,
     /// What the account may hold, as it was before the first of them.
     quota: Quota,
-    /// Octets of all that were announced.
-    announced: u64,
+    /// Messages that the mailbox had then.
+    in_mailbox: u32,
+    /// All that were announced.
+    announced: Amount,
     coming: Coming,
     /// When the command has to be whole.
     ends_at: Instant,
@@ -86,14 +89,16 @@ impl Session {
             return Err(Failure::of_target(Rejection::NotSelectable.into()));
         }
         let quota = account.quota(Freshness::Seen).await?;
-        let announced = message.size;
-        if !quota.fits(announced) {
-            return Err(StoreError::from(Rejection::OverQuota).into());
-        }
+        let announced = Amount {
+            messages: 1,
+            bytes: message.size,
+        };
+        quota.check_append(info.messages, announced).map_err(StoreError::from)?;
         let appending = account.appending(info.id);
         Ok(Box::new(Incoming {
             mailbox: info.id,
             quota,
+            in_mailbox: info.messages,
             announced,
             coming: Coming::new(&appending, message),
             appending,
@@ -147,10 +152,9 @@ impl Incoming {
     }
 
     async fn take_next(&mut self, message: AppendMessage) -> Result<(), StoreError> {
-        self.announced = self.announced.saturating_add(message.size);
-        if !self.quota.fits(self.announced) {
-            return Err(Rejection::OverQuota.into());
-        }
+        self.announced.messages += 1;
+        self.announced.bytes = self.announced.bytes.saturating_add(message.size);
+        self.quota.check_append(self.in_mailbox, self.announced)?;
         let next = Coming::new(&self.appending, message);
         let whole = std::mem::replace(&mut self.coming, next).finish().await?;
         self.appending.push(whole).await?;

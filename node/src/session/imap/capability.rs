@@ -14,6 +14,7 @@ impl Session {
             authenticated: self.account.is_some(),
             starttls: self.channel.connection.can_start_tls(),
             passwords: self.takes_passwords(),
+            create_uses: self.account().is_ok_and(mailstore::Account::has_account_rules),
         }
     }
 

@@ -1,13 +1,24 @@
-//! CREATE (RFC 3501, section 6.3.3): levels above that are missing are made too.
+//! CREATE (RFC 3501, section 6.3.3; USE, RFC 6154, section 3): levels above that are missing are made too.
 
-use mail_model::MailboxName;
+use std::collections::BTreeSet;
 
+use imap_wire::response::Code;
+use mail_model::{MailboxName, SpecialUse};
+
+use super::error::Failure;
 use super::outcome::{CommandResult, Done};
 use super::session::Session;
 
 impl Session {
-    pub(super) async fn create(&mut self, name: MailboxName) -> CommandResult {
-        self.account()?.create(name).await?;
+    pub(super) async fn create(&mut self, name: MailboxName, uses: BTreeSet<SpecialUse>) -> CommandResult {
+        let account = self.account()?;
+        if uses.is_empty() {
+            account.create(name).await?;
+        } else if account.has_account_rules() {
+            account.create_with_uses(name, uses).await?;
+        } else {
+            return Err(Failure::no(Code::UseAttr, "this needs an upgrade of the server"));
+        }
         Ok(Done::new("created"))
     }
 }

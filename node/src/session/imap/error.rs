@@ -125,6 +125,7 @@ fn user_code(error: &StoreError) -> Code<'static> {
         Rejection::MailboxExists => Code::AlreadyExists,
         Rejection::HasChildren => Code::HasChildren,
         Rejection::OverQuota => Code::OverQuota,
+        Rejection::UnfitForUse => Code::UseAttr,
         Rejection::Limit(_) => Code::Limit,
         _ => Code::Cannot,
     }

@@ -19,7 +19,7 @@ impl Session {
             return Ok(Done::new("that is all"));
         };
         let all = self.account()?.list(Freshness::Latest).await?;
-        let is_wanted = |info: &&MailboxInfo| !command.only_special || info.special_use.is_some();
+        let is_wanted = |info: &&MailboxInfo| !command.only_special || all.uses_of(info).next().is_some();
         for (at, info) in all.mailboxes.iter().filter(is_wanted).enumerate() {
             if at.is_multiple_of(NAMES_PER_TURN) {
                 yield_now().await;
@@ -43,6 +43,6 @@ pub(super) fn attributes(all: &MailboxList, info: &MailboxInfo) -> Vec<ListAttri
     } else {
         ListAttribute::HasNoChildren
     };
-    let special = info.special_use.map(ListAttribute::SpecialUse);
+    let special = all.uses_of(info).map(ListAttribute::SpecialUse);
     no_select.into_iter().chain([children]).chain(special).collect()
 }

@@ -63,6 +63,7 @@ mod tests {
             mailboxes: Vec::new(),
             subscriptions: subscriptions.iter().map(|name| (*name).to_owned()).collect(),
             parents: std::collections::BTreeSet::new(),
+            holders: None,
         };
         let found = matching(&all, &ListPattern::new(pattern).unwrap()).await;
         found.keys().map(|name| name.as_str().to_owned()).collect()

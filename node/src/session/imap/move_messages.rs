@@ -4,7 +4,6 @@
 use imap_wire::Numbering;
 use imap_wire::command::CopyCommand;
 use imap_wire::response::{Status, write_untagged};
-use mailstore::command::Copied;
 
 use super::copy::{named, target};
 use super::error::Failure;
@@ -31,7 +30,7 @@ impl Session {
             Ok(moved) => (moved, None),
             Err((moved, error)) => (moved, Some(error)),
         };
-        if let Some(copy) = copy_uid(&moved) {
+        if let Some(copy) = CopyUid::new(&moved) {
             let text = "they are there now";
             write_untagged(out, Status::Ok, Some(&copy.code()), text);
         }
@@ -42,11 +41,4 @@ impl Session {
         }
         Ok(Done::new("moved"))
     }
-}
-
-fn copy_uid(moved: &[Copied]) -> Option<CopyUid> {
-    moved.iter().filter_map(CopyUid::new).reduce(|mut all, more| {
-        all.extend(more);
-        all
-    })
 }

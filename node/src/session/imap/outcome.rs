@@ -66,20 +66,17 @@ impl DoneCode {
 }
 
 impl CopyUid {
-    /// `None` when no message was copied.
-    pub(super) fn new(copied: &Copied) -> Option<Self> {
-        let target = copied.target?;
-        Some(Self {
-            validity: copied.uid_validity,
-            source: members(&copied.source),
-            target: members(&UidSet::of_ranges([(target.first, target.last)])),
+    /// Of the entries of one command. `None` when no message was copied.
+    pub(super) fn new(steps: &[Copied]) -> Option<Self> {
+        let validity = steps.first()?.uid_validity;
+        let source: Vec<_> = steps.iter().flat_map(|step| members(&step.source)).collect();
+        let ranges = steps.iter().filter_map(|step| step.target);
+        let target = members(&UidSet::of_ranges(ranges.map(|range| (range.first, range.last))));
+        (!target.is_empty()).then_some(Self {
+            validity,
+            source,
+            target,
         })
-    }
-
-    /// Adds what a further entry copied to the same mailbox.
-    pub(super) fn extend(&mut self, mut more: Self) {
-        self.source.append(&mut more.source);
-        self.target.append(&mut more.target);
     }
 
     /// As the wire has it.
@@ -119,8 +116,7 @@ mod tests {
 
     #[test]
     fn copyuid_names_each_message_and_its_copy() {
-        let mut code = CopyUid::new(&copied(&[3, 7, 8], 20)).unwrap();
-        code.extend(CopyUid::new(&copied(&[11], 30)).unwrap());
+        let code = CopyUid::new(&[copied(&[3, 7, 8], 20), copied(&[11], 30)]).unwrap();
         let uids = |numbers: &[u32]| numbers.iter().map(|number| uid(*number)).collect::<Vec<_>>();
         let (from, to) = (uids(&[3, 7, 8, 11]), uids(&[20, 21, 22, 30]));
         assert_eq!(code.code(), Code::CopyUid(UidValidity::MIN, &from, &to));
@@ -128,6 +124,6 @@ mod tests {
             target: None,
             ..copied(&[1], 1)
         };
-        assert_eq!(CopyUid::new(&nothing), None);
+        assert_eq!(CopyUid::new(&[nothing]), None);
     }
 }

@@ -246,7 +246,7 @@ impl Session {
             Command::Login(command) => self.login(command).await,
             Command::Select(name) => self.select(name).await,
             Command::Examine(name) => self.examine(name).await,
-            Command::Create(name) => self.create(name).await,
+            Command::Create(name, uses) => self.create(name, uses).await,
             Command::Delete(name) => self.delete(name).await,
             Command::Rename(command) => self.rename(command).await,
             Command::Subscribe(name) => self.subscribe(name).await,

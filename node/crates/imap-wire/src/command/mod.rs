@@ -8,6 +8,7 @@
 pub(crate) mod append;
 mod authenticate;
 mod copy;
+mod create;
 mod expunge;
 mod fetch;
 mod id;
@@ -20,7 +21,9 @@ mod section;
 mod status;
 mod store;
 
-use mail_model::MailboxName;
+use std::collections::BTreeSet;
+
+use mail_model::{MailboxName, SpecialUse};
 
 pub use append::{Append, AppendMessage};
 pub(crate) use authenticate::read_auth_line;
@@ -78,8 +81,8 @@ pub enum Command {
     Select(MailboxName),
     /// EXAMINE
     Examine(MailboxName),
-    /// CREATE
-    Create(MailboxName),
+    /// CREATE, with the special uses of the new mailbox
+    Create(MailboxName, BTreeSet<SpecialUse>),
     /// DELETE
     Delete(MailboxName),
     /// RENAME
@@ -177,7 +180,7 @@ fn read_with_arguments(verb: &str, cursor: &mut Cursor<'_>) -> Parse<Command> {
         "LOGIN" => |cursor| login::read(cursor).map(Command::Login),
         "SELECT" => |cursor| read_mailbox(cursor, Naming::Existing).map(Command::Select),
         "EXAMINE" => |cursor| read_mailbox(cursor, Naming::Existing).map(Command::Examine),
-        "CREATE" => |cursor| read_mailbox(cursor, Naming::New).map(Command::Create),
+        "CREATE" => |cursor| create::read(cursor).map(|(name, uses)| Command::Create(name, uses)),
         "DELETE" => |cursor| read_mailbox(cursor, Naming::Existing).map(Command::Delete),
         "RENAME" => |cursor| rename::read(cursor).map(Command::Rename),
         "SUBSCRIBE" => |cursor| read_mailbox(cursor, Naming::New).map(Command::Subscribe),

@@ -13,6 +13,8 @@ pub struct Capabilities {
     pub starttls: bool,
     /// Whether passwords are accepted on this connection.
     pub passwords: bool,
+    /// Whether CREATE takes special uses for this account.
+    pub create_uses: bool,
 }
 
 /// Some clients read the capabilities once, before they log in, and look for IDLE there.
@@ -26,6 +28,9 @@ pub(super) fn put_capabilities(out: &mut BytesMut, capabilities: &Capabilities) 
     out.put_slice(ALWAYS.as_bytes());
     if capabilities.authenticated {
         out.put_slice(AUTHENTICATED.as_bytes());
+        if capabilities.create_uses {
+            out.put_slice(b" CREATE-SPECIAL-USE");
+        }
         return;
     }
     if capabilities.starttls {
@@ -58,6 +63,7 @@ mod tests {
                 authenticated,
                 starttls,
                 passwords,
+                create_uses: false,
             };
             written(|out| write_capability(out, &capabilities))
         };

@@ -72,6 +72,8 @@ pub enum Code<'a> {
     Limit,
     /// Over the quota.
     OverQuota,
+    /// The mailbox cannot have this special use (RFC 6154).
+    UseAttr,
     /// It is there already.
     AlreadyExists,
     /// It is not there.
@@ -115,6 +117,7 @@ impl Code<'_> {
             Self::Cannot => "CANNOT",
             Self::Limit => "LIMIT",
             Self::OverQuota => "OVERQUOTA",
+            Self::UseAttr => "USEATTR",
             Self::AlreadyExists => "ALREADYEXISTS",
             Self::NonExistent => "NONEXISTENT",
             Self::Closed => "CLOSED",

@@ -5,7 +5,7 @@ use minicbor::{Decode, Encode};
 
 use crate::command::GroupCommand;
 use crate::id::{IdSeed, ThreadKey};
-use crate::record::Pop3Identity;
+use crate::record::{Amount, Pop3Identity};
 use crate::rejection::Rejection;
 use crate::rows::{Failure, Work};
 use crate::state::{AccountWork, BodySource, NewInstance, adopt, keyword_bits, thread_of};
@@ -75,8 +75,8 @@ impl GroupCommand for AppendMessages {
         let mut account = AccountWork::begin(work, self.account)?;
         let uid_validity = account.selectable(self.mailbox)?.uid_validity;
         for (item, (body, thread, email)) in self.messages.iter().zip(prepared) {
-            if !account.row.has_room() {
-                return Err(Rejection::OverQuota.into());
+            if let Some(rejection) = account.refusal(self.mailbox, Amount::default())? {
+                return Err(rejection.into());
             }
             let keywords = keyword_bits(account.work, self.account, self.mailbox, &item.flags.keywords)?;
             let new = NewInstance {

@@ -1,12 +1,12 @@
-//! CopyMessages: COPY (RFC 3501, section 6.4.7): all messages or none; flags, INTERNALDATE, EMAILID, THREADID and
+//! CopyMessages and CopyStep: COPY (RFC 3501, section 6.4.7): all messages or none; flags, INTERNALDATE, EMAILID, THREADID and
 //! prefix go along, the body is shared. UIDs that are gone by now are passed over.
 
-use mail_model::{AccountId, MailboxId, Uid, UidValidity};
+use mail_model::{AccountId, Level, MailboxId, Uid, UidValidity};
 use minicbor::{Decode, Encode};
 
 use crate::command::GroupCommand;
 use crate::limits::MESSAGES_PER_COPY;
-use crate::record::HotRow;
+use crate::record::{Amount, HotRow};
 use crate::rejection::Rejection;
 use crate::rows::{Failure, Work};
 use crate::state::{AccountWork, hot_rows};
@@ -29,6 +29,20 @@ pub struct CopyMessages {
     pub to: MailboxId,
 }
 
+/// A COPY, or a step of a large one, as front nodes send it from level 3 on.
+#[derive(Clone, Debug, PartialEq, Eq, Encode, Decode)]
+pub struct CopyStep {
+    /// What this entry copies.
+    #[n(0)]
+    pub copy: CopyMessages,
+    /// What further steps will copy. The entry is refused unless that fits too, but reserves no room for it.
+    #[n(1)]
+    pub later: Amount,
+    /// The account counts as over its quota, so only Trash takes the copies. Full shelves let such an entry pass.
+    #[n(2)]
+    pub only_to_delete: bool,
+}
+
 /// Where the copies are: COPYUID (RFC 4315, section 3).
 #[derive(Clone, Debug, PartialEq, Eq, Encode, Decode)]
 pub struct Copied {
@@ -47,11 +61,38 @@ impl GroupCommand for CopyMessages {
     type Reply = Copied;
 
     fn apply(&self, work: &mut Work<'_, '_>) -> Result<Copied, Failure> {
+        self.copy(work, Amount::default(), false)
+    }
+}
+
+impl GroupCommand for CopyStep {
+    type Reply = Copied;
+
+    fn apply(&self, work: &mut Work<'_, '_>) -> Result<Copied, Failure> {
+        self.copy.copy(work, self.later, self.only_to_delete)
+    }
+
+    fn level(&self) -> Level {
+        Level::ACCOUNT_RULES
+    }
+}
+
+impl CopyMessages {
+    fn copy(&self, work: &mut Work<'_, '_>, later: Amount, only_to_delete: bool) -> Result<Copied, Failure> {
         let found = hot_rows(work, self.account, self.from, &self.uids, MESSAGES_PER_COPY)?;
         let mut account = AccountWork::begin(work, self.account)?;
-        let but_the_last = found.iter().rev().skip(1).map(|(_, hot)| u64::from(hot.size)).sum();
-        if !account.row.has_room_after(but_the_last) {
-            return Err(Rejection::OverQuota.into());
+        let mut amounts = found.iter().map(|(_, hot)| Amount::of(hot));
+        let last = amounts.next_back().unwrap_or_default();
+        let but_the_last = amounts.fold(Amount::default(), Amount::plus);
+        let refusal = if only_to_delete {
+            Some(Rejection::OverQuota)
+        } else {
+            account.refusal(self.to, but_the_last.plus(later))?
+        };
+        if let Some(rejection) = refusal
+            && (self.from == self.to || !account.overdraw(self.to, but_the_last.plus(last), later)?)
+        {
+            return Err(rejection.into());
         }
         account.selectable(self.from)?;
         let copied = copy_all(&mut account, self.from, &found, self.to)?;

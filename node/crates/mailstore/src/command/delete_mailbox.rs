@@ -8,7 +8,7 @@ use crate::codec;
 use crate::command::GroupCommand;
 use crate::key;
 use crate::limits::MAILBOXES_MAX;
-use crate::record::Due;
+use crate::record::{Amount, Due};
 use crate::rejection::Rejection;
 use crate::rows::{Failure, Rows, Work};
 use crate::state::{AccountWork, INBOX, delete_some, due_row, find};
@@ -40,6 +40,10 @@ impl GroupCommand for DeleteMailbox {
         }
         account.row.messages = account.row.messages.saturating_sub(u64::from(row.messages));
         account.row.used_bytes = account.row.used_bytes.saturating_sub(row.bytes);
+        account.pay_back(Amount {
+            messages: row.messages.into(),
+            bytes: row.bytes,
+        });
         account.forget(id)?;
         if children.is_empty() {
             account.forget_hollow(row.parent)?;

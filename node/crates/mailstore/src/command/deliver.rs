@@ -16,12 +16,12 @@ use minicbor::{Decode, Encode};
 use crate::command::GroupCommand;
 use crate::id::{DeliveryId, DeliveryKey, IdSeed, ThreadKey};
 use crate::limits::{PREFIX_BYTES_MAX, RECIPIENTS_PER_COMMAND};
-use crate::record::{KeywordBits, Placement};
+use crate::record::{Amount, KeywordBits, Placement};
 use crate::rejection::{LimitKind, Rejection};
-use crate::rows::{Failure, Rows, Work};
+use crate::rows::{Failure, Work};
 use crate::state::{
-    AccountWork, Attempt, BodySource, INBOX, NewInstance, Redelivery, StoredBody, account_row, adopt, give_up_upload,
-    mailbox_row, thread_of,
+    AccountWork, Attempt, BodySource, INBOX, NewInstance, Redelivery, StoredBody, account_row, adopt, check_counts,
+    give_up_upload, mailbox_row, thread_of,
 };
 
 /// See the module.
@@ -177,18 +177,22 @@ impl Before {
 }
 
 /// Everything that can stand in a recipient's way.
-fn refusal(rows: &impl Rows, to: &DeliverTo, heeds_quota: bool) -> Result<Option<Rejection>, Failure> {
-    let found = match account_row(rows, to.account) {
-        Ok(row) if heeds_quota && !row.has_room() => Some(Rejection::OverQuota),
-        Ok(_) if to.prefix.len() > PREFIX_BYTES_MAX => Some(Rejection::Limit(LimitKind::Size)),
-        Ok(_) if mailbox_row(rows, to.account, INBOX)?.uid_next > u64::from(u32::MAX) => {
-            Some(Rejection::Limit(LimitKind::Uids))
-        }
-        Ok(_) => None,
-        Err(Failure::Rejected(rejection)) => Some(rejection),
-        Err(failure) => return Err(failure),
+fn refusal(work: &Work<'_, '_>, to: &DeliverTo, heeds_quota: bool) -> Result<Option<Rejection>, Failure> {
+    let row = match account_row(work, to.account) {
+        Err(Failure::Rejected(rejection)) => return Ok(Some(rejection)),
+        row => row?,
     };
-    Ok(found)
+    let inbox = mailbox_row(work, to.account, INBOX)?;
+    // For a sender, too many messages are a full mailbox like any other.
+    let has_room = row.has_room_after(work.level(), Amount::default())
+        && check_counts(work.level(), row.messages + 1, u64::from(inbox.messages) + 1).is_ok();
+    Ok(if heeds_quota && !has_room {
+        Some(Rejection::OverQuota)
+    } else if to.prefix.len() > PREFIX_BYTES_MAX {
+        Some(Rejection::Limit(LimitKind::Size))
+    } else {
+        (inbox.uid_next > u64::from(u32::MAX)).then_some(Rejection::Limit(LimitKind::Uids))
+    })
 }
 
 impl Deliver {

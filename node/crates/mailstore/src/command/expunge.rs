@@ -5,6 +5,7 @@ use minicbor::{Decode, Encode};
 
 use crate::command::GroupCommand;
 use crate::limits::MESSAGES_PER_COMMAND;
+use crate::record::Leaving;
 use crate::rows::{Failure, Work};
 use crate::state::{AccountWork, hot_rows};
 use crate::uid_set::UidSet;
@@ -38,20 +39,17 @@ impl GroupCommand for Expunge {
     type Reply = Expunged;
 
     fn apply(&self, work: &mut Work<'_, '_>) -> Result<Expunged, Failure> {
-        let found = hot_rows(work, self.account, self.mailbox, &self.uids, MESSAGES_PER_COMMAND)?;
+        let mut found = hot_rows(work, self.account, self.mailbox, &self.uids, MESSAGES_PER_COMMAND)?;
         let mut account = AccountWork::begin(work, self.account)?;
         account.selectable(self.mailbox)?;
         let modseq = account.modseq;
-        let mut uids = Vec::new();
-        for (uid, hot) in found.iter().filter(|(_, hot)| hot.flags.contains(SystemFlags::DELETED)) {
-            account.expunge(self.mailbox, *uid, hot)?;
-            uids.push(*uid);
-        }
-        if !uids.is_empty() {
+        found.retain(|(_, hot)| hot.flags.contains(SystemFlags::DELETED));
+        account.expunge(self.mailbox, &found, Leaving::Deleted)?;
+        if !found.is_empty() {
             account.finish();
         }
         Ok(Expunged {
-            uids: uids.into_iter().collect(),
+            uids: found.iter().map(|(uid, _)| *uid).collect(),
             modseq,
         })
     }

@@ -7,6 +7,7 @@
 
 mod advance_recent;
 mod append;
+mod choose_use;
 mod close_deliveries;
 mod copy;
 mod create_mailbox;
@@ -32,8 +33,9 @@ use minicbor::{Decode, Encode};
 
 pub use advance_recent::{AdvanceRecent, ClaimedRecent};
 pub use append::{AppendItem, AppendMessages, Appended};
+pub use choose_use::{ChooseUse, CreateWithUses};
 pub use close_deliveries::{CloseDeliveries, ClosedDelivery, Reach};
-pub use copy::{Copied, CopyMessages};
+pub use copy::{Copied, CopyMessages, CopyStep};
 pub use create_mailbox::CreateMailbox;
 pub use delete_mailbox::DeleteMailbox;
 pub use deliver::{Deliver, DeliverTo, Delivered, RecipientOutcome, Spanning};
@@ -123,8 +125,10 @@ impl AnyCommand {
             | Self::UploadPiece(_)
             | Self::CopyMessages(_)
             | Self::CreateMailbox(_)
-            | Self::SetSubscription(_)
+            | Self::CreateWithUses(_)
             | Self::Enqueue(_) => true,
+            Self::CopyStep(step) => !step.only_to_delete,
+            Self::SetSubscription(command) => command.subscribed,
             Self::EnsureAccount(_)
             | Self::AbortUpload(_)
             | Self::MoveMessages(_)
@@ -142,6 +146,7 @@ impl AnyCommand {
             | Self::RetryQueued(_)
             | Self::CompleteQueued(_)
             | Self::GoOn(_)
+            | Self::ChooseUse(_)
             | Self::EraseAccount(_) => false,
         }
     }
@@ -173,4 +178,7 @@ commands! {
     22 CompleteQueued
     23 GoOn
     24 EraseAccount
+    25 CopyStep
+    26 ChooseUse
+    27 CreateWithUses
 }

@@ -6,6 +6,7 @@ use minicbor::{Decode, Encode};
 
 use crate::command::{Copied, GroupCommand};
 use crate::limits::MESSAGES_PER_COMMAND;
+use crate::record::Leaving;
 use crate::rows::{Failure, Work};
 use crate::state::{AccountWork, hot_rows};
 use crate::uid_set::UidSet;
@@ -34,10 +35,11 @@ impl GroupCommand for MoveMessages {
         let found = hot_rows(work, self.account, self.from, &self.uids, MESSAGES_PER_COMMAND)?;
         let mut account = AccountWork::begin(work, self.account)?;
         account.selectable(self.from)?;
-        let moved = super::copy::copy_all(&mut account, self.from, &found, self.to)?;
-        for (uid, hot) in &found {
-            account.expunge(self.from, *uid, hot)?;
+        if self.from != self.to {
+            account.check_move(self.to, found.len() as u64)?;
         }
+        let moved = super::copy::copy_all(&mut account, self.from, &found, self.to)?;
+        account.expunge(self.from, &found, Leaving::Moved)?;
         if moved.target.is_some() {
             account.finish();
         }

@@ -7,6 +7,7 @@ use minicbor::{Decode, Encode};
 use crate::command::GroupCommand;
 use crate::id::LockId;
 use crate::limits::MESSAGES_PER_COPY;
+use crate::record::Leaving;
 use crate::rejection::Rejection;
 use crate::rows::{Failure, Work};
 use crate::state::{AccountWork, hot_rows};
@@ -42,9 +43,7 @@ impl GroupCommand for Pop3Quit {
         if account.selectable(self.mailbox)?.uid_validity != self.uid_validity {
             return Err(Rejection::UidValidityChanged.into());
         }
-        for (uid, hot) in &found {
-            account.expunge(self.mailbox, *uid, hot)?;
-        }
+        account.expunge(self.mailbox, &found, Leaving::Deleted)?;
         if !found.is_empty() {
             account.finish();
         }

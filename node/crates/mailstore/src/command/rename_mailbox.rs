@@ -1,15 +1,18 @@
 //! RenameMailbox: RENAME (RFC 3501, section 6.3.5; DESIGN M5, M6). A mailbox keeps its id, UIDVALIDITY and UIDs, and what
-//! lies below it comes along, by one row. RENAME of INBOX moves its messages to a new mailbox.
+//! lies below it comes along, by one row. RENAME of INBOX moves its messages to a new mailbox. From level 3 on subscriptions
+//! follow.
 
-use mail_model::{AccountId, MailboxId, MailboxName};
+use mail_model::{AccountId, Level, MailboxName};
 use minicbor::{Decode, Encode};
+use replication::KeyRange;
 
 use crate::command::GroupCommand;
 use crate::command::create_mailbox::{check_name, make_parents};
 use crate::key;
-use crate::limits::MESSAGES_PER_COPY;
+use crate::limits::{MESSAGES_PER_COPY, SUBSCRIPTIONS_MAX};
+use crate::record::Leaving;
 use crate::rejection::{LimitKind, Rejection};
-use crate::rows::{Failure, Work};
+use crate::rows::{Failure, Rows, Work, missing};
 use crate::state::{AccountWork, INBOX, all_mailboxes, child, find, full_names, hot_rows};
 use crate::uid_set::UidSet;
 
@@ -55,6 +58,10 @@ impl GroupCommand for RenameMailbox {
         account.work.delete(old);
         account.work.put(key::name(self.account, parent, &leaf), &id);
         account.forget_hollow(was_below)?;
+        if account.work.level() >= Level::ACCOUNT_RULES {
+            account.touch(id)?.special_use = None;
+            self.move_subscriptions(&mut account)?;
+        }
         account.finish();
         Ok(())
     }
@@ -85,20 +92,32 @@ impl RenameMailbox {
             Some(_) => return Err(Rejection::MailboxExists.into()),
             None => account.create(parent, self.to.leaf(), None)?,
         };
-        self.move_all(&mut account, &found, to)?;
+        super::copy::copy_all(&mut account, INBOX, &found, to)?;
+        account.expunge(INBOX, &found, Leaving::Moved)?;
+        if account.work.level() >= Level::ACCOUNT_RULES
+            && account.is_subscribed(self.from.as_str())?
+            && !account.is_subscribed(self.to.as_str())?
+            && (account.row.subscriptions as usize) < SUBSCRIPTIONS_MAX
+        {
+            account.subscribe(self.to.as_str());
+        }
         account.finish();
         Ok(())
     }
 
-    fn move_all(
-        &self,
-        account: &mut AccountWork<'_, '_, '_>,
-        found: &[(mail_model::Uid, crate::record::HotRow)],
-        to: MailboxId,
-    ) -> Result<(), Failure> {
-        super::copy::copy_all(account, INBOX, found, to)?;
-        for (uid, hot) in found {
-            account.expunge(INBOX, *uid, hot)?;
+    /// Without this, programs that show only subscribed mailboxes would lose the renamed ones.
+    fn move_subscriptions(&self, account: &mut AccountWork<'_, '_, '_>) -> Result<(), Failure> {
+        let prefix = key::subscription(self.account, self.from.as_str());
+        for (key, _) in account.work.rows(&KeyRange::prefix(&prefix), SUBSCRIPTIONS_MAX)? {
+            let rest = std::str::from_utf8(&key[prefix.len()..]).map_err(|_| missing("name of a subscription"))?;
+            let is_renamed = rest.is_empty() || rest.starts_with(mail_model::SEPARATOR);
+            // A subscribed name without a mailbox may become too long. It stays then.
+            if is_renamed && let Ok(new) = MailboxName::new(&format!("{}{rest}", self.to)) {
+                account.unsubscribe(&format!("{}{rest}", self.from));
+                if !account.is_subscribed(new.as_str())? {
+                    account.subscribe(new.as_str());
+                }
+            }
         }
         Ok(())
     }

@@ -6,10 +6,9 @@ use minicbor::{Decode, Encode};
 
 use crate::command::GroupCommand;
 use crate::command::create_mailbox::check_name;
-use crate::key;
 use crate::limits::SUBSCRIPTIONS_MAX;
 use crate::rejection::{LimitKind, Rejection};
-use crate::rows::{Failure, Rows, Work};
+use crate::rows::{Failure, Work};
 use crate::state::AccountWork;
 
 /// See the module. Whoever subscribes twice, or to a name without a mailbox, is right to.
@@ -31,10 +30,8 @@ impl GroupCommand for SetSubscription {
 
     fn apply(&self, work: &mut Work<'_, '_>) -> Result<(), Failure> {
         check_name(&self.name)?;
-        let key = key::subscription(self.account, self.name.as_str());
-        let is = work.bytes(&key)?.is_some();
         let mut account = AccountWork::begin(work, self.account)?;
-        if is == self.subscribed {
+        if account.is_subscribed(self.name.as_str())? == self.subscribed {
             return Ok(());
         }
         if self.subscribed {
@@ -43,8 +40,7 @@ impl GroupCommand for SetSubscription {
             }
             account.subscribe(self.name.as_str());
         } else {
-            account.row.subscriptions = account.row.subscriptions.saturating_sub(1);
-            account.work.delete(key);
+            account.unsubscribe(self.name.as_str());
         }
         account.finish();
         Ok(())

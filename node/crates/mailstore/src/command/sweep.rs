@@ -10,7 +10,7 @@ use crate::key;
 use crate::limits::{SWEEP_ROWS, UPLOAD_IDLE_MS};
 use crate::record::{Due, UploadRow};
 use crate::rows::{Failure, Rows, Work};
-use crate::state::{delete_some, drop_kept_body, drop_tombstone, due_row, give_up_upload};
+use crate::state::{credit_kept, delete_some, drop_kept_body, drop_tombstone, due_row, give_up_upload};
 
 /// See the module.
 #[derive(Clone, Debug, PartialEq, Eq, Encode, Decode)]
@@ -48,7 +48,10 @@ impl GroupCommand for Sweep {
             }
             work.delete(key);
             match what {
-                Due::KeptBody(account, mailbox, uid) => drop_kept_body(work, account, mailbox, uid)?,
+                Due::KeptBody(account, mailbox, uid) => {
+                    let bytes = drop_kept_body(work, account, mailbox, uid)?;
+                    credit_kept(work, account, bytes)?;
+                }
                 Due::Tombstone(account, mailbox, uid) => drop_tombstone(work, account, mailbox, uid)?,
                 Due::Upload(upload) => sweep_upload(work, upload)?,
                 Due::Delivery(account, delivery) => work.delete(key::delivery(account, delivery)),

@@ -1,24 +1,24 @@
 //! One account: its mailboxes, subscriptions, quota, and changes to messages named by UID.
 
+use std::collections::BTreeSet;
 use std::fmt;
 use std::sync::Arc;
 
 use bytes::Bytes;
-use mail_model::{AccountId, FlagSet, GroupId, MailboxId, MailboxName, Uid};
+use mail_model::{AccountId, FlagSet, GroupId, Level, MailboxId, MailboxName, SpecialUse, Uid};
 use replication::Token;
 
 use super::{Freshness, Mailstore, Shared, StoreError};
 use crate::codec::CodecError;
 use crate::command::{
-    Copied, CopyMessages, CreateMailbox, DeleteMailbox, EnsureAccount, Expunge, GroupCommand, MoveMessages,
-    RenameMailbox, SetQuota, SetSubscription, StoreFlags, StoreMode, Stored,
+    ChooseUse, Copied, CreateMailbox, CreateWithUses, DeleteMailbox, EnsureAccount, Expunge, GroupCommand,
+    MoveMessages, SetQuota, SetSubscription, StoreFlags, StoreMode, Stored,
 };
-use crate::limits::{COMMAND_WITHIN, DETAILS_PER_QUERY, MESSAGES_PER_COMMAND, MESSAGES_PER_COPY, READ_WITHIN};
+use crate::limits::{COMMAND_WITHIN, DETAILS_PER_QUERY, MESSAGES_PER_COMMAND, READ_WITHIN};
 use crate::query::{
     CheckAccount, CheckReport, DetailRows, Details, GetAccount, GetDetails, GetHotPage, GetMailbox, GroupQuery,
     HotPage, ListMailboxes, MailboxList, MailboxRef, Quota, Selected, Summary,
 };
-use crate::rejection::{LimitKind, Rejection};
 use crate::uid_set::UidSet;
 
 /// Handle to one account. Cheap to clone; clones on one node share what they have seen.
@@ -49,6 +49,12 @@ impl Account {
     #[must_use]
     pub fn group(&self) -> GroupId {
         self.shared.group
+    }
+
+    /// Whether its group is known to have reached [`Level::ACCOUNT_RULES`].
+    #[must_use]
+    pub fn has_account_rules(&self) -> bool {
+        self.store.client().level(self.group()) >= Level::ACCOUNT_RULES
     }
 
     pub(super) fn store(&self) -> &Mailstore {
@@ -131,6 +137,37 @@ impl Account {
         self.run(CreateMailbox { account, name }, None).await
     }
 
+    /// CREATE with special uses, which other mailboxes lose. Needs [`Account::has_account_rules`].
+    ///
+    /// # Errors
+    /// See [`StoreError`].
+    pub async fn create_with_uses(
+        &self,
+        name: MailboxName,
+        uses: BTreeSet<SpecialUse>,
+    ) -> Result<MailboxId, StoreError> {
+        let account = self.id();
+        let create = CreateMailbox { account, name };
+        self.run(CreateWithUses { create, uses }, None).await
+    }
+
+    /// Chooses the mailbox of a special use; `None` lets the names decide. Needs [`Account::has_account_rules`].
+    ///
+    /// # Errors
+    /// See [`StoreError`].
+    pub async fn choose_use(&self, special: SpecialUse, mailbox: Option<MailboxName>) -> Result<(), StoreError> {
+        let account = self.id();
+        self.run(
+            ChooseUse {
+                account,
+                special,
+                mailbox,
+            },
+            None,
+        )
+        .await
+    }
+
     /// DELETE.
     ///
     /// # Errors
@@ -138,15 +175,6 @@ impl Account {
     pub async fn delete(&self, name: MailboxName) -> Result<(), StoreError> {
         let account = self.id();
         self.run(DeleteMailbox { account, name }, None).await
-    }
-
-    /// RENAME.
-    ///
-    /// # Errors
-    /// See [`StoreError`].
-    pub async fn rename(&self, from: MailboxName, to: MailboxName) -> Result<(), StoreError> {
-        let account = self.id();
-        self.run(RenameMailbox { account, from, to }, None).await
     }
 
     /// SUBSCRIBE and UNSUBSCRIBE.
@@ -204,27 +232,6 @@ impl Account {
             gone.extend(expunged.uids.ranges().iter().map(|range| (range.first, range.last)));
         }
         Ok(UidSet::of_ranges(gone))
-    }
-
-    /// COPY: all messages or none.
-    ///
-    /// # Errors
-    /// See [`StoreError`]; `Limit` above [`crate::limits::MESSAGES_PER_COPY`].
-    pub async fn copy(&self, from: MailboxId, uids: &[Uid], to: MailboxId) -> Result<Copied, StoreError> {
-        if uids.len() > MESSAGES_PER_COPY {
-            return Err(Rejection::Limit(LimitKind::Messages).into());
-        }
-        let (account, uids) = (self.id(), uids.iter().copied().collect());
-        self.run(
-            CopyMessages {
-                account,
-                from,
-                uids,
-                to,
-            },
-            None,
-        )
-        .await
     }
 
     /// MOVE, in entries as [`Account::store_flags`]. On an error the messages of `Ok` entries before it are moved.

@@ -33,7 +33,7 @@ pub enum StoreError {
     /// Most shelves of the group are full (DESIGN D12): IMAP `NO [UNAVAILABLE]`, SMTP 452. No effect.
     #[error("{0}")]
     NoSpace(String),
-    /// The majority was lost before the answer.
+    /// The majority was lost before the answer, or a change in several steps could be neither completed nor taken back.
     #[error("{0}")]
     Uncertain(String),
     /// No copy of a message is whole: IMAP `NO [CORRUPTION]`.
@@ -66,6 +66,7 @@ impl StoreError {
                 | Rejection::OverQuota
                 | Rejection::Limit(_)
                 | Rejection::UidValidityChanged
+                | Rejection::UnfitForUse
                 | Rejection::BadUidl => ErrorClass::User,
             },
             Self::Expunged => ErrorClass::User,

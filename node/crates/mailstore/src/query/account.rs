@@ -1,11 +1,13 @@
 //! GetAccount: that an account is here, and how much it holds.
 
-use mail_model::{AccountId, ModSeq};
+use mail_model::{AccountId, Level, ModSeq};
 use minicbor::{Decode, Encode};
 
 use crate::query::GroupQuery;
+use crate::record::Amount;
+use crate::rejection::Rejection;
 use crate::rows::{Failure, Rows};
-use crate::state::account_row;
+use crate::state::{INBOX, account_row, check_counts, mailbox_row};
 
 /// See the module.
 #[derive(Clone, Debug, PartialEq, Eq, Encode, Decode)]
@@ -21,7 +23,7 @@ pub struct Quota {
     /// Bytes that it may hold; `None` for any number.
     #[n(0)]
     pub quota_bytes: Option<u64>,
-    /// Bytes that it holds.
+    /// Bytes that it holds, as the quota counts them.
     #[n(1)]
     pub used_bytes: u64,
     /// Messages that it holds.
@@ -33,12 +35,35 @@ pub struct Quota {
     /// Deliveries that were the same message sent again.
     #[n(4)]
     pub suppressed: u64,
+    /// Whether INBOX or the account has as many messages as it may. `None` below level 3, which has no such bounds.
+    #[n(5)]
+    pub has_most_messages: Option<bool>,
 }
 
 impl Quota {
-    /// Whether a message of `bytes` still fits (SIZE at RCPT; DESIGN M13).
+    /// Whether a delivery of `bytes` still fits (SIZE at RCPT; DESIGN M13).
     #[must_use]
     pub fn fits(&self, bytes: u64) -> bool {
+        self.has_most_messages != Some(true) && self.fits_bytes(bytes)
+    }
+
+    /// Checks that `more` may be appended to a mailbox that has `in_mailbox` messages.
+    ///
+    /// # Errors
+    /// The limit that it would pass.
+    pub fn check_append(&self, in_mailbox: u32, more: Amount) -> Result<(), Rejection> {
+        if !self.fits_bytes(more.bytes) {
+            return Err(Rejection::OverQuota);
+        }
+        let level = self.has_most_messages.map_or(Level::FIRST, |_| Level::ACCOUNT_RULES);
+        check_counts(
+            level,
+            self.messages + more.messages,
+            u64::from(in_mailbox) + more.messages,
+        )
+    }
+
+    fn fits_bytes(&self, bytes: u64) -> bool {
         self.quota_bytes
             .is_none_or(|quota| self.used_bytes.saturating_add(bytes) <= quota)
     }
@@ -47,14 +72,18 @@ impl Quota {
 impl GroupQuery for GetAccount {
     type Reply = Quota;
 
-    fn run(&self, rows: &impl Rows) -> Result<Quota, Failure> {
+    fn run(&self, rows: &impl Rows, level: Level) -> Result<Quota, Failure> {
         let row = account_row(rows, self.account)?;
+        let is_full = |in_inbox: u64| check_counts(level, row.messages + 1, in_inbox + 1).is_err();
+        // Every RCPT asks this, and few accounts have enough messages to fill their INBOX.
+        let has_most = is_full(row.messages) && is_full(mailbox_row(rows, self.account, INBOX)?.messages.into());
         Ok(Quota {
             quota_bytes: row.quota_bytes,
-            used_bytes: row.used_bytes,
+            used_bytes: row.held().charged_bytes(level),
             messages: row.messages,
             modseq: row.modseq,
             suppressed: row.suppressed,
+            has_most_messages: (level >= Level::ACCOUNT_RULES).then_some(has_most),
         })
     }
 }

@@ -1,6 +1,6 @@
 //! GetChanges: what happened in a mailbox since a modseq: messages that are new or have other flags, and expunged ones.
 
-use mail_model::{AccountId, MailboxId, ModSeq, Uid};
+use mail_model::{AccountId, Level, MailboxId, ModSeq, Uid};
 use minicbor::{Decode, Encode};
 
 use crate::codec::CodecError;
@@ -92,7 +92,7 @@ impl Changes {
 impl GroupQuery for GetChanges {
     type Reply = Changes;
 
-    fn run(&self, rows: &impl Rows) -> Result<Changes, Failure> {
+    fn run(&self, rows: &impl Rows, _: Level) -> Result<Changes, Failure> {
         let (account, mailbox) = (self.account, self.mailbox);
         let row = mailbox_row(rows, account, mailbox)?;
         let keywords = crate::state::keywords_row(rows, account, mailbox)?.keywords.len();

@@ -1,16 +1,16 @@
 //! CheckAccount: the consistency check of one account: counts, references, UID order, UIDNEXT, quota, modseq index,
-//! tombstones, names. Reads all its rows in one view; for operators and tests, not for sessions.
+//! tombstones, kept bodies, names. Reads all its rows in one view; for operators and tests, not for sessions.
 
 use std::collections::{BTreeMap, BTreeSet};
 
-use mail_model::{AccountId, LogIndex, MailboxId, SystemFlags, Uid};
+use mail_model::{AccountId, Level, LogIndex, MailboxId, SystemFlags, Uid};
 use minicbor::{Decode, Encode};
 
 use crate::codec;
 use crate::key;
 use crate::limits::FINDINGS_MAX;
 use crate::query::GroupQuery;
-use crate::record::{AccountRow, BodyRow, ColdRow, HotRow, MailboxRow, TombstoneRow};
+use crate::record::{AccountRow, BodyRow, ColdRow, HotRow, KeptRow, MailboxRow, TombstoneRow};
 use crate::rows::{Failure, Rows, missing};
 use crate::state::{EXPUNGED, INBOX, TOP, account_row, all_mailboxes, full_names, keywords_row};
 
@@ -50,7 +50,7 @@ impl CheckReport {
 impl GroupQuery for CheckAccount {
     type Reply = CheckReport;
 
-    fn run(&self, rows: &impl Rows) -> Result<CheckReport, Failure> {
+    fn run(&self, rows: &impl Rows, _: Level) -> Result<CheckReport, Failure> {
         let account = account_row(rows, self.account)?;
         let all = all_mailboxes(rows, self.account)?;
         let mut check = Check {
@@ -73,6 +73,17 @@ impl GroupQuery for CheckAccount {
         report.expect(account.used_bytes == bytes, || {
             format!("account counts {} bytes, its mailboxes {bytes}", account.used_bytes)
         });
+        let overdraft = account.overdraft.unwrap_or_default();
+        report.expect(overdraft.is_within(account.held()), || {
+            "the overdraft is more than the account holds".to_owned()
+        });
+        let mut chosen = BTreeSet::new();
+        for special in all.values().flat_map(|row| row.chosen_uses.iter().flatten()) {
+            report.expect(chosen.insert(special), || {
+                format!("two mailboxes are chosen for {}", special.attribute())
+            });
+        }
+        check.kept(&account)?;
         check.bodies()?;
         check.report.references = check.references.iter().map(|(body, count)| (body.0, *count)).collect();
         Ok(check.report)
@@ -235,6 +246,30 @@ impl<R: Rows> Check<'_, R> {
         }
         self.report.expect(found == *expected, || {
             format!("the changes of mailbox {mailbox} are not its messages'")
+        });
+        Ok(())
+    }
+
+    fn kept(&mut self, account: &AccountRow) -> Result<(), Failure> {
+        let mut sum = 0;
+        for (row_key, bytes) in self
+            .rows
+            .rows(&key::kept_since(self.account, mail_model::ModSeq(0)), usize::MAX)?
+        {
+            let (modseq, mailbox, uid) = key::kept_of(&row_key).ok_or_else(|| missing("name of a kept message"))?;
+            sum += codec::open::<KeptRow>("kept row", &bytes)?.bytes;
+            let tombstone: Option<TombstoneRow> = self
+                .rows
+                .row("tombstone", &key::tombstone(self.account, mailbox, uid))?;
+            let is_kept = tombstone.is_some_and(|row| row.kept.is_some() && row.modseq == modseq);
+            let is_in_reach = account.kept.is_some_and(|total| total.since <= modseq);
+            self.report.expect(is_kept && is_in_reach, || {
+                format!("message {uid} of mailbox {mailbox} is wrongly listed as kept")
+            });
+        }
+        let counted = account.kept.map_or(0, |total| total.bytes);
+        self.report.expect(counted == sum, || {
+            format!("account counts {counted} kept bytes, there are {sum}")
         });
         Ok(())
     }

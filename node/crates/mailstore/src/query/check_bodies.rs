@@ -5,7 +5,7 @@
 //! Reads all rows of the group in one view, table by table, a page at a time. What is kept meanwhile is eight bytes for
 //! each reference and each piece.
 
-use mail_model::{AccountId, LogIndex};
+use mail_model::{AccountId, Level, LogIndex};
 use minicbor::{Decode, Encode};
 use replication::KeyRange;
 
@@ -37,7 +37,7 @@ pub struct BodiesReport {
 impl GroupQuery for CheckBodies {
     type Reply = BodiesReport;
 
-    fn run(&self, rows: &impl Rows) -> Result<BodiesReport, Failure> {
+    fn run(&self, rows: &impl Rows, _: Level) -> Result<BodiesReport, Failure> {
         let mut held = Held::default();
         let mut report = BodiesReport::default();
         add_messages(rows, &mut held, &mut report)?;

@@ -2,7 +2,7 @@
 //! Expunged ones too, while their bodies are kept (DESIGN M11).
 
 use bytes::Bytes;
-use mail_model::{AccountId, LogIndex, MailboxId, Uid};
+use mail_model::{AccountId, Level, LogIndex, MailboxId, Uid};
 use minicbor::{Decode, Encode};
 use replication::ShelfError;
 
@@ -135,7 +135,7 @@ impl GroupQuery for GetDetails {
     /// that the page ended early.
     type Reply = Vec<Option<DetailRows>>;
 
-    fn run(&self, rows: &impl Rows) -> Result<Self::Reply, Failure> {
+    fn run(&self, rows: &impl Rows, _: Level) -> Result<Self::Reply, Failure> {
         if self.uids.len() > DETAILS_PER_QUERY {
             return Err(Rejection::Malformed.into());
         }

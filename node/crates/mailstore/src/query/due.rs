@@ -1,5 +1,6 @@
 //! GetDue: when the next thing becomes due, so that a group at rest is not swept for nothing.
 
+use mail_model::Level;
 use minicbor::{Decode, Encode};
 
 use crate::key;
@@ -17,7 +18,7 @@ pub struct GetDue {
 impl GroupQuery for GetDue {
     type Reply = bool;
 
-    fn run(&self, rows: &impl Rows) -> Result<bool, Failure> {
+    fn run(&self, rows: &impl Rows, _: Level) -> Result<bool, Failure> {
         Ok(!rows.is_empty(&key::due_by(self.by_ms))?)
     }
 }

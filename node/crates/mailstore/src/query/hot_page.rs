@@ -2,7 +2,7 @@
 
 use std::ops::ControlFlow;
 
-use mail_model::{AccountId, MailboxId, Uid};
+use mail_model::{AccountId, Level, MailboxId, Uid};
 use minicbor::{Decode, Encode};
 
 use crate::codec::CodecError;
@@ -77,7 +77,7 @@ fn unpack(packed: &[u8]) -> Result<(Uid, HotRow, &[u8]), CodecError> {
 impl GroupQuery for GetHotPage {
     type Reply = HotPage;
 
-    fn run(&self, rows: &impl Rows) -> Result<HotPage, Failure> {
+    fn run(&self, rows: &impl Rows, _: Level) -> Result<HotPage, Failure> {
         let mailbox = mailbox_row(rows, self.account, self.mailbox)?;
         let range = key::hots_between(self.account, self.mailbox, self.from, self.to);
         let asked = self.to.saturating_sub(self.from) as usize + 1;

@@ -1,8 +1,8 @@
 //! ListMailboxes: all mailboxes and subscriptions of an account; patterns are the session's business.
 
-use std::collections::BTreeSet;
+use std::collections::{BTreeMap, BTreeSet};
 
-use mail_model::{AccountId, MailboxId, ModSeq, SpecialUse, UidValidity};
+use mail_model::{AccountId, Level, MailboxId, ModSeq, SpecialUse, UidValidity};
 use minicbor::{Decode, Encode};
 
 use crate::key;
@@ -10,7 +10,7 @@ use crate::limits::SUBSCRIPTIONS_MAX;
 use crate::query::GroupQuery;
 use crate::record::MailboxRow;
 use crate::rows::{Failure, Rows, missing};
-use crate::state::{TOP, account_row, all_mailboxes, full_names};
+use crate::state::{TOP, account_row, all_mailboxes, full_names, holders};
 
 /// See the module.
 #[derive(Clone, Debug, PartialEq, Eq, Encode, Decode)]
@@ -32,6 +32,19 @@ pub struct MailboxList {
     /// Mailboxes that others lie below: `\HasChildren`. SELECT does not ask for them, which would take a scan.
     #[n(2)]
     pub parents: BTreeSet<MailboxId>,
+    /// The mailbox of each special use, from level 3 on. [`MailboxList::uses_of`] answers at every level.
+    #[n(3)]
+    pub holders: Option<BTreeMap<SpecialUse, MailboxId>>,
+}
+
+impl MailboxList {
+    /// The special uses of one of the mailboxes.
+    pub fn uses_of(&self, info: &MailboxInfo) -> impl Iterator<Item = SpecialUse> {
+        SpecialUse::ALL.into_iter().filter(move |special| match &self.holders {
+            Some(holders) => holders.get(special) == Some(&info.id),
+            None => info.special_use == Some(*special),
+        })
+    }
 }
 
 /// What LIST, SELECT and STATUS say of a mailbox.
@@ -43,9 +56,9 @@ pub struct MailboxInfo {
     /// Its whole name.
     #[n(1)]
     pub name: String,
-    /// What it is for.
+    /// Its use below level 3.
     #[n(2)]
-    pub special_use: Option<SpecialUse>,
+    special_use: Option<SpecialUse>,
     /// It only holds other mailboxes: `\Noselect`.
     #[n(3)]
     pub no_select: bool,
@@ -97,7 +110,7 @@ impl MailboxInfo {
 impl GroupQuery for ListMailboxes {
     type Reply = MailboxList;
 
-    fn run(&self, rows: &impl Rows) -> Result<MailboxList, Failure> {
+    fn run(&self, rows: &impl Rows, level: Level) -> Result<MailboxList, Failure> {
         account_row(rows, self.account)?;
         let all = all_mailboxes(rows, self.account)?;
         let mut mailboxes: Vec<_> = full_names(&all)
@@ -114,6 +127,7 @@ impl GroupQuery for ListMailboxes {
         Ok(MailboxList {
             mailboxes,
             subscriptions,
+            holders: (level >= Level::ACCOUNT_RULES).then(|| holders(&all)),
             parents: all
                 .values()
                 .map(|row| row.parent)

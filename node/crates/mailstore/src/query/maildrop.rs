@@ -1,6 +1,6 @@
 //! GetMaildrop: the INBOX as POP3 lists it, page by page: UID, size as RETR sends it, UIDL (DESIGN M9, M10).
 
-use mail_model::{AccountId, MailboxId, Uid, UidValidity};
+use mail_model::{AccountId, Level, MailboxId, Uid, UidValidity};
 use minicbor::{Decode, Encode};
 
 use crate::key;
@@ -58,7 +58,7 @@ pub struct MaildropItem {
 impl GroupQuery for GetMaildrop {
     type Reply = MaildropPage;
 
-    fn run(&self, rows: &impl Rows) -> Result<MaildropPage, Failure> {
+    fn run(&self, rows: &impl Rows, _: Level) -> Result<MaildropPage, Failure> {
         let mailbox = mailbox_row(rows, self.account, INBOX)?;
         let mut items = Vec::new();
         for (key, bytes) in rows.rows(&key::hots(self.account, INBOX, self.from), PAGE_ROWS)? {

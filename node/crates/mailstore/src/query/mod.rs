@@ -12,6 +12,7 @@ mod maildrop;
 mod queue;
 mod select;
 
+use mail_model::Level;
 use minicbor::{Decode, Encode};
 
 pub use account::{GetAccount, Quota};
@@ -36,7 +37,7 @@ pub(crate) trait GroupQuery: Into<AnyQuery> {
     type Reply: Encode<()> + for<'b> Decode<'b, ()>;
 
     /// Reads the state.
-    fn run(&self, rows: &impl Rows) -> Result<Self::Reply, Failure>;
+    fn run(&self, rows: &impl Rows, level: Level) -> Result<Self::Reply, Failure>;
 }
 
 macro_rules! queries {
@@ -55,9 +56,9 @@ macro_rules! queries {
 
         impl AnyQuery {
             /// Runs it and returns the sealed answer.
-            pub(crate) fn run(&self, rows: &impl Rows) -> Result<Vec<u8>, Failure> {
+            pub(crate) fn run(&self, rows: &impl Rows, level: Level) -> Result<Vec<u8>, Failure> {
                 match self {
-                    $(Self::$name(query) => query.run(rows).map(|reply| codec::seal(&Answer::Done(reply))),)*
+                    $(Self::$name(query) => query.run(rows, level).map(|reply| codec::seal(&Answer::Done(reply))),)*
                 }
             }
         }

@@ -1,6 +1,6 @@
 //! The queue as its worker and operators see it.
 
-use mail_model::LogIndex;
+use mail_model::{Level, LogIndex};
 use minicbor::{Decode, Encode};
 
 use crate::command::QueueName;
@@ -33,7 +33,7 @@ pub struct QueuePage {
 impl GroupQuery for GetQueue {
     type Reply = QueuePage;
 
-    fn run(&self, rows: &impl Rows) -> Result<QueuePage, Failure> {
+    fn run(&self, rows: &impl Rows, _: Level) -> Result<QueuePage, Failure> {
         let after = self
             .after
             .map(|(next_ms, name)| key::queue_due(next_ms, name.key, name.delivery));
@@ -64,7 +64,7 @@ pub struct GetBody {
 impl GroupQuery for GetBody {
     type Reply = BodyRow;
 
-    fn run(&self, rows: &impl Rows) -> Result<BodyRow, Failure> {
+    fn run(&self, rows: &impl Rows, _: Level) -> Result<BodyRow, Failure> {
         let row = rows.row("body row", &key::body(self.body))?;
         row.ok_or_else(|| Rejection::BodyGone.into())
     }
@@ -77,7 +77,7 @@ pub struct CountQueue;
 impl GroupQuery for CountQueue {
     type Reply = u64;
 
-    fn run(&self, rows: &impl Rows) -> Result<u64, Failure> {
+    fn run(&self, rows: &impl Rows, _: Level) -> Result<u64, Failure> {
         Ok(rows.rows(&key::queue_due_by(u64::MAX, None), QUEUE_COUNT_MAX)?.len() as u64)
     }
 }

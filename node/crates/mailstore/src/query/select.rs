@@ -1,6 +1,6 @@
 //! GetMailbox: one mailbox by name or id, as SELECT, EXAMINE and STATUS show it, with its keywords.
 
-use mail_model::{AccountId, Keyword, MailboxId, MailboxName, ModSeq};
+use mail_model::{AccountId, Keyword, Level, MailboxId, MailboxName, ModSeq};
 use minicbor::{Decode, Encode};
 
 use crate::query::{GroupQuery, MailboxInfo};
@@ -58,7 +58,7 @@ pub struct Selected {
 impl GroupQuery for GetMailbox {
     type Reply = Selected;
 
-    fn run(&self, rows: &impl Rows) -> Result<Selected, Failure> {
+    fn run(&self, rows: &impl Rows, _: Level) -> Result<Selected, Failure> {
         account_row(rows, self.account)?;
         let id = match &self.mailbox {
             MailboxRef::Name(name) => find(rows, self.account, name)?,

@@ -4,8 +4,10 @@
 //! - `modseq`, `uid_validity` and `mailbox_id` only grow; each is the last one given, or what it began with.
 //! - `used_bytes` and `messages` are the sums over the account's mailboxes.
 
-use mail_model::{MailboxId, ModSeq};
+use mail_model::{Level, MailboxId, ModSeq};
 use minicbor::{Decode, Encode};
+
+use crate::record::{Amount, KeptTotal};
 
 /// See the module.
 #[derive(Clone, Debug, Default, PartialEq, Eq, Encode, Decode)]
@@ -40,19 +42,25 @@ pub struct AccountRow {
     /// Deliveries that were the same message sent again (DESIGN M14).
     #[n(9)]
     pub suppressed: u64,
+    /// Expunged messages whose bodies are kept. From level 3 on.
+    #[n(10)]
+    pub kept: Option<KeptTotal>,
+    /// What was copied to Trash without room, less what was deleted since. From level 3 on.
+    #[n(11)]
+    pub overdraft: Option<Amount>,
 }
 
 impl AccountRow {
-    /// Whether one more message may come; it may then overrun the quota (DESIGN M13).
-    #[must_use]
-    pub fn has_room(&self) -> bool {
-        self.has_room_after(0)
+    pub(crate) fn held(&self) -> Amount {
+        Amount {
+            messages: self.messages,
+            bytes: self.used_bytes,
+        }
     }
 
-    /// The same, once so many bytes more have come.
-    #[must_use]
-    pub fn has_room_after(&self, bytes: u64) -> bool {
+    /// Whether the quota lets one more message come after `more`. That one may overrun it (DESIGN M13).
+    pub(crate) fn has_room_after(&self, level: Level, more: Amount) -> bool {
         self.quota_bytes
-            .is_none_or(|quota| self.used_bytes.saturating_add(bytes) < quota)
+            .is_none_or(|quota| self.held().plus(more).charged_bytes(level) < quota)
     }
 }

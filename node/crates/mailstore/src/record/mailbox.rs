@@ -6,6 +6,8 @@
 //! - Every UID in the mailbox is below `uid_next`; `first_recent <= uid_next`.
 //! - A keyword's number is its place in the registry; it is never removed, since messages name it by number.
 
+use std::collections::BTreeSet;
+
 use mail_model::{Keyword, MailboxId, ModSeq, SpecialUse, UidValidity};
 use minicbor::{Decode, Encode};
 
@@ -45,7 +47,7 @@ pub struct MailboxRow {
     /// Bytes of its messages, prefixes included.
     #[n(10)]
     pub bytes: u64,
-    /// What it is for.
+    /// The use that it was made with. From level 3 on choices and names go first, and a RENAME ends it.
     #[n(11)]
     pub special_use: Option<SpecialUse>,
     /// The change that made it.
@@ -60,6 +62,9 @@ pub struct MailboxRow {
     /// Changes up to here may have lost their tombstones.
     #[n(15)]
     pub tombstone_floor: ModSeq,
+    /// The uses that a person has chosen it for. From level 3 on.
+    #[n(16)]
+    pub chosen_uses: Option<BTreeSet<SpecialUse>>,
 }
 
 /// The keywords of a mailbox in the order of their numbers, as spelled first.

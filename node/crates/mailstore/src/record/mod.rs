@@ -3,10 +3,12 @@
 //! Invariants: field numbers are given once and never reused; every row begins with its version.
 
 mod account;
+mod amount;
 mod body;
 mod delivery;
 mod due;
 mod erased;
+mod kept;
 mod mailbox;
 mod maildrop;
 mod message;
@@ -15,10 +17,12 @@ mod tombstone;
 mod upload;
 
 pub use account::AccountRow;
+pub use amount::Amount;
 pub use body::{BodyFacts, BodyRow, Piece, StructureRow};
 pub use delivery::{DeliveryRow, Placement};
 pub use due::Due;
 pub use erased::ErasedRow;
+pub use kept::{KeptRow, KeptTotal, Leaving};
 pub use mailbox::{KeywordsRow, MailboxRow};
 pub use maildrop::MaildropRow;
 pub use message::{ColdRow, HotRow, KeywordBits, Pop3Identity};

@@ -124,6 +124,7 @@ impl<'w, 't, 'v> AccountWork<'w, 't, 'v> {
             renamed_modseq: self.modseq,
             no_select: false,
             tombstone_floor: self.modseq,
+            chosen_uses: None,
         };
         self.work.put(key::name(self.account, parent, leaf), &id);
         self.mailboxes.insert(id, row);
@@ -144,6 +145,16 @@ impl<'w, 't, 'v> AccountWork<'w, 't, 'v> {
         self.row.subscriptions += 1;
         let modseq = self.modseq;
         self.work.put(key::subscription(self.account, name), &modseq);
+    }
+
+    /// Takes a name from those that are subscribed; it is one of them.
+    pub(crate) fn unsubscribe(&mut self, name: &str) {
+        self.row.subscriptions = self.row.subscriptions.saturating_sub(1);
+        self.work.delete(key::subscription(self.account, name));
+    }
+
+    pub(crate) fn is_subscribed(&self, name: &str) -> Result<bool, Failure> {
+        Ok(self.work.bytes(&key::subscription(self.account, name))?.is_some())
     }
 
     /// Takes a mailbox out of the account; its messages are the caller's business.

@@ -10,7 +10,9 @@ use mail_model::{AccountId, EmailId, InternalDate, MailboxId, SystemFlags, Threa
 
 use crate::key;
 use crate::limits::{KEPT_BODY_MS, PREFIX_BYTES_MAX};
-use crate::record::{ColdRow, Due, HotRow, KeptRows, KeywordBits, MailboxRow, Pop3Identity, TombstoneRow};
+use crate::record::{
+    Amount, ColdRow, Due, HotRow, KeptRows, KeywordBits, Leaving, MailboxRow, Pop3Identity, TombstoneRow,
+};
 use crate::rejection::{LimitKind, Rejection};
 use crate::rows::{Failure, Rows, Work, missing};
 use crate::state::{AccountWork, StoredBody, check_own, due_row, keyword_bits, keywords_row, known_bits, reference};
@@ -141,8 +143,23 @@ impl AccountWork<'_, '_, '_> {
         Ok(true)
     }
 
-    /// Expunges a message.
-    pub(crate) fn expunge(&mut self, mailbox: MailboxId, uid: Uid, hot: &HotRow) -> Result<(), Failure> {
+    /// Expunges messages.
+    pub(crate) fn expunge(
+        &mut self,
+        mailbox: MailboxId,
+        found: &[(Uid, HotRow)],
+        leaving: Leaving,
+    ) -> Result<(), Failure> {
+        for (uid, hot) in found {
+            self.expunge_one(mailbox, *uid, hot)?;
+            if leaving == Leaving::Deleted {
+                self.pay_back(Amount::of(hot));
+            }
+        }
+        self.keep(mailbox, found, leaving)
+    }
+
+    fn expunge_one(&mut self, mailbox: MailboxId, uid: Uid, hot: &HotRow) -> Result<(), Failure> {
         let row = self.touch_messages(mailbox)?;
         row.messages = row.messages.saturating_sub(1);
         row.bytes = row.bytes.saturating_sub(u64::from(hot.size));

@@ -2,22 +2,29 @@
 
 mod account_work;
 mod bodies;
+mod kept;
 mod keywords;
 mod messages;
 mod names;
 mod redelivery;
 mod removal;
+mod room;
+mod special;
 mod threads;
 mod uidl;
+mod usual_names;
 
 pub(crate) use account_work::{AccountWork, account_row, mailbox_row};
 pub use bodies::BodySource;
 pub(crate) use bodies::{StoredBody, adopt, give_up_upload, reference, release};
+pub(crate) use kept::credit_kept;
 pub(crate) use keywords::{keyword_bits, keywords_row, known_bits};
 pub(crate) use messages::{EXPUNGED, NewInstance, hot_row, hot_rows, kept_rows};
 pub(crate) use names::{all_mailboxes, child, find, full_names, name_of};
 pub(crate) use redelivery::{Attempt, Redelivery};
 pub(crate) use removal::{delete_some, drop_kept_body, drop_tombstone, due_row, erase_some};
+pub(crate) use room::check_counts;
+pub(crate) use special::{holders, is_for_deleted};
 pub(crate) use threads::thread_of;
 pub(crate) use uidl::{check_own, default_uidl};
 

@@ -7,8 +7,9 @@ use crate::codec;
 use crate::key;
 use crate::limits::{SWEEP_ROWS, TOMBSTONE_MS};
 use crate::record::{Due, HotRow, MailboxRow, TombstoneRow};
-use crate::rows::{Failure, Rows, Work};
-use crate::state::release;
+use crate::rows::{Failure, Rows, Work, missing};
+use crate::state::kept::forget_kept;
+use crate::state::{credit_kept, release};
 
 /// The key of a due row.
 pub(crate) fn due_row(due_ms: u64, due: &Due) -> Vec<u8> {
@@ -29,6 +30,9 @@ pub(crate) fn delete_some(work: &mut Work<'_, '_>, account: AccountId, mailbox: 
         let row: TombstoneRow = codec::open("tombstone", &bytes)?;
         if row.kept.is_some() {
             release(work, row.body)?;
+            let uid = key::uid_of(&key).ok_or_else(|| missing("uid of a tombstone"))?;
+            let bytes = forget_kept(work, key::kept(account, row.modseq, mailbox, uid))?;
+            credit_kept(work, account, bytes)?;
         }
         work.delete(key);
     }
@@ -91,16 +95,17 @@ fn body_of(key: &[u8], row: &[u8]) -> Result<Option<LogIndex>, Failure> {
     Ok(None)
 }
 
-/// Nobody may fetch the expunged message any more; that it was expunged stays known for longer.
+/// Nobody may fetch the expunged message any more; that it was expunged stays known for longer. Returns the bytes that the caller
+/// has to give back to the allowance of the account.
 pub(crate) fn drop_kept_body(
     work: &mut Work<'_, '_>,
     account: AccountId,
     mailbox: MailboxId,
     uid: Uid,
-) -> Result<(), Failure> {
+) -> Result<u64, Failure> {
     let key = key::tombstone(account, mailbox, uid);
     let Some(mut row) = work.row::<TombstoneRow>("tombstone", &key)? else {
-        return Ok(());
+        return Ok(0);
     };
     if row.kept.take().is_some() {
         release(work, row.body)?;
@@ -108,7 +113,7 @@ pub(crate) fn drop_kept_body(
         work.put_bytes(due_row(due_ms, &Due::Tombstone(account, mailbox, uid)), Vec::new());
         work.put(key, &row);
     }
-    Ok(())
+    forget_kept(work, key::kept(account, row.modseq, mailbox, uid))
 }
 
 /// Nobody is told any more that the message was expunged: the mailbox remembers up to where that holds.

@@ -3,15 +3,16 @@
 use std::sync::Arc;
 use std::time::Duration;
 
-use mail_model::{AccountId, GroupId};
+use bytes::Bytes;
+use mail_model::{AccountId, FlagSet, GroupId, Level, LogIndex, MailboxId};
 use replication::GroupClient;
 use replication::piece::{self, PiecePlace};
 use replication::testing::{FaultyGroups, MemoryGroups};
 
 use super::{MailReplica, Replica};
-use crate::command::{Enqueue, EnqueueFor};
+use crate::command::{AppendItem, AppendMessages, Enqueue, EnqueueFor};
 use crate::front::{Account, Mailstore, Sweeper};
-use crate::id::DeliveryId;
+use crate::id::{DeliveryId, IdSeed};
 use crate::limits::UPLOAD_IDLE_MS;
 use crate::machine::MailMachine;
 use crate::record::{BodyFacts, StructureRow};
@@ -26,10 +27,14 @@ pub struct Cluster {
 }
 
 impl Cluster {
-    /// A cluster of these groups, without accounts.
+    /// A cluster of these groups at the highest level, without accounts.
     #[must_use]
     pub fn new(groups: &[GroupId]) -> Self {
-        let replicas = groups.iter().copied().map(Replica::new);
+        let replicas = groups.iter().copied().map(|group| {
+            let mut replica = Replica::new(group);
+            replica.level = Level::KNOWN;
+            replica
+        });
         let groups = Arc::new(FaultyGroups::new(MemoryGroups::new(replicas)));
         let store = Mailstore::new(groups.clone());
         Self { groups, store }
@@ -75,6 +80,38 @@ impl Cluster {
         self.groups.inner().replica(group, look)
     }
 
+    /// The group applies its next entries at this level.
+    pub fn set_level(&self, group: GroupId, level: Level) {
+        self.replica(group, |replica| replica.level = level);
+    }
+
+    /// Appends `count` messages that share one body of `bytes`, in one entry.
+    ///
+    /// # Panics
+    /// When the group does not take them.
+    pub fn fill(&self, account: &Account, mailbox: MailboxId, count: usize, bytes: usize) {
+        let (first, record) = inline(&vec![b'x'; bytes]);
+        let item = |source| AppendItem {
+            source,
+            flags: FlagSet::default(),
+            date: super::DATE,
+            thread_keys: Vec::new(),
+            pop3: None,
+        };
+        self.replica(account.group(), |replica| {
+            let body = LogIndex(replica.applied + 1);
+            let mut messages = vec![item(first)];
+            messages.resize(count, item(BodySource::Stored { body }));
+            let command = AppendMessages {
+                account: account.id(),
+                mailbox,
+                seed: IdSeed::random(),
+                messages,
+            };
+            replica.apply(command, Some(record)).expect("appended");
+        });
+    }
+
     /// How many blobs a group holds.
     #[must_use]
     pub fn live_blobs(&self, group: GroupId) -> usize {
@@ -97,19 +134,9 @@ impl Cluster {
     /// # Panics
     /// When the group does not take it.
     pub fn enqueue(&self, source: GroupId, message: &[u8], sender: &str, to: EnqueueFor) {
-        let record = piece::encode(message, PiecePlace::Whole).expect("one piece");
-        let size = message.len() as u64;
-        let facts = BodyFacts {
-            size,
-            pop3_size: size,
-            root: record.summary.value,
-        };
-        let structure = StructureRow {
-            parser_version: 1,
-            bytes: Vec::new(),
-        };
+        let (body, record) = inline(message);
         let command = Enqueue {
-            source: BodySource::Inline { facts, structure },
+            source: body,
             date: super::DATE,
             delivery: DeliveryId::random(),
             sender: sender.to_owned(),
@@ -117,7 +144,7 @@ impl Cluster {
             recipients: vec![to],
             received_ms: 0,
         };
-        let enqueued = self.replica(source, |replica| replica.apply(command, Some(record.record)));
+        let enqueued = self.replica(source, |replica| replica.apply(command, Some(record)));
         enqueued.expect("queued");
     }
 
@@ -141,4 +168,20 @@ impl Cluster {
     pub fn check(&self, group: GroupId, accounts: &[AccountId]) {
         self.replica(group, |replica| replica.check(accounts));
     }
+}
+
+/// A message that comes with its command, and the blob of that.
+fn inline(message: &[u8]) -> (BodySource, Bytes) {
+    let record = piece::encode(message, PiecePlace::Whole).expect("one piece");
+    let size = message.len() as u64;
+    let facts = BodyFacts {
+        size,
+        pop3_size: size,
+        root: record.summary.value,
+    };
+    let structure = StructureRow {
+        parser_version: 1,
+        bytes: Vec::new(),
+    };
+    (BodySource::Inline { facts, structure }, record.record)
 }

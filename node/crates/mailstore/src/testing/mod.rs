@@ -11,7 +11,7 @@ pub use cluster::Cluster;
 pub(crate) use replica::{MailReplica, Replica};
 pub use replication::testing::Fault;
 
-use mail_model::{AccountId, FlagSet, GroupId, InternalDate, Keyword, MailboxName, SystemFlags, Uid};
+use mail_model::{AccountId, FlagSet, GroupId, InternalDate, Keyword, MailboxId, MailboxName, SystemFlags, Uid};
 
 use crate::front::Body;
 
@@ -23,6 +23,10 @@ pub const TWO: GroupId = GroupId(2);
 pub const ANN: AccountId = AccountId(11);
 /// Another one.
 pub const BOB: AccountId = AccountId(12);
+
+/// Mailboxes of a new account.
+pub(crate) const TRASH: MailboxId = MailboxId(5);
+pub(crate) const ARCHIVE: MailboxId = MailboxId(6);
 
 /// When messages of tests arrive.
 pub const DATE: InternalDate = InternalDate {
@@ -50,6 +54,10 @@ pub fn uid(number: u32) -> Uid {
 
 pub(crate) fn uids(numbers: &[u32]) -> Vec<Uid> {
     numbers.iter().map(|number| uid(*number)).collect()
+}
+
+pub(crate) fn span(first: u32, last: u32) -> Vec<Uid> {
+    (first..=last).map(uid).collect()
 }
 
 pub(crate) fn keyword(text: &str) -> Keyword {

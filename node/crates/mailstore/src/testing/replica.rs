@@ -3,7 +3,7 @@
 use std::collections::BTreeMap;
 
 use bytes::Bytes;
-use mail_model::{AccountId, Level};
+use mail_model::AccountId;
 use replication::StateMachine;
 use replication::testing::MemoryReplica;
 
@@ -43,13 +43,13 @@ impl MailReplica for Replica {
     fn knows<Q: GroupQuery>(&self, query: Q) -> bool {
         let any: AnyQuery = query.into();
         let memory = self.store.memory_view().expect("nothing is being written");
-        MailMachine.query(&memory, Level::FIRST, &codec::seal(&any)).is_ok()
+        MailMachine.query(&memory, self.level, &codec::seal(&any)).is_ok()
     }
 
     fn ask<Q: GroupQuery>(&self, query: Q) -> Result<Q::Reply, Rejection> {
         let any: AnyQuery = query.into();
         let reply = MailMachine
-            .query(&self.view(), Level::FIRST, &codec::seal(&any))
+            .query(&self.view(), self.level, &codec::seal(&any))
             .expect("readable");
         match codec::open("reply", &reply).expect("a reply") {
             Answer::Done(reply) => Ok(reply),

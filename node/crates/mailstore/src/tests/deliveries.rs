@@ -9,7 +9,7 @@ use crate::limits::{RECIPIENTS_PER_COMMAND, REDELIVERY_MS};
 use crate::rejection::Rejection;
 use crate::testing::{ANN, BOB, Cluster, DATE, Fault, ONE, TWO, flags, message, name, noise, uid, uids};
 
-fn to(account: mail_model::AccountId, group: mail_model::GroupId) -> DeliverRecipient {
+pub(super) fn to(account: mail_model::AccountId, group: mail_model::GroupId) -> DeliverRecipient {
     let prefix = format!("Delivered-To: {account}\r\n").into_bytes();
     let path = format!("{account}@test.example");
     DeliverRecipient {
@@ -22,7 +22,7 @@ fn to(account: mail_model::AccountId, group: mail_model::GroupId) -> DeliverReci
 }
 
 /// A transaction that nobody repeats.
-fn once() -> Delivery {
+pub(super) fn once() -> Delivery {
     Delivery {
         id: crate::DeliveryId::random(),
         date: DATE,
@@ -80,7 +80,7 @@ async fn m01_recipients_share_the_body_and_not_the_prefix() {
         let expected = [format!("Delivered-To: {}\r\n", account.id()).as_bytes(), &message(1)].concat();
         assert_eq!(bytes_of(account, placed.mailbox, placed.uid).await, expected);
         assert_eq!(
-            account.quota(Freshness::Seen).await.unwrap().used_bytes,
+            account.list(Freshness::Seen).await.unwrap().mailboxes[0].bytes,
             expected.len() as u64
         );
     }

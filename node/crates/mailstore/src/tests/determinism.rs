@@ -16,6 +16,7 @@ proptest! {
     fn the_same_log_gives_the_same_rows_in_any_batches(steps in steps(), batch in 1_usize..9) {
         let first = run(&steps);
         let mut second = Replica::new(ONE);
+        second.level = first.level;
         for entries in first.log.chunks(batch) {
             second.apply_entries(entries.iter().cloned());
         }

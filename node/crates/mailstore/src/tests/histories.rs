@@ -3,7 +3,7 @@
 
 use std::collections::{BTreeMap, BTreeSet};
 
-use mail_model::{FlagSet, MailboxId, SystemFlags, Uid};
+use mail_model::{FlagSet, Level, MailboxId, SystemFlags, Uid};
 use proptest::prelude::*;
 use replication::piece::{PiecePlace, encode};
 
@@ -440,6 +440,7 @@ impl Run {
 
 pub(super) fn run(steps: &[Step]) -> Replica {
     let mut run = Run::new();
+    run.replica.level = Level::KNOWN;
     steps.iter().for_each(|step| run.step(step));
     run.replica
 }
@@ -448,9 +449,12 @@ proptest! {
     #![proptest_config(ProptestConfig::with_cases(64))]
 
     #[test]
-    fn an_account_is_what_its_history_says(steps in steps()) {
+    fn an_account_is_what_its_history_says(steps in steps(), raised_at in 0_usize..20) {
         let mut run = Run::new();
-        for step in &steps {
+        for (at, step) in steps.iter().enumerate() {
+            if at == raised_at {
+                run.replica.level = Level::KNOWN;
+            }
             run.step(step);
         }
         run.compare();

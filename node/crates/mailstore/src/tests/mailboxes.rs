@@ -66,7 +66,8 @@ async fn a_new_account_has_inbox_and_the_mailboxes_of_special_use() {
         names(&ann).await,
         ["INBOX", "Archive", "Drafts", "Junk", "Sent", "Trash"]
     );
-    assert_eq!(info(&ann, "Sent").await.special_use, Some(SpecialUse::Sent));
+    let list = ann.list(Freshness::Latest).await.unwrap();
+    assert!(list.uses_of(&info(&ann, "Sent").await).eq([SpecialUse::Sent]));
     cluster.check(ONE, &[ANN]);
 }
 
@@ -188,27 +189,6 @@ async fn a_name_that_only_holds_others_goes_with_the_last_of_them() {
     }
     ann.delete(name("c")).await.unwrap();
     assert_eq!(names(&ann).await, before);
-    cluster.check(ONE, &[ANN]);
-}
-
-#[tokio::test]
-async fn a_mailbox_of_special_use_that_is_made_again_has_its_use_again() {
-    let (cluster, ann) = Cluster::with_account(ANN).await;
-    ann.rename(name("Sent"), name("Gone out")).await.unwrap();
-    for made in ["Trash/old", "Sent", "a/Junk"] {
-        ann.create(name(made)).await.unwrap();
-    }
-    assert_eq!(info(&ann, "Sent").await.special_use, None, "another one has it");
-    assert_eq!(info(&ann, "a/Junk").await.special_use, None);
-    ann.delete(name("Archive")).await.unwrap();
-    ann.create(name("Archive/2026")).await.unwrap();
-    assert_eq!(info(&ann, "Archive").await.special_use, Some(SpecialUse::Archive));
-    for _ in 0..2 {
-        ann.delete(name("Trash")).await.unwrap();
-        ann.create(name("Trash")).await.unwrap();
-        assert_eq!(info(&ann, "Trash").await.special_use, Some(SpecialUse::Trash));
-        ann.delete(name("Trash/old")).await.ok();
-    }
     cluster.check(ONE, &[ANN]);
 }
 

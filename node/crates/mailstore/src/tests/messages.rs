@@ -146,7 +146,7 @@ async fn copy_shares_body_and_ids_and_carries_flags_and_keywords() {
     ann.store_flags(inbox, &uids(&[2]), StoreMode::Replace, &set)
         .await
         .unwrap();
-    let copied = ann.copy(inbox, &uids(&[2, 3, 7]), archive).await.unwrap();
+    let copied = ann.copy(inbox, &uids(&[2, 3, 7]), archive).await.unwrap().remove(0);
     assert_eq!(copied.source, uids(&[2, 3]).into_iter().collect());
     let target = copied.target.unwrap();
     assert_eq!((target.first, target.last), (uid(1), uid(2)));
@@ -161,7 +161,7 @@ async fn copy_shares_body_and_ids_and_carries_flags_and_keywords() {
     assert_eq!(view.entries()[0].flags, SystemFlags::FLAGGED);
     assert_eq!(view.entries()[0].keywords.len(), 2);
     let none = ann.copy(inbox, &uids(&[8]), archive).await.unwrap();
-    assert_eq!(none.target, None);
+    assert_eq!(none[0].target, None);
     cluster.check(ONE, &[ANN]);
 }
 

@@ -11,5 +11,8 @@ mod kept_views;
 mod mailboxes;
 mod maildrops;
 mod messages;
+mod room;
+mod special_uses;
+mod steps;
 mod uploads;
 mod views;

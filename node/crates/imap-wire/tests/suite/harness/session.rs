@@ -195,6 +195,7 @@ impl Session {
                     authenticated,
                     starttls: true,
                     passwords: true,
+                    create_uses: false,
                 };
                 response::write_capability(&mut self.out, &capabilities);
             }
@@ -220,7 +221,10 @@ impl Session {
                     response::write_expunge(&mut self.out, seq(number));
                 }
             }
-            Command::Create(name) | Command::Delete(name) | Command::Subscribe(name) | Command::Unsubscribe(name) => {
+            Command::Create(name, _)
+            | Command::Delete(name)
+            | Command::Subscribe(name)
+            | Command::Unsubscribe(name) => {
                 return self.end(&tag, Status::Ok, None, &format!("done to {:?}", name.as_str()));
             }
             Command::Rename(rename) => {

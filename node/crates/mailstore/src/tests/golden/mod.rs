@@ -20,6 +20,7 @@ mod coverage;
 mod every_level;
 mod level_0;
 mod level_2;
+mod level_3_mail;
 mod limits;
 mod log;
 mod recorder;
@@ -60,6 +61,16 @@ const LOGS: &[(&str, &str)] = &[
     ("level-0/directory-random", "b5d730018da6fda2"),
     ("level-1/directory-drains", "386c7b6acb73a2a2"),
     ("level-2/directory-drains", "29278043670f9d8a"),
+    ("level-3/mail-special-uses", "3370a6fc7b7895ff"),
+    ("level-3/mail-kept", "ffef0934261bda55"),
+    ("level-3/mail-room", "69b35017632e0d8f"),
+    ("level-3/mail-random", "084ea0a17e5d28ab"),
+    ("level-3/mail-mailboxes", "e554d78f4f24970e"),
+    ("level-3/mail-queue", "7447bf5c662dd224"),
+    ("level-3/mail-maildrops", "e3fe9ea28c4dd312"),
+    ("level-3/mail-erasing", "802fa51b91e46082"),
+    ("level-3/mail-many-messages", "725df6fe0996ccc4"),
+    ("level-3/mail-messages", "2e5ea5a53ee16170"),
     ("every-level/directory-levels", "99379bca0944d4ac"),
     ("every-level/directory-founded-at-a-level", "a8bfe4dfdccc9cfd"),
 ];
@@ -68,7 +79,16 @@ const LOGS: &[(&str, &str)] = &[
 type Script = (&'static str, Machine, fn(&mut Recorder));
 
 /// Logs that a later level applies differently, each with the last level at which it holds.
-const OUTDATED: &[(&str, Level)] = &[("level-1/directory-drains", Level(1))];
+const OUTDATED: &[(&str, Level)] = &[
+    ("level-1/directory-drains", Level(1)),
+    ("level-0/mail-mailboxes", Level(2)),
+    ("level-0/mail-queue", Level(2)),
+    ("level-0/mail-maildrops", Level(2)),
+    ("level-0/mail-erasing", Level(2)),
+    ("level-0/mail-random", Level(2)),
+    ("level-0/mail-many-messages", Level(2)),
+    ("level-0/mail-messages", Level(2)),
+];
 
 /// The levels at which a log holds: that of its folder, and all later ones.
 fn levels_of(name: &str) -> Vec<Level> {
@@ -149,7 +169,7 @@ fn every_command_and_every_rejection_is_in_a_log() {
 fn what_is_in_no_log_is_found() {
     // No other has a mailbox that is moved below itself, or a name that becomes too long.
     let others: Vec<Log> = logs()
-        .filter(|(name, _)| *name != "level-0/mail-mailboxes")
+        .filter(|(name, _)| !name.ends_with("/mail-mailboxes"))
         .map(|(_, log)| log)
         .collect();
     let expected = [
@@ -167,6 +187,8 @@ fn every_script_has_its_log() {
         .iter()
         .chain(level_2::SCRIPTS)
         .chain(every_level::SCRIPTS)
+        .chain(level_3_mail::SCRIPTS)
+        .chain(level_0::AT_LEVEL_3)
     {
         if log::path(name).exists() {
             missing.extend((!known.contains(name)).then(|| format!("{name}: not in the list of logs")));

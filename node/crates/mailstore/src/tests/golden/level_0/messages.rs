@@ -257,12 +257,12 @@ fn quotas(log: &mut Recorder) {
     log.done(move_to(SENT, set(&[1]), INBOX));
     log.about("room for one and a half");
     let account = BOB;
-    log.done(ensure(account, Some(900)));
+    log.done(ensure(account, Some(9_000)));
     let of_bob = |seed, source, count| AppendMessages {
         account,
         ..append(INBOX, seed, vec![item(source); count])
     };
-    log.done_with_blob(of_bob(52, inline(&"x".repeat(600)), 1));
+    log.done_with_blob(of_bob(52, inline(&"x".repeat(6_000)), 1));
     let body = log.index;
     log.refused(Rejection::OverQuota, of_bob(53, stored(body), 2));
     log.done(of_bob(54, stored(body), 1));

@@ -16,7 +16,7 @@ mod random_directory;
 mod random_mail;
 mod unreadable;
 mod uploads;
-mod words;
+pub(super) mod words;
 
 use super::Script;
 use super::log::Machine::{Directory, Mail};
@@ -44,4 +44,15 @@ pub(super) const SCRIPTS: &[Script] = &[
     ("level-0/directory-journal", Directory, directory_journal::script),
     ("level-0/directory-unreadable", Directory, unreadable::directory),
     ("level-0/directory-random", Directory, random_directory::script),
+];
+
+/// These come out differently at level 3, which has logs of its own for them.
+pub(super) const AT_LEVEL_3: &[Script] = &[
+    ("level-3/mail-mailboxes", Mail, mailboxes::script),
+    ("level-3/mail-queue", Mail, queue::script),
+    ("level-3/mail-maildrops", Mail, maildrops::script),
+    ("level-3/mail-erasing", Mail, erasing::script),
+    ("level-3/mail-random", Mail, random_mail::script),
+    ("level-3/mail-many-messages", Mail, many::messages),
+    ("level-3/mail-messages", Mail, messages::script),
 ];

@@ -10,13 +10,12 @@ use crate::command::{
 };
 use crate::record::{BodyFacts, Pop3Identity, StructureRow};
 use crate::testing::{ANN, DATE, flags, name, uids};
+pub(super) use crate::testing::{ARCHIVE, TRASH};
 use crate::tests::golden::recorder::Recorder;
 use crate::{BodySource, DeliveryId, DeliveryKey, IdSeed, LockId, ThreadKey, UidSet};
 
-pub(super) const INBOX: MailboxId = MailboxId(1);
+pub(crate) const INBOX: MailboxId = MailboxId(1);
 pub(super) const SENT: MailboxId = MailboxId(3);
-pub(super) const TRASH: MailboxId = MailboxId(5);
-pub(super) const ARCHIVE: MailboxId = MailboxId(6);
 
 pub(super) const MINUTE_MS: u64 = 60_000;
 
@@ -40,7 +39,7 @@ pub(super) fn structure(bytes: usize) -> StructureRow {
 }
 
 /// A message that comes with its command.
-pub(super) fn inline(text: &str) -> BodySource {
+pub(crate) fn inline(text: &str) -> BodySource {
     BodySource::Inline {
         facts: facts(text.as_bytes()),
         structure: structure(3),
@@ -48,7 +47,7 @@ pub(super) fn inline(text: &str) -> BodySource {
 }
 
 /// A message that the group has.
-pub(super) fn stored(body: u64) -> BodySource {
+pub(crate) fn stored(body: u64) -> BodySource {
     BodySource::Stored { body: LogIndex(body) }
 }
 
@@ -60,11 +59,11 @@ pub(super) fn thread_key(text: &str) -> ThreadKey {
     ThreadKey::of_message_id(text.as_bytes())
 }
 
-pub(super) fn ensure(account: AccountId, quota_bytes: Option<u64>) -> EnsureAccount {
+pub(crate) fn ensure(account: AccountId, quota_bytes: Option<u64>) -> EnsureAccount {
     EnsureAccount { account, quota_bytes }
 }
 
-pub(super) fn item(source: BodySource) -> AppendItem {
+pub(crate) fn item(source: BodySource) -> AppendItem {
     AppendItem {
         source,
         flags: flags(SystemFlags::NONE, &[]),
@@ -82,7 +81,7 @@ pub(super) fn item_with_uidl(source: BodySource, uidl: &str, order: Option<u32>)
     }
 }
 
-pub(super) fn append(mailbox: MailboxId, seed: u64, messages: Vec<AppendItem>) -> AppendMessages {
+pub(crate) fn append(mailbox: MailboxId, seed: u64, messages: Vec<AppendItem>) -> AppendMessages {
     AppendMessages {
         account: ANN,
         mailbox,
@@ -92,7 +91,7 @@ pub(super) fn append(mailbox: MailboxId, seed: u64, messages: Vec<AppendItem>) -
 }
 
 /// A delivery that stands for itself; the number makes its ids and its time.
-pub(super) fn deliver(number: u64, source: BodySource, recipients: Vec<DeliverTo>) -> Deliver {
+pub(crate) fn deliver(number: u64, source: BodySource, recipients: Vec<DeliverTo>) -> Deliver {
     Deliver {
         seed: IdSeed(id(number)),
         source,
@@ -105,7 +104,7 @@ pub(super) fn deliver(number: u64, source: BodySource, recipients: Vec<DeliverTo
     }
 }
 
-pub(super) fn to(account: AccountId, key: Option<u64>) -> DeliverTo {
+pub(crate) fn to(account: AccountId, key: Option<u64>) -> DeliverTo {
     DeliverTo {
         account,
         prefix: b"Delivered-To: ann@test.example\r\n".to_vec(),
@@ -113,7 +112,7 @@ pub(super) fn to(account: AccountId, key: Option<u64>) -> DeliverTo {
     }
 }
 
-pub(super) fn store(
+pub(crate) fn store(
     mailbox: MailboxId,
     numbers: &[u32],
     mode: StoreMode,
@@ -129,12 +128,12 @@ pub(super) fn store(
     }
 }
 
-pub(super) fn expunge(mailbox: MailboxId, uids: UidSet) -> Expunge {
+pub(crate) fn expunge(mailbox: MailboxId, uids: UidSet) -> Expunge {
     let account = ANN;
     Expunge { account, mailbox, uids }
 }
 
-pub(super) fn copy(from: MailboxId, uids: UidSet, to: MailboxId) -> CopyMessages {
+pub(crate) fn copy(from: MailboxId, uids: UidSet, to: MailboxId) -> CopyMessages {
     let account = ANN;
     CopyMessages {
         account,
@@ -144,7 +143,7 @@ pub(super) fn copy(from: MailboxId, uids: UidSet, to: MailboxId) -> CopyMessages
     }
 }
 
-pub(super) fn move_to(from: MailboxId, uids: UidSet, to: MailboxId) -> MoveMessages {
+pub(crate) fn move_to(from: MailboxId, uids: UidSet, to: MailboxId) -> MoveMessages {
     let account = ANN;
     MoveMessages {
         account,
@@ -168,22 +167,22 @@ pub(super) fn recent(mailbox: MailboxId) -> AdvanceRecent {
     AdvanceRecent { account: ANN, mailbox }
 }
 
-pub(super) fn create(text: &str) -> CreateMailbox {
+pub(crate) fn create(text: &str) -> CreateMailbox {
     let (account, name) = (ANN, name(text));
     CreateMailbox { account, name }
 }
 
-pub(super) fn delete(text: &str) -> DeleteMailbox {
+pub(crate) fn delete(text: &str) -> DeleteMailbox {
     let (account, name) = (ANN, name(text));
     DeleteMailbox { account, name }
 }
 
-pub(super) fn rename(from: &str, to: &str) -> RenameMailbox {
+pub(crate) fn rename(from: &str, to: &str) -> RenameMailbox {
     let (account, from, to) = (ANN, name(from), name(to));
     RenameMailbox { account, from, to }
 }
 
-pub(super) fn subscribe(text: &str, subscribed: bool) -> SetSubscription {
+pub(crate) fn subscribe(text: &str, subscribed: bool) -> SetSubscription {
     SetSubscription {
         account: ANN,
         name: name(text),
@@ -193,7 +192,7 @@ pub(super) fn subscribe(text: &str, subscribed: bool) -> SetSubscription {
 
 impl Recorder {
     /// Appends one message that comes with the command, and returns its body.
-    pub(super) fn message(&mut self, mailbox: MailboxId, text: &str) -> u64 {
+    pub(crate) fn message(&mut self, mailbox: MailboxId, text: &str) -> u64 {
         let seed = self.index;
         self.done_with_blob(append(mailbox, seed, vec![item(inline(text))]));
         self.index

@@ -1,0 +1,104 @@
+//! ChooseUse and CreateWithUses: a person says which mailbox has a special use (RFC 6154). The last choice holds. It stays with
+//! its mailbox under any name, and ends with it.
+
+use std::collections::BTreeSet;
+
+use mail_model::{AccountId, Level, MailboxId, MailboxName, SpecialUse};
+use minicbor::{Decode, Encode};
+
+use crate::command::{CreateMailbox, GroupCommand};
+use crate::rejection::Rejection;
+use crate::rows::{Failure, Work};
+use crate::state::{AccountWork, INBOX, all_mailboxes, find, holders};
+
+/// A choice among the mailboxes that exist.
+#[derive(Clone, Debug, PartialEq, Eq, Encode, Decode)]
+pub struct ChooseUse {
+    /// Whose.
+    #[n(0)]
+    pub account: AccountId,
+    /// The use.
+    #[n(1)]
+    pub special: SpecialUse,
+    /// Its mailbox; `None` lets the names decide again.
+    #[n(2)]
+    pub mailbox: Option<MailboxName>,
+}
+
+/// `CREATE name (USE (...))`: the mailbox is made with all its uses, or not at all.
+#[derive(Clone, Debug, PartialEq, Eq, Encode, Decode)]
+pub struct CreateWithUses {
+    /// The mailbox.
+    #[n(0)]
+    pub create: CreateMailbox,
+    /// Its uses.
+    #[n(1)]
+    pub uses: BTreeSet<SpecialUse>,
+}
+
+impl GroupCommand for ChooseUse {
+    type Reply = ();
+
+    fn apply(&self, work: &mut Work<'_, '_>) -> Result<(), Failure> {
+        let mut account = AccountWork::begin(work, self.account)?;
+        let chosen = self.mailbox.as_ref().map(|name| find(account.work, self.account, name));
+        choose(&mut account, &BTreeSet::from([self.special]), chosen.transpose()?)?;
+        account.finish();
+        Ok(())
+    }
+
+    fn level(&self) -> Level {
+        Level::ACCOUNT_RULES
+    }
+}
+
+impl GroupCommand for CreateWithUses {
+    type Reply = MailboxId;
+
+    fn apply(&self, work: &mut Work<'_, '_>) -> Result<MailboxId, Failure> {
+        let id = self.create.apply(work)?;
+        let mut account = AccountWork::begin(work, self.create.account)?;
+        choose(&mut account, &self.uses, Some(id))?;
+        // Making the mailbox was the one step of this command (DESIGN M3).
+        account.finish_quietly();
+        Ok(id)
+    }
+
+    fn level(&self) -> Level {
+        Level::ACCOUNT_RULES
+    }
+}
+
+/// Takes `uses` from all other mailboxes, and gives them to `chosen`.
+fn choose(
+    account: &mut AccountWork<'_, '_, '_>,
+    uses: &BTreeSet<SpecialUse>,
+    chosen: Option<MailboxId>,
+) -> Result<(), Failure> {
+    let mut all = all_mailboxes(account.work, account.account)?;
+    for row in all.values_mut() {
+        let before = row.chosen_uses.take().unwrap_or_default();
+        let after = if Some(row.id) == chosen {
+            &before | uses
+        } else {
+            &before - uses
+        };
+        let was_inherited = row.special_use.take_if(|special| uses.contains(special)).is_some();
+        let is_changed = was_inherited || after != before;
+        row.chosen_uses = (!after.is_empty()).then_some(after);
+        if is_changed {
+            account.touch(row.id)?.clone_from(row);
+        }
+    }
+    let Some(id) = chosen else { return Ok(()) };
+    account.selectable(id)?;
+    let holders = holders(&all);
+    for special in uses {
+        // Mail programs empty these two by themselves.
+        let empties_inbox = id == INBOX && matches!(special, SpecialUse::Trash | SpecialUse::Junk);
+        if empties_inbox || holders.get(special) != Some(&id) {
+            return Err(Rejection::UnfitForUse.into());
+        }
+    }
+    Ok(())
+}

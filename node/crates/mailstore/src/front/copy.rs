@@ -1,0 +1,95 @@
+//! COPY of any number of messages (DESIGN D18).
+//!
+//! Invariants
+//! - Up to [`MESSAGES_PER_COPY`] messages are one entry. More are copied in steps, and other sessions see each step.
+//! - After an error no copy is left (RFC 3501, section 6.4.7), unless the error is `Uncertain`. Then the first steps may stay.
+
+use mail_model::{FlagSet, MailboxId, SystemFlags, Uid};
+
+use super::{Account, StoreError};
+use crate::command::{Copied, CopyMessages, CopyStep, StoreMode};
+use crate::limits::{MESSAGES_PER_COMMAND, MESSAGES_PER_COPY};
+use crate::record::Amount;
+use crate::rejection::Rejection;
+
+impl Account {
+    /// COPY: all messages or none. `uids` ascend. Returns what each entry copied. Not cancel safe.
+    ///
+    /// # Errors
+    /// See [`StoreError`].
+    pub async fn copy(&self, from: MailboxId, uids: &[Uid], to: MailboxId) -> Result<Vec<Copied>, StoreError> {
+        let step = |uids: &[Uid]| CopyMessages {
+            account: self.id(),
+            from,
+            uids: uids.iter().copied().collect(),
+            to,
+        };
+        let (first, rest) = uids.split_at(if uids.len() > MESSAGES_PER_COPY {
+            MESSAGES_PER_COMMAND
+        } else {
+            uids.len()
+        });
+        let later = self.weigh(from, rest).await?;
+        let mut done = vec![self.copy_step(step(first), later).await?];
+        for uids in rest.chunks(MESSAGES_PER_COMMAND) {
+            match self.copy_step(step(uids), Amount::default()).await {
+                Ok(copied) => done.push(copied),
+                Err(error @ StoreError::Uncertain(_)) => return Err(error),
+                Err(error) => {
+                    return Err(match self.take_back(to, &done).await {
+                        // A deleted mailbox has taken the copies along.
+                        Ok(()) | Err(StoreError::Rejected(Rejection::NoSuchMailbox)) => error,
+                        Err(cause) => StoreError::Uncertain(format!("take back a part of a COPY: {cause}")),
+                    });
+                }
+            }
+        }
+        Ok(done)
+    }
+
+    async fn copy_step(&self, copy: CopyMessages, later: Amount) -> Result<Copied, StoreError> {
+        if !self.has_account_rules() {
+            return self.run(copy, None).await;
+        }
+        let step = |only_to_delete| CopyStep {
+            copy: copy.clone(),
+            later,
+            only_to_delete,
+        };
+        match self.run(step(false), None).await {
+            Err(full @ StoreError::NoSpace(_)) => match self.run(step(true), None).await {
+                Err(StoreError::Rejected(Rejection::OverQuota)) => Err(full),
+                outcome => outcome,
+            },
+            outcome => outcome,
+        }
+    }
+
+    /// What the messages with these UIDs amount to.
+    async fn weigh(&self, mailbox: MailboxId, mut uids: &[Uid]) -> Result<Amount, StoreError> {
+        let mut sum = Amount::default();
+        while let (Some(first), Some(last)) = (uids.first(), uids.last()) {
+            let page = self.hot_page(mailbox, first.get(), last.get()).await?;
+            for message in page.messages() {
+                let (uid, hot) = message?;
+                if uids.binary_search(&uid).is_ok() {
+                    sum = sum.plus(Amount::of(&hot));
+                }
+            }
+            let Some(next) = page.next else { break };
+            uids = &uids[uids.partition_point(|uid| uid.get() < next)..];
+        }
+        Ok(sum)
+    }
+
+    /// Expunges the copies. Neither a quota nor full shelves refuse that.
+    async fn take_back(&self, to: MailboxId, done: &[Copied]) -> Result<(), StoreError> {
+        let deleted = FlagSet::from(SystemFlags::DELETED);
+        for range in done.iter().filter_map(|copied| copied.target) {
+            let uids: Vec<_> = (range.first.get()..=range.last.get()).filter_map(Uid::new).collect();
+            self.store_flags(to, &uids, StoreMode::Add, &deleted).await?;
+            self.expunge(to, &uids).await?;
+        }
+        Ok(())
+    }
+}

@@ -1,0 +1,40 @@
+//! RENAME. It is one entry, except for an INBOX with more messages than an entry may move (DESIGN D18).
+
+use mail_model::{MailboxId, MailboxName};
+
+use super::{Account, Freshness, SelectMode, StoreError};
+use crate::command::RenameMailbox;
+use crate::rejection::{LimitKind, Rejection};
+use crate::state::INBOX;
+
+impl Account {
+    /// RENAME.
+    ///
+    /// # Errors
+    /// See [`StoreError`]. `Uncertain` when a large INBOX is moved in part: each message is in one of the two mailboxes.
+    pub async fn rename(&self, from: MailboxName, to: MailboxName) -> Result<(), StoreError> {
+        let (account, name) = (self.id(), to.clone());
+        match self.run(RenameMailbox { account, from, to }, None).await {
+            Err(StoreError::Rejected(Rejection::Limit(LimitKind::Messages))) => {
+                let id = self.create(name.clone()).await?;
+                let moved = self.move_inbox(name, id).await;
+                moved.map_err(|cause| StoreError::Uncertain(format!("move all messages of INBOX: {cause}")))
+            }
+            outcome => outcome,
+        }
+    }
+
+    async fn move_inbox(&self, name: MailboxName, to: MailboxId) -> Result<(), StoreError> {
+        let subscribed = self.list(Freshness::Seen).await?.subscriptions;
+        if subscribed.contains(&MailboxName::inbox().to_string()) {
+            match self.set_subscription(name, true).await {
+                Err(StoreError::Rejected(Rejection::Limit(_))) => {}
+                outcome => outcome?,
+            }
+        }
+        let view = self.select(INBOX, SelectMode::ReadOnly).await?;
+        let uids: Vec<_> = view.entries().iter().map(|entry| entry.uid).collect();
+        let moved = self.move_messages(INBOX, &uids, to).await;
+        moved.map(drop).map_err(|(_, error)| error)
+    }
+}

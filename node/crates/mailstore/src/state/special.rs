@@ -1,0 +1,83 @@
+//! Which mailbox has which special use (RFC 6154), from level 3 on. Only choices are stored. The rest follows from the names at
+//! each reading, so no command has to keep it right, and older accounts need no migration.
+//!
+//! Invariants
+//! - A use has at most one mailbox. A mailbox may have several uses.
+//! - No mailbox below Trash has a use. Its choices hold again when it is moved back.
+
+use std::collections::BTreeMap;
+
+use mail_model::{DEPTH_MAX, MailboxId, SpecialUse};
+
+use super::usual_names::use_of;
+use crate::record::MailboxRow;
+use crate::state::{INBOX, TOP};
+
+type Mailboxes = BTreeMap<MailboxId, MailboxRow>;
+
+/// Why a mailbox may have a use, the best reason first. Among equals the oldest mailbox has it.
+#[derive(Clone, Copy, PartialEq, Eq, PartialOrd, Ord)]
+enum Claim {
+    Chosen,
+    /// The name that a new account has for it.
+    OwnName,
+    UsualName,
+    /// Some servers keep all mailboxes there, and an import brings them along.
+    UsualNameInInbox,
+    /// It was renamed below level 3 and kept its use. The raise does not leave its owner without one.
+    Inherited,
+}
+
+/// The mailbox of each use that has one.
+pub(crate) fn holders(all: &Mailboxes) -> BTreeMap<SpecialUse, MailboxId> {
+    let mut claims: Vec<_> = all.values().filter(|row| !row.no_select).flat_map(claims).collect();
+    // Trash is settled first, since the others depend on it.
+    claims.sort_unstable_by_key(|&(special, claim, id)| (special != SpecialUse::Trash, claim, id));
+    let mut holders = BTreeMap::new();
+    for (special, claim, id) in claims {
+        let trash = holders.get(&SpecialUse::Trash).copied();
+        let is_below_trash = upwards(all, id).skip(1).any(|row| is_trash(row, trash));
+        if !is_below_trash && (claim == Claim::Chosen || Some(id) != trash) {
+            holders.entry(special).or_insert(id);
+        }
+    }
+    holders
+}
+
+/// Whether mail in this mailbox counts as deleted: it is Trash, or below it.
+pub(crate) fn is_for_deleted(all: &Mailboxes, id: MailboxId) -> bool {
+    let trash = holders(all).get(&SpecialUse::Trash).copied();
+    upwards(all, id).any(|row| is_trash(row, trash))
+}
+
+/// A program that ignores `\Trash` deletes into a mailbox of its own, such as `Deleted Items`.
+fn is_trash(row: &MailboxRow, holder: Option<MailboxId>) -> bool {
+    Some(row.id) == holder || matches!(by_name(row), Some((SpecialUse::Trash, _)))
+}
+
+fn claims(row: &MailboxRow) -> impl Iterator<Item = (SpecialUse, Claim, MailboxId)> {
+    let chosen = row
+        .chosen_uses
+        .iter()
+        .flatten()
+        .map(|special| (*special, Claim::Chosen));
+    let inherited = row.special_use.map(|special| (special, Claim::Inherited));
+    let all = chosen.chain(by_name(row).or(inherited));
+    all.map(|(special, claim)| (special, claim, row.id))
+}
+
+fn by_name(row: &MailboxRow) -> Option<(SpecialUse, Claim)> {
+    match row.parent {
+        TOP => use_of(&row.leaf).map(|special| {
+            let is_own = row.leaf == special.mailbox();
+            (special, if is_own { Claim::OwnName } else { Claim::UsualName })
+        }),
+        INBOX => use_of(&row.leaf).map(|special| (special, Claim::UsualNameInInbox)),
+        _ => None,
+    }
+}
+
+/// A mailbox and those above it.
+fn upwards(all: &Mailboxes, id: MailboxId) -> impl Iterator<Item = &MailboxRow> {
+    std::iter::successors(all.get(&id), |row| all.get(&row.parent)).take(DEPTH_MAX)
+}

@@ -1,0 +1,212 @@
+//! Full accounts: what they refuse, that they can always delete, and the allowance for kept bodies.
+
+use std::time::Duration;
+
+use mail_model::{Level, MailboxId, SystemFlags, Uid};
+use replication::{PIECE_BYTES, StateMachine};
+
+use super::deliveries::{once, to};
+use crate::command::StoreMode;
+use crate::front::{Account, Freshness, NewMessage, StoreError, Sweeper};
+use crate::limits::{KEPT_BODY_MS, KEPT_BYTES_MIN, MESSAGES_PER_ACCOUNT, MESSAGES_PER_MAILBOX};
+use crate::record::{AccountRow, Amount};
+use crate::rejection::{LimitKind, Rejection};
+use crate::state::{INBOX, account_row, mailbox_row};
+use crate::testing::{ANN, ARCHIVE, Cluster, DATE, Fault, ONE, TRASH, flags, message, name, span, uid};
+use crate::{MailMachine, codec, key};
+
+async fn expunge(ann: &Account, mailbox: MailboxId, uids: &[Uid]) {
+    let deleted = flags(SystemFlags::DELETED, &[]);
+    ann.store_flags(mailbox, uids, StoreMode::Add, &deleted).await.unwrap();
+    ann.expunge(mailbox, uids).await.unwrap();
+}
+
+fn refusal<T>(outcome: Result<T, StoreError>) -> Option<Rejection> {
+    outcome.err().map(|error| error.rejection().expect("a rejection"))
+}
+
+async fn append(cluster: &Cluster, ann: &Account, mailbox: MailboxId) -> Option<Rejection> {
+    let new = NewMessage {
+        body: cluster.body(&[ONE], &message(1)).await,
+        flags: flags(SystemFlags::NONE, &[]),
+        date: DATE,
+        pop3: None,
+    };
+    refusal(ann.append(mailbox, new).await)
+}
+
+fn row(cluster: &Cluster) -> AccountRow {
+    cluster.replica(ONE, |replica| account_row(&replica.view(), ANN).unwrap())
+}
+
+/// Sets the counts, since no test has the time for millions of messages.
+fn pretend(cluster: &Cluster, in_account: u64, mailbox: MailboxId, in_mailbox: u64) {
+    let account = AccountRow {
+        messages: in_account,
+        ..row(cluster)
+    };
+    cluster.replica(ONE, |replica| {
+        let mut row = mailbox_row(&replica.view(), ANN, mailbox).unwrap();
+        row.messages = in_mailbox.try_into().unwrap();
+        replica.damage(key::mailbox(ANN, mailbox), Some(codec::seal(&row)));
+        replica.damage(key::account(ANN), Some(codec::seal(&account)));
+    });
+}
+
+#[tokio::test]
+async fn an_account_far_over_its_quota_deletes_all_by_copy_and_at_most_triples() {
+    let (cluster, ann) = Cluster::with_account(ANN).await;
+    cluster.fill(&ann, INBOX, 10, 5_000);
+    ann.set_quota(Some(1)).await.unwrap();
+    let own = ann.create(name("Deleted Items/old")).await.unwrap();
+    let over = Some(Rejection::OverQuota);
+    assert_eq!(refusal(ann.copy(INBOX, &span(1, 1), ARCHIVE).await), over);
+    for (uids, target) in [(span(1, 9), TRASH), (span(10, 10), own)] {
+        ann.copy(INBOX, &uids, target).await.unwrap();
+        expunge(&ann, INBOX, &uids).await;
+    }
+    assert_eq!(row(&cluster).overdraft, None);
+    assert_eq!(refusal(ann.copy(TRASH, &span(1, 1), TRASH).await), over);
+    // Taking the copies out of Trash again makes no room for more.
+    for number in 10..30 {
+        ann.copy(own, &span(1, 1), TRASH).await.unwrap();
+        ann.move_messages(TRASH, &[uid(number)], ARCHIVE).await.unwrap();
+    }
+    assert_eq!(refusal(ann.copy(own, &span(1, 1), TRASH).await), over);
+    ann.delete(name("Archive")).await.unwrap();
+    assert_eq!(row(&cluster).overdraft, None);
+    cluster.check(ONE, &[ANN]);
+}
+
+#[tokio::test]
+async fn full_shelves_take_a_copy_to_trash_and_no_other() {
+    let (cluster, ann) = Cluster::with_account(ANN).await;
+    cluster.fill(&ann, INBOX, 2, 10);
+    let last_grows = || cluster.replica(ONE, |replica| MailMachine.grows(&replica.log.last().unwrap().payload));
+    ann.copy(INBOX, &span(1, 1), ARCHIVE).await.unwrap();
+    assert!(last_grows());
+    cluster
+        .groups
+        .plan(ONE, [Some(Fault::NoSpace), None, Some(Fault::NoSpace)]);
+    let refused = ann.copy(INBOX, &span(1, 2), ARCHIVE).await;
+    assert!(matches!(refused, Err(StoreError::NoSpace(_))), "{refused:?}");
+    ann.copy(INBOX, &span(1, 2), TRASH).await.unwrap();
+    assert!(!last_grows());
+    ann.set_subscription(name("Archive"), false).await.unwrap();
+    assert!(!last_grows());
+    cluster.check(ONE, &[ANN]);
+}
+
+#[tokio::test]
+async fn tiny_messages_fill_a_quota_from_the_raise_on() {
+    let (cluster, ann) = Cluster::with_account(ANN).await;
+    cluster.set_level(ONE, Level::RISKY_DRAINS);
+    ann.set_quota(Some(10 << 10)).await.unwrap();
+    cluster.fill(&ann, INBOX, 20, 1);
+    assert_eq!(ann.quota(Freshness::Latest).await.unwrap().used_bytes, 20);
+    cluster.set_level(ONE, Level::ACCOUNT_RULES);
+    assert_eq!(ann.quota(Freshness::Latest).await.unwrap().used_bytes, 20 << 10);
+    expunge(&ann, INBOX, &span(1, 11)).await;
+    assert_eq!(append(&cluster, &ann, INBOX).await, None);
+    assert_eq!(append(&cluster, &ann, INBOX).await, Some(Rejection::OverQuota));
+    cluster.check(ONE, &[ANN]);
+}
+
+#[tokio::test]
+async fn the_number_of_messages_is_bounded_on_every_way_in_except_deleting() {
+    for (in_account, in_inbox, kind) in [
+        (
+            MESSAGES_PER_MAILBOX + 9,
+            MESSAGES_PER_MAILBOX,
+            LimitKind::MessagesOfMailbox,
+        ),
+        (MESSAGES_PER_ACCOUNT, 9, LimitKind::MessagesOfAccount),
+    ] {
+        let (cluster, ann) = Cluster::with_account(ANN).await;
+        let limit = Some(Rejection::Limit(kind));
+        let quota = async || ann.quota(Freshness::Latest).await.unwrap();
+        cluster.fill(&ann, ARCHIVE, 3, 10);
+        pretend(&cluster, in_account - 1, INBOX, in_inbox - 1);
+        assert!(quota().await.fits(1));
+        assert_eq!(refusal(ann.copy(ARCHIVE, &span(1, 2), INBOX).await), limit);
+        assert_eq!(append(&cluster, &ann, INBOX).await, None);
+        assert_eq!(append(&cluster, &ann, INBOX).await, limit);
+        assert!(!quota().await.fits(1));
+        let one = Amount { messages: 1, bytes: 1 };
+        assert_eq!(
+            quota().await.check_append(in_inbox.try_into().unwrap(), one).err(),
+            limit
+        );
+        let body = cluster.body(&[ONE], &message(2)).await;
+        let mut delivered = cluster.mailstore().deliver(body, &once(), &[to(ANN, ONE)]).await;
+        assert_eq!(refusal(delivered.answers.remove(0)), Some(Rejection::OverQuota));
+        let moved = ann.move_messages(ARCHIVE, &span(1, 1), INBOX).await;
+        let expected = limit.filter(|_| kind == LimitKind::MessagesOfMailbox);
+        assert_eq!(refusal(moved.map_err(|(_, error)| error)), expected);
+
+        // An account from before the bounds may be far above them.
+        pretend(&cluster, 3 * MESSAGES_PER_ACCOUNT, TRASH, 3 * MESSAGES_PER_MAILBOX);
+        ann.copy(ARCHIVE, &span(2, 2), TRASH).await.unwrap();
+        ann.move_messages(ARCHIVE, &span(3, 3), TRASH).await.unwrap();
+        cluster.set_level(ONE, Level::RISKY_DRAINS);
+        assert_eq!(append(&cluster, &ann, TRASH).await, None);
+        assert_eq!(quota().await.check_append(u32::MAX, one), Ok(()));
+    }
+}
+
+async fn is_kept(ann: &Account, number: u32) -> bool {
+    !ann.details(INBOX, &[uid(number)], false).await.unwrap().0.is_empty()
+}
+
+#[tokio::test]
+async fn m11_a_loop_of_append_and_expunge_keeps_the_newest_bodies_within_the_allowance() {
+    for moves_first in [false, true] {
+        let (cluster, ann) = Cluster::with_account(ANN).await;
+        ann.set_quota(Some(32 << 20)).await.unwrap();
+        // Each round has a quarter of the allowance, and one body.
+        for round in 0..10 {
+            cluster.fill(&ann, INBOX, 64, PIECE_BYTES);
+            let uids = span(round * 64 + 1, round * 64 + 64);
+            if moves_first {
+                ann.move_messages(INBOX, &uids, TRASH).await.unwrap();
+            }
+            expunge(&ann, if moves_first { TRASH } else { INBOX }, &uids).await;
+        }
+        let rounds = if moves_first { 2 } else { 4 };
+        assert_eq!(cluster.live_blobs(ONE), rounds as usize);
+        let last_gone = (10 - rounds) * 64;
+        assert!(!is_kept(&ann, last_gone).await && is_kept(&ann, last_gone + 1).await);
+        assert_eq!(ann.quota(Freshness::Latest).await.unwrap().used_bytes, 0);
+        ann.delete(name("Trash")).await.unwrap();
+        cluster.check(ONE, &[ANN]);
+        cluster.pass(ONE, Duration::from_millis(KEPT_BODY_MS));
+        let sweeper = Sweeper::new(cluster.mailstore().clone());
+        sweeper.sweep(ONE, cluster.now_ms(ONE)).await.unwrap();
+        assert_eq!((row(&cluster).kept, cluster.live_blobs(ONE)), (None, 0));
+        cluster.check(ONE, &[ANN]);
+    }
+}
+
+#[tokio::test]
+async fn large_bodies_cannot_pass_the_allowance_behind_many_small_ones() {
+    let (cluster, ann) = Cluster::with_account(ANN).await;
+    cluster.fill(&ann, INBOX, 2_000, 1);
+    cluster.fill(&ann, INBOX, 300, PIECE_BYTES);
+    ann.set_quota(Some(1)).await.unwrap();
+    expunge(&ann, INBOX, &span(1, 2_300)).await;
+    assert!(row(&cluster).kept.unwrap().bytes <= KEPT_BYTES_MIN);
+    assert!(
+        is_kept(&ann, 2_000).await,
+        "one entry gives up a bounded number of rows"
+    );
+    cluster.check(ONE, &[ANN]);
+
+    let wrong = AccountRow {
+        kept: None,
+        ..row(&cluster)
+    };
+    cluster.replica(ONE, |replica| {
+        replica.damage(key::account(ANN), Some(codec::seal(&wrong)))
+    });
+    assert!(ann.check().await.unwrap().findings[0].contains("kept"));
+}

@@ -1,0 +1,107 @@
+//! Which mailbox has which special use, and what else follows a RENAME.
+
+use mail_model::SpecialUse::{Archive, Drafts, Junk, Sent, Trash};
+use mail_model::{Level, NAME_BYTES_MAX, SpecialUse};
+
+use crate::front::{Account, Freshness};
+use crate::rejection::Rejection;
+use crate::testing::{ANN, Cluster, ONE, name};
+
+/// The names of all mailboxes with this use.
+async fn holder(account: &Account, special: SpecialUse) -> String {
+    let list = account.list(Freshness::Latest).await.unwrap();
+    let found = list
+        .mailboxes
+        .iter()
+        .filter(|info| list.uses_of(info).any(|has| has == special));
+    found.map(|info| info.name.as_str()).collect()
+}
+
+async fn rename(account: &Account, from: &str, to: &str) {
+    account.rename(name(from), name(to)).await.unwrap();
+}
+
+#[tokio::test]
+async fn without_a_choice_the_best_name_has_the_use() {
+    let (cluster, ann) = Cluster::with_account(ANN).await;
+    rename(&ann, "Sent", "Sent 2025").await;
+    for (made, expected) in [
+        ("Work/Sent", ""),
+        ("INBOX/Sent", "INBOX/Sent"),
+        ("Éléments envoyés", "Éléments envoyés"),
+        ("Sent Items", "Éléments envoyés"),
+    ] {
+        ann.create(name(made)).await.unwrap();
+        assert_eq!(holder(&ann, Sent).await, expected, "{made}");
+    }
+    rename(&ann, "Sent Items", "Sent").await;
+    assert_eq!(holder(&ann, Sent).await, "Sent");
+    ann.create(name("Sent/old")).await.unwrap();
+    ann.delete(name("Sent")).await.unwrap();
+    assert_eq!(holder(&ann, Sent).await, "Éléments envoyés", "Sent cannot be selected");
+    cluster.check(ONE, &[ANN]);
+}
+
+#[tokio::test]
+async fn a_choice_follows_its_mailbox_but_not_below_trash() {
+    let (cluster, ann) = Cluster::with_account(ANN).await;
+    ann.create_with_uses(name("Mail/Mine"), [Sent, Drafts].into())
+        .await
+        .unwrap();
+    for (from, to, expected) in [
+        ("Mail", "Trash/Mail", "Sent"),
+        ("Trash/Mail", "Deleted Items/Mail", "Sent"),
+        ("Deleted Items/Mail", "Post", "Post/Mine"),
+    ] {
+        rename(&ann, from, to).await;
+        assert_eq!(holder(&ann, Sent).await, expected, "{to}");
+    }
+    for (chosen, expected) in [(Some("INBOX"), "INBOX"), (Some("INBOX"), "INBOX"), (None, "Sent")] {
+        ann.choose_use(Sent, chosen.map(name)).await.unwrap();
+        assert_eq!(holder(&ann, Sent).await, expected);
+        assert_eq!(holder(&ann, Drafts).await, "Post/Mine");
+    }
+    ann.choose_use(Trash, Some(name("Post"))).await.unwrap();
+    assert_eq!(holder(&ann, Drafts).await, "Drafts");
+    ann.choose_use(Trash, Some(name("Archive"))).await.unwrap();
+    assert_eq!(holder(&ann, Archive).await, "", "nobody archives into Trash by a name");
+    ann.delete(name("Archive")).await.unwrap();
+    assert_eq!(holder(&ann, Trash).await, "Trash");
+    for (special, unfit) in [(Trash, "INBOX"), (Junk, "INBOX")] {
+        let error = ann.choose_use(special, Some(name(unfit))).await.unwrap_err();
+        assert_eq!(error.rejection(), Some(Rejection::UnfitForUse));
+    }
+    cluster.check(ONE, &[ANN]);
+}
+
+#[tokio::test]
+async fn the_raise_mends_the_uses_of_an_older_account() {
+    let (cluster, ann) = Cluster::with_account(ANN).await;
+    cluster.set_level(ONE, Level::RISKY_DRAINS);
+    rename(&ann, "Archive", "Trash/Archive").await;
+    rename(&ann, "Junk", "Trash/Junk").await;
+    rename(&ann, "Sent", "Gone out").await;
+    ann.create(name("Archive")).await.unwrap();
+    assert_eq!(holder(&ann, Archive).await, "Trash/Archive");
+    cluster.set_level(ONE, Level::ACCOUNT_RULES);
+    for (special, expected) in [(Archive, "Archive"), (Junk, ""), (Sent, "Gone out")] {
+        assert_eq!(holder(&ann, special).await, expected);
+    }
+    cluster.check(ONE, &[ANN]);
+}
+
+#[tokio::test]
+async fn m06_subscriptions_follow_a_rename_with_all_below() {
+    let (cluster, ann) = Cluster::with_account(ANN).await;
+    ann.create(name("a/hidden/c")).await.unwrap();
+    let longest = format!("a/{}", "z".repeat(NAME_BYTES_MAX - 2));
+    for text in ["a", "a/hidden/c", "a b", "ab", "new", &longest] {
+        ann.set_subscription(name(text), true).await.unwrap();
+    }
+    rename(&ann, "a", "new").await;
+    rename(&ann, "INBOX", "old").await;
+    let all = ann.list(Freshness::Latest).await.unwrap().subscriptions;
+    assert_eq!(all[2], "INBOX");
+    assert_eq!(all[6..], ["a b", &longest, "ab", "new", "new/hidden/c", "old"]);
+    cluster.check(ONE, &[ANN]);
+}

@@ -1,0 +1,60 @@
+//! Changes to more messages than one entry takes, and what a failure in the middle leaves (DESIGN D18, P6).
+
+use mail_model::{Level, MailboxId};
+
+use crate::front::{Account, ErrorClass, Freshness};
+use crate::rejection::Rejection;
+use crate::state::INBOX;
+use crate::testing::Fault::{LostAnswer, NotDone};
+use crate::testing::{ANN, ARCHIVE, Cluster, ONE, TRASH, name, span};
+
+async fn count(ann: &Account, mailbox: MailboxId) -> u32 {
+    ann.mailbox(mailbox, Freshness::Latest).await.unwrap().info.messages
+}
+
+#[tokio::test]
+async fn p6_a_large_copy_that_fails_leaves_nothing_or_is_uncertain() {
+    let (cluster, ann) = Cluster::with_account(ANN).await;
+    cluster.fill(&ann, INBOX, 10_001, 2_000);
+    let all = span(1, 10_001);
+    for (faults, class, left) in [
+        (vec![None, None, Some(NotDone)], ErrorClass::Temporary, 0),
+        (vec![None, Some(NotDone), Some(NotDone)], ErrorClass::Uncertain, 1_000),
+        (vec![None, Some(LostAnswer)], ErrorClass::Uncertain, 2_000),
+    ] {
+        let before = count(&ann, ARCHIVE).await;
+        cluster.groups.plan(ONE, faults);
+        assert_eq!(ann.copy(INBOX, &all, ARCHIVE).await.unwrap_err().class(), class);
+        assert_eq!(count(&ann, ARCHIVE).await - before, left);
+    }
+    // Level 3 refuses the first step. A lower one notices it at the second, and takes the first back.
+    for (level, room, entries) in [(Level::RISKY_DRAINS, 1_500, 4), (Level::ACCOUNT_RULES, 10_000, 1)] {
+        cluster.set_level(ONE, level);
+        ann.set_quota(Some((13_001 + room) * 2_000)).await.unwrap();
+        let before = cluster.groups.total().proposals;
+        let error = ann.copy(INBOX, &all, ARCHIVE).await.unwrap_err();
+        assert_eq!(error.rejection(), Some(Rejection::OverQuota));
+        assert_eq!(cluster.groups.total().proposals - before, entries);
+        assert_eq!(count(&ann, ARCHIVE).await, 3_000);
+    }
+    ann.set_quota(Some(1)).await.unwrap();
+    assert_eq!(ann.copy(INBOX, &all, TRASH).await.unwrap().len(), 11);
+    assert_eq!((count(&ann, INBOX).await, count(&ann, TRASH).await), (10_001, 10_001));
+    cluster.check(ONE, &[ANN]);
+}
+
+#[tokio::test]
+async fn a_large_inbox_is_renamed_in_steps() {
+    let (cluster, ann) = Cluster::with_account(ANN).await;
+    cluster.fill(&ann, INBOX, 11_001, 1);
+    cluster.groups.plan(ONE, [None, None, None, None, Some(NotDone)]);
+    let error = ann.rename(name("INBOX"), name("part")).await.unwrap_err();
+    assert_eq!(error.class(), ErrorClass::Uncertain);
+    ann.rename(name("INBOX"), name("rest")).await.unwrap();
+    let list = ann.list(Freshness::Latest).await.unwrap();
+    let filled = list.mailboxes.iter().filter(|info| info.messages > 0);
+    let filled: Vec<_> = filled.map(|info| (info.name.as_str(), info.messages)).collect();
+    assert_eq!(filled, [("part", 1_000), ("rest", 10_001)]);
+    assert_eq!(list.subscriptions[6..], ["part", "rest"]);
+    cluster.check(ONE, &[ANN]);
+}

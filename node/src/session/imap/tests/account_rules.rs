@@ -1,0 +1,71 @@
+//! What a client sees from level 3 on: special uses, and changes to many messages that fail in the middle.
+
+use mail_model::{Level, MailboxId};
+use mailstore::Account;
+use mailstore::testing::{Cluster, Fault};
+
+use super::harness::{Client, account};
+use crate::testing::{OtherNode, TestNode, node_with_accounts};
+
+/// A client whose account is in a mail group at the highest level. The nodes have to outlive it.
+async fn at_the_highest_level() -> ((TestNode, OtherNode), Cluster, Account, Client) {
+    let node = node_with_accounts(1).await;
+    let known = account(&node).await;
+    let cluster = Cluster::new(&[known.group()]);
+    let account = cluster.mailstore().account(known.id(), known.group());
+    account.ensure(None).await.unwrap();
+    let front = OtherNode::over(&node, cluster.groups.clone());
+    let client = Client::logged_in(&front.services).await;
+    ((node, front), cluster, account, client)
+}
+
+#[tokio::test]
+async fn create_takes_special_uses_once_the_group_has_the_level() {
+    let (_nodes, cluster, account, mut client) = at_the_highest_level().await;
+    cluster.set_level(account.group(), Level::RISKY_DRAINS);
+    assert!(!client.command("CAPABILITY").await[0].contains("CREATE-SPECIAL-USE"));
+    client.run("C: a CREATE Mine (USE (\\Sent))\nS: a NO [USEATTR] …").await;
+    cluster.set_level(account.group(), Level::ACCOUNT_RULES);
+    assert!(client.command("CAPABILITY").await[0].contains(" CREATE-SPECIAL-USE"));
+    client
+        .run(
+            r#"C: a CREATE Mine (USE (\Sent \All))
+               S: a NO [USEATTR] …
+               C: b CREATE Mine (USE (\Sent)
+               S: b BAD …
+               C: c CREATE Mine (use (\sent \Drafts))
+               S: c OK created
+               C: d CREATE Trash/new (USE (\Junk))
+               S: d NO [USEATTR] …
+               C: e CREATE Trash/new (USE ())
+               S: e OK created
+               C: f RENAME Archive Trash/Archive
+               S: f OK renamed
+               C: g LIST (SPECIAL-USE) "" *
+               S: * LIST (\HasNoChildren \Junk) "/" …Junk…
+               S: * LIST (\HasNoChildren \Drafts \Sent) "/" …Mine…
+               S: * LIST (\HasChildren \Trash) "/" …Trash…
+               S: g OK …"#,
+        )
+        .await;
+}
+
+#[tokio::test]
+async fn d18_the_client_is_told_what_the_steps_before_a_failure_did() {
+    let (_nodes, cluster, account, mut client) = at_the_highest_level().await;
+    cluster.fill(&account, MailboxId(1), 2_001, 1);
+    client.command("SELECT INBOX").await;
+    let store = r"STORE 1:* +FLAGS.SILENT (\Deleted)";
+    for (command, word) in [(store, "FETCH"), ("MOVE 1:* Trash", "EXPUNGE"), ("EXPUNGE", "EXPUNGE")] {
+        cluster.groups.plan(account.group(), [None, Some(Fault::NotDone)]);
+        let mut lines = client.answer(command).await;
+        assert!(lines.pop().unwrap().contains(" NO [UNAVAILABLE] "), "{command}");
+        assert_eq!(
+            lines.iter().filter(|line| line.contains(word)).count(),
+            1_000,
+            "{command}"
+        );
+        client.command(store).await;
+    }
+    cluster.check(account.group(), &[account.id()]);
+}
