@@ -64,7 +64,7 @@ pub use sessions::{EndSessions, ListSessions, SessionRow, SessionsEnded};
 pub use shelves::{
     DrainShelf, Drained, GetShelf, LookAtShelf, ProbeRow, ProbeShelf, Probed, ReplaceShelf, ScrubShelf, ShelfReport,
 };
-pub use sizes::{FindAccount, GetUsage, ListMailboxes, MailboxRow, UsageRow};
+pub use sizes::{ChooseUse, FindAccount, GetUsage, ListMailboxes, MailboxRow, UsageRow};
 pub use upgrade::{
     AnnouncedRow, GetUpgrade, GroupLevelRow, LevelRow, NextLevelRow, RaiseLevel, RestartNode, UpgradeReport,
 };
@@ -694,6 +694,7 @@ mod tests {
             FindAccount::PATH,
             GetUsage::PATH,
             ListMailboxes::PATH,
+            ChooseUse::PATH,
             ListSessions::PATH,
             EndSessions::PATH,
             Trace::PATH,

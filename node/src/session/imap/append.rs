@@ -13,6 +13,7 @@ use imap_wire::{Append, AppendMessage, Tag};
 use mail_model::{FlagSet, InternalDate, MailboxId, MailboxName, Uid};
 use mailstore::front::{Appending, BodyWriter, Footprint, Freshness, NewMessage};
 use mailstore::query::Quota;
+use mailstore::record::Amount;
 use mailstore::{Rejection, StoreError};
 use tokio::time::Instant;
 
@@ -32,8 +33,10 @@ pub(super) struct Incoming {
     appending: Appending,
     /// What the account may hold, as it was before the first of them.
     quota: Quota,
-    /// Octets of all that were announced.
-    announced: u64,
+    /// Messages that the mailbox had then.
+    in_mailbox: u32,
+    /// All that were announced.
+    announced: Amount,
     coming: Coming,
     /// What the command takes of the budgets, and when it has to be whole.
     upload: Upload,
@@ -90,10 +93,11 @@ impl Session {
             return Err(Failure::of_target(Rejection::NotSelectable.into()));
         }
         let quota = account.quota(Freshness::Seen).await?;
-        let announced = message.size;
-        if !quota.fits(announced) {
-            return Err(StoreError::from(Rejection::OverQuota).into());
-        }
+        let announced = Amount {
+            messages: 1,
+            bytes: message.size,
+        };
+        quota.check_append(info.messages, announced).map_err(StoreError::from)?;
         let upload = self
             .services
             .budgets
@@ -105,6 +109,7 @@ impl Session {
             zone: self.services.zone.clone(),
             mailbox: info.id,
             quota,
+            in_mailbox: info.messages,
             announced,
             coming: Coming::new(&appending, message, &self.services.zone),
             appending,
@@ -176,10 +181,11 @@ impl Incoming {
 
     /// Returns what the message before still holds.
     async fn take_next(&mut self, message: AppendMessage) -> Result<Footprint, Failure> {
-        self.announced = self.announced.saturating_add(message.size);
-        if !self.quota.fits(self.announced) {
-            return Err(StoreError::from(Rejection::OverQuota).into());
-        }
+        self.announced.messages += 1;
+        self.announced.bytes = self.announced.bytes.saturating_add(message.size);
+        self.quota
+            .check_append(self.in_mailbox, self.announced)
+            .map_err(StoreError::from)?;
         let next = Coming::new(&self.appending, message, &self.zone);
         let whole = std::mem::replace(&mut self.coming, next).finish().await?;
         let kept = Footprint {

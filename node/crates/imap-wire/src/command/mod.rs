@@ -8,6 +8,7 @@
 pub(crate) mod append;
 mod authenticate;
 mod copy;
+mod create;
 mod enable;
 mod expunge;
 mod fetch;
@@ -21,7 +22,9 @@ mod section;
 mod status;
 mod store;
 
-use mail_model::MailboxName;
+use std::collections::BTreeSet;
+
+use mail_model::{MailboxName, SpecialUse};
 
 pub use append::{Append, AppendMessage};
 pub(crate) use authenticate::read_auth_line;
@@ -80,8 +83,8 @@ pub enum Command {
     Select(MailboxName),
     /// EXAMINE
     Examine(MailboxName),
-    /// CREATE
-    Create(MailboxName),
+    /// CREATE, with the special uses of the new mailbox
+    Create(MailboxName, BTreeSet<SpecialUse>),
     /// DELETE
     Delete(MailboxName),
     /// RENAME
@@ -182,7 +185,7 @@ fn read_with_arguments(verb: &str, cursor: &mut Cursor<'_>) -> Parse<Command> {
         "LOGIN" => |cursor| login::read(cursor).map(Command::Login),
         "SELECT" => |cursor| read_mailbox(cursor, Naming::Existing).map(Command::Select),
         "EXAMINE" => |cursor| read_mailbox(cursor, Naming::Existing).map(Command::Examine),
-        "CREATE" => |cursor| read_mailbox(cursor, Naming::New).map(Command::Create),
+        "CREATE" => |cursor| create::read(cursor).map(|(name, uses)| Command::Create(name, uses)),
         "DELETE" => |cursor| read_mailbox(cursor, Naming::Existing).map(Command::Delete),
         "RENAME" => |cursor| rename::read(cursor).map(Command::Rename),
         "SUBSCRIBE" => |cursor| read_mailbox(cursor, Naming::New).map(Command::Subscribe),

@@ -45,6 +45,12 @@ impl Default for Downgrader {
 }
 
 impl Downgrader {
+    /// Bytes of memory that it holds.
+    #[must_use]
+    pub fn state_bytes(&self) -> usize {
+        self.reader.state_bytes() + self.field.len() + (EDITS_BYTES_MAX - self.room)
+    }
+
     /// Takes the next bytes, and gives those of the downgraded form to `sink`.
     pub fn push(&mut self, chunk: &[u8], sink: &mut impl FnMut(&[u8])) {
         let mut rest = chunk;

@@ -96,8 +96,9 @@ impl BodyWriter {
     #[must_use]
     pub fn footprint(&self) -> Footprint {
         let pieces_bytes = self.size.min(((PIECES_IN_FLIGHT + 1) * PIECE_BYTES) as u64);
+        let state_bytes = self.analysis.state_bytes() + self.downgrading.as_deref().map_or(0, Downgrading::state_bytes);
         Footprint {
-            memory_bytes: pieces_bytes + self.analysis.state_bytes() as u64,
+            memory_bytes: pieces_bytes + state_bytes as u64,
             disk_bytes: (self.pieces.len() * self.targets.len()) as u64 * PIECE_BYTES as u64,
         }
     }

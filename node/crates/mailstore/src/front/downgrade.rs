@@ -34,6 +34,10 @@ pub(super) struct DowngradeFacts {
 }
 
 impl Downgrading {
+    pub(super) fn state_bytes(&self) -> usize {
+        self.downgrader.state_bytes()
+    }
+
     pub(super) fn push(&mut self, bytes: &[u8]) {
         self.downgrader.push(bytes, &mut |bytes| self.pop3.push(bytes));
     }

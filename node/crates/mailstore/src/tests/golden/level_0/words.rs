@@ -10,13 +10,12 @@ use crate::command::{
 };
 use crate::record::{BodyFacts, Pop3Identity, StructureRow};
 use crate::testing::{ANN, DATE, flags, name, uids};
+pub(super) use crate::testing::{ARCHIVE, TRASH};
 use crate::tests::golden::recorder::Recorder;
 use crate::{BodySource, DeliveryId, DeliveryKey, IdSeed, LockId, ThreadKey, UidSet};
 
-pub(super) const INBOX: MailboxId = MailboxId(1);
+pub(crate) const INBOX: MailboxId = MailboxId(1);
 pub(super) const SENT: MailboxId = MailboxId(3);
-pub(super) const TRASH: MailboxId = MailboxId(5);
-pub(super) const ARCHIVE: MailboxId = MailboxId(6);
 
 pub(super) const MINUTE_MS: u64 = 60_000;
 
@@ -48,7 +47,7 @@ pub(crate) fn inline(text: &str) -> BodySource {
 }
 
 /// A message that the group has.
-pub(super) fn stored(body: u64) -> BodySource {
+pub(crate) fn stored(body: u64) -> BodySource {
     BodySource::Stored { body: LogIndex(body) }
 }
 
@@ -115,7 +114,7 @@ pub(crate) fn to(account: AccountId, key: Option<u64>) -> DeliverTo {
     }
 }
 
-pub(super) fn store(
+pub(crate) fn store(
     mailbox: MailboxId,
     numbers: &[u32],
     mode: StoreMode,
@@ -131,7 +130,7 @@ pub(super) fn store(
     }
 }
 
-pub(super) fn expunge(mailbox: MailboxId, uids: UidSet) -> Expunge {
+pub(crate) fn expunge(mailbox: MailboxId, uids: UidSet) -> Expunge {
     let account = ANN;
     Expunge { account, mailbox, uids }
 }
@@ -146,7 +145,7 @@ pub(crate) fn copy(from: MailboxId, uids: UidSet, to: MailboxId) -> CopyMessages
     }
 }
 
-pub(super) fn move_to(from: MailboxId, uids: UidSet, to: MailboxId) -> MoveMessages {
+pub(crate) fn move_to(from: MailboxId, uids: UidSet, to: MailboxId) -> MoveMessages {
     let account = ANN;
     MoveMessages {
         account,
@@ -170,22 +169,22 @@ pub(super) fn recent(mailbox: MailboxId) -> AdvanceRecent {
     AdvanceRecent { account: ANN, mailbox }
 }
 
-pub(super) fn create(text: &str) -> CreateMailbox {
+pub(crate) fn create(text: &str) -> CreateMailbox {
     let (account, name) = (ANN, name(text));
     CreateMailbox { account, name }
 }
 
-pub(super) fn delete(text: &str) -> DeleteMailbox {
+pub(crate) fn delete(text: &str) -> DeleteMailbox {
     let (account, name) = (ANN, name(text));
     DeleteMailbox { account, name }
 }
 
-pub(super) fn rename(from: &str, to: &str) -> RenameMailbox {
+pub(crate) fn rename(from: &str, to: &str) -> RenameMailbox {
     let (account, from, to) = (ANN, name(from), name(to));
     RenameMailbox { account, from, to }
 }
 
-pub(super) fn subscribe(text: &str, subscribed: bool) -> SetSubscription {
+pub(crate) fn subscribe(text: &str, subscribed: bool) -> SetSubscription {
     SetSubscription {
         account: ANN,
         name: name(text),
@@ -195,7 +194,7 @@ pub(super) fn subscribe(text: &str, subscribed: bool) -> SetSubscription {
 
 impl Recorder {
     /// Appends one message that comes with the command, and returns its body.
-    pub(super) fn message(&mut self, mailbox: MailboxId, text: &str) -> u64 {
+    pub(crate) fn message(&mut self, mailbox: MailboxId, text: &str) -> u64 {
         let seed = self.index;
         self.done_with_blob(append(mailbox, seed, vec![item(inline(text))]));
         self.index
