@@ -12,19 +12,25 @@ use crate::syntax::{Cursor, Naming, read_mailbox};
 pub(super) fn read(cursor: &mut Cursor<'_>) -> Parse<(MailboxName, BTreeSet<SpecialUse>)> {
     let name = read_mailbox(cursor, Naming::New)?;
     let mut uses = BTreeSet::new();
-    if cursor.eat_word(" (USE (") {
-        while !cursor.eat(b')') {
-            if !uses.is_empty() {
-                cursor.space()?;
-            }
+    if cursor.has_more() {
+        cursor.open()?;
+        if !cursor.eat_word("USE") {
+            return Err(cursor.unexpected("USE"));
+        }
+        cursor.space()?;
+        cursor.open()?;
+        let mut has_more = cursor.peek() != Some(b')');
+        while has_more {
             cursor.expect(b'\\')?;
             let special = SpecialUse::by_attribute(&format!("\\{}", cursor.atom("a special use")?));
             uses.insert(special.ok_or_else(|| {
                 let known = SpecialUse::ALL.map(SpecialUse::attribute).join(" ");
                 Refusal::no(Code::UseAttr, format!("the special uses here are {known}"))
             })?);
+            has_more = cursor.has_more();
         }
-        cursor.expect(b')')?;
+        cursor.close()?;
+        cursor.close()?;
     }
     Ok((name, uses))
 }

@@ -97,6 +97,7 @@ impl Cluster {
             date: super::DATE,
             thread_keys: Vec::new(),
             pop3: None,
+            downgraded_size: None,
         };
         self.replica(account.group(), |replica| {
             let body = LogIndex(replica.applied + 1);

@@ -17,17 +17,15 @@
 //! Invariant: a file is never written again. Whoever thinks that one has to be has found a change that would make replicas differ.
 
 mod coverage;
-mod downgrades;
 mod every_level;
 mod level_0;
 mod level_2;
-mod level_3_mail;
+mod level_3;
 mod limits;
 mod log;
 mod recorder;
 mod replay;
 mod replica;
-mod sending;
 
 use std::collections::BTreeSet;
 use std::fs;
@@ -61,9 +59,11 @@ const LOGS: &[(&str, &str)] = &[
     ("level-0/directory-journal", "c6327d40ce5580ae"),
     ("level-0/directory-unreadable", "2dcfa2c5508e44ee"),
     ("level-0/directory-random", "b5d730018da6fda2"),
-    ("level-3/mail-downgrades", "eb39f96d27da8470"),
     ("level-1/directory-drains", "386c7b6acb73a2a2"),
     ("level-2/directory-drains", "29278043670f9d8a"),
+    ("level-3/directory-policy", "b8c70efb2933dbdb"),
+    ("level-3/directory-senders", "b45f204e81d317bd"),
+    ("level-3/mail-downgrades", "eb39f96d27da8470"),
     ("level-3/mail-special-uses", "3370a6fc7b7895ff"),
     ("level-3/mail-kept", "ffef0934261bda55"),
     ("level-3/mail-room", "69b35017632e0d8f"),
@@ -77,8 +77,6 @@ const LOGS: &[(&str, &str)] = &[
     ("every-level/directory-levels", "99379bca0944d4ac"),
     ("every-level/directory-founded-at-a-level", "a8bfe4dfdccc9cfd"),
     ("every-level/directory-founded-with-a-policy", "47f31d0c08af43b3"),
-    ("level-3/directory-policy", "b8c70efb2933dbdb"),
-    ("level-3/directory-senders", "b45f204e81d317bd"),
 ];
 
 /// What makes a log.
@@ -191,12 +189,9 @@ fn every_script_has_its_log() {
     let mut missing = Vec::new();
     for (name, machine, script) in level_0::SCRIPTS
         .iter()
-        .chain(downgrades::SCRIPTS)
         .chain(level_2::SCRIPTS)
         .chain(every_level::SCRIPTS)
-        .chain(sending::SCRIPTS)
-        .chain(level_3_mail::SCRIPTS)
-        .chain(level_0::AT_LEVEL_3)
+        .chain(level_3::SCRIPTS.into_iter().flatten())
     {
         if log::path(name).exists() {
             missing.extend((!known.contains(name)).then(|| format!("{name}: not in the list of logs")));

@@ -1,11 +1,11 @@
 //! The script of level 3 for messages that have a downgraded form.
 
-use super::Script;
-use super::level_0::words::{append, copy, deliver, ensure, inline, item, to};
-use super::log::Machine::Mail;
-use super::recorder::Recorder;
 use crate::state::INBOX;
 use crate::testing::{ANN, BOB, uids};
+use crate::tests::golden::Script;
+use crate::tests::golden::level_0::words::{append, copy, deliver, ensure, inline, item, to};
+use crate::tests::golden::log::Machine::Mail;
+use crate::tests::golden::recorder::Recorder;
 
 pub(super) const SCRIPTS: &[Script] = &[("level-3/mail-downgrades", Mail, script)];
 

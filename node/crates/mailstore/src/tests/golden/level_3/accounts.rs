@@ -4,18 +4,18 @@ use mail_model::SpecialUse::{Archive, Drafts, Sent, Trash};
 use mail_model::{MailboxId, SystemFlags};
 use replication::PIECE_BYTES;
 
-use super::Script;
-use super::level_0::words::{
-    INBOX, append, copy, create, delete, deliver, ensure, expunge, inline, item, move_to, rename, store, stored,
-    subscribe, to,
-};
-use super::log::Machine::Mail;
-use super::recorder::Recorder;
 use crate::command::{ChooseUse, CopyStep, CreateWithUses, EraseAccount, SetQuota, StoreMode, Sweep};
 use crate::limits::{ERASED_ROWS, KEPT_BODY_MS, MESSAGES_PER_ACCOUNT, MESSAGES_PER_MAILBOX};
 use crate::record::Amount;
 use crate::rejection::{LimitKind, Rejection};
 use crate::testing::{ANN, ARCHIVE, TRASH, name, uid};
+use crate::tests::golden::Script;
+use crate::tests::golden::level_0::words::{
+    INBOX, append, copy, create, delete, deliver, ensure, expunge, inline, item, move_to, rename, store, stored,
+    subscribe, to,
+};
+use crate::tests::golden::log::Machine::Mail;
+use crate::tests::golden::recorder::Recorder;
 use crate::uid_set::UidSet;
 
 pub(super) const SCRIPTS: &[Script] = &[

@@ -11,9 +11,9 @@ use directory::{
 };
 use mail_model::AccountId;
 
-use super::Script;
-use super::log::Machine::Directory;
-use super::recorder::Recorder;
+use crate::tests::golden::Script;
+use crate::tests::golden::log::Machine::Directory;
+use crate::tests::golden::recorder::Recorder;
 
 pub(super) const SCRIPTS: &[Script] = &[
     ("every-level/directory-founded-with-a-policy", Directory, first_policy),
