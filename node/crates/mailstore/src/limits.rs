@@ -197,7 +197,7 @@ pub const ENQUEUE_WITHIN: Duration = Duration::from_secs(4);
 /// Time for one query or one body piece.
 pub const READ_WITHIN: Duration = Duration::from_secs(10);
 
-/// Time for the check of all bodies of a group.
+/// Time for the check of an account, or of all bodies of a group.
 pub const CHECK_WITHIN: Duration = Duration::from_secs(90);
 /// Accounts of one group whose sizes are read at once for an administrator.
 pub const USAGES_AT_ONCE: usize = 4;
@@ -217,7 +217,7 @@ pub const SWEEPS_PER_TURN: usize = 50;
 /// Findings after which a check stops writing more down.
 pub const FINDINGS_MAX: usize = 100;
 
-/// Rows that a check of all bodies has in memory at once.
+/// Rows that a check of an account, or of all bodies has in memory at once.
 pub const CHECKED_ROWS: usize = 1_024;
 
 /// Groups that are asked to queue what another one could not take.

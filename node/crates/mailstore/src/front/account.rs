@@ -339,6 +339,6 @@ impl Account {
     /// See [`StoreError`]; what is wrong with the account is in the report.
     pub async fn check(&self) -> Result<CheckReport, StoreError> {
         let account = self.id();
-        self.ask(Freshness::Latest, CheckAccount { account }).await
+        self.store.check(self.group(), CheckAccount { account }).await
     }
 }

@@ -217,8 +217,13 @@ impl Mailstore {
     /// # Errors
     /// See [`StoreError`]; what is wrong with the bodies is in the report.
     pub async fn check_bodies(&self, group: GroupId) -> Result<BodiesReport, StoreError> {
+        self.check(group, CheckBodies {}).await
+    }
+
+    /// A check reads many rows, so it has more time than other queries.
+    async fn check<Q: GroupQuery>(&self, group: GroupId, query: Q) -> Result<Q::Reply, StoreError> {
         let latest = self.client().read_index(group, READ_WITHIN).await?;
-        let (report, _) = self.ask_within(group, latest, CheckBodies {}, CHECK_WITHIN).await?;
+        let (report, _) = self.ask_within(group, latest, query, CHECK_WITHIN).await?;
         Ok(report)
     }
 

@@ -5,7 +5,7 @@ use std::time::Duration;
 use openraft::Instant;
 use openraft::type_config::TypeConfigExt;
 
-use crate::limits::{RETRY_MS_MAX, RETRY_MS_MIN};
+use crate::limits::{ATTEMPT_MS, RETRY_MS_MAX, RETRY_MS_MIN};
 use crate::types::{GroupTypes, InstantOf};
 
 /// See the module.
@@ -32,6 +32,11 @@ impl<C: GroupTypes> Deadline<C> {
     /// Zero once it is over.
     pub(crate) fn left(self) -> Duration {
         self.0.saturating_duration_since(C::now())
+    }
+
+    /// The time for one attempt at one node.
+    pub(crate) fn for_attempt(self) -> Duration {
+        self.left().min(Duration::from_millis(ATTEMPT_MS))
     }
 
     pub(crate) fn is_over(self) -> bool {

@@ -7,7 +7,6 @@ use bytes::Bytes;
 use mail_model::GroupId;
 
 use super::Requests;
-use crate::limits::ATTEMPT_MS;
 use crate::rpc::{self, ReplyRow};
 use crate::transport::{Class, TransportError};
 use crate::types::{GroupTypes, ReplicaPlace};
@@ -65,7 +64,6 @@ impl<C: GroupTypes> Requests<C> {
         let Some(place) = self.likely_leader(group, number) else {
             return Attempt::NotTaken("none of its replicas is in order".to_owned());
         };
-        let within = within.min(Duration::from_millis(ATTEMPT_MS));
         match self.peers.call_place(place, class, frame, within).await {
             Ok(reply) => self.read_attempt(group, &reply),
             Err(error) => {

@@ -47,7 +47,10 @@ impl<C: GroupTypes> Requests<C> {
         for number in 0.. {
             command.request = request();
             let frame = rpc::propose_request(group, &command, level);
-            let reason = match self.attempt(group, Class::Log, frame, number, deadline.left()).await {
+            let reason = match self
+                .attempt(group, Class::Log, frame, number, deadline.for_attempt())
+                .await
+            {
                 Attempt::Answer(ReplyRow::Proposed { outcome, committed }, rest) => {
                     self.replicas.hear_committed(group, committed);
                     return Settled::RequestOutcome(outcome.with_reply(rest));

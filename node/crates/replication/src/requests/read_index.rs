@@ -81,7 +81,10 @@ impl<C: GroupTypes> Requests<C> {
             let votes = self.replicas.last_votes(group).into_iter();
             let votes = votes.map(|(id, vote)| (id, (&vote).into())).collect();
             let frame = rpc::write_request(&RequestRow::ReadIndex { group, votes }, &[]);
-            let reason = match self.attempt(group, Class::Vote, frame, number, deadline.left()).await {
+            let reason = match self
+                .attempt(group, Class::Vote, frame, number, deadline.for_attempt())
+                .await
+            {
                 Attempt::Answer(ReplyRow::At { index, committed }, _) => {
                     self.replicas.hear_committed(group, committed);
                     return Ok(Token(index));
