@@ -30,7 +30,7 @@ pub const MESSAGES_PER_COMMAND: usize = 1_000;
 /// Messages up to which a COPY, or a RENAME of INBOX, is one entry. More take steps of [`MESSAGES_PER_COMMAND`].
 pub const MESSAGES_PER_COPY: usize = 10_000;
 
-/// Messages of one mailbox. A session that selects it needs some 40 bytes for each.
+/// Messages of one mailbox. A node on which it is selected needs 5 bytes for each, and more for keywords.
 pub const MESSAGES_PER_MAILBOX: u64 = 2_000_000;
 
 /// Messages of one account, whatever its quota is.
@@ -90,11 +90,17 @@ pub const PAGE_ROWS: usize = 4_096;
 /// Parts of a mailbox that are read at a time when all of it is.
 pub const LOADS_AT_ONCE: usize = 4;
 
+/// Messages in one chunk of a mailbox's list. A change copies its chunk, and a pointer for every other chunk.
+pub const LIST_CHUNK_MESSAGES: usize = 1_024;
+
+/// A message of a list shares the memory of its keywords if one of so many messages before it has the same ones.
+pub const LIST_KEYWORDS_COMPARED: usize = 16;
+
 /// Messages from which on a mailbox is kept for the next view of it: smaller ones are read in one page.
 pub const KEPT_VIEW_MESSAGES_MIN: usize = 256;
 
-/// Messages of all mailboxes that a front node keeps for the next views: some 40 bytes each.
-pub const KEPT_VIEWS_MESSAGES_MAX: usize = 1 << 20;
+/// Messages of all mailboxes that a front node keeps for the next views.
+pub const KEPT_VIEWS_MESSAGES_MAX: usize = 1 << 21;
 
 /// Messages from which on a mailbox is kept on the disk, too: smaller ones are read within some milliseconds.
 pub const SAVED_VIEW_MESSAGES_MIN: usize = 8_192;
@@ -107,6 +113,8 @@ pub const SAVED_VIEWS_MAX: usize = 256;
 
 /// Pages of changes up to which a view begins with what is kept; beyond that reading all of the mailbox is cheaper.
 pub const CATCH_UP_PAGES: usize = 4;
+/// A large mailbox may have more changes than that: as many as it has messages, divided by this.
+pub const CATCH_UP_PART: usize = 8;
 
 /// Messages whose details one query returns.
 pub const DETAILS_PER_QUERY: usize = 256;
@@ -254,7 +262,7 @@ const _: () = assert!(MESSAGES_PER_COPY as u64 * CHARGED_BYTES_MIN <= KEPT_BYTES
 const _: () = assert!(KEPT_BODY_MS < TOMBSTONE_MS);
 const _: () = assert!(MESSAGES_PER_COMMAND <= MESSAGES_PER_COPY);
 const _: () = assert!(KEPT_VIEW_MESSAGES_MIN <= SAVED_VIEW_MESSAGES_MIN);
-const _: () = assert!(KEPT_VIEW_MESSAGES_MIN <= PAGE_ROWS && PAGE_ROWS <= KEPT_VIEWS_MESSAGES_MAX);
+const _: () = assert!(KEPT_VIEW_MESSAGES_MIN <= PAGE_ROWS && MESSAGES_PER_MAILBOX <= KEPT_VIEWS_MESSAGES_MAX as u64);
 
 mail_model::limits_table!("mailstore":
     PIECES_MAX, PREFIX_BYTES_MAX, STRUCTURE_BYTES_MAX, THREAD_KEYS_MAX, RECIPIENTS_PER_COMMAND,
@@ -267,5 +275,5 @@ mail_model::limits_table!("mailstore":
     QUEUE_PAGE, QUEUE_COUNT_MAX, QUEUED_PER_COMMAND, KNOWN_MAX, PATH_BYTES_MAX, CLOSES_PER_COMMAND, CLOSES_WAITING_MAX,
     CLOSE_EVERY, PIECES_IN_FLIGHT, PIECES_READ_AHEAD, COMMAND_WITHIN, DIRECT_WITHIN, ENQUEUE_WITHIN, READ_WITHIN,
     CHECK_WITHIN, USAGES_AT_ONCE, RECENT_WITHIN, MAILDROP_RENEW, SWEEP_EVERY, SWEEPS_PER_TURN, FINDINGS_MAX, CHECKED_ROWS,
-    SOURCES_TRIED,
+    SOURCES_TRIED, LIST_CHUNK_MESSAGES, LIST_KEYWORDS_COMPARED, CATCH_UP_PART,
 );

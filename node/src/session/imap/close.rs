@@ -15,8 +15,7 @@ impl Session {
             let view = &selected.view;
             let uids = deleted(view, None);
             if let Err(error) = view.account().expunge(view.mailbox(), &uids).await {
-                let out = &mut self.channel.out;
-                updates.iter().for_each(|update| selected.write(out, update, false));
+                selected.send(&mut self.channel, &updates, false).await?;
                 return Err(Failure::of_selected(error));
             }
         }

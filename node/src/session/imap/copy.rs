@@ -1,6 +1,5 @@
 //! COPY (RFC 3501, section 6.4.7; COPYUID, RFC 4315): all messages or none.
 
-use bytes::BytesMut;
 use imap_wire::Numbering;
 use imap_wire::command::CopyCommand;
 use imap_wire::response::Code;
@@ -13,13 +12,14 @@ use super::outcome::{CommandResult, CopyUid, Done, DoneCode};
 use super::selected::{Selected, Telling};
 use super::selection::{positions, uids};
 use super::session::Session;
+use crate::session::channel::Channel;
 
 impl Session {
     pub(super) async fn copy(&mut self, command: CopyCommand) -> CommandResult {
         let account = self.account()?.clone();
         let selected = self.selected.as_mut().ok_or(Failure::Bad("no mailbox is selected"))?;
-        let out = &mut self.channel.out;
-        let uids = named(selected, out, &command).await?;
+        let channel = &mut self.channel;
+        let uids = named(selected, channel, &command).await?;
         let target = target(&account, command.mailbox).await?;
         match account.copy(selected.view.mailbox(), &uids, target).await {
             Ok(copied) => {
@@ -29,7 +29,7 @@ impl Session {
             }
             Err(error) => {
                 // The mailbox that is missing may be the selected one.
-                selected.tell_soon(out, Telling::NO_EXPUNGES).await?;
+                selected.tell_soon(channel, Telling::NO_EXPUNGES).await?;
                 Err(Failure::of_target(error))
             }
         }
@@ -40,11 +40,11 @@ impl Session {
 /// whole or not at all; UIDs that are gone are passed over, as those that never were.
 pub(super) async fn named(
     selected: &mut Selected,
-    out: &mut BytesMut,
+    channel: &mut Channel,
     command: &CopyCommand,
 ) -> Result<Vec<Uid>, Failure> {
     if command.numbering == Numbering::Sequence && selected.has_news(Telling::NO_EXPUNGES) {
-        selected.tell_soon(out, Telling::NO_EXPUNGES).await?;
+        selected.tell_soon(channel, Telling::NO_EXPUNGES).await?;
     }
     let view = &selected.view;
     let uids = uids(view, &positions(view, command.numbering, &command.set)?);

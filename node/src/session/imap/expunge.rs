@@ -21,13 +21,13 @@ impl Session {
             Some(_) => Telling::ALL_BY_UID,
             None => Telling::ALL,
         };
-        let out = &mut self.channel.out;
-        selected.tell(out, Freshness::Latest, telling).await?;
+        let channel = &mut self.channel;
+        selected.tell(channel, Freshness::Latest, telling).await?;
         let view = &selected.view;
         let uids = deleted(view, set);
         let expunged = view.account().expunge(view.mailbox(), &uids).await;
         expunged.map_err(Failure::of_selected)?;
-        selected.tell_soon(out, telling).await?;
+        selected.tell_soon(channel, telling).await?;
         Ok(Done::new("expunged"))
     }
 }

@@ -38,7 +38,7 @@ impl Session {
 
     async fn tell_idler(&mut self, freshness: Freshness) -> Result<(), End> {
         let told = match &mut self.selected {
-            Some(selected) => selected.tell(&mut self.channel.out, freshness, Telling::ALL).await,
+            Some(selected) => selected.tell(&mut self.channel, freshness, Telling::ALL).await,
             None => Ok(()),
         };
         let retry = match told {

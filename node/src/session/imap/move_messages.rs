@@ -22,8 +22,8 @@ impl Session {
             Numbering::Sequence => Telling::ALL,
             Numbering::Uid => Telling::ALL_BY_UID,
         };
-        let out = &mut self.channel.out;
-        let uids = named(selected, out, &command).await?;
+        let channel = &mut self.channel;
+        let uids = named(selected, channel, &command).await?;
         let target = target(&account, command.mailbox).await?;
         // Entries before one that failed have moved their messages: that is told too.
         let (moved, error) = match account.move_messages(selected.view.mailbox(), &uids, target).await {
@@ -32,10 +32,10 @@ impl Session {
         };
         if let Some(copy) = CopyUid::new(&moved) {
             let text = "they are there now";
-            write_untagged(out, Status::Ok, Some(&copy.code()), text);
+            write_untagged(&mut channel.out, Status::Ok, Some(&copy.code()), text);
         }
         // The mailbox that is missing may be the selected one: then this ends the session.
-        selected.tell_soon(out, telling).await?;
+        selected.tell_soon(channel, telling).await?;
         if let Some(error) = error {
             return Err(Failure::of_target(error));
         }

@@ -10,8 +10,8 @@ use super::session::Session;
 impl Session {
     pub(super) async fn noop(&mut self) -> CommandResult {
         if let Some(selected) = &mut self.selected {
-            let out = &mut self.channel.out;
-            selected.tell(out, Freshness::Latest, Telling::ALL).await?;
+            let channel = &mut self.channel;
+            selected.tell(channel, Freshness::Latest, Telling::ALL).await?;
         }
         Ok(Done::new("done"))
     }

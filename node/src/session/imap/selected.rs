@@ -9,10 +9,13 @@ use imap_wire::Numbering;
 use imap_wire::response::{self, Code, FetchReply, Status};
 use mail_model::{FlagSet, MailboxId, MailboxName, SeqNum, SystemFlags};
 use mailstore::Account;
-use mailstore::front::{AccountFeed, Expunges, FeedNews, Freshness, MailboxView, SelectMode, Update, ViewEntry};
+use mailstore::front::{
+    AccountFeed, Expunges, FeedNews, Freshness, MailboxView, SelectMode, Update, Updates, ViewEntry,
+};
 use mailstore::limits::KEYWORDS_PER_MAILBOX;
 
 use super::error::{End, Failure};
+use crate::session::channel::Channel;
 
 /// See the module.
 pub(super) struct Selected {
@@ -111,7 +114,7 @@ impl Selected {
     }
 
     /// Brings the view up to date; what it returns is to be told.
-    pub(super) async fn sync(&mut self, freshness: Freshness, expunges: Expunges) -> Result<Vec<Update>, Failure> {
+    pub(super) async fn sync(&mut self, freshness: Freshness, expunges: Expunges) -> Result<Updates, Failure> {
         self.stale = true;
         let updates = self
             .view
@@ -126,18 +129,27 @@ impl Selected {
     /// Brings the view up to date and tells the client.
     pub(super) async fn tell(
         &mut self,
-        out: &mut BytesMut,
+        channel: &mut Channel,
         freshness: Freshness,
         telling: Telling,
     ) -> Result<(), Failure> {
         let updates = self.sync(freshness, telling.expunges).await?;
-        updates.iter().for_each(|update| self.write(out, update, telling.uids));
+        // Boxed, so that an idle session does not hold the room for it.
+        Box::pin(self.send(channel, &updates, telling.uids)).await
+    }
+
+    /// Writes updates, and sends them whenever the buffer is full.
+    pub(super) async fn send(&self, channel: &mut Channel, updates: &Updates, uids: bool) -> Result<(), Failure> {
+        for update in updates.iter() {
+            self.write(&mut channel.out, &update, uids);
+            channel.relieve().await?;
+        }
         Ok(())
     }
 
     /// The same where a failure must not take back what is done: what cannot be read now is told later.
-    pub(super) async fn tell_soon(&mut self, out: &mut BytesMut, telling: Telling) -> Result<(), End> {
-        match self.tell(out, Freshness::Seen, telling).await {
+    pub(super) async fn tell_soon(&mut self, channel: &mut Channel, telling: Telling) -> Result<(), End> {
+        match self.tell(channel, Freshness::Seen, telling).await {
             Ok(()) => Ok(()),
             Err(Failure::End(end)) => Err(end),
             Err(failure) => {
@@ -189,7 +201,7 @@ impl Selected {
     }
 
     /// The flags of a message, keywords by name.
-    pub(super) fn flags_of(&self, entry: &ViewEntry) -> FlagSet {
+    pub(super) fn flags_of(&self, entry: ViewEntry<'_>) -> FlagSet {
         let known = self.view.keywords();
         FlagSet {
             system: entry.flags,

@@ -7,7 +7,7 @@ use std::ops::RangeInclusive;
 
 use imap_wire::{NumberRanges, Numbering, SequenceSet};
 use mail_model::{SeqNum, Uid};
-use mailstore::front::{MailboxView, ViewEntry};
+use mailstore::front::{MailboxView, MessageList};
 
 use super::error::Failure;
 
@@ -29,15 +29,15 @@ pub(super) fn ranges(view: &MailboxView, numbering: Numbering, set: &SequenceSet
     })
 }
 
-fn positions_in(entries: &[ViewEntry], numbering: Numbering, ranges: &NumberRanges) -> Vec<usize> {
+fn positions_in(entries: &MessageList, numbering: Numbering, ranges: &NumberRanges) -> Vec<usize> {
     let of_range = |range: RangeInclusive<u32>| match numbering {
         Numbering::Sequence => {
             let first = (*range.start() as usize).saturating_sub(1);
             first..(*range.end() as usize).min(entries.len())
         }
         Numbering::Uid => {
-            let first = entries.partition_point(|entry| entry.uid.get() < *range.start());
-            first..entries.partition_point(|entry| entry.uid.get() <= *range.end())
+            let first = entries.count_below(u64::from(*range.start()));
+            first..entries.count_below(u64::from(*range.end()) + 1)
         }
     };
     ranges.iter().flat_map(of_range).collect()

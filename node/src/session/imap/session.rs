@@ -292,7 +292,7 @@ impl Session {
             return Ok(());
         };
         if selected.has_news(telling) {
-            selected.tell_soon(&mut self.channel.out, telling).await?;
+            selected.tell_soon(&mut self.channel, telling).await?;
         }
         Ok(())
     }

@@ -1,13 +1,11 @@
 //! STORE (RFC 3501, section 6.4.6). With `.SILENT` the client is not told what it did itself; where the flags came out
 //! otherwise, because somebody else changed them too, it is.
 
-use std::collections::BTreeMap;
-
 use imap_wire::Numbering;
 use imap_wire::command::{Store, StoreAction};
 use mail_model::{Keyword, SystemFlags, Uid};
 use mailstore::command::StoreMode;
-use mailstore::front::{Freshness, Update, ViewEntry};
+use mailstore::front::{Freshness, MessageList, Update, Updates, ViewEntry};
 use mailstore::record::KeywordBits;
 
 use super::error::Failure;
@@ -23,14 +21,8 @@ impl Session {
             return Err(Failure::read_only());
         }
         let view = &selected.view;
-        let positions = positions(view, command.numbering, &command.set)?;
-        let uids = uids(view, &positions);
-        let before: BTreeMap<Uid, ViewEntry> = if command.silent {
-            let entries = positions.iter().filter_map(|at| view.entries().get(*at));
-            entries.map(|entry| (entry.uid, entry.clone())).collect()
-        } else {
-            BTreeMap::new()
-        };
+        let uids = uids(view, &positions(view, command.numbering, &command.set)?);
+        let before = view.entries().clone();
         let mode = mode_of(command.action);
         let stored = view
             .account()
@@ -50,25 +42,25 @@ impl Session {
     async fn tell_stored(
         &mut self,
         command: &Store,
-        updates: &[Update],
+        updates: &Updates,
         uids: &[Uid],
-        before: &BTreeMap<Uid, ViewEntry>,
+        before: &MessageList,
     ) -> Result<(), Failure> {
         let Some(selected) = &self.selected else { return Ok(()) };
         let by_uid = command.numbering == Numbering::Uid;
-        for update in updates {
+        for update in updates.iter() {
             let is_told_otherwise = match update {
-                Update::Flags(seq) => selected
-                    .view
-                    .entry(*seq)
-                    .is_some_and(|entry| match before.get(&entry.uid) {
-                        Some(before) => is_expected(command, before, entry, selected.view.keywords()),
-                        None => uids.binary_search(&entry.uid).is_ok(),
-                    }),
+                Update::Flags(seq) => selected.view.entry(seq).is_some_and(|after| {
+                    let is_foreseen = || {
+                        let before = before.position(after.uid).and_then(|at| before.get(at));
+                        before.is_some_and(|before| is_expected(command, before, after, selected.view.keywords()))
+                    };
+                    uids.binary_search(&after.uid).is_ok() && (!command.silent || is_foreseen())
+                }),
                 _ => false,
             };
             if !is_told_otherwise {
-                selected.write(&mut self.channel.out, update, by_uid);
+                selected.write(&mut self.channel.out, &update, by_uid);
                 self.channel.relieve().await?;
             }
         }
@@ -104,7 +96,7 @@ fn mode_of(action: StoreAction) -> StoreMode {
 }
 
 /// Whether the flags are what the command alone would have made of them.
-fn is_expected(command: &Store, before: &ViewEntry, after: &ViewEntry, known: &[Keyword]) -> bool {
+fn is_expected(command: &Store, before: ViewEntry<'_>, after: ViewEntry<'_>, known: &[Keyword]) -> bool {
     let mut keywords = match command.action {
         StoreAction::Replace => KeywordBits::default(),
         StoreAction::Add | StoreAction::Remove => before.keywords.clone(),
@@ -124,5 +116,5 @@ fn is_expected(command: &Store, before: &ViewEntry, after: &ViewEntry, known: &[
         StoreAction::Add => before.flags | command.flags.system,
         StoreAction::Remove => before.flags.without(command.flags.system),
     };
-    (system, &keywords) == (after.flags, &after.keywords)
+    (system, &keywords) == (after.flags, after.keywords)
 }

@@ -1,34 +1,35 @@
-//! The messages of large mailboxes as views of this node last had them, so that the next view of one reads only what has
-//! happened since.
+//! Finds the list of a mailbox on this node. A list lives as long as a view uses it. That of a large mailbox is kept longer, so
+//! that the next view reads only what has happened since.
 //!
 //! Invariants
 //! - What is kept is derived from the group's state up to `known`, and never taken for the present: whoever begins with it
 //!   asks for the changes since. Mailbox ids are never given twice, and the modseqs of an account never change their
 //!   meaning (DESIGN P2, M4), so it needs no other guard.
+//! - A mailbox has at most one list, whatever its size.
 //! - At most [`KEPT_VIEWS_MESSAGES_MAX`] messages are kept; what was not asked for the longest goes first.
 //!
 //! Must not know: what a view shows its client.
 
 use std::collections::HashMap;
-use std::sync::{Arc, Mutex, MutexGuard, PoisonError};
+use std::sync::{Arc, Mutex, MutexGuard, PoisonError, Weak};
 
 use mail_model::{AccountId, MailboxId};
 
-use super::ViewEntry;
+use super::shared_list::SharedList;
 use crate::limits::{KEPT_VIEW_MESSAGES_MIN, KEPT_VIEWS_MESSAGES_MAX};
-use crate::query::Position;
 
-/// The messages of a mailbox, ascending by UID; every change up to `known` is among them, later ones may be.
-#[derive(Clone)]
-pub(super) struct KeptView {
-    pub(super) entries: Arc<Vec<ViewEntry>>,
-    pub(super) known: Position,
+struct KeptList {
+    /// Keeps the list alive.
+    _list: Arc<SharedList>,
+    messages: usize,
+    used: u64,
 }
 
 #[derive(Default)]
 struct Kept {
-    views: HashMap<(AccountId, MailboxId), (KeptView, u64)>,
-    /// Messages of all of them.
+    all: HashMap<(AccountId, MailboxId), Weak<SharedList>>,
+    views: HashMap<(AccountId, MailboxId), KeptList>,
+    /// Messages of all `views`.
     messages: usize,
     /// Counts uses: the order of going.
     clock: u64,
@@ -45,38 +46,39 @@ impl KeptViews {
         self.kept.lock().unwrap_or_else(PoisonError::into_inner)
     }
 
-    /// What is kept of a mailbox.
-    pub(super) fn get(&self, account: AccountId, mailbox: MailboxId) -> Option<KeptView> {
-        let mut kept = self.lock();
-        kept.clock += 1;
-        let now = kept.clock;
-        let (view, used) = kept.views.get_mut(&(account, mailbox))?;
-        *used = now;
-        Some(view.clone())
+    /// The list of a mailbox. A new one is not loaded yet.
+    pub(super) fn get(&self, account: AccountId, mailbox: MailboxId) -> Arc<SharedList> {
+        let all = &mut self.lock().all;
+        all.get(&(account, mailbox)).and_then(Weak::upgrade).unwrap_or_else(|| {
+            if all.len() == all.capacity() {
+                all.retain(|_, list| list.strong_count() > 0);
+                // Else a map that stays nearly full is swept for every new list.
+                all.reserve(all.len());
+            }
+            let list = Arc::new(SharedList::new(mailbox));
+            all.insert((account, mailbox), Arc::downgrade(&list));
+            list
+        })
     }
 
-    /// Keeps a mailbox, unless more of it is known already.
-    pub(super) fn keep(&self, account: AccountId, mailbox: MailboxId, view: KeptView) {
-        let len = view.entries.len();
+    /// Keeps a list that has so many messages now.
+    pub(super) fn keep(&self, account: AccountId, list: &Arc<SharedList>, messages: usize) {
+        let key = (account, list.mailbox());
         let mut kept = self.lock();
-        let newer = |known: &(KeptView, u64)| known.0.known > view.known;
-        if kept.views.get(&(account, mailbox)).is_some_and(newer) {
-            return;
-        }
-        kept.remove((account, mailbox));
-        if !(KEPT_VIEW_MESSAGES_MIN..=KEPT_VIEWS_MESSAGES_MAX).contains(&len) {
+        kept.remove(key);
+        if !(KEPT_VIEW_MESSAGES_MIN..=KEPT_VIEWS_MESSAGES_MAX).contains(&messages) {
             return;
         }
         kept.clock += 1;
-        let now = kept.clock;
-        kept.messages += len;
-        kept.views.insert((account, mailbox), (view, now));
+        kept.messages += messages;
+        let list = KeptList {
+            _list: list.clone(),
+            messages,
+            used: kept.clock,
+        };
+        kept.views.insert(key, list);
         while kept.messages > KEPT_VIEWS_MESSAGES_MAX {
-            let oldest = kept
-                .views
-                .iter()
-                .min_by_key(|(_, (_, used))| *used)
-                .map(|(key, _)| *key);
+            let oldest = kept.views.iter().min_by_key(|(_, list)| list.used).map(|(key, _)| *key);
             let Some(oldest) = oldest else { break };
             kept.remove(oldest);
         }
@@ -85,59 +87,42 @@ impl KeptViews {
 
 impl Kept {
     fn remove(&mut self, key: (AccountId, MailboxId)) {
-        if let Some((view, _)) = self.views.remove(&key) {
-            self.messages -= view.entries.len();
+        if let Some(list) = self.views.remove(&key) {
+            self.messages -= list.messages;
         }
     }
 }
 
 #[cfg(test)]
 mod tests {
-    use mail_model::{ModSeq, SystemFlags, Uid};
-
     use super::*;
-    use crate::record::KeywordBits;
 
     const ANN: AccountId = AccountId(1);
-
-    fn view(messages: usize, modseq: u64) -> KeptView {
-        let entry = ViewEntry {
-            uid: Uid::MIN,
-            flags: SystemFlags::NONE,
-            modseq: ModSeq(1),
-            keywords: KeywordBits::default(),
-        };
-        KeptView {
-            entries: Arc::new(vec![entry; messages]),
-            known: Position::after(ModSeq(modseq)),
-        }
-    }
 
     #[test]
     fn what_was_not_used_the_longest_makes_room() {
         let views = KeptViews::default();
         let half = KEPT_VIEWS_MESSAGES_MAX / 2;
-        let is_kept = |mailbox| views.get(ANN, MailboxId(mailbox)).is_some();
-        views.keep(ANN, MailboxId(1), view(half, 1));
-        views.keep(ANN, MailboxId(2), view(half, 1));
-        assert!(is_kept(1));
-        views.keep(ANN, MailboxId(3), view(KEPT_VIEW_MESSAGES_MIN, 1));
+        let keep = |mailbox, messages| views.keep(ANN, &views.get(ANN, MailboxId(mailbox)), messages);
+        let is_kept = |mailbox| Arc::strong_count(&views.get(ANN, MailboxId(mailbox))) > 1;
+        keep(1, half);
+        keep(2, half);
+        keep(1, half);
+        keep(3, KEPT_VIEW_MESSAGES_MIN);
         assert_eq!([1, 2, 3].map(is_kept), [true, false, true]);
-        views.keep(ANN, MailboxId(4), view(KEPT_VIEWS_MESSAGES_MAX + 1, 1));
-        views.keep(ANN, MailboxId(5), view(KEPT_VIEW_MESSAGES_MIN - 1, 1));
-        assert_eq!([1, 4, 5].map(is_kept), [true, false, false]);
+        keep(4, KEPT_VIEWS_MESSAGES_MAX + 1);
+        keep(3, KEPT_VIEW_MESSAGES_MIN - 1);
+        assert_eq!([1, 3, 4].map(is_kept), [true, false, false]);
+        assert_eq!(views.lock().messages, half);
     }
 
     #[test]
-    fn older_knowledge_replaces_no_newer_one() {
+    fn a_list_in_use_is_found_though_it_is_not_kept() {
         let views = KeptViews::default();
-        views.keep(ANN, MailboxId(1), view(300, 7));
-        views.keep(ANN, MailboxId(1), view(400, 6));
-        let kept = views.get(ANN, MailboxId(1)).unwrap();
-        assert_eq!((kept.entries.len(), kept.known.modseq), (300, ModSeq(7)));
-        // A mailbox that has shrunk is not kept as it was.
-        views.keep(ANN, MailboxId(1), view(3, 8));
-        assert!(views.get(ANN, MailboxId(1)).is_none());
-        assert_eq!(views.lock().messages, 0);
+        let list = views.get(ANN, MailboxId(1));
+        views.keep(ANN, &list, KEPT_VIEWS_MESSAGES_MAX + 1);
+        (2..1_000).for_each(|mailbox| drop(views.get(ANN, MailboxId(mailbox))));
+        assert!(Arc::ptr_eq(&list, &views.get(ANN, MailboxId(1))));
+        assert!(views.lock().all.len() < 20);
     }
 }

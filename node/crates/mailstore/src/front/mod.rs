@@ -22,11 +22,14 @@ mod kept_views;
 mod led_queues;
 mod maildrop;
 mod message_bytes;
+mod message_list;
 mod queue;
 mod queued;
 mod rename;
 mod saved_views;
+mod shared_list;
 mod sweeper;
+mod updates;
 mod usage;
 mod view;
 
@@ -51,15 +54,17 @@ pub use feed::{AccountFeed, FeedNews};
 pub use led_queues::LedQueues;
 pub use maildrop::Maildrop;
 pub use message_bytes::Pop3Counter;
+pub use message_list::{MessageList, ViewEntry};
 pub use queued::{BatchError, GroupQueue, OwnMessage, OwnRecipient, QueueBatch, QueuedDelivery};
 pub use sweeper::Sweeper;
-pub use view::{Expunges, MailboxView, SelectMode, Update, ViewEntry};
+pub use updates::{Update, Updates};
+pub use view::{Expunges, MailboxView, SelectMode};
 
-use self::kept_views::KeptView;
+use self::shared_list::{SharedList, Version};
 use crate::codec;
 use crate::command::{Answer, AnyCommand, EraseAccount, GroupCommand};
 use crate::limits::{CHECK_WITHIN, COMMAND_WITHIN, ERASED_ROWS, READ_WITHIN, SAVED_VIEW_MESSAGES_MIN};
-use crate::query::{AnyQuery, BodiesReport, CheckBodies, GroupQuery};
+use crate::query::{AnyQuery, BodiesReport, CheckBodies, GroupQuery, MailboxInfo};
 
 /// The mail store as one front node sees it. Cheap to clone.
 #[derive(Clone)]
@@ -150,22 +155,24 @@ impl Mailstore {
         Account::new(self.clone(), shared)
     }
 
-    /// What earlier views of a mailbox with so many messages have left.
-    async fn kept_view(&self, account: AccountId, mailbox: MailboxId, messages: u32) -> Option<KeptView> {
-        let kept = self.inner.kept_views.get(account, mailbox);
-        let saved = self.inner.saved_views.as_ref();
-        match (kept, saved.filter(|_| messages as usize >= SAVED_VIEW_MESSAGES_MIN)) {
-            (None, Some(saved)) => saved.load(account, mailbox).await,
-            (kept, _) => kept,
-        }
+    fn shared_list(&self, account: AccountId, mailbox: MailboxId) -> Arc<SharedList> {
+        self.inner.kept_views.get(account, mailbox)
     }
 
-    /// Leaves a view to the next one of its mailbox.
-    fn keep_view(&self, account: AccountId, mailbox: MailboxId, view: KeptView) {
+    /// What earlier views of a mailbox have left on the disk.
+    async fn saved_view(&self, account: AccountId, mailbox: &MailboxInfo) -> Option<Version> {
+        let is_large = mailbox.messages as usize >= SAVED_VIEW_MESSAGES_MIN;
+        let saved = self.inner.saved_views.as_ref().filter(|_| is_large)?;
+        saved.load(account, mailbox.id).await
+    }
+
+    /// Leaves a list to the next view of its mailbox.
+    fn keep_list(&self, account: AccountId, list: &Arc<SharedList>) {
+        let Some(latest) = list.latest() else { return };
         if let Some(saved) = &self.inner.saved_views {
-            saved.save(account, mailbox, &view);
+            saved.save(account, list.mailbox(), &latest);
         }
-        self.inner.kept_views.keep(account, mailbox, view);
+        self.inner.kept_views.keep(account, list, latest.entries.len());
     }
 
     fn client(&self) -> &Arc<dyn GroupClient> {

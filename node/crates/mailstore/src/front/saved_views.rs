@@ -2,7 +2,7 @@
 //! happened since.
 //!
 //! A file for each mailbox. Little-endian: version (1 byte), known modseq (8) and UID (4), number of messages (4); for each
-//! message what its UID is above the one before, its flags (1), what its modseq is above the one before (zigzag), its keywords
+//! message what its UID is above the one before, its flags (1), a number that readers skip, its keywords
 //! behind their length (1); BLAKE3 of all that (32). Differences have seven bits a byte, the lowest first (LEB128).
 //!
 //! Invariants
@@ -23,7 +23,8 @@ use tokio::sync::Semaphore;
 use tokio::task::spawn_blocking;
 
 use super::ViewEntry;
-use super::kept_views::KeptView;
+use super::message_list::ListBuilder;
+use super::shared_list::Version;
 use crate::limits::{SAVED_VIEW_CHANGED_PART, SAVED_VIEW_MESSAGES_MIN, SAVED_VIEWS_MAX};
 use crate::query::Position;
 use crate::record::KeywordBits;
@@ -59,7 +60,7 @@ impl SavedViews {
     }
 
     /// What was left of a mailbox.
-    pub(super) async fn load(&self, account: AccountId, mailbox: MailboxId) -> Option<KeptView> {
+    pub(super) async fn load(&self, account: AccountId, mailbox: MailboxId) -> Option<Version> {
         let file = self.file(account, mailbox);
         let view = spawn_blocking(move || decode(&fs::read(file).ok()?)).await.ok()??;
         self.saved().insert((account, mailbox), view.known);
@@ -67,7 +68,7 @@ impl SavedViews {
     }
 
     /// Writes a large mailbox, unless the file has nearly all of it.
-    pub(super) fn save(self: &Arc<Self>, account: AccountId, mailbox: MailboxId, view: &KeptView) {
+    pub(super) fn save(self: &Arc<Self>, account: AccountId, mailbox: MailboxId, view: &Version) {
         let len = view.entries.len();
         let changes = |saved: &Position| view.known.modseq.0.saturating_sub(saved.modseq.0);
         let has_it = |saved: &Position| changes(saved) <= (len / SAVED_VIEW_CHANGED_PART) as u64;
@@ -106,29 +107,28 @@ fn write(dir: &Path, file: &Path, bytes: &[u8]) -> io::Result<()> {
         .try_for_each(|(_, file)| fs::remove_file(file))
 }
 
-fn encode(view: &KeptView) -> Vec<u8> {
+fn encode(view: &Version) -> Vec<u8> {
     let mut bytes = Vec::with_capacity(HEAD_BYTES + view.entries.len() * 6 + HASH_BYTES);
     bytes.put_u8(VERSION);
     bytes.put_u64_le(view.known.modseq.0);
     bytes.put_u32_le(view.known.uid);
     bytes.put_u32_le(u32::try_from(view.entries.len()).unwrap_or(u32::MAX));
-    let (mut uid, mut modseq) = (0, 0);
+    let mut uid = 0;
     for entry in view.entries.iter() {
         put_number(&mut bytes, u64::from(entry.uid.get() - uid));
         bytes.put_u8(entry.flags.bits());
-        let above = entry.modseq.0.cast_signed().wrapping_sub(modseq);
-        put_number(&mut bytes, ((above << 1) ^ (above >> 63)).cast_unsigned());
+        put_number(&mut bytes, 0);
         let keywords = entry.keywords.as_bytes();
         bytes.put_u8(u8::try_from(keywords.len()).unwrap_or(u8::MAX));
         bytes.put_slice(keywords);
-        (uid, modseq) = (entry.uid.get(), entry.modseq.0.cast_signed());
+        uid = entry.uid.get();
     }
     let hash = blake3::hash(&bytes);
     bytes.put_slice(hash.as_bytes());
     bytes
 }
 
-fn decode(bytes: &[u8]) -> Option<KeptView> {
+fn decode(bytes: &[u8]) -> Option<Version> {
     let (mut rest, hash) = bytes.split_last_chunk::<HASH_BYTES>()?;
     if rest.len() < HEAD_BYTES || blake3::hash(rest) != *hash || rest.get_u8() != VERSION {
         return None;
@@ -138,41 +138,32 @@ fn decode(bytes: &[u8]) -> Option<KeptView> {
         uid: rest.get_u32_le(),
     };
     let count = rest.get_u32_le() as usize;
-    // Each takes four bytes at least.
-    let mut entries = Vec::with_capacity(count.min(rest.len() / 4));
-    let (mut uid, mut modseq) = (0_u32, 0_i64);
+    let (mut entries, mut uid) = (ListBuilder::default(), 0_u32);
     for _ in 0..count {
         // Nearly all take four bytes, and are read three times as fast that way.
-        let (uid_above, flags, modseq_above, keywords) = match rest {
-            [uid_above @ ..0x80, flags, modseq_above @ ..0x80, 0, after @ ..] => {
+        let (uid_above, flags, keywords) = match rest {
+            [uid_above @ ..0x80, flags, 0..0x80, 0, after @ ..] => {
                 rest = after;
-                (
-                    u32::from(*uid_above),
-                    *flags,
-                    u64::from(*modseq_above),
-                    KeywordBits::default(),
-                )
+                (u32::from(*uid_above), *flags, KeywordBits::NONE)
             }
             _ => {
                 let uid_above = u32::try_from(number(&mut rest)?).ok()?;
-                let (flags, modseq_above) = (rest.try_get_u8().ok()?, number(&mut rest)?);
+                let (flags, _) = (rest.try_get_u8().ok()?, number(&mut rest)?);
                 let len = usize::from(rest.try_get_u8().ok()?);
                 let (keywords, after) = rest.split_at_checked(len)?;
                 rest = after;
-                (uid_above, flags, modseq_above, KeywordBits::from_bytes(keywords))
+                (uid_above, flags, KeywordBits::from_bytes(keywords))
             }
         };
         uid = uid.checked_add(uid_above)?;
-        modseq = modseq.wrapping_add((modseq_above >> 1).cast_signed() ^ -((modseq_above & 1).cast_signed()));
         entries.push(ViewEntry {
             uid: Uid::new(uid)?,
             flags: SystemFlags::from_bits(flags),
-            modseq: ModSeq(modseq.cast_unsigned()),
-            keywords,
+            keywords: &keywords,
         });
     }
-    let entries = Arc::new(entries);
-    rest.is_empty().then_some(KeptView { entries, known })
+    let entries = entries.finish();
+    rest.is_empty().then_some(Version { entries, known })
 }
 
 fn put_number(bytes: &mut Vec<u8>, mut number: u64) {
@@ -201,19 +192,18 @@ mod tests {
 
     use super::*;
 
-    fn view(messages: Vec<(u32, u8, u64, Vec<u8>)>, known: u64) -> KeptView {
-        let mut uid = 0;
-        let entries = messages.into_iter().map(|(above, flags, modseq, keywords)| {
+    fn view(messages: Vec<(u32, u8, Vec<u8>)>, known: u64) -> Version {
+        let (mut entries, mut uid) = (ListBuilder::default(), 0);
+        for (above, flags, keywords) in messages {
             uid += above;
-            ViewEntry {
+            entries.push(ViewEntry {
                 uid: Uid::new(uid).unwrap(),
                 flags: SystemFlags::from_bits(flags),
-                modseq: ModSeq(modseq),
-                keywords: KeywordBits::from_bytes(&keywords),
-            }
-        });
-        KeptView {
-            entries: Arc::new(entries.collect()),
+                keywords: &KeywordBits::from_bytes(&keywords),
+            });
+        }
+        Version {
+            entries: entries.finish(),
             known: Position::after(ModSeq(known)),
         }
     }
@@ -222,7 +212,7 @@ mod tests {
         #[test]
         fn what_is_written_is_read_as_the_same(
             messages in prop::collection::vec(
-                (1_u32..100_000, any::<u8>(), any::<u64>(), prop::collection::vec(1_u8..255, 0..125)),
+                (1_u32..100_000, any::<u8>(), prop::collection::vec(1_u8..255, 0..125)),
                 0..40,
             ),
             known in any::<u64>(),
@@ -231,7 +221,7 @@ mod tests {
             let view = view(messages, known);
             let mut bytes = encode(&view);
             let read = decode(&bytes).unwrap();
-            prop_assert_eq!((&read.entries, read.known), (&view.entries, view.known));
+            prop_assert!(read.entries.iter().eq(view.entries.iter()) && read.known == view.known);
             prop_assert!(decode(&bytes[..broken.index(bytes.len())]).is_none());
             let at = broken.index(bytes.len());
             bytes[at] ^= 4;
@@ -241,17 +231,15 @@ mod tests {
 
     #[test]
     fn a_message_takes_few_bytes() {
-        let messages = (0..1_000)
-            .map(|number| (1, 1, 100_000 + 2 * number, Vec::new()))
-            .collect();
+        let messages = vec![(2, 1, Vec::new()); 1_000];
         assert!(encode(&view(messages, 1)).len() < 4 * 1_000 + 100);
     }
 
     #[tokio::test]
     async fn large_mailboxes_are_there_after_a_restart_and_the_oldest_make_room() {
         let dir = tempfile::tempdir().unwrap();
-        let messages = |count| (0..count).map(|number| (1, 0, number, Vec::new())).collect();
-        let large = view(messages(SAVED_VIEW_MESSAGES_MIN as u64), 7);
+        let messages = |count| vec![(1, 0, Vec::new()); count];
+        let large = view(messages(SAVED_VIEW_MESSAGES_MIN), 7);
         let views = Arc::new(SavedViews::new(dir.path().join("views")));
         views.save(AccountId(1), MailboxId(1), &view(messages(3), 7));
         views.save(AccountId(1), MailboxId(2), &large);
@@ -262,7 +250,7 @@ mod tests {
             }
             tokio::task::yield_now().await;
         };
-        assert_eq!((found.entries, found.known), (large.entries.clone(), large.known));
+        assert!(found.entries.iter().eq(large.entries.iter()) && found.known == large.known);
         assert!(after.load(AccountId(1), MailboxId(1)).await.is_none());
         for mailbox in 0..=SAVED_VIEWS_MAX {
             write(&views.dir, &views.file(AccountId(2), MailboxId(mailbox as u64)), b"").unwrap();

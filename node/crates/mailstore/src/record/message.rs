@@ -41,6 +41,9 @@ pub(crate) const HOT_ROW_BYTES_MAX: usize = HOT_ROW_BYTES_MIN + KEYWORDS_PER_MAI
 pub struct KeywordBits(#[cbor(n(0), with = "minicbor::bytes")] Vec<u8>);
 
 impl KeywordBits {
+    /// No keywords.
+    pub const NONE: Self = Self(Vec::new());
+
     /// Adds a number below [`KEYWORDS_PER_MAILBOX`].
     pub fn insert(&mut self, number: usize) {
         assert!(number < KEYWORDS_PER_MAILBOX, "registries are bounded");

@@ -95,7 +95,7 @@ async fn fill(cluster: &Cluster, account: &Account, count: usize) {
 type Shown = BTreeMap<Uid, (SystemFlags, Vec<String>)>;
 
 fn shown(view: &MailboxView) -> Shown {
-    let keywords = |entry: &crate::front::ViewEntry| {
+    let keywords = |entry: crate::front::ViewEntry<'_>| {
         let numbers = entry.keywords.iter();
         numbers.map(|number| view.keywords()[number].to_string()).collect()
     };
@@ -171,14 +171,4 @@ proptest! {
         let runtime = tokio::runtime::Builder::new_current_thread().enable_all().build();
         runtime.expect("a runtime").block_on(run(steps));
     }
-}
-
-#[tokio::test]
-async fn views_of_one_mailbox_share_their_messages() {
-    let (cluster, ann) = Cluster::with_account(ANN).await;
-    fill(&cluster, &ann, MESSAGES).await;
-    let first = ann.select(name("INBOX"), SelectMode::ReadWrite).await.unwrap();
-    let second = ann.select(name("INBOX"), SelectMode::ReadWrite).await.unwrap();
-    assert_eq!(first.entries().as_ptr(), second.entries().as_ptr());
-    assert_eq!((first.recent() as usize, second.recent()), (MESSAGES + 1, 0));
 }

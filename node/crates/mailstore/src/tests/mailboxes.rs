@@ -84,7 +84,14 @@ async fn a_group_that_lost_its_last_entries_gives_no_number_again_and_tells_what
     assert_eq!((after.uid_validity, after.messages), (before.uid_validity, 3));
     assert_eq!(after.uid_next, before.uid_next + skipped);
     assert!(after.highest_modseq.0 > before.highest_modseq.0 + skipped);
-    assert_eq!(view.sync(Freshness::Latest, Expunges::Tell).await.unwrap(), []);
+    assert_eq!(
+        view.sync(Freshness::Latest, Expunges::Tell)
+            .await
+            .unwrap()
+            .iter()
+            .next(),
+        None
+    );
     fill(&cluster, inbox.id, 1).await;
     assert_eq!(info(&ann, "INBOX").await.uid_next, after.uid_next + 1);
     let new = ann.create(name("new")).await.unwrap();
@@ -105,7 +112,9 @@ async fn who_has_seen_a_message_that_is_lost_is_told_that_it_is_gone() {
     });
     let updates = view.sync(Freshness::Latest, Expunges::Tell).await.unwrap();
     assert!(
-        updates.contains(&Update::Expunged(SeqNum::new(2).unwrap())),
+        updates
+            .iter()
+            .any(|update| update == Update::Expunged(SeqNum::new(2).unwrap())),
         "{updates:?}"
     );
     assert_eq!(view.exists(), 1);

@@ -120,7 +120,7 @@ async fn m07_there_is_a_limit_of_keywords_for_a_message_and_for_a_mailbox() {
     ann.store_flags(archive, &all, StoreMode::Replace, &set).await.unwrap();
     ann.move_messages(archive, &all, inbox).await.unwrap();
     let view = ann.select(inbox, SelectMode::ReadOnly).await.unwrap();
-    let kept = view.entries()[1].keywords.iter();
+    let kept = view.entries().get(1).unwrap().keywords.iter();
     let kept: Vec<_> = kept.map(|number| view.keywords()[number].as_str()).collect();
     assert_eq!(kept, ["k1"]);
     cluster.check(ONE, &[ANN]);
@@ -158,8 +158,8 @@ async fn copy_shares_body_and_ids_and_carries_flags_and_keywords() {
     );
     assert_eq!(from[0].body.pieces, to[0].body.pieces);
     let view = ann.select(archive, SelectMode::ReadOnly).await.unwrap();
-    assert_eq!(view.entries()[0].flags, SystemFlags::FLAGGED);
-    assert_eq!(view.entries()[0].keywords.len(), 2);
+    assert_eq!(view.entries().get(0).unwrap().flags, SystemFlags::FLAGGED);
+    assert_eq!(view.entries().get(0).unwrap().keywords.len(), 2);
     let none = ann.copy(inbox, &uids(&[8]), archive).await.unwrap();
     assert_eq!(none[0].target, None);
     cluster.check(ONE, &[ANN]);
@@ -246,7 +246,11 @@ async fn m03_a_tombstone_goes_at_its_time_and_the_mailbox_remembers_up_to_where(
         .sync(Freshness::Latest, crate::front::Expunges::Tell)
         .await
         .unwrap();
-    assert!(updates.contains(&crate::front::Update::Expunged(mail_model::SeqNum::new(2).unwrap())));
+    assert!(
+        updates
+            .iter()
+            .any(|update| update == crate::front::Update::Expunged(mail_model::SeqNum::new(2).unwrap()))
+    );
     assert_eq!(view.exists(), 2);
     cluster.check(ONE, &[ANN]);
 }

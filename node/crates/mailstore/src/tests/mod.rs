@@ -12,6 +12,7 @@ mod mailboxes;
 mod maildrops;
 mod messages;
 mod room;
+mod shared_lists;
 mod special_uses;
 mod steps;
 mod uploads;

@@ -25,7 +25,11 @@ async fn select(account: &Account, mode: SelectMode) -> MailboxView {
 }
 
 async fn told(view: &mut MailboxView) -> Vec<Update> {
-    view.sync(Freshness::Latest, Expunges::Tell).await.unwrap()
+    view.sync(Freshness::Latest, Expunges::Tell)
+        .await
+        .unwrap()
+        .iter()
+        .collect()
 }
 
 fn seq(number: u32) -> SeqNum {
@@ -90,7 +94,7 @@ async fn m11_no_expunge_is_told_while_sequence_numbers_are_in_use() {
     append(&cluster, &ann, 4).await;
     let during = view.sync(Freshness::Latest, Expunges::HoldBack).await.unwrap();
     assert!(!during.iter().any(|update| matches!(update, Update::Expunged(_))));
-    assert!(during.contains(&Update::Exists(4)));
+    assert!(during.iter().any(|update| update == Update::Exists(4)));
     assert!(view.is_held_back(uid(1)));
     let entry = view.entry(seq(1)).unwrap();
     let (details, _) = ann.details(view.mailbox(), &[entry.uid], false).await.unwrap();
@@ -174,7 +178,7 @@ async fn the_feed_names_the_mailboxes_that_changed() {
     assert_eq!((event.account, event.mailboxes), (ANN, vec![view.mailbox()]));
     let updates = view.sync(Freshness::Seen, Expunges::Tell).await.unwrap();
     assert!(
-        updates.contains(&Update::Exists(1)),
+        updates.iter().any(|update| update == Update::Exists(1)),
         "a read after the event shows its change"
     );
     cluster.check(ONE, &[ANN]);

@@ -96,8 +96,8 @@ impl Session {
             .store_flags(view.mailbox(), uids, StoreMode::Add, &seen)
             .await;
         stored.map_err(Failure::of_selected)?;
-        let out = &mut self.channel.out;
-        Ok(selected.tell_soon(out, telling).await?)
+        let channel = &mut self.channel;
+        Ok(selected.tell_soon(channel, telling).await?)
     }
 }
 

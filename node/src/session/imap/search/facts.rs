@@ -12,7 +12,7 @@ use super::criteria::{AddressField, Test};
 #[derive(Clone, Copy)]
 pub(super) struct Facts<'a> {
     seq: SeqNum,
-    entry: &'a ViewEntry,
+    entry: ViewEntry<'a>,
     recent: bool,
     hot: Option<&'a HotRow>,
     structure: Option<&'a Structure>,
@@ -28,7 +28,7 @@ pub(super) struct Strings {
 }
 
 impl<'a> Facts<'a> {
-    pub(super) fn of_view(seq: SeqNum, entry: &'a ViewEntry, recent: bool) -> Self {
+    pub(super) fn of_view(seq: SeqNum, entry: ViewEntry<'a>, recent: bool) -> Self {
         Self {
             seq,
             entry,
@@ -137,22 +137,17 @@ fn shown(address: &EnvelopeAddress) -> String {
 #[cfg(test)]
 mod tests {
     use super::*;
-    use mail_model::{ModSeq, SystemFlags, Uid};
+    use mail_model::{SystemFlags, Uid};
     use mailstore::record::KeywordBits;
-
-    fn entry(flags: SystemFlags) -> ViewEntry {
-        ViewEntry {
-            uid: Uid::MIN,
-            flags,
-            modseq: ModSeq(1),
-            keywords: KeywordBits::default(),
-        }
-    }
 
     #[test]
     fn what_is_not_known_decides_only_where_nothing_else_does() {
-        let entry = entry(SystemFlags::SEEN);
-        let facts = Facts::of_view(SeqNum::MIN, &entry, false);
+        let entry = ViewEntry {
+            uid: Uid::MIN,
+            flags: SystemFlags::SEEN,
+            keywords: &KeywordBits::NONE,
+        };
+        let facts = Facts::of_view(SeqNum::MIN, entry, false);
         let (yes, no) = (|| Test::Has(SystemFlags::SEEN), || Test::Has(SystemFlags::DELETED));
         let open = || Test::Text(0);
         let or = |one, other| Test::Or(Box::new(one), Box::new(other));

@@ -76,7 +76,10 @@ impl Session {
             self.check_search(clock).await?;
             let Some(selected) = &self.selected else { break };
             let end = count.min(start + MESSAGES_PER_TURN);
-            for (at, entry) in (start..end).zip(&selected.view.entries()[start..end]) {
+            for at in start..end {
+                let Some(entry) = selected.view.entries().get(at) else {
+                    break;
+                };
                 match criteria.holds(&Facts::of_view(seq_at(at), entry, selected.view.is_recent(entry.uid))) {
                     Some(true) => found.push(at),
                     Some(false) => {}

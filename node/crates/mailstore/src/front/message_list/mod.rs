@@ -1,0 +1,431 @@
+//! The messages of a mailbox in the order of UIDs, as a value that is cheap to clone, change and compare.
+//!
+//! A list consists of chunks, which its clones share. A change copies the table of chunks and the chunks that it touches. A chunk
+//! has a column each for UIDs, flags and keywords, so a change of flags copies neither UIDs nor keywords.
+//!
+//! Invariants
+//! - UIDs ascend. A change to one list never shows in a clone.
+//! - A chunk has 1 to [`LIST_CHUNK_MESSAGES`] messages. Two neighbours together have more than half of that.
+//!
+//! Must not know: groups, sessions.
+
+use std::cmp::Ordering;
+use std::sync::Arc;
+
+use mail_model::{SystemFlags, Uid};
+
+use crate::limits::{LIST_CHUNK_MESSAGES, LIST_KEYWORDS_COMPARED};
+use crate::record::{HotRow, KeywordBits};
+
+static NO_KEYWORDS: KeywordBits = KeywordBits::NONE;
+
+/// One message as a client knows it.
+#[derive(Clone, Copy, Debug, PartialEq, Eq)]
+pub struct ViewEntry<'a> {
+    /// Its UID.
+    pub uid: Uid,
+    /// System flags.
+    pub flags: SystemFlags,
+    /// Keywords by their numbers.
+    pub keywords: &'a KeywordBits,
+}
+
+impl<'a> ViewEntry<'a> {
+    pub(super) fn new(uid: Uid, hot: &'a HotRow) -> Self {
+        let (flags, keywords) = (hot.flags, &hot.keywords);
+        Self { uid, flags, keywords }
+    }
+}
+
+/// A change to a list.
+#[derive(Clone, Copy, Debug)]
+pub(super) enum Edit<'a> {
+    /// Adds a message, or replaces its flags and keywords.
+    Put(ViewEntry<'a>),
+    /// Removes a message, if the list has it.
+    Remove(Uid),
+}
+
+/// How a newer list differs from an older one. Positions are those in the older one.
+#[derive(Clone, Copy, Debug)]
+pub(super) enum Difference<'a> {
+    Added(ViewEntry<'a>),
+    Changed(usize, ViewEntry<'a>),
+    Removed(usize, Uid),
+}
+
+impl<'a> Difference<'a> {
+    pub(super) fn edit(self) -> Edit<'a> {
+        match self {
+            Self::Added(entry) | Self::Changed(_, entry) => Edit::Put(entry),
+            Self::Removed(_, uid) => Edit::Remove(uid),
+        }
+    }
+}
+
+/// The keywords of a chunk's messages. Messages beyond the end of the column have none.
+#[derive(Clone, Debug, Default)]
+struct KeywordColumn(Vec<Option<Arc<KeywordBits>>>);
+
+impl KeywordColumn {
+    fn get(&self, at: usize) -> Option<&Arc<KeywordBits>> {
+        self.0.get(at)?.as_ref()
+    }
+
+    fn set(&mut self, at: usize, keywords: &KeywordBits) {
+        self.0.resize(self.0.len().max(at + 1), None);
+        self.0[at] = (!keywords.is_empty()).then(|| {
+            let mut before = self.0[..at].iter().rev().take(LIST_KEYWORDS_COMPARED).flatten();
+            let same = before.find(|known| known.as_ref() == keywords);
+            same.cloned().unwrap_or_else(|| Arc::new(keywords.clone()))
+        });
+    }
+}
+
+#[derive(Clone, Debug)]
+struct Chunk {
+    uids: Arc<Vec<Uid>>,
+    flags: Vec<SystemFlags>,
+    keywords: Arc<KeywordColumn>,
+}
+
+impl Chunk {
+    fn len(&self) -> usize {
+        self.flags.len()
+    }
+
+    fn entry(&self, at: usize) -> ViewEntry<'_> {
+        ViewEntry {
+            uid: self.uids[at],
+            flags: self.flags[at],
+            keywords: self.keywords.get(at).map_or(&NO_KEYWORDS, Arc::as_ref),
+        }
+    }
+
+    fn entries(&self) -> impl Iterator<Item = ViewEntry<'_>> {
+        (0..self.len()).map(|at| self.entry(at))
+    }
+
+    fn set(&mut self, at: usize, entry: ViewEntry<'_>) {
+        self.flags[at] = entry.flags;
+        if self.entry(at).keywords != entry.keywords {
+            Arc::make_mut(&mut self.keywords).set(at, entry.keywords);
+        }
+    }
+
+    fn insert(&mut self, at: usize, entry: ViewEntry<'_>) {
+        Arc::make_mut(&mut self.uids).insert(at, entry.uid);
+        self.flags.insert(at, entry.flags);
+        if at < self.keywords.0.len() {
+            Arc::make_mut(&mut self.keywords).0.insert(at, None);
+        }
+        self.set(at, entry);
+    }
+
+    fn remove(&mut self, at: usize) {
+        Arc::make_mut(&mut self.uids).remove(at);
+        self.flags.remove(at);
+        if at < self.keywords.0.len() {
+            Arc::make_mut(&mut self.keywords).0.remove(at);
+        }
+    }
+
+    /// How many messages from `at` on equal those of `other` from `other_at` on.
+    fn common(&self, at: usize, other: &Self, other_at: usize) -> usize {
+        if std::ptr::eq(self, other) && at == other_at {
+            return self.len() - at;
+        }
+        let ours = self.uids[at..].iter().zip(&self.flags[at..]);
+        let theirs = other.uids[other_at..].iter().zip(&other.flags[other_at..]);
+        let same_keywords = |step| self.keywords.get(at + step) == other.keywords.get(other_at + step);
+        let pairs = ours.zip(theirs).enumerate();
+        pairs
+            .take_while(|(step, (ours, theirs))| ours == theirs && same_keywords(*step))
+            .count()
+    }
+}
+
+/// A row of the table of chunks.
+#[derive(Clone, Debug)]
+struct Slot {
+    /// The position of the chunk's first message.
+    start: usize,
+    chunk: Arc<Chunk>,
+}
+
+/// See the module. Positions count from 0.
+#[derive(Clone, Debug, Default)]
+pub struct MessageList {
+    slots: Arc<[Slot]>,
+    len: usize,
+}
+
+impl MessageList {
+    /// Merges small neighbours, and numbers the messages.
+    fn of_slots(mut slots: Vec<Slot>) -> Self {
+        slots.dedup_by(|next, slot| {
+            let are_small = slot.chunk.len() + next.chunk.len() <= LIST_CHUNK_MESSAGES / 2;
+            if are_small {
+                *slot = slot_of(slot.chunk.entries().chain(next.chunk.entries()));
+            }
+            are_small
+        });
+        let mut len = 0;
+        for slot in &mut slots {
+            slot.start = len;
+            len += slot.chunk.len();
+        }
+        let slots = slots.into();
+        Self { slots, len }
+    }
+
+    /// How many messages it has.
+    #[must_use]
+    pub fn len(&self) -> usize {
+        self.len
+    }
+
+    /// Whether it has none.
+    #[must_use]
+    pub fn is_empty(&self) -> bool {
+        self.len == 0
+    }
+
+    /// The message at a position.
+    #[must_use]
+    pub fn get(&self, at: usize) -> Option<ViewEntry<'_>> {
+        let behind = self.len.checked_sub(at)?.checked_sub(1)?;
+        // The messages before and behind it need so many chunks at least. If the chunks are full, that leaves one or two.
+        let slots = &self.slots[at / LIST_CHUNK_MESSAGES..self.slots.len() - behind / LIST_CHUNK_MESSAGES];
+        let slot = &slots[slots[1..].partition_point(|slot| slot.start <= at)];
+        Some(slot.chunk.entry(at - slot.start))
+    }
+
+    /// The message with the highest UID.
+    #[must_use]
+    pub fn last(&self) -> Option<ViewEntry<'_>> {
+        self.get(self.len.checked_sub(1)?)
+    }
+
+    /// All messages.
+    pub fn iter(&self) -> impl Iterator<Item = ViewEntry<'_>> {
+        self.slots.iter().flat_map(|slot| slot.chunk.entries())
+    }
+
+    /// How many messages have a UID below `end`.
+    #[must_use]
+    pub fn count_below(&self, end: u64) -> usize {
+        let is_below = |uid: &Uid| u64::from(uid.get()) < end;
+        let slots = &self.slots[..self.slots.partition_point(|slot| is_below(&slot.chunk.uids[0]))];
+        slots
+            .last()
+            .map_or(0, |slot| slot.start + slot.chunk.uids.partition_point(is_below))
+    }
+
+    /// The position of a message.
+    #[must_use]
+    pub fn position(&self, uid: Uid) -> Option<usize> {
+        let slot = self.slots.get(slot_for(&self.slots, uid))?;
+        Some(slot.start + slot.chunk.uids.binary_search(&uid).ok()?)
+    }
+
+    /// The position of the first message without `\Seen`.
+    pub(super) fn first_unseen(&self) -> Option<usize> {
+        let is_unseen = |flags: &SystemFlags| !flags.contains(SystemFlags::SEEN);
+        let in_slot = |slot: &Slot| Some(slot.start + slot.chunk.flags.iter().position(is_unseen)?);
+        self.slots.iter().find_map(in_slot)
+    }
+
+    /// Whether one list is a clone of the other.
+    pub(super) fn is_clone_of(&self, other: &Self) -> bool {
+        Arc::ptr_eq(&self.slots, &other.slots)
+    }
+
+    /// This list after some edits, which may come in any order of UIDs.
+    pub(super) fn edited<'a>(&self, edits: impl Iterator<Item = Edit<'a>>) -> Self {
+        let mut slots = None;
+        for edit in edits {
+            let slots = slots.get_or_insert_with(|| self.slots.to_vec());
+            match edit {
+                Edit::Put(entry) => put(slots, entry),
+                Edit::Remove(uid) => remove(slots, uid),
+            }
+        }
+        slots.map_or_else(|| self.clone(), Self::of_slots)
+    }
+
+    /// The same messages, in the chunks of `other` wherever those are equal.
+    pub(super) fn sharing_with(&self, other: &Self) -> Self {
+        let shared = self.slots.iter().map(|ours| {
+            let len = ours.chunk.len();
+            let is_equal = |theirs: &&Slot| theirs.chunk.len() == len && ours.chunk.common(0, &theirs.chunk, 0) == len;
+            let theirs = other.slots.get(slot_for(&other.slots, ours.chunk.uids[0]));
+            theirs.filter(is_equal).unwrap_or(ours).clone()
+        });
+        Self::of_slots(shared.collect())
+    }
+
+    /// What differs in `newer`, in the order of UIDs. Shared chunks are not read.
+    pub(super) fn differences<'a>(&'a self, newer: &'a Self) -> impl Iterator<Item = Difference<'a>> {
+        let [mut old, mut new] = [self, newer].map(|list| Cursor {
+            slots: &list.slots,
+            at: 0,
+        });
+        std::iter::from_fn(move || {
+            old.skip_common(&mut new);
+            let order = match (old.peek(), new.peek()) {
+                (Some(old), Some(new)) => old.cmp(&new),
+                (Some(_), None) => Ordering::Less,
+                (None, _) => Ordering::Greater,
+            };
+            match order {
+                Ordering::Less => old.take().map(|(at, entry)| Difference::Removed(at, entry.uid)),
+                Ordering::Equal => Some(Difference::Changed(old.take()?.0, new.take()?.1)),
+                Ordering::Greater => Some(Difference::Added(new.take()?.1)),
+            }
+        })
+    }
+}
+
+/// The slot that has a UID, or would get it.
+fn slot_for(slots: &[Slot], uid: Uid) -> usize {
+    slots
+        .partition_point(|slot| slot.chunk.uids[0] <= uid)
+        .saturating_sub(1)
+}
+
+fn slot_of<'a>(entries: impl IntoIterator<Item = ViewEntry<'a>>) -> Slot {
+    let mut builder = ListBuilder::default();
+    entries.into_iter().for_each(|entry| builder.push(entry));
+    builder.take_slot()
+}
+
+fn put(slots: &mut Vec<Slot>, entry: ViewEntry<'_>) {
+    let index = slot_for(slots, entry.uid);
+    let is_last = index + 1 == slots.len();
+    let Some(Slot { chunk, .. }) = slots.get_mut(index) else {
+        return slots.push(slot_of([entry]));
+    };
+    match chunk.uids.binary_search(&entry.uid) {
+        Ok(at) if chunk.entry(at) == entry => {}
+        Ok(at) => Arc::make_mut(chunk).set(at, entry),
+        Err(at) if chunk.len() < LIST_CHUNK_MESSAGES => Arc::make_mut(chunk).insert(at, entry),
+        Err(LIST_CHUNK_MESSAGES) if is_last => slots.push(slot_of([entry])),
+        Err(_) => {
+            let half = LIST_CHUNK_MESSAGES / 2;
+            let halves = [slot_of(chunk.entries().take(half)), slot_of(chunk.entries().skip(half))];
+            slots.splice(index..=index, halves);
+            put(slots, entry);
+        }
+    }
+}
+
+fn remove(slots: &mut Vec<Slot>, uid: Uid) {
+    let index = slot_for(slots, uid);
+    let Some(Slot { chunk, .. }) = slots.get_mut(index) else {
+        return;
+    };
+    match chunk.uids.binary_search(&uid) {
+        Ok(_) if chunk.len() == 1 => drop(slots.remove(index)),
+        Ok(at) => Arc::make_mut(chunk).remove(at),
+        Err(_) => {}
+    }
+}
+
+/// The rest of a list: it begins with message `at` of the first slot.
+struct Cursor<'a> {
+    slots: &'a [Slot],
+    at: usize,
+}
+
+impl<'a> Cursor<'a> {
+    fn peek(&self) -> Option<Uid> {
+        Some(self.slots.first()?.chunk.uids[self.at])
+    }
+
+    fn take(&mut self) -> Option<(usize, ViewEntry<'a>)> {
+        let (slot, at) = (self.slots.first()?, self.at);
+        self.advance(1);
+        Some((slot.start + at, slot.chunk.entry(at)))
+    }
+
+    fn advance(&mut self, steps: usize) {
+        self.at += steps;
+        if self.at == self.slots[0].chunk.len() {
+            (self.slots, self.at) = (&self.slots[1..], 0);
+        }
+    }
+
+    fn skip_common(&mut self, other: &mut Self) {
+        while let (Some(ours), Some(theirs)) = (self.slots.first(), other.slots.first()) {
+            let common = ours.chunk.common(self.at, &theirs.chunk, other.at);
+            if common == 0 {
+                break;
+            }
+            self.advance(common);
+            other.advance(common);
+        }
+    }
+}
+
+/// Makes a list of messages that come in the order of UIDs.
+#[derive(Default)]
+pub(super) struct ListBuilder {
+    slots: Vec<Slot>,
+    uids: Vec<Uid>,
+    flags: Vec<SystemFlags>,
+    keywords: KeywordColumn,
+}
+
+impl ListBuilder {
+    /// So many more messages will come.
+    pub(super) fn reserve(&mut self, messages: usize) {
+        let messages = messages.min(LIST_CHUNK_MESSAGES - self.uids.len());
+        self.uids.reserve_exact(messages);
+        self.flags.reserve_exact(messages);
+    }
+
+    #[inline]
+    pub(super) fn push(&mut self, entry: ViewEntry<'_>) {
+        if self.uids.len() == LIST_CHUNK_MESSAGES {
+            self.end_chunk();
+            self.reserve(LIST_CHUNK_MESSAGES);
+        }
+        if !entry.keywords.is_empty() {
+            self.keywords.set(self.uids.len(), entry.keywords);
+        }
+        self.uids.push(entry.uid);
+        self.flags.push(entry.flags);
+    }
+
+    /// Adds the messages of another builder.
+    pub(super) fn append(&mut self, mut later: Self) {
+        self.end_chunk();
+        later.end_chunk();
+        self.slots.append(&mut later.slots);
+    }
+
+    pub(super) fn finish(mut self) -> MessageList {
+        self.end_chunk();
+        MessageList::of_slots(self.slots)
+    }
+
+    fn end_chunk(&mut self) {
+        if !self.uids.is_empty() {
+            let slot = self.take_slot();
+            self.slots.push(slot);
+        }
+    }
+
+    fn take_slot(&mut self) -> Slot {
+        let chunk = Arc::new(Chunk {
+            uids: Arc::new(std::mem::take(&mut self.uids)),
+            flags: std::mem::take(&mut self.flags),
+            keywords: Arc::new(std::mem::take(&mut self.keywords)),
+        });
+        Slot { start: 0, chunk }
+    }
+}
+
+#[cfg(test)]
+mod tests;

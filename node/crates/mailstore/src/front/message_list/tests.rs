@@ -1,0 +1,128 @@
+//! A list behaves like a sorted map, and its versions share their memory.
+
+use std::collections::{BTreeMap, HashMap};
+
+use rand::rngs::StdRng;
+use rand::{RngExt, SeedableRng};
+
+use super::*;
+use crate::limits::MESSAGES_PER_MAILBOX;
+use crate::testing::uid;
+
+fn entry(number: u32, flags: SystemFlags) -> ViewEntry<'static> {
+    let (uid, keywords) = (uid(number), &NO_KEYWORDS);
+    ViewEntry { uid, flags, keywords }
+}
+
+impl MessageList {
+    /// So many messages without flags, from UID 1 on.
+    fn plain(messages: usize) -> Self {
+        let mut builder = ListBuilder::default();
+        for number in 1..=messages as u32 {
+            builder.push(entry(number, SystemFlags::NONE));
+        }
+        builder.finish()
+    }
+
+    /// The bytes that some lists take together. What they share counts once.
+    pub(crate) fn bytes_of<'a>(lists: impl IntoIterator<Item = &'a Self>) -> usize {
+        fn count<T: ?Sized>(seen: &mut HashMap<usize, usize>, shared: &Arc<T>, owned: usize) -> bool {
+            let bytes = 2 * size_of::<usize>() + size_of_val(&**shared) + owned;
+            seen.insert(Arc::as_ptr(shared).addr(), bytes).is_none()
+        }
+        let seen = &mut HashMap::new();
+        for list in lists {
+            count(seen, &list.slots, 0);
+            for Slot { chunk, .. } in list.slots.iter() {
+                count(seen, chunk, chunk.flags.capacity());
+                count(seen, &chunk.uids, chunk.uids.capacity() * size_of::<Uid>());
+                if count(seen, &chunk.keywords, chunk.keywords.0.capacity() * size_of::<usize>()) {
+                    for keywords in chunk.keywords.0.iter().flatten() {
+                        count(seen, keywords, keywords.as_bytes().len());
+                    }
+                }
+            }
+        }
+        seen.values().sum()
+    }
+}
+
+type Model<'a> = BTreeMap<Uid, ViewEntry<'a>>;
+
+fn assert_is(list: &MessageList, model: &Model<'_>) {
+    assert!(list.iter().eq(model.values().copied()));
+    assert_eq!((list.len(), list.get(model.len())), (model.len(), None));
+    for (at, entry) in model.values().enumerate() {
+        assert_eq!((list.get(at), list.position(entry.uid)), (Some(*entry), Some(at)));
+        assert_eq!(list.count_below(entry.uid.get().into()), at);
+    }
+    let unseen = model.values().position(|entry| entry.flags == SystemFlags::NONE);
+    assert_eq!(list.first_unseen(), unseen);
+    let lens: Vec<_> = list.slots.iter().map(|slot| slot.chunk.len()).collect();
+    assert!(lens.iter().all(|len| (1..=LIST_CHUNK_MESSAGES).contains(len)));
+    assert!(lens.windows(2).all(|two| two[0] + two[1] > LIST_CHUNK_MESSAGES / 2));
+}
+
+fn random_edits<'a>(dice: &mut StdRng, keywords: &'a [KeywordBits]) -> Vec<Edit<'a>> {
+    let chunk = LIST_CHUNK_MESSAGES as u32;
+    let (first, count) = (
+        dice.random_range(1..3 * chunk),
+        [3, chunk, 3 * chunk][dice.random_range(0..3)],
+    );
+    let removed = [0.0, 0.0, 0.5, 0.95, 1.0][dice.random_range(0..5)];
+    let numbers = (first..first + count).step_by(dice.random_range(1..3));
+    let edit = |number| {
+        if dice.random_bool(removed) {
+            return Edit::Remove(uid(number));
+        }
+        let mut entry = entry(number, SystemFlags::SEEN);
+        match dice.random_range(0..600) {
+            0 => entry.flags = SystemFlags::NONE,
+            1..60 => entry.keywords = &keywords[dice.random_range(0..keywords.len())],
+            _ => {}
+        }
+        Edit::Put(entry)
+    };
+    numbers.map(edit).collect()
+}
+
+#[test]
+fn a_list_is_a_sorted_map_whose_clones_stay_as_they_are() {
+    let keywords = [&[1][..], &[2], &[0, 7]].map(KeywordBits::from_bytes);
+    for seed in 0..6 {
+        println!("seed {seed}");
+        let mut dice = StdRng::seed_from_u64(seed);
+        let (mut list, mut model) = (MessageList::default(), Model::new());
+        for _ in 0..30 {
+            let (old, old_model) = (list.clone(), model.clone());
+            let edits = random_edits(&mut dice, &keywords);
+            list = list.edited(edits.iter().copied());
+            for edit in edits {
+                match edit {
+                    Edit::Put(entry) => model.insert(entry.uid, entry),
+                    Edit::Remove(uid) => model.remove(&uid),
+                };
+            }
+            assert_is(&list, &model);
+            assert!(old.iter().eq(old_model.values().copied()));
+            let patched = old.edited(old.differences(&list).map(Difference::edit));
+            assert!(patched.sharing_with(&old).iter().eq(list.iter()));
+        }
+    }
+}
+
+#[test]
+fn a_change_to_the_largest_mailbox_copies_little() {
+    let messages = MESSAGES_PER_MAILBOX as usize;
+    let list = MessageList::plain(messages);
+    let one = MessageList::bytes_of([&list]);
+    assert!(one < messages * 21 / 4, "{one}");
+    let seen = |number| Edit::Put(entry(number, SystemFlags::SEEN));
+    for edit in [seen(7), seen(messages as u32 + 1), Edit::Remove(uid(7))] {
+        let changed = list.edited([edit].into_iter());
+        assert_eq!(list.differences(&changed).count(), 1);
+        assert!(MessageList::bytes_of([&list, &changed]) < one + one / 200);
+    }
+    let in_every_chunk = list.edited((1..=messages as u32).step_by(LIST_CHUNK_MESSAGES).map(seen));
+    assert!(MessageList::bytes_of([&list, &in_every_chunk]) < one + one / 4);
+}

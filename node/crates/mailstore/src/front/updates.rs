@@ -1,0 +1,66 @@
+//! What a sync has to tell a client. A message takes a few bits here, since a change to all of them reaches every session at once.
+
+use mail_model::SeqNum;
+
+/// What a client is to be told, in this order.
+#[derive(Clone, Debug, PartialEq, Eq)]
+pub enum Update {
+    /// `EXPUNGE`: this number is gone, higher ones are one less from here on.
+    Expunged(SeqNum),
+    /// `FLAGS`: the mailbox has new keywords.
+    Keywords,
+    /// `EXISTS`.
+    Exists(u32),
+    /// `RECENT`.
+    Recent(u32),
+    /// `FETCH` of flags.
+    Flags(SeqNum),
+}
+
+/// See the module.
+#[derive(Debug, Default)]
+pub struct Updates {
+    /// Positions before the sync.
+    pub(super) expunged: Positions,
+    pub(super) keywords: bool,
+    pub(super) exists: Option<u32>,
+    pub(super) recent: Option<u32>,
+    /// Positions after the sync.
+    pub(super) flags: Positions,
+}
+
+impl Updates {
+    /// In the order of telling. Expunges go from the highest number to the lowest, so that none changes the number of the next.
+    pub fn iter(&self) -> impl Iterator<Item = Update> + Send {
+        let expunged = self.expunged.numbers().rev().map(Update::Expunged);
+        expunged
+            .chain(self.keywords.then_some(Update::Keywords))
+            .chain(self.exists.map(Update::Exists))
+            .chain(self.recent.map(Update::Recent))
+            .chain(self.flags.numbers().map(Update::Flags))
+    }
+}
+
+/// Ascending positions, as pairs of a first position and a bit for each one from there on.
+#[derive(Debug, Default)]
+pub(super) struct Positions(Vec<(usize, u64)>);
+
+impl Positions {
+    pub(super) fn push(&mut self, at: usize) {
+        match self.0.last_mut() {
+            Some((first, bits)) if at - *first < u64::BITS as usize => *bits |= 1 << (at - *first),
+            _ => self.0.push((at, 1)),
+        }
+    }
+
+    fn numbers(&self) -> impl DoubleEndedIterator<Item = SeqNum> + Send {
+        self.0.iter().copied().flat_map(|(first, bits)| {
+            let set = (0..=bits.ilog2() as usize).filter(move |bit| bits & (1 << bit) != 0);
+            set.filter_map(move |bit| seq_at(first + bit))
+        })
+    }
+}
+
+pub(super) fn seq_at(at: usize) -> Option<SeqNum> {
+    u32::try_from(at + 1).ok().and_then(SeqNum::new)
+}

@@ -1,0 +1,320 @@
+//! Sessions share one list of a mailbox, and each client is still told exactly what differs from what it knows.
+
+use std::sync::{Arc, Mutex};
+use std::time::Duration;
+
+use bytes::Bytes;
+use futures::FutureExt;
+use futures::future::{BoxFuture, join_all};
+use mail_model::{BlobId, GroupId, SystemFlags, Uid};
+use rand::rngs::StdRng;
+use rand::{RngExt, SeedableRng};
+use replication::{Applied, CheckedPiece, Command, Feed, GroupClient, ProposeError, QueryReply, ReadError, Token};
+
+use crate::command::{GoOn, StoreMode, Sweep};
+use crate::front::{Account, Expunges, Freshness, MailboxView, Mailstore, MessageList, SelectMode, Update, ViewEntry};
+use crate::limits::{PAGE_ROWS, READ_WITHIN, TOMBSTONE_MS};
+use crate::record::KeywordBits;
+use crate::state::INBOX;
+use crate::testing::{ANN, Cluster, Fault, MailReplica, ONE, flags, span};
+
+/// Groups whose replies to queries take a while, and overtake each other.
+struct Distant(Arc<dyn GroupClient>, Mutex<StdRng>);
+
+impl GroupClient for Distant {
+    fn query(
+        &self,
+        group: GroupId,
+        at_least: Token,
+        request: Bytes,
+        within: Duration,
+    ) -> BoxFuture<'_, Result<QueryReply, ReadError>> {
+        let turns = 1 << self.1.lock().unwrap().random_range(0..5);
+        Box::pin(async move {
+            let reply = self.0.query(group, at_least, request, within).await;
+            for _ in 0..turns {
+                tokio::task::yield_now().await;
+            }
+            reply
+        })
+    }
+
+    fn propose(
+        &self,
+        group: GroupId,
+        command: Command,
+        within: Duration,
+    ) -> BoxFuture<'_, Result<Applied, ProposeError>> {
+        self.0.propose(group, command, within)
+    }
+
+    fn read_index(&self, group: GroupId, within: Duration) -> BoxFuture<'_, Result<Token, ReadError>> {
+        self.0.read_index(group, within)
+    }
+
+    fn read_blob(&self, id: BlobId, within: Duration) -> BoxFuture<'_, Result<CheckedPiece, ReadError>> {
+        self.0.read_blob(id, within)
+    }
+
+    fn subscribe(&self, group: GroupId, topic: u64) -> Feed {
+        self.0.subscribe(group, topic)
+    }
+
+    fn mail_groups(&self) -> Vec<GroupId> {
+        self.0.mail_groups()
+    }
+
+    fn leads(&self, group: GroupId) -> bool {
+        self.0.leads(group)
+    }
+}
+
+/// An INBOX with so many messages, and its account on a node that reads through [`Distant`].
+async fn inbox(messages: usize, seed: u64) -> (Cluster, Account) {
+    let (cluster, ann) = Cluster::with_account(ANN).await;
+    cluster.fill(&ann, INBOX, messages, 2);
+    let distant = Distant(cluster.groups.clone(), Mutex::new(StdRng::seed_from_u64(seed)));
+    (cluster, Mailstore::new(Arc::new(distant)).account(ANN, ONE))
+}
+
+async fn mark(account: &Account, uids: &[Uid], system: SystemFlags) {
+    account
+        .store_flags(INBOX, uids, StoreMode::Add, &system.into())
+        .await
+        .unwrap();
+}
+
+async fn delete(account: &Account, uids: &[Uid]) {
+    mark(account, uids, SystemFlags::DELETED).await;
+    account.expunge(INBOX, uids).await.unwrap();
+}
+
+type Message = (Uid, SystemFlags, KeywordBits);
+
+fn message(entry: ViewEntry<'_>) -> Message {
+    (entry.uid, entry.flags, entry.keywords.clone())
+}
+
+/// What the group has, read without a list.
+async fn stored(account: &Account) -> Vec<Message> {
+    let (mut all, mut from) = (Vec::new(), Some(0));
+    while let Some(at) = from {
+        let page = account.hot_page(INBOX, at, u32::MAX).await.unwrap();
+        all.extend(
+            page.messages()
+                .map(Result::unwrap)
+                .map(|(uid, hot)| (uid, hot.flags, hot.keywords)),
+        );
+        from = page.next;
+    }
+    all
+}
+
+/// A client that learns only from updates.
+struct Client {
+    view: MailboxView,
+    messages: Vec<Message>,
+    expunged: Vec<Uid>,
+    keywords: usize,
+    recent: u32,
+}
+
+impl Client {
+    async fn select(account: &Account) -> Self {
+        let view = account.select(INBOX, SelectMode::ReadWrite).await.unwrap();
+        Self {
+            messages: view.entries().iter().map(message).collect(),
+            expunged: Vec::new(),
+            keywords: view.keywords().len(),
+            recent: view.recent(),
+            view,
+        }
+    }
+
+    async fn sync(&mut self, expunges: Expunges) {
+        self.check();
+        let row = self.view.account().mailbox(INBOX, Freshness::Latest).await.unwrap();
+        let updates = self.view.sync(Freshness::Latest, expunges).await.unwrap();
+        assert!(self.view.known() >= row.info.highest_modseq);
+        for update in updates.iter() {
+            match update {
+                Update::Expunged(seq) => {
+                    assert_eq!(expunges, Expunges::Tell);
+                    self.expunged.push(self.messages.remove(seq.get() as usize - 1).0);
+                }
+                Update::Keywords => self.keywords = self.view.keywords().len(),
+                Update::Exists(count) => {
+                    let new = self
+                        .view
+                        .entries()
+                        .iter()
+                        .take(count as usize)
+                        .skip(self.messages.len());
+                    self.messages.extend(new.map(message));
+                }
+                Update::Recent(count) => self.recent = count,
+                Update::Flags(seq) => {
+                    let (known, new) = (
+                        &mut self.messages[seq.get() as usize - 1],
+                        self.view.entry(seq).unwrap(),
+                    );
+                    assert!(known.0 == new.uid && *known != message(new));
+                    *known = message(new);
+                }
+            }
+        }
+        self.check();
+    }
+
+    fn check(&self) {
+        let entries = || self.view.entries().iter();
+        assert!(entries().map(message).eq(self.messages.iter().cloned()));
+        assert!(
+            entries()
+                .flat_map(|entry| entry.keywords.iter())
+                .all(|number| number < self.keywords)
+        );
+        assert!(self.expunged.iter().all(|uid| self.view.seq_of(*uid).is_none()));
+        assert_eq!(
+            entries().filter(|entry| self.view.is_recent(entry.uid)).count(),
+            self.recent as usize
+        );
+    }
+}
+
+async fn change_at_random(cluster: &Cluster, mut dice: StdRng) {
+    let ann = cluster.mailstore().account(ANN, ONE);
+    for step in 0..60 {
+        let next = ann.mailbox(INBOX, Freshness::Seen).await.unwrap().info.uid_next as u32;
+        let first = next - dice.random_range(1..10);
+        let uids = span(first, first + dice.random_range(0..4));
+        match dice.random_range(0..10) {
+            0..3 => cluster.fill(&ann, INBOX, uids.len(), 2),
+            3..6 => {
+                let new = flags(SystemFlags::SEEN, &[&format!("k{}", step / 2)]);
+                ann.store_flags(INBOX, &uids, StoreMode::Replace, &new).await.unwrap();
+            }
+            6..9 => delete(&ann, &uids).await,
+            _ => {
+                // The first sweep frees bodies, the second one tombstones.
+                for _ in 0..2 {
+                    cluster.pass(ONE, Duration::from_millis(2 * TOMBSTONE_MS));
+                    cluster.replica(ONE, |replica| replica.apply(Sweep, None).unwrap());
+                }
+            }
+        }
+        for _ in 0..dice.random_range(0..8) {
+            tokio::task::yield_now().await;
+        }
+    }
+}
+
+async fn look_at_random(account: &Account, mut dice: StdRng) -> Client {
+    let mut client = Client::select(account).await;
+    for _ in 0..15 {
+        match dice.random_range(0..5) {
+            0 => client = Client::select(account).await,
+            1 | 2 => client.sync(Expunges::HoldBack).await,
+            _ => client.sync(Expunges::Tell).await,
+        }
+    }
+    client
+}
+
+#[tokio::test]
+async fn every_client_follows_a_mailbox_that_changes_while_it_is_read() {
+    for seed in 0..60 {
+        println!("seed {seed}");
+        let (cluster, ann) = inbox(10, seed).await;
+        let dice = |who: u64| StdRng::seed_from_u64(10 * seed + who);
+        let clients = join_all((1..5).map(|who| look_at_random(&ann, dice(who))));
+        let (mut clients, ()) = tokio::join!(clients, change_at_random(&cluster, dice(0)));
+        for client in &mut clients {
+            client.sync(Expunges::HoldBack).await;
+            let stored = stored(&ann).await;
+            assert!(
+                client
+                    .messages
+                    .iter()
+                    .filter(|known| !client.view.is_held_back(known.0))
+                    .eq(&stored)
+            );
+            client.sync(Expunges::Tell).await;
+            assert_eq!(client.messages, stored);
+        }
+        for (uid, ..) in &clients[0].messages {
+            assert!(clients.iter().filter(|client| client.view.is_recent(*uid)).count() <= 1);
+        }
+    }
+}
+
+#[tokio::test]
+async fn sessions_take_the_memory_of_one_list_whatever_changes() {
+    const MESSAGES: usize = 2 * PAGE_ROWS;
+    const SESSIONS: usize = 8;
+    let (cluster, ann) = inbox(MESSAGES, 0).await;
+    let bytes = |clients: &[Client]| MessageList::bytes_of(clients.iter().map(|client| client.view.entries()));
+    let mut clients = join_all((0..SESSIONS).map(|_| Client::select(&ann))).await;
+    let one = bytes(&clients[..1]);
+    assert_eq!(bytes(&clients), one);
+    let pages = cluster.groups.total().queries as usize - SESSIONS;
+    assert!(pages <= 3, "one session reads the mailbox, not each: {pages}");
+
+    let all = span(1, MESSAGES as u32);
+    mark(&ann, &all, SystemFlags::SEEN).await;
+    join_all(clients[1..].iter_mut().map(|client| client.sync(Expunges::Tell))).await;
+    assert!(bytes(&clients[1..]) <= one);
+    assert!(bytes(&clients) < one + one / 4, "a silent session keeps only its flags");
+
+    delete(&ann, &all[..1]).await;
+    mark(&ann, &all, SystemFlags::FLAGGED).await;
+    join_all(clients.iter_mut().map(|client| client.sync(Expunges::HoldBack))).await;
+    assert!(
+        bytes(&clients) < one + one / 4,
+        "only the chunk with the expunge is not shared"
+    );
+    join_all(clients.iter_mut().map(|client| client.sync(Expunges::Tell))).await;
+    assert!(bytes(&clients) <= one);
+    assert!(clients[0].messages == stored(&ann).await);
+}
+
+#[tokio::test]
+async fn a_message_whose_expunge_was_lost_shifts_no_sequence_number() {
+    let ((cluster, ann), (behind, _)) = (inbox(3, 0).await, inbox(3, 0).await);
+    delete(&ann, &span(2, 2)).await;
+    let mut client = Client::select(&ann).await;
+    cluster.replica(ONE, |replica| {
+        let applied = replica.applied;
+        behind.replica(ONE, |older| std::mem::swap(replica, older));
+        replica.applied = applied;
+        replica.apply(GoOn, None).unwrap();
+    });
+    mark(&ann, &span(1, 3), SystemFlags::SEEN).await;
+    client.sync(Expunges::Tell).await;
+    let mut stored = stored(&ann).await;
+    assert_eq!(Client::select(&ann).await.messages, stored);
+    stored.remove(1);
+    assert_eq!(client.messages, stored);
+}
+
+#[tokio::test]
+async fn sessions_that_wait_for_a_load_share_its_failure_but_not_its_cancellation() {
+    let (cluster, ann) = inbox(3, 0).await;
+    // Each SELECT reads the mailbox's row, and stops in the load or in the wait for it.
+    let [mut first, mut second, mut third] = [(); 3].map(|()| Box::pin(ann.select(INBOX, SelectMode::ReadOnly)));
+    for select in [&mut first, &mut second, &mut third] {
+        assert!(select.as_mut().now_or_never().is_none());
+    }
+    cluster.groups.set(ONE, Fault::Hangs);
+    for select in [&mut first, &mut second, &mut third] {
+        assert!((0..20).all(|_| select.as_mut().now_or_never().is_none()));
+    }
+    cluster.groups.set(ONE, Fault::Unreadable);
+    drop(first);
+    for select in [second, third] {
+        assert!(tokio::time::timeout(READ_WITHIN, select).await.unwrap().is_err());
+    }
+    assert_eq!(cluster.groups.total().refused_reads, 1);
+    cluster.groups.heal();
+    assert_eq!(Client::select(&ann).await.messages.len(), 3);
+}
