@@ -1,9 +1,10 @@
 //! The views of large mailboxes on this node's own disk, so that after a restart, too, the next one reads only what has
 //! happened since.
 //!
-//! A file for each mailbox. Little-endian: version (1 byte), known modseq (8) and UID (4), number of messages (4); for each
-//! message what its UID is above the one before, its flags (1), a number that readers skip, its keywords
-//! behind their length (1); BLAKE3 of all that (32). Differences have seven bits a byte, the lowest first (LEB128).
+//! A file for each mailbox. Little-endian: version (1 byte), known modseq (8) and UID (4), number of messages (4); the runs;
+//! BLAKE3 of all that (32). A run has messages with consecutive UIDs and the same keywords: what the first UID is above the last
+//! one before, the first message's flags (1), how many messages follow, the keywords behind their length (1), the flags of those
+//! that follow (1 each). Both numbers are LEB128. In version 1 a run is one message, and its second number does not count.
 //!
 //! Invariants
 //! - As in [`kept_views`](super::kept_views): what is here is derived, and never taken for the present.
@@ -29,7 +30,8 @@ use crate::limits::{SAVED_VIEW_CHANGED_PART, SAVED_VIEW_MESSAGES_MIN, SAVED_VIEW
 use crate::query::Position;
 use crate::record::KeywordBits;
 
-const VERSION: u8 = 1;
+const VERSION: u8 = 2;
+const VERSION_WITHOUT_RUNS: u8 = 1;
 const HEAD_BYTES: usize = 1 + 8 + 4 + 4;
 const HASH_BYTES: usize = 32;
 
@@ -108,20 +110,26 @@ fn write(dir: &Path, file: &Path, bytes: &[u8]) -> io::Result<()> {
 }
 
 fn encode(view: &Version) -> Vec<u8> {
-    let mut bytes = Vec::with_capacity(HEAD_BYTES + view.entries.len() * 6 + HASH_BYTES);
+    let mut bytes = Vec::new();
     bytes.put_u8(VERSION);
     bytes.put_u64_le(view.known.modseq.0);
     bytes.put_u32_le(view.known.uid);
     bytes.put_u32_le(u32::try_from(view.entries.len()).unwrap_or(u32::MAX));
-    let mut uid = 0;
-    for entry in view.entries.iter() {
+    let (mut uid, mut following) = (0, Vec::new());
+    let mut entries = view.entries.iter().peekable();
+    while let Some(entry) = entries.next() {
         put_number(&mut bytes, u64::from(entry.uid.get() - uid));
         bytes.put_u8(entry.flags.bits());
-        put_number(&mut bytes, 0);
+        uid = entry.uid.get();
+        while let Some(next) = entries.next_if(|next| next.uid.get() - 1 == uid && next.keywords == entry.keywords) {
+            following.push(next.flags.bits());
+            uid += 1;
+        }
+        put_number(&mut bytes, following.len() as u64);
         let keywords = entry.keywords.as_bytes();
         bytes.put_u8(u8::try_from(keywords.len()).unwrap_or(u8::MAX));
         bytes.put_slice(keywords);
-        uid = entry.uid.get();
+        bytes.append(&mut following);
     }
     let hash = blake3::hash(&bytes);
     bytes.put_slice(hash.as_bytes());
@@ -130,37 +138,45 @@ fn encode(view: &Version) -> Vec<u8> {
 
 fn decode(bytes: &[u8]) -> Option<Version> {
     let (mut rest, hash) = bytes.split_last_chunk::<HASH_BYTES>()?;
-    if rest.len() < HEAD_BYTES || blake3::hash(rest) != *hash || rest.get_u8() != VERSION {
+    if rest.len() < HEAD_BYTES || blake3::hash(rest) != *hash {
         return None;
     }
+    let has_runs = match rest.get_u8() {
+        VERSION => true,
+        VERSION_WITHOUT_RUNS => false,
+        _ => return None,
+    };
     let known = Position {
         modseq: ModSeq(rest.get_u64_le()),
         uid: rest.get_u32_le(),
     };
-    let count = rest.get_u32_le() as usize;
+    let mut left = rest.get_u32_le();
     let (mut entries, mut uid) = (ListBuilder::default(), 0_u32);
-    for _ in 0..count {
-        // Nearly all take four bytes, and are read three times as fast that way.
-        let (uid_above, flags, keywords) = match rest {
-            [uid_above @ ..0x80, flags, 0..0x80, 0, after @ ..] => {
+    while left > 0 {
+        // Most short runs begin with four bytes, which are read three times as fast that way.
+        let (uid_above, flags, more, keywords) = match rest {
+            [uid_above @ ..0x80, flags, more @ ..0x80, 0, after @ ..] => {
                 rest = after;
-                (u32::from(*uid_above), *flags, KeywordBits::NONE)
+                (u32::from(*uid_above), *flags, u64::from(*more), KeywordBits::NONE)
             }
             _ => {
                 let uid_above = u32::try_from(number(&mut rest)?).ok()?;
-                let (flags, _) = (rest.try_get_u8().ok()?, number(&mut rest)?);
+                let (flags, more) = (rest.try_get_u8().ok()?, number(&mut rest)?);
                 let len = usize::from(rest.try_get_u8().ok()?);
                 let (keywords, after) = rest.split_at_checked(len)?;
                 rest = after;
-                (uid_above, flags, KeywordBits::from_bytes(keywords))
+                (uid_above, flags, more, KeywordBits::from_bytes(keywords))
             }
         };
-        uid = uid.checked_add(uid_above)?;
-        entries.push(ViewEntry {
-            uid: Uid::new(uid)?,
+        let more = if has_runs { u32::try_from(more).ok()? } else { 0 };
+        left = (left - 1).checked_sub(more)?;
+        let first = ViewEntry {
+            uid: Uid::new(uid.checked_add(uid_above)?)?,
             flags: SystemFlags::from_bits(flags),
             keywords: &keywords,
-        });
+        };
+        uid = first.uid.get().checked_add(more)?;
+        entries.push_run(first, rest.split_off(..more as usize)?);
     }
     let entries = entries.finish();
     rest.is_empty().then_some(Version { entries, known })
@@ -233,6 +249,42 @@ mod tests {
     fn a_message_takes_few_bytes() {
         let messages = vec![(2, 1, Vec::new()); 1_000];
         assert!(encode(&view(messages, 1)).len() < 4 * 1_000 + 100);
+    }
+
+    #[test]
+    fn a_message_in_a_run_takes_one_byte() {
+        let chunk = crate::limits::LIST_CHUNK_MESSAGES;
+        for len in [2, chunk - 1, chunk, chunk + 1, 3 * chunk + 7] {
+            // Runs end at other keywords, at a gap, and at the highest UID.
+            let gap = u32::MAX - 5 * len as u32 + 1;
+            let mut messages = Vec::new();
+            for (above, flags, keywords) in [(1, 0, &[][..]), (1, 1, &[]), (1, 1, &[5]), (1, 1, &[]), (gap, 1, &[])] {
+                messages.push((above, flags, keywords.to_vec()));
+                messages.extend((1..len).map(|at| (1, (at % 31) as u8, keywords.to_vec())));
+            }
+            let view = view(messages, 1);
+            let bytes = encode(&view);
+            assert!(bytes.len() <= HEAD_BYTES + 5 * len + 30 + HASH_BYTES);
+            let read = decode(&bytes).unwrap().entries;
+            assert!(read.iter().eq(view.entries.iter()));
+            assert!((0..=5 * len).all(|at| read.get(at) == view.entries.get(at)));
+        }
+    }
+
+    #[test]
+    fn a_file_of_version_1_is_read_and_one_of_a_later_version_is_not() {
+        let file = |version| {
+            let mut bytes = vec![version, 99, 0, 0, 0, 0, 0, 0, 0, 255, 255, 255, 255, 2, 0, 0, 0];
+            bytes.extend([3, 1, 14, 0, 1, 2, 0x80, 1, 1, 5]);
+            bytes.extend(*blake3::hash(&bytes).as_bytes());
+            bytes
+        };
+        let (read, view) = (
+            decode(&file(1)).unwrap(),
+            view(vec![(3, 1, vec![]), (1, 2, vec![5])], 99),
+        );
+        assert!(read.entries.iter().eq(view.entries.iter()) && read.known == view.known);
+        assert!(decode(&file(VERSION + 1)).is_none());
     }
 
     #[tokio::test]

@@ -398,6 +398,27 @@ impl ListBuilder {
         self.flags.push(entry.flags);
     }
 
+    /// Adds `first`, and a message with the next UID and the same keywords for each byte of `flags`.
+    #[inline]
+    pub(super) fn push_run(&mut self, mut first: ViewEntry<'_>, mut flags: &[u8]) {
+        self.push(first);
+        while !flags.is_empty() {
+            let (fitting, rest) = flags.split_at(flags.len().min(LIST_CHUNK_MESSAGES - self.uids.len()));
+            let (base, count) = (first.uid.0, fitting.len() as u32 + 1);
+            let keywords = self.keywords.get(self.uids.len() - 1).cloned();
+            self.uids.extend((1..count).map(|step| Uid(base.saturating_add(step))));
+            self.flags.extend(fitting.iter().copied().map(SystemFlags::from_bits));
+            if keywords.is_some() {
+                self.keywords.0.resize(self.uids.len(), keywords);
+            }
+            // The next message begins a new chunk.
+            let Some((next, rest)) = rest.split_first() else { break };
+            (first.uid, first.flags) = (Uid(base.saturating_add(count)), SystemFlags::from_bits(*next));
+            self.push(first);
+            flags = rest;
+        }
+    }
+
     /// Adds the messages of another builder.
     pub(super) fn append(&mut self, mut later: Self) {
         self.end_chunk();
