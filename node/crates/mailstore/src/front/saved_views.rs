@@ -1,9 +1,10 @@
 //! The views of large mailboxes on this node's own disk, so that after a restart, too, the next one reads only what has
 //! happened since.
 //!
-//! A file for each mailbox. Little-endian: version (1 byte), known modseq (8) and UID (4), number of messages (4); for each
-//! message what its UID is above the one before, its flags (1), what its modseq is above the one before (zigzag), its keywords
-//! behind their length (1); BLAKE3 of all that (32). Differences have seven bits a byte, the lowest first (LEB128).
+//! A file for each mailbox. Little-endian: version (1 byte), known modseq (8) and UID (4), number of messages (4); the runs;
+//! BLAKE3 of all that (32). A run has messages with consecutive UIDs and the same keywords: what the first UID is above the last
+//! one before, the first message's flags (1), how many messages follow, the keywords behind their length (1), the flags of those
+//! that follow (1 each). Both numbers are LEB128. In version 1 a run is one message, and its second number does not count.
 //!
 //! Invariants
 //! - As in [`kept_views`](super::kept_views): what is here is derived, and never taken for the present.
@@ -23,12 +24,14 @@ use tokio::sync::Semaphore;
 use tokio::task::spawn_blocking;
 
 use super::ViewEntry;
-use super::kept_views::KeptView;
+use super::message_list::ListBuilder;
+use super::shared_list::Version;
 use crate::limits::{SAVED_VIEW_CHANGED_PART, SAVED_VIEW_MESSAGES_MIN, SAVED_VIEWS_MAX};
 use crate::query::Position;
 use crate::record::KeywordBits;
 
-const VERSION: u8 = 1;
+const VERSION: u8 = 2;
+const VERSION_WITHOUT_RUNS: u8 = 1;
 const HEAD_BYTES: usize = 1 + 8 + 4 + 4;
 const HASH_BYTES: usize = 32;
 
@@ -59,7 +62,7 @@ impl SavedViews {
     }
 
     /// What was left of a mailbox.
-    pub(super) async fn load(&self, account: AccountId, mailbox: MailboxId) -> Option<KeptView> {
+    pub(super) async fn load(&self, account: AccountId, mailbox: MailboxId) -> Option<Version> {
         let file = self.file(account, mailbox);
         let view = spawn_blocking(move || decode(&fs::read(file).ok()?)).await.ok()??;
         self.saved().insert((account, mailbox), view.known);
@@ -67,7 +70,7 @@ impl SavedViews {
     }
 
     /// Writes a large mailbox, unless the file has nearly all of it.
-    pub(super) fn save(self: &Arc<Self>, account: AccountId, mailbox: MailboxId, view: &KeptView) {
+    pub(super) fn save(self: &Arc<Self>, account: AccountId, mailbox: MailboxId, view: &Version) {
         let len = view.entries.len();
         let changes = |saved: &Position| view.known.modseq.0.saturating_sub(saved.modseq.0);
         let has_it = |saved: &Position| changes(saved) <= (len / SAVED_VIEW_CHANGED_PART) as u64;
@@ -106,73 +109,77 @@ fn write(dir: &Path, file: &Path, bytes: &[u8]) -> io::Result<()> {
         .try_for_each(|(_, file)| fs::remove_file(file))
 }
 
-fn encode(view: &KeptView) -> Vec<u8> {
-    let mut bytes = Vec::with_capacity(HEAD_BYTES + view.entries.len() * 6 + HASH_BYTES);
+fn encode(view: &Version) -> Vec<u8> {
+    let mut bytes = Vec::new();
     bytes.put_u8(VERSION);
     bytes.put_u64_le(view.known.modseq.0);
     bytes.put_u32_le(view.known.uid);
     bytes.put_u32_le(u32::try_from(view.entries.len()).unwrap_or(u32::MAX));
-    let (mut uid, mut modseq) = (0, 0);
-    for entry in view.entries.iter() {
+    let (mut uid, mut following) = (0, Vec::new());
+    let mut entries = view.entries.iter().peekable();
+    while let Some(entry) = entries.next() {
         put_number(&mut bytes, u64::from(entry.uid.get() - uid));
         bytes.put_u8(entry.flags.bits());
-        let above = entry.modseq.0.cast_signed().wrapping_sub(modseq);
-        put_number(&mut bytes, ((above << 1) ^ (above >> 63)).cast_unsigned());
+        uid = entry.uid.get();
+        while let Some(next) = entries.next_if(|next| next.uid.get() - 1 == uid && next.keywords == entry.keywords) {
+            following.push(next.flags.bits());
+            uid += 1;
+        }
+        put_number(&mut bytes, following.len() as u64);
         let keywords = entry.keywords.as_bytes();
         bytes.put_u8(u8::try_from(keywords.len()).unwrap_or(u8::MAX));
         bytes.put_slice(keywords);
-        (uid, modseq) = (entry.uid.get(), entry.modseq.0.cast_signed());
+        bytes.append(&mut following);
     }
     let hash = blake3::hash(&bytes);
     bytes.put_slice(hash.as_bytes());
     bytes
 }
 
-fn decode(bytes: &[u8]) -> Option<KeptView> {
+fn decode(bytes: &[u8]) -> Option<Version> {
     let (mut rest, hash) = bytes.split_last_chunk::<HASH_BYTES>()?;
-    if rest.len() < HEAD_BYTES || blake3::hash(rest) != *hash || rest.get_u8() != VERSION {
+    if rest.len() < HEAD_BYTES || blake3::hash(rest) != *hash {
         return None;
     }
+    let has_runs = match rest.get_u8() {
+        VERSION => true,
+        VERSION_WITHOUT_RUNS => false,
+        _ => return None,
+    };
     let known = Position {
         modseq: ModSeq(rest.get_u64_le()),
         uid: rest.get_u32_le(),
     };
-    let count = rest.get_u32_le() as usize;
-    // Each takes four bytes at least.
-    let mut entries = Vec::with_capacity(count.min(rest.len() / 4));
-    let (mut uid, mut modseq) = (0_u32, 0_i64);
-    for _ in 0..count {
-        // Nearly all take four bytes, and are read three times as fast that way.
-        let (uid_above, flags, modseq_above, keywords) = match rest {
-            [uid_above @ ..0x80, flags, modseq_above @ ..0x80, 0, after @ ..] => {
+    let mut left = rest.get_u32_le();
+    let (mut entries, mut uid) = (ListBuilder::default(), 0_u32);
+    while left > 0 {
+        // Most short runs begin with four bytes, which are read three times as fast that way.
+        let (uid_above, flags, more, keywords) = match rest {
+            [uid_above @ ..0x80, flags, more @ ..0x80, 0, after @ ..] => {
                 rest = after;
-                (
-                    u32::from(*uid_above),
-                    *flags,
-                    u64::from(*modseq_above),
-                    KeywordBits::default(),
-                )
+                (u32::from(*uid_above), *flags, u64::from(*more), KeywordBits::NONE)
             }
             _ => {
                 let uid_above = u32::try_from(number(&mut rest)?).ok()?;
-                let (flags, modseq_above) = (rest.try_get_u8().ok()?, number(&mut rest)?);
+                let (flags, more) = (rest.try_get_u8().ok()?, number(&mut rest)?);
                 let len = usize::from(rest.try_get_u8().ok()?);
                 let (keywords, after) = rest.split_at_checked(len)?;
                 rest = after;
-                (uid_above, flags, modseq_above, KeywordBits::from_bytes(keywords))
+                (uid_above, flags, more, KeywordBits::from_bytes(keywords))
             }
         };
-        uid = uid.checked_add(uid_above)?;
-        modseq = modseq.wrapping_add((modseq_above >> 1).cast_signed() ^ -((modseq_above & 1).cast_signed()));
-        entries.push(ViewEntry {
-            uid: Uid::new(uid)?,
+        let more = if has_runs { u32::try_from(more).ok()? } else { 0 };
+        left = (left - 1).checked_sub(more)?;
+        let first = ViewEntry {
+            uid: Uid::new(uid.checked_add(uid_above)?)?,
             flags: SystemFlags::from_bits(flags),
-            modseq: ModSeq(modseq.cast_unsigned()),
-            keywords,
-        });
+            keywords: &keywords,
+        };
+        uid = first.uid.get().checked_add(more)?;
+        entries.push_run(first, rest.split_off(..more as usize)?);
     }
-    let entries = Arc::new(entries);
-    rest.is_empty().then_some(KeptView { entries, known })
+    let entries = entries.finish();
+    rest.is_empty().then_some(Version { entries, known })
 }
 
 fn put_number(bytes: &mut Vec<u8>, mut number: u64) {
@@ -201,19 +208,18 @@ mod tests {
 
     use super::*;
 
-    fn view(messages: Vec<(u32, u8, u64, Vec<u8>)>, known: u64) -> KeptView {
-        let mut uid = 0;
-        let entries = messages.into_iter().map(|(above, flags, modseq, keywords)| {
+    fn view(messages: Vec<(u32, u8, Vec<u8>)>, known: u64) -> Version {
+        let (mut entries, mut uid) = (ListBuilder::default(), 0);
+        for (above, flags, keywords) in messages {
             uid += above;
-            ViewEntry {
+            entries.push(ViewEntry {
                 uid: Uid::new(uid).unwrap(),
                 flags: SystemFlags::from_bits(flags),
-                modseq: ModSeq(modseq),
-                keywords: KeywordBits::from_bytes(&keywords),
-            }
-        });
-        KeptView {
-            entries: Arc::new(entries.collect()),
+                keywords: &KeywordBits::from_bytes(&keywords),
+            });
+        }
+        Version {
+            entries: entries.finish(),
             known: Position::after(ModSeq(known)),
         }
     }
@@ -222,7 +228,7 @@ mod tests {
         #[test]
         fn what_is_written_is_read_as_the_same(
             messages in prop::collection::vec(
-                (1_u32..100_000, any::<u8>(), any::<u64>(), prop::collection::vec(1_u8..255, 0..125)),
+                (1_u32..100_000, any::<u8>(), prop::collection::vec(1_u8..255, 0..125)),
                 0..40,
             ),
             known in any::<u64>(),
@@ -231,7 +237,7 @@ mod tests {
             let view = view(messages, known);
             let mut bytes = encode(&view);
             let read = decode(&bytes).unwrap();
-            prop_assert_eq!((&read.entries, read.known), (&view.entries, view.known));
+            prop_assert!(read.entries.iter().eq(view.entries.iter()) && read.known == view.known);
             prop_assert!(decode(&bytes[..broken.index(bytes.len())]).is_none());
             let at = broken.index(bytes.len());
             bytes[at] ^= 4;
@@ -241,17 +247,51 @@ mod tests {
 
     #[test]
     fn a_message_takes_few_bytes() {
-        let messages = (0..1_000)
-            .map(|number| (1, 1, 100_000 + 2 * number, Vec::new()))
-            .collect();
+        let messages = vec![(2, 1, Vec::new()); 1_000];
         assert!(encode(&view(messages, 1)).len() < 4 * 1_000 + 100);
+    }
+
+    #[test]
+    fn a_message_in_a_run_takes_one_byte() {
+        let chunk = crate::limits::LIST_CHUNK_MESSAGES;
+        for len in [2, chunk - 1, chunk, chunk + 1, 3 * chunk + 7] {
+            // Runs end at other keywords, at a gap, and at the highest UID.
+            let gap = u32::MAX - 5 * len as u32 + 1;
+            let mut messages = Vec::new();
+            for (above, flags, keywords) in [(1, 0, &[][..]), (1, 1, &[]), (1, 1, &[5]), (1, 1, &[]), (gap, 1, &[])] {
+                messages.push((above, flags, keywords.to_vec()));
+                messages.extend((1..len).map(|at| (1, (at % 31) as u8, keywords.to_vec())));
+            }
+            let view = view(messages, 1);
+            let bytes = encode(&view);
+            assert!(bytes.len() <= HEAD_BYTES + 5 * len + 30 + HASH_BYTES);
+            let read = decode(&bytes).unwrap().entries;
+            assert!(read.iter().eq(view.entries.iter()));
+            assert!((0..=5 * len).all(|at| read.get(at) == view.entries.get(at)));
+        }
+    }
+
+    #[test]
+    fn a_file_of_version_1_is_read_and_one_of_a_later_version_is_not() {
+        let file = |version| {
+            let mut bytes = vec![version, 99, 0, 0, 0, 0, 0, 0, 0, 255, 255, 255, 255, 2, 0, 0, 0];
+            bytes.extend([3, 1, 14, 0, 1, 2, 0x80, 1, 1, 5]);
+            bytes.extend(*blake3::hash(&bytes).as_bytes());
+            bytes
+        };
+        let (read, view) = (
+            decode(&file(1)).unwrap(),
+            view(vec![(3, 1, vec![]), (1, 2, vec![5])], 99),
+        );
+        assert!(read.entries.iter().eq(view.entries.iter()) && read.known == view.known);
+        assert!(decode(&file(VERSION + 1)).is_none());
     }
 
     #[tokio::test]
     async fn large_mailboxes_are_there_after_a_restart_and_the_oldest_make_room() {
         let dir = tempfile::tempdir().unwrap();
-        let messages = |count| (0..count).map(|number| (1, 0, number, Vec::new())).collect();
-        let large = view(messages(SAVED_VIEW_MESSAGES_MIN as u64), 7);
+        let messages = |count| vec![(1, 0, Vec::new()); count];
+        let large = view(messages(SAVED_VIEW_MESSAGES_MIN), 7);
         let views = Arc::new(SavedViews::new(dir.path().join("views")));
         views.save(AccountId(1), MailboxId(1), &view(messages(3), 7));
         views.save(AccountId(1), MailboxId(2), &large);
@@ -262,7 +302,7 @@ mod tests {
             }
             tokio::task::yield_now().await;
         };
-        assert_eq!((found.entries, found.known), (large.entries.clone(), large.known));
+        assert!(found.entries.iter().eq(large.entries.iter()) && found.known == large.known);
         assert!(after.load(AccountId(1), MailboxId(1)).await.is_none());
         for mailbox in 0..=SAVED_VIEWS_MAX {
             write(&views.dir, &views.file(AccountId(2), MailboxId(mailbox as u64)), b"").unwrap();
