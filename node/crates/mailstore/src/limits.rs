@@ -117,6 +117,19 @@ pub const DETAILS_PER_READ: usize = 32;
 /// Bytes of details after which a query ends its page, whatever messages are left.
 pub const DETAILS_BYTES: usize = 1 << 20;
 
+/// Memory for the header fields that a node keeps for the next FETCH of them.
+pub const KEPT_FIELDS_BYTES_MAX: usize = 64 << 20;
+/// The same for one list, which is one choice of fields in one mailbox: 240,000 dates, or 50,000 times what a mail program shows.
+pub const KEPT_FIELD_LIST_BYTES_MAX: usize = KEPT_FIELDS_BYTES_MAX / 2;
+/// Lists of one node.
+pub const KEPT_FIELD_LISTS_MAX: usize = 4_096;
+/// Longer fields of one message are read from its body every time.
+pub const KEPT_FIELDS_MESSAGE_BYTES_MAX: usize = 16 << 10;
+/// Memory that a message takes in a list beside its fields.
+pub const KEPT_FIELDS_OVERHEAD_BYTES: usize = 96;
+/// How long a list is kept.
+pub const KEPT_FIELDS_FOR: Duration = Duration::from_hours(20);
+
 /// Rows that one sweep looks at.
 pub const SWEEP_ROWS: usize = 1_000;
 
@@ -251,6 +264,9 @@ const _: () = assert!(CLOSES_PER_COMMAND * 64 <= PAYLOAD_BYTES_MAX);
 const _: () = assert!(CLOSES_PER_COMMAND <= CLOSES_WAITING_MAX);
 const _: () = assert!(MESSAGES_PER_COPY as u64 <= MESSAGES_PER_MAILBOX && MESSAGES_PER_MAILBOX <= MESSAGES_PER_ACCOUNT);
 const _: () = assert!(MESSAGES_PER_COPY as u64 * CHARGED_BYTES_MIN <= KEPT_BYTES_MIN);
+const _: () = assert!(KEPT_FIELDS_MESSAGE_BYTES_MAX <= DETAILS_BYTES);
+// The fields of an expunged message are gone within a day.
+const _: () = assert!(KEPT_BODY_MS / 1_000 + KEPT_FIELDS_FOR.as_secs() + 2 * SWEEP_EVERY.as_secs() < 24 * 3_600);
 const _: () = assert!(KEPT_BODY_MS < TOMBSTONE_MS);
 const _: () = assert!(MESSAGES_PER_COMMAND <= MESSAGES_PER_COPY);
 const _: () = assert!(KEPT_VIEW_MESSAGES_MIN <= SAVED_VIEW_MESSAGES_MIN);
@@ -267,5 +283,6 @@ mail_model::limits_table!("mailstore":
     QUEUE_PAGE, QUEUE_COUNT_MAX, QUEUED_PER_COMMAND, KNOWN_MAX, PATH_BYTES_MAX, CLOSES_PER_COMMAND, CLOSES_WAITING_MAX,
     CLOSE_EVERY, PIECES_IN_FLIGHT, PIECES_READ_AHEAD, COMMAND_WITHIN, DIRECT_WITHIN, ENQUEUE_WITHIN, READ_WITHIN,
     CHECK_WITHIN, USAGES_AT_ONCE, RECENT_WITHIN, MAILDROP_RENEW, SWEEP_EVERY, SWEEPS_PER_TURN, FINDINGS_MAX, CHECKED_ROWS,
-    SOURCES_TRIED,
+    SOURCES_TRIED, KEPT_FIELDS_BYTES_MAX, KEPT_FIELD_LIST_BYTES_MAX, KEPT_FIELD_LISTS_MAX, KEPT_FIELDS_MESSAGE_BYTES_MAX,
+    KEPT_FIELDS_OVERHEAD_BYTES, KEPT_FIELDS_FOR,
 );

@@ -49,6 +49,8 @@ pub const BATCHES_AT_ONCE: usize = 2;
 pub const MESSAGES_READ_AHEAD: usize = 4;
 /// Of chosen header fields so much is kept between counting and sending; longer ones are read twice.
 pub const FILTERED_BYTES_KEPT: usize = 64 << 10;
+/// Where the kept header fields have a gap, FETCH reads at least so many bodies: small gaps then share their queries.
+pub const FIELDS_READ_MESSAGES_MIN: usize = 16;
 /// Literals from this size on are sent from where they are, without being copied into the output buffer.
 pub const SENT_IN_PLACE_BYTES: usize = 8 << 10;
 
@@ -105,5 +107,5 @@ mail_model::limits_table!("node: imap":
     TLS_HANDSHAKE_WITHIN, LOGIN_WITHIN, LOGIN_FAILURES_MAX, SMALL_MESSAGE_BYTES, BATCH_BYTES, BATCH_MESSAGES, BATCHES_AT_ONCE,
     MESSAGES_READ_AHEAD, FILTERED_BYTES_KEPT, SENT_IN_PLACE_BYTES, ROWS_READ_PER_WANTED, MESSAGES_PER_TURN, NAMES_PER_TURN,
     SEARCH_WITHIN, SEARCH_PROGRESS, SEARCH_STRINGS_MAX, SEARCH_FIELD_BYTES_MAX, SEARCH_BYTES_PER_TURN, APPEND_WITHIN,
-    MULTIAPPEND_WITHIN, LIGHT_MESSAGES_MAX, TURN_WITHIN, TURN_CHECKED_EVERY,
+    MULTIAPPEND_WITHIN, LIGHT_MESSAGES_MAX, TURN_WITHIN, TURN_CHECKED_EVERY, FIELDS_READ_MESSAGES_MIN,
 );

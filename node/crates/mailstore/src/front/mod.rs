@@ -18,6 +18,7 @@ mod deliver;
 mod downgrade;
 mod error;
 mod feed;
+mod kept_fields;
 mod kept_views;
 mod led_queues;
 mod maildrop;
@@ -48,6 +49,7 @@ pub use closer::{DeliveryCloser, OpenDeliveries};
 pub use deliver::{Accepted, DeliverRecipient, Deliveries, Delivery, Placed, Queued};
 pub use error::{ErrorClass, StoreError};
 pub use feed::{AccountFeed, FeedNews};
+pub use kept_fields::{FieldList, Fields};
 pub use led_queues::LedQueues;
 pub use maildrop::Maildrop;
 pub use message_bytes::Pop3Counter;
@@ -71,6 +73,7 @@ struct Inner {
     client: Arc<dyn GroupClient>,
     /// Accounts in use here, so that sessions of one account share what they have seen (DESIGN D6).
     accounts: Mutex<HashMap<AccountId, Weak<Shared>>>,
+    kept_fields: kept_fields::KeptFields,
     closing: closer::Closing,
     kept_views: kept_views::KeptViews,
     saved_views: Option<Arc<saved_views::SavedViews>>,
@@ -126,6 +129,7 @@ impl Mailstore {
         let inner = Inner {
             client,
             accounts: Mutex::default(),
+            kept_fields: kept_fields::KeptFields::default(),
             closing: closer::Closing::default(),
             kept_views: kept_views::KeptViews::default(),
             saved_views,

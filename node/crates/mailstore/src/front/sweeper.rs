@@ -1,4 +1,5 @@
 //! Background work of the groups that this node leads: what log time has made due is done by `Sweep` commands.
+//! Each turn also drops the old header fields that this node keeps.
 
 use mail_model::GroupId;
 use replication::Token;
@@ -26,6 +27,7 @@ impl Sweeper {
         turns.set_missed_tick_behavior(tokio::time::MissedTickBehavior::Delay);
         loop {
             turns.tick().await;
+            self.store.inner.kept_fields.expire(tokio::time::Instant::now());
             self.turn(now_ms()).await;
         }
     }

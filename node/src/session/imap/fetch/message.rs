@@ -7,6 +7,7 @@ use bytes::BytesMut;
 use imap_wire::command::{FetchItem, SectionText};
 use imap_wire::response::FetchReply;
 use mail_message::{Structure, StructureRow, append_body, append_body_structure};
+use mailstore::front::FieldList;
 use mailstore::query::Summary;
 use mailstore::record::HotRow;
 use mailstore::{Account, StoreError};
@@ -56,13 +57,15 @@ impl Needs {
     }
 }
 
-/// What was read of a message, but for its octets.
+/// What was read of a message, but for its body.
 pub(super) struct Known<'a> {
     hot: &'a HotRow,
     /// Ready to send, if it is needed.
     envelope: Vec<u8>,
     /// If its parts are needed.
     structure: Option<Structure>,
+    /// The only section, if the node has kept it.
+    pub(super) fields: Option<&'a [u8]>,
 }
 
 impl<'a> Known<'a> {
@@ -72,6 +75,7 @@ impl<'a> Known<'a> {
             hot: &summary.hot,
             envelope: Vec::new(),
             structure: None,
+            fields: None,
         };
         if needs.structure() {
             let row = account.structure(summary).await?;
@@ -92,7 +96,7 @@ impl<'a> Known<'a> {
     }
 }
 
-/// Writes an answer without octets.
+/// Writes an answer that needs no body.
 pub(super) fn write_small(
     selected: &Selected,
     out: &mut BytesMut,
@@ -135,6 +139,13 @@ fn write_small_item(
             append_body_structure(structure, &mut text);
             reply.body_structure(out, &text);
         }
+        (
+            FetchItem::Section(item),
+            Some(Known {
+                fields: Some(fields), ..
+            }),
+            _,
+        ) => section::write_kept(out, reply, item, fields),
         _ => {}
     }
 }
@@ -147,10 +158,11 @@ pub(super) async fn write(
     items: &[FetchItem],
     needs: Needs,
     octets: &Octets,
+    list: Option<&FieldList>,
 ) -> Result<(), Failure> {
     let known = Known::read(selected.view.account(), octets.summary(), needs).await?;
     let (mark, sent) = (channel.out.len(), channel.sent());
-    match write_items(channel, selected, position, items, &known, octets).await {
+    match write_items(channel, selected, position, items, &known, octets, list).await {
         Ok(()) => Ok(()),
         Err(Cut::Gone(gone)) => Err(gone.into()),
         Err(Cut::Before(error)) if channel.sent() == sent => {
@@ -171,12 +183,13 @@ async fn write_items(
     items: &[FetchItem],
     known: &Known<'_>,
     octets: &Octets,
+    list: Option<&FieldList>,
 ) -> Result<(), Cut> {
     let mut reply = FetchReply::begin(&mut channel.out, seq_at(position));
     for item in items {
         match item {
             FetchItem::Section(item) => {
-                section::write(channel, &mut reply, item, known.structure.as_ref(), octets).await?;
+                section::write(channel, &mut reply, item, known.structure.as_ref(), octets, list).await?;
             }
             _ => write_small_item(&mut reply, selected, &mut channel.out, position, item, Some(known)),
         }

@@ -5,7 +5,8 @@
 //! | FLAGS, UID | the view |
 //! | INTERNALDATE, RFC822.SIZE | hot rows |
 //! | ENVELOPE, BODY, BODYSTRUCTURE | structure rows |
-//! | octets | structure rows where a part is named, and the message |
+//! | header fields that this node has kept | hot rows |
+//! | other octets | structure rows where a part is named, and the message |
 //!
 //! `\Seen` is set when everything was sent, of all messages by one command, and committed before OK (DESIGN M8); a client
 //! that breaks off in between has not seen them.
@@ -15,11 +16,13 @@
 //! Messages that another session expunged are sent as long as they are kept; for those that are not there is `NO
 //! [EXPUNGEISSUED]` when all others were sent (DESIGN M11).
 
+mod fields;
 mod message;
 mod octets;
 mod section;
 
 use std::collections::VecDeque;
+use std::slice;
 
 use futures::future::join_all;
 use futures::join;
@@ -30,7 +33,7 @@ use imap_wire::{Encoding, Numbering};
 use mail_model::{SystemFlags, Uid};
 use mailstore::StoreError;
 use mailstore::command::StoreMode;
-use mailstore::front::MailboxView;
+use mailstore::front::{FieldList, Fields, MailboxView};
 use mailstore::query::{Details, Summary};
 
 use super::error::Failure;
@@ -50,13 +53,16 @@ impl Session {
         let selected = self.selected.as_ref().ok_or(Failure::Bad("no mailbox is selected"))?;
         let positions = positions(&selected.view, command.numbering, &command.set)?;
         let sets_seen = command.sets_seen() && selected.is_writable();
+        let downgrades = self.machine.encoding() == Encoding::Ascii;
+        let field_list = fields::list(&selected.view, &command.items, downgrades);
         let mut answers = Answers {
             channel: &mut self.channel,
             selected,
             command: &command,
             needs: Needs::of(&command.items),
+            field_list: field_list.as_ref(),
             unseen: Vec::new(),
-            downgrades: self.machine.encoding() == Encoding::Ascii,
+            downgrades,
             downgraded: Vec::new(),
             gone: false,
             damaged: false,
@@ -107,6 +113,8 @@ struct Answers<'a> {
     selected: &'a Selected,
     command: &'a Fetch,
     needs: Needs,
+    /// Where the only section is kept, if it is a choice of header fields.
+    field_list: Option<&'a FieldList>,
     /// What was sent and is not `\Seen`.
     unseen: Vec<Uid>,
     /// The client expects ASCII in headers.
@@ -121,10 +129,12 @@ struct Answers<'a> {
 
 impl Answers<'_> {
     async fn write(&mut self, positions: &[usize]) -> Result<(), Failure> {
-        if self.needs.octets {
+        if let Some(list) = self.field_list {
+            Box::pin(self.write_fields(positions, list)).await
+        } else if self.needs.octets {
             self.write_messages(positions).await
         } else if self.needs.row || self.needs.structure() {
-            self.write_rows(positions).await
+            self.write_rows(positions, self.needs, &[]).await
         } else {
             self.write_from_view(positions).await
         }
@@ -142,27 +152,40 @@ impl Answers<'_> {
         Ok(())
     }
 
-    async fn write_rows(&mut self, positions: &[usize]) -> Result<(), Failure> {
-        let structure = self.needs.structure();
+    /// `kept` has the header fields for each position, or is empty if the command has no section.
+    async fn write_rows(&mut self, positions: &[usize], needs: Needs, kept: &[Fields]) -> Result<(), Failure> {
+        let (structure, mut kept) = (needs.structure(), kept.iter());
         let mut pages = Pages::new(&self.selected.view, positions);
         let mut page = pages.summaries(structure).await?;
         while !page.is_empty() {
             // The next page is read while this one is sent; it comes first, so that it is asked for before a write waits.
-            let (next, written) = join!(pages.summaries(structure), self.write_page(page));
+            let (next, written) = join!(pages.summaries(structure), self.write_page(page, needs, &mut kept));
             written?;
             page = next?;
         }
         Ok(())
     }
 
-    async fn write_page(&mut self, page: Page<Summary>) -> Result<(), Failure> {
+    async fn write_page(
+        &mut self,
+        page: Page<Summary>,
+        needs: Needs,
+        kept: &mut slice::Iter<'_, Fields>,
+    ) -> Result<(), Failure> {
         for (at, summary) in page {
             // A page is long for a client that reads slowly.
             self.channel.check()?;
+            let kept = kept.next();
             let Some(mut summary) = summary else {
                 self.gone = true;
                 continue;
             };
+            let fields = kept.and_then(|kept| kept.checked(&summary));
+            if kept.is_some() && fields.is_none() {
+                tracing::warn!("header fields in memory failed their check and are read again");
+                Box::pin(self.write_messages(&[at])).await?;
+                continue;
+            }
             if self.downgrades && summary.hot.has_downgrade {
                 match downgraded(&self.selected.view, summary.uid).await {
                     Ok(details) => summary = details.summary,
@@ -173,10 +196,14 @@ impl Answers<'_> {
                 }
                 self.downgraded.push(summary.uid);
             }
-            match Known::read(self.selected.view.account(), &summary, self.needs).await {
-                Ok(known) => {
+            match Known::read(self.selected.view.account(), &summary, needs).await {
+                Ok(mut known) => {
+                    known.fields = fields;
                     let items = &self.command.items;
                     message::write_small(self.selected, &mut self.channel.out, at, items, Some(&known));
+                    if fields.is_some() {
+                        self.note_sent(at);
+                    }
                     self.channel.relieve().await?;
                 }
                 Err(error) => self.pass_over(at, error)?,
@@ -212,15 +239,22 @@ impl Answers<'_> {
                         self.downgraded.push(octets.summary().uid);
                     }
                     let items = &self.command.items;
-                    message::write(self.channel, self.selected, at, items, self.needs, &octets).await
+                    message::write(
+                        self.channel,
+                        self.selected,
+                        at,
+                        items,
+                        self.needs,
+                        &octets,
+                        self.field_list,
+                    )
+                    .await
                 }
                 Err(error) => Err(error.into()),
             };
             match written {
                 Ok(()) => {
-                    let entry = self.selected.view.entries().get(at);
-                    let unseen = entry.filter(|entry| !entry.flags.contains(SystemFlags::SEEN));
-                    self.unseen.extend(unseen.map(|entry| entry.uid));
+                    self.note_sent(at);
                     self.channel.relieve().await?;
                 }
                 Err(Failure::Store(error)) => self.pass_over(at, error)?,
@@ -228,6 +262,13 @@ impl Answers<'_> {
             }
         }
         Ok(())
+    }
+
+    /// A section of this message was sent.
+    fn note_sent(&mut self, at: usize) {
+        let entry = self.selected.view.entries().get(at);
+        let unseen = entry.filter(|entry| !entry.flags.contains(SystemFlags::SEEN));
+        self.unseen.extend(unseen.map(|entry| entry.uid));
     }
 
     /// Goes on without a message, if only that is the matter.

@@ -4,10 +4,12 @@
 
 use std::ops::Range;
 
+use bytes::BytesMut;
 use imap_wire::command::{FieldName, Partial, SectionItem, SectionText};
 use imap_wire::response::FetchReply;
 use mail_message::{HeaderFilter, Section, SectionBytes, SectionText as Text, Structure};
 use mailstore::StoreError;
+use mailstore::front::FieldList;
 
 use super::super::limits::FILTERED_BYTES_KEPT;
 use super::octets::{Chunks, Octets, slice};
@@ -30,13 +32,14 @@ impl From<Gone> for Cut {
     }
 }
 
-/// Writes one section: its literal, or NIL where the message has no such part.
+/// Writes one section: its literal, or NIL where the message has no such part. Chosen header fields also go to `list`.
 pub(super) async fn write(
     channel: &mut Channel,
     reply: &mut FetchReply,
     item: &SectionItem,
     structure: Option<&Structure>,
     octets: &Octets,
+    list: Option<&FieldList>,
 ) -> Result<(), Cut> {
     match locate(item, structure, octets) {
         None => {
@@ -56,15 +59,27 @@ pub(super) async fn write(
             let part = cut(&(0..counted.len), item.partial);
             let part = part.start.min(counted.len)..part.end.min(counted.len);
             reply.section(&mut channel.out, item, part.end - part.start);
-            match (counted.kept, locate(item, structure, octets)) {
-                (Some(kept), _) => Ok(channel.send(slice(&kept, 0, &part)).await?),
-                (None, Some(SectionBytes::Filtered { filter, .. })) => {
+            if let Some(kept) = counted.kept {
+                if let Some(list) = list {
+                    list.keep(octets.summary(), &kept);
+                }
+                return Ok(channel.send(slice(&kept, 0, &part)).await?);
+            }
+            match locate(item, structure, octets) {
+                Some(SectionBytes::Filtered { filter, .. }) => {
                     send_filtered(channel, octets, header, filter, part).await
                 }
                 _ => Err(Cut::Within(StoreError::Broken("a section has moved".to_owned()))),
             }
         }
     }
+}
+
+/// Writes a section from the `fields` that an earlier FETCH has left.
+pub(super) fn write_kept(out: &mut BytesMut, reply: &mut FetchReply, item: &SectionItem, fields: &[u8]) {
+    let part = slice(fields, 0, &cut(&(0..fields.len() as u64), item.partial));
+    reply.section(out, item, part.len() as u64);
+    out.extend_from_slice(part);
 }
 
 fn locate(item: &SectionItem, structure: Option<&Structure>, octets: &Octets) -> Option<SectionBytes> {

@@ -127,6 +127,18 @@ impl Client {
         self.rest_of_answer().await
     }
 
+    /// The same as one text that shows every byte, also the ends of lines.
+    pub(super) async fn escaped_answer(&mut self, command: &str) -> String {
+        self.send(format!("tag {command}\r\n").as_bytes()).await;
+        let (mut answer, mut line_start) = (Vec::new(), 0);
+        while !answer[line_start..].starts_with(b"tag ") {
+            line_start = answer.len();
+            let read = timeout(PATIENCE, self.reader.read_until(b'\n', &mut answer)).await;
+            assert!(matches!(read, Ok(Ok(1..))), "{command}: {read:?}");
+        }
+        answer.escape_ascii().to_string()
+    }
+
     async fn rest_of_answer(&mut self) -> Vec<String> {
         let mut lines = Vec::new();
         loop {

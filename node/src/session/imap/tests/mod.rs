@@ -7,6 +7,7 @@ mod budgets;
 mod concurrency;
 mod faults;
 pub(super) mod harness;
+mod kept_fields;
 mod limits;
 mod log_in;
 mod mailboxes;

@@ -11,7 +11,7 @@ use crate::testing::{MAIL_GROUPS, PASSWORD, TestNode};
 
 const SHORT: &str = "Subject: Grüße\r\n\r\ntext\r\n";
 
-async fn raise(node: &TestNode) {
+pub(super) async fn raise(node: &TestNode) {
     for group in (1..=MAIL_GROUPS).map(GroupId) {
         for _ in 0..Level::ACCOUNT_RULES.0 {
             node.replicator
@@ -22,7 +22,7 @@ async fn raise(node: &TestNode) {
     }
 }
 
-async fn deliver(node: &TestNode, from: &str, message: &str) {
+pub(super) async fn deliver(node: &TestNode, from: &str, message: &str) {
     let (mut client, connection) = pair(Peer::Local, None);
     tokio::spawn(smtp::serve(connection, node.services.clone(), Profile::Smtp));
     client

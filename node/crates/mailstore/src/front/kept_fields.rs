@@ -1,0 +1,280 @@
+//! Header fields that clients have fetched, in the memory of this node. Webmail asks for the same fields of a whole mailbox at
+//! every view, and reading them from the bodies would decompress and hash each body every time.
+//!
+//! A *list* has one choice of fields for the messages of one mailbox.
+//!
+//! Invariants
+//! - Fields come from checked pieces, and get a checksum of their own. It covers the identity of their message, too. A reader needs
+//!   the present row of that message to get at the bytes (P3).
+//! - Anything may be missing: the caller then reads the body.
+//! - The least recently used list makes room. A full list keeps what it has, so a huge mailbox does not push itself out.
+//! - A list goes [`KEPT_FIELDS_FOR`] after it began, used or not. So nothing of deleted mail stays.
+//!
+//! Must not know: how fields are chosen from a header.
+
+use std::collections::{BTreeMap, HashMap};
+use std::sync::{Arc, Mutex, MutexGuard, PoisonError};
+
+use mail_model::{AccountId, MailboxId, Uid};
+use tokio::time::Instant;
+
+use super::Account;
+use crate::limits::{
+    DETAILS_BYTES, KEPT_FIELD_LIST_BYTES_MAX, KEPT_FIELD_LISTS_MAX, KEPT_FIELDS_BYTES_MAX, KEPT_FIELDS_FOR,
+    KEPT_FIELDS_MESSAGE_BYTES_MAX, KEPT_FIELDS_OVERHEAD_BYTES, PAGE_ROWS,
+};
+use crate::query::Summary;
+
+/// The chosen header fields of one message.
+#[derive(Clone)]
+pub struct Fields {
+    bytes: Arc<[u8]>,
+    checksum: u32,
+}
+
+impl Fields {
+    /// The bytes, if they are intact and belong to `message`.
+    #[must_use]
+    pub fn checked(&self, message: &Summary) -> Option<&[u8]> {
+        (checksum(message, &self.bytes) == self.checksum).then_some(&self.bytes)
+    }
+
+    fn memory_bytes(&self) -> usize {
+        self.bytes.len() + KEPT_FIELDS_OVERHEAD_BYTES
+    }
+}
+
+fn checksum(Summary { uid, hot, .. }: &Summary, bytes: &[u8]) -> u32 {
+    let identity = [uid.get().into(), hot.body.0, hot.created_modseq.0].map(u64::to_le_bytes);
+    crc32c::crc32c_append(crc32c::crc32c(identity.as_flattened()), bytes)
+}
+
+/// The hash stands for the choice of fields, which a client can make long.
+type Key = (AccountId, MailboxId, [u8; 32]);
+
+struct List {
+    messages: BTreeMap<Uid, Fields>,
+    memory_bytes: usize,
+    began: Instant,
+    /// [`Lists::uses`] at its last use.
+    used: u64,
+}
+
+#[derive(Default)]
+struct Lists {
+    by_key: HashMap<Key, List>,
+    memory_bytes: usize,
+    uses: u64,
+}
+
+impl Lists {
+    fn insert(&mut self, key: Key, uid: Uid, fields: Fields) {
+        let list = self.by_key.entry(key).or_insert_with(|| List {
+            messages: BTreeMap::new(),
+            memory_bytes: 0,
+            began: Instant::now(),
+            used: 0,
+        });
+        self.uses += 1;
+        list.used = self.uses;
+        self.memory_bytes -= list.memory_bytes;
+        list.memory_bytes -= list.messages.remove(&uid).map_or(0, |old| old.memory_bytes());
+        if list.memory_bytes + fields.memory_bytes() <= KEPT_FIELD_LIST_BYTES_MAX {
+            list.memory_bytes += fields.memory_bytes();
+            list.messages.insert(uid, fields);
+        }
+        self.memory_bytes += list.memory_bytes;
+    }
+
+    /// Takes the least recently used list out, if a limit is exceeded.
+    fn evict(&mut self) -> Option<List> {
+        if self.memory_bytes <= KEPT_FIELDS_BYTES_MAX && self.by_key.len() <= KEPT_FIELD_LISTS_MAX {
+            return None;
+        }
+        let (&key, _) = self.by_key.iter().min_by_key(|(_, list)| list.used)?;
+        let list = self.by_key.remove(&key)?;
+        self.memory_bytes -= list.memory_bytes;
+        Some(list)
+    }
+}
+
+/// All lists of a node. Freeing a long one takes milliseconds, so that happens outside the lock.
+#[derive(Clone, Default)]
+pub(super) struct KeptFields(Arc<Mutex<Lists>>);
+
+impl KeptFields {
+    fn lock(&self) -> MutexGuard<'_, Lists> {
+        self.0.lock().unwrap_or_else(PoisonError::into_inner)
+    }
+
+    /// Drops the lists whose time is over.
+    pub(super) fn expire(&self, now: Instant) {
+        let mut lists = self.lock();
+        let expired = lists.by_key.extract_if(|_, list| list.began + KEPT_FIELDS_FOR <= now);
+        let expired: Vec<List> = expired.map(|(_, list)| list).collect();
+        lists.memory_bytes -= expired.iter().map(|list| list.memory_bytes).sum::<usize>();
+        drop(lists);
+    }
+}
+
+/// Handle to one list.
+pub struct FieldList {
+    kept: KeptFields,
+    key: Key,
+}
+
+impl Account {
+    /// The header fields that this node keeps of a mailbox. `choice` says everything that decides which bytes a message gives.
+    #[must_use]
+    pub fn field_list(&self, mailbox: MailboxId, choice: &[u8]) -> FieldList {
+        FieldList {
+            kept: self.store().inner.kept_fields.clone(),
+            key: (self.id(), mailbox, blake3::hash(choice).into()),
+        }
+    }
+}
+
+impl FieldList {
+    /// The fields of `uids`, up to the first message that is missing; at most a page of them.
+    pub fn leading(&self, uids: impl Iterator<Item = Uid>) -> Vec<Fields> {
+        let lists = &mut *self.kept.lock();
+        let Some(list) = lists.by_key.get_mut(&self.key) else {
+            return Vec::new();
+        };
+        lists.uses += 1;
+        list.used = lists.uses;
+        let mut room = DETAILS_BYTES;
+        let found = uids.take(PAGE_ROWS).map_while(|uid| {
+            let fields = list.messages.get(&uid)?;
+            room = room.checked_sub(fields.bytes.len())?;
+            Some(fields.clone())
+        });
+        found.collect()
+    }
+
+    /// How many of `uids` are missing before the first one that is kept; at most a page of them.
+    pub fn missing(&self, uids: impl Iterator<Item = Uid>) -> usize {
+        let lists = self.kept.lock();
+        let list = lists.by_key.get(&self.key);
+        let is_missing = |uid: &Uid| list.is_none_or(|list| !list.messages.contains_key(uid));
+        uids.take(PAGE_ROWS).take_while(is_missing).count()
+    }
+
+    /// Keeps `bytes`, which were just read from `message`, if the limits allow it.
+    pub fn keep(&self, message: &Summary, bytes: &[u8]) {
+        if bytes.len() > KEPT_FIELDS_MESSAGE_BYTES_MAX {
+            return;
+        }
+        let fields = Fields {
+            checksum: checksum(message, bytes),
+            bytes: bytes.into(),
+        };
+        let mut lists = self.kept.lock();
+        lists.insert(self.key, message.uid, fields);
+        let _evicted: Vec<List> = std::iter::from_fn(|| lists.evict()).collect();
+        drop(lists);
+    }
+}
+
+#[cfg(test)]
+mod tests {
+    use std::iter::{once, repeat};
+
+    use mail_model::{InternalDate, LogIndex, ModSeq, SystemFlags};
+
+    use super::*;
+    use crate::front::Sweeper;
+    use crate::limits::SWEEP_EVERY;
+    use crate::record::{HotRow, KeywordBits};
+    use crate::testing::{Cluster, uid};
+
+    fn message(number: usize) -> Summary {
+        Summary {
+            uid: uid(number.try_into().unwrap()),
+            expunged: false,
+            hot: HotRow {
+                flags: SystemFlags::NONE,
+                keywords: KeywordBits::default(),
+                modseq: ModSeq(1),
+                created_modseq: ModSeq(1),
+                date: InternalDate::default(),
+                size: 1,
+                pop3_size: 1,
+                body: LogIndex(1),
+                has_pop3_identity: false,
+                has_downgrade: false,
+            },
+            structure: None,
+        }
+    }
+
+    async fn account() -> Account {
+        Cluster::with_account(AccountId(1)).await.1
+    }
+
+    fn list(account: &Account, choice: usize) -> FieldList {
+        account.field_list(MailboxId(1), &choice.to_le_bytes())
+    }
+
+    fn has(list: &FieldList, number: usize) -> bool {
+        !list.leading(once(message(number).uid)).is_empty()
+    }
+
+    #[tokio::test]
+    async fn p3_fields_are_given_only_intact_and_for_their_own_message() {
+        let ann = account().await;
+        list(&ann, 0).keep(&message(1), b"To: b");
+        let mut fields = list(&ann, 0).leading(once(uid(1))).remove(0);
+        assert_eq!(fields.checked(&message(1)), Some(&b"To: b"[..]));
+        let mut others = [2, 1, 1].map(message);
+        others[1].hot.body = LogIndex(2);
+        others[2].hot.created_modseq = ModSeq(2);
+        assert!(others.iter().all(|other| fields.checked(other).is_none()));
+        Arc::make_mut(&mut fields.bytes)[4] ^= 1;
+        assert_eq!(fields.checked(&message(1)), None);
+
+        let bob = ann.store().account(AccountId(2), ann.group());
+        let archive = ann.field_list(MailboxId(2), &0_usize.to_le_bytes());
+        assert!(!has(&list(&bob, 0), 1) && !has(&archive, 1) && !has(&list(&ann, 1), 1));
+    }
+
+    #[tokio::test]
+    async fn a_full_list_keeps_its_start_and_the_least_recently_used_one_makes_room() {
+        let account = account().await;
+        let lists = [0, 1, 2].map(|choice| list(&account, choice));
+        let bytes = vec![b'x'; KEPT_FIELDS_MESSAGE_BYTES_MAX - KEPT_FIELDS_OVERHEAD_BYTES];
+        let fit = KEPT_FIELD_LIST_BYTES_MAX / KEPT_FIELDS_MESSAGE_BYTES_MAX;
+        for list in &lists[..2] {
+            // The first message comes twice, and counts once.
+            once(1)
+                .chain(1..=fit + 1)
+                .for_each(|number| list.keep(&message(number), &bytes));
+            assert!(has(list, fit) && !has(list, fit + 1));
+        }
+        assert_eq!(lists[0].leading(repeat(uid(1))).len(), DETAILS_BYTES / bytes.len());
+        lists[2].keep(&message(1), &vec![b'x'; KEPT_FIELDS_MESSAGE_BYTES_MAX + 1]);
+        assert!(!has(&lists[2], 1));
+        lists[2].keep(&message(1), b"");
+        assert_eq!(lists.map(|list| has(&list, 1)), [true, false, true]);
+    }
+
+    #[tokio::test]
+    async fn the_number_of_lists_is_limited() {
+        let account = account().await;
+        (0..=KEPT_FIELD_LISTS_MAX).for_each(|choice| list(&account, choice).keep(&message(1), b""));
+        assert!(!has(&list(&account, 0), 1) && has(&list(&account, 1), 1));
+    }
+
+    #[tokio::test(start_paused = true)]
+    async fn the_sweeper_drops_an_old_list_although_it_is_in_use() {
+        let account = account().await;
+        let (list, sweeper) = (list(&account, 0), Sweeper::new(account.store().clone()));
+        for stays in [true, false] {
+            list.keep(&message(1), b"To: b");
+            tokio::time::advance(KEPT_FIELDS_FOR / 2).await;
+            tokio::time::timeout(SWEEP_EVERY, sweeper.run()).await.unwrap_err();
+            assert_eq!(has(&list, 1), stays);
+        }
+        assert_eq!(list.kept.lock().memory_bytes, 0);
+    }
+}

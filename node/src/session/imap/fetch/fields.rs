@@ -1,0 +1,60 @@
+//! A FETCH whose only section is HEADER.FIELDS or HEADER.FIELDS.NOT: mail programs list a mailbox with it.
+//!
+//! The node keeps what such a section gave. The next FETCH of the same fields reads rows and no bodies. The rows still decide
+//! whether a message is there.
+
+use imap_wire::command::{FetchItem, SectionText};
+use mailstore::front::{FieldList, MailboxView};
+
+use super::super::error::Failure;
+use super::super::limits::FIELDS_READ_MESSAGES_MIN;
+use super::Answers;
+use super::message::Needs;
+
+/// Where the fields are kept, if `items` are those of such a FETCH.
+pub(super) fn list(view: &MailboxView, items: &[FetchItem], downgrades: bool) -> Option<FieldList> {
+    let mut sections = items.iter().filter_map(|item| match item {
+        FetchItem::Section(item) => Some(&item.section),
+        _ => None,
+    });
+    let section = sections.next()?;
+    if !section.part.is_empty() || sections.next().is_some() {
+        return None;
+    }
+    let (names, negated) = match &section.text {
+        SectionText::HeaderFields(names) => (names, false),
+        SectionText::HeaderFieldsNot(names) => (names, true),
+        _ => return None,
+    };
+    let mut choice = vec![u8::from(negated), u8::from(downgrades)];
+    for name in names {
+        choice.extend_from_slice(name.as_str().as_bytes());
+        // No name has a colon.
+        choice.push(b':');
+    }
+    Some(view.account().field_list(view.mailbox(), &choice))
+}
+
+impl Answers<'_> {
+    /// Answers runs of messages: from `list` where it has them, else from their bodies, which fills it.
+    pub(super) async fn write_fields(&mut self, mut positions: &[usize], list: &FieldList) -> Result<(), Failure> {
+        let mut others = self.command.items.clone();
+        others.retain(|item| !matches!(item, FetchItem::Section(_)));
+        let needs = Needs::of(&others);
+        let view = &self.selected.view;
+        let uid = |at: &usize| view.entries().get(*at).map(|entry| entry.uid);
+        while !positions.is_empty() {
+            let kept = list.leading(positions.iter().map_while(uid));
+            let run;
+            if kept.is_empty() {
+                let missing = list.missing(positions.iter().map_while(uid));
+                (run, positions) = positions.split_at(missing.max(FIELDS_READ_MESSAGES_MIN).min(positions.len()));
+                self.write_messages(run).await?;
+            } else {
+                (run, positions) = positions.split_at(kept.len());
+                self.write_rows(run, needs, &kept).await?;
+            }
+        }
+        Ok(())
+    }
+}

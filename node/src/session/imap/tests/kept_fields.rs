@@ -1,0 +1,124 @@
+//! Header fields that the node has kept give the same answers as the bodies, byte for byte.
+
+use mail_model::MailboxName;
+use mailstore::front::Freshness;
+use mailstore::limits::KEPT_FIELDS_MESSAGE_BYTES_MAX;
+use rand::rngs::SmallRng;
+use rand::{RngExt, SeedableRng};
+
+use super::harness::{Client, account, node_and_client};
+use super::utf8::{deliver, raise};
+use crate::session::faults::{Fault, faulty_node};
+
+const TO: &str = "BODY.PEEK[HEADER.FIELDS (To)]";
+
+const ITEMS: &[&str] = &[
+    "BODY.PEEK[HEADER.FIELDS (To)]<2.5>",
+    "BODY.PEEK[HEADER.FIELDS (To)]<900.5>",
+    TO,
+    "BODY.PEEK[HEADER.FIELDS (T o)]",
+    "BODY.PEEK[HEADER.FIELDS.NOT (To)]",
+    "UID RFC822.SIZE BODY.PEEK[HEADER.FIELDS (From To Cc Subject Date Message-ID References Content-Type)] FLAGS",
+    "INTERNALDATE ENVELOPE BODY.PEEK[HEADER.FIELDS (return-path received subject)] BODYSTRUCTURE",
+];
+
+fn odd_message(rng: &mut SmallRng) -> Vec<u8> {
+    let lines =
+        b"To: a@b|to :|To|Subject: \xFF\xC3| folded|\tTo: c|no field|:|--b||Content-Type: multipart/mixed; boundary=b";
+    let lines: Vec<&[u8]> = lines.split(|byte| *byte == b'|').collect();
+    let mut message = Vec::new();
+    while message.is_empty() || rng.random_range(0..8) > 0 {
+        message.extend_from_slice(lines[rng.random_range(0..lines.len())]);
+        message.extend_from_slice(["\r\n", "\r\n", "\n", "\r", ""][rng.random_range(0..5)].as_bytes());
+    }
+    message
+}
+
+async fn fetch_all(client: &mut Client, items: &str) -> String {
+    client.escaped_answer(&format!("FETCH 1:* ({items})")).await
+}
+
+/// A second section makes the node read the bodies, and keep nothing.
+async fn from_bodies(client: &mut Client, items: &str) -> String {
+    let answer = fetch_all(client, &format!("{items} BODY.PEEK[99.99]")).await;
+    assert!(answer.contains("tag OK"), "{answer}");
+    answer.replace(" BODY[99.99] NIL", "")
+}
+
+#[tokio::test]
+async fn a_second_fetch_reads_no_body_and_gives_the_same_bytes() {
+    let faulty = faulty_node(1).await;
+    raise(&faulty.node).await;
+    for from in ["<ann@a.example>", "<jörg@a.example> SMTPUTF8"] {
+        deliver(&faulty.node, from, "To: Jörg <j@b>\r\nSubject: Grüße\r\n\r\ntext\r\n").await;
+    }
+    let mut old = Client::selected(&faulty.services).await;
+    let mut rng = SmallRng::seed_from_u64(1);
+    let mut messages: Vec<Vec<u8>> = (0..60).map(|_| odd_message(&mut rng)).collect();
+    messages.push(format!("To: two@pieces\r\n\r\n{}", "x".repeat(300_000)).into_bytes());
+    for message in messages {
+        assert!(old.append("INBOX", &message).await.starts_with("tag OK"));
+    }
+    let mut new = Client::logged_in(&faulty.services).await;
+    new.command("ENABLE UTF8=ACCEPT").await;
+    for (mut client, downgrades) in [(old, true), (new, false)] {
+        client.command("SELECT INBOX").await;
+        for items in ITEMS {
+            let expected = from_bodies(&mut client, items).await;
+            assert_eq!(expected.contains("[DOWNGRADED 2]"), downgrades);
+            client.command(&format!("FETCH 1,3,5,30:50 ({items})")).await;
+            assert_eq!(fetch_all(&mut client, items).await, expected, "with gaps");
+            faulty.groups.set_all(Fault::BlobsDamaged { after: 0 });
+            assert_eq!(fetch_all(&mut client, items).await, expected, "all kept");
+            faulty.groups.heal();
+        }
+    }
+}
+
+#[tokio::test]
+async fn long_fields_inner_messages_and_seen_work_beside_kept_fields() {
+    let (_node, mut client) = node_and_client().await;
+    for to in ["a".to_owned(), "b".repeat(KEPT_FIELDS_MESSAGE_BYTES_MAX)] {
+        let message = format!("To: {to}\r\nContent-Type: message/rfc822\r\n\r\nTo: inner\r\n\r\n");
+        client.append("INBOX", message.as_bytes()).await;
+    }
+    client.command("NOOP").await;
+    for items in [TO, TO, "BODY.PEEK[1.HEADER.FIELDS (To)]"] {
+        assert_eq!(
+            fetch_all(&mut client, items).await,
+            from_bodies(&mut client, items).await
+        );
+    }
+    client.command("FETCH 1 BODY[HEADER.FIELDS (To)]").await;
+    assert_eq!(client.command("SEARCH SEEN").await[0], "* SEARCH 1");
+}
+
+#[tokio::test]
+async fn p3_fields_that_fail_their_check_are_read_again_and_replaced() {
+    let (node, mut client) = node_and_client().await;
+    for to in ["a", "b", "c"] {
+        client.append("INBOX", format!("To: {to}\r\n\r\n").as_bytes()).await;
+    }
+    client.command("NOOP").await;
+    let expected = fetch_all(&mut client, TO).await;
+
+    let account = account(&node).await;
+    let inbox = account.mailbox(MailboxName::inbox(), Freshness::Latest).await.unwrap();
+    let uids = [mailstore::testing::uid(2)];
+    let second = account
+        .summaries(inbox.info.id, &uids, false)
+        .await
+        .unwrap()
+        .0
+        .remove(0);
+    let mut other = second.clone();
+    other.hot.body.0 += 1;
+    let list = account.field_list(inbox.info.id, b"\0\x01To:");
+    list.keep(&other, b"To: wrong\r\n\r\n");
+
+    assert_eq!(fetch_all(&mut client, TO).await, expected);
+    assert_eq!(
+        list.leading(uids.into_iter())[0].checked(&second),
+        Some(&b"To: b\r\n\r\n"[..])
+    );
+}
