@@ -1,8 +1,8 @@
 //! `bench mailbox`: how long it takes to open large mailboxes and to read them, cold and warm.
 //!
 //! Cold is a server that was started a moment ago, with nothing of its files in memory; warm is the same command again in
-//! the same session. The first time is the first FETCH of envelopes ever: what a server keeps of them, it keeps from then
-//! on, or since the message came.
+//! the same session. The first time is the first FETCH of envelopes or header fields ever: a server may store them
+//! from then on, or since the message came.
 
 use std::path::Path;
 use std::time::{Duration, Instant};
@@ -28,7 +28,7 @@ pub(crate) struct Options {
     messages: usize,
     /// The commands, separated by commas
     #[arg(long, value_enum, value_delimiter = ',', value_name = "COMMANDS",
-          default_values_t = [Asked::Select, Asked::Flags, Asked::Envelope, Asked::Body])]
+          default_values_t = [Asked::Select, Asked::Flags, Asked::Envelope, Asked::Body, Asked::Date, Asked::Fields])]
     commands: Vec<Asked>,
 }
 
@@ -42,7 +42,18 @@ enum Asked {
     Envelope,
     /// FETCH BODY.PEEK[] of the same
     Body,
+    /// FETCH of the header field Date of the same, as webmail sorts
+    Date,
+    /// FETCH of the header fields that a mail program lists, of the same
+    Fields,
 }
+
+/// The commands that share one start of a server. Each command that reads bodies has to find them cold.
+const STARTS: [&[Asked]; 3] = [
+    &[Asked::Select, Asked::Flags, Asked::Envelope, Asked::Body],
+    &[Asked::Date],
+    &[Asked::Fields],
+];
 
 /// A command that is measured.
 struct Work {
@@ -56,7 +67,7 @@ struct Work {
     has_first: bool,
 }
 
-const WORKS: [Work; 4] = [
+const WORKS: [Work; 6] = [
     Work {
         asked: Asked::Select,
         what: "SELECT",
@@ -88,6 +99,23 @@ const WORKS: [Work; 4] = [
         goals: ["", "", "≤ 1"],
         in_small: true,
         has_first: false,
+    },
+    Work {
+        asked: Asked::Date,
+        what: "FETCH 1:* HEADER.FIELDS (DATE)",
+        command: "FETCH 1:* (BODY.PEEK[HEADER.FIELDS (DATE)])",
+        goals: ["", "", "≤ 1"],
+        in_small: true,
+        has_first: true,
+    },
+    Work {
+        asked: Asked::Fields,
+        what: "FETCH 1:* HEADER.FIELDS, 14 names",
+        command: "FETCH 1:* (UID RFC822.SIZE FLAGS BODY.PEEK[HEADER.FIELDS (From To Cc Bcc Subject Date Message-ID \
+                  Priority X-Priority References Newsgroups In-Reply-To Content-Type Reply-To)])",
+        goals: ["", "", "≤ 1"],
+        in_small: true,
+        has_first: true,
     },
 ];
 
@@ -130,9 +158,16 @@ pub(crate) fn run(dir: &Path, options: &Options) -> anyhow::Result<()> {
     reading.fill()?;
     for round in 1..=options.turns.rounds {
         for server in reading.bench.order(round) {
-            reading.bench.servers[server].restart(true)?;
-            for mailbox in reading.needed() {
-                reading.read(&mut findings, server, round, mailbox)?;
+            for start in STARTS {
+                reading.commands.clone_from(&options.commands);
+                reading.commands.retain(|asked| start.contains(asked));
+                if reading.commands.is_empty() {
+                    continue;
+                }
+                reading.bench.servers[server].restart(true)?;
+                for mailbox in reading.needed() {
+                    reading.read(&mut findings, server, round, mailbox)?;
+                }
             }
         }
     }
@@ -274,6 +309,7 @@ mod tests {
         assert_eq!(keys(2, State::First), "FETCH 1:* ENVELOPE 10 first time");
         assert_eq!(keys(2, State::Warm), "FETCH 1:* ENVELOPE 10 warm");
         assert_eq!(keys(3, State::Cold), "FETCH 1:* BODY.PEEK[] 10 cold");
-        assert_eq!(place(3, State::Warm), cells.len() - 1);
+        assert_eq!(place(5, State::Warm), cells.len() - 1);
+        assert_eq!(STARTS.concat(), WORKS.map(|work| work.asked));
     }
 }

@@ -94,6 +94,12 @@ pub(super) const PATHS: &[Path] = &[
         times: 50,
         run: store::read_structures,
     },
+    Path {
+        name: "store-fields",
+        what: "kept header fields of 200 messages are found, and checked against their rows",
+        times: 50,
+        run: store::read_kept_fields,
+    },
 ];
 
 /// A message in parts, of the size of a small one.
