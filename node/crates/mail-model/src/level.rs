@@ -44,6 +44,10 @@ const LEVELS: &[LevelInfo] = &[
         brings: "special folders that people choose, deleting in full mailboxes, bounds for each account, a time zone, \
                  send-as rights, and UTF-8 headers in a form for older mail programs",
     },
+    LevelInfo {
+        program: "0.5.0",
+        brings: "cheaper replication, room for sent mail in full mailboxes, and bounds for what deleted mail leaves behind",
+    },
 ];
 
 impl Level {
@@ -57,6 +61,15 @@ impl Level {
     /// account, and mark messages that have a downgraded form.
     /// The directory keeps a time zone, a policy for the `From` field, and send-as rights.
     pub const ACCOUNT_RULES: Self = Self(3);
+
+    /// From this level on a full account takes sent mail within an allowance, and what deleted mail leaves behind is bounded.
+    pub const BOUNDED_REMAINS: Self = Self(4);
+
+    /// From this level on the groups that two nodes share also share frames.
+    pub const SHARED_FRAMES: Self = Self(4);
+
+    /// From this level on commands change the nodes, shelves, seats and groups of a cluster, and steer its balance.
+    pub const GROWTH: Self = Self(4);
 
     /// The highest level that this program knows.
     #[expect(clippy::cast_possible_truncation, reason = "a short list")]
