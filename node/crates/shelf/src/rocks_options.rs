@@ -51,6 +51,8 @@ pub(crate) fn database_options(
     options.set_write_buffer_manager(memtables);
     options.set_max_background_jobs(BACKGROUND_JOBS);
     options.set_max_open_files(OPEN_FILES_MAX);
+    // Several threads would report now this damaged table, now that one. A verdict needs the same error again.
+    options.set_max_file_opening_threads(1);
     options.set_skip_stats_update_on_db_open(true);
     options.set_bytes_per_sync(1 << 20);
     // A copy of a group is synced once it is whole: whoever syncs then must not have to write all of it.
@@ -191,6 +193,7 @@ mod tests {
             "max_bgerror_resume_count=0",
             "file_checksum_gen_factory=FileChecksumGenCrc32cFactory",
             "paranoid_checks=true",
+            "max_file_opening_threads=1",
             "reuse_manifest_on_open=false",
             "wal_recovery_mode=kAbsoluteConsistency",
             "recycle_log_file_num=0",

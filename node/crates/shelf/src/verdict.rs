@@ -8,6 +8,7 @@
 //! - It is opened only after a look that found nothing.
 //! - The same evidence gives the same verdict: no clock, no disk.
 
+use std::collections::BTreeMap;
 use std::fmt;
 
 use crate::error::{ErrorClass, ShelfError};
@@ -140,6 +141,17 @@ fn judged(verdict: Verdict, next: Next, because: impl Into<String>) -> Judgement
     }
 }
 
+/// Whether `last` has come [`SAME_DAMAGE_MAX`] times among `errors`, and such errors are most of all `failures`. A disk with
+/// several damaged places reports whichever is read first.
+fn is_recurring<'e>(last: &ShelfError, errors: impl Iterator<Item = &'e ShelfError>, failures: usize) -> bool {
+    let mut counts = BTreeMap::<String, usize>::new();
+    for error in errors {
+        *counts.entry(error.to_string()).or_default() += 1;
+    }
+    counts.retain(|_, count| *count >= SAME_DAMAGE_MAX);
+    counts.contains_key(&last.to_string()) && 2 * counts.values().sum::<usize>() > failures
+}
+
 struct Case<'c> {
     incidents: &'c [Incident],
     trials: &'c [Trial],
@@ -157,7 +169,7 @@ impl Case<'_> {
         judged(verdict, Next::Use, because.unwrap_or_default())
     }
 
-    /// The damage that has ended one opening after the other, and more of them than anything else has. A link that goes down
+    /// The damage that has ended one opening after the other. A link that goes down
     /// may fail in the same words: it did where the next look found trouble.
     fn settled_damage(&self) -> Option<String> {
         let is_fine_next = |at: usize| {
@@ -173,11 +185,9 @@ impl Case<'_> {
             _ => None,
         });
         let (last, _) = failures.clone().next_back()?;
-        let text = last.to_string();
-        let is_alike = |(error, is_fine): &(&ShelfError, bool)| *is_fine && error.to_string() == text;
-        let (alike, others): (Vec<_>, Vec<_>) = failures.partition(is_alike);
-        let is_settled = alike.len() >= SAME_DAMAGE_MAX && alike.len() > others.len();
-        (is_settled && last.class() == ErrorClass::Medium).then_some(text)
+        let is_damage = |(error, is_fine): &(&ShelfError, bool)| *is_fine && error.class() == ErrorClass::Medium;
+        let damage = failures.clone().filter(is_damage).map(|(error, _)| error);
+        is_recurring(last, damage, failures.count()).then(|| last.to_string())
     }
 
     fn looked(&self, found: &Examination) -> Judgement {
@@ -229,12 +239,18 @@ impl Case<'_> {
             return judged(Verdict::of(error.class()), Next::Look, text);
         }
         // Looks that found nothing lie between openings that fail alike; anything else is another matter.
-        let alike = self.trials.iter().rev().take_while(|trial| match trial {
-            Trial::NotOpened(other) => other.to_string() == text,
+        let series = self.trials.iter().rev().take_while(|trial| match trial {
+            Trial::NotOpened(other) => other.class() == error.class(),
             Trial::Looked(found) => found.is_fine(),
             Trial::Failed(_) | Trial::Opened(_) => false,
         });
-        if alike.filter(|trial| matches!(trial, Trial::NotOpened(_))).count() >= SAME_DAMAGE_MAX {
+        let errors = series.filter_map(|trial| match trial {
+            Trial::NotOpened(error) => Some(error),
+            _ => None,
+        });
+        // The last few are enough if they are all the same.
+        let settles = |count| is_recurring(error, errors.clone().take(count), count);
+        if settles(SAME_DAMAGE_MAX) || settles(errors.clone().count()) {
             return judged(self.damage(), Next::GiveUp, text);
         }
         judged(Verdict::Unknown, Next::Look, text)
@@ -374,6 +390,20 @@ mod tests {
         // With trouble of the link before, it may have been written like that.
         trials.insert(0, look(ErrorClass::Link, "other bytes came back than were written"));
         assert_eq!(outcome(&trials), (Verdict::DamagedInFlight, Next::GiveUp));
+    }
+
+    #[test]
+    fn several_damaged_places_that_take_turns_are_the_mediums() {
+        let opened = || Trial::Opened(RestartVerdict::CleanStop);
+        let at_opening = |error| vec![fine(), Trial::NotOpened(error)];
+        let in_use = |error| vec![opened(), Trial::Failed(error), fine()];
+        for round in [&at_opening as &dyn Fn(_) -> _, &in_use] {
+            let next_after = |rounds: usize| {
+                let errors = (0..rounds).map(|at| error(ErrorClass::Medium, &format!("mismatch in {}.sst", at % 3)));
+                outcome(&errors.flat_map(round).collect::<Vec<_>>()).1
+            };
+            assert_eq!((1..30).find(|rounds| next_after(*rounds) == Next::GiveUp), Some(8));
+        }
     }
 
     #[test]
