@@ -2,11 +2,13 @@
 //!
 //! Invariants
 //! - A job that panics ends that job alone.
+//! - While a job waits and a thread is idle, one thread is on its way to the queue. So no job waits behind one that hangs.
 //! - Closing lets queued jobs finish; failing drops them, and nobody waits for a thread that hangs in the disk.
 
 use std::collections::VecDeque;
 use std::panic::{AssertUnwindSafe, catch_unwind};
 use std::sync::Arc;
+use std::thread::Thread;
 use std::time::Instant;
 
 use parking_lot::{Condvar, Mutex, MutexGuard};
@@ -21,11 +23,27 @@ struct Jobs {
     waiting: VecDeque<Job>,
     closing: bool,
     threads: usize,
+    /// Parked threads. The last one has run last: its stack and its allocator's cache are still warm.
+    idle: Vec<Thread>,
+    /// A thread was called and has not looked at the queue yet. It calls the next one if that is needed.
+    is_calling: bool,
+}
+
+/// Unlocks the queue, and wakes a thread if a job needs one.
+fn call_thread(mut jobs: MutexGuard<'_, Jobs>) {
+    if !jobs.is_calling
+        && !jobs.waiting.is_empty()
+        && let Some(thread) = jobs.idle.pop()
+    {
+        jobs.is_calling = true;
+        drop(jobs);
+        thread.unpark();
+    }
 }
 
 struct Shared {
     jobs: Mutex<Jobs>,
-    changed: Condvar,
+    ended: Condvar,
 }
 
 impl Shared {
@@ -44,7 +62,7 @@ impl IoPool {
     pub(crate) fn start(label: &ShelfLabel, name: &str, threads: usize) -> Result<Self, ShelfError> {
         let shared = Arc::new(Shared {
             jobs: Mutex::default(),
-            changed: Condvar::new(),
+            ended: Condvar::new(),
         });
         for number in 0..threads {
             let of_thread = shared.clone();
@@ -80,7 +98,7 @@ impl IoPool {
             ));
         }
         jobs.waiting.push_back(job);
-        self.shared.changed.notify_one();
+        call_thread(jobs);
         Ok(())
     }
 
@@ -91,8 +109,9 @@ impl IoPool {
 
     /// Takes no more jobs; what is queued still runs.
     pub(crate) fn close(&self) {
-        self.shared.lock().closing = true;
-        self.shared.changed.notify_all();
+        let mut jobs = self.shared.lock();
+        jobs.closing = true;
+        jobs.idle.drain(..).for_each(|thread| thread.unpark());
     }
 
     /// Takes no more jobs and drops what is queued: those who wait for them are told by their dropped channel.
@@ -103,14 +122,14 @@ impl IoPool {
             std::mem::take(&mut jobs.waiting)
         };
         drop(dropped);
-        self.shared.changed.notify_all();
+        self.close();
     }
 
     /// Whether all threads have ended by `deadline`.
     pub(crate) fn wait_ended(&self, deadline: Instant) -> bool {
         let mut jobs = self.shared.lock();
         while jobs.threads > 0 {
-            if self.shared.changed.wait_until(&mut jobs, deadline).timed_out() {
+            if self.shared.ended.wait_until(&mut jobs, deadline).timed_out() {
                 return jobs.threads == 0;
             }
         }
@@ -119,10 +138,11 @@ impl IoPool {
 }
 
 fn run(shared: &Shared) {
+    let this = std::thread::current();
     let mut jobs = shared.lock();
     loop {
         if let Some(job) = jobs.waiting.pop_front() {
-            drop(jobs);
+            call_thread(jobs);
             if catch_unwind(AssertUnwindSafe(job)).is_err() {
                 tracing::error!("a call on a shelf's i/o thread panicked");
             }
@@ -130,11 +150,15 @@ fn run(shared: &Shared) {
         } else if jobs.closing {
             break;
         } else {
-            shared.changed.wait(&mut jobs);
+            jobs.idle.push(this.clone());
+            while jobs.idle.iter().any(|idle| idle.id() == this.id()) {
+                MutexGuard::unlocked(&mut jobs, std::thread::park);
+            }
+            jobs.is_calling = false;
         }
     }
     jobs.threads -= 1;
-    shared.changed.notify_all();
+    shared.ended.notify_all();
 }
 
 #[cfg(test)]
@@ -143,6 +167,23 @@ mod tests {
     use std::time::Duration;
 
     use super::*;
+
+    #[test]
+    fn no_job_waits_behind_those_that_hang_while_a_thread_is_idle() {
+        const THREADS: usize = 4;
+        let label = ShelfLabel::new("s", 1);
+        let pool = IoPool::start(&label, "io", THREADS).expect("starts");
+        for _ in 0..200 {
+            let (all, (done, ended)) = (Arc::new(std::sync::Barrier::new(THREADS)), mpsc::channel());
+            for _ in 0..THREADS {
+                let (all, done) = (all.clone(), done.clone());
+                let job = move || done.send(all.wait()).expect("test waits");
+                pool.submit(&label, Box::new(job)).expect("queued");
+            }
+            assert!((0..THREADS).all(|_| ended.recv_timeout(Duration::from_secs(20)).is_ok()));
+        }
+        pool.close();
+    }
 
     #[test]
     fn a_panicking_job_leaves_the_threads_running() {
