@@ -28,7 +28,7 @@ impl CodecError {
 
 /// Writes the version byte and `value`.
 pub(crate) fn seal<T: Encode<()>>(value: &T) -> Vec<u8> {
-    let mut bytes = Vec::with_capacity(64);
+    let mut bytes = Vec::with_capacity(128);
     bytes.push(VERSION);
     minicbor::encode(value, &mut bytes).expect("a vector takes every byte, and no encoder of ours fails by itself");
     bytes

@@ -73,6 +73,10 @@ pub(crate) trait Rows {
     /// The same for rows that mostly stand side by side, in any order: one scan takes a fraction of as many searches. Where
     /// too many others lie between them, the rest is searched for.
     fn neighbours(&self, keys: &[Vec<u8>]) -> Result<Vec<Option<Bytes>>, ShelfError> {
+        // One row may be in memory. A scan always goes to the database.
+        if let [key] = keys {
+            return Ok(vec![self.bytes(key)?]);
+        }
         let mut wanted: Vec<(&Vec<u8>, usize)> = keys.iter().zip(0..).collect();
         wanted.sort_unstable();
         let (Some((first, _)), Some((last, _))) = (wanted.first(), wanted.last()) else {

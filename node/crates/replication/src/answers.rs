@@ -23,6 +23,7 @@ impl<C: GroupTypes> Node<C> {
         }
     }
 
+    /// Rare kinds with large futures are boxed: every frame pays for the largest one.
     async fn dispatch(&self, from: NodeId, row: RequestRow, rest: Bytes) -> Bytes {
         let Self {
             peers,
@@ -46,11 +47,11 @@ impl<C: GroupTypes> Node<C> {
             } => {
                 let mut request = VoteRequest::new(vote.into(), last.map(Into::into));
                 request.leadership_transfer = transfer;
-                replicas.vote(to, request, pre_vote).await
+                Box::pin(replicas.vote(to, request, pre_vote)).await
             }
             RequestRow::Append { .. } => replicas.append(row, rest).await,
             RequestRow::Beats { lengths } => replicas.answer_beats(&lengths, rest).await,
-            RequestRow::Transfer { to, from, leader } => replicas.transfer(to, from, leader).await,
+            RequestRow::Transfer { to, from, leader } => Box::pin(replicas.transfer(to, from, leader)).await,
             RequestRow::LogEnd { of } => replicas.log_end(of).await,
             RequestRow::Seen { of, are_running } => replicas.say_what_was_seen(&of, are_running).await,
             RequestRow::Digest { of, index } => replicas.digest(of, index).await,
@@ -60,7 +61,7 @@ impl<C: GroupTypes> Node<C> {
             | RequestRow::SnapshotReuse { to, .. }
             | RequestRow::SnapshotBlob { to, .. }
             | RequestRow::SnapshotBlobs { to, .. }
-            | RequestRow::SnapshotInstall { to, .. } => replicas.take_snapshot_step(to, row, rest).await,
+            | RequestRow::SnapshotInstall { to, .. } => Box::pin(replicas.take_snapshot_step(to, row, rest)).await,
 
             RequestRow::Propose {
                 group,
@@ -96,7 +97,7 @@ impl<C: GroupTypes> Node<C> {
                 let within = Duration::from_millis(within_ms.min(ATTEMPT_MS));
                 requests.answer_query(group, Token(at_least), rest, within).await
             }
-            RequestRow::Blob { blob } => requests.answer_blob(blob.group, blob.index).await,
+            RequestRow::Blob { blob } => Box::pin(requests.answer_blob(blob.group, blob.index)).await,
             RequestRow::Follow {
                 group,
                 topic,

@@ -135,6 +135,8 @@ pub const FILE_READ_BYTES: usize = 1 << 20;
 
 /// Rows of the first page of a scan: most scans are short.
 pub const FIRST_PAGE_ROWS: usize = 32;
+/// Room that a page of a scan begins with, in bytes: enough for the rows of a screen of messages.
+pub const FIRST_PAGE_BYTES: usize = 8 << 10;
 
 /// Rows after which a scan's start time is renewed: often enough for slow visitors, seldom enough to cost nothing.
 pub const ROWS_PER_TOUCH: u32 = 256;
@@ -156,5 +158,5 @@ mail_model::limits_table!("shelf":
     RELEASE_POLL, BLOB_WRITE_BUFFER_BYTES, WRITE_BUFFER_BYTES,
     MEMTABLE_FILTER_BYTES, MEMTABLE_BYTES_MAX, WAL_BYTES_MAX, BLOB_FILE_BYTES, GARBAGE_LOOK_EVERY, RECLAIM_EVERY, DELETIONS_TOGETHER, FORGET_WITHIN,
     GARBAGE_ROUND_BYTES, GARBAGE_PAGE_BYTES, SECTOR_BYTES, BAD_SECTORS_MAX, OPEN_FILES_MAX, BACKGROUND_JOBS,
-    BACKGROUND_FLUSHES, FILE_READ_BYTES, FIRST_PAGE_ROWS, ROWS_PER_TOUCH,
+    BACKGROUND_FLUSHES, FILE_READ_BYTES, FIRST_PAGE_ROWS, FIRST_PAGE_BYTES, ROWS_PER_TOUCH,
 );

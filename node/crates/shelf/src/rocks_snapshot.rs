@@ -19,7 +19,7 @@ use rocksdb::{ReadOptions, SnapshotWithThreadMode};
 
 use crate::engine::{Column, EngineSnapshot, KeyRange, RowVisitor};
 use crate::error::{ErrorClass, ShelfError, ShelfLabel};
-use crate::limits::{FIRST_PAGE_ROWS, SCAN_PAGE_BYTES, SCAN_PAGE_ROWS};
+use crate::limits::{FIRST_PAGE_BYTES, FIRST_PAGE_ROWS, SCAN_PAGE_BYTES, SCAN_PAGE_ROWS};
 use crate::rocks_engine::{Db, family};
 
 enum Request {
@@ -40,7 +40,6 @@ enum Answer {
 }
 
 /// Rows in one buffer: scans copy, but do not allocate per row.
-#[derive(Default)]
 struct Page {
     bytes: Vec<u8>,
     /// Ends of key and value of each row.
@@ -209,7 +208,11 @@ fn answer(
             } else {
                 rows.seek_to_first()
             }
-            let mut page = Page::default();
+            let mut page = Page {
+                bytes: Vec::with_capacity(FIRST_PAGE_BYTES),
+                rows: Vec::with_capacity(FIRST_PAGE_ROWS),
+                more: false,
+            };
             while let Some((key, value)) = rows.item() {
                 if page.rows.len() >= rows_max || page.bytes.len() >= SCAN_PAGE_BYTES {
                     page.more = true;

@@ -236,10 +236,14 @@ pub(crate) fn hot_rows(
     }
     let mut found = Vec::new();
     for range in uids.ranges() {
-        let range = key::hots_between(account, mailbox, range.first.get(), range.last.get());
-        for (key, bytes) in rows.rows(&range, most + 1 - found.len())? {
-            let uid = key::uid_of(&key).ok_or_else(|| missing("uid of a hot row"))?;
-            found.push((uid, HotRow::from_bytes(&bytes)?));
+        if range.first == range.last {
+            found.extend(hot_row(rows, account, mailbox, range.first)?.map(|hot| (range.first, hot)));
+        } else {
+            let range = key::hots_between(account, mailbox, range.first.get(), range.last.get());
+            for (key, bytes) in rows.rows(&range, most + 1 - found.len())? {
+                let uid = key::uid_of(&key).ok_or_else(|| missing("uid of a hot row"))?;
+                found.push((uid, HotRow::from_bytes(&bytes)?));
+            }
         }
         if found.len() > most {
             return Err(Rejection::Limit(LimitKind::Messages).into());

@@ -6,13 +6,13 @@
 //! - Replies and feed events leave only after that batch is written. In the system group it is also synced first.
 //! - The group's level never falls.
 
-use std::io;
 use std::ops::ControlFlow;
 use std::sync::Arc;
 use std::sync::atomic::{AtomicBool, AtomicU32, Ordering};
+use std::{io, iter};
 
 use bytes::Bytes;
-use futures::{Stream, StreamExt};
+use futures::{FutureExt, Stream, StreamExt};
 use mail_model::{GroupId, Level, LogIndex};
 use openraft::storage::{
     ApplyResponder, EntryResponder, RaftSnapshotBuilder, RaftStateMachine, Snapshot, SnapshotMeta,
@@ -421,15 +421,12 @@ impl<C: GroupTypes> RaftStateMachine<C> for Machine {
     where
         Strm: Stream<Item = Result<EntryResponder<C>, io::Error>> + Unpin + OptionalSend,
     {
-        let mut chunks = entries.ready_chunks(APPLY_ENTRIES_MAX);
-        while let Some(chunk) = chunks.next().await {
-            let mut entries = Vec::with_capacity(chunk.len());
-            let mut responders = Vec::with_capacity(chunk.len());
-            for item in chunk {
-                let (entry, responder) = item?;
-                entries.push(entry);
-                responders.push(responder);
-            }
+        // Not `ready_chunks`, which allocates room for the largest batch each time.
+        let mut stream = entries.fuse();
+        while let Some(first) = stream.next().await {
+            let ready = iter::from_fn(|| stream.next().now_or_never().flatten());
+            let batch = iter::once(first).chain(ready).take(APPLY_ENTRIES_MAX);
+            let (entries, responders): (Vec<_>, Vec<_>) = batch.collect::<io::Result<_>>()?;
             let machine = self.clone();
             let apply = move || machine.apply_and_tell(&entries, responders);
             self.store.shelf().run_io(apply).await.map_err(io_error)?;

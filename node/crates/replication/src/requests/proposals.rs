@@ -110,7 +110,9 @@ impl<C: GroupTypes> Requests<C> {
         let deadline = end.earlier_by((within / 4).min(Duration::from_millis(SETTLE_MS_MAX)));
         let session = self.sessions.of(group);
         loop {
-            if let Err(reason) = self.open_session(group, &session, deadline).await {
+            if !session.is_open()
+                && let Err(reason) = Box::pin(self.open_session(group, &session, deadline)).await
+            {
                 return Err(ProposeError::NotDone { group, reason });
             }
             let ticket = session.begin();
@@ -128,7 +130,7 @@ impl<C: GroupTypes> Requests<C> {
                 Settled::RequestOutcome(outcome) => return Err(odd_outcome(group, &outcome)),
                 Settled::NotTaken(reason) => return Err(ProposeError::NotDone { group, reason }),
                 Settled::NoSpace => return Err(ProposeError::NoSpace { group }),
-                Settled::Unknown(reason) => return self.settle(group, &ticket, reason, end).await,
+                Settled::Unknown(reason) => return Box::pin(self.settle(group, &ticket, reason, end)).await,
             }
         }
     }

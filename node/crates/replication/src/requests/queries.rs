@@ -42,7 +42,7 @@ impl<C: GroupTypes> Requests<C> {
             let frame = rpc::write_request(&row, &request);
             // A caller with much time has a long query, such as the check of a large account.
             let within = deadline.for_attempt().max(deadline.left() / 2);
-            let reason = match self.attempt(group, Class::Log, frame, number, within).await {
+            let reason = match Box::pin(self.attempt(group, Class::Log, frame, number, within)).await {
                 Attempt::Answer(ReplyRow::Answer { index }, reply) => {
                     let token = Token(index);
                     return Ok(QueryReply { token, reply });

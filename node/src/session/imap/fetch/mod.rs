@@ -147,7 +147,9 @@ impl Answers<'_> {
                 message::write_small(self.selected, &mut self.channel.out, *at, &self.command.items, None);
                 self.channel.relieve().await?;
             }
-            tokio::task::yield_now().await;
+            if turn.len() == MESSAGES_PER_TURN {
+                tokio::task::yield_now().await;
+            }
         }
         Ok(())
     }

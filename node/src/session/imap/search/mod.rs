@@ -86,7 +86,9 @@ impl Session {
                     None => open.push(at),
                 }
             }
-            tokio::task::yield_now().await;
+            if end < count {
+                tokio::task::yield_now().await;
+            }
         }
         Ok(open)
     }
