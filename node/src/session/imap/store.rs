@@ -5,10 +5,11 @@ use imap_wire::Numbering;
 use imap_wire::command::{Store, StoreAction};
 use mail_model::{Keyword, SystemFlags, Uid};
 use mailstore::command::StoreMode;
-use mailstore::front::{Freshness, MessageList, Update, Updates, ViewEntry};
+use mailstore::front::{Freshness, MailboxView, MessageList, Update, Updates, ViewEntry};
 use mailstore::record::KeywordBits;
 
 use super::error::Failure;
+use super::limits::MESSAGES_PER_TURN;
 use super::outcome::{CommandResult, Done, DoneCode};
 use super::selected::{Selected, Telling};
 use super::selection::{positions, uids};
@@ -22,6 +23,17 @@ impl Session {
         }
         let view = &selected.view;
         let uids = uids(view, &positions(view, command.numbering, &command.set)?);
+        let telling = Telling::during(command.numbering);
+        // Mail programs often store what is there already. Confirming that is much cheaper than an entry in the log.
+        if changes_nothing(&command, view, &uids) {
+            selected.tell(&mut self.channel, Freshness::Latest, telling).await?;
+            if changes_nothing(&command, &selected.view, &uids) {
+                self.tell_stored(&command, &Updates::default(), &uids, &MessageList::default())
+                    .await?;
+                return Ok(self.stored(&command, &uids));
+            }
+        }
+        let view = &selected.view;
         let before = view.entries().clone();
         let mode = mode_of(command.action);
         let stored = view
@@ -29,7 +41,6 @@ impl Session {
             .store_flags(view.mailbox(), &uids, mode, &command.flags)
             .await;
         stored.map_err(Failure::of_selected)?;
-        let telling = Telling::during(command.numbering);
         match selected.sync(Freshness::Seen, telling.expunges).await {
             Ok(updates) => self.tell_stored(&command, &updates, &uids, &before).await?,
             Err(Failure::End(end)) => return Err(end.into()),
@@ -93,6 +104,15 @@ fn mode_of(action: StoreAction) -> StoreMode {
         StoreAction::Add => StoreMode::Add,
         StoreAction::Remove => StoreMode::Remove,
     }
+}
+
+/// Whether the messages have the flags already, as far as the view knows.
+fn changes_nothing(command: &Store, view: &MailboxView, uids: &[Uid]) -> bool {
+    let known = view.keywords();
+    let mut entries = uids.iter().filter_map(|uid| view.entry(view.seq_of(*uid)?));
+    uids.len() <= MESSAGES_PER_TURN
+        && command.flags.keywords.iter().all(|keyword| known.contains(keyword))
+        && entries.all(|entry| is_expected(command, entry, entry, known))
 }
 
 /// Whether the flags are what the command alone would have made of them.
