@@ -89,6 +89,7 @@ impl<C: GroupTypes> Node<C> {
                 let votes = votes.into_iter().map(|(id, vote)| (id, vote.into()));
                 requests.answer_read_index(group, votes.collect()).await
             }
+            RequestRow::Confirm { groups } => requests.answer_confirm(groups).await,
             RequestRow::Query {
                 group,
                 at_least,

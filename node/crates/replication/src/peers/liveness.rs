@@ -63,7 +63,7 @@ async fn watch<C: GroupTypes>(peers: Weak<Peers<C>>, node: NodeId) {
     loop {
         let Some(peers) = peers.upgrade() else { return };
         let told = peers.signs_of_life(&peers.health());
-        let sent_ms = peers.timeline.mono_ms();
+        let (sent, sent_ms) = (C::now(), peers.timeline.mono_ms());
         if let Ok(reply) = peers.call(node, Class::Vote, told.clone(), dead_after).await {
             match &silences {
                 Some(silences) => silences.record(heard.elapsed().as_secs_f64()),
@@ -75,6 +75,9 @@ async fn watch<C: GroupTypes>(peers: Weak<Peers<C>>, node: NodeId) {
             if let Ok((ReplyRow::Alive { clock_ms }, _)) = rpc::read_reply(&reply) {
                 peers.timeline.compare(node, sent_ms, clock_ms);
             }
+            peers.round_trips.borrow().insert(node, sent.elapsed());
+        } else {
+            peers.round_trips.borrow().remove(&node);
         }
         let is_dead = heard.elapsed() >= dead_after;
         if peers.health.modify(|health| health.set_dead(node, is_dead)) {

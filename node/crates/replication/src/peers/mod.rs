@@ -20,6 +20,7 @@ mod health;
 mod liveness;
 mod timeline;
 
+use std::collections::BTreeMap;
 use std::sync::{Arc, MutexGuard, OnceLock, Weak};
 use std::time::Duration;
 
@@ -49,6 +50,8 @@ pub(crate) struct Peers<C: GroupTypes> {
     health: Watched<Health>,
     timeline: Timeline<C>,
     beats: Beats,
+    /// How long the last liveness frame to each node took, if it got an answer.
+    round_trips: Watched<BTreeMap<NodeId, Duration>>,
 }
 
 impl<C: GroupTypes> Peers<C> {
@@ -61,6 +64,7 @@ impl<C: GroupTypes> Peers<C> {
             health: Watched::default(),
             timeline: Timeline::new(clock, others),
             beats: Beats::default(),
+            round_trips: Watched::default(),
         }
     }
 
@@ -82,6 +86,11 @@ impl<C: GroupTypes> Peers<C> {
     /// This node's time, and how it is next to that of the others.
     pub(crate) fn timeline(&self) -> &Timeline<C> {
         &self.timeline
+    }
+
+    /// How far away another node is; the longest time if it does not answer.
+    pub(crate) fn round_trip(&self, node: NodeId) -> Duration {
+        self.round_trips.borrow().get(&node).copied().unwrap_or(Duration::MAX)
     }
 
     /// Asks a node, which may be this one.

@@ -4,7 +4,7 @@
 //! |---|---|---|
 //! | [`ClientSessions`]: requests of this process that are under way | each change of a group | the names of requests |
 //! | who said last that it leads a group | answers | the next request |
-//! | [`ReadIndexes`]: who waits for a group's latest position | readers | the question that is under way |
+//! | [`SharedReads`], [`ReadIndexes`]: who waits for a group's latest position | readers | the question that is under way |
 //! | questions for events that are under way | feeds | feeds, of which some have to wait |
 //!
 //! Invariants
@@ -21,7 +21,9 @@ mod mend;
 mod proposals;
 mod queries;
 mod read_index;
+mod rounds;
 mod sessions;
+mod shared_reads;
 
 use std::collections::HashMap;
 use std::sync::{Arc, Mutex};
@@ -34,6 +36,7 @@ use tokio::sync::mpsc::Sender;
 
 use self::read_index::ReadIndexes;
 use self::sessions::ClientSessions;
+use self::shared_reads::SharedReads;
 use crate::api::{BoxFuture, FeedEvent};
 use crate::limits::{ATTEMPT_MS, FOLLOWS_MAX};
 use crate::peers::Peers;
@@ -50,6 +53,7 @@ pub(crate) struct Requests<C: GroupTypes> {
     /// Where a group's leader is, as somebody said last.
     hints: Mutex<HashMap<GroupId, ReplicaPlace>>,
     reads: ReadIndexes,
+    shared_reads: SharedReads,
     /// Places for questions for events at other nodes, which take long: they must leave some to everything else.
     follows: Semaphore,
 }
@@ -61,6 +65,7 @@ impl<C: GroupTypes> Requests<C> {
             sessions: ClientSessions::new(peers.node(), incarnation),
             hints: Mutex::default(),
             reads: ReadIndexes::default(),
+            shared_reads: SharedReads::default(),
             follows: Semaphore::new(FOLLOWS_MAX),
             peers,
             replicas,

@@ -18,7 +18,7 @@ use openraft::raft::{AppendEntriesRequest, AppendEntriesResponse, VoteRequest, V
 use crate::record::{Record, RecordError, VoteRow, open, seal, seal_parts};
 use crate::types::{Entry, GroupTypes, LogCommand, LogId, RequestOutcome};
 
-pub(crate) use self::rows::{AppendRow, OutcomeRow, ReplyRow, RequestRow, SeenRow};
+pub(crate) use self::rows::{AppendRow, ConfirmedRow, OutcomeRow, ReplyRow, RequestRow, SeenRow};
 
 pub(crate) fn write_request(row: &RequestRow, rest: &[u8]) -> Bytes {
     seal(row, rest)

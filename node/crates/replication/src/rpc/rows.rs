@@ -226,6 +226,24 @@ pub(crate) enum RequestRow {
         #[n(1)]
         mark: LevelMark,
     },
+    /// ReadIndex for several groups, whichever of the two nodes leads them (`requests/shared_reads.rs`).
+    #[n(20)]
+    Confirm {
+        /// Each with the last votes of the sender's replicas.
+        #[n(0)]
+        groups: Vec<(GroupId, Vec<(ReplicaId, VoteRow)>)>,
+    },
+}
+
+/// What a node contributes to a read of one group.
+#[derive(Encode, Decode)]
+pub(crate) struct ConfirmedRow {
+    /// The last votes of its replicas.
+    #[n(0)]
+    pub(crate) votes: Vec<(ReplicaId, VoteRow)>,
+    /// What is committed, if the node leads the group and the votes of both nodes confirm that.
+    #[n(1)]
+    pub(crate) committed: Option<LogIdRow>,
 }
 
 /// A reply's fixed part.
@@ -372,6 +390,13 @@ pub(crate) enum ReplyRow {
     Newer {
         #[n(0)]
         upto: Level,
+    },
+    /// To Confirm.
+    #[n(20)]
+    Confirmed {
+        /// In the order of the request.
+        #[n(0)]
+        groups: Vec<ConfirmedRow>,
     },
     /// Whether the request took effect is not known here; the text says why.
     #[n(10)]

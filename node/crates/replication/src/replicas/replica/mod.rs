@@ -207,7 +207,7 @@ impl<C: GroupTypes> Replica<C> {
 
     /// The members with the entry that set them, committed or not.
     pub(crate) fn membership(&self) -> Arc<StoredMembership> {
-        self.metrics().membership_config
+        self.raft.metrics().borrow_watched().membership_config.clone()
     }
 
     /// Changes the members, if they are still those that the entry at `based_on` set. Who loses its vote is a member no longer.
@@ -238,12 +238,12 @@ impl<C: GroupTypes> Replica<C> {
 
     /// Members with their places and whether they vote; empty before the group is initialised.
     pub(crate) fn members(&self) -> Roster {
-        members_of(&self.metrics().membership_config)
+        members_of(&self.membership())
     }
 
     /// Whether it has ended without having been told to.
     pub(crate) fn has_stopped(&self) -> bool {
-        self.metrics().running_state.is_err()
+        self.raft.metrics().borrow_watched().running_state.is_err()
     }
 
     pub(crate) fn status(&self) -> ReplicaStatus {

@@ -45,20 +45,11 @@ impl<C: GroupTypes> Replica<C> {
         &self,
         votes: Vec<(ReplicaId, Vote)>,
     ) -> Result<ReplyRow, Result<Option<ReplicaPlace>, String>> {
-        let id = self.id();
-        if votes.iter().any(|(voter, _)| *voter != id) {
-            let confirmed = self.raft.with_raft_state(move |state| {
-                let leads = state.server_state == ServerState::Leader;
-                let (vote, committed) = (state.vote_ref(), state.local_committed()?);
-                let membership = state.membership_state.effective().membership();
-                (leads && is_confirmed(vote, committed, membership, &votes)).then_some(*committed)
+        if let Some(committed) = self.confirm(votes).await {
+            return Ok(ReplyRow::At {
+                index: committed.index,
+                committed: Some(LogIdRow::from(&committed)),
             });
-            if let Ok(Some(committed)) = confirmed.await {
-                return Ok(ReplyRow::At {
-                    index: committed.index,
-                    committed: Some(LogIdRow::from(&committed)),
-                });
-            }
         }
         match self.raft.get_read_linearizer(ReadPolicy::ReadIndex).await {
             Ok(linearizer) => Ok(ReplyRow::At {
@@ -69,6 +60,20 @@ impl<C: GroupTypes> Replica<C> {
             Err(RaftError::APIError(LinearizableReadError::ForwardToLeader(forward))) => Err(Ok(forward.leader_node)),
             Err(error) => Err(Err(error.to_string())),
         }
+    }
+
+    /// What is committed, if this replica leads and `votes` prove it: see [`is_confirmed`].
+    pub(crate) async fn confirm(&self, votes: Vec<(ReplicaId, Vote)>) -> Option<LogId> {
+        if votes.iter().all(|(voter, _)| *voter == self.id()) {
+            return None;
+        }
+        let confirmed = self.raft.with_raft_state(move |state| {
+            let leads = state.server_state == ServerState::Leader;
+            let (vote, committed) = (state.vote_ref(), state.local_committed()?);
+            let membership = state.membership_state.effective().membership();
+            (leads && is_confirmed(vote, committed, membership, &votes)).then_some(*committed)
+        });
+        confirmed.await.ok()?
     }
 
     /// How far the group has acknowledged anything, if that needs no question: see [`is_alone`].

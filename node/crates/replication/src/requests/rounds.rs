@@ -1,0 +1,51 @@
+//! Callers that share one question: one round for each key is under way, and who comes meanwhile waits for the next.
+//!
+//! Invariant: a caller's round begins after the caller has come.
+
+use std::collections::BTreeMap;
+use std::sync::{Mutex, PoisonError};
+
+/// See the module. A key is there while its rounds run.
+pub(super) struct Rounds<K, W>(Mutex<BTreeMap<K, Vec<W>>>);
+
+impl<K, W> Default for Rounds<K, W> {
+    fn default() -> Self {
+        Self(Mutex::default())
+    }
+}
+
+impl<K: Ord, W> Rounds<K, W> {
+    /// Joins a round that has not begun. Returns whether the caller has to start the rounds.
+    pub(super) fn join(&self, key: K, waiter: W) -> bool {
+        let mut rounds = self.0.lock().unwrap_or_else(PoisonError::into_inner);
+        let is_running = rounds.contains_key(&key);
+        rounds.entry(key).or_default().push(waiter);
+        !is_running
+    }
+
+    /// Begins a round for the first `most` that wait. If nobody waits, the rounds end.
+    pub(super) fn begin(&self, key: K, most: usize) -> Vec<W> {
+        let mut rounds = self.0.lock().unwrap_or_else(PoisonError::into_inner);
+        match rounds.get_mut(&key).filter(|waiting| !waiting.is_empty()) {
+            Some(waiting) => waiting.drain(..most.min(waiting.len())).collect(),
+            None => rounds.remove(&key).unwrap_or_default(),
+        }
+    }
+}
+
+#[cfg(test)]
+mod tests {
+    use super::*;
+
+    #[test]
+    fn who_comes_during_a_round_waits_for_the_next_one() {
+        let rounds = Rounds::default();
+        assert!(rounds.join((), 1));
+        assert_eq!(rounds.begin((), 2), [1]);
+        assert!((2..5).all(|waiter| !rounds.join((), waiter)));
+        assert_eq!(rounds.begin((), 2), [2, 3]);
+        assert_eq!(rounds.begin((), 2), [4]);
+        assert!(rounds.begin((), 2).is_empty());
+        assert!(rounds.join((), 5));
+    }
+}

@@ -1,0 +1,139 @@
+//! One exchange between two nodes confirms the reads that wait for any group of which they have the leader and a majority.
+//!
+//! | the leader is at | the exchange carries | the leader checks |
+//! |---|---|---|
+//! | the other node | this node's votes there, and the committed position back | before the reply |
+//! | this node | the other node's votes back | after the reply |
+//!
+//! Invariants
+//! - Both nodes read their votes after the read has arrived. No clock is involved.
+//! - An exchange confirms a read or says nothing. Then `read_index.rs` asks the group by itself.
+
+use std::sync::Arc;
+use std::time::Duration;
+
+use bytes::Bytes;
+use futures::future::join_all;
+use mail_model::{GroupId, Level, NodeId, ReplicaId, is_majority};
+use openraft::type_config::TypeConfigExt;
+use tokio::sync::oneshot;
+
+use super::Requests;
+use super::rounds::Rounds;
+use crate::api::Token;
+use crate::limits::{CONFIRM_WITHIN_MS, GROUPS_PER_FRAME_MAX, SHARED_READ_MS};
+use crate::record::{LogIdRow, VoteRow};
+use crate::replicas::Replica;
+use crate::rpc::{self, ConfirmedRow, ReplyRow, RequestRow};
+use crate::transport::Class;
+use crate::types::{GroupTypes, LogId};
+
+/// Who waits for an exchange with which node.
+pub(super) type SharedReads = Rounds<NodeId, (GroupId, oneshot::Sender<ConfirmedRow>)>;
+
+type VoteRows = Vec<(ReplicaId, VoteRow)>;
+
+impl<C: GroupTypes> Requests<C> {
+    /// The group's latest position, if an exchange confirms it soon. `here` are the group's replicas on this node.
+    pub(super) async fn shared_read(
+        self: &Arc<Self>,
+        group: GroupId,
+        here: &[Arc<Replica<C>>],
+        within: Duration,
+    ) -> Option<Token> {
+        let partner = here.iter().find_map(|replica| self.partner_of(replica))?;
+        let read = async {
+            if partner == self.peers.node() {
+                return self.confirm(group, Vec::new()).await;
+            }
+            let (waiter, answer) = oneshot::channel();
+            if self.shared_reads.join(partner, (group, waiter)) {
+                drop(C::spawn(self.clone().exchange_with(partner)));
+            }
+            let answer = answer.await.ok()?;
+            match answer.committed {
+                Some(committed) => Some(committed.into()),
+                None => self.confirm(group, answer.votes).await,
+            }
+        };
+        let within = within.min(Duration::from_millis(SHARED_READ_MS));
+        let committed = C::timeout(within, read).await.ok()??;
+        self.replicas.hear_committed(group, Some((&committed).into()));
+        Some(Token(committed.index))
+    }
+
+    /// The nearest node that has the leader and a majority together with this one. That may be this node itself.
+    fn partner_of(&self, replica: &Replica<C>) -> Option<NodeId> {
+        let (this, (_, leader)) = (self.peers.node(), replica.leader()?);
+        let members = replica.members();
+        let health = self.peers.health();
+        if replica.machine().level() < Level::SHARED_FRAMES || health.is_bad(leader) {
+            return None;
+        }
+        let suffices = |other: &NodeId| {
+            let is_of_pair = |node| node == this || node == *other;
+            let voters = members.iter();
+            let voters = voters.map(|(_, place, votes)| (*votes, is_of_pair(place.node) && !health.is_bad(*place)));
+            is_of_pair(leader.node) && is_majority(voters)
+        };
+        let nodes = members.iter().map(|(_, place, _)| place.node);
+        nodes
+            .filter(suffices)
+            .min_by_key(|node| (*node != this, self.peers.round_trip(*node)))
+    }
+
+    async fn exchange_with(self: Arc<Self>, node: NodeId) {
+        let within = Duration::from_millis(SHARED_READ_MS);
+        loop {
+            let mut waiting = self.shared_reads.begin(node, GROUPS_PER_FRAME_MAX);
+            if waiting.is_empty() {
+                return;
+            }
+            waiting.retain(|(_, waiter)| !waiter.is_closed());
+            if waiting.is_empty() {
+                continue;
+            }
+            let groups = waiting
+                .iter()
+                .map(|(group, _)| (*group, self.vote_rows(*group)))
+                .collect();
+            let frame = rpc::write_request(&RequestRow::Confirm { groups }, &[]);
+            if let Ok(reply) = self.peers.call(node, Class::Vote, frame, within).await
+                && let Ok((ReplyRow::Confirmed { groups }, _)) = rpc::read_reply(&reply)
+            {
+                for ((_, waiter), answer) in waiting.into_iter().zip(groups) {
+                    // A caller that gave up needs no answer.
+                    let _ = waiter.send(answer);
+                }
+            }
+        }
+    }
+
+    /// Answers an exchange. A leader that hangs is left out.
+    pub(crate) async fn answer_confirm(&self, groups: Vec<(GroupId, VoteRows)>) -> Bytes {
+        let answers = groups.into_iter().map(|(group, theirs)| async move {
+            let committed = C::timeout(Duration::from_millis(CONFIRM_WITHIN_MS), self.confirm(group, theirs)).await;
+            ConfirmedRow {
+                votes: self.vote_rows(group),
+                committed: committed.ok().flatten().as_ref().map(LogIdRow::from),
+            }
+        });
+        let groups = join_all(answers).await;
+        rpc::write_reply(&ReplyRow::Confirmed { groups }, &[])
+    }
+
+    /// What is committed, if a replica here leads the group, and these votes and this node's own confirm that.
+    async fn confirm(&self, group: GroupId, theirs: VoteRows) -> Option<LogId> {
+        let leader = self.replicas.leader_of(group)?;
+        let mut votes = self.replicas.last_votes(group);
+        votes.extend(theirs.into_iter().map(|(id, vote)| (id, vote.into())));
+        leader.confirm(votes).await
+    }
+
+    /// The last votes of the group's replicas here, for a frame. A retired leader gets none.
+    pub(super) fn vote_rows(&self, group: GroupId) -> VoteRows {
+        let votes = self.replicas.last_votes(group).into_iter();
+        let votes = votes.filter(|(_, vote)| !self.replicas.retired.has(vote.leader_id.node_id));
+        votes.map(|(id, vote)| (id, (&vote).into())).collect()
+    }
+}
