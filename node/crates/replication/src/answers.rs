@@ -51,6 +51,7 @@ impl<C: GroupTypes> Node<C> {
             }
             RequestRow::Append { .. } => replicas.append(row, rest).await,
             RequestRow::Beats { lengths } => replicas.answer_beats(&lengths, rest).await,
+            RequestRow::RollCall { of } => replicas.answer_roll_call(of),
             RequestRow::Transfer { to, from, leader } => Box::pin(replicas.transfer(to, from, leader)).await,
             RequestRow::LogEnd { of } => replicas.log_end(of).await,
             RequestRow::Seen { of, are_running } => replicas.say_what_was_seen(&of, are_running).await,

@@ -67,6 +67,16 @@ const _: () = assert!(4 * BEAT_WITHIN_MS < HEARTBEAT_MS && HEARTBEAT_MS + 2 * BE
 // Who misses a leader is found when its node sends heartbeats next; openraft looks within a quarter of that time.
 const _: () = assert!(LEADER_MISSED_MS + HEARTBEAT_MS + HEARTBEAT_MS / 4 < ELECTION_TIMEOUT_MS_MIN);
 
+/// Beats without a change after which a group rests.
+pub const REST_AFTER_BEATS: u32 = 4;
+/// Beats after which it sends heartbeats again for a moment: only they show that openraft still runs.
+pub const REST_BEATS_MAX: u32 = 600;
+/// Time for the answer to a roll call, and to the heartbeats that end a rest, in milliseconds.
+pub const ROLL_CALL_MS: u64 = 400;
+
+// A leader that hands over sends no heartbeats, so the last answer to one is too old by the time that it might rest.
+const _: () = assert!(LEADER_MISSED_MS < (REST_AFTER_BEATS as u64 - 1) * HEARTBEAT_MS && ROLL_CALL_MS < HEARTBEAT_MS);
+
 /// Groups that one frame asks about.
 pub const GROUPS_PER_FRAME_MAX: usize = 256;
 /// How long a read waits for an exchange that it shares with other groups, in milliseconds. Then it asks by itself.
@@ -206,7 +216,7 @@ mail_model::limits_table!("replication":
     PAYLOAD_BYTES_MAX, BLOB_BYTES_MAX, REPLICATE_BYTES_MAX, READ_BYTES_MAX, APPLY_ENTRIES_MAX, APPLY_BYTES_MAX,
     COPY_BYTES_MAX, COPY_ROWS_MAX, COPY_BLOBS_MAX, PACED_BYTES, PACE_PAUSE_MS, PACE_PAUSES_MAX, FEED_EVENTS_MAX, SNAPSHOT_STEP_MS, HEARTBEAT_MS, LEADER_MISSED_MS,
     ELECTION_TIMEOUT_MS_MIN, ELECTION_TIMEOUT_MS_MAX, BEAT_FRAMES_MAX, BEATS_PER_FRAME_MAX, BEAT_WITHIN_MS, LANE_OUTCOMES_MAX, LANE_REPLY_BYTES_MAX,
-    GROUPS_PER_FRAME_MAX, SHARED_READ_MS, CONFIRM_WITHIN_MS,
+    GROUPS_PER_FRAME_MAX, SHARED_READ_MS, CONFIRM_WITHIN_MS, REST_AFTER_BEATS, REST_BEATS_MAX, ROLL_CALL_MS,
     REPLICATE_ENTRIES_MAX, ADMIT_QUEUED_BYTES_MAX, LIVENESS_MS, DEAD_AFTER_MS, HAND_OVER_RETRY_MS, CLOCK_OFF_MS,
     CLOCK_JUMP_MS, CLOCK_ACCEPT_MS, CLOCK_SAMPLE_MS, CLOCK_ROUND_TRIP_MS, LEADERLESS_MS, ATTEMPT_MS, RETRY_MS_MIN,
     RETRY_MS_MAX, SETTLE_MS_MAX, LOCAL_WAIT_MS, COMMIT_NEWS_LOOK_MS, COMMIT_NEWS_LOOKS, APPLY_TOGETHER_MS, LOCAL_READ_MS, FOLLOW_MS, FOLLOW_CROWDED_MS, FOLLOWS_MAX, LOG_KEEP_BYTES, LOG_CHECK_MS, FREE_BODIES_MS, ASK_SEEN_MS, READ_GIVEN_UP_MS, READ_SHELVES_MS, BEHIND_MAX, DIGEST_MS,

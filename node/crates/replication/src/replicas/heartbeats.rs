@@ -1,23 +1,88 @@
 //! The timers of the replicas here: those that lead send heartbeats, all at one instant. openraft's own timers, which look at a
-//! group ten times a second, run only for replicas that miss a leader (`Replica::beat`).
+//! group ten times a second, run only for replicas that miss a leader (`Replica::beat`). For groups that rest, one roll call
+//! to each node takes the place of their heartbeats (`replica/rest.rs`).
 
+use std::collections::BTreeMap;
 use std::sync::{Arc, Weak};
 use std::time::Duration;
 
 use bytes::Bytes;
 use futures::future::{join, join_all};
+use mail_model::{NodeId, ReplicaId};
 use openraft::type_config::TypeConfigExt;
 
-use super::Replicas;
-use crate::limits::{BEAT_WITHIN_MS, HEARTBEAT_MS};
-use crate::record::RecordError;
-use crate::rpc::{self, RequestRow, refused};
-use crate::types::GroupTypes;
+use super::replica::Beat;
+use super::{Replica, Replicas};
+use crate::limits::{BEAT_WITHIN_MS, GROUPS_PER_FRAME_MAX, HEARTBEAT_MS, ROLL_CALL_MS};
+use crate::record::{LogIdRow, RecordError};
+use crate::rpc::{self, ReplyRow, RequestRow, refused};
+use crate::transport::Class;
+use crate::types::{GroupTypes, LogId};
+
+/// A follower in a group that rests, with its leader here and their last entry.
+type Called<'r, C> = (ReplicaId, &'r Replica<C>, LogId);
 
 impl<C: GroupTypes> Replicas<C> {
     /// Sees to the timers of all replicas from now on. Ends with this value.
     pub(crate) fn keep_beating(self: &Arc<Self>) {
         drop(C::spawn(keep_beating(Arc::downgrade(self))));
+    }
+
+    /// One beat of all replicas.
+    async fn beat(self: Arc<Self>) {
+        let replicas = self.all();
+        let mut heartbeats = Vec::new();
+        let mut rolls = BTreeMap::<NodeId, Vec<Called<'_, C>>>::new();
+        for replica in &replicas {
+            match replica.beat() {
+                None => {}
+                Some(Beat::Heartbeat) => heartbeats.push(replica.send_heartbeats()),
+                Some(Beat::RollCall(last)) => {
+                    for (id, place) in replica.membership().nodes().filter(|(id, _)| **id != replica.id()) {
+                        rolls.entry(place.node).or_default().push((*id, replica, last));
+                    }
+                }
+            }
+        }
+        let mut calls = Vec::new();
+        for (node, roll) in &rolls {
+            calls.extend(
+                roll.chunks(GROUPS_PER_FRAME_MAX)
+                    .map(|part| self.call_roll(*node, part)),
+            );
+        }
+        join(join_all(heartbeats), join_all(calls)).await;
+    }
+
+    /// Wakes each group whose follower is not present.
+    async fn call_roll(&self, node: NodeId, roll: &[Called<'_, C>]) {
+        let of = roll.iter().map(|(id, _, last)| (*id, last.into())).collect();
+        let frame = rpc::write_request(&RequestRow::RollCall { of }, &[]);
+        let reply = self
+            .peers
+            .call(node, Class::Vote, frame, Duration::from_millis(ROLL_CALL_MS));
+        let present = match reply.await.map(|reply| rpc::read_reply(&reply)) {
+            Ok(Ok((ReplyRow::Present { each }, _))) => each,
+            _ => Vec::new(),
+        };
+        let mut heartbeats = Vec::new();
+        for (at, (_, leader, _)) in roll.iter().enumerate() {
+            if present.get(at) != Some(&true) {
+                leader.end_rest();
+                heartbeats.push(leader.send_heartbeats());
+            }
+        }
+        join_all(heartbeats).await;
+    }
+
+    /// Says which of these replicas follow the leader of that entry and have applied it. Never waits.
+    pub(crate) fn answer_roll_call(&self, of: Vec<(ReplicaId, LogIdRow)>) -> Bytes {
+        let is_present = |(id, last)| {
+            let last = LogId::from(last);
+            !self.retired.has(last.leader_id.node_id) && self.get(id).is_some_and(|replica| replica.is_present(last))
+        };
+        let each = of.into_iter().map(is_present).collect();
+        rpc::write_reply(&ReplyRow::Present { each }, &[])
     }
 
     /// Answers heartbeats that share a frame, each as if it had come alone; those whose replicas hang get an empty answer.
@@ -47,10 +112,7 @@ async fn keep_beating<C: GroupTypes>(replicas: Weak<Replicas<C>>) {
     let every = Duration::from_millis(HEARTBEAT_MS);
     loop {
         let Some(replicas) = replicas.upgrade() else { return };
-        let beats = replicas.all().into_iter();
-        let beats = beats.map(|replica| async move { replica.beat().await });
-        drop(replicas);
         // One that hangs takes thousands of heartbeats, and then holds up no other.
-        let _ = join(C::timeout(every, join_all(beats)), C::sleep(every)).await;
+        let _ = join(C::timeout(every, replicas.beat()), C::sleep(every)).await;
     }
 }

@@ -233,6 +233,13 @@ pub(crate) enum RequestRow {
         #[n(0)]
         groups: Vec<(GroupId, Vec<(ReplicaId, VoteRow)>)>,
     },
+    /// In place of the heartbeats of groups that rest (`replicas/replica/rest.rs`).
+    #[n(21)]
+    RollCall {
+        /// Followers, each with the last entry of its leader.
+        #[n(0)]
+        of: Vec<(ReplicaId, LogIdRow)>,
+    },
 }
 
 /// What a node contributes to a read of one group.
@@ -397,6 +404,13 @@ pub(crate) enum ReplyRow {
         /// In the order of the request.
         #[n(0)]
         groups: Vec<ConfirmedRow>,
+    },
+    /// To RollCall.
+    #[n(21)]
+    Present {
+        /// In the order of the request.
+        #[n(0)]
+        each: Vec<bool>,
     },
     /// Whether the request took effect is not known here; the text says why.
     #[n(10)]

@@ -22,6 +22,7 @@ impl<C: GroupTypes> Replica<C> {
         match self.raft.append_entries(request).await {
             Ok(reply) => {
                 if !matches!(reply, AppendEntriesResponse::HigherVote(_)) {
+                    self.rest().called_by = None;
                     let mut heard = self.heard();
                     *heard = (*heard).max(Some(arrived));
                 }
@@ -44,6 +45,7 @@ impl<C: GroupTypes> Replica<C> {
     }
 
     pub(crate) async fn transfer(&self, from: Vote, leader: ReplicaId) -> Bytes {
+        self.end_rest();
         match self
             .raft
             .handle_transfer_leader(TransferLeaderRequest::new(from, leader, None))

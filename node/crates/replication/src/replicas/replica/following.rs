@@ -74,7 +74,7 @@ impl<C: GroupTypes> Replica<C> {
     }
 
     /// Whether it has voted for this leader last, and hears it.
-    fn follows(&self, leader: Vote) -> bool {
+    pub(super) fn follows(&self, leader: Vote) -> bool {
         self.hears_leader() && self.last_vote() == Some(leader)
     }
 

@@ -11,7 +11,14 @@ use openraft::type_config::TypeConfigExt;
 
 use super::{Proposed, Replica};
 use crate::limits::PROOF_MS;
-use crate::types::{GroupTypes, LogCommand, ReplicaPlace};
+use crate::types::{GroupTypes, LogCommand, LogId, ReplicaPlace};
+
+/// How a leader keeps its followers.
+pub(crate) enum Beat {
+    Heartbeat,
+    /// The group rests at this entry.
+    RollCall(LogId),
+}
 
 impl<C: GroupTypes> Replica<C> {
     pub(crate) fn leads(&self) -> bool {
@@ -35,16 +42,18 @@ impl<C: GroupTypes> Replica<C> {
         Some((who, place, metrics.vote.committed))
     }
 
-    /// Sees to its timers, which is to be done every [`HEARTBEAT_MS`]: sends heartbeats if it leads others, and has openraft look
-    /// at its election timeout, ten times a second, only while it misses a leader.
-    pub(crate) async fn beat(&self) {
+    /// Sees to its timers, which is to be done every [`HEARTBEAT_MS`]. openraft looks at the election timeout, ten times a
+    /// second, only while the replica misses a leader. Returns what is due if the replica leads others.
+    pub(crate) fn beat(&self) -> Option<Beat> {
         let followers = self.followers();
-        let misses_leader = followers.is_none() && !self.hears_leader();
+        let misses_leader = followers.is_none() && !self.hears_leader() && !self.awaits_roll_call();
         self.raft.runtime_config().tick(misses_leader);
-        if followers.is_some_and(|count| count > 0) {
-            // One that is stopping leads nobody any more.
-            let _ = self.raft.trigger().heartbeat().await;
-        }
+        (followers? > 0).then(|| self.rests_at().map_or(Beat::Heartbeat, Beat::RollCall))
+    }
+
+    pub(crate) async fn send_heartbeats(&self) {
+        // One that is stopping leads nobody any more.
+        let _ = self.raft.trigger().heartbeat().await;
     }
 
     /// How many it leads, if it is the leader.
@@ -78,6 +87,7 @@ impl<C: GroupTypes> Replica<C> {
                 .map_or(0, |(_, index)| *index)
         };
         if let Some((to, ..)) = voters.max_by_key(|(id, ..)| (matched(id), Reverse(*id))) {
+            self.end_rest();
             // A leader that is stopping already has nothing to hand over.
             let _ = self.raft.trigger().transfer_leader(*to).await;
         }

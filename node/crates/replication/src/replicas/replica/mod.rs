@@ -5,6 +5,7 @@
 //! | openraft's core and the [`Machine`] | entries, votes, commands | everybody, by openraft's metrics |
 //! | when a leader was heard, and what it said to be committed (`following.rs`) | requests of the leader, replies to this node | readers that wait; the election timer |
 //! | how far the log has grown, and when bodies were removed (`log.rs`) | appends, purges | `retention.rs` |
+//! | whether the group rests (`rest.rs`) | beats, roll calls, writes | the next beat or write |
 //! | the entry at which the members are compared | the leader's comparison | the next one |
 //!
 //! Invariants
@@ -18,6 +19,7 @@ mod following;
 mod leading;
 mod log;
 mod reads;
+mod rest;
 
 use std::collections::BTreeMap;
 use std::sync::atomic::AtomicU64;
@@ -32,6 +34,7 @@ use openraft::{ChangeMembers, Config, RaftMetrics, ServerState, SnapshotPolicy};
 use shelf::ShelfError;
 
 use self::log::Freed;
+use self::rest::Rest;
 use super::{StartError, Starting};
 use crate::limits::{
     ADMIT_QUEUED_BYTES_MAX, ELECTION_TIMEOUT_MS_MAX, ELECTION_TIMEOUT_MS_MIN, HEARTBEAT_MS, REPLICATE_ENTRIES_MAX,
@@ -47,6 +50,8 @@ use crate::transport::Transport;
 use crate::types::{
     GroupTypes, InstantOf, LogCommand, LogId, ReplicaPlace, RequestOutcome, StoredMembership, votes_of,
 };
+
+pub(super) use self::leading::Beat;
 
 fn config(group: GroupId) -> Config {
     Config {
@@ -134,6 +139,7 @@ pub(crate) struct Replica<C: GroupTypes> {
     /// When a leader was heard last, and accepted.
     heard: Mutex<Option<InstantOf<C>>>,
     committed: Mutex<Heard>,
+    rest: Mutex<Rest>,
 }
 
 impl<C: GroupTypes> Replica<C> {
@@ -164,6 +170,7 @@ impl<C: GroupTypes> Replica<C> {
             comparing: Mutex::default(),
             heard: Mutex::default(),
             committed: Mutex::default(),
+            rest: Mutex::default(),
         })
     }
 
@@ -219,12 +226,14 @@ impl<C: GroupTypes> Replica<C> {
         let unchanged = Precondition::LastMembershipLogId {
             last_membership_log_id: based_on,
         };
+        self.wake().await;
         let changed = self.raft.change_membership_if(change, false, [unchanged]).await;
         changed.map(drop).map_err(|error| error.to_string())
     }
 
     /// Proposes an entry at which every replica takes a digest of its state, and returns where it stands.
     pub(crate) async fn append_check(&self, command: LogCommand) -> Result<LogIndex, String> {
+        self.wake().await;
         let written = self.raft.client_write(command).await;
         written
             .map(|written| LogIndex(written.log_id.index))
@@ -276,6 +285,7 @@ impl<C: GroupTypes> Replica<C> {
         if queued > ADMIT_QUEUED_BYTES_MAX {
             return Proposed::Busy(format!("{queued} bytes wait for the disk of the leader"));
         }
+        self.wake().await;
         match self.raft.client_write(command).await {
             Ok(response) => Proposed::Applied(response.data, response.log_id),
             Err(RaftError::APIError(ClientWriteError::ForwardToLeader(forward))) => {

@@ -1,0 +1,147 @@
+//! A quiet group rests: its leader sends no heartbeats, and openraft runs at none of its replicas. The leader's node calls the
+//! roll instead, with one frame for all such groups (`heartbeats.rs`).
+//!
+//! | state of the leader | at each beat | left by |
+//! |---|---|---|
+//! | awake | heartbeats | [`REST_AFTER_BEATS`] beats at which all members had the whole log, if a majority still answers |
+//! | resting | roll call | a proposal, a hand-over, a member that is absent, or [`REST_BEATS_MAX`] beats |
+//!
+//! Invariants
+//! - Rest touches timers only. It confirms no read and commits nothing.
+//! - A follower is present only if it holds the leader's vote and has applied the whole log. So heartbeats start again as soon
+//!   as any member needs one, or might campaign.
+//! - A follower that misses the roll call waits as long as one that misses heartbeats.
+//! - openraft refuses writes when no majority has answered for two seconds. So every write wakes the group first.
+
+use std::sync::{MutexGuard, PoisonError};
+use std::time::Duration;
+
+use mail_model::Level;
+use openraft::async_runtime::WatchReceiver;
+use openraft::type_config::TypeConfigExt;
+use openraft::{Instant, ReadPolicy};
+
+use super::Replica;
+use crate::limits::{
+    ELECTION_TIMEOUT_MS_MAX, ELECTION_TIMEOUT_MS_MIN, LEADER_MISSED_MS, REST_AFTER_BEATS, REST_BEATS_MAX, ROLL_CALL_MS,
+};
+use crate::types::{GroupTypes, LogId, Vote};
+
+/// See the module.
+#[derive(Default)]
+pub(super) struct Rest {
+    /// Of a leader: the end of the log, if all members had it at the last beat.
+    settled: Option<LogId>,
+    /// For how many beats that has been so.
+    beats: u32,
+    /// For how many more beats a write has to wake the group.
+    drowsy: u8,
+    /// Of a follower: the leader, if its last word was a roll call.
+    pub(super) called_by: Option<Vote>,
+}
+
+impl Rest {
+    /// Counts a beat of the leader. Returns the end of the log if the group rests.
+    fn beat(&mut self, settled: Option<LogId>, is_followed: bool) -> Option<LogId> {
+        self.beats += 1;
+        let has_changed = std::mem::replace(&mut self.settled, settled) != settled;
+        if has_changed || self.beats > REST_BEATS_MAX || (self.beats == REST_AFTER_BEATS && !is_followed) {
+            self.beats = 0;
+        }
+        let rests_at = settled.filter(|_| self.beats >= REST_AFTER_BEATS);
+        // The first heartbeat after a rest has its answer by the second one.
+        self.drowsy = rests_at.map_or(self.drowsy.saturating_sub(1), |_| 2);
+        rests_at
+    }
+}
+
+impl<C: GroupTypes> Replica<C> {
+    pub(super) fn rest(&self) -> MutexGuard<'_, Rest> {
+        self.rest.lock().unwrap_or_else(PoisonError::into_inner)
+    }
+
+    /// Counts a beat of this leader. Returns its last entry if the group rests.
+    pub(super) fn rests_at(&self) -> Option<LogId> {
+        let metrics = self.raft.metrics();
+        let metrics = metrics.borrow_watched();
+        let settled = metrics.last_applied.filter(|last| {
+            let mut members = metrics.replication.iter().flatten();
+            self.machine.level() >= Level::SHARED_FRAMES
+                && (last.leader_id, Some(last.index)) == (metrics.vote.leader_id, metrics.last_log_index)
+                && members.all(|(_, matched)| *matched == Some(*last))
+        });
+        let answered = metrics.last_quorum_acked.as_ref();
+        let is_followed = answered.is_some_and(|at| at.elapsed() < Duration::from_millis(LEADER_MISSED_MS));
+        self.rest().beat(settled, is_followed)
+    }
+
+    /// Has heartbeats start again with the next beat.
+    pub(crate) fn end_rest(&self) {
+        self.rest().beats = 0;
+    }
+
+    /// Ends the rest, and waits a moment for a majority to answer. If none does, openraft refuses the write that follows.
+    pub(super) async fn wake(&self) {
+        self.end_rest();
+        if self.rest().drowsy == 0 {
+            return;
+        }
+        let heartbeats = Box::pin(self.raft.get_read_linearizer(ReadPolicy::ReadIndex));
+        if let Ok(Ok(_)) = C::timeout(Duration::from_millis(ROLL_CALL_MS), heartbeats).await {
+            self.rest().drowsy = 0;
+        }
+    }
+
+    /// Answers the roll call of the leader whose last entry this is.
+    pub(crate) fn is_present(&self, last: LogId) -> bool {
+        let leader = Vote {
+            leader_id: last.leader_id,
+            committed: true,
+        };
+        let is_present = self.follows(leader) && self.applied().0 >= last.index && !self.has_stopped();
+        if is_present {
+            *self.heard() = Some(C::now());
+            self.rest().called_by = Some(leader);
+        }
+        is_present
+    }
+
+    /// Whether this follower has to wait before it campaigns. openraft would not: its timer began with the last heartbeat.
+    pub(super) fn awaits_roll_call(&self) -> bool {
+        let lease_and_timeout = Duration::from_millis(ELECTION_TIMEOUT_MS_MAX + ELECTION_TIMEOUT_MS_MIN);
+        let called_by = self.rest().called_by;
+        called_by.is_some()
+            && called_by == self.last_vote()
+            && self.heard().is_some_and(|heard| heard.elapsed() < lease_and_timeout)
+    }
+}
+
+#[cfg(test)]
+mod tests {
+    use mail_model::ReplicaId;
+
+    use super::*;
+
+    fn at(index: u64) -> Option<LogId> {
+        Some(LogId::new(Vote::new_committed(1, ReplicaId(1)).leader_id, index))
+    }
+
+    #[test]
+    fn a_group_rests_after_some_quiet_beats_and_not_for_ever() {
+        let mut rest = Rest::default();
+        let beats = 0..=REST_BEATS_MAX + 1;
+        let resting = beats.filter(|beat| rest.beat(at(7), *beat <= REST_AFTER_BEATS).is_some());
+        assert!(resting.eq(REST_AFTER_BEATS..=REST_BEATS_MAX));
+    }
+
+    #[test]
+    fn a_leader_that_writes_or_is_not_followed_never_rests() {
+        let mut rest = Rest::default();
+        assert!((0..20).all(|index| rest.beat(at(index), true).is_none()));
+        assert!(
+            (0..20).all(|_| rest.beat(None, true).is_none()),
+            "a member lacks entries"
+        );
+        assert!((0..20).all(|_| rest.beat(at(7), false).is_none()), "it is handing over");
+    }
+}
