@@ -11,7 +11,7 @@
 use imap_wire::response::Code;
 use imap_wire::{Append, AppendMessage, Tag};
 use mail_model::{FlagSet, InternalDate, MailboxId, MailboxName, Uid};
-use mailstore::front::{Appending, BodyWriter, Footprint, Freshness, NewMessage};
+use mailstore::front::{Appending, BodyWriter, Footprint, Freshness, MailboxView, NewMessage};
 use mailstore::query::Quota;
 use mailstore::record::Amount;
 use mailstore::{Rejection, StoreError};
@@ -140,7 +140,8 @@ impl Session {
         match std::mem::replace(&mut self.doing, Doing::Nothing) {
             Doing::Append(incoming) => {
                 let mailbox = incoming.mailbox;
-                let outcome = incoming.finish().await;
+                let view = self.selected.as_mut().map(|selected| &mut selected.view);
+                let outcome = incoming.finish(view).await;
                 if let Some(selected) = &mut self.selected {
                     selected.changed(mailbox);
                 }
@@ -197,7 +198,7 @@ impl Incoming {
         Ok(kept)
     }
 
-    async fn finish(self) -> CommandResult {
+    async fn finish(self, view: Option<&mut MailboxView>) -> CommandResult {
         let last = match self.coming.finish().await {
             Ok(last) => last,
             Err(error) => {
@@ -205,7 +206,11 @@ impl Incoming {
                 return Err(error);
             }
         };
-        let appended = self.appending.finish(last).await.map_err(Failure::of_target)?;
+        let appended = match view {
+            Some(view) => self.appending.finish_in(view, last).await,
+            None => self.appending.finish(last).await,
+        };
+        let appended = appended.map_err(Failure::of_target)?;
         let numbers = appended.uids.first.get()..=appended.uids.last.get();
         let uids = numbers.filter_map(Uid::new).collect();
         Ok(Done::with(DoneCode::AppendUid(appended.uid_validity, uids), "appended"))

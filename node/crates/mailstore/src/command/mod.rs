@@ -7,6 +7,7 @@
 
 mod advance_recent;
 mod append;
+mod append_to_selected;
 mod choose_use;
 mod close_deliveries;
 mod copy;
@@ -33,6 +34,7 @@ use minicbor::{Decode, Encode};
 
 pub use advance_recent::{AdvanceRecent, ClaimedRecent};
 pub use append::{AppendItem, AppendMessages, Appended};
+pub use append_to_selected::AppendToSelected;
 pub use choose_use::{ChooseUse, CreateWithUses};
 pub use close_deliveries::{CloseDeliveries, ClosedDelivery, Reach};
 pub use copy::{Copied, CopyMessages, CopyStep};
@@ -122,6 +124,7 @@ impl AnyCommand {
         match self {
             Self::Deliver(_)
             | Self::AppendMessages(_)
+            | Self::AppendToSelected(_)
             | Self::UploadPiece(_)
             | Self::CopyMessages(_)
             | Self::CreateMailbox(_)
@@ -181,4 +184,5 @@ commands! {
     25 CopyStep
     26 ChooseUse
     27 CreateWithUses
+    28 AppendToSelected
 }

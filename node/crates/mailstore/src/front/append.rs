@@ -9,11 +9,11 @@
 
 use bytes::Bytes;
 use futures::future::BoxFuture;
-use mail_model::{FlagSet, InternalDate, MailboxId};
+use mail_model::{FlagSet, InternalDate, Level, MailboxId};
 use tokio::task::JoinSet;
 
-use super::{Account, Body, BodyWriter, StoreError};
-use crate::command::{AppendItem, AppendMessages, Appended};
+use super::{Account, Body, BodyWriter, MailboxView, SelectMode, StoreError};
+use crate::command::{AppendItem, AppendMessages, AppendToSelected, Appended, GroupCommand};
 use crate::id::IdSeed;
 use crate::limits::{
     APPEND_BYTES_IN_FLIGHT, APPEND_BYTES_MAX, APPEND_ITEM_BYTES, APPENDS_IN_FLIGHT, MESSAGES_PER_APPEND,
@@ -141,7 +141,32 @@ impl Appending {
     ///
     /// # Errors
     /// See [`StoreError`]; whatever it is, none was appended, but for an uncertain one.
-    pub async fn finish(mut self, last: NewMessage) -> Result<Appended, StoreError> {
+    pub async fn finish(self, last: NewMessage) -> Result<Appended, StoreError> {
+        self.finish_as(last, |command| command).await
+    }
+
+    /// The same in a session that has this view. If it shows their mailbox, the messages become recent in it at once.
+    ///
+    /// # Errors
+    /// See [`Appending::finish`].
+    pub async fn finish_in(self, view: &mut MailboxView, last: NewMessage) -> Result<Appended, StoreError> {
+        let level = self.account.store().client().level(self.account.group());
+        if (view.mailbox(), view.mode()) != (self.mailbox, SelectMode::ReadWrite) || level < Level::SHARED_FRAMES {
+            return self.finish(last).await;
+        }
+        let (appended, claimed) = self.finish_as(last, AppendToSelected).await?;
+        view.mark_recent(Some(claimed));
+        Ok(appended)
+    }
+
+    async fn finish_as<C: GroupCommand>(
+        mut self,
+        last: NewMessage,
+        wrap: fn(AppendMessages) -> C,
+    ) -> Result<C::Reply, StoreError>
+    where
+        C::Reply: Send,
+    {
         let ready = match self.take(last) {
             Ok(()) => self.settle_all().await,
             Err(error) => Err(error),
@@ -151,7 +176,7 @@ impl Appending {
             return Err(error);
         }
         let outcome = match self.command() {
-            Ok((command, blob)) => self.account.run(command, blob).await,
+            Ok((command, blob)) => self.account.run(wrap(command), blob).await,
             Err(error) => Err(error),
         };
         if outcome

@@ -240,7 +240,7 @@ impl MailboxView {
         Ok(updates)
     }
 
-    fn mark_recent(&mut self, claimed: Option<ClaimedRecent>) {
+    pub(super) fn mark_recent(&mut self, claimed: Option<ClaimedRecent>) {
         let Some(claimed) = claimed.filter(|claimed| claimed.from < claimed.to) else {
             return;
         };

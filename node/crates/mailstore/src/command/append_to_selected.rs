@@ -1,0 +1,24 @@
+//! AppendToSelected: APPEND by a session that has selected the mailbox. It takes `\Recent` in the same entry (DESIGN M8).
+
+use mail_model::Level;
+use minicbor::{Decode, Encode};
+
+use crate::command::{AdvanceRecent, AppendMessages, Appended, ClaimedRecent, GroupCommand};
+use crate::rows::{Failure, Work};
+
+/// See the module.
+#[derive(Clone, Debug, PartialEq, Eq, Encode, Decode)]
+pub struct AppendToSelected(#[n(0)] pub AppendMessages);
+
+impl GroupCommand for AppendToSelected {
+    type Reply = (Appended, ClaimedRecent);
+
+    fn level(&self) -> Level {
+        self.0.level().max(Level::SHARED_FRAMES)
+    }
+
+    fn apply(&self, work: &mut Work<'_, '_>) -> Result<Self::Reply, Failure> {
+        let AppendMessages { account, mailbox, .. } = self.0;
+        Ok((self.0.apply(work)?, AdvanceRecent { account, mailbox }.apply(work)?))
+    }
+}
