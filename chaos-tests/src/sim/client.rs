@@ -17,6 +17,8 @@ use super::world::World;
 const CLIENTS: usize = 3;
 /// Time for one request.
 const WITHIN: Duration = Duration::from_secs(6);
+/// How long a group gets no writes.
+const LULL: Duration = Duration::from_secs(8);
 
 /// Running clients.
 pub struct Load {
@@ -27,6 +29,18 @@ pub struct Load {
 /// Starts the clients.
 #[must_use]
 pub fn start(world: &Arc<World>) -> Load {
+    start_as(world, |_| true)
+}
+
+/// The same, but each group gets only reads for a quarter of the time. So faults also meet groups that rest.
+#[must_use]
+pub fn start_with_lulls(world: &Arc<World>) -> Load {
+    start_as(world, |group| {
+        !(simulation::elapsed().as_secs() / LULL.as_secs() + u64::from(group.0)).is_multiple_of(4)
+    })
+}
+
+fn start_as(world: &Arc<World>, takes_writes: fn(GroupId) -> bool) -> Load {
     let load = Load {
         stop: Arc::default(),
         running: Arc::default(),
@@ -38,7 +52,7 @@ pub fn start(world: &Arc<World>) -> Load {
             simulation::spawn(async move {
                 while !stop.load(Ordering::Relaxed) {
                     if !world.is_left_alone.load(Ordering::Relaxed) {
-                        step(&world, node).await;
+                        step(&world, node, takes_writes).await;
                     }
                     simulation::sleep(Duration::from_millis(1 + world.random(40))).await;
                 }
@@ -59,13 +73,13 @@ impl Load {
     }
 }
 
-async fn step(world: &Arc<World>, node: usize) {
+async fn step(world: &Arc<World>, node: usize, takes_writes: fn(GroupId) -> bool) {
     let Some((start, replicator)) = world.machines[node].replicator() else {
         return simulation::sleep(Duration::from_millis(200)).await;
     };
     let group = world.pick(&world.groups).group;
     let key = u8::try_from(world.random(u64::from(KEYS))).expect("a small number");
-    if world.random(4) == 0 {
+    if world.random(4) == 0 || !takes_writes(group) {
         read(world, node, &replicator, group, key).await;
         return;
     }

@@ -123,7 +123,7 @@ pub fn run(seed: u64, shape: Shape) -> Result<Report, Violation> {
         let world = Arc::new(world::World::new(seed, shape));
         levels::mix(&world);
         world.start_all().await?;
-        let load = client::start(&world);
+        let load = client::start_with_lulls(&world);
         let faults = nemesis::rage(&world, FAULTS).await?;
         load.stop().await;
         if world.random(2) == 0 {

@@ -11,7 +11,7 @@ use chaos_tests::sim::world::{Machine, World};
 use chaos_tests::sim::{self, Report, Shape, Violation, client, nemesis};
 use mail_model::{GroupId, ReplicaId};
 use replication::limits::ELECTION_TIMEOUT_MS_MIN;
-use replication::{Class, ReplicaPlace, simulation};
+use replication::{Class, GroupClient, ReplicaPlace, simulation};
 use shelf::Crash;
 
 fn holds(seeds: std::ops::Range<u64>, shape: Shape) -> Vec<Report> {
@@ -117,10 +117,87 @@ fn groups_that_nobody_asks_anything_keep_their_leaders_and_share_frames() {
         let (led, calls) = (leaders(&world), world.network.calls(Class::Vote));
         simulation::sleep(Duration::from_secs(10)).await;
         assert_eq!((led.len(), &led), (60, &leaders(&world)));
-        // Almost 600 are signs of life. With a frame for each there would be 2,400 heartbeats.
+        // Almost 600 are signs of life, and 120 are roll calls. They stand for 2,400 heartbeats.
         let calls = world.network.calls(Class::Vote) - calls;
-        assert!((700..2_000).contains(&calls), "{calls} calls in ten seconds");
+        assert!((600..=720).contains(&calls), "{calls} calls in ten seconds");
     });
+}
+
+/// The machine that leads the first group, and the others.
+fn leading_first(world: &World) -> (&Machine, Vec<&Machine>) {
+    let leader = leaders(world)[&world.groups[0].group];
+    let (leading, others): (Vec<_>, _) = world.machines.iter().partition(|machine| machine.runs(leader));
+    (leading[0], others)
+}
+
+#[test]
+fn a_group_that_rests_takes_a_write_at_once() {
+    simulation::run(704, async {
+        let world = at_rest(704, 1).await;
+        let (_, replicator) = world.machines[0].replicator().expect("it runs");
+        for value in 0..5 {
+            simulation::sleep(Duration::from_millis(10_100)).await;
+            let write = client::append(&replicator, world.groups[0].group, 1, value, false);
+            let written = simulation::timeout(Duration::from_millis(60), write).await;
+            written.expect("it waits for no beat").expect("all is well");
+        }
+    });
+}
+
+#[test]
+fn a_follower_that_misses_the_roll_call_does_not_unseat_the_leader() {
+    simulation::run(705, async {
+        let world = at_rest(705, 1).await;
+        let (led, (_, others)) = (leaders(&world), leading_first(&world));
+        // Short enough for its node not to count as dead. It starts without a leader, and would get the votes of those that rest.
+        world.crash(others[0], Crash::KeepAll);
+        world.start(others[0]).await.expect("it starts");
+        for _ in 0..100 {
+            simulation::sleep(Duration::from_millis(100)).await;
+            assert_eq!(leaders(&world), led);
+        }
+    });
+}
+
+#[test]
+fn reads_of_all_groups_share_their_exchanges() {
+    simulation::run(706, async {
+        let world = at_rest(706, 30).await;
+        let (_, replicator) = world.machines[0].replicator().expect("it runs");
+        let (calls, within) = (world.network.calls(Class::Vote), Duration::from_secs(1));
+        let reads = world
+            .groups
+            .iter()
+            .map(|plan| replicator.read_index(plan.group, within));
+        assert!(futures::future::join_all(reads).await.iter().all(Result::is_ok));
+        let calls = world.network.calls(Class::Vote) - calls;
+        assert!((2..15).contains(&calls), "{calls} calls, signs of life included");
+    });
+}
+
+#[test]
+fn d6_a_leader_that_was_replaced_unawares_confirms_no_read() {
+    for seed in 707..712 {
+        simulation::run(seed, async move {
+            let world = at_rest(seed, 1).await;
+            let (group, (old, others)) = (world.groups[0].group, leading_first(&world));
+            let [at_old, at_other] = [old, others[0]].map(|machine| machine.replicator().expect("it runs").1);
+            // The others choose a new leader at once. The old one hears nothing of it, and still takes them for alive.
+            at_old.set_unfit_shelves(old.disks.iter().map(|(shelf, _)| *shelf).collect());
+            others.iter().for_each(|other| world.network.cut(other.id, old.id));
+            while !others.iter().any(|other| other.runs(leaders(&world)[&group])) {
+                simulation::sleep(Duration::from_millis(1)).await;
+            }
+            client::append(&at_other, group, 1, 1, false)
+                .await
+                .expect("two are left");
+            let within = Duration::from_secs(5);
+            let written = at_other.read_index(group, within).await.expect("two are left");
+            assert!(at_old.leads(group));
+            world.network.mend();
+            assert!(at_old.read_index(group, within).await.expect("all are back") >= written);
+        });
+    }
 }
 
 #[test]
