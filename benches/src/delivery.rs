@@ -60,7 +60,7 @@ fn cells(options: &Options) -> (Vec<Cell>, Vec<Work>) {
                 && options.connections.is_none_or(|only| only == connections);
             if is_wanted {
                 let goal = match (size, connections) {
-                    (4_096, 64) => "one node ≥ 5, 3 nodes ≥ 2",
+                    (4_096, 64) => "one node ≥ 5.5, 3 nodes ≥ 2.2",
                     _ => "",
                 };
                 let keys = [format!("{} kB", size >> 10), connections.to_string()];

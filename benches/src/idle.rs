@@ -247,7 +247,7 @@ fn print(found: &[Found]) {
             short(found.each(|memory| memory.pss)),
             short(found.opening_cpu * 1e6),
             format!("{:.3}", found.waiting_cores),
-            "≤ 24 KiB".to_owned(),
+            "≤ 20 KiB".to_owned(),
         ]
     };
     println!("{}\n", table(header.map(str::to_owned).to_vec(), found.iter().map(row)));

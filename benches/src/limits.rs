@@ -88,8 +88,9 @@ pub(crate) const REBUILD_WATCH: Duration = Duration::from_secs(8);
 pub(crate) const REBUILD_LOOK_EVERY: Duration = Duration::from_millis(200);
 /// How long that may take.
 pub(crate) const REBUILD_WITHIN: Duration = Duration::from_secs(600);
-/// How long a node with many groups is left alone before its CPU time is looked at.
-pub(crate) const IDLE_GROUPS_SETTLE: Duration = Duration::from_secs(5);
+/// How long a node with many groups is left alone before its CPU time is looked at. Leaders are spread anew until
+/// then, five a second.
+pub(crate) const IDLE_GROUPS_SETTLE: Duration = Duration::from_secs(35);
 
 /// Longest run of one cell, in seconds: what is written has to fit on the disk.
 pub(crate) const SECONDS_MAX: u64 = 60;

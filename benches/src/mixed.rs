@@ -32,7 +32,7 @@ pub(crate) fn run(dir: &Path, options: &Options) -> anyhow::Result<()> {
     let mut findings = Findings {
         title: "Mixed IMAP load",
         heads: vec!["clients"],
-        cells: vec![Cell::new([&MIXED_CLIENTS.to_string()], "3 nodes ≥ 1.5")],
+        cells: vec![Cell::new([&MIXED_CLIENTS.to_string()], "one node ≥ 3, 3 nodes ≥ 1.2")],
         unit: "command",
         shown: Shown::Rate,
         turns: Vec::new(),

@@ -108,7 +108,7 @@ pub(crate) fn run(dir: &Path, options: &Options) -> anyhow::Result<()> {
         short(p99_before * 1e3),
         short(p99 * 1e3),
         short(ratio(p99, p99_before)),
-        "≥ 0.6 × disk, ≤ 2 × before".to_owned(),
+        "≥ 0.5 × disk, ≤ 2 × before".to_owned(),
     ];
     println!("{}\n", table(header.map(str::to_owned).to_vec(), [row].into_iter()));
     Ok(())

@@ -35,6 +35,9 @@ pub(crate) struct TurnOptions {
     #[arg(long, value_enum, value_delimiter = ',', value_name = "SERVERS",
           default_values_t = [Kind::Dovecot, Kind::OneNode, Kind::ThreeShelves, Kind::ThreeNodes])]
     servers: Vec<Kind>,
+    /// Also run each cluster in /dev/shm, where writes and syncs cost nothing: the floor that no saving on the disk can pass
+    #[arg(long, conflicts_with = "beside")]
+    floor: bool,
     #[command(flatten)]
     second: SecondBuild,
 }
@@ -151,6 +154,8 @@ pub(crate) struct Bench {
     pub(crate) servers: Vec<Server>,
     pub(crate) runtime: Runtime,
     place: TempDir,
+    /// Of the clusters that `--floor` adds.
+    _memory: Option<TempDir>,
 }
 
 impl TurnOptions {
@@ -173,6 +178,10 @@ impl Bench {
             second.is_none() || kinds != [Kind::Dovecot],
             "--beside compares builds of Holdfast, but --servers names only Dovecot"
         );
+        let memory = options
+            .floor
+            .then(|| TempDir::with_prefix_in("holdfast-bench-", "/dev/shm"));
+        let memory = memory.transpose().context("make a directory in /dev/shm")?;
         let mut servers = Vec::new();
         for kind in kinds {
             servers.push(kind.start(place.path(), options.base_port)?);
@@ -180,11 +189,17 @@ impl Bench {
                 let base_port = options.base_port + SECOND_BUILD_PORT_OFFSET;
                 servers.push(kind.start_build(build, GROUPS, &place.path().join("second"), base_port)?);
             }
+            if let Some(memory) = memory.as_ref().filter(|_| kind != Kind::Dovecot) {
+                let mut server = kind.start(memory.path(), options.base_port + SECOND_BUILD_PORT_OFFSET)?;
+                server.name += " in memory";
+                servers.push(server);
+            }
         }
         Ok(Self {
             servers,
             runtime: runtime()?,
             place,
+            _memory: memory,
         })
     }
 

@@ -6,6 +6,7 @@
 //! took, without what it takes to start.
 
 mod baseline;
+mod groups;
 mod paths;
 mod store;
 

@@ -14,7 +14,7 @@ use shelf::piece::{self, PiecePlace};
 use shelf::{LogEntry, MemDisk, Shelf};
 use smtp_wire::{AuthPolicy, Config, Event, Machine, Profile, Server, Tls, replies};
 
-use super::store;
+use super::{groups, store};
 use crate::limits::{BLOB_BYTES, HEAD_BYTES, MESSAGE_BYTES};
 use crate::message::Stock;
 
@@ -99,6 +99,24 @@ pub(super) const PATHS: &[Path] = &[
         what: "kept header fields of 200 messages are found, and checked against their rows",
         times: 50,
         run: store::read_kept_fields,
+    },
+    Path {
+        name: "groups-write",
+        what: "16 groups on three nodes in memory take a command each",
+        times: 30,
+        run: groups::write,
+    },
+    Path {
+        name: "groups-read",
+        what: "they confirm a read each",
+        times: 300,
+        run: groups::read,
+    },
+    Path {
+        name: "groups-idle",
+        what: "they are left alone for a second",
+        times: 60,
+        run: groups::idle,
     },
 ];
 
