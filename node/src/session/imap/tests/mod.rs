@@ -5,6 +5,7 @@ mod appends;
 mod bodies;
 mod budgets;
 mod concurrency;
+mod entries;
 mod faults;
 pub(super) mod harness;
 mod kept_fields;

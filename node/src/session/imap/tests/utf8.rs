@@ -13,11 +13,8 @@ const SHORT: &str = "Subject: Grüße\r\n\r\ntext\r\n";
 
 pub(super) async fn raise(node: &TestNode) {
     for group in (1..=MAIL_GROUPS).map(GroupId) {
-        for _ in 0..Level::ACCOUNT_RULES.0 {
-            node.replicator
-                .take_up_level(group, Level::ACCOUNT_RULES)
-                .await
-                .expect("rises");
+        for _ in 0..Level::KNOWN.0 {
+            node.replicator.take_up_level(group, Level::KNOWN).await.expect("rises");
         }
     }
 }
