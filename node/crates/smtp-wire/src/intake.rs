@@ -4,7 +4,7 @@
 //! keep it out of whatever is not binary, and IMAP could hand it out only as literal8.
 
 use bytes::Bytes;
-use memchr::memchr2_iter;
+use memchr::memchr3;
 
 use crate::header_end::HeaderEnd;
 use crate::hops::HopCounter;
@@ -57,9 +57,27 @@ pub(crate) struct Intake {
     header: HeaderEnd,
     hops: HopCounter,
     line_ends: LineEnds,
-    /// Octets since the last LF.
-    line_bytes: usize,
-    long_lines: u64,
+    lines: Lines,
+}
+
+/// The lengths of the lines so far.
+#[derive(Clone, Copy, Debug, Default)]
+struct Lines {
+    /// Octets since the last line end.
+    open_bytes: usize,
+    long: u64,
+}
+
+impl Lines {
+    /// The counts with `bytes`; `None` if these have a NUL, or a CR or LF that is not part of a pair.
+    fn after(mut self, mut bytes: &[u8]) -> Option<Self> {
+        while let Some(end) = memchr3(0, b'\r', b'\n', bytes) {
+            bytes = bytes[end..].strip_prefix(b"\r\n")?;
+            self.long += u64::from(std::mem::take(&mut self.open_bytes) + end > LINE_BYTES_ADVISED);
+        }
+        self.open_bytes += bytes.len();
+        Some(self)
+    }
 }
 
 impl Intake {
@@ -71,30 +89,46 @@ impl Intake {
             header: HeaderEnd::new(),
             hops: HopCounter::new(),
             line_ends: LineEnds::default(),
-            line_bytes: 0,
-            long_lines: 0,
+            lines: Lines::default(),
         }
     }
 
     /// Takes the next bytes, and gives those that are to be kept next. After a fault nothing more is to be given.
     pub(crate) fn push(&mut self, bytes: Bytes) -> Result<Bytes, Fault> {
-        let mended = self.line_ends.push(bytes);
+        // Nearly all mail is sound, and this one pass over it is enough.
+        if bytes.len() <= self.room()
+            && let Some(lines) = self.lines.after(&bytes)
+            && self.line_ends.pass(&bytes)
+        {
+            self.lines = lines;
+            return self.take_checked(bytes);
+        }
+        let mended = self.line_ends.mend(&bytes);
         self.take_mended(mended)
     }
 
+    fn room(&self) -> usize {
+        usize::try_from(self.bytes_max.saturating_sub(self.bytes)).unwrap_or(usize::MAX)
+    }
+
     fn take_mended(&mut self, mut bytes: Bytes) -> Result<Bytes, Fault> {
-        let room = self.bytes_max.saturating_sub(self.bytes);
-        let room = usize::try_from(room).unwrap_or(usize::MAX);
+        if bytes.len() <= self.room() {
+            self.lines = self.lines.after(&bytes).ok_or(Fault::Nul)?;
+            return self.take_checked(bytes);
+        }
         // What is wrong before the bound counts, however the message is cut.
-        let beyond = bytes.split_off(room.min(bytes.len()));
+        bytes.truncate(self.room());
+        if bytes.contains(&0) {
+            return Err(Fault::Nul);
+        }
+        self.take_checked(bytes).and(Err(Fault::TooLarge))
+    }
+
+    fn take_checked(&mut self, bytes: Bytes) -> Result<Bytes, Fault> {
         self.bytes += bytes.len() as u64;
-        self.check_lines(&bytes)?;
         let kept = self.header.push(bytes);
         self.count(&kept)?;
-        match beyond.is_empty() {
-            true => Ok(kept),
-            false => Err(Fault::TooLarge),
-        }
+        Ok(kept)
     }
 
     fn count(&mut self, kept: &[u8]) -> Result<(), Fault> {
@@ -116,27 +150,13 @@ impl Intake {
         let line_end = self.take_mended(self.line_ends.finish())?;
         let last = self.header.finish();
         self.count(&last)?;
-        let is_last_long = self.line_bytes > LINE_BYTES_ADVISED;
+        let is_last_long = self.lines.open_bytes > LINE_BYTES_ADVISED;
         let facts = MessageFacts {
             bytes: self.kept_bytes,
             received_fields: self.hops.count(),
-            long_lines: self.long_lines + u64::from(is_last_long),
+            long_lines: self.lines.long + u64::from(is_last_long),
         };
         Ok(([line_end, last].concat().into(), facts))
-    }
-
-    fn check_lines(&mut self, bytes: &[u8]) -> Result<(), Fault> {
-        let mut start = 0;
-        for end in memchr2_iter(0, b'\n', bytes) {
-            if bytes[end] == 0 {
-                return Err(Fault::Nul);
-            }
-            let with_cr = std::mem::take(&mut self.line_bytes) + end - start;
-            self.long_lines += u64::from(with_cr > LINE_BYTES_ADVISED + 1);
-            start = end + 1;
-        }
-        self.line_bytes += bytes.len() - start;
-        Ok(())
     }
 }
 
@@ -222,6 +242,11 @@ mod tests {
             "x".repeat(999),
             "x".repeat(1 << 20)
         );
-        assert_eq!(check(message.as_bytes(), 1 << 30, 100).unwrap().long_lines, 2);
+        // The second step cuts a line end in two.
+        for step in [100, 1_001, 1 << 21] {
+            for message in [&message, &message.replace('\r', "")] {
+                assert_eq!(check(message.as_bytes(), 1 << 30, step).unwrap().long_lines, 2);
+            }
+        }
     }
 }

@@ -11,7 +11,7 @@
 //! - No command is smuggled: the end of the data was found before, in the bytes as they came.
 
 use bytes::{BufMut, Bytes, BytesMut};
-use memchr::{memchr2, memchr2_iter};
+use memchr::memchr2;
 
 use crate::limits::LINE_END_CRS_MAX;
 
@@ -25,14 +25,18 @@ pub(crate) struct LineEnds {
 }
 
 impl LineEnds {
-    /// Takes the next bytes, and gives what is known to come next.
-    pub(crate) fn push(&mut self, bytes: Bytes) -> Bytes {
-        if self.held == 0 && is_sound(&bytes) {
-            self.look_for_body(&bytes);
-            return bytes;
+    /// Takes next bytes in which CR and LF come only as pairs. Returns false if they need [`Self::mend`] all the same.
+    pub(crate) fn pass(&mut self, sound: &[u8]) -> bool {
+        if self.held == 0 {
+            self.look_for_body(sound);
         }
+        self.held == 0
+    }
+
+    /// Takes any next bytes, and gives what is known to come next.
+    pub(crate) fn mend(&mut self, bytes: &[u8]) -> Bytes {
         let mut out = BytesMut::with_capacity(bytes.len() + self.held);
-        let mut rest = &bytes[..];
+        let mut rest = bytes;
         while let Some(first) = rest.first() {
             let text = memchr2(b'\r', b'\n', rest).unwrap_or(rest.len());
             match first {
@@ -73,11 +77,4 @@ impl LineEnds {
             self.line_has_text = !sound.ends_with(b"\n");
         }
     }
-}
-
-/// Whether CR and LF come only as pairs.
-fn is_sound(bytes: &[u8]) -> bool {
-    memchr2_iter(b'\r', b'\n', bytes)
-        .step_by(2)
-        .all(|at| bytes[at..].starts_with(b"\r\n"))
 }
