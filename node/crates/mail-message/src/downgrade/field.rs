@@ -14,7 +14,7 @@ use mail_model::{Domain, Host, Mailbox};
 use crate::address_list::address_list;
 use crate::budget::Budget;
 use crate::encoded_word::{decode_text, unfold};
-use crate::limits::{ENCODED_PIECE_BYTES_MAX, STATE_BYTES_MAX};
+use crate::limits::{EDITS_BYTES_MAX, ENCODED_PIECE_BYTES_MAX, STATE_BYTES_MAX};
 use crate::params::{Param, content_type, disposition, param_value};
 use crate::part::{EnvelopeAddress, RawText};
 
@@ -125,6 +125,10 @@ fn params(all: &[Param]) -> String {
     for name in encoded {
         let pieces = pieces(&param_value(all, &name).unwrap_or_default(), '%', "-._");
         for (number, piece) in pieces.iter().enumerate() {
+            // Each piece repeats the name. The caller discards a field that has grown so much.
+            if out.len() > EDITS_BYTES_MAX {
+                return out;
+            }
             out += &match number {
                 0 if pieces.len() == 1 => format!(";\r\n {name}*=utf-8''{piece}"),
                 0 => format!(";\r\n {name}*0*=utf-8''{piece}"),
@@ -201,6 +205,14 @@ mod tests {
                 ascii
             );
         }
+    }
+
+    #[test]
+    fn a_long_parameter_name_is_not_repeated_for_every_piece_of_a_long_value() {
+        let field = format!("Content-Type: a/b; {}={}\r\n", "n".repeat(32_000), "ä".repeat(16_000));
+        let built = in_ascii(field.as_bytes()).unwrap().len();
+        assert!(built < 2 * EDITS_BYTES_MAX, "{built}");
+        assert!(downgraded(field.as_bytes()) == field.as_bytes());
     }
 
     #[test]
