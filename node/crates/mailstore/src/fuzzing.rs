@@ -11,8 +11,9 @@ use crate::event::AccountEvent;
 use crate::key;
 use crate::query::AnyQuery;
 use crate::record::{
-    AccountRow, BodyRow, ColdRow, DeliveryRow, Due, ErasedRow, HotRow, KeptRow, KeptRows, KeywordsRow, MailboxRow,
-    MaildropRow, QueuedRow, StructureRow, TombstoneRow, UploadPieceRow, UploadRow,
+    AccountRow, BareRow, BodyRow, ColdRow, DeliveryRow, Due, ErasedRow, HotRow, KeptRow, KeptRows, KeywordsRow,
+    MailboxRow, MaildropRow, QueuedRow, RemainsRow, ReplyRow, StructureRow, TombstoneRow, UnsweptRow, UploadPieceRow,
+    UploadRow,
 };
 use crate::rejection::Rejection;
 use crate::uid_set::UidSet;
@@ -26,7 +27,7 @@ macro_rules! kinds {
 kinds! {
     AccountRow, BodyRow, ColdRow, DeliveryRow, Due, KeptRows, KeywordsRow, MailboxRow, MaildropRow, QueuedRow,
     StructureRow, TombstoneRow, UploadPieceRow, UploadRow, AnyCommand, AnyQuery, AccountEvent, Rejection, UidSet,
-    Appended, Copied, Delivered, Expunged, Stored, Swept, ErasedRow, KeptRow,
+    Appended, Copied, Delivered, Expunged, Stored, Swept, ErasedRow, KeptRow, BareRow, RemainsRow, ReplyRow, UnsweptRow,
 }
 
 /// Reads `bytes` as the record that `kind` says, of the kinds there are.

@@ -5,6 +5,8 @@
 //! - No key starts with `0xFF`: those are replication's.
 //! - A key says whose row it is: account before mailbox before message.
 
+use std::ops::Range;
+
 use mail_model::{AccountId, LogIndex, MailboxId, ModSeq, Uid};
 use replication::KeyRange;
 
@@ -33,9 +35,12 @@ const QUEUED: u8 = 0x14;
 const QUEUE_DUE: u8 = 0x15;
 const ERASED: u8 = 0x16;
 const KEPT: u8 = 0x17;
+const REPLY: u8 = 0x18;
+const REMAINS: u8 = 0x19;
+const BARE: u8 = 0x1A;
 
 /// The tables whose keys begin with an account: all that is stored of one.
-const OF_ACCOUNT: [u8; 14] = [
+const OF_ACCOUNT: [u8; 17] = [
     ACCOUNT,
     MAILBOX,
     NAME,
@@ -50,6 +55,9 @@ const OF_ACCOUNT: [u8; 14] = [
     MAILDROP,
     DELIVERY,
     KEPT,
+    REPLY,
+    REMAINS,
+    BARE,
 ];
 
 /// Builds a key from its table and parts.
@@ -251,6 +259,23 @@ pub(crate) fn kept_of(key: &[u8]) -> Option<(ModSeq, MailboxId, Uid)> {
     Some((ModSeq(number_at(key, 9)?), MailboxId(number_at(key, 17)?), uid))
 }
 
+pub(crate) fn remains(account: AccountId) -> Vec<u8> {
+    Key::account(REMAINS, account).0
+}
+
+/// A tombstone without a body. An account numbers them in the order in which they gave it up.
+pub(crate) fn bare(account: AccountId, number: u64) -> Vec<u8> {
+    Key::account(BARE, account).number(number).0
+}
+
+pub(crate) fn bares(account: AccountId, numbers: Range<u64>) -> KeyRange {
+    KeyRange::new(bare(account, numbers.start), bare(account, numbers.end))
+}
+
+pub(crate) fn bare_of(key: &[u8]) -> Option<u64> {
+    number_at(key, 9)
+}
+
 /// Something to be done once log time has passed `due_ms`; `what` is a [`crate::record::Due`], sealed.
 pub(crate) fn due(due_ms: u64, what: &[u8]) -> Vec<u8> {
     Key::table(DUE).number(due_ms).bytes(what).0
@@ -314,6 +339,10 @@ pub(crate) fn keywords(account: AccountId, mailbox: MailboxId) -> Vec<u8> {
 
 pub(crate) fn thread(account: AccountId, thread_key: ThreadKey) -> Vec<u8> {
     Key::account(THREAD, account).bytes(&thread_key.0).0
+}
+
+pub(crate) fn reply(account: AccountId, slot: u32) -> Vec<u8> {
+    Key::account(REPLY, account).bytes(&slot.to_be_bytes()).0
 }
 
 pub(crate) fn uidl(account: AccountId, mailbox: MailboxId, uidl: &str) -> Vec<u8> {

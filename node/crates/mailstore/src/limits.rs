@@ -47,6 +47,17 @@ pub const KEPT_BYTES_MIN: u64 = 64 << 20;
 /// The same for an account without a quota.
 pub const KEPT_BYTES_WITHOUT_QUOTA: u64 = 16 << 30;
 
+/// An account keeps one tombstone without a body for so many bytes of that allowance: 65,536 for each GiB of quota (M3).
+pub const ALLOWANCE_PER_TOMBSTONE_BYTES: u64 = 16 << 10;
+
+/// Replies of which an account remembers the thread.
+pub const REPLY_SLOTS: u32 = 1 << 16;
+
+/// A full account takes sent mail up to its quota divided by this.
+pub const SENT_ROOM_QUOTA_PART: u64 = 10;
+/// It takes at least so many bytes of it.
+pub const SENT_ROOM_BYTES_MIN: u64 = 64 << 20;
+
 /// Messages of one MULTIAPPEND: one entry, one batch.
 pub const MESSAGES_PER_APPEND: usize = 500;
 
@@ -235,6 +246,9 @@ pub const SWEEP_EVERY: Duration = Duration::from_secs(60);
 /// Sweeps of one group in a row, before the next group has its turn; and as many commands that erase its removed accounts.
 pub const SWEEPS_PER_TURN: usize = 50;
 
+/// How long a DELETE sweeps the mailboxes that were deleted before it, if these fill the allowance of the account.
+pub const DELETE_SWEEPS_WITHIN: Duration = Duration::from_secs(20);
+
 /// Findings after which a check stops writing more down.
 pub const FINDINGS_MAX: usize = 100;
 
@@ -275,6 +289,8 @@ const _: () = assert!(MESSAGES_PER_COPY as u64 * CHARGED_BYTES_MIN <= KEPT_BYTES
 const _: () = assert!(KEPT_FIELDS_MESSAGE_BYTES_MAX <= DETAILS_BYTES);
 // The fields of an expunged message are gone within a day.
 const _: () = assert!(KEPT_BODY_MS / 1_000 + KEPT_FIELDS_FOR.as_secs() + 2 * SWEEP_EVERY.as_secs() < 24 * 3_600);
+// Every account can tell a whole page of expunges.
+const _: () = assert!(PAGE_ROWS as u64 <= KEPT_BYTES_MIN / ALLOWANCE_PER_TOMBSTONE_BYTES);
 const _: () = assert!(KEPT_BODY_MS < TOMBSTONE_MS);
 const _: () = assert!(MESSAGES_PER_COMMAND <= MESSAGES_PER_COPY);
 const _: () = assert!(KEPT_VIEW_MESSAGES_MIN <= SAVED_VIEW_MESSAGES_MIN);
@@ -294,4 +310,5 @@ mail_model::limits_table!("mailstore":
     SOURCES_TRIED, LIST_CHUNK_MESSAGES, LIST_KEYWORDS_COMPARED, CATCH_UP_PART,
     KEPT_FIELDS_BYTES_MAX, KEPT_FIELD_LIST_BYTES_MAX, KEPT_FIELD_LISTS_MAX, KEPT_FIELDS_MESSAGE_BYTES_MAX,
     KEPT_FIELDS_OVERHEAD_BYTES, KEPT_FIELDS_FOR,
+    ALLOWANCE_PER_TOMBSTONE_BYTES, REPLY_SLOTS, SENT_ROOM_QUOTA_PART, SENT_ROOM_BYTES_MIN, DELETE_SWEEPS_WITHIN,
 );

@@ -46,6 +46,10 @@ pub enum LimitKind {
     #[n(9)]
     #[error("too many messages in this account")]
     MessagesOfAccount,
+    /// Deleted mailboxes whose rows wait for a sweep. From level 4 on.
+    #[n(10)]
+    #[error("mailboxes that were deleted before are still being removed, try again later")]
+    Unswept,
 }
 
 /// Why nothing was done.

@@ -97,14 +97,14 @@ impl Session {
             messages: 1,
             bytes: message.size,
         };
-        quota.check_append(info.messages, announced).map_err(StoreError::from)?;
+        let appending = account.appending(info.id);
+        appending.check_room(quota, info.messages, announced).await?;
         let upload = self
             .services
             .budgets
             .uploads
             .begin(Client::Account(account.id()), APPEND_WITHIN);
         let upload = upload.map_err(|limit| self.refusal(limit, NO_BUDGET))?;
-        let appending = account.appending(info.id);
         Ok(Box::new(Incoming {
             zone: self.services.zone.clone(),
             mailbox: info.id,
@@ -183,9 +183,9 @@ impl Incoming {
     async fn take_next(&mut self, message: AppendMessage) -> Result<Footprint, Failure> {
         self.announced.messages += 1;
         self.announced.bytes = self.announced.bytes.saturating_add(message.size);
-        self.quota
-            .check_append(self.in_mailbox, self.announced)
-            .map_err(StoreError::from)?;
+        self.appending
+            .check_room(self.quota, self.in_mailbox, self.announced)
+            .await?;
         let next = Coming::new(&self.appending, message, &self.zone);
         let whole = std::mem::replace(&mut self.coming, next).finish().await?;
         let kept = Footprint {

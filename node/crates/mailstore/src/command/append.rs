@@ -5,7 +5,7 @@ use minicbor::{Decode, Encode};
 
 use crate::command::GroupCommand;
 use crate::id::{IdSeed, ThreadKey};
-use crate::record::{Amount, Pop3Identity};
+use crate::record::Pop3Identity;
 use crate::rejection::Rejection;
 use crate::rows::{Failure, Work};
 use crate::state::{AccountWork, BodySource, NewInstance, adopt, keyword_bits, thread_of};
@@ -85,9 +85,7 @@ impl GroupCommand for AppendMessages {
         let mut account = AccountWork::begin(work, self.account)?;
         let uid_validity = account.selectable(self.mailbox)?.uid_validity;
         for (item, (body, thread, email)) in self.messages.iter().zip(prepared) {
-            if let Some(rejection) = account.refusal(self.mailbox, Amount::default())? {
-                return Err(rejection.into());
-            }
+            account.charge_append(self.mailbox, body.facts.size)?;
             let keywords = keyword_bits(account.work, self.account, self.mailbox, &item.flags.keywords)?;
             let new = NewInstance {
                 flags: item.flags.system,
@@ -107,6 +105,7 @@ impl GroupCommand for AppendMessages {
             });
             emails.push(email);
         }
+        account.check_sent_room(self.mailbox)?;
         account.finish();
         let uids = uids.ok_or(Rejection::Malformed)?;
         Ok(Appended {
@@ -125,7 +124,7 @@ impl AppendMessages {
         item: &AppendItem,
     ) -> Result<(crate::state::StoredBody, ThreadId, EmailId), Failure> {
         let body = adopt(work, &item.source)?;
-        let new_thread = self.seed.thread(self.account, number);
+        let new_thread = || self.seed.thread(self.account, number);
         let thread = thread_of(work, self.account, &item.thread_keys, new_thread)?;
         Ok((body, thread, self.seed.email(self.account, number)))
     }

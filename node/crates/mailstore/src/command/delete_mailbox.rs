@@ -8,10 +8,10 @@ use crate::codec;
 use crate::command::GroupCommand;
 use crate::key;
 use crate::limits::MAILBOXES_MAX;
-use crate::record::{Amount, Due};
+use crate::record::Amount;
 use crate::rejection::Rejection;
 use crate::rows::{Failure, Rows, Work};
-use crate::state::{AccountWork, INBOX, delete_some, due_row, find};
+use crate::state::{AccountWork, INBOX, find, leave_to_sweeps};
 
 /// See the module.
 #[derive(Clone, Debug, PartialEq, Eq, Encode, Decode)]
@@ -40,10 +40,11 @@ impl GroupCommand for DeleteMailbox {
         }
         account.row.messages = account.row.messages.saturating_sub(u64::from(row.messages));
         account.row.used_bytes = account.row.used_bytes.saturating_sub(row.bytes);
-        account.pay_back(Amount {
+        let held = Amount {
             messages: row.messages.into(),
             bytes: row.bytes,
-        });
+        };
+        account.pay_back(held);
         account.forget(id)?;
         if children.is_empty() {
             account.forget_hollow(row.parent)?;
@@ -60,10 +61,6 @@ impl GroupCommand for DeleteMailbox {
             }
         }
         account.finish();
-        if !delete_some(work, self.account, id)? {
-            let due = due_row(work.now_ms(), &Due::DeletedMailbox(self.account, id));
-            work.put_bytes(due, Vec::new());
-        }
-        Ok(())
+        leave_to_sweeps(work, self.account, id, held)
     }
 }

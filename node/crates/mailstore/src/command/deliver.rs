@@ -249,7 +249,7 @@ impl Deliver {
         body: StoredBody,
         redelivery: Option<Box<Redelivery>>,
     ) -> Result<RecipientOutcome, Failure> {
-        let new_thread = self.seed.thread(to.account, number);
+        let new_thread = || self.seed.thread(to.account, number);
         let thread = thread_of(work, to.account, &self.thread_keys, new_thread)?;
         let email = self.seed.email(to.account, number);
         let mut account = AccountWork::begin(work, to.account)?;

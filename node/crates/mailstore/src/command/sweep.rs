@@ -1,6 +1,9 @@
 //! Sweep: does what log time has made due: idle uploads, kept bodies, tombstones, open deliveries, rows of deleted mailboxes. Proposed by
 //! the node that leads the group; a bounded number of rows each time.
 
+use std::collections::BTreeMap;
+
+use mail_model::{AccountId, Level};
 use minicbor::{Decode, Encode};
 
 use crate::codec;
@@ -10,7 +13,7 @@ use crate::key;
 use crate::limits::{SWEEP_ROWS, UPLOAD_IDLE_MS};
 use crate::record::{Due, UploadRow};
 use crate::rows::{Failure, Rows, Work};
-use crate::state::{credit_kept, delete_some, drop_kept_body, drop_tombstone, due_row, give_up_upload};
+use crate::state::{AccountWork, credit_kept, drop_kept_body, drop_tombstone, due_row, give_up_upload, sweep_mailbox};
 
 /// See the module.
 #[derive(Clone, Debug, PartialEq, Eq, Encode, Decode)]
@@ -22,7 +25,7 @@ pub struct Swept {
     /// Things done.
     #[n(0)]
     pub done: u32,
-    /// More is due by now.
+    /// More may be due by now.
     #[n(1)]
     pub more: bool,
 }
@@ -34,16 +37,17 @@ impl GroupCommand for Sweep {
         let due = work.rows(&key::due_by(work.now_ms()), SWEEP_ROWS)?;
         let mut done = 0;
         let mut more = due.len() == SWEEP_ROWS;
-        for (key, _) in due {
+        let is_bounded = work.level() >= Level::BOUNDED_REMAINS;
+        let mut made_bare = BTreeMap::new();
+        for (key, value) in due {
             let what: Due = codec::open("due row", key::due_of(&key))?;
             done += 1;
             if let Due::DeletedMailbox(account, mailbox) = what {
-                if !delete_some(work, account, mailbox)? {
-                    // Thousand rows in one entry are enough; the due row stays for the next one.
+                // One mailbox has up to a thousand rows for this entry, which is enough.
+                if !sweep_mailbox(work, account, mailbox, key, &value)? || is_bounded {
                     more = true;
                     break;
                 }
-                work.delete(key);
                 continue;
             }
             work.delete(key);
@@ -51,6 +55,7 @@ impl GroupCommand for Sweep {
                 Due::KeptBody(account, mailbox, uid) => {
                     let bytes = drop_kept_body(work, account, mailbox, uid)?;
                     credit_kept(work, account, bytes)?;
+                    *made_bare.entry(account).or_default() += 1;
                 }
                 Due::Tombstone(account, mailbox, uid) => drop_tombstone(work, account, mailbox, uid)?,
                 Due::Upload(upload) => sweep_upload(work, upload)?,
@@ -58,8 +63,24 @@ impl GroupCommand for Sweep {
                 Due::DeletedMailbox(..) => {}
             }
         }
+        if is_bounded {
+            trim_tombstones(work, made_bare)?;
+        }
         Ok(Swept { done, more })
     }
+}
+
+/// Removes up to two old tombstones for each that became bare, so an account also comes down to a lowered bound.
+fn trim_tombstones(work: &mut Work<'_, '_>, made_bare: BTreeMap<AccountId, usize>) -> Result<(), Failure> {
+    for (account, count) in made_bare {
+        // An account that is being erased has no row.
+        if let Some(row) = work.row("account row", &key::account(account))? {
+            let mut account = AccountWork::with_row(work, account, row);
+            account.trim_tombstones(2 * count)?;
+            account.finish_quietly();
+        }
+    }
+    Ok(())
 }
 
 /// Gives up an upload that is idle, or notes when to look again.

@@ -11,8 +11,8 @@ use replication::Token;
 use super::{Freshness, Mailstore, Shared, StoreError};
 use crate::codec::CodecError;
 use crate::command::{
-    ChooseUse, Copied, CreateMailbox, CreateWithUses, DeleteMailbox, EnsureAccount, Expunge, GroupCommand,
-    MoveMessages, SetQuota, SetSubscription, StoreFlags, StoreMode, Stored,
+    ChooseUse, Copied, CreateMailbox, CreateWithUses, EnsureAccount, Expunge, GroupCommand, MoveMessages, SetQuota,
+    SetSubscription, StoreFlags, StoreMode, Stored,
 };
 use crate::limits::{COMMAND_WITHIN, DETAILS_PER_QUERY, MESSAGES_PER_COMMAND, READ_WITHIN};
 use crate::query::{
@@ -166,15 +166,6 @@ impl Account {
             None,
         )
         .await
-    }
-
-    /// DELETE.
-    ///
-    /// # Errors
-    /// See [`StoreError`].
-    pub async fn delete(&self, name: MailboxName) -> Result<(), StoreError> {
-        let account = self.id();
-        self.run(DeleteMailbox { account, name }, None).await
     }
 
     /// SUBSCRIBE and UNSUBSCRIBE.

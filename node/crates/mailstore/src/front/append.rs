@@ -9,16 +9,17 @@
 
 use bytes::Bytes;
 use futures::future::BoxFuture;
-use mail_model::{FlagSet, InternalDate, MailboxId};
+use mail_model::{FlagSet, InternalDate, Level, MailboxId};
 use tokio::task::JoinSet;
 
-use super::{Account, Body, BodyWriter, StoreError};
+use super::{Account, Body, BodyWriter, Freshness, StoreError};
 use crate::command::{AppendItem, AppendMessages, Appended};
 use crate::id::IdSeed;
 use crate::limits::{
     APPEND_BYTES_IN_FLIGHT, APPEND_BYTES_MAX, APPEND_ITEM_BYTES, APPENDS_IN_FLIGHT, MESSAGES_PER_APPEND,
 };
-use crate::record::Pop3Identity;
+use crate::query::{HasSentRoom, Quota};
+use crate::record::{Amount, Pop3Identity};
 use crate::rejection::{LimitKind, Rejection};
 
 /// One message to append.
@@ -78,6 +79,22 @@ impl Account {
 }
 
 impl Appending {
+    /// Checks that `more` may come, before the client sends it. `quota` and `in_mailbox` are from before the first message.
+    ///
+    /// # Errors
+    /// The limit that it would pass; else see [`StoreError`].
+    pub async fn check_room(&self, mut quota: Quota, in_mailbox: u32, more: Amount) -> Result<(), StoreError> {
+        let (account, mailbox) = (self.account.id(), self.mailbox);
+        let query = HasSentRoom { account, mailbox, more };
+        if quota.check_append(in_mailbox, more) == Err(Rejection::OverQuota)
+            && self.account.store().client().level(self.account.group()) >= Level::BOUNDED_REMAINS
+            && self.account.ask(Freshness::Seen, query).await?
+        {
+            quota.quota_bytes = None;
+        }
+        Ok(quota.check_append(in_mailbox, more)?)
+    }
+
     /// What takes the bytes of the next message.
     #[must_use]
     pub fn writer(&self) -> BodyWriter {
@@ -239,7 +256,7 @@ mod tests {
     #[tokio::test]
     async fn an_entry_of_many_messages_is_bounded() {
         let (cluster, ann) = Cluster::with_account(ANN).await;
-        let inbox = ann.mailbox(name("INBOX"), crate::front::Freshness::Latest).await;
+        let inbox = ann.mailbox(name("INBOX"), Freshness::Latest).await;
         let mut appending = ann.appending(inbox.unwrap().info.id);
         let mut taken = 0;
         let error = loop {
@@ -262,7 +279,7 @@ mod tests {
     #[tokio::test]
     async fn what_is_said_of_a_message_is_no_more_than_is_counted() {
         let (cluster, ann) = Cluster::with_account(ANN).await;
-        let inbox = ann.mailbox(name("INBOX"), crate::front::Freshness::Latest).await;
+        let inbox = ann.mailbox(name("INBOX"), Freshness::Latest).await;
         for parts in [0, 1, 100] {
             let mut appending = ann.appending(inbox.as_ref().unwrap().info.id);
             appending
@@ -279,7 +296,7 @@ mod tests {
     #[tokio::test]
     async fn bodies_on_their_way_are_bounded() {
         let (cluster, ann) = Cluster::with_account(ANN).await;
-        let inbox = ann.mailbox(name("INBOX"), crate::front::Freshness::Latest).await;
+        let inbox = ann.mailbox(name("INBOX"), Freshness::Latest).await;
         let inbox = inbox.unwrap().info.id;
         for (len, most) in [(200_000, 3), (10, APPENDS_IN_FLIGHT)] {
             let mut appending = ann.appending(inbox);

@@ -14,6 +14,7 @@ mod body_reader;
 mod body_writer;
 mod closer;
 mod copy;
+mod delete;
 mod deliver;
 mod downgrade;
 mod error;

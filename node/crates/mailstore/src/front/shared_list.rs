@@ -130,7 +130,7 @@ impl SharedList {
         let before = self.latest().unwrap_or_default();
         let changes = self.changes(account, before.known, freshness).await?;
         let (through, keywords, first_recent) = (changes.through, changes.keywords, changes.first_recent);
-        let version = if changes.more || before.known.modseq < changes.tombstone_floor {
+        let version = if changes.more || changes.has_gap_after(before.known) {
             drop((before, changes));
             // Boxed, so that an idle session does not hold the room for it.
             Box::pin(self.reopen(account)).await?
@@ -195,7 +195,7 @@ impl SharedList {
     ) -> Result<Option<Version>, StoreError> {
         for _ in 0..pages {
             let changes = self.changes(account, version.known, Freshness::Seen).await?;
-            if version.known.modseq < changes.tombstone_floor {
+            if changes.has_gap_after(version.known) {
                 break;
             }
             version = version.after(&changes)?;

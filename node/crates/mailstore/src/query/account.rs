@@ -51,7 +51,7 @@ impl Quota {
     ///
     /// # Errors
     /// The limit that it would pass.
-    pub fn check_append(&self, in_mailbox: u32, more: Amount) -> Result<(), Rejection> {
+    pub(crate) fn check_append(&self, in_mailbox: u32, more: Amount) -> Result<(), Rejection> {
         if !self.fits_bytes(more.bytes) {
             return Err(Rejection::OverQuota);
         }

@@ -78,6 +78,12 @@ struct PackedChange {
 }
 
 impl Changes {
+    /// Whether the group may have forgotten expunges after `known`. A page may end among the expunges of one modseq.
+    #[must_use]
+    pub fn has_gap_after(&self, known: Position) -> bool {
+        known < Position::after(self.tombstone_floor)
+    }
+
     /// Messages that are new or have other flags.
     ///
     /// # Errors

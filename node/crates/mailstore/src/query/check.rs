@@ -10,9 +10,9 @@ use crate::codec;
 use crate::key;
 use crate::limits::FINDINGS_MAX;
 use crate::query::GroupQuery;
-use crate::record::{AccountRow, BodyRow, ColdRow, HotRow, KeptRow, MailboxRow, TombstoneRow};
+use crate::record::{AccountRow, BareRow, BodyRow, ColdRow, HotRow, KeptRow, MailboxRow, TombstoneRow};
 use crate::rows::{Failure, Rows, missing};
-use crate::state::{EXPUNGED, INBOX, TOP, account_row, all_mailboxes, full_names, keywords_row};
+use crate::state::{EXPUNGED, INBOX, TOP, account_row, all_mailboxes, full_names, keywords_row, remains_row};
 
 /// See the module.
 #[derive(Clone, Debug, PartialEq, Eq, Encode, Decode)]
@@ -74,6 +74,7 @@ impl GroupQuery for CheckAccount {
             format!("account counts {} bytes, its mailboxes {bytes}", account.used_bytes)
         });
         let overdraft = account.overdraft.unwrap_or_default();
+        let overdraft = overdraft.plus(account.sent_over_quota.unwrap_or_default());
         report.expect(overdraft.is_within(account.held()), || {
             "the overdraft is more than the account holds".to_owned()
         });
@@ -84,6 +85,7 @@ impl GroupQuery for CheckAccount {
             });
         }
         check.kept(&account)?;
+        check.bare()?;
         check.bodies()?;
         check.report.references = check.references.iter().map(|(body, count)| (body.0, *count)).collect();
         Ok(check.report)
@@ -271,6 +273,23 @@ impl<R: Rows> Check<'_, R> {
         self.report.expect(counted == sum, || {
             format!("account counts {counted} kept bytes, there are {sum}")
         });
+        Ok(())
+    }
+
+    fn bare(&mut self) -> Result<(), Failure> {
+        let remains = remains_row(self.rows, self.account)?;
+        for (row_key, bytes) in self.rows.rows(&key::bares(self.account, 0..u64::MAX), usize::MAX)? {
+            let number = key::bare_of(&row_key).ok_or_else(|| missing("number of a bare row"))?;
+            let BareRow { mailbox, uid } = codec::open("bare row", &bytes)?;
+            let tombstone: Option<TombstoneRow> = self
+                .rows
+                .row("tombstone", &key::tombstone(self.account, mailbox, uid))?;
+            let is_bare = tombstone.is_some_and(|row| row.kept.is_none() && row.bare == Some(number));
+            let is_in_reach = (remains.bare_from..remains.bare_next).contains(&number);
+            self.report.expect(is_bare && is_in_reach, || {
+                format!("tombstone {uid} of mailbox {mailbox} is wrongly numbered")
+            });
+        }
         Ok(())
     }
 

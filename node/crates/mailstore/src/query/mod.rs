@@ -11,6 +11,7 @@ mod list;
 mod maildrop;
 mod queue;
 mod select;
+mod sent_room;
 
 use mail_model::Level;
 use minicbor::{Decode, Encode};
@@ -26,6 +27,7 @@ pub use list::{ListMailboxes, MailboxInfo, MailboxList};
 pub use maildrop::{GetMaildrop, MaildropItem, MaildropPage};
 pub use queue::{CountQueue, GetBody, GetQueue, QueuePage};
 pub use select::{GetMailbox, MailboxRef, Selected};
+pub use sent_room::HasSentRoom;
 
 use crate::codec;
 use crate::command::Answer;
@@ -75,6 +77,7 @@ queries! {
     6 GetMaildrop
     7 CheckAccount
     8 GetDue
+    9 HasSentRoom
     20 GetQueue
     21 GetBody
     22 CountQueue

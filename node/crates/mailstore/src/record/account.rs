@@ -7,6 +7,7 @@
 use mail_model::{Level, MailboxId, ModSeq};
 use minicbor::{Decode, Encode};
 
+use crate::limits::{KEPT_BYTES_MIN, KEPT_BYTES_WITHOUT_QUOTA};
 use crate::record::{Amount, KeptTotal};
 
 /// See the module.
@@ -48,6 +49,9 @@ pub struct AccountRow {
     /// What was copied to Trash without room, less what was deleted since. From level 3 on.
     #[n(11)]
     pub overdraft: Option<Amount>,
+    /// What was appended to Sent and Drafts without room, less what was deleted since. From level 4 on.
+    #[n(12)]
+    pub sent_over_quota: Option<Amount>,
 }
 
 impl AccountRow {
@@ -56,6 +60,11 @@ impl AccountRow {
             messages: self.messages,
             bytes: self.used_bytes,
         }
+    }
+
+    /// The bytes of expunged messages that the account may keep. The bounds for tombstones and unswept mailboxes follow from it.
+    pub(crate) fn remains_allowance(&self) -> u64 {
+        self.quota_bytes.unwrap_or(KEPT_BYTES_WITHOUT_QUOTA).max(KEPT_BYTES_MIN)
     }
 
     /// Whether the quota lets one more message come after `more`. That one may overrun it (DESIGN M13).

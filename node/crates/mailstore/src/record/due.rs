@@ -1,4 +1,4 @@
-//! Something that has to be done once log time has passed a point; the key is the whole row.
+//! Something that has to be done once log time has passed a point. Only the row of a deleted mailbox may have a value.
 //!
 //! Invariant: numbers of variants are given once; a row of an unknown kind stops the replica, since it was written by a
 //! newer program.

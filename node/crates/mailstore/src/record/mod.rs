@@ -13,6 +13,8 @@ mod mailbox;
 mod maildrop;
 mod message;
 mod queued;
+mod remains;
+mod reply;
 mod tombstone;
 mod upload;
 
@@ -28,5 +30,7 @@ pub use maildrop::MaildropRow;
 pub use message::{ColdRow, HotRow, KeywordBits, Pop3Identity};
 pub(crate) use message::{HOT_ROW_BYTES_MAX, HOT_ROW_BYTES_MIN};
 pub use queued::QueuedRow;
+pub use remains::{BareRow, RemainsRow, UnsweptRow};
+pub use reply::ReplyRow;
 pub use tombstone::{KeptRows, TombstoneRow};
 pub use upload::{UploadPieceRow, UploadRow};

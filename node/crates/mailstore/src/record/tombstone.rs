@@ -25,6 +25,9 @@ pub struct TombstoneRow {
     /// The rows as they were, until the body is given up.
     #[n(4)]
     pub kept: Option<KeptRows>,
+    /// The number of its [`crate::record::BareRow`], if it has given up the body at level 4 or later.
+    #[n(5)]
+    pub bare: Option<u64>,
 }
 
 /// See [`TombstoneRow::kept`].

@@ -7,7 +7,7 @@
 use mail_model::{AccountId, Level, MailboxId, ModSeq, Uid};
 
 use crate::key;
-use crate::limits::{CHARGED_BYTES_MIN, KEPT_BYTES_MIN, KEPT_BYTES_WITHOUT_QUOTA, SWEEP_ROWS};
+use crate::limits::{CHARGED_BYTES_MIN, SWEEP_ROWS};
 use crate::record::{AccountRow, Amount, HotRow, KeptRow, KeptTotal, Leaving};
 use crate::rows::{Failure, Rows, Work, missing};
 use crate::state::{AccountWork, drop_kept_body};
@@ -26,20 +26,20 @@ impl AccountWork<'_, '_, '_> {
                 .put(key::kept(self.account, now, mailbox, *uid), &KeptRow { bytes, leaving });
             total.bytes += bytes;
         }
+        let untrimmed = total.bytes;
         total.since = self.trim(&mut total.bytes, total.since, gone.len() + SWEEP_ROWS)?;
         // One large message can outweigh more small ones than an entry may give up. Then it goes itself.
         self.trim(&mut total.bytes, now, gone.len())?;
         self.row.kept = (total.bytes > 0).then_some(total);
+        if total.bytes < untrimmed {
+            self.trim_tombstones(2 * gone.len() + SWEEP_ROWS)?;
+        }
         Ok(())
     }
 
     /// Gives up at most `most` bodies from the change `since` on, until `bytes` fit. Returns the change that it has reached.
     fn trim(&mut self, bytes: &mut u64, mut since: ModSeq, most: usize) -> Result<ModSeq, Failure> {
-        let allowance = self
-            .row
-            .quota_bytes
-            .unwrap_or(KEPT_BYTES_WITHOUT_QUOTA)
-            .max(KEPT_BYTES_MIN);
+        let allowance = self.row.remains_allowance();
         let enough = bytes.saturating_sub(allowance).div_ceil(CHARGED_BYTES_MIN);
         let most = usize::try_from(enough).map_or(most, |enough| enough.min(most));
         for (key, _) in self.work.rows(&key::kept_since(self.account, since), most)? {

@@ -9,13 +9,12 @@
 use mail_model::{AccountId, EmailId, InternalDate, MailboxId, SystemFlags, ThreadId, Uid};
 
 use crate::key;
-use crate::limits::{KEPT_BODY_MS, PREFIX_BYTES_MAX};
-use crate::record::{
-    Amount, ColdRow, Due, HotRow, KeptRows, KeywordBits, Leaving, MailboxRow, Pop3Identity, TombstoneRow,
-};
+use crate::limits::PREFIX_BYTES_MAX;
+use crate::record::{Amount, ColdRow, HotRow, KeptRows, KeywordBits, Leaving, MailboxRow, Pop3Identity, TombstoneRow};
 use crate::rejection::{LimitKind, Rejection};
 use crate::rows::{Failure, Rows, Work, missing};
-use crate::state::{AccountWork, StoredBody, check_own, due_row, keyword_bits, keywords_row, known_bits, reference};
+use crate::state::tombstones::due_of;
+use crate::state::{AccountWork, StoredBody, check_own, keyword_bits, keywords_row, known_bits, reference};
 use crate::uid_set::UidSet;
 
 /// How a change row says what happened at its modseq.
@@ -190,9 +189,10 @@ impl AccountWork<'_, '_, '_> {
                 hot: hot.to_bytes(),
                 cold,
             }),
+            bare: None,
         };
         self.work.put(key::tombstone(account, mailbox, uid), &tombstone);
-        let due = due_row(now.saturating_add(KEPT_BODY_MS), &Due::KeptBody(account, mailbox, uid));
+        let due = due_of(account, mailbox, uid, &tombstone);
         self.work.put_bytes(due, Vec::new());
         Ok(())
     }

@@ -9,9 +9,12 @@ mod names;
 mod redelivery;
 mod removal;
 mod room;
+mod sent;
 mod special;
 mod threads;
+mod tombstones;
 mod uidl;
+mod unswept;
 mod usual_names;
 
 pub(crate) use account_work::{AccountWork, account_row, mailbox_row};
@@ -22,11 +25,14 @@ pub(crate) use keywords::{keyword_bits, keywords_row, known_bits};
 pub(crate) use messages::{EXPUNGED, NewInstance, hot_row, hot_rows, kept_rows};
 pub(crate) use names::{all_mailboxes, child, find, full_names, name_of};
 pub(crate) use redelivery::{Attempt, Redelivery};
-pub(crate) use removal::{delete_some, drop_kept_body, drop_tombstone, due_row, erase_some};
+pub(crate) use removal::{due_row, erase_some};
 pub(crate) use room::check_counts;
+pub(crate) use sent::sent_allowance;
 pub(crate) use special::{holders, is_for_deleted};
 pub(crate) use threads::thread_of;
+pub(crate) use tombstones::{drop_kept_body, drop_tombstone, remains_row};
 pub(crate) use uidl::{check_own, default_uidl};
+pub(crate) use unswept::{leave_to_sweeps, sweep_mailbox};
 
 use mail_model::MailboxId;
 

@@ -68,8 +68,14 @@ impl AccountWork<'_, '_, '_> {
 
     /// Messages have left the account.
     pub(crate) fn pay_back(&mut self, deleted: Amount) {
-        let owed = self.row.overdraft.map(|owed| owed.minus(deleted));
-        self.row.overdraft = owed.filter(|owed| *owed != Amount::default());
+        let less = |owed: Option<Amount>, paid| {
+            owed.map(|owed| owed.minus(paid))
+                .filter(|owed| *owed != Amount::default())
+        };
+        // If one message paid both debts, a loop of COPY to Trash and EXPUNGE would make room in Sent for ever.
+        let left = deleted.minus(self.row.overdraft.unwrap_or_default());
+        self.row.overdraft = less(self.row.overdraft, deleted);
+        self.row.sent_over_quota = less(self.row.sent_over_quota, left);
     }
 
     /// Reads all mailboxes, so callers ask only after a limit has refused.

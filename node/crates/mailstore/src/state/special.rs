@@ -50,6 +50,12 @@ pub(crate) fn is_for_deleted(all: &Mailboxes, id: MailboxId) -> bool {
     upwards(all, id).any(|row| is_trash(row, trash))
 }
 
+/// Whether a mailbox has a use, or a usual name for it. A program that ignores `\Sent` saves into one such as `Sent Items`.
+pub(super) fn is_used_for(all: &Mailboxes, id: MailboxId, special: SpecialUse) -> bool {
+    let named = all.get(&id).and_then(by_name);
+    named.is_some_and(|(named, _)| named == special) || holders(all).get(&special) == Some(&id)
+}
+
 /// A program that ignores `\Trash` deletes into a mailbox of its own, such as `Deleted Items`.
 fn is_trash(row: &MailboxRow, holder: Option<MailboxId>) -> bool {
     Some(row.id) == holder || matches!(by_name(row), Some((SpecialUse::Trash, _)))

@@ -1,24 +1,74 @@
-//! Threads (DESIGN M7): a message joins the thread of the first of its keys that is known, else it begins one. Threads
-//! are never merged, so a THREADID never changes.
+//! The thread of a new message. Threads are never merged, so a THREADID never changes.
+//!
+//! | from level 4 on, a message that | gets the thread | writes |
+//! |---|---|---|
+//! | refers to no other | that follows from its Message-ID | no row |
+//! | refers to a reply that still has its slot | of the nearest such reply | its own slot |
+//! | refers to other messages | of the oldest one: as stored below level 4, or as follows from its Message-ID | its own slot |
+//!
+//! Invariant: an account has at most [`REPLY_SLOTS`] such rows. A reply takes the slot from an earlier one. That splits a thread only
+//! if a later message names neither the first message nor any other reply that has a slot.
 
-use mail_model::{AccountId, ThreadId};
+use mail_model::{AccountId, Level, ThreadId};
 
-use crate::id::ThreadKey;
+use crate::id::{IdSeed, ThreadKey};
 use crate::key;
-use crate::limits::THREAD_KEYS_MAX;
+use crate::limits::{REPLY_SLOTS, THREAD_KEYS_MAX};
+use crate::record::ReplyRow;
 use crate::rejection::{LimitKind, Rejection};
 use crate::rows::{Failure, Rows, Work};
 
-/// The thread of a message with these keys; `new` becomes the thread if none is known.
+/// The thread of a message. `keys` are its own and then those that it refers to, the nearest first. `new` makes a random thread.
 pub(crate) fn thread_of(
+    work: &mut Work<'_, '_>,
+    account: AccountId,
+    keys: &[ThreadKey],
+    new: impl FnOnce() -> ThreadId,
+) -> Result<ThreadId, Failure> {
+    if keys.len() > THREAD_KEYS_MAX {
+        return Err(Rejection::Limit(LimitKind::Size).into());
+    }
+    if work.level() < Level::BOUNDED_REMAINS {
+        return with_a_row_for_each_key(work, account, keys, new());
+    }
+    let begun_by = |first: ThreadKey| IdSeed(first.0).thread(account, 0);
+    match *keys {
+        [] => Ok(new()),
+        [own] => Ok(begun_by(own)),
+        [own, .., oldest] => {
+            let known = match nearest_reply(work, account, &keys[1..])? {
+                None => work.row("thread row", &key::thread(account, oldest))?,
+                found => found,
+            };
+            let thread = known.unwrap_or_else(|| begun_by(oldest));
+            work.put(slot(account, own), &ReplyRow { key: own, thread });
+            Ok(thread)
+        }
+    }
+}
+
+fn slot(account: AccountId, key: ThreadKey) -> Vec<u8> {
+    let [.., a, b, c, d] = key.0;
+    key::reply(account, u32::from_be_bytes([a, b, c, d]) % REPLY_SLOTS)
+}
+
+fn nearest_reply(rows: &impl Rows, account: AccountId, keys: &[ThreadKey]) -> Result<Option<ThreadId>, Failure> {
+    for key in keys {
+        let row: Option<ReplyRow> = rows.row("reply row", &slot(account, *key))?;
+        if let Some(row) = row.filter(|row| row.key == *key) {
+            return Ok(Some(row.thread));
+        }
+    }
+    Ok(None)
+}
+
+/// Below level 4 a message joins the thread of its first known key. These rows stay until the account is erased.
+fn with_a_row_for_each_key(
     work: &mut Work<'_, '_>,
     account: AccountId,
     keys: &[ThreadKey],
     new: ThreadId,
 ) -> Result<ThreadId, Failure> {
-    if keys.len() > THREAD_KEYS_MAX {
-        return Err(Rejection::Limit(LimitKind::Size).into());
-    }
     let mut unknown = Vec::new();
     let mut found = None;
     for thread_key in keys {

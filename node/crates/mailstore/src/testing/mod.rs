@@ -26,6 +26,8 @@ pub const BOB: AccountId = AccountId(12);
 
 /// Mailboxes of a new account.
 pub(crate) const TRASH: MailboxId = MailboxId(5);
+pub(crate) const DRAFTS: MailboxId = MailboxId(2);
+pub(crate) const SENT: MailboxId = MailboxId(3);
 pub(crate) const ARCHIVE: MailboxId = MailboxId(6);
 
 /// When messages of tests arrive.

@@ -55,7 +55,10 @@ async fn with_everything() -> (Cluster, Account, Account) {
     let bob = cluster.mailstore().account(BOB, ONE);
     bob.ensure(None).await.unwrap();
     assert!(send(&cluster).await.iter().all(Result::is_ok));
+    // Only older levels write a thread row.
+    cluster.set_level(ONE, mail_model::Level::ACCOUNT_RULES);
     append(&cluster, &ann, 1, "red").await;
+    cluster.set_level(ONE, mail_model::Level::KNOWN);
     append(&cluster, &ann, 2, "green").await;
     let inbox = ann.mailbox(name("INBOX"), Freshness::Latest).await.unwrap().info.id;
     ann.expunge(inbox, &[uid(2)]).await.unwrap();

@@ -12,10 +12,10 @@ use crate::limits::{KEPT_BODY_MS, KEPT_BYTES_MIN, MESSAGES_PER_ACCOUNT, MESSAGES
 use crate::record::{AccountRow, Amount};
 use crate::rejection::{LimitKind, Rejection};
 use crate::state::{INBOX, account_row, mailbox_row};
-use crate::testing::{ANN, ARCHIVE, Cluster, DATE, Fault, ONE, TRASH, flags, message, name, span, uid};
+use crate::testing::{ANN, ARCHIVE, Cluster, DATE, DRAFTS, Fault, ONE, SENT, TRASH, flags, message, name, span, uid};
 use crate::{MailMachine, codec, key};
 
-async fn expunge(ann: &Account, mailbox: MailboxId, uids: &[Uid]) {
+pub(super) async fn expunge(ann: &Account, mailbox: MailboxId, uids: &[Uid]) {
     let deleted = flags(SystemFlags::DELETED, &[]);
     ann.store_flags(mailbox, uids, StoreMode::Add, &deleted).await.unwrap();
     ann.expunge(mailbox, uids).await.unwrap();
@@ -152,6 +152,51 @@ async fn the_number_of_messages_is_bounded_on_every_way_in_except_deleting() {
         assert_eq!(append(&cluster, &ann, TRASH).await, None);
         assert_eq!(quota().await.check_append(u32::MAX, one), Ok(()));
     }
+}
+
+/// Appends a message, and asserts that the check before it gives the same answer.
+async fn saves(cluster: &Cluster, ann: &Account, mailbox: MailboxId) -> bool {
+    let (quota, bytes) = (ann.quota(Freshness::Latest).await.unwrap(), message(1).len() as u64);
+    let foreseen = ann
+        .appending(mailbox)
+        .check_room(quota, 0, Amount { messages: 1, bytes })
+        .await;
+    let refused = append(cluster, ann, mailbox).await;
+    assert_eq!(refusal(foreseen), refused);
+    refused.is_none()
+}
+
+#[tokio::test]
+async fn a_full_account_saves_drafts_and_sent_mail_within_an_allowance() {
+    let (cluster, ann) = Cluster::with_account(ANN).await;
+    let saves = async |mailbox| saves(&cluster, &ann, mailbox).await;
+    cluster.fill(&ann, INBOX, 300, PIECE_BYTES);
+    ann.set_quota(Some(1)).await.unwrap();
+    cluster.set_level(ONE, Level::ACCOUNT_RULES);
+    assert!(!saves(SENT).await);
+    cluster.set_level(ONE, Level::BOUNDED_REMAINS);
+    let own = ann.create(name("Sent Items")).await.unwrap();
+    assert!(saves(own).await && saves(DRAFTS).await && !saves(ARCHIVE).await);
+    expunge(&ann, INBOX, &span(1, 2)).await;
+    for mailbox in [DRAFTS, SENT] {
+        cluster.fill(&ann, mailbox, 128, PIECE_BYTES);
+        assert!(!saves(mailbox).await);
+    }
+    // Neither of these makes the account smaller.
+    ann.move_messages(SENT, &span(1, 9), ARCHIVE).await.unwrap();
+    ann.copy(ARCHIVE, &span(1, 9), TRASH).await.unwrap();
+    expunge(&ann, TRASH, &span(1, 9)).await;
+    assert!(!saves(SENT).await);
+    expunge(&ann, ARCHIVE, &span(1, 1)).await;
+    assert!(saves(SENT).await && !saves(DRAFTS).await);
+    cluster.check(ONE, &[ANN]);
+
+    ann.set_quota(None).await.unwrap();
+    assert!(saves(ARCHIVE).await);
+    ann.set_quota(Some(1)).await.unwrap();
+    assert!(saves(DRAFTS).await, "the debt ended when there was room");
+    pretend(&cluster, MESSAGES_PER_ACCOUNT, SENT, 0);
+    assert!(!saves(SENT).await);
 }
 
 async fn is_kept(ann: &Account, number: u32) -> bool {

@@ -21,6 +21,7 @@ mod every_level;
 mod level_0;
 mod level_2;
 mod level_3;
+mod level_4;
 mod limits;
 mod log;
 mod recorder;
@@ -31,6 +32,7 @@ use std::collections::BTreeSet;
 use std::fs;
 use std::io::Write as _;
 
+pub(super) use level_0::words;
 use log::{Entry, Log, Machine};
 use mail_model::Level;
 use recorder::{BY_HAND, Recorder};
@@ -74,6 +76,13 @@ const LOGS: &[(&str, &str)] = &[
     ("level-3/mail-erasing", "802fa51b91e46082"),
     ("level-3/mail-many-messages", "725df6fe0996ccc4"),
     ("level-3/mail-messages", "2e5ea5a53ee16170"),
+    ("level-4/mail-sent", "b292386dd730399d"),
+    ("level-4/mail-replies", "33159a2f45fdc7e3"),
+    ("level-4/mail-remains", "b0f4323ee991c7e7"),
+    ("level-4/mail-kept", "78036a73e8b147c0"),
+    ("level-4/mail-deliveries", "00e4cea907d0c180"),
+    ("level-4/mail-erasing", "b9e6b345f33134d1"),
+    ("level-4/mail-many-messages", "9831ac03f58d013c"),
     ("every-level/directory-levels", "99379bca0944d4ac"),
     ("every-level/directory-founded-at-a-level", "a8bfe4dfdccc9cfd"),
     ("every-level/directory-founded-with-a-policy", "47f31d0c08af43b3"),
@@ -92,6 +101,13 @@ const OUTDATED: &[(&str, Level)] = &[
     ("level-0/mail-random", Level(2)),
     ("level-0/mail-many-messages", Level(2)),
     ("level-0/mail-messages", Level(2)),
+    ("level-0/mail-deliveries", Level(3)),
+    ("level-3/mail-erasing", Level(3)),
+    ("level-3/mail-kept", Level(3)),
+    ("level-3/mail-many-messages", Level(3)),
+    ("level-3/mail-messages", Level(3)),
+    ("level-3/mail-queue", Level(3)),
+    ("level-3/mail-random", Level(3)),
 ];
 
 /// The levels at which a log holds: that of its folder, and all later ones.
@@ -192,6 +208,7 @@ fn every_script_has_its_log() {
         .chain(level_2::SCRIPTS)
         .chain(every_level::SCRIPTS)
         .chain(level_3::SCRIPTS.into_iter().flatten())
+        .chain(level_4::SCRIPTS.iter().copied().flatten())
     {
         if log::path(name).exists() {
             missing.extend((!known.contains(name)).then(|| format!("{name}: not in the list of logs")));

@@ -16,7 +16,7 @@ mod random_directory;
 mod random_mail;
 mod unreadable;
 mod uploads;
-pub(super) mod words;
+pub(crate) mod words;
 
 use super::Script;
 use super::log::Machine::{Directory, Mail};
@@ -55,4 +55,14 @@ pub(super) const AT_LEVEL_3: &[Script] = &[
     ("level-3/mail-random", Mail, random_mail::script),
     ("level-3/mail-many-messages", Mail, many::messages),
     ("level-3/mail-messages", Mail, messages::script),
+];
+
+/// The same for level 4.
+pub(super) const AT_LEVEL_4: &[Script] = &[
+    ("level-4/mail-deliveries", Mail, deliveries::script),
+    ("level-4/mail-erasing", Mail, erasing::script),
+    ("level-4/mail-many-messages", Mail, many::messages),
+    ("level-4/mail-messages", Mail, messages::script),
+    ("level-4/mail-queue", Mail, queue::script),
+    ("level-4/mail-random", Mail, random_mail::script),
 ];

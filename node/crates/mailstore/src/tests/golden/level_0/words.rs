@@ -10,12 +10,11 @@ use crate::command::{
 };
 use crate::record::{BodyFacts, Pop3Identity, StructureRow};
 use crate::testing::{ANN, DATE, flags, name, uids};
-pub(super) use crate::testing::{ARCHIVE, TRASH};
+pub(super) use crate::testing::{ARCHIVE, SENT, TRASH};
 use crate::tests::golden::recorder::Recorder;
 use crate::{BodySource, DeliveryId, DeliveryKey, IdSeed, LockId, ThreadKey, UidSet};
 
 pub(crate) const INBOX: MailboxId = MailboxId(1);
-pub(super) const SENT: MailboxId = MailboxId(3);
 
 pub(super) const MINUTE_MS: u64 = 60_000;
 

@@ -24,23 +24,23 @@ pub(super) const SCRIPTS: &[Script] = &[
     ("level-3/mail-kept", Mail, kept),
 ];
 
-fn between(first: u32, last: u32) -> UidSet {
+pub(in crate::tests::golden) fn between(first: u32, last: u32) -> UidSet {
     UidSet::of_ranges([(uid(first), uid(last))])
 }
 
-fn quota(bytes: u64) -> SetQuota {
+pub(in crate::tests::golden) fn quota(bytes: u64) -> SetQuota {
     SetQuota {
         account: ANN,
         quota_bytes: Some(bytes),
     }
 }
 
-fn fill(log: &mut Recorder, count: usize, bytes: usize) {
+pub(in crate::tests::golden) fn fill(log: &mut Recorder, count: usize, bytes: usize) {
     let body = log.message(INBOX, &"x".repeat(bytes));
     log.done(append(INBOX, body, vec![item(stored(body)); count - 1]));
 }
 
-fn remove(log: &mut Recorder, mailbox: MailboxId, first: u32, last: u32) {
+pub(in crate::tests::golden) fn remove(log: &mut Recorder, mailbox: MailboxId, first: u32, last: u32) {
     let numbers: Vec<_> = (first..=last).collect();
     log.done(store(mailbox, &numbers, StoreMode::Add, SystemFlags::DELETED, &[]));
     log.done(expunge(mailbox, between(first, last)));
@@ -120,7 +120,7 @@ fn room(log: &mut Recorder) {
     log.done(delete("Archive"));
 }
 
-fn kept(log: &mut Recorder) {
+pub(in crate::tests::golden) fn kept(log: &mut Recorder) {
     log.done(ensure(ANN, None));
     fill(log, 1_400, 1);
     fill(log, 300, PIECE_BYTES);

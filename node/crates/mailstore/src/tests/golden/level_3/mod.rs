@@ -1,6 +1,6 @@
 //! The scripts of level 3. Those of level 0 that have other effects now are recorded again.
 
-mod accounts;
+pub(super) mod accounts;
 mod downgrades;
 mod sending;
 

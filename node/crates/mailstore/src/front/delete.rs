@@ -1,0 +1,35 @@
+//! DELETE. An account that deletes mailboxes faster than its group sweeps them has to wait for sweeps of its own.
+
+use mail_model::MailboxName;
+use tokio::time::Instant;
+
+use super::{Account, StoreError};
+use crate::command::{DeleteMailbox, Sweep};
+use crate::limits::{DELETE_SWEEPS_WITHIN, SWEEPS_PER_TURN};
+use crate::rejection::{LimitKind, Rejection};
+
+impl Account {
+    /// DELETE.
+    ///
+    /// # Errors
+    /// See [`StoreError`]; `Limit(Unswept)` if the sweeps have made no room in [`DELETE_SWEEPS_WITHIN`].
+    pub async fn delete(&self, name: MailboxName) -> Result<(), StoreError> {
+        let account = self.id();
+        let command = DeleteMailbox { account, name };
+        let deadline = Instant::now() + DELETE_SWEEPS_WITHIN;
+        loop {
+            let outcome = self.run(command.clone(), None).await;
+            if !matches!(outcome, Err(StoreError::Rejected(Rejection::Limit(LimitKind::Unswept)))) {
+                return outcome;
+            }
+            for _ in 0..SWEEPS_PER_TURN {
+                // Whatever becomes of a sweep, the mailbox is still there.
+                match tokio::time::timeout_at(deadline, self.run(Sweep, None)).await {
+                    Ok(Ok(swept)) if !swept.more => return self.run(command, None).await,
+                    Ok(Ok(_)) => {}
+                    Ok(Err(_)) | Err(_) => return outcome,
+                }
+            }
+        }
+    }
+}

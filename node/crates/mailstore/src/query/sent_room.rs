@@ -1,0 +1,36 @@
+//! HasSentRoom: whether a mailbox takes an APPEND that does not fit the quota. Front nodes ask it from level 4 on.
+
+use mail_model::{AccountId, Level, MailboxId};
+use minicbor::{Decode, Encode};
+
+use crate::query::GroupQuery;
+use crate::record::Amount;
+use crate::rows::{Failure, Rows};
+use crate::state::{account_row, sent_allowance};
+
+/// See the module.
+#[derive(Clone, Debug, PartialEq, Eq, Encode, Decode)]
+pub struct HasSentRoom {
+    /// Whose mailbox.
+    #[n(0)]
+    pub account: AccountId,
+    /// Which mailbox.
+    #[n(1)]
+    pub mailbox: MailboxId,
+    /// What the client has announced.
+    #[n(2)]
+    pub more: Amount,
+}
+
+impl GroupQuery for HasSentRoom {
+    type Reply = bool;
+
+    fn run(&self, rows: &impl Rows, level: Level) -> Result<bool, Failure> {
+        let row = account_row(rows, self.account)?;
+        let owed = row
+            .sent_over_quota
+            .filter(|_| !row.has_room_after(level, Amount::default()));
+        let wanted = owed.unwrap_or_default().plus(self.more).charged_bytes(level);
+        Ok(wanted <= sent_allowance(rows, self.account, &row, self.mailbox)?)
+    }
+}

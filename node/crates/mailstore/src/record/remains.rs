@@ -1,0 +1,40 @@
+//! What an account counts of its tombstones and deleted mailboxes, from level 4 on. No delivery reads these rows.
+
+use mail_model::{MailboxId, Uid};
+use minicbor::{Decode, Encode};
+
+/// The counts of one account. An account without this row has zero for each.
+#[derive(Clone, Copy, Debug, Default, PartialEq, Eq, Encode, Decode)]
+pub struct RemainsRow {
+    /// No [`BareRow`] has a lower number. It only grows.
+    #[n(0)]
+    pub bare_from: u64,
+    /// The number of the next [`BareRow`]. It only grows.
+    #[n(1)]
+    pub bare_next: u64,
+    /// The sum of [`UnsweptRow::bytes`].
+    #[n(2)]
+    pub unswept_bytes: u64,
+}
+
+/// Names a tombstone that has given up its body.
+#[derive(Clone, Copy, Debug, PartialEq, Eq, Encode, Decode)]
+pub struct BareRow {
+    /// The mailbox of the tombstone.
+    #[n(0)]
+    pub mailbox: MailboxId,
+    /// Its UID.
+    #[n(1)]
+    pub uid: Uid,
+}
+
+/// A deleted mailbox that still has rows: the value of its due row.
+#[derive(Clone, Debug, Default, PartialEq, Eq, Encode, Decode)]
+pub struct UnsweptRow {
+    /// What it takes of the allowance until its last row is gone.
+    #[n(0)]
+    pub bytes: u64,
+    /// The key of the last row that was removed. A scan from the beginning would step over all removed rows.
+    #[cbor(n(1), with = "minicbor::bytes")]
+    pub reached: Vec<u8>,
+}

@@ -1,0 +1,68 @@
+//! The allowance for mail that the owner of a full account writes, from level 4 on. A mail program sends first and saves then.
+//!
+//! | event | what the account owes |
+//! |---|---|
+//! | APPEND to Sent over quota | grows, up to the allowance |
+//! | APPEND to Drafts over quota | grows, up to half of it: drafts leave room for sent mail |
+//! | a message is deleted | shrinks by what the [overdraft](super::room) does not take of it |
+//! | APPEND within the quota | is forgotten |
+//!
+//! Invariant: what a full account holds, less what it owes here and as overdraft, never grows by these commands.
+
+use mail_model::{AccountId, Level, MailboxId, SpecialUse};
+
+use crate::limits::{SENT_ROOM_BYTES_MIN, SENT_ROOM_QUOTA_PART};
+use crate::record::{AccountRow, Amount};
+use crate::rejection::Rejection;
+use crate::rows::{Failure, Rows};
+use crate::state::special::is_used_for;
+use crate::state::{AccountWork, all_mailboxes, check_counts};
+
+/// The bytes that an account may owe after an APPEND to `to`. Reads all mailboxes, so callers ask only after the quota has refused.
+pub(crate) fn sent_allowance(
+    rows: &impl Rows,
+    account: AccountId,
+    row: &AccountRow,
+    to: MailboxId,
+) -> Result<u64, Failure> {
+    let whole = (row.quota_bytes.unwrap_or(0) / SENT_ROOM_QUOTA_PART).max(SENT_ROOM_BYTES_MIN);
+    let all = all_mailboxes(rows, account)?;
+    Ok(if is_used_for(&all, to, SpecialUse::Sent) {
+        whole
+    } else if is_used_for(&all, to, SpecialUse::Drafts) {
+        whole / 2
+    } else {
+        0
+    })
+}
+
+impl AccountWork<'_, '_, '_> {
+    /// Checks that `to` takes one appended message, or charges it to what the account owes.
+    pub(crate) fn charge_append(&mut self, to: MailboxId, bytes: u64) -> Result<(), Failure> {
+        self.row.sent_over_quota = match self.refusal(to, Amount::default())? {
+            None => None,
+            Some(Rejection::OverQuota) if self.work.level() >= Level::BOUNDED_REMAINS => {
+                let in_mailbox = u64::from(self.mailbox(to)?.messages);
+                check_counts(self.work.level(), self.row.messages + 1, in_mailbox + 1)?;
+                Some(
+                    self.row
+                        .sent_over_quota
+                        .unwrap_or_default()
+                        .plus(Amount { messages: 1, bytes }),
+                )
+            }
+            Some(rejection) => return Err(rejection.into()),
+        };
+        Ok(())
+    }
+
+    /// Checks after the last message of an APPEND that the account may owe so much.
+    pub(crate) fn check_sent_room(&self, to: MailboxId) -> Result<(), Failure> {
+        if let Some(owed) = self.row.sent_over_quota
+            && owed.charged_bytes(self.work.level()) > sent_allowance(self.work, self.account, &self.row, to)?
+        {
+            return Err(Rejection::OverQuota.into());
+        }
+        Ok(())
+    }
+}

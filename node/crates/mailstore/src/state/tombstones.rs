@@ -1,0 +1,139 @@
+//! The life of a tombstone (DESIGN M3, M11), and the bound for their number.
+//!
+//! | state | other rows | ends |
+//! |---|---|---|
+//! | kept: it holds the body | change, due, kept | after [`KEPT_BODY_MS`], or beyond the [allowance](super::kept) |
+//! | bare | change, due; from level 4 on a numbered bare row | after [`TOMBSTONE_MS`], or when too many newer ones came |
+//! | gone | none; `tombstone_floor` of the mailbox is at least its modseq | |
+//!
+//! Invariants from level 4 on
+//! - An account has one bare tombstone for each [`ALLOWANCE_PER_TOMBSTONE_BYTES`] of its allowance. No command takes it above that
+//!   number, or further above it. Tombstones that became bare below level 4 do not count.
+//! - A state that ends early takes its due row along.
+
+use mail_model::{AccountId, Level, MailboxId, ModSeq, Uid};
+
+use crate::codec;
+use crate::key;
+use crate::limits::{ALLOWANCE_PER_TOMBSTONE_BYTES, KEPT_BODY_MS, TOMBSTONE_MS};
+use crate::record::{BareRow, Due, MailboxRow, RemainsRow, TombstoneRow};
+use crate::rejection::Rejection;
+use crate::rows::{Failure, Rows, Work, missing};
+use crate::state::kept::forget_kept;
+use crate::state::{AccountWork, due_row, release};
+
+/// What an account counts of its tombstones and deleted mailboxes.
+pub(crate) fn remains_row(rows: &impl Rows, account: AccountId) -> Result<RemainsRow, Failure> {
+    Ok(rows.row("remains row", &key::remains(account))?.unwrap_or_default())
+}
+
+/// The key of the due row that ends the present state of a tombstone.
+pub(super) fn due_of(account: AccountId, mailbox: MailboxId, uid: Uid, row: &TombstoneRow) -> Vec<u8> {
+    let (after_ms, due) = match row.kept {
+        Some(_) => (KEPT_BODY_MS, Due::KeptBody(account, mailbox, uid)),
+        None => (TOMBSTONE_MS, Due::Tombstone(account, mailbox, uid)),
+    };
+    due_row(row.expunged_ms.saturating_add(after_ms), &due)
+}
+
+/// Removes the due row and the bare row of a tombstone whose state ends.
+pub(super) fn unlist(work: &mut Work<'_, '_>, account: AccountId, mailbox: MailboxId, uid: Uid, row: &TombstoneRow) {
+    if work.level() >= Level::BOUNDED_REMAINS {
+        work.delete(due_of(account, mailbox, uid, row));
+    }
+    if let Some(number) = row.bare {
+        work.delete(key::bare(account, number));
+    }
+}
+
+/// Makes a tombstone bare. Returns the bytes that the caller has to give back to the allowance of the account. The caller also has
+/// to call [`AccountWork::trim_tombstones`].
+pub(crate) fn drop_kept_body(
+    work: &mut Work<'_, '_>,
+    account: AccountId,
+    mailbox: MailboxId,
+    uid: Uid,
+) -> Result<u64, Failure> {
+    let key = key::tombstone(account, mailbox, uid);
+    let Some(mut row) = work.row::<TombstoneRow>("tombstone", &key)? else {
+        return Ok(0);
+    };
+    if row.kept.is_some() {
+        unlist(work, account, mailbox, uid, &row);
+        row.kept = None;
+        release(work, row.body)?;
+        if work.level() >= Level::BOUNDED_REMAINS {
+            let mut remains = remains_row(work, account)?;
+            row.bare = Some(remains.bare_next);
+            work.put(key::bare(account, remains.bare_next), &BareRow { mailbox, uid });
+            remains.bare_next += 1;
+            work.put(key::remains(account), &remains);
+        }
+        work.put_bytes(due_of(account, mailbox, uid, &row), Vec::new());
+        work.put(key, &row);
+    }
+    forget_kept(work, key::kept(account, row.modseq, mailbox, uid))
+}
+
+/// Removes a bare tombstone whose time has come.
+pub(crate) fn drop_tombstone(
+    work: &mut Work<'_, '_>,
+    account: AccountId,
+    mailbox: MailboxId,
+    uid: Uid,
+) -> Result<(), Failure> {
+    let key = key::mailbox(account, mailbox);
+    if let Some(modseq) = remove(work, account, mailbox, uid)?
+        && let Some(mut row) = work.row::<MailboxRow>("mailbox row", &key)?
+    {
+        row.tombstone_floor = row.tombstone_floor.max(modseq);
+        work.put(key, &row);
+    }
+    Ok(())
+}
+
+/// Returns the modseq to which the caller has to raise the floor of the mailbox.
+fn remove(
+    work: &mut Work<'_, '_>,
+    account: AccountId,
+    mailbox: MailboxId,
+    uid: Uid,
+) -> Result<Option<ModSeq>, Failure> {
+    let key = key::tombstone(account, mailbox, uid);
+    let Some(row) = work.row::<TombstoneRow>("tombstone", &key)? else {
+        return Ok(None);
+    };
+    unlist(work, account, mailbox, uid, &row);
+    work.delete(key::change(account, mailbox, row.modseq, uid));
+    work.delete(key);
+    Ok(Some(row.modseq))
+}
+
+impl AccountWork<'_, '_, '_> {
+    /// Removes the oldest bare tombstones beyond the bound, at most `most` of them.
+    pub(crate) fn trim_tombstones(&mut self, most: usize) -> Result<(), Failure> {
+        let mut remains = remains_row(self.work, self.account)?;
+        let bound = self.row.remains_allowance() / ALLOWANCE_PER_TOMBSTONE_BYTES;
+        let surplus = remains.bare_from..remains.bare_next.saturating_sub(bound);
+        if surplus.is_empty() {
+            return Ok(());
+        }
+        let rows = self.work.rows(&key::bares(self.account, surplus.clone()), most + 1)?;
+        remains.bare_from = match rows.get(most) {
+            Some((key, _)) => key::bare_of(key).ok_or_else(|| missing("number of a bare row"))?,
+            None => surplus.end,
+        };
+        self.work.put(key::remains(self.account), &remains);
+        for (_, bytes) in rows.iter().take(most) {
+            let BareRow { mailbox, uid } = codec::open("bare row", bytes)?;
+            let modseq = remove(self.work, self.account, mailbox, uid)?.ok_or_else(|| missing("tombstone"))?;
+            // This command may hold the row of the mailbox, and would write over a floor that was stored directly.
+            match self.mailbox(mailbox) {
+                Ok(row) => row.tombstone_floor = row.tombstone_floor.max(modseq),
+                Err(Failure::Rejected(Rejection::NoSuchMailbox)) => {}
+                Err(failure) => return Err(failure),
+            }
+        }
+        Ok(())
+    }
+}

@@ -1,0 +1,7 @@
+//! The scripts of level 4. Older ones that have other effects now are recorded again.
+
+mod remains;
+
+use super::{Script, level_0};
+
+pub(super) const SCRIPTS: &[&[Script]] = &[remains::SCRIPTS, level_0::AT_LEVEL_4];
