@@ -20,7 +20,7 @@ async fn d6_a_store_takes_no_entry_only_if_the_latest_state_has_the_flags() {
     client.command(SEEN).await;
     assert_eq!(other.command("NOOP").await[0], "* 1 FETCH (FLAGS (\\Seen \\Recent))");
 
-    faulty.groups.set_all(Fault::Down);
+    faulty.groups.set_all(Fault::NoLeader);
     assert!(client.answer(SEEN).await[0].starts_with("tag NO [UNAVAILABLE]"));
 }
 
