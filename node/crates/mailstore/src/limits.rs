@@ -107,7 +107,7 @@ pub const LIST_CHUNK_MESSAGES: usize = 1_024;
 /// A message of a list shares the memory of its keywords if one of so many messages before it has the same ones.
 pub const LIST_KEYWORDS_COMPARED: usize = 16;
 
-/// Messages from which on a mailbox is kept for the next view of it: smaller ones are read in one page.
+/// A list that is kept for the next view counts as at least so many messages, which bounds the number of lists.
 pub const KEPT_VIEW_MESSAGES_MIN: usize = 256;
 
 /// Messages of all mailboxes that a front node keeps for the next views.

@@ -1,4 +1,4 @@
-//! Finds the list of a mailbox on this node. A list lives as long as a view uses it. That of a large mailbox is kept longer, so
+//! Finds the list of a mailbox on this node. A list lives as long as a view uses it. It is kept longer, so
 //! that the next view reads only what has happened since.
 //!
 //! Invariants
@@ -10,7 +10,7 @@
 //!
 //! Must not know: what a view shows its client.
 
-use std::collections::HashMap;
+use std::collections::{BTreeMap, HashMap};
 use std::sync::{Arc, Mutex, MutexGuard, PoisonError, Weak};
 
 use mail_model::{AccountId, MailboxId};
@@ -33,6 +33,7 @@ struct Kept {
     messages: usize,
     /// Counts uses: the order of going.
     clock: u64,
+    by_use: BTreeMap<u64, (AccountId, MailboxId)>,
 }
 
 /// See the module.
@@ -66,7 +67,8 @@ impl KeptViews {
         let key = (account, list.mailbox());
         let mut kept = self.lock();
         kept.remove(key);
-        if !(KEPT_VIEW_MESSAGES_MIN..=KEPT_VIEWS_MESSAGES_MAX).contains(&messages) {
+        let messages = messages.max(KEPT_VIEW_MESSAGES_MIN);
+        if messages > KEPT_VIEWS_MESSAGES_MAX {
             return;
         }
         kept.clock += 1;
@@ -76,10 +78,12 @@ impl KeptViews {
             messages,
             used: kept.clock,
         };
+        kept.by_use.insert(list.used, key);
         kept.views.insert(key, list);
         while kept.messages > KEPT_VIEWS_MESSAGES_MAX {
-            let oldest = kept.views.iter().min_by_key(|(_, list)| list.used).map(|(key, _)| *key);
-            let Some(oldest) = oldest else { break };
+            let Some((_, oldest)) = kept.by_use.pop_first() else {
+                break;
+            };
             kept.remove(oldest);
         }
     }
@@ -89,6 +93,7 @@ impl Kept {
     fn remove(&mut self, key: (AccountId, MailboxId)) {
         if let Some(list) = self.views.remove(&key) {
             self.messages -= list.messages;
+            self.by_use.remove(&list.used);
         }
     }
 }
