@@ -50,7 +50,7 @@ impl<C: GroupTypes> Node<C> {
                 Box::pin(replicas.vote(to, request, pre_vote)).await
             }
             RequestRow::Append { .. } => replicas.append(row, rest).await,
-            RequestRow::Beats { lengths } => replicas.answer_beats(&lengths, rest).await,
+            RequestRow::Shared { lengths } => replicas.append_shared(&lengths, rest).await,
             RequestRow::RollCall { of } => replicas.answer_roll_call(of),
             RequestRow::Transfer { to, from, leader } => Box::pin(replicas.transfer(to, from, leader)).await,
             RequestRow::LogEnd { of } => replicas.log_end(of).await,

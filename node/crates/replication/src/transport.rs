@@ -11,6 +11,7 @@ use bytes::Bytes;
 use mail_model::NodeId;
 
 use crate::api::BoxFuture;
+use crate::types::ReplicaPlace;
 
 /// How urgent a frame is.
 #[derive(Clone, Copy, Debug, PartialEq, Eq, PartialOrd, Ord, Hash)]
@@ -40,6 +41,18 @@ pub trait Transport: Send + Sync + 'static {
     fn call(
         &self,
         to: NodeId,
+        class: Class,
+        request: Bytes,
+        within: Duration,
+    ) -> BoxFuture<'_, Result<Bytes, TransportError>>;
+}
+
+/// The network as replicas see it.
+pub(crate) trait ReplicaTransport: Transport {
+    /// As [`Transport::call`], for AppendEntries. The request may share a frame with others, and may arrive twice.
+    fn append(
+        &self,
+        to: ReplicaPlace,
         class: Class,
         request: Bytes,
         within: Duration,

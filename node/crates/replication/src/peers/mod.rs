@@ -5,7 +5,7 @@
 //! |---|---|---|
 //! | [`Health`]: dead nodes; bad, full and unfit shelves | liveness frames, and what this node says of its own shelves | whoever asks a node, or judges a leader |
 //! | [`Timeline`]: this node's time and what the others show | liveness frames | whoever proposes a command; who leads |
-//! | [`Beats`]: heartbeats that wait for a frame | openraft's heartbeats to other nodes | the frames that carry them |
+//! | [`Lines`]: AppendEntries that wait for a frame | the leaders here | the frames that carry them |
 //!
 //! Invariants
 //! - A node asks itself as it asks others, through the same handler.
@@ -13,11 +13,11 @@
 //!
 //! Must not know: replicas, groups.
 
-mod beats;
 mod clock;
 mod deadline;
 mod health;
 mod liveness;
+mod shared_frames;
 mod timeline;
 
 use std::collections::BTreeMap;
@@ -29,14 +29,13 @@ use mail_model::{NodeId, ShelfId};
 use openraft::type_config::TypeConfigExt;
 use placement::Room;
 
-use self::beats::Beats;
+use self::shared_frames::Lines;
 use self::timeline::Timeline;
 use crate::api::BoxFuture;
 use crate::transport::{Class, Handler, Transport, TransportError};
 use crate::types::{GroupTypes, ReplicaPlace};
 use crate::watched::Watched;
 
-pub(crate) use self::beats::OutgoingBeats;
 pub use self::clock::{Clock, ClockStatus, SystemClock};
 pub(crate) use self::deadline::{Deadline, Pauses};
 pub use self::health::Health;
@@ -49,7 +48,7 @@ pub(crate) struct Peers<C: GroupTypes> {
     own: OnceLock<Weak<dyn Handler>>,
     health: Watched<Health>,
     timeline: Timeline<C>,
-    beats: Beats,
+    lines: Lines,
     /// How long the last liveness frame to each node took, if it got an answer.
     round_trips: Watched<BTreeMap<NodeId, Duration>>,
 }
@@ -63,7 +62,7 @@ impl<C: GroupTypes> Peers<C> {
             own: OnceLock::new(),
             health: Watched::default(),
             timeline: Timeline::new(clock, others),
-            beats: Beats::default(),
+            lines: Lines::default(),
             round_trips: Watched::default(),
         }
     }

@@ -1,4 +1,4 @@
-//! openraft's network over a [`Transport`]: one peer is one replica on another node (or on another shelf of this one).
+//! openraft's network over a [`ReplicaTransport`]: one peer is one replica on another node (or on another shelf of this one).
 
 use std::future::Future;
 use std::marker::PhantomData;
@@ -24,13 +24,12 @@ use super::seen::SeenTable;
 use super::snapshot;
 use crate::record::VoteRow;
 use crate::rpc::{self, ReplyRow, RequestRow};
-use crate::transport::{Class, Transport, TransportError};
+use crate::transport::{Class, ReplicaTransport, TransportError};
 use crate::types::{GroupTypes, LogId, ReplicaPlace, Vote};
 
 /// Makes peers for one group.
 pub(crate) struct PeerFactory<C> {
-    transport: Arc<dyn Transport>,
-    beats: Arc<dyn Transport>,
+    transport: Arc<dyn ReplicaTransport>,
     seen: Arc<SeenTable>,
     log: LogStore,
     followers: Followers,
@@ -38,16 +37,10 @@ pub(crate) struct PeerFactory<C> {
 }
 
 impl<C> PeerFactory<C> {
-    /// Heartbeats go by `beats`. `log` is this replica's own; what peers acknowledge is noted in `seen`.
-    pub(crate) fn new(
-        transport: Arc<dyn Transport>,
-        beats: Arc<dyn Transport>,
-        seen: Arc<SeenTable>,
-        log: LogStore,
-    ) -> Self {
+    /// `log` is this replica's own; what peers acknowledge is noted in `seen`.
+    pub(crate) fn new(transport: Arc<dyn ReplicaTransport>, seen: Arc<SeenTable>, log: LogStore) -> Self {
         Self {
             transport,
-            beats,
             seen,
             log,
             followers: Followers::default(),
@@ -55,17 +48,11 @@ impl<C> PeerFactory<C> {
         }
     }
 
-    fn peer(
-        &self,
-        target: ReplicaId,
-        place: ReplicaPlace,
-        transport: &Arc<dyn Transport>,
-        has: Arc<AtomicU64>,
-    ) -> Peer<C> {
+    fn peer(&self, target: ReplicaId, place: ReplicaPlace, has: Arc<AtomicU64>) -> Peer<C> {
         Peer {
             target,
             place,
-            transport: transport.clone(),
+            transport: self.transport.clone(),
             seen: self.seen.clone(),
             log: self.log.clone(),
             followers: self.followers.clone(),
@@ -80,11 +67,11 @@ impl<C: GroupTypes> RaftNetworkFactory<C> for PeerFactory<C> {
     type Network = Peer<C>;
 
     async fn new_client(&mut self, target: ReplicaId, place: &ReplicaPlace) -> Peer<C> {
-        self.peer(target, *place, &self.transport, self.followers.join())
+        self.peer(target, *place, self.followers.join())
     }
 
     async fn new_heartbeat_client(&mut self, target: ReplicaId, place: &ReplicaPlace) -> Peer<C> {
-        self.peer(target, *place, &self.beats, Arc::default())
+        self.peer(target, *place, Arc::default())
     }
 }
 
@@ -92,7 +79,7 @@ impl<C: GroupTypes> RaftNetworkFactory<C> for PeerFactory<C> {
 pub(crate) struct Peer<C> {
     target: ReplicaId,
     place: ReplicaPlace,
-    transport: Arc<dyn Transport>,
+    transport: Arc<dyn ReplicaTransport>,
     seen: Arc<SeenTable>,
     /// Of this replica.
     log: LogStore,
@@ -124,6 +111,10 @@ impl<C: GroupTypes> Peer<C> {
             .transport
             .call(self.place.node, class, frame, option.soft_ttl())
             .await;
+        Self::read(reply)
+    }
+
+    fn read(reply: Result<Bytes, TransportError>) -> Result<(ReplyRow, Bytes), RPCError<C>> {
         let reply = reply.map_err(|error| match error {
             TransportError::Unreachable(_) => RPCError::Unreachable(Unreachable::new(&error)),
             TransportError::NoReply(..) => RPCError::Network(NetworkError::new(&error)),
@@ -196,7 +187,7 @@ impl<C: GroupTypes> RaftNetworkV2<C> for Peer<C> {
             Class::Log
         };
         let frame = rpc::append_request(self.target, &rpc, self.synced.get());
-        match self.call(class, frame, &option).await? {
+        match Self::read(self.transport.append(self.place, class, frame, option.soft_ttl()).await)? {
             (ReplyRow::Append { outcome }, _) => {
                 let reply = outcome.into();
                 self.note_acknowledged(&rpc, &reply);

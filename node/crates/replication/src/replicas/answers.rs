@@ -3,13 +3,14 @@
 use std::time::Duration;
 
 use bytes::Bytes;
+use futures::future::join_all;
 use mail_model::{LevelMark, LogIndex, ReplicaId};
 use openraft::raft::{AppendEntriesRequest, VoteRequest};
 use openraft::type_config::TypeConfigExt;
 use placement::Room;
 
 use super::Replicas;
-use crate::limits::{COPY_BYTES_MAX, DIGEST_MS};
+use crate::limits::{BEAT_WITHIN_MS, COPY_BYTES_MAX, DIGEST_MS};
 use crate::raft::digest::{Digest, Taking};
 use crate::raft::level::taken_up_by;
 use crate::raft::pace::Turn;
@@ -85,6 +86,26 @@ impl<C: GroupTypes> Replicas<C> {
             leader_commit: commit.map(Into::into),
         };
         replica.append(request).await
+    }
+
+    /// Answers AppendEntries that share a frame, each as if it had come alone. Those whose replicas hang get an empty answer.
+    pub(crate) async fn append_shared(&self, lengths: &[u32], rest: Bytes) -> Bytes {
+        let requests = match rpc::shared_parts(lengths, rest) {
+            Ok(requests) => requests,
+            Err(error) => return refused(error),
+        };
+        let answers = requests.into_iter().map(|request| async move {
+            // A copy, or the log's tail of one group would keep the entries of all others in memory.
+            match rpc::read_request(&Bytes::copy_from_slice(&request)) {
+                Ok((row, rest)) => {
+                    let within = Duration::from_millis(BEAT_WITHIN_MS);
+                    C::timeout(within, self.append(row, rest)).await.unwrap_or_default()
+                }
+                Err(RecordError::Newer { .. }) => self.levels.newer(),
+                Err(error) => refused(error),
+            }
+        });
+        rpc::shared_reply(&join_all(answers).await)
     }
 
     /// Leadership is to go to `leader`.

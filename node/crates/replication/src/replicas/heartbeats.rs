@@ -13,9 +13,9 @@ use openraft::type_config::TypeConfigExt;
 
 use super::replica::Beat;
 use super::{Replica, Replicas};
-use crate::limits::{BEAT_WITHIN_MS, GROUPS_PER_FRAME_MAX, HEARTBEAT_MS, ROLL_CALL_MS};
-use crate::record::{LogIdRow, RecordError};
-use crate::rpc::{self, ReplyRow, RequestRow, refused};
+use crate::limits::{GROUPS_PER_FRAME_MAX, HEARTBEAT_MS, ROLL_CALL_MS};
+use crate::record::LogIdRow;
+use crate::rpc::{self, ReplyRow, RequestRow};
 use crate::transport::Class;
 use crate::types::{GroupTypes, LogId};
 
@@ -83,28 +83,6 @@ impl<C: GroupTypes> Replicas<C> {
         };
         let each = of.into_iter().map(is_present).collect();
         rpc::write_reply(&ReplyRow::Present { each }, &[])
-    }
-
-    /// Answers heartbeats that share a frame, each as if it had come alone; those whose replicas hang get an empty answer.
-    pub(crate) async fn answer_beats(&self, lengths: &[u32], rest: Bytes) -> Bytes {
-        let beats = match rpc::beats(lengths, rest) {
-            Ok(beats) => beats,
-            Err(error) => return refused(error),
-        };
-        let within = Duration::from_millis(BEAT_WITHIN_MS);
-        let answers = beats
-            .into_iter()
-            .map(|beat| async move { C::timeout(within, self.answer_beat(beat)).await.unwrap_or_default() });
-        rpc::beats_reply(&join_all(answers).await)
-    }
-
-    async fn answer_beat(&self, beat: Bytes) -> Bytes {
-        match rpc::read_request(&beat) {
-            Ok((row @ RequestRow::Append { .. }, rest)) => self.append(row, rest).await,
-            Ok(_) => refused("only heartbeats share a frame"),
-            Err(RecordError::Newer { .. }) => self.levels.newer(),
-            Err(error) => refused(error),
-        }
     }
 }
 

@@ -21,7 +21,7 @@ use super::replica::Surroundings;
 use super::{PeerBlobs, Replica, Replicas};
 use crate::api::{GivenUp, StateMachine};
 use crate::limits::ASK_SEEN_MS;
-use crate::peers::{Outgoing, OutgoingBeats};
+use crate::peers::Outgoing;
 use crate::raft::seen::{Held, Seen};
 use crate::raft::{durably, state_rows};
 use crate::rpc::{self, ReplyRow, RequestRow};
@@ -253,8 +253,7 @@ impl<C: GroupTypes> Replicas<C> {
                 replicas: Arc::downgrade(self),
                 group: one.store.group(),
             }),
-            transport: Arc::new(Outgoing(peers.clone())),
-            beats: Arc::new(OutgoingBeats(peers)),
+            transport: Arc::new(Outgoing(peers)),
             seen: self.seen.clone(),
         };
         let shelf = one.store.shelf().clone();

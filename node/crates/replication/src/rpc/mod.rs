@@ -145,16 +145,16 @@ fn together<T: Encode<()>>(frames: &[Bytes], row: impl FnOnce(Vec<u32>) -> T) ->
     seal_parts(&row(parts.iter().map(|part| len_u32(part)).collect()), &parts)
 }
 
-pub(crate) fn beats_request(beats: &[Bytes]) -> Bytes {
-    together(beats, |lengths| RequestRow::Beats { lengths })
+pub(crate) fn shared_request(requests: &[Bytes]) -> Bytes {
+    together(requests, |lengths| RequestRow::Shared { lengths })
 }
 
-pub(crate) fn beats_reply(replies: &[Bytes]) -> Bytes {
-    together(replies, |lengths| ReplyRow::Beats { lengths })
+pub(crate) fn shared_reply(replies: &[Bytes]) -> Bytes {
+    together(replies, |lengths| ReplyRow::Shared { lengths })
 }
 
-/// The frames that follow a `Beats` row of either kind.
-pub(crate) fn beats(lengths: &[u32], mut rest: Bytes) -> Result<Vec<Bytes>, RecordError> {
+/// The frames that follow a `Shared` row of either kind.
+pub(crate) fn shared_parts(lengths: &[u32], mut rest: Bytes) -> Result<Vec<Bytes>, RecordError> {
     lengths.iter().map(|len| take(&mut rest, *len)).collect()
 }
 

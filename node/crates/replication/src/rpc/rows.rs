@@ -214,7 +214,7 @@ pub(crate) enum RequestRow {
     },
     /// Heartbeats of several groups. Their frames follow, in order, with these lengths.
     #[n(17)]
-    Beats {
+    Shared {
         #[n(0)]
         lengths: Vec<u32>,
     },
@@ -386,9 +386,9 @@ pub(crate) enum ReplyRow {
     /// To [`RequestRow::Digest`]: it is being taken. Ask again.
     #[n(17)]
     DigestUnderWay,
-    /// To [`RequestRow::Beats`]. Replies follow, in order, with these lengths; an empty one is not there yet.
+    /// To [`RequestRow::Shared`]. Replies follow, in order, with these lengths; an empty one is not there yet.
     #[n(18)]
-    Beats {
+    Shared {
         #[n(0)]
         lengths: Vec<u32>,
     },

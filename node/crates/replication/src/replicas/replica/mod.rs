@@ -46,7 +46,7 @@ use crate::raft::log_store::{BlobSource, LogStore};
 use crate::raft::machine::Machine;
 use crate::raft::network::PeerFactory;
 use crate::raft::seen::SeenTable;
-use crate::transport::Transport;
+use crate::transport::ReplicaTransport;
 use crate::types::{
     GroupTypes, InstantOf, LogCommand, LogId, ReplicaPlace, RequestOutcome, StoredMembership, votes_of,
 };
@@ -120,9 +120,7 @@ pub(crate) type Roster = Vec<(ReplicaId, ReplicaPlace, Votes)>;
 pub(super) struct Surroundings {
     /// Where missing and damaged blobs come from.
     pub(super) blobs: Arc<dyn BlobSource>,
-    pub(super) transport: Arc<dyn Transport>,
-    /// The network for heartbeats.
-    pub(super) beats: Arc<dyn Transport>,
+    pub(super) transport: Arc<dyn ReplicaTransport>,
     /// Where it is noted what other replicas promise.
     pub(super) seen: Arc<SeenTable>,
 }
@@ -157,7 +155,7 @@ impl<C: GroupTypes> Replica<C> {
         let grown = Arc::new(AtomicU64::new(0));
         let log = LogStore::new(store, around.blobs, grown.clone());
         let config = config(group).validate().map_err(|error| refused(error.to_string()))?;
-        let peers = PeerFactory::<C>::new(around.transport, around.beats, around.seen, log.clone());
+        let peers = PeerFactory::<C>::new(around.transport, around.seen, log.clone());
         let raft = Raft::build(id, Arc::new(config), peers, log, machine.clone()).await;
         let raft = raft.map_err(|error| refused(error.to_string()))?;
         raft.run();

@@ -1,53 +1,60 @@
-//! Heartbeats on their way to other nodes: those to one node share few frames, so that many groups idle cheaply.
+//! AppendEntries on their way to other nodes. Those of many groups share a frame, and so a sync where they arrive.
+//!
+//! | line | carries | frames under way |
+//! |---|---|---|
+//! | to a node | heartbeats | [`BEAT_FRAMES_MAX`] |
+//! | to a shelf | small requests with entries | [`ENTRY_FRAMES_MAX`] |
 //!
 //! Invariants
-//! - A heartbeat that has no answer when those beside it have theirs is sent again, alone. So neither a replica that hangs nor a
-//!   node that does not know shared frames costs others theirs.
+//! - A request that has no answer when those beside it have theirs is sent again, alone. So a replica that hangs costs no other one
+//!   its answer. Entries never wait for another shelf (P4).
 //! - Whoever ends a frame takes what has come meanwhile: nothing waits while no frame is under way.
 
 use std::collections::BTreeMap;
-use std::sync::{Arc, Mutex, PoisonError, Weak};
+use std::sync::{Arc, Mutex, PoisonError};
 use std::time::Duration;
 
 use bytes::Bytes;
-use mail_model::NodeId;
+use mail_model::{NodeId, ShelfId};
 use openraft::Instant;
 use openraft::type_config::TypeConfigExt;
 use tokio::sync::oneshot;
 
-use super::Peers;
+use super::{Outgoing, Peers};
 use crate::api::BoxFuture;
-use crate::limits::{BEAT_FRAMES_MAX, BEATS_PER_FRAME_MAX};
+use crate::limits::{BEAT_FRAMES_MAX, BEATS_PER_FRAME_MAX, ENTRY_FRAMES_MAX, SHARED_REQUEST_BYTES_MAX};
 use crate::rpc::{self, ReplyRow};
-use crate::transport::{Class, Transport, TransportError};
-use crate::types::GroupTypes;
+use crate::transport::{Class, ReplicaTransport, TransportError};
+use crate::types::{GroupTypes, ReplicaPlace};
 
-/// A heartbeat that waits for a frame, and who waits for its answer.
-type Beat = (Bytes, oneshot::Sender<Result<Bytes, TransportError>>);
+/// A request that waits for a frame, and who waits for its answer.
+type Request = (Bytes, oneshot::Sender<Result<Bytes, TransportError>>);
 
 /// What a frame carries. It is under way until the first part is dropped.
-type Frame = (Arc<()>, Vec<Beat>);
+type Frame = (Arc<()>, Vec<Request>);
 
-/// What goes to one node.
+/// Where a line leads: with a shelf if it carries entries.
+type Target = (NodeId, Option<ShelfId>);
+
 #[derive(Default)]
 struct Line {
     /// Shared with every frame that is under way.
     under_way: Arc<()>,
-    waiting: Vec<Beat>,
+    waiting: Vec<Request>,
 }
 
 /// See the module.
 #[derive(Default)]
-pub(super) struct Beats(Mutex<BTreeMap<NodeId, Line>>);
+pub(super) struct Lines(Mutex<BTreeMap<Target, Line>>);
 
-impl Beats {
-    /// The next frame to a node, once `beat` has joined those that wait for it. `None` when nobody waits, or when as many frames
+impl Lines {
+    /// The next frame of a line, once `request` has joined those that wait for it. `None` when nobody waits, or when as many frames
     /// are under way as may be: then the first of them to end is followed by it.
-    fn next(&self, to: NodeId, beat: Option<Beat>) -> Option<Frame> {
+    fn next(&self, to: Target, request: Option<Request>) -> Option<Frame> {
         let mut lines = self.0.lock().unwrap_or_else(PoisonError::into_inner);
         let line = lines.entry(to).or_default();
-        line.waiting.extend(beat);
-        if Arc::strong_count(&line.under_way) > BEAT_FRAMES_MAX {
+        line.waiting.extend(request);
+        if Arc::strong_count(&line.under_way) > to.1.map_or(BEAT_FRAMES_MAX, |_| ENTRY_FRAMES_MAX) {
             return None;
         }
         // Else they would pile up while a node cannot be reached, and go before the new ones when it can.
@@ -60,46 +67,41 @@ impl Beats {
     }
 }
 
-/// The network as heartbeats see it. Holds nothing alive.
-pub(crate) struct OutgoingBeats<C: GroupTypes>(pub(crate) Weak<Peers<C>>);
-
-impl<C: GroupTypes> Transport for OutgoingBeats<C> {
-    fn call(
+impl<C: GroupTypes> ReplicaTransport for Outgoing<C> {
+    fn append(
         &self,
-        to: NodeId,
+        to: ReplicaPlace,
         class: Class,
         request: Bytes,
         within: Duration,
     ) -> BoxFuture<'_, Result<Bytes, TransportError>> {
         Box::pin(async move {
-            let peers = self.0.upgrade().ok_or(TransportError::Unreachable(to))?;
-            if to == peers.node {
-                return peers.call(to, class, request, within).await;
-            }
+            let peers = self.0.upgrade().ok_or(TransportError::Unreachable(to.node))?;
             let began = C::now();
-            let (waiter, answer) = oneshot::channel();
-            if let Some(frame) = peers.beats.next(to, Some((request.clone(), waiter))) {
-                drop(C::spawn(send(peers.clone(), to, frame, within)));
-            }
-            match C::timeout(within, answer).await {
-                Ok(Ok(answer)) => answer,
-                Ok(Err(_)) => {
-                    let left = within.saturating_sub(began.elapsed());
-                    peers.call(to, class, request, left).await
+            if to.node != peers.node && request.len() <= SHARED_REQUEST_BYTES_MAX {
+                let target = (to.node, (class == Class::Log).then_some(to.shelf));
+                let (waiter, answer) = oneshot::channel();
+                if let Some(frame) = peers.lines.next(target, Some((request.clone(), waiter))) {
+                    drop(C::spawn(send(peers.clone(), target, class, frame, within)));
                 }
-                Err(_) => Err(TransportError::NoReply(to, "no answer in time".to_owned())),
+                let late = |_| TransportError::NoReply(to.node, "no answer in time".to_owned());
+                if let Ok(answer) = C::timeout(within, answer).await.map_err(late)? {
+                    return answer;
+                }
             }
+            peers
+                .call(to.node, class, request, within.saturating_sub(began.elapsed()))
+                .await
         })
     }
 }
 
 /// Sends a frame, and after it what has come meanwhile.
-async fn send<C: GroupTypes>(peers: Arc<Peers<C>>, to: NodeId, frame: Frame, within: Duration) {
+async fn send<C: GroupTypes>(peers: Arc<Peers<C>>, to: Target, class: Class, frame: Frame, within: Duration) {
     let mut next = Some(frame);
-    while let Some((under_way, beats)) = next {
-        let (beats, waiters): (Vec<_>, Vec<_>) = beats.into_iter().unzip();
-        let reply = peers.call(to, Class::Vote, rpc::beats_request(&beats), within).await;
-        let answers = match reply {
+    while let Some((under_way, requests)) = next {
+        let (requests, waiters): (Vec<_>, Vec<_>) = requests.into_iter().unzip();
+        let answers = match peers.call(to.0, class, rpc::shared_request(&requests), within).await {
             Ok(reply) => answers_in(&reply),
             Err(error) => vec![Some(Err(error)); waiters.len()],
         };
@@ -110,14 +112,14 @@ async fn send<C: GroupTypes>(peers: Arc<Peers<C>>, to: NodeId, frame: Frame, wit
             }
         }
         drop(under_way);
-        next = peers.beats.next(to, None);
+        next = peers.lines.next(to, None);
     }
 }
 
-/// The answers to the heartbeats of one frame, in order, as far as they are there.
+/// The answers to the requests of one frame, in order, as far as they are there.
 fn answers_in(reply: &Bytes) -> Vec<Option<Result<Bytes, TransportError>>> {
     let answers = match rpc::read_reply(reply) {
-        Ok((ReplyRow::Beats { lengths }, rest)) => rpc::beats(&lengths, rest).unwrap_or_default(),
+        Ok((ReplyRow::Shared { lengths }, rest)) => rpc::shared_parts(&lengths, rest).unwrap_or_default(),
         _ => Vec::new(),
     };
     let is_there = |answer: Bytes| (!answer.is_empty()).then_some(Ok(answer));
@@ -130,7 +132,7 @@ mod tests {
 
     #[test]
     fn heartbeats_go_at_once_and_share_frames_while_enough_are_under_way() {
-        let (beats, to) = (Beats::default(), NodeId([1; 16]));
+        let (beats, to) = (Lines::default(), (NodeId([1; 16]), None));
         let mut answers = Vec::new();
         let mut beat = || {
             let (waiter, answer) = oneshot::channel();
@@ -150,13 +152,13 @@ mod tests {
         drop(under_way);
         assert_eq!(beats.next(to, None).map(|(_, carried)| carried.len()), Some(1));
         assert!(beats.next(to, None).is_none(), "nothing waits");
-        assert!(beats.next(NodeId([2; 16]), beat()).is_some(), "to another node");
+        assert!(beats.next((NodeId([2; 16]), None), beat()).is_some(), "to another node");
         drop(answers);
     }
 
     #[test]
     fn heartbeats_that_nobody_waits_for_any_more_are_not_sent() {
-        let (beats, to) = (Beats::default(), NodeId([1; 16]));
+        let (beats, to) = (Lines::default(), (NodeId([1; 16]), None));
         let beat = |_| {
             let (waiter, answer) = oneshot::channel();
             (beats.next(to, Some((Bytes::new(), waiter))), answer)
@@ -170,7 +172,7 @@ mod tests {
     #[test]
     fn who_has_no_answer_beside_others_is_told_so() {
         let answers = [Bytes::from_static(b"one"), Bytes::new(), Bytes::from_static(b"three")];
-        let told = answers_in(&rpc::beats_reply(&answers));
+        let told = answers_in(&rpc::shared_reply(&answers));
         let there: Vec<bool> = told.iter().map(Option::is_some).collect();
         assert_eq!(there, [true, false, true]);
         assert!(answers_in(&rpc::refused("an older node")).is_empty());
