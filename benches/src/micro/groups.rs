@@ -115,7 +115,9 @@ fn repeat(times: usize, work: impl AsyncFn(&Node) -> anyhow::Result<()>) -> anyh
         let all = Arc::new(OnceLock::new());
         let nodes = try_join_all((0..3).map(|number| start_node(number, all.clone()))).await?;
         let nodes = all.get_or_init(|| nodes);
-        try_join_all(nodes.iter().map(Node::found)).await?;
+        try_join_all(nodes.iter().map(Node::found))
+            .await
+            .map_err(anyhow::Error::msg)?;
         while let Some(group) = groups().find(|group| nodes[0].level(*group) < Level::KNOWN) {
             ensure!(
                 simulation::elapsed() < 10 * START_WITHIN,

@@ -116,9 +116,9 @@ mod tests {
         keep(3, KEPT_VIEW_MESSAGES_MIN);
         assert_eq!([1, 2, 3].map(is_kept), [true, false, true]);
         keep(4, KEPT_VIEWS_MESSAGES_MAX + 1);
-        keep(3, KEPT_VIEW_MESSAGES_MIN - 1);
-        assert_eq!([1, 3, 4].map(is_kept), [true, false, false]);
-        assert_eq!(views.lock().messages, half);
+        keep(3, 1);
+        assert_eq!([1, 3, 4].map(is_kept), [true, true, false]);
+        assert_eq!(views.lock().messages, half + KEPT_VIEW_MESSAGES_MIN);
     }
 
     #[test]

@@ -212,7 +212,7 @@ pub(crate) enum RequestRow {
         #[n(1)]
         index: LogIndex,
     },
-    /// Heartbeats of several groups. Their frames follow, in order, with these lengths.
+    /// AppendEntries of several groups. Their frames follow, in order, with these lengths.
     #[n(17)]
     Shared {
         #[n(0)]

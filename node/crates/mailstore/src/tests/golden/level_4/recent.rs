@@ -1,0 +1,23 @@
+//! The script of level 4 for `\Recent`.
+
+use crate::command::AppendToSelected;
+use crate::rejection::Rejection;
+use crate::testing::{ANN, ARCHIVE};
+use crate::tests::golden::Script;
+use crate::tests::golden::level_3::accounts::quota;
+use crate::tests::golden::log::Machine::Mail;
+use crate::tests::golden::recorder::Recorder;
+use crate::tests::golden::words::{INBOX, append, ensure, item, stored};
+
+pub(super) const SCRIPTS: &[Script] = &[("level-4/mail-recent", Mail, recent)];
+
+fn recent(log: &mut Recorder) {
+    log.done(ensure(ANN, None));
+    let body = log.message(INBOX, "text");
+    let one = |to| AppendToSelected(append(to, 1, vec![item(stored(body))]));
+    log.about("the session gets its own message, and those that nobody had");
+    log.done(one(INBOX));
+    log.done(one(INBOX));
+    log.done(quota(1));
+    log.refused(Rejection::OverQuota, one(ARCHIVE));
+}
