@@ -16,7 +16,7 @@ use super::selection::{positions, uids};
 use super::session::Session;
 
 impl Session {
-    pub(super) async fn store(&mut self, command: Store) -> CommandResult {
+    pub(super) async fn store(&mut self, mut command: Store) -> CommandResult {
         let selected = self.selected.as_mut().ok_or(Failure::Bad("no mailbox is selected"))?;
         if !selected.is_writable() {
             return Err(Failure::read_only());
@@ -32,6 +32,8 @@ impl Session {
                     .await?;
                 return Ok(self.stored(&command, &uids));
             }
+            // The client has just been told other flags, so it has to hear the result.
+            command.silent = false;
         }
         let view = &selected.view;
         let before = view.entries().clone();
@@ -106,13 +108,12 @@ fn mode_of(action: StoreAction) -> StoreMode {
     }
 }
 
-/// Whether the messages have the flags already, as far as the view knows.
+/// Whether the messages have the flags already, as far as the view knows. Keywords are left to the group, which numbers them.
 fn changes_nothing(command: &Store, view: &MailboxView, uids: &[Uid]) -> bool {
-    let known = view.keywords();
     let mut entries = uids.iter().filter_map(|uid| view.entry(view.seq_of(*uid)?));
     uids.len() <= MESSAGES_PER_TURN
-        && command.flags.keywords.iter().all(|keyword| known.contains(keyword))
-        && entries.all(|entry| is_expected(command, entry, entry, known))
+        && command.flags.keywords.is_empty()
+        && entries.all(|entry| is_expected(command, entry, entry, &[]))
 }
 
 /// Whether the flags are what the command alone would have made of them.

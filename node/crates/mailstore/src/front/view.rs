@@ -84,6 +84,8 @@ impl Account {
         if view.known() > view.selected.info.highest_modseq {
             // The mailbox has changed meanwhile, and may have new keywords and messages.
             view.selected = self.mailbox(mailbox, Freshness::Seen).await?;
+            // The row may be newer than the list by now, and UIDNEXT must pass no message that the view lacks.
+            view.selected.info.uid_next = uid_next.max(uid_end(&view.entries));
             let uids = view.selected.info.first_recent.max(uid_next)..uid_end(&view.entries);
             view.mark_recent(self.claim_recent(mailbox, mode, uids).await);
         }
