@@ -60,13 +60,17 @@ pub const BEAT_FRAMES_MAX: usize = 4;
 pub const ENTRY_FRAMES_MAX: usize = 1;
 /// Largest AppendEntries that shares a frame, in bytes. Larger ones would only be copied once more.
 pub const SHARED_REQUEST_BYTES_MAX: usize = 16 << 10;
+/// Largest shared frame, in bytes: a tenth of a second at 10 Mbit/s.
+pub const SHARED_FRAME_BYTES_MAX: usize = 128 << 10;
+/// The longest round trip to a node, in milliseconds, at which entries and reads wait for a shared frame.
+pub const NEAR_MS: u64 = 30;
 /// Heartbeats or other AppendEntries that share one frame.
 pub const BEATS_PER_FRAME_MAX: usize = 128;
 /// How long these wait for those beside them, in milliseconds, when a replica hangs.
 pub const BEAT_WITHIN_MS: u64 = 100;
 
 const _: () = assert!(HEARTBEAT_MS * 3 <= ELECTION_TIMEOUT_MS_MIN && ELECTION_TIMEOUT_MS_MIN < ELECTION_TIMEOUT_MS_MAX);
-const _: () = assert!(BEATS_PER_FRAME_MAX * SHARED_REQUEST_BYTES_MAX <= REPLICATE_BYTES_MAX);
+const _: () = assert!(SHARED_REQUEST_BYTES_MAX <= SHARED_FRAME_BYTES_MAX);
 // For a frame, for those beside it, and once more by itself.
 const _: () = assert!(4 * BEAT_WITHIN_MS < HEARTBEAT_MS && HEARTBEAT_MS + 2 * BEAT_WITHIN_MS < LEADER_MISSED_MS);
 // Who misses a leader is found when its node sends heartbeats next; openraft looks within a quarter of that time.
@@ -90,7 +94,7 @@ pub const SHARED_READ_MS: u64 = 200;
 pub const CONFIRM_WITHIN_MS: u64 = 50;
 
 // A read waits for the exchange under way and for its own. Five votes of one group take less than 200 bytes.
-const _: () = assert!(2 * CONFIRM_WITHIN_MS < SHARED_READ_MS);
+const _: () = assert!(2 * (CONFIRM_WITHIN_MS + NEAR_MS) < SHARED_READ_MS);
 const _: () = assert!(GROUPS_PER_FRAME_MAX * 200 < crate::quic::limits::VOTE.reply_bytes_max);
 
 /// Outcomes that a lane holds before they get rows of their own: more than a sender has under way in one group.
@@ -221,7 +225,7 @@ mail_model::limits_table!("replication":
     PAYLOAD_BYTES_MAX, BLOB_BYTES_MAX, REPLICATE_BYTES_MAX, READ_BYTES_MAX, APPLY_ENTRIES_MAX, APPLY_BYTES_MAX,
     COPY_BYTES_MAX, COPY_ROWS_MAX, COPY_BLOBS_MAX, PACED_BYTES, PACE_PAUSE_MS, PACE_PAUSES_MAX, FEED_EVENTS_MAX, SNAPSHOT_STEP_MS, HEARTBEAT_MS, LEADER_MISSED_MS,
     ELECTION_TIMEOUT_MS_MIN, ELECTION_TIMEOUT_MS_MAX, BEAT_FRAMES_MAX, BEATS_PER_FRAME_MAX, BEAT_WITHIN_MS, LANE_OUTCOMES_MAX, LANE_REPLY_BYTES_MAX,
-    ENTRY_FRAMES_MAX, SHARED_REQUEST_BYTES_MAX,
+    ENTRY_FRAMES_MAX, SHARED_FRAME_BYTES_MAX, NEAR_MS, SHARED_REQUEST_BYTES_MAX,
     GROUPS_PER_FRAME_MAX, SHARED_READ_MS, CONFIRM_WITHIN_MS, REST_AFTER_BEATS, REST_BEATS_MAX, ROLL_CALL_MS,
     REPLICATE_ENTRIES_MAX, ADMIT_QUEUED_BYTES_MAX, LIVENESS_MS, DEAD_AFTER_MS, HAND_OVER_RETRY_MS, CLOCK_OFF_MS,
     CLOCK_JUMP_MS, CLOCK_ACCEPT_MS, CLOCK_SAMPLE_MS, CLOCK_ROUND_TRIP_MS, LEADERLESS_MS, ATTEMPT_MS, RETRY_MS_MIN,

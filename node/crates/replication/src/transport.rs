@@ -49,7 +49,7 @@ pub trait Transport: Send + Sync + 'static {
 
 /// The network as replicas see it.
 pub(crate) trait ReplicaTransport: Transport {
-    /// As [`Transport::call`], for AppendEntries. The request may share a frame with others, and may arrive twice.
+    /// As [`Transport::call`], for AppendEntries. The request may share a frame with others, and may then be sent once more, with its time anew.
     fn append(
         &self,
         to: ReplicaPlace,

@@ -32,6 +32,7 @@ use placement::Room;
 use self::shared_frames::Lines;
 use self::timeline::Timeline;
 use crate::api::BoxFuture;
+use crate::limits::NEAR_MS;
 use crate::transport::{Class, Handler, Transport, TransportError};
 use crate::types::{GroupTypes, ReplicaPlace};
 use crate::watched::Watched;
@@ -90,6 +91,11 @@ impl<C: GroupTypes> Peers<C> {
     /// How far away another node is; the longest time if it does not answer.
     pub(crate) fn round_trip(&self, node: NodeId) -> Duration {
         self.round_trips.borrow().get(&node).copied().unwrap_or(Duration::MAX)
+    }
+
+    /// Whether a request to a node can afford to wait for the one before it.
+    pub(crate) fn is_near(&self, node: NodeId) -> bool {
+        node == self.node || self.round_trip(node) <= Duration::from_millis(NEAR_MS)
     }
 
     /// Asks a node, which may be this one.

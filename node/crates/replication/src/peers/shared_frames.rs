@@ -3,7 +3,7 @@
 //! | line | carries | frames under way |
 //! |---|---|---|
 //! | to a node | heartbeats | [`BEAT_FRAMES_MAX`] |
-//! | to a shelf | small requests with entries | [`ENTRY_FRAMES_MAX`] |
+//! | to a shelf of a near node | small requests with entries | [`ENTRY_FRAMES_MAX`] |
 //!
 //! Invariants
 //! - A request that has no answer when those beside it have theirs is sent again, alone. So a replica that hangs costs no other one
@@ -16,13 +16,14 @@ use std::time::Duration;
 
 use bytes::Bytes;
 use mail_model::{NodeId, ShelfId};
-use openraft::Instant;
 use openraft::type_config::TypeConfigExt;
 use tokio::sync::oneshot;
 
 use super::{Outgoing, Peers};
 use crate::api::BoxFuture;
-use crate::limits::{BEAT_FRAMES_MAX, BEATS_PER_FRAME_MAX, ENTRY_FRAMES_MAX, SHARED_REQUEST_BYTES_MAX};
+use crate::limits::{
+    BEAT_FRAMES_MAX, BEATS_PER_FRAME_MAX, ENTRY_FRAMES_MAX, SHARED_FRAME_BYTES_MAX, SHARED_REQUEST_BYTES_MAX,
+};
 use crate::rpc::{self, ReplyRow};
 use crate::transport::{Class, ReplicaTransport, TransportError};
 use crate::types::{GroupTypes, ReplicaPlace};
@@ -62,7 +63,16 @@ impl Lines {
         if line.waiting.is_empty() {
             return None;
         }
-        let count = line.waiting.len().min(BEATS_PER_FRAME_MAX);
+        let mut bytes = 0;
+        let fitting = line
+            .waiting
+            .iter()
+            .take(BEATS_PER_FRAME_MAX)
+            .take_while(|(request, _)| {
+                bytes += request.len();
+                bytes <= SHARED_FRAME_BYTES_MAX
+            });
+        let count = fitting.count();
         Some((line.under_way.clone(), line.waiting.drain(..count).collect()))
     }
 }
@@ -77,8 +87,8 @@ impl<C: GroupTypes> ReplicaTransport for Outgoing<C> {
     ) -> BoxFuture<'_, Result<Bytes, TransportError>> {
         Box::pin(async move {
             let peers = self.0.upgrade().ok_or(TransportError::Unreachable(to.node))?;
-            let began = C::now();
-            if to.node != peers.node && request.len() <= SHARED_REQUEST_BYTES_MAX {
+            let may_wait = class == Class::Vote || peers.is_near(to.node);
+            if to.node != peers.node && may_wait && request.len() <= SHARED_REQUEST_BYTES_MAX {
                 let target = (to.node, (class == Class::Log).then_some(to.shelf));
                 let (waiter, answer) = oneshot::channel();
                 if let Some(frame) = peers.lines.next(target, Some((request.clone(), waiter))) {
@@ -89,9 +99,7 @@ impl<C: GroupTypes> ReplicaTransport for Outgoing<C> {
                     return answer;
                 }
             }
-            peers
-                .call(to.node, class, request, within.saturating_sub(began.elapsed()))
-                .await
+            peers.call(to.node, class, request, within).await
         })
     }
 }
@@ -154,6 +162,23 @@ mod tests {
         assert!(beats.next(to, None).is_none(), "nothing waits");
         assert!(beats.next((NodeId([2; 16]), None), beat()).is_some(), "to another node");
         drop(answers);
+    }
+
+    #[test]
+    fn entries_wait_only_for_their_own_shelf_and_fill_frames_of_a_bounded_size() {
+        let (lines, to) = (Lines::default(), |shelf| (NodeId([1; 16]), Some(ShelfId([shelf; 16]))));
+        let mut answers = Vec::new();
+        let mut send = |shelf| {
+            let (waiter, answer) = oneshot::channel();
+            answers.push(answer);
+            lines.next(to(shelf), Some((vec![0; SHARED_REQUEST_BYTES_MAX].into(), waiter)))
+        };
+        let under_way: Vec<Frame> = (0..20).filter_map(|_| send(1)).collect();
+        assert_eq!(under_way.len(), ENTRY_FRAMES_MAX);
+        assert!(send(2).is_some());
+        drop(under_way);
+        let (_, carried) = lines.next(to(1), None).expect("others wait");
+        assert_eq!(carried.len() * SHARED_REQUEST_BYTES_MAX, SHARED_FRAME_BYTES_MAX);
     }
 
     #[test]

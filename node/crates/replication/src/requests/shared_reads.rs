@@ -74,7 +74,7 @@ impl<C: GroupTypes> Requests<C> {
             let is_of_pair = |node| node == this || node == *other;
             let voters = members.iter();
             let voters = voters.map(|(_, place, votes)| (*votes, is_of_pair(place.node) && !health.is_bad(*place)));
-            is_of_pair(leader.node) && is_majority(voters)
+            is_of_pair(leader.node) && self.peers.is_near(*other) && is_majority(voters)
         };
         let nodes = members.iter().map(|(_, place, _)| place.node);
         nodes

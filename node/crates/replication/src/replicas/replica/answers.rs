@@ -46,6 +46,7 @@ impl<C: GroupTypes> Replica<C> {
 
     pub(crate) async fn transfer(&self, from: Vote, leader: ReplicaId) -> Bytes {
         self.end_rest();
+        self.rest().transferred = Some(from);
         match self
             .raft
             .handle_transfer_leader(TransferLeaderRequest::new(from, leader, None))

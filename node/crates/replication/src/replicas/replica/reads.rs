@@ -45,6 +45,8 @@ impl<C: GroupTypes> Replica<C> {
         &self,
         votes: Vec<(ReplicaId, Vote)>,
     ) -> Result<ReplyRow, Result<Option<ReplicaPlace>, String>> {
+        // A shared exchange may have failed because this leader hangs. Only missing heartbeats make its followers campaign.
+        self.end_rest();
         if let Some(committed) = self.confirm(votes).await {
             return Ok(ReplyRow::At {
                 index: committed.index,

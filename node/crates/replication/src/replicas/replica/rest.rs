@@ -4,7 +4,7 @@
 //! | state of the leader | at each beat | left by |
 //! |---|---|---|
 //! | awake | heartbeats | [`REST_AFTER_BEATS`] beats at which all members had the whole log, if a majority still answers |
-//! | resting | roll call | a proposal, a hand-over, a member that is absent, or [`REST_BEATS_MAX`] beats |
+//! | resting | roll call | a proposal, a hand-over, a read that asks by itself, a member that is absent, or [`REST_BEATS_MAX`] beats |
 //!
 //! Invariants
 //! - Rest touches timers only. It confirms no read and commits nothing.
@@ -38,6 +38,8 @@ pub(super) struct Rest {
     drowsy: u8,
     /// Of a follower: the leader, if its last word was a roll call.
     pub(super) called_by: Option<Vote>,
+    /// Of a follower: the last leader whose lease a transfer has ended.
+    pub(super) transferred: Option<Vote>,
 }
 
 impl Rest {
@@ -108,8 +110,15 @@ impl<C: GroupTypes> Replica<C> {
 
     /// Whether this follower has to wait before it campaigns. openraft would not: its timer began with the last heartbeat.
     pub(super) fn awaits_roll_call(&self) -> bool {
-        let lease_and_timeout = Duration::from_millis(ELECTION_TIMEOUT_MS_MAX + ELECTION_TIMEOUT_MS_MIN);
-        let called_by = self.rest().called_by;
+        let Rest {
+            called_by, transferred, ..
+        } = *self.rest();
+        let lease_ms = if transferred == called_by {
+            0
+        } else {
+            ELECTION_TIMEOUT_MS_MAX
+        };
+        let lease_and_timeout = Duration::from_millis(lease_ms + ELECTION_TIMEOUT_MS_MIN);
         called_by.is_some()
             && called_by == self.last_vote()
             && self.heard().is_some_and(|heard| heard.elapsed() < lease_and_timeout)
