@@ -99,7 +99,7 @@ groups:
         labels: { severity: ticket }
         annotations:
           summary: "The {{ $labels.certificate }} certificate of {{ $labels.instance }} ends in {{ $value | humanizeDuration }}"
-          description: "That which the process uses: one that is renewed on disk counts once the node is restarted."
+          description: "A renewed certificate for mail programs counts after a reload of the node, any other after a restart."
       - alert: HoldfastConnectionsRefused
         expr: sum by (instance, listener) (increase(holdfast_connections_refused_total[10m])) > 0
         for: 10m

@@ -1,4 +1,4 @@
-//! Clusters of real processes, disks that fail below them, and simulated ones. `docs/developer/testing.md` has what each file is about.
+//! Clusters of real processes, disks that fail below them, and simulated ones.
 
 mod bounds;
 mod campaign;

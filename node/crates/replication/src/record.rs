@@ -1,5 +1,5 @@
 //! How votes, log ids, memberships and entries are stored and sent: our own versioned records, never openraft's form
-//! (DESIGN D21). The same bytes go to the shelf and over the wire; `docs/developer/replication.md` has the layout.
+//! (DESIGN D21). The same bytes go to the shelf and over the wire.
 //!
 //! Invariants
 //! - Every record begins with its version byte. What this program does not know is an error, never a guess.
