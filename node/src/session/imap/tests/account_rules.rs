@@ -69,3 +69,17 @@ async fn d18_the_client_is_told_what_the_steps_before_a_failure_did() {
     }
     cluster.check(account.group(), &[account.id()]);
 }
+
+#[tokio::test]
+async fn a_full_account_saves_what_it_has_sent() {
+    let (_nodes, _cluster, account, mut client) = at_the_highest_level().await;
+    account.set_quota(Some(1)).await.unwrap();
+    client
+        .run(
+            r"C= a APPEND Sent {3+}\r\none {3+}\r\ntwo\r\n
+              S: a OK …
+              C: b APPEND Archive {3}
+              S: b NO [OVERQUOTA] …",
+        )
+        .await;
+}

@@ -107,20 +107,6 @@ async fn a_message_that_is_refused_takes_those_before_it_along() {
 }
 
 #[tokio::test]
-async fn a_full_account_saves_what_it_has_sent() {
-    let (node, mut client) = node_and_client().await;
-    account(&node).await.set_quota(Some(1)).await.unwrap();
-    client
-        .run(
-            r"C= a APPEND Sent {3+}\r\none {3+}\r\ntwo\r\n
-              S: a OK …
-              C: b APPEND Archive {3}
-              S: b NO [OVERQUOTA] …",
-        )
-        .await;
-}
-
-#[tokio::test]
 async fn a_quota_counts_all_messages_of_a_command() {
     let (node, mut client) = node_and_client().await;
     account(&node).await.set_quota(Some(100)).await.unwrap();

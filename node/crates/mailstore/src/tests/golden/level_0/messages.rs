@@ -250,9 +250,9 @@ fn quotas(log: &mut Recorder) {
     let quota = |quota_bytes| SetQuota { account, quota_bytes };
     let body = log.message(SENT, &"large ".repeat(100));
     log.done(quota(Some(0)));
-    log.refused(Rejection::OverQuota, append(SENT, 50, vec![item(stored(body))]));
+    log.refused(Rejection::OverQuota, append(INBOX, 50, vec![item(stored(body))]));
     log.refused(Rejection::OverQuota, copy(SENT, set(&[1]), INBOX));
-    log.refused_with_blob(Rejection::OverQuota, append(SENT, 51, vec![item(inline("small"))]));
+    log.refused_with_blob(Rejection::OverQuota, append(INBOX, 51, vec![item(inline("small"))]));
     log.about("what is moved needs no room");
     log.done(move_to(SENT, set(&[1]), INBOX));
     log.about("room for one and a half");
