@@ -35,6 +35,8 @@ enum At {
     Value {
         quote: char,
     },
+    /// In a value without quotes, where `=` and quotes are letters like any other.
+    BareValue,
     Comment {
         dashes: u8,
     },
@@ -64,6 +66,10 @@ impl HtmlText {
                 At::Attributes { last } => self.in_attributes(last, letter, out),
                 At::Value { quote } if letter == quote => At::Attributes { last: quote },
                 At::Value { quote } => At::Value { quote },
+                At::BareValue if letter == '>' || letter.is_ascii_whitespace() => self.in_attributes(' ', letter, out),
+                At::BareValue => At::BareValue,
+                // Browsers end a comment at `--!>`, too.
+                At::Comment { dashes: 2.. } if letter == '!' => self.at,
                 At::Comment { dashes: 2.. } if letter == '>' => At::Text,
                 At::Comment { dashes } if letter == '-' => At::Comment {
                     dashes: dashes.saturating_add(1),
@@ -153,6 +159,7 @@ impl HtmlText {
             }
             '"' | '\'' if last == '=' => At::Value { quote: letter },
             _ if letter.is_ascii_whitespace() => At::Attributes { last },
+            _ if last == '=' => At::BareValue,
             _ => At::Attributes { last: letter },
         }
     }
@@ -204,6 +211,7 @@ mod tests {
             ("<TD>a</td>b<br/>c", " a b c"),
             ("1 < 2 <3 <<i>4", "1 < 2 <3 <4"),
             ("<a title = \"a > b\" x='>' y=it's>link</a>", "link"),
+            ("<a href=x?a=\">a<a href=YQ== 'b>b<!-- x --!>c", "abc"),
             ("<!DOCTYPE html><?xml x?>a<!-- <p> -> it's --->b<!-->c", "abc"),
             (
                 "<!--[if mso]>old<![endif]--><!--[if !mso]><!-->new<!--<![endif]-->",
