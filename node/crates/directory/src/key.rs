@@ -32,6 +32,10 @@ pub(super) const SENDING: &[u8] = &[0x18];
 pub(super) const AUTHORITY: &[u8] = &[0x20];
 /// The journal.
 pub(super) const EVENTS: &[u8] = &[0x21];
+pub(super) const REMOVED_NODES: &[u8] = &[0x22];
+pub(super) const REMOVED_SHELVES: &[u8] = &[0x23];
+/// How often nodes and shelves have changed.
+pub(super) const MACHINE_CHANGES: &[u8] = &[0x24];
 
 const SEPARATOR: &[u8] = &[0];
 const NAMED_ADDRESS: &[u8] = &[1];
@@ -43,6 +47,14 @@ pub(super) fn node(id: NodeId) -> Vec<u8> {
 
 pub(super) fn shelf(id: ShelfId) -> Vec<u8> {
     [SHELVES, &id.0].concat()
+}
+
+pub(super) fn removed_node(id: NodeId) -> Vec<u8> {
+    [REMOVED_NODES, &id.0].concat()
+}
+
+pub(super) fn removed_shelf(id: ShelfId) -> Vec<u8> {
+    [REMOVED_SHELVES, &id.0].concat()
 }
 
 pub(super) fn group(id: GroupId) -> Vec<u8> {

@@ -40,6 +40,7 @@ pub use command::{
     RaiseLevel, RemoveAccount, RemoveAddress, RemoveAlias, RemoveDomain, RemoveDomainAlias, ReplaceReplica,
     RestoreAccount, RetireReplicas, SetCatchAll, SetCredentials, SetPolicy, SetQuota, SetSendAs,
 };
+pub use command::{AddNode, AddShelf, AddedShelf, DrainNode, RemoveNode, RemoveShelf, SetAddress};
 pub use front::{ChangeError, Directory, NewAccount, Read, Unavailable, Unresolved};
 pub use machine::DirectoryMachine;
 pub use query::{
@@ -50,4 +51,5 @@ pub use record::{
     Account, AccountState, Cluster, Credential, DomainKind, Event, ForeignFrom, Group, Node, Policy, RemovedAccount,
     Replica, SendAs, Sending, Shelf, Subject, Target,
 };
+pub use record::{NodeAddress, RemovedNode, RemovedShelf, ShelfTraits};
 pub use rejection::Rejection;

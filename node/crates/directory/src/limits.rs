@@ -53,6 +53,13 @@ pub const FOREIGN_FROM_RENEWED_MS: u64 = 86_400_000;
 /// Bytes of the name of a node or a shelf.
 pub const NAME_BYTES_MAX: usize = 64;
 
+/// Bytes of a host name, or of a label of a shelf.
+pub const MACHINE_TEXT_BYTES_MAX: usize = 255;
+/// Nodes that a cluster has or had.
+pub const NODES_EVER_MAX: usize = 4_096;
+/// Shelves that a cluster has or had.
+pub const SHELVES_EVER_MAX: usize = 32_768;
+const _: () = assert!(FOUND_ROWS_MAX <= NODES_EVER_MAX && NODES_EVER_MAX <= SHELVES_EVER_MAX);
 /// Bytes of the sealed key of the cluster's CA, as text.
 pub const SEALED_KEY_BYTES_MAX: usize = 8 << 10;
 
@@ -132,6 +139,7 @@ const _: () = assert!(READ_INDEX_WITHIN.as_millis() < CHANGE_WITHIN.as_millis())
 mail_model::limits_table!("mailstore: directory":
     ACCOUNT_ADDRESSES_MAX, CREDENTIALS_MAX, SCHEME_BYTES_MAX, CREDENTIAL_BYTES_MAX, ALIAS_TARGETS_MAX,
     EXPANSION_DEPTH_MAX, EXPANSION_ROWS_MAX, EXPANSION_RECIPIENTS_MAX, IDENTITIES_MAX, NAME_BYTES_MAX,
+    MACHINE_TEXT_BYTES_MAX, NODES_EVER_MAX, SHELVES_EVER_MAX,
     SEALED_KEY_BYTES_MAX, PROGRAM_BYTES_MAX, FOUND_ROWS_MAX, FOUND_REPLICAS_MAX, REPLICAS_MAX, NUMBERS_SKIPPED,
     PAGE_ROWS_MAX, PAGE_BYTES_MAX, EVENTS_AT_ONCE_MAX, EVENT_KIND_BYTES_MAX, EVENT_LINE_BYTES_MAX, EVENT_EVIDENCE_MAX,
     EVENTS_KEPT, EVENTS_LOOKED_BACK, LOCAL_READ_WITHIN, READ_INDEX_WITHIN, CHANGE_WITHIN,

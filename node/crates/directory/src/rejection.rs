@@ -335,6 +335,41 @@ pub enum Rejection {
         #[n(0)]
         node: NodeId,
     },
+    /// Another node or shelf has this name, id or address.
+    #[n(70)]
+    #[error("{what} belongs to {by} already")]
+    MachineExists {
+        /// What is taken.
+        #[n(0)]
+        what: String,
+        /// The name of the node or shelf that has it.
+        #[n(1)]
+        by: String,
+    },
+    /// The id of a removed node or shelf is never used again.
+    #[n(71)]
+    #[error("this id is that of {name}, which was removed: what comes back needs a new id and empty directories")]
+    MachineRemoved {
+        /// Its last name.
+        #[n(0)]
+        name: String,
+    },
+    /// A node or shelf is not empty.
+    #[n(72)]
+    #[error("{name} still holds replicas: drain it first")]
+    HoldsReplicas {
+        /// Its name.
+        #[n(0)]
+        name: String,
+    },
+    /// Every node has a shelf.
+    #[n(73)]
+    #[error("node {name} would have no shelf: add one first, or remove the node")]
+    NoShelfLeft {
+        /// The name of the node.
+        #[n(0)]
+        name: String,
+    },
     /// No group has this id.
     #[n(38)]
     #[error("there is no group {group}")]

@@ -88,6 +88,33 @@ pub fn founding() -> Found {
     }
 }
 
+/// A node with one shelf, numbered like those of [`founding`].
+#[must_use]
+pub fn newcomer(n: u8) -> crate::AddNode {
+    let traits = crate::ShelfTraits {
+        labels: placement::Labels {
+            rack: Some(format!("r{n}")),
+            ..Default::default()
+        },
+        weight: 100,
+    };
+    crate::AddNode {
+        node: NodeId([n; 16]),
+        name: format!("n{n}"),
+        address: crate::NodeAddress {
+            host: format!("n{n}.example.org"),
+            node_port: Some(900),
+            admin_port: Some(90),
+        },
+        shelves: vec![crate::AddedShelf {
+            id: ShelfId([0x10 + n; 16]),
+            name: "shelf1".to_owned(),
+            traits,
+        }],
+        replaces: None,
+    }
+}
+
 /// The release that brings level 1 is called 0.1.0 here, and so on.
 #[must_use]
 pub fn mark(level: u32) -> LevelMark {

@@ -11,23 +11,27 @@
 use std::collections::{BTreeMap, BTreeSet};
 
 use mail_model::{GroupId, Level, NodeId, ReplicaId, ShelfId};
+use minicbor::{Decode, Encode};
 use serde::{Deserialize, Serialize};
 
 use crate::assignment::{GroupPlan, ReplicaPlace};
 use crate::limits::{REPLICATION_MAX, SYSTEM_VOTERS_MAX};
 
 /// What fails together: shelves with an equal label do, whatever node they are on.
-#[derive(Clone, Debug, Default, PartialEq, Eq, PartialOrd, Ord, Serialize, Deserialize)]
+#[derive(Clone, Debug, Default, PartialEq, Eq, PartialOrd, Ord, Serialize, Deserialize, Encode, Decode)]
 #[serde(deny_unknown_fields)]
 pub struct Labels {
     /// The rack: its power and its switch.
     #[serde(skip_serializing_if = "Option::is_none")]
+    #[n(0)]
     pub rack: Option<String>,
     /// The box that holds the disks.
     #[serde(skip_serializing_if = "Option::is_none")]
+    #[n(1)]
     pub enclosure: Option<String>,
     /// The cable or fabric to that box.
     #[serde(skip_serializing_if = "Option::is_none")]
+    #[n(2)]
     pub link: Option<String>,
 }
 

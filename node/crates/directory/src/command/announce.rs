@@ -41,9 +41,9 @@ impl Announce {
             return Err(Rejection::LevelUnknownTo { nodes, groups }.into());
         }
         let announced = Node {
-            name: record.name.clone(),
             knows: Some(self.knows),
             program: Some(self.program.clone()),
+            ..record.clone()
         };
         if announced != record {
             rows::write(txn, key::node(node), &announced);

@@ -221,6 +221,7 @@ impl Found {
                 name: name.clone(),
                 drained: false,
                 accepts_risk: false,
+                traits: None,
             };
             rows::write(txn, key::shelf(*id), &shelf);
         }

@@ -20,6 +20,7 @@ mod erasure;
 mod found;
 mod go_on_from;
 mod group_at_level;
+mod machines;
 mod note_events;
 mod note_foreign_from;
 mod raise_level;
@@ -56,6 +57,7 @@ pub use erasure::{BeginErasure, EndErasure};
 pub use found::{FirstPolicy, Found, NewNode, NewReplica, NewShelf};
 pub use go_on_from::GoOnFrom;
 pub use group_at_level::GroupAtLevel;
+pub use machines::{AddNode, AddShelf, AddedShelf, DrainNode, RemoveNode, RemoveShelf, SetAddress};
 pub use note_events::NoteEvents;
 pub use note_foreign_from::NoteForeignFrom;
 pub use raise_level::RaiseLevel;
@@ -149,6 +151,18 @@ pub enum DirectoryCommand {
     SetSendAs(#[n(0)] SetSendAs),
     #[n(32)]
     NoteForeignFrom(#[n(0)] NoteForeignFrom),
+    #[n(33)]
+    AddNode(#[n(0)] AddNode),
+    #[n(34)]
+    SetAddress(#[n(0)] SetAddress),
+    #[n(35)]
+    RemoveNode(#[n(0)] RemoveNode),
+    #[n(36)]
+    DrainNode(#[n(0)] DrainNode),
+    #[n(37)]
+    AddShelf(#[n(0)] AddShelf),
+    #[n(38)]
+    RemoveShelf(#[n(0)] RemoveShelf),
 }
 
 /// What a command answers.
@@ -190,6 +204,12 @@ impl DirectoryCommand {
     #[must_use]
     pub fn level(&self) -> Level {
         match self {
+            Self::AddNode(_)
+            | Self::SetAddress(_)
+            | Self::RemoveNode(_)
+            | Self::DrainNode(_)
+            | Self::AddShelf(_)
+            | Self::RemoveShelf(_) => Level::GROWTH,
             Self::DrainShelf(command) if command.accept_risk => Level::RISKY_DRAINS,
             Self::SetPolicy(command) if command.needs_account_rules() => Level::ACCOUNT_RULES,
             Self::SetSendAs(_) | Self::NoteForeignFrom(_) => Level::ACCOUNT_RULES,
@@ -222,6 +242,12 @@ impl DirectoryCommand {
             Self::AdvanceReplica(command) => command.apply(txn),
             Self::NoteEvents(command) => command.apply(txn),
             Self::DrainShelf(command) => command.apply(txn, at),
+            Self::AddNode(command) => command.apply(txn, at),
+            Self::SetAddress(command) => command.apply(txn, at),
+            Self::RemoveNode(command) => command.apply(txn, at),
+            Self::DrainNode(command) => command.apply(txn, at),
+            Self::AddShelf(command) => command.apply(txn, at),
+            Self::RemoveShelf(command) => command.apply(txn, at),
             Self::GoOnFrom(command) => command.apply(txn, at),
             Self::RestoreAccount(command) => command.apply(txn, at),
             Self::BeginErasure(command) => command.apply(txn, at),
@@ -269,6 +295,12 @@ into_command!(
     AdvanceReplica,
     NoteEvents,
     DrainShelf,
+    AddNode,
+    SetAddress,
+    RemoveNode,
+    DrainNode,
+    AddShelf,
+    RemoveShelf,
     GoOnFrom,
     RestoreAccount,
     BeginErasure,

@@ -1,4 +1,4 @@
-//! What the cluster consists of, whole: bounded by what a cluster is founded with.
+//! What the cluster consists of, whole.
 
 use std::collections::BTreeMap;
 
@@ -8,8 +8,8 @@ use placement::{Assignment, Drain};
 use replication::{GivenUp, KeyRange, ReplicaPlace, ShelfError};
 
 use crate::key;
-use crate::limits::{FOUND_ROWS_MAX, REPLICAS_MAX};
-use crate::record::{self, Cluster, Group, Node, Replica, Shelf};
+use crate::limits::{FOUND_ROWS_MAX, NODES_EVER_MAX, REPLICAS_MAX, SHELVES_EVER_MAX};
+use crate::record::{self, Cluster, Group, Node, RemovedNode, RemovedShelf, Replica, Shelf};
 use crate::rows::{self, Rows};
 
 /// A node with its id.
@@ -74,6 +74,15 @@ pub struct Topology {
     /// Their replicas, those retired among them.
     #[n(4)]
     pub replicas: Vec<ReplicaInfo>,
+    /// Nodes that it had.
+    #[cbor(n(8), skip_if = "Vec::is_empty")]
+    pub removed_nodes: Vec<RemovedNode>,
+    /// Shelves that it had.
+    #[cbor(n(9), skip_if = "Vec::is_empty")]
+    pub removed_shelves: Vec<RemovedShelf>,
+    /// How often nodes, shelves, addresses and labels have changed, if ever.
+    #[n(10)]
+    pub machine_changes: Option<u64>,
 }
 
 impl Topology {
@@ -117,7 +126,9 @@ impl Topology {
     /// All replicas with their places, as decisions about them want them.
     #[must_use]
     pub fn assignments(&self) -> Vec<Assignment> {
-        let nodes: BTreeMap<ShelfId, NodeId> = self.shelves.iter().map(|info| (info.id, info.record.node)).collect();
+        let mut nodes: BTreeMap<ShelfId, NodeId> =
+            self.shelves.iter().map(|info| (info.id, info.record.node)).collect();
+        nodes.extend(self.removed_shelves.iter().map(|shelf| (shelf.id, shelf.node)));
         let assignments = self.replicas.iter().filter_map(|ReplicaInfo { id, record }| {
             Some(Assignment {
                 replica: *id,
@@ -152,11 +163,11 @@ pub(crate) fn topology(rows: &dyn Rows) -> Result<Option<Topology>, ShelfError> 
     let Some(cluster) = rows::cluster(rows)? else {
         return Ok(None);
     };
-    let nodes = table(rows, key::NODES, FOUND_ROWS_MAX, |row, record| {
+    let nodes = table(rows, key::NODES, NODES_EVER_MAX, |row, record| {
         let id = NodeId(key::last_id(row)?);
         Some(NodeInfo { id, record })
     })?;
-    let shelves = table(rows, key::SHELVES, FOUND_ROWS_MAX, |row, record| {
+    let shelves = table(rows, key::SHELVES, SHELVES_EVER_MAX, |row, record| {
         let id = ShelfId(key::last_id(row)?);
         Some(ShelfInfo { id, record })
     })?;
@@ -174,6 +185,9 @@ pub(crate) fn topology(rows: &dyn Rows) -> Result<Option<Topology>, ShelfError> 
         shelves,
         groups,
         replicas,
+        removed_nodes: table(rows, key::REMOVED_NODES, NODES_EVER_MAX, |_, node| Some(node))?,
+        removed_shelves: table(rows, key::REMOVED_SHELVES, SHELVES_EVER_MAX, |_, shelf| Some(shelf))?,
+        machine_changes: rows::read(rows, key::MACHINE_CHANGES)?,
     }))
 }
 

@@ -4,6 +4,8 @@ use mail_model::{AccountId, ClusterId, GroupId, Level, LevelMark, NodeId, Replic
 use minicbor::{Decode, Encode};
 use placement::Stage;
 
+use super::{NodeAddress, ShelfTraits};
+
 /// The cluster and its counters, which only grow: no id is given twice.
 #[derive(Clone, Debug, PartialEq, Eq, Encode, Decode)]
 pub struct Cluster {
@@ -75,6 +77,9 @@ pub struct Node {
     /// The release that it ran then, such as `0.1.0`.
     #[n(2)]
     pub program: Option<String>,
+    /// `None` until a founding node has entered it, at [`Level::GROWTH`].
+    #[n(3)]
+    pub address: Option<NodeAddress>,
 }
 
 impl Node {
@@ -84,6 +89,7 @@ impl Node {
             name,
             knows: None,
             program: None,
+            address: None,
         }
     }
 }
@@ -103,6 +109,9 @@ pub struct Shelf {
     /// The administrator accepts that its replicas move to shelves where they are less safe.
     #[cbor(n(3), skip_if = "std::ops::Not::not")]
     pub accepts_risk: bool,
+    /// `None` until the node of a founding shelf has entered them, at [`Level::GROWTH`].
+    #[n(4)]
+    pub traits: Option<ShelfTraits>,
 }
 
 /// One group.
@@ -193,6 +202,7 @@ mod tests {
             name,
             drained: false,
             accepts_risk: false,
+            traits: None,
         };
         golden::check(&shelf, "01825002020202020202020202020202020202616e");
         let drained = Shelf { drained: true, ..shelf };

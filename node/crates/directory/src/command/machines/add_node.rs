@@ -1,0 +1,120 @@
+//! AddNode: a machine joins the cluster. SetAddress: a node says where it is reached.
+
+use mail_model::NodeId;
+use minicbor::{Decode, Encode};
+use replication::{AppliedAt, StateTxn};
+
+use super::add_shelf::ensure_new;
+use super::remove::Removal;
+use super::{AddedShelf, ChangeReply, before, changed, ensure_at_most, existing, taken};
+use crate::limits::{MACHINE_TEXT_BYTES_MAX, NAME_BYTES_MAX, NODES_EVER_MAX};
+use crate::query::Topology;
+use crate::record::{Node, NodeAddress};
+use crate::rejection::{Refused, Rejection};
+use crate::{key, rows};
+
+/// Enters a node with its empty shelves.
+#[derive(Clone, Debug, PartialEq, Eq, Encode, Decode)]
+pub struct AddNode {
+    /// The id in its certificate.
+    #[n(0)]
+    pub node: NodeId,
+    /// Its name in the cluster file.
+    #[n(1)]
+    pub name: String,
+    /// Where it is reached.
+    #[n(2)]
+    pub address: NodeAddress,
+    /// At least one.
+    #[n(3)]
+    pub shelves: Vec<AddedShelf>,
+    /// A node that is removed in the same step. Its replicas are given up.
+    #[n(4)]
+    pub replaces: Option<NodeId>,
+}
+
+impl AddNode {
+    pub(in crate::command) fn apply(&self, txn: &mut StateTxn<'_>, at: &AppliedAt) -> Result<ChangeReply, Refused> {
+        let topology = before(txn, at)?;
+        if existing(&topology, self.node).is_ok_and(|node| node.name == self.name) && self.replaces != Some(self.node) {
+            return Ok(ChangeReply::Done);
+        }
+        self.check(&topology)?;
+        if let Some(old) = self.replaces {
+            Removal::of_node(&topology, old, true, false)?.write(txn);
+        }
+        let record = Node {
+            address: Some(self.address.clone()),
+            ..Node::new(self.name.clone())
+        };
+        rows::write(txn, key::node(self.node), &record);
+        for shelf in &self.shelves {
+            shelf.write(txn, self.node);
+        }
+        Ok(changed(txn, &topology))
+    }
+
+    /// Checks the new node against the cluster.
+    ///
+    /// # Errors
+    /// When its id, name or address is taken, or it exceeds a limit.
+    pub fn check(&self, topology: &Topology) -> Result<(), Rejection> {
+        if let Some(removed) = topology.removed_nodes.iter().find(|removed| removed.id == self.node) {
+            return Err(Rejection::MachineRemoved {
+                name: removed.name.clone(),
+            });
+        }
+        if let Ok(other) = existing(topology, self.node) {
+            return Err(taken("this id", &other.name));
+        }
+        let mut others = topology.nodes.iter().filter(|info| Some(info.id) != self.replaces);
+        if others.any(|info| info.record.name == self.name) {
+            return Err(taken("this name", &self.name));
+        }
+        if self.shelves.is_empty() {
+            return Err(Rejection::NoShelfLeft {
+                name: self.name.clone(),
+            });
+        }
+        let ever = topology.nodes.len() + topology.removed_nodes.len();
+        ensure_at_most("nodes that a cluster ever had", ever + 1, NODES_EVER_MAX)?;
+        ensure_at_most("octets of a name", self.name.len(), NAME_BYTES_MAX)?;
+        ensure_host(&self.address)?;
+        let is_same =
+            |other: &NodeAddress| other.host == self.address.host && other.node_port == self.address.node_port;
+        let mut others = topology.nodes.iter().filter(|info| Some(info.id) != self.replaces);
+        if let Some(other) = others.find(|info| info.record.address.as_ref().is_some_and(is_same)) {
+            return Err(taken("this address", &other.record.name));
+        }
+        ensure_new(topology, self.node, &self.shelves)
+    }
+}
+
+/// Notes where a node is reached. The row of another node may still have that address: two nodes may have swapped theirs.
+#[derive(Clone, Debug, PartialEq, Eq, Encode, Decode)]
+pub struct SetAddress {
+    /// Which node.
+    #[n(0)]
+    pub node: NodeId,
+    /// What its own cluster file says.
+    #[n(1)]
+    pub address: NodeAddress,
+}
+
+impl SetAddress {
+    pub(in crate::command) fn apply(&self, txn: &mut StateTxn<'_>, at: &AppliedAt) -> Result<ChangeReply, Refused> {
+        let topology = before(txn, at)?;
+        let mut record = existing(&topology, self.node)?.clone();
+        ensure_host(&self.address)?;
+        if record.address.as_ref() == Some(&self.address) {
+            return Ok(ChangeReply::Done);
+        }
+        record.address = Some(self.address.clone());
+        rows::write(txn, key::node(self.node), &record);
+        Ok(changed(txn, &topology))
+    }
+}
+
+fn ensure_host(address: &NodeAddress) -> Result<(), Rejection> {
+    ensure_at_most("octets of a host name", address.host.len(), MACHINE_TEXT_BYTES_MAX)
+}

@@ -1,0 +1,114 @@
+//! AddShelf: a node gets another shelf, or a shelf gets other labels or another weight.
+
+use mail_model::{NodeId, ShelfId};
+use minicbor::{Decode, Encode};
+use placement::Labels;
+use replication::{AppliedAt, StateTxn};
+
+use super::{ChangeReply, before, changed, ensure_at_most, existing, shelves_of, taken};
+use crate::limits::{MACHINE_TEXT_BYTES_MAX, NAME_BYTES_MAX, SHELVES_EVER_MAX};
+use crate::query::Topology;
+use crate::record::{Shelf, ShelfTraits};
+use crate::rejection::{Refused, Rejection};
+use crate::{key, rows};
+
+/// A shelf, as a command describes it.
+#[derive(Clone, Debug, PartialEq, Eq, Encode, Decode)]
+pub struct AddedShelf {
+    /// The id on its disk.
+    #[n(0)]
+    pub id: ShelfId,
+    /// Its name on its node.
+    #[n(1)]
+    pub name: String,
+    /// Its labels and weight.
+    #[n(2)]
+    pub traits: ShelfTraits,
+}
+
+/// Enters a shelf. If the node has it already, only its traits change.
+#[derive(Clone, Debug, PartialEq, Eq, Encode, Decode)]
+pub struct AddShelf {
+    /// The node that has it.
+    #[n(0)]
+    pub node: NodeId,
+    /// The shelf.
+    #[n(1)]
+    pub shelf: AddedShelf,
+}
+
+impl AddShelf {
+    pub(in crate::command) fn apply(&self, txn: &mut StateTxn<'_>, at: &AppliedAt) -> Result<ChangeReply, Refused> {
+        let topology = before(txn, at)?;
+        existing(&topology, self.node)?;
+        let AddedShelf { id, name, traits } = &self.shelf;
+        match shelves_of(&topology, self.node).find(|info| info.id == *id && info.record.name == *name) {
+            Some(known) if known.record.traits.as_ref() == Some(traits) => return Ok(ChangeReply::Done),
+            Some(known) => {
+                self.shelf.ensure_lengths()?;
+                let record = Shelf {
+                    traits: Some(traits.clone()),
+                    ..known.record.clone()
+                };
+                rows::write(txn, key::shelf(*id), &record);
+            }
+            None => {
+                ensure_new(&topology, self.node, std::slice::from_ref(&self.shelf))?;
+                self.shelf.write(txn, self.node);
+            }
+        }
+        Ok(changed(txn, &topology))
+    }
+}
+
+impl AddedShelf {
+    fn ensure_lengths(&self) -> Result<(), Rejection> {
+        let Labels { rack, enclosure, link } = &self.traits.labels;
+        for label in [rack, enclosure, link].into_iter().flatten() {
+            ensure_at_most("octets of a label", label.len(), MACHINE_TEXT_BYTES_MAX)?;
+        }
+        ensure_at_most("octets of a name", self.name.len(), NAME_BYTES_MAX)
+    }
+
+    pub(super) fn write(&self, txn: &mut StateTxn<'_>, node: NodeId) {
+        let record = Shelf {
+            node,
+            name: self.name.clone(),
+            drained: false,
+            accepts_risk: false,
+            traits: Some(self.traits.clone()),
+        };
+        rows::write(txn, key::shelf(self.id), &record);
+    }
+}
+
+/// Refuses shelves whose ids were ever used, or whose names `node` uses.
+pub(super) fn ensure_new(topology: &Topology, node: NodeId, shelves: &[AddedShelf]) -> Result<(), Rejection> {
+    let ever = topology.shelves.len() + topology.removed_shelves.len();
+    ensure_at_most(
+        "shelves that a cluster ever had",
+        ever + shelves.len(),
+        SHELVES_EVER_MAX,
+    )?;
+    for (at, shelf) in shelves.iter().enumerate() {
+        shelf.ensure_lengths()?;
+        if let Some(removed) = topology.removed_shelves.iter().find(|removed| removed.id == shelf.id) {
+            return Err(Rejection::MachineRemoved {
+                name: removed.name.clone(),
+            });
+        }
+        let known = topology
+            .shelves
+            .iter()
+            .map(|info| (info.id, info.record.node, &info.record.name));
+        for (id, of, name) in known.chain(shelves[..at].iter().map(|other| (other.id, node, &other.name))) {
+            if id == shelf.id {
+                return Err(taken("this disk", name));
+            }
+            if of == node && *name == shelf.name {
+                return Err(taken("this name", name));
+            }
+        }
+    }
+    Ok(())
+}

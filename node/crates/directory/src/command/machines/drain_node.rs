@@ -1,0 +1,39 @@
+//! DrainNode: drains all shelves of a node in one step, so that no replica moves from one of them to another.
+
+use mail_model::NodeId;
+use minicbor::{Decode, Encode};
+use replication::{AppliedAt, StateTxn};
+
+use super::{ChangeReply, before, existing, shelves_of};
+use crate::command::DrainShelf;
+use crate::rejection::Refused;
+
+/// A [`DrainShelf`] for each shelf of a node.
+#[derive(Clone, Debug, PartialEq, Eq, Encode, Decode)]
+pub struct DrainNode {
+    /// Which node.
+    #[n(0)]
+    pub node: NodeId,
+    /// Whether it is to be empty.
+    #[n(1)]
+    pub drained: bool,
+    /// Its replicas may move to shelves where they are less safe.
+    #[n(2)]
+    pub accept_risk: bool,
+}
+
+impl DrainNode {
+    pub(in crate::command) fn apply(&self, txn: &mut StateTxn<'_>, at: &AppliedAt) -> Result<ChangeReply, Refused> {
+        let topology = before(txn, at)?;
+        existing(&topology, self.node)?;
+        for info in shelves_of(&topology, self.node) {
+            let drain = DrainShelf {
+                shelf: info.id,
+                drained: self.drained,
+                accept_risk: self.accept_risk,
+            };
+            drain.apply(txn, at)?;
+        }
+        Ok(ChangeReply::Done)
+    }
+}

@@ -1,0 +1,62 @@
+//! The commands that change nodes and shelves. `docs/developer/directory.md` has their states.
+//!
+//! Invariants
+//! - A removed id never comes back. Every node has a shelf. Names are unique.
+//! - Each command may be repeated, and then writes nothing.
+
+mod add_node;
+mod add_shelf;
+mod drain_node;
+mod remove;
+#[cfg(test)]
+mod tests;
+
+use mail_model::{Level, NodeId};
+use replication::{AppliedAt, StateTxn};
+
+pub use self::add_node::{AddNode, SetAddress};
+pub use self::add_shelf::{AddShelf, AddedShelf};
+pub use self::drain_node::DrainNode;
+pub use self::remove::{RemoveNode, RemoveShelf};
+use super::ChangeReply;
+use crate::query::{self, ShelfInfo, Topology};
+use crate::record::Node;
+use crate::rejection::{Refused, Rejection};
+use crate::{key, rows};
+
+/// The cluster before a command. Refuses below [`Level::GROWTH`], where older programs cannot read the command.
+fn before(txn: &StateTxn<'_>, at: &AppliedAt) -> Result<Topology, Refused> {
+    if at.level < Level::GROWTH {
+        let reason = format!("it needs level {}", Level::GROWTH);
+        return Err(Rejection::Unreadable { reason }.into());
+    }
+    Ok(query::topology(txn)?.ok_or(Rejection::NotFounded)?)
+}
+
+/// Counts a change, so that a node can tell the newer of two answers.
+fn changed(txn: &mut StateTxn<'_>, before: &Topology) -> ChangeReply {
+    let changes = before.machine_changes.unwrap_or(0) + 1;
+    rows::write(txn, key::MACHINE_CHANGES.to_vec(), &changes);
+    ChangeReply::Done
+}
+
+fn existing(topology: &Topology, node: NodeId) -> Result<&Node, Rejection> {
+    let found = topology.nodes.iter().find(|info| info.id == node);
+    found.map(|info| &info.record).ok_or(Rejection::NoSuchNode { node })
+}
+
+fn shelves_of(topology: &Topology, node: NodeId) -> impl Iterator<Item = &ShelfInfo> {
+    topology.shelves.iter().filter(move |info| info.record.node == node)
+}
+
+fn taken(what: &str, by: &str) -> Rejection {
+    let (what, by) = (what.to_owned(), by.to_owned());
+    Rejection::MachineExists { what, by }
+}
+
+fn ensure_at_most(what: &str, count: usize, limit: usize) -> Result<(), Rejection> {
+    if count > limit {
+        return Err(Rejection::too_many(what, limit));
+    }
+    Ok(())
+}

@@ -1,0 +1,129 @@
+//! RemoveNode and RemoveShelf: a machine or disk leaves the cluster for ever.
+//!
+//! Invariant: a removal gives up voters only if the command says so, and never the majority of a group.
+
+use mail_model::{NodeId, ShelfId};
+use minicbor::{Decode, Encode};
+use placement::may_retire;
+use replication::{AppliedAt, StateTxn};
+
+use super::{ChangeReply, before, changed, existing, shelves_of};
+use crate::query::{ReplicaInfo, ShelfInfo, Topology};
+use crate::record::{RemovedNode, RemovedShelf, Replica};
+use crate::rejection::{Refused, Rejection};
+use crate::{key, rows};
+
+/// Removes a node with its shelves.
+#[derive(Clone, Debug, PartialEq, Eq, Encode, Decode)]
+pub struct RemoveNode {
+    /// Which node.
+    #[n(0)]
+    pub node: NodeId,
+    /// Voters that it still holds are given up.
+    #[n(1)]
+    pub give_up: bool,
+    /// See [`RemovedNode::is_refused`].
+    #[n(2)]
+    pub is_refused: bool,
+}
+
+impl RemoveNode {
+    pub(in crate::command) fn apply(&self, txn: &mut StateTxn<'_>, at: &AppliedAt) -> Result<ChangeReply, Refused> {
+        let topology = before(txn, at)?;
+        if topology.removed_nodes.iter().any(|removed| removed.id == self.node) {
+            return Ok(ChangeReply::Done);
+        }
+        Removal::of_node(&topology, self.node, self.give_up, self.is_refused)?.write(txn);
+        Ok(changed(txn, &topology))
+    }
+}
+
+/// Removes a shelf that is not the last one of its node.
+#[derive(Clone, Debug, PartialEq, Eq, Encode, Decode)]
+pub struct RemoveShelf {
+    /// Which shelf.
+    #[n(0)]
+    pub shelf: ShelfId,
+    /// Voters that it still holds are given up.
+    #[n(1)]
+    pub give_up: bool,
+}
+
+impl RemoveShelf {
+    pub(in crate::command) fn apply(&self, txn: &mut StateTxn<'_>, at: &AppliedAt) -> Result<ChangeReply, Refused> {
+        let topology = before(txn, at)?;
+        let shelf = self.shelf;
+        if topology.removed_shelves.iter().any(|removed| removed.id == shelf) {
+            return Ok(ChangeReply::Done);
+        }
+        let info = topology.shelves.iter().find(|info| info.id == shelf);
+        let info = info.ok_or(Rejection::NoSuchShelf { shelf })?;
+        if shelves_of(&topology, info.record.node).count() == 1 {
+            let name = existing(&topology, info.record.node)?.name.clone();
+            return Err(Rejection::NoShelfLeft { name }.into());
+        }
+        Removal::of_shelves(&topology, &info.record.name, vec![info], self.give_up)?.write(txn);
+        Ok(changed(txn, &topology))
+    }
+}
+
+/// A removal that has passed all checks.
+pub(super) struct Removal<'t> {
+    node: Option<RemovedNode>,
+    shelves: Vec<&'t ShelfInfo>,
+    replicas: Vec<&'t ReplicaInfo>,
+}
+
+impl<'t> Removal<'t> {
+    pub(super) fn of_node(
+        topology: &'t Topology,
+        id: NodeId,
+        give_up: bool,
+        is_refused: bool,
+    ) -> Result<Self, Rejection> {
+        let name = existing(topology, id)?.name.clone();
+        let removal = Self::of_shelves(topology, &name, shelves_of(topology, id).collect(), give_up)?;
+        let node = Some(RemovedNode { id, name, is_refused });
+        Ok(Self { node, ..removal })
+    }
+
+    fn of_shelves(
+        topology: &'t Topology,
+        name: &str,
+        shelves: Vec<&'t ShelfInfo>,
+        give_up: bool,
+    ) -> Result<Self, Rejection> {
+        let is_there =
+            |info: &&ReplicaInfo| !info.record.retired && shelves.iter().any(|shelf| shelf.id == info.record.shelf);
+        let replicas: Vec<_> = topology.replicas.iter().filter(is_there).collect();
+        if !give_up && replicas.iter().any(|info| !info.record.learner) {
+            return Err(Rejection::HoldsReplicas { name: name.to_owned() });
+        }
+        let lost = replicas.iter().map(|info| info.id).collect();
+        may_retire(&topology.assignments(), &lost).map_err(|group| Rejection::NoMajorityLeft { group })?;
+        Ok(Self {
+            node: None,
+            shelves,
+            replicas,
+        })
+    }
+
+    pub(super) fn write(self, txn: &mut StateTxn<'_>) {
+        for ReplicaInfo { id, record } in self.replicas {
+            let retired = Replica {
+                retired: true,
+                ..record.clone()
+            };
+            rows::write(txn, key::replica(*id), &retired);
+        }
+        for ShelfInfo { id, record } in self.shelves {
+            let (id, node, name) = (*id, record.node, record.name.clone());
+            txn.delete(key::shelf(id));
+            rows::write(txn, key::removed_shelf(id), &RemovedShelf { id, node, name });
+        }
+        if let Some(node) = self.node {
+            txn.delete(key::node(node.id));
+            rows::write(txn, key::removed_node(node.id), &node);
+        }
+    }
+}

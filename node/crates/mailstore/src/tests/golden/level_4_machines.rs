@@ -1,0 +1,65 @@
+//! The script of level 4 in which nodes and shelves come and go.
+
+use directory::testing::{founding, newcomer};
+use directory::{AddNode, AddShelf, DrainNode, RemoveNode, RemoveShelf, SetAddress};
+
+use super::Script;
+use super::log::Machine::Directory;
+use super::recorder::Recorder;
+
+pub(super) const SCRIPTS: &[Script] = &[("level-4/directory-machines", Directory, machines)];
+
+fn machines(log: &mut Recorder) {
+    let id = |n| newcomer(n).node;
+    let address = |n| SetAddress {
+        node: id(n),
+        address: newcomer(n).address,
+    };
+    let drain = |n| DrainNode {
+        node: id(n),
+        drained: true,
+        accept_risk: true,
+    };
+    let remove = |n, give_up| RemoveNode {
+        node: id(n),
+        give_up,
+        is_refused: give_up,
+    };
+    let remove_shelf = |n| RemoveShelf {
+        shelf: newcomer(n).shelves[0].id,
+        give_up: false,
+    };
+    let shelf = |n| AddShelf {
+        node: id(1),
+        shelf: newcomer(n).shelves.remove(0),
+    };
+    log.changed(founding());
+    log.about("a founding node describes itself, and gets a second shelf");
+    log.changed(address(1));
+    log.changed(shelf(1));
+    let mut second = shelf(9);
+    log.unchanged(second.clone());
+    second.shelf.name = "shelf2".to_owned();
+    log.changed(second.clone());
+    log.changed(drain(1));
+    log.about("only an empty shelf goes, never the last one, and for ever");
+    log.unchanged(remove_shelf(1));
+    log.changed(remove_shelf(9));
+    log.unchanged(remove_shelf(1));
+    log.unchanged(second);
+    log.about("a node is added and refused");
+    log.changed(newcomer(4));
+    log.changed(newcomer(4));
+    log.changed(remove(4, true));
+    log.unchanged(newcomer(4));
+    log.unchanged(address(4));
+    log.unchanged(drain(4));
+    log.about("a replacement gives up replicas, and a second loss would take the majority");
+    log.unchanged(remove(3, false));
+    log.changed(AddNode {
+        name: "n3".to_owned(),
+        replaces: Some(id(3)),
+        ..newcomer(5)
+    });
+    log.unchanged(remove(2, true));
+}
