@@ -65,8 +65,9 @@ impl<C: Runtime> Replicator<C> {
     #[must_use]
     pub fn new(config: ReplicatorConfig) -> Self {
         let plans = Plans::new(config.groups);
-        let others = plans.other_nodes(config.node).len();
-        let peers = Arc::new(Peers::new(config.node, others, config.clock));
+        let others = plans.other_nodes(config.node);
+        let peers = Arc::new(Peers::new(config.node, others.len(), config.clock));
+        peers.set_nodes(others);
         let replicas = Arc::new(Replicas::new(peers.clone(), plans, config.shelves, config.knows));
         let requests = Arc::new(Requests::new(peers.clone(), replicas.clone(), config.incarnation));
         let groups = Arc::new(Groups::new(peers.clone(), replicas.clone(), requests.clone()));
@@ -96,11 +97,18 @@ impl<C: Runtime> Replicator<C> {
             groups,
             ..
         } = &*self.node;
-        for other in replicas.plans.other_nodes(peers.node()) {
-            peers.watch(other);
-        }
+        peers.watch_others();
         replicas.keep_beating();
         groups.watch();
+    }
+
+    /// Says which nodes the cluster has; at first those of the groups. To be called again and again: a node that has left stays
+    /// watched while a replica here has it as a member, since its silence is what moves leaders away from it.
+    pub fn set_nodes(&self, mut nodes: BTreeSet<NodeId>) {
+        for replica in self.node.replicas.all() {
+            nodes.extend(replica.members().iter().map(|(_, place, _)| place.node));
+        }
+        self.node.peers.set_nodes(nodes);
     }
 
     /// Which nodes and shelves are known here to be out of order.
@@ -197,6 +205,15 @@ impl<C: Runtime> Replicator<C> {
     /// Ends a replica that its group has let go. Who waits for its events gets those of others.
     pub async fn end_replica(&self, id: ReplicaId) {
         self.node.replicas.end(id).await;
+    }
+
+    /// Ends the replicas that run on a shelf which the cluster has removed.
+    pub async fn end_replicas_on(&self, shelf: ShelfId) {
+        for replica in self.node.replicas.all() {
+            if replica.place().shelf == shelf {
+                self.end_replica(replica.id()).await;
+            }
+        }
     }
 
     /// Starts looking after the logs of the replicas here, each of which keeps about `keep_bytes`

@@ -8,7 +8,10 @@ use std::io::{self, Write};
 use std::path::Path;
 
 /// Writes `dir/name`, replacing what was there.
-pub(crate) fn write_file(dir: &Path, name: &str, bytes: &[u8]) -> io::Result<()> {
+///
+/// # Errors
+/// What the system reports. The file is then the old one or the new one.
+pub fn write_file(dir: &Path, name: &str, bytes: &[u8]) -> io::Result<()> {
     write_file_held(dir, name, bytes, |file| {
         drop(file);
         Ok(())

@@ -79,6 +79,7 @@ mod watch;
 #[cfg(feature = "rocksdb")]
 pub use blob_garbage::{Collected, Collector};
 pub use committer::Done;
+pub use crashsafe::write_file;
 pub use engine::{Batch, BatchOp, Column, Engine, EngineSnapshot, KeyRange, RowVisitor, prefix_end};
 pub use error::{ErrorClass, ShelfError, ShelfLabel};
 #[cfg(feature = "rocksdb")]

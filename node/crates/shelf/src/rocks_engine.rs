@@ -52,14 +52,19 @@ impl SharedPool {
     /// When RocksDB has no environment to offer.
     pub fn new(shelves: usize, cache_bytes: usize) -> Result<Self, ShelfError> {
         let label = ShelfLabel::new("all", 0);
-        let mut env = Env::new().map_err(|error| ShelfError::rocks(&label, "start background threads", &error))?;
+        let env = Env::new().map_err(|error| ShelfError::rocks(&label, "start background threads", &error))?;
+        let cache = Cache::new_lru_cache(cache_bytes);
+        let pool = Self { env, cache };
+        pool.resize(shelves);
+        Ok(pool)
+    }
+
+    /// Sizes the threads for another number of shelves.
+    pub fn resize(&self, shelves: usize) {
+        let mut env = self.env.clone();
         let shelves = i32::try_from(shelves).unwrap_or(i32::MAX / BACKGROUND_JOBS);
         env.set_high_priority_background_threads(shelves.saturating_mul(BACKGROUND_FLUSHES));
         env.set_low_priority_background_threads(shelves.saturating_mul(BACKGROUND_JOBS - BACKGROUND_FLUSHES));
-        Ok(Self {
-            env,
-            cache: Cache::new_lru_cache(cache_bytes),
-        })
     }
 
     /// Memory, in bytes, that the block cache has.

@@ -74,7 +74,7 @@ struct Jump {
 #[derive(Debug)]
 pub(crate) struct ClockJudge {
     /// Other nodes there are.
-    others: usize,
+    pub(super) others: usize,
     /// The timeline less the monotonic clock.
     offset_ms: Option<i64>,
     jump: Option<Jump>,

@@ -17,9 +17,9 @@ use crate::transport::Class;
 use crate::types::GroupTypes;
 
 impl<C: GroupTypes> Peers<C> {
-    /// Asks another node for signs of life from now on. Ends with this value.
-    pub(crate) fn watch(self: &Arc<Self>, node: NodeId) {
-        drop(C::spawn(watch(Arc::downgrade(self), node)));
+    /// Asks another node for signs of life from now on. Ends with this value, or with `wanted`.
+    pub(super) fn watch(self: &Arc<Self>, node: NodeId, wanted: Weak<()>) {
+        drop(C::spawn(watch(Arc::downgrade(self), node, wanted)));
     }
 
     /// What this node tells the others of itself.
@@ -42,6 +42,7 @@ impl<C: GroupTypes> Peers<C> {
         short_of_room: Vec<(ShelfId, Room)>,
         unfit_shelves: Vec<ShelfId>,
     ) -> Bytes {
+        self.note_caller(from);
         self.health.modify(|health| {
             let is_news = [
                 health.set_bad(from, bad_shelves),
@@ -55,13 +56,16 @@ impl<C: GroupTypes> Peers<C> {
     }
 }
 
-async fn watch<C: GroupTypes>(peers: Weak<Peers<C>>, node: NodeId) {
+async fn watch<C: GroupTypes>(peers: Weak<Peers<C>>, node: NodeId, wanted: Weak<()>) {
     let dead_after = Duration::from_millis(DEAD_AFTER_MS);
     let mut heard = C::now();
     // What passes before the first answer is a start, not a silence.
     let mut silences: Option<metrics::Histogram> = None;
     loop {
         let Some(peers) = peers.upgrade() else { return };
+        if wanted.strong_count() == 0 {
+            return peers.forget(node);
+        }
         let told = peers.signs_of_life(&peers.health());
         let sent_ms = peers.timeline.mono_ms();
         if let Ok(reply) = peers.call(node, Class::Vote, told.clone(), dead_after).await {
@@ -76,7 +80,8 @@ async fn watch<C: GroupTypes>(peers: Weak<Peers<C>>, node: NodeId) {
                 peers.timeline.compare(node, sent_ms, clock_ms);
             }
         }
-        let is_dead = heard.elapsed() >= dead_after;
+        let stays_dead = silences.is_none() && peers.health().dead.contains(&node);
+        let is_dead = stays_dead || heard.elapsed() >= dead_after;
         if peers.health.modify(|health| health.set_dead(node, is_dead)) {
             if is_dead {
                 tracing::warn!(%node, "node does not answer");

@@ -18,9 +18,10 @@ mod clock;
 mod deadline;
 mod health;
 mod liveness;
+mod others;
 mod timeline;
 
-use std::sync::{Arc, MutexGuard, OnceLock, Weak};
+use std::sync::{Arc, Mutex, MutexGuard, OnceLock, Weak};
 use std::time::Duration;
 
 use bytes::Bytes;
@@ -29,6 +30,7 @@ use openraft::type_config::TypeConfigExt;
 use placement::Room;
 
 use self::beats::Beats;
+use self::others::Others;
 use self::timeline::Timeline;
 use crate::api::BoxFuture;
 use crate::transport::{Class, Handler, Transport, TransportError};
@@ -46,6 +48,7 @@ pub(crate) struct Peers<C: GroupTypes> {
     transport: OnceLock<Arc<dyn Transport>>,
     /// What answers on this node.
     own: OnceLock<Weak<dyn Handler>>,
+    others: Mutex<Others>,
     health: Watched<Health>,
     timeline: Timeline<C>,
     beats: Beats,
@@ -58,6 +61,7 @@ impl<C: GroupTypes> Peers<C> {
             node,
             transport: OnceLock::new(),
             own: OnceLock::new(),
+            others: Mutex::default(),
             health: Watched::default(),
             timeline: Timeline::new(clock, others),
             beats: Beats::default(),

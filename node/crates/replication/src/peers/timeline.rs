@@ -29,6 +29,11 @@ impl<C: GroupTypes> Timeline<C> {
         }
     }
 
+    /// Says how many other nodes the cluster has now.
+    pub(super) fn set_others(&self, others: usize) {
+        self.judge().others = others;
+    }
+
     fn judge(&self) -> MutexGuard<'_, ClockJudge> {
         self.judge.lock().unwrap_or_else(PoisonError::into_inner)
     }

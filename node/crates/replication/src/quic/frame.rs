@@ -75,6 +75,8 @@ pub(super) enum Code {
     Replaced = 33,
     /// The peer is not a node, or this node serves too many.
     NotServed = 34,
+    /// The cluster has removed the peer.
+    Removed = 35,
 }
 
 impl Code {

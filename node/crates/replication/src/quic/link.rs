@@ -74,13 +74,23 @@ impl Links {
             return Some(link.clone());
         }
         // Rare: a node was added or removed.
-        links.retain(|(node, _), _| self.peers.knows(*node));
+        links.retain(|(node, _), link| {
+            let is_known = self.peers.knows(*node);
+            link.cut_if_barred(&self.peers);
+            is_known
+        });
         if !known {
             return None;
         }
         let link = Arc::new(Link::new(node, class, self.configs.get(&class)?.clone()));
         links.insert((node, class), link.clone());
         Some(link)
+    }
+
+    /// Closes the connections to barred nodes.
+    pub(super) fn cut_barred(&self) {
+        let links = self.links.lock().unwrap_or_else(PoisonError::into_inner);
+        links.values().for_each(|link| link.cut_if_barred(&self.peers));
     }
 
     /// `node` has just connected to this one: it lives, so that no pause is in place.
@@ -147,6 +157,14 @@ impl Link {
 
     fn state(&self) -> MutexGuard<'_, State> {
         self.state.lock().unwrap_or_else(PoisonError::into_inner)
+    }
+
+    fn cut_if_barred(&self, peers: &PeerTable) {
+        if peers.is_barred(self.node)
+            && let State::Up(connection) = &*self.state()
+        {
+            cut(connection);
+        }
     }
 
     /// One call, from beginning to end.
@@ -264,23 +282,35 @@ impl Link {
         // Calls in flight keep a connection that is replaced here until they end.
         *state = State::Dialing { ended: ended.clone() };
         drop(state);
-        let link = self.clone();
+        let (link, peers) = (self.clone(), links.peers.clone());
         let (endpoint, dial_max) = (links.endpoint.clone(), links.dial_max);
         links.runtime.spawn(async move {
-            link.dial(&endpoint, &addresses, dial_max, failures).await;
+            link.dial(&endpoint, &peers, &addresses, dial_max, failures).await;
+            link.cut_if_barred(&peers);
             drop(done);
         });
         Found::Dial(ended)
     }
 
     /// Tries each address in turn, for `dial_max`, and sets the state that comes of it.
-    async fn dial(&self, endpoint: &Endpoint, addresses: &[SocketAddr], dial_max: Duration, failures: u32) {
+    async fn dial(
+        &self,
+        endpoint: &Endpoint,
+        peers: &PeerTable,
+        addresses: &[SocketAddr],
+        dial_max: Duration,
+        failures: u32,
+    ) {
         for address in addresses {
             let error = match timeout(dial_max, self.connect(endpoint, *address)).await {
                 Ok(Ok(connection)) => {
                     tracing::debug!(to = %self.node, class = label(self.class), %address, "connected");
                     *self.state() = State::Up(connection);
                     return;
+                }
+                Ok(Err(DialError::Barred)) if !peers.is_barred(self.node) => {
+                    peers.barred_by.send_replace(Some(self.node));
+                    break;
                 }
                 Ok(Err(e)) => e.to_string(),
                 Err(_) => "no answer".to_owned(),
@@ -309,7 +339,12 @@ impl Link {
             return Err(DialError::OtherNode);
         }
         let mut version = [0];
-        let mut greeting = connection.accept_uni().await?;
+        let mut greeting = connection.accept_uni().await.map_err(|error| match error {
+            quinn::ConnectionError::ApplicationClosed(close) if close.error_code == Code::Removed.number() => {
+                DialError::Barred
+            }
+            other => other.into(),
+        })?;
         greeting.read_exact(&mut version).await?;
         if version != [VERSION] {
             connection.close(Code::Version.number(), b"frame version");
@@ -369,8 +404,15 @@ enum DialError {
     Greeting(#[from] quinn::ReadExactError),
     #[error("the certificate is another node's")]
     OtherNode,
+    #[error("the peer says that the cluster has removed this node")]
+    Barred,
     #[error("frame version {0} is not known")]
     Version(u8),
+}
+
+/// Closes a connection with a barred node, and tells it why.
+pub(super) fn cut(connection: &Connection) {
+    connection.close(Code::Removed.number(), b"removed from the cluster");
 }
 
 fn usable(connection: &Connection, addresses: &[SocketAddr]) -> bool {

@@ -1,10 +1,11 @@
-//! Where each node is to be found: a table that the layer above keeps up to date while calls are made.
+//! Who is a peer, and where it is: a table that the layer above keeps up to date while calls are made.
 
-use std::collections::HashMap;
+use std::collections::{BTreeSet, HashMap};
 use std::net::{IpAddr, SocketAddr};
 use std::sync::{Arc, PoisonError, RwLock};
 
 use mail_model::NodeId;
+use tokio::sync::watch;
 
 use super::limits::ADDRESSES_PER_PEER_MAX;
 
@@ -14,6 +15,10 @@ use super::limits::ADDRESSES_PER_PEER_MAX;
 #[derive(Clone, Debug, Default)]
 pub struct PeerTable {
     rows: Arc<RwLock<HashMap<NodeId, Arc<[SocketAddr]>>>>,
+    /// Nodes that the cluster has removed. None of them has a row.
+    pub(super) barred: watch::Sender<BTreeSet<NodeId>>,
+    /// A peer that has barred this node.
+    pub(super) barred_by: watch::Sender<Option<NodeId>>,
 }
 
 impl PeerTable {
@@ -27,7 +32,39 @@ impl PeerTable {
     pub fn set(&self, node: NodeId, mut addresses: Vec<SocketAddr>) {
         addresses.truncate(ADDRESSES_PER_PEER_MAX);
         let mut rows = self.rows.write().unwrap_or_else(PoisonError::into_inner);
-        rows.insert(node, addresses.into());
+        if !self.is_barred(node) {
+            rows.insert(node, addresses.into());
+        }
+    }
+
+    /// Notes from where a node has called, if nothing else says where it is. A node calls from the port at which it listens.
+    pub(super) fn introduce(&self, node: NodeId, address: SocketAddr) {
+        let mut rows = self.rows.write().unwrap_or_else(PoisonError::into_inner);
+        if rows.get(&node).is_none_or(|known| known.is_empty()) && !self.is_barred(node) {
+            rows.insert(node, [address].into());
+        }
+    }
+
+    /// Ends all connections with `node`, and allows no new one in either direction.
+    pub fn bar(&self, node: NodeId) {
+        self.barred.send_if_modified(|barred| barred.insert(node));
+        self.remove(node);
+    }
+
+    pub(super) fn is_barred(&self, node: NodeId) -> bool {
+        self.barred.borrow().contains(&node)
+    }
+
+    /// Waits until a peer says that it has barred this node, and returns that peer. Cancel safe.
+    pub async fn barred_by(&self) -> NodeId {
+        let mut told = self.barred_by.subscribe();
+        loop {
+            if let Some(peer) = *told.borrow_and_update() {
+                return peer;
+            }
+            // This table holds the sender.
+            let _ = told.changed().await;
+        }
     }
 
     /// Forgets `node`: it cannot be called any more.

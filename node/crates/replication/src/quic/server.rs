@@ -28,7 +28,7 @@ use super::limits::{
     CONNECTIONS_MAX, CONNECTIONS_PER_PEER_AND_CLASS, ClassLimits, HANDLE_MAX, HANDSHAKES_MAX, HANDSHAKES_RESERVED,
     REQUEST_HEAD_MAX, SERVED_PER_CALL,
 };
-use super::link::Links;
+use super::link::{Links, cut};
 use crate::transport::{Class, Handler};
 
 /// What all connections to this node share.
@@ -75,8 +75,31 @@ impl Server {
 
     /// Takes connections until the endpoint is closed.
     pub(super) async fn run(self: Arc<Self>, endpoint: Endpoint) {
-        while let Some(incoming) = endpoint.accept().await {
-            self.take(incoming);
+        let mut barred = self.links.peers.barred.subscribe();
+        loop {
+            tokio::select! {
+                incoming = endpoint.accept() => match incoming {
+                    Some(incoming) => self.take(incoming),
+                    None => return,
+                },
+                Ok(()) = barred.changed() => self.cut_barred(),
+            }
+        }
+    }
+
+    /// Closes the connections from and to barred nodes.
+    fn cut_barred(&self) {
+        self.links.cut_barred();
+        let is_barred = |node: &NodeId| self.links.peers.is_barred(*node);
+        self.sources
+            .lock()
+            .unwrap_or_else(PoisonError::into_inner)
+            .retain(|node, _| !is_barred(node));
+        let gates = self.gates.lock().unwrap_or_else(PoisonError::into_inner);
+        let barred = gates.iter().filter(|((node, _), _)| is_barred(node));
+        for gate in barred.filter_map(|(_, gate)| gate.upgrade()) {
+            let connections = gate.connections.lock().unwrap_or_else(PoisonError::into_inner);
+            connections.iter().for_each(cut);
         }
     }
 
@@ -138,9 +161,16 @@ impl Server {
             connection.close(Code::NotServed.number(), b"the certificate names no node");
             return;
         };
-        self.note_source(from, connection.remote_address().ip());
         let gate = self.gate(from, class);
         gate.enter(&connection);
+        // After it has entered: a node that is barred from now on is found there.
+        if self.links.peers.is_barred(from) {
+            self.refuse(connection.remote_address(), "the cluster has removed this node");
+            cut(&connection);
+            return gate.leave(&connection);
+        }
+        self.note_source(from, connection.remote_address().ip());
+        self.links.peers.introduce(from, connection.remote_address());
         tracing::debug!(%from, class = label(class), at = %connection.remote_address(), "peer connected");
         if greet(&connection, class).await.is_ok() {
             self.links.heard_from(from);

@@ -86,6 +86,7 @@ impl<C: GroupTypes> Replicas<C> {
         }
         let ids = running.iter().map(|replica| replica.id()).collect();
         let mut nodes = self.plans.other_nodes(self.peers.node());
+        nodes.extend(self.peers.others());
         nodes.retain(|node| !self.peers.health().dead.contains(node));
         self.ask_what_was_seen(nodes, ids, true).await;
         // All at once: a disk that hangs must not keep those on other shelves running.

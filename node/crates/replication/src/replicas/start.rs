@@ -135,6 +135,7 @@ impl<C: GroupTypes> Replicas<C> {
     async fn find_forgetful(&self, starting: &[Starting]) -> BTreeMap<ReplicaId, (Seen, Held)> {
         let ids = starting.iter().map(|one| one.store.id()).collect();
         let mut nodes = self.plans.other_nodes(self.peers.node());
+        nodes.extend(self.peers.others());
         nodes.insert(self.peers.node());
         let seen = self.ask_what_was_seen(nodes, ids, false).await;
         let mut forgot = BTreeMap::new();

@@ -38,6 +38,17 @@ impl<C: GroupTypes> Requests<C> {
         if known.is_some() {
             return known;
         }
+        // Only the directory says where groups have moved, so any node is asked for the directory itself.
+        if group == GroupId::SYSTEM
+            && attempt % 2 == 1
+            && self.replicas.of_group(group).is_empty()
+            && let Some(node) = self.peers.next_other()
+        {
+            return Some(ReplicaPlace {
+                node,
+                ..ReplicaPlace::default()
+            });
+        }
         let members = self.replicas.members(group);
         let in_order: Vec<_> = members.iter().filter(|(_, place)| !health.is_bad(*place)).collect();
         let (_, place) = in_order.get(attempt % in_order.len().max(1))?;

@@ -593,3 +593,26 @@ async fn a_peer_connects_while_strangers_hold_all_their_handshakes() {
     a.peers.remove(node_id(2));
     assert_eq!(b.call(1, Class::Log, request(b'e', 9)).await, Ok(request(b'e', 9)));
 }
+
+#[tokio::test(flavor = "multi_thread", worker_threads = 2)]
+async fn a_barred_node_loses_its_connections_both_ways_gets_no_new_one_and_is_told() {
+    let ca = Authority::new();
+    let (a, b) = (Node::start(&ca, 1), Node::start(&ca, 2));
+    b.knows(&a);
+    let inward = b.spawn(1, Class::Log, request(b's', 7));
+    a.wait_for_requests(1).await;
+    // Its call is all that says where it is.
+    let outward = a.spawn(2, Class::Log, request(b's', 7));
+    b.wait_for_requests(1).await;
+
+    a.peers.bar(node_id(2));
+    for call in [inward, outward] {
+        let error = call.await.expect("it ends").expect_err("it is cut").to_string();
+        assert!(error.contains("closed"), "{error}");
+    }
+    a.knows(&b);
+    assert_eq!(a.call(2, Class::Vote, request(b'e', 1)).await, unreachable(2));
+    assert_eq!(b.call(1, Class::Vote, request(b'e', 1)).await, unreachable(1));
+    assert_eq!(tokio::time::timeout(LONG, b.peers.barred_by()).await, Ok(node_id(1)));
+    assert_eq!((a.arrived(), b.arrived()), (1, 1));
+}

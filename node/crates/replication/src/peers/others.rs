@@ -1,0 +1,88 @@
+//! Which other nodes there are: those that this node watches, and strangers that watch this node.
+//!
+//! A stranger has joined while this node was away. It may be the only way to the directory.
+
+use std::collections::{BTreeMap, BTreeSet};
+use std::sync::{Arc, MutexGuard, PoisonError};
+
+use mail_model::NodeId;
+
+use super::Peers;
+use crate::types::GroupTypes;
+
+/// See the module.
+#[derive(Default)]
+pub(super) struct Others {
+    /// The task that watches a node ends when the value is dropped.
+    nodes: BTreeMap<NodeId, Arc<()>>,
+    is_watching: bool,
+    strangers: BTreeSet<NodeId>,
+    turns: usize,
+}
+
+impl<C: GroupTypes> Peers<C> {
+    fn lock_others(&self) -> MutexGuard<'_, Others> {
+        self.others.lock().unwrap_or_else(PoisonError::into_inner)
+    }
+
+    /// Says which nodes there are. One that comes after [`Peers::watch_others`] counts as dead until it answers.
+    pub(crate) fn set_nodes(self: &Arc<Self>, mut nodes: BTreeSet<NodeId>) {
+        nodes.remove(&self.node);
+        self.timeline.set_others(nodes.len());
+        let mut others = self.lock_others();
+        others.strangers.clear();
+        others.nodes.retain(|node, _| nodes.remove(node));
+        for node in nodes {
+            let wanted = Arc::new(());
+            if others.is_watching {
+                self.health.modify(|health| health.set_dead(node, true));
+                self.watch(node, Arc::downgrade(&wanted));
+            }
+            others.nodes.insert(node, wanted);
+        }
+    }
+
+    /// Asks the other nodes for signs of life from now on.
+    pub(crate) fn watch_others(self: &Arc<Self>) {
+        let mut others = self.lock_others();
+        others.is_watching = true;
+        for (node, wanted) in &others.nodes {
+            self.watch(*node, Arc::downgrade(wanted));
+        }
+    }
+
+    /// Forgets the health of a node, unless it is watched again.
+    pub(super) fn forget(&self, node: NodeId) {
+        let others = self.lock_others();
+        if !others.nodes.contains_key(&node) {
+            self.health.modify(|health| {
+                health.set_dead(node, false)
+                    | health.set_bad(node, Vec::new())
+                    | health.set_rooms(node, Vec::new())
+                    | health.set_unfit(node, Vec::new())
+            });
+        }
+    }
+
+    pub(super) fn note_caller(&self, node: NodeId) {
+        let mut others = self.lock_others();
+        if !others.nodes.contains_key(&node) {
+            others.strangers.insert(node);
+        }
+    }
+
+    /// All other nodes, strangers included.
+    pub(crate) fn others(&self) -> BTreeSet<NodeId> {
+        let others = self.lock_others();
+        others.nodes.keys().chain(&others.strangers).copied().collect()
+    }
+
+    /// Another node that is not dead; the next one with each call.
+    pub(crate) fn next_other(&self) -> Option<NodeId> {
+        let mut alive = self.others();
+        alive.retain(|node| !self.health().dead.contains(node));
+        let mut others = self.lock_others();
+        others.turns = others.turns.wrapping_add(1);
+        alive.iter().nth(others.turns.checked_rem(alive.len())?).copied()
+    }
+}
