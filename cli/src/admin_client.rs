@@ -2,7 +2,7 @@
 //!
 //! Invariants
 //! - Only a node of this cluster is believed: its certificate is of the cluster's CA, for the host that was asked, and
-//!   a node's.
+//!   a node's. The inventory in the administrator's directory says which nodes are removed: they are told nothing.
 //! - A change is sent to another node only when the one before cannot have taken it. What may have taken effect is said
 //!   as such.
 //!
@@ -16,7 +16,7 @@ use anyhow::{Context, anyhow};
 use bytes::Bytes;
 use cluster_config::admin::{Call, Failure, FailureKind};
 use cluster_config::limits::REPLY_BYTES_MAX;
-use cluster_config::{ClusterConfig, Listener, NodeConfig, tls};
+use cluster_config::{ClusterConfig, Inventory, Listener, NodeConfig, tls};
 use futures::future::join_all;
 use http_body_util::{BodyExt, Full, Limited};
 use hyper::client::conn::http1;
@@ -29,6 +29,7 @@ use tokio::time::timeout;
 use tokio_rustls::TlsConnector;
 use tokio_rustls::client::TlsStream;
 
+use crate::found;
 use crate::limits::{ANSWER_WITHIN, CONNECT_WITHIN};
 
 /// Why a call has no reply.
@@ -94,8 +95,13 @@ fn told(failure: &Failure) -> String {
 }
 
 /// Calls nodes in the name of the administrator.
+#[derive(Clone)]
 pub struct AdminClient {
+    /// The cluster file as it is written.
+    written: ClusterConfig,
+    /// The same with the nodes of the inventory.
     config: ClusterConfig,
+    inventory: Option<Inventory>,
     tls: Arc<ClientConfig>,
 }
 
@@ -115,7 +121,34 @@ impl AdminClient {
             anyhow!("{chain} is not an administrator's certificate: put the one from holdfast init or holdfast ca issue into {dir}")
         })?;
         let tls = Arc::new(tls);
-        Ok(Self { config, tls })
+        let inventory = Inventory::load(&config.admin_dir)?;
+        Ok(Self {
+            config: inventory
+                .as_ref()
+                .map_or_else(|| config.clone(), |known| known.complete(&config)),
+            written: config,
+            inventory,
+            tls,
+        })
+    }
+
+    /// Calls the nodes of this inventory from now on, and has later commands do so. Returns where the cluster file differs.
+    pub(crate) fn learn(&mut self, heard: &Inventory) -> Vec<String> {
+        let known = self.inventory.as_ref().filter(|known| known.cluster == heard.cluster);
+        let next = known.map_or_else(|| heard.clone(), |known| known.merged(heard));
+        let mut warnings = next.differences(&self.written);
+        let is_news = self
+            .inventory
+            .as_ref()
+            .map_or(!next.is_as_founded, |known| *known != next);
+        if is_news && let Err(error) = found::save_inventory(&self.written.admin_dir, &next) {
+            warnings.push(format!(
+                "later commands will not know which nodes were added or removed: {error}"
+            ));
+        }
+        self.config = next.complete(&self.written);
+        self.inventory = Some(next);
+        warnings
     }
 
     /// The cluster that is called.
@@ -214,7 +247,10 @@ impl AdminClient {
         let host = ServerName::try_from(node.host.clone()).context("has a host that is no name for TLS")?;
         let stream = TlsConnector::from(self.tls.clone()).connect(host, stream).await?;
         let chain = stream.get_ref().1.peer_certificates().unwrap_or_default();
-        tls::peer_node(chain)?;
+        let id = tls::peer_node(chain)?;
+        if self.inventory.as_ref().is_some_and(|known| known.has_removed(id)) {
+            anyhow::bail!("shows the certificate of a node that was removed, and was told nothing");
+        }
         Ok(stream)
     }
 

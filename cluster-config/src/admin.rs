@@ -43,6 +43,7 @@ macro_rules! call {
 
 mod addresses;
 mod check;
+mod machines;
 mod policy;
 mod queue;
 mod removed;
@@ -56,6 +57,7 @@ mod workers;
 
 pub use addresses::{AddAddress, RemoveAddress};
 pub use check::{CheckAccount, CheckGroup, CheckRow, CompareGroup, CopiesRow, GroupCheckRow, GroupLeft, RecoverGroup};
+pub use machines::{AddNode, AddShelf, CheckNewNode, DrainNode, GetInventory, Removal, RemoveNode, RemoveShelf};
 pub use policy::{ForeignFromRule, GetPolicy, PolicyChange, PolicyRow, SetDetail, SetPolicy};
 pub use queue::{ChangeQueue, QueueAction, QueueChanged, QueueFilter};
 pub use removed::{EraseAccount, ListRemoved, RemoveAccount, RemovedRow, RestoreAccount};
@@ -221,6 +223,9 @@ pub struct Authority {
     pub nodes: Vec<NodeIdRow>,
     /// What it was founded as: a founding plan, as in the state directory of a node.
     pub founding_plan: String,
+    /// Its nodes and shelves now. Older nodes send none.
+    #[serde(default)]
+    pub inventory: Option<crate::Inventory>,
 }
 
 /// A node by its two names.

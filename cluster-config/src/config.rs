@@ -146,8 +146,10 @@ pub struct ShelfDir {
     pub name: Name,
     /// Its directory.
     pub path: PathBuf,
-    /// What it shares with other shelves.
+    /// What it shares with other shelves. It has the labels of its node where it names none.
     pub labels: Labels,
+    /// Its share of the replicas, in percent of the usual one.
+    pub weight: u32,
 }
 
 /// Where another node is reached.

@@ -69,6 +69,7 @@ pub(crate) struct NodeTable {
     pub(crate) state_dir: Spanned<PathBuf>,
     pub(crate) lmtp_socket: Option<Spanned<PathBuf>>,
     pub(crate) lmtp_socket_group: Option<Spanned<String>>,
+    pub(crate) labels: Option<Spanned<Labels>>,
     #[serde(default)]
     pub(crate) listeners: BTreeMap<String, Spanned<ListenerTable>>,
     #[serde(default, rename = "shelf")]
@@ -89,4 +90,5 @@ pub(crate) struct ShelfTable {
     pub(crate) name: Spanned<String>,
     pub(crate) path: Spanned<PathBuf>,
     pub(crate) labels: Option<Spanned<Labels>>,
+    pub(crate) weight: Option<Spanned<u32>>,
 }

@@ -14,7 +14,7 @@ use mail_model::{ClusterId, GroupId, NodeId, ReplicaId, ShelfId};
 use placement::{Assignment, GroupPlan, Labels, Spot};
 use serde::{Deserialize, Serialize};
 
-use crate::config::{ClusterConfig, NodeConfig};
+use crate::config::ClusterConfig;
 use crate::id_text;
 use crate::name::Name;
 
@@ -264,7 +264,7 @@ impl FoundingPlan {
         nodes.iter().flat_map(of_node).collect()
     }
 
-    /// Where a cluster file says otherwise than the plan, one line each; empty when they agree.
+    /// Where a cluster file says otherwise than the plan, one line each. [`crate::Inventory`] compares nodes and shelves.
     #[must_use]
     pub fn differences(&self, config: &ClusterConfig) -> Vec<String> {
         let mut lines = Vec::new();
@@ -276,14 +276,6 @@ impl FoundingPlan {
             let noun = if groups == 1 { "group" } else { "groups" };
             lines.push(format!("the cluster was founded with {groups} mail {noun}"));
         }
-        for node in &config.nodes {
-            match self.node(node.name.as_str()) {
-                None => lines.push(format!("node {} is not in the plan", node.name)),
-                Some(planned) => planned.differences(node, &mut lines),
-            }
-        }
-        let gone = self.nodes.iter().filter(|planned| config.node(&planned.name).is_none());
-        lines.extend(gone.map(|planned| format!("node {} is in the plan only", planned.name)));
         lines
     }
 
@@ -344,20 +336,6 @@ impl FoundingPlan {
 
 fn inconsistent<T>(detail: String) -> Result<T, PlanError> {
     Err(PlanError::Inconsistent(detail))
-}
-
-impl NodePlan {
-    fn differences(&self, config: &NodeConfig, lines: &mut Vec<String>) {
-        if config.id.is_some_and(|id| id != self.id) {
-            lines.push(format!("node {} was founded as {}", self.name, self.id));
-        }
-        let given: BTreeSet<&str> = config.shelves.iter().map(|shelf| shelf.name.as_str()).collect();
-        let founded: BTreeSet<&str> = self.shelves.iter().map(|shelf| shelf.name.as_str()).collect();
-        let new = given.difference(&founded);
-        lines.extend(new.map(|shelf| format!("node {}: shelf {shelf} is not in the plan", self.name)));
-        let gone = founded.difference(&given);
-        lines.extend(gone.map(|shelf| format!("node {}: shelf {shelf} is in the plan only", self.name)));
-    }
 }
 
 /// Numbers given once, as numbers.

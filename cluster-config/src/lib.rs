@@ -14,6 +14,7 @@ mod error;
 mod file;
 mod founding;
 mod id_text;
+mod inventory;
 pub mod limits;
 mod listener;
 mod name;
@@ -35,6 +36,7 @@ pub use error::{ConfigError, Problem};
 pub use founding::{
     FoundedGroup, FoundingPlan, NodePlan, PLAN_FILE, PlanError, PolicyPlan, ReplicaPlan, Role, ShelfPlan,
 };
+pub use inventory::{FormerNode, INVENTORY_FILE, Inventory, InventoryError, NodeEntry, Reach, ShelfEntry};
 pub use listener::{ListenAt, Listener, Transport};
 pub use name::{InvalidName, Name};
 pub use network::{InvalidNetwork, Network, Networks};

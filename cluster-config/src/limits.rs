@@ -15,6 +15,11 @@ pub const NODES_MAX: usize = 256;
 /// Most shelves of one node.
 pub const SHELVES_PER_NODE_MAX: usize = 64;
 
+/// The weight of a shelf for which the file names none.
+pub const SHELF_WEIGHT_DEFAULT: u32 = 100;
+/// The highest weight.
+pub const SHELF_WEIGHT_MAX: u32 = 10_000;
+
 /// Mail groups of a cluster whose file names no number: enough for a handful of nodes.
 pub const GROUPS_DEFAULT: u32 = 16;
 /// Most mail groups: a few hundred replicas per node is what slow timers carry (DESIGN D1).
@@ -102,5 +107,5 @@ mail_model::limits_table!("cluster-config":
     SHELF_PROBATION_S_DEFAULT, SHELF_PROBATION_S_MAX, REPLACE_AFTER_S_DEFAULT, REPLACE_AFTER_S_MAX,
     CONNECTIONS_DEFAULT, CONNECTIONS_HIGH, CONNECTIONS_PER_CLIENT_DEFAULT, CONNECTIONS_PER_CLIENT_PER_SECOND_DEFAULT,
     SOCKET_PATH_BYTES_MAX, GROUP_NAME_BYTES_MAX, CALL_BYTES_MAX, REPLY_BYTES_MAX, DEMO_PORT_STEP, DEMO_NODES_MAX,
-    DEMO_SHELVES_MAX, WRONG_KEYS_MAX,
+    DEMO_SHELVES_MAX, WRONG_KEYS_MAX, SHELF_WEIGHT_DEFAULT, SHELF_WEIGHT_MAX,
 );

@@ -232,8 +232,8 @@ fn node(rows: &mut Rows<'_>, node: &NodeConfig, given: &NodeTable) {
     for listener in Listener::ALL {
         self::listener(rows, node, given, listener);
     }
-    for (shelf, given) in node.shelves.iter().zip(&given.shelves) {
-        self::shelf(rows, node, shelf, given);
+    for (shelf, table) in node.shelves.iter().zip(&given.shelves) {
+        self::shelf(rows, node, shelf, table, given);
     }
 }
 
@@ -263,17 +263,24 @@ fn listener(rows: &mut Rows<'_>, node: &NodeConfig, given: &NodeTable, listener:
     rows.add(key("port"), at.port, port, &without);
 }
 
-fn shelf(rows: &mut Rows<'_>, node: &NodeConfig, shelf: &ShelfDir, given: &ShelfTable) {
+fn shelf(rows: &mut Rows<'_>, node: &NodeConfig, shelf: &ShelfDir, given: &ShelfTable, of_node: &NodeTable) {
     let key = |rest: &str| format!("node {}: shelf {}: {rest}", node.name, shelf.name);
     rows.add(key("name"), &shelf.name, Some(given.name.span()), DEFAULT);
     rows.add(key("path"), shelf.path.display(), Some(given.path.span()), DEFAULT);
+    rows.add(key("weight"), shelf.weight, span(&given.weight), DEFAULT);
+    let own = given
+        .labels
+        .as_ref()
+        .map(|own| own.get_ref().clone())
+        .unwrap_or_default();
     let labels = [
-        ("rack", &shelf.labels.rack),
-        ("enclosure", &shelf.labels.enclosure),
-        ("link", &shelf.labels.link),
+        ("rack", &shelf.labels.rack, own.rack),
+        ("enclosure", &shelf.labels.enclosure, own.enclosure),
+        ("link", &shelf.labels.link, own.link),
     ];
-    for (label, value) in labels {
-        let line = value.as_ref().and_then(|_| span(&given.labels));
+    for (label, value, own) in labels {
+        let table = if own.is_some() { &given.labels } else { &of_node.labels };
+        let line = value.as_ref().and_then(|_| span(table));
         rows.add(
             key(&format!("labels: {label}")),
             or_empty(value.as_ref()),

@@ -20,6 +20,7 @@ mod every_limit;
 mod http;
 pub mod limits;
 mod listener;
+mod machines;
 mod metrics;
 mod names;
 mod refusals;

@@ -169,6 +169,10 @@ pub const ADMIN_CONNECTIONS_PER_CLIENT_MAX: usize = 16;
 
 /// Time between looking up the addresses of the other nodes.
 pub const PEERS_EVERY: Duration = Duration::from_secs(60);
+/// Time between attempts to save the inventory, and to open the shelves that it names.
+pub const INVENTORY_EVERY: Duration = Duration::from_secs(2);
+/// How long `holdfast shelf add` waits until the new shelf is in use.
+pub const NEW_SHELF_WITHIN: Duration = Duration::from_secs(10);
 /// How long the first look may hold up the start.
 pub const PEERS_WITHIN: Duration = Duration::from_secs(5);
 /// How long shelves get at the start to say their levels. One that does not is refused when it is opened.
@@ -236,6 +240,7 @@ mail_model::limits_table!("node":
     RESTARTED_EVERY, WORKING_BYTES, MENDED_AGAIN_AFTER, COMPARED_AT_ONCE, COMPARED_EVERY,
     COMPARED_FIRST_AFTER, COMPARED_AGAIN_AFTER, COMPARED_WITHIN,
     EVENTS_WAITING_MAX, EVENTS_RETRY_EVERY, EVENTS_SAVED_WITHIN, EVENTS_SERIES_WITHIN, EVENTS_SETTLE, OTHERS_EVERY, PEERS_EVERY,
+    INVENTORY_EVERY, NEW_SHELF_WITHIN,
     PEERS_WITHIN, SHELVES_SAY_WITHIN, FOUND_EVERY, SESSIONS_END_WITHIN, DELIVERIES_END_WITHIN, EVENTS_END_WITHIN, GROUPS_END_WITHIN, TRANSPORT_END_WITHIN,
     SHELF_END_WITHIN, RUNTIME_END_WITHIN, STOP_WITHIN, WORKER_PAUSE, WORKER_FAILING_FOR,
 );

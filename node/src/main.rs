@@ -8,7 +8,7 @@ use std::process::ExitCode;
 use clap::{CommandFactory, Parser};
 use cluster_config::admin::LimitRow;
 use nix::sys::stat::fstat;
-use node::boot::Ending;
+use node::boot::{Ending, Removed};
 use node::every_limit;
 use node::limits::RUNTIME_END_WITHIN;
 use tikv_jemallocator::Jemalloc;
@@ -31,7 +31,7 @@ const KNOWN: u32 = mail_model::Level::KNOWN.0;
         holdfast-node --config /etc/holdfast/cluster.toml --node n1\n  \
         holdfast-node --man > holdfast-node.8\n\n\
         Exit status: 0 stopped in order, or done; 1 it could not start, or was not done; 2 wrong usage; \
-        75 stopped in order, to be started again by systemd: holdfast node restart"
+        75 stopped in order, to be started again by systemd: holdfast node restart; 78 the cluster has removed it"
 )]
 struct Arguments {
     /// The cluster file
@@ -74,7 +74,11 @@ fn main() -> ExitCode {
         Err(error) => {
             let priority = if for_journal { priority(Level::ERROR) } else { "" };
             eprintln!("{priority}holdfast-node: {error:#}");
-            ExitCode::FAILURE
+            if error.is::<Removed>() {
+                Removed::STATUS.into()
+            } else {
+                ExitCode::FAILURE
+            }
         }
     }
 }

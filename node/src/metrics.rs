@@ -213,7 +213,16 @@ fn describe_limits() {
 
 async fn all(State(shown): State<Shown>) -> impl IntoResponse {
     show(&shown.view);
-    ([(header::CONTENT_TYPE, FORMAT)], shown.handle.render())
+    let kept: Vec<String> = shown.view.shelves.iter().map(|shelf| shelf.name.clone()).collect();
+    // The recorder forgets nothing, and the last values of a removed shelf would keep its alerts firing.
+    let is_current = |line: &&str| {
+        let shelf = line
+            .strip_prefix("holdfast_shelf_")
+            .and_then(|rest| rest.split_once("shelf=\"")?.1.split_once('"'));
+        shelf.is_none_or(|(name, _)| kept.iter().any(|kept| kept == name))
+    };
+    let text: String = shown.handle.render().split_inclusive('\n').filter(is_current).collect();
+    ([(header::CONTENT_TYPE, FORMAT)], text)
 }
 
 async fn health(State(shown): State<Shown>) -> impl IntoResponse {

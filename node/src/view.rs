@@ -14,9 +14,10 @@ use tokio::sync::{Notify, watch};
 use crate::certificate::ServiceCertificate;
 use crate::events::{AllowedLevel, Journal};
 use crate::every_limit;
+use crate::machines::Machines;
 use crate::names::Names;
 use crate::replicator::NodeReplicator;
-use crate::shelves::KeptShelf;
+use crate::shelves::{KeptShelf, Shelves};
 use crate::upkeep::Known;
 use crate::worker::Supervisor;
 
@@ -30,7 +31,8 @@ pub(crate) struct NodeView {
     pub(crate) config: ClusterConfig,
     pub(crate) started: Instant,
     pub(crate) names: Arc<Names>,
-    pub(crate) shelves: Arc<[KeptShelf]>,
+    pub(crate) machines: Arc<Machines>,
+    pub(crate) shelves: Arc<Shelves>,
     /// What those share.
     pub(crate) pool: SharedPool,
     /// What mail programs see.
@@ -61,7 +63,7 @@ impl NodeView {
             version: env!("CARGO_PKG_VERSION").to_owned(),
             pid: std::process::id(),
             uptime_s: self.started.elapsed().as_secs(),
-            shelves: self.shelves.iter().map(|shelf| self.shelf_row(shelf)).collect(),
+            shelves: self.shelves.iter().map(|shelf| self.shelf_row(&shelf)).collect(),
             replicas: self
                 .replicator
                 .status()
@@ -82,7 +84,7 @@ impl NodeView {
     fn crowding(&self) -> Vec<(u32, String)> {
         let groups = self.known.borrow().groups.clone();
         let crowded = groups.iter().flat_map(|(group, rows)| {
-            let nodes = will_crowd(rows, self.plan.nodes.len()).into_iter();
+            let nodes = will_crowd(rows, self.machines.now().nodes.len()).into_iter();
             nodes.map(|node| (group.0, self.names.node(node)))
         });
         crowded.collect()

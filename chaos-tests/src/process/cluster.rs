@@ -81,8 +81,17 @@ impl Cluster {
     /// When it does not get ready.
     #[must_use]
     pub fn start_with(shape: Shape, programs: &Programs) -> Self {
+        Self::start_with_spare_ports(shape, programs, 0)
+    }
+
+    /// The same, with ports for nodes that a test adds later.
+    ///
+    /// # Panics
+    /// When it does not get ready.
+    #[must_use]
+    pub fn start_with_spare_ports(shape: Shape, programs: &Programs, spare_nodes: u16) -> Self {
         let root = tempfile::Builder::new().prefix("holdfast-").tempdir();
-        let mut cluster = Self::new(shape, root.expect("a directory can be made"));
+        let mut cluster = Self::new(shape, spare_nodes, root.expect("a directory can be made"));
         cluster.install(programs);
         cluster.start_demo();
         cluster
@@ -111,18 +120,18 @@ impl Cluster {
             // The demo makes none that are missing.
             accounts: 0,
         };
-        let cluster = Self::new(shape, root);
+        let cluster = Self::new(shape, 0, root);
         cluster.take_ports();
         cluster
     }
 
     /// One that does not run.
-    fn new(shape: Shape, root: TempDir) -> Self {
+    fn new(shape: Shape, spare_nodes: u16, root: TempDir) -> Self {
         Self {
             shape,
             dir: root.path().join(DIR),
             root: Some(root),
-            ports: Ports::take(shape.nodes),
+            ports: Ports::take(shape.nodes + spare_nodes),
             programs: Programs::get().clone(),
             demo: None,
             children: Vec::new(),

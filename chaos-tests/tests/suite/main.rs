@@ -8,6 +8,7 @@ mod foreign_clients;
 mod large_message;
 mod local_copies;
 mod lying_links;
+mod machines;
 mod monitoring;
 mod queue;
 mod quickstart;

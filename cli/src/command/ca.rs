@@ -8,7 +8,7 @@ use std::time::SystemTime;
 use anyhow::{Context, anyhow, bail};
 use clap::{Args, Subcommand};
 use cluster_config::admin::GetAuthority;
-use cluster_config::{ClusterConfig, FoundingPlan, Name, text, tls};
+use cluster_config::{ClusterConfig, FoundingPlan, Inventory, Name, text, tls};
 use mail_model::{ClusterId, NodeId};
 use serde::Serialize;
 
@@ -77,7 +77,7 @@ pub(super) struct Kept {
     /// That of the CA, PEM.
     certificate: String,
     sealed_key: String,
-    nodes: Vec<(String, NodeId)>,
+    pub(super) inventory: Inventory,
     pub(super) plan: FoundingPlan,
 }
 
@@ -106,16 +106,13 @@ impl Kept {
         let client = AdminClient::new(config.clone())?;
         let authority = client.anywhere(&GetAuthority {}).await?;
         let id = |text: &str| anyhow!("a node told {text:?} for an id");
-        let nodes = authority.nodes.into_iter().map(|node| {
-            let of = node.id.parse().map_err(|_| id(&node.id))?;
-            Ok((node.name, of))
-        });
+        let plan = FoundingPlan::from_toml(&authority.founding_plan)?;
         Ok(Self {
             cluster: authority.cluster.parse().map_err(|_| id(&authority.cluster))?,
             certificate: read(&config.admin_authority())?,
             sealed_key: authority.sealed_key,
-            nodes: nodes.collect::<anyhow::Result<_>>()?,
-            plan: FoundingPlan::from_toml(&authority.founding_plan)?,
+            inventory: authority.inventory.unwrap_or_else(|| Inventory::of(&plan)),
+            plan,
         })
     }
 
@@ -125,16 +122,16 @@ impl Kept {
             cluster: plan.cluster,
             certificate: read(&dir.join(tls::AUTHORITY_FILE))?,
             sealed_key: plan.sealed_authority_key.clone(),
-            nodes: plan.nodes.iter().map(|node| (node.name.clone(), node.id)).collect(),
+            inventory: Inventory::load_or(dir, &plan)?,
             plan,
         })
     }
 
     /// The id of a node that the cluster file names.
     pub(super) fn node(&self, name: &str) -> Result<NodeId, FoundError> {
-        let found = self.nodes.iter().find(|(known, _)| known == name);
-        found
-            .map(|(_, id)| *id)
+        self.inventory
+            .node(name)
+            .map(|node| node.id)
             .ok_or_else(|| FoundError::AddedLater(name.to_owned()))
     }
 

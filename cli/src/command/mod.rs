@@ -11,6 +11,7 @@ pub(crate) mod domain;
 mod events;
 mod group;
 mod init;
+mod machines;
 mod mailbox;
 mod man;
 mod node;

@@ -1,5 +1,7 @@
-//! `holdfast node`: restarting nodes, and bringing back those that lost their machine or its system disk.
+//! `holdfast node`: adds, removes and restarts nodes, and brings back one that lost its system disk.
 
+mod join;
+mod leave;
 mod restart;
 
 use std::path::{Path, PathBuf};
@@ -15,13 +17,37 @@ use super::Global;
 use super::ca::{Kept, no_node};
 use crate::found::{self, Lost};
 
-/// Restart nodes, and bring back one that has lost its system disk
+/// Add, remove and restart nodes, and bring back one that has lost its system disk
 #[derive(Subcommand)]
 #[command(
-    after_help = "Examples:\n  holdfast node restart --all\n  holdfast node restore n2\n\n\
+    after_help = "Examples:\n  holdfast node add n4\n  holdfast node restart --all\n  holdfast node restore n2\n\n\
     The server itself has another page: man 8 holdfast-node."
 )]
 pub(super) enum Node {
+    /// Add a node to the running cluster; the recovery key is read from standard input
+    ///
+    /// Write its table into the cluster file first. The other nodes need no restart.
+    #[command(after_help = "Examples:\n  holdfast node add n4\n  holdfast node add n4 --here < recovery-key")]
+    Add(join::Add),
+    /// Move all replicas of a node to other nodes; it serves meanwhile
+    ///
+    /// A drain that would lower what the cluster survives is refused. Repeat the command to see how many replicas are left.
+    #[command(after_help = "Examples:\n  holdfast node drain n2\n  holdfast node drain n2 --cancel")]
+    Drain(leave::Drain),
+    /// Remove a drained node for ever; it stops, and its key opens nothing any more
+    #[command(after_help = "Example:\n  holdfast node remove n2")]
+    Remove(leave::Remove),
+    /// Let a new machine with empty disks take the name of a lost node; the recovery key is read from standard input
+    ///
+    /// The old node is removed, and its replicas are made anew. If its shelves have survived, use holdfast node restore.
+    #[command(after_help = "Example:\n  holdfast node replace n2")]
+    Replace(join::Replace),
+    /// Lock out a node whose key is in the wrong hands, at once and for ever
+    ///
+    /// Every node cuts its connections with it, and its replicas are made anew. If it still runs, this needs --accept-risk.
+    #[command(after_help = "Example:\n  holdfast node refuse n2 --accept-risk\n\n\
+    Exit status: 0 every node has locked it out; 3 some have not confirmed that yet; 1 nothing was changed; 2 wrong usage")]
+    Refuse(leave::Remove),
     /// Restart nodes, one after the other, so that they run the program that is installed
     ///
     /// Each waits until holdfast status ends with 0 and the loss of the node would be survived: nobody is without service. The
@@ -74,6 +100,11 @@ struct Restored {
 
 pub(super) fn run(global: &Global, node: &Node) -> anyhow::Result<ExitCode> {
     match node {
+        Node::Add(new) => join::add(global, new).map(|()| ExitCode::SUCCESS),
+        Node::Replace(new) => join::replace(global, new).map(|()| ExitCode::SUCCESS),
+        Node::Drain(old) => leave::drain(global, old).map(|()| ExitCode::SUCCESS),
+        Node::Remove(old) => leave::remove(global, old).map(|()| ExitCode::SUCCESS),
+        Node::Refuse(old) => leave::refuse(global, old),
         Node::Restart(nodes) => restart::run(global, nodes),
         Node::Restore(lost) => restore(global, lost).map(|()| ExitCode::SUCCESS),
     }
@@ -95,7 +126,13 @@ fn restore(global: &Global, restore: &Restore) -> anyhow::Result<()> {
         state_dir,
         shelves: &shelves,
     };
-    found::restore(&config, &kept.plan, &kept.authority()?, lost, SystemTime::now())?;
+    found::restore(
+        &config,
+        (&kept.plan, &kept.inventory),
+        &kept.authority()?,
+        lost,
+        SystemTime::now(),
+    )?;
     let next = next_step(&config, node, restore.out.as_deref());
     let state_dir = state_dir.display().to_string();
     let text = format!("{state_dir} is that of {} again\n{next}", node.name);

@@ -1,5 +1,7 @@
 //! `holdfast shelf`: how the shelves of all nodes are, why, and what an administrator has done about it.
 
+mod change;
+
 use std::process::ExitCode;
 
 use anyhow::{Context, anyhow};
@@ -17,7 +19,7 @@ use crate::exit::FOUND;
 use crate::limits::STATUS_WITHIN;
 use crate::output::{self, Cell, Rows, Tone};
 
-/// Show how shelves are and why, and have them looked at
+/// Add and remove shelves, show how they are and why, and have them looked at
 #[derive(Subcommand)]
 #[command(
     after_help = "Examples:\n  holdfast shelf list\n  holdfast shelf explain n1/shelf2\n\n\
@@ -61,6 +63,14 @@ pub(super) enum Shelf {
     /// there, or if a group would be left without a majority of good replicas.
     #[command(after_help = "Example:\n  holdfast shelf replace n1/shelf2")]
     Replace(Replace),
+    /// Add a shelf to a running node, or take over new labels and a new weight of one
+    ///
+    /// First mount an empty disk, and write the shelf into the cluster file on the machine of that node.
+    #[command(after_help = "Example:\n  holdfast shelf add n1/shelf3")]
+    Add(Replace),
+    /// Remove a drained shelf for ever; its node closes it, and deletes nothing
+    #[command(after_help = "Example:\n  holdfast shelf remove n1/shelf2")]
+    Remove(change::Remove),
 }
 
 /// Which shelf is to be empty, or no longer.
@@ -76,7 +86,7 @@ pub(super) struct Drain {
     accept_risk: bool,
 }
 
-/// Which shelf is to be made anew.
+/// Which shelf is to be made.
 #[derive(clap::Args)]
 pub(super) struct Replace {
     #[command(flatten)]
@@ -135,6 +145,8 @@ pub(super) fn run(global: &Global, shelf: &Shelf) -> anyhow::Result<ExitCode> {
             let then = "it is being looked at; holdfast shelf explain says how it is";
             order(global, &client, which, |shelf| LookAtShelf { shelf }, "looked at", then)
         }
+        Shelf::Add(Replace { which, accept_risk }) => change::add(global, client, which, *accept_risk),
+        Shelf::Remove(old) => change::remove(global, client, old),
         Shelf::Drain(arguments) => drain(global, &client, arguments),
         Shelf::Replace(Replace { which, accept_risk }) => {
             let accept_risk = *accept_risk;

@@ -4,7 +4,7 @@ use std::process::ExitCode;
 
 use anyhow::bail;
 use cluster_config::NodeConfig;
-use cluster_config::admin::{FailureKind, GetNode, NodeReport, ShelfRow, ShelfState};
+use cluster_config::admin::{FailureKind, GetInventory, GetNode, NodeReport, ShelfRow, ShelfState};
 
 use super::Global;
 use crate::admin_client::{AdminClient, CallError, shown_at};
@@ -23,8 +23,19 @@ use crate::output::{self, Cell, Rows, Tone};
 pub(super) struct Status {}
 
 pub(super) fn run(global: &Global, _: &Status) -> anyhow::Result<ExitCode> {
-    let client = AdminClient::new(global.cluster()?)?;
-    let mut answers = global.block_on(client.everywhere(&GetNode {}, STATUS_WITHIN))?;
+    let before = AdminClient::new(global.cluster()?)?;
+    let (mut answers, inventories) = global.block_on(futures::future::join(
+        before.everywhere(&GetNode {}, STATUS_WITHIN),
+        before.everywhere(&GetInventory { is_fresh: false }, STATUS_WITHIN),
+    ))?;
+    let mut client = before.clone();
+    let inventories = inventories.into_iter().filter_map(|(_, answer)| answer.ok());
+    if let Some(newest) = inventories.max_by_key(|inventory| inventory.revision) {
+        super::machines::learn(&mut client, &newest);
+    }
+    if client.config().nodes != before.config().nodes {
+        answers = global.block_on(client.everywhere(&GetNode {}, STATUS_WITHIN))?;
+    }
     // An administrator whom they do not know any more hears so, and not that all are down.
     let refused = answers.iter().position(|(_, answer)| is_refused(answer));
     if let Some(refused) = refused.filter(|_| answers.iter().all(|(_, answer)| answer.is_err())) {

@@ -9,6 +9,7 @@
 //! Must not know: RocksDB (shelves are made by the node that has them), terminals.
 
 mod issue;
+mod join;
 mod pki;
 mod plan;
 mod recovery;
@@ -22,9 +23,11 @@ use std::time::SystemTime;
 use cluster_config::{ClusterConfig, FoundingPlan, Name, PLAN_FILE, PlanError, tls};
 
 pub use issue::{Recipient, issue};
+pub(crate) use join::Joining;
 pub use pki::{Authority, Issued};
 pub use recovery::{InvalidRecoveryKey, RecoveryError, RecoveryKey};
 pub use restore::{Lost, restore};
+pub(crate) use write::save_inventory;
 use write::{Files, NewFile};
 
 /// Why a cluster was not founded. Nothing is left behind then.
@@ -33,8 +36,8 @@ pub enum FoundError {
     /// A node is named that the cluster file does not have.
     #[error("the cluster file has no node {0}: name one of its nodes with --node")]
     NoNode(String),
-    /// A node was written into the cluster file after the founding.
-    #[error("the cluster was founded without node {0}, and nodes cannot be added yet: take it out of the cluster file")]
+    /// A node is only in the cluster file.
+    #[error("the cluster has no node {0}: holdfast node add {0} adds it")]
     AddedLater(String),
     /// Not all nodes can be on this machine.
     #[error(

@@ -68,7 +68,7 @@ pub(super) fn admin() -> Name {
     "founder".parse().expect("a legal name")
 }
 
-fn random_id() -> Result<[u8; 16], FoundError> {
+pub(super) fn random_id() -> Result<[u8; 16], FoundError> {
     let mut id = [0; 16];
     rand::fill(&mut id).map_err(|_| RecoveryError::Random)?;
     id[6] = id[6] & 0x0f | 0x40;

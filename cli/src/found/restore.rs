@@ -1,14 +1,14 @@
 //! The state directory of a node that has lost it, made anew from what the cluster or a shelf still has (incident i04).
 //!
 //! Invariants
-//! - The node is who it was: its id is that of the founding plan. Its key is a new one.
+//! - The node is who it was: its id is that of the inventory. Its key is a new one.
 //! - No shelf is touched but those that are said to be lost, and these only when they are empty.
 
 use std::path::Path;
 use std::time::SystemTime;
 
 use cluster_config::{
-    ClusterConfig, FoundingPlan, NEW_SHELF_FILE, NodeConfig, SHELVES_MADE_FILE, SHELVES_MADE_NOTE, ShelfDir,
+    ClusterConfig, FoundingPlan, Inventory, NEW_SHELF_FILE, NodeConfig, SHELVES_MADE_FILE, SHELVES_MADE_NOTE, ShelfDir,
 };
 
 use super::write::{Files, NewFile};
@@ -28,17 +28,19 @@ pub struct Lost<'a> {
 /// Makes the state directory, and has the node make the lost shelves when it starts.
 ///
 /// # Errors
-/// When the plan does not have the node, something is in the way, or a certificate cannot be made; nothing is left behind
+/// When the inventory does not have the node, something is in the way, or a certificate cannot be made; nothing is left behind
 /// then.
 pub fn restore(
     config: &ClusterConfig,
-    plan: &FoundingPlan,
+    (plan, inventory): (&FoundingPlan, &Inventory),
     authority: &Authority,
     lost: Lost<'_>,
     now: SystemTime,
 ) -> Result<(), FoundError> {
     let name = lost.node.name.as_str();
-    let planned = plan.node(name).ok_or_else(|| FoundError::AddedLater(name.to_owned()))?;
+    let planned = inventory
+        .node(name)
+        .ok_or_else(|| FoundError::AddedLater(name.to_owned()))?;
     let issued = authority.node(planned.id, &lost.node.host, now)?;
     let service = authority.service(config, now)?;
     let mut files = Files::owned_like(lost.state_dir);
@@ -51,6 +53,9 @@ pub fn restore(
         lost.state_dir.join(SHELVES_MADE_FILE),
         SHELVES_MADE_NOTE,
     ));
+    if !inventory.is_as_founded {
+        files.add(NewFile::inventory(lost.state_dir, inventory)?);
+    }
     add_node(&mut files, lost.state_dir, authority, &issued, (config, &service), plan)?;
     files.write()
 }

@@ -1,4 +1,5 @@
-//! New files, each whole or not there, none over another: the only place of the founding that writes.
+//! New files, each whole or not there, none over another: the only place of the founding that writes. Only the
+//! administrator's inventory is ever replaced.
 //!
 //! Invariants
 //! - A file under its final name has been synced before it got that name, and its directory after.
@@ -11,6 +12,8 @@ use std::fs::{self, DirBuilder, File, OpenOptions, Permissions};
 use std::io::{self, Write};
 use std::os::unix::fs::{DirBuilderExt, MetadataExt, OpenOptionsExt, PermissionsExt, chown};
 use std::path::{Path, PathBuf};
+
+use cluster_config::{INVENTORY_FILE, Inventory};
 
 use super::FoundError;
 
@@ -33,6 +36,12 @@ impl NewFile {
 
     pub(super) fn secret(path: PathBuf, text: impl AsRef<str>) -> Self {
         Self::with_mode(path, text.as_ref(), SECRET_MODE)
+    }
+
+    pub(super) fn inventory(dir: &Path, inventory: &Inventory) -> Result<Self, FoundError> {
+        let path = dir.join(INVENTORY_FILE);
+        let text = inventory.to_toml().map_err(|error| failed(&path, error))?;
+        Ok(Self::open(path, text))
     }
 
     fn with_mode(path: PathBuf, text: &str, mode: u32) -> Self {
@@ -74,6 +83,20 @@ impl NewFile {
     }
 }
 
+/// Replaces the inventory in `dir`.
+pub(crate) fn save_inventory(dir: &Path, inventory: &Inventory) -> Result<(), FoundError> {
+    let mut file = NewFile::inventory(dir, inventory)?;
+    let path = file.path.clone();
+    // Several commands may run at once.
+    file.path.set_extension(std::process::id().to_string());
+    let replace = || {
+        file.write()?;
+        fs::rename(&file.path, &path)?;
+        File::open(dir)?.sync_all()
+    };
+    replace().map_err(|error| failed(&path, error))
+}
+
 /// All files of a founding, in the order in which they are written.
 #[derive(Default)]
 pub(super) struct Files {
@@ -100,6 +123,22 @@ impl Files {
     /// Directories that must have nothing in them, or not be there.
     pub(super) fn must_be_empty(&mut self, dirs: impl Iterator<Item = PathBuf>) {
         self.empty.extend(dirs);
+    }
+
+    /// Removes what an interrupted attempt has left of these files, the last one first.
+    pub(super) fn remove_leftovers(&self) -> Result<(), FoundError> {
+        for path in self
+            .files
+            .iter()
+            .rev()
+            .flat_map(|file| [file.path.clone(), file.temporary()])
+        {
+            match fs::remove_file(&path) {
+                Err(error) if error.kind() != io::ErrorKind::NotFound => return Err(failed(&path, error)),
+                _ => {}
+            }
+        }
+        Ok(())
     }
 
     /// Looks for what is in the way.

@@ -514,7 +514,7 @@ fn check_tells_every_mistake_and_what_the_founding_decided_otherwise() {
     fs::write(&site.config.file, renamed).unwrap();
     let shown = String::from_utf8(site.holdfast(&["config", "check"]).stdout).unwrap();
     assert!(
-        shown.contains("warning: founded otherwise: node n1: shelf shelf9 is not in the plan"),
+        shown.contains("warning: shelf n1/shelf9 is only in the file"),
         "{shown}"
     );
 

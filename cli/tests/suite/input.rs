@@ -84,11 +84,11 @@ fn a_node_that_was_added_to_the_file_is_not_called_right_and_not_restored() {
     let file = site.path("cluster.toml");
     fs::write(&file, fs::read_to_string(&file).unwrap() + more).unwrap();
     let checked = shown(&site, &["config", "check"]);
-    for words in ["differs from the cluster", "cannot be added", "/a \" has a blank"] {
+    for words in ["differs from the cluster", "holdfast node add n3", "/a \" has a blank"] {
         assert!(checked.contains(words), "{checked}");
     }
     let restored = site.run(&["node", "restore", "n3", "--from", site.path("n1").to_str().unwrap()]);
-    restored.assert_is(1, &["founded without node n3", "take it out of the cluster file"]);
+    restored.assert_is(1, &["has no node n3", "holdfast node add n3"]);
 }
 
 /// A cluster whose first node has two accounts, a removed one and an alias, and takes every change.

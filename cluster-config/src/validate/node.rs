@@ -4,12 +4,15 @@ use std::collections::BTreeMap;
 use std::net::{IpAddr, Ipv4Addr};
 
 use mail_model::Domain;
+use placement::Labels;
 use toml::Spanned;
 
 use super::Report;
 use crate::config::{LmtpSocket, NodeConfig, ShelfDir};
 use crate::file::{ListenerTable, NodeTable};
-use crate::limits::{GROUP_NAME_BYTES_MAX, SHELVES_PER_NODE_MAX, SOCKET_PATH_BYTES_MAX};
+use crate::limits::{
+    GROUP_NAME_BYTES_MAX, SHELF_WEIGHT_DEFAULT, SHELF_WEIGHT_MAX, SHELVES_PER_NODE_MAX, SOCKET_PATH_BYTES_MAX,
+};
 use crate::listener::{ListenAt, Listener};
 use crate::tls::RESERVED_SUFFIX;
 
@@ -182,7 +185,16 @@ fn shelves(report: &mut Report<'_>, key: &str, table: &NodeTable) -> Vec<ShelfDi
     }
     let mut shelves: Vec<ShelfDir> = Vec::new();
     for given in &table.shelves {
-        let key = format!("{key}: shelf {}: name", given.name.get_ref());
+        let key = format!("{key}: shelf {}", given.name.get_ref());
+        let weight = report.number(
+            &format!("{key}: weight"),
+            given.weight.as_ref(),
+            1..=SHELF_WEIGHT_MAX,
+            SHELF_WEIGHT_DEFAULT,
+        );
+        let [own, shared] =
+            [&given.labels, &table.labels].map(|labels| labels.clone().map(Spanned::into_inner).unwrap_or_default());
+        let key = format!("{key}: name");
         let Some(name) = report.name(&key, &given.name) else {
             continue;
         };
@@ -198,11 +210,12 @@ fn shelves(report: &mut Report<'_>, key: &str, table: &NodeTable) -> Vec<ShelfDi
         shelves.push(ShelfDir {
             name,
             path: report.path(given.path.get_ref()),
-            labels: given
-                .labels
-                .as_ref()
-                .map(|labels| labels.get_ref().clone())
-                .unwrap_or_default(),
+            labels: Labels {
+                rack: own.rack.or(shared.rack),
+                enclosure: own.enclosure.or(shared.enclosure),
+                link: own.link.or(shared.link),
+            },
+            weight,
         });
     }
     shelves

@@ -2,7 +2,10 @@
 
 use std::path::Path;
 
-use cluster_config::{ClusterConfig, FoundedGroup, FoundingPlan, NodePlan, PlanError, Role, ShelfPlan};
+use cluster_config::{
+    ClusterConfig, FormerNode, FoundedGroup, FoundingPlan, INVENTORY_FILE, Inventory, NodePlan, PlanError, Reach, Role,
+    ShelfPlan,
+};
 use mail_model::{ClusterId, NodeId, ReplicaId, ShelfId};
 use placement::Labels;
 
@@ -100,14 +103,67 @@ fn a_cluster_file_that_says_otherwise_is_told_line_by_line() {
         table("n2", "", "shelf2"),
         table("n4", "", "shelf1"),
     ];
+    let mut inventory = Inventory::of(&plan);
+    assert!(inventory.differences(&config(&same)).is_empty());
     assert_eq!(
-        plan.differences(&config(&other)),
+        inventory.differences(&config(&other)),
         [
-            format!("node n1 was founded as {}", NodeId([1; 16])),
-            "node n2: shelf shelf2 is not in the plan".to_owned(),
-            "node n2: shelf shelf1 is in the plan only".to_owned(),
-            "node n4 is not in the plan".to_owned(),
-            "node n3 is in the plan only".to_owned(),
+            &format!("node n1 has the id {} in the cluster", NodeId([1; 16])),
+            "shelf n2/shelf2 is only in the file: take it out, or run holdfast shelf add n2/shelf2",
+            "shelf n2/shelf1 is only in the cluster: write it into the file",
+            "node n4 is only in the file: holdfast node add n4 adds it",
+            "node n3 is only in the cluster: write it into the file",
         ]
     );
+
+    let own = "weight = 50\nlabels = { link = 'own' }\n";
+    let mut changed = same.clone();
+    changed[0] = table(
+        "n1",
+        "base_port = 1000\nlabels = { rack = 'r9', link = 'shared' }",
+        "shelf1",
+    ) + own;
+    inventory.nodes[0].reach = Some(Reach::of(&config(&same).nodes[0]));
+    let lines = inventory.differences(&config(&changed));
+    assert!(
+        lines[0].ends_with("n1 (quic 900, admin 90) in the cluster, and at n1 (quic 1900, admin 1090) in the file")
+    );
+    assert!(
+        lines[1].contains(r#"weight 50, rack "r9", link "own" in the file"#),
+        "{lines:?}"
+    );
+}
+
+#[test]
+fn an_inventory_yields_to_no_older_one_and_forgets_no_removed_node() {
+    let (nodes, groups, next) = three();
+    let founded = Inventory::of(&new(&nodes, &groups, next).unwrap());
+    let mut later = Inventory {
+        revision: (0, 2),
+        is_as_founded: false,
+        ..founded.clone()
+    };
+    let gone = later.nodes.remove(2);
+    later.removed.push(FormerNode {
+        id: gone.id,
+        name: gone.name,
+        is_refused: true,
+    });
+    later.nodes[0].shelves[0].weight = 7;
+    assert_eq!(later.merged(&founded), later);
+
+    // The directory has continued from a replica that lacked both changes.
+    let recovered = later.merged(&Inventory {
+        revision: (5, 0),
+        ..founded.clone()
+    });
+    assert_eq!(recovered.nodes, founded.nodes[..2]);
+    assert!(recovered.has_removed(gone.id) && !recovered.is_as_founded);
+
+    let dir = tempfile::tempdir().unwrap();
+    let file = dir.path().join(INVENTORY_FILE);
+    std::fs::write(&file, later.to_toml().unwrap()).unwrap();
+    assert_eq!(Inventory::load(dir.path()).unwrap(), Some(later));
+    std::fs::write(&file, "").unwrap();
+    assert!(Inventory::load(dir.path()).is_err());
 }

@@ -27,6 +27,7 @@ pub(super) async fn get(node: Node, _: GetAuthority) -> Result<Authority, Fail> 
         cluster: topology.cluster.id.to_string(),
         sealed_key,
         nodes: nodes.collect(),
+        inventory: Some((*node.view.machines.now()).clone()),
         founding_plan: node.view.plan.to_toml().map_err(Fail::refused)?,
     })
 }

@@ -1,23 +1,23 @@
-//! Drains a shelf: its replicas move to other shelves, and it serves them until then.
+//! Drains a shelf or a node: its replicas move to other shelves, and it serves them until then.
 //!
 //! The check here only tells the administrator early. The planner itself never weakens a group without consent, so two drains at
 //! once, or a failure during a drain, cannot do that either.
 
-use cluster_config::FoundingPlan;
-use cluster_config::admin::{DrainShelf, Drained, group_list};
-use directory::{DrainShelf as DrainInDirectory, Read, Topology};
-use mail_model::{GroupId, Level, ShelfId};
-use placement::{Condition, DrainForecast, Room, Situation, by_group};
+use std::collections::BTreeSet;
 
-use super::Node;
+use cluster_config::admin::{DrainNode, DrainShelf, Drained, group_list};
+use directory::{DrainShelf as DrainInDirectory, Topology};
+use mail_model::{GroupId, Level, ShelfId};
+use placement::{Condition, Drain, DrainForecast, Room, Situation, by_group};
+
 use super::failure::Fail;
+use super::{Node, inventory};
 use crate::view::NodeView;
 
 pub(super) async fn drain(node: Node, call: DrainShelf) -> Result<Drained, Fail> {
     let name = format!("{}/{}", call.node, call.shelf);
     let directory = &node.services.directory;
-    let topology = directory.topology(Read::Fresh).await?;
-    let topology = topology.ok_or_else(|| Fail::unavailable("the directory is not founded yet"))?;
+    let topology = inventory::fresh(&node).await?;
     let mut shelves = topology.shelves.iter().map(|info| info.id);
     let shelf = shelves.find(|id| node.view.names.place(*id) == name);
     let shelf = shelf.ok_or_else(|| Fail::refused(format_args!("there is no shelf {name}")))?;
@@ -31,7 +31,7 @@ pub(super) async fn drain(node: Node, call: DrainShelf) -> Result<Drained, Fail>
         )));
     }
     if drained {
-        check(&node.view, &topology, shelf, accept_risk)?;
+        check(&node.view, &topology, &name, &[shelf], accept_risk)?;
     }
     directory
         .change(DrainInDirectory {
@@ -45,28 +45,63 @@ pub(super) async fn drain(node: Node, call: DrainShelf) -> Result<Drained, Fail>
     Ok(Drained { copies })
 }
 
+pub(super) async fn drain_node(node: Node, call: DrainNode) -> Result<Drained, Fail> {
+    let topology = inventory::changeable(&node).await?;
+    let entry = inventory::entry(&node, &call.node)?;
+    let shelves: Vec<ShelfId> = entry.shelves.iter().map(|shelf| shelf.id).collect();
+    let (drained, accept_risk) = (call.drained, call.accept_risk);
+    if drained {
+        check(&node.view, &topology, &call.node, &shelves, accept_risk)?;
+    }
+    node.services
+        .directory
+        .change(directory::DrainNode {
+            node: entry.id,
+            drained,
+            accept_risk,
+        })
+        .await?;
+    let rows = topology.replicas.iter().map(|info| &info.record);
+    let copies = rows
+        .filter(|row| shelves.contains(&row.shelf) && !row.retired && !row.learner)
+        .count();
+    Ok(Drained { copies })
+}
+
 /// Refuses a drain that the planner would not carry out.
-fn check(view: &NodeView, topology: &Topology, shelf: ShelfId, accept_risk: bool) -> Result<(), Fail> {
-    let spots = FoundingPlan::spots(&view.plan.nodes);
+fn check(view: &NodeView, topology: &Topology, name: &str, shelves: &[ShelfId], accept_risk: bool) -> Result<(), Fail> {
+    let spots = view.machines.now().spots();
     let situation = Situation {
         spots: &spots,
         groups: &by_group(&topology.assignments()),
-        shelves: view
-            .replicator
-            .health()
-            .conditions(&spots, |shelf| topology.drain(shelf)),
+        shelves: view.replicator.health().conditions(&spots, |shelf| {
+            shelves
+                .contains(&shelf)
+                .then_some(Drain::Safely)
+                .or(topology.drain(shelf))
+        }),
     };
-    let DrainForecast { stuck, weakened } = situation.forecast_drain(shelf);
-    let others = spots.iter().map(|spot| spot.shelf).filter(|other| *other != shelf);
+    let DrainForecast {
+        mut stuck,
+        mut weakened,
+    } = DrainForecast::default();
+    for forecast in shelves.iter().map(|shelf| situation.forecast_drain(*shelf)) {
+        stuck.extend(forecast.stuck);
+        weakened.extend(forecast.weakened);
+    }
+    let others = spots
+        .iter()
+        .map(|spot| spot.shelf)
+        .filter(|other| !shelves.contains(other));
     let closed = others.filter_map(|other| {
         let why = why_closed(situation.shelves.get(&other)?)?;
         Some(format!(" {} {why}.", view.names.place(other)))
     });
-    let (name, closed): (String, String) = (view.names.place(shelf), closed.collect());
-    let list = |groups: &[GroupId]| group_list(groups.iter().map(|group| group.0));
+    let closed: String = closed.collect();
+    let list = |groups: &[GroupId]| group_list(BTreeSet::from_iter(groups.iter().map(|group| group.0)));
     if !stuck.is_empty() {
         return Err(Fail::refused(format_args!(
-            "{name} cannot be drained: no other shelf can take a replica of {}.{closed} You can replace its disk as if it were \
+            "{name} cannot be drained: no other shelf can take a replica of {}.{closed} Add a node or shelf first, or replace it as if it were \
              lost: the other replicas serve meanwhile",
             list(&stuck)
         )));

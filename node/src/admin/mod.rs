@@ -18,12 +18,15 @@ mod drain;
 mod events;
 mod failure;
 mod groups;
+mod grow;
+mod inventory;
 mod policy;
 mod queue;
 mod removed;
 mod send_as;
 mod sessions;
 mod shelves;
+mod shrink;
 mod special_use;
 mod trace;
 mod upgrade;
@@ -105,6 +108,9 @@ impl AdminApi {
         let router = on(on(on(router, upgrade::get), upgrade::raise), upgrade::restart);
         let router = on(on(on(router, usage::find), usage::get), usage::mailboxes);
         let router = on(router, special_use::choose);
+        let router = on(on(on(router, grow::add_node), grow::check_node), grow::add_shelf);
+        let router = on(on(router, shrink::remove_node), shrink::remove_shelf);
+        let router = on(on(router, inventory::get), drain::drain_node);
         let router = on(on(on(router, sessions::list), sessions::end), queue::change);
         let router = router
             .layer(DefaultBodyLimit::max(CALL_BYTES_MAX))

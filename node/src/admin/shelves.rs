@@ -1,5 +1,6 @@
 //! How a shelf of this node is, and having it looked at.
 
+use std::sync::Arc;
 use std::time::Instant;
 
 use cluster_config::admin::{
@@ -28,7 +29,7 @@ pub(super) async fn get(node: Node, call: GetShelf) -> Result<ShelfReport, Fail>
     }
     Ok(ShelfReport {
         node: node.view.node.clone(),
-        row: node.view.shelf_row(shelf),
+        row: node.view.shelf_row(&shelf),
         since_ms: picture.since_ms,
         means: explanation.means,
         next: explanation.next,
@@ -100,13 +101,13 @@ pub(super) async fn probe(node: Node, call: ProbeShelf) -> Result<Probed, Fail> 
     Ok(Probed { steps: steps.collect() })
 }
 
-fn out_of_use<'n>(node: &'n Node, name: &str, remedy: &str) -> Result<&'n KeptShelf, Fail> {
+fn out_of_use(node: &Node, name: &str, remedy: &str) -> Result<Arc<KeptShelf>, Fail> {
     let shelf = find(node, name)?;
     let is_so = (!shelf.is_in_use()).then_some(shelf);
     is_so.ok_or_else(|| Fail::refused(format_args!("shelf {name} is in use: {remedy}")))
 }
 
-fn find<'n>(node: &'n Node, name: &str) -> Result<&'n KeptShelf, Fail> {
+fn find(node: &Node, name: &str) -> Result<Arc<KeptShelf>, Fail> {
     let found = node.view.shelves.iter().find(|shelf| shelf.name == name);
     found.ok_or_else(|| Fail::refused(format_args!("node {} has no shelf {name}", node.view.node)))
 }

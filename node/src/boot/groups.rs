@@ -1,22 +1,21 @@
 //! The groups as this node takes part in them: the transport to the other nodes, and the founding of a new cluster.
 
-use std::net::SocketAddr;
 use std::sync::Arc;
 
 use anyhow::anyhow;
-use cluster_config::{Listener, Peer, Role, tls};
+use cluster_config::{Listener, Role, tls};
 use directory::{Directory, FirstPolicy, Found, NewNode, NewReplica, NewShelf, Read};
-use mail_model::{LevelMark, NodeId};
+use mail_model::LevelMark;
 use replication::limits::LOG_KEEP_BYTES;
-use replication::quic::{PeerTable, QuicConfig, QuicTransport, Waits};
+use replication::quic::{QuicConfig, QuicTransport, Waits};
 use replication::{Incarnation, Replicator, ReplicatorConfig, SystemClock};
 use rustls::pki_types::PrivateKeyDer;
-use tokio::net::lookup_host;
 use tokio::time::{sleep, timeout};
 
 use super::setup::{Setup, node_socket};
 use crate::clock::now_ms;
-use crate::limits::{FOUND_EVERY, PEERS_EVERY, PEERS_WITHIN};
+use crate::limits::{FOUND_EVERY, PEERS_WITHIN};
+use crate::machines::PeerAddresses;
 use crate::replicator::NodeReplicator;
 use crate::worker::{Supervisor, Worker};
 
@@ -27,7 +26,7 @@ const RESET_KEY_CONTEXT: &str = "holdfast 2026-11 quic stateless reset";
 
 /// Knows the groups, runs nothing yet.
 pub(crate) fn replicator(setup: &Setup) -> NodeReplicator {
-    Replicator::new(ReplicatorConfig {
+    let replicator = Replicator::new(ReplicatorConfig {
         node: setup.id(),
         incarnation: Incarnation {
             started_ms: now_ms(),
@@ -37,7 +36,9 @@ pub(crate) fn replicator(setup: &Setup) -> NodeReplicator {
         shelves: setup.shelves().iter().map(|shelf| shelf.id).collect(),
         clock: Arc::new(SystemClock),
         knows: setup.knows,
-    })
+    });
+    replicator.set_nodes(setup.machines.now().nodes.iter().map(|node| node.id).collect());
+    replicator
 }
 
 /// Opens the port to the other nodes, and keeps their addresses up to date. `None` on a cluster of one node.
@@ -49,14 +50,17 @@ pub(crate) async fn connect(
     let Some(at) = setup.node.listeners.get(&Listener::Quic) else {
         return Ok(None);
     };
-    let peers = PeerTable::new();
-    if timeout(PEERS_WITHIN, find_peers(setup, &peers)).await.is_err() {
+    let addresses = PeerAddresses {
+        machines: setup.machines.clone(),
+        written: setup.config.peers_of(&setup.node.name).collect(),
+    };
+    if timeout(PEERS_WITHIN, addresses.find_all()).await.is_err() {
         tracing::warn!("the addresses of some nodes are still being looked up");
     }
     let config = QuicConfig {
         node: setup.id(),
         bind: node_socket(at),
-        peers: peers.clone(),
+        peers: setup.machines.peers.clone(),
         server: tls::node_server_config(&setup.credentials)?,
         client: tls::node_client_config(&setup.credentials)?,
         reset_key: reset_key(setup)?,
@@ -64,49 +68,8 @@ pub(crate) async fn connect(
     };
     let transport = Arc::new(QuicTransport::bind(config, Arc::new(replicator.clone()))?);
     replicator.connect(transport.clone());
-    workers.start(PeerAddresses(setup.clone(), peers));
+    workers.start(addresses);
     Ok(Some(transport))
-}
-
-/// Follows the other nodes to new addresses.
-struct PeerAddresses(Arc<Setup>, PeerTable);
-
-impl Worker for PeerAddresses {
-    const NAME: &'static str = "peer-addresses";
-
-    async fn work(&self) {
-        let Self(setup, peers) = self;
-        loop {
-            sleep(PEERS_EVERY).await;
-            find_peers(setup, peers).await;
-        }
-    }
-}
-
-/// Looks up the addresses of the other nodes. What cannot be found stays as it was.
-async fn find_peers(setup: &Setup, peers: &PeerTable) {
-    let others = setup.config.peers_of(&setup.node.name).filter_map(|peer| {
-        let planned = setup.plan.node(peer.name.as_str())?;
-        Some(find_peer(planned.id, peer, peers))
-    });
-    futures::future::join_all(others).await;
-}
-
-async fn find_peer(id: NodeId, peer: Peer, peers: &PeerTable) {
-    match lookup_host((peer.host.as_str(), peer.port)).await {
-        Ok(found) => {
-            let found: Vec<SocketAddr> = found.collect();
-            if peers.addresses(id)[..] != found[..] {
-                peers.set(id, found);
-            }
-        }
-        Err(error) => {
-            if peers.addresses(id).is_empty() {
-                peers.set(id, Vec::new());
-            }
-            tracing::warn!(node = %peer.name, host = peer.host, %error, "the address of a node cannot be found");
-        }
-    }
 }
 
 fn reset_key(setup: &Setup) -> anyhow::Result<[u8; 32]> {

@@ -57,7 +57,9 @@ pub(crate) fn make_shelves(setup: &Setup) -> anyhow::Result<()> {
 /// What the plan says that a shelf is.
 fn identity(setup: &Setup, dir: &ShelfDir) -> anyhow::Result<ShelfIdentity> {
     let Some(planned) = setup.shelf(dir.name.as_str()) else {
-        bail!("the cluster was founded without this shelf");
+        bail!(
+            "the cluster does not have this shelf: take it out of the file until the node runs, then use holdfast shelf add"
+        );
     };
     Ok(ShelfIdentity {
         cluster: setup.plan.cluster,
@@ -84,7 +86,7 @@ fn make(setup: &Setup, dir: &ShelfDir, pool: &SharedPool) -> anyhow::Result<()> 
 
 /// The replicas that it was founded with.
 fn fill(setup: &Setup, dir: &ShelfDir, pool: &SharedPool) -> anyhow::Result<()> {
-    let shelf = match shelf::open(&setup.shelf_config(dir, 0), pool)? {
+    let shelf = match shelf::open(&setup.shelf_config(dir), pool)? {
         Opened::Sound(shelf, _) => shelf,
         Opened::Doubtful(_) => bail!(
             "an earlier attempt was cut off in the middle of this shelf: remove {} and try again",

@@ -20,7 +20,7 @@ use std::path::Path;
 use std::sync::Arc;
 use std::time::{Duration, Instant};
 
-use anyhow::{Context, bail};
+use anyhow::{Context, anyhow, bail};
 use cluster_config::{certificate_end, tls};
 use directory::{Directory, Subject};
 use mail_model::Level;
@@ -53,7 +53,7 @@ use crate::metrics::Metrics;
 use crate::refusals::Refusals;
 use crate::replicator::NodeReplicator;
 use crate::services::{Services, Settings, SharedServices};
-use crate::shelves::{self, KeptShelf};
+use crate::shelves::{self, Shelves};
 use crate::systemd;
 use crate::time_zone::ClusterZone;
 use crate::upkeep::retire_shelf;
@@ -92,11 +92,27 @@ impl Ending {
     }
 }
 
+/// The cluster has removed this node.
+#[derive(Debug, thiserror::Error)]
+#[error(
+    "node {name} was removed from the cluster, says {by}. Its data is not deleted. To use this machine again, empty its \
+     state directory and shelves, and run holdfast node add"
+)]
+pub struct Removed {
+    name: String,
+    by: String,
+}
+
+impl Removed {
+    /// What the process ends with, so that systemd does not start it again: `EX_CONFIG` of sysexits.h.
+    pub const STATUS: u8 = 78;
+}
+
 /// Runs node `name` until it is told to stop by SIGTERM or SIGINT, or to restart by an administrator, as a program that knows levels
 /// up to `knows`.
 ///
 /// # Errors
-/// When it cannot start, or meets a level that it does not know.
+/// When it cannot start, is [`Removed`], or meets a level that it does not know.
 pub async fn run(file: &Path, name: &str, knows: Level) -> anyhow::Result<Ending> {
     // First of all: without a handler this signal ends the process.
     let hangup = signal(SignalKind::hangup())?;
@@ -120,7 +136,7 @@ pub async fn run(file: &Path, name: &str, knows: Level) -> anyhow::Result<Ending
     let node_certificate_end = certificate_end(&setup.node.node_certificate())?;
     let admin_tls = tls::admin_server_config(&setup.credentials)?;
 
-    let pool = SharedPool::new(setup.node.shelves.len(), BLOCK_CACHE_BYTES)?;
+    let pool = SharedPool::new(1, BLOCK_CACHE_BYTES)?;
     let replicator = groups::replicator(&setup);
     // Before its replicas run, a node asks the others what they saw from them.
     let transport = groups::connect(&setup, &replicator, &supervisor).await?;
@@ -136,7 +152,8 @@ pub async fn run(file: &Path, name: &str, knows: Level) -> anyhow::Result<Ending
         node: setup.node.name.to_string(),
         config: setup.config.clone(),
         started: Instant::now(),
-        names: setup.names.clone(),
+        names: setup.machines.names.clone(),
+        machines: setup.machines.clone(),
         shelves: shelves.clone(),
         pool,
         certificate,
@@ -174,7 +191,8 @@ pub async fn run(file: &Path, name: &str, knows: Level) -> anyhow::Result<Ending
         _ = stop_signals.0.recv() => Ok(Ending::Stop),
         _ = stop_signals.1.recv() => Ok(Ending::Stop),
         () = restart.notified() => Ok(Ending::Restart),
-        mark = replicator.met_newer_level() => Err(levels::too_old("the cluster", &mark, knows)),
+        mark = replicator.met_newer_level() => Err(anyhow!(levels::too_old("the cluster", &mark, knows))),
+        by = setup.machines.removed() => Err(anyhow!(Removed { name: name.to_owned(), by })),
     };
     let text = match &ending {
         Ok(Ending::Stop) => format!("node {name} was told to stop"),
@@ -188,7 +206,7 @@ pub async fn run(file: &Path, name: &str, knows: Level) -> anyhow::Result<Ending
     background.iter().for_each(AbortHandle::abort);
     shut_down(&sessions, &services, &journal, &replicator, transport, &shelves).await;
     tracing::info!("node has stopped");
-    ending.map_err(anyhow::Error::msg)
+    ending
 }
 
 /// Begins to keep the shelves, and waits a while until they are in use. A node without any serves what the others hold.
@@ -197,7 +215,7 @@ async fn keep_shelves(
     pool: &SharedPool,
     replicator: &NodeReplicator,
     journal: &Journal,
-) -> anyhow::Result<Arc<[KeptShelf]>> {
+) -> anyhow::Result<Arc<Shelves>> {
     let directory = Directory::new(Arc::new(replicator.clone()));
     let retire: shelves::Retire = Arc::new(move |shelf| {
         let directory = directory.clone();
@@ -214,10 +232,11 @@ async fn keep_shelves(
         probation: Duration::from_secs(setup.config.limits.shelf_probation_s.into()),
         copies: setup.copies()?,
     };
-    let kept: Arc<[KeptShelf]> = shelves::keep(setup.shelves(), &common).into();
+    let kept = Arc::new(Shelves::new(common));
+    setup.shelves().into_iter().for_each(|shelf| kept.keep(shelf));
     shelves::looked_at(&kept, SHELVES_AWAITED).await;
-    let is_alone = setup.plan.nodes.len() == 1;
-    if is_alone && kept.iter().all(KeptShelf::is_out_of_use) {
+    let is_alone = setup.machines.now().nodes.len() == 1;
+    if is_alone && kept.iter().all(|shelf| shelf.is_out_of_use()) {
         let reasons = kept
             .iter()
             .map(|shelf| format!("\n  {}: {}", shelf.name, shelf.picture().reason));
@@ -234,7 +253,7 @@ async fn shut_down(
     journal: &Journal,
     replicator: &NodeReplicator,
     transport: Option<Arc<QuicTransport>>,
-    shelves: &[KeptShelf],
+    shelves: &Shelves,
 ) {
     sessions.close();
     if timeout(SESSIONS_END_WITHIN, sessions.wait()).await.is_err() {

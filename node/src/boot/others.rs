@@ -71,6 +71,9 @@ impl Worker for Others {
             };
             let (nodes, clock) = told.look(now);
             for (node, is_silent) in nodes {
+                if view.machines.now().has_removed(node) {
+                    continue;
+                }
                 let (name, own) = (view.names.node(node), &view.node);
                 let (kind, text) = if is_silent {
                     (EventKind::NodeSilent, format!("node {name} does not answer {own}"))

@@ -1,4 +1,4 @@
-//! What a node is started with: the cluster file, its own part of it, and the founding plan, which must agree.
+//! What a node is started with: the cluster file, its own part of it, the founding plan and the inventory.
 
 use std::io;
 use std::net::{IpAddr, Ipv4Addr, Ipv6Addr, SocketAddr};
@@ -7,14 +7,15 @@ use std::sync::Arc;
 
 use anyhow::{Context, anyhow, bail};
 use cluster_config::{
-    ClusterConfig, FoundingPlan, ListenAt, NodeConfig, NodePlan, PLAN_FILE, Role, ShelfDir, ShelfPlan, tls,
+    ClusterConfig, FoundingPlan, Inventory, ListenAt, NodeConfig, NodeEntry, PLAN_FILE, Role, ShelfDir, ShelfEntry, tls,
 };
 use mail_model::{GroupId, Level, NodeId, ReplicaId, ShelfId};
 use nix::unistd::{Uid, User};
 use replication::{GroupPlan, ReplicaPlace};
 use shelf::ShelfConfig;
 
-use crate::names::Names;
+use super::Removed;
+use crate::machines::Machines;
 use crate::shelves::{Copies, ToKeep};
 
 /// See the module.
@@ -22,10 +23,10 @@ pub(crate) struct Setup {
     pub(crate) config: ClusterConfig,
     pub(crate) node: NodeConfig,
     pub(crate) plan: FoundingPlan,
-    /// This node in the plan.
-    pub(crate) planned: NodePlan,
+    /// This node in the inventory, at the start.
+    planned: NodeEntry,
     pub(crate) credentials: tls::Credentials,
-    pub(crate) names: Arc<Names>,
+    pub(crate) machines: Arc<Machines>,
     /// The highest level that this program knows.
     pub(crate) knows: Level,
 }
@@ -40,29 +41,36 @@ impl Setup {
         };
         let plan = FoundingPlan::load(&node.state_dir)
             .map_err(|error| anyhow!("{error}{}", advice(error.read_kind(), &node, &user())))?;
-        let Some(planned) = plan.node(name).cloned() else {
-            bail!("the cluster was founded without node {name}");
-        };
+        let inventory = Inventory::load_or(&node.state_dir, &plan)?;
         for line in plan.differences(&config) {
             tracing::warn!("the cluster file says otherwise than the founding, which counts: {line}");
         }
         let credentials = tls::Credentials::load(&node.node_certificate(), &node.authority())
             .map_err(|error| anyhow!("{error}{}", advice(error.read_kind(), &node, &user())))?;
         let certified = credentials.node()?;
+        if inventory.has_removed(certified) {
+            bail!(Removed {
+                name: name.to_owned(),
+                by: "its inventory".to_owned()
+            });
+        }
+        let Some(planned) = inventory.node(name).cloned() else {
+            bail!("the cluster has no node {name}: holdfast node add {name} makes its state directory");
+        };
         if certified != planned.id {
             bail!(
                 "the certificate of node {name} is for node {certified}, the plan says {}",
                 planned.id
             );
         }
-        let names = Arc::new(Names::of(&plan));
+        let machines = Arc::new(Machines::new(planned.id, node.clone(), knows, &plan, inventory));
         Ok(Self {
             config,
             node,
             plan,
             planned,
             credentials,
-            names,
+            machines,
             knows,
         })
     }
@@ -72,24 +80,14 @@ impl Setup {
         self.planned.id
     }
 
-    /// A shelf of this node in the plan.
-    pub(crate) fn shelf(&self, name: &str) -> Option<&ShelfPlan> {
-        self.planned.shelves.iter().find(|shelf| shelf.name == name)
+    /// A shelf of this node in the inventory.
+    pub(crate) fn shelf(&self, name: &str) -> Option<&ShelfEntry> {
+        self.planned.shelf(name)
     }
 
-    /// How a shelf of this node is to be opened, the `epoch`th time in this process.
-    pub(crate) fn shelf_config(&self, dir: &ShelfDir, epoch: u64) -> ShelfConfig {
-        let siblings = self.node.shelves.iter().filter(|other| other.name != dir.name);
-        ShelfConfig {
-            name: dir.name.to_string(),
-            dir: dir.path.clone(),
-            cluster: self.plan.cluster,
-            node: self.id(),
-            state_dir: self.node.state_dir.clone(),
-            siblings: siblings.map(|other| other.path.clone()).collect(),
-            epoch,
-            knows: self.knows,
-        }
+    /// How a shelf of this node is to be opened.
+    pub(crate) fn shelf_config(&self, dir: &ShelfDir) -> ShelfConfig {
+        self.machines.shelf_config(&self.node, dir)
     }
 
     /// Files of the state directory of which each shelf keeps a copy: what `holdfast node restore` makes a lost one from.
@@ -105,12 +103,12 @@ impl Setup {
         [PLAN_FILE, tls::AUTHORITY_FILE].into_iter().map(copy).collect()
     }
 
-    /// The shelves to keep: those that the cluster was founded with and the cluster file still names.
+    /// The shelves to keep: those that both the inventory and the cluster file name.
     pub(crate) fn shelves(&self) -> Vec<ToKeep> {
         let to_keep = |dir: &ShelfDir| {
             Some(ToKeep {
                 id: self.shelf(dir.name.as_str())?.id,
-                config: self.shelf_config(dir, 0),
+                config: self.shelf_config(dir),
             })
         };
         self.node.shelves.iter().filter_map(to_keep).collect()
@@ -151,7 +149,8 @@ fn advice(kind: Option<io::ErrorKind>, node: &NodeConfig, user: &str) -> String 
     match kind {
         Some(io::ErrorKind::NotFound) => format!(
             "; copy into {dir} what the founding made for {name}, which is in bundles/{name} on the machine where the \
-             cluster was founded (step 6 of the quickstart); if it is lost, holdfast node restore {name} makes it anew"
+             cluster was founded (step 6 of the quickstart); if it is lost, holdfast node restore {name} makes it anew; \
+             a new node gets it from holdfast node add {name}"
         ),
         Some(io::ErrorKind::PermissionDenied) => {
             format!(

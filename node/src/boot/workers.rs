@@ -4,7 +4,6 @@ use std::path::Path;
 use std::sync::Arc;
 use std::time::Duration;
 
-use cluster_config::FoundingPlan;
 use directory::Directory;
 use mailstore::front::{DeliveryCloser, Sweeper};
 use tokio::signal::unix::Signal;
@@ -17,6 +16,7 @@ use crate::auth::LoginNotes;
 use crate::budget::DiskWatch;
 use crate::delivery::QueueWorker;
 use crate::events::Journal;
+use crate::machines::{Follower, Introducer};
 use crate::metrics::Metrics;
 use crate::services::{Services, SharedServices};
 use crate::time_zone::ZoneFollower;
@@ -40,7 +40,7 @@ pub(super) fn start(
         node: view.id,
         knows: view.knows,
         names: view.names.clone(),
-        spots: FoundingPlan::spots(&view.plan.nodes),
+        machines: view.machines.clone(),
         directory: directory.clone(),
         replicator: view.replicator.clone(),
         shelves: view.shelves.clone(),
@@ -56,6 +56,12 @@ pub(super) fn start(
             hangup: hangup.into(),
         }),
         workers.start(Others(view.clone())),
+        workers.start(Introducer(view.machines.clone(), directory.clone())),
+        workers.start(Follower {
+            machines: view.machines.clone(),
+            shelves: view.shelves.clone(),
+            file: view.config.file.clone(),
+        }),
         workers.start(LoginNotes::open(
             services.clone(),
             view.journal.clone(),

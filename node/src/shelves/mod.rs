@@ -18,6 +18,7 @@ mod mends;
 mod mount;
 mod replace;
 mod scrub;
+mod set;
 mod space;
 mod standing;
 mod story;
@@ -47,6 +48,7 @@ use crate::replicator::NodeReplicator;
 
 pub(crate) use self::keeper::Picture;
 pub(crate) use self::look::machine_of;
+pub(crate) use self::set::Shelves;
 pub(crate) use self::story::explain;
 
 /// A shelf that is to be kept.
@@ -91,54 +93,50 @@ pub(crate) struct KeptShelf {
     replacing: Semaphore,
 }
 
-/// Starts to keep every shelf.
-pub(crate) fn keep(shelves: Vec<ToKeep>, common: &Common) -> Vec<KeptShelf> {
-    let standing = Arc::new(Standing::new(common.replicator.clone()));
-    let keep = |to_keep: ToKeep| {
-        let ToKeep { id, config } = to_keep;
-        let (picture, shown) = watch::channel(Picture::starting());
-        let (sender, orders) = mpsc::channel(1);
-        let (health, first) = Health::new(common.probation, Instant::now());
-        let (name, scrubs) = (config.name.clone(), Arc::new(Scrubs::default()));
-        let keeper = Keeper {
+/// Starts to keep a shelf.
+fn keep(to_keep: ToKeep, common: &Common, standing: &Arc<Standing>) -> KeptShelf {
+    let ToKeep { id, config } = to_keep;
+    let (picture, shown) = watch::channel(Picture::starting());
+    let (sender, orders) = mpsc::channel(1);
+    let (health, first) = Health::new(common.probation, Instant::now());
+    let (name, scrubs) = (config.name.clone(), Arc::new(Scrubs::default()));
+    let keeper = Keeper {
+        id,
+        name: format!("{}/{name}", common.node_name),
+        config: config.clone(),
+        looker: Looker {
+            node: common.node,
             id,
-            name: format!("{}/{name}", common.node_name),
-            config: config.clone(),
-            looker: Looker {
-                node: common.node,
-                id,
-                marks: Marks::of(common.full_percent),
-                pool: common.pool.clone(),
-                replicator: common.replicator.clone(),
-                copies: common.copies.clone(),
-            },
-            standing: standing.clone(),
-            journal: common.journal.clone(),
-            retire: common.retire.clone(),
-            health,
-            case: Arc::default(),
-            picture,
-            orders,
-            scrubs: scrubs.clone(),
-        };
-        tokio::spawn(keeper.run(first));
-        KeptShelf {
-            name,
-            id,
-            config,
-            picture: shown,
-            orders: sender,
-            replacing: Semaphore::new(1),
-            scrubs,
-            standing: standing.clone(),
-        }
+            marks: Marks::of(common.full_percent),
+            pool: common.pool.clone(),
+            replicator: common.replicator.clone(),
+            copies: common.copies.clone(),
+        },
+        standing: standing.clone(),
+        journal: common.journal.clone(),
+        retire: common.retire.clone(),
+        health,
+        case: Arc::default(),
+        picture,
+        orders,
+        scrubs: scrubs.clone(),
     };
-    shelves.into_iter().map(keep).collect()
+    tokio::spawn(keeper.run(first));
+    KeptShelf {
+        name,
+        id,
+        config,
+        picture: shown,
+        orders: sender,
+        replacing: Semaphore::new(1),
+        scrubs,
+        standing: standing.clone(),
+    }
 }
 
 /// Waits until every shelf is in use or known not to be, or until `within` has passed.
-pub(crate) async fn looked_at(shelves: &[KeptShelf], within: Duration) {
-    let looks = shelves.iter().map(|shelf| async {
+pub(crate) async fn looked_at(shelves: &Shelves, within: Duration) {
+    let looks = shelves.iter().map(|shelf| async move {
         let mut picture = shelf.picture.clone();
         // A keeper ends with the process only.
         let _ = picture.wait_for(|picture| picture.state != State::Starting).await;
@@ -149,8 +147,8 @@ pub(crate) async fn looked_at(shelves: &[KeptShelf], within: Duration) {
 }
 
 /// Closes all shelves, each in its own time.
-pub(crate) async fn close(shelves: &[KeptShelf]) {
-    join_all(shelves.iter().map(|shelf| shelf.order(Order::End))).await;
+pub(crate) async fn close(shelves: &Shelves) {
+    join_all(shelves.iter().map(|shelf| async move { shelf.order(Order::End).await })).await;
 }
 
 impl KeptShelf {
@@ -198,6 +196,16 @@ impl KeptShelf {
     /// Has it looked at now, if it is not in use.
     pub(crate) async fn look_now(&self) {
         self.order(Order::Look).await;
+    }
+
+    /// Writes a small file beside its database. Blocks.
+    pub(crate) fn keep_copy(&self, name: &str, bytes: &[u8]) -> Result<(), ShelfError> {
+        shelf::keep_copy(&self.config, name, bytes)
+    }
+
+    /// Waits until it is closed for good. Cancel safe.
+    pub(crate) async fn ended(&self) {
+        self.orders.closed().await;
     }
 
     /// Tries its disk, in use or not.

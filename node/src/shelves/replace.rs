@@ -38,7 +38,8 @@ impl Replacement<'_> {
     }
 }
 
-fn check(config: &ShelfConfig, accept_risk: bool) -> anyhow::Result<()> {
+/// Whether a new shelf may be made in this directory.
+pub(super) fn check(config: &ShelfConfig, accept_risk: bool) -> anyhow::Result<()> {
     let ShelfConfig { name, dir, .. } = config;
     shelf::may_reserve(&ShelfLabel::new(name, 0), dir)?;
     if let Some(doubt) = mount::doubt(config).filter(|_| !accept_risk) {

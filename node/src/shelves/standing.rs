@@ -47,6 +47,13 @@ impl Standing {
         self.lock().get(&shelf).is_some_and(|how| how.is_drained)
     }
 
+    /// The groups hear nothing more of a shelf.
+    pub(super) fn forget(&self, shelf: ShelfId) {
+        let mut shelves = self.lock();
+        shelves.remove(&shelf);
+        self.publish(&shelves);
+    }
+
     fn lock(&self) -> MutexGuard<'_, BTreeMap<ShelfId, How>> {
         self.shelves.lock().unwrap_or_else(PoisonError::into_inner)
     }
@@ -59,6 +66,10 @@ impl Standing {
             room: Room::Enough,
             is_drained: false,
         }));
+        self.publish(&shelves);
+    }
+
+    fn publish(&self, shelves: &BTreeMap<ShelfId, How>) {
         let short = shelves.iter().filter(|(_, how)| how.room > Room::Enough);
         self.replicator
             .set_short_of_room(short.map(|(shelf, how)| (*shelf, how.room)).collect());

@@ -16,9 +16,8 @@ use std::sync::Arc;
 use std::time::{Duration, Instant};
 
 use directory::{Directory, Read, Subject, Topology};
-use futures::future::join_all;
 use mail_model::{GroupId, Level, NodeId};
-use placement::{Assignment, Groups, Planner, Situation, Spot, by_group, group_plan};
+use placement::{Assignment, Groups, Planner, Situation, by_group, group_plan};
 use replication::GroupClient;
 use tokio::sync::watch;
 use tokio::time::{sleep, timeout};
@@ -28,9 +27,10 @@ pub(crate) use self::retire::{RetireError, retire_all_but, retire_shelf};
 use crate::clock::now_ms;
 use crate::events::{AllowedLevel, EventKind, Journal};
 use crate::limits::{PLACEMENT_EVERY, PLACEMENT_PAUSE};
+use crate::machines::Machines;
 use crate::names::Names;
 use crate::replicator::NodeReplicator;
-use crate::shelves::KeptShelf;
+use crate::shelves::Shelves;
 use crate::worker::Worker;
 
 /// See the module.
@@ -39,11 +39,10 @@ pub(crate) struct Upkeep {
     /// The highest level that this program knows.
     pub(crate) knows: Level,
     pub(crate) names: Arc<Names>,
-    /// Every shelf of the cluster, with what it shares with others.
-    pub(crate) spots: Vec<Spot>,
+    pub(crate) machines: Arc<Machines>,
     pub(crate) directory: Directory,
     pub(crate) replicator: NodeReplicator,
-    pub(crate) shelves: Arc<[KeptShelf]>,
+    pub(crate) shelves: Arc<Shelves>,
     pub(crate) journal: Journal,
     /// Where it publishes what the directory says.
     pub(crate) known: watch::Sender<Known>,
@@ -69,9 +68,9 @@ impl Worker for Upkeep {
     /// Goes on until it is aborted.
     async fn work(&self) {
         let (tell, known) = (self.known.clone(), self.known.subscribe());
-        let shelves = self.shelves.iter().map(|shelf| self.tend_shelf(shelf, known.clone()));
+        let shelves = self.tend_shelves(known.clone());
         // A disk that hangs holds up its own shelf alone, and nothing waits for members that take long to compare.
-        tokio::join!(self.look(tell), join_all(shelves), self.tend_groups(known.clone()));
+        tokio::join!(self.look(tell), shelves, self.tend_groups(known.clone()));
     }
 }
 
@@ -100,6 +99,9 @@ impl Upkeep {
                 // Shelves and groups repeat the steps that failed.
                 tell.send_modify(|_| {});
             }
+            let inventory = self.machines.now();
+            self.replicator
+                .set_nodes(inventory.nodes.iter().map(|node| node.id).collect());
             if let Some(topology) = &topology {
                 self.announce(topology).await;
             }
@@ -107,11 +109,11 @@ impl Upkeep {
                 planner.stand_down(started.elapsed());
             } else if let Some(topology) = &topology {
                 let groups = tell.borrow().groups.clone();
-                let health = self.replicator.health();
+                let (health, spots) = (self.replicator.health(), inventory.spots());
                 let situation = Situation {
-                    spots: &self.spots,
+                    spots: &spots,
                     groups: &groups,
-                    shelves: health.conditions(&self.spots, |shelf| topology.drain(shelf)),
+                    shelves: health.conditions(&spots, |shelf| topology.drain(shelf)),
                 };
                 self.carry_out(planner.plan(&situation, started.elapsed(), now_ms()))
                     .await;
@@ -134,6 +136,7 @@ impl Upkeep {
                 return None;
             }
         };
+        self.machines.learn(&topology);
         // Every node hears of it, and one tells.
         let news = self.allowed.hear(&topology.cluster.mark());
         if let Some(news) = news.filter(|_| self.replicator.leads(GroupId::SYSTEM)) {

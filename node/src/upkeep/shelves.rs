@@ -4,6 +4,7 @@ use std::collections::{BTreeMap, BTreeSet};
 use std::time::Instant;
 
 use directory::{AdvanceReplica, Read};
+use futures::stream::{FuturesUnordered, StreamExt};
 use mail_model::{GroupId, ReplicaId};
 use placement::{LocalStep, OnShelf, ReplicaPlace, Stage, local_steps};
 use shelf::{ReplicaState, Shelf};
@@ -15,8 +16,30 @@ use crate::limits::RESTARTED_EVERY;
 use crate::shelves::{KeptShelf, machine_of};
 
 impl Upkeep {
+    /// Tends each shelf for as long as this node keeps it.
+    pub(super) async fn tend_shelves(&self, known: watch::Receiver<Known>) {
+        let (mut news, mut at_work, mut tended) = (self.shelves.subscribe(), BTreeSet::new(), FuturesUnordered::new());
+        loop {
+            let shelves: Vec<_> = self.shelves.iter().collect();
+            at_work.retain(|id| shelves.iter().any(|kept| kept.id == *id));
+            for kept in shelves.into_iter().filter(|kept| at_work.insert(kept.id)) {
+                let known = known.clone();
+                tended.push(async move {
+                    tokio::select! {
+                        () = self.tend_shelf(&kept, known) => {}
+                        () = kept.ended() => {}
+                    }
+                });
+            }
+            tokio::select! {
+                Some(()) = tended.next() => {}
+                _ = news.changed() => {}
+            }
+        }
+    }
+
     /// Does what the directory wants of a shelf.
-    pub(super) async fn tend_shelf(&self, kept: &KeptShelf, mut known: watch::Receiver<Known>) {
+    async fn tend_shelf(&self, kept: &KeptShelf, mut known: watch::Receiver<Known>) {
         // What is left of a retired replica is removed once after each start: its record stays, and does not say whether it was.
         let mut removed = BTreeSet::new();
         let mut restarted = Instant::now();

@@ -99,8 +99,9 @@ fn the_unit_grants_what_a_node_asks_for_and_waits_for_it() {
 fn a_node_that_is_to_restart_and_one_that_cannot_start_are_started_again_for_ever() {
     assert_eq!(one("Restart"), "always");
     assert_eq!((Ending::Stop.status(), Ending::Restart.status()), (0, 75));
+    assert_eq!(one("RestartPreventExitStatus"), node::boot::Removed::STATUS.to_string());
     // Else systemd may take a status for no failure, or for a last one.
-    for key in ["SuccessExitStatus", "RestartPreventExitStatus", "RestartMode"] {
+    for key in ["SuccessExitStatus", "RestartMode"] {
         assert!(!unit().contains_key(key), "{key}");
     }
     // It gives up after five starts within ten seconds.

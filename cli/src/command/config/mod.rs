@@ -6,7 +6,7 @@ use std::process::ExitCode;
 use std::time::{Duration, SystemTime};
 
 use clap::Subcommand;
-use cluster_config::{ClusterConfig, FoundingPlan, PLAN_FILE, Setting, text};
+use cluster_config::{ClusterConfig, FoundingPlan, Inventory, PLAN_FILE, Setting, text};
 
 use serde::Serialize;
 
@@ -51,7 +51,7 @@ fn check(global: &Global) -> anyhow::Result<()> {
     let verdict = if differences.is_empty() {
         "is right"
     } else {
-        "differs from the cluster that was founded"
+        "differs from the cluster"
     };
     let checked = Checked {
         file: config.file.display().to_string(),
@@ -131,12 +131,16 @@ fn differences(config: &ClusterConfig) -> anyhow::Result<Vec<String>> {
     let Some(dir) = dirs.find(|dir| dir.join(PLAN_FILE).is_file()) else {
         return Ok(Vec::new());
     };
-    let differences = FoundingPlan::load(dir)?.differences(config).into_iter();
+    let plan = FoundingPlan::load(dir)?;
+    let differences = plan.differences(config).into_iter();
     let mut lines: Vec<String> = differences.map(|line| format!("founded otherwise: {line}")).collect();
-    if !lines.is_empty() {
-        lines.push(
-            "nodes, shelves and groups cannot be added, renamed or removed yet: undo that in the file".to_owned(),
-        );
+    let mut inventory = Inventory::load_or(dir, &plan)?;
+    // That node may have been away or removed. Other users may not read the administrator's directory.
+    for dir in dirs.chain([&config.admin_dir]) {
+        if let Ok(other) = Inventory::load_or(dir, &plan) {
+            inventory = other.merged(&inventory);
+        }
     }
+    lines.extend(inventory.differences(config));
     Ok(lines)
 }

@@ -1,0 +1,209 @@
+//! Nodes and shelves come and go while a client delivers mail and another one keeps its session.
+
+use std::fs;
+use std::process::{Command, Output};
+use std::sync::mpsc::{self, RecvTimeoutError};
+use std::thread;
+
+use chaos_tests::process::client::{Dialect, Imap, Smtp, Trouble, patiently};
+use chaos_tests::process::limits::LOOK_EVERY;
+use chaos_tests::process::{Cluster, Programs, Shape, directory};
+use cluster_config::{INVENTORY_FILE, Inventory};
+
+const USER: &str = "user1@demo.test";
+
+#[test]
+fn nodes_and_shelves_are_added_drained_removed_replaced_and_refused_under_clients() {
+    let shape = Shape {
+        nodes: 3,
+        shelves: 1,
+        groups: 1,
+        accounts: 1,
+    };
+    let mut cluster = Cluster::start_with_spare_ports(shape, Programs::get(), 1);
+    let mut reader = Imap::log_in(cluster.port(1, 143), USER, "demo").expect("it is served");
+    let (port, (stop, stopped)) = (cluster.port(1, 24), mpsc::channel::<()>());
+    let sender = thread::spawn(move || {
+        let mut taken = 0;
+        while stopped.recv_timeout(LOOK_EVERY) == Err(RecvTimeoutError::Timeout) {
+            deliver(port, taken);
+            taken += 1;
+        }
+        taken
+    });
+
+    add_a_node_while_another_is_away(&mut cluster);
+    exchange_a_shelf(&cluster);
+    drain_and_remove_a_node(&cluster);
+    replace_a_lost_node(&mut cluster);
+    refuse_a_running_node(&cluster);
+
+    drop(stop);
+    let taken = sender.join().expect("every message is taken");
+    cluster.wait_until_delivered();
+    let mut newest = Imap::log_in(cluster.port(3, 143), USER, "demo").expect("it is served");
+    for session in [&mut reader, &mut newest] {
+        assert_eq!(session.select("INBOX").expect("it is shown").exists, taken);
+    }
+    the_refusal_outlasts_restarts(&mut cluster);
+}
+
+fn add_a_node_while_another_is_away(cluster: &mut Cluster) {
+    expect(cluster, "node drain n2", 1, "Add a node or shelf first");
+    cluster.stop_node(3);
+    let old = fs::read_to_string(cluster.file()).expect("the demo wrote it");
+    let new = format!(
+        "{old}\n[[node]]\nname = 'n4'\nhost = '127.0.0.1'\nbind = ['127.0.0.1']\nbase_port = {}\nstate_dir = 'n4'\n\
+         shelf = [{{ name = 'a', path = 'n4/a' }}]\n",
+        cluster.port(4, 0)
+    );
+    fs::write(cluster.file(), &new).expect("it can be written");
+    // What an interrupted command leaves.
+    fs::create_dir(cluster.node_dir(4)).expect("it is new");
+    for file in [INVENTORY_FILE, "node.key.new"] {
+        fs::write(cluster.node_dir(4).join(file), "").expect("it can be written");
+    }
+    join(cluster, "add", 4);
+    expect(cluster, "node add n4 --here", 0, "in the cluster already");
+
+    // Neither n3 nor this administrator has heard of n4.
+    fs::write(cluster.file(), old).expect("it can be written");
+    fs::remove_file(cluster.dir().join("admin").join(INVENTORY_FILE)).expect("the tool wrote it");
+    cluster.start_node(3);
+    eventually(cluster, "status", 0, "is only in the cluster");
+    assert_eq!(cluster.status().0["nodes"][3]["name"], "n4");
+    until("n3 knows n4", || {
+        Inventory::load(&cluster.node_dir(3))
+            .expect("it is whole")
+            .is_some_and(|known| known.node("n4").is_some())
+    });
+    fs::write(cluster.file(), new).expect("it can be written");
+}
+
+fn exchange_a_shelf(cluster: &Cluster) {
+    expect(cluster, "shelf add n1/b", 1, "write a [[node.shelf]] table");
+    let text = fs::read_to_string(cluster.file()).expect("it was read before");
+    let table = "[[node.shelf]]\nname = 'b'\npath = 'n1/b'\nweight = 200\n\n[[node.shelf]]";
+    fs::write(cluster.file(), text.replacen("[[node.shelf]]", table, 1)).expect("it can be written");
+    expect(cluster, "shelf add n1/b --accept-risk", 0, "weight 200");
+    expect(cluster, "shelf add n1/b", 0, "weight 200");
+    expect(cluster, "shelf remove n1/shelf1", 1, "still holds replicas");
+    eventually(cluster, "shelf drain n1/shelf1", 0, "n1/shelf1: it is empty");
+    expect(cluster, "shelf remove n1/shelf1", 0, "is removed");
+    eventually(cluster, "shelf show n1/shelf1", 1, "has no shelf");
+    expect(cluster, "shelf add n1/shelf1", 1, "empty the directory first");
+}
+
+fn drain_and_remove_a_node(cluster: &Cluster) {
+    expect(cluster, "node remove n2", 1, "still holds replicas");
+    eventually(cluster, "node drain n2", 0, "n2: it is empty");
+    for _ in 0..2 {
+        expect(cluster, "node remove n2", 0, "is removed");
+    }
+    until("n2 stops", || !cluster.is_running(2));
+    eventually(cluster, "status", 0, "node n2 was removed");
+}
+
+fn replace_a_lost_node(cluster: &mut Cluster) {
+    expect(cluster, "node replace n3", 1, "still runs");
+    cluster.kill(3);
+    eventually(cluster, "node remove n4", 1, "no majority that runs");
+    expect(cluster, "node remove n4 --accept-risk", 1, "no majority that runs");
+    expect(cluster, "node replace n3 --here", 1, "files of an earlier node");
+    fs::rename(cluster.node_dir(3), cluster.dir().join("lost")).expect("it is on the same disk");
+    join(cluster, "replace", 3);
+    cluster.wait_until_whole();
+}
+
+fn refuse_a_running_node(cluster: &Cluster) {
+    let file = cluster.node_dir(4).join(INVENTORY_FILE);
+    let before = fs::read(&file).expect("it has one");
+    eventually(cluster, "node refuse n4", 1, "--accept-risk");
+    expect(cluster, "node refuse n4 --accept-risk", 0, "are given up");
+    until("n4 stops", || !cluster.is_running(4));
+    // As in a backup of that machine, which knows nothing of the refusal.
+    fs::write(file, before).expect("it can be written");
+    fs::remove_dir_all(cluster.node_dir(4).join("a")).expect("it was there");
+}
+
+/// No directory can be read here: only the inventories know of the refusal.
+fn the_refusal_outlasts_restarts(cluster: &mut Cluster) {
+    cluster.kill_all(&[1, 3]);
+    cluster.start_node(4);
+    cluster.wait_until_up(4);
+    // The tool takes n4 for n3.
+    let text = fs::read_to_string(cluster.file()).expect("it was read before");
+    let (without_n4, _) = text.rsplit_once("[[node]]").expect("it is the last one");
+    let [n3, n4] = [3, 4].map(|node| format!("base_port = {}", cluster.port(node, 0)));
+    fs::write(cluster.file(), without_n4.replace(&n3, &n4)).expect("it can be written");
+    expect(cluster, "shelf show n3/shelf1", 1, "a node that was removed");
+    fs::write(cluster.file(), &text).expect("it can be written");
+
+    fs::remove_dir_all(cluster.node_dir(3).join("shelf1")).expect("it was there");
+    cluster.start_node(3);
+    until("n4 is told", || !cluster.is_running(4));
+    judge(
+        &node_program(cluster, 4, &[]),
+        78,
+        "removed from the cluster, says node n3",
+    )
+    .unwrap();
+}
+
+/// The steps that the tool names.
+fn join(cluster: &mut Cluster, verb: &str, node: u16) {
+    let (_, key) = cluster
+        .said("recovery key of this cluster")
+        .rsplit_once(' ')
+        .expect("a key");
+    let arguments = ["node", verb, &format!("n{node}"), "--here"];
+    judge(&cluster.tool_reading(key, &arguments), 0, "--init-shelves").unwrap();
+    judge(&cluster.tool(&arguments), 0, "was entered before").unwrap();
+    judge(&node_program(cluster, node, &["--init-shelves"]), 0, "shelf made").unwrap();
+    cluster.start_node(node);
+    cluster.wait_until_up(node);
+}
+
+fn node_program(cluster: &Cluster, node: u16, more: &[&str]) -> Output {
+    let mut command = Command::new(directory().join("holdfast-node"));
+    command
+        .arg("--config")
+        .arg(cluster.file())
+        .args(["--node", &format!("n{node}")]);
+    command.args(more).output().expect("it runs")
+}
+
+fn judge(output: &Output, status: i32, words: &str) -> Result<(), String> {
+    let said = String::from_utf8_lossy(&output.stdout) + String::from_utf8_lossy(&output.stderr);
+    let is_so = output.status.code() == Some(status) && said.contains(words);
+    is_so.then_some(()).ok_or_else(|| format!("{}: {said}", output.status))
+}
+
+#[track_caller]
+fn expect(cluster: &Cluster, line: &str, status: i32, words: &str) {
+    judge(&cluster.tool(&Vec::from_iter(line.split(' '))), status, words).expect(line);
+}
+
+#[track_caller]
+fn eventually(cluster: &Cluster, line: &str, status: i32, words: &str) {
+    patiently(
+        |_| true,
+        || judge(&cluster.tool(&Vec::from_iter(line.split(' '))), status, words),
+    )
+    .expect(line);
+}
+
+#[track_caller]
+fn until(what: &str, is_so: impl Fn() -> bool) {
+    patiently(|()| true, || is_so().then_some(()).ok_or(())).expect(what);
+}
+
+fn deliver(port: u16, number: u32) {
+    let message = format!("Message-ID: <{number}@client.example>\r\n\r\nx\r\n");
+    let taken = patiently(Trouble::is_temporary, || {
+        let mut lmtp = Smtp::connect(port, Dialect::Lmtp)?;
+        let taken = lmtp.deliver("a@client.example", &[USER.to_owned()], message.as_bytes());
+        taken.into_iter().collect::<Result<Vec<_>, _>>()
+    });
+    taken.expect("it is taken");
+}

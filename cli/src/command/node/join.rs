@@ -1,0 +1,151 @@
+//! `holdfast node add` and `replace`. The files of the new node are written before the cluster hears of it, so a repeated command
+//! finds the same id.
+
+use std::path::{Path, PathBuf};
+
+use anyhow::{Context, ensure};
+use clap::Args;
+use cluster_config::admin::{AddNode, CheckNewNode, GetInventory};
+use cluster_config::{ClusterConfig, NodeConfig};
+use serde::Serialize;
+
+use crate::admin_client::AdminClient;
+use crate::command::Global;
+use crate::command::ca::{Kept, no_node};
+use crate::command::machines::{ask_others, learn};
+use crate::found::Joining;
+
+#[derive(Args)]
+pub(in crate::command) struct Add {
+    /// Its name in the cluster file
+    #[arg(value_name = "NODE")]
+    node: String,
+    /// The node is on this machine: write its files into its state directory
+    #[arg(long)]
+    here: bool,
+    /// Where its files go, to be carried to its machine [default: bundles/NODE, beside the cluster file]
+    #[arg(long, value_name = "DIR", conflicts_with = "here")]
+    out: Option<PathBuf>,
+}
+
+#[derive(Args)]
+pub(in crate::command) struct Replace {
+    #[command(flatten)]
+    new: Add,
+    /// Replace it even though it runs: the cluster survives less until it has made new replicas
+    #[arg(long)]
+    accept_risk: bool,
+}
+
+/// What was done, as JSON.
+#[derive(Serialize)]
+struct Joined<'a> {
+    node: &'a str,
+    id: String,
+    /// Where its files are; absent if they were carried away before.
+    state_dir: Option<String>,
+    /// What to do next, for a human.
+    next: String,
+}
+
+pub(super) fn add(global: &Global, new: &Add) -> anyhow::Result<()> {
+    join(global, new, false, false)
+}
+
+pub(super) fn replace(global: &Global, replace: &Replace) -> anyhow::Result<()> {
+    join(global, &replace.new, true, replace.accept_risk)
+}
+
+fn join(global: &Global, new: &Add, replace: bool, accept_risk: bool) -> anyhow::Result<()> {
+    let (config, name) = (global.cluster()?, new.node.as_str());
+    let node = config
+        .node(name)
+        .with_context(|| format!("{}; write a [[node]] table for it first", no_node(&config, name)))?;
+    let dir = match &new.out {
+        Some(out) => std::path::absolute(out)?,
+        None if new.here => node.state_dir.clone(),
+        None => config.file.with_file_name("bundles").join(name),
+    };
+    let mut client = AdminClient::new(config.clone())?;
+    let inventory = ask_others(global, &client, name, &GetInventory { is_fresh: true })?;
+    let present = inventory.node(name).map(|entry| entry.id);
+    ensure!(
+        !replace || present.is_some() || inventory.former(name).is_some(),
+        "the cluster has no node {name} to replace: holdfast node add {name} adds it"
+    );
+    let joining = Joining { node, dir: &dir };
+    let prepared = joining
+        .prepared(&inventory)
+        .filter(|entry| Some(entry.id) != present || !joining.was_used());
+    if let Some(id) = present.filter(|_| !replace && prepared.is_none()) {
+        let next = format!(
+            "for a new machine of that name, or if its files were lost before it ran, use holdfast node replace {name}"
+        );
+        let text = format!("node {name} is in the cluster already\n{next}");
+        return global.done(
+            &text,
+            &Joined {
+                node: name,
+                id: id.to_string(),
+                state_dir: None,
+                next,
+            },
+        );
+    }
+    let call = AddNode {
+        node: prepared.clone().map_or_else(|| joining.new_entry(), Ok)?,
+        replace,
+        accept_risk,
+    };
+    ensure!(
+        call.node.differences(node).is_empty(),
+        "{} was made when the cluster file described {name} otherwise: delete it, and repeat this",
+        dir.display()
+    );
+    if prepared.is_none() {
+        // Before anybody fetches the recovery key.
+        ask_others(global, &client, name, &CheckNewNode(call.clone()))?;
+        let kept = Kept::find(global, &config, None)?;
+        joining.write(&call.node, &config, (&kept.plan, &inventory), &kept.authority()?)?;
+    }
+    let entered = ask_others(global, &client, name, &call);
+    learn(
+        &mut client,
+        &entered.with_context(|| format!("{} is ready, and the same command goes on from there", dir.display()))?,
+    );
+    let done = match present {
+        Some(id) if id == call.node.id => {
+            "was entered before with these files; to replace that node, delete them first"
+        }
+        Some(_) => "is replaced: the old machine is locked out, and its replicas are made anew",
+        None => "is added",
+    };
+    let next = next_steps(&config, node, &dir);
+    let text = format!("node {name} {done}\n{next}");
+    global.done(
+        &text,
+        &Joined {
+            node: name,
+            id: call.node.id.to_string(),
+            state_dir: Some(dir.display().to_string()),
+            next,
+        },
+    )
+}
+
+fn next_steps(config: &ClusterConfig, node: &NodeConfig, dir: &Path) -> String {
+    let (name, file, from, to) = (
+        &node.name,
+        config.file.display(),
+        dir.display(),
+        node.state_dir.display(),
+    );
+    let carry = match dir == node.state_dir {
+        true => String::new(),
+        false => {
+            format!("carry {from} to the machine of {name}, as {to}, and delete it here\ncarry {file} there, too\n")
+        }
+    };
+    let run = format!("    holdfast-node --config {file} --node {name}");
+    format!("{carry}next, make its shelves, once, and then run the node:\n{run} --init-shelves\n{run}")
+}

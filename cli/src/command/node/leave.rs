@@ -1,0 +1,99 @@
+//! `holdfast node drain`, `remove` and `refuse`.
+
+use std::process::ExitCode;
+
+use clap::Args;
+use cluster_config::admin::{DrainNode, Drained, GetInventory, Removal, RemoveNode};
+
+use crate::admin_client::AdminClient;
+use crate::command::machines::{ask_others, learn, losses};
+use crate::command::{Changed, Global, note};
+use crate::exit::FOUND;
+use crate::limits::ANSWER_WITHIN;
+
+#[derive(Args)]
+pub(in crate::command) struct Drain {
+    /// Its name
+    #[arg(value_name = "NODE")]
+    node: String,
+    /// Stop, and let all its shelves take replicas again
+    #[arg(long)]
+    cancel: bool,
+    /// Drain it even if the cluster survives less afterwards
+    #[arg(long, conflicts_with = "cancel")]
+    accept_risk: bool,
+}
+
+#[derive(Args)]
+pub(in crate::command) struct Remove {
+    /// Its name
+    #[arg(value_name = "NODE")]
+    node: String,
+    /// Give up the replicas that it still holds: the cluster survives less until it has made new ones
+    #[arg(long)]
+    accept_risk: bool,
+}
+
+pub(super) fn drain(global: &Global, drain: &Drain) -> anyhow::Result<()> {
+    let (client, what) = (AdminClient::new(global.cluster()?)?, &drain.node);
+    let call = DrainNode {
+        node: what.clone(),
+        drained: !drain.cancel,
+        accept_risk: drain.accept_risk,
+    };
+    let Drained { copies } = global.block_on(client.anywhere(&call))??;
+    let (done, then) = match copies {
+        _ if drain.cancel => ("in use again", "it takes replicas again".to_owned()),
+        0 => (
+            "drained",
+            format!("it is empty; holdfast node remove {what} removes it"),
+        ),
+        _ => (
+            "being drained",
+            format!("its replicas move to other nodes, {copies} left; repeat this to see when it is empty"),
+        ),
+    };
+    global.done(&format!("{what}: {then}"), &Changed { what, done })
+}
+
+pub(super) fn remove(global: &Global, old: &Remove) -> anyhow::Result<()> {
+    let (what, done) = (&old.node, "removed");
+    let (_, removal) = send(global, old, false)?;
+    let text = format!(
+        "node {what} is removed, and stops when it hears that; take it out of DNS, and wipe its disks{}",
+        losses(&removal)
+    );
+    global.done(&text, &Changed { what, done })
+}
+
+pub(super) fn refuse(global: &Global, old: &Remove) -> anyhow::Result<ExitCode> {
+    let (what, done) = (&old.node, "refused");
+    let (client, removal) = send(global, old, true)?;
+    let mut status = ExitCode::SUCCESS;
+    for (node, answer) in global.block_on(client.everywhere(&GetInventory { is_fresh: true }, ANSWER_WITHIN))? {
+        if let Err(error) = answer {
+            note(&format!(
+                "{} has not confirmed it, and locks {what} out once it reaches the others: {error}",
+                node.name
+            ));
+            status = FOUND.into();
+        }
+    }
+    let text = format!(
+        "node {what} is refused; it also had the key for mail clients, mail and password hashes: replace that key{}",
+        losses(&removal)
+    );
+    global.done(&text, &Changed { what, done }).map(|()| status)
+}
+
+fn send(global: &Global, old: &Remove, refuse: bool) -> anyhow::Result<(AdminClient, Removal)> {
+    let mut client = AdminClient::new(global.cluster()?)?;
+    let call = RemoveNode {
+        node: old.node.clone(),
+        refuse,
+        accept_risk: old.accept_risk,
+    };
+    let removal = ask_others(global, &client, &old.node, &call)?;
+    learn(&mut client, &removal.inventory);
+    Ok((client, removal))
+}

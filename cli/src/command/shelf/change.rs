@@ -1,0 +1,67 @@
+//! `holdfast shelf add` and `remove`. The cluster file of the tool need not have the shelf.
+
+use anyhow::Context;
+use cluster_config::admin::{AddShelf, RemoveShelf};
+
+use super::Which;
+use crate::admin_client::AdminClient;
+use crate::command::ca::no_node;
+use crate::command::machines::{learn, losses};
+use crate::command::{Changed, Global};
+
+/// Which shelf is to go.
+#[derive(clap::Args)]
+pub(in crate::command) struct Remove {
+    #[command(flatten)]
+    which: Which,
+    /// Give up the replicas that it still holds: the cluster survives less until it has made new ones
+    #[arg(long)]
+    accept_risk: bool,
+}
+
+fn names(which: &Which) -> anyhow::Result<(String, String)> {
+    let (node, shelf) = which
+        .shelf
+        .split_once('/')
+        .with_context(|| format!("{} names no shelf: write NODE/SHELF", which.shelf))?;
+    Ok((node.to_owned(), shelf.to_owned()))
+}
+
+pub(super) fn add(global: &Global, mut client: AdminClient, which: &Which, accept_risk: bool) -> anyhow::Result<()> {
+    let (node, shelf) = names(which)?;
+    let at = client
+        .config()
+        .node(&node)
+        .with_context(|| no_node(client.config(), &node))?;
+    let call = AddShelf {
+        node,
+        shelf,
+        accept_risk,
+    };
+    let inventory = global.block_on(client.call(at, &call))??;
+    learn(&mut client, &inventory);
+    let (what, done) = (&which.shelf, "added");
+    let entry = inventory.node(&call.node).and_then(|node| node.shelf(&call.shelf));
+    let traits = entry.with_context(|| format!("{what} was removed meanwhile"))?.traits();
+    global.done(
+        &format!("{what} is in the cluster, with {traits}"),
+        &Changed { what, done },
+    )
+}
+
+pub(super) fn remove(global: &Global, mut client: AdminClient, old: &Remove) -> anyhow::Result<()> {
+    let (node, shelf) = names(&old.which)?;
+    let call = RemoveShelf {
+        node,
+        shelf,
+        accept_risk: old.accept_risk,
+    };
+    let removal = global.block_on(client.anywhere(&call))??;
+    learn(&mut client, &removal.inventory);
+    let (what, done) = (&old.which.shelf, "removed");
+    let text = format!(
+        "{what} is removed, and its node closes it; wipe its disk before you give it away{}",
+        losses(&removal)
+    );
+    global.done(&text, &Changed { what, done })
+}

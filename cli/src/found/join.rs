@@ -1,0 +1,96 @@
+//! The state directory of a node that joins a running cluster.
+//!
+//! Invariant: the inventory is written first and the plan last. So a directory with an inventory, and neither a plan nor shelves,
+//! is what an interrupted attempt has left. Nothing else is ever removed.
+
+use std::path::Path;
+use std::time::SystemTime;
+
+use anyhow::ensure;
+use cluster_config::{
+    ClusterConfig, FoundingPlan, INVENTORY_FILE, Inventory, NodeConfig, NodeEntry, PLAN_FILE, Reach, SHELVES_MADE_FILE,
+    ShelfEntry, tls,
+};
+use mail_model::{NodeId, ShelfId};
+
+use super::plan::random_id;
+use super::write::{Files, NewFile};
+use super::{Authority, FoundError, add_node};
+
+/// A node of the cluster file, and where its files go.
+pub(crate) struct Joining<'a> {
+    pub(crate) node: &'a NodeConfig,
+    pub(crate) dir: &'a Path,
+}
+
+impl Joining<'_> {
+    /// The node for which an earlier attempt has written all files, unless the cluster has removed it since.
+    pub(crate) fn prepared(&self, cluster: &Inventory) -> Option<NodeEntry> {
+        let saved = Inventory::load(self.dir).ok()??;
+        let files = tls::CertificateFiles::named(self.dir, "node");
+        let id = tls::Credentials::load(&files, &self.dir.join(tls::AUTHORITY_FILE))
+            .ok()?
+            .node()
+            .ok()?;
+        let is_usable = self.has(PLAN_FILE) && saved.cluster == cluster.cluster && !cluster.has_removed(id);
+        saved
+            .node(self.node.name.as_str())
+            .filter(|entry| is_usable && entry.id == id)
+            .cloned()
+    }
+
+    /// Whether a node has made its shelves with these files.
+    pub(crate) fn was_used(&self) -> bool {
+        self.has(SHELVES_MADE_FILE)
+    }
+
+    fn has(&self, file: &str) -> bool {
+        self.dir.join(file).exists()
+    }
+
+    /// The node with new ids.
+    pub(crate) fn new_entry(&self) -> anyhow::Result<NodeEntry> {
+        ensure!(
+            !self.has(PLAN_FILE) && !self.was_used(),
+            "{} has the files of an earlier node: move them away, or name another directory with --out",
+            self.dir.display()
+        );
+        let shelves = self
+            .node
+            .shelves
+            .iter()
+            .map(|dir| random_id().map(|id| ShelfEntry::of(ShelfId(id), dir)));
+        Ok(NodeEntry {
+            id: self.node.id.map_or_else(|| random_id().map(NodeId), Ok)?,
+            name: self.node.name.to_string(),
+            reach: Some(Reach::of(self.node)),
+            shelves: shelves.collect::<Result<_, _>>()?,
+        })
+    }
+
+    /// Writes the files for `entry`, durably.
+    pub(crate) fn write(
+        &self,
+        entry: &NodeEntry,
+        config: &ClusterConfig,
+        (plan, inventory): (&FoundingPlan, &Inventory),
+        authority: &Authority,
+    ) -> Result<(), FoundError> {
+        let (mut inventory, now) = (inventory.clone(), SystemTime::now());
+        inventory.nodes.retain(|node| node.name != entry.name);
+        inventory.nodes.push(entry.clone());
+        inventory.is_as_founded = false;
+        // Newer than every answer from before the node is entered.
+        inventory.revision.1 += 1;
+        let issued = authority.node(entry.id, &self.node.host, now)?;
+        let service = authority.service(config, now)?;
+        let mut files = Files::owned_like(self.dir);
+        files.add(NewFile::inventory(self.dir, &inventory)?);
+        add_node(&mut files, self.dir, authority, &issued, (config, &service), plan)?;
+        let was_begun = self.has(INVENTORY_FILE) || self.has(&format!("{INVENTORY_FILE}.new"));
+        if was_begun && !self.has(PLAN_FILE) && !self.was_used() && self.dir != config.admin_dir {
+            files.remove_leftovers()?;
+        }
+        files.write()
+    }
+}

@@ -1,0 +1,255 @@
+//! The nodes and shelves of a cluster, as its directory listed them last. Nodes and the tool keep this in a file, since they need
+//! it before they can ask the directory.
+//!
+//! Invariants
+//! - An inventory never gives way to an older one, and never forgets a removed node.
+//! - There is no file while the cluster has the nodes and shelves of its founding.
+
+mod compare;
+
+use std::path::{Path, PathBuf};
+use std::{fmt, io};
+
+use mail_model::{ClusterId, NodeId, ShelfId};
+use placement::{Labels, Spot};
+use serde::{Deserialize, Serialize};
+
+use crate::limits::SHELF_WEIGHT_DEFAULT;
+use crate::{FoundingPlan, Listener, NodeConfig, NodePlan, ShelfDir, ShelfPlan, id_text, text};
+
+/// The name of the file in a state directory, on a shelf, and in an administrator's directory.
+pub const INVENTORY_FILE: &str = "inventory.toml";
+
+/// See the module.
+#[derive(Clone, Debug, PartialEq, Eq, Serialize, Deserialize)]
+pub struct Inventory {
+    /// The cluster.
+    #[serde(with = "id_text")]
+    pub cluster: ClusterId,
+    /// When the directory last continued from one replica (ms), and how many changes it has counted. More is newer.
+    pub revision: (u64, u64),
+    /// Nodes, shelves, labels and weights have always been those of the founding plan.
+    pub is_as_founded: bool,
+    /// Founding nodes first.
+    pub nodes: Vec<NodeEntry>,
+    /// Nodes whose certificates open nothing.
+    pub removed: Vec<FormerNode>,
+}
+
+/// One node.
+#[derive(Clone, Debug, PartialEq, Eq, Serialize, Deserialize)]
+pub struct NodeEntry {
+    /// The id in its certificate.
+    #[serde(with = "id_text")]
+    pub id: NodeId,
+    /// Its name.
+    pub name: String,
+    /// `None` while only cluster files say it.
+    pub reach: Option<Reach>,
+    /// At least one.
+    pub shelves: Vec<ShelfEntry>,
+}
+
+/// Where a node is reached.
+#[derive(Clone, Debug, PartialEq, Eq, Serialize, Deserialize)]
+pub struct Reach {
+    /// A host name or an IP address.
+    pub host: String,
+    /// The port for other nodes; `None` if that listener is off.
+    pub node_port: Option<u16>,
+    /// The port for administrators; `None` if that listener is off.
+    pub admin_port: Option<u16>,
+}
+
+/// One shelf.
+#[derive(Clone, Debug, PartialEq, Eq, Serialize, Deserialize)]
+pub struct ShelfEntry {
+    /// The id on its disk.
+    #[serde(with = "id_text")]
+    pub id: ShelfId,
+    /// Its name on its node.
+    pub name: String,
+    /// See [`ShelfDir::weight`].
+    pub weight: u32,
+    /// What it shares with other shelves.
+    #[serde(default, skip_serializing_if = "Labels::is_empty")]
+    pub labels: Labels,
+}
+
+/// A node that was removed.
+#[derive(Clone, Debug, PartialEq, Eq, Serialize, Deserialize)]
+pub struct FormerNode {
+    /// The id in its certificate.
+    #[serde(with = "id_text")]
+    pub id: NodeId,
+    /// Its last name. Another node may have it now.
+    pub name: String,
+    /// It was removed by `holdfast node refuse`.
+    pub is_refused: bool,
+}
+
+/// A file that exists and cannot be used.
+#[derive(Debug, thiserror::Error)]
+#[error("read {}: {detail}; the state directory of each node has the same file, so copy it from one", file.display())]
+pub struct InventoryError {
+    file: PathBuf,
+    detail: String,
+}
+
+impl Inventory {
+    /// That of a cluster that was just founded.
+    #[must_use]
+    pub fn of(plan: &FoundingPlan) -> Self {
+        let shelf = |shelf: &ShelfPlan| ShelfEntry {
+            id: shelf.id,
+            name: shelf.name.clone(),
+            weight: SHELF_WEIGHT_DEFAULT,
+            labels: shelf.labels.clone(),
+        };
+        let node = |node: &NodePlan| NodeEntry {
+            id: node.id,
+            name: node.name.clone(),
+            reach: None,
+            shelves: node.shelves.iter().map(shelf).collect(),
+        };
+        Self {
+            cluster: plan.cluster,
+            revision: (0, 0),
+            is_as_founded: true,
+            nodes: plan.nodes.iter().map(node).collect(),
+            removed: Vec::new(),
+        }
+    }
+
+    /// Reads the file in `dir`, if there is one.
+    ///
+    /// # Errors
+    /// When it is unreadable or damaged.
+    pub fn load(dir: &Path) -> Result<Option<Self>, InventoryError> {
+        let file = dir.join(INVENTORY_FILE);
+        let read = match text::read_file(&file) {
+            Ok(text) => toml::from_str(&text)
+                .map(Some)
+                .map_err(|error| error.message().to_owned()),
+            Err(error) if error.kind() == io::ErrorKind::NotFound => Ok(None),
+            Err(error) => Err(error.to_string()),
+        };
+        read.map_err(|detail| InventoryError { file, detail })
+    }
+
+    /// The file in `dir` if it belongs to the cluster of `plan`, else the inventory of the founding.
+    ///
+    /// # Errors
+    /// When the file is unreadable or damaged.
+    pub fn load_or(dir: &Path, plan: &FoundingPlan) -> Result<Self, InventoryError> {
+        let saved = Self::load(dir)?.filter(|saved| saved.cluster == plan.cluster);
+        Ok(saved.unwrap_or_else(|| Self::of(plan)))
+    }
+
+    /// The text of the file.
+    ///
+    /// # Errors
+    /// When a number is too large for the format.
+    pub fn to_toml(&self) -> io::Result<String> {
+        let text = toml::to_string(self).map_err(io::Error::other)?;
+        Ok(format!(
+            "# Holdfast writes this file. holdfast node and holdfast shelf change what it says.\n{text}"
+        ))
+    }
+
+    /// The newer of the two, without any node that either has removed.
+    #[must_use]
+    pub fn merged(&self, heard: &Self) -> Self {
+        let (mut newer, older) = if heard.revision >= self.revision {
+            (heard.clone(), self)
+        } else {
+            (self.clone(), heard)
+        };
+        for former in &older.removed {
+            if !newer.has_removed(former.id) {
+                newer.nodes.retain(|node| node.id != former.id);
+                newer.removed.push(former.clone());
+            }
+        }
+        newer.is_as_founded &= older.is_as_founded;
+        newer
+    }
+
+    /// The node of that name.
+    #[must_use]
+    pub fn node(&self, name: &str) -> Option<&NodeEntry> {
+        self.nodes.iter().find(|node| node.name == name)
+    }
+
+    /// The node that had this name, unless another one has it now.
+    #[must_use]
+    pub fn former(&self, name: &str) -> Option<&FormerNode> {
+        self.removed
+            .iter()
+            .find(|former| former.name == name && self.node(name).is_none())
+    }
+
+    /// Whether a node was removed.
+    #[must_use]
+    pub fn has_removed(&self, node: NodeId) -> bool {
+        self.removed.iter().any(|former| former.id == node)
+    }
+
+    /// All shelves, as placement sees them.
+    #[must_use]
+    pub fn spots(&self) -> Vec<Spot> {
+        let shelves = self
+            .nodes
+            .iter()
+            .flat_map(|node| node.shelves.iter().map(|shelf| (node.id, shelf)));
+        shelves
+            .map(|(node, shelf)| Spot {
+                node,
+                shelf: shelf.id,
+                labels: shelf.labels.clone(),
+            })
+            .collect()
+    }
+}
+
+impl NodeEntry {
+    /// The shelf of that name.
+    #[must_use]
+    pub fn shelf(&self, name: &str) -> Option<&ShelfEntry> {
+        self.shelves.iter().find(|shelf| shelf.name == name)
+    }
+}
+
+impl ShelfEntry {
+    /// A shelf as the cluster file describes it.
+    #[must_use]
+    pub fn of(id: ShelfId, dir: &ShelfDir) -> Self {
+        Self {
+            id,
+            name: dir.name.to_string(),
+            weight: dir.weight,
+            labels: dir.labels.clone(),
+        }
+    }
+}
+
+impl Reach {
+    /// What the cluster file says.
+    #[must_use]
+    pub fn of(node: &NodeConfig) -> Self {
+        let port = |listener| node.listeners.get(&listener).map(|at| at.port);
+        Self {
+            host: node.host.clone(),
+            node_port: port(Listener::Quic),
+            admin_port: port(Listener::Admin),
+        }
+    }
+}
+
+impl fmt::Display for Reach {
+    fn fmt(&self, f: &mut fmt::Formatter<'_>) -> fmt::Result {
+        let [quic, admin] =
+            [self.node_port, self.admin_port].map(|port| port.map_or("off".to_owned(), |port| port.to_string()));
+        write!(f, "{} (quic {quic}, admin {admin})", self.host)
+    }
+}

@@ -1,0 +1,139 @@
+//! Compares a cluster file with the inventory, and lets the tool work with a file that is out of date.
+
+use std::path::PathBuf;
+
+use super::{Inventory, NodeEntry, Reach, ShelfEntry};
+use crate::{ClusterConfig, ListenAt, Listener, NodeConfig, ShelfDir};
+
+impl Inventory {
+    /// Where a cluster file differs, one line each, with what to do.
+    #[must_use]
+    pub fn differences(&self, config: &ClusterConfig) -> Vec<String> {
+        let mut lines = Vec::new();
+        for node in &config.nodes {
+            let name = node.name.as_str();
+            match (self.node(name), self.former(name)) {
+                (Some(entry), _) => lines.extend(entry.differences(node)),
+                (None, Some(former)) => {
+                    let how = if former.is_refused { "refused" } else { "removed" };
+                    lines.push(format!("node {name} was {how}: take it out of the file, or run holdfast node add {name} for a new machine"));
+                }
+                (None, None) => lines.push(format!(
+                    "node {name} is only in the file: holdfast node add {name} adds it"
+                )),
+            }
+        }
+        for NodeEntry { name, reach, .. } in self.nodes.iter().filter(|node| config.node(&node.name).is_none()) {
+            let at = reach.as_ref().map(|reach| format!(" at {reach}")).unwrap_or_default();
+            lines.push(format!(
+                "node {name}{at} is only in the cluster: write it into the file"
+            ));
+        }
+        lines
+    }
+
+    /// The cluster file without removed nodes, and with the nodes and shelves that it lacks. These have no paths: the result is
+    /// only good for calling nodes.
+    #[must_use]
+    pub fn complete(&self, config: &ClusterConfig) -> ClusterConfig {
+        let mut config = config.clone();
+        config.nodes.retain(|node| self.former(node.name.as_str()).is_none());
+        for entry in &self.nodes {
+            if config.node(&entry.name).is_none() {
+                config.nodes.extend(entry.as_config());
+            }
+            if let Some(node) = config.nodes.iter_mut().find(|node| node.name.as_str() == entry.name) {
+                let lacking: Vec<_> = entry.lacking_in(node).filter_map(ShelfEntry::as_config).collect();
+                node.shelves.extend(lacking);
+            }
+        }
+        config
+    }
+}
+
+impl NodeEntry {
+    /// Where the node's table in a cluster file differs, one line each.
+    #[must_use]
+    pub fn differences(&self, config: &NodeConfig) -> Vec<String> {
+        let (name, written, mut lines) = (&self.name, Reach::of(config), Vec::new());
+        if config.id.is_some_and(|id| id != self.id) {
+            lines.push(format!("node {name} has the id {} in the cluster", self.id));
+        }
+        if let Some(reach) = self.reach.as_ref().filter(|reach| **reach != written) {
+            lines.push(format!(
+                "node {name} is at {reach} in the cluster, and at {written} in the file"
+            ));
+        }
+        for dir in &config.shelves {
+            let place = format!("{name}/{}", dir.name);
+            let Some(shelf) = self.shelf(dir.name.as_str()) else {
+                lines.push(format!(
+                    "shelf {place} is only in the file: take it out, or run holdfast shelf add {place}"
+                ));
+                continue;
+            };
+            let mut written = ShelfEntry::of(shelf.id, dir);
+            if self.reach.is_none() {
+                // A founding plan has no weights. The node enters them together with its address.
+                written.weight = shelf.weight;
+            }
+            if written != *shelf {
+                lines.push(format!("shelf {place} has {} in the cluster, and {} in the file: holdfast shelf add {place} takes that over", shelf.traits(), written.traits()));
+            }
+        }
+        for shelf in self.lacking_in(config) {
+            lines.push(format!(
+                "shelf {name}/{} is only in the cluster: write it into the file",
+                shelf.name
+            ));
+        }
+        lines
+    }
+
+    fn lacking_in(&self, config: &NodeConfig) -> impl Iterator<Item = &ShelfEntry> {
+        self.shelves
+            .iter()
+            .filter(|shelf| config.shelves.iter().all(|dir| dir.name.as_str() != shelf.name))
+    }
+
+    fn as_config(&self) -> Option<NodeConfig> {
+        let reach = self.reach.as_ref()?;
+        let admin = reach
+            .admin_port
+            .map(|port| (Listener::Admin, ListenAt { bind: Vec::new(), port }));
+        Some(NodeConfig {
+            name: self.name.parse().ok()?,
+            id: Some(self.id),
+            host: reach.host.clone(),
+            state_dir: PathBuf::new(),
+            lmtp_socket: None,
+            listeners: admin.into_iter().collect(),
+            shelves: Vec::new(),
+        })
+    }
+}
+
+impl ShelfEntry {
+    /// Its weight and labels, in words.
+    #[must_use]
+    pub fn traits(&self) -> String {
+        let labels = [
+            ("rack", &self.labels.rack),
+            ("enclosure", &self.labels.enclosure),
+            ("link", &self.labels.link),
+        ];
+        let labels = labels
+            .iter()
+            .filter_map(|(kind, label)| Some(format!(", {kind} {:?}", label.as_ref()?)));
+        format!("weight {}{}", self.weight, labels.collect::<String>())
+    }
+
+    fn as_config(&self) -> Option<ShelfDir> {
+        Some(ShelfDir {
+            name: self.name.parse().ok()?,
+            path: PathBuf::new(),
+            labels: self.labels.clone(),
+            weight: self.weight,
+        })
+    }
+}

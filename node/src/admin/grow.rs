@@ -1,0 +1,128 @@
+//! Adds nodes and shelves.
+
+use std::net::IpAddr;
+
+use cluster_config::admin::{AddNode, AddShelf, CheckNewNode, Done};
+use cluster_config::{Inventory, NodeEntry, Reach, ShelfEntry};
+use tokio::time::timeout;
+
+use super::failure::Fail;
+use super::shrink::Loss;
+use super::{Node, inventory};
+use crate::limits::NEW_SHELF_WITHIN;
+use crate::machines::{added_shelf, address, read_file};
+use crate::shelves::looked_at;
+
+pub(super) async fn add_node(node: Node, call: AddNode) -> Result<Inventory, Fail> {
+    inventory::change(&node, checked(&node, call).await?).await
+}
+
+pub(super) async fn check_node(node: Node, call: CheckNewNode) -> Result<Done, Fail> {
+    checked(&node, call.0).await.map(|_| Done {})
+}
+
+async fn checked(node: &Node, call: AddNode) -> Result<directory::AddNode, Fail> {
+    let topology = inventory::changeable(node).await?;
+    let NodeEntry {
+        id,
+        name,
+        reach,
+        shelves,
+    } = call.node;
+    let reach = reach.ok_or_else(|| Fail::refused("a new node needs an address"))?;
+    let known = node.view.machines.now();
+    for other in known.nodes.iter().filter(|other| other.name != name) {
+        ensure_reachable(other, &reach)?;
+    }
+    let old = known.node(&name).filter(|old| call.replace && old.id != id);
+    if let Some(old) = old {
+        let loss = Loss::of(node, &topology, &name, |place| place.node == old.id);
+        loss.ensure_majorities()?;
+        if !call.accept_risk && !node.view.replicator.health().dead.contains(&old.id) {
+            return Err(Fail::refused(format_args!(
+                "node {name} still runs. The safe way is to add the new machine under another name, and then to drain and remove \
+                 {name}. To give up its replicas now, add --accept-risk"
+            )));
+        }
+    }
+    let command = directory::AddNode {
+        node: id,
+        name,
+        address: address(reach),
+        shelves: shelves.into_iter().map(added_shelf).collect(),
+        replaces: old.map(|old| old.id),
+    };
+    if !topology
+        .nodes
+        .iter()
+        .any(|info| info.id == id && info.record.name == command.name)
+    {
+        command.check(&topology).map_err(Fail::refused)?;
+    }
+    Ok(command)
+}
+
+/// A cluster that began on one machine may be set up so that no other can reach it.
+fn ensure_reachable(other: &NodeEntry, from: &Reach) -> Result<(), Fail> {
+    let is_local = |at: &Reach| at.host == "localhost" || at.host.parse().is_ok_and(|ip: IpAddr| ip.is_loopback());
+    match &other.reach {
+        Some(at) if at.node_port.is_none() || is_local(at) != is_local(from) => Err(Fail::refused(format_args!(
+            "a node at {} and node {} at {at} cannot reach each other. Each needs its quic listener, and a host that the other \
+             can reach. A node takes a new address at its next start; holdfast ca issue --node makes the certificate for it",
+            from.host, other.name
+        ))),
+        _ => Ok(()),
+    }
+}
+
+pub(super) async fn add_shelf(node: Node, call: AddShelf) -> Result<Inventory, Fail> {
+    let (view, name) = (&node.view, &call.shelf);
+    if call.node != view.node {
+        return Err(Fail::refused(format_args!(
+            "node {} answers at the address of {}",
+            view.node, call.node
+        )));
+    }
+    let topology = inventory::changeable(&node).await?;
+    // The node's own file counts, since its next start reads the path there.
+    let config = read_file(&view.config.file).await.map_err(Fail::refused)?;
+    let written = config
+        .node(&view.node)
+        .and_then(|own| Some((own, own.shelves.iter().find(|dir| dir.name.as_str() == name)?)));
+    let Some((own, dir)) = written else {
+        return Err(Fail::refused(format_args!(
+            "{} on the machine of {} has no shelf {name} for it: write a [[node.shelf]] table there first",
+            config.file.display(),
+            view.node
+        )));
+    };
+    let id = match inventory::entry(&node, &view.node)?.shelf(name) {
+        Some(known) => known.id,
+        None => {
+            let made = view
+                .shelves
+                .make(view.machines.shelf_config(own, dir), call.accept_risk)
+                .await;
+            made.map_err(|error| Fail::refused(format_args!("{error:#}")))?
+        }
+    };
+    if topology.removed_shelves.iter().any(|removed| removed.id == id) {
+        return Err(Fail::refused(format_args!(
+            "{} has a shelf that was removed: empty the directory first",
+            dir.path.display()
+        )));
+    }
+    let shelf = added_shelf(ShelfEntry::of(id, dir));
+    let inventory = inventory::change(&node, directory::AddShelf { node: view.id, shelf }).await?;
+    let unused =
+        |why: &dyn std::fmt::Display| Fail::uncertain(format_args!("the shelf is added, and not in use yet: {why}"));
+    view.machines.save().await.map_err(|error| unused(&error))?;
+    let mut kept = view.shelves.subscribe();
+    let is_kept = kept.wait_for(|kept| kept.iter().any(|shelf| shelf.id == id));
+    timeout(NEW_SHELF_WITHIN, is_kept)
+        .await
+        .map(drop)
+        .map_err(|_| unused(&"the node's log says why"))?;
+    looked_at(&view.shelves, NEW_SHELF_WITHIN).await;
+    Ok(inventory)
+}
