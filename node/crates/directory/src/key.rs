@@ -33,6 +33,11 @@ pub(super) const AUTHORITY: &[u8] = &[0x20];
 /// The journal.
 pub(super) const EVENTS: &[u8] = &[0x21];
 
+/// The goal for seats and groups, and the groups that are forming.
+pub(super) const SEATS: &[u8] = &[0x28];
+/// Runs of replica ids whose rows are gone.
+pub(super) const GONE: &[u8] = &[0x29];
+
 const SEPARATOR: &[u8] = &[0];
 const NAMED_ADDRESS: &[u8] = &[1];
 const NAMED_ACCOUNT: &[u8] = &[2];
@@ -51,6 +56,10 @@ pub(super) fn group(id: GroupId) -> Vec<u8> {
 
 pub(super) fn replica(id: ReplicaId) -> Vec<u8> {
     [REPLICAS, &id.0.to_be_bytes()].concat()
+}
+
+pub(super) fn gone(first: u64) -> Vec<u8> {
+    [GONE, &first.to_be_bytes()].concat()
 }
 
 pub(super) fn event(number: u64) -> Vec<u8> {

@@ -40,6 +40,7 @@ pub use command::{
     RaiseLevel, RemoveAccount, RemoveAddress, RemoveAlias, RemoveDomain, RemoveDomainAlias, ReplaceReplica,
     RestoreAccount, RetireReplicas, SetCatchAll, SetCredentials, SetPolicy, SetQuota, SetSendAs,
 };
+pub use command::{ChangeSeats, SetSeats};
 pub use front::{ChangeError, Directory, NewAccount, Read, Unavailable, Unresolved};
 pub use machine::DirectoryMachine;
 pub use query::{

@@ -65,7 +65,7 @@ pub const FOUND_ROWS_MAX: usize = 1_024;
 /// Replicas that a cluster is founded with.
 pub const FOUND_REPLICAS_MAX: usize = 8_192;
 
-/// Replicas that a cluster has or had, since a used id stays used. Half of them and more are for successors.
+/// Rows of replicas. Below level 4 those of retired replicas stay for ever, so half of them and more are for successors.
 pub const REPLICAS_MAX: usize = 65_536;
 
 const _: () = assert!(FOUND_REPLICAS_MAX * 2 <= REPLICAS_MAX);

@@ -343,6 +343,29 @@ pub enum Rejection {
         #[n(0)]
         group: GroupId,
     },
+    /// The cluster cannot have so many groups or voters.
+    #[n(50)]
+    #[error("{reason}")]
+    BadSeatGoal {
+        /// Why not.
+        #[n(0)]
+        reason: String,
+    },
+    /// Groups lose voters only with an administrator's consent.
+    #[n(51)]
+    #[error("the cluster would survive less with fewer replicas")]
+    FewerVoters,
+    /// The rows do not allow this step now.
+    #[n(52)]
+    #[error("the seats of group {group} stay as they are: {reason}")]
+    BadSeatStep {
+        /// The group.
+        #[n(0)]
+        group: GroupId,
+        /// Why.
+        #[n(1)]
+        reason: String,
+    },
 }
 
 impl Rejection {

@@ -5,7 +5,7 @@
 use bytes::Bytes;
 use mail_model::{AccountId, Address, Domain, GroupId, NodeId, ReplicaId, ShelfId};
 use minicbor::{Decode, Encode};
-use placement::Assignment;
+use placement::{Assignment, Seats};
 use replication::{KeyRange, RowVisitor, ShelfError, StateTxn, StateView};
 
 use super::key;
@@ -120,6 +120,10 @@ pub(super) fn cluster(rows: &dyn Rows) -> Result<Option<Cluster>, ShelfError> {
 
 pub(super) fn policy(rows: &dyn Rows) -> Result<Policy, ShelfError> {
     Ok(read(rows, key::POLICY)?.unwrap_or_default())
+}
+
+pub(super) fn seats(rows: &dyn Rows) -> Result<Seats, ShelfError> {
+    Ok(read(rows, key::SEATS)?.unwrap_or_default())
 }
 
 pub(super) fn authority_key(rows: &dyn Rows) -> Result<Option<String>, ShelfError> {

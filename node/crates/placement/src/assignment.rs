@@ -5,6 +5,8 @@ use std::collections::BTreeMap;
 use mail_model::{GroupId, Level, NodeId, ReplicaId, ShelfId};
 use minicbor::{Decode, Encode};
 
+use crate::seating::VoteChange;
+
 /// Where a replica is: identities, never addresses, which may change.
 #[derive(Clone, Copy, Debug, Default, PartialEq, Eq, PartialOrd, Ord, Hash, Encode, Decode)]
 pub struct ReplicaPlace {
@@ -45,12 +47,28 @@ pub struct Assignment {
     pub votes: bool,
     /// Lost, or no longer needed: it never runs again.
     pub retired: bool,
-    /// Whose place it takes, unless its group was founded with it.
+    /// Whose place it takes, unless it is the first on its seat.
     pub succeeds: Option<ReplicaId>,
     /// How far it has come.
     pub stage: Stage,
     /// When an accident took it, in milliseconds of log time.
     pub lost_ms: Option<u64>,
+    /// It is gaining or losing its vote. `votes` says how it was before.
+    pub vote_change: Option<VoteChange>,
+}
+
+impl Assignment {
+    /// Whether it votes after the change of votes that is under way, if one is.
+    #[must_use]
+    pub fn will_vote(&self) -> bool {
+        self.votes != self.vote_change.is_some()
+    }
+
+    /// Whether it is on its way to a seat that nobody had before.
+    #[must_use]
+    pub fn is_on_new_seat(&self) -> bool {
+        !self.retired && self.succeeds.is_none() && self.stage != Stage::Member
+    }
 }
 
 /// The members of a group: where each is, and whether it votes.
@@ -97,6 +115,7 @@ impl GroupPlan {
             succeeds: None,
             stage: Stage::Member,
             lost_ms: None,
+            vote_change: None,
         })
     }
 }

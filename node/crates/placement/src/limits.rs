@@ -6,6 +6,12 @@ use std::time::Duration;
 pub const REPLICATION_MAX: usize = 3;
 /// Voters of the system group when there are nodes enough.
 pub const SYSTEM_VOTERS_MAX: usize = 5;
+/// Voters that an administrator can give a group.
+pub const VOTERS_MAX: usize = 5;
+/// New groups that get their replicas at the same time.
+pub const FORMING_GROUPS_MAX: usize = 8;
+/// Steps for the seats of open groups after which a plan ends, so that repairs need not wait long.
+pub const SEAT_STEPS_AT_ONCE: usize = 32;
 
 /// How long the successor of a lost replica waits for the shelf that had it to be ready to take it, in milliseconds.
 pub const SUCCESSOR_AFTER_MS: u64 = 5_000;
@@ -26,4 +32,5 @@ const _: () = assert!(REPLICATION_MAX <= SYSTEM_VOTERS_MAX);
 mail_model::limits_table!("placement":
     REPLICATION_MAX, SYSTEM_VOTERS_MAX, SUCCESSOR_AFTER_MS, RESTED_FOR, ARRIVING_PER_SHELF_MAX,
     FILLED_FOR, ARRIVAL_STOPPED_MAX, LOSSES_WITHIN_MS,
+    VOTERS_MAX, FORMING_GROUPS_MAX, SEAT_STEPS_AT_ONCE,
 );

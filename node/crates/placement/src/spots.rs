@@ -237,7 +237,7 @@ impl<'a> Board<'a> {
 }
 
 impl Shared {
-    fn of<'s>(spot: &Spot, others: impl Iterator<Item = &'s Spot>) -> Self {
+    pub(crate) fn of<'s>(spot: &Spot, others: impl Iterator<Item = &'s Spot>) -> Self {
         let same = |own: &Option<String>, other: &Option<String>| usize::from(own.is_some() && own == other);
         let with = |other: &Spot| Self {
             nodes: usize::from(spot.node == other.node),

@@ -34,6 +34,8 @@ pub enum LocalStep {
     Make(ReplicaId, GroupId),
     /// It is made: say so.
     Announce(ReplicaId),
+    /// It is the first replica of a new group: make it the only member.
+    Found(ReplicaId),
     /// It is lost: have it given up.
     GiveUp(ReplicaId),
     /// It was given up: never run it again.
@@ -53,7 +55,7 @@ fn successors<'r>(rows: &'r [Assignment], of: &Assignment) -> impl Iterator<Item
 }
 
 /// The members that no successor has replaced yet.
-fn holders(rows: &[Assignment], group: GroupId) -> impl Iterator<Item = &Assignment> {
+pub(crate) fn holders(rows: &[Assignment], group: GroupId) -> impl Iterator<Item = &Assignment> {
     let of_group = rows
         .iter()
         .filter(move |row| row.group == group && row.stage == Stage::Member);
@@ -68,7 +70,10 @@ pub fn wanted_members(rows: &[Assignment], group: GroupId) -> Members {
         let member = joining.next().unwrap_or(holder);
         (member.replica, (member.place, holder.votes))
     };
-    holders(rows, group).map(member).collect()
+    let new = rows
+        .iter()
+        .filter(|row| row.group == group && row.is_on_new_seat() && row.stage == Stage::Joining);
+    holders(rows, group).chain(new).map(member).collect()
 }
 
 /// Whether a group has all its replicas, and none is on its way.
@@ -110,11 +115,11 @@ pub fn seats(rows: &[Assignment], group: GroupId) -> Vec<Assignment> {
     alone.copied().collect()
 }
 
-/// Whether a successor is on its way in a group: one at a time.
+/// Whether a replica is on its way in a group, or its votes are changing. No successor is planned then.
 #[must_use]
 pub fn is_in_motion(rows: &[Assignment], group: GroupId) -> bool {
     let mut of_group = rows.iter().filter(|row| row.group == group);
-    of_group.any(|row| !row.retired && row.stage != Stage::Member)
+    of_group.any(|row| !row.retired && row.stage != Stage::Member || row.vote_change.is_some())
 }
 
 /// Whether `lost` may be given up: every group keeps a majority of good voters. Says which one would not.
@@ -127,8 +132,10 @@ pub fn may_retire(rows: &[Assignment], lost: &BTreeSet<ReplicaId>) -> Result<(),
         .filter(|row| lost.contains(&row.replica))
         .map(|row| row.group)
         .collect();
-    for group in groups {
-        let voters: Vec<_> = holders(rows, group).filter(|row| row.votes).collect();
+    // While votes change, the group may have the old voters or the new ones.
+    let sides: [fn(&Assignment) -> bool; 2] = [|row| row.votes, Assignment::will_vote];
+    for (group, votes) in groups.into_iter().flat_map(|group| sides.map(|side| (group, side))) {
+        let voters: Vec<_> = holders(rows, group).filter(|row| votes(row)).collect();
         let is_good = |row: &&&Assignment| !row.retired && !lost.contains(&row.replica);
         let loses_a_voter = voters.iter().any(|row| !row.retired && lost.contains(&row.replica));
         if loses_a_voter && voters.iter().filter(is_good).count() * 2 <= voters.len() {
@@ -165,6 +172,9 @@ pub fn local_steps(rows: &[Assignment], shelf: ShelfId, on_shelf: &[OnShelf]) ->
             (false, Stage::Planned, Some(false)) => Some(LocalStep::Announce(row.replica)),
             (false, Stage::Joining | Stage::Member, None) | (false, _, Some(true)) => {
                 Some(LocalStep::GiveUp(row.replica))
+            }
+            (false, Stage::Joining, Some(false)) if row.votes && row.is_on_new_seat() => {
+                Some(LocalStep::Found(row.replica))
             }
             (true, _, Some(false)) => Some(LocalStep::Retire(row.replica)),
             // It is kept until its group does without it, or the next one that is planned is made elsewhere.
@@ -204,6 +214,7 @@ mod tests {
             succeeds: None,
             stage: Stage::Member,
             lost_ms: None,
+            vote_change: None,
         }
     }
 

@@ -76,6 +76,16 @@ pub struct GivenUp {
     pub recovered_ms: u64,
     /// The replicas, of all groups.
     pub replicas: BTreeSet<ReplicaId>,
+    /// More of them, whose rows are gone.
+    pub gone: placement::Gone,
+}
+
+impl GivenUp {
+    /// Whether a replica is one of them.
+    #[must_use]
+    pub fn has(&self, replica: ReplicaId) -> bool {
+        self.replicas.contains(&replica) || self.gone.contains(replica)
+    }
 }
 
 /// Where in its group's log a command stands.

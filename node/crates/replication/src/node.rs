@@ -8,7 +8,7 @@ use std::time::Duration;
 
 use bytes::Bytes;
 use mail_model::{BlobId, GroupId, Level, LevelMark, LogIndex, NodeId, ReplicaId, ShelfId};
-use placement::{GroupPlan, Members, Room};
+use placement::{GroupPlan, Members, Room, WantedVotes};
 use shelf::ReplicaStore;
 
 use crate::api::{
@@ -271,10 +271,45 @@ impl<C: Runtime> Replicator<C> {
     /// Does the next step towards `wanted`, which has voters, if the group is led from here. To be called again until it says
     /// [`Mending::Done`]. May take some seconds; a step that is given up on may still be done.
     ///
+    /// Voters change only if `is_current` says that the directory still wants it. It must begin to read when it is first polled.
+    ///
     /// # Errors
     /// When the step is not done.
-    pub async fn mend_members(&self, group: GroupId, wanted: &Members) -> Result<Mending, MendError> {
-        self.node.groups.mend_members(group, wanted).await
+    pub async fn mend_members(
+        &self,
+        group: GroupId,
+        wanted: &Members,
+        is_current: impl Future<Output = bool>,
+    ) -> Result<Mending, MendError> {
+        self.node.groups.mend_members(group, wanted, is_current).await
+    }
+
+    /// The same while two replicas gain or lose their votes. To be called again until it says [`Mending::Voting`].
+    ///
+    /// # Errors
+    /// When the step is not done.
+    pub async fn change_votes(
+        &self,
+        group: GroupId,
+        wanted: &WantedVotes,
+        is_current: impl Future<Output = bool>,
+    ) -> Result<Mending, MendError> {
+        self.node.groups.change_votes(group, wanted, is_current).await
+    }
+
+    /// The members that have nearly all the log of a group that is led from here.
+    #[must_use]
+    pub fn caught_up(&self, group: GroupId) -> BTreeSet<ReplicaId> {
+        self.node.groups.caught_up(group)
+    }
+
+    /// Makes a replica the only member of a new group. Does nothing if it has a log or a vote already.
+    ///
+    /// # Errors
+    /// When it does not run.
+    pub async fn found_alone(&self, replica: ReplicaId) -> Result<(), String> {
+        let founder = self.node.replicas.get(replica).ok_or("it does not run")?;
+        founder.initialize(vec![(replica, founder.place())]).await
     }
 
     /// Compares the replicas of a group that is led from here; `None` for one that is not.

@@ -98,13 +98,14 @@ impl AddAccount {
     }
 }
 
-/// The mail group with the fewest accounts, of several the one with the lowest id.
+/// The open mail group with the fewest accounts, of several the one with the lowest id.
 fn emptiest_group(rows: &dyn Rows) -> Result<(GroupId, Group), Refused> {
     let groups = rows::list::<Group>(rows, &KeyRange::prefix(key::GROUPS), FOUND_ROWS_MAX)?;
     let numbered = groups
         .into_iter()
         .filter_map(|(row, group)| Some((GroupId(key::last_u32(&row)?), group)));
-    let mail_groups = numbered.filter(|(id, _)| *id != GroupId::SYSTEM);
+    let forming = rows::seats(rows)?.forming;
+    let mail_groups = numbered.filter(|(id, _)| *id != GroupId::SYSTEM && !forming.contains(id));
     let emptiest = mail_groups.min_by_key(|(id, group)| (group.accounts, *id));
     emptiest.ok_or_else(|| Rejection::NoMailGroup.into())
 }

@@ -242,6 +242,7 @@ impl Found {
                 succeeds: None,
                 stage: Stage::Member,
                 lost_ms: None,
+                vote_change: None,
             };
             rows::write(txn, key::replica(*id), &replica);
         }

@@ -13,6 +13,7 @@ mod add_domain;
 mod add_domain_alias;
 mod advance_replica;
 mod announce;
+mod change_seats;
 mod disable_account;
 mod drain_shelf;
 mod enable_account;
@@ -35,6 +36,7 @@ mod set_catch_all;
 mod set_credentials;
 mod set_policy;
 mod set_quota;
+mod set_seats;
 mod set_send_as;
 
 use mail_model::{AccountId, Address, Domain, GroupId, Level, LevelMark, ReplicaId};
@@ -49,6 +51,7 @@ pub use add_domain::AddDomain;
 pub use add_domain_alias::AddDomainAlias;
 pub use advance_replica::AdvanceReplica;
 pub use announce::Announce;
+pub use change_seats::ChangeSeats;
 pub use disable_account::DisableAccount;
 pub use drain_shelf::DrainShelf;
 pub use enable_account::EnableAccount;
@@ -71,6 +74,7 @@ pub use set_catch_all::SetCatchAll;
 pub use set_credentials::SetCredentials;
 pub use set_policy::{PolicyChange, SetPolicy};
 pub use set_quota::SetQuota;
+pub use set_seats::SetSeats;
 pub use set_send_as::SetSendAs;
 
 use super::limits::{
@@ -149,6 +153,10 @@ pub enum DirectoryCommand {
     SetSendAs(#[n(0)] SetSendAs),
     #[n(32)]
     NoteForeignFrom(#[n(0)] NoteForeignFrom),
+    #[n(45)]
+    SetSeats(#[n(0)] SetSeats),
+    #[n(46)]
+    ChangeSeats(#[n(0)] ChangeSeats),
 }
 
 /// What a command answers.
@@ -193,6 +201,7 @@ impl DirectoryCommand {
             Self::DrainShelf(command) if command.accept_risk => Level::RISKY_DRAINS,
             Self::SetPolicy(command) if command.needs_account_rules() => Level::ACCOUNT_RULES,
             Self::SetSendAs(_) | Self::NoteForeignFrom(_) => Level::ACCOUNT_RULES,
+            Self::SetSeats(_) | Self::ChangeSeats(_) => Level::GROWTH,
             _ => Level::FIRST,
         }
     }
@@ -220,6 +229,8 @@ impl DirectoryCommand {
             Self::RetireReplicas(command) => command.apply(txn, at),
             Self::ReplaceReplica(command) => command.apply(txn),
             Self::AdvanceReplica(command) => command.apply(txn),
+            Self::SetSeats(command) => command.apply(txn, at),
+            Self::ChangeSeats(command) => command.apply(txn, at),
             Self::NoteEvents(command) => command.apply(txn),
             Self::DrainShelf(command) => command.apply(txn, at),
             Self::GoOnFrom(command) => command.apply(txn, at),
@@ -267,6 +278,8 @@ into_command!(
     RetireReplicas,
     ReplaceReplica,
     AdvanceReplica,
+    SetSeats,
+    ChangeSeats,
     NoteEvents,
     DrainShelf,
     GoOnFrom,
@@ -289,6 +302,15 @@ fn founded(rows: &dyn Rows) -> Result<Cluster, Refused> {
 fn ensure_account_rules(at: &AppliedAt) -> Result<(), Refused> {
     if at.level < Level::ACCOUNT_RULES {
         let reason = format!("it needs level {}", Level::ACCOUNT_RULES);
+        return Err(Rejection::Unreadable { reason }.into());
+    }
+    Ok(())
+}
+
+/// The same for [`Level::GROWTH`].
+fn ensure_growth(at: &AppliedAt) -> Result<(), Refused> {
+    if at.level < Level::GROWTH {
+        let reason = format!("it needs level {}", Level::GROWTH);
         return Err(Rejection::Unreadable { reason }.into());
     }
     Ok(())

@@ -64,6 +64,7 @@ impl ReplaceReplica {
             succeeds: Some(self.replica),
             stage: Stage::Planned,
             lost_ms: None,
+            vote_change: None,
         };
         rows::write(txn, key::replica(replica), &successor);
         rows::write(txn, key::CLUSTER.to_vec(), &cluster);

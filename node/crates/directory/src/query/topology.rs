@@ -4,7 +4,7 @@ use std::collections::BTreeMap;
 
 use mail_model::{GroupId, Level, NodeId, NotRaised, ReplicaId, ShelfId, may_raise};
 use minicbor::{Decode, Encode};
-use placement::{Assignment, Drain};
+use placement::{Assignment, Drain, Gone, Seats};
 use replication::{GivenUp, KeyRange, ReplicaPlace, ShelfError};
 
 use crate::key;
@@ -74,6 +74,12 @@ pub struct Topology {
     /// Their replicas, those retired among them.
     #[n(4)]
     pub replicas: Vec<ReplicaInfo>,
+    /// The goal for seats and groups, and the groups that are forming.
+    #[cbor(n(8), skip_if = "Seats::is_empty")]
+    pub seats: Seats,
+    /// Retired replicas whose rows are gone.
+    #[cbor(n(9), skip_if = "Gone::is_empty")]
+    pub gone: Gone,
 }
 
 impl Topology {
@@ -131,6 +137,7 @@ impl Topology {
                 succeeds: record.succeeds,
                 stage: record.stage,
                 lost_ms: record.lost_ms,
+                vote_change: record.vote_change,
             })
         });
         assignments.collect()
@@ -143,6 +150,7 @@ impl Topology {
         GivenUp {
             recovered_ms: self.cluster.recovered_ms.unwrap_or(0),
             replicas: retired.map(|info| info.id).collect(),
+            gone: self.gone.clone(),
         }
     }
 }
@@ -168,12 +176,20 @@ pub(crate) fn topology(rows: &dyn Rows) -> Result<Option<Topology>, ShelfError> 
         let id = ReplicaId(key::last_u64(row)?);
         Some(ReplicaInfo { id, record })
     })?;
+    let mut gone = Gone::default();
+    for (first, last) in table(rows, key::GONE, usize::MAX, |row, last| {
+        Some((key::last_u64(row)?, last))
+    })? {
+        gone.add(first, last);
+    }
     Ok(Some(Topology {
         cluster,
         nodes,
         shelves,
         groups,
         replicas,
+        seats: rows::seats(rows)?,
+        gone,
     }))
 }
 

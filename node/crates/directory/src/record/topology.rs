@@ -2,7 +2,7 @@
 
 use mail_model::{AccountId, ClusterId, GroupId, Level, LevelMark, NodeId, ReplicaId, ShelfId};
 use minicbor::{Decode, Encode};
-use placement::Stage;
+use placement::{Assignment, Stage, VoteChange};
 
 /// The cluster and its counters, which only grow: no id is given twice.
 #[derive(Clone, Debug, PartialEq, Eq, Encode, Decode)]
@@ -116,7 +116,7 @@ pub struct Group {
     pub level: Level,
 }
 
-/// One replica. Its row stays for ever, since its id does.
+/// One replica. Its row goes some time after it is retired, and its id stays used.
 #[derive(Clone, Debug, PartialEq, Eq, Encode, Decode)]
 pub struct Replica {
     /// The group that it is a replica of.
@@ -131,7 +131,7 @@ pub struct Replica {
     /// It has no vote, as others like it: the system group has one on each node that has no voter.
     #[cbor(n(3), skip_if = "std::ops::Not::not")]
     pub learner: bool,
-    /// Whose place it takes, unless its group was founded with it.
+    /// Whose place it takes, unless it is the first on its seat.
     #[n(4)]
     pub succeeds: Option<ReplicaId>,
     /// How far it has come.
@@ -140,6 +140,24 @@ pub struct Replica {
     /// Log time at which it was given up, in milliseconds since 1970; not for one that others have replaced.
     #[n(6)]
     pub lost_ms: Option<u64>,
+    /// It is gaining or losing its vote.
+    #[n(7)]
+    pub vote_change: Option<VoteChange>,
+}
+
+impl From<&Assignment> for Replica {
+    fn from(row: &Assignment) -> Self {
+        Self {
+            group: row.group,
+            shelf: row.place.shelf,
+            retired: row.retired,
+            learner: !row.votes,
+            succeeds: row.succeeds,
+            stage: row.stage,
+            lost_ms: row.lost_ms,
+            vote_change: row.vote_change,
+        }
+    }
 }
 
 fn is_member(stage: &Stage) -> bool {
@@ -212,6 +230,7 @@ mod tests {
             succeeds: None,
             stage: Stage::Member,
             lost_ms: None,
+            vote_change: None,
         };
         golden::check(&replica, "0183015003030303030303030303030303030303f4");
         let successor = Replica {

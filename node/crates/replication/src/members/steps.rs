@@ -18,8 +18,8 @@ use placement::Members;
 
 use super::{Comparison, Groups};
 use crate::limits::{BEHIND_MAX, MEMBERS_MS};
-use crate::replicas::Replica;
-use crate::types::{GroupTypes, Membership, ReplicaPlace};
+use crate::replicas::{Replica, ReplicaStatus};
+use crate::types::{GroupTypes, Membership, ReplicaPlace, StoredMembership};
 
 /// How near a group's members are to what they ought to be.
 #[derive(Clone, Debug, PartialEq, Eq)]
@@ -30,6 +30,8 @@ pub enum Mending {
     UnderWay,
     /// They are what they ought to be.
     Done,
+    /// A change of votes is over, and these replicas vote.
+    Voting(BTreeSet<ReplicaId>),
 }
 
 /// Why a step was not done.
@@ -103,17 +105,44 @@ fn next_step(now: &Membership, wanted: &Members) -> Step {
     }
 }
 
+/// The members whose logs are close to that of their leader.
+fn near(leader: &ReplicaStatus) -> BTreeSet<ReplicaId> {
+    let is_near = |index: u64| index > 0 && index + BEHIND_MAX >= leader.last_index;
+    leader
+        .matched
+        .iter()
+        .filter(|(_, index)| is_near(*index))
+        .map(|(id, _)| *id)
+        .collect()
+}
+
+/// Commits a change of members, unless they have changed since `based_on`. See [`Replica::change_members`].
+pub(super) async fn commit<C: GroupTypes>(
+    leader: &Replica<C>,
+    change: openraft::ChangeMembers<ReplicaId, ReplicaPlace>,
+    retain: bool,
+    based_on: &StoredMembership,
+) -> Result<(), MendError> {
+    let group = leader.group();
+    tracing::info!(%group, ?change, "members change");
+    let changed = leader.change_members(change, retain, *based_on.log_id());
+    let outcome = C::timeout(Duration::from_millis(MEMBERS_MS), changed).await;
+    let outcome = outcome.unwrap_or_else(|_| Err("it is not committed yet".to_owned()));
+    outcome.map_err(|reason| MendError::NotTaken { group, reason })
+}
+
 impl<C: GroupTypes> Groups<C> {
-    /// Does the next step towards `wanted`, which has voters, if the group is led from here. To be called again until it says
-    /// [`Mending::Done`]. May take some seconds; a step that is given up on may still be done.
-    ///
-    /// # Errors
-    /// When the step is not done.
-    pub(crate) async fn mend_members(&self, group: GroupId, wanted: &Members) -> Result<Mending, MendError> {
+    /// See [`crate::Replicator::mend_members`].
+    pub(crate) async fn mend_members(
+        &self,
+        group: GroupId,
+        wanted: &Members,
+        is_current: impl Future<Output = bool>,
+    ) -> Result<Mending, MendError> {
+        self.changing_votes().remove(&group);
         let Some(leader) = self.replicas.leader_of(group) else {
             return Ok(Mending::Elsewhere);
         };
-        let not_taken = |reason: String| MendError::NotTaken { group, reason };
         let based_on = leader.membership();
         let now = based_on.membership();
         let change = match next_step(now, &possible(now, wanted, |id| self.replicas.retired.has(*id))) {
@@ -132,27 +161,28 @@ impl<C: GroupTypes> Groups<C> {
                 if !new.is_empty() && !self.are_complete(&leader, &new).await? {
                     return Ok(Mending::UnderWay);
                 }
+                // A joint change is finished without the directory.
+                if now.get_joint_config().last() != Some(&voters) && !is_current.await {
+                    return Ok(Mending::UnderWay);
+                }
                 openraft::ChangeMembers::ReplaceAllVoters(voters)
             }
         };
-        tracing::info!(%group, ?change, "members change");
-        let changed = leader.change_members(change, *based_on.log_id());
-        let within = Duration::from_millis(MEMBERS_MS);
-        match C::timeout(within, changed).await {
-            Ok(outcome) => outcome.map(|()| Mending::UnderWay).map_err(not_taken),
-            Err(_) => Err(not_taken("it is not committed yet".to_owned())),
-        }
+        commit(&leader, change, false, &based_on).await?;
+        Ok(Mending::UnderWay)
     }
 
-    /// Whether replicas without a vote have all that their group has committed, and the same state.
-    async fn are_complete(&self, leader: &Replica<C>, new: &[ReplicaId]) -> Result<bool, MendError> {
+    /// See [`crate::Replicator::caught_up`].
+    pub(crate) fn caught_up(&self, group: GroupId) -> BTreeSet<ReplicaId> {
+        let leader = self.replicas.leader_of(group);
+        leader.map(|leader| near(&leader.status())).unwrap_or_default()
+    }
+
+    /// Whether replicas have all that their group has committed, and the same state.
+    pub(super) async fn are_complete(&self, leader: &Replica<C>, new: &[ReplicaId]) -> Result<bool, MendError> {
         let status = leader.status();
-        let matched: BTreeMap<_, _> = status.matched.iter().copied().collect();
-        let is_near = |id| {
-            matched
-                .get(id)
-                .is_some_and(|index| *index > 0 && index + BEHIND_MAX >= status.last_index)
-        };
+        let near = near(&status);
+        let is_near = |id| near.contains(id);
         // Comparing has everybody read all of the state: not for one that cannot answer.
         let health = self.peers.health().clone();
         let is_away = |(id, place, _): &(ReplicaId, ReplicaPlace, Votes)| new.contains(id) && health.is_bad(*place);

@@ -42,7 +42,7 @@ impl RetiredReplicas {
     }
 
     pub(crate) fn has(&self, replica: ReplicaId) -> bool {
-        self.read().replicas.contains(&replica)
+        self.read().has(replica)
     }
 
     /// Takes note of what a copy of the directory says.
@@ -50,7 +50,14 @@ impl RetiredReplicas {
         let mut known = self.known.write().unwrap_or_else(PoisonError::into_inner);
         match said.recovered_ms.cmp(&known.recovered_ms) {
             Ordering::Less => {}
-            Ordering::Equal => known.replicas.extend(said.replicas),
+            Ordering::Equal => {
+                let GivenUp { replicas, gone, .. } = &mut *known;
+                for (first, last) in said.gone.runs() {
+                    gone.add(*first, *last);
+                }
+                replicas.extend(said.replicas);
+                replicas.retain(|replica| !gone.contains(*replica));
+            }
             Ordering::Greater => *known = said,
         }
     }
@@ -68,10 +75,11 @@ impl RetiredReplicas {
     /// Those among `replicas`.
     fn of(&self, replicas: &[ReplicaId]) -> GivenUp {
         let known = self.read();
-        let replicas = replicas.iter().filter(|replica| known.replicas.contains(*replica));
+        let replicas = replicas.iter().filter(|replica| known.has(**replica));
         GivenUp {
             recovered_ms: known.recovered_ms,
             replicas: replicas.copied().collect(),
+            ..GivenUp::default()
         }
     }
 }
@@ -135,7 +143,17 @@ mod tests {
         GivenUp {
             recovered_ms,
             replicas: replicas.iter().copied().map(ReplicaId).collect(),
+            ..GivenUp::default()
         }
+    }
+
+    #[test]
+    fn a_replica_stays_retired_when_its_row_is_gone() {
+        let (table, mut later) = (RetiredReplicas::new(BTreeSet::new()), said(0, &[]));
+        later.gone.add(1, 2);
+        table.learn(later);
+        table.learn(said(0, &[1]));
+        assert_eq!(table.of(&[1, 2, 3].map(ReplicaId)), said(0, &[1, 2]));
     }
 
     #[test]

@@ -307,6 +307,7 @@ impl<C: GroupTypes> Replicas<C> {
             self.retired.learn(GivenUp {
                 recovered_ms,
                 replicas: retired.into_iter().collect(),
+                ..GivenUp::default()
             });
             for row in rows {
                 let seen = Seen::from(row);
@@ -319,7 +320,9 @@ impl<C: GroupTypes> Replicas<C> {
 
     /// Answers [`Replicas::ask_what_was_seen`].
     pub(crate) async fn say_what_was_seen(&self, of: &[ReplicaId], are_running: bool) -> Bytes {
-        let GivenUp { recovered_ms, replicas } = self.retired_among(of).await;
+        let GivenUp {
+            recovered_ms, replicas, ..
+        } = self.retired_among(of).await;
         // Each node asks for all that it runs each second.
         let rows = if are_running { Vec::new() } else { self.seen.of(of) };
         let rows = rows.into_iter().map(|(replica, seen)| seen.to_row(replica));

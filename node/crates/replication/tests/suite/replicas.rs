@@ -108,6 +108,7 @@ async fn a_replica_that_was_given_up_while_it_did_not_run_never_runs_again() {
         let given_up = GivenUp {
             recovered_ms: 0,
             replicas: [replica].into(),
+            ..GivenUp::default()
         };
         other.replicator.set_placement(Vec::new(), given_up);
     }
@@ -285,10 +286,13 @@ async fn members_are_what_they_ought_to_be_only_once_that_is_committed() {
     let mut wanted: BTreeMap<_, _> = (1..).map(ReplicaId).zip(places).collect();
     wanted.insert(ReplicaId(4), (rig.homes[0].place, false));
     let replicator = &rig.homes[leader].replicator;
-    let proposed = replicator.mend_members(GROUP, &wanted).await;
+    let proposed = replicator.mend_members(GROUP, &wanted, async { true }).await;
     assert!(matches!(proposed, Err(MendError::NotTaken { .. })), "{proposed:?}");
     // The entry is in its log, and nobody else knows of it.
-    assert_eq!(replicator.mend_members(GROUP, &wanted).await, Ok(Mending::UnderWay));
+    assert_eq!(
+        replicator.mend_members(GROUP, &wanted, async { true }).await,
+        Ok(Mending::UnderWay)
+    );
     for home in &rig.homes {
         home.replicator.stop().await;
     }
@@ -433,6 +437,7 @@ async fn entries_for_a_replica_that_runs_elsewhere_are_refused_and_so_are_those_
         let given_up = GivenUp {
             recovered_ms: 0,
             replicas: [leader].into(),
+            ..GivenUp::default()
         };
         other.replicator.set_placement(Vec::new(), given_up);
         let answer = other.replicator.handle(from, frame.clone()).await;

@@ -251,6 +251,7 @@ impl Rig {
             let given_up = GivenUp {
                 recovered_ms: 0,
                 replicas: [lost].into(),
+                ..GivenUp::default()
             };
             home.replicator.set_placement(Vec::new(), given_up);
         }
@@ -263,7 +264,7 @@ impl Rig {
             assert!(began.elapsed() < PATIENCE, "it is no member yet");
             let mut mended = Vec::new();
             for home in &self.homes {
-                mended.push(home.replicator.mend_members(GROUP, &wanted).await);
+                mended.push(home.replicator.mend_members(GROUP, &wanted, async { true }).await);
             }
             if mended.contains(&Ok(Mending::Done)) {
                 return Ok(());

@@ -22,6 +22,7 @@ const SOURCES: &[(&str, &str, &[&str])] = &[
     // Decoding a command checks its addresses, names and keywords.
     ("mail-model", "", &["lib.rs", "sasl.rs"]),
     ("placement", "succession.rs", &[]),
+    ("placement", "seating", &["plan.rs", "tests.rs"]),
     ("replication", "raft/sessions.rs", &[]),
 ];
 

@@ -210,16 +210,18 @@ impl<C: GroupTypes> Replica<C> {
         self.metrics().membership_config
     }
 
-    /// Changes the members, if they are still those that the entry at `based_on` set. Who loses its vote is a member no longer.
+    /// Changes the members, if they are still those that the entry at `based_on` set. A replica that loses its vote
+    /// stays as a learner with `retain`.
     pub(crate) async fn change_members(
         &self,
         change: ChangeMembers<ReplicaId, ReplicaPlace>,
+        retain: bool,
         based_on: Option<LogId>,
     ) -> Result<(), String> {
         let unchanged = Precondition::LastMembershipLogId {
             last_membership_log_id: based_on,
         };
-        let changed = self.raft.change_membership_if(change, false, [unchanged]).await;
+        let changed = self.raft.change_membership_if(change, retain, [unchanged]).await;
         changed.map(drop).map_err(|error| error.to_string())
     }
 

@@ -1,0 +1,197 @@
+//! ChangeSeats: one step towards the goal of [`super::SetSeats`]. `placement` has the rules, and this file stores the result.
+
+use mail_model::GroupId;
+use minicbor::{Decode, Encode};
+use placement::{Assignment, Gone, SeatStep, Seating};
+use replication::{AppliedAt, StateTxn};
+
+use super::{ChangeReply, ensure_growth};
+use crate::limits::REPLICAS_MAX;
+use crate::query::{self, Topology};
+use crate::record::{Group, Replica};
+use crate::rejection::{Refused, Rejection};
+use crate::{key, rows};
+
+/// Takes a step for a group.
+#[derive(Clone, Debug, PartialEq, Eq, Encode, Decode)]
+pub struct ChangeSeats {
+    /// The group.
+    #[n(0)]
+    pub group: GroupId,
+    /// The step.
+    #[n(1)]
+    pub step: SeatStep,
+}
+
+impl ChangeSeats {
+    pub(super) fn apply(&self, txn: &mut StateTxn<'_>, at: &AppliedAt) -> Result<ChangeReply, Refused> {
+        ensure_growth(at)?;
+        let mut topology = query::topology(txn)?.ok_or(Rejection::NotFounded)?;
+        self.check(&topology)?;
+        let (group, mut before) = (self.group, topology.assignments());
+        before.retain(|row| row.group == group);
+        let mut after = before.clone();
+        let mut seating = Seating {
+            group,
+            rows: &mut after,
+            seats: &mut topology.seats,
+            next_replica: &mut topology.cluster.next_replica,
+            number: at.index.0,
+        };
+        seating.take(&self.step).map_err(|reason| self.refusal(reason))?;
+        match self.step {
+            SeatStep::Found(_) => {
+                topology.cluster.next_group = GroupId(group.0 + 1);
+                rows::write(txn, key::group(group), &Group::default());
+            }
+            SeatStep::Discard => txn.delete(key::group(group)),
+            _ => {}
+        }
+        write_replicas(txn, &before, &after, &topology.gone);
+        rows::write(txn, key::SEATS.to_vec(), &topology.seats);
+        rows::write(txn, key::CLUSTER.to_vec(), &topology.cluster);
+        Ok(ChangeReply::Done)
+    }
+
+    fn refusal(&self, reason: &str) -> Rejection {
+        let (group, reason) = (self.group, reason.to_owned());
+        Rejection::BadSeatStep { group, reason }
+    }
+
+    /// Checks what the replicas of the group do not show.
+    fn check(&self, topology: &Topology) -> Result<(), Rejection> {
+        let group = self.group;
+        if let SeatStep::Found(place) | SeatStep::Add(place) = self.step {
+            if topology.shelves.iter().all(|info| info.id != place.shelf) {
+                return Err(Rejection::NoSuchShelf { shelf: place.shelf });
+            }
+            if topology.is_drained(place.shelf) {
+                return Err(self.refusal("that shelf is drained"));
+            }
+            if topology.replicas.len() >= REPLICAS_MAX {
+                return Err(Rejection::too_many("replicas", REPLICAS_MAX));
+            }
+        }
+        let is_next = group == topology.cluster.next_group && group.0 < u32::MAX;
+        match self.step {
+            // The system group is one of these rows.
+            SeatStep::Found(_) if is_next && Some(topology.groups.len()) <= topology.seats.goal.groups => Ok(()),
+            SeatStep::Found(_) => Err(self.refusal("it is not the next group to add")),
+            _ if topology.groups.iter().all(|info| info.id != group) => Err(Rejection::NoSuchGroup { group }),
+            SeatStep::Open if topology.behind().contains(&group) => {
+                Err(self.refusal("it is below the cluster's level"))
+            }
+            _ => Ok(()),
+        }
+    }
+}
+
+/// Writes the rows that have changed, and notes the ids of removed ones as gone.
+fn write_replicas(txn: &mut StateTxn<'_>, before: &[Assignment], after: &[Assignment], was_gone: &Gone) {
+    for row in after.iter().filter(|row| !before.contains(row)) {
+        rows::write(txn, key::replica(row.replica), &Replica::from(row));
+    }
+    let mut gone = was_gone.clone();
+    for row in before
+        .iter()
+        .filter(|row| after.iter().all(|kept| kept.replica != row.replica))
+    {
+        txn.delete(key::replica(row.replica));
+        gone.add(row.replica.0, row.replica.0);
+    }
+    let (old, new) = (was_gone.runs(), gone.runs());
+    for first in old.keys().filter(|first| !new.contains_key(first)) {
+        txn.delete(key::gone(*first));
+    }
+    for (first, last) in new.iter().filter(|(first, last)| old.get(first) != Some(last)) {
+        rows::write(txn, key::gone(*first), last);
+    }
+}
+
+#[cfg(test)]
+mod tests {
+    use mail_model::{NodeId, ReplicaId, ShelfId};
+    use placement::{ReplicaPlace, SeatGoal, Stage};
+
+    use super::*;
+    use crate::command::{AdvanceReplica, GoOnFrom, ReplaceReplica, RetireReplicas, SetSeats};
+    use crate::testing::Replica as TestReplica;
+
+    const PLACE: ReplicaPlace = ReplicaPlace {
+        node: NodeId([1; 16]),
+        shelf: ShelfId([0x11; 16]),
+    };
+
+    fn step(group: u32, step: SeatStep) -> ChangeSeats {
+        ChangeSeats {
+            group: GroupId(group),
+            step,
+        }
+    }
+
+    #[test]
+    fn a_new_group_is_founded_once_and_takes_accounts_only_when_it_is_open() {
+        let mut directory = TestReplica::with_domain("a.org");
+        let found = |group| step(group, SeatStep::Found(PLACE));
+        directory.refusal(found(3));
+        let goal = SeatGoal {
+            replicas: Some(1),
+            directory: None,
+            groups: Some(3),
+        };
+        directory.done(SetSeats {
+            goal,
+            accept_risk: true,
+        });
+        directory.done(found(3));
+        directory.refusal(found(4));
+        directory.done(step(3, SeatStep::Discard));
+        directory.refusal(found(3));
+        assert!(directory.topology().given_up().has(ReplicaId(10)));
+        directory.done(found(4));
+        directory.refusal(step(4, SeatStep::Open));
+        let group_of = |directory: &mut TestReplica, name| {
+            let account = directory.add(name);
+            directory.account(account).group.0
+        };
+        let early = ["a@a.org", "b@a.org", "c@a.org"].map(|name| group_of(&mut directory, name));
+        assert_eq!(early, [1, 2, 1]);
+        directory.done(AdvanceReplica {
+            replica: ReplicaId(11),
+            stage: Stage::Member,
+        });
+        directory.done(step(4, SeatStep::Open));
+        assert_eq!(group_of(&mut directory, "d@a.org"), 4);
+        directory.refusal(step(4, SeatStep::Discard));
+    }
+
+    #[test]
+    fn a_hundred_successions_leave_two_more_rows_and_all_their_ids_retired() {
+        let mut directory = TestReplica::founded();
+        directory.done(step(1, SeatStep::Forget));
+        let (rows, mut replica) = (directory.rows().len(), ReplicaId(4));
+        for next in 10..110 {
+            directory.done(RetireReplicas {
+                replicas: vec![replica],
+                accept_data_loss: false,
+            });
+            directory.apply(ReplaceReplica {
+                replica,
+                shelf: PLACE.shelf,
+            });
+            directory.refusal(step(1, SeatStep::Forget));
+            replica = ReplicaId(next);
+            directory.done(AdvanceReplica {
+                replica,
+                stage: Stage::Member,
+            });
+            directory.done(step(1, SeatStep::Forget));
+        }
+        assert_eq!(directory.rows().len(), rows + 2);
+        // It skips ids that forgotten replicas may still run under.
+        directory.done(GoOnFrom { replica: ReplicaId(3) });
+        let given_up = directory.topology().given_up();
+        let retired = (4..200).filter(|id| given_up.has(ReplicaId(*id)));
+        assert!(retired.eq([4].into_iter().chain(10..109)));
+    }
+}

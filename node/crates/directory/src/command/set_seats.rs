@@ -1,0 +1,140 @@
+//! SetSeats: an administrator says how many mail groups there should be, and how many voters each group should have.
+
+use mail_model::GroupId;
+use minicbor::{Decode, Encode};
+use placement::limits::VOTERS_MAX;
+use placement::{SeatGoal, Seats, by_group, mail_group_count, voter_count};
+use replication::{AppliedAt, StateTxn};
+
+use super::{ChangeReply, ensure_growth};
+use crate::limits::FOUND_ROWS_MAX;
+use crate::query::{self, Topology};
+use crate::rejection::{Refused, Rejection};
+use crate::{key, rows};
+
+/// Changes the numbers of the goal that it names. [`super::ChangeSeats`] then brings the groups there.
+#[derive(Clone, Debug, PartialEq, Eq, Encode, Decode)]
+pub struct SetSeats {
+    /// The new numbers.
+    #[n(0)]
+    pub goal: SeatGoal,
+    /// The administrator accepts that groups lose voters.
+    #[n(1)]
+    pub accept_risk: bool,
+}
+
+fn unreachable_goal(reason: String) -> Refused {
+    Rejection::BadSeatGoal { reason }.into()
+}
+
+impl SetSeats {
+    pub(super) fn apply(&self, txn: &mut StateTxn<'_>, at: &AppliedAt) -> Result<ChangeReply, Refused> {
+        ensure_growth(at)?;
+        let topology = query::topology(txn)?.ok_or(Rejection::NotFounded)?;
+        let (groups, before) = (by_group(&topology.assignments()), topology.seats.goal);
+        for voters in self.goal.replicas.into_iter().chain(self.goal.directory) {
+            ensure_voters(&topology, voters)?;
+        }
+        let counts = || groups.iter().map(|(group, rows)| (*group, voter_count(rows, *group)));
+        // Repeating a goal needs no second consent.
+        let lowers = |(group, now): (GroupId, usize)| {
+            let wanted = self.goal.voters(group);
+            wanted != before.voters(group) && wanted.is_some_and(|wanted| wanted < now)
+        };
+        if !self.accept_risk && counts().any(lowers) {
+            return Err(Rejection::FewerVoters.into());
+        }
+        let mut goal = SeatGoal {
+            replicas: self.goal.replicas.or(before.replicas),
+            directory: self.goal.directory.or(before.directory),
+            groups: self.goal.groups.or(before.groups),
+        };
+        if let Some(wanted) = self.goal.groups {
+            ensure_groups(mail_group_count(&groups), wanted)?;
+            let of_mail = counts().filter(|(group, _)| *group != GroupId::SYSTEM);
+            goal.replicas
+                .get_or_insert(of_mail.map(|(_, now)| now).max().unwrap_or(1));
+        }
+        rows::write(txn, key::SEATS.to_vec(), &Seats { goal, ..topology.seats });
+        Ok(ChangeReply::Done)
+    }
+}
+
+fn ensure_voters(topology: &Topology, voters: usize) -> Result<(), Refused> {
+    if voters.is_multiple_of(2) || voters > VOTERS_MAX {
+        return Err(unreachable_goal(format!("a group has 1, 3 or 5 voters, not {voters}")));
+    }
+    let shelves = topology.shelves.iter().filter(|info| !info.record.drained).count();
+    if shelves < voters {
+        return Err(unreachable_goal(format!(
+            "{voters} replicas need {voters} shelves that are not drained, and the cluster has {shelves}"
+        )));
+    }
+    Ok(())
+}
+
+fn ensure_groups(now: usize, wanted: usize) -> Result<(), Refused> {
+    if wanted < now {
+        return Err(unreachable_goal(format!(
+            "the cluster has {now} mail groups, and none can be removed"
+        )));
+    }
+    // Readers of the directory take so many groups, the system group included.
+    if wanted >= FOUND_ROWS_MAX {
+        return Err(Rejection::too_many("mail groups", FOUND_ROWS_MAX - 1).into());
+    }
+    Ok(())
+}
+
+#[cfg(test)]
+mod tests {
+    use super::*;
+    use crate::testing::Replica;
+
+    fn set(replicas: Option<usize>, directory: Option<usize>, groups: Option<usize>) -> SetSeats {
+        SetSeats {
+            goal: SeatGoal {
+                replicas,
+                directory,
+                groups,
+            },
+            accept_risk: false,
+        }
+    }
+
+    #[test]
+    fn fewer_voters_need_consent_once() {
+        let mut directory = Replica::founded();
+        for fewer in [set(Some(1), None, None), set(None, Some(1), None)] {
+            assert_eq!(directory.refusal(fewer.clone()), Rejection::FewerVoters);
+            directory.done(SetSeats {
+                accept_risk: true,
+                ..fewer.clone()
+            });
+            directory.done(fewer);
+        }
+        assert_eq!(directory.topology().seats.goal, set(Some(1), Some(1), None).goal);
+    }
+
+    #[test]
+    fn a_goal_that_cannot_be_reached_is_refused() {
+        for (goal, why) in [
+            (set(Some(0), None, None), "not 0"),
+            (set(Some(2), None, None), "not 2"),
+            (set(None, Some(7), None), "not 7"),
+            (set(None, Some(5), None), "the cluster has 3"),
+            (set(None, None, Some(1)), "none can be removed"),
+            (set(None, None, Some(1_024)), "1023"),
+        ] {
+            let refusal = Replica::founded().refusal(goal).to_string();
+            assert!(refusal.contains(why), "{refusal}");
+        }
+    }
+
+    #[test]
+    fn new_groups_get_as_many_replicas_as_the_others_have() {
+        let mut directory = Replica::founded();
+        directory.done(set(None, None, Some(4)));
+        assert_eq!(directory.topology().seats.goal, set(Some(3), None, Some(4)).goal);
+    }
+}

@@ -1,0 +1,108 @@
+//! How many groups a cluster has, and how many voters each of them. `docs/developer/seats.md` has the states and invariants.
+//!
+//! The types here are stored and sent, so their numbers never change.
+
+mod gone;
+mod plan;
+mod step;
+#[cfg(test)]
+mod tests;
+
+use std::collections::BTreeSet;
+
+use mail_model::GroupId;
+use minicbor::{Decode, Encode};
+
+pub use self::gone::Gone;
+pub use self::plan::SeatPlanner;
+pub use self::step::{SeatStep, Seating};
+use crate::assignment::{Assignment, Groups, Members};
+use crate::succession::holders;
+
+/// What an administrator has asked for. A number that is missing stays as it is.
+#[derive(Clone, Copy, Debug, Default, PartialEq, Eq, Encode, Decode)]
+pub struct SeatGoal {
+    /// Voters of each mail group.
+    #[n(0)]
+    pub replicas: Option<usize>,
+    /// Voters of the system group.
+    #[n(1)]
+    pub directory: Option<usize>,
+    /// Mail groups. A goal with this number also has `replicas`.
+    #[n(2)]
+    pub groups: Option<usize>,
+}
+
+impl SeatGoal {
+    /// How many voters a group should have.
+    #[must_use]
+    pub fn voters(&self, group: GroupId) -> Option<usize> {
+        if group == GroupId::SYSTEM {
+            self.directory
+        } else {
+            self.replicas
+        }
+    }
+}
+
+/// The goal of a cluster, and its groups that take no accounts yet.
+#[derive(Clone, Debug, Default, PartialEq, Eq, Encode, Decode)]
+pub struct Seats {
+    /// The goal.
+    #[n(0)]
+    pub goal: SeatGoal,
+    /// New groups that still lack replicas.
+    #[n(1)]
+    pub forming: BTreeSet<GroupId>,
+}
+
+impl Seats {
+    /// Whether nobody has ever set a goal.
+    #[must_use]
+    pub fn is_empty(&self) -> bool {
+        *self == Self::default()
+    }
+}
+
+/// Marks the two replicas of a group that are gaining or losing their votes. Only the group knows whether they vote now.
+#[derive(Clone, Copy, Debug, PartialEq, Eq, Encode, Decode)]
+pub struct VoteChange {
+    /// Tells this change from earlier ones of the group.
+    #[n(0)]
+    pub number: u64,
+    /// No leader may begin the joint change any more.
+    #[n(1)]
+    pub is_called_off: bool,
+}
+
+/// What the leader of a group needs to carry out a [`VoteChange`].
+#[derive(Clone, Debug, PartialEq, Eq)]
+pub struct WantedVotes {
+    /// The change.
+    pub change: VoteChange,
+    /// The members after it.
+    pub members: Members,
+}
+
+/// The change of votes that is under way in a group.
+#[must_use]
+pub fn wanted_votes(rows: &[Assignment], group: GroupId) -> Option<WantedVotes> {
+    let change = holders(rows, group).find_map(|row| row.vote_change)?;
+    let members = holders(rows, group).map(|row| (row.replica, (row.place, row.will_vote())));
+    Some(WantedVotes {
+        change,
+        members: members.collect(),
+    })
+}
+
+/// The seats of a group that have a vote, those of lost replicas included.
+#[must_use]
+pub fn voter_count(rows: &[Assignment], group: GroupId) -> usize {
+    holders(rows, group).filter(|row| row.votes).count()
+}
+
+/// The number of mail groups, forming ones included.
+#[must_use]
+pub fn mail_group_count(groups: &Groups) -> usize {
+    groups.len() - usize::from(groups.contains_key(&GroupId::SYSTEM))
+}

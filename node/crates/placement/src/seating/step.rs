@@ -1,0 +1,198 @@
+//! The steps that change the seats of a group, and when each is allowed. The directory and the simulator both apply them here.
+//!
+//! Invariants
+//! - The directory's `apply` runs this file, so its results and words change only with a level.
+//! - Whoever asks for a step may have read old rows. Each step is checked against the present ones.
+
+use std::collections::BTreeSet;
+
+use mail_model::{GroupId, ReplicaId};
+use minicbor::{Decode, Encode};
+
+use super::{Seats, VoteChange, voter_count};
+use crate::assignment::{Assignment, ReplicaPlace, Stage};
+use crate::succession::{holders, is_in_motion, is_whole};
+
+/// One step for one group.
+#[derive(Clone, Debug, PartialEq, Eq, Encode, Decode)]
+pub enum SeatStep {
+    /// Plans the founding replica of a new group.
+    #[n(0)]
+    Found(#[n(0)] ReplicaPlace),
+    /// A forming group takes accounts from now on.
+    #[n(1)]
+    Open,
+    /// A forming group goes, with all its replicas.
+    #[n(2)]
+    Discard,
+    /// Plans a learner on a new seat.
+    #[n(3)]
+    Add(#[n(0)] ReplicaPlace),
+    /// A learner goes, with its seat.
+    #[n(4)]
+    Drop(#[n(0)] ReplicaId),
+    /// Marks two learners that are to vote, or two voters that are to become learners.
+    #[n(5)]
+    Mark(#[n(0)] [ReplicaId; 2]),
+    /// Calls off the change with this number.
+    #[n(6)]
+    CallOff(#[n(0)] u64),
+    /// Ends the change with this number. The leader of the group names the voters that it has committed.
+    #[n(7)]
+    End(#[n(0)] u64, #[n(1)] BTreeSet<ReplicaId>),
+    /// Removes the rows of retired replicas.
+    #[n(8)]
+    Forget,
+}
+
+/// What a step reads and changes. The caller notes the ids of rows that it removes as [`super::Gone`].
+pub struct Seating<'a> {
+    /// The group.
+    pub group: GroupId,
+    /// Its replicas.
+    pub rows: &'a mut Vec<Assignment>,
+    /// Goal and forming groups.
+    pub seats: &'a mut Seats,
+    /// The id of the next new replica.
+    pub next_replica: &'a mut ReplicaId,
+    /// Different for each step, such as its log index.
+    pub number: u64,
+}
+
+fn ensure(holds: bool, otherwise: &'static str) -> Result<(), &'static str> {
+    if holds { Ok(()) } else { Err(otherwise) }
+}
+
+/// Whether most voters of a group are not lost. If they are, a learner may be all that is left.
+pub(super) fn has_good_majority(rows: &[Assignment], group: GroupId) -> bool {
+    holders(rows, group).filter(|row| row.votes && !row.retired).count() * 2 > voter_count(rows, group)
+}
+
+impl Seating<'_> {
+    /// Takes a step.
+    ///
+    /// # Errors
+    /// Why it is not allowed. Nothing has changed then.
+    pub fn take(&mut self, step: &SeatStep) -> Result<(), &'static str> {
+        let group = self.group;
+        match step {
+            SeatStep::Found(place) => {
+                ensure(self.rows.is_empty(), "it is founded already")?;
+                self.seats.forming.insert(group);
+                self.plan(*place, true);
+            }
+            SeatStep::Open => {
+                let has_all = Some(voter_count(self.rows, group)) >= self.seats.goal.voters(group);
+                ensure(has_all && is_whole(self.rows, group), "it lacks replicas")?;
+                self.seats.forming.remove(&group);
+            }
+            SeatStep::Discard => {
+                ensure(self.seats.forming.remove(&group), "it is open")?;
+                self.rows.clear();
+            }
+            SeatStep::Add(place) => {
+                ensure(voter_count(self.rows, group) > 0, "it is not founded yet")?;
+                ensure(self.change().is_none(), "its voters are changing")?;
+                let is_free = self
+                    .rows
+                    .iter()
+                    .all(|row| row.retired || row.place.shelf != place.shelf);
+                ensure(is_free, "it has a replica on that shelf already")?;
+                self.plan(*place, false);
+            }
+            SeatStep::Drop(replica) => self.drop_seat(*replica)?,
+            SeatStep::Mark(pair) => self.mark(*pair)?,
+            SeatStep::CallOff(number) => {
+                self.change_numbered(*number)?;
+                let marks = self.rows.iter_mut().filter_map(|row| row.vote_change.as_mut());
+                marks.for_each(|mark| mark.is_called_off = true);
+            }
+            SeatStep::End(number, voters) => self.end(*number, voters)?,
+            SeatStep::Forget => {
+                // All at once: a retired replica whose successor had no row would hold its seat again.
+                ensure(is_whole(self.rows, group), "it lacks replicas")?;
+                self.rows.retain(|row| !row.retired);
+            }
+        }
+        Ok(())
+    }
+
+    fn plan(&mut self, place: ReplicaPlace, votes: bool) {
+        self.rows.push(Assignment {
+            replica: *self.next_replica,
+            group: self.group,
+            place,
+            votes,
+            retired: false,
+            succeeds: None,
+            stage: Stage::Planned,
+            lost_ms: None,
+            vote_change: None,
+        });
+        self.next_replica.0 += 1;
+    }
+
+    fn change(&self) -> Option<VoteChange> {
+        self.rows.iter().find_map(|row| row.vote_change)
+    }
+
+    fn change_numbered(&self, number: u64) -> Result<VoteChange, &'static str> {
+        self.change()
+            .filter(|change| change.number == number)
+            .ok_or("that change is over")
+    }
+
+    fn drop_seat(&mut self, replica: ReplicaId) -> Result<(), &'static str> {
+        let is_learner = |row: &Assignment| row.replica == replica && !row.votes;
+        let new = self.rows.iter().filter(|row| row.is_on_new_seat());
+        ensure(
+            holders(self.rows, self.group).chain(new).any(is_learner),
+            "that replica is no learner",
+        )?;
+        ensure(self.change().is_none(), "its voters are changing")?;
+        ensure(has_good_majority(self.rows, self.group), "most of its voters are lost")?;
+        // Earlier holders of the seat and their successors go with it.
+        let mut next = Some(replica);
+        while let Some(id) = next {
+            next = self
+                .rows
+                .iter()
+                .find(|row| row.replica == id)
+                .and_then(|row| row.succeeds);
+            self.rows.retain(|row| row.replica != id && row.succeeds != Some(id));
+        }
+        Ok(())
+    }
+
+    fn mark(&mut self, pair: [ReplicaId; 2]) -> Result<(), &'static str> {
+        let (group, now) = (self.group, voter_count(self.rows, self.group));
+        ensure(!is_in_motion(self.rows, group), "another change is under way")?;
+        let goal = self.seats.goal.voters(group).unwrap_or(now);
+        ensure(goal.abs_diff(now) >= 2, "it has the voters that it should have")?;
+        let is_named = |row: &Assignment| pair.contains(&row.replica);
+        let fitting = holders(self.rows, group).filter(|row| is_named(row) && row.votes == (goal < now));
+        ensure(fitting.count() == 2, "these two do not bring it nearer to the goal")?;
+        let is_good = holders(self.rows, group).all(|row| row.votes == is_named(row) || !row.retired);
+        ensure(is_good, "one of the new voters is lost")?;
+        let change = VoteChange {
+            number: self.number,
+            is_called_off: false,
+        };
+        let named = self.rows.iter_mut().filter(|row| is_named(row));
+        named.for_each(|row| row.vote_change = Some(change));
+        Ok(())
+    }
+
+    fn end(&mut self, number: u64, voters: &BTreeSet<ReplicaId>) -> Result<(), &'static str> {
+        let change = self.change_numbered(number)?;
+        let marked: Vec<_> = self.rows.iter_mut().filter(|row| row.vote_change.is_some()).collect();
+        // If the group has continued from one of the two alone, the other counts as a lost voter.
+        let votes = marked.iter().any(|row| voters.contains(&row.replica));
+        let is_done = marked.iter().all(|row| row.votes != votes);
+        ensure(is_done || change.is_called_off, "a leader may still begin that change")?;
+        for row in marked {
+            (row.votes, row.vote_change) = (votes, None);
+        }
+        Ok(())
+    }
+}

@@ -1,0 +1,62 @@
+//! Gives two replicas of a group their votes, or takes them, in one joint change. `docs/developer/seats.md` has the invariants.
+
+use std::collections::{BTreeMap, BTreeSet};
+
+use mail_model::{GroupId, ReplicaId};
+use openraft::ChangeMembers;
+use placement::WantedVotes;
+
+use super::steps::commit;
+use super::{Groups, MendError, Mending};
+use crate::types::GroupTypes;
+
+impl<C: GroupTypes> Groups<C> {
+    /// See [`crate::Replicator::change_votes`].
+    pub(crate) async fn change_votes(
+        &self,
+        group: GroupId,
+        wanted: &WantedVotes,
+        is_current: impl Future<Output = bool>,
+    ) -> Result<Mending, MendError> {
+        let Some(leader) = self.replicas.leader_of(group) else {
+            return Ok(Mending::Elsewhere);
+        };
+        self.changing_votes().insert(group);
+        let based_on = leader.membership();
+        let now = based_on.membership();
+        let places = wanted.members.iter().filter(|(_, (_, votes))| *votes);
+        let places: BTreeMap<_, _> = places.map(|(id, (place, _))| (*id, *place)).collect();
+        let target: BTreeSet<ReplicaId> = places.keys().copied().collect();
+        let (voters, begins) = match now.get_joint_config().as_slice() {
+            [voters] if *voters == target || wanted.change.is_called_off => {
+                // An entry that changes nothing. It proves that this replica still leads, and voids what others have decided.
+                commit(&leader, ChangeMembers::AddNodes(BTreeMap::new()), true, &based_on).await?;
+                return Ok(Mending::Voting(voters.clone()));
+            }
+            [_, new] => (new.clone(), false),
+            _ => (target, true),
+        };
+        if !voters.contains(&leader.id()) {
+            // openraft would let this replica go on leading as a learner.
+            let stays = |place| voters.iter().any(|id| now.get_node(id) == Some(&place));
+            let is_unfit = self.peers.unfit_to_lead();
+            leader
+                .hand_over(|place| !stays(place) || begins && is_unfit(place))
+                .await;
+            return Ok(Mending::UnderWay);
+        }
+        let is_present = voters.iter().all(|id| now.get_node(id).is_some());
+        if begins {
+            let all: Vec<_> = voters.iter().copied().collect();
+            if is_present && !self.are_complete(&leader, &all).await? || !is_current.await {
+                return Ok(Mending::UnderWay);
+            }
+        }
+        let change = match is_present {
+            true => ChangeMembers::ReplaceAllVoters(voters),
+            false => ChangeMembers::AddNodes(places),
+        };
+        commit(&leader, change, true, &based_on).await?;
+        Ok(Mending::UnderWay)
+    }
+}
