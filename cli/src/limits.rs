@@ -22,6 +22,8 @@ pub const TRACE_RECORDS: usize = 100;
 pub const TRACE_RECORDS_MAX: usize = 1_000;
 /// Events of the journal that are shown when nothing else is asked for.
 pub const EVENTS_SHOWN: u32 = 50;
+/// Moves that have not begun which `plan show` lists on a terminal.
+pub const PLANNED_MOVES_SHOWN: usize = 10;
 /// Events that are asked for at once.
 pub const EVENTS_PER_CALL: u32 = 500;
 /// Events that are remembered while they are shown, so that none is shown twice: more than nodes keep for the journal.
@@ -93,7 +95,7 @@ const _: () = assert!(DEMO_LOOK_EVERY.as_millis() < DEMO_SHOW_EVERY.as_millis())
 mail_model::limits_table!("cli":
     CONNECT_WITHIN, ANSWER_WITHIN, STATUS_WITHIN, PROGRESS_AFTER, PROGRESS_EVERY, TERMINAL_WIDTH, TABLE_WRAPPED_MIN, TRACE_RECORDS, TRACE_RECORDS_MAX,
     EVENTS_SHOWN, EVENTS_PER_CALL, EVENTS_REMEMBERED, EVENTS_EVERY, PASSWORD_BYTES_MAX, PASSWORD_LENGTH_MIN,
-    USAGES_PER_CALL, USAGE_CALLS_AT_ONCE, DEMO_GROUPS,
+    USAGES_PER_CALL, USAGE_CALLS_AT_ONCE, PLANNED_MOVES_SHOWN, DEMO_GROUPS,
     DEMO_ACCOUNTS, DEMO_ACCOUNTS_MAX, DEMO_ACCOUNTS_AT_ONCE, DEMO_READY_WITHIN, DEMO_LOOK_EVERY, DEMO_SHOW_EVERY,
     DEMO_GREET_WITHIN, DEMO_STOP_WITHIN, DEMO_LOG_LINES, COMPARE_TRIES, COMPARE_AGAIN_AFTER, MISSING_AWAITED,
     ACCOUNTS_TOLD_AT_ONCE, GROUPS_AT_ONCE, GROUPS_NAMED_MAX, TAKEN_UP_WITHIN,

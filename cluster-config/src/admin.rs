@@ -43,6 +43,7 @@ macro_rules! call {
 
 mod addresses;
 mod check;
+mod plan;
 mod policy;
 mod queue;
 mod removed;
@@ -56,6 +57,7 @@ mod workers;
 
 pub use addresses::{AddAddress, RemoveAddress};
 pub use check::{CheckAccount, CheckGroup, CheckRow, CompareGroup, CopiesRow, GroupCheckRow, GroupLeft, RecoverGroup};
+pub use plan::{GetPlan, MoveRow, PlanReport, ShareRow, SteerPlan, StuckRow};
 pub use policy::{ForeignFromRule, GetPolicy, PolicyChange, PolicyRow, SetDetail, SetPolicy};
 pub use queue::{ChangeQueue, QueueAction, QueueChanged, QueueFilter};
 pub use removed::{EraseAccount, ListRemoved, RemoveAccount, RemovedRow, RestoreAccount};

@@ -258,6 +258,7 @@ impl FoundingPlan {
                 node: id,
                 shelf: shelf.id,
                 labels: shelf.labels.clone(),
+                weight: 1,
             };
             node.shelves.iter().map(spot).collect::<Vec<_>>()
         };

@@ -1,5 +1,6 @@
 //! What this node tells about itself: to administrators, to the metrics, to whoever asks whether it is well.
 
+use std::collections::BTreeSet;
 use std::sync::Arc;
 use std::time::{Instant, SystemTime};
 
@@ -42,6 +43,8 @@ pub(crate) struct NodeView {
     pub(crate) workers: Supervisor,
     /// Where replicas belong, as the directory said last.
     pub(crate) known: watch::Sender<Known>,
+    /// The shelves of the cluster that were nearly full lately.
+    pub(crate) filled: watch::Sender<BTreeSet<ShelfId>>,
     /// The highest level that this program knows.
     pub(crate) knows: Level,
     /// The level that the cluster may use.

@@ -49,6 +49,7 @@ impl Directory {
             node: place.node,
             shelf: place.shelf,
             labels: Labels::default(),
+            weight: 1,
         };
         let nodes: BTreeSet<_> = places.iter().map(|place| place.node).collect();
         Self {

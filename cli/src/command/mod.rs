@@ -15,9 +15,11 @@ mod mailbox;
 mod man;
 mod node;
 mod parts;
+mod plan;
 mod policy;
 mod queue;
 mod read_list;
+mod rebalance;
 mod session;
 mod shelf;
 mod size;
@@ -123,6 +125,9 @@ enum Command {
     Upgrade(upgrade::Upgrade),
     #[command(subcommand)]
     Group(group::Group),
+    Rebalance(rebalance::Rebalance),
+    #[command(subcommand)]
+    Plan(plan::Plan),
     Check(check::Check),
     #[command(subcommand)]
     Ca(ca::Ca),
@@ -266,6 +271,8 @@ pub fn run(cli: &Cli) -> anyhow::Result<ExitCode> {
         Command::Shelf(shelf) => shelf::run(global, shelf),
         Command::Node(node) => node::run(global, node),
         Command::Upgrade(upgrade) => upgrade::run(global, upgrade),
+        Command::Rebalance(rebalance) => rebalance::run(global, rebalance).map(|()| ExitCode::SUCCESS),
+        Command::Plan(plan) => plan::run(global, plan).map(|()| ExitCode::SUCCESS),
         Command::Trace(trace) => trace::run(global, trace),
         Command::ReadList(list) => read_list::run(list).map(|()| ExitCode::SUCCESS),
         Command::Completion(completion) => completion::run(completion).map(|()| ExitCode::SUCCESS),

@@ -168,7 +168,7 @@ fn node_row(node: &NodeStatus) -> Vec<Cell> {
     ]
 }
 
-fn duration(seconds: u64) -> String {
+pub(super) fn duration(seconds: u64) -> String {
     match seconds {
         0..60 => format!("{seconds} s"),
         60..3_600 => format!("{} min", seconds / 60),

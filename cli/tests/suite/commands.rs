@@ -425,6 +425,17 @@ fn the_fields_of_the_status_are_documented() {
 }
 
 #[test]
+fn the_fields_of_the_plan_are_documented() {
+    let report = cluster_config::admin::PlanReport {
+        moves: vec![Default::default()],
+        stuck: vec![Default::default()],
+        shelves: vec![Default::default()],
+        ..Default::default()
+    };
+    assert_documented("`rebalance`, `plan`", &report);
+}
+
+#[test]
 fn the_fields_of_an_upgrade_are_documented() {
     let cluster = ClusterStatus::of(vec![(text("n1"), Ok(node_report()))], 0);
     let directory = UpgradeReport {

@@ -82,7 +82,7 @@ fn check(view: &NodeView, topology: &Topology, shelf: ShelfId, accept_risk: bool
 }
 
 /// Why a shelf takes no replicas.
-fn why_closed(shelf: &Condition) -> Option<&'static str> {
+pub(super) fn why_closed(shelf: &Condition) -> Option<&'static str> {
     match shelf.room {
         _ if shelf.drain.is_some() => Some("is drained"),
         _ if shelf.is_away => Some("is down"),

@@ -18,6 +18,7 @@ mod drain;
 mod events;
 mod failure;
 mod groups;
+mod plan;
 mod policy;
 mod queue;
 mod removed;
@@ -104,7 +105,7 @@ impl AdminApi {
         let router = on(on(on(router, groups::recover), drain::drain), events::untold);
         let router = on(on(on(router, upgrade::get), upgrade::raise), upgrade::restart);
         let router = on(on(on(router, usage::find), usage::get), usage::mailboxes);
-        let router = on(router, special_use::choose);
+        let router = on(on(on(router, special_use::choose), plan::get), plan::steer);
         let router = on(on(on(router, sessions::list), sessions::end), queue::change);
         let router = router
             .layer(DefaultBodyLimit::max(CALL_BYTES_MAX))

@@ -147,6 +147,7 @@ pub async fn run(file: &Path, name: &str, knows: Level) -> anyhow::Result<Ending
         allowed: AllowedLevel::default(),
         workers: supervisor,
         known: watch::Sender::default(),
+        filled: watch::Sender::default(),
         restart: restart.clone(),
         stopping,
     });

@@ -46,6 +46,7 @@ pub(super) fn start(
         shelves: view.shelves.clone(),
         journal: view.journal.clone(),
         known: view.known.clone(),
+        filled: view.filled.clone(),
         allowed: view.allowed.clone(),
         replace_after: Duration::from_secs(limits.replace_after_s.into()),
     };

@@ -65,6 +65,8 @@ pub(crate) enum EventKind {
     CopiesDiffer,
     /// Too many shelves were lost at once for anything to be replaced.
     Losses,
+    /// A rebalance has nothing more to move.
+    Rebalanced,
     /// The cluster may use another level.
     LevelRaised,
 }
@@ -103,6 +105,7 @@ impl EventKind {
         Self::CopyDiffers,
         Self::CopiesDiffer,
         Self::Losses,
+        Self::Rebalanced,
         Self::LevelRaised,
     ];
 
@@ -140,6 +143,7 @@ impl EventKind {
             Self::CopyDiffers => "copy-differs",
             Self::CopiesDiffer => "copies-differ",
             Self::Losses => "losses",
+            Self::Rebalanced => "rebalanced",
             Self::LevelRaised => "level-raised",
         }
     }

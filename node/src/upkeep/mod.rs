@@ -12,20 +12,20 @@ mod moves;
 mod retire;
 mod shelves;
 
+use std::collections::BTreeSet;
 use std::sync::Arc;
 use std::time::{Duration, Instant};
 
 use directory::{Directory, Read, Subject, Topology};
 use futures::future::join_all;
-use mail_model::{GroupId, Level, NodeId};
-use placement::{Assignment, Groups, Planner, Situation, Spot, by_group, group_plan};
+use mail_model::{GroupId, Level, NodeId, ShelfId};
+use placement::{Assignment, Groups, Planner, Spot, by_group, group_plan};
 use replication::GroupClient;
 use tokio::sync::watch;
 use tokio::time::{sleep, timeout};
 
 use self::levels::Levels;
 pub(crate) use self::retire::{RetireError, retire_all_but, retire_shelf};
-use crate::clock::now_ms;
 use crate::events::{AllowedLevel, EventKind, Journal};
 use crate::limits::{PLACEMENT_EVERY, PLACEMENT_PAUSE};
 use crate::names::Names;
@@ -47,6 +47,8 @@ pub(crate) struct Upkeep {
     pub(crate) journal: Journal,
     /// Where it publishes what the directory says.
     pub(crate) known: watch::Sender<Known>,
+    /// Where it publishes which shelves were nearly full lately.
+    pub(crate) filled: watch::Sender<BTreeSet<ShelfId>>,
     /// Takes note of the level that the cluster may use.
     pub(crate) allowed: AllowedLevel,
     /// How long a shelf or node may be away before its replicas are made elsewhere.
@@ -102,19 +104,10 @@ impl Upkeep {
             }
             if let Some(topology) = &topology {
                 self.announce(topology).await;
+                self.plan(&mut planner, topology, started.elapsed()).await;
             }
             if !self.replicator.leads(GroupId::SYSTEM) {
                 planner.stand_down(started.elapsed());
-            } else if let Some(topology) = &topology {
-                let groups = tell.borrow().groups.clone();
-                let health = self.replicator.health();
-                let situation = Situation {
-                    spots: &self.spots,
-                    groups: &groups,
-                    shelves: health.conditions(&self.spots, |shelf| topology.drain(shelf)),
-                };
-                self.carry_out(planner.plan(&situation, started.elapsed(), now_ms()))
-                    .await;
             }
         }
     }

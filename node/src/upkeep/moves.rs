@@ -1,14 +1,52 @@
-//! Enters the planner's decisions into the directory, and tells the journal. The node that leads the system group does this.
+//! Asks the planner, enters its decisions into the directory, and tells the journal.
 
-use directory::{ReplaceReplica, Subject};
-use placement::{Decisions, Move, Why};
+use std::time::Duration;
+
+use directory::{ReplaceReplica, SteerRebalance, Subject, Topology};
+use mail_model::{GroupId, Level};
+use placement::{Decisions, Move, Planner, Situation, Steer, Why};
+use replication::GroupClient;
 
 use super::Upkeep;
 use super::retire::retire;
+use crate::clock::now_ms;
 use crate::events::EventKind;
 
 impl Upkeep {
-    pub(super) async fn carry_out(&self, decisions: Decisions) {
+    /// Every node keeps its planner informed. Only the node that leads the system group asks it.
+    pub(super) async fn plan(&self, planner: &mut Planner, topology: &Topology, now: Duration) {
+        let (groups, health) = (self.known.borrow().groups.clone(), self.replicator.health());
+        let situation = Situation {
+            spots: &self.spots,
+            groups: &groups,
+            shelves: health.conditions(&self.spots, |shelf| topology.drain(shelf)),
+        };
+        let rebalance = topology.rebalance.unwrap_or_default();
+        planner.follow(rebalance, now);
+        self.filled.send_replace(planner.note_room(&situation.shelves, now));
+        if !self.replicator.leads(GroupId::SYSTEM) {
+            return;
+        }
+        let decisions = planner.plan(&situation, now, now_ms());
+        // Below that level the same moves are made, and nobody counts them.
+        if let Some(steer) = decisions.steer.filter(|_| topology.cluster.level >= Level::GROWTH) {
+            self.steer(steer, rebalance.moved).await;
+        }
+        self.carry_out(decisions).await;
+    }
+
+    async fn steer(&self, steer: Steer, moved: u64) {
+        if let Err(error) = self.directory.change(SteerRebalance { steer }).await {
+            return tracing::warn!(?steer, %error, "the state of the rebalance is not noted yet");
+        }
+        if matches!(steer, Steer::Finish { .. }) && moved > 0 {
+            let text = format!("the rebalance is finished; replicas moved: {moved}");
+            self.journal
+                .note(EventKind::Rebalanced, Subject::Group(GroupId::SYSTEM), text);
+        }
+    }
+
+    async fn carry_out(&self, decisions: Decisions) {
         for (row, reason) in decisions.abandoned {
             let (group, replica) = (row.group, row.replica);
             match retire(&self.directory, replica).await {

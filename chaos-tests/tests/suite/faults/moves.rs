@@ -9,6 +9,8 @@ use chaos_tests::process::limits::{LOOK_EVERY, PATIENCE};
 use chaos_tests::process::{Cluster, Shape};
 use serde_json::{Value, json};
 
+use super::support::Letters;
+
 const SEED: u64 = 1;
 const USER: &str = "user1@demo.test";
 
@@ -127,6 +129,44 @@ fn a_drain_that_would_weaken_the_cluster_needs_consent_and_is_undone_at_once() {
     // This comes long before `replace_after_s`, and not before any node can be spared.
     assert_eq!(cluster.wait_for_status(0)["survival"]["service"]["nodes_any"], 1);
     assert_eq!(messages(&cluster, 3), 1);
+    a_rebalance_survives_the_leader_of_the_directory(&mut cluster);
+}
+
+fn a_rebalance_survives_the_leader_of_the_directory(cluster: &mut Cluster) {
+    let mut letters = Letters::default();
+    let mut deliver_until = |cluster: &Cluster, field: &str, value: Value| {
+        let since = Instant::now();
+        loop {
+            letters.deliver(cluster, 2, 1);
+            let plan = cluster.told(&["plan", "show"]);
+            if plan.pointer(field) == Some(&value) {
+                return plan;
+            }
+            assert!(since.elapsed() < PATIENCE, "{plan}");
+            thread::sleep(LOOK_EVERY);
+        }
+    };
+    assert_eq!(cluster.told(&["plan", "pause"])["state"], "paused");
+    cluster.told(&["shelf", "drain", "n1/shelf1"]);
+    deliver_until(cluster, "/shelves/0/replicas", json!(0));
+    cluster.told(&["shelf", "drain", "n1/shelf1", "--cancel"]);
+    assert_eq!(cluster.told(&["plan", "stop"])["state"], "stopped");
+    let planned = cluster.told(&["rebalance", "--dry-run"]);
+    assert_eq!(planned["state"], "stopped");
+    assert_eq!(planned["shelves"][0]["planned"], 2, "{planned}");
+
+    let status = cluster.wait_for_status(0);
+    let leader = status["groups"][0]["leader"].as_str().expect("it is led");
+    let leader = leader[1..2].parse().expect("the number of a node");
+    cluster.told(&["rebalance", "--pace", "slow"]);
+    cluster.kill(leader);
+    cluster.wait_until_led();
+    cluster.start_node(leader);
+    let done = deliver_until(cluster, "/state", json!("idle"));
+    assert_eq!(done["moved"], planned["moves"].as_array().expect("a list").len());
+    let shelves = done["shelves"].as_array().expect("a list");
+    assert!(shelves.iter().all(|shelf| shelf["replicas"] == 2), "{done}");
+    letters.assert_intact(cluster);
 }
 
 #[test]

@@ -83,7 +83,7 @@ fn check(global: &Global) -> anyhow::Result<()> {
     Ok(())
 }
 
-fn counted(number: usize, one: &str, many: &str) -> String {
+pub(super) fn counted(number: usize, one: &str, many: &str) -> String {
     format!("{number} {}", if number == 1 { one } else { many })
 }
 

@@ -33,6 +33,9 @@ pub(super) const AUTHORITY: &[u8] = &[0x20];
 /// The journal.
 pub(super) const EVENTS: &[u8] = &[0x21];
 
+/// The present or last rebalance.
+pub(super) const REBALANCE: &[u8] = &[0x30];
+
 const SEPARATOR: &[u8] = &[0];
 const NAMED_ADDRESS: &[u8] = &[1];
 const NAMED_ACCOUNT: &[u8] = &[2];

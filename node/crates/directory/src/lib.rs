@@ -38,7 +38,7 @@ pub use command::{
     BeginErasure, ChangeReply, DirectoryCommand, DisableAccount, DrainShelf, EnableAccount, EndErasure, FirstPolicy,
     Found, GoOnFrom, GroupAtLevel, NewNode, NewReplica, NewShelf, NoteEvents, NoteForeignFrom, PolicyChange,
     RaiseLevel, RemoveAccount, RemoveAddress, RemoveAlias, RemoveDomain, RemoveDomainAlias, ReplaceReplica,
-    RestoreAccount, RetireReplicas, SetCatchAll, SetCredentials, SetPolicy, SetQuota, SetSendAs,
+    RestoreAccount, RetireReplicas, SetCatchAll, SetCredentials, SetPolicy, SetQuota, SetSendAs, SteerRebalance,
 };
 pub use front::{ChangeError, Directory, NewAccount, Read, Unavailable, Unresolved};
 pub use machine::DirectoryMachine;

@@ -1,12 +1,42 @@
 //! Says what the planner would do, before an administrator changes anything.
 
-use std::collections::BTreeSet;
+use std::collections::{BTreeMap, BTreeSet};
 
 use mail_model::{GroupId, NodeId, ShelfId};
 
-use crate::assignment::{Assignment, Groups};
-use crate::scene::{Loads, Scene, Use, Why};
+use crate::assignment::{Assignment, Groups, ReplicaPlace, Stage};
+use crate::balance::{Balance, relocate};
+use crate::pace::Wait;
+use crate::planner::balance_waits;
+use crate::scene::{Loads, Move, Scene, Use, Why};
 use crate::situation::Situation;
+use crate::succession::seats;
+
+/// What the planner will do if the shelves stay as they are.
+#[derive(Clone, Debug, PartialEq, Eq)]
+pub struct Forecast {
+    /// The moves that have begun.
+    pub under_way: Vec<UnderWay>,
+    /// The moves to come, in order. Only the next one for want of room is among them, since its size is not known.
+    pub moves: Vec<Move>,
+    /// Lost or drained replicas that no shelf can take.
+    pub homeless: Vec<Assignment>,
+    /// Why no move for balance can begin now.
+    pub wait: Option<Wait>,
+    /// How many complete replicas each shelf has now, and after all moves.
+    pub loads: BTreeMap<ShelfId, (usize, usize)>,
+}
+
+/// A replica that is being made.
+#[derive(Clone, Copy, Debug, PartialEq, Eq)]
+pub struct UnderWay {
+    /// Its group.
+    pub group: GroupId,
+    /// The place of the replica that it replaces, if any.
+    pub from: Option<ReplicaPlace>,
+    /// Its place.
+    pub to: ReplicaPlace,
+}
 
 /// What a drain would do with the replicas of a shelf.
 #[derive(Clone, Debug, Default, PartialEq, Eq)]
@@ -18,27 +48,84 @@ pub struct DrainForecast {
 }
 
 impl Situation<'_> {
-    /// What a drain of `shelf` would do, once the replicas that move now have arrived.
+    /// All moves to come. `filled` is from [`crate::Planner::note_room`], and `wall_ms` is as for [`crate::Planner::plan`].
     #[must_use]
-    pub fn forecast_drain(&self, shelf: ShelfId) -> DrainForecast {
+    pub fn forecast(&self, filled: &BTreeSet<ShelfId>, wall_ms: u64) -> Forecast {
+        let (mut uses, mut groups) = (self.uses_after_probation(), settled(self.groups));
+        let open = uses
+            .iter_mut()
+            .filter(|(shelf, found)| **found == Use::Open && filled.contains(shelf));
+        open.for_each(|(_, found)| *found = Use::WasFilling);
+        let mut moves = Vec::new();
+        let homeless = loop {
+            let scene = Scene::new(self.spots, &groups, &uses);
+            let mut plan = scene.needed_up_to(&BTreeSet::new(), usize::MAX);
+            if plan.moves.is_empty() {
+                plan.moves.extend(Balance::new(&scene, groups.clone()));
+            }
+            if plan.moves.is_empty() {
+                break plan.homeless;
+            }
+            let places = plan
+                .moves
+                .iter()
+                .filter_map(|found| Some((found.from, scene.spot(found.to)?.place())));
+            for (from, to) in Vec::from_iter(places) {
+                relocate(groups.entry(from.group).or_default(), &from, to);
+            }
+            moves.extend(plan.moves);
+            let filling = uses.values_mut().filter(|found| **found == Use::Filling);
+            filling.for_each(|found| *found = Use::Closed);
+        };
+        let is_suspect = |shelf: &ShelfId| self.shelves.get(shelf).is_some_and(|condition| condition.is_unfit);
+        let probation = moves
+            .first()
+            .map(|next| next.to)
+            .filter(is_suspect)
+            .map(Wait::Probation);
+        Forecast {
+            under_way: under_way(self.groups).collect(),
+            wait: balance_waits(self, wall_ms).or(probation),
+            loads: self.loads_now_and(&groups),
+            moves,
+            homeless,
+        }
+    }
+
+    fn loads_now_and(&self, after: &Groups) -> BTreeMap<ShelfId, (usize, usize)> {
+        let mut loads: BTreeMap<_, _> = self.spots.iter().map(|spot| (spot.shelf, (0, 0))).collect();
+        let is_complete = |row: &&Assignment| !row.retired && row.stage == Stage::Member;
+        for row in self.groups.values().flatten().filter(is_complete) {
+            loads.entry(row.place.shelf).or_default().0 += 1;
+        }
+        for row in after.values().flatten().filter(is_complete) {
+            loads.entry(row.place.shelf).or_default().1 += 1;
+        }
+        loads
+    }
+
+    /// A probation ends by itself, and moves wait for that.
+    fn uses_after_probation(&self) -> BTreeMap<ShelfId, Use> {
         let uses = self
             .shelves
             .iter()
             .map(|(id, condition)| match condition.present_use() {
-                // A probation ends by itself, and the drain waits for that.
                 Use::OnProbation => (*id, Use::Open),
                 other => (*id, other),
             });
+        uses.collect()
+    }
+
+    /// What a drain of `shelf` would do, once the replicas that move now have arrived.
+    #[must_use]
+    pub fn forecast_drain(&self, shelf: ShelfId) -> DrainForecast {
+        let uses = self.uses_after_probation();
         let groups: Groups = self
             .groups
             .iter()
             .map(|(group, rows)| (*group, arrived(rows)))
             .collect();
-        let scene = Scene {
-            spots: self.spots,
-            groups: &groups,
-            uses: &uses.collect(),
-        };
+        let scene = Scene::new(self.spots, &groups, &uses);
         let (mut forecast, loads) = (DrainForecast::default(), Loads::of(&groups));
         for row in groups.values().flatten().filter(|row| row.place.shelf == shelf) {
             match scene.place_for(row, Why::Drained, &loads) {
@@ -63,6 +150,37 @@ pub fn crowded_nodes<N: Ord + Clone>(voters: impl IntoIterator<Item = N>, nodes:
 pub fn will_crowd(rows: &[Assignment], nodes: usize) -> BTreeSet<NodeId> {
     let voters = arrived(rows).into_iter().filter(|row| row.votes);
     crowded_nodes(voters.map(|row| row.place.node), nodes)
+}
+
+fn arriving(rows: &[Assignment]) -> impl Iterator<Item = &Assignment> {
+    rows.iter().filter(|row| !row.retired && row.stage != Stage::Member)
+}
+
+pub(crate) fn under_way(groups: &Groups) -> impl Iterator<Item = UnderWay> {
+    groups.values().flat_map(|rows| {
+        arriving(rows).map(|row| {
+            let before = rows.iter().find(|before| Some(before.replica) == row.succeeds);
+            UnderWay {
+                group: row.group,
+                from: before.map(|before| before.place),
+                to: row.place,
+            }
+        })
+    })
+}
+
+/// The groups once their successors have arrived, without their past: one row for each member, lost ones included.
+pub(crate) fn settled(groups: &Groups) -> Groups {
+    let member = |row| Assignment {
+        stage: Stage::Member,
+        succeeds: None,
+        ..row
+    };
+    let settled = groups.iter().map(|(group, rows)| {
+        let members = seats(rows, *group).into_iter().chain(arriving(rows).copied());
+        (*group, members.map(member).collect())
+    });
+    settled.collect()
 }
 
 /// The replicas that a group has once its successors have arrived.

@@ -5,18 +5,26 @@
 //! |---|---|
 //! | `spots` | Which shelves fail together, and which one is best for a replica? |
 //! | `succession` | Which members should a group have, and what is the next step of a shelf? |
-//! | `scene` | Which replicas should move at this moment? |
-//! | `planner` | The same over time: how long has a shelf been away or full? |
-//! | `forecast` | What would a drain do, and will a move make a group less safe? |
+//! | `scene` | Which replicas have to move at this moment? |
+//! | `balance` | Which further moves load the shelves evenly? |
+//! | `pace` | Which of those may begin now? |
+//! | `rebalance` | What has an administrator ordered, and how far is it? |
+//! | `leaders` | Which voter should lead? |
+//! | `planner` | All of that over time: how long has a shelf been away or full? |
+//! | `forecast` | Which moves are to come, what would a drain do, and will a move make a group less safe? |
 //!
 //! Invariant: the crate is pure. The caller passes the time in, and carries the decisions out.
 //!
 //! Must not know: Raft, disks, how the directory stores its rows.
 
 mod assignment;
+mod balance;
 mod forecast;
+mod leaders;
 pub mod limits;
+mod pace;
 mod planner;
+mod rebalance;
 mod room;
 mod scene;
 mod situation;
@@ -26,8 +34,11 @@ mod succession;
 mod testing;
 
 pub use assignment::{Assignment, GroupPlan, Groups, Members, ReplicaPlace, Stage, by_group};
-pub use forecast::{DrainForecast, crowded_nodes, will_crowd};
+pub use forecast::{DrainForecast, Forecast, UnderWay, crowded_nodes, will_crowd};
+pub use leaders::leader_of;
+pub use pace::{Pace, Wait};
 pub use planner::{Decisions, Planner};
+pub use rebalance::{Rebalance, RebalanceState, Steer};
 pub use room::Room;
 pub use scene::{Move, Why};
 pub use situation::{Condition, Drain, Situation};

@@ -19,11 +19,21 @@ pub const FILLED_FOR: Duration = Duration::from_secs(7 * 86_400);
 pub const ARRIVAL_STOPPED_MAX: Duration = Duration::from_secs(120);
 /// Shelves that are lost within this time, in milliseconds, count together: when they are too many, nothing is replaced.
 pub const LOSSES_WITHIN_MS: u64 = 600_000;
+/// Moves to or from one node at once, in a rebalance at normal pace.
+pub const NORMAL_MOVES_PER_NODE_MAX: usize = 2;
+/// The same at fast pace.
+pub const FAST_MOVES_PER_NODE_MAX: usize = 8;
+/// If their shelves are even, two nodes may differ by so much in replicas per weight. Less is not worth a move.
+pub const NODES_APART_PERCENT_MAX: u64 = 4;
+/// After a successor was given up, no move for balance begins for so many milliseconds.
+pub const BALANCE_AFTER_FAILURE_MS: u64 = 120_000;
 
+const _: () = assert!(NORMAL_MOVES_PER_NODE_MAX <= FAST_MOVES_PER_NODE_MAX);
 const _: () = assert!(REPLICATION_MAX % 2 == 1 && SYSTEM_VOTERS_MAX % 2 == 1);
 const _: () = assert!(REPLICATION_MAX <= SYSTEM_VOTERS_MAX);
 
 mail_model::limits_table!("placement":
     REPLICATION_MAX, SYSTEM_VOTERS_MAX, SUCCESSOR_AFTER_MS, RESTED_FOR, ARRIVING_PER_SHELF_MAX,
-    FILLED_FOR, ARRIVAL_STOPPED_MAX, LOSSES_WITHIN_MS,
+    FILLED_FOR, ARRIVAL_STOPPED_MAX, LOSSES_WITHIN_MS, NORMAL_MOVES_PER_NODE_MAX, FAST_MOVES_PER_NODE_MAX,
+    NODES_APART_PERCENT_MAX, BALANCE_AFTER_FAILURE_MS,
 );

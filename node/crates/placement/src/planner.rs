@@ -1,4 +1,5 @@
 //! Plans successors over time. It remembers how long shelves have been away or full, and asks [`Scene`] what has to move.
+//! When nothing has to, it asks [`Balance`].
 //!
 //! Invariant: the planner never retires a member of a group. A replica that moves keeps its vote until its successor has it.
 
@@ -8,11 +9,17 @@ use std::time::Duration;
 use mail_model::{NodeId, ReplicaId, ShelfId};
 
 use crate::assignment::{Assignment, Groups, Stage};
-use crate::limits::{ARRIVAL_STOPPED_MAX, FILLED_FOR, LOSSES_WITHIN_MS, RESTED_FOR, SUCCESSOR_AFTER_MS};
+use crate::balance::Balance;
+use crate::forecast::{settled, under_way};
+use crate::limits::{
+    ARRIVAL_STOPPED_MAX, BALANCE_AFTER_FAILURE_MS, FILLED_FOR, LOSSES_WITHIN_MS, RESTED_FOR, SUCCESSOR_AFTER_MS,
+};
+use crate::pace::{Pace, Wait};
+use crate::rebalance::{Rebalance, RebalanceState, Steer};
 use crate::room::Room;
 use crate::scene::{Move, Scene, Use};
-use crate::situation::Situation;
-use crate::succession::is_whole;
+use crate::situation::{Condition, Situation};
+use crate::succession::{is_whole, vacancies};
 
 /// Each node has a planner, and the node that leads the system group asks its own. Times are durations since any fixed moment, by a
 /// clock that never goes back.
@@ -23,8 +30,9 @@ pub struct Planner {
     full_since: BTreeMap<ShelfId, Duration>,
     /// When a shelf was last nearly full. Replicas that left it should not come back soon.
     filled_at: BTreeMap<ShelfId, Duration>,
-    /// Since when no shelf was away and every group was whole.
+    /// Since when no shelf came back, and nothing held balancing back.
     well_since: Duration,
+    rebalance: Rebalance,
     rest: Option<Rest>,
     losses_told: bool,
     homeless_told: BTreeSet<ReplicaId>,
@@ -48,11 +56,13 @@ pub struct Decisions {
     pub homeless: Vec<Assignment>,
     /// So many shelves were lost that the planner has stopped all moves (DESIGN D8). Said once.
     pub too_many_losses: bool,
+    /// A rebalance begins with these moves, or is finished.
+    pub steer: Option<Steer>,
 }
 
 impl Planner {
-    /// A shelf may be away for `replace_after` before its replicas are made elsewhere. Moves for balance wait until all has been
-    /// well for as long.
+    /// A shelf may be away for `replace_after` before its replicas are made elsewhere. The planner balances by itself when all
+    /// has been well for as long.
     #[must_use]
     pub fn new(replace_after: Duration, now: Duration) -> Self {
         Self {
@@ -61,6 +71,7 @@ impl Planner {
             full_since: BTreeMap::new(),
             filled_at: BTreeMap::new(),
             well_since: now,
+            rebalance: Rebalance::default(),
             rest: None,
             losses_told: false,
             homeless_told: BTreeSet::new(),
@@ -72,6 +83,27 @@ impl Planner {
         self.away_since.clear();
         self.full_since.clear();
         self.well_since = now;
+    }
+
+    /// Takes note of what the directory says of the rebalance.
+    pub fn follow(&mut self, rebalance: Rebalance, now: Duration) {
+        if std::mem::replace(&mut self.rebalance, rebalance) != rebalance {
+            self.rest = None;
+            if rebalance.state == RebalanceState::Stopped {
+                self.well_since = now;
+            }
+        }
+    }
+
+    /// Takes note of shelves that are nearly full, and returns all that were lately. Nodes that do not plan call this too, so the
+    /// next leader does not fill those shelves again.
+    pub fn note_room(&mut self, shelves: &BTreeMap<ShelfId, Condition>, now: Duration) -> BTreeSet<ShelfId> {
+        let filling = shelves
+            .iter()
+            .filter(|(_, condition)| condition.present_use() == Use::Filling);
+        self.filled_at.extend(filling.map(|(shelf, _)| (*shelf, now)));
+        self.filled_at.retain(|_, at| now < *at + FILLED_FOR);
+        self.filled_at.keys().copied().collect()
     }
 
     /// Decides what has to change. `wall_ms` is the time in milliseconds since 1970, for [`Assignment::lost_ms`].
@@ -86,13 +118,13 @@ impl Planner {
         let just_lost = lost_within(groups, SUCCESSOR_AFTER_MS, wall_ms).map(|row| row.replica);
         let mut plan = scene.needed(&just_lost.collect());
         let is_whole = groups.iter().all(|(group, rows)| is_whole(rows, *group));
-        if !is_whole {
+        let mut steer = None;
+        if balance_waits(situation, wall_ms).is_some() {
             self.well_since = now;
+        } else if plan.moves.is_empty() {
+            (plan.moves, steer) = self.balance(&scene, is_whole, now);
         }
-        if plan.moves.is_empty() && now >= self.well_since + self.replace_after {
-            plan.moves.extend(scene.better());
-        }
-        self.rest = (is_whole && plan.moves.is_empty()).then(|| Rest {
+        self.rest = (is_whole && plan.moves.is_empty() && steer.is_none()).then(|| Rest {
             until: now + RESTED_FOR,
             uses,
             groups: groups.clone(),
@@ -107,13 +139,40 @@ impl Planner {
             moves: if is_stopped { Vec::new() } else { plan.moves },
             homeless: plan.homeless,
             too_many_losses: is_stopped && !was_stopped,
+            steer,
         }
+    }
+
+    /// The moves for balance that begin now, and what that means for the rebalance.
+    fn balance(&self, scene: &Scene<'_>, is_whole: bool, now: Duration) -> (Vec<Move>, Option<Steer>) {
+        let Rebalance {
+            state, pace, since_ms, ..
+        } = self.rebalance;
+        let is_running = state == RebalanceState::Running;
+        let automatic = (now >= self.well_since + self.replace_after).then_some(Pace::Slow);
+        let pace = pace.filter(|_| is_running).or(automatic);
+        if state == RebalanceState::Paused || pace.is_none() && !is_running {
+            return (Vec::new(), None);
+        }
+        let mut moves = Balance::new(scene, settled(scene.groups)).peekable();
+        if moves.peek().is_none() {
+            return (
+                Vec::new(),
+                (is_running && is_whole).then_some(Steer::Finish { since_ms }),
+            );
+        }
+        let moves = pace.map(|pace| pace.admit(scene, moves)).unwrap_or_default();
+        let steer = (!is_running && !moves.is_empty()).then_some(Steer::StartAutomatic);
+        (moves, steer)
     }
 
     /// Notes how each shelf is, and says what it is good for.
     fn uses(&mut self, situation: &Situation<'_>, now: Duration) -> BTreeMap<ShelfId, Use> {
-        let mut uses = BTreeMap::new();
+        let (mut uses, filled) = (BTreeMap::new(), self.note_room(&situation.shelves, now));
         for (&shelf, condition) in &situation.shelves {
+            if !condition.is_away && self.away_since.contains_key(&shelf) {
+                self.well_since = now;
+            }
             let is_full = condition.room >= Room::NoGrowth;
             for (since, is_so) in [
                 (&mut self.away_since, condition.is_away),
@@ -125,18 +184,12 @@ impl Planner {
                     since.remove(&shelf);
                 }
             }
-            let (away, filled) = (self.away_since.get(&shelf), self.filled_at.get(&shelf));
+            let away = self.away_since.get(&shelf);
             let found = match condition.present_use() {
                 Use::Closed if away.is_some_and(|since| now >= *since + self.replace_after) => Use::Away,
-                Use::Open if filled.is_some_and(|at| now < *at + FILLED_FOR) => Use::WasFilling,
+                Use::Open if filled.contains(&shelf) => Use::WasFilling,
                 other => other,
             };
-            if condition.is_away {
-                self.well_since = now;
-            }
-            if found == Use::Filling {
-                self.filled_at.insert(shelf, now);
-            }
             uses.insert(shelf, found);
         }
         uses
@@ -156,6 +209,30 @@ impl Planner {
         let arriving = rows.filter(|row| !row.retired && row.stage != Stage::Member);
         arriving.filter_map(with_reason).collect()
     }
+}
+
+/// What holds all moves for balance back. A shelf without replicas does not: a large cluster always has a dead disk.
+pub(crate) fn balance_waits(situation: &Situation<'_>, wall_ms: u64) -> Option<Wait> {
+    let groups = situation.groups;
+    let condition = |shelf: &ShelfId| situation.shelves.get(shelf).copied().unwrap_or_default();
+    let live = groups.values().flatten().filter(|row| !row.retired);
+    let away = live.map(|row| row.place.shelf).find(|shelf| condition(shelf).is_away);
+    let lacking = groups.iter().find(|(group, rows)| {
+        // A successor fills the gap only when it is complete.
+        let members = rows.iter().filter(|row| row.stage == Stage::Member);
+        !vacancies(&Vec::from_iter(members.copied()), **group).is_empty()
+    });
+    let mut left = under_way(groups).filter_map(|found| Some(found.from?.shelf));
+    let drained = left.find(|shelf| condition(shelf).drain.is_some());
+    let failed = lost_within(groups, BALANCE_AFTER_FAILURE_MS, wall_ms).find(|row| row.stage != Stage::Member);
+    let reasons = [
+        has_too_many_losses(situation, wall_ms).then_some(Wait::Losses),
+        away.map(Wait::Away),
+        lacking.map(|(group, _)| Wait::Repair(*group)),
+        drained.map(Wait::Drain),
+        failed.map(|row| Wait::FailedMove(row.place.shelf)),
+    ];
+    reasons.into_iter().flatten().next()
 }
 
 /// Replicas that were lost lately. Log time stays ahead after clocks were ahead, so a time far in the future does not count.

@@ -4,7 +4,7 @@
 //! Invariants
 //! - At most one replica of a group is on its way, and [`ARRIVING_PER_SHELF_MAX`] on their way to a shelf.
 //! - An intact voter never moves to where it is less safe, unless an administrator has accepted that.
-//! - Every chain of moves ends: a move without need makes a group safer, or loads shelves more evenly.
+//! - Every chain of moves ends: a move leaves a shelf that takes no replicas, or makes a group safer.
 //!
 //! Must not know: clocks, disks, the directory.
 
@@ -14,7 +14,7 @@ use mail_model::{ReplicaId, ShelfId};
 
 use crate::assignment::{Assignment, Groups, Stage};
 use crate::limits::ARRIVING_PER_SHELF_MAX;
-use crate::spots::{Shared, Spot, place_one, shared_with};
+use crate::spots::{Shared, Spot, place_one};
 use crate::succession::{is_in_motion, seats};
 
 /// What a shelf is good for, as far as replicas go.
@@ -36,6 +36,12 @@ pub(crate) enum Use {
     Drained,
     /// The same, even if its groups are less safe afterwards.
     DrainedAtAnyRisk,
+}
+
+impl Use {
+    pub(crate) fn is_drained(self) -> bool {
+        matches!(self, Self::Drained | Self::DrainedAtAnyRisk)
+    }
 }
 
 /// Why a replica gets a successor, the most urgent first.
@@ -73,6 +79,10 @@ pub(crate) struct Scene<'a> {
     pub(crate) groups: &'a Groups,
     /// What each shelf is good for; those that are missing are closed.
     pub(crate) uses: &'a BTreeMap<ShelfId, Use>,
+    /// The shelves, sorted into kinds. Those of one kind have the same node and labels, so a replica is as safe on each.
+    kinds: Vec<Vec<&'a Spot>>,
+    /// Each shelf with the index of its kind.
+    by_shelf: BTreeMap<ShelfId, (&'a Spot, usize)>,
 }
 
 /// What was decided.
@@ -84,12 +94,30 @@ pub(crate) struct Plan {
 }
 
 /// What a replica shares with the rest of its group. Less is safer, and voters count first.
-#[derive(Clone, Copy, Debug, PartialEq, Eq, PartialOrd, Ord)]
-struct Risk {
+#[derive(Clone, Copy, Debug, Default, PartialEq, Eq, PartialOrd, Ord)]
+pub(crate) struct Risk {
     /// With other voters, if it votes itself. This decides what the group survives.
-    voters: Shared,
+    pub(crate) voters: Shared,
     /// With learners, too.
     all: Shared,
+}
+
+/// The shelves of the other replicas of a group, as one replica sees them. The flag says that both replicas vote.
+pub(crate) struct Neighbours<'a>(Vec<(&'a Spot, bool)>);
+
+impl Neighbours<'_> {
+    /// The risk of the replica if it were on `spot`.
+    pub(crate) fn risk(&self, spot: &Spot) -> Risk {
+        let voters = self.0.iter().filter(|(_, both_vote)| *both_vote);
+        Risk {
+            voters: Shared::of(spot, voters.map(|(other, _)| *other)),
+            all: Shared::of(spot, self.0.iter().map(|(other, _)| *other)),
+        }
+    }
+
+    fn are_on(&self, shelf: ShelfId) -> bool {
+        self.0.iter().any(|(spot, _)| spot.shelf == shelf)
+    }
 }
 
 /// Replicas of each shelf: all, and those on their way there.
@@ -120,17 +148,47 @@ impl Loads {
     }
 }
 
-impl Scene<'_> {
+impl<'a> Scene<'a> {
+    pub(crate) fn new(spots: &'a [Spot], groups: &'a Groups, uses: &'a BTreeMap<ShelfId, Use>) -> Self {
+        let mut kinds: BTreeMap<_, Vec<&Spot>> = BTreeMap::new();
+        for spot in spots {
+            kinds.entry((spot.node, &spot.labels)).or_default().push(spot);
+        }
+        let kinds: Vec<_> = kinds.into_values().collect();
+        let mut by_shelf = BTreeMap::new();
+        for (kind, spots) in kinds.iter().enumerate() {
+            by_shelf.extend(spots.iter().map(|spot| (spot.shelf, (*spot, kind))));
+        }
+        Self {
+            spots,
+            groups,
+            uses,
+            kinds,
+            by_shelf,
+        }
+    }
+
+    pub(crate) fn spot(&self, shelf: ShelfId) -> Option<&'a Spot> {
+        self.spot_and_kind(shelf).map(|(spot, _)| spot)
+    }
+
+    pub(crate) fn spot_and_kind(&self, shelf: ShelfId) -> Option<(&'a Spot, usize)> {
+        self.by_shelf.get(&shelf).copied()
+    }
+
     /// What has to move. Where one of the `just_lost` can soon go back to its own shelf, that is waited for.
     pub(crate) fn needed(&self, just_lost: &BTreeSet<ReplicaId>) -> Plan {
+        self.needed_up_to(just_lost, ARRIVING_PER_SHELF_MAX)
+    }
+
+    /// The same, with at most `arriving_max` replicas on their way to a shelf.
+    pub(crate) fn needed_up_to(&self, just_lost: &BTreeSet<ReplicaId>, arriving_max: usize) -> Plan {
         let (mut plan, mut loads) = (Plan::default(), Loads::of(self.groups));
         let mut filling_moves = self.groups.values().any(|rows| self.is_leaving_a_filling_shelf(rows));
         let resting = self.groups.iter().filter(|(group, rows)| !is_in_motion(rows, **group));
         let ready = resting.filter(|(_, rows)| !self.awaits_its_shelf(rows, just_lost));
         let seats = ready.flat_map(|(group, rows)| seats(rows, *group));
-        let mut leaving: Vec<_> = seats
-            .filter_map(|seat| Some((self.why_leaves(&seat, &loads)?, seat)))
-            .collect();
+        let mut leaving: Vec<_> = seats.filter_map(|seat| Some((self.why_leaves(&seat)?, seat))).collect();
         leaving.sort_by_key(|(why, _)| *why);
         let mut decided = BTreeSet::new();
         for (why, from) in leaving {
@@ -146,7 +204,7 @@ impl Scene<'_> {
                 continue;
             };
             decided.insert(from.group);
-            if loads.arriving(to) >= ARRIVING_PER_SHELF_MAX || why == Why::Filling && filling_moves {
+            if loads.arriving(to) >= arriving_max || why == Why::Filling && filling_moves {
                 continue;
             }
             filling_moves |= why == Why::Filling;
@@ -154,25 +212,6 @@ impl Scene<'_> {
             plan.moves.push(Move { from, to, why });
         }
         plan
-    }
-
-    /// One replica that is better elsewhere although nothing is wrong where it is. To be asked only when nothing is wrong
-    /// anywhere, and nothing on its way.
-    pub(crate) fn better(&self) -> Option<Move> {
-        let loads = Loads::of(self.groups);
-        let gain = |from: Assignment| {
-            let why = Why::Spread;
-            let to = self.place_for(&from, why, &loads)?;
-            let (here, there) = (self.risk(&from, from.place.shelf), self.risk(&from, to));
-            let evens_out = loads.all(from.place.shelf) > loads.all(to) + 1;
-            (there < here || there == here && evens_out).then_some((there == here, Move { from, to, why }))
-        };
-        let moves = self
-            .groups
-            .iter()
-            .flat_map(|(group, rows)| seats(rows, *group))
-            .filter_map(gain);
-        moves.min_by_key(|(is_as_safe, _)| *is_as_safe).map(|(_, found)| found)
     }
 
     /// Whether a new plan would avoid the shelf of a successor that has no room there. The new plan assumes that the data of
@@ -188,13 +227,9 @@ impl Scene<'_> {
         let (mut groups, mut uses) = (self.groups.clone(), self.uses.clone());
         groups.insert(arriving.group, others);
         uses.insert(arriving.place.shelf, Use::WasFilling);
-        let anew = Scene {
-            spots: self.spots,
-            groups: &groups,
-            uses: &uses,
-        };
+        let anew = Scene::new(self.spots, &groups, &uses);
         let loads = Loads::of(&groups);
-        let why = anew.why_leaves(&before, &loads);
+        let why = anew.why_leaves(&before);
         let to = why.and_then(|why| anew.place_for(&before, why, &loads));
         to != Some(arriving.place.shelf)
     }
@@ -211,14 +246,14 @@ impl Scene<'_> {
         lost.any(|row| !is_ready(row))
     }
 
-    fn use_of(&self, shelf: ShelfId) -> Use {
+    pub(crate) fn use_of(&self, shelf: ShelfId) -> Use {
         self.uses.get(&shelf).copied().unwrap_or(Use::Closed)
     }
 
-    fn why_leaves(&self, seat: &Assignment, loads: &Loads) -> Option<Why> {
+    fn why_leaves(&self, seat: &Assignment) -> Option<Why> {
         match self.use_of(seat.place.shelf) {
             _ if seat.retired => Some(Why::Lost),
-            _ if self.is_crowded(seat, loads) => Some(Why::Crowded),
+            _ if self.is_crowded(seat) => Some(Why::Crowded),
             Use::Drained | Use::DrainedAtAnyRisk => Some(Why::Drained),
             Use::Away => Some(Why::Away),
             Use::Filling => Some(Why::Filling),
@@ -236,30 +271,36 @@ impl Scene<'_> {
         filling.any(|row| left.contains(&row.replica))
     }
 
-    /// Shelves of the other replicas of its group that `count`.
-    fn beside(&self, from: &Assignment, count: fn(&Assignment) -> bool) -> Vec<ShelfId> {
-        let of_group = self.groups.get(&from.group).into_iter().flatten();
-        let others = of_group.filter(|row| !row.retired && row.replica != from.replica && count(row));
-        others.map(|row| row.place.shelf).collect()
+    /// The neighbours of the replica `of`, in a group that has these `rows`.
+    pub(crate) fn neighbours(&self, rows: &[Assignment], of: &Assignment) -> Neighbours<'a> {
+        let others = rows.iter().filter(|row| !row.retired && row.replica != of.replica);
+        let spots = others.filter_map(|row| Some((self.spot(row.place.shelf)?, row.votes && of.votes)));
+        Neighbours(spots.collect())
+    }
+
+    fn beside(&self, of: &Assignment) -> Neighbours<'a> {
+        self.neighbours(self.groups.get(&of.group).map_or(&[], Vec::as_slice), of)
+    }
+
+    fn may_take(&self, shelf: ShelfId, from: &Assignment, why: Why) -> bool {
+        match self.use_of(shelf) {
+            // It may have been full, and what has moved away would come back.
+            Use::WasFilling if why == Why::Filling => false,
+            Use::Open | Use::WasFilling => from.retired || shelf != from.place.shelf,
+            // Two replicas on one node for want of another would be the greater risk.
+            Use::OnProbation => from.retired,
+            Use::Closed | Use::Filling | Use::Away | Use::Drained | Use::DrainedAtAnyRisk => false,
+        }
     }
 
     /// The best shelf for a successor. That of one that is lost may be ready to take it.
     pub(crate) fn place_for(&self, from: &Assignment, why: Why, loads: &Loads) -> Option<ShelfId> {
-        let may_take = |spot: &Spot| match self.use_of(spot.shelf) {
-            // It may have been full, and what has moved away would come back.
-            Use::WasFilling if matches!(why, Why::Filling | Why::Spread) => false,
-            Use::Open | Use::WasFilling => from.retired || spot.shelf != from.place.shelf,
-            // Two replicas on one node for want of another would be the greater risk.
-            Use::OnProbation => from.retired,
-            Use::Closed | Use::Filling | Use::Away | Use::Drained | Use::DrainedAtAnyRisk => false,
-        };
         let was_at = from.retired.then_some(from.place.shelf);
-        let beside = self.beside(from, |_| true);
-        let free = self
-            .spots
-            .iter()
-            .filter(|spot| may_take(spot) && !beside.contains(&spot.shelf));
-        let risks: BTreeMap<ShelfId, Risk> = free.map(|spot| (spot.shelf, self.risk(from, spot.shelf))).collect();
+        let neighbours = self.beside(from);
+        let beside: Vec<ShelfId> = neighbours.0.iter().map(|(spot, _)| spot.shelf).collect();
+        let is_free = |spot: &&Spot| self.may_take(spot.shelf, from, why) && !neighbours.are_on(spot.shelf);
+        let free = self.spots.iter().filter(is_free);
+        let risks: BTreeMap<ShelfId, Risk> = free.map(|spot| (spot.shelf, neighbours.risk(spot))).collect();
         let least = risks.values().min()?;
         let best = |may_have_filled: bool| {
             place_one(
@@ -291,23 +332,22 @@ impl Scene<'_> {
     }
 
     /// See [`Why::Crowded`].
-    fn is_crowded(&self, seat: &Assignment, loads: &Loads) -> bool {
-        let here = self.risk(seat, seat.place.shelf).voters;
-        let is_safer = |to| self.risk(seat, to).voters < here;
-        here > Shared::default() && self.place_for(seat, Why::Crowded, loads).is_some_and(is_safer)
+    fn is_crowded(&self, seat: &Assignment) -> bool {
+        let Some(spot) = self.spot(seat.place.shelf) else {
+            return false;
+        };
+        let beside = self.beside(seat);
+        let here = beside.risk(spot).voters;
+        let safer = self.kinds.iter().filter(|kind| beside.risk(kind[0]).voters < here);
+        let is_free = |to: &&Spot| self.may_take(to.shelf, seat, Why::Crowded) && !beside.are_on(to.shelf);
+        here > Shared::default() && safer.flatten().any(is_free)
     }
 
     /// The risk of a replica if it were on `shelf`.
     fn risk(&self, of: &Assignment, shelf: ShelfId) -> Risk {
-        let shared = |count| shared_with(self.spots, shelf, &self.beside(of, count));
-        Risk {
-            voters: if of.votes {
-                shared(|row| row.votes)
-            } else {
-                Shared::default()
-            },
-            all: shared(|_| true),
-        }
+        self.spot(shelf)
+            .map(|spot| self.beside(of).risk(spot))
+            .unwrap_or_default()
     }
 }
 

@@ -58,7 +58,6 @@ pub struct Situation<'a> {
 
 impl Situation<'_> {
     pub(crate) fn scene<'s>(&'s self, uses: &'s BTreeMap<ShelfId, Use>) -> Scene<'s> {
-        let (spots, groups) = (self.spots, self.groups);
-        Scene { spots, groups, uses }
+        Scene::new(self.spots, self.groups, uses)
     }
 }

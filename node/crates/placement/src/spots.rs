@@ -48,6 +48,8 @@ pub struct Spot {
     pub shelf: ShelfId,
     /// What it shares with others.
     pub labels: Labels,
+    /// Shelves get replicas in proportion to their weights.
+    pub weight: u32,
 }
 
 impl Spot {
@@ -92,10 +94,10 @@ pub fn place(spots: &[Spot], groups: u32, replication: usize, next_replica: &mut
     plans
 }
 
-/// What a replica on `shelf` shares with those on the shelves `beside`: less is safer.
-pub(crate) fn shared_with(spots: &[Spot], shelf: ShelfId, beside: &[ShelfId]) -> Shared {
-    let find = |shelf: &ShelfId| spots.iter().find(|spot| spot.shelf == *shelf);
-    find(&shelf).map_or_else(Shared::default, |spot| Shared::of(spot, beside.iter().filter_map(find)))
+/// The price of the `nth` replica on a shelf or node: (n - 1/2) / weight, in fixed point. Giving each replica to the cheapest place
+/// is the Sainte-Laguë method, which favours neither large nor small places.
+pub(crate) fn price(nth: u64, weight: u64) -> u64 {
+    ((2 * nth).saturating_sub(1) << 36) / weight.max(1)
 }
 
 /// Where the next replica of a group goes, beside those on the shelves `beside`: by the same rules, among the shelves that
@@ -132,7 +134,7 @@ struct Board<'a> {
 
 #[derive(Default)]
 struct NodeLoad {
-    shelves: u64,
+    weight: u64,
     replicas: u64,
     firsts: u64,
 }
@@ -150,7 +152,7 @@ impl<'a> Board<'a> {
     fn new(spots: &'a [Spot]) -> Self {
         let mut nodes: BTreeMap<NodeId, NodeLoad> = BTreeMap::new();
         for spot in spots {
-            nodes.entry(spot.node).or_default().shelves += 1;
+            nodes.entry(spot.node).or_default().weight += u64::from(spot.weight);
         }
         Self {
             spots,
@@ -221,10 +223,11 @@ impl<'a> Board<'a> {
         others.filter_map(on).collect()
     }
 
-    /// How much a shelf has to carry already: itself, then its node per shelf, then its place in the list.
+    /// How much a shelf has to carry already: itself, then its node, both by weight, then its place in the list.
     fn burden(&self, at: usize) -> (u64, u64, usize) {
         let node = &self.nodes[&self.spots[at].node];
-        (self.load[at], node.replicas * 1_000 / node.shelves.max(1), at)
+        let own = price(self.load[at] + 1, self.spots[at].weight.into());
+        (own, price(node.replicas + 1, node.weight), at)
     }
 
     fn shared(&self, at: usize, chosen: &[usize]) -> Shared {
@@ -237,7 +240,7 @@ impl<'a> Board<'a> {
 }
 
 impl Shared {
-    fn of<'s>(spot: &Spot, others: impl Iterator<Item = &'s Spot>) -> Self {
+    pub(crate) fn of<'s>(spot: &Spot, others: impl Iterator<Item = &'s Spot>) -> Self {
         let same = |own: &Option<String>, other: &Option<String>| usize::from(own.is_some() && own == other);
         let with = |other: &Spot| Self {
             nodes: usize::from(spot.node == other.node),

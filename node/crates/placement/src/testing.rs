@@ -4,6 +4,8 @@ use std::collections::{BTreeMap, BTreeSet};
 
 use mail_model::{GroupId, NodeId, ReplicaId, ShelfId};
 
+use crate::balance::Balance;
+use crate::forecast::settled;
 use crate::scene::{Plan, Scene, Use};
 use crate::{Assignment, Condition, Groups, Labels, Move, Situation, Spot, Stage, place};
 
@@ -21,6 +23,7 @@ impl World {
                 node: NodeId([node; 16]),
                 shelf: shelf_id(node, shelf),
                 labels: Labels::default(),
+                weight: 1,
             };
             (0..*shelves).map(spot)
         };
@@ -37,11 +40,7 @@ impl World {
     }
 
     pub(crate) fn scene(&self) -> Scene<'_> {
-        Scene {
-            spots: &self.spots,
-            groups: &self.groups,
-            uses: &self.uses,
-        }
+        Scene::new(&self.spots, &self.groups, &self.uses)
     }
 
     /// The cluster with all shelves well but the `odd` ones.
@@ -60,7 +59,7 @@ impl World {
         for _ in 0..1_000 {
             let needed = self.needed().moves;
             let moves: Vec<Move> = match needed.is_empty() {
-                true => self.scene().better().into_iter().collect(),
+                true => Balance::new(&self.scene(), settled(&self.groups)).take(1).collect(),
                 false => needed,
             };
             if moves.is_empty() {

@@ -5,6 +5,7 @@ use minicbor::{Decode, Encode};
 use placement::Stage;
 use replication::StateTxn;
 
+use super::steer_rebalance::count_move;
 use super::{ChangeReply, founded};
 use crate::key;
 use crate::rejection::{Refused, Rejection};
@@ -36,6 +37,9 @@ impl AdvanceReplica {
         }
         record.stage = self.stage;
         rows::write(txn, key::replica(replica), &record);
+        if self.stage == Stage::Member {
+            count_move(txn)?;
+        }
         // Who had its place is not needed any more, lost or not.
         if let Some(before) = record.succeeds.filter(|_| self.stage == Stage::Member)
             && let Some(mut succeeded) = rows::replica(txn, before)?

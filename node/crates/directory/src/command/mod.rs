@@ -36,6 +36,7 @@ mod set_credentials;
 mod set_policy;
 mod set_quota;
 mod set_send_as;
+mod steer_rebalance;
 
 use mail_model::{AccountId, Address, Domain, GroupId, Level, LevelMark, ReplicaId};
 use minicbor::{Decode, Encode};
@@ -72,6 +73,7 @@ pub use set_credentials::SetCredentials;
 pub use set_policy::{PolicyChange, SetPolicy};
 pub use set_quota::SetQuota;
 pub use set_send_as::SetSendAs;
+pub use steer_rebalance::SteerRebalance;
 
 use super::limits::{
     CREDENTIAL_BYTES_MAX, CREDENTIALS_MAX, POLICY_TEXT_BYTES_MAX, PROGRAM_BYTES_MAX, SCHEME_BYTES_MAX,
@@ -149,6 +151,8 @@ pub enum DirectoryCommand {
     SetSendAs(#[n(0)] SetSendAs),
     #[n(32)]
     NoteForeignFrom(#[n(0)] NoteForeignFrom),
+    #[n(55)]
+    SteerRebalance(#[n(0)] SteerRebalance),
 }
 
 /// What a command answers.
@@ -190,6 +194,7 @@ impl DirectoryCommand {
     #[must_use]
     pub fn level(&self) -> Level {
         match self {
+            Self::SteerRebalance(_) => Level::GROWTH,
             Self::DrainShelf(command) if command.accept_risk => Level::RISKY_DRAINS,
             Self::SetPolicy(command) if command.needs_account_rules() => Level::ACCOUNT_RULES,
             Self::SetSendAs(_) | Self::NoteForeignFrom(_) => Level::ACCOUNT_RULES,
@@ -222,6 +227,7 @@ impl DirectoryCommand {
             Self::AdvanceReplica(command) => command.apply(txn),
             Self::NoteEvents(command) => command.apply(txn),
             Self::DrainShelf(command) => command.apply(txn, at),
+            Self::SteerRebalance(command) => command.apply(txn, at),
             Self::GoOnFrom(command) => command.apply(txn, at),
             Self::RestoreAccount(command) => command.apply(txn, at),
             Self::BeginErasure(command) => command.apply(txn, at),
@@ -269,6 +275,7 @@ into_command!(
     AdvanceReplica,
     NoteEvents,
     DrainShelf,
+    SteerRebalance,
     GoOnFrom,
     RestoreAccount,
     BeginErasure,

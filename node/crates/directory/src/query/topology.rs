@@ -4,7 +4,7 @@ use std::collections::BTreeMap;
 
 use mail_model::{GroupId, Level, NodeId, NotRaised, ReplicaId, ShelfId, may_raise};
 use minicbor::{Decode, Encode};
-use placement::{Assignment, Drain};
+use placement::{Assignment, Drain, Rebalance};
 use replication::{GivenUp, KeyRange, ReplicaPlace, ShelfError};
 
 use crate::key;
@@ -74,6 +74,9 @@ pub struct Topology {
     /// Their replicas, those retired among them.
     #[n(4)]
     pub replicas: Vec<ReplicaInfo>,
+    /// The present or last rebalance, from [`Level::GROWTH`] on.
+    #[n(5)]
+    pub rebalance: Option<Rebalance>,
 }
 
 impl Topology {
@@ -174,6 +177,7 @@ pub(crate) fn topology(rows: &dyn Rows) -> Result<Option<Topology>, ShelfError> 
         shelves,
         groups,
         replicas,
+        rebalance: rows::read(rows, key::REBALANCE)?,
     }))
 }
 

@@ -14,6 +14,7 @@ fn spot(node: usize, shelf: usize, labels: Labels) -> Spot {
         node: NodeId(id(1, node)),
         shelf: ShelfId(id(2, node * 1_000 + shelf)),
         labels,
+        weight: 1,
     }
 }
 

@@ -21,6 +21,7 @@ const SOURCES: &[(&str, &str, &[&str])] = &[
     ("directory", "query/topology.rs", &[]),
     // Decoding a command checks its addresses, names and keywords.
     ("mail-model", "", &["lib.rs", "sasl.rs"]),
+    ("placement", "rebalance.rs", &[]),
     ("placement", "succession.rs", &[]),
     ("replication", "raft/sessions.rs", &[]),
 ];

@@ -21,6 +21,7 @@ mod every_level;
 mod level_0;
 mod level_2;
 mod level_3;
+mod level_4_rebalance;
 mod limits;
 mod log;
 mod recorder;
@@ -190,6 +191,7 @@ fn every_script_has_its_log() {
     for (name, machine, script) in level_0::SCRIPTS
         .iter()
         .chain(level_2::SCRIPTS)
+        .chain(level_4_rebalance::SCRIPTS)
         .chain(every_level::SCRIPTS)
         .chain(level_3::SCRIPTS.into_iter().flatten())
     {

@@ -1,0 +1,222 @@
+//! `holdfast plan`: shows the moves of replicas, and pauses, resumes or stops a rebalance.
+
+use clap::Subcommand;
+use cluster_config::admin::{GetPlan, MoveRow, PlanReport, ShareRow, SteerPlan, StuckRow};
+use placement::{Pace, RebalanceState};
+
+use super::Global;
+use super::config::counted;
+use super::status::duration;
+use crate::admin_client::AdminClient;
+use crate::limits::PLANNED_MOVES_SHOWN;
+use crate::output::{self, Cell, Rows};
+
+/// Show which replicas move, and pause, resume or stop a rebalance
+#[derive(Subcommand)]
+#[command(after_help = "Examples:\n  holdfast plan show\n  holdfast plan pause")]
+pub(super) enum Plan {
+    /// Show each shelf's share, the next moves, the progress and the time left
+    #[command(after_help = "Example:\n  holdfast plan show")]
+    Show,
+    /// Begin no more moves for balance until you resume, not even automatic ones
+    ///
+    /// Moves that have begun are completed. Repairs and drains go on.
+    #[command(after_help = "Example:\n  holdfast plan pause")]
+    Pause,
+    /// End a pause
+    #[command(after_help = "Example:\n  holdfast plan resume")]
+    Resume,
+    /// End the rebalance, or a pause
+    ///
+    /// Moves that have begun are completed, and none is undone. After replace_after_s (15 minutes) the cluster balances by
+    /// itself again, at slow pace. To prevent that, pause instead.
+    #[command(after_help = "Example:\n  holdfast plan stop")]
+    Stop,
+}
+
+pub(super) fn run(global: &Global, plan: &Plan) -> anyhow::Result<()> {
+    match plan {
+        Plan::Show => show(global, PLANNED_MOVES_SHOWN),
+        Plan::Pause => steer(global, SteerPlan::Pause),
+        Plan::Resume => steer(global, SteerPlan::Resume),
+        Plan::Stop => steer(global, SteerPlan::Stop),
+    }
+}
+
+pub(super) fn steer(global: &Global, call: SteerPlan) -> anyhow::Result<()> {
+    let client = AdminClient::new(global.cluster()?)?;
+    let report = global.block_on(client.anywhere(&call))??;
+    let mut lines = summary(&report);
+    if report.state == RebalanceState::Running && !report.moves.is_empty() {
+        lines.push("To follow it: holdfast plan show".to_owned());
+    }
+    global.done(&lines.join("\n"), &report)
+}
+
+/// A terminal gets at most `planned_max` of the moves that have not begun.
+pub(super) fn show(global: &Global, planned_max: usize) -> anyhow::Result<()> {
+    let client = AdminClient::new(global.cluster()?)?;
+    let report = global.block_on(client.anywhere(&GetPlan {}))??;
+    if global.json {
+        return output::json(&report);
+    }
+    let shown = if output::is_terminal() {
+        planned_max.saturating_add(under_way(&report))
+    } else {
+        usize::MAX
+    };
+    let header = ["SHELF", "WEIGHT", "REPLICAS", "PLANNED", "NOTE"];
+    table("shelf", &header, report.shelves.iter().map(share_row))?;
+    let header = ["GROUP", "FROM", "TO", "STATE", "REASON"];
+    table("move", &header, report.moves.iter().take(shown).map(move_row))?;
+    table("stuck", &["GROUP", "STUCK ON"], report.stuck.iter().map(stuck_row))?;
+    if !output::is_terminal() {
+        return Ok(table("plan", &[], [progress_row(&report)].into_iter())?);
+    }
+    let mut lines = summary(&report);
+    if report.moves.len() > shown {
+        lines.push("To list all moves: holdfast rebalance --dry-run".to_owned());
+    }
+    Ok(output::line(&lines.join("\n"))?)
+}
+
+fn table(kind: &str, header: &[&str], rows: impl Iterator<Item = Vec<Cell>>) -> std::io::Result<()> {
+    let rows: Vec<_> = rows.collect();
+    if rows.is_empty() {
+        return Ok(());
+    }
+    output::rows(&Rows {
+        kind: Some(kind),
+        header,
+        rows: &rows,
+        none: "",
+    })?;
+    output::gap()
+}
+
+fn cell(value: Option<impl ToString>) -> Cell {
+    value.map(|value| value.to_string()).unwrap_or_default().into()
+}
+
+fn share_row(row: &ShareRow) -> Vec<Cell> {
+    vec![
+        row.shelf.as_str().into(),
+        row.weight.to_string().into(),
+        row.replicas.to_string().into(),
+        row.planned.to_string().into(),
+        cell(row.closed.as_ref()),
+    ]
+}
+
+fn move_row(row: &MoveRow) -> Vec<Cell> {
+    vec![
+        row.group.to_string().into(),
+        cell(row.from.as_ref()),
+        row.to.as_str().into(),
+        if row.under_way { "moving" } else { "planned" }.into(),
+        cell(row.reason.as_ref()),
+    ]
+}
+
+fn stuck_row(row: &StuckRow) -> Vec<Cell> {
+    vec![row.group.to_string().into(), row.shelf.as_str().into()]
+}
+
+fn progress_row(report: &PlanReport) -> Vec<Cell> {
+    let state = match report.state {
+        RebalanceState::Idle => "idle",
+        RebalanceState::Running => "running",
+        RebalanceState::Paused => "paused",
+        RebalanceState::Stopped => "stopped",
+    };
+    vec![
+        state.into(),
+        cell(report.pace.map(pace_name)),
+        report.moved.to_string().into(),
+        report.moves.len().to_string().into(),
+        cell(report.moves_per_hour.map(|rate| format!("{rate:.1}"))),
+        cell(report.left_s),
+        cell(report.waits.as_ref()),
+    ]
+}
+
+fn pace_name(pace: Pace) -> &'static str {
+    match pace {
+        Pace::Slow => "slow",
+        Pace::Normal => "normal",
+        Pace::Fast => "fast",
+    }
+}
+
+fn under_way(report: &PlanReport) -> usize {
+    report.moves.iter().filter(|row| row.under_way).count()
+}
+
+/// The state in sentences, with the command that changes it.
+fn summary(report: &PlanReport) -> Vec<String> {
+    let (moved, left, moving) = (report.moved, report.moves.len(), under_way(report));
+    let all = counted(moved as usize + left, "move", "moves");
+    let progress = format!("{moved} of {all} done, {moving} under way");
+    let rest = format!("{} left, {moving} under way", counted(left, "move", "moves"));
+    let mut lines = vec![match (report.state, report.pace) {
+        (RebalanceState::Paused, _) if left == 0 => "Balancing is paused. No move is left.".to_owned(),
+        (RebalanceState::Paused, _) => format!("Balancing is paused: {progress}."),
+        _ if left == 0 => "Nothing to move: the shelves are as even as safety and room allow.".to_owned(),
+        (RebalanceState::Running, Some(pace)) => format!("Rebalancing at {} pace: {progress}.", pace_name(pace)),
+        (RebalanceState::Running, None) => format!("The cluster balances by itself: {progress}."),
+        (RebalanceState::Stopped, _) => format!("The last rebalance was stopped: {rest}."),
+        (RebalanceState::Idle, _) => format!("No rebalance runs: {rest}."),
+    }];
+    if let (Some(rate), Some(left_s @ 1..)) = (report.moves_per_hour, report.left_s) {
+        lines.push(format!("{rate:.1} moves an hour, about {} left.", duration(left_s)));
+    }
+    lines.extend(
+        report
+            .waits
+            .iter()
+            .map(|why| format!("Moves for balance wait: {}.", output::escaped(why))),
+    );
+    if !report.stuck.is_empty() {
+        let stuck = counted(
+            report.stuck.len(),
+            "lost or drained replica",
+            "lost or drained replicas",
+        );
+        lines.push(format!("No shelf can take {stuck}: add a shelf, or make room."));
+    }
+    let is_ordered = report.state == RebalanceState::Running && report.pace.is_some();
+    if report.state == RebalanceState::Paused {
+        lines.push("Repairs and drains go on. To end the pause: holdfast plan resume".to_owned());
+    } else if !is_ordered && report.moves.iter().any(|row| row.reason.as_deref() == Some("balance")) {
+        lines.push("By itself the cluster moves one replica at a time, when all has been well for a while.".to_owned());
+        lines.push("To balance now: holdfast rebalance. To hold it back: holdfast plan pause".to_owned());
+    }
+    lines
+}
+
+#[cfg(test)]
+mod tests {
+    use super::*;
+
+    #[test]
+    fn a_running_rebalance_is_told_with_progress_rate_and_time_left() {
+        let row = |under_way| MoveRow {
+            under_way,
+            ..MoveRow::default()
+        };
+        let report = PlanReport {
+            state: RebalanceState::Running,
+            pace: Some(Pace::Fast),
+            moved: 5,
+            moves_per_hour: Some(12.0),
+            left_s: Some(900),
+            moves: [true, false, false].map(row).to_vec(),
+            ..PlanReport::default()
+        };
+        let expected = [
+            "Rebalancing at fast pace: 5 of 8 moves done, 1 under way.",
+            "12.0 moves an hour, about 15 min left.",
+        ];
+        assert_eq!(summary(&report), expected);
+    }
+}

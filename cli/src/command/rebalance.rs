@@ -1,0 +1,45 @@
+//! `holdfast rebalance`: gives each shelf its share of the replicas now.
+
+use clap::{Args, ValueEnum};
+use cluster_config::admin::SteerPlan;
+use placement::Pace;
+
+use super::{Global, plan};
+
+/// Give each shelf its share of the replicas, starting now
+///
+/// Shelves get replicas in proportion to their weights. No move makes a group less safe, and mail is served meanwhile. The
+/// command returns at once, and holdfast plan show has the progress. Run it again to change the pace. Without this command the
+/// cluster balances by itself, at slow pace, when all has been well for replace_after_s (15 minutes).
+#[derive(Args)]
+#[command(after_help = "Examples:\n  holdfast rebalance --dry-run\n  holdfast rebalance --pace fast")]
+pub(super) struct Rebalance {
+    /// List all moves, and change nothing
+    #[arg(long)]
+    dry_run: bool,
+    /// How many replicas move at once [default: as set for the present rebalance, else normal]
+    #[arg(long, value_enum)]
+    pace: Option<PaceName>,
+}
+
+#[derive(Clone, Copy, ValueEnum)]
+enum PaceName {
+    /// One in the cluster
+    Slow,
+    /// One for each shelf, and two for each node
+    Normal,
+    /// Four for each shelf, and eight for each node
+    Fast,
+}
+
+pub(super) fn run(global: &Global, rebalance: &Rebalance) -> anyhow::Result<()> {
+    if rebalance.dry_run {
+        return plan::show(global, usize::MAX);
+    }
+    let pace = rebalance.pace.map(|name| match name {
+        PaceName::Slow => Pace::Slow,
+        PaceName::Normal => Pace::Normal,
+        PaceName::Fast => Pace::Fast,
+    });
+    plan::steer(global, SteerPlan::Start { pace })
+}

@@ -1,0 +1,45 @@
+//! SteerRebalance: an administrator or the planner changes the state or pace of the rebalance.
+//!
+//! Invariant: the row of the rebalance exists only from [`Level::GROWTH`] on.
+
+use mail_model::Level;
+use minicbor::{Decode, Encode};
+use placement::{Rebalance, Steer};
+use replication::{AppliedAt, StateTxn};
+
+use super::{ChangeReply, founded};
+use crate::rejection::{Refused, Rejection};
+use crate::{key, rows};
+
+/// See [`Rebalance::steered`]. Needs [`Level::GROWTH`].
+#[derive(Clone, Debug, PartialEq, Eq, Encode, Decode)]
+pub struct SteerRebalance {
+    /// The change.
+    #[n(0)]
+    pub steer: Steer,
+}
+
+impl SteerRebalance {
+    pub(super) fn apply(&self, txn: &mut StateTxn<'_>, at: &AppliedAt) -> Result<ChangeReply, Refused> {
+        if at.level < Level::GROWTH {
+            let reason = format!("it needs level {}", Level::GROWTH);
+            return Err(Rejection::Unreadable { reason }.into());
+        }
+        founded(txn)?;
+        let before: Rebalance = rows::read(txn, key::REBALANCE)?.unwrap_or_default();
+        let after = before.steered(self.steer, at.log_time_ms);
+        if after != before {
+            rows::write(txn, key::REBALANCE.to_vec(), &after);
+        }
+        Ok(ChangeReply::Done)
+    }
+}
+
+/// Counts a replica that has become a member, if a rebalance is open.
+pub(super) fn count_move(txn: &mut StateTxn<'_>) -> Result<(), Refused> {
+    if let Some(mut rebalance) = rows::read(txn, key::REBALANCE)?.filter(Rebalance::is_open) {
+        rebalance.moved += 1;
+        rows::write(txn, key::REBALANCE.to_vec(), &rebalance);
+    }
+    Ok(())
+}

@@ -1,0 +1,45 @@
+//! The script of level 4 for the row of the rebalance.
+
+use directory::testing::founding;
+use directory::{AdvanceReplica, ChangeReply, ReplaceReplica, RetireReplicas, SteerRebalance};
+use placement::Steer::{Finish, Pause, Resume, Start, StartAutomatic, Stop};
+use placement::{Pace, Stage};
+
+use super::Script;
+use super::log::Machine::Directory;
+use super::recorder::Recorder;
+
+pub(super) const SCRIPTS: &[Script] = &[("level-4/directory-rebalance", Directory, rebalance)];
+
+fn rebalance(log: &mut Recorder) {
+    log.unchanged(SteerRebalance { steer: Pause });
+    log.changed(founding());
+    log.about("each change after each other; a finish counts only if it names the time of the last change");
+    let starts = [None, Some(Pace::Slow), Some(Pace::Normal), Some(Pace::Fast)].map(Start);
+    let changes = [[Resume, Stop, StartAutomatic, Pause], starts].concat();
+    for &first in &changes {
+        for &second in &changes {
+            for steer in [first, Finish { since_ms: 1 }, second] {
+                log.wait(1_000);
+                log.changed(SteerRebalance { steer });
+            }
+            let steer = Finish { since_ms: log.now_ms };
+            log.changed(SteerRebalance { steer });
+        }
+    }
+    log.about("a new member counts once, and only while a rebalance is open");
+    for (steer, lost) in [Start(None), Pause, Stop].into_iter().zip(founding().replicas) {
+        log.changed(SteerRebalance { steer });
+        log.changed(RetireReplicas {
+            replicas: vec![lost.id],
+            accept_data_loss: false,
+        });
+        let (replica, shelf) = (lost.id, lost.shelf);
+        let ChangeReply::ReplicaPlanned { replica } = log.outcome(ReplaceReplica { replica, shelf }) else {
+            panic!("no successor is planned");
+        };
+        for stage in [Stage::Joining, Stage::Member, Stage::Member] {
+            log.changed(AdvanceReplica { replica, stage });
+        }
+    }
+}

@@ -1,0 +1,260 @@
+//! Finds the moves that load shelves evenly: each gets replicas in proportion to its weight.
+//!
+//! The n-th replica on a shelf has a [`price`]. The shelf with the dearest replica gives one to the cheapest shelf on which that is
+//! as safe. Between shelves of equal price the prices of their nodes decide. Of the replicas that could go, the one goes that
+//! spreads leaders best.
+//!
+//! Invariants
+//! - No move changes what the voters of a group share.
+//! - Each move for load lowers the sum of the shelves' prices, or keeps it and lowers that of the nodes. A shelf's price does not
+//!   depend on its health or room. So the moves end, even if shelves come and go.
+//! - No move takes the last replica of the system group from a node.
+//!
+//! Must not know: time, and which moves are under way. It works on the groups as they will be when those have arrived.
+
+use std::collections::{BTreeMap, BTreeSet};
+use std::hash::{BuildHasher, BuildHasherDefault, DefaultHasher};
+
+use mail_model::{GroupId, NodeId, ShelfId};
+
+use crate::assignment::{Assignment, Groups, ReplicaPlace};
+use crate::leaders::leader_of;
+use crate::limits::NODES_APART_PERCENT_MAX;
+use crate::scene::{Move, Neighbours, Scene, Use, Why};
+use crate::spots::{Spot, price};
+
+/// Yields the moves, the most useful first. Each move assumes the ones before it.
+pub(crate) struct Balance<'a> {
+    scene: &'a Scene<'a>,
+    groups: Groups,
+    /// The groups that have a replica on each shelf. Drained shelves are left out, here and in `nodes`.
+    held: BTreeMap<ShelfId, BTreeSet<GroupId>>,
+    nodes: BTreeMap<NodeId, NodeLoad>,
+    /// Shelves by the price of their last replica.
+    givers: BTreeSet<Offer>,
+    /// Open shelves by the price of one more.
+    takers: BTreeSet<Offer>,
+    /// Shelves whose replicas found no better place. They are tried again when all others are done. Otherwise the shelves of a small
+    /// rack, which stay the dearest, would be searched before every move.
+    stuck: BTreeSet<ShelfId>,
+    is_system_group_apart: bool,
+}
+
+#[derive(Default)]
+struct NodeLoad {
+    shelves: Vec<ShelfId>,
+    weight: u64,
+    replicas: u64,
+    leaders: u64,
+}
+
+#[derive(Clone, Copy, PartialEq, Eq, PartialOrd, Ord)]
+struct Offer {
+    shelf_price: u64,
+    node_price: u64,
+    shelf: ShelfId,
+}
+
+impl Offer {
+    /// Whether a move from here to `taker` is worth its cost.
+    fn gains_by(&self, taker: &Self) -> bool {
+        let are_nodes_apart = self.node_price * 100 > taker.node_price * (100 + NODES_APART_PERCENT_MAX);
+        self.shelf_price > taker.shelf_price || self.shelf_price == taker.shelf_price && are_nodes_apart
+    }
+}
+
+impl Iterator for Balance<'_> {
+    type Item = Move;
+
+    fn next(&mut self) -> Option<Move> {
+        let (from, to) = self.part_system_group().or_else(|| self.even_out())?;
+        self.carry(&from, to.place());
+        let (to, why) = (to.shelf, Why::Spread);
+        Some(Move { from, to, why })
+    }
+}
+
+impl<'a> Balance<'a> {
+    /// `groups` has one row for each member, as [`crate::forecast::settled`] makes them.
+    pub(crate) fn new(scene: &'a Scene<'a>, mut groups: Groups) -> Self {
+        groups.values_mut().for_each(|rows| rows.retain(|row| !row.retired));
+        let mut balance = Self {
+            scene,
+            groups,
+            held: BTreeMap::new(),
+            nodes: BTreeMap::new(),
+            givers: BTreeSet::new(),
+            takers: BTreeSet::new(),
+            stuck: BTreeSet::new(),
+            is_system_group_apart: false,
+        };
+        for spot in scene.spots.iter().filter(|spot| !scene.use_of(spot.shelf).is_drained()) {
+            let node = balance.nodes.entry(spot.node).or_default();
+            node.shelves.push(spot.shelf);
+            node.weight += u64::from(spot.weight);
+            balance.held.insert(spot.shelf, BTreeSet::new());
+        }
+        for group in Vec::from_iter(balance.groups.keys().copied()) {
+            balance.count(group, true);
+        }
+        balance.offer_all();
+        balance
+    }
+
+    /// Moves one of two replicas of the system group on one node to a node that has none.
+    fn part_system_group(&mut self) -> Option<(Assignment, &'a Spot)> {
+        let rows = self
+            .groups
+            .get(&GroupId::SYSTEM)
+            .filter(|_| !self.is_system_group_apart)?;
+        let on = |node| rows.iter().filter(|row| row.place.node == node).count();
+        let found = rows.iter().filter(|row| on(row.place.node) > 1).find_map(|from| {
+            let (here, beside) = (self.scene.spot(from.place.shelf)?, self.scene.neighbours(rows, from));
+            let mut spots = self.takers.iter().filter_map(|taker| self.scene.spot(taker.shelf));
+            let to = spots.find(|to| on(to.node) == 0 && is_as_safe(&beside, here, to))?;
+            Some((*from, to))
+        });
+        self.is_system_group_apart = found.is_none();
+        found
+    }
+
+    fn even_out(&mut self) -> Option<(Assignment, &'a Spot)> {
+        let has_skipped = !self.stuck.is_empty();
+        let found = self.relieve_dearest();
+        if found.is_some() || !has_skipped {
+            return found;
+        }
+        self.stuck.clear();
+        self.offer_all();
+        self.relieve_dearest()
+    }
+
+    fn relieve_dearest(&mut self) -> Option<(Assignment, &'a Spot)> {
+        loop {
+            let cheapest = self.takers.first()?;
+            let giver = *self.givers.last().filter(|giver| giver.gains_by(cheapest))?;
+            if let Some(found) = self.relieve(&giver) {
+                return Some(found);
+            }
+            self.givers.remove(&giver);
+            self.stuck.insert(giver.shelf);
+        }
+    }
+
+    /// The best move from one shelf.
+    fn relieve(&self, giver: &Offer) -> Option<(Assignment, &'a Spot)> {
+        let here = self.scene.spot(giver.shelf)?;
+        let replicas = self.held[&giver.shelf].iter().filter_map(|group| {
+            let rows = &self.groups[group];
+            let row = rows.iter().find(|row| row.place.shelf == giver.shelf)?;
+            Some((row, self.scene.neighbours(rows, row)))
+        });
+        let replicas: Vec<_> = replicas.collect();
+        let mut safe_by_kind: BTreeMap<usize, Vec<&Assignment>> = BTreeMap::new();
+        let mut takers = self.takers.iter().take_while(|taker| giver.gains_by(taker));
+        takers.find_map(|taker| {
+            let (to, kind) = self.scene.spot_and_kind(taker.shelf)?;
+            let safe = safe_by_kind.entry(kind).or_insert_with(|| {
+                let safe = replicas.iter().filter(|(row, beside)| {
+                    (row.group != GroupId::SYSTEM || to.node == here.node) && is_as_safe(beside, here, to)
+                });
+                safe.map(|(row, _)| *row).collect()
+            });
+            let free = safe.iter().filter(|row| !self.held[&to.shelf].contains(&row.group));
+            // Shelves that chose by number would all choose the same group, and their moves could not run at once.
+            let lot = |group| BuildHasherDefault::<DefaultHasher>::new().hash_one((group, to.shelf));
+            let best = free.min_by_key(|row| (self.leader_cost(row, to), lot(row.group)))?;
+            Some((**best, to))
+        })
+    }
+
+    /// By how much a move makes the leaders of nodes less even. Below zero they become more even.
+    fn leader_cost(&self, from: &Assignment, to: &Spot) -> i128 {
+        let rows = &self.groups[&from.group];
+        let mut moved = rows.clone();
+        relocate(&mut moved, from, to.place());
+        let (before, after) = (leading_node(rows), leading_node(&moved));
+        let price_on = |node: Option<NodeId>, more| {
+            let load = node.and_then(|node| self.nodes.get(&node));
+            load.map_or(0, |load| i128::from(price(load.leaders + more, load.weight)))
+        };
+        price_on(after, u64::from(after != before)) - price_on(before, 0)
+    }
+
+    fn carry(&mut self, from: &Assignment, to: ReplicaPlace) {
+        let nodes = [from.place.node, to.node];
+        nodes.iter().for_each(|node| self.offer(*node, false));
+        self.count(from.group, false);
+        relocate(self.groups.entry(from.group).or_default(), from, to);
+        self.count(from.group, true);
+        nodes.iter().for_each(|node| self.offer(*node, true));
+    }
+
+    /// Adds the replicas and the leader of a group to the loads, or takes them out.
+    fn count(&mut self, group: GroupId, is_in: bool) {
+        let rows = &self.groups[&group];
+        let step = |number: &mut u64| *number = if is_in { *number + 1 } else { *number - 1 };
+        for ReplicaPlace { node, shelf } in rows.iter().map(|row| row.place) {
+            if let (Some(held), Some(node)) = (self.held.get_mut(&shelf), self.nodes.get_mut(&node)) {
+                set_member(held, group, is_in);
+                step(&mut node.replicas);
+            }
+        }
+        if let Some(node) = leading_node(rows).and_then(|node| self.nodes.get_mut(&node)) {
+            step(&mut node.leaders);
+        }
+    }
+
+    fn offer_all(&mut self) {
+        for node in Vec::from_iter(self.nodes.keys().copied()) {
+            self.offer(node, true);
+        }
+    }
+
+    /// Lists the shelves of a node as givers and takers at their present prices, or takes them off the lists.
+    fn offer(&mut self, node: NodeId, is_in: bool) {
+        let Some(node) = self.nodes.get(&node) else { return };
+        for &Spot { shelf, weight, .. } in node.shelves.iter().filter_map(|shelf| self.scene.spot(*shelf)) {
+            let replicas = self.held[&shelf].len() as u64;
+            let offer = |more| Offer {
+                shelf_price: price(replicas + more, weight.into()),
+                node_price: price(node.replicas + more, node.weight),
+                shelf,
+            };
+            set_member(&mut self.givers, offer(0), is_in && !self.stuck.contains(&shelf));
+            // A probation ends by itself, and the move waits for that.
+            let is_open = matches!(self.scene.use_of(shelf), Use::Open | Use::OnProbation);
+            set_member(&mut self.takers, offer(1), is_in && is_open);
+        }
+    }
+}
+
+/// A move that makes voters safer is not for balance: it is [`Why::Crowded`], and waits for nobody.
+fn is_as_safe(beside: &Neighbours<'_>, here: &Spot, there: &Spot) -> bool {
+    let (here, there) = (beside.risk(here), beside.risk(there));
+    there.voters == here.voters && there <= here
+}
+
+/// Puts the replica `from` of a group in another place.
+pub(crate) fn relocate(rows: &mut [Assignment], from: &Assignment, to: ReplicaPlace) {
+    for row in rows.iter_mut().filter(|row| row.replica == from.replica) {
+        (row.place, row.retired) = (to, false);
+    }
+}
+
+fn leading_node(rows: &[Assignment]) -> Option<NodeId> {
+    let voters = rows.iter().filter(|row| row.votes && !row.retired);
+    let voters = voters.map(|row| (row.place, row.place.node)).collect();
+    leader_of(rows.first()?.group, voters, |_| false)
+}
+
+fn set_member<T: Ord>(set: &mut BTreeSet<T>, value: T, is_in: bool) {
+    if is_in {
+        set.insert(value);
+    } else {
+        set.remove(&value);
+    }
+}
+
+#[cfg(test)]
+mod tests;
