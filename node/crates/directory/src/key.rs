@@ -37,6 +37,8 @@ pub(super) const EVENTS: &[u8] = &[0x21];
 pub(super) const SEATS: &[u8] = &[0x28];
 /// Runs of replica ids whose rows are gone.
 pub(super) const GONE: &[u8] = &[0x29];
+/// The present or last rebalance.
+pub(super) const REBALANCE: &[u8] = &[0x30];
 
 const SEPARATOR: &[u8] = &[0];
 const NAMED_ADDRESS: &[u8] = &[1];

@@ -38,6 +38,7 @@ mod set_policy;
 mod set_quota;
 mod set_seats;
 mod set_send_as;
+mod steer_rebalance;
 
 use mail_model::{AccountId, Address, Domain, GroupId, Level, LevelMark, ReplicaId};
 use minicbor::{Decode, Encode};
@@ -76,6 +77,7 @@ pub use set_policy::{PolicyChange, SetPolicy};
 pub use set_quota::SetQuota;
 pub use set_seats::SetSeats;
 pub use set_send_as::SetSendAs;
+pub use steer_rebalance::SteerRebalance;
 
 use super::limits::{
     CREDENTIAL_BYTES_MAX, CREDENTIALS_MAX, POLICY_TEXT_BYTES_MAX, PROGRAM_BYTES_MAX, SCHEME_BYTES_MAX,
@@ -157,6 +159,8 @@ pub enum DirectoryCommand {
     SetSeats(#[n(0)] SetSeats),
     #[n(46)]
     ChangeSeats(#[n(0)] ChangeSeats),
+    #[n(55)]
+    SteerRebalance(#[n(0)] SteerRebalance),
 }
 
 /// What a command answers.
@@ -198,6 +202,7 @@ impl DirectoryCommand {
     #[must_use]
     pub fn level(&self) -> Level {
         match self {
+            Self::SteerRebalance(_) => Level::GROWTH,
             Self::DrainShelf(command) if command.accept_risk => Level::RISKY_DRAINS,
             Self::SetPolicy(command) if command.needs_account_rules() => Level::ACCOUNT_RULES,
             Self::SetSendAs(_) | Self::NoteForeignFrom(_) => Level::ACCOUNT_RULES,
@@ -233,6 +238,7 @@ impl DirectoryCommand {
             Self::ChangeSeats(command) => command.apply(txn, at),
             Self::NoteEvents(command) => command.apply(txn),
             Self::DrainShelf(command) => command.apply(txn, at),
+            Self::SteerRebalance(command) => command.apply(txn, at),
             Self::GoOnFrom(command) => command.apply(txn, at),
             Self::RestoreAccount(command) => command.apply(txn, at),
             Self::BeginErasure(command) => command.apply(txn, at),
@@ -282,6 +288,7 @@ into_command!(
     ChangeSeats,
     NoteEvents,
     DrainShelf,
+    SteerRebalance,
     GoOnFrom,
     RestoreAccount,
     BeginErasure,

@@ -4,7 +4,7 @@ use std::collections::BTreeMap;
 
 use mail_model::{GroupId, Level, NodeId, NotRaised, ReplicaId, ShelfId, may_raise};
 use minicbor::{Decode, Encode};
-use placement::{Assignment, Drain, Gone, Seats};
+use placement::{Assignment, Drain, Gone, Rebalance, Seats};
 use replication::{GivenUp, KeyRange, ReplicaPlace, ShelfError};
 
 use crate::key;
@@ -75,11 +75,14 @@ pub struct Topology {
     #[n(4)]
     pub replicas: Vec<ReplicaInfo>,
     /// The goal for seats and groups, and the groups that are forming.
-    #[cbor(n(8), skip_if = "Seats::is_empty")]
+    #[cbor(n(6), skip_if = "Seats::is_empty")]
     pub seats: Seats,
     /// Retired replicas whose rows are gone.
-    #[cbor(n(9), skip_if = "Gone::is_empty")]
+    #[cbor(n(7), skip_if = "Gone::is_empty")]
     pub gone: Gone,
+    /// The present or last rebalance, from [`Level::GROWTH`] on.
+    #[n(5)]
+    pub rebalance: Option<Rebalance>,
 }
 
 impl Topology {
@@ -190,6 +193,7 @@ pub(crate) fn topology(rows: &dyn Rows) -> Result<Option<Topology>, ShelfError> 
         replicas,
         seats: rows::seats(rows)?,
         gone,
+        rebalance: rows::read(rows, key::REBALANCE)?,
     }))
 }
 
