@@ -15,6 +15,7 @@ use mail_model::{Votes, is_majority};
 use placement::crowded_nodes;
 use serde::Serialize;
 
+use crate::resizing::Resizing;
 use crate::survival::{Survival, Voter};
 
 /// Whether a node answers.
@@ -56,6 +57,9 @@ pub struct ClusterStatus {
     pub survival: Survival,
     /// Why the places of the replicas let the cluster survive less than its nodes allow. Empty if they do not.
     pub weakened: Vec<Weakness>,
+    /// What is left to do after `holdfast group resize`.
+    #[serde(skip_serializing_if = "Option::is_none")]
+    pub resizing: Option<Resizing>,
 }
 
 /// A node with several voters of groups of which another node has none.
@@ -140,6 +144,10 @@ impl ClusterStatus {
         let founded = reports().find_map(|report| report.last_group).unwrap_or(mail_groups);
         let mut numbers: BTreeSet<u32> = (0..=founded).collect();
         numbers.extend(reports().flat_map(|report| &report.replicas).map(|row| row.group));
+        let seats = reports()
+            .filter_map(|report| report.seats.as_ref())
+            .max_by_key(|seats| seats.as_of);
+        numbers.extend(seats.iter().flat_map(|seats| &seats.groups));
         let isolated = isolated(&reports().collect::<Vec<_>>());
         let allowed = reports().filter_map(|report| report.allowed.as_ref());
         let allowed = allowed.max_by_key(|allowed| allowed.level);
@@ -147,6 +155,7 @@ impl ClusterStatus {
         let tell = |number| group(number, reports(), &isolated);
         let groups: Vec<GroupStatus> = numbers.into_iter().map(tell).collect();
         let survival = Survival::of(&groups.iter().flat_map(GroupStatus::voters).collect::<Vec<_>>());
+        let resizing = seats.and_then(|seats| Resizing::of(seats.goal, &groups));
         let weakened = weaknesses(&groups, reports(), answers.len());
         let nodes = answers
             .into_iter()
@@ -170,6 +179,7 @@ impl ClusterStatus {
             survives_now: survival.service.to_string(),
             survival,
             weakened,
+            resizing,
         }
     }
 
@@ -185,6 +195,7 @@ impl ClusterStatus {
         let replicas = self.groups.iter().flat_map(|group| &group.replicas);
         self.is_led()
             && self.weakened.is_empty()
+            && self.resizing.is_none()
             && self.nodes.iter().all(NodeStatus::is_in_order)
             && replicas.clone().all(|replica| replica.state != ReplicaState::Down)
             && !self.groups.iter().any(GroupStatus::lacks_copies)
@@ -257,6 +268,11 @@ impl GroupStatus {
     fn lacks_copies(&self) -> bool {
         let voters = self.replicas.iter().filter(|replica| replica.votes.any()).count();
         self.group != 0 && voters <= 2 && voters < self.replicas.len()
+    }
+
+    /// How many old and new voters it has.
+    pub(crate) fn voter_counts(&self) -> [usize; 2] {
+        self.voters().map(|(_, voters)| voters.len())
     }
 
     /// Its old and its new voters, which mostly are the same.
@@ -395,7 +411,7 @@ fn group<'a>(
 
 #[cfg(test)]
 mod tests {
-    use cluster_config::admin::LevelRow;
+    use cluster_config::admin::{LevelRow, SeatGoalRow, SeatsReport};
 
     use super::*;
 
@@ -434,6 +450,7 @@ mod tests {
             }],
             dead_nodes: Vec::new(),
             last_group: None,
+            seats: None,
             clock: None,
             workers: Vec::new(),
             crowding: Vec::new(),
@@ -449,6 +466,38 @@ mod tests {
             ("n3".to_owned(), third),
         ];
         ClusterStatus::of(answers, 0)
+    }
+
+    #[test]
+    fn the_latest_goal_counts_until_it_is_reached_and_an_added_group_is_missed() {
+        let told = |latest, groups: &[u32]| {
+            let answers = [("n1", 1, 1), ("n2", 3, latest), ("n3", 2, 1)].into_iter().zip(1..);
+            let answers = answers.map(|((node, as_of, voters), replica)| {
+                let goal = SeatGoalRow {
+                    directory: Some(voters),
+                    ..SeatGoalRow::default()
+                };
+                let seats = Some(SeatsReport {
+                    goal,
+                    groups: groups.to_vec(),
+                    as_of,
+                });
+                (
+                    node.to_owned(),
+                    Ok(NodeReport {
+                        seats,
+                        ..report(node, replica, replica == 1, 4, 9)
+                    }),
+                )
+            });
+            ClusterStatus::of(answers.collect(), 0)
+        };
+        assert!(told(3, &[0]).is_in_order() && !told(5, &[0]).is_in_order());
+        assert_eq!(
+            told(5, &[0]).resizing.unwrap().pending,
+            ["the voters of the directory go from 3 to 5"]
+        );
+        assert_eq!(told(3, &[0, 7]).survival.service.without_majority, [7]);
     }
 
     #[test]

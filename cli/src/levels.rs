@@ -328,6 +328,7 @@ mod tests {
     fn cluster(running: [Option<(&str, u32)>; 3]) -> ClusterStatus {
         let names = ["n1", "n2", "n3"].into_iter();
         ClusterStatus {
+            resizing: None,
             weakened: Vec::new(),
             nodes: names.zip(running).map(|(name, running)| node(name, running)).collect(),
             groups: Vec::new(),

@@ -12,4 +12,5 @@ pub mod levels;
 pub mod limits;
 mod output;
 mod progress;
+pub mod resizing;
 pub mod survival;

@@ -47,6 +47,7 @@ mod plan;
 mod policy;
 mod queue;
 mod removed;
+mod seats;
 mod send_as;
 mod sessions;
 mod shelves;
@@ -61,6 +62,7 @@ pub use plan::{GetPlan, MoveRow, PlanReport, ShareRow, SteerPlan, StuckRow};
 pub use policy::{ForeignFromRule, GetPolicy, PolicyChange, PolicyRow, SetDetail, SetPolicy};
 pub use queue::{ChangeQueue, QueueAction, QueueChanged, QueueFilter};
 pub use removed::{EraseAccount, ListRemoved, RemoveAccount, RemovedRow, RestoreAccount};
+pub use seats::{ResizeGroups, SeatGoalRow, SeatsReport};
 pub use send_as::{ForeignFromRow, ListForeignFrom, ListSendAs, SendAsRow, SetSendAs};
 pub use sessions::{EndSessions, ListSessions, SessionRow, SessionsEnded};
 pub use shelves::{
@@ -145,6 +147,9 @@ pub struct NodeReport {
     /// The highest number of a group that the cluster was founded with; absent from an older node.
     #[serde(default)]
     pub last_group: Option<u32>,
+    /// Goal and groups, if an administrator has ever resized them.
+    #[serde(default, skip_serializing_if = "Option::is_none")]
+    pub seats: Option<SeatsReport>,
     /// What is wrong with its clock, if anything is.
     #[serde(default, skip_serializing_if = "Option::is_none")]
     pub clock: Option<String>,

@@ -247,7 +247,11 @@ fn show(view: &NodeView) {
         gauge!("holdfast_shelf_write_buffer_bytes", "shelf" => shelf.name.clone()).set(bytes);
     }
     gauge!("holdfast_block_cache_bytes").set(view.pool.cache_used_bytes() as f64);
-    gauge!("holdfast_groups").set(view.plan.groups.len() as f64);
+    let groups = report
+        .seats
+        .as_ref()
+        .map_or(view.plan.groups.len(), |seats| seats.groups.len());
+    gauge!("holdfast_groups").set(groups as f64);
     gauge!("holdfast_uptime_seconds").set(view.started.elapsed().as_secs_f64());
     for (name, end) in [("service", view.certificate.end()), ("node", view.node_certificate_end)] {
         let end = end.duration_since(UNIX_EPOCH).unwrap_or_default();

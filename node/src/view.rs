@@ -4,7 +4,7 @@ use std::collections::BTreeSet;
 use std::sync::Arc;
 use std::time::{Instant, SystemTime};
 
-use cluster_config::admin::{MemberRow, NodeReport, NodeSettings, ReplicaRow, ShelfRow};
+use cluster_config::admin::{MemberRow, NodeReport, NodeSettings, ReplicaRow, SeatsReport, ShelfRow};
 use cluster_config::{ClusterConfig, FoundingPlan};
 use mail_model::{Level, NodeId, ShelfId, is_majority};
 use placement::will_crowd;
@@ -58,6 +58,7 @@ impl NodeView {
     /// All of it.
     pub(crate) fn report(&self) -> NodeReport {
         let health = self.replicator.health();
+        let known = self.known.borrow().clone();
         NodeReport {
             cluster: self.plan.cluster.to_string(),
             node: self.node.clone(),
@@ -69,12 +70,18 @@ impl NodeView {
                 .replicator
                 .status()
                 .iter()
+                .filter(|status| !known.is_idle(status.group, status.replica))
                 .map(|status| self.replica(status, &health))
                 .collect(),
             dead_nodes: health.dead.iter().map(|node| self.names.node(*node)).collect(),
             last_group: self.plan.groups.iter().map(|group| group.id.0).max(),
             clock: self.clock_ailment(),
             workers: self.workers.rows(),
+            seats: (!known.seats.is_empty()).then(|| SeatsReport {
+                goal: known.seats.goal.into(),
+                groups: known.open_groups().map(|group| group.0).collect(),
+                as_of: known.as_of,
+            }),
             crowding: self.crowding(),
             knows: Some(self.knows.0),
             allowed: self.allowed.heard().map(Into::into),

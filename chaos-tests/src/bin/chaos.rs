@@ -158,6 +158,7 @@ fn simulate(first_seed: u64, runs: u64) -> ExitCode {
         let mut outcomes = vec![sim::run(seed, shape)];
         if seed % CLOCKS_EVERY == 0 {
             outcomes.push(sim::run_clocks(seed));
+            outcomes.push(sim::seats::run(seed));
         }
         for outcome in outcomes {
             match outcome {

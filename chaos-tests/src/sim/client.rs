@@ -63,7 +63,7 @@ async fn step(world: &Arc<World>, node: usize) {
     let Some((start, replicator)) = world.machines[node].replicator() else {
         return simulation::sleep(Duration::from_millis(200)).await;
     };
-    let group = world.pick(&world.groups).group;
+    let group = *world.pick(&world.directory.open_groups());
     let key = u8::try_from(world.random(u64::from(KEYS))).expect("a small number");
     if world.random(4) == 0 {
         read(world, node, &replicator, group, key).await;

@@ -93,6 +93,11 @@ impl Levels {
         rows.cluster
     }
 
+    /// A forming group is discarded.
+    pub(super) fn forget(&self, group: GroupId) {
+        self.rows().groups.remove(&group);
+    }
+
     fn note(&self, group: GroupId, level: Level) {
         let mut rows = self.rows();
         let noted = rows.groups.entry(group).or_default();

@@ -18,6 +18,7 @@ pub mod network;
 pub mod oracle;
 pub mod placement;
 pub mod rules;
+pub mod seats;
 pub mod unfit;
 pub mod world;
 

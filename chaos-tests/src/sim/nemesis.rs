@@ -176,24 +176,21 @@ pub async fn heal(world: &Arc<World>) -> Result<(), Violation> {
         levels::go_on(world).await?;
     }
     let end = simulation::elapsed() + HEAL;
-    for plan in &world.groups {
+    for group in world.directory.open_groups() {
         for machine in &world.machines {
             let Some((_, replicator)) = machine.replicator() else {
                 continue;
             };
             loop {
-                let value = world.oracle.begin(plan.group, 0, true);
-                match client::append(&replicator, plan.group, 0, value, true).await {
+                let value = world.oracle.begin(group, 0, true);
+                match client::append(&replicator, group, 0, value, true).await {
                     Ok(position) => {
                         world.oracle.acknowledged(value, position);
                         break;
                     }
                     Err(error) if simulation::elapsed() > end => {
                         let what = format!("node {} says: {error}", machine.id);
-                        return Err(Violation::NotHealed {
-                            group: plan.group,
-                            what,
-                        });
+                        return Err(Violation::NotHealed { group, what });
                     }
                     Err(replication::ProposeError::NotDone { .. }) => world.oracle.not_done(value),
                     Err(_) => world.oracle.unknown(value),

@@ -124,6 +124,9 @@ pub enum Violation {
     /// A group does not get back to all its replicas though nothing is wrong any more.
     #[error("a group lacks a replica, and gets none: {0}")]
     NotWhole(String),
+    /// A group has voters that it should never have, or does not get those that it should.
+    #[error("seats: {0}")]
+    Seats(String),
     /// A replica that has lost what it acknowledged went on as if nothing had happened.
     #[error("replica {replica} came back with entry {now} after it had acknowledged {before}, and nobody noticed")]
     NotNoticed {
@@ -362,15 +365,15 @@ pub async fn scan(world: &Arc<World>) -> Result<Report, Violation> {
     }
     let mut digest = DefaultHasher::new();
     let mut lists = Vec::new();
-    for plan in &world.groups {
+    for group in world.directory.open_groups() {
         for key in 0..KEYS {
-            let items = lists_at_all_nodes(world, plan.group, key).await?;
-            world.oracle.judge(plan.group, key, &items)?;
-            check_blobs(world, plan.group, &items).await?;
-            (plan.group, key, &items).hash(&mut digest);
-            lists.push((plan.group, items));
+            let items = lists_at_all_nodes(world, group, key).await?;
+            world.oracle.judge(group, key, &items)?;
+            check_blobs(world, group, &items).await?;
+            (group, key, &items).hash(&mut digest);
+            lists.push((group, items));
         }
-        check_states(world, plan.group).await?;
+        check_states(world, group).await?;
     }
     // Whoever reads where a blob is damaged gets the bytes of another replica.
     world.damage_blobs();

@@ -4,14 +4,14 @@
 //! Invariant: a step is taken only by a machine that runs, on its own disks or for groups that it leads.
 
 use std::collections::BTreeSet;
-use std::sync::atomic::{AtomicBool, Ordering};
+use std::sync::atomic::{AtomicBool, AtomicUsize, Ordering};
 use std::sync::{Arc, Mutex, MutexGuard, Weak};
 use std::time::Duration;
 
 use mail_model::{GroupId, ReplicaId, ShelfId};
 use placement::{
-    Assignment, Drain, Labels, LocalStep, Move, OnShelf, Planner, Situation, Spot, Stage, Why, by_group, group_plan,
-    is_in_motion, is_whole, local_steps, may_retire, vacancies, wanted_members,
+    Assignment, Drain, Labels, LocalStep, Move, OnShelf, Planner, SeatPlanner, SeatStep, Situation, Spot, Stage, Why,
+    by_group, group_plan, is_in_motion, is_whole, local_steps, may_retire, vacancies, wanted_members, wanted_votes,
 };
 use replication::simulation::{self, SimTypes};
 use replication::{GivenUp, GroupPlan, Health, Mending, ReplicaPlace, Replicator};
@@ -20,6 +20,7 @@ use shelf::{ReplicaState, Shelf, ShelfError};
 use super::journal::Journal;
 use super::levels::{self, Levels};
 use super::oracle::Violation;
+use super::seats::SeatRows;
 use super::world::{Machine, World, lock, right_time_ms};
 
 /// Time between two looks.
@@ -35,6 +36,8 @@ const REPLACE_AFTER: Duration = Duration::from_secs(8);
 pub struct Directory {
     rows: Mutex<Vec<Assignment>>,
     spots: Vec<Spot>,
+    pub(super) seats: Mutex<SeatRows>,
+    successions: AtomicUsize,
     drained: Mutex<Option<ShelfId>>,
     /// Whether intact replicas move. They do while faults go on, and stand still while the oracle looks at them.
     moves_intact: AtomicBool,
@@ -55,13 +58,15 @@ impl Directory {
         Self {
             rows: Mutex::new(groups.iter().flat_map(GroupPlan::assignments).collect()),
             spots: places.iter().map(spot).collect(),
+            seats: Mutex::new(SeatRows::after(groups)),
+            successions: AtomicUsize::new(0),
             drained: Mutex::default(),
             moves_intact: AtomicBool::new(false),
             levels: Levels::of(nodes.into_iter(), groups.iter().map(|plan| plan.group)),
         }
     }
 
-    fn rows(&self) -> MutexGuard<'_, Vec<Assignment>> {
+    pub(super) fn rows(&self) -> MutexGuard<'_, Vec<Assignment>> {
         lock(&self.rows)
     }
 
@@ -73,7 +78,7 @@ impl Directory {
     }
 
     /// Gives a replica up, unless its group needs it.
-    fn give_up(&self, replica: ReplicaId) {
+    pub(super) fn give_up(&self, replica: ReplicaId) {
         let may = may_retire(&self.rows(), &[replica].into());
         if may.is_ok() {
             // Only the last loss counts as recent. Otherwise the planner would wait for a human in most runs.
@@ -102,21 +107,18 @@ impl Directory {
     /// How many successors have taken a place.
     #[must_use]
     pub fn successions(&self) -> usize {
-        let rows = self.rows();
-        rows.iter()
-            .filter(|row| row.succeeds.is_some() && row.stage == Stage::Member)
-            .count()
+        self.successions.load(Ordering::Relaxed)
     }
 
     /// A replica has taken its place: who had it before is not needed any more, lost or not.
     fn join(&self, replica: ReplicaId) {
+        let is_joining = |row: &Assignment| row.replica == replica && row.stage == Stage::Joining && !row.retired;
+        let Some(row) = self.rows().iter().copied().find(is_joining) else {
+            return;
+        };
         self.change(replica, |row| row.stage = Stage::Member);
-        let before = self
-            .rows()
-            .iter()
-            .find(|row| row.replica == replica)
-            .and_then(|row| row.succeeds);
-        if let Some(before) = before {
+        if let Some(before) = row.succeeds {
+            self.successions.fetch_add(1, Ordering::Relaxed);
             self.change(before, |row| row.retired = true);
         }
     }
@@ -137,14 +139,16 @@ impl Directory {
     }
 
     /// Asks the planner of the machine that knows `health`, and enters its decisions.
-    fn plan(&self, planner: &mut Planner, health: &Health) {
+    fn plan(&self, (planner, seat_planner): &mut (Planner, SeatPlanner), health: &Health) {
         let (groups, drained) = (by_group(&self.rows()), *lock(&self.drained));
         let situation = Situation {
             spots: &self.spots,
             groups: &groups,
             shelves: health.conditions(&self.spots, |shelf| (Some(shelf) == drained).then_some(Drain::Safely)),
         };
-        let decisions = planner.plan(&situation, simulation::elapsed(), wall_ms());
+        let reseated = self.plan_seats(seat_planner, &situation, wall_ms());
+        let mut decisions = planner.plan(&situation, simulation::elapsed(), wall_ms());
+        decisions.moves.retain(|found| !reseated.contains(&found.from.group));
         for (row, _) in decisions.abandoned {
             self.give_up(row.replica);
         }
@@ -164,9 +168,8 @@ impl Directory {
             "{from:?} cannot move to {to}"
         );
         let spot = self.spots.iter().find(|spot| spot.shelf == to);
-        let last = rows.iter().map(|row| row.replica.0).max().unwrap_or(0);
         rows.push(Assignment {
-            replica: ReplicaId(last.max(10_000) + 1),
+            replica: lock(&self.seats).new_replica(),
             place: spot.expect("a shelf of the cluster").place(),
             retired: false,
             succeeds: Some(from.replica),
@@ -189,7 +192,7 @@ pub(super) async fn plan(world: Weak<World>) {
         simulation::sleep(LOOK).await;
         let Some(world) = world.upgrade() else { return };
         let (machines, now) = (world.machines.len(), simulation::elapsed());
-        planners.resize_with(machines, || Planner::new(REPLACE_AFTER, now));
+        planners.resize_with(machines, || (Planner::new(REPLACE_AFTER, now), SeatPlanner::default()));
         let mut is_led = false;
         for (machine, planner) in world.machines.iter().zip(&mut planners) {
             match machine.replicator().map(|(_, replicator)| replicator.health()) {
@@ -197,7 +200,7 @@ pub(super) async fn plan(world: Weak<World>) {
                     is_led = true;
                     world.directory.plan(planner, &health);
                 }
-                _ => planner.stand_down(now),
+                _ => planner.0.stand_down(now),
             }
         }
     }
@@ -221,16 +224,17 @@ async fn tend_machine(world: &Arc<World>, machine: &Machine, replicator: &Replic
     }
     let (journal, takes) = (world.journal(machine), world.takes(machine));
     let rows = world.directory.rows().clone();
+    let SeatRows { seats, gone, .. } = lock(&world.directory.seats).clone();
     // One that is too old has not heard yet of levels that it does not know.
     let level = |group| world.directory.levels.group(group).min(takes);
-    let plans = world
-        .groups
-        .iter()
-        .map(|plan| group_plan(&rows, plan.group, level(plan.group)));
+    let groups = by_group(&rows);
+    let open = groups.iter().filter(|(group, _)| !seats.forming.contains(group));
+    let plans = open.map(|(group, rows)| group_plan(rows, *group, level(*group)));
     let given_up = rows.iter().filter(|row| row.retired).map(|row| row.replica);
     let given_up = GivenUp {
         recovered_ms: 0,
         replicas: given_up.collect(),
+        gone: gone.clone(),
     };
     replicator.set_placement(plans.collect(), given_up);
     for ((id, _), shelf) in machine.disks.iter().zip(shelves) {
@@ -248,27 +252,48 @@ async fn tend_machine(world: &Arc<World>, machine: &Machine, replicator: &Replic
             retired: match info.state {
                 ReplicaState::Active => false,
                 ReplicaState::Retired => true,
-                ReplicaState::Doubtful => !rows.iter().any(|row| row.replica == info.id && row.retired),
+                ReplicaState::Doubtful => {
+                    !gone.contains(info.id) && !rows.iter().any(|row| row.replica == info.id && row.retired)
+                }
             },
         });
-        for step in local_steps(&rows, *id, &on_shelf.collect::<Vec<_>>()) {
+        let on_shelf: Vec<_> = on_shelf.collect();
+        for step in local_steps(&rows, *id, &on_shelf)
+            .into_iter()
+            .chain(gone.local_steps(&on_shelf))
+        {
             // What fails now is tried again.
             let _ = take(world, step, replicator, shelf, place, journal).await;
         }
     }
-    let mending = world
-        .groups
-        .iter()
-        .map(|plan| mend(world, &rows, plan.group, replicator));
+    let mending = groups.iter().map(|(group, rows)| mend(world, rows, *group, replicator));
     futures::future::join_all(mending).await;
 }
 
 async fn mend(world: &World, rows: &[Assignment], group: GroupId, replicator: &Replicator<SimTypes>) {
     levels::take_up(world, replicator, group).await;
+    let caught_up = replicator.caught_up(group);
+    for row in rows
+        .iter()
+        .filter(|row| row.is_on_new_seat() && caught_up.contains(&row.replica))
+    {
+        world.directory.join(row.replica);
+    }
+    let is_current = async { world.directory.rows().iter().filter(|row| row.group == group).eq(rows) };
+    if let Some(wanted) = wanted_votes(rows, group) {
+        if let Ok(Mending::Voting(number, voters)) = replicator.change_votes(group, &wanted, is_current).await {
+            // Another leader may have said so before.
+            let _ = world.directory.take(group, &SeatStep::End(number, voters));
+        }
+        return;
+    }
     let wanted = wanted_members(rows, group);
-    if let Ok(Mending::Done) = replicator.mend_members(group, &wanted).await {
-        for member in wanted.into_keys() {
-            world.directory.join(member);
+    if let Ok(Mending::Done) = replicator.mend_members(group, &wanted, is_current).await {
+        for row in rows
+            .iter()
+            .filter(|row| wanted.contains_key(&row.replica) && !row.is_on_new_seat())
+        {
+            world.directory.join(row.replica);
         }
         if world.random(COMPARED_ONE_IN) == 0
             && let Ok(Some(comparison)) = replicator.compare(group).await
@@ -292,13 +317,16 @@ async fn take(
     match step {
         LocalStep::Make(replica, group) => drop(shelf.create_replica(replica, group)?),
         LocalStep::Announce(replica) => {
-            let started = replicator
-                .start_replica(shelf.replica(replica)?, place, Arc::new(journal))
-                .await;
-            if started.is_ok() {
+            let started = replicator.runs(replica)
+                || replicator
+                    .start_replica(shelf.replica(replica)?, place, Arc::new(journal))
+                    .await
+                    .is_ok();
+            if started {
                 world.directory.change(replica, |row| row.stage = Stage::Joining);
             }
         }
+        LocalStep::Found(replica) => drop(replicator.found_alone(replica).await),
         LocalStep::GiveUp(replica) => world.directory.give_up(replica),
         LocalStep::Retire(replica) => {
             replicator.end_replica(replica).await;

@@ -53,6 +53,19 @@ fn groups_of_three_among_five_nodes_lose_and_double_nothing() {
 }
 
 #[test]
+fn groups_are_added_and_resized_with_a_fault_at_each_step() {
+    let mut struck = BTreeMap::new();
+    for seed in 800..803 {
+        let report = sim::seats::run(seed).unwrap_or_else(|violation| panic!("seed {seed}: {violation}"));
+        assert!(report.acknowledged > 100, "seed {seed} did next to nothing: {report:?}");
+        struck.extend(report.faults);
+    }
+    for what in sim::seats::MOMENTS.iter().chain(&["lost replica", "goal taken back"]) {
+        assert!(struck.contains_key(what), "no {what}: {struck:?}");
+    }
+}
+
+#[test]
 fn wrong_clocks_do_not_lead_and_do_not_move_log_time() {
     for seed in 300..306 {
         match sim::run_clocks(seed) {

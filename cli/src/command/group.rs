@@ -1,4 +1,6 @@
-//! `holdfast group`: groups that have lost most of their replicas for good.
+//! `holdfast group`: resizes groups, and recovers those that have lost most of their replicas for good.
+
+mod resize;
 
 use std::collections::BTreeSet;
 use std::process::ExitCode;
@@ -13,9 +15,9 @@ use crate::exit::FOUND;
 use crate::limits::GROUPS_AT_ONCE;
 use crate::output::{self, Rows};
 
-/// Bring back groups that have lost most of their replicas
+/// Add groups, change their number of replicas, or recover them
 #[derive(Subcommand)]
-#[command(after_help = "Example:\n  holdfast group recover")]
+#[command(after_help = "Examples:\n  holdfast group resize --replicas 3\n  holdfast group recover")]
 pub(super) enum Group {
     /// Have groups without a majority go on from the replica that has most of what is left
     ///
@@ -28,6 +30,16 @@ pub(super) enum Group {
         2 wrong usage; 5 it may have taken effect or not"
     )]
     Recover(Recover),
+    /// Change the number of replicas, of directory voters, or of mail groups
+    ///
+    /// The command returns at once, and the cluster serves mail while it gets there. New replicas vote only when they are complete
+    /// and compared. You can repeat the command, or name other numbers, at any time.
+    #[command(
+        after_help = "Examples:\n  holdfast group resize --replicas 3\n  holdfast group resize --directory 5\n  \
+        holdfast group resize --groups 64\n  holdfast group resize --replicas 1 --accept-risk\n\n\
+        Exit status: 0 the goal is set; 1 not done; 2 wrong usage; 5 it may have taken effect or not"
+    )]
+    Resize(resize::Resize),
 }
 
 #[derive(Args)]
@@ -38,7 +50,10 @@ pub(super) struct Recover {
 }
 
 pub(super) fn run(global: &Global, group: &Group) -> anyhow::Result<ExitCode> {
-    let Group::Recover(Recover { accept_data_loss }) = *group;
+    let accept_data_loss = match group {
+        Group::Recover(recover) => recover.accept_data_loss,
+        Group::Resize(asked) => return resize::run(global, asked),
+    };
     let client = AdminClient::new(global.cluster()?)?;
     let (left, is_all) = global.block_on(recover(&client, accept_data_loss))??;
     if global.json {

@@ -18,7 +18,7 @@ use crate::output::{self, Cell, Rows, Tone};
 #[command(after_help = "Examples:\n  holdfast status\n  holdfast --dir DIR status --json\n\n\
     The last lines say which losses would be survived now: without a break in service, for which every group needs a \
     majority that runs, and without losing mail, for which every group needs a majority that is not destroyed.\n\n\
-    Exit status, fit for monitoring: 0 all in order; 3 something is down, or the cluster survives less than it could (a \
+    Exit status, fit for monitoring: 0 all in order; 3 something is down or being resized, or the cluster survives less than it could (a \
     warning); 4 a group takes no changes (critical); 1 the question could not be asked; 2 wrong usage")]
 pub(super) struct Status {}
 
@@ -143,7 +143,9 @@ pub(crate) fn survival_lines(status: &ClusterStatus) -> Vec<String> {
         .weakened
         .iter()
         .map(|weakness| format!("weakened: {}", weakness.reason));
-    lines.extend(weakened.map(|line| Tone::Warning.paint(&line).into_owned()));
+    let resizing = status.resizing.iter().flat_map(|resizing| &resizing.pending);
+    let warnings = weakened.chain(resizing.map(|pending| format!("resizing: {pending}")));
+    lines.extend(warnings.map(|line| Tone::Warning.paint(&line).into_owned()));
     lines
 }
 

@@ -257,6 +257,7 @@ mod tests {
             replicas: Vec::new(),
             dead_nodes: Vec::new(),
             last_group: None,
+            seats: None,
             clock: None,
             workers: Vec::new(),
             crowding: Vec::new(),

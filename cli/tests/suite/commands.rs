@@ -485,6 +485,7 @@ fn node_report() -> NodeReport {
         }],
         dead_nodes: vec![],
         last_group: None,
+        seats: None,
         clock: None,
         workers: Vec::new(),
         crowding: Vec::new(),

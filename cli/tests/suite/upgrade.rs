@@ -109,6 +109,7 @@ impl Played {
             replicas: if number == 0 { vec![replica] } else { Vec::new() },
             dead_nodes: Vec::new(),
             last_group: Some(0),
+            seats: None,
             clock: None,
             workers: Vec::new(),
             crowding: Vec::new(),

@@ -22,6 +22,7 @@ mod plan;
 mod policy;
 mod queue;
 mod removed;
+mod resize;
 mod send_as;
 mod sessions;
 mod shelves;
@@ -105,7 +106,10 @@ impl AdminApi {
         let router = on(on(on(router, groups::recover), drain::drain), events::untold);
         let router = on(on(on(router, upgrade::get), upgrade::raise), upgrade::restart);
         let router = on(on(on(router, usage::find), usage::get), usage::mailboxes);
-        let router = on(on(on(router, special_use::choose), plan::get), plan::steer);
+        let router = on(
+            on(on(on(router, special_use::choose), resize::resize), plan::get),
+            plan::steer,
+        );
         let router = on(on(on(router, sessions::list), sessions::end), queue::change);
         let router = router
             .layer(DefaultBodyLimit::max(CALL_BYTES_MAX))

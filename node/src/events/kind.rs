@@ -57,6 +57,8 @@ pub(crate) enum EventKind {
     ReplicaPlanned,
     /// It has taken the place.
     GroupWhole,
+    /// A group is added, or its number of replicas changes.
+    SeatsChanged,
     /// A group goes on from one replica, as an administrator wants.
     GroupRecovered,
     /// A replica has another state than most of its group.
@@ -101,6 +103,7 @@ impl EventKind {
         Self::ShelfHealthy,
         Self::ReplicaPlanned,
         Self::GroupWhole,
+        Self::SeatsChanged,
         Self::GroupRecovered,
         Self::CopyDiffers,
         Self::CopiesDiffer,
@@ -139,6 +142,7 @@ impl EventKind {
             Self::ShelfHealthy => "shelf-healthy",
             Self::ReplicaPlanned => "replica-planned",
             Self::GroupWhole => "group-whole",
+            Self::SeatsChanged => "seats-changed",
             Self::GroupRecovered => "group-recovered",
             Self::CopyDiffers => "copy-differs",
             Self::CopiesDiffer => "copies-differ",

@@ -7,7 +7,7 @@ use std::time::Instant;
 use directory::{AdvanceReplica, Read, Subject};
 use futures::stream::{FuturesUnordered, StreamExt};
 use mail_model::{GroupId, ShelfId};
-use placement::{Assignment, Members, Stage, wanted_members};
+use placement::{Assignment, Members, SeatStep, Stage, wanted_members, wanted_votes};
 use replication::{Comparison, GroupClient, MendError, Mending};
 use tokio::sync::{OwnedSemaphorePermit, Semaphore, watch};
 use tokio::time::sleep;
@@ -83,7 +83,17 @@ impl Upkeep {
         };
         self.take_up_level(group, &known.levels).await;
         let wanted = wanted_members(rows, group);
-        let compared = match self.replicator.mend_members(group, &wanted).await {
+        self.note_caught_up(rows, group).await;
+        let (votes, is_current) = (wanted_votes(rows, group), self.are_current(rows, group));
+        let mended = match &votes {
+            Some(votes) => self.replicator.change_votes(group, votes, is_current).await,
+            None => self.replicator.mend_members(group, &wanted, is_current).await,
+        };
+        let compared = match mended {
+            Ok(Mending::Voting(number, voters)) => {
+                self.take_seat_step(group, SeatStep::End(number, voters)).await;
+                Ok(None)
+            }
             Ok(Mending::Done) => {
                 self.note_joined(rows, group, &wanted).await;
                 match turn.is_some() {
@@ -138,11 +148,23 @@ impl Upkeep {
         found
     }
 
+    /// Tells the directory which replicas on new seats have caught up. Until then they count against the limit of their shelves.
+    async fn note_caught_up(&self, rows: &[Assignment], group: GroupId) {
+        for row in rows.iter().filter(|row| row.is_on_new_seat()) {
+            let (replica, stage) = (row.replica, Stage::Member);
+            if self.replicator.caught_up(group).contains(&replica)
+                && let Err(error) = self.directory.change(AdvanceReplica { replica, stage }).await
+            {
+                tracing::warn!(%group, %replica, %error, "a new member is not noted yet");
+            }
+        }
+    }
+
     /// Tells the directory which successors have taken their places.
     async fn note_joined(&self, rows: &[Assignment], group: GroupId, wanted: &Members) {
         let joined = rows
             .iter()
-            .filter(|row| wanted.contains_key(&row.replica) && row.stage == Stage::Joining);
+            .filter(|row| wanted.contains_key(&row.replica) && row.stage == Stage::Joining && !row.is_on_new_seat());
         for row in joined {
             let (replica, stage) = (row.replica, Stage::Member);
             match self.directory.change(AdvanceReplica { replica, stage }).await {
@@ -161,7 +183,7 @@ impl Upkeep {
     }
 
     /// Notes an event when the last replica has left a drained shelf.
-    async fn note_emptied(&self, shelf: ShelfId) {
+    pub(super) async fn note_emptied(&self, shelf: ShelfId) {
         let Ok(Some(topology)) = self.directory.topology(Read::Fresh).await else {
             return;
         };

@@ -10,6 +10,7 @@ mod groups;
 mod levels;
 mod moves;
 mod retire;
+mod seats;
 mod shelves;
 
 use std::collections::BTreeSet;
@@ -18,8 +19,8 @@ use std::time::{Duration, Instant};
 
 use directory::{Directory, Read, Subject, Topology};
 use futures::future::join_all;
-use mail_model::{GroupId, Level, NodeId, ShelfId};
-use placement::{Assignment, Groups, Planner, Spot, by_group, group_plan};
+use mail_model::{GroupId, Level, NodeId, ReplicaId, ShelfId};
+use placement::{Assignment, Gone, Groups, Planner, SeatPlanner, Seats, Spot, by_group, group_plan};
 use replication::GroupClient;
 use tokio::sync::watch;
 use tokio::time::{sleep, timeout};
@@ -63,6 +64,25 @@ pub(crate) struct Known {
     /// The same by group: there may be hundreds, and each is looked at every second.
     pub(crate) groups: Arc<Groups>,
     levels: Arc<Levels>,
+    pub(crate) seats: Arc<Seats>,
+    gone: Arc<Gone>,
+    /// How far this node had applied the directory's log.
+    pub(crate) as_of: u64,
+}
+
+impl Known {
+    /// All groups but those that are still forming.
+    pub(crate) fn open_groups(&self) -> impl Iterator<Item = GroupId> {
+        self.groups
+            .keys()
+            .copied()
+            .filter(|group| !self.seats.forming.contains(group))
+    }
+
+    /// Whether a replica serves nobody: its group is still forming, or its seat is gone.
+    pub(crate) fn is_idle(&self, group: GroupId, replica: ReplicaId) -> bool {
+        self.seats.forming.contains(&group) || self.gone.contains(replica)
+    }
 }
 
 impl Worker for Upkeep {
@@ -83,6 +103,7 @@ impl Upkeep {
     async fn look(&self, tell: watch::Sender<Known>) {
         let started = Instant::now();
         let mut planner = Planner::new(self.replace_after, started.elapsed());
+        let mut seat_planner = SeatPlanner::default();
         let (mut topology, mut read_at) = (None, None);
         loop {
             // One change seldom comes alone.
@@ -104,7 +125,8 @@ impl Upkeep {
             }
             if let Some(topology) = &topology {
                 self.announce(topology).await;
-                self.plan(&mut planner, topology, started.elapsed()).await;
+                self.plan(&mut planner, &mut seat_planner, topology, started.elapsed())
+                    .await;
             }
             if !self.replicator.leads(GroupId::SYSTEM) {
                 planner.stand_down(started.elapsed());
@@ -120,6 +142,7 @@ impl Upkeep {
 
     /// Reads what the directory says, and tells it to everybody here.
     async fn read_directory(&self, tell: &watch::Sender<Known>) -> Option<Topology> {
+        let as_of = self.replicator.applied(GroupId::SYSTEM).map_or(0, |token| token.0);
         let topology = match self.directory.topology(Read::Local).await {
             Ok(topology) => topology.filter(|topology| self.is_newest(topology))?,
             Err(error) => {
@@ -138,6 +161,8 @@ impl Upkeep {
         let levels = Levels::of(&topology);
         let plans = groups
             .iter()
+            // No request may reach a group that can still be discarded.
+            .filter(|(group, _)| !topology.seats.forming.contains(group))
             .map(|(group, rows)| group_plan(rows, *group, levels.of_group(*group)));
         self.replicator.set_placement(plans.collect(), topology.given_up());
         for shelf in self.shelves.iter() {
@@ -147,6 +172,9 @@ impl Upkeep {
             rows: rows.into(),
             groups: groups.into(),
             levels: levels.into(),
+            seats: topology.seats.clone().into(),
+            gone: topology.gone.clone().into(),
+            as_of,
         });
         Some(topology)
     }

@@ -4,7 +4,7 @@ use std::time::Duration;
 
 use directory::{ReplaceReplica, SteerRebalance, Subject, Topology};
 use mail_model::{GroupId, Level};
-use placement::{Decisions, Move, Planner, Situation, Steer, Why};
+use placement::{Decisions, Move, Planner, SeatPlanner, Situation, Steer, Why};
 use replication::GroupClient;
 
 use super::Upkeep;
@@ -14,7 +14,13 @@ use crate::events::EventKind;
 
 impl Upkeep {
     /// Every node keeps its planner informed. Only the node that leads the system group asks it.
-    pub(super) async fn plan(&self, planner: &mut Planner, topology: &Topology, now: Duration) {
+    pub(super) async fn plan(
+        &self,
+        planner: &mut Planner,
+        seats: &mut SeatPlanner,
+        topology: &Topology,
+        now: Duration,
+    ) {
         let (groups, health) = (self.known.borrow().groups.clone(), self.replicator.health());
         let situation = Situation {
             spots: &self.spots,
@@ -27,7 +33,9 @@ impl Upkeep {
         if !self.replicator.leads(GroupId::SYSTEM) {
             return;
         }
-        let decisions = planner.plan(&situation, now, now_ms());
+        let reseated = self.plan_seats(seats, &situation, topology, now).await;
+        let mut decisions = planner.plan(&situation, now, now_ms());
+        decisions.moves.retain(|found| !reseated.contains(&found.from.group));
         // Below that level the same moves are made, and nobody counts them.
         if let Some(steer) = decisions.steer.filter(|_| topology.cluster.level >= Level::GROWTH) {
             self.steer(steer, rebalance.moved).await;

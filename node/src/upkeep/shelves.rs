@@ -25,7 +25,7 @@ impl Upkeep {
                 self.replicator.restart_stopped(kept.id).await;
                 restarted = Instant::now();
             }
-            let rows = known.borrow_and_update().rows.clone();
+            let Known { rows, gone, .. } = known.borrow_and_update().clone();
             let Some(shelf) = kept.in_use() else { continue };
             let of_call = shelf.clone();
             let Ok(on_shelf) = shelf.run_io(move || of_call.replicas()).await else {
@@ -34,7 +34,9 @@ impl Upkeep {
             };
             let doubtful = on_shelf.iter().filter(|info| info.state == ReplicaState::Doubtful);
             let doubtful: BTreeMap<ReplicaId, GroupId> = doubtful.map(|info| (info.id, info.group)).collect();
-            let is_retired = |replica: ReplicaId| rows.iter().any(|row| row.replica == replica && row.retired);
+            let is_retired = |replica: ReplicaId| {
+                gone.contains(replica) || rows.iter().any(|row| row.replica == replica && row.retired)
+            };
             let on_shelf = on_shelf.iter().map(|info| OnShelf {
                 replica: info.id,
                 group: info.group,
@@ -49,7 +51,9 @@ impl Upkeep {
                 node: self.node,
                 shelf: kept.id,
             };
-            let mut steps = local_steps(&rows, kept.id, &on_shelf.collect::<Vec<_>>());
+            let on_shelf: Vec<_> = on_shelf.collect();
+            let mut steps = local_steps(&rows, kept.id, &on_shelf);
+            steps.extend(gone.local_steps(&on_shelf));
             if steps.iter().any(|step| matches!(step, LocalStep::Make(..))) {
                 // An old answer could name a replica that has run and was lost. It must not be made again.
                 let planned = self.planned().await;
@@ -83,10 +87,11 @@ impl Upkeep {
             LocalStep::Make(replica, group) => {
                 let made = shelf.run_io(move || of_call.create_replica(replica, group).map(drop));
                 made.await?;
-                tracing::info!(%replica, %group, shelf = %shelf.label().name, "replica made, to take the place of another one");
+                tracing::info!(%replica, %group, shelf = %shelf.label().name, "replica made");
                 self.begin(shelf, place, replica).await?;
             }
             LocalStep::Announce(replica) => self.begin(shelf, place, replica).await?,
+            LocalStep::Found(replica) => self.replicator.found_alone(replica).await.map_err(anyhow::Error::msg)?,
             LocalStep::GiveUp(replica) => retire(&self.directory, replica).await?,
             LocalStep::Retire(replica) => {
                 self.replicator.end_replica(replica).await;

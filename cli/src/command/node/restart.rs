@@ -269,6 +269,7 @@ mod tests {
             }],
             dead_nodes: Vec::new(),
             last_group: None,
+            seats: None,
             clock: None,
             workers: Vec::new(),
             crowding: Vec::new(),

@@ -160,6 +160,13 @@ impl Replica {
         replica
     }
 
+    /// The same replica, applying the next commands at another level.
+    #[cfg(test)]
+    pub(crate) fn at_level(mut self, level: Level) -> Self {
+        self.memory.level = level;
+        self
+    }
+
     /// The group that consists of this replica.
     #[must_use]
     pub fn into_group(self) -> SystemGroup {

@@ -110,7 +110,7 @@ fn write_replicas(txn: &mut StateTxn<'_>, before: &[Assignment], after: &[Assign
 
 #[cfg(test)]
 mod tests {
-    use mail_model::{NodeId, ReplicaId, ShelfId};
+    use mail_model::{Level, NodeId, ReplicaId, ShelfId};
     use placement::{ReplicaPlace, SeatGoal, Stage};
 
     use super::*;
@@ -131,7 +131,7 @@ mod tests {
 
     #[test]
     fn a_new_group_is_founded_once_and_takes_accounts_only_when_it_is_open() {
-        let mut directory = TestReplica::with_domain("a.org");
+        let mut directory = TestReplica::with_domain("a.org").at_level(Level::GROWTH);
         let found = |group| step(group, SeatStep::Found(PLACE));
         directory.refusal(found(3));
         let goal = SeatGoal {
@@ -167,7 +167,7 @@ mod tests {
 
     #[test]
     fn a_hundred_successions_leave_two_more_rows_and_all_their_ids_retired() {
-        let mut directory = TestReplica::founded();
+        let mut directory = TestReplica::founded().at_level(Level::GROWTH);
         directory.done(step(1, SeatStep::Forget));
         let (rows, mut replica) = (directory.rows().len(), ReplicaId(4));
         for next in 10..110 {

@@ -44,11 +44,7 @@ impl SetSeats {
         if !self.accept_risk && counts().any(lowers) {
             return Err(Rejection::FewerVoters.into());
         }
-        let mut goal = SeatGoal {
-            replicas: self.goal.replicas.or(before.replicas),
-            directory: self.goal.directory.or(before.directory),
-            groups: self.goal.groups.or(before.groups),
-        };
+        let mut goal = self.goal.or(before);
         if let Some(wanted) = self.goal.groups {
             ensure_groups(mail_group_count(&groups), wanted)?;
             let of_mail = counts().filter(|(group, _)| *group != GroupId::SYSTEM);
@@ -88,6 +84,8 @@ fn ensure_groups(now: usize, wanted: usize) -> Result<(), Refused> {
 
 #[cfg(test)]
 mod tests {
+    use mail_model::Level;
+
     use super::*;
     use crate::testing::Replica;
 
@@ -104,7 +102,7 @@ mod tests {
 
     #[test]
     fn fewer_voters_need_consent_once() {
-        let mut directory = Replica::founded();
+        let mut directory = Replica::founded().at_level(Level::GROWTH);
         for fewer in [set(Some(1), None, None), set(None, Some(1), None)] {
             assert_eq!(directory.refusal(fewer.clone()), Rejection::FewerVoters);
             directory.done(SetSeats {
@@ -126,14 +124,14 @@ mod tests {
             (set(None, None, Some(1)), "none can be removed"),
             (set(None, None, Some(1_024)), "1023"),
         ] {
-            let refusal = Replica::founded().refusal(goal).to_string();
+            let refusal = Replica::founded().at_level(Level::GROWTH).refusal(goal).to_string();
             assert!(refusal.contains(why), "{refusal}");
         }
     }
 
     #[test]
     fn new_groups_get_as_many_replicas_as_the_others_have() {
-        let mut directory = Replica::founded();
+        let mut directory = Replica::founded().at_level(Level::GROWTH);
         directory.done(set(None, None, Some(4)));
         assert_eq!(directory.topology().seats.goal, set(Some(3), None, Some(4)).goal);
     }

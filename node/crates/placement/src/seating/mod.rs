@@ -34,6 +34,16 @@ pub struct SeatGoal {
 }
 
 impl SeatGoal {
+    /// This goal, with the numbers that it lacks from `before`.
+    #[must_use]
+    pub fn or(self, before: Self) -> Self {
+        Self {
+            replicas: self.replicas.or(before.replicas),
+            directory: self.directory.or(before.directory),
+            groups: self.groups.or(before.groups),
+        }
+    }
+
     /// How many voters a group should have.
     #[must_use]
     pub fn voters(&self, group: GroupId) -> Option<usize> {

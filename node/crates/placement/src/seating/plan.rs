@@ -7,7 +7,7 @@
 use std::collections::{BTreeMap, BTreeSet};
 use std::time::Duration;
 
-use mail_model::{GroupId, NodeId, ReplicaId, ShelfId};
+use mail_model::{GroupId, NodeId, ShelfId};
 
 use super::step::has_good_majority;
 use super::{SeatStep, Seats, mail_group_count, voter_count};
@@ -17,7 +17,7 @@ use crate::limits::{
 };
 use crate::room::Room;
 use crate::situation::{Condition, Situation};
-use crate::spots::{Shared, Spot};
+use crate::spots::{Shared, Spot, price};
 use crate::succession::{holders, is_in_motion, is_whole};
 
 /// The node that leads the system group asks its planner. Times are as for [`crate::Planner`].
@@ -48,9 +48,8 @@ impl SeatPlanner {
             } else if may_forget(group, rows, wall_ms) {
                 vec![SeatStep::Forget]
             } else {
-                goal.map_or_else(Vec::new, |goal| {
-                    shelves.resize(group, rows, goal, ARRIVING_PER_SHELF_MAX)
-                })
+                let goal = goal.unwrap_or_else(|| voter_count(rows, group));
+                shelves.resize(group, rows, goal, ARRIVING_PER_SHELF_MAX)
             };
             steps.extend(next.into_iter().map(|step| (group, step)));
         }
@@ -80,11 +79,16 @@ fn may_forget(group: GroupId, rows: &[Assignment], wall_ms: u64) -> bool {
 struct Shelf<'a> {
     spot: &'a Spot,
     condition: Condition,
-    replicas: usize,
+    replicas: u64,
     arriving: usize,
 }
 
 impl Shelf<'_> {
+    /// Its load by weight, with `more` replicas.
+    fn price(&self, more: u64) -> u64 {
+        price(self.replicas + more, self.spot.weight.into())
+    }
+
     fn is_well(&self) -> bool {
         !self.condition.is_away && !self.condition.is_unfit
     }
@@ -150,7 +154,7 @@ impl<'a> Shelves<'a> {
             });
             let best = free.min_by_key(|shelf| {
                 let shared = Shared::of(shelf.spot, voters.iter().copied());
-                (shared, !has_learner(shelf), !shelf.is_well(), shelf.replicas)
+                (shared, !has_learner(shelf), !shelf.is_well(), shelf.price(1))
             })?;
             voters.push(best.spot);
         }
@@ -202,13 +206,18 @@ impl<'a> Shelves<'a> {
         let is_chosen = |row: &&Assignment| !row.retired && chosen.iter().any(|spot| spot.shelf == row.place.shelf);
         let (coming, others): (Vec<_>, Vec<_>) = learners.into_iter().partition(is_chosen);
         let after = [&voters[..], &coming[..]].concat();
-        let mut steps: Vec<_> = self
-            .surplus(group, &after, &others)
-            .into_iter()
-            .map(SeatStep::Drop)
-            .collect();
+        let mut steps = match group {
+            GroupId::SYSTEM => {
+                let nodes = voters
+                    .iter()
+                    .map(|row| row.place.node)
+                    .chain(chosen.iter().map(|spot| spot.node));
+                self.one_on_each_node(&Vec::from_iter(nodes), others)
+            }
+            _ => others.iter().map(|row| SeatStep::Drop(row.replica)).collect(),
+        };
         match coming[..] {
-            [one, other] if is_resting && self.can_vote(&after) => {
+            [one, other] if is_resting && steps.is_empty() && self.can_vote(&after) => {
                 steps.push(SeatStep::Mark([one.replica, other.replica]));
             }
             _ => steps.extend(self.add(chosen, &coming, arriving_max)),
@@ -229,17 +238,26 @@ impl<'a> Shelves<'a> {
         chosen.iter().map(|spot| SeatStep::Add(spot.place())).collect()
     }
 
-    /// The `learners` that a group does not need. The system group needs a replica on each node.
-    fn surplus(&self, group: GroupId, voters: &[&Assignment], learners: &[&Assignment]) -> Vec<ReplicaId> {
-        if group != GroupId::SYSTEM {
-            return learners.iter().map(|row| row.replica).collect();
+    /// Gives the system group as many seats as there are nodes that are not drained. `voters` has the node of each voter. A node
+    /// may be left without a replica: then the planner of moves brings one there that is lost, drained or one of two on a node.
+    fn one_on_each_node(&mut self, voters: &[NodeId], mut learners: Vec<&Assignment>) -> Vec<SeatStep> {
+        let staying = || self.0.values().filter(|shelf| shelf.condition.drain.is_none());
+        let mut unserved: BTreeSet<NodeId> = staying().map(|shelf| shelf.spot.node).collect();
+        let wanted = unserved.len().saturating_sub(voters.len());
+        unserved.retain(|node| !voters.contains(node));
+        learners.sort_by_key(|row| row.retired);
+        let (useful, idle): (Vec<&Assignment>, Vec<_>) =
+            learners.iter().partition(|row| unserved.remove(&row.place.node));
+        if learners.len() >= wanted {
+            let surplus = useful.iter().chain(&idle).skip(wanted);
+            return surplus.map(|row| SeatStep::Drop(row.replica)).collect();
         }
-        let nodes: BTreeSet<NodeId> = self.0.values().map(|shelf| shelf.spot.node).collect();
-        let mut served: BTreeSet<NodeId> = voters.iter().map(|row| row.place.node).collect();
-        let doubled = learners.iter().filter(|row| !served.insert(row.place.node));
-        let doubled: Vec<_> = doubled.map(|row| row.replica).collect();
-        // One of them will move to each node that has none.
-        doubled.into_iter().skip(nodes.difference(&served).count()).collect()
+        let open = staying().filter(|shelf| shelf.is_well() && shelf.condition.room == Room::Enough);
+        let best = open
+            .filter(|shelf| unserved.contains(&shelf.spot.node))
+            .min_by_key(|shelf| shelf.price(1));
+        // The directory is small, and a node needs it soon.
+        self.add(Vec::from_iter(best.map(|shelf| shelf.spot)), &[], usize::MAX)
     }
 
     /// Marks the two voters that the group misses least.
@@ -255,7 +273,7 @@ impl<'a> Shelves<'a> {
                         shared,
                         !shelf.is_well(),
                         shelf.condition.room,
-                        shelf.replicas,
+                        shelf.price(0),
                     )
                 });
                 (rank.is_none(), rank)

@@ -1,1 +1,299 @@
+//! The planner and the steps together, with groups that do at once what they are asked.
 
+use std::time::Duration;
+
+use mail_model::{ReplicaId, ShelfId};
+
+use super::*;
+use crate::limits::{ARRIVAL_STOPPED_MAX, ARRIVING_PER_SHELF_MAX, LOSSES_WITHIN_MS};
+use crate::testing::{World, away, shelf_id};
+use crate::{Condition, Drain, LocalStep, OnShelf, Stage, local_steps, may_retire};
+
+const MAIL: GroupId = GroupId(1);
+
+struct Cluster {
+    world: World,
+    seats: Seats,
+    planner: SeatPlanner,
+    odd: Vec<(ShelfId, Condition)>,
+    next_replica: ReplicaId,
+    next_group: GroupId,
+    number: u64,
+    now_ms: u64,
+}
+
+impl Cluster {
+    /// All its groups have so many voters.
+    fn of(shelves: &[u8], voters: usize) -> Self {
+        let mut cluster = Self {
+            world: World::of(shelves),
+            seats: Seats::default(),
+            planner: SeatPlanner::default(),
+            odd: Vec::new(),
+            next_replica: ReplicaId(1_000),
+            next_group: GroupId(17),
+            number: 0,
+            now_ms: 0,
+        };
+        cluster.want(voters).settle();
+        cluster
+    }
+
+    fn want(&mut self, voters: usize) -> &mut Self {
+        (self.seats.goal.replicas, self.seats.goal.directory) = (Some(voters), Some(voters));
+        self
+    }
+
+    fn rows(&mut self, group: GroupId) -> &mut Vec<Assignment> {
+        self.world.groups.get_mut(&group).unwrap()
+    }
+
+    fn take(&mut self, group: GroupId, step: &SeatStep) -> Result<(), &'static str> {
+        self.number += 1;
+        self.next_group = self.next_group.max(GroupId(group.0 + 1));
+        let mut seating = Seating {
+            group,
+            rows: self.world.groups.entry(group).or_default(),
+            seats: &mut self.seats,
+            next_replica: &mut self.next_replica,
+            number: self.number,
+        };
+        let outcome = seating.take(step);
+        self.world.groups.retain(|_, rows| !rows.is_empty());
+        outcome
+    }
+
+    /// Takes the steps of one plan.
+    fn plan(&mut self) -> Vec<(GroupId, SeatStep)> {
+        let (situation, now) = (self.world.situation(&self.odd), Duration::from_millis(self.now_ms));
+        let steps = self
+            .planner
+            .plan(&situation, &self.seats, self.next_group, now, self.now_ms);
+        for (group, step) in &steps {
+            assert_eq!(self.take(*group, step), Ok(()), "{step:?}");
+        }
+        steps
+    }
+
+    /// What the leaders of the groups do.
+    fn follow(&mut self) {
+        for (group, rows) in self.world.groups.clone() {
+            if let Some(WantedVotes { change, .. }) = wanted_votes(&rows, group) {
+                let voters = rows.iter().filter(|row| {
+                    if change.is_called_off {
+                        row.votes
+                    } else {
+                        row.will_vote()
+                    }
+                });
+                let end = SeatStep::End(change.number, voters.map(|row| row.replica).collect());
+                self.take(group, &end).unwrap();
+            }
+            self.rows(group).iter_mut().for_each(|row| row.stage = Stage::Member);
+            assert_eq!(voter_count(self.rows(group), group) % 2, 1);
+        }
+    }
+
+    fn settle(&mut self) {
+        for _ in 0..100 {
+            self.follow();
+            if self.plan().is_empty() {
+                return;
+            }
+        }
+        panic!("seats change without end");
+    }
+
+    /// Voters and rows.
+    fn size(&mut self, group: GroupId) -> (usize, usize) {
+        (voter_count(self.rows(group), group), self.rows(group).len())
+    }
+
+    /// A cluster in which [`MAIL`] has one voter and two marked learners, in this order.
+    fn marked() -> (Self, Vec<Assignment>, u64) {
+        let mut cluster = Self::of(&[1, 1, 1], 1);
+        cluster.want(3).plan();
+        cluster.follow();
+        cluster.plan();
+        let rows = cluster.rows(MAIL).clone();
+        let number = rows[2].vote_change.unwrap().number;
+        (cluster, rows, number)
+    }
+}
+
+#[test]
+fn groups_grow_and_shrink_evenly_and_each_node_keeps_the_directory() {
+    let mut cluster = Cluster::of(&[2; 5], 3);
+    for voters in [1, 3, 5, 3, 1, 5, 1] {
+        cluster.want(voters).settle();
+        assert!((1..=16).all(|group| cluster.size(GroupId(group)) == (voters, voters)));
+        assert_eq!(
+            (cluster.size(GroupId::SYSTEM), cluster.world.shared_nodes()),
+            ((voters, 5), 0)
+        );
+        let loads = Vec::from_iter(
+            cluster
+                .world
+                .spots
+                .iter()
+                .map(|spot| cluster.world.on(spot.shelf).len()),
+        );
+        assert!(
+            loads.iter().max().unwrap() - loads.iter().min().unwrap() <= 2,
+            "{loads:?}"
+        );
+    }
+}
+
+#[test]
+fn few_replicas_arrive_at_a_shelf_at_once_and_a_new_goal_takes_them_back() {
+    let mut cluster = Cluster::of(&[1, 1, 1], 1);
+    cluster.want(3).plan();
+    cluster.plan();
+    let arriving = |node| {
+        let on_shelf = cluster.world.rows().filter(|row| row.place.shelf == shelf_id(node, 0));
+        on_shelf.filter(|row| row.is_on_new_seat()).count()
+    };
+    assert_eq!((0..3).map(arriving).max(), Some(ARRIVING_PER_SHELF_MAX));
+    cluster.want(1).plan();
+    cluster.follow();
+    assert_eq!(
+        [MAIL, GroupId::SYSTEM].map(|group| cluster.size(group)),
+        [(1, 1), (1, 3)]
+    );
+}
+
+#[test]
+fn growth_waits_for_a_node_that_is_away() {
+    let mut cluster = Cluster::of(&[2, 2, 1], 1);
+    cluster.odd = vec![(shelf_id(2, 0), away())];
+    cluster.seats.goal.groups = Some(17);
+    cluster.want(3).settle();
+    assert!((0..=16).all(|group| cluster.size(GroupId(group)).0 == 1));
+    assert_eq!((cluster.world.shared_nodes(), cluster.next_group), (0, GroupId(17)));
+}
+
+#[test]
+fn dead_replicas_lose_their_seats_first() {
+    let mut cluster = Cluster::of(&[1; 5], 5);
+    cluster.odd = vec![(shelf_id(0, 0), away()), (shelf_id(3, 0), away())];
+    cluster.want(3).settle();
+    let mut voters = cluster.world.rows().filter(|row| row.votes);
+    assert!(voters.all(|row| cluster.odd.iter().all(|(shelf, _)| row.place.shelf != *shelf)));
+}
+
+#[test]
+fn the_directory_has_as_many_seats_as_there_are_nodes_that_stay() {
+    let drained = Condition {
+        drain: Some(Drain::Safely),
+        ..Condition::default()
+    };
+    for node in 0..4 {
+        let mut cluster = Cluster::of(&[1; 4], 3);
+        cluster.seats = Seats::default();
+        // If this is a voter's node, the learner makes way for its successor.
+        cluster.odd = vec![(shelf_id(node, 0), drained)];
+        cluster.settle();
+        assert_eq!(cluster.size(GroupId::SYSTEM), (3, 3));
+        cluster.odd.clear();
+        cluster.settle();
+        assert_eq!(cluster.size(GroupId::SYSTEM), (3, 4));
+    }
+}
+
+#[test]
+fn marked_replicas_count_as_voters_and_as_learners() {
+    let (mut cluster, rows, _) = Cluster::marked();
+    let may_lose = |lost: &[usize]| may_retire(&rows, &lost.iter().map(|at| rows[*at].replica).collect()).is_ok();
+    assert_eq!(
+        [may_lose(&[0]), may_lose(&[1]), may_lose(&[1, 2])],
+        [false, true, false]
+    );
+    assert_eq!(
+        cluster.take(MAIL, &SeatStep::Drop(rows[1].replica)),
+        Err("its voters are changing")
+    );
+}
+
+#[test]
+fn a_change_is_called_off_before_it_ends_without_effect_and_the_group_says_how_it_ended() {
+    for voters in [1, 3] {
+        let (mut cluster, rows, number) = Cluster::marked();
+        let end = |number, voters| SeatStep::End(number, rows.iter().take(voters).map(|row| row.replica).collect());
+        assert_eq!(
+            cluster.take(MAIL, &end(number, 1)),
+            Err("a leader may still begin that change")
+        );
+        assert_eq!(cluster.take(MAIL, &end(number - 1, 3)), Err("that change is over"));
+        cluster.rows(MAIL)[2].retired = true;
+        assert!(cluster.plan().contains(&(MAIL, SeatStep::CallOff(number))));
+        cluster.take(MAIL, &end(number, voters)).unwrap();
+        assert_eq!(cluster.size(MAIL).0, voters);
+    }
+}
+
+#[test]
+fn a_planner_with_old_rows_takes_no_vote_and_no_last_replica() {
+    let mut cluster = Cluster::of(&[1, 1, 1], 3);
+    let pair = [1, 2].map(|at| cluster.rows(MAIL)[at].replica);
+    assert_eq!(
+        cluster.take(MAIL, &SeatStep::Drop(pair[0])),
+        Err("that replica is no learner")
+    );
+    assert!(cluster.take(MAIL, &SeatStep::Mark(pair)).is_err());
+    assert!(cluster.want(5).take(MAIL, &SeatStep::Mark(pair)).is_err());
+    cluster.want(1).take(MAIL, &SeatStep::Mark(pair)).unwrap();
+    cluster.follow();
+    cluster.rows(MAIL)[0].retired = true;
+    assert_eq!(
+        cluster.take(MAIL, &SeatStep::Drop(pair[0])),
+        Err("most of its voters are lost")
+    );
+}
+
+#[test]
+fn earlier_holders_go_with_their_seat_or_when_their_loss_is_no_longer_recent() {
+    for voters in [1, 3] {
+        let mut cluster = Cluster::of(&[1, 1, 1], 3);
+        for at in 0..3 {
+            let rows = cluster.rows(MAIL);
+            let (replica, succeeds) = (ReplicaId(500 + at as u64), Some(rows[at].replica));
+            rows.push(Assignment {
+                replica,
+                succeeds,
+                ..rows[at]
+            });
+            (rows[at].retired, rows[at].lost_ms) = (true, Some(0));
+        }
+        cluster.want(voters).settle();
+        assert_eq!(cluster.size(MAIL), (voters, 2 * voters));
+        cluster.now_ms = LOSSES_WITHIN_MS;
+        cluster.settle();
+        assert_eq!(cluster.size(MAIL), (voters, voters));
+    }
+}
+
+#[test]
+fn a_founder_that_may_have_run_is_never_made_again_and_its_group_is_discarded() {
+    let (mut cluster, group) = (Cluster::of(&[1, 1, 1], 3), GroupId(17));
+    cluster.seats.goal.groups = Some(18);
+    cluster.plan();
+    let founder = cluster.rows(group)[0];
+    let replica = founder.replica;
+    let there = [OnShelf {
+        replica,
+        group,
+        retired: false,
+    }];
+    let steps = |stage, found| local_steps(&[Assignment { stage, ..founder }], founder.place.shelf, found);
+    assert_eq!(steps(Stage::Planned, &there), [LocalStep::Announce(replica)]);
+    assert_eq!(steps(Stage::Joining, &there), [LocalStep::Found(replica)]);
+    assert_eq!(steps(Stage::Joining, &[]), [LocalStep::GiveUp(replica)]);
+    cluster.rows(group)[0].retired = true;
+    assert_eq!(cluster.plan(), [(group, SeatStep::Discard)]);
+    cluster.now_ms = ARRIVAL_STOPPED_MAX.as_secs() * 1_000;
+    assert!(cluster.plan().contains(&(GroupId(18), SeatStep::Discard)));
+    cluster.settle();
+    assert_eq!([19, 20].map(|group| cluster.size(GroupId(group))), [(3, 3); 2]);
+    assert!(cluster.seats.forming.is_empty());
+}

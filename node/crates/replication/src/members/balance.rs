@@ -49,7 +49,7 @@ impl<C: GroupTypes> Groups<C> {
     async fn balance_one(&self) -> bool {
         let unfit = self.peers.unfit_to_lead();
         for replica in self.replicas.all() {
-            if !replica.leads() {
+            if !replica.leads() || self.changing_votes().contains(&replica.group()) {
                 continue;
             }
             let members = replica.members().into_iter();

@@ -30,8 +30,8 @@ pub enum Mending {
     UnderWay,
     /// They are what they ought to be.
     Done,
-    /// A change of votes is over, and these replicas vote.
-    Voting(BTreeSet<ReplicaId>),
+    /// The change of votes with this number is over, and these replicas vote.
+    Voting(u64, BTreeSet<ReplicaId>),
 }
 
 /// Why a step was not done.

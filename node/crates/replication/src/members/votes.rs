@@ -31,7 +31,7 @@ impl<C: GroupTypes> Groups<C> {
             [voters] if *voters == target || wanted.change.is_called_off => {
                 // An entry that changes nothing. It proves that this replica still leads, and voids what others have decided.
                 commit(&leader, ChangeMembers::AddNodes(BTreeMap::new()), true, &based_on).await?;
-                return Ok(Mending::Voting(voters.clone()));
+                return Ok(Mending::Voting(wanted.change.number, voters.clone()));
             }
             [_, new] => (new.clone(), false),
             _ => (target, true),

@@ -22,6 +22,7 @@ mod level_0;
 mod level_2;
 mod level_3;
 mod level_4_rebalance;
+mod level_4_seats;
 mod limits;
 mod log;
 mod recorder;
@@ -192,6 +193,7 @@ fn every_script_has_its_log() {
         .iter()
         .chain(level_2::SCRIPTS)
         .chain(level_4_rebalance::SCRIPTS)
+        .chain(level_4_seats::SCRIPTS)
         .chain(every_level::SCRIPTS)
         .chain(level_3::SCRIPTS.into_iter().flatten())
     {

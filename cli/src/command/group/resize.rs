@@ -1,0 +1,62 @@
+//! `holdfast group resize`: more groups, and more or fewer replicas in each.
+
+use std::process::ExitCode;
+
+use clap::builder::{PossibleValuesParser, TypedValueParser};
+use clap::{ArgGroup, Args};
+use cluster_config::admin::{ResizeGroups, SeatGoalRow};
+
+use crate::admin_client::AdminClient;
+use crate::command::Global;
+
+#[derive(Args)]
+#[command(group = ArgGroup::new("goal").required(true).multiple(true))]
+pub(in crate::command) struct Resize {
+    /// Replicas of each mail group. The directory gets at least as many voters, unless you name --directory
+    #[arg(long, value_name = "N", group = "goal", value_parser = voters())]
+    replicas: Option<usize>,
+    /// Voters of the directory
+    #[arg(long, value_name = "N", group = "goal", value_parser = voters())]
+    directory: Option<usize>,
+    /// Mail groups in all. New accounts go to the new groups; no group can be removed
+    #[arg(long, value_name = "N", group = "goal")]
+    groups: Option<usize>,
+    /// Allow fewer replicas or voters, although the cluster survives less then
+    #[arg(long)]
+    accept_risk: bool,
+}
+
+fn voters() -> impl TypedValueParser<Value = usize> {
+    PossibleValuesParser::new(["1", "3", "5"]).try_map(|number| number.parse::<usize>())
+}
+
+pub(super) fn run(global: &Global, resize: &Resize) -> anyhow::Result<ExitCode> {
+    let Resize {
+        replicas,
+        directory,
+        groups,
+        accept_risk,
+    } = *resize;
+    let call = ResizeGroups {
+        goal: SeatGoalRow {
+            replicas,
+            directory,
+            groups,
+        },
+        accept_risk,
+    };
+    let client = AdminClient::new(global.cluster()?)?;
+    let goal = global.block_on(client.anywhere(&call))??;
+    let numbers = [
+        ("mail groups", goal.groups),
+        ("replicas of each mail group", goal.replicas),
+        ("voters of the directory", goal.directory),
+    ];
+    let lines = numbers
+        .iter()
+        .filter_map(|(what, number)| Some(format!("{what}: {}\n", (*number)?)));
+    let text =
+        lines.collect::<String>() + "the cluster works towards that by itself; holdfast status shows what is left";
+    global.done(&text, &goal)?;
+    Ok(ExitCode::SUCCESS)
+}

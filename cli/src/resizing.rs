@@ -1,0 +1,42 @@
+//! How far a cluster is from the numbers that `holdfast group resize` has set. Pure.
+
+use cluster_config::admin::SeatGoalRow;
+use serde::Serialize;
+
+use crate::cluster_status::GroupStatus;
+
+/// A goal that is not reached yet.
+#[derive(Clone, Debug, PartialEq, Eq, Serialize)]
+pub struct Resizing {
+    /// The goal.
+    pub goal: SeatGoalRow,
+    /// What is still to do, in sentences.
+    pub pending: Vec<String>,
+}
+
+impl Resizing {
+    /// `None` when the groups themselves say that the goal is reached.
+    pub(crate) fn of(goal: SeatGoalRow, groups: &[GroupStatus]) -> Option<Self> {
+        let (system, mail): (Vec<_>, Vec<_>) = groups.iter().partition(|group| group.group == 0);
+        // A group that no node tells of is down, which the status says elsewhere.
+        let has = |group: &GroupStatus, wanted| group.replicas.is_empty() || group.voter_counts() == [wanted; 2];
+        let (mut pending, all) = (Vec::new(), mail.len());
+        if let Some(wanted) = goal.replicas {
+            // One more is a successor on its way.
+            let is_done = |group: &GroupStatus| has(group, wanted) && group.replicas.len() <= wanted + 1;
+            let done = mail.iter().filter(|group| is_done(group)).count();
+            let noun = if wanted == 1 { "replica" } else { "replicas" };
+            pending.extend((done < all).then(|| format!("{done} of {all} mail groups have {wanted} {noun}")));
+        }
+        if let Some((wanted, system)) = goal.directory.zip(system.first())
+            && !has(system, wanted)
+        {
+            let [now, _] = system.voter_counts();
+            pending.push(format!("the voters of the directory go from {now} to {wanted}"));
+        }
+        if let Some(wanted) = goal.groups.filter(|wanted| all < *wanted) {
+            pending.push(format!("{all} of {wanted} mail groups take accounts"));
+        }
+        (!pending.is_empty()).then_some(Self { goal, pending })
+    }
+}
