@@ -56,7 +56,7 @@ fn end(number: u64, voters: &[u64]) -> ChangeSeats {
 
 fn mark(log: &mut Recorder, pair: [u64; 2]) -> u64 {
     log.changed(step(SeatStep::Mark(pair.map(ReplicaId))));
-    log.last_index()
+    log.index
 }
 
 fn add_account(log: &mut Recorder, name: &str) {

@@ -111,11 +111,6 @@ impl Recorder {
         what.clone_into(&mut self.about);
     }
 
-    pub(super) fn last_index(&self) -> u64 {
-        let last = self.log.steps.last().and_then(|step| step.entries.last());
-        last.expect("an entry").index
-    }
-
     pub(super) fn wait(&mut self, ms: u64) {
         self.now_ms += ms;
     }
