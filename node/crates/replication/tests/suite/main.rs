@@ -5,3 +5,4 @@ mod quic;
 mod quic_nodes;
 mod replicas;
 mod rig;
+mod votes;

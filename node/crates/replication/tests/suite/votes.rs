@@ -1,0 +1,82 @@
+//! Two replicas gain or lose their votes together.
+
+use std::collections::BTreeSet;
+use std::time::{Duration, Instant};
+
+use mail_model::ReplicaId;
+use placement::{VoteChange, WantedVotes};
+use replication::{MendError, Mending};
+use shelf::Column;
+
+use crate::rig::{GROUP, PATIENCE, REPLICAS, Rig, eventually};
+
+const ALL: [ReplicaId; 3] = [ReplicaId(1), ReplicaId(2), ReplicaId(3)];
+
+fn wanted(rig: &Rig, voters: &[ReplicaId], is_called_off: bool) -> WantedVotes {
+    let members = ALL
+        .into_iter()
+        .zip(&rig.homes)
+        .map(|(id, home)| (id, (home.place, voters.contains(&id))));
+    WantedVotes {
+        change: VoteChange {
+            number: 1,
+            is_called_off,
+        },
+        members: members.collect(),
+    }
+}
+
+/// The voters at the end of a change.
+async fn change(rig: &Rig, voters: &[ReplicaId], is_called_off: bool) -> Result<BTreeSet<ReplicaId>, MendError> {
+    let (wanted, began) = (wanted(rig, voters, is_called_off), Instant::now());
+    loop {
+        assert!(began.elapsed() < PATIENCE, "the change does not end");
+        for home in &rig.homes {
+            match home.replicator.change_votes(GROUP, &wanted, async { true }).await {
+                Ok(Mending::Voting(_, voters)) => return Ok(voters),
+                Err(differ @ MendError::Differ { .. }) => return Err(differ),
+                _ => tokio::time::sleep(Duration::from_millis(5)).await,
+            }
+        }
+    }
+}
+
+#[tokio::test(flavor = "multi_thread")]
+async fn a_leader_that_loses_its_vote_hands_over_and_a_learner_that_differs_gets_none() {
+    let rig = Rig::new(REPLICAS).await;
+    let index = rig.write(1).await[0];
+    let (leader, home) = rig.leader();
+    let stays = ReplicaId(leader.0 % 3 + 1);
+    assert_eq!(change(&rig, &[stays], false).await, Ok([stays].into()));
+    assert_eq!(rig.leader().0, stays);
+    let keys = home.disk.keys(Column::State);
+    let row = keys.iter().find(|key| key.ends_with(&index.0.to_be_bytes()));
+    home.disk.alter(Column::State, row.expect("written"), |row| row.push(1));
+    assert!(change(&rig, &ALL, false).await.is_err());
+    assert_eq!(change(&rig, &ALL, true).await, Ok([stays].into()));
+    for home in &rig.homes {
+        home.replicator.stop().await;
+    }
+}
+
+#[tokio::test(flavor = "multi_thread")]
+async fn what_the_directory_no_longer_wants_changes_no_vote() {
+    let rig = Rig::new(REPLICAS).await;
+    rig.write(1).await;
+    let (leader, home) = rig.leader();
+    assert_eq!(change(&rig, &[leader], false).await, Ok([leader].into()));
+    let (replicator, old) = (&home.replicator, wanted(&rig, &ALL, false));
+    eventually(|| replicator.caught_up(GROUP).len() == 3).await;
+    let stepped = replicator.change_votes(GROUP, &old, async { false }).await;
+    assert_eq!(stepped, Ok(Mending::UnderWay));
+    let stepped = replicator.mend_members(GROUP, &old.members, async { false }).await;
+    assert_eq!(stepped, Ok(Mending::UnderWay));
+    // The directory says yes, and the change is called off and over before that answer arrives.
+    let late = async { change(&rig, &ALL, true).await.is_ok() };
+    let stepped = replicator.change_votes(GROUP, &old, late).await;
+    assert!(matches!(stepped, Err(MendError::NotTaken { .. })), "{stepped:?}");
+    assert_eq!(change(&rig, &ALL, true).await, Ok([leader].into()));
+    for home in &rig.homes {
+        home.replicator.stop().await;
+    }
+}
