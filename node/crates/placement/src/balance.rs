@@ -95,7 +95,7 @@ impl<'a> Balance<'a> {
             balance.held.insert(spot.shelf, BTreeSet::new());
         }
         for group in Vec::from_iter(balance.groups.keys().copied()) {
-            balance.count(group, true);
+            balance.tally(group, true);
         }
         balance.offer_all();
         balance
@@ -184,14 +184,14 @@ impl<'a> Balance<'a> {
     fn carry(&mut self, from: &Assignment, to: ReplicaPlace) {
         let nodes = [from.place.node, to.node];
         nodes.iter().for_each(|node| self.offer(*node, false));
-        self.count(from.group, false);
+        self.tally(from.group, false);
         relocate(self.groups.entry(from.group).or_default(), from, to);
-        self.count(from.group, true);
+        self.tally(from.group, true);
         nodes.iter().for_each(|node| self.offer(*node, true));
     }
 
     /// Adds the replicas and the leader of a group to the loads, or takes them out.
-    fn count(&mut self, group: GroupId, is_in: bool) {
+    fn tally(&mut self, group: GroupId, is_in: bool) {
         let rows = &self.groups[&group];
         let step = |number: &mut u64| *number = if is_in { *number + 1 } else { *number - 1 };
         for ReplicaPlace { node, shelf } in rows.iter().map(|row| row.place) {

@@ -10,6 +10,7 @@ use crate::assignment::ReplicaPlace;
 use crate::forecast::{UnderWay, under_way};
 use crate::limits::{ARRIVING_PER_SHELF_MAX, FAST_MOVES_PER_NODE_MAX, NORMAL_MOVES_PER_NODE_MAX};
 use crate::scene::{Move, Scene, Use};
+use crate::succession::is_in_motion;
 
 /// How fast a rebalance goes. It is stored, so its numbers never change.
 #[derive(Clone, Copy, Debug, PartialEq, Eq, Encode, Decode, Serialize, Deserialize)]
@@ -61,7 +62,8 @@ impl Pace {
         }
         let admitted = moves.map_while(|found| {
             let (group, ends) = (found.from.group, [found.from.place, scene.spot(found.to)?.place()]);
-            let may_begin = scene.use_of(found.to) == Use::Open && traffic.has_room(self, group, ends);
+            let is_at_rest = !is_in_motion(&scene.groups[&group], group);
+            let may_begin = is_at_rest && scene.use_of(found.to) == Use::Open && traffic.has_room(self, group, ends);
             traffic.add(group, ends);
             may_begin.then_some(found)
         });
