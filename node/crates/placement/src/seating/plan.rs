@@ -11,7 +11,7 @@ use mail_model::{GroupId, NodeId, ShelfId};
 
 use super::step::has_good_majority;
 use super::{SeatStep, Seats, mail_group_count, voter_count};
-use crate::assignment::{Assignment, Stage};
+use crate::assignment::{Assignment, Groups, Stage};
 use crate::limits::{
     ARRIVAL_STOPPED_MAX, ARRIVING_PER_SHELF_MAX, FORMING_GROUPS_MAX, LOSSES_WITHIN_MS, SEAT_STEPS_AT_ONCE,
 };
@@ -64,6 +64,22 @@ impl SeatPlanner {
             steps.extend(found.map(|step| (GroupId(group), step)));
         }
         steps
+    }
+}
+
+impl Situation<'_> {
+    /// The groups once the directory has dropped the learners that it does not need, for a forecast of a drain.
+    #[must_use]
+    pub fn without_surplus_learners(&self) -> Groups {
+        let mut groups = self.groups.clone();
+        if let Some(rows) = groups.get_mut(&GroupId::SYSTEM) {
+            let seated = holders(rows, GroupId::SYSTEM).chain(rows.iter().filter(|row| row.is_on_new_seat()));
+            let (voters, learners): (Vec<&Assignment>, Vec<_>) = seated.partition(|row| row.votes);
+            let nodes = Vec::from_iter(voters.iter().map(|row| row.place.node));
+            let steps = Shelves::of(self).one_on_each_node(&nodes, learners);
+            rows.retain(|row| !steps.contains(&SeatStep::Drop(row.replica)));
+        }
+        groups
     }
 }
 

@@ -193,7 +193,9 @@ fn the_directory_has_as_many_seats_as_there_are_nodes_that_stay() {
         cluster.seats = Seats::default();
         // If this is a voter's node, the learner makes way for its successor.
         cluster.odd = vec![(shelf_id(node, 0), drained)];
+        let forecast = cluster.world.situation(&cluster.odd).without_surplus_learners();
         cluster.settle();
+        assert_eq!(forecast, cluster.world.groups);
         assert_eq!(cluster.size(GroupId::SYSTEM), (3, 3));
         cluster.odd.clear();
         cluster.settle();

@@ -72,7 +72,7 @@ async fn what_the_directory_no_longer_wants_changes_no_vote() {
     let stepped = replicator.mend_members(GROUP, &old.members, async { false }).await;
     assert_eq!(stepped, Ok(Mending::UnderWay));
     // The directory says yes, and the change is called off and over before that answer arrives.
-    let late = async { change(&rig, &ALL, true).await.is_ok() };
+    let late = Box::pin(async { change(&rig, &ALL, true).await.is_ok() });
     let stepped = replicator.change_votes(GROUP, &old, late).await;
     assert!(matches!(stepped, Err(MendError::NotTaken { .. })), "{stepped:?}");
     assert_eq!(change(&rig, &ALL, true).await, Ok([leader].into()));
