@@ -24,7 +24,7 @@ pub const NORMAL_MOVES_PER_NODE_MAX: usize = 2;
 /// The same at fast pace.
 pub const FAST_MOVES_PER_NODE_MAX: usize = 8;
 /// If their shelves are even, two nodes may differ by so much in replicas per weight. Less is not worth a move.
-pub const NODES_APART_PERCENT_MAX: u64 = 4;
+pub const NODES_APART_PERCENT_MAX: u64 = 2;
 /// After a successor was given up, no move for balance begins for so many milliseconds.
 pub const BALANCE_AFTER_FAILURE_MS: u64 = 120_000;
 

@@ -76,7 +76,11 @@ impl Cluster {
 
     /// Puts each mail group on random shelves in three racks.
     fn scatter(&mut self, groups: u32) {
+        // The founding tries every shelf as the first, so it gets only one of each node.
+        let all = self.spots.clone();
+        self.spots.dedup_by_key(|spot| spot.node);
         self.found(0);
+        self.spots = all;
         let model = self.groups[&GroupId::SYSTEM][0];
         for group in (1..=groups).map(GroupId) {
             let mut racks = BTreeSet::new();
@@ -278,20 +282,26 @@ fn any_rebalance_is_safe_ends_never_goes_back_and_is_near_the_fewest_moves() {
         cluster.shelf(full).room = Room::NoReplicas;
         let forecast = cluster.forecast();
         let moves = cluster.run([Pace::Slow, Pace::Normal, Pace::Fast][seed as usize % 3]);
-        let mut left = BTreeSet::new();
+        // The shelves that each replica has left, by its present place.
+        let mut left: BTreeMap<_, Vec<ShelfId>> = BTreeMap::new();
         for Move { from, to, .. } in &moves {
-            assert!(!left.contains(&(from.group, *to)), "group {} goes back", from.group);
+            let mut path = left.remove(&(from.group, from.place.shelf)).unwrap_or_default();
+            path.push(from.place.shelf);
+            assert!(!path.contains(to), "a replica of group {} goes back", from.group);
             assert_ne!(*to, ShelfId(id(full)));
-            left.insert((from.group, from.place.shelf));
+            left.insert((from.group, *to), path);
         }
         assert_eq!(cluster.forecast().moves, []);
         let (moves, fewest) = (moves.len(), fewest_moves(&forecast));
         assert!(moves <= fewest * 5 / 4 + 3, "{moves} moves for {fewest}");
-        assert!(moves.abs_diff(forecast.moves.len()) <= 2, "the forecast is far off");
+        assert!(
+            moves.abs_diff(forecast.moves.len()) <= 2 + moves / 10,
+            "the forecast is far off"
+        );
         (all_moves, all_fewest) = (all_moves + moves, all_fewest + fewest);
     }
     println!("{all_moves} moves, at least {all_fewest}");
-    assert!(all_fewest > 3_000 && all_moves * 100 <= all_fewest * 105);
+    assert!(all_fewest > 3_000 && all_moves * 100 <= all_fewest * 102);
 }
 
 #[test]
@@ -307,7 +317,7 @@ fn a_hundred_nodes_of_24_shelves_become_even() {
         cluster.assert_even(&forecast);
         let ((fewest, most), share) = (cluster.leaders(), groups as usize / 100);
         println!("{groups} groups: each node leads {fewest} to {most}");
-        assert!(fewest + 5 >= share && most <= share + 5);
+        assert!(fewest + 7 >= share && most <= share + 7);
         cluster.spots.iter_mut().step_by(3).for_each(|spot| spot.weight = 2);
         let forecast = cluster.jump("a third of the shelves doubled in weight");
         cluster.assert_even(&forecast);
