@@ -18,6 +18,8 @@ mod drain;
 mod events;
 mod failure;
 mod groups;
+mod grow;
+mod inventory;
 mod plan;
 mod policy;
 mod queue;
@@ -26,6 +28,7 @@ mod resize;
 mod send_as;
 mod sessions;
 mod shelves;
+mod shrink;
 mod special_use;
 mod trace;
 mod upgrade;
@@ -110,6 +113,9 @@ impl AdminApi {
             on(on(on(router, special_use::choose), resize::resize), plan::get),
             plan::steer,
         );
+        let router = on(on(on(router, grow::add_node), grow::check_node), grow::add_shelf);
+        let router = on(on(router, shrink::remove_node), shrink::remove_shelf);
+        let router = on(on(router, inventory::get), drain::drain_node);
         let router = on(on(on(router, sessions::list), sessions::end), queue::change);
         let router = router
             .layer(DefaultBodyLimit::max(CALL_BYTES_MAX))

@@ -1,7 +1,6 @@
 //! Shows the planner's moves, and steers the rebalance. Any node answers: it works the moves out from the directory, as the leader
 //! of the system group does.
 
-use cluster_config::FoundingPlan;
 use cluster_config::admin::{GetPlan, MoveRow, PlanReport, ShareRow, SteerPlan, StuckRow};
 use directory::{Read, SteerRebalance, Topology};
 use mail_model::Level;
@@ -44,7 +43,7 @@ async fn topology(node: &Node) -> Result<Topology, Fail> {
 }
 
 fn report(view: &NodeView, topology: &Topology) -> PlanReport {
-    let (names, spots) = (&view.names, FoundingPlan::spots(&view.plan.nodes));
+    let (names, spots) = (&view.names, view.machines.now().spots());
     let health = view.replicator.health();
     let situation = Situation {
         spots: &spots,

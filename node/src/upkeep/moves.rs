@@ -22,10 +22,11 @@ impl Upkeep {
         now: Duration,
     ) {
         let (groups, health) = (self.known.borrow().groups.clone(), self.replicator.health());
+        let spots = self.machines.now().spots();
         let situation = Situation {
-            spots: &self.spots,
+            spots: &spots,
             groups: &groups,
-            shelves: health.conditions(&self.spots, |shelf| topology.drain(shelf)),
+            shelves: health.conditions(&spots, |shelf| topology.drain(shelf)),
         };
         let rebalance = topology.rebalance.unwrap_or_default();
         planner.follow(rebalance, now);

@@ -21,6 +21,7 @@ mod every_level;
 mod level_0;
 mod level_2;
 mod level_3;
+mod level_4_machines;
 mod level_4_rebalance;
 mod level_4_seats;
 mod limits;
@@ -194,6 +195,7 @@ fn every_script_has_its_log() {
         .chain(level_2::SCRIPTS)
         .chain(level_4_rebalance::SCRIPTS)
         .chain(level_4_seats::SCRIPTS)
+        .chain(level_4_machines::SCRIPTS)
         .chain(every_level::SCRIPTS)
         .chain(level_3::SCRIPTS.into_iter().flatten())
     {
