@@ -75,7 +75,7 @@ fn release(dir: &str) -> Result<PathBuf, String> {
     }
 }
 
-/// One seed in so many is run with wrong clocks alone as well.
+/// One seed in so many is also run with wrong clocks alone, and with groups that are resized.
 const CLOCKS_EVERY: u64 = 5;
 
 fn main() -> ExitCode {

@@ -1,5 +1,7 @@
 //! Nodes and shelves come and go while a client delivers mail and another one keeps its session.
 
+mod resize;
+
 use std::fs;
 use std::process::{Command, Output};
 use std::sync::mpsc::{self, RecvTimeoutError};

@@ -71,7 +71,7 @@ pub(super) async fn drain_node(node: Node, call: DrainNode) -> Result<Drained, F
 /// Refuses a drain that the planner would not carry out.
 fn check(view: &NodeView, topology: &Topology, name: &str, shelves: &[ShelfId], accept_risk: bool) -> Result<(), Fail> {
     let spots = view.machines.now().spots();
-    let situation = Situation {
+    let mut situation = Situation {
         spots: &spots,
         groups: &by_group(&topology.assignments()),
         shelves: view.replicator.health().conditions(&spots, |shelf| {
@@ -81,6 +81,10 @@ fn check(view: &NodeView, topology: &Topology, name: &str, shelves: &[ShelfId], 
                 .or(topology.drain(shelf))
         }),
     };
+    let fewer = situation.without_surplus_learners();
+    if topology.cluster.level >= Level::GROWTH {
+        situation.groups = &fewer;
+    }
     let DrainForecast {
         mut stuck,
         mut weakened,
