@@ -49,7 +49,10 @@ fn one_shelf_grows_to_three_nodes_and_five_voters_and_back_under_clients() {
 
     expect(&cluster, "group resize --replicas 5 --groups 2", 0, "mail groups: 2");
     wait_for_voters(&cluster, &[5, 5, 5]);
-    let added = cluster.tool_reading("a long password", &["account", "add", NEW_USER, "--json"]);
+    let added = cluster.tool_reading(
+        "a long password",
+        &["account", "add", NEW_USER, "--password-stdin", "--json"],
+    );
     judge(&added, 0, "\"group\": 2").unwrap();
     expect(&cluster, "group resize --directory 3", 1, "--accept-risk");
     expect(
