@@ -161,6 +161,7 @@ fn summary(report: &PlanReport) -> Vec<String> {
     let mut lines = vec![match (report.state, report.pace) {
         (RebalanceState::Paused, _) if left == 0 => "Balancing is paused. No move is left.".to_owned(),
         (RebalanceState::Paused, _) => format!("Balancing is paused: {progress}."),
+        _ if left == 0 && (report.waits.is_some() || !report.stuck.is_empty()) => "Nothing can move now.".to_owned(),
         _ if left == 0 => "Nothing to move: the shelves are as even as safety and room allow.".to_owned(),
         (RebalanceState::Running, Some(pace)) => format!("Rebalancing at {} pace: {progress}.", pace_name(pace)),
         (RebalanceState::Running, None) => format!("The cluster balances by itself: {progress}."),

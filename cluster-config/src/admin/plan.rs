@@ -35,7 +35,7 @@ pub struct PlanReport {
     pub state: RebalanceState,
     /// The pace that an administrator has set for it.
     pub pace: Option<Pace>,
-    /// Moves that it has completed.
+    /// Moves that were completed while it ran.
     pub moved: u64,
     /// How long it has run, without pauses.
     pub running_s: u64,

@@ -148,7 +148,8 @@ fn a_rebalance_survives_the_leader_of_the_directory(cluster: &mut Cluster) {
     };
     assert_eq!(cluster.told(&["plan", "pause"])["state"], "paused");
     cluster.told(&["shelf", "drain", "n1/shelf1"]);
-    deliver_until(cluster, "/shelves/0/replicas", json!(0));
+    let drained = deliver_until(cluster, "/shelves/0/replicas", json!(0));
+    assert_eq!(drained["moved"], 0, "moves in a pause would distort the rate");
     cluster.told(&["shelf", "drain", "n1/shelf1", "--cancel"]);
     assert_eq!(cluster.told(&["plan", "stop"])["state"], "stopped");
     let planned = cluster.told(&["rebalance", "--dry-run"]);

@@ -16,7 +16,7 @@ pub struct Rebalance {
     /// The pace that an administrator has set. `None` if the cluster balances by itself.
     #[n(1)]
     pub pace: Option<Pace>,
-    /// Successors that became members since it began.
+    /// Successors that became members while it ran. Those of a pause would distort its rate.
     #[n(2)]
     pub moved: u64,
     /// Log time of the last change of state or pace, in milliseconds since 1970.
@@ -76,8 +76,7 @@ pub enum Steer {
 
 impl Rebalance {
     /// Whether it has begun and not ended.
-    #[must_use]
-    pub fn is_open(&self) -> bool {
+    pub(crate) fn is_open(&self) -> bool {
         matches!(self.state, RebalanceState::Running | RebalanceState::Paused)
     }
 
@@ -97,6 +96,8 @@ impl Rebalance {
         let open = if self.is_open() { self } else { Self::default() };
         let (state, pace) = match (steer, self.state) {
             (Steer::Start(pace), _) => (Running, pace.or(open.pace).or(Some(Pace::Normal))),
+            // The planner starts an automatic one again when it is time.
+            (Steer::Resume, Paused) if self.pace.is_none() => (Idle, None),
             (Steer::StartAutomatic, Idle | Stopped) | (Steer::Resume, Paused) => (Running, open.pace),
             (Steer::Pause, Idle | Running | Stopped) => (Paused, open.pace),
             (Steer::Stop, Running | Paused) => (Stopped, open.pace),
@@ -128,6 +129,16 @@ mod tests {
             (next.pace, next.moved, next.running_ms(705)),
             (Some(Pace::Normal), 0, 5)
         );
+    }
+
+    #[test]
+    fn resume_starts_nothing_that_no_administrator_has_started() {
+        let resumed = |run: Rebalance| run.steered(Steer::Pause, 2).steered(Steer::Resume, 3).state;
+        let runs = [
+            Rebalance::default(),
+            Rebalance::default().steered(Steer::Start(None), 1),
+        ];
+        assert_eq!(runs.map(resumed), [RebalanceState::Idle, RebalanceState::Running]);
     }
 
     #[test]

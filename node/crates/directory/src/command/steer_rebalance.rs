@@ -4,7 +4,7 @@
 
 use mail_model::Level;
 use minicbor::{Decode, Encode};
-use placement::{Rebalance, Steer};
+use placement::{Rebalance, RebalanceState, Steer};
 use replication::{AppliedAt, StateTxn};
 
 use super::{ChangeReply, founded};
@@ -35,9 +35,10 @@ impl SteerRebalance {
     }
 }
 
-/// Counts a replica that has become a member, if a rebalance is open.
+/// Counts a replica that has become a member, if a rebalance runs.
 pub(super) fn count_move(txn: &mut StateTxn<'_>) -> Result<(), Refused> {
-    if let Some(mut rebalance) = rows::read(txn, key::REBALANCE)?.filter(Rebalance::is_open) {
+    let runs = |rebalance: &Rebalance| rebalance.state == RebalanceState::Running;
+    if let Some(mut rebalance) = rows::read(txn, key::REBALANCE)?.filter(runs) {
         rebalance.moved += 1;
         rows::write(txn, key::REBALANCE.to_vec(), &rebalance);
     }

@@ -27,7 +27,7 @@ fn rebalance(log: &mut Recorder) {
             log.changed(SteerRebalance { steer });
         }
     }
-    log.about("a new member counts once, and only while a rebalance is open");
+    log.about("a new member counts once, and only while a rebalance runs");
     for (steer, lost) in [Start(None), Pause, Stop].into_iter().zip(founding().replicas) {
         log.changed(SteerRebalance { steer });
         log.changed(RetireReplicas {
