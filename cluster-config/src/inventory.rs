@@ -207,6 +207,7 @@ impl Inventory {
                 node,
                 shelf: shelf.id,
                 labels: shelf.labels.clone(),
+                weight: shelf.weight,
             })
             .collect()
     }

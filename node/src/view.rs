@@ -1,9 +1,10 @@
 //! What this node tells about itself: to administrators, to the metrics, to whoever asks whether it is well.
 
+use std::collections::BTreeSet;
 use std::sync::Arc;
 use std::time::{Instant, SystemTime};
 
-use cluster_config::admin::{MemberRow, NodeReport, NodeSettings, ReplicaRow, ShelfRow};
+use cluster_config::admin::{MemberRow, NodeReport, NodeSettings, ReplicaRow, SeatsReport, ShelfRow};
 use cluster_config::{ClusterConfig, FoundingPlan};
 use mail_model::{Level, NodeId, ShelfId, is_majority};
 use placement::will_crowd;
@@ -44,6 +45,8 @@ pub(crate) struct NodeView {
     pub(crate) workers: Supervisor,
     /// Where replicas belong, as the directory said last.
     pub(crate) known: watch::Sender<Known>,
+    /// The shelves of the cluster that were nearly full lately.
+    pub(crate) filled: watch::Sender<BTreeSet<ShelfId>>,
     /// The highest level that this program knows.
     pub(crate) knows: Level,
     /// The level that the cluster may use.
@@ -57,6 +60,7 @@ impl NodeView {
     /// All of it.
     pub(crate) fn report(&self) -> NodeReport {
         let health = self.replicator.health();
+        let known = self.known.borrow().clone();
         NodeReport {
             cluster: self.plan.cluster.to_string(),
             node: self.node.clone(),
@@ -68,12 +72,18 @@ impl NodeView {
                 .replicator
                 .status()
                 .iter()
+                .filter(|status| !known.is_idle(status.group, status.replica))
                 .map(|status| self.replica(status, &health))
                 .collect(),
             dead_nodes: health.dead.iter().map(|node| self.names.node(*node)).collect(),
             last_group: self.plan.groups.iter().map(|group| group.id.0).max(),
             clock: self.clock_ailment(),
             workers: self.workers.rows(),
+            seats: (!known.seats.is_empty()).then(|| SeatsReport {
+                goal: known.seats.goal.into(),
+                groups: known.open_groups().map(|group| group.0).collect(),
+                as_of: known.as_of,
+            }),
             crowding: self.crowding(),
             knows: Some(self.knows.0),
             allowed: self.allowed.heard().map(Into::into),

@@ -75,7 +75,7 @@ fn release(dir: &str) -> Result<PathBuf, String> {
     }
 }
 
-/// One seed in so many is run with wrong clocks alone as well.
+/// One seed in so many is also run with wrong clocks alone, and with groups that are resized.
 const CLOCKS_EVERY: u64 = 5;
 
 fn main() -> ExitCode {
@@ -158,6 +158,7 @@ fn simulate(first_seed: u64, runs: u64) -> ExitCode {
         let mut outcomes = vec![sim::run(seed, shape)];
         if seed % CLOCKS_EVERY == 0 {
             outcomes.push(sim::run_clocks(seed));
+            outcomes.push(sim::seats::run(seed));
         }
         for outcome in outcomes {
             match outcome {

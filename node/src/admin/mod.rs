@@ -20,9 +20,11 @@ mod failure;
 mod groups;
 mod grow;
 mod inventory;
+mod plan;
 mod policy;
 mod queue;
 mod removed;
+mod resize;
 mod send_as;
 mod sessions;
 mod shelves;
@@ -107,7 +109,10 @@ impl AdminApi {
         let router = on(on(on(router, groups::recover), drain::drain), events::untold);
         let router = on(on(on(router, upgrade::get), upgrade::raise), upgrade::restart);
         let router = on(on(on(router, usage::find), usage::get), usage::mailboxes);
-        let router = on(router, special_use::choose);
+        let router = on(
+            on(on(on(router, special_use::choose), resize::resize), plan::get),
+            plan::steer,
+        );
         let router = on(on(on(router, grow::add_node), grow::check_node), grow::add_shelf);
         let router = on(on(router, shrink::remove_node), shrink::remove_shelf);
         let router = on(on(router, inventory::get), drain::drain_node);

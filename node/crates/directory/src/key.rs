@@ -37,6 +37,13 @@ pub(super) const REMOVED_SHELVES: &[u8] = &[0x23];
 /// How often nodes and shelves have changed.
 pub(super) const MACHINE_CHANGES: &[u8] = &[0x24];
 
+/// The goal for seats and groups, and the groups that are forming.
+pub(super) const SEATS: &[u8] = &[0x28];
+/// Runs of replica ids whose rows are gone.
+pub(super) const GONE: &[u8] = &[0x29];
+/// The present or last rebalance.
+pub(super) const REBALANCE: &[u8] = &[0x30];
+
 const SEPARATOR: &[u8] = &[0];
 const NAMED_ADDRESS: &[u8] = &[1];
 const NAMED_ACCOUNT: &[u8] = &[2];
@@ -63,6 +70,10 @@ pub(super) fn group(id: GroupId) -> Vec<u8> {
 
 pub(super) fn replica(id: ReplicaId) -> Vec<u8> {
     [REPLICAS, &id.0.to_be_bytes()].concat()
+}
+
+pub(super) fn gone(first: u64) -> Vec<u8> {
+    [GONE, &first.to_be_bytes()].concat()
 }
 
 pub(super) fn event(number: u64) -> Vec<u8> {

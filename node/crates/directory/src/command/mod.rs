@@ -13,6 +13,7 @@ mod add_domain;
 mod add_domain_alias;
 mod advance_replica;
 mod announce;
+mod change_seats;
 mod disable_account;
 mod drain_shelf;
 mod enable_account;
@@ -36,7 +37,9 @@ mod set_catch_all;
 mod set_credentials;
 mod set_policy;
 mod set_quota;
+mod set_seats;
 mod set_send_as;
+mod steer_rebalance;
 
 use mail_model::{AccountId, Address, Domain, GroupId, Level, LevelMark, ReplicaId};
 use minicbor::{Decode, Encode};
@@ -50,6 +53,7 @@ pub use add_domain::AddDomain;
 pub use add_domain_alias::AddDomainAlias;
 pub use advance_replica::AdvanceReplica;
 pub use announce::Announce;
+pub use change_seats::ChangeSeats;
 pub use disable_account::DisableAccount;
 pub use drain_shelf::DrainShelf;
 pub use enable_account::EnableAccount;
@@ -73,7 +77,9 @@ pub use set_catch_all::SetCatchAll;
 pub use set_credentials::SetCredentials;
 pub use set_policy::{PolicyChange, SetPolicy};
 pub use set_quota::SetQuota;
+pub use set_seats::SetSeats;
 pub use set_send_as::SetSendAs;
+pub use steer_rebalance::SteerRebalance;
 
 use super::limits::{
     CREDENTIAL_BYTES_MAX, CREDENTIALS_MAX, POLICY_TEXT_BYTES_MAX, PROGRAM_BYTES_MAX, SCHEME_BYTES_MAX,
@@ -151,6 +157,12 @@ pub enum DirectoryCommand {
     SetSendAs(#[n(0)] SetSendAs),
     #[n(32)]
     NoteForeignFrom(#[n(0)] NoteForeignFrom),
+    #[n(45)]
+    SetSeats(#[n(0)] SetSeats),
+    #[n(46)]
+    ChangeSeats(#[n(0)] ChangeSeats),
+    #[n(55)]
+    SteerRebalance(#[n(0)] SteerRebalance),
     #[n(33)]
     AddNode(#[n(0)] AddNode),
     #[n(34)]
@@ -204,6 +216,7 @@ impl DirectoryCommand {
     #[must_use]
     pub fn level(&self) -> Level {
         match self {
+            Self::SteerRebalance(_) => Level::GROWTH,
             Self::AddNode(_)
             | Self::SetAddress(_)
             | Self::RemoveNode(_)
@@ -213,6 +226,7 @@ impl DirectoryCommand {
             Self::DrainShelf(command) if command.accept_risk => Level::RISKY_DRAINS,
             Self::SetPolicy(command) if command.needs_account_rules() => Level::ACCOUNT_RULES,
             Self::SetSendAs(_) | Self::NoteForeignFrom(_) => Level::ACCOUNT_RULES,
+            Self::SetSeats(_) | Self::ChangeSeats(_) => Level::GROWTH,
             _ => Level::FIRST,
         }
     }
@@ -240,8 +254,11 @@ impl DirectoryCommand {
             Self::RetireReplicas(command) => command.apply(txn, at),
             Self::ReplaceReplica(command) => command.apply(txn),
             Self::AdvanceReplica(command) => command.apply(txn),
+            Self::SetSeats(command) => command.apply(txn, at),
+            Self::ChangeSeats(command) => command.apply(txn, at),
             Self::NoteEvents(command) => command.apply(txn),
             Self::DrainShelf(command) => command.apply(txn, at),
+            Self::SteerRebalance(command) => command.apply(txn, at),
             Self::AddNode(command) => command.apply(txn, at),
             Self::SetAddress(command) => command.apply(txn, at),
             Self::RemoveNode(command) => command.apply(txn, at),
@@ -293,8 +310,11 @@ into_command!(
     RetireReplicas,
     ReplaceReplica,
     AdvanceReplica,
+    SetSeats,
+    ChangeSeats,
     NoteEvents,
     DrainShelf,
+    SteerRebalance,
     AddNode,
     SetAddress,
     RemoveNode,
@@ -321,6 +341,15 @@ fn founded(rows: &dyn Rows) -> Result<Cluster, Refused> {
 fn ensure_account_rules(at: &AppliedAt) -> Result<(), Refused> {
     if at.level < Level::ACCOUNT_RULES {
         let reason = format!("it needs level {}", Level::ACCOUNT_RULES);
+        return Err(Rejection::Unreadable { reason }.into());
+    }
+    Ok(())
+}
+
+/// The same for [`Level::GROWTH`].
+fn ensure_growth(at: &AppliedAt) -> Result<(), Refused> {
+    if at.level < Level::GROWTH {
+        let reason = format!("it needs level {}", Level::GROWTH);
         return Err(Rejection::Unreadable { reason }.into());
     }
     Ok(())

@@ -4,7 +4,7 @@ use std::collections::BTreeMap;
 
 use mail_model::{GroupId, Level, NodeId, NotRaised, ReplicaId, ShelfId, may_raise};
 use minicbor::{Decode, Encode};
-use placement::{Assignment, Drain};
+use placement::{Assignment, Drain, Gone, Rebalance, Seats};
 use replication::{GivenUp, KeyRange, ReplicaPlace, ShelfError};
 
 use crate::key;
@@ -74,6 +74,15 @@ pub struct Topology {
     /// Their replicas, those retired among them.
     #[n(4)]
     pub replicas: Vec<ReplicaInfo>,
+    /// The goal for seats and groups, and the groups that are forming.
+    #[cbor(n(6), skip_if = "Seats::is_empty")]
+    pub seats: Seats,
+    /// Retired replicas whose rows are gone.
+    #[cbor(n(7), skip_if = "Gone::is_empty")]
+    pub gone: Gone,
+    /// The present or last rebalance, from [`Level::GROWTH`] on.
+    #[n(5)]
+    pub rebalance: Option<Rebalance>,
     /// Nodes that it had.
     #[cbor(n(8), skip_if = "Vec::is_empty")]
     pub removed_nodes: Vec<RemovedNode>,
@@ -142,6 +151,7 @@ impl Topology {
                 succeeds: record.succeeds,
                 stage: record.stage,
                 lost_ms: record.lost_ms,
+                vote_change: record.vote_change,
             })
         });
         assignments.collect()
@@ -154,6 +164,7 @@ impl Topology {
         GivenUp {
             recovered_ms: self.cluster.recovered_ms.unwrap_or(0),
             replicas: retired.map(|info| info.id).collect(),
+            gone: self.gone.clone(),
         }
     }
 }
@@ -179,12 +190,21 @@ pub(crate) fn topology(rows: &dyn Rows) -> Result<Option<Topology>, ShelfError> 
         let id = ReplicaId(key::last_u64(row)?);
         Some(ReplicaInfo { id, record })
     })?;
+    let mut gone = Gone::default();
+    for (first, last) in table(rows, key::GONE, usize::MAX, |row, last| {
+        Some((key::last_u64(row)?, last))
+    })? {
+        gone.add(first, last);
+    }
     Ok(Some(Topology {
         cluster,
         nodes,
         shelves,
         groups,
         replicas,
+        seats: rows::seats(rows)?,
+        gone,
+        rebalance: rows::read(rows, key::REBALANCE)?,
         removed_nodes: table(rows, key::REMOVED_NODES, NODES_EVER_MAX, |_, node| Some(node))?,
         removed_shelves: table(rows, key::REMOVED_SHELVES, SHELVES_EVER_MAX, |_, shelf| Some(shelf))?,
         machine_changes: rows::read(rows, key::MACHINE_CHANGES)?,
