@@ -147,10 +147,10 @@ fn a_rebalance_survives_the_leader_of_the_directory(cluster: &mut Cluster) {
         }
     };
     assert_eq!(cluster.told(&["plan", "pause"])["state"], "paused");
-    cluster.told(&["shelf", "drain", "n1/shelf1"]);
+    let _ = cluster.told(&["shelf", "drain", "n1/shelf1"]);
     let drained = deliver_until(cluster, "/shelves/0/replicas", json!(0));
     assert_eq!(drained["moved"], 0, "moves in a pause would distort the rate");
-    cluster.told(&["shelf", "drain", "n1/shelf1", "--cancel"]);
+    let _ = cluster.told(&["shelf", "drain", "n1/shelf1", "--cancel"]);
     assert_eq!(cluster.told(&["plan", "stop"])["state"], "stopped");
     let planned = cluster.told(&["rebalance", "--dry-run"]);
     assert_eq!(planned["state"], "stopped");
@@ -159,7 +159,7 @@ fn a_rebalance_survives_the_leader_of_the_directory(cluster: &mut Cluster) {
     let status = cluster.wait_for_status(0);
     let leader = status["groups"][0]["leader"].as_str().expect("it is led");
     let leader = leader[1..2].parse().expect("the number of a node");
-    cluster.told(&["rebalance", "--pace", "slow"]);
+    let _ = cluster.told(&["rebalance", "--pace", "slow"]);
     cluster.kill(leader);
     cluster.wait_until_led();
     cluster.start_node(leader);

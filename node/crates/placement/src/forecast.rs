@@ -6,6 +6,7 @@ use mail_model::{GroupId, NodeId, ShelfId};
 
 use crate::assignment::{Assignment, Groups, ReplicaPlace, Stage};
 use crate::balance::{Balance, relocate};
+use crate::limits::FORECAST_ROUNDS_MAX;
 use crate::pace::Wait;
 use crate::planner::balance_waits;
 use crate::scene::{Loads, Move, Scene, Use, Why};
@@ -56,15 +57,16 @@ impl Situation<'_> {
             .iter_mut()
             .filter(|(shelf, found)| **found == Use::Open && filled.contains(shelf));
         open.for_each(|(_, found)| *found = Use::WasFilling);
-        let mut moves = Vec::new();
-        let homeless = loop {
+        let (mut moves, mut homeless) = (Vec::new(), Vec::new());
+        for _ in 0..FORECAST_ROUNDS_MAX {
             let scene = Scene::new(self.spots, &groups, &uses);
             let mut plan = scene.needed_up_to(&BTreeSet::new(), usize::MAX);
             if plan.moves.is_empty() {
                 plan.moves.extend(Balance::new(&scene, groups.clone()));
             }
+            homeless = plan.homeless;
             if plan.moves.is_empty() {
-                break plan.homeless;
+                break;
             }
             let places = plan
                 .moves
@@ -76,7 +78,7 @@ impl Situation<'_> {
             moves.extend(plan.moves);
             let filling = uses.values_mut().filter(|found| **found == Use::Filling);
             filling.for_each(|found| *found = Use::Closed);
-        };
+        }
         let is_suspect = |shelf: &ShelfId| self.shelves.get(shelf).is_some_and(|condition| condition.is_unfit);
         let probation = moves
             .first()

@@ -25,6 +25,8 @@ pub const NORMAL_MOVES_PER_NODE_MAX: usize = 2;
 pub const FAST_MOVES_PER_NODE_MAX: usize = 8;
 /// If their shelves are even, two nodes may differ by so much in replicas per weight. Less is not worth a move.
 pub const NODES_APART_PERCENT_MAX: u64 = 2;
+/// Rounds of a forecast. One round has a needed move of each group, or all moves for balance.
+pub const FORECAST_ROUNDS_MAX: usize = 64;
 /// After a successor was given up, no move for balance begins for so many milliseconds.
 pub const BALANCE_AFTER_FAILURE_MS: u64 = 120_000;
 
@@ -35,5 +37,5 @@ const _: () = assert!(REPLICATION_MAX <= SYSTEM_VOTERS_MAX);
 mail_model::limits_table!("placement":
     REPLICATION_MAX, SYSTEM_VOTERS_MAX, SUCCESSOR_AFTER_MS, RESTED_FOR, ARRIVING_PER_SHELF_MAX,
     FILLED_FOR, ARRIVAL_STOPPED_MAX, LOSSES_WITHIN_MS, NORMAL_MOVES_PER_NODE_MAX, FAST_MOVES_PER_NODE_MAX,
-    NODES_APART_PERCENT_MAX, BALANCE_AFTER_FAILURE_MS,
+    NODES_APART_PERCENT_MAX, FORECAST_ROUNDS_MAX, BALANCE_AFTER_FAILURE_MS,
 );
