@@ -1,23 +1,18 @@
 //! Sets the number of groups, and of replicas in each.
 
 use cluster_config::admin::{ResizeGroups, SeatGoalRow};
-use directory::{ChangeError, Read, Rejection, SetSeats};
-use mail_model::{GroupId, Level};
+use directory::{ChangeError, Rejection, SetSeats};
+use mail_model::GroupId;
 use placement::{SeatGoal, voter_count};
+use tokio::time::timeout;
 
-use super::Node;
 use super::failure::Fail;
+use super::{Node, inventory};
+use crate::limits::PLACEMENT_EVERY;
 
 pub(super) async fn resize(node: Node, call: ResizeGroups) -> Result<SeatGoalRow, Fail> {
     let directory = &node.services.directory;
-    let topology = directory.topology(Read::Fresh).await?;
-    let topology = topology.ok_or_else(|| Fail::unavailable("the directory is not founded yet"))?;
-    if topology.cluster.level < Level::GROWTH {
-        return Err(Fail::refused(format_args!(
-            "resizing groups needs level {}: holdfast upgrade status says how to get there",
-            Level::GROWTH
-        )));
-    }
+    let topology = inventory::changeable(&node).await?;
     let (asked, before) = (call.goal, topology.seats.goal);
     let voters = before
         .directory
@@ -30,7 +25,16 @@ pub(super) async fn resize(node: Node, call: ResizeGroups) -> Result<SeatGoalRow
     };
     let accept_risk = call.accept_risk;
     match directory.change(SetSeats { goal, accept_risk }).await {
-        Ok(_) => Ok(goal.or(before).into()),
+        Ok(_) => {
+            // The next `holdfast status` should show the new goal.
+            let (goal, mut known) = (goal.or(before), node.view.known.subscribe());
+            let _ = timeout(
+                2 * PLACEMENT_EVERY,
+                known.wait_for(|known| known.seats.goal == goal.or(known.seats.goal)),
+            )
+            .await;
+            Ok(goal.into())
+        }
         Err(error @ ChangeError::Rejected(Rejection::FewerVoters)) => Err(Fail::refused(format_args!(
             "{error}. Nothing was changed. To do it anyway, add --accept-risk"
         ))),

@@ -6,7 +6,7 @@ use std::time::Instant;
 use directory::{AdvanceReplica, Read};
 use futures::stream::{FuturesUnordered, StreamExt};
 use mail_model::{GroupId, ReplicaId};
-use placement::{LocalStep, OnShelf, ReplicaPlace, Stage, local_steps};
+use placement::{LocalStep, OnShelf, ReplicaPlace, Stage, is_whole, local_steps};
 use shelf::{ReplicaState, Shelf};
 use tokio::sync::watch;
 
@@ -48,7 +48,7 @@ impl Upkeep {
                 self.replicator.restart_stopped(kept.id).await;
                 restarted = Instant::now();
             }
-            let Known { rows, gone, .. } = known.borrow_and_update().clone();
+            let Known { rows, groups, gone, .. } = known.borrow_and_update().clone();
             let Some(shelf) = kept.in_use() else { continue };
             let of_call = shelf.clone();
             let Ok(on_shelf) = shelf.run_io(move || of_call.replicas()).await else {
@@ -74,8 +74,12 @@ impl Upkeep {
                 node: self.node,
                 shelf: kept.id,
             };
-            let on_shelf: Vec<_> = on_shelf.collect();
+            let mut on_shelf: Vec<_> = on_shelf.collect();
             let mut steps = local_steps(&rows, kept.id, &on_shelf);
+            // The data of a retired replica stays while its group lacks a replica.
+            on_shelf.retain(|found| {
+                !found.retired || groups.get(&found.group).is_none_or(|rows| is_whole(rows, found.group))
+            });
             steps.extend(gone.local_steps(&on_shelf));
             if steps.iter().any(|step| matches!(step, LocalStep::Make(..))) {
                 // An old answer could name a replica that has run and was lost. It must not be made again.

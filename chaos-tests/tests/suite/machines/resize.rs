@@ -50,7 +50,7 @@ fn one_shelf_grows_to_three_nodes_and_five_voters_and_back_under_clients() {
     expect(&cluster, "group resize --replicas 5 --groups 2", 0, "mail groups: 2");
     wait_for_voters(&cluster, &[5, 5, 5]);
     let added = cluster.tool_reading(
-        "a long password",
+        "a-long-password",
         &["account", "add", NEW_USER, "--password-stdin", "--json"],
     );
     judge(&added, 0, "\"group\": 2").unwrap();
@@ -74,7 +74,7 @@ fn one_shelf_grows_to_three_nodes_and_five_voters_and_back_under_clients() {
     until("each mail group has one replica", || {
         sizes(&cluster.status().0)[1..] == [1, 1]
     });
-    for (node, user, password, count) in [(2, USER, "demo", taken), (3, NEW_USER, "a long password", 0)] {
+    for (node, user, password, count) in [(2, USER, "demo", taken), (3, NEW_USER, "a-long-password", 0)] {
         let shown = patiently(Trouble::is_temporary, || {
             Imap::log_in(cluster.port(node, 143), user, password)?.select("INBOX")
         });

@@ -216,17 +216,18 @@ impl DirectoryCommand {
     #[must_use]
     pub fn level(&self) -> Level {
         match self {
-            Self::SteerRebalance(_) => Level::GROWTH,
             Self::AddNode(_)
             | Self::SetAddress(_)
             | Self::RemoveNode(_)
             | Self::DrainNode(_)
             | Self::AddShelf(_)
-            | Self::RemoveShelf(_) => Level::GROWTH,
+            | Self::RemoveShelf(_)
+            | Self::SetSeats(_)
+            | Self::ChangeSeats(_)
+            | Self::SteerRebalance(_) => Level::GROWTH,
             Self::DrainShelf(command) if command.accept_risk => Level::RISKY_DRAINS,
             Self::SetPolicy(command) if command.needs_account_rules() => Level::ACCOUNT_RULES,
             Self::SetSendAs(_) | Self::NoteForeignFrom(_) => Level::ACCOUNT_RULES,
-            Self::SetSeats(_) | Self::ChangeSeats(_) => Level::GROWTH,
             _ => Level::FIRST,
         }
     }

@@ -1,17 +1,16 @@
 //! SteerRebalance: an administrator or the planner changes the state or pace of the rebalance.
 //!
-//! Invariant: the row of the rebalance exists only from [`Level::GROWTH`] on.
+//! Invariant: the row of the rebalance exists only from [`mail_model::Level::GROWTH`] on.
 
-use mail_model::Level;
 use minicbor::{Decode, Encode};
 use placement::{Rebalance, RebalanceState, Steer};
 use replication::{AppliedAt, StateTxn};
 
-use super::{ChangeReply, founded};
-use crate::rejection::{Refused, Rejection};
+use super::{ChangeReply, ensure_growth, founded};
+use crate::rejection::Refused;
 use crate::{key, rows};
 
-/// See [`Rebalance::steered`]. Needs [`Level::GROWTH`].
+/// See [`Rebalance::steered`]. Needs [`mail_model::Level::GROWTH`].
 #[derive(Clone, Debug, PartialEq, Eq, Encode, Decode)]
 pub struct SteerRebalance {
     /// The change.
@@ -21,10 +20,7 @@ pub struct SteerRebalance {
 
 impl SteerRebalance {
     pub(super) fn apply(&self, txn: &mut StateTxn<'_>, at: &AppliedAt) -> Result<ChangeReply, Refused> {
-        if at.level < Level::GROWTH {
-            let reason = format!("it needs level {}", Level::GROWTH);
-            return Err(Rejection::Unreadable { reason }.into());
-        }
+        ensure_growth(at)?;
         founded(txn)?;
         let before: Rebalance = rows::read(txn, key::REBALANCE)?.unwrap_or_default();
         let after = before.steered(self.steer, at.log_time_ms);

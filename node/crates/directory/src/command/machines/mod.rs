@@ -11,25 +11,22 @@ mod remove;
 #[cfg(test)]
 mod tests;
 
-use mail_model::{Level, NodeId};
+use mail_model::NodeId;
 use replication::{AppliedAt, StateTxn};
 
 pub use self::add_node::{AddNode, SetAddress};
 pub use self::add_shelf::{AddShelf, AddedShelf};
 pub use self::drain_node::DrainNode;
 pub use self::remove::{RemoveNode, RemoveShelf};
-use super::ChangeReply;
+use super::{ChangeReply, ensure_growth};
 use crate::query::{self, ShelfInfo, Topology};
 use crate::record::Node;
 use crate::rejection::{Refused, Rejection};
 use crate::{key, rows};
 
-/// The cluster before a command. Refuses below [`Level::GROWTH`], where older programs cannot read the command.
+/// The cluster before a command. Refuses below [`mail_model::Level::GROWTH`], where older programs cannot read the command.
 fn before(txn: &StateTxn<'_>, at: &AppliedAt) -> Result<Topology, Refused> {
-    if at.level < Level::GROWTH {
-        let reason = format!("it needs level {}", Level::GROWTH);
-        return Err(Rejection::Unreadable { reason }.into());
-    }
+    ensure_growth(at)?;
     Ok(query::topology(txn)?.ok_or(Rejection::NotFounded)?)
 }
 
