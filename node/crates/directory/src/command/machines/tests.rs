@@ -1,6 +1,6 @@
 //! Nodes and shelves come and go.
 
-use mail_model::{GroupId, ReplicaId, ShelfId};
+use mail_model::{GroupId, Level, ReplicaId, ShelfId};
 use placement::{Stage, is_whole, vacancies};
 
 use super::*;

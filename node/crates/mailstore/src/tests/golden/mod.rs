@@ -78,6 +78,8 @@ const LOGS: &[(&str, &str)] = &[
     ("level-3/mail-many-messages", "725df6fe0996ccc4"),
     ("level-3/mail-messages", "2e5ea5a53ee16170"),
     ("level-4/directory-rebalance", "4f286b7a9cb09ee6"),
+    ("level-4/directory-seats", "f761531131040bc1"),
+    ("level-4/directory-machines", "4cb8d2824bd7e936"),
     ("every-level/directory-levels", "99379bca0944d4ac"),
     ("every-level/directory-founded-at-a-level", "a8bfe4dfdccc9cfd"),
     ("every-level/directory-founded-with-a-policy", "47f31d0c08af43b3"),
