@@ -213,7 +213,16 @@ fn describe_limits() {
 
 async fn all(State(shown): State<Shown>) -> impl IntoResponse {
     show(&shown.view);
-    ([(header::CONTENT_TYPE, FORMAT)], shown.handle.render())
+    let kept: Vec<String> = shown.view.shelves.iter().map(|shelf| shelf.name.clone()).collect();
+    // The recorder forgets nothing, and the last values of a removed shelf would keep its alerts firing.
+    let is_current = |line: &&str| {
+        let shelf = line
+            .strip_prefix("holdfast_shelf_")
+            .and_then(|rest| rest.split_once("shelf=\"")?.1.split_once('"'));
+        shelf.is_none_or(|(name, _)| kept.iter().any(|kept| kept == name))
+    };
+    let text: String = shown.handle.render().split_inclusive('\n').filter(is_current).collect();
+    ([(header::CONTENT_TYPE, FORMAT)], text)
 }
 
 async fn health(State(shown): State<Shown>) -> impl IntoResponse {
@@ -247,7 +256,11 @@ fn show(view: &NodeView) {
         gauge!("holdfast_shelf_write_buffer_bytes", "shelf" => shelf.name.clone()).set(bytes);
     }
     gauge!("holdfast_block_cache_bytes").set(view.pool.cache_used_bytes() as f64);
-    gauge!("holdfast_groups").set(view.plan.groups.len() as f64);
+    let groups = report
+        .seats
+        .as_ref()
+        .map_or(view.plan.groups.len(), |seats| seats.groups.len());
+    gauge!("holdfast_groups").set(groups as f64);
     gauge!("holdfast_uptime_seconds").set(view.started.elapsed().as_secs_f64());
     for (name, end) in [("service", view.certificate.end()), ("node", view.node_certificate_end)] {
         let end = end.duration_since(UNIX_EPOCH).unwrap_or_default();

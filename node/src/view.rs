@@ -1,9 +1,10 @@
 //! What this node tells about itself: to administrators, to the metrics, to whoever asks whether it is well.
 
+use std::collections::BTreeSet;
 use std::sync::Arc;
 use std::time::{Instant, SystemTime};
 
-use cluster_config::admin::{MemberRow, NodeReport, NodeSettings, ReplicaRow, ShelfRow};
+use cluster_config::admin::{MemberRow, NodeReport, NodeSettings, ReplicaRow, SeatsReport, ShelfRow};
 use cluster_config::{ClusterConfig, FoundingPlan};
 use mail_model::{Level, NodeId, ShelfId, is_majority};
 use placement::will_crowd;
@@ -14,9 +15,10 @@ use tokio::sync::{Notify, watch};
 use crate::certificate::ServiceCertificate;
 use crate::events::{AllowedLevel, Journal};
 use crate::every_limit;
+use crate::machines::Machines;
 use crate::names::Names;
 use crate::replicator::NodeReplicator;
-use crate::shelves::KeptShelf;
+use crate::shelves::{KeptShelf, Shelves};
 use crate::upkeep::Known;
 use crate::worker::Supervisor;
 
@@ -30,7 +32,8 @@ pub(crate) struct NodeView {
     pub(crate) config: ClusterConfig,
     pub(crate) started: Instant,
     pub(crate) names: Arc<Names>,
-    pub(crate) shelves: Arc<[KeptShelf]>,
+    pub(crate) machines: Arc<Machines>,
+    pub(crate) shelves: Arc<Shelves>,
     /// What those share.
     pub(crate) pool: SharedPool,
     /// What mail programs see.
@@ -42,6 +45,8 @@ pub(crate) struct NodeView {
     pub(crate) workers: Supervisor,
     /// Where replicas belong, as the directory said last.
     pub(crate) known: watch::Sender<Known>,
+    /// The shelves of the cluster that were nearly full lately.
+    pub(crate) filled: watch::Sender<BTreeSet<ShelfId>>,
     /// The highest level that this program knows.
     pub(crate) knows: Level,
     /// The level that the cluster may use.
@@ -55,23 +60,30 @@ impl NodeView {
     /// All of it.
     pub(crate) fn report(&self) -> NodeReport {
         let health = self.replicator.health();
+        let known = self.known.borrow().clone();
         NodeReport {
             cluster: self.plan.cluster.to_string(),
             node: self.node.clone(),
             version: env!("CARGO_PKG_VERSION").to_owned(),
             pid: std::process::id(),
             uptime_s: self.started.elapsed().as_secs(),
-            shelves: self.shelves.iter().map(|shelf| self.shelf_row(shelf)).collect(),
+            shelves: self.shelves.iter().map(|shelf| self.shelf_row(&shelf)).collect(),
             replicas: self
                 .replicator
                 .status()
                 .iter()
+                .filter(|status| !known.is_idle(status.group, status.replica))
                 .map(|status| self.replica(status, &health))
                 .collect(),
             dead_nodes: health.dead.iter().map(|node| self.names.node(*node)).collect(),
             last_group: self.plan.groups.iter().map(|group| group.id.0).max(),
             clock: self.clock_ailment(),
             workers: self.workers.rows(),
+            seats: (!known.seats.is_empty()).then(|| SeatsReport {
+                goal: known.seats.goal.into(),
+                groups: known.open_groups().map(|group| group.0).collect(),
+                as_of: known.as_of,
+            }),
             crowding: self.crowding(),
             knows: Some(self.knows.0),
             allowed: self.allowed.heard().map(Into::into),
@@ -82,7 +94,7 @@ impl NodeView {
     fn crowding(&self) -> Vec<(u32, String)> {
         let groups = self.known.borrow().groups.clone();
         let crowded = groups.iter().flat_map(|(group, rows)| {
-            let nodes = will_crowd(rows, self.plan.nodes.len()).into_iter();
+            let nodes = will_crowd(rows, self.machines.now().nodes.len()).into_iter();
             nodes.map(|node| (group.0, self.names.node(node)))
         });
         crowded.collect()

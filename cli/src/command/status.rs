@@ -4,7 +4,7 @@ use std::process::ExitCode;
 
 use anyhow::bail;
 use cluster_config::NodeConfig;
-use cluster_config::admin::{FailureKind, GetNode, NodeReport, ShelfRow, ShelfState};
+use cluster_config::admin::{FailureKind, GetInventory, GetNode, NodeReport, ShelfRow, ShelfState};
 
 use super::Global;
 use crate::admin_client::{AdminClient, CallError, shown_at};
@@ -18,13 +18,24 @@ use crate::output::{self, Cell, Rows, Tone};
 #[command(after_help = "Examples:\n  holdfast status\n  holdfast --dir DIR status --json\n\n\
     The last lines say which losses would be survived now: without a break in service, for which every group needs a \
     majority that runs, and without losing mail, for which every group needs a majority that is not destroyed.\n\n\
-    Exit status, fit for monitoring: 0 all in order; 3 something is down, or the cluster survives less than it could (a \
+    Exit status, fit for monitoring: 0 all in order; 3 something is down or being resized, or the cluster survives less than it could (a \
     warning); 4 a group takes no changes (critical); 1 the question could not be asked; 2 wrong usage")]
 pub(super) struct Status {}
 
 pub(super) fn run(global: &Global, _: &Status) -> anyhow::Result<ExitCode> {
-    let client = AdminClient::new(global.cluster()?)?;
-    let mut answers = global.block_on(client.everywhere(&GetNode {}, STATUS_WITHIN))?;
+    let before = AdminClient::new(global.cluster()?)?;
+    let (mut answers, inventories) = global.block_on(futures::future::join(
+        before.everywhere(&GetNode {}, STATUS_WITHIN),
+        before.everywhere(&GetInventory { is_fresh: false }, STATUS_WITHIN),
+    ))?;
+    let mut client = before.clone();
+    let inventories = inventories.into_iter().filter_map(|(_, answer)| answer.ok());
+    if let Some(newest) = inventories.max_by_key(|inventory| inventory.revision) {
+        super::machines::learn(&mut client, &newest);
+    }
+    if client.config().nodes != before.config().nodes {
+        answers = global.block_on(client.everywhere(&GetNode {}, STATUS_WITHIN))?;
+    }
     // An administrator whom they do not know any more hears so, and not that all are down.
     let refused = answers.iter().position(|(_, answer)| is_refused(answer));
     if let Some(refused) = refused.filter(|_| answers.iter().all(|(_, answer)| answer.is_err())) {
@@ -143,7 +154,9 @@ pub(crate) fn survival_lines(status: &ClusterStatus) -> Vec<String> {
         .weakened
         .iter()
         .map(|weakness| format!("weakened: {}", weakness.reason));
-    lines.extend(weakened.map(|line| Tone::Warning.paint(&line).into_owned()));
+    let resizing = status.resizing.iter().flat_map(|resizing| &resizing.pending);
+    let warnings = weakened.chain(resizing.map(|pending| format!("resizing: {pending}")));
+    lines.extend(warnings.map(|line| Tone::Warning.paint(&line).into_owned()));
     lines
 }
 
@@ -168,7 +181,7 @@ fn node_row(node: &NodeStatus) -> Vec<Cell> {
     ]
 }
 
-fn duration(seconds: u64) -> String {
+pub(super) fn duration(seconds: u64) -> String {
     match seconds {
         0..60 => format!("{seconds} s"),
         60..3_600 => format!("{} min", seconds / 60),

@@ -57,6 +57,8 @@ pub(crate) enum EventKind {
     ReplicaPlanned,
     /// It has taken the place.
     GroupWhole,
+    /// A group is added, or its number of replicas changes.
+    SeatsChanged,
     /// A group goes on from one replica, as an administrator wants.
     GroupRecovered,
     /// A replica has another state than most of its group.
@@ -65,6 +67,8 @@ pub(crate) enum EventKind {
     CopiesDiffer,
     /// Too many shelves were lost at once for anything to be replaced.
     Losses,
+    /// A rebalance has nothing more to move.
+    Rebalanced,
     /// The cluster may use another level.
     LevelRaised,
 }
@@ -99,10 +103,12 @@ impl EventKind {
         Self::ShelfHealthy,
         Self::ReplicaPlanned,
         Self::GroupWhole,
+        Self::SeatsChanged,
         Self::GroupRecovered,
         Self::CopyDiffers,
         Self::CopiesDiffer,
         Self::Losses,
+        Self::Rebalanced,
         Self::LevelRaised,
     ];
 
@@ -136,10 +142,12 @@ impl EventKind {
             Self::ShelfHealthy => "shelf-healthy",
             Self::ReplicaPlanned => "replica-planned",
             Self::GroupWhole => "group-whole",
+            Self::SeatsChanged => "seats-changed",
             Self::GroupRecovered => "group-recovered",
             Self::CopyDiffers => "copy-differs",
             Self::CopiesDiffer => "copies-differ",
             Self::Losses => "losses",
+            Self::Rebalanced => "rebalanced",
             Self::LevelRaised => "level-raised",
         }
     }

@@ -4,8 +4,9 @@ use std::collections::{BTreeMap, BTreeSet};
 use std::time::Instant;
 
 use directory::{AdvanceReplica, Read};
+use futures::stream::{FuturesUnordered, StreamExt};
 use mail_model::{GroupId, ReplicaId};
-use placement::{LocalStep, OnShelf, ReplicaPlace, Stage, local_steps};
+use placement::{LocalStep, OnShelf, ReplicaPlace, Stage, is_whole, local_steps};
 use shelf::{ReplicaState, Shelf};
 use tokio::sync::watch;
 
@@ -15,8 +16,30 @@ use crate::limits::RESTARTED_EVERY;
 use crate::shelves::{KeptShelf, machine_of};
 
 impl Upkeep {
+    /// Tends each shelf for as long as this node keeps it.
+    pub(super) async fn tend_shelves(&self, known: watch::Receiver<Known>) {
+        let (mut news, mut at_work, mut tended) = (self.shelves.subscribe(), BTreeSet::new(), FuturesUnordered::new());
+        loop {
+            let shelves: Vec<_> = self.shelves.iter().collect();
+            at_work.retain(|id| shelves.iter().any(|kept| kept.id == *id));
+            for kept in shelves.into_iter().filter(|kept| at_work.insert(kept.id)) {
+                let known = known.clone();
+                tended.push(async move {
+                    tokio::select! {
+                        () = self.tend_shelf(&kept, known) => {}
+                        () = kept.ended() => {}
+                    }
+                });
+            }
+            tokio::select! {
+                Some(()) = tended.next() => {}
+                _ = news.changed() => {}
+            }
+        }
+    }
+
     /// Does what the directory wants of a shelf.
-    pub(super) async fn tend_shelf(&self, kept: &KeptShelf, mut known: watch::Receiver<Known>) {
+    async fn tend_shelf(&self, kept: &KeptShelf, mut known: watch::Receiver<Known>) {
         // What is left of a retired replica is removed once after each start: its record stays, and does not say whether it was.
         let mut removed = BTreeSet::new();
         let mut restarted = Instant::now();
@@ -25,7 +48,7 @@ impl Upkeep {
                 self.replicator.restart_stopped(kept.id).await;
                 restarted = Instant::now();
             }
-            let rows = known.borrow_and_update().rows.clone();
+            let Known { rows, groups, gone, .. } = known.borrow_and_update().clone();
             let Some(shelf) = kept.in_use() else { continue };
             let of_call = shelf.clone();
             let Ok(on_shelf) = shelf.run_io(move || of_call.replicas()).await else {
@@ -34,7 +57,9 @@ impl Upkeep {
             };
             let doubtful = on_shelf.iter().filter(|info| info.state == ReplicaState::Doubtful);
             let doubtful: BTreeMap<ReplicaId, GroupId> = doubtful.map(|info| (info.id, info.group)).collect();
-            let is_retired = |replica: ReplicaId| rows.iter().any(|row| row.replica == replica && row.retired);
+            let is_retired = |replica: ReplicaId| {
+                gone.contains(replica) || rows.iter().any(|row| row.replica == replica && row.retired)
+            };
             let on_shelf = on_shelf.iter().map(|info| OnShelf {
                 replica: info.id,
                 group: info.group,
@@ -49,7 +74,13 @@ impl Upkeep {
                 node: self.node,
                 shelf: kept.id,
             };
-            let mut steps = local_steps(&rows, kept.id, &on_shelf.collect::<Vec<_>>());
+            let mut on_shelf: Vec<_> = on_shelf.collect();
+            let mut steps = local_steps(&rows, kept.id, &on_shelf);
+            // The data of a retired replica stays while its group lacks a replica.
+            on_shelf.retain(|found| {
+                !found.retired || groups.get(&found.group).is_none_or(|rows| is_whole(rows, found.group))
+            });
+            steps.extend(gone.local_steps(&on_shelf));
             if steps.iter().any(|step| matches!(step, LocalStep::Make(..))) {
                 // An old answer could name a replica that has run and was lost. It must not be made again.
                 let planned = self.planned().await;
@@ -83,10 +114,11 @@ impl Upkeep {
             LocalStep::Make(replica, group) => {
                 let made = shelf.run_io(move || of_call.create_replica(replica, group).map(drop));
                 made.await?;
-                tracing::info!(%replica, %group, shelf = %shelf.label().name, "replica made, to take the place of another one");
+                tracing::info!(%replica, %group, shelf = %shelf.label().name, "replica made");
                 self.begin(shelf, place, replica).await?;
             }
             LocalStep::Announce(replica) => self.begin(shelf, place, replica).await?,
+            LocalStep::Found(replica) => self.replicator.found_alone(replica).await.map_err(anyhow::Error::msg)?,
             LocalStep::GiveUp(replica) => retire(&self.directory, replica).await?,
             LocalStep::Retire(replica) => {
                 self.replicator.end_replica(replica).await;

@@ -32,6 +32,17 @@ pub(super) const SENDING: &[u8] = &[0x18];
 pub(super) const AUTHORITY: &[u8] = &[0x20];
 /// The journal.
 pub(super) const EVENTS: &[u8] = &[0x21];
+pub(super) const REMOVED_NODES: &[u8] = &[0x22];
+pub(super) const REMOVED_SHELVES: &[u8] = &[0x23];
+/// How often nodes and shelves have changed.
+pub(super) const MACHINE_CHANGES: &[u8] = &[0x24];
+
+/// The goal for seats and groups, and the groups that are forming.
+pub(super) const SEATS: &[u8] = &[0x28];
+/// Runs of replica ids whose rows are gone.
+pub(super) const GONE: &[u8] = &[0x29];
+/// The present or last rebalance.
+pub(super) const REBALANCE: &[u8] = &[0x30];
 
 const SEPARATOR: &[u8] = &[0];
 const NAMED_ADDRESS: &[u8] = &[1];
@@ -45,12 +56,24 @@ pub(super) fn shelf(id: ShelfId) -> Vec<u8> {
     [SHELVES, &id.0].concat()
 }
 
+pub(super) fn removed_node(id: NodeId) -> Vec<u8> {
+    [REMOVED_NODES, &id.0].concat()
+}
+
+pub(super) fn removed_shelf(id: ShelfId) -> Vec<u8> {
+    [REMOVED_SHELVES, &id.0].concat()
+}
+
 pub(super) fn group(id: GroupId) -> Vec<u8> {
     [GROUPS, &id.0.to_be_bytes()].concat()
 }
 
 pub(super) fn replica(id: ReplicaId) -> Vec<u8> {
     [REPLICAS, &id.0.to_be_bytes()].concat()
+}
+
+pub(super) fn gone(first: u64) -> Vec<u8> {
+    [GONE, &first.to_be_bytes()].concat()
 }
 
 pub(super) fn event(number: u64) -> Vec<u8> {

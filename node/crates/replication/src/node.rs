@@ -8,7 +8,7 @@ use std::time::Duration;
 
 use bytes::Bytes;
 use mail_model::{BlobId, GroupId, Level, LevelMark, LogIndex, NodeId, ReplicaId, ShelfId};
-use placement::{GroupPlan, Members, Room};
+use placement::{GroupPlan, Members, Room, WantedVotes};
 use shelf::ReplicaStore;
 
 use crate::api::{
@@ -65,8 +65,9 @@ impl<C: Runtime> Replicator<C> {
     #[must_use]
     pub fn new(config: ReplicatorConfig) -> Self {
         let plans = Plans::new(config.groups);
-        let others = plans.other_nodes(config.node).len();
-        let peers = Arc::new(Peers::new(config.node, others, config.clock));
+        let others = plans.other_nodes(config.node);
+        let peers = Arc::new(Peers::new(config.node, others.len(), config.clock));
+        peers.set_nodes(others);
         let replicas = Arc::new(Replicas::new(peers.clone(), plans, config.shelves, config.knows));
         let requests = Arc::new(Requests::new(peers.clone(), replicas.clone(), config.incarnation));
         let groups = Arc::new(Groups::new(peers.clone(), replicas.clone(), requests.clone()));
@@ -96,11 +97,18 @@ impl<C: Runtime> Replicator<C> {
             groups,
             ..
         } = &*self.node;
-        for other in replicas.plans.other_nodes(peers.node()) {
-            peers.watch(other);
-        }
+        peers.watch_others();
         replicas.keep_beating();
         groups.watch();
+    }
+
+    /// Says which nodes the cluster has; at first those of the groups. To be called again and again: a node that has left stays
+    /// watched while a replica here has it as a member, since its silence is what moves leaders away from it.
+    pub fn set_nodes(&self, mut nodes: BTreeSet<NodeId>) {
+        for replica in self.node.replicas.all() {
+            nodes.extend(replica.members().iter().map(|(_, place, _)| place.node));
+        }
+        self.node.peers.set_nodes(nodes);
     }
 
     /// Which nodes and shelves are known here to be out of order.
@@ -199,6 +207,15 @@ impl<C: Runtime> Replicator<C> {
         self.node.replicas.end(id).await;
     }
 
+    /// Ends the replicas that run on a shelf which the cluster has removed.
+    pub async fn end_replicas_on(&self, shelf: ShelfId) {
+        for replica in self.node.replicas.all() {
+            if replica.place().shelf == shelf {
+                self.end_replica(replica.id()).await;
+            }
+        }
+    }
+
     /// Starts looking after the logs of the replicas here, each of which keeps about `keep_bytes`
     /// ([`crate::limits::LOG_KEEP_BYTES`]); ends with the last handle.
     pub fn tend_logs(&self, keep_bytes: u64) {
@@ -271,10 +288,45 @@ impl<C: Runtime> Replicator<C> {
     /// Does the next step towards `wanted`, which has voters, if the group is led from here. To be called again until it says
     /// [`Mending::Done`]. May take some seconds; a step that is given up on may still be done.
     ///
+    /// Voters change only if `is_current` says that the directory still wants it. It must begin to read when it is first polled.
+    ///
     /// # Errors
     /// When the step is not done.
-    pub async fn mend_members(&self, group: GroupId, wanted: &Members) -> Result<Mending, MendError> {
-        self.node.groups.mend_members(group, wanted).await
+    pub async fn mend_members(
+        &self,
+        group: GroupId,
+        wanted: &Members,
+        is_current: impl Future<Output = bool>,
+    ) -> Result<Mending, MendError> {
+        self.node.groups.mend_members(group, wanted, is_current).await
+    }
+
+    /// The same while two replicas gain or lose their votes. To be called again until it says [`Mending::Voting`].
+    ///
+    /// # Errors
+    /// When the step is not done.
+    pub async fn change_votes(
+        &self,
+        group: GroupId,
+        wanted: &WantedVotes,
+        is_current: impl Future<Output = bool>,
+    ) -> Result<Mending, MendError> {
+        self.node.groups.change_votes(group, wanted, is_current).await
+    }
+
+    /// The members that have nearly all the log of a group that is led from here.
+    #[must_use]
+    pub fn caught_up(&self, group: GroupId) -> BTreeSet<ReplicaId> {
+        self.node.groups.caught_up(group)
+    }
+
+    /// Makes a replica the only member of a new group. Does nothing if it has a log or a vote already.
+    ///
+    /// # Errors
+    /// When it does not run.
+    pub async fn found_alone(&self, replica: ReplicaId) -> Result<(), String> {
+        let founder = self.node.replicas.get(replica).ok_or("it does not run")?;
+        founder.initialize(vec![(replica, founder.place())]).await
     }
 
     /// Compares the replicas of a group that is led from here; `None` for one that is not.

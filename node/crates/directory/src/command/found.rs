@@ -221,6 +221,7 @@ impl Found {
                 name: name.clone(),
                 drained: false,
                 accepts_risk: false,
+                traits: None,
             };
             rows::write(txn, key::shelf(*id), &shelf);
         }
@@ -242,6 +243,7 @@ impl Found {
                 succeeds: None,
                 stage: Stage::Member,
                 lost_ms: None,
+                vote_change: None,
             };
             rows::write(txn, key::replica(*id), &replica);
         }

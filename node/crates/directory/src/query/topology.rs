@@ -1,15 +1,15 @@
-//! What the cluster consists of, whole: bounded by what a cluster is founded with.
+//! What the cluster consists of, whole.
 
 use std::collections::BTreeMap;
 
 use mail_model::{GroupId, Level, NodeId, NotRaised, ReplicaId, ShelfId, may_raise};
 use minicbor::{Decode, Encode};
-use placement::{Assignment, Drain};
+use placement::{Assignment, Drain, Gone, Rebalance, Seats};
 use replication::{GivenUp, KeyRange, ReplicaPlace, ShelfError};
 
 use crate::key;
-use crate::limits::{FOUND_ROWS_MAX, REPLICAS_MAX};
-use crate::record::{self, Cluster, Group, Node, Replica, Shelf};
+use crate::limits::{FOUND_ROWS_MAX, NODES_EVER_MAX, REPLICAS_MAX, SHELVES_EVER_MAX};
+use crate::record::{self, Cluster, Group, Node, RemovedNode, RemovedShelf, Replica, Shelf};
 use crate::rows::{self, Rows};
 
 /// A node with its id.
@@ -74,6 +74,24 @@ pub struct Topology {
     /// Their replicas, those retired among them.
     #[n(4)]
     pub replicas: Vec<ReplicaInfo>,
+    /// The goal for seats and groups, and the groups that are forming.
+    #[cbor(n(6), skip_if = "Seats::is_empty")]
+    pub seats: Seats,
+    /// Retired replicas whose rows are gone.
+    #[cbor(n(7), skip_if = "Gone::is_empty")]
+    pub gone: Gone,
+    /// The present or last rebalance, from [`Level::GROWTH`] on.
+    #[n(5)]
+    pub rebalance: Option<Rebalance>,
+    /// Nodes that it had.
+    #[cbor(n(8), skip_if = "Vec::is_empty")]
+    pub removed_nodes: Vec<RemovedNode>,
+    /// Shelves that it had.
+    #[cbor(n(9), skip_if = "Vec::is_empty")]
+    pub removed_shelves: Vec<RemovedShelf>,
+    /// How often nodes, shelves, addresses and labels have changed, if ever.
+    #[n(10)]
+    pub machine_changes: Option<u64>,
 }
 
 impl Topology {
@@ -117,7 +135,9 @@ impl Topology {
     /// All replicas with their places, as decisions about them want them.
     #[must_use]
     pub fn assignments(&self) -> Vec<Assignment> {
-        let nodes: BTreeMap<ShelfId, NodeId> = self.shelves.iter().map(|info| (info.id, info.record.node)).collect();
+        let mut nodes: BTreeMap<ShelfId, NodeId> =
+            self.shelves.iter().map(|info| (info.id, info.record.node)).collect();
+        nodes.extend(self.removed_shelves.iter().map(|shelf| (shelf.id, shelf.node)));
         let assignments = self.replicas.iter().filter_map(|ReplicaInfo { id, record }| {
             Some(Assignment {
                 replica: *id,
@@ -131,6 +151,7 @@ impl Topology {
                 succeeds: record.succeeds,
                 stage: record.stage,
                 lost_ms: record.lost_ms,
+                vote_change: record.vote_change,
             })
         });
         assignments.collect()
@@ -143,6 +164,7 @@ impl Topology {
         GivenUp {
             recovered_ms: self.cluster.recovered_ms.unwrap_or(0),
             replicas: retired.map(|info| info.id).collect(),
+            gone: self.gone.clone(),
         }
     }
 }
@@ -152,11 +174,11 @@ pub(crate) fn topology(rows: &dyn Rows) -> Result<Option<Topology>, ShelfError> 
     let Some(cluster) = rows::cluster(rows)? else {
         return Ok(None);
     };
-    let nodes = table(rows, key::NODES, FOUND_ROWS_MAX, |row, record| {
+    let nodes = table(rows, key::NODES, NODES_EVER_MAX, |row, record| {
         let id = NodeId(key::last_id(row)?);
         Some(NodeInfo { id, record })
     })?;
-    let shelves = table(rows, key::SHELVES, FOUND_ROWS_MAX, |row, record| {
+    let shelves = table(rows, key::SHELVES, SHELVES_EVER_MAX, |row, record| {
         let id = ShelfId(key::last_id(row)?);
         Some(ShelfInfo { id, record })
     })?;
@@ -168,12 +190,24 @@ pub(crate) fn topology(rows: &dyn Rows) -> Result<Option<Topology>, ShelfError> 
         let id = ReplicaId(key::last_u64(row)?);
         Some(ReplicaInfo { id, record })
     })?;
+    let mut gone = Gone::default();
+    for (first, last) in table(rows, key::GONE, usize::MAX, |row, last| {
+        Some((key::last_u64(row)?, last))
+    })? {
+        gone.add(first, last);
+    }
     Ok(Some(Topology {
         cluster,
         nodes,
         shelves,
         groups,
         replicas,
+        seats: rows::seats(rows)?,
+        gone,
+        rebalance: rows::read(rows, key::REBALANCE)?,
+        removed_nodes: table(rows, key::REMOVED_NODES, NODES_EVER_MAX, |_, node| Some(node))?,
+        removed_shelves: table(rows, key::REMOVED_SHELVES, SHELVES_EVER_MAX, |_, shelf| Some(shelf))?,
+        machine_changes: rows::read(rows, key::MACHINE_CHANGES)?,
     }))
 }
 

@@ -17,11 +17,12 @@ mod clock;
 mod deadline;
 mod health;
 mod liveness;
+mod others;
 mod shared_frames;
 mod timeline;
 
 use std::collections::BTreeMap;
-use std::sync::{Arc, MutexGuard, OnceLock, Weak};
+use std::sync::{Arc, Mutex, MutexGuard, OnceLock, Weak};
 use std::time::Duration;
 
 use bytes::Bytes;
@@ -29,6 +30,7 @@ use mail_model::{NodeId, ShelfId};
 use openraft::type_config::TypeConfigExt;
 use placement::Room;
 
+use self::others::Others;
 use self::shared_frames::Lines;
 use self::timeline::Timeline;
 use crate::api::BoxFuture;
@@ -47,6 +49,7 @@ pub(crate) struct Peers<C: GroupTypes> {
     transport: OnceLock<Arc<dyn Transport>>,
     /// What answers on this node.
     own: OnceLock<Weak<dyn Handler>>,
+    others: Mutex<Others>,
     health: Watched<Health>,
     timeline: Timeline<C>,
     lines: Lines,
@@ -61,6 +64,7 @@ impl<C: GroupTypes> Peers<C> {
             node,
             transport: OnceLock::new(),
             own: OnceLock::new(),
+            others: Mutex::default(),
             health: Watched::default(),
             timeline: Timeline::new(clock, others),
             lines: Lines::default(),

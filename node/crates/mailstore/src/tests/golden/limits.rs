@@ -21,7 +21,9 @@ const SOURCES: &[(&str, &str, &[&str])] = &[
     ("directory", "query/topology.rs", &[]),
     // Decoding a command checks its addresses, names and keywords.
     ("mail-model", "", &["lib.rs", "sasl.rs"]),
+    ("placement", "rebalance.rs", &[]),
     ("placement", "succession.rs", &[]),
+    ("placement", "seating", &["plan.rs", "tests.rs"]),
     ("replication", "raft/sessions.rs", &[]),
 ];
 

@@ -22,6 +22,9 @@ mod level_0;
 mod level_2;
 mod level_3;
 mod level_4;
+mod level_4_machines;
+mod level_4_rebalance;
+mod level_4_seats;
 mod limits;
 mod log;
 mod recorder;
@@ -86,6 +89,9 @@ const LOGS: &[(&str, &str)] = &[
     ("level-4/mail-messages", "553ec71707fc6d59"),
     ("level-4/mail-queue", "f1ff1859f516e272"),
     ("level-4/mail-random", "5b2ef151d7d2662b"),
+    ("level-4/directory-rebalance", "4f286b7a9cb09ee6"),
+    ("level-4/directory-seats", "f761531131040bc1"),
+    ("level-4/directory-machines", "4cb8d2824bd7e936"),
     ("every-level/directory-levels", "99379bca0944d4ac"),
     ("every-level/directory-founded-at-a-level", "a8bfe4dfdccc9cfd"),
     ("every-level/directory-founded-with-a-policy", "47f31d0c08af43b3"),
@@ -209,6 +215,9 @@ fn every_script_has_its_log() {
     for (name, machine, script) in level_0::SCRIPTS
         .iter()
         .chain(level_2::SCRIPTS)
+        .chain(level_4_rebalance::SCRIPTS)
+        .chain(level_4_seats::SCRIPTS)
+        .chain(level_4_machines::SCRIPTS)
         .chain(every_level::SCRIPTS)
         .chain(level_3::SCRIPTS.into_iter().flatten())
         .chain(level_4::SCRIPTS.iter().copied().flatten())
