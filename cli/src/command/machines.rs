@@ -13,6 +13,20 @@ pub(super) fn learn(client: &mut AdminClient, inventory: &Inventory) {
     }
 }
 
+/// The newest of the inventories that nodes have sent. A node that most answers call removed is not believed.
+pub(super) fn newest<'a>(answers: &'a [(&str, Inventory)]) -> Option<&'a Inventory> {
+    let against = |name| {
+        answers
+            .iter()
+            .filter(|(_, inventory)| inventory.former(name).is_some())
+            .count()
+    };
+    let believed = answers.iter().filter(|(name, _)| against(name) * 2 <= answers.len());
+    believed
+        .map(|(_, inventory)| inventory)
+        .max_by_key(|inventory| inventory.revision)
+}
+
 /// Asks any node but `name`: that one may stop before it answers, or be in the wrong hands.
 pub(super) fn ask_others<C: Call>(
     global: &Global,
@@ -40,4 +54,33 @@ pub(super) fn losses(removal: &Removal) -> String {
     }
     let groups = group_list(removal.weakened.iter().copied());
     format!("\nits replicas of {groups} are given up; the cluster makes new ones where it can: watch holdfast status")
+}
+
+#[cfg(test)]
+mod tests {
+    use cluster_config::FormerNode;
+    use mail_model::{ClusterId, NodeId};
+
+    use super::*;
+
+    #[test]
+    fn a_refused_node_is_not_believed_however_new_its_answer() {
+        let without = |name: &str, changes| Inventory {
+            cluster: ClusterId([1; 16]),
+            revision: (0, changes),
+            is_as_founded: false,
+            nodes: Vec::new(),
+            removed: vec![FormerNode {
+                id: NodeId([2; 16]),
+                name: name.to_owned(),
+                is_refused: true,
+            }],
+        };
+        let answers = [
+            ("n1", without("n3", 5)),
+            ("n2", without("n3", 4)),
+            ("n3", without("n1", 99)),
+        ];
+        assert_eq!(newest(&answers), Some(&answers[0].1));
+    }
 }

@@ -29,9 +29,11 @@ pub(super) fn run(global: &Global, _: &Status) -> anyhow::Result<ExitCode> {
         before.everywhere(&GetInventory { is_fresh: false }, STATUS_WITHIN),
     ))?;
     let mut client = before.clone();
-    let inventories = inventories.into_iter().filter_map(|(_, answer)| answer.ok());
-    if let Some(newest) = inventories.max_by_key(|inventory| inventory.revision) {
-        super::machines::learn(&mut client, &newest);
+    let inventories = inventories
+        .into_iter()
+        .filter_map(|(node, answer)| Some((node.name.as_str(), answer.ok()?)));
+    if let Some(newest) = super::machines::newest(&Vec::from_iter(inventories)) {
+        super::machines::learn(&mut client, newest);
     }
     if client.config().nodes != before.config().nodes {
         answers = global.block_on(client.everywhere(&GetNode {}, STATUS_WITHIN))?;

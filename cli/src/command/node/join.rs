@@ -114,6 +114,7 @@ fn join(global: &Global, new: &Add, replace: bool, accept_risk: bool) -> anyhow:
         &entered.with_context(|| format!("{} is ready, and the same command goes on from there", dir.display()))?,
     );
     let done = match present {
+        Some(id) if id == call.node.id && !replace => "was entered before with these files",
         Some(id) if id == call.node.id => {
             "was entered before with these files; to replace that node, delete them first"
         }

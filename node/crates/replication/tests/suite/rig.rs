@@ -75,7 +75,7 @@ pub(crate) struct Wires {
 }
 
 /// Its end at one node.
-pub(crate) struct Wire(NodeId, Arc<Wires>);
+pub(crate) struct Wire(pub(crate) NodeId, pub(crate) Arc<Wires>);
 
 impl Transport for Wire {
     fn call(

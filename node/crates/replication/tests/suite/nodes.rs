@@ -1,0 +1,74 @@
+//! Nodes come and go.
+
+use std::collections::BTreeSet;
+use std::sync::Arc;
+
+use bytes::Bytes;
+use mail_model::{GroupId, Level, NodeId, ReplicaId, ShelfId};
+use replication::{
+    GroupClient, GroupPlan, Incarnation, ReplicaPlace, Replicator, ReplicatorConfig, ShelfLabel, SystemClock, Token,
+    TokioTypes,
+};
+use shelf::{MemDisk, Shelf};
+
+use crate::rig::{Blobs, PATIENCE, Wire, Wires, eventually};
+
+fn place(number: u8) -> ReplicaPlace {
+    ReplicaPlace {
+        node: NodeId([number; 16]),
+        shelf: ShelfId([number; 16]),
+    }
+}
+
+/// A node that believes the directory to be on node `holder`.
+fn node(number: u8, holder: u8, wires: &Arc<Wires>) -> Replicator<TokioTypes> {
+    let node = place(number).node;
+    let replicator = Replicator::new(ReplicatorConfig {
+        node,
+        incarnation: Incarnation {
+            started_ms: 1,
+            random: number.into(),
+        },
+        groups: vec![GroupPlan {
+            group: GroupId::SYSTEM,
+            voters: vec![(ReplicaId(holder.into()), place(holder))],
+            learners: Vec::new(),
+            level: Level::FIRST,
+        }],
+        shelves: BTreeSet::new(),
+        clock: Arc::new(SystemClock),
+        knows: Level::KNOWN,
+    });
+    replicator.connect(Arc::new(Wire(node, wires.clone())));
+    replicator.watch_peers();
+    replicator
+}
+
+#[tokio::test]
+async fn a_node_that_was_away_finds_the_directory_on_a_node_that_it_has_never_heard_of() {
+    let wires = Arc::new(Wires::default());
+    let (away, newcomer) = (node(1, 2, &wires), node(3, 3, &wires));
+    let nodes = [(place(1).node, away.clone()), (place(3).node, newcomer.clone())];
+    assert!(wires.nodes.set(nodes.into()).is_ok());
+    let shelf = Shelf::start(ShelfLabel::new("s", 1), Arc::new(MemDisk::new("3").open())).expect("starts");
+    let store = shelf.create_replica(ReplicaId(3), GroupId::SYSTEM).expect("created");
+    newcomer
+        .start_replica(store, place(3), Arc::new(Blobs))
+        .await
+        .expect("it runs");
+    newcomer.found().await.expect("founded");
+
+    newcomer.set_nodes([1, 2].map(|number| place(number).node).into());
+    assert_eq!(
+        newcomer.health().dead.len(),
+        2,
+        "no replica is planned for a node that has never answered"
+    );
+    away.query(GroupId::SYSTEM, Token(0), Bytes::new(), PATIENCE)
+        .await
+        .expect("it is found");
+
+    newcomer.set_nodes([place(1).node].into());
+    eventually(|| newcomer.health().dead.is_empty()).await;
+    newcomer.stop().await;
+}
