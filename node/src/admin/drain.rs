@@ -63,7 +63,7 @@ pub(super) async fn drain_node(node: Node, call: DrainNode) -> Result<Drained, F
         .await?;
     let rows = topology.replicas.iter().map(|info| &info.record);
     let copies = rows
-        .filter(|row| shelves.contains(&row.shelf) && !row.retired && !row.learner)
+        .filter(|row| shelves.contains(&row.shelf) && !row.retired && row.may_vote())
         .count();
     Ok(Drained { copies })
 }

@@ -87,7 +87,10 @@ impl<'a> Loss<'a> {
         let health = node.view.replicator.health();
         let (mut weakened, mut stopped) = (BTreeSet::new(), BTreeSet::new());
         for (group, rows) in placement::by_group(&topology.assignments()) {
-            if rows.iter().any(|row| row.votes && !row.retired && goes(row.place)) {
+            if rows
+                .iter()
+                .any(|row| (row.votes || row.will_vote()) && !row.retired && goes(row.place))
+            {
                 weakened.insert(group.0);
                 let missing = rows.iter().filter(|row| goes(row.place) || health.is_bad(row.place));
                 stopped.extend(

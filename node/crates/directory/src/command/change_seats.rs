@@ -114,8 +114,8 @@ mod tests {
     use placement::{ReplicaPlace, SeatGoal, Stage};
 
     use super::*;
-    use crate::command::{AdvanceReplica, GoOnFrom, ReplaceReplica, RetireReplicas, SetSeats};
-    use crate::testing::Replica as TestReplica;
+    use crate::command::{AdvanceReplica, GoOnFrom, RemoveNode, ReplaceReplica, RetireReplicas, SetSeats};
+    use crate::testing::{Replica as TestReplica, newcomer};
 
     const PLACE: ReplicaPlace = ReplicaPlace {
         node: NodeId([1; 16]),
@@ -193,5 +193,60 @@ mod tests {
         let given_up = directory.topology().given_up();
         let retired = (4..200).filter(|id| given_up.has(ReplicaId(*id)));
         assert!(retired.eq([4].into_iter().chain(10..109)));
+    }
+
+    /// Group 3 is forming, with replica 10 as its founder.
+    fn forming() -> TestReplica {
+        let mut directory = TestReplica::founded().at_level(Level::GROWTH);
+        let goal = SeatGoal {
+            groups: Some(3),
+            ..SeatGoal::default()
+        };
+        directory.done(SetSeats {
+            goal,
+            accept_risk: false,
+        });
+        directory.done(step(3, SeatStep::Found(PLACE)));
+        directory
+    }
+
+    #[test]
+    fn a_recovered_directory_forgets_a_forming_group_and_retires_none_of_its_replicas() {
+        let mut directory = forming();
+        directory.done(GoOnFrom { replica: ReplicaId(3) });
+        directory.refusal(step(3, SeatStep::Discard));
+        directory.refusal(step(3, SeatStep::Found(PLACE)));
+        let after = directory.topology();
+        assert!(after.seats.forming.is_empty() && !after.given_up().has(ReplicaId(10)));
+        assert_eq!((after.groups.len(), after.replicas.len()), (3, 9));
+        directory.done(step(after.cluster.next_group.0, SeatStep::Found(PLACE)));
+    }
+
+    #[test]
+    fn a_node_with_a_marked_learner_is_not_removed_without_consent() {
+        let mut directory = forming();
+        directory.done(AdvanceReplica {
+            replica: ReplicaId(10),
+            stage: Stage::Member,
+        });
+        for new in [4, 5].map(newcomer) {
+            let (node, shelf) = (new.node, new.shelves[0].id);
+            directory.done(new);
+            directory.done(step(3, SeatStep::Add(ReplicaPlace { node, shelf })));
+        }
+        let pair = [11, 12].map(ReplicaId);
+        for replica in pair {
+            directory.done(AdvanceReplica {
+                replica,
+                stage: Stage::Member,
+            });
+        }
+        directory.done(step(3, SeatStep::Mark(pair)));
+        let refusal = directory.refusal(RemoveNode {
+            node: newcomer(4).node,
+            give_up: false,
+            is_refused: false,
+        });
+        assert!(matches!(refusal, Rejection::HoldsReplicas { .. }), "{refusal}");
     }
 }

@@ -24,6 +24,7 @@ pub struct GoOnFrom {
 impl GoOnFrom {
     pub(super) fn apply(&self, txn: &mut StateTxn<'_>, at: &AppliedAt) -> Result<ChangeReply, Refused> {
         let cluster = founded(txn)?;
+        forget_forming_groups(txn)?;
         let mut given_up = Vec::new();
         for row in rows::assignments(txn)? {
             if row.group == GroupId::SYSTEM && row.replica != self.replica && !row.retired {
@@ -52,6 +53,26 @@ impl GoOnFrom {
         rows::write(txn, key::CLUSTER.to_vec(), &renewed);
         Ok(ChangeReply::Done)
     }
+}
+
+/// A lost entry may have opened a forming group, so it may hold mail, and nobody may discard it. Its rows go, but its replicas are
+/// not retired: the nodes keep their data. No group forms below [`mail_model::Level::GROWTH`].
+fn forget_forming_groups(txn: &mut StateTxn<'_>) -> Result<(), Refused> {
+    let mut seats = rows::seats(txn)?;
+    let forming = std::mem::take(&mut seats.forming);
+    if forming.is_empty() {
+        return Ok(());
+    }
+    for row in rows::assignments(txn)? {
+        if forming.contains(&row.group) {
+            txn.delete(key::replica(row.replica));
+        }
+    }
+    for group in forming {
+        txn.delete(key::group(group));
+    }
+    rows::write(txn, key::SEATS.to_vec(), &seats);
+    Ok(())
 }
 
 #[cfg(test)]

@@ -154,6 +154,14 @@ pub struct Replica {
     pub vote_change: Option<VoteChange>,
 }
 
+impl Replica {
+    /// Whether its group may count it as a voter. A marked learner gets its vote before the directory hears of that.
+    #[must_use]
+    pub fn may_vote(&self) -> bool {
+        !self.learner || self.vote_change.is_some()
+    }
+}
+
 impl From<&Assignment> for Replica {
     fn from(row: &Assignment) -> Self {
         Self {

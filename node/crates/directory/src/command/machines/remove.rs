@@ -96,7 +96,7 @@ impl<'t> Removal<'t> {
         let is_there =
             |info: &&ReplicaInfo| !info.record.retired && shelves.iter().any(|shelf| shelf.id == info.record.shelf);
         let replicas: Vec<_> = topology.replicas.iter().filter(is_there).collect();
-        if !give_up && replicas.iter().any(|info| !info.record.learner) {
+        if !give_up && replicas.iter().any(|info| info.record.may_vote()) {
             return Err(Rejection::HoldsReplicas { name: name.to_owned() });
         }
         let lost = replicas.iter().map(|info| info.id).collect();
