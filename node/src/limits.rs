@@ -169,6 +169,8 @@ pub const ADMIN_CONNECTIONS_PER_CLIENT_MAX: usize = 16;
 
 /// Time between looking up the addresses of the other nodes.
 pub const PEERS_EVERY: Duration = Duration::from_secs(60);
+/// Time between checks of which nodes to watch, while the directory stays as it is. Each lists the members of all groups.
+pub const WATCHED_NODES_EVERY: Duration = Duration::from_secs(10);
 /// Time between attempts to save the inventory, and to open the shelves that it names.
 pub const INVENTORY_EVERY: Duration = Duration::from_secs(2);
 /// How long `holdfast shelf add` waits until the new shelf is in use.
@@ -240,7 +242,7 @@ mail_model::limits_table!("node":
     RESTARTED_EVERY, WORKING_BYTES, MENDED_AGAIN_AFTER, COMPARED_AT_ONCE, COMPARED_EVERY,
     COMPARED_FIRST_AFTER, COMPARED_AGAIN_AFTER, COMPARED_WITHIN,
     EVENTS_WAITING_MAX, EVENTS_RETRY_EVERY, EVENTS_SAVED_WITHIN, EVENTS_SERIES_WITHIN, EVENTS_SETTLE, OTHERS_EVERY, PEERS_EVERY,
-    INVENTORY_EVERY, NEW_SHELF_WITHIN,
+    WATCHED_NODES_EVERY, INVENTORY_EVERY, NEW_SHELF_WITHIN,
     PEERS_WITHIN, SHELVES_SAY_WITHIN, FOUND_EVERY, SESSIONS_END_WITHIN, DELIVERIES_END_WITHIN, EVENTS_END_WITHIN, GROUPS_END_WITHIN, TRANSPORT_END_WITHIN,
     SHELF_END_WITHIN, RUNTIME_END_WITHIN, STOP_WITHIN, WORKER_PAUSE, WORKER_FAILING_FOR,
 );

@@ -146,6 +146,7 @@ impl Directory {
             groups: &groups,
             shelves: health.conditions(&self.spots, |shelf| (Some(shelf) == drained).then_some(Drain::Safely)),
         };
+        seat_planner.note_long_away(planner.long_away(simulation::elapsed()));
         let reseated = self.plan_seats(seat_planner, &situation, wall_ms());
         let mut decisions = planner.plan(&situation, simulation::elapsed(), wall_ms());
         decisions.moves.retain(|found| !reseated.contains(&found.from.group));

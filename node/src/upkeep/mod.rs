@@ -27,7 +27,7 @@ use tokio::time::{sleep, timeout};
 use self::levels::Levels;
 pub(crate) use self::retire::{RetireError, retire_all_but, retire_shelf};
 use crate::events::{AllowedLevel, EventKind, Journal};
-use crate::limits::{PLACEMENT_EVERY, PLACEMENT_PAUSE};
+use crate::limits::{PLACEMENT_EVERY, PLACEMENT_PAUSE, WATCHED_NODES_EVERY};
 use crate::machines::Machines;
 use crate::names::Names;
 use crate::replicator::NodeReplicator;
@@ -104,6 +104,7 @@ impl Upkeep {
         let mut planner = Planner::new(self.replace_after, started.elapsed());
         let mut seat_planner = SeatPlanner::default();
         let (mut topology, mut read_at) = (None, None);
+        let (mut watched, mut watched_at) = (self.machines.now(), started);
         loop {
             // One change seldom comes alone.
             sleep(PLACEMENT_PAUSE).await;
@@ -123,8 +124,11 @@ impl Upkeep {
                 tell.send_modify(|_| {});
             }
             let inventory = self.machines.now();
-            self.replicator
-                .set_nodes(inventory.nodes.iter().map(|node| node.id).collect());
+            if is_another || !Arc::ptr_eq(&inventory, &watched) || watched_at.elapsed() >= WATCHED_NODES_EVERY {
+                self.replicator
+                    .set_nodes(inventory.nodes.iter().map(|node| node.id).collect());
+                (watched, watched_at) = (inventory, Instant::now());
+            }
             if let Some(topology) = &topology {
                 self.announce(topology).await;
                 self.plan(&mut planner, &mut seat_planner, topology, started.elapsed())

@@ -34,6 +34,7 @@ impl Upkeep {
         if !self.replicator.leads(GroupId::SYSTEM) {
             return;
         }
+        seats.note_long_away(planner.long_away(now));
         let reseated = self.plan_seats(seats, &situation, topology, now).await;
         let mut decisions = planner.plan(&situation, now, now_ms());
         decisions.moves.retain(|found| !reseated.contains(&found.from.group));

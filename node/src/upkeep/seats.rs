@@ -25,9 +25,9 @@ impl Upkeep {
         if self.replicator.level(GroupId::SYSTEM) < Level::GROWTH {
             return changed;
         }
-        let (seats, behind) = (&topology.seats, topology.behind());
+        let seats = &topology.seats;
         for (group, step) in planner.plan(situation, seats, topology.cluster.next_group, now, now_ms()) {
-            if step == SeatStep::Open && behind.contains(&group) {
+            if step == SeatStep::Open && topology.behind().contains(&group) {
                 continue;
             }
             let mut rows = situation.groups.get(&group).into_iter().flatten();

@@ -106,6 +106,19 @@ impl Planner {
         self.filled_at.keys().copied().collect()
     }
 
+    /// The shelves that have been away for so long that their replicas move.
+    #[must_use]
+    pub fn long_away(&self, now: Duration) -> BTreeSet<ShelfId> {
+        let shelves = self.away_since.keys().copied();
+        shelves.filter(|shelf| self.is_long_away(*shelf, now)).collect()
+    }
+
+    fn is_long_away(&self, shelf: ShelfId, now: Duration) -> bool {
+        self.away_since
+            .get(&shelf)
+            .is_some_and(|since| now >= *since + self.replace_after)
+    }
+
     /// Decides what has to change. `wall_ms` is the time in milliseconds since 1970, for [`Assignment::lost_ms`].
     pub fn plan(&mut self, situation: &Situation<'_>, now: Duration, wall_ms: u64) -> Decisions {
         let (uses, groups) = (self.uses(situation, now), situation.groups);
@@ -184,9 +197,8 @@ impl Planner {
                     since.remove(&shelf);
                 }
             }
-            let away = self.away_since.get(&shelf);
             let found = match condition.present_use() {
-                Use::Closed if away.is_some_and(|since| now >= *since + self.replace_after) => Use::Away,
+                Use::Closed if self.is_long_away(shelf, now) => Use::Away,
                 Use::Open if filled.contains(&shelf) => Use::WasFilling,
                 other => other,
             };

@@ -9,11 +9,10 @@ use std::time::Duration;
 
 use mail_model::{GroupId, NodeId, ShelfId};
 
-use super::step::has_good_majority;
 use super::{SeatStep, Seats, mail_group_count, voter_count};
 use crate::assignment::{Assignment, Groups, Stage};
 use crate::limits::{
-    ARRIVAL_STOPPED_MAX, ARRIVING_PER_SHELF_MAX, FORMING_GROUPS_MAX, LOSSES_WITHIN_MS, SEAT_STEPS_AT_ONCE,
+    ARRIVAL_STOPPED_MAX, ARRIVING_PER_SHELF_MAX, FORMING_GROUPS_MAX, LOSSES_WITHIN_MS, RESTED_FOR, SEAT_STEPS_AT_ONCE,
 };
 use crate::room::Room;
 use crate::situation::{Condition, Situation};
@@ -24,9 +23,35 @@ use crate::succession::{holders, is_in_motion, is_whole};
 #[derive(Default)]
 pub struct SeatPlanner {
     forming_since: BTreeMap<GroupId, Duration>,
+    long_away: BTreeSet<ShelfId>,
+    rest: Option<Rest>,
+}
+
+/// The last plan was empty. The planner does not plan again for a while, unless the cluster changes.
+struct Rest {
+    until: Duration,
+    shelves: BTreeMap<ShelfId, Condition>,
+    seats: Seats,
+    groups: Groups,
+}
+
+impl Rest {
+    fn goes_on(&self, situation: &Situation<'_>, seats: &Seats, now: Duration) -> bool {
+        now < self.until
+            && self.seats == *seats
+            && self.shelves == situation.shelves
+            && self.groups == *situation.groups
+    }
 }
 
 impl SeatPlanner {
+    /// Takes note of [`crate::Planner::long_away`].
+    pub fn note_long_away(&mut self, shelves: BTreeSet<ShelfId>) {
+        if self.long_away != shelves {
+            (self.long_away, self.rest) = (shelves, None);
+        }
+    }
+
     /// The steps to take now, in this order. `next_group` is the number of the next new group.
     pub fn plan(
         &mut self,
@@ -36,8 +61,15 @@ impl SeatPlanner {
         now: Duration,
         wall_ms: u64,
     ) -> Vec<(GroupId, SeatStep)> {
+        if self
+            .rest
+            .as_ref()
+            .is_some_and(|rest| rest.goes_on(situation, seats, now))
+        {
+            return Vec::new();
+        }
         self.forming_since.retain(|group, _| seats.forming.contains(group));
-        let (mut shelves, mut steps) = (Shelves::of(situation), Vec::new());
+        let (mut shelves, mut steps) = (Shelves::of(situation, &self.long_away), Vec::new());
         for (&group, rows) in situation.groups {
             let goal = seats.goal.voters(group);
             let next = if seats.forming.contains(&group) {
@@ -63,6 +95,12 @@ impl SeatPlanner {
             let found = shelves.found(seats.goal.replicas.unwrap_or(1));
             steps.extend(found.map(|step| (GroupId(group), step)));
         }
+        self.rest = (steps.is_empty() && seats.forming.is_empty()).then(|| Rest {
+            until: now + RESTED_FOR,
+            shelves: situation.shelves.clone(),
+            seats: seats.clone(),
+            groups: situation.groups.clone(),
+        });
         steps
     }
 }
@@ -76,7 +114,7 @@ impl Situation<'_> {
             let seated = holders(rows, GroupId::SYSTEM).chain(rows.iter().filter(|row| row.is_on_new_seat()));
             let (voters, learners): (Vec<&Assignment>, Vec<_>) = seated.partition(|row| row.votes);
             let nodes = Vec::from_iter(voters.iter().map(|row| row.place.node));
-            let steps = Shelves::of(self).one_on_each_node(&nodes, learners);
+            let steps = Shelves::of(self, &BTreeSet::new()).one_on_each_node(&nodes, learners);
             rows.retain(|row| !steps.contains(&SeatStep::Drop(row.replica)));
         }
         groups
@@ -95,6 +133,8 @@ fn may_forget(group: GroupId, rows: &[Assignment], wall_ms: u64) -> bool {
 struct Shelf<'a> {
     spot: &'a Spot,
     condition: Condition,
+    /// Its replicas move to other shelves: it is drained, or has been away for long.
+    is_vacated: bool,
     replicas: u64,
     arriving: usize,
 }
@@ -113,7 +153,7 @@ impl Shelf<'_> {
 struct Shelves<'a>(BTreeMap<ShelfId, Shelf<'a>>);
 
 impl<'a> Shelves<'a> {
-    fn of(situation: &Situation<'a>) -> Self {
+    fn of(situation: &Situation<'a>, long_away: &BTreeSet<ShelfId>) -> Self {
         let shelf = |spot: &'a Spot| {
             let condition = *situation.shelves.get(&spot.shelf)?;
             Some((
@@ -121,6 +161,7 @@ impl<'a> Shelves<'a> {
                 Shelf {
                     spot,
                     condition,
+                    is_vacated: condition.drain.is_some() || condition.is_away && long_away.contains(&spot.shelf),
                     replicas: 0,
                     arriving: 0,
                 },
@@ -206,7 +247,9 @@ impl<'a> Shelves<'a> {
             return Vec::from_iter((!stays).then_some(SeatStep::CallOff(change.number)));
         }
         let is_successor = |row: &Assignment| !row.retired && row.stage != Stage::Member && row.succeeds.is_some();
-        if rows.iter().any(is_successor) || !has_good_majority(rows, group) {
+        // Voters that are away may never come back. A learner may then be all that is left of the group.
+        let running = voters.iter().filter_map(|row| self.running(row)).count();
+        if rows.iter().any(is_successor) || running * 2 <= voters.len() {
             return Vec::new();
         }
         learners.extend(rows.iter().filter(|row| row.is_on_new_seat()));
@@ -254,10 +297,10 @@ impl<'a> Shelves<'a> {
         chosen.iter().map(|spot| SeatStep::Add(spot.place())).collect()
     }
 
-    /// Gives the system group as many seats as there are nodes that are not drained. `voters` has the node of each voter. A node
-    /// may be left without a replica: then the planner of moves brings one there that is lost, drained or one of two on a node.
+    /// Gives the system group as many seats as there are nodes that are not vacated. `voters` has the node of each voter. A node
+    /// may be left without a replica: then the planner of moves brings one there that is lost, vacated or one of two on a node.
     fn one_on_each_node(&mut self, voters: &[NodeId], mut learners: Vec<&Assignment>) -> Vec<SeatStep> {
-        let staying = || self.0.values().filter(|shelf| shelf.condition.drain.is_none());
+        let staying = || self.0.values().filter(|shelf| !shelf.is_vacated);
         let mut unserved: BTreeSet<NodeId> = staying().map(|shelf| shelf.spot.node).collect();
         let wanted = unserved.len().saturating_sub(voters.len());
         unserved.retain(|node| !voters.contains(node));
@@ -297,13 +340,7 @@ impl<'a> Shelves<'a> {
             Some(voters.remove(worst?))
         };
         let leaving = [take_worst()?, take_worst()?];
-        // The joint change needs a majority of the old voters, too.
-        let running = voters
-            .iter()
-            .chain(&leaving)
-            .filter_map(|row| self.running(row))
-            .count();
-        if !self.can_vote(&voters) || running * 2 <= voters.len() + leaving.len() {
+        if !self.can_vote(&voters) {
             return None;
         }
         for row in leaving {

@@ -64,7 +64,7 @@ fn ensure(holds: bool, otherwise: &'static str) -> Result<(), &'static str> {
 }
 
 /// Whether most voters of a group are not lost. If they are, a learner may be all that is left.
-pub(super) fn has_good_majority(rows: &[Assignment], group: GroupId) -> bool {
+fn has_good_majority(rows: &[Assignment], group: GroupId) -> bool {
     holders(rows, group).filter(|row| row.votes && !row.retired).count() * 2 > voter_count(rows, group)
 }
 

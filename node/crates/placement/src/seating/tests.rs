@@ -299,3 +299,28 @@ fn a_founder_that_may_have_run_is_never_made_again_and_its_group_is_discarded() 
     assert_eq!([19, 20].map(|group| cluster.size(GroupId(group))), [(3, 3); 2]);
     assert!(cluster.seats.forming.is_empty());
 }
+
+#[test]
+fn learners_stay_while_the_only_voter_is_away() {
+    let mut cluster = Cluster::of(&[1, 1, 1], 1);
+    cluster.want(3).plan();
+    cluster.follow();
+    cluster.odd = vec![(cluster.rows(MAIL)[0].place.shelf, away())];
+    cluster.want(1).settle();
+    assert_eq!(cluster.size(MAIL), (1, 3));
+    cluster.odd.clear();
+    cluster.settle();
+    assert_eq!(cluster.size(MAIL), (1, 1));
+}
+
+#[test]
+fn a_learner_of_the_directory_makes_way_for_a_voter_that_is_long_away() {
+    let mut cluster = Cluster::of(&[1; 4], 3);
+    let dead = cluster.rows(GroupId::SYSTEM)[0].place.shelf;
+    cluster.odd = vec![(dead, away())];
+    cluster.settle();
+    assert_eq!(cluster.size(GroupId::SYSTEM), (3, 4));
+    cluster.planner.note_long_away([dead].into());
+    cluster.settle();
+    assert_eq!(cluster.size(GroupId::SYSTEM), (3, 3));
+}
