@@ -94,18 +94,37 @@ impl Ending {
 
 /// The cluster has removed this node.
 #[derive(Debug, thiserror::Error)]
-#[error(
-    "node {name} was removed from the cluster, says {by}. Its data is not deleted. To use this machine again, empty its \
-     state directory and shelves, and run holdfast node add"
-)]
-pub struct Removed {
-    name: String,
-    by: String,
+pub enum Removed {
+    /// The directory has said so of the node with this name.
+    #[error(
+        "node {0} was removed from the cluster. Its data is not deleted. To use this machine again, empty its state \
+         directory and shelves, and run holdfast node add"
+    )]
+    Certainly(String),
+    /// Only a peer says so, and it may be in the wrong hands.
+    #[error(
+        "node {name} was removed from the cluster, says node {peer}, and no other node answers it. Its data is not \
+         deleted. If holdfast status still lists {name}, start it again"
+    )]
+    Reportedly {
+        /// This node.
+        name: String,
+        /// That peer.
+        peer: String,
+    },
 }
 
 impl Removed {
     /// What the process ends with, so that systemd does not start it again: `EX_CONFIG` of sysexits.h.
     pub const STATUS: u8 = 78;
+
+    fn new(name: &str, peer: Option<String>) -> Self {
+        let name = name.to_owned();
+        match peer {
+            Some(peer) => Self::Reportedly { name, peer },
+            None => Self::Certainly(name),
+        }
+    }
 }
 
 /// Runs node `name` until it is told to stop by SIGTERM or SIGINT, or to restart by an administrator, as a program that knows levels
@@ -193,7 +212,7 @@ pub async fn run(file: &Path, name: &str, knows: Level) -> anyhow::Result<Ending
         _ = stop_signals.1.recv() => Ok(Ending::Stop),
         () = restart.notified() => Ok(Ending::Restart),
         mark = replicator.met_newer_level() => Err(anyhow!(levels::too_old("the cluster", &mark, knows))),
-        by = setup.machines.removed() => Err(anyhow!(Removed { name: name.to_owned(), by })),
+        peer = setup.machines.removed(|node| replicator.health().dead.contains(&node)) => Err(anyhow!(Removed::new(name, peer))),
     };
     let text = match &ending {
         Ok(Ending::Stop) => format!("node {name} was told to stop"),

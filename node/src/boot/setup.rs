@@ -49,12 +49,14 @@ impl Setup {
             .map_err(|error| anyhow!("{error}{}", advice(error.read_kind(), &node, &user())))?;
         let certified = credentials.node()?;
         if inventory.has_removed(certified) {
-            bail!(Removed {
-                name: name.to_owned(),
-                by: "its inventory".to_owned()
-            });
+            bail!(Removed::Certainly(name.to_owned()));
         }
-        let Some(planned) = inventory.node(name).cloned() else {
+        // After a recovery of the directory, another node may have the same name.
+        let own = inventory
+            .nodes
+            .iter()
+            .find(|entry| entry.id == certified && entry.name == name);
+        let Some(planned) = own.or_else(|| inventory.node(name)).cloned() else {
             bail!("the cluster has no node {name}: holdfast node add {name} makes its state directory");
         };
         if certified != planned.id {

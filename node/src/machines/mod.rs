@@ -3,7 +3,7 @@
 //!
 //! Invariants
 //! - A removed node is barred before anybody here can see that it is removed.
-//! - The inventory has this node until the directory says that it is removed.
+//! - The inventory has this node and its shelves until the directory says that they are removed.
 //!
 //! Must not know: where replicas belong, what administrators ask.
 
@@ -12,11 +12,12 @@ mod follow;
 mod introduce;
 mod rows;
 
+use std::collections::BTreeSet;
 use std::io;
 use std::sync::Arc;
 
 use cluster_config::{FoundingPlan, INVENTORY_FILE, Inventory, NodeConfig, NodeEntry, ShelfDir};
-use directory::Topology;
+use directory::{RemovedShelf, Topology};
 use mail_model::{GroupId, Level, NodeId};
 use replication::quic::PeerTable;
 use shelf::ShelfConfig;
@@ -53,6 +54,29 @@ pub(crate) fn can_change(topology: &Topology) -> bool {
         .any(|info| info.id == GroupId::SYSTEM && info.record.level >= Level::GROWTH)
 }
 
+/// Puts this node and its shelves back where `next` lacks them: the directory may have continued from an old replica. Each goes
+/// before any other of its name, so that the name still finds it.
+fn keep_own(next: &mut Inventory, own: &NodeEntry, removed: &[RemovedShelf]) {
+    if next.has_removed(own.id) {
+        return;
+    }
+    let Some(entry) = next.nodes.iter_mut().find(|node| node.id == own.id) else {
+        let at = next.nodes.iter().take_while(|node| node.name != own.name).count();
+        return next.nodes.insert(at, own.clone());
+    };
+    for shelf in &own.shelves {
+        let is_listed = entry.shelves.iter().any(|other| other.id == shelf.id);
+        if !is_listed && removed.iter().all(|other| other.id != shelf.id) {
+            let at = entry
+                .shelves
+                .iter()
+                .take_while(|other| other.name != shelf.name)
+                .count();
+            entry.shelves.insert(at, shelf.clone());
+        }
+    }
+}
+
 impl Machines {
     /// Begins with the inventory of the state directory.
     pub(crate) fn new(id: NodeId, own: NodeConfig, knows: Level, plan: &FoundingPlan, saved: Inventory) -> Self {
@@ -86,9 +110,8 @@ impl Machines {
         let heard = rows::inventory(topology, &self.founded);
         self.inventory.send_if_modified(|known| {
             let mut next = known.merged(&heard);
-            if self.own_entry(&next).is_none() && !next.has_removed(self.id) {
-                // Its command was interrupted, or the directory has continued from a replica that lacked it.
-                next.nodes.extend(self.own_entry(known).cloned());
+            if let Some(own) = self.own_entry(known) {
+                keep_own(&mut next, own, &topology.removed_shelves);
             }
             self.names.learn(&next, &topology.removed_shelves);
             let is_news = next != **known;
@@ -118,17 +141,37 @@ impl Machines {
         spawn_blocking(write).await?
     }
 
-    /// Waits until this node hears that it is removed, and says from whom. Cancel safe.
-    pub(crate) async fn removed(&self) -> String {
+    /// Waits until this node hears that it is removed, and names the peer if only a peer says so. Cancel safe.
+    pub(crate) async fn removed(&self, is_silent: impl Fn(NodeId) -> bool) -> Option<String> {
         let mut inventory = self.inventory.subscribe();
         tokio::select! {
-            // This is not saved: the word of one peer stops a node, and the next start asks again.
-            peer = self.peers.barred_by() => return format!("node {}", self.names.node(peer)),
+            // This is not saved: the next start asks again.
+            peer = self.shut_out(is_silent) => return Some(self.names.node(peer)),
             _ = inventory.wait_for(|inventory| inventory.has_removed(self.id)) => {}
         }
         // Without the file, the peers say it at the next start.
         let _ = self.save().await;
-        "the directory".to_owned()
+        None
+    }
+
+    /// Waits until a peer bars this node while no other peer answers. One peer alone may be in the wrong hands.
+    async fn shut_out(&self, is_silent: impl Fn(NodeId) -> bool) -> NodeId {
+        let mut warned = BTreeSet::new();
+        loop {
+            let peer = self.peers.barred_by().await;
+            let is_alone = self
+                .now()
+                .nodes
+                .iter()
+                .all(|node| [self.id, peer].contains(&node.id) || is_silent(node.id));
+            if is_alone {
+                return peer;
+            }
+            if warned.insert(peer) {
+                let peer = self.names.node(peer);
+                tracing::warn!(%peer, "a peer says that this node is removed; it runs while another peer answers");
+            }
+        }
     }
 
     /// How a shelf is opened for the first time. `node` is this node in the cluster file that names the shelf.
@@ -144,5 +187,58 @@ impl Machines {
             epoch: 0,
             knows: self.knows,
         }
+    }
+}
+
+#[cfg(test)]
+mod tests {
+    use cluster_config::ShelfEntry;
+    use mail_model::{ClusterId, ShelfId};
+    use placement::Labels;
+
+    use super::*;
+
+    fn n4(id: u8, shelves: &[u8]) -> NodeEntry {
+        let shelf = |n: &u8| ShelfEntry {
+            id: ShelfId([*n; 16]),
+            name: format!("s{n}"),
+            weight: 100,
+            labels: Labels::default(),
+        };
+        NodeEntry {
+            id: NodeId([id; 16]),
+            name: "n4".to_owned(),
+            reach: None,
+            shelves: shelves.iter().map(shelf).collect(),
+        }
+    }
+
+    fn listing(node: NodeEntry) -> Inventory {
+        Inventory {
+            cluster: ClusterId([1; 16]),
+            revision: (1, 0),
+            is_as_founded: false,
+            nodes: vec![node],
+            removed: Vec::new(),
+        }
+    }
+
+    #[test]
+    fn a_forgotten_shelf_stays_and_a_removed_one_goes() {
+        let (mut next, own) = (listing(n4(4, &[1])), n4(4, &[1, 2, 3]));
+        let removed = RemovedShelf {
+            id: ShelfId([3; 16]),
+            node: own.id,
+            name: "s3".to_owned(),
+        };
+        keep_own(&mut next, &own, &[removed]);
+        assert_eq!(next.nodes, [n4(4, &[1, 2])]);
+    }
+
+    #[test]
+    fn a_forgotten_node_finds_itself_although_another_has_its_name() {
+        let (mut next, own) = (listing(n4(5, &[2])), n4(4, &[1]));
+        keep_own(&mut next, &own, &[]);
+        assert_eq!((next.node("n4"), next.nodes.len()), (Some(&own), 2));
     }
 }

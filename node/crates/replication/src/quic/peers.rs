@@ -55,11 +55,14 @@ impl PeerTable {
         self.barred.borrow().contains(&node)
     }
 
-    /// Waits until a peer says that it has barred this node, and returns that peer. Cancel safe.
+    /// Waits until a peer says that it has barred this node, and returns that peer. The next call waits until a peer says it
+    /// again, as it does at each dial. Cancel safe.
     pub async fn barred_by(&self) -> NodeId {
         let mut told = self.barred_by.subscribe();
         loop {
-            if let Some(peer) = *told.borrow_and_update() {
+            let said = *told.borrow_and_update();
+            if let Some(peer) = said {
+                self.barred_by.send_replace(None);
                 return peer;
             }
             // This table holds the sender.
