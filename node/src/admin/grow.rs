@@ -30,6 +30,17 @@ async fn checked(node: &Node, call: AddNode) -> Result<directory::AddNode, Fail>
         shelves,
     } = call.node;
     let reach = reach.ok_or_else(|| Fail::refused("a new node needs an address"))?;
+    // Two machines with the same ids would vote as one replica.
+    if topology
+        .nodes
+        .iter()
+        .any(|info| info.id == id && info.record.knows.is_some())
+    {
+        return Err(Fail::refused(format_args!(
+            "node {name} is in the cluster already, and has run with the id {id}. No second machine may use that id. For a new \
+             machine, delete the old bundle and any id of {name} in the cluster file, and run holdfast node replace {name}"
+        )));
+    }
     let known = node.view.machines.now();
     for other in known.nodes.iter().filter(|other| other.name != name) {
         ensure_reachable(other, &reach)?;

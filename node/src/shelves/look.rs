@@ -125,6 +125,11 @@ impl Looker {
             shelf::init(&config.name, &config.dir, &identity, &self.pool)?;
             *known() = Case::anew(None, REPLACED.to_owned());
         }
+        if let Err(error) = ensure_no_other(config, self.id) {
+            let trouble = Trouble::new(Finding::Unreachable, &error);
+            known().note(Trial::NotOpened(error));
+            return Err(trouble);
+        }
         let in_use = match open_sound(config, &self.pool, case)? {
             Ok(in_use) => in_use,
             Err(judged) if anew && judged.next == Next::GiveUp => {
@@ -187,6 +192,21 @@ impl Looker {
             tracing::error!(error, "a group could not be founded");
         }
         Ok(())
+    }
+}
+
+/// Refuses another shelf of this node, such as a removed one of the same name. Opening reports all other faults of an identity.
+fn ensure_no_other(config: &ShelfConfig, id: ShelfId) -> Result<(), ShelfError> {
+    let label = ShelfLabel::new(&config.name, config.epoch);
+    match read_identity(&label, &config.dir) {
+        Ok(found) if (found.cluster, found.node) == (config.cluster, config.node) && found.shelf != id => {
+            let detail = format!(
+                "{} has another shelf of this node: is the right disk mounted?",
+                config.dir.display()
+            );
+            Err(ShelfError::new(&label, ErrorClass::Refused, "check identity", detail))
+        }
+        _ => Ok(()),
     }
 }
 
@@ -260,4 +280,33 @@ async fn stores(shelf: &Shelf) -> Result<Vec<(ReplicaState, Result<ReplicaStore,
             .collect())
     });
     listing.await
+}
+
+#[cfg(test)]
+mod tests {
+    use mail_model::{ClusterId, Level};
+
+    use super::*;
+    use crate::limits::NEW_SHELVES_CACHE_BYTES;
+
+    #[test]
+    fn another_shelf_of_the_same_node_and_name_is_refused() {
+        let dir = tempfile::tempdir().unwrap();
+        let (cluster, node, shelf) = (ClusterId([1; 16]), NodeId([2; 16]), ShelfId([3; 16]));
+        let config = ShelfConfig {
+            name: "a".to_owned(),
+            dir: dir.path().to_owned(),
+            cluster,
+            node,
+            state_dir: dir.path().join("state"),
+            siblings: Vec::new(),
+            epoch: 0,
+            knows: Level::KNOWN,
+        };
+        let pool = SharedPool::new(1, NEW_SHELVES_CACHE_BYTES).unwrap();
+        shelf::init("a", dir.path(), &ShelfIdentity { cluster, node, shelf }, &pool).unwrap();
+        ensure_no_other(&config, shelf).unwrap();
+        let error = ensure_no_other(&config, ShelfId([4; 16])).unwrap_err();
+        assert_eq!(error.class(), ErrorClass::Refused);
+    }
 }

@@ -102,9 +102,9 @@ fn join(global: &Global, new: &Add, replace: bool, accept_risk: bool) -> anyhow:
         "{} was made when the cluster file described {name} otherwise: delete it, and repeat this",
         dir.display()
     );
+    // Before anybody fetches the recovery key, or hears that old files are ready.
+    ask_others(global, &client, name, &CheckNewNode(call.clone()))?;
     if prepared.is_none() {
-        // Before anybody fetches the recovery key.
-        ask_others(global, &client, name, &CheckNewNode(call.clone()))?;
         let kept = Kept::find(global, &config, None)?;
         joining.write(&call.node, &config, (&kept.plan, &inventory), &kept.authority()?)?;
     }
