@@ -102,9 +102,9 @@ fn join(global: &Global, new: &Add, replace: bool, accept_risk: bool) -> anyhow:
         "{} was made when the cluster file described {name} otherwise: delete it, and repeat this",
         dir.display()
     );
+    // Before anybody fetches the recovery key, or hears that old files are ready.
+    ask_others(global, &client, name, &CheckNewNode(call.clone()))?;
     if prepared.is_none() {
-        // Before anybody fetches the recovery key.
-        ask_others(global, &client, name, &CheckNewNode(call.clone()))?;
         let kept = Kept::find(global, &config, None)?;
         joining.write(&call.node, &config, (&kept.plan, &inventory), &kept.authority()?)?;
     }
@@ -114,6 +114,7 @@ fn join(global: &Global, new: &Add, replace: bool, accept_risk: bool) -> anyhow:
         &entered.with_context(|| format!("{} is ready, and the same command goes on from there", dir.display()))?,
     );
     let done = match present {
+        Some(id) if id == call.node.id && !replace => "was entered before with these files",
         Some(id) if id == call.node.id => {
             "was entered before with these files; to replace that node, delete them first"
         }
