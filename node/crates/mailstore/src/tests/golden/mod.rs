@@ -22,9 +22,6 @@ mod level_0;
 mod level_2;
 mod level_3;
 mod level_4;
-mod level_4_machines;
-mod level_4_rebalance;
-mod level_4_seats;
 mod limits;
 mod log;
 mod recorder;
@@ -215,9 +212,6 @@ fn every_script_has_its_log() {
     for (name, machine, script) in level_0::SCRIPTS
         .iter()
         .chain(level_2::SCRIPTS)
-        .chain(level_4_rebalance::SCRIPTS)
-        .chain(level_4_seats::SCRIPTS)
-        .chain(level_4_machines::SCRIPTS)
         .chain(every_level::SCRIPTS)
         .chain(level_3::SCRIPTS.into_iter().flatten())
         .chain(level_4::SCRIPTS.iter().copied().flatten())

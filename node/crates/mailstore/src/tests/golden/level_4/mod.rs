@@ -1,8 +1,18 @@
 //! The scripts of level 4. Older ones that have other effects now are recorded again.
 
+mod machines;
+mod rebalance;
 mod recent;
 mod remains;
+mod seats;
 
 use super::{Script, level_0};
 
-pub(super) const SCRIPTS: &[&[Script]] = &[recent::SCRIPTS, remains::SCRIPTS, level_0::AT_LEVEL_4];
+pub(super) const SCRIPTS: &[&[Script]] = &[
+    machines::SCRIPTS,
+    rebalance::SCRIPTS,
+    seats::SCRIPTS,
+    recent::SCRIPTS,
+    remains::SCRIPTS,
+    level_0::AT_LEVEL_4,
+];

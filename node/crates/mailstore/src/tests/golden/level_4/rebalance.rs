@@ -5,9 +5,9 @@ use directory::{AdvanceReplica, ChangeReply, ReplaceReplica, RetireReplicas, Ste
 use placement::Steer::{Finish, Pause, Resume, Start, StartAutomatic, Stop};
 use placement::{Pace, Stage};
 
-use super::Script;
-use super::log::Machine::Directory;
-use super::recorder::Recorder;
+use crate::tests::golden::Script;
+use crate::tests::golden::log::Machine::Directory;
+use crate::tests::golden::recorder::Recorder;
 
 pub(super) const SCRIPTS: &[Script] = &[("level-4/directory-rebalance", Directory, rebalance)];
 

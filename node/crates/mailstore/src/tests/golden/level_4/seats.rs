@@ -5,9 +5,9 @@ use directory::{AddAccount, AddDomain, AdvanceReplica, ChangeSeats, ReplaceRepli
 use mail_model::{GroupId, NodeId, ReplicaId, ShelfId};
 use placement::{ReplicaPlace, SeatGoal, SeatStep, Stage};
 
-use super::Script;
-use super::log::Machine::Directory;
-use super::recorder::Recorder;
+use crate::tests::golden::Script;
+use crate::tests::golden::log::Machine::Directory;
+use crate::tests::golden::recorder::Recorder;
 
 pub(super) const SCRIPTS: &[Script] = &[("level-4/directory-seats", Directory, seats)];
 

@@ -3,9 +3,9 @@
 use directory::testing::{founding, newcomer};
 use directory::{AddNode, AddShelf, DrainNode, RemoveNode, RemoveShelf, SetAddress};
 
-use super::Script;
-use super::log::Machine::Directory;
-use super::recorder::Recorder;
+use crate::tests::golden::Script;
+use crate::tests::golden::log::Machine::Directory;
+use crate::tests::golden::recorder::Recorder;
 
 pub(super) const SCRIPTS: &[Script] = &[("level-4/directory-machines", Directory, machines)];
 
