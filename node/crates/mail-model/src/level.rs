@@ -46,7 +46,8 @@ const LEVELS: &[LevelInfo] = &[
     },
     LevelInfo {
         program: "0.5.0",
-        brings: "cheaper replication, room for sent mail in full mailboxes, and bounds for what deleted mail leaves behind",
+        brings: "adding and removing nodes, shelves, replicas and groups, holdfast rebalance, cheaper replication, \
+                 room for sent mail in full mailboxes, and bounds for what deleted mail leaves behind",
     },
 ];
 
@@ -65,7 +66,7 @@ impl Level {
     /// From this level on a full account takes sent mail within an allowance, and what deleted mail leaves behind is bounded.
     pub const BOUNDED_REMAINS: Self = Self(4);
 
-    /// From this level on the groups that two nodes share also share frames.
+    /// From this level on groups share confirmations of reads and roll calls, and an APPEND can take `\Recent` itself.
     pub const SHARED_FRAMES: Self = Self(4);
 
     /// From this level on commands change the nodes, shelves, seats and groups of a cluster, and steer its balance.
