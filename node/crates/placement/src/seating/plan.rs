@@ -239,7 +239,7 @@ impl<'a> Shelves<'a> {
     }
 
     fn resize(&mut self, group: GroupId, rows: &[Assignment], goal: usize, arriving_max: usize) -> Vec<SeatStep> {
-        let (voters, mut learners): (Vec<_>, Vec<_>) = holders(rows, group).partition(|row| row.votes);
+        let (voters, mut learners): (Vec<&Assignment>, Vec<_>) = holders(rows, group).partition(|row| row.votes);
         if let Some(change) = rows.iter().find_map(|row| row.vote_change) {
             let after: Vec<_> = holders(rows, group).filter(|row| row.will_vote()).collect();
             let is_wanted = after.len().cmp(&voters.len()) == goal.cmp(&voters.len());

@@ -1,7 +1,9 @@
 //! The script of level 4 for seats and new groups.
 
 use directory::testing::{address, domain, founding};
-use directory::{AddAccount, AddDomain, AdvanceReplica, ChangeSeats, ReplaceReplica, RetireReplicas, SetSeats};
+use directory::{
+    AddAccount, AddDomain, AdvanceReplica, ChangeSeats, GoOnFrom, ReplaceReplica, RetireReplicas, SetSeats,
+};
 use mail_model::{GroupId, NodeId, ReplicaId, ShelfId};
 use placement::{ReplicaPlace, SeatGoal, SeatStep, Stage};
 
@@ -9,7 +11,10 @@ use crate::tests::golden::Script;
 use crate::tests::golden::log::Machine::Directory;
 use crate::tests::golden::recorder::Recorder;
 
-pub(super) const SCRIPTS: &[Script] = &[("level-4/directory-seats", Directory, seats)];
+pub(super) const SCRIPTS: &[Script] = &[
+    ("level-4/directory-seats", Directory, seats),
+    ("level-4/directory-forming", Directory, forming),
+];
 
 fn set(replicas: Option<usize>, groups: Option<usize>, accept_risk: bool) -> SetSeats {
     SetSeats {
@@ -123,4 +128,17 @@ fn seats(log: &mut Recorder) {
     log.changed(step(SeatStep::Drop(ReplicaId(12))));
     log.changed(step(SeatStep::Drop(ReplicaId(11))));
     log.unchanged(step(SeatStep::Drop(ReplicaId(14))));
+}
+
+fn forming(log: &mut Recorder) {
+    log.changed(founding());
+    log.changed(set(None, Some(3), false));
+    let first = ChangeSeats {
+        group: GroupId(3),
+        step: SeatStep::Found(on(1)),
+    };
+    log.changed(first.clone());
+    log.about("a recovered directory forgets a forming group, and gives its number to no other");
+    log.changed(GoOnFrom { replica: ReplicaId(1) });
+    log.unchanged(first);
 }
