@@ -109,6 +109,10 @@ pub(super) enum Request {
 
 /// An answer, one variant per kind of question.
 #[derive(Clone, Debug, PartialEq, Eq, Encode, Decode)]
+#[expect(
+    clippy::large_enum_variant,
+    reason = "it lives only between a query and its encoding"
+)]
 pub(super) enum Reply {
     #[n(0)]
     Unreadable(#[n(0)] String),

@@ -19,7 +19,6 @@ use crate::testing::{ANN, ARCHIVE, Cluster, Fault, MailReplica, ONE, TRASH, name
 use crate::{ThreadKey, codec, key};
 
 /// Tombstones of an account with a small quota.
-#[expect(clippy::cast_possible_truncation, reason = "a small number")]
 const BARE: usize = (KEPT_BYTES_MIN / ALLOWANCE_PER_TOMBSTONE_BYTES) as usize;
 
 /// Change, tombstone, due and bare rows.
