@@ -216,6 +216,8 @@ impl Machine {
         let last = entries[taken - 1].log_id;
         state_rows::set_applied(&mut txn, &last);
         let changes = txn.finish();
+        // A disk in memory would copy its whole state for a view that is still open.
+        drop(view);
         self.store.write_state(LogIndex(last.index), &changes.batch)?;
         self.level.store(level.0, Ordering::Relaxed);
         events.extend(changes.events);
