@@ -297,6 +297,7 @@ async fn mend(world: &World, rows: &[Assignment], group: GroupId, replicator: &R
             world.directory.join(row.replica);
         }
         if world.random(COMPARED_ONE_IN) == 0
+            && world.compares.load(Ordering::Relaxed)
             && let Ok(Some(comparison)) = replicator.compare(group).await
         {
             for (odd, _) in comparison.odd_ones().unwrap_or_default() {

@@ -167,6 +167,8 @@ pub struct World {
     pub oracle: Oracle,
     /// Whether clients begin nothing for now.
     pub is_left_alone: AtomicBool,
+    /// Leaders compare their replicas every few seconds, which ends a rest.
+    pub compares: AtomicBool,
     /// Whether programs that are too old for the cluster go on for now.
     pub(super) old_ones_stay: AtomicBool,
     /// A rule that what is around the product breaks.
@@ -225,6 +227,7 @@ impl World {
             groups,
             oracle: Oracle::default(),
             is_left_alone: AtomicBool::new(false),
+            compares: AtomicBool::new(true),
             old_ones_stay: AtomicBool::new(false),
             without: OnceLock::new(),
             rng: Mutex::new(StdRng::seed_from_u64(seed)),

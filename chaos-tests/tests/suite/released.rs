@@ -149,7 +149,7 @@ fn assert_not_forgotten(cluster: &Cluster, recorded: &Recorded) {
     }
 }
 
-/// A new message in each mailbox gets the UID that was announced. A full account takes none.
+/// A new message in each mailbox gets the UID that was announced. A full account takes only drafts and sent mail.
 fn append_everywhere(cluster: &Cluster, recorded: &Recorded) {
     for person in recorded.people() {
         let mut session = Imap::log_in(cluster.port(2, 143), person, PASSWORD).expect("it lets in");
@@ -168,6 +168,7 @@ fn append_everywhere(cluster: &Cluster, recorded: &Recorded) {
                     .and_then(|uid| uid.parse().ok())
                     .expect("a number"),
             };
+            let is_full = is_full && !numbers.contains("\\Drafts") && !numbers.contains("\\Sent");
             match session.append(name, "", b"Subject: later\r\n\r\n", false) {
                 Ok(appended) => assert_eq!((appended, is_full), (announced, false), "{fact}"),
                 Err(trouble) => assert!(

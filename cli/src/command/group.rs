@@ -36,8 +36,7 @@ pub(super) enum Group {
     /// and compared. You can repeat the command, or name other numbers, at any time.
     #[command(
         after_help = "Examples:\n  holdfast group resize --replicas 3\n  holdfast group resize --directory 5\n  \
-        holdfast group resize --groups 64\n  holdfast group resize --replicas 1 --accept-risk\n\n\
-        Exit status: 0 the goal is set; 1 not done; 2 wrong usage; 5 it may have taken effect or not"
+        holdfast group resize --groups 64\n  holdfast group resize --replicas 1 --accept-risk"
     )]
     Resize(resize::Resize),
 }

@@ -104,6 +104,14 @@ fn a_cluster_file_that_says_otherwise_is_told_line_by_line() {
         table("n4", "", "shelf1"),
     ];
     let mut inventory = Inventory::of(&plan);
+    assert_eq!(
+        inventory.differences(&config(&same)).len(),
+        3,
+        "the file names no racks"
+    );
+    for node in &mut inventory.nodes {
+        node.shelves[0].labels = Labels::default();
+    }
     assert!(inventory.differences(&config(&same)).is_empty());
     assert_eq!(
         inventory.differences(&config(&other)),

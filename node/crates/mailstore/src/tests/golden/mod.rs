@@ -86,6 +86,8 @@ const LOGS: &[(&str, &str)] = &[
     ("level-4/mail-messages", "553ec71707fc6d59"),
     ("level-4/mail-queue", "f1ff1859f516e272"),
     ("level-4/mail-random", "5b2ef151d7d2662b"),
+    ("level-4/mail-recent", "7a60c69706729252"),
+    ("level-4/directory-forming", "07b285ab92957648"),
     ("level-4/directory-rebalance", "4f286b7a9cb09ee6"),
     ("level-4/directory-seats", "f761531131040bc1"),
     ("level-4/directory-machines", "4cb8d2824bd7e936"),
