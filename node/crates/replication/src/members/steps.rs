@@ -150,7 +150,13 @@ impl<C: GroupTypes> Groups<C> {
                 let is_committed = based_on
                     .log_id()
                     .is_none_or(|id| leader.has_applied(LogIndex(id.index)));
-                return Ok(if is_committed { Mending::Done } else { Mending::UnderWay });
+                // A leader that has removed itself hands over a moment later. "Done" would get it ended before that.
+                let is_member = now.get_node(&leader.id()).is_some();
+                return Ok(if is_committed && is_member {
+                    Mending::Done
+                } else {
+                    Mending::UnderWay
+                });
             }
             Step::Wait => return Ok(Mending::UnderWay),
             Step::TakeIn(nodes) => openraft::ChangeMembers::AddNodes(nodes),
