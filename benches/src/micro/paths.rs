@@ -109,7 +109,8 @@ pub(super) const PATHS: &[Path] = &[
     Path {
         name: "groups-read",
         what: "they confirm a read each",
-        times: 300,
+        // Reads take no virtual time, and the runtime allows 100,000 polls at one instant.
+        times: 50,
         run: groups::read,
     },
     Path {
