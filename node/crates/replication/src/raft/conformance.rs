@@ -195,12 +195,22 @@ fn shelf_in(root: &Path, pool: &SharedPool) -> Shelf {
     }
 }
 
-impl StoreBuilder<TokioTypes, FromZero, Machine, (Shelf, tempfile::TempDir)> for OnDisk {
-    async fn build(&self) -> Result<((Shelf, tempfile::TempDir), FromZero, Machine), StorageError<TokioTypes>> {
+/// Closes its shelf. RocksDB aborts a process that exits while another thread still closes a database.
+struct Closing(Shelf);
+
+impl Drop for Closing {
+    fn drop(&mut self) {
+        let is_closed = self.0.close(std::time::Duration::from_secs(60));
+        assert!(is_closed || std::thread::panicking());
+    }
+}
+
+impl StoreBuilder<TokioTypes, FromZero, Machine, (Closing, tempfile::TempDir)> for OnDisk {
+    async fn build(&self) -> Result<((Closing, tempfile::TempDir), FromZero, Machine), StorageError<TokioTypes>> {
         let root = tempfile::tempdir().expect("a directory");
         let shelf = shelf_in(root.path(), &self.pool);
         let (log, machine) = stores(&shelf);
-        Ok(((shelf, root), log, machine))
+        Ok(((Closing(shelf), root), log, machine))
     }
 }
 
