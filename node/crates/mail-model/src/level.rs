@@ -49,6 +49,10 @@ const LEVELS: &[LevelInfo] = &[
         brings: "adding and removing nodes, shelves, replicas and groups, holdfast rebalance, cheaper replication, \
                  room for sent mail in full mailboxes, and bounds for what deleted mail leaves behind",
     },
+    LevelInfo {
+        program: "0.6.0",
+        brings: "keys of nodes that the directory knows and that renew themselves, and TLS sessions that resume at any node",
+    },
 ];
 
 impl Level {
@@ -71,6 +75,9 @@ impl Level {
 
     /// From this level on commands change the nodes, shelves, seats and groups of a cluster, and steer its balance.
     pub const GROWTH: Self = Self(4);
+
+    /// From this level on the directory knows the keys of each node, and keeps secrets that are sealed to them.
+    pub const NODE_KEYS: Self = Self(5);
 
     /// The highest level that this program knows.
     #[expect(clippy::cast_possible_truncation, reason = "a short list")]
