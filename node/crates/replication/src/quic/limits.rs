@@ -168,6 +168,11 @@ pub const FAREWELL_MAX: Duration = Duration::from_millis(500);
 /// Buffers of the UDP socket, all connections together: some milliseconds of a fast link. The kernel may grant less.
 pub const SOCKET_BUFFER_BYTES: usize = 8 << 20;
 
+/// Largest datagram that QUIC probes a path for. On links with jumbo frames, large datagrams save much of the CPU of a copy.
+pub const DATAGRAM_BYTES_MAX: u16 = 6_500;
+
+// quinn hands the kernel ten datagrams at once, as one UDP packet. If that is too large, it drops them without an error.
+const _: () = assert!(1_200 <= DATAGRAM_BYTES_MAX && 10 * DATAGRAM_BYTES_MAX as u32 <= 65_507);
 const _: () = assert!(VOTE.holds() && LOG.holds() && BULK.holds());
 // An answer of the replicating reader, with a record head of every entry in it, is one request.
 const _: () = assert!(2 * REPLICATE_BYTES_MAX <= LOG.request_bytes_max);
@@ -189,4 +194,5 @@ mail_model::limits_table!("replication: quic":
     HANDSHAKES_RESERVED,
     ATTEMPTS_BYTES_MAX, CONNECTION_ID_BYTES, DIAL_MAX, FIRST_RTT, ADDRESSES_PER_PEER_MAX, ATTEMPTS_PER_CALL_MAX,
     BACK_OFF_MIN, BACK_OFF_MAX, IDLE_MAX, KEEP_ALIVE, REQUEST_HEAD_MAX, HANDLE_MAX, FAREWELL_MAX, SOCKET_BUFFER_BYTES,
+    DATAGRAM_BYTES_MAX,
 );

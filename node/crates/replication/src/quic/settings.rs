@@ -13,15 +13,15 @@ use std::time::Duration;
 use aws_lc_rs::hmac;
 use quinn::crypto::rustls::{QuicClientConfig, QuicServerConfig};
 use quinn::udp::UdpSocketState;
-use quinn::{ConnectionId, ConnectionIdGenerator, EndpointConfig, TransportConfig, VarInt};
+use quinn::{ConnectionId, ConnectionIdGenerator, EndpointConfig, MtuDiscoveryConfig, TransportConfig, VarInt};
 use rustls::client::Resumption;
 use rustls::server::NoServerSessionStorage;
 
 use super::QuicError;
 use super::frame::{CLASSES, protocol};
 use super::limits::{
-    ATTEMPT_BYTES_MAX, ATTEMPTS_BYTES_MAX, CONNECTION_ID_BYTES, ClassLimits, FIRST_RTT, HANDSHAKES_MAX, KEEP_ALIVE,
-    SOCKET_BUFFER_BYTES, STREAM_WINDOW_BYTES, STREAMS_AT_FIRST,
+    ATTEMPT_BYTES_MAX, ATTEMPTS_BYTES_MAX, CONNECTION_ID_BYTES, ClassLimits, DATAGRAM_BYTES_MAX, FIRST_RTT,
+    HANDSHAKES_MAX, KEEP_ALIVE, SOCKET_BUFFER_BYTES, STREAM_WINDOW_BYTES, STREAMS_AT_FIRST,
 };
 use crate::transport::Class;
 
@@ -48,6 +48,8 @@ pub(super) fn socket(bind: SocketAddr) -> io::Result<UdpSocket> {
 pub(super) fn endpoint(reset_key: &[u8; 32]) -> EndpointConfig {
     let mut config = EndpointConfig::new(Arc::new(hmac::Key::new(hmac::HMAC_SHA256, reset_key)));
     config.cid_generator(|| Box::new(RandomIds));
+    let is_valid = config.max_udp_payload_size(DATAGRAM_BYTES_MAX).is_ok();
+    assert!(is_valid, "`limits.rs` proves its range");
     config
 }
 
@@ -105,7 +107,7 @@ pub(super) fn client(
     Ok(config)
 }
 
-/// Congestion control, MTU discovery and segmentation offload stay as quinn has them.
+/// Congestion control and segmentation offload stay as quinn has them.
 fn transport(limits: ClassLimits, idle: Duration) -> TransportConfig {
     let mut config = TransportConfig::default();
     config.receive_window(VarInt::from_u32(limits.receive_window_bytes));
@@ -116,5 +118,8 @@ fn transport(limits: ClassLimits, idle: Duration) -> TransportConfig {
     config.keep_alive_interval(Some(KEEP_ALIVE));
     config.initial_rtt(FIRST_RTT);
     config.datagram_receive_buffer_size(None);
+    let mut discovery = MtuDiscoveryConfig::default();
+    discovery.upper_bound(DATAGRAM_BYTES_MAX);
+    config.mtu_discovery_config(Some(discovery));
     config
 }
