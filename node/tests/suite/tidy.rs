@@ -497,7 +497,7 @@ const NO_BOUNDS: &[(&str, &[&str])] = &[
         &["HOT_ROW_BYTES_MAX", "HOT_ROW_BYTES_MIN"],
     ),
     ("node/crates/replication/src/record.rs", &["ROW_BYTES"]),
-    ("node/crates/replication/src/raft/snapshot.rs", &["VALUE_BYTES"]),
+    ("node/crates/replication/src/raft/snapshot/gather.rs", &["VALUE_BYTES"]),
     ("node/crates/shelf/src/encode.rs", &["OP_BYTES"]),
     ("node/crates/shelf/src/engine.rs", &["OP_OVERHEAD_BYTES"]),
     ("node/crates/shelf/src/high_water.rs", &["CHECKED_BYTES", "SLOT_BYTES"]),

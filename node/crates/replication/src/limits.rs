@@ -30,11 +30,18 @@ pub const COPY_BLOBS_MAX: usize = 64;
 
 /// What transfers move to or from a shelf before users go first.
 pub const PACED_BYTES: usize = 1 << 20;
-/// How long they wait then while calls of users wait for the shelf, in milliseconds, before they look again: about as long as such
-/// a call takes.
-pub const PACE_PAUSE_MS: u64 = 5;
-/// So often, and then they go on all the same: at ten megabytes a second at least.
-pub const PACE_PAUSES_MAX: u32 = 20;
+/// On a shelf with users they pause then for so many times as long as they have worked.
+pub const PACE_PAUSE_FACTOR: u32 = 3;
+/// The shortest such pause, in milliseconds: the disk and the network do most of the work after a step has ended.
+pub const PACE_PAUSE_MS_MIN: u64 = 15;
+/// The longest one, in milliseconds: ten megabytes a second.
+pub const PACE_PAUSE_MS_MAX: u64 = 100;
+/// For how long after the last user a shelf counts as having users, in milliseconds.
+pub const USERS_PRESENT_MS: u64 = 500;
+/// Steps with blobs that one transfer has under way: it reads the next one while one travels.
+pub const COPY_STEPS_AT_ONCE: usize = 3;
+
+const _: () = assert!(PACE_PAUSE_MS_MIN < PACE_PAUSE_MS_MAX && PACE_PAUSE_MS_MAX < USERS_PRESENT_MS);
 
 /// Events that wait for one subscriber of a feed. More than a mailbox gets in one go; past it the subscriber reads its
 /// state anew, which is cheaper than a long queue for each idle session.
@@ -223,7 +230,8 @@ pub const HAND_OVER_MS: u64 = 2_000;
 
 mail_model::limits_table!("replication":
     PAYLOAD_BYTES_MAX, BLOB_BYTES_MAX, REPLICATE_BYTES_MAX, READ_BYTES_MAX, APPLY_ENTRIES_MAX, APPLY_BYTES_MAX,
-    COPY_BYTES_MAX, COPY_ROWS_MAX, COPY_BLOBS_MAX, PACED_BYTES, PACE_PAUSE_MS, PACE_PAUSES_MAX, FEED_EVENTS_MAX, SNAPSHOT_STEP_MS, HEARTBEAT_MS, LEADER_MISSED_MS,
+    COPY_BYTES_MAX, COPY_ROWS_MAX, COPY_BLOBS_MAX, PACED_BYTES, PACE_PAUSE_FACTOR, PACE_PAUSE_MS_MIN, PACE_PAUSE_MS_MAX,
+    USERS_PRESENT_MS, COPY_STEPS_AT_ONCE, FEED_EVENTS_MAX, SNAPSHOT_STEP_MS, HEARTBEAT_MS, LEADER_MISSED_MS,
     ELECTION_TIMEOUT_MS_MIN, ELECTION_TIMEOUT_MS_MAX, BEAT_FRAMES_MAX, BEATS_PER_FRAME_MAX, BEAT_WITHIN_MS, LANE_OUTCOMES_MAX, LANE_REPLY_BYTES_MAX,
     ENTRY_FRAMES_MAX, SHARED_FRAME_BYTES_MAX, NEAR_MS, SHARED_REQUEST_BYTES_MAX,
     GROUPS_PER_FRAME_MAX, SHARED_READ_MS, CONFIRM_WITHIN_MS, REST_AFTER_BEATS, REST_BEATS_MAX, ROLL_CALL_MS,

@@ -23,13 +23,14 @@ use std::time::{Duration, Instant};
 use mail_model::ReplicaId;
 use parking_lot::{Condvar, Mutex, MutexGuard, RwLock};
 
+use crate::bulk::Bulk;
 use crate::encode::{self, Op};
 use crate::engine::{Batch, Column, Engine};
 use crate::error::{ErrorClass, ShelfError, ShelfLabel};
 use crate::incident::{Incidents, Reread};
 use crate::key;
 use crate::level::OpenLevel;
-use crate::limits::{BULK_SENDS_MAX, COMMIT_BYTES_MAX, QUEUE_BYTES_MAX, RELEASE_POLL};
+use crate::limits::{COMMIT_BYTES_MAX, QUEUE_BYTES_MAX, RELEASE_POLL};
 use crate::queue::{Queue, Waiting};
 use crate::record;
 use crate::replica::Replica;
@@ -78,10 +79,7 @@ pub(crate) struct Core {
     /// Held while a replica is made, opened or retired, over calls into the engine.
     pub(crate) one_replica_at_a_time: Mutex<()>,
     pub(crate) incidents: Incidents,
-    /// See [`crate::Shelf::bulk_turn`].
-    pub(crate) bulk: Arc<tokio::sync::Mutex<usize>>,
-    /// See [`crate::Shelf::bulk_permit`].
-    pub(crate) bulk_sends: Arc<tokio::sync::Semaphore>,
+    pub(crate) bulk: Bulk,
     /// The shelf's directory, where damaged pieces are kept; a shelf in memory has none.
     pub(crate) dir: OnceLock<PathBuf>,
     pub(crate) level: OpenLevel,
@@ -118,8 +116,7 @@ impl Core {
                 replicas: Mutex::default(),
                 one_replica_at_a_time: Mutex::default(),
                 incidents: Incidents::default(),
-                bulk: Arc::default(),
-                bulk_sends: Arc::new(tokio::sync::Semaphore::new(BULK_SENDS_MAX)),
+                bulk: Bulk::default(),
                 dir: OnceLock::new(),
                 level,
                 sequence: AtomicU64::new(sequence),

@@ -4,6 +4,7 @@
 //! - A batch is applied wholly or not at all, also across a crash.
 //! - After a crash the survivors are a prefix of the batches in the order in which they were written.
 //! - When `sync` returns `Ok`, every batch whose `write` had returned before the call survives a crash.
+//! - Blobs that went [past the log](Engine::write_unlogged) are no batch: a crash may take any of them until they are flushed.
 //! - A read that cannot be answered with the bytes that were written is an error, never other bytes; but for
 //!   [`Engine::get_unchecked`], which is there for damaged ones.
 //!
@@ -220,6 +221,19 @@ pub trait Engine: Send + Sync {
     /// After an error nothing written since the last successful sync may be taken for durable, and calling again does
     /// not help: the shelf must be closed.
     fn sync(&self) -> Result<(), ShelfError>;
+
+    /// Applies a batch of [`Column::Blob`] without the write-ahead log, so that its bytes go to the disk only once. Durable
+    /// only after a later [`Engine::flush_blobs`]: a sync does not cover it.
+    ///
+    /// # Errors
+    /// As [`Engine::write`].
+    fn write_unlogged(&self, blobs: &Batch) -> Result<(), ShelfError>;
+
+    /// Makes all blobs durable that were written before.
+    ///
+    /// # Errors
+    /// As [`Engine::sync`].
+    fn flush_blobs(&self) -> Result<(), ShelfError>;
 
     /// The newest value of `key`.
     ///

@@ -7,8 +7,9 @@
 //! - Rows are of one snapshot; blobs may be of earlier ones, which had the same entries, and none stays that the snapshot
 //!   does not refer to.
 //! - One step is taken at a time, and none while a whole snapshot waits for its switch.
-//! - What is gathered is synced with the switch only. So gathering begins anew, with what is left, each time that the shelf is
-//!   opened: nobody goes on from where he was when a crash may have taken the last of it.
+//! - Blobs go past the write-ahead log, and are flushed before the switch is queued. Rows are synced with the switch.
+//! - A crash before that may take any of the blobs, and the last rows. So gathering begins anew, with what is left, each time
+//!   that the shelf is opened.
 
 use std::collections::BTreeSet;
 use std::ops::{ControlFlow, Range};
@@ -164,7 +165,7 @@ impl Staging<'_> {
         self.write(&batch)
     }
 
-    /// Adds the stored records of blobs, which the caller has checked.
+    /// Adds the stored records of blobs, which the caller has checked. Durable after [`Staging::complete`].
     ///
     /// # Errors
     /// What the engine reports; the shelf has failed then.
@@ -173,7 +174,8 @@ impl Staging<'_> {
         for (index, record) in blobs {
             batch.put(Column::Blob, self.prefix().blob(index), record);
         }
-        self.write(&batch)
+        let core = &self.store.core;
+        core.engine()?.write_unlogged(&batch).map_err(|error| core.fail(error))
     }
 
     /// Goes through the gathered blobs of a range of entries and drops those that are not `wanted`, which gets index and
@@ -221,16 +223,20 @@ impl Staging<'_> {
         Ok(StateView::new(self.store.core.engine()?.snapshot()?, self.prefix()))
     }
 
-    /// All of it is here.
-    #[must_use]
-    pub fn complete(mut self) -> Gathered {
+    /// All of it is here. Makes the blobs durable.
+    ///
+    /// # Errors
+    /// What the engine reports; the shelf has failed then.
+    pub fn complete(mut self) -> Result<Gathered, ShelfError> {
+        let core = &self.store.core;
+        core.engine()?.flush_blobs().map_err(|error| core.fail(error))?;
         *self.gathers = None;
         self.store.replica.installs.store(true, Ordering::Release);
-        Gathered {
+        Ok(Gathered {
             store: self.store.clone(),
             generation: self.generation,
             is_queued: false,
-        }
+        })
     }
 }
 

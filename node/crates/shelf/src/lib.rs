@@ -6,7 +6,8 @@
 //!
 //! Invariants
 //! - What a callback called durable survives the loss of power.
-//! - After a crash a shelf holds a prefix of what was written to it, in order.
+//! - After a crash a shelf holds a prefix of what was written to it, in order. Only a snapshot that is not installed yet may lack
+//!   earlier blobs.
 //! - The first failed write or sync ends an opening; nothing is retried in it.
 //!
 //! Must not know: consensus, mail, networks.
@@ -25,6 +26,7 @@ mod blob_files;
 mod blob_garbage;
 #[cfg(feature = "rocksdb")]
 mod blob_records;
+mod bulk;
 mod clean_stop;
 mod committer;
 mod crashsafe;
@@ -78,6 +80,7 @@ mod watch;
 
 #[cfg(feature = "rocksdb")]
 pub use blob_garbage::{Collected, Collector};
+pub use bulk::{Bulk, BulkWork};
 pub use committer::Done;
 pub use crashsafe::write_file;
 pub use engine::{Batch, BatchOp, Column, Engine, EngineSnapshot, KeyRange, RowVisitor, prefix_end};

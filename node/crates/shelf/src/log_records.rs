@@ -24,6 +24,8 @@ const FULL: u8 = 1;
 const FIRST: u8 = 2;
 const MIDDLE: u8 = 3;
 const LAST: u8 = 4;
+/// The first record of a write-ahead log: number (8 bytes), length (8) and last change (8) of the log before it.
+const PREDECESSOR: u8 = 130;
 /// A batch begins with the number of its first change (8 bytes) and the count of its changes (4).
 const BATCH_HEAD: usize = 12;
 
@@ -101,32 +103,56 @@ fn trap_in(log: &File) -> io::Result<Option<(usize, TrapKind)>> {
     Ok(None)
 }
 
-/// The numbers of the changes that a write-ahead log has before its first damage, and the hash of the bytes that say so.
-pub(crate) fn intact_changes(log: &File) -> io::Result<(Range<u64>, blake3::Hash)> {
+/// What a write-ahead log has before its first damage.
+#[derive(Default)]
+pub(crate) struct Intact {
+    /// From the number of its first change to that past its last. Writes that went past the log leave gaps, also between logs.
+    pub(crate) changes: Range<u64>,
+    /// Where its last record ends.
+    bytes: u64,
+    /// How long it says that the log before it was.
+    bytes_before: Option<u64>,
+}
+
+impl Intact {
+    /// Whether nothing is missing between the end of `before` and the start of this log.
+    pub(crate) fn follows(&self, before: &Self) -> bool {
+        self.bytes_before == Some(before.bytes)
+    }
+}
+
+/// Reads a write-ahead log. Also returns the hash of all its bytes.
+pub(crate) fn intact(log: &File) -> io::Result<(Intact, blake3::Hash)> {
     let (mut block, mut hasher) = (Vec::with_capacity(BLOCK_BYTES), blake3::Hasher::new());
-    let (mut changes, mut head, mut is_intact) = (0..0, Vec::new(), true);
+    let (mut found, mut head, mut is_intact) = (Intact::default(), Vec::new(), true);
     while log.take(BLOCK_BYTES as u64).read_to_end(&mut block)? > 0 {
+        let (start, mut at) = (hasher.count(), 0);
         hasher.update(&block);
-        let mut at = 0;
         while is_intact && at + HEADER_BYTES <= block.len() {
             let Some((kind, data)) = record_at(&block, at) else {
                 is_intact = false;
                 break;
             };
             at += HEADER_BYTES + data.len();
+            found.bytes = start + at as u64;
+            if kind == PREDECESSOR {
+                let length = data.get(8..).and_then(<[u8]>::first_chunk);
+                found.bytes_before = length.map(|length| u64::from_le_bytes(*length));
+            }
             if matches!(kind, FULL | FIRST) {
                 head.clear();
             }
             head.extend(data.iter().take(BATCH_HEAD - head.len()));
             if let (FULL | LAST, Some((first, &[n0, n1, n2, n3]))) = (kind, head.split_first_chunk()) {
                 let (first, count) = (u64::from_le_bytes(*first), u32::from_le_bytes([n0, n1, n2, n3]));
+                let changes = &mut found.changes;
                 changes.start = if changes.is_empty() { first } else { changes.start };
                 changes.end = first.saturating_add(count.into());
             }
         }
         block.clear();
     }
-    Ok((changes, hasher.finalize()))
+    Ok((found, hasher.finalize()))
 }
 
 /// Kind and data of the record at `at`, if it is complete and has its checksum.

@@ -7,6 +7,7 @@
 //! - What survives a crash is what was synced and then a prefix of the batches written since, as a write-ahead log
 //!   leaves it. A batch that was torn by the crash is gone as a whole, because its checksum fails. Only
 //!   [`Crash::LoseSynced`] breaks this, as a damaged log does: it takes the end of what was synced as well.
+//! - Blobs that went past that log survive no crash before they are flushed.
 //! - The mark of the level is a file beside that log, which is synced at once: it outlives every crash.
 //! - No clocks, threads or own randomness: a seed given from outside decides.
 
@@ -90,6 +91,8 @@ struct Medium {
     level: LevelMark,
     faults: MemFaults,
     damaged: Vec<(Column, Vec<u8>)>,
+    /// Each snapshot has a clone.
+    snapshots: Arc<()>,
 }
 
 impl Medium {
@@ -208,6 +211,12 @@ impl MemDisk {
         self.lock().current[column.index()].keys().cloned().collect()
     }
 
+    /// How many snapshots are open. Each would keep old data on a real disk.
+    #[must_use]
+    pub fn snapshots(&self) -> usize {
+        Arc::strong_count(&self.lock().snapshots) - 1
+    }
+
     /// Empties the disk, as if it had been swapped for a new one.
     pub fn wipe(&self) {
         let mut medium = self.lock();
@@ -293,6 +302,34 @@ impl MemEngine {
         Ok(medium)
     }
 
+    /// Applies a batch to what readers see.
+    fn change(&self, batch: &Batch) -> Result<MutexGuard<'_, Medium>, ShelfError> {
+        let mut medium = self.medium("write batch")?;
+        let grows = batch.ops().iter().any(|op| matches!(op, BatchOp::Put { .. }));
+        if let Some(class) = medium.faults.of_write(grows) {
+            return Err(ShelfError::new(&self.label, class, "write batch", "injected fault"));
+        }
+        apply(&mut medium.current, batch);
+        medium
+            .damaged
+            .retain(|(column, key)| !batch.ops().iter().any(|op| rewrites(op, *column, key)));
+        Ok(medium)
+    }
+
+    /// Syncs the log.
+    fn synced(&self, operation: &'static str) -> Result<MutexGuard<'_, Medium>, ShelfError> {
+        let mut medium = self.medium(operation)?;
+        if let Some(class) = medium.faults.fail_syncs {
+            return Err(ShelfError::new(&self.label, class, operation, "injected fault"));
+        }
+        if !medium.faults.lie_about_syncs {
+            for batch in std::mem::take(&mut medium.unsynced) {
+                medium.make_durable(&batch);
+            }
+        }
+        Ok(medium)
+    }
+
     fn readable(&self) -> Result<MutexGuard<'_, Medium>, ShelfError> {
         let medium = self.medium("read")?;
         match medium.faults.fail_reads {
@@ -324,30 +361,25 @@ impl MemEngine {
 
 impl Engine for MemEngine {
     fn write(&self, batch: &Batch) -> Result<(), ShelfError> {
-        let mut medium = self.medium("write batch")?;
-        let grows = batch.ops().iter().any(|op| matches!(op, BatchOp::Put { .. }));
-        if let Some(class) = medium.faults.of_write(grows) {
-            return Err(ShelfError::new(&self.label, class, "write batch", "injected fault"));
+        self.change(batch)?.unsynced.push(batch.clone());
+        Ok(())
+    }
+
+    fn write_unlogged(&self, blobs: &Batch) -> Result<(), ShelfError> {
+        self.change(blobs).map(drop)
+    }
+
+    /// Syncs the log first, as RocksDB does.
+    fn flush_blobs(&self) -> Result<(), ShelfError> {
+        let mut medium = self.synced("flush blobs")?;
+        if !medium.faults.lie_about_syncs {
+            medium.durable[Column::Blob.index()] = medium.current[Column::Blob.index()].clone();
         }
-        apply(&mut medium.current, batch);
-        medium
-            .damaged
-            .retain(|(column, key)| !batch.ops().iter().any(|op| rewrites(op, *column, key)));
-        medium.unsynced.push(batch.clone());
         Ok(())
     }
 
     fn sync(&self) -> Result<(), ShelfError> {
-        let mut medium = self.medium("sync log")?;
-        if let Some(class) = medium.faults.fail_syncs {
-            return Err(ShelfError::new(&self.label, class, "sync log", "injected fault"));
-        }
-        if !medium.faults.lie_about_syncs {
-            for batch in std::mem::take(&mut medium.unsynced) {
-                medium.make_durable(&batch);
-            }
-        }
-        Ok(())
+        self.synced("sync log").map(drop)
     }
 
     fn level_found(&self) -> LevelMark {
@@ -385,6 +417,7 @@ impl Engine for MemEngine {
         Ok(Arc::new(MemSnapshot {
             engine: self.clone(),
             columns: medium.current.clone(),
+            _counted: medium.snapshots.clone(),
         }))
     }
 }
@@ -399,6 +432,7 @@ fn rewrites(op: &BatchOp, column: Column, key: &[u8]) -> bool {
 struct MemSnapshot {
     engine: MemEngine,
     columns: Columns,
+    _counted: Arc<()>,
 }
 
 impl MemSnapshot {

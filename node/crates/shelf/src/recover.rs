@@ -27,7 +27,7 @@ use crate::examine;
 use crate::identity::DATABASE;
 use crate::limits::{REREAD_PAUSE, REREADS_MAX};
 use crate::load;
-use crate::log_records::{self, Trap, TrapKind};
+use crate::log_records::{self, Intact, Trap, TrapKind};
 use crate::rocks_engine::{RocksEngine, SharedPool, Unreadable};
 
 const OPEN: &str = "open database";
@@ -186,11 +186,18 @@ impl Recovery<'_> {
     /// Fails if a log goes on intact after `change`: then the reading that ended there has misread. That the opening ends there
     /// too proves little, since two misreads may hit the same record.
     fn expect_end_at(&self, change: u64) -> Result<(), ShelfError> {
-        let is_in_doubt = |path: PathBuf| {
-            let (changes, hash) = log_records::intact_changes(&fs::File::open(&path)?)?;
-            io::Result::Ok(changes.contains(&(change + 1)) || hash != disk_bytes::digest(&path)?.0)
+        let mut before = Intact::default();
+        let mut is_in_doubt = |path: PathBuf| {
+            let (mut log, hash) = log_records::intact(&fs::File::open(&path)?)?;
+            if log.follows(&before) && !before.changes.is_empty() {
+                log.changes = before.changes.start..log.changes.end.max(before.changes.end);
+            }
+            before = log;
+            io::Result::Ok(before.changes.contains(&(change + 1)) || hash != disk_bytes::digest(&path)?.0)
         };
-        for log in examine::logs(&self.database()) {
+        let mut logs = examine::logs(&self.database());
+        logs.sort_by(|one, other| (one.len(), one).cmp(&(other.len(), other)));
+        for log in logs {
             if is_in_doubt(self.database().join(&log)).map_err(|error| self.io(&error))? {
                 let detail = format_args!("two readings of {log} differ");
                 return Err(ShelfError::new(self.label, ErrorClass::Link, OPEN, detail));
@@ -274,8 +281,7 @@ mod tests {
     use crate::engine::{Batch, Column, Engine};
     use crate::rocks_engine::create;
 
-    #[test]
-    fn a_reading_is_believed_only_if_it_ends_where_the_log_is_damaged() {
+    fn with_database(test: impl FnOnce(&Recovery<'_>, RocksEngine)) {
         let (dir, label) = (tempfile::tempdir().unwrap(), &ShelfLabel::new("s", 1));
         let (dir, pool, acknowledged) = (dir.path(), &SharedPool::new(1, 1 << 20).unwrap(), 0);
         let recovery = Recovery {
@@ -284,28 +290,61 @@ mod tests {
             pool,
             acknowledged,
         };
-        let database = recovery.database();
-        create(label, &database, pool).unwrap();
-        let engine = RocksEngine::open(label, &database, pool).unwrap();
-        let mut ends = vec![engine.last_change()];
-        for bytes in [10, 80_000, 10, 40_000] {
-            let mut batch = Batch::new();
-            batch.put(Column::Log, [1], vec![7; bytes]);
-            batch.put(Column::Log, [2], [7].to_vec());
-            engine.write(&batch).unwrap();
-            ends.push(engine.last_change());
-        }
-        engine.sync().unwrap();
-        drop(engine);
-        let first_believed = || ends.iter().position(|end| recovery.expect_end_at(*end).is_ok());
-        assert_eq!(first_believed(), Some(4));
-        let log = database.join(examine::logs(&database).into_iter().max().unwrap());
-        let mut bytes = fs::read(&log).unwrap();
-        bytes.pop();
-        fs::write(&log, &bytes).unwrap();
-        assert_eq!((first_believed(), recovery.read().unwrap().change), (Some(3), ends[3]));
-        bytes[50_000] ^= 1;
-        fs::write(&log, &bytes).unwrap();
-        assert_eq!((first_believed(), recovery.read().unwrap().change), (Some(1), ends[1]));
+        create(label, &recovery.database(), pool).unwrap();
+        test(&recovery, RocksEngine::open(label, &recovery.database(), pool).unwrap());
+    }
+
+    #[test]
+    fn blobs_past_the_log_hide_no_misread_at_the_start_of_the_next_log() {
+        with_database(|recovery, engine| {
+            let row = |column| {
+                let mut batch = Batch::new();
+                batch.put(column, [1], vec![7; 100]);
+                batch
+            };
+            engine.write(&row(Column::Log)).unwrap();
+            let log = recovery.database().join(examine::logs(&recovery.database()).remove(0));
+            let (first, first_bytes) = (engine.last_change(), fs::metadata(&log).unwrap().len());
+            engine.write(&row(Column::Log)).unwrap();
+            let second = engine.last_change();
+            engine.write_unlogged(&row(Column::Blob)).unwrap();
+            // Begins another log.
+            engine.flush_blobs().unwrap();
+            engine.write(&row(Column::Log)).unwrap();
+            let last = engine.last_change();
+            drop(engine);
+            assert!(recovery.expect_end_at(second).is_err() && recovery.expect_end_at(last).is_ok());
+            // A power cut may take the end of one log, and leave the next.
+            let log = fs::File::options().write(true).open(log);
+            log.unwrap().set_len(first_bytes).unwrap();
+            recovery.expect_end_at(first).unwrap();
+        });
+    }
+
+    #[test]
+    fn a_reading_is_believed_only_if_it_ends_where_the_log_is_damaged() {
+        with_database(|recovery, engine| {
+            let database = recovery.database();
+            let mut ends = vec![engine.last_change()];
+            for bytes in [10, 80_000, 10, 40_000] {
+                let mut batch = Batch::new();
+                batch.put(Column::Log, [1], vec![7; bytes]);
+                batch.put(Column::Log, [2], [7].to_vec());
+                engine.write(&batch).unwrap();
+                ends.push(engine.last_change());
+            }
+            engine.sync().unwrap();
+            drop(engine);
+            let first_believed = || ends.iter().position(|end| recovery.expect_end_at(*end).is_ok());
+            assert_eq!(first_believed(), Some(4));
+            let log = database.join(examine::logs(&database).into_iter().max().unwrap());
+            let mut bytes = fs::read(&log).unwrap();
+            bytes.pop();
+            fs::write(&log, &bytes).unwrap();
+            assert_eq!((first_believed(), recovery.read().unwrap().change), (Some(3), ends[3]));
+            bytes[50_000] ^= 1;
+            fs::write(&log, &bytes).unwrap();
+            assert_eq!((first_believed(), recovery.read().unwrap().change), (Some(1), ends[1]));
+        });
     }
 }

@@ -160,6 +160,14 @@ impl Engine for RereadEngine {
         self.engine.sync()
     }
 
+    fn write_unlogged(&self, blobs: &Batch) -> Result<(), ShelfError> {
+        self.engine.write_unlogged(blobs)
+    }
+
+    fn flush_blobs(&self) -> Result<(), ShelfError> {
+        self.engine.flush_blobs()
+    }
+
     fn get(&self, column: Column, key: &[u8]) -> Result<Option<Bytes>, ShelfError> {
         self.again(column, || self.engine.get(column, key))
     }

@@ -1,10 +1,10 @@
 //! The engine over RocksDB: five column families, one write-ahead log, no retries.
 //!
 //! Invariants
-//! - Nothing is written without the write-ahead log; `sync` is one sync of that log.
+//! - Only the bodies of a snapshot are written without the write-ahead log. `sync` is one sync of that log.
 //! - A background error stays until the shelf is closed (`max_bgerror_resume_count=0`): RocksDB's own resume can report success
 //!   without having done anything. That option does not cover a full disk: RocksDB flushes again once there is room. The log
-//!   still has all that the failed flush held, and a write that fails meanwhile ends the opening.
+//!   still has all that was acknowledged, and a write that fails meanwhile ends the opening.
 //! - Recovery refuses a log that it cannot read to its end, unless it is told to cut off the rest. Who may say so, and
 //!   whether something acknowledged is missing, is decided above (`recover.rs`, DESIGN D10).
 //! - A database is made by [`create`] alone; opening never makes one.
@@ -20,7 +20,7 @@ use mail_model::LevelMark;
 use parking_lot::Mutex;
 use rocksdb::{
     Cache, ColumnFamily, CompactOptions, DBWithThreadMode, Env, ReadOptions, SingleThreaded, WriteBatch,
-    WriteBufferManager,
+    WriteBufferManager, WriteOptions,
 };
 
 use crate::blob_files::BlobFiles;
@@ -181,6 +181,23 @@ impl RocksEngine {
         self.db.latest_sequence_number()
     }
 
+    fn write_as(&self, batch: &Batch, options: &WriteOptions) -> Result<(), ShelfError> {
+        let mut rows = WriteBatch::with_capacity_bytes(batch.approximate_bytes());
+        for op in batch.ops() {
+            match op {
+                BatchOp::Put { column, key, value } => rows.put_cf(family(&self.label, &self.db, *column)?, key, value),
+                BatchOp::Delete { column, key } => rows.delete_cf(family(&self.label, &self.db, *column)?, key),
+                BatchOp::DeleteRange { column, from, to } => {
+                    rows.delete_range_cf(family(&self.label, &self.db, *column)?, from, to);
+                }
+            }
+        }
+        let _until_written = self.blob_files.before_write(batch);
+        self.db
+            .write_opt(rows, options)
+            .map_err(|error| self.error("write batch", &error))
+    }
+
     fn get_as(&self, column: Column, key: &[u8], options: &ReadOptions) -> Result<Option<Bytes>, ShelfError> {
         let family = family(&self.label, &self.db, column)?;
         let value = self.db.get_pinned_cf_opt(family, key, options);
@@ -213,18 +230,18 @@ pub(crate) fn family<'d>(label: &ShelfLabel, db: &'d Db, column: Column) -> Resu
 
 impl Engine for RocksEngine {
     fn write(&self, batch: &Batch) -> Result<(), ShelfError> {
-        let mut rows = WriteBatch::with_capacity_bytes(batch.approximate_bytes());
-        for op in batch.ops() {
-            match op {
-                BatchOp::Put { column, key, value } => rows.put_cf(family(&self.label, &self.db, *column)?, key, value),
-                BatchOp::Delete { column, key } => rows.delete_cf(family(&self.label, &self.db, *column)?, key),
-                BatchOp::DeleteRange { column, from, to } => {
-                    rows.delete_range_cf(family(&self.label, &self.db, *column)?, from, to);
-                }
-            }
-        }
-        let _until_written = self.blob_files.before_write(batch);
-        self.db.write(rows).map_err(|error| self.error("write batch", &error))
+        self.write_as(batch, &WriteOptions::default())
+    }
+
+    fn write_unlogged(&self, blobs: &Batch) -> Result<(), ShelfError> {
+        let mut options = WriteOptions::default();
+        options.disable_wal(true);
+        self.write_as(blobs, &options)
+    }
+
+    fn flush_blobs(&self) -> Result<(), ShelfError> {
+        let flushed = self.db.flush_cf(family(&self.label, &self.db, Column::Blob)?);
+        flushed.map_err(|error| self.error("flush blobs", &error))
     }
 
     fn sync(&self) -> Result<(), ShelfError> {
@@ -300,8 +317,7 @@ impl Engine for RocksEngine {
             return Ok(false);
         }
         // RocksDB merges what is mostly deletions by itself, once it is in a file.
-        let flushed = self.db.flush_cf(family(&self.label, &self.db, Column::Blob)?);
-        flushed.map_err(|error| self.error("write deletions", &error))?;
+        self.flush_blobs()?;
         *reclaimed = Some(Instant::now());
         Ok(true)
     }

@@ -18,7 +18,12 @@ use crate::rocks_engine::{SharedPool, Unreadable};
 /// the next, and a listing may lack one, and what is recovered must have no hole.
 ///
 /// An opening must not append to the old manifest (`reuse_manifest_on_open`), or `before.rs` could not take it back.
+///
+/// A shelf that closes writes no table (`avoid_flush_during_shutdown`): it may have failed, or its disk may be unmounted.
+///
+/// A flush has at most two mebibytes on their way to the disk (`strict_bytes_per_sync`), so a sync of the log waits for no more.
 const TEXT_OPTIONS: &str = "max_bgerror_resume_count=0;track_and_verify_wals=true;reuse_manifest_on_open=false;\
+                            avoid_flush_during_shutdown=true;strict_bytes_per_sync=true;\
                             file_checksum_gen_factory=FileChecksumGenCrc32cFactory";
 
 /// The same for columns. A row's place in a memtable is looked for from where the last one went that begins with the same 13
@@ -195,6 +200,7 @@ mod tests {
             "paranoid_checks=true",
             "max_file_opening_threads=1",
             "reuse_manifest_on_open=false",
+            "avoid_flush_during_shutdown=true",
             "wal_recovery_mode=kAbsoluteConsistency",
             "recycle_log_file_num=0",
             "manual_wal_flush=false",

@@ -16,8 +16,9 @@ use std::time::{Duration, Instant};
 use bytes::Bytes;
 use mail_model::{GroupId, ReplicaId};
 use parking_lot::{Mutex, MutexGuard};
-use tokio::sync::{OwnedMutexGuard, OwnedSemaphorePermit, oneshot};
+use tokio::sync::oneshot;
 
+use crate::bulk::Bulk;
 use crate::clean_stop;
 use crate::committer::Core;
 use crate::engine::{Batch, Column, Engine, KeyRange};
@@ -255,16 +256,10 @@ impl Shelf {
         self.give_way()
     }
 
-    /// The turn of one among those who move much to or from this shelf. It holds the bytes that were moved since calls
-    /// that somebody waits for went first.
-    pub fn bulk_turn(&self) -> impl Future<Output = OwnedMutexGuard<usize>> + Send + 'static + use<> {
-        self.core().bulk.clone().lock_owned()
-    }
-
-    /// One of [`crate::limits::BULK_SENDS_MAX`] permits to send much from this shelf; `None` never comes while the shelf has a handle.
-    pub fn bulk_permit(&self) -> impl Future<Output = Option<OwnedSemaphorePermit>> + Send + 'static + use<> {
-        let sends = self.core().bulk_sends.clone();
-        async move { sends.acquire_owned().await.ok() }
+    /// What those share who move much to or from this shelf.
+    #[must_use]
+    pub fn bulk(&self) -> &Bulk {
+        &self.core().bulk
     }
 
     /// Bytes that wait for the committer: what a leader looks at before it takes more work.
@@ -274,8 +269,7 @@ impl Shelf {
     }
 
     /// Whether calls wait for it.
-    #[must_use]
-    pub fn is_busy(&self) -> bool {
+    fn is_busy(&self) -> bool {
         self.core().queued_bytes() > 0 || self.handle.threads.as_ref().is_some_and(|threads| threads.io.is_busy())
     }
 

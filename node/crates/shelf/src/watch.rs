@@ -120,6 +120,16 @@ impl Engine for WatchedEngine {
         self.engine.sync()
     }
 
+    fn write_unlogged(&self, blobs: &Batch) -> Result<(), ShelfError> {
+        let _call = self.watch.enter("write blobs");
+        self.engine.write_unlogged(blobs)
+    }
+
+    /// Not watched: a good disk may take seconds for it, and no client waits for it.
+    fn flush_blobs(&self) -> Result<(), ShelfError> {
+        self.engine.flush_blobs()
+    }
+
     fn get(&self, column: Column, key: &[u8]) -> Result<Option<Bytes>, ShelfError> {
         let _call = self.watch.enter("read");
         self.engine.get(column, key)

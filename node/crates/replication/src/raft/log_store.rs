@@ -28,7 +28,7 @@ use super::{durably, io_error, pieces, state_rows};
 use crate::api::BoxFuture;
 use crate::limits::{READ_BYTES_MAX, REPLICATE_BYTES_MAX};
 use crate::record::{Record, RecordError};
-use crate::types::{Entry, GroupTypes, LeaderId, LogId, Vote};
+use crate::types::{CommandKind, Entry, GroupTypes, LeaderId, LogId, Vote};
 
 /// Where a replica gets the stored record of a blob from when its own is missing or damaged.
 pub(crate) trait BlobSource: Send + Sync + 'static {
@@ -326,7 +326,12 @@ impl<C: GroupTypes> RaftLogStorage<C> for LogStore {
             last = Some(entry.log_id);
             let head = entry.to_record();
             let blob = match entry.payload {
-                EntryPayload::Normal(command) => command.blob,
+                EntryPayload::Normal(command) => {
+                    if command.kind == CommandKind::App && self.group() != GroupId::SYSTEM {
+                        self.shelf().bulk().note_user();
+                    }
+                    command.blob
+                }
                 EntryPayload::Blank | EntryPayload::Membership(_) => None,
             };
             let bytes = head.len() + blob.as_ref().map_or(0, Bytes::len);

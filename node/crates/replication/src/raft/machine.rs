@@ -24,6 +24,7 @@ use super::digest::Digests;
 use super::feed::FeedHub;
 use super::level::{level_of, take_up};
 use super::sessions::{self, Known, Session};
+use super::snapshot::Transfers;
 use super::state_rows::{self, StateRowError};
 use super::{durably, io_error};
 use crate::api::{AppliedAt, StateMachine, Token};
@@ -41,8 +42,8 @@ pub(crate) type RaftSnapshot = Snapshot<LeaderId, mail_model::ReplicaId, Replica
 
 /// A snapshot of a group: a view on the side that has it, gathered rows on the side that takes it.
 pub(crate) enum GroupSnapshot {
-    /// State and blobs of a replica as they were when it was built.
-    View(StateView),
+    /// State and blobs of a replica as they were when it was built, and that replica.
+    View(StateView, Machine),
     /// Complete, next to the present state of the replica that is to install it.
     Staged(Gathered),
 }
@@ -57,6 +58,7 @@ pub(crate) struct Machine {
     level: Arc<AtomicU32>,
     feeds: Arc<FeedHub>,
     digests: Arc<Digests>,
+    transfers: Arc<Transfers>,
     /// Whether openraft was given a snapshot or gave one.
     has_snapshot: Arc<AtomicBool>,
 }
@@ -82,6 +84,7 @@ impl Machine {
             applied: Arc::new(Watched::new(token)),
             feeds,
             digests: Arc::default(),
+            transfers: Arc::default(),
             has_snapshot: Arc::default(),
         })
     }
@@ -108,6 +111,12 @@ impl Machine {
     #[must_use]
     pub(crate) fn digests(&self) -> &Digests {
         &self.digests
+    }
+
+    /// The snapshots that this replica is sending.
+    #[must_use]
+    pub(crate) fn transfers(&self) -> &Transfers {
+        &self.transfers
     }
 
     /// Log time of the last entry that is applied, in milliseconds since 1970; 0 before the first. Blocks on the disk.
@@ -340,7 +349,7 @@ impl Machine {
                 last_log_id: state_rows::applied(&self.store, &view)?,
                 last_membership: state_rows::membership(&self.store, &view)?,
             },
-            snapshot: GroupSnapshot::View(view),
+            snapshot: GroupSnapshot::View(view, self.clone()),
         })
     }
 
@@ -368,7 +377,7 @@ impl Machine {
         loop {
             let page = self.app.live_blobs(view, from, COPY_ROWS_MAX)?;
             let Some(last) = page.last() else {
-                return Ok(staging.complete());
+                return staging.complete();
             };
             from = LogIndex(last.0 + 1);
             for index in page {
@@ -444,7 +453,7 @@ impl<C: GroupTypes> RaftStateMachine<C> for Machine {
         let Some(last) = meta.last_log_id else { return Ok(()) };
         let gathered = match snapshot {
             GroupSnapshot::Staged(gathered) => gathered,
-            GroupSnapshot::View(view) => {
+            GroupSnapshot::View(view, _) => {
                 let machine = self.clone();
                 let gather = self
                     .store

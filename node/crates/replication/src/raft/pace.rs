@@ -2,41 +2,85 @@
 //!
 //! Invariants
 //! - One step of one transfer at a time works on a shelf, however many groups are being rebuilt.
-//! - A transfer always gets on: it waits for users a bounded time for each [`PACED_BYTES`].
+//! - On a shelf without users a transfer never pauses.
+//! - A transfer always gets on: it pauses a bounded time for each [`PACED_BYTES`].
 
+use std::mem;
 use std::time::Duration;
 
+use openraft::Instant;
 use openraft::type_config::TypeConfigExt;
-use shelf::Shelf;
-use tokio::sync::OwnedMutexGuard;
+use shelf::{BulkWork, Shelf, ShelfError};
 
-use crate::limits::{PACE_PAUSE_MS, PACE_PAUSES_MAX, PACED_BYTES};
+use crate::limits::{PACE_PAUSE_FACTOR, PACE_PAUSE_MS_MAX, PACE_PAUSE_MS_MIN, PACED_BYTES, USERS_PRESENT_MS};
 use crate::types::GroupTypes;
 
-/// The turn of one step. Ends when it is dropped.
-pub(crate) struct Turn {
-    /// Bytes moved since users went first.
-    moved: OwnedMutexGuard<usize>,
+/// Runs one step of a transfer on an I/O thread, in its turn. `step` also returns how many bytes it has read or written.
+///
+/// # Errors
+/// Those of `step`, or the one that ended the shelf.
+pub(crate) async fn in_turn<C: GroupTypes, T: Send + 'static>(
+    shelf: &Shelf,
+    step: impl FnOnce() -> Result<(T, usize), ShelfError> + Send + 'static,
+) -> Result<T, ShelfError> {
+    let mut work = shelf.bulk().turn().await;
+    if let Some(pause) = next_pause(&mut work, shelf.bulk().take_users()) {
+        C::sleep(pause).await;
+    }
+    let began = C::now();
+    let (outcome, bytes) = shelf.run_io(step).await?;
+    work.bytes += bytes;
+    work.took += began.elapsed();
+    Ok(outcome)
 }
 
-impl Turn {
-    /// Waits for the turn, and for users when they are due.
-    pub(crate) async fn at<C: GroupTypes>(shelf: &Shelf) -> Self {
-        let mut moved = shelf.bulk_turn().await;
-        if *moved >= PACED_BYTES {
-            *moved = 0;
-            for _ in 0..PACE_PAUSES_MAX {
-                if !shelf.is_busy() {
-                    break;
-                }
-                C::sleep(Duration::from_millis(PACE_PAUSE_MS)).await;
-            }
-        }
-        Self { moved }
+/// The pause that is due before the next step. It grows with the time of the last steps, so a slow disk gets longer ones.
+fn next_pause(work: &mut BulkWork, has_had_users: bool) -> Option<Duration> {
+    if has_had_users {
+        work.users_for = Duration::from_millis(USERS_PRESENT_MS);
+    }
+    if work.bytes < PACED_BYTES {
+        return None;
+    }
+    work.bytes = 0;
+    let [least, most] = [PACE_PAUSE_MS_MIN, PACE_PAUSE_MS_MAX].map(Duration::from_millis);
+    let pause = (mem::take(&mut work.took) * PACE_PAUSE_FACTOR).clamp(least, most);
+    let is_due = !work.users_for.is_zero();
+    work.users_for = work.users_for.saturating_sub(pause);
+    is_due.then_some(pause)
+}
+
+#[cfg(test)]
+mod tests {
+    use super::*;
+
+    /// The pause, in milliseconds, after a step that has moved and taken so much.
+    fn after(work: &mut BulkWork, bytes: usize, took_ms: u64, has_had_users: bool) -> Option<u64> {
+        work.bytes += bytes;
+        work.took += Duration::from_millis(took_ms);
+        next_pause(work, has_had_users).map(|pause| pause.as_millis().try_into().unwrap())
     }
 
-    /// Ends the turn, in which so much was read or written.
-    pub(crate) fn end(mut self, bytes: usize) {
-        *self.moved += bytes;
+    #[test]
+    fn a_transfer_pauses_only_while_users_come() {
+        let work = &mut BulkWork::default();
+        assert_eq!(after(work, PACED_BYTES, 1, false), None);
+        assert_eq!(after(work, PACED_BYTES / 2, 0, true), None, "small steps add up");
+        assert_eq!(after(work, PACED_BYTES / 2, 0, false), Some(PACE_PAUSE_MS_MIN));
+        let further: u64 = (0..1_000).map_while(|_| after(work, PACED_BYTES, 0, false)).sum();
+        assert_eq!(
+            PACE_PAUSE_MS_MIN + further,
+            USERS_PRESENT_MS.next_multiple_of(PACE_PAUSE_MS_MIN)
+        );
+    }
+
+    #[test]
+    fn a_slow_disk_gets_longer_pauses_up_to_a_bound() {
+        let work = &mut BulkWork::default();
+        assert_eq!(
+            after(work, PACED_BYTES, 10, true),
+            Some(10 * u64::from(PACE_PAUSE_FACTOR))
+        );
+        assert_eq!(after(work, PACED_BYTES, 5_000, true), Some(PACE_PAUSE_MS_MAX));
     }
 }

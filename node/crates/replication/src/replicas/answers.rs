@@ -10,10 +10,10 @@ use openraft::type_config::TypeConfigExt;
 use placement::Room;
 
 use super::Replicas;
-use crate::limits::{BEAT_WITHIN_MS, COPY_BYTES_MAX, DIGEST_MS};
+use crate::limits::{BEAT_WITHIN_MS, DIGEST_MS};
 use crate::raft::digest::{Digest, Taking};
 use crate::raft::level::taken_up_by;
-use crate::raft::pace::Turn;
+use crate::raft::pace::in_turn;
 use crate::raft::snapshot::SnapshotError;
 use crate::record::{RecordError, VoteRow};
 use crate::rpc::{self, ReplyRow, RequestRow, not_here, refused};
@@ -176,15 +176,11 @@ impl<C: GroupTypes> Replicas<C> {
         if self.peers.health().room(replica.place()) >= Room::NoGrowth {
             return refused("its shelf has no room for a copy");
         }
-        let turn = Turn::at::<C>(&shelf).await;
-        let bytes = match row {
-            // It reads more than it says.
-            RequestRow::SnapshotLacks { .. } | RequestRow::SnapshotReuse { .. } => COPY_BYTES_MAX,
-            _ => rest.len(),
-        };
-        let step = shelf.run_io(move || Ok(machine.take_step(row, rest))).await;
-        turn.end(bytes);
-        match step {
+        let step = in_turn::<C, _>(&shelf, move || match machine.take_step(row, rest) {
+            Ok((reply, bytes)) => Ok((Ok(reply), bytes)),
+            Err(error) => Ok((Err(error), 0)),
+        });
+        match step.await {
             Ok(Ok(reply)) => rpc::write_reply(&reply, &[]),
             Ok(Err(SnapshotError::Newer(..))) => self.levels.newer(),
             Ok(Err(error)) => refused(error),

@@ -3,8 +3,10 @@
 //! Bodies that nobody refers to go with the entries that gave them up. Where little is written that would take for ever, and a
 //! disk that is full would stay so: then the log goes for them alone.
 //!
-//! Invariant: nothing is purged that is not applied, and no leader purges what a follower that is not far behind still
-//! needs, unless its shelf takes no more mail.
+//! Invariants
+//! - Nothing is purged that is not applied, and no leader purges what a follower that is not far behind still needs, unless its
+//!   shelf takes no more mail.
+//! - A replica that sends a snapshot purges nothing. It reads the bodies without a view, and the receiver goes on by the log.
 
 use std::sync::{Arc, Weak};
 use std::time::Duration;
@@ -43,6 +45,9 @@ async fn tend<C: GroupTypes>(replicas: Weak<Replicas<C>>, keep_bytes: u64) {
         let Some(replicas) = replicas.upgrade() else { return };
         for replica in replicas.all() {
             let status = replica.status();
+            if replica.keeps_log_for_transfer() {
+                continue;
+            }
             match purge_upto(&status, replica.log_grown(), keep_bytes) {
                 Some(upto) => replica.purge(upto).await,
                 None => replica.forget_founding().await,

@@ -153,6 +153,7 @@ impl<C: GroupTypes> Requests<C> {
         };
         let reading = replica.clone();
         let shelf = replica.machine().store().shelf();
+        shelf.bulk().note_user();
         let read = shelf.run_io(move || {
             let records = reading.machine().store().blobs(&indexes)?;
             let pieces = records.into_iter().map(|record| piece::decode(&record?).ok());

@@ -75,6 +75,14 @@ impl Engine for Gated {
         self.inner.sync()
     }
 
+    fn write_unlogged(&self, blobs: &Batch) -> Result<(), ShelfError> {
+        self.inner.write_unlogged(blobs)
+    }
+
+    fn flush_blobs(&self) -> Result<(), ShelfError> {
+        self.inner.flush_blobs()
+    }
+
     fn get(&self, column: Column, key: &[u8]) -> Result<Option<Bytes>, ShelfError> {
         self.inner.get(column, key)
     }

@@ -95,6 +95,32 @@ fn steps_of_a_batch_count_in_their_order() {
 }
 
 #[test]
+fn blobs_past_the_log_are_durable_after_a_flush_and_not_after_a_sync() {
+    for rig in Rig::both() {
+        let engine = rig.open();
+        let blobs = |keys: &[&str]| {
+            let mut batch = Batch::new();
+            keys.iter().for_each(|key| batch.put(Column::Blob, *key, "body"));
+            batch
+        };
+        let mut deletion = Batch::new();
+        deletion.delete(Column::Blob, "deleted");
+        engine.write_unlogged(&blobs(&["flushed", "deleted"])).expect("written");
+        engine.write(&deletion).expect("written");
+        engine.flush_blobs().expect("flushed");
+        engine.write_unlogged(&blobs(&["synced"])).expect("written");
+        engine.write(&blobs(&["logged"])).expect("written");
+        engine.sync().expect("synced");
+        let are_there = |engine: Arc<dyn Engine>| {
+            let keys = ["flushed", "deleted", "synced", "logged"];
+            keys.map(|key| engine.get(Column::Blob, key.as_bytes()).expect("reads").is_some())
+        };
+        assert_eq!(are_there(engine), [true, false, true, true], "{}", rig.name());
+        assert_eq!(are_there(rig.open()), [true, false, false, true], "{}", rig.name());
+    }
+}
+
+#[test]
 fn a_snapshot_does_not_see_what_comes_later() {
     for rig in Rig::both() {
         let engine = rig.open();

@@ -108,7 +108,7 @@ fn a_rotten_piece_behind_an_installed_snapshot_is_kept_aside_and_can_be_replaced
     let (rig, shelf) = half_deleted(true);
     let store = shelf.replica(REPLICA).expect("opens");
     let (done, is_done) = std::sync::mpsc::channel();
-    let snapshot = store.stage(b"empty").expect("begun").complete();
+    let snapshot = store.stage(b"empty").expect("begun").complete().expect("flushed");
     snapshot.install(LogIndex(0), Box::new(move |outcome| drop(done.send(outcome))));
     is_done.recv().expect("answered").expect("installed");
     assert_eq!(unreadable(&shelf), [0, ROTTEN]);

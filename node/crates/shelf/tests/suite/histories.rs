@@ -277,7 +277,7 @@ impl Driver {
         ];
         staging.put_state(state.clone()).expect("written");
         staging.put_blobs([(LogIndex(upto), blob.clone())]).expect("written");
-        let gathered = staging.complete();
+        let gathered = staging.complete().expect("flushed");
         // Openraft purges right behind an install, so a state ahead of the log is never left for long; here both wait
         // in one queue.
         self.image.state = state.into_iter().collect();

@@ -376,17 +376,16 @@ fn an_install_switches_state_and_keeps_the_log_past_it() {
     shelf.pump();
     let (shelf, store) = reopen(shelf, store, &disk, Crash::KeepAll);
     let staging = store.stage(b"snapshot 2").expect("goes on");
-    assert_eq!(
-        staging.view().expect("opens").blob(LogIndex(2)).expect("reads"),
-        Some(blob(2))
-    );
+    let gathered = staging.view().expect("opens").blob(LogIndex(2)).expect("reads");
+    assert_eq!(gathered, None, "it went past the log");
+    staging.put_blobs([(LogIndex(2), blob(2))]).expect("written");
     assert_eq!(
         store.state_view().expect("opens").get(b"old").expect("reads"),
         Some("1".into())
     );
 
     // Another leader begins with one of its own.
-    let gathered = staging.complete();
+    let gathered = staging.complete().expect("flushed");
     let refused = |begun: Result<shelf::Staging<'_>, ShelfError>| begun.err().map(|error| error.class());
     assert_eq!(refused(store.stage(b"snapshot 3")), Some(ErrorClass::Refused));
     assert!(store.staged(b"snapshot 2").is_none() && store.forget_staged().is_err());

@@ -70,6 +70,16 @@ impl<C: GroupTypes> Replica<C> {
         self.grown.load(Ordering::Relaxed)
     }
 
+    /// Whether it is sending a snapshot. If so, the growth of its log counts from now: the receiver then has as long to catch up
+    /// as a follower that was away.
+    pub(crate) fn keeps_log_for_transfer(&self) -> bool {
+        let is_sending = self.machine().transfers().any();
+        if is_sending {
+            self.grown.store(0, Ordering::Relaxed);
+        }
+        is_sending
+    }
+
     fn freed(&self) -> MutexGuard<'_, Freed<C>> {
         self.freed.lock().unwrap_or_else(PoisonError::into_inner)
     }

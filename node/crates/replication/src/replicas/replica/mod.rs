@@ -298,6 +298,7 @@ impl<C: GroupTypes> Replica<C> {
     /// The record of a blob, unless its entry is not applied yet: another leader's may stand there until then, with another blob.
     /// Blocks on the disk.
     pub(crate) fn blob(&self, index: LogIndex) -> Result<Option<Bytes>, ShelfError> {
+        self.machine.store().shelf().bulk().note_user();
         match self.has_applied(index) {
             true => self.machine.store().blob(index),
             false => Ok(None),

@@ -1,0 +1,283 @@
+//! The sender of a snapshot: rows, then the blobs that the receiver lacks, then the install.
+
+use std::collections::VecDeque;
+use std::ops::ControlFlow;
+use std::sync::Arc;
+use std::time::Duration;
+
+use bytes::{Bytes, BytesMut};
+use futures::{TryStreamExt, stream};
+use mail_model::LogIndex;
+use openraft::StorageError;
+use openraft::errors::{RPCError, StreamingError};
+use openraft::network::RPCOption;
+use openraft::raft::SnapshotResponse;
+use shelf::{KeyRange, Shelf, ShelfError, StateView, piece};
+
+use crate::limits::{COPY_BYTES_MAX, COPY_ROWS_MAX, COPY_STEPS_AT_ONCE, SNAPSHOT_STEP_MS};
+use crate::raft::io_error;
+use crate::raft::level::level_of;
+use crate::raft::machine::{GroupSnapshot, Machine, RaftSnapshot};
+use crate::raft::network::Peer;
+use crate::raft::pace::in_turn;
+use crate::raft::pieces::whole;
+use crate::record::{LogIdRow, StoredMembershipRow, VoteRow, seal_parts};
+use crate::rpc::{self, ReplyRow, RequestRow};
+use crate::transport::Class;
+use crate::types::{GroupTypes, LogId, Vote};
+
+const ODD_REPLY: &str = "the reply does not fit the request";
+
+/// Counts the snapshots that a replica is sending.
+#[derive(Default)]
+pub(crate) struct Transfers(Arc<()>);
+
+impl Transfers {
+    /// Whether there is one.
+    pub(crate) fn any(&self) -> bool {
+        Arc::strong_count(&self.0) > 1
+    }
+}
+
+/// Sends a whole snapshot and has it installed.
+pub(crate) async fn send<C: GroupTypes>(
+    peer: &Peer<C>,
+    vote: Vote,
+    snapshot: RaftSnapshot,
+    option: RPCOption,
+) -> Result<SnapshotResponse<C>, StreamingError<C>> {
+    let GroupSnapshot::View(view, machine) = snapshot.snapshot else {
+        return Err(storage_error("a gathered snapshot is not for sending"));
+    };
+    let Some(last) = snapshot.meta.last_log_id else {
+        return Err(storage_error("an empty snapshot is not for sending"));
+    };
+    let transfer = Transfer {
+        peer,
+        machine,
+        last,
+        // openraft's time is for one small call; each of our steps is one.
+        step: RPCOption::new(option.hard_ttl().max(Duration::from_millis(SNAPSHOT_STEP_MS))),
+    };
+    let mut from = transfer.send_rows(&view, Vec::new()).await?;
+    // Only now, so that the attempts to reach a replica that is away keep no log.
+    let _counted = transfer.machine.transfers().0.clone();
+    while let Some(start) = from {
+        from = transfer.send_rows(&view, start).await?;
+    }
+    drop(view);
+    transfer.send_blobs().await?;
+    let row = RequestRow::SnapshotInstall {
+        to: peer.target(),
+        vote: VoteRow::from(&vote),
+        last: LogIdRow::from(&last),
+        membership: StoredMembershipRow::from(&snapshot.meta.last_membership),
+    };
+    let called = peer.call(Class::Log, rpc::write_request(&row, &[]), &transfer.step);
+    let (ReplyRow::Vote { vote: held, .. }, _) = called.await.map_err(streaming)? else {
+        return Err(storage_error(ODD_REPLY));
+    };
+    let held = Vote::from(held);
+    if held.leader_id == vote.leader_id {
+        peer.note_installed(&vote, last);
+    }
+    Ok(SnapshotResponse::new(held))
+}
+
+/// One snapshot on its way to one replica.
+struct Transfer<'p, C: GroupTypes> {
+    peer: &'p Peer<C>,
+    /// Of the replica that sends.
+    machine: Machine,
+    /// The last entry that the snapshot reflects.
+    last: LogId,
+    step: RPCOption,
+}
+
+/// Blobs with their records, as many as one step carries.
+type Records = Vec<(LogIndex, Bytes)>;
+
+impl<C: GroupTypes> Transfer<'_, C> {
+    fn shelf(&self) -> &Shelf {
+        self.machine.store().shelf()
+    }
+
+    /// Sends the page of rows that begins at `start`. Returns where the next one begins.
+    async fn send_rows(&self, view: &StateView, start: Vec<u8>) -> Result<Option<Vec<u8>>, StreamingError<C>> {
+        let (view, continues) = (view.clone(), !start.is_empty());
+        let read = in_turn::<C, _>(self.shelf(), move || {
+            // So that no row reaches a node whose program cannot read it.
+            let mark = (!continues).then(|| level_of(&view));
+            let page = read_page(&view, start)?;
+            let bytes = page.bytes.len();
+            Ok(((mark.transpose(), page), bytes))
+        });
+        let (mark, page) = read.await.map_err(shelf_error)?;
+        let row = RequestRow::SnapshotRows {
+            to: self.peer.target(),
+            last: LogIdRow::from(&self.last),
+            lengths: page.lengths,
+            continues,
+            mark: mark.map_err(storage_error)?.filter(|mark| !mark.level.is_first()),
+        };
+        self.call(&row, &[&page.bytes]).await?;
+        Ok(page.next)
+    }
+
+    /// Sends the blobs that the receiver lacks. Their order does not matter.
+    async fn send_blobs(&self) -> Result<(), StreamingError<C>> {
+        let start = (VecDeque::new(), Some(LogIndex(0)));
+        let steps = stream::try_unfold(start, |(mut lacking, mut from)| async move {
+            while lacking.is_empty() {
+                let Some(start) = from else { return Ok(None) };
+                (lacking, from) = self.ask_lacking(start).await?;
+            }
+            let records = self.read_blobs(&mut lacking).await?;
+            Ok(Some((records, (lacking, from))))
+        });
+        let send = |records| self.send_records(records);
+        steps.try_for_each_concurrent(COPY_STEPS_AT_ONCE, send).await
+    }
+
+    async fn send_records(&self, records: Records) -> Result<(), StreamingError<C>> {
+        let lengths = records.iter().map(|(index, record)| (*index, rpc::len_u32(record)));
+        let row = RequestRow::SnapshotBlobs {
+            to: self.peer.target(),
+            last: LogIdRow::from(&self.last),
+            blobs: lengths.collect(),
+        };
+        let parts: Vec<&[u8]> = records.iter().map(|(_, record)| &record[..]).collect();
+        self.call(&row, &parts).await.map(drop)
+    }
+
+    /// A page of the blobs that have to travel, and where the next page begins.
+    async fn ask_lacking(&self, from: LogIndex) -> Result<(VecDeque<LogIndex>, Option<LogIndex>), StreamingError<C>> {
+        let row = RequestRow::SnapshotLacks {
+            to: self.peer.target(),
+            last: LogIdRow::from(&self.last),
+            from,
+        };
+        let ReplyRow::Lacks { blobs, next, may_reuse } = self.call(&row, &[]).await? else {
+            return Err(storage_error(ODD_REPLY));
+        };
+        let blobs = match may_reuse && !blobs.is_empty() {
+            true => self.have_reused(blobs).await?,
+            false => blobs,
+        };
+        Ok((blobs.into(), next))
+    }
+
+    /// Has the receiver take over what retired replicas have left there of these blobs. Returns those that have to travel.
+    async fn have_reused(&self, blobs: Vec<LogIndex>) -> Result<Vec<LogIndex>, StreamingError<C>> {
+        let (mut values, mut left) = (BytesMut::new(), VecDeque::from(blobs.clone()));
+        while !left.is_empty() {
+            for (_, record) in self.read_blobs(&mut left).await? {
+                // Nothing has the value of one that is lost.
+                values.extend_from_slice(&piece::summary(&record).map_or([0; 32], |found| found.value));
+            }
+        }
+        let row = RequestRow::SnapshotReuse {
+            to: self.peer.target(),
+            last: LogIdRow::from(&self.last),
+            blobs,
+        };
+        match self.call(&row, &[&values]).await? {
+            ReplyRow::Lacks { blobs, .. } => Ok(blobs),
+            _ => Err(storage_error(ODD_REPLY)),
+        }
+    }
+
+    /// Takes the first of `blobs` out, as many as one step carries and at least one, and reads them.
+    async fn read_blobs(&self, blobs: &mut VecDeque<LogIndex>) -> Result<Records, StreamingError<C>> {
+        let (store, wanted) = (self.machine.store().clone(), blobs.clone());
+        let read = in_turn::<C, _>(self.shelf(), move || {
+            let (mut read, mut bytes) = (Vec::new(), 0);
+            for index in wanted {
+                let record = whole(store.shelf().label(), store.blob(index))?;
+                bytes += record.as_ref().map_or(0, Bytes::len);
+                read.push(record);
+                if bytes >= COPY_BYTES_MAX {
+                    break;
+                }
+            }
+            Ok((read, bytes))
+        });
+        let read = read.await.map_err(shelf_error)?;
+        let mut records = Vec::new();
+        for (index, record) in blobs.drain(..read.len()).zip(read) {
+            let record = match record {
+                Some(record) => record,
+                None => self.fetch(index).await?,
+            };
+            records.push((index, record));
+        }
+        Ok(records)
+    }
+
+    /// The record of a blob that is damaged or missing here, from another replica.
+    async fn fetch(&self, index: LogIndex) -> Result<Bytes, StreamingError<C>> {
+        let machine = self.machine.clone();
+        let is_live = self.shelf().run_io(move || machine.refers_to(index));
+        // A purge that was under way when the transfer began may have removed it. The next snapshot does not need it.
+        if !is_live.await.map_err(shelf_error)? {
+            return Err(storage_error(format!("blob {index} was deleted meanwhile")));
+        }
+        self.peer.log().fetch_and_mend(index).await.map_err(storage_error)
+    }
+
+    /// Has the receiver take a step, as one of few that are sent from this shelf at a time.
+    async fn call(&self, row: &RequestRow, parts: &[&[u8]]) -> Result<ReplyRow, StreamingError<C>> {
+        let _permit = self.shelf().bulk().permit().await;
+        let called = self.peer.call(Class::Bulk, seal_parts(row, parts), &self.step).await;
+        called.map(|(reply, _)| reply).map_err(streaming)
+    }
+}
+
+/// A page of rows: lengths of keys and values, and the bytes of all of them.
+struct Page {
+    lengths: Vec<(u32, u32)>,
+    bytes: BytesMut,
+    /// Where the next page begins; `None` after the last.
+    next: Option<Vec<u8>>,
+}
+
+fn read_page(view: &StateView, from: Vec<u8>) -> Result<Page, ShelfError> {
+    let mut page = Page {
+        lengths: Vec::new(),
+        bytes: BytesMut::new(),
+        next: None,
+    };
+    view.scan(&KeyRange::starting_at(from), &mut |key, value| {
+        if page.bytes.len() >= COPY_BYTES_MAX || page.lengths.len() >= COPY_ROWS_MAX {
+            page.next = Some(key.to_vec());
+            return ControlFlow::Break(());
+        }
+        page.lengths.push((rpc::len_u32(key), rpc::len_u32(value)));
+        page.bytes.extend_from_slice(key);
+        page.bytes.extend_from_slice(value);
+        ControlFlow::Continue(())
+    })?;
+    Ok(page)
+}
+
+fn streaming<C: GroupTypes>(error: RPCError<C>) -> StreamingError<C> {
+    match error {
+        RPCError::Timeout(error) => StreamingError::Timeout(error),
+        RPCError::Unreachable(error) => StreamingError::Unreachable(error),
+        RPCError::Network(error) => StreamingError::Network(error),
+        RPCError::RemoteError(error) => storage_error(error),
+    }
+}
+
+fn shelf_error<C: GroupTypes>(error: ShelfError) -> StreamingError<C> {
+    StreamingError::StorageError(StorageError::from_io_error(
+        openraft::ErrorSubject::Snapshot(None),
+        openraft::ErrorVerb::Read,
+        io_error(error),
+    ))
+}
+
+/// The transfer cannot go on; it is begun anew later.
+fn storage_error<C: GroupTypes>(text: impl ToString) -> StreamingError<C> {
+    StreamingError::Network(openraft::errors::NetworkError::from_string(text))
+}

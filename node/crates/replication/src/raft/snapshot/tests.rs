@@ -1,0 +1,240 @@
+//! Whole transfers between two disks in memory, and what the tests of single steps share with them.
+
+use std::sync::atomic::{AtomicUsize, Ordering};
+use std::sync::{Arc, Mutex};
+use std::time::Duration;
+
+use bytes::Bytes;
+use mail_model::{GroupId, Level, LogIndex, NodeId, ReplicaId, ShelfId};
+use openraft::network::{RPCOption, RaftNetworkFactory};
+use shelf::{Column, Crash, LogEntry, MemDisk, ReplicaStore, Shelf, ShelfError, StateTxn, StateView, piece};
+
+use super::send;
+use crate::api::{AppliedAt, BoxFuture, StateMachine};
+use crate::raft::log_store::{BlobSource, LogStore};
+use crate::raft::machine::{GroupSnapshot, GroupSnapshotMeta, Machine, RaftSnapshot};
+use crate::raft::network::PeerFactory;
+use crate::rpc::{self, ReplyRow, RequestRow, refused};
+use crate::transport::{Class, ReplicaTransport, Transport, TransportError};
+use crate::types::{LogId, ReplicaPlace, StoredMembership, TokioTypes, Vote};
+
+/// The entries that have a body. They fill two steps.
+const BODIES: &[u64] = &[1, 2, 3, 4, 5, 6, 7];
+const REPLICA: ReplicaId = ReplicaId(1);
+
+/// Its state refers to the blobs of these entries.
+struct Needs(&'static [u64]);
+
+impl StateMachine for Needs {
+    fn grows(&self, _: &[u8]) -> bool {
+        true
+    }
+
+    fn apply(&self, _: &mut StateTxn<'_>, _: &AppliedAt, _: &[u8]) -> Result<Vec<u8>, ShelfError> {
+        Ok(Vec::new())
+    }
+
+    fn query(&self, _: &StateView, _: Level, _: &[u8]) -> Result<Vec<u8>, ShelfError> {
+        Ok(Vec::new())
+    }
+
+    fn live_blobs(&self, _: &StateView, from: LogIndex, _: usize) -> Result<Vec<LogIndex>, ShelfError> {
+        let live = self.0.iter().copied().map(LogIndex);
+        Ok(live.filter(|index| *index >= from).collect())
+    }
+}
+
+pub(super) fn record(text: &str) -> Bytes {
+    let piece = piece::encode(text.as_bytes(), piece::PiecePlace::Whole);
+    piece.unwrap().record
+}
+
+pub(super) fn machine(store: ReplicaStore, needs: &'static [u64]) -> Machine {
+    Machine::open(store, Arc::new(Needs(needs)), Arc::default()).unwrap()
+}
+
+pub(super) fn upto(index: u64) -> LogId {
+    LogId::new(Vote::new_committed(2, ReplicaId(2)).leader_id, index)
+}
+
+fn body(index: u64) -> Bytes {
+    let mut noise = vec![0; 250_000];
+    blake3::Hasher::new()
+        .update(&index.to_be_bytes())
+        .finalize_xof()
+        .fill(&mut noise);
+    piece::encode(&noise, piece::PiecePlace::Whole).unwrap().record
+}
+
+/// The store of a new disk's only replica.
+fn store_on(disk: &MemDisk) -> ReplicaStore {
+    let shelf = Shelf::simulated(disk.open()).unwrap();
+    shelf.create_replica(REPLICA, GroupId(1)).unwrap()
+}
+
+/// A disk whose replica has these bodies, and a row.
+fn sender(bodies: &[u64]) -> (MemDisk, ReplicaStore) {
+    let disk = MemDisk::new("sender");
+    let store = store_on(&disk);
+    let entry = |index| {
+        LogEntry::new(
+            LogIndex(index),
+            Bytes::new(),
+            bodies.contains(&index).then(|| body(index)),
+        )
+    };
+    store.append((0..=7).map(entry).collect(), Box::new(|done| done.unwrap()));
+    let view = store.state_view().unwrap();
+    let mut txn = StateTxn::new(&view, LogIndex(7));
+    txn.put(*b"row", Bytes::new());
+    store.write_state(LogIndex(7), &txn.finish().batch).unwrap();
+    store.shelf().pump();
+    (disk, store)
+}
+
+/// Runs before each step, and gets its number.
+type BeforeStep = dyn Fn(&Receiver, usize) + Send + Sync;
+
+/// The network, the receiver at its other end, and a third replica that has every body.
+struct Receiver {
+    disk: MemDisk,
+    machine: Mutex<Machine>,
+    before: Box<BeforeStep>,
+    steps: AtomicUsize,
+}
+
+impl Receiver {
+    fn new(before: impl Fn(&Self, usize) + Send + Sync + 'static) -> Arc<Self> {
+        let disk = MemDisk::new("receiver");
+        Arc::new(Self {
+            machine: Mutex::new(machine(store_on(&disk), BODIES)),
+            disk,
+            before: Box::new(before),
+            steps: AtomicUsize::new(0),
+        })
+    }
+
+    fn store(&self) -> ReplicaStore {
+        self.machine.lock().unwrap().store().clone()
+    }
+
+    fn cut_power(&self, crash: Crash) {
+        self.disk.crash(crash);
+        let shelf = Shelf::simulated(self.disk.open()).unwrap();
+        *self.machine.lock().unwrap() = machine(shelf.replica(REPLICA).unwrap(), BODIES);
+    }
+
+    fn is_installed(&self) -> bool {
+        self.store().state_view().unwrap().get(b"row").unwrap().is_some()
+    }
+
+    fn answer(&self, row: RequestRow, rest: Bytes) -> Result<ReplyRow, super::SnapshotError> {
+        (self.before)(self, self.steps.fetch_add(1, Ordering::Relaxed));
+        let machine = self.machine.lock().unwrap();
+        let RequestRow::SnapshotInstall { vote, last, .. } = row else {
+            return Ok(machine.take_step(row, rest)?.0);
+        };
+        let GroupSnapshot::Staged(gathered) = machine.gathered(last.into(), StoredMembership::default())?.snapshot
+        else {
+            unreachable!("it was gathered")
+        };
+        gathered.install(LogIndex(7), Box::new(|done| done.unwrap()));
+        machine.store().shelf().pump();
+        Ok(ReplyRow::Vote {
+            vote,
+            granted: true,
+            last: None,
+        })
+    }
+
+    /// Has `from` send its snapshot here. Returns whether it was installed.
+    async fn takes(self: &Arc<Self>, from: &Machine) -> bool {
+        let log = LogStore::new(from.store().clone(), self.clone(), Arc::default());
+        let place = ReplicaPlace {
+            node: NodeId([2; 16]),
+            shelf: ShelfId([2; 16]),
+        };
+        let mut peers = PeerFactory::<TokioTypes>::new(self.clone(), Arc::default(), log);
+        let peer = peers.new_client(REPLICA, &place).await;
+        let snapshot = RaftSnapshot {
+            meta: GroupSnapshotMeta {
+                last_log_id: Some(upto(7)),
+                last_membership: StoredMembership::default(),
+            },
+            snapshot: GroupSnapshot::View(from.store().state_view().unwrap(), from.clone()),
+        };
+        let (vote, option) = (Vote::new_committed(2, ReplicaId(2)), RPCOption::new(Duration::ZERO));
+        send(&peer, vote, snapshot, option).await.is_ok()
+    }
+}
+
+impl Transport for Receiver {
+    fn call(&self, _: NodeId, _: Class, frame: Bytes, _: Duration) -> BoxFuture<'_, Result<Bytes, TransportError>> {
+        let (row, rest) = rpc::read_request(&frame).unwrap();
+        let reply = self.answer(row, rest);
+        Box::pin(async { Ok(reply.map_or_else(refused, |row| rpc::write_reply(&row, &[]))) })
+    }
+}
+
+impl ReplicaTransport for Receiver {
+    fn append(&self, _: ReplicaPlace, _: Class, _: Bytes, _: Duration) -> BoxFuture<'_, Result<Bytes, TransportError>> {
+        unreachable!("a snapshot has no entries")
+    }
+}
+
+impl BlobSource for Receiver {
+    fn fetch(&self, index: LogIndex) -> BoxFuture<'_, Option<Bytes>> {
+        Box::pin(async move { Some(body(index.0)) })
+    }
+}
+
+#[tokio::test]
+async fn a_power_cut_at_any_step_of_a_transfer_or_after_it_costs_no_body() {
+    // Rows, the question, two steps with blobs, and the install.
+    const STEPS: usize = 5;
+    let from = machine(sender(BODIES).1, BODIES);
+    for (cut_at, crash) in (1..=STEPS).flat_map(|at| [(at, Crash::LoseUnsynced), (at, Crash::KeepAll)]) {
+        let to = Receiver::new(move |to, step| {
+            if step == cut_at {
+                to.cut_power(crash);
+            }
+        });
+        assert_eq!(to.takes(&from).await, cut_at == STEPS);
+        if cut_at < STEPS {
+            assert!(!to.is_installed() && to.takes(&from).await);
+        }
+        to.cut_power(crash);
+        assert!(to.is_installed());
+        for index in BODIES {
+            let found = to.store().blob(LogIndex(*index)).unwrap();
+            assert!(found == Some(body(*index)), "body {index}, step {cut_at}, {crash:?}");
+        }
+    }
+}
+
+#[tokio::test]
+async fn while_bodies_travel_the_sender_keeps_its_log_and_no_view() {
+    let (disk, store) = sender(BODIES);
+    let (from, seen) = (machine(store, BODIES), Arc::new(Mutex::new(Vec::new())));
+    let (sending, notes) = (from.clone(), seen.clone());
+    let to = Receiver::new(move |_, _| {
+        notes
+            .lock()
+            .unwrap()
+            .push((disk.snapshots(), sending.transfers().any()))
+    });
+    assert!(to.takes(&from).await && !from.transfers().any());
+    let seen = seen.lock().unwrap();
+    assert_eq!(seen[..], [(1, false), (0, true), (0, true), (0, true), (0, true)]);
+}
+
+#[tokio::test]
+async fn a_missing_body_comes_from_a_third_replica_unless_it_was_deleted_meanwhile() {
+    for (needs, is_installed) in [(BODIES, true), (&BODIES[1..], false)] {
+        let (disk, store) = sender(&BODIES[1..]);
+        let to = Receiver::new(|_, _| {});
+        assert_eq!(to.takes(&machine(store, needs)).await, is_installed);
+        assert_eq!(to.is_installed(), is_installed);
+        assert_eq!(disk.keys(Column::Blob).len(), needs.len());
+    }
+}
