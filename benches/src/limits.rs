@@ -88,6 +88,16 @@ pub(crate) const REBUILD_WATCH: Duration = Duration::from_secs(8);
 pub(crate) const REBUILD_LOOK_EVERY: Duration = Duration::from_millis(200);
 /// How long that may take.
 pub(crate) const REBUILD_WITHIN: Duration = Duration::from_secs(600);
+/// The rebuild with clients is slow, so it has only one of so many parts of the mail.
+pub(crate) const REBUILD_LOADED_SHARE: u64 = 4;
+/// How full the disks of a cluster are when it grows, in hundredths.
+pub(crate) const GROW_FULL_PERCENT: u64 = 80;
+/// What is delivered between two looks at that.
+pub(crate) const GROW_FILL_BYTES: u64 = 32 << 20;
+/// Messages that come meanwhile in each [`REBUILD_LOOK_EVERY`]. More would fill the disks.
+pub(crate) const GROW_MESSAGES_PER_LOOK: u64 = 40;
+/// Time between two rows of its curve.
+pub(crate) const GROW_ROW_EVERY: Duration = Duration::from_secs(15);
 /// How long a node with many groups is left alone before its CPU time is looked at. Leaders are spread anew until
 /// then, five a second.
 pub(crate) const IDLE_GROUPS_SETTLE: Duration = Duration::from_secs(35);

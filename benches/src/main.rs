@@ -15,6 +15,7 @@ mod cpu;
 mod delivery;
 mod disk;
 mod fill;
+mod grow;
 mod idle;
 mod idle_groups;
 mod imap;
@@ -30,8 +31,10 @@ mod process_io;
 mod rebuild;
 mod report;
 mod restart;
+mod senders;
 mod server;
 mod shelf_rates;
+mod small_disk;
 mod statistics;
 mod turns;
 mod written;
@@ -76,6 +79,8 @@ enum What {
     Restart(restart::Options),
     /// How long three nodes take to get back the copies of a lost shelf, and what users feel of it
     Rebuild(rebuild::Options),
+    /// A fourth node for three that are nearly full, and what users feel of it. Needs root, so it is no part of all
+    Grow(grow::Options),
     /// CPU of many groups that nobody asks anything
     IdleGroups(idle_groups::Options),
     /// Instructions of the hot paths, compared with those of before
@@ -94,6 +99,7 @@ fn main() -> ExitCode {
         What::Written(options) => written::run(&arguments.dir, options),
         What::Restart(options) => restart::run(&arguments.dir, options),
         What::Rebuild(options) => rebuild::run(&arguments.dir, options),
+        What::Grow(options) => grow::run(&arguments.dir, options),
         What::IdleGroups(options) => idle_groups::run(&arguments.dir, options),
         What::Micro(options) => micro::run(options),
         What::Login(options) => login::run(&arguments.dir, options),

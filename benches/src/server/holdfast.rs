@@ -2,7 +2,7 @@
 //! anew, its nodes are started as an operator starts them, without the demo, which asks them how they are.
 
 use std::fs::{self, File, OpenOptions};
-use std::io::{BufRead, BufReader};
+use std::io::{BufRead, BufReader, Write};
 use std::path::{Path, PathBuf};
 use std::process::{Command, Output, Stdio};
 use std::sync::mpsc::{self, Receiver};
@@ -80,7 +80,8 @@ pub(super) fn start(dir: &Path, shape: Shape, build: &Build) -> anyhow::Result<S
             let _ = sender.send(line);
         }
     });
-    wait_ready(&lines, &log).with_context(|| format!("start Holdfast with {name}"))?;
+    let said = wait_ready(&lines, &log).with_context(|| format!("start Holdfast with {name}"))?;
+    let key_line = said.iter().find(|line| line.starts_with("recovery key"));
     let pid = |node: u16| {
         let file = dir.join(format!("n{node}/pid"));
         let text = fs::read_to_string(&file).with_context(|| format!("read {}", file.display()))?;
@@ -106,17 +107,19 @@ pub(super) fn start(dir: &Path, shape: Shape, build: &Build) -> anyhow::Result<S
             dir: dir.to_owned(),
             shape,
             build: build.clone(),
+            recovery_key: key_line.and_then(|line| Some(line.rsplit_once(' ')?.1.to_owned())),
         }),
         name,
     })
 }
 
-fn wait_ready(lines: &Receiver<String>, log: &Path) -> anyhow::Result<()> {
+/// Returns the lines that came before.
+fn wait_ready(lines: &Receiver<String>, log: &Path) -> anyhow::Result<Vec<String>> {
     let deadline = Instant::now() + START_WITHIN;
     let mut seen = Vec::new();
     loop {
         match lines.recv_timeout(deadline.saturating_duration_since(Instant::now())) {
-            Ok(line) if line.starts_with("ready") => return Ok(()),
+            Ok(line) if line.starts_with("ready") => return Ok(seen),
             Ok(line) => seen.push(line),
             Err(_) => {
                 let log = fs::read_to_string(log).unwrap_or_default();
@@ -131,6 +134,7 @@ struct Nodes {
     dir: PathBuf,
     shape: Shape,
     build: Build,
+    recovery_key: Option<String>,
 }
 
 impl Again for Nodes {
@@ -163,13 +167,35 @@ impl Again for Nodes {
             .with_context(|| format!("empty {}", shelf.display()))?;
         *last = start_node(&self.build, &self.dir, node)?;
         wait_listening(last, self.shape.at(node, IMAP), &self.dir.join(format!("n{node}/log")))?;
-        let told = tool(
-            &self.build,
-            &self.dir,
-            &["shelf", "replace", &format!("n{node}/shelf1")],
+        self.ask(&["shelf", "replace", &format!("n{node}/shelf1")]).map(drop)
+    }
+
+    fn add_node(&mut self, processes: &mut Vec<Process>) -> anyhow::Result<()> {
+        self.shape.nodes += 1;
+        let (node, name) = (self.shape.nodes, format!("n{}", self.shape.nodes));
+        let table = format!(
+            "\n[[node]]\nname = '{name}'\nhost = '127.0.0.1'\nbind = ['127.0.0.1']\nbase_port = {}\nstate_dir = '{name}'\n\
+             shelf = [{{ name = 'shelf1', path = '{name}-shelf1' }}]\n",
+            self.shape.at(node, 0).port()
+        );
+        let file = OpenOptions::new().append(true).open(self.dir.join("cluster.toml"));
+        file.and_then(|mut file| file.write_all(table.as_bytes()))
+            .context("write the cluster file")?;
+        let key = self.dir.with_extension("key");
+        fs::write(
+            &key,
+            self.recovery_key.as_ref().context("the demo told no recovery key")?,
         )?;
-        ensure!(told.status.success(), "{}", String::from_utf8_lossy(&told.stderr));
-        Ok(())
+        let mut add = tool_command(&self.build, &self.dir, &["node", "add", &name, "--here"]);
+        succeed(add.stdin(File::open(&key)?))?;
+        succeed(node_command(&self.build, &self.dir, node).arg("--init-shelves"))?;
+        processes.push(start_node(&self.build, &self.dir, node)?);
+        self.wait_ready(processes)
+    }
+
+    fn ask(&self, arguments: &[&str]) -> anyhow::Result<Value> {
+        let said = succeed(tool_command(&self.build, &self.dir, arguments).arg("--json"))?;
+        serde_json::from_slice(&said).context("read what the tool says")
     }
 
     fn is_whole(&self) -> anyhow::Result<bool> {
@@ -191,19 +217,32 @@ fn start_node(build: &Build, dir: &Path, node: u16) -> anyhow::Result<Process> {
     let log = dir.join(format!("n{node}/log"));
     let file = OpenOptions::new().append(true).create(true).open(&log);
     let file = file.with_context(|| format!("open {}", log.display()))?;
-    let mut command = Command::new(build.node());
-    command
-        .arg("--config")
-        .arg(dir.join("cluster.toml"))
-        .args(["--node", &format!("n{node}")])
-        .stdin(Stdio::null())
-        .stdout(file.try_clone()?)
-        .stderr(file);
+    let mut command = node_command(build, dir, node);
+    command.stdout(file.try_clone()?).stderr(file);
     Process::start(command)
 }
 
+fn node_command(build: &Build, dir: &Path, node: u16) -> Command {
+    let mut command = Command::new(build.node());
+    command.arg("--config").arg(dir.join("cluster.toml"));
+    command.args(["--node", &format!("n{node}")]).stdin(Stdio::null());
+    command
+}
+
 fn tool(build: &Build, dir: &Path, arguments: &[&str]) -> anyhow::Result<Output> {
+    tool_command(build, dir, arguments).output().context("run holdfast")
+}
+
+fn tool_command(build: &Build, dir: &Path, arguments: &[&str]) -> Command {
     let mut command = Command::new(build.tool());
     command.arg("--dir").arg(dir).args(arguments).stdin(Stdio::null());
-    command.output().context("run holdfast")
+    command
+}
+
+/// The standard output of a command that has to end with 0.
+fn succeed(command: &mut Command) -> anyhow::Result<Vec<u8>> {
+    let Output { status, stdout, stderr } = command.output().with_context(|| format!("run {command:?}"))?;
+    let said = String::from_utf8_lossy(&stderr) + String::from_utf8_lossy(&stdout);
+    ensure!(status.success(), "{command:?}: {status}: {said}");
+    Ok(stdout)
 }

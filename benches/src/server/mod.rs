@@ -13,6 +13,7 @@ use std::thread::sleep;
 use std::time::{Duration, Instant};
 
 use anyhow::{Context, bail};
+use serde_json::Value;
 
 pub(crate) use self::build::Build;
 pub(crate) use self::holdfast::Shape;
@@ -59,6 +60,16 @@ trait Again {
     /// Whether everything that it keeps is there as often as it ought to be.
     fn is_whole(&self) -> anyhow::Result<bool> {
         Ok(true)
+    }
+
+    /// Adds a node with one shelf, and starts it. Returns once all is in order.
+    fn add_node(&mut self, _: &mut Vec<Process>) -> anyhow::Result<()> {
+        bail!("it is no cluster")
+    }
+
+    /// See [`Server::ask`].
+    fn ask(&self, _: &[&str]) -> anyhow::Result<Value> {
+        bail!("it is no cluster")
     }
 }
 
@@ -164,6 +175,24 @@ impl Server {
     /// Whether everything that it keeps is there as often as it ought to be.
     pub(crate) fn is_whole(&self) -> anyhow::Result<bool> {
         self.again.is_whole()
+    }
+
+    /// Adds a node `nK`, whose shelf is the directory `nK-shelf1`. Returns once all is in order.
+    ///
+    /// # Errors
+    /// When it is no cluster, or the node does not join.
+    pub(crate) fn add_node(&mut self) -> anyhow::Result<()> {
+        let added = self.again.add_node(&mut self.processes);
+        self.roots = self.processes.iter().map(|process| process.child.id()).collect();
+        added.with_context(|| format!("add a node to {}", self.name))
+    }
+
+    /// What `holdfast --json` says with these arguments.
+    ///
+    /// # Errors
+    /// When it is no cluster, or the tool ends with anything but 0.
+    pub(crate) fn ask(&self, arguments: &[&str]) -> anyhow::Result<Value> {
+        self.again.ask(arguments)
     }
 
     /// Stops it, in order.

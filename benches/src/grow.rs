@@ -1,0 +1,156 @@
+//! `bench grow`: three nodes whose disks are nearly full get a fourth one, and rebalance while mail comes in. It prints the
+//! curve: replicas and fill of each shelf, and what clients wait.
+//!
+//! The run fails if `holdfast status` ends with anything but 0 once the new node is up, or the shelves do not become even.
+
+use std::fs;
+use std::path::Path;
+use std::thread::sleep;
+use std::time::Instant;
+
+use anyhow::{Context, ensure};
+use clap::builder::RangedU64ValueParser;
+use serde_json::Value;
+
+use crate::limits::{
+    GROUPS, GROW_FILL_BYTES, GROW_FULL_PERCENT, GROW_MESSAGES_PER_LOOK, GROW_ROW_EVERY, REBUILD_LOOK_EVERY,
+    REBUILD_WITHIN,
+};
+use crate::report::{short, table};
+use crate::senders::{Senders, p99_ms};
+use crate::server::{Build, Halt, Server, Shape};
+use crate::small_disk::SmallDisk;
+use crate::statistics::ratio;
+use crate::turns;
+
+#[derive(clap::Args)]
+pub(crate) struct Options {
+    /// Size of each of the four disks
+    #[arg(long, default_value_t = 4_096, value_parser = RangedU64ValueParser::<u64>::new().range(1_024..=16_384))]
+    megabytes: u64,
+    /// Where the ports of the cluster start; 5,000 above it are used
+    #[arg(long, default_value_t = 23_000, value_parser = RangedU64ValueParser::<u16>::new().range(1..=55_000))]
+    base_port: u16,
+}
+
+/// The cluster, its disks and its clients. They end in this order.
+struct Site {
+    server: Server,
+    disks: Vec<SmallDisk>,
+    senders: Senders,
+}
+
+pub(crate) fn run(dir: &Path, options: &Options) -> anyhow::Result<()> {
+    let place = turns::place(dir)?;
+    let mut site = Site::nearly_full(place.path(), options)?;
+    let mut before = site.watch()?;
+    let before_ms = p99_ms(&mut before);
+    let row = |site: &Site, time: String, waits: &mut [f64]| {
+        let (shares, p99) = (site.replicas()?, p99_ms(waits));
+        let fills = site
+            .disks
+            .iter()
+            .map(SmallDisk::percent)
+            .collect::<anyhow::Result<Vec<_>>>()?;
+        let list = |numbers: &[u64]| Vec::from_iter(numbers.iter().map(u64::to_string)).join(" ");
+        anyhow::Ok(vec![
+            time,
+            list(&shares),
+            list(&fills),
+            short(p99),
+            short(ratio(p99, before_ms)),
+        ])
+    };
+    let mut rows = vec![row(&site, "before".to_owned(), &mut before)?];
+
+    site.server.add_node()?;
+    eprintln!("{}: a node is added", site.server.name);
+    site.server.ask(&["rebalance"])?;
+    let (started, mut meanwhile) = (Instant::now(), Vec::new());
+    while site.server.ask(&["plan", "show"])?["state"] == "running" {
+        ensure!(started.elapsed() < REBUILD_WITHIN, "the rebalance does not end");
+        let mut waits = site.watch()?;
+        rows.push(row(&site, started.elapsed().as_secs().to_string(), &mut waits)?);
+        meanwhile.extend(waits);
+    }
+    rows.push(row(&site, "all of it".to_owned(), &mut meanwhile)?);
+    let header = [
+        "time, s",
+        "replicas of n1 to n4",
+        "% full",
+        "wait p99, ms",
+        "× before (goal ≤ 2)",
+    ];
+    println!(
+        "### A fourth node for three whose disks of {} MiB are nearly full\n",
+        options.megabytes
+    );
+    println!("{}\n", table(header.map(str::to_owned).to_vec(), rows.into_iter()));
+
+    let shares = site.replicas()?;
+    let is_even = shares
+        .iter()
+        .all(|one| shares.iter().all(|other| one.abs_diff(*other) <= 1));
+    ensure!(is_even, "the shelves are not even");
+    site.senders.ensure_all_there(&site.server)?;
+    site.server.stop()
+}
+
+impl Site {
+    fn nearly_full(place: &Path, options: &Options) -> anyhow::Result<Self> {
+        let (home, shape) = (
+            place.join("holdfast"),
+            Shape {
+                nodes: 3,
+                shelves: 1,
+                groups: GROUPS,
+                base_port: options.base_port,
+            },
+        );
+        let mut server = Server::holdfast(&home, shape, &Build::own()?)?;
+        server.halt(Halt::InOrder)?;
+        // A demo fills its disk further than a cluster does by default.
+        let file = home.join("cluster.toml");
+        let text = fs::read_to_string(&file).context("read the cluster file")?;
+        fs::write(&file, text.replace("shelf_full_percent", "# shelf_full_percent"))
+            .context("write the cluster file")?;
+        let disk = |node: u16| {
+            let shelf = if node <= shape.nodes {
+                format!("n{node}/shelf1")
+            } else {
+                format!("n{node}-shelf1")
+            };
+            SmallDisk::mount(&place.join(format!("disk{node}")), options.megabytes, &home.join(shelf))
+        };
+        let disks = (1..=shape.nodes + 1).map(disk).collect::<anyhow::Result<_>>()?;
+        let senders = Senders::new()?;
+        let mut site = Self { server, disks, senders };
+        site.server.restart(false)?;
+        while site.disks[0].percent()? < GROW_FULL_PERCENT {
+            site.senders.fill(&site.server, GROW_FILL_BYTES)?;
+        }
+        site.server.settle()?;
+        Ok(site)
+    }
+
+    /// Delivers at a steady rate for one row of the table. Returns the waits, in seconds.
+    fn watch(&mut self) -> anyhow::Result<Vec<f64>> {
+        let (started, mut waits) = (Instant::now(), Vec::new());
+        while started.elapsed() < GROW_ROW_EVERY {
+            let look = Instant::now();
+            waits.extend(self.senders.send(&self.server, GROW_MESSAGES_PER_LOOK)?);
+            self.server.ask(&["status"])?;
+            sleep(REBUILD_LOOK_EVERY.saturating_sub(look.elapsed()));
+        }
+        Ok(waits)
+    }
+
+    /// The complete replicas of each shelf.
+    fn replicas(&self) -> anyhow::Result<Vec<u64>> {
+        let plan = self.server.ask(&["plan", "show"])?;
+        let mut shelves: Vec<&Value> = plan["shelves"].as_array().into_iter().flatten().collect();
+        shelves.sort_by_key(|shelf| shelf["shelf"].as_str());
+        let counts: Option<_> = shelves.iter().map(|shelf| shelf["replicas"].as_u64()).collect();
+        counts.context("read the plan")
+    }
+}

@@ -1,0 +1,84 @@
+//! The mail of a measurement that copies replicas: what fills the shelves, and the clients whose waits show what users feel.
+
+use std::sync::Arc;
+use std::sync::atomic::AtomicU64;
+
+use anyhow::ensure;
+use tokio::runtime::Runtime;
+
+use crate::limits::{CONNECTIONS, FILL_WITHIN, MESSAGE_BYTES, REBUILD_CLIENTS, REBUILD_LOOK_EVERY};
+use crate::lmtp::{self, Work};
+use crate::message::{Kind, Stock};
+use crate::server::Server;
+use crate::statistics::quantile;
+use crate::{imap, turns};
+
+/// Delivers to one cluster, and counts what it has acknowledged.
+pub(crate) struct Senders {
+    runtime: Runtime,
+    numbers: Arc<AtomicU64>,
+    large: Arc<Stock>,
+    small: Arc<Stock>,
+    acknowledged: u64,
+}
+
+impl Senders {
+    pub(crate) fn new() -> anyhow::Result<Self> {
+        Ok(Self {
+            runtime: turns::runtime()?,
+            numbers: Arc::default(),
+            large: Arc::new(Stock::of(Kind::Incompressible, MESSAGE_BYTES[1])),
+            small: Arc::new(Stock::new(MESSAGE_BYTES[0])),
+            acknowledged: 0,
+        })
+    }
+
+    /// Delivers so many octets, in large messages that do not compress.
+    pub(crate) fn fill(&mut self, server: &Server, octets: u64) -> anyhow::Result<()> {
+        let work = Work {
+            connections: CONNECTIONS[2],
+            recipients: 1,
+            stock: self.large.clone(),
+            wanted: FILL_WITHIN,
+            messages_max: octets / MESSAGE_BYTES[1] as u64,
+        };
+        let load = self
+            .runtime
+            .block_on(lmtp::deliver(&server.lmtp, &work, &self.numbers))?;
+        self.acknowledged += load.operations as u64;
+        Ok(())
+    }
+
+    /// Has a few clients deliver small messages to the first two nodes for [`REBUILD_LOOK_EVERY`], or until they have sent
+    /// `messages_max`. Returns how long each message took, in seconds.
+    pub(crate) fn send(&mut self, server: &Server, messages_max: u64) -> anyhow::Result<Vec<f64>> {
+        let work = Work {
+            connections: REBUILD_CLIENTS,
+            recipients: 1,
+            stock: self.small.clone(),
+            wanted: REBUILD_LOOK_EVERY,
+            messages_max,
+        };
+        let load = self
+            .runtime
+            .block_on(lmtp::deliver(&server.lmtp[..2], &work, &self.numbers))?;
+        self.acknowledged += load.operations as u64;
+        Ok(load.waits)
+    }
+
+    /// Fails unless the cluster has as many messages as it has acknowledged.
+    pub(crate) fn ensure_all_there(&self, server: &Server) -> anyhow::Result<()> {
+        let (found, acknowledged) = (self.runtime.block_on(imap::count_inboxes(server))?, self.acknowledged);
+        ensure!(
+            found == acknowledged,
+            "{acknowledged} were acknowledged, and {found} are there"
+        );
+        Ok(())
+    }
+}
+
+/// The 99th percentile of waits in seconds, in milliseconds.
+pub(crate) fn p99_ms(waits: &mut [f64]) -> f64 {
+    waits.sort_by(f64::total_cmp);
+    quantile(waits, 0.99) * 1e3
+}

@@ -1,0 +1,68 @@
+//! A small ext4 file system in a file, so that a shelf can fill up. Needs root.
+
+use std::fs;
+use std::path::{Path, PathBuf};
+use std::process::Command;
+
+use anyhow::{Context, ensure};
+use nix::sys::statvfs::statvfs;
+
+/// Mounted until it is dropped.
+pub(crate) struct SmallDisk(PathBuf);
+
+impl SmallDisk {
+    /// Makes one of so many `megabytes` in the file `image`, and mounts it `at` a directory, whose contents move into it.
+    ///
+    /// # Errors
+    /// When this process is not root, or the system has no loop devices.
+    pub(crate) fn mount(image: &Path, megabytes: u64, at: &Path) -> anyhow::Result<Self> {
+        fs::create_dir_all(at).with_context(|| format!("make {}", at.display()))?;
+        run(Command::new("fallocate")
+            .arg(format!("--length={megabytes}M"))
+            .arg(image))?;
+        let options = [
+            "-q",
+            "-m",
+            "0",
+            "-E",
+            "nodiscard,lazy_itable_init=0,lazy_journal_init=0",
+            "-d",
+        ];
+        run(Command::new("mkfs.ext4").args(options).arg(at).arg(image))?;
+        // Without a second page cache, so that a sync costs what it costs on the disk below.
+        let device = run(Command::new("losetup")
+            .args(["--find", "--show", "--direct-io=on"])
+            .arg(image))?;
+        let mounted = run(Command::new("mount").arg(&device).arg(at)).map(|_| Self(at.to_owned()));
+        // A device that is in use goes with its mount.
+        run(Command::new("losetup").args(["--detach", &device]))?;
+        mounted
+    }
+
+    /// How full it is, in hundredths.
+    pub(crate) fn percent(&self) -> anyhow::Result<u64> {
+        let found = statvfs(&self.0).with_context(|| format!("look at {}", self.0.display()))?;
+        let used = found.blocks() - found.blocks_free();
+        Ok(100 * used / (used + found.blocks_available()))
+    }
+}
+
+impl Drop for SmallDisk {
+    fn drop(&mut self) {
+        if let Err(error) = run(Command::new("umount").arg("--lazy").arg(&self.0)) {
+            eprintln!("bench: {error:#}");
+        }
+    }
+}
+
+/// Returns what the command has printed.
+fn run(command: &mut Command) -> anyhow::Result<String> {
+    let output = command.output().with_context(|| format!("run {command:?}"))?;
+    let complaint = String::from_utf8_lossy(&output.stderr);
+    ensure!(
+        output.status.success(),
+        "{command:?}, which needs root: {}",
+        complaint.trim()
+    );
+    Ok(String::from_utf8_lossy(&output.stdout).trim().to_owned())
+}
