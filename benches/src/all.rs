@@ -1,6 +1,7 @@
-//! `bench all`: every measurement, one after the other, each in a process of its own, so that none inherits what another
-//! one has left in memory.
+//! `bench all`: every goal with its floor, one part after the other. Each part runs in a process of its own, so that none
+//! inherits what another one has left in memory.
 
+use std::ffi::OsStr;
 use std::path::Path;
 use std::process::Command;
 use std::time::Instant;
@@ -11,43 +12,57 @@ use clap::CommandFactory;
 use crate::cpu;
 use crate::server::Build;
 
-/// Those that say most come first.
-const ROWS: [&str; 11] = [
-    "shelf",
-    "delivery",
-    "append",
-    "mixed",
-    "mailbox",
-    "login",
+/// Each part with the options that narrow it to what the goals ask. Those that say most come first.
+const ROWS: &[&str] = &[
+    "shelf --rounds 3",
+    "delivery --size 4096 --connections 64 --rounds 5",
+    "append --servers dovecot,one-node --seconds 1 --rounds 5",
+    "mixed --rounds 5",
+    "mailbox --servers dovecot,one-node --commands select,flags,envelope,body,date --seconds 1 --rounds 5",
+    "login --servers dovecot,one-node --seconds 1",
     "idle",
     "written",
     "restart",
     "rebuild",
-    "idle-groups",
+    "idle-groups --servers three-nodes",
 ];
 
-/// Whether a measurement takes `--beside`.
-fn compares_builds(row: &str) -> bool {
+/// Parts that have no goal, and so need no floor.
+const WITHOUT_GOAL: [&str; 2] = ["shelf", "login"];
+
+/// Whether a part takes an option.
+fn takes(part: &str, option: &str) -> bool {
     let bench = crate::Arguments::command();
     let mut options = bench
-        .find_subcommand(row)
+        .find_subcommand(part)
         .into_iter()
         .flat_map(clap::Command::get_arguments);
-    options.any(|option| option.get_id() == "beside")
+    options.any(|known| known.get_id() == option)
+}
+
+/// The arguments of each part, its name first. Beside a second build there are no floors, and only parts that compare builds.
+fn parts(second: Option<&Path>) -> impl Iterator<Item = Vec<&OsStr>> {
+    ROWS.iter().filter_map(move |row| {
+        let part = row.split(' ').next()?;
+        let mut arguments: Vec<&OsStr> = row.split(' ').map(OsStr::new).collect();
+        match second {
+            Some(dir) if takes(part, "beside") => arguments.extend([OsStr::new("--beside"), dir.as_os_str()]),
+            Some(_) => return None,
+            None if takes(part, "floor") && !WITHOUT_GOAL.contains(&part) => arguments.push(OsStr::new("--floor")),
+            None => {}
+        }
+        Some(arguments)
+    })
 }
 
 pub(crate) fn run(dir: &Path, second: Option<&Build>) -> anyhow::Result<()> {
     let own = std::env::current_exe().context("find this program")?;
     let (started, mut failed) = (Instant::now(), Vec::new());
     println!("{} cores, {}\n", cpu::cores(), dir.display());
-    for row in ROWS.into_iter().filter(|row| second.is_none() || compares_builds(row)) {
-        let begun = Instant::now();
-        let mut command = Command::new(&own);
-        command.arg("--dir").arg(dir).arg(row);
-        if let Some(build) = second {
-            command.arg("--beside").arg(&build.dir);
-        }
-        let status = command.status().with_context(|| format!("run {}", own.display()))?;
+    for arguments in parts(second.map(|build| build.dir.as_path())) {
+        let (begun, row) = (Instant::now(), arguments[0].to_string_lossy());
+        let status = Command::new(&own).arg("--dir").arg(dir).args(&arguments).status();
+        let status = status.with_context(|| format!("run {}", own.display()))?;
         eprintln!("bench {row}: {:.0} s", begun.elapsed().as_secs_f64());
         // What the others find is worth having all the same.
         if !status.success() {
@@ -65,11 +80,37 @@ pub(crate) fn run(dir: &Path, second: Option<&Build>) -> anyhow::Result<()> {
 
 #[cfg(test)]
 mod tests {
+    use clap::Parser;
+
     use super::*;
+
+    fn parts_with<'a>(second: Option<&'a Path>, option: &str) -> Vec<&'a OsStr> {
+        let with = parts(second).filter(|arguments| arguments.contains(&OsStr::new(option)));
+        with.map(|arguments| arguments[0]).collect()
+    }
 
     #[test]
     fn measurements_in_turns_compare_builds() {
-        let rows: Vec<_> = ROWS.into_iter().filter(|row| compares_builds(row)).collect();
-        assert_eq!(rows, ["delivery", "append", "mixed", "mailbox", "login"]);
+        let second = Some(Path::new("older"));
+        let compared = parts_with(second, "--beside");
+        assert_eq!(compared, ["delivery", "append", "mixed", "mailbox", "login"]);
+        assert_eq!(parts(second).count(), compared.len());
+        assert!(parts_with(second, "--floor").is_empty());
+    }
+
+    #[test]
+    fn one_run_has_the_floors_of_the_goals() {
+        let floors = parts_with(None, "--floor");
+        for part in ["delivery", "append", "mixed", "mailbox", "idle-groups"] {
+            assert!(floors.contains(&OsStr::new(part)), "{part}");
+        }
+    }
+
+    #[test]
+    fn every_part_understands_its_options() {
+        for arguments in parts(None) {
+            let line = [OsStr::new("bench")].into_iter().chain(arguments);
+            crate::Arguments::try_parse_from(line).map(drop).unwrap();
+        }
     }
 }

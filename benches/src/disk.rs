@@ -13,11 +13,15 @@ use nix::sys::statfs::{TMPFS_MAGIC, statfs};
 use crate::limits::{CHECKED_BYTES, PROBE_BYTES, PROBE_FOR};
 use crate::process_io;
 
+fn is_in_memory(dir: &Path) -> anyhow::Result<bool> {
+    let found = statfs(dir).with_context(|| format!("look at {}", dir.display()))?;
+    Ok(found.filesystem_type() == TMPFS_MAGIC)
+}
+
 /// Refuses directories in memory.
 pub(crate) fn ensure_disk(dir: &Path) -> anyhow::Result<()> {
-    let found = statfs(dir).with_context(|| format!("look at {}", dir.display()))?;
     ensure!(
-        found.filesystem_type() != TMPFS_MAGIC,
+        !is_in_memory(dir)?,
         "{} is in memory, where a sync costs nothing: name a directory on a disk with --dir DIR",
         dir.display()
     );
@@ -55,11 +59,14 @@ pub(crate) fn written_per_second(dir: &Path, octets: u64) -> anyhow::Result<f64>
 }
 
 /// Has the kernel forget the contents of all files below `dir`, so that they are read from the disk next time. Names and
-/// attributes of files may stay in memory.
+/// attributes of files may stay in memory. A floor's directory has no disk, and stays as it is.
 ///
 /// # Errors
 /// When a file cannot be read, or the largest one stays in memory all the same.
 pub(crate) fn drop_from_memory(dir: &Path) -> anyhow::Result<()> {
+    if is_in_memory(dir)? {
+        return Ok(());
+    }
     // What is not on the disk yet stays.
     let top = File::open(dir).with_context(|| format!("open {}", dir.display()))?;
     nix::unistd::syncfs(&top).context("sync a file system")?;

@@ -8,7 +8,7 @@ use anyhow::ensure;
 use clap::builder::RangedU64ValueParser;
 
 use crate::cpu;
-use crate::limits::{IDLE_GROUPS_SETTLE, SECONDS_MAX};
+use crate::limits::{IDLE_GROUP_SETTLE, IDLE_GROUPS_SETTLE, SECONDS_MAX};
 use crate::memory;
 use crate::report::table;
 use crate::server::Server;
@@ -29,6 +29,9 @@ pub(crate) struct Options {
     #[arg(long, value_enum, value_delimiter = ',', value_name = "SERVERS",
           default_values_t = [Kind::OneNode, Kind::ThreeShelves, Kind::ThreeNodes])]
     servers: Vec<Kind>,
+    /// Also run each cluster with one group: the floor that no saving on groups can pass
+    #[arg(long)]
+    floor: bool,
 }
 
 struct Found {
@@ -43,22 +46,28 @@ struct Found {
 
 pub(crate) fn run(dir: &Path, options: &Options) -> anyhow::Result<()> {
     let place = turns::place(dir)?;
-    let mut found = Vec::new();
+    let (mut found, wanted) = (Vec::new(), Duration::from_secs(options.seconds));
     for kind in &options.servers {
         ensure!(*kind != Kind::Dovecot, "Dovecot has no groups");
         let mut server = kind.start_with(options.groups, place.path(), options.base_port)?;
-        found.push(look(&mut server, Duration::from_secs(options.seconds))?);
+        found.push(look(&mut server, IDLE_GROUPS_SETTLE, wanted)?);
         server.stop()?;
+        if options.floor {
+            let mut server = kind.start_with(1, &place.path().join("floor"), options.base_port)?;
+            server.name += " with one group";
+            found.push(look(&mut server, IDLE_GROUP_SETTLE, wanted)?);
+            server.stop()?;
+        }
     }
     print(options.groups, &found);
     Ok(())
 }
 
-fn look(server: &mut Server, wanted: Duration) -> anyhow::Result<Found> {
+fn look(server: &mut Server, settle: Duration, wanted: Duration) -> anyhow::Result<Found> {
     let started = Instant::now();
     server.restart(false)?;
     let led_after = started.elapsed().as_secs_f64();
-    sleep(IDLE_GROUPS_SETTLE);
+    sleep(settle);
     eprintln!("{}: left alone from now on", server.name);
     let of_nodes =
         || -> anyhow::Result<Vec<Duration>> { server.roots().iter().map(|pid| cpu::of_trees(&[*pid])).collect() };

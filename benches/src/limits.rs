@@ -7,7 +7,7 @@ pub(crate) const PROBE_BYTES: usize = 4 << 10;
 /// What is read of a file to see whether it is in memory.
 pub(crate) const CHECKED_BYTES: usize = 64 << 10;
 /// How long one look at the disk takes.
-pub(crate) const PROBE_FOR: Duration = Duration::from_millis(400);
+pub(crate) const PROBE_FOR: Duration = Duration::from_millis(200);
 
 /// Connections of the delivery runs.
 pub(crate) const CONNECTIONS: [usize; 3] = [1, 16, 64];
@@ -91,6 +91,8 @@ pub(crate) const REBUILD_WITHIN: Duration = Duration::from_secs(600);
 /// How long a node with many groups is left alone before its CPU time is looked at. Leaders are spread anew until
 /// then, five a second.
 pub(crate) const IDLE_GROUPS_SETTLE: Duration = Duration::from_secs(35);
+/// The same with one group.
+pub(crate) const IDLE_GROUP_SETTLE: Duration = Duration::from_secs(6);
 
 /// Longest run of one cell, in seconds: what is written has to fit on the disk.
 pub(crate) const SECONDS_MAX: u64 = 60;

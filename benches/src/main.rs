@@ -54,7 +54,7 @@ struct Arguments {
 
 #[derive(clap::Subcommand)]
 enum What {
-    /// Everything, one after the other; with --beside, everything that can compare two builds
+    /// Every goal with its floor; with --beside, every part that can compare two builds
     All(turns::SecondBuild),
     /// Appends and syncs per second of one shelf, with 1, 8, 64 and 512 writers
     Shelf(shelf_rates::Options),

@@ -35,7 +35,7 @@ pub(crate) struct TurnOptions {
     #[arg(long, value_enum, value_delimiter = ',', value_name = "SERVERS",
           default_values_t = [Kind::Dovecot, Kind::OneNode, Kind::ThreeShelves, Kind::ThreeNodes])]
     servers: Vec<Kind>,
-    /// Also run each cluster in /dev/shm, where writes and syncs cost nothing: the floor that no saving on the disk can pass
+    /// Also run one node and three nodes in /dev/shm, which takes the disk out: the floor that no saving there can pass
     #[arg(long, conflicts_with = "beside")]
     floor: bool,
     #[command(flatten)]
@@ -189,7 +189,9 @@ impl Bench {
                 let base_port = options.base_port + SECOND_BUILD_PORT_OFFSET;
                 servers.push(kind.start_build(build, GROUPS, &place.path().join("second"), base_port)?);
             }
-            if let Some(memory) = memory.as_ref().filter(|_| kind != Kind::Dovecot) {
+            // Three shelves are a floor themselves: that of three nodes without the network.
+            let has_floor = matches!(kind, Kind::OneNode | Kind::ThreeNodes);
+            if let Some(memory) = memory.as_ref().filter(|_| has_floor) {
                 let mut server = kind.start(memory.path(), options.base_port + SECOND_BUILD_PORT_OFFSET)?;
                 server.name += " in memory";
                 servers.push(server);
