@@ -54,6 +54,8 @@ pub(crate) fn database_options(
     // Several threads would report now this damaged table, now that one. A verdict needs the same error again.
     options.set_max_file_opening_threads(1);
     options.set_skip_stats_update_on_db_open(true);
+    // Bodies that came together lie side by side. The kernel reads ahead where it sees such a run, unless it is told not to.
+    options.set_advise_random_on_open(false);
     options.set_bytes_per_sync(1 << 20);
     // A copy of a group is synced once it is whole: whoever syncs then must not have to write all of it.
     options.set_wal_bytes_per_sync(1 << 20);
@@ -211,6 +213,11 @@ mod tests {
             "enable_blob_garbage_collection=false",
         ];
         assert_has(&options, "CFOptions \"blob\"", &of_blobs);
+    }
+
+    #[test]
+    fn the_kernel_may_read_ahead() {
+        assert_has(&options_in_use(), "DBOptions", &["advise_random_on_open=false"]);
     }
 
     /// A program that comes back after an upgrade reads these files with an older library, which calls what it does not know damage.
