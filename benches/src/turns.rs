@@ -3,7 +3,9 @@
 //! Every server runs the whole time. A *cell* is one kind of work. In each round all servers have their turn at each cell,
 //! one right after the other, the first one of them another in each round.
 
+use std::panic::resume_unwind;
 use std::path::Path;
+use std::thread;
 use std::time::{Duration, Instant};
 
 use anyhow::{Context, ensure};
@@ -71,6 +73,12 @@ impl Kind {
     /// The same with another number of mail groups, where there are any.
     pub(crate) fn start_with(self, groups: u16, place: &Path, base_port: u16) -> anyhow::Result<Server> {
         self.start_build(&Build::own()?, groups, place, base_port)
+    }
+
+    fn start_in_memory(self, place: &Path, base_port: u16) -> anyhow::Result<Server> {
+        let mut server = self.start(place, base_port)?;
+        server.name += " in memory";
+        Ok(server)
     }
 
     fn start_build(self, build: &Build, groups: u16, place: &Path, base_port: u16) -> anyhow::Result<Server> {
@@ -182,21 +190,27 @@ impl Bench {
             .floor
             .then(|| TempDir::with_prefix_in("holdfast-bench-", "/dev/shm"));
         let memory = memory.transpose().context("make a directory in /dev/shm")?;
-        let mut servers = Vec::new();
-        for kind in kinds {
-            servers.push(kind.start(place.path(), options.base_port)?);
-            if let Some(build) = second.filter(|_| kind != Kind::Dovecot) {
-                let base_port = options.base_port + SECOND_BUILD_PORT_OFFSET;
-                servers.push(kind.start_build(build, GROUPS, &place.path().join("second"), base_port)?);
+        let (disk, other_port) = (place.path(), options.base_port + SECOND_BUILD_PORT_OFFSET);
+        // A cluster that starts waits much, so all start together.
+        let servers = thread::scope(|scope| {
+            let mut starts = Vec::new();
+            for kind in kinds {
+                starts.push(scope.spawn(move || kind.start(disk, options.base_port)));
+                if let Some(build) = second.filter(|_| kind != Kind::Dovecot) {
+                    starts.push(scope.spawn(move || kind.start_build(build, GROUPS, &disk.join("second"), other_port)));
+                }
+                // Three shelves are a floor themselves: that of three nodes without the network.
+                let has_floor = matches!(kind, Kind::OneNode | Kind::ThreeNodes);
+                if let Some(memory) = memory.as_ref().filter(|_| has_floor) {
+                    starts.push(scope.spawn(move || kind.start_in_memory(memory.path(), other_port)));
+                }
             }
-            // Three shelves are a floor themselves: that of three nodes without the network.
-            let has_floor = matches!(kind, Kind::OneNode | Kind::ThreeNodes);
-            if let Some(memory) = memory.as_ref().filter(|_| has_floor) {
-                let mut server = kind.start(memory.path(), options.base_port + SECOND_BUILD_PORT_OFFSET)?;
-                server.name += " in memory";
-                servers.push(server);
-            }
-        }
+            let started = starts
+                .into_iter()
+                .map(|start| start.join().unwrap_or_else(|panic| resume_unwind(panic)));
+            started.collect::<Vec<_>>()
+        });
+        let servers = servers.into_iter().collect::<anyhow::Result<_>>()?;
         Ok(Self {
             servers,
             runtime: runtime()?,

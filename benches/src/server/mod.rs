@@ -44,7 +44,7 @@ pub(crate) struct Server {
 }
 
 /// How a server is started anew in its directory.
-trait Again {
+trait Again: Send {
     /// Starts its processes, those whose CPU time counts.
     fn launch(&self) -> anyhow::Result<Vec<Process>>;
 
