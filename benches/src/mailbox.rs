@@ -156,6 +156,10 @@ pub(crate) fn run(dir: &Path, options: &Options) -> anyhow::Result<()> {
         rounds: options.turns.rounds,
     };
     reading.fill()?;
+    // The first start writes what the write-ahead log holds to new files, and those are in memory afterwards.
+    for server in &mut reading.bench.servers {
+        server.restart(false)?;
+    }
     for round in 1..=options.turns.rounds {
         for server in reading.bench.order(round) {
             for start in STARTS {
