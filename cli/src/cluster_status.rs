@@ -133,6 +133,8 @@ pub struct ReplicaStatus {
     pub lag: Option<u64>,
     #[serde(skip)]
     votes: Votes,
+    #[serde(skip)]
+    is_given_up: bool,
 }
 
 impl ClusterStatus {
@@ -281,6 +283,7 @@ impl GroupStatus {
             node: replica.node.clone(),
             shelf: replica.shelf.clone(),
             is_live: replica.state != ReplicaState::Down,
+            is_given_up: replica.is_given_up,
         };
         [|votes: Votes| votes.old, |votes: Votes| votes.new].map(|has_vote| {
             let voters = self.replicas.iter().filter(|replica| has_vote(replica.votes));
@@ -397,6 +400,7 @@ fn group<'a>(
             state,
             lag,
             votes: votes(member),
+            is_given_up: member.given_up,
         }
     };
     let replicas: Vec<ReplicaStatus> = members.iter().map(replica).collect();
@@ -423,6 +427,7 @@ mod tests {
             shelf: "a".to_owned(),
             votes: true,
             voted: true,
+            given_up: false,
         };
         NodeReport {
             cluster: "c".to_owned(),

@@ -6,6 +6,7 @@
 //!   on being served.
 //! - Mail: what is said to be survived destroys a minority of the voters of every group, and what is acknowledged is on
 //!   a majority (DESIGN P1, P2). What is down counts as there, since its disks are; without any down, both are the same.
+//!   What is down and given up counts as destroyed.
 //! - A node takes all its shelves with it.
 
 use std::collections::{BTreeMap, BTreeSet};
@@ -23,6 +24,8 @@ pub struct Voter {
     pub shelf: String,
     /// Whether it runs.
     pub is_live: bool,
+    /// Whether the cluster has given it up, as when its node was removed.
+    pub is_given_up: bool,
 }
 
 /// A shelf by the names of its node and itself.
@@ -63,7 +66,7 @@ impl Survival {
     pub fn of(groups: &[(u32, Vec<Voter>)]) -> Self {
         let mut back = groups.to_vec();
         let voters = back.iter_mut().flat_map(|(_, voters)| voters);
-        voters.for_each(|voter| voter.is_live = true);
+        voters.for_each(|voter| voter.is_live |= !voter.is_given_up);
         Self {
             service: Survived::of(groups),
             mail: Survived::of(&back),
@@ -198,6 +201,7 @@ mod tests {
                 node: node.to_owned(),
                 shelf: shelf.to_owned(),
                 is_live,
+                is_given_up: node == "removed",
             }
         };
         let voters = groups.iter().map(|group| group.split(' ').map(voter).collect());
@@ -222,6 +226,12 @@ mod tests {
         assert_eq!((down.service.nodes_any, down.service.shelves_any), (0, 0));
         assert_eq!(down.service.nodes_not, ["n1", "n2"]);
         assert_eq!(down.mail.to_string(), "the loss of any one node with all its shelves");
+    }
+
+    #[test]
+    fn a_voter_that_is_given_up_brings_no_mail_back() {
+        let short = survival(&["n1/a n2/a !removed/a"]);
+        assert_eq!(short.mail.to_string(), "no loss of a node or shelf");
     }
 
     #[test]

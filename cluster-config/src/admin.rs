@@ -355,6 +355,9 @@ pub struct MemberRow {
     pub votes: bool,
     /// Whether it had one before the change of members that is under way, if one is: both the old and the new voters decide then.
     pub voted: bool,
+    /// Whether the cluster has given it up: what it had does not come back.
+    #[serde(default)]
+    pub given_up: bool,
 }
 
 /// A page of accounts.

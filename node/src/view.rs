@@ -138,12 +138,15 @@ impl NodeView {
             .members
             .iter()
             .map(|(_, place, votes)| (*votes, !health.is_bad(*place)));
+        let groups = self.known.borrow().groups.clone();
+        let rows = || groups.get(&status.group).into_iter().flatten();
         let members = status.members.iter().map(|(replica, place, votes)| MemberRow {
             replica: replica.0,
             node: self.names.node(place.node),
             shelf: self.names.shelf(place.shelf),
             votes: votes.new,
             voted: votes.old,
+            given_up: rows().any(|row| row.replica == *replica && row.retired),
         });
         ReplicaRow {
             replica: status.replica.0,

@@ -123,6 +123,9 @@ fn refuse_a_running_node(cluster: &Cluster) {
     eventually(cluster, "node refuse n4", 1, "--accept-risk");
     expect(cluster, "node refuse n4 --accept-risk", 0, "are given up");
     until("n4 stops", || !cluster.is_running(4));
+    until("status does not count on the mail of n4", || {
+        cluster.status().0["survival"]["mail"]["nodes_any"] == 0
+    });
     // As in a backup of that machine, which knows nothing of the refusal.
     fs::write(file, before).expect("it can be written");
     fs::remove_dir_all(cluster.node_dir(4).join("a")).expect("it was there");

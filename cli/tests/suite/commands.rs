@@ -480,6 +480,7 @@ fn node_report() -> NodeReport {
                 shelf: text("a"),
                 votes: true,
                 voted: true,
+                given_up: false,
             }],
             stopped: None,
         }],

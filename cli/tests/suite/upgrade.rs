@@ -96,6 +96,7 @@ impl Played {
                 shelf: "a".to_owned(),
                 votes: true,
                 voted: true,
+                given_up: false,
             }],
             stopped: None,
         };

@@ -249,6 +249,7 @@ mod tests {
             shelf: "a".to_owned(),
             votes: true,
             voted: true,
+            given_up: false,
         };
         let report = |replica: u64, node: &str, pid| NodeReport {
             cluster: "c".to_owned(),
