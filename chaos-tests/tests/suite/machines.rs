@@ -97,6 +97,7 @@ fn exchange_a_shelf(cluster: &Cluster) {
 }
 
 fn drain_and_remove_a_node(cluster: &Cluster) {
+    expect(cluster, "shelf remove n2/shelf1", 1, "would have no shelf");
     expect(cluster, "node remove n2", 1, "still holds replicas");
     eventually(cluster, "node drain n2", 0, "n2: it is empty");
     for _ in 0..2 {
@@ -120,7 +121,7 @@ fn replace_a_lost_node(cluster: &mut Cluster) {
 fn refuse_a_running_node(cluster: &Cluster) {
     let file = cluster.node_dir(4).join(INVENTORY_FILE);
     let before = fs::read(&file).expect("it has one");
-    eventually(cluster, "node refuse n4", 1, "--accept-risk");
+    eventually(cluster, "node refuse n4", 1, "at once, add --accept-risk");
     expect(cluster, "node refuse n4 --accept-risk", 0, "are given up");
     until("n4 stops", || !cluster.is_running(4));
     until("status does not count on the mail of n4", || {
@@ -150,7 +151,7 @@ fn the_refusal_outlasts_restarts(cluster: &mut Cluster) {
     judge(
         &node_program(cluster, 4, &[]),
         78,
-        "removed from the cluster, says node n3",
+        "says node n3, and no other node answers it. Its data is not deleted. If no administrator has removed, replaced",
     )
     .unwrap();
 }

@@ -8,7 +8,7 @@ use std::collections::BTreeSet;
 use cluster_config::admin::{DrainNode, DrainShelf, Drained, group_list};
 use directory::{DrainShelf as DrainInDirectory, Topology};
 use mail_model::{GroupId, Level, ShelfId};
-use placement::{Condition, Drain, DrainForecast, Room, Situation, by_group};
+use placement::{Condition, Drain, DrainForecast, Room, Situation, by_group, voter_count};
 
 use super::failure::Fail;
 use super::{Node, inventory};
@@ -104,10 +104,11 @@ fn check(view: &NodeView, topology: &Topology, name: &str, shelves: &[ShelfId], 
     let closed: String = closed.collect();
     let list = |groups: &[GroupId]| group_list(BTreeSet::from_iter(groups.iter().map(|group| group.0)));
     if !stuck.is_empty() {
+        let voters = |group: &GroupId| situation.groups.get(group).map(|rows| voter_count(rows, *group));
         return Err(Fail::refused(format_args!(
-            "{name} cannot be drained: no other shelf can take a replica of {}.{closed} Add a node or shelf first, or replace it as if it were \
-             lost: the other replicas serve meanwhile",
-            list(&stuck)
+            "{name} cannot be drained: no other shelf can take a replica of {}.{closed} Add a node or shelf first{}",
+            list(&stuck),
+            other_way(&Vec::from_iter(stuck.iter().filter_map(voters)))
         )));
     }
     if !weakened.is_empty() && !accept_risk {
@@ -120,6 +121,17 @@ fn check(view: &NodeView, topology: &Topology, name: &str, shelves: &[ShelfId], 
     Ok(())
 }
 
+/// What else helps where groups with so many voters have no shelf to move to.
+fn other_way(voters: &[usize]) -> &'static str {
+    if voters.contains(&1) {
+        ": it has the only replica"
+    } else if voters.iter().any(|count| *count > 3) {
+        ", or do with three replicas: holdfast group resize --replicas 3 --directory 3"
+    } else {
+        ", or replace it as if it were lost: the other replicas serve meanwhile"
+    }
+}
+
 /// Why a shelf takes no replicas.
 pub(super) fn why_closed(shelf: &Condition) -> Option<&'static str> {
     match shelf.room {
@@ -127,5 +139,17 @@ pub(super) fn why_closed(shelf: &Condition) -> Option<&'static str> {
         _ if shelf.is_away => Some("is down"),
         Room::Enough => None,
         _ => Some("is too full"),
+    }
+}
+
+#[cfg(test)]
+mod tests {
+    use super::*;
+
+    #[test]
+    fn nobody_is_advised_to_give_up_an_only_replica() {
+        assert!(other_way(&[3, 3]).contains("as if it were lost"));
+        assert!(!other_way(&[3, 1]).contains("as if it were lost"));
+        assert!(other_way(&[5]).contains("--directory 3"));
     }
 }

@@ -5,7 +5,7 @@
 use std::collections::BTreeSet;
 
 use cluster_config::admin::{Removal, RemoveNode, RemoveShelf, group_list};
-use directory::{DirectoryCommand, Topology};
+use directory::{DirectoryCommand, Rejection, Topology};
 use placement::{ReplicaPlace, may_retire};
 
 use super::failure::Fail;
@@ -27,7 +27,11 @@ pub(super) async fn remove_node(node: Node, call: RemoveNode) -> Result<Removal,
     // The groups do without a silent node already.
     let give_up = call.accept_risk || call.refuse && node.view.replicator.health().dead.contains(&id);
     if !give_up {
-        loss.ensure_none("node")?;
+        loss.ensure_none(&match call.refuse {
+            // A drain would leave the thief in the cluster meanwhile.
+            true => "To lock it out at once, add".to_owned(),
+            false => drain_first("node", &call.node),
+        })?;
     }
     loss.accept(
         &node,
@@ -55,15 +59,24 @@ pub(super) async fn remove_shelf(node: Node, call: RemoveShelf) -> Result<Remova
             ))),
         };
     };
+    // Neither a drain nor --accept-risk would help.
+    if entry.shelves.len() == 1 {
+        return Err(Fail::refused(Rejection::NoShelfLeft { name: entry.name }));
+    }
     let (loss, give_up) = (
         Loss::of(&node, &topology, &name, |place| place.shelf == shelf),
         call.accept_risk,
     );
     loss.ensure_majorities()?;
     if !give_up {
-        loss.ensure_none("shelf")?;
+        loss.ensure_none(&drain_first("shelf", &name))?;
     }
     loss.accept(&node, directory::RemoveShelf { shelf, give_up }).await
+}
+
+/// `kind` is the command that drains it.
+fn drain_first(kind: &str, name: &str) -> String {
+    format!("Run holdfast {kind} drain {name}, and wait until it is empty. Or add")
 }
 
 fn repeated(node: &Node) -> Removal {
@@ -119,14 +132,14 @@ impl<'a> Loss<'a> {
         )))
     }
 
-    /// `kind` is the command that drains it.
-    fn ensure_none(&self, kind: &str) -> Result<(), Fail> {
+    /// `advice` leads up to the option that does it anyway.
+    fn ensure_none(&self, advice: &str) -> Result<(), Fail> {
         if self.weakened.is_empty() {
             return Ok(());
         }
         Err(Fail::refused(format_args!(
-            "{name} still holds replicas of {}. Nothing was changed. Run holdfast {kind} drain {name}, and wait until it is empty. \
-             Or add --accept-risk: the cluster then survives less until it has made new replicas",
+            "{name} still holds replicas of {}. Nothing was changed. {advice} --accept-risk: the cluster then survives less \
+             until it has made new replicas",
             group_list(self.weakened.iter().copied()),
             name = self.name
         )))

@@ -104,7 +104,7 @@ pub enum Removed {
     /// Only a peer says so, and it may be in the wrong hands.
     #[error(
         "node {name} was removed from the cluster, says node {peer}, and no other node answers it. Its data is not \
-         deleted. If holdfast status still lists {name}, start it again"
+         deleted. If no administrator has removed, replaced or refused {name}, start it again"
     )]
     Reportedly {
         /// This node.

@@ -37,6 +37,7 @@ fn one_shelf_grows_to_three_nodes_and_five_voters_and_back_under_clients() {
 
     expect(&cluster, "group resize --replicas 2", 2, "1, 3, 5");
     expect(&cluster, "group resize --replicas 3", 1, "need 3 shelves");
+    expect(&cluster, "node drain n1", 1, "it has the only replica");
     add_nodes(&mut cluster);
     // Nothing can be finished without n3, so the status stays what it is.
     cluster.kill(3);

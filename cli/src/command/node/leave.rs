@@ -73,7 +73,7 @@ pub(super) fn refuse(global: &Global, old: &Remove) -> anyhow::Result<ExitCode> 
     for (node, answer) in global.block_on(client.everywhere(&GetInventory { is_fresh: true }, ANSWER_WITHIN))? {
         if let Err(error) = answer {
             note(&format!(
-                "{} has not confirmed it, and locks {what} out once it reaches the others: {error}",
+                "{} has not confirmed it, and may still take the key of {what}; repeat this when it is well. Asking it gave: {error}",
                 node.name
             ));
             status = FOUND.into();
