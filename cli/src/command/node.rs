@@ -8,9 +8,9 @@ use std::path::{Path, PathBuf};
 use std::process::ExitCode;
 use std::time::SystemTime;
 
-use anyhow::Context;
+use anyhow::{Context, ensure};
 use clap::{Args, Subcommand};
-use cluster_config::{ClusterConfig, NodeConfig, PLAN_FILE, ShelfDir};
+use cluster_config::{ClusterConfig, Inventory, NodeConfig, PLAN_FILE, ShelfDir};
 use serde::Serialize;
 
 use super::Global;
@@ -120,7 +120,14 @@ fn restore(global: &Global, restore: &Restore) -> anyhow::Result<()> {
     let from = restore.from.as_deref().or_else(|| copy_on_shelf(node));
     let kept = Kept::find(global, &config, from)?;
     // Before anybody fetches the recovery key.
-    kept.node(&restore.node)?;
+    let id = kept.node(&restore.node)?;
+    // The shelves of a node that was removed while it was down know nothing of that.
+    let known = Inventory::load(&config.admin_dir).ok().flatten();
+    ensure!(
+        !known.is_some_and(|known| known.has_removed(id)),
+        "node {name} was removed or replaced, and cannot come back: empty its shelves, and use holdfast node replace {name}",
+        name = node.name
+    );
     let lost = Lost {
         node,
         state_dir,

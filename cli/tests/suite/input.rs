@@ -4,6 +4,7 @@ use std::fs;
 use std::process::Command;
 
 use cluster_config::tls::CertificateFiles;
+use cluster_config::{FormerNode, FoundingPlan, INVENTORY_FILE, Inventory};
 
 use super::site::{Site, tool};
 
@@ -89,6 +90,41 @@ fn a_node_that_was_added_to_the_file_is_not_called_right_and_not_restored() {
     }
     let restored = site.run(&["node", "restore", "n3", "--from", site.path("n1").to_str().unwrap()]);
     restored.assert_is(1, &["has no node n3", "holdfast node add n3"]);
+}
+
+/// A cluster of which only the administrator's tool knows that n2 is removed.
+fn without_n2() -> Site {
+    let site = Site::new();
+    let mut inventory = Inventory::of(&FoundingPlan::load(&site.path("n1")).unwrap());
+    let gone = inventory.nodes.remove(1);
+    inventory.removed.push(FormerNode {
+        id: gone.id,
+        name: gone.name,
+        is_refused: false,
+    });
+    (inventory.is_as_founded, inventory.revision) = (false, (0, 1));
+    fs::write(site.path("admin").join(INVENTORY_FILE), inventory.to_toml().unwrap()).unwrap();
+    site
+}
+
+#[test]
+fn a_node_that_was_removed_is_not_restored() {
+    let site = without_n2();
+    let restored = site.run(&["node", "restore", "n2", "--from", site.path("n2").to_str().unwrap()]);
+    restored.assert_is(1, &["was removed or replaced"]);
+}
+
+#[test]
+fn the_file_of_a_changed_cluster_says_nothing_of_its_replicas_on_any_machine() {
+    let site = without_n2();
+    let on_a_node = shown(&site, &["config", "check"]);
+    for node in ["n1", "n2"] {
+        fs::remove_dir_all(site.path(node)).unwrap();
+    }
+    for checked in [on_a_node, shown(&site, &["config", "check"])] {
+        assert!(checked.contains("node n2 was removed"), "{checked}");
+        assert!(!checked.contains(" each") && !checked.contains("survived"), "{checked}");
+    }
 }
 
 /// A cluster whose first node has two accounts, a removed one and an alias, and takes every change.

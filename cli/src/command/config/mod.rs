@@ -47,11 +47,19 @@ fn check(global: &Global) -> anyhow::Result<()> {
     let config = global.cluster()?;
     let left = config.check_certificate(SystemTime::now())?;
     let shelves: usize = config.nodes.iter().map(|node| node.shelves.len()).sum();
-    let differences = differences(&config)?;
+    let (differences, has_changed) = differences(&config)?;
     let verdict = if differences.is_empty() {
         "is right"
     } else {
         "differs from the cluster"
+    };
+    // The file has groups and replicas for the founding. Its default for replicas even changes with the number of shelves.
+    let (groups, safety) = if has_changed {
+        ("holdfast status shows its groups and replicas".to_owned(), Vec::new())
+    } else {
+        let groups = counted(config.groups as usize, "mail group", "mail groups");
+        let replicas = counted(config.replication, "replica each", "replicas each");
+        (format!("{groups} with {replicas}"), safety(&config, shelves))
     };
     let checked = Checked {
         file: config.file.display().to_string(),
@@ -60,19 +68,17 @@ fn check(global: &Global) -> anyhow::Result<()> {
         shelves,
         groups: config.groups,
         replication: config.replication,
-        warnings: [warnings(&config, shelves, left), differences].concat(),
+        warnings: [safety, warnings(&config, left), differences].concat(),
     };
     if global.json {
         return output::json(&checked);
     }
     let text = format!(
-        "{} {verdict}: cluster {}, {}, {}, {} with {}",
+        "{} {verdict}: cluster {}, {}, {}, {groups}",
         checked.file,
         config.name,
         counted(config.nodes.len(), "node", "nodes"),
         counted(shelves, "shelf", "shelves"),
-        counted(config.groups as usize, "mail group", "mail groups"),
-        counted(config.replication, "replica each", "replicas each"),
     );
     if !global.quiet {
         output::line(&text)?;
@@ -87,7 +93,8 @@ pub(super) fn counted(number: usize, one: &str, many: &str) -> String {
     format!("{number} {}", if number == 1 { one } else { many })
 }
 
-fn warnings(config: &ClusterConfig, shelves: usize, left: Option<Duration>) -> Vec<String> {
+/// Warns of losses that a cluster would not survive if it were founded with this file.
+fn safety(config: &ClusterConfig, shelves: usize) -> Vec<String> {
     let mut lines = Vec::new();
     if config.replication == 1 {
         let why = if shelves < 3 {
@@ -101,6 +108,11 @@ fn warnings(config: &ClusterConfig, shelves: usize, left: Option<Duration>) -> V
         let some = "the loss of a shelf is survived, that of a machine may not be: it takes three nodes";
         lines.push(some.to_owned());
     }
+    lines
+}
+
+fn warnings(config: &ClusterConfig, left: Option<Duration>) -> Vec<String> {
+    let mut lines = Vec::new();
     if let Some(left) = left.filter(|left| *left < CERTIFICATE_ENDS_SOON) {
         lines.push(format!(
             "the certificate for mail clients expires in {} days",
@@ -125,11 +137,14 @@ fn unintended(Setting { key, value, from }: &Setting) -> Option<String> {
     Some(format!("{from}: {key}: {value:?} has {odd}"))
 }
 
-/// Where the file differs from the founding plan, if a node of this machine has that.
-fn differences(config: &ClusterConfig) -> anyhow::Result<Vec<String>> {
+/// Where the file differs from what this machine knows of the cluster, and whether nodes or shelves have changed since the founding.
+fn differences(config: &ClusterConfig) -> anyhow::Result<(Vec<String>, bool)> {
     let mut dirs = config.nodes.iter().map(|node| &node.state_dir);
     let Some(dir) = dirs.find(|dir| dir.join(PLAN_FILE).is_file()) else {
-        return Ok(Vec::new());
+        let known = Inventory::load(&config.admin_dir).ok().flatten();
+        return Ok(known
+            .map(|known| (known.differences(config), !known.is_as_founded))
+            .unwrap_or_default());
     };
     let plan = FoundingPlan::load(dir)?;
     let differences = plan.differences(config).into_iter();
@@ -142,5 +157,5 @@ fn differences(config: &ClusterConfig) -> anyhow::Result<Vec<String>> {
         }
     }
     lines.extend(inventory.differences(config));
-    Ok(lines)
+    Ok((lines, !inventory.is_as_founded))
 }
