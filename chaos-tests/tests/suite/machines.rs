@@ -83,7 +83,7 @@ fn add_a_node_while_another_is_away(cluster: &mut Cluster) {
 }
 
 fn exchange_a_shelf(cluster: &Cluster) {
-    expect(cluster, "shelf add n1/b", 1, "write a [[node.shelf]] table");
+    expect(cluster, "shelf add n1/b", 1, "add it to the shelves of the node");
     let text = fs::read_to_string(cluster.file()).expect("it was read before");
     let table = "[[node.shelf]]\nname = 'b'\npath = 'n1/b'\nweight = 200\n\n[[node.shelf]]";
     fs::write(cluster.file(), text.replacen("[[node.shelf]]", table, 1)).expect("it can be written");
@@ -163,7 +163,7 @@ fn join(cluster: &mut Cluster, verb: &str, node: u16) {
         .rsplit_once(' ')
         .expect("a key");
     let arguments = ["node", verb, &format!("n{node}"), "--here"];
-    judge(&cluster.tool_reading(key, &arguments), 0, "--init-shelves").unwrap();
+    judge(&cluster.tool_reading(key, &arguments), 0, "as that user").unwrap();
     judge(&cluster.tool(&arguments), 0, "was entered before").unwrap();
     judge(&node_program(cluster, node, &["--init-shelves"]), 0, "shelf made").unwrap();
     cluster.start_node(node);

@@ -3,6 +3,7 @@
 use std::fs;
 use std::process::Command;
 
+use cluster_config::admin::{AddShelf, Call};
 use cluster_config::tls::CertificateFiles;
 use cluster_config::{FormerNode, FoundingPlan, INVENTORY_FILE, Inventory};
 
@@ -125,6 +126,31 @@ fn the_file_of_a_changed_cluster_says_nothing_of_its_replicas_on_any_machine() {
         assert!(checked.contains("node n2 was removed"), "{checked}");
         assert!(!checked.contains(" each") && !checked.contains("survived"), "{checked}");
     }
+}
+
+#[test]
+fn a_shelf_that_is_added_again_while_it_is_down_gets_a_warning() {
+    let mut site = Site::new();
+    let inventory = Inventory::of(&FoundingPlan::load(&site.path("n1")).unwrap());
+    let name = &inventory.nodes[0].shelves[0].name;
+    let report = serde_json::json!({
+        "node": "n1", "name": name, "state": "link-down", "since_ms": 1,
+        "means": "", "next": "", "advice": "", "evidence": [], "replicas": []
+    });
+    let (shelf, added) = (format!("n1/{name}"), serde_json::to_string(&inventory).unwrap());
+    site.play(0, move |path| {
+        Some((
+            200,
+            if path == AddShelf::PATH {
+                added.clone()
+            } else {
+                report.to_string()
+            },
+        ))
+    });
+    let output = site.output(&["shelf", "add", &shelf]);
+    let said = String::from_utf8_lossy(&output.stderr);
+    assert!(output.status.success() && said.contains("is not healthy"), "{said}");
 }
 
 /// A cluster whose first node has two accounts, a removed one and an alias, and takes every change.

@@ -102,7 +102,7 @@ pub(super) async fn add_shelf(node: Node, call: AddShelf) -> Result<Inventory, F
         .and_then(|own| Some((own, own.shelves.iter().find(|dir| dir.name.as_str() == name)?)));
     let Some((own, dir)) = written else {
         return Err(Fail::refused(format_args!(
-            "{} on the machine of {} has no shelf {name} for it: write a [[node.shelf]] table there first",
+            "{} on the machine of {} has no shelf {name} for it: add it to the shelves of the node in that file first",
             config.file.display(),
             view.node
         )));

@@ -148,5 +148,8 @@ fn next_steps(config: &ClusterConfig, node: &NodeConfig, dir: &Path) -> String {
         }
     };
     let run = format!("    holdfast-node --config {file} --node {name}");
-    format!("{carry}next, make its shelves, once, and then run the node:\n{run} --init-shelves\n{run}")
+    format!(
+        "{carry}give {to} and its shelves to the user that runs the node\n\
+         next, as that user, make its shelves, once, and then run the node:\n{run} --init-shelves\n{run}"
+    )
 }

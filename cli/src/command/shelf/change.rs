@@ -1,13 +1,13 @@
 //! `holdfast shelf add` and `remove`. The cluster file of the tool need not have the shelf.
 
 use anyhow::Context;
-use cluster_config::admin::{AddShelf, RemoveShelf};
+use cluster_config::admin::{AddShelf, RemoveShelf, ShelfState};
 
 use super::Which;
 use crate::admin_client::AdminClient;
 use crate::command::ca::no_node;
 use crate::command::machines::{learn, losses};
-use crate::command::{Changed, Global};
+use crate::command::{Changed, Global, note};
 
 /// Which shelf is to go.
 #[derive(clap::Args)]
@@ -43,6 +43,12 @@ pub(super) fn add(global: &Global, mut client: AdminClient, which: &Which, accep
     let (what, done) = (&which.shelf, "added");
     let entry = inventory.node(&call.node).and_then(|node| node.shelf(&call.shelf));
     let traits = entry.with_context(|| format!("{what} was removed meanwhile"))?.traits();
+    // The cluster may have had it before, on a disk that is gone.
+    if super::ask(global, &client, which).is_ok_and(|report| report.row.state != ShelfState::Healthy) {
+        note(&format!(
+            "warning: {what} is not healthy: holdfast shelf explain {what} says what to do"
+        ));
+    }
     global.done(
         &format!("{what} is in the cluster, with {traits}"),
         &Changed { what, done },
