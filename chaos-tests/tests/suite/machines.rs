@@ -83,7 +83,7 @@ fn add_a_node_while_another_is_away(cluster: &mut Cluster) {
 }
 
 fn exchange_a_shelf(cluster: &Cluster) {
-    expect(cluster, "shelf add n1/b", 1, "write a [[node.shelf]] table");
+    expect(cluster, "shelf add n1/b", 1, "add it to the shelves of the node");
     let text = fs::read_to_string(cluster.file()).expect("it was read before");
     let table = "[[node.shelf]]\nname = 'b'\npath = 'n1/b'\nweight = 200\n\n[[node.shelf]]";
     fs::write(cluster.file(), text.replacen("[[node.shelf]]", table, 1)).expect("it can be written");
@@ -97,6 +97,7 @@ fn exchange_a_shelf(cluster: &Cluster) {
 }
 
 fn drain_and_remove_a_node(cluster: &Cluster) {
+    expect(cluster, "shelf remove n2/shelf1", 1, "would have no shelf");
     expect(cluster, "node remove n2", 1, "still holds replicas");
     eventually(cluster, "node drain n2", 0, "n2: it is empty");
     for _ in 0..2 {
@@ -120,9 +121,12 @@ fn replace_a_lost_node(cluster: &mut Cluster) {
 fn refuse_a_running_node(cluster: &Cluster) {
     let file = cluster.node_dir(4).join(INVENTORY_FILE);
     let before = fs::read(&file).expect("it has one");
-    eventually(cluster, "node refuse n4", 1, "--accept-risk");
+    eventually(cluster, "node refuse n4", 1, "at once, add --accept-risk");
     expect(cluster, "node refuse n4 --accept-risk", 0, "are given up");
     until("n4 stops", || !cluster.is_running(4));
+    until("status does not count on the mail of n4", || {
+        cluster.status().0["survival"]["mail"]["nodes_any"] == 0
+    });
     // As in a backup of that machine, which knows nothing of the refusal.
     fs::write(file, before).expect("it can be written");
     fs::remove_dir_all(cluster.node_dir(4).join("a")).expect("it was there");
@@ -147,7 +151,7 @@ fn the_refusal_outlasts_restarts(cluster: &mut Cluster) {
     judge(
         &node_program(cluster, 4, &[]),
         78,
-        "removed from the cluster, says node n3",
+        "says node n3, and no other node answers it. Its data is not deleted. If no administrator has removed, replaced",
     )
     .unwrap();
 }
@@ -159,7 +163,7 @@ fn join(cluster: &mut Cluster, verb: &str, node: u16) {
         .rsplit_once(' ')
         .expect("a key");
     let arguments = ["node", verb, &format!("n{node}"), "--here"];
-    judge(&cluster.tool_reading(key, &arguments), 0, "--init-shelves").unwrap();
+    judge(&cluster.tool_reading(key, &arguments), 0, "as that user").unwrap();
     judge(&cluster.tool(&arguments), 0, "was entered before").unwrap();
     judge(&node_program(cluster, node, &["--init-shelves"]), 0, "shelf made").unwrap();
     cluster.start_node(node);
