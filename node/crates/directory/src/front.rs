@@ -14,10 +14,10 @@ use replication::{Command, GroupClient, ProposeError, Token};
 use super::command::{AddAccount, Announce, ChangeReply, DirectoryCommand, GroupAtLevel, RaiseLevel};
 use super::limits::{CHANGE_WITHIN, LOCAL_READ_WITHIN, PAGE_ROWS_MAX, READ_INDEX_WITHIN};
 use super::query::{
-    AccountSummary, AliasSummary, DomainSummary, JournalEntry, LoginRecord, LoginReply, Page, Recipient,
+    AccountSummary, AliasSummary, DomainSummary, JournalEntry, Keyring, LoginRecord, LoginReply, Page, Recipient,
     RemovedSummary, Reply, Request, Resolution, Topology,
 };
-use super::record::{self, Account, Policy, Sending};
+use super::record::{self, Account, Policy, SecretName, Sending};
 use super::rejection::Rejection;
 
 /// The directory cannot be read as the question needs it. Always temporary.
@@ -381,6 +381,17 @@ impl Directory {
     pub async fn sealed_authority_key(&self, read: Read) -> Result<Option<String>, Unavailable> {
         match self.ask(&Request::AuthorityKey, read).await? {
             Reply::AuthorityKey(sealed) => Ok(sealed),
+            other => Err(unexpected(&other)),
+        }
+    }
+
+    /// A secret and the keys of all nodes. Ask only from [`Level::NODE_KEYS`] on.
+    ///
+    /// # Errors
+    /// When the directory cannot answer.
+    pub async fn keyring(&self, name: SecretName, read: Read) -> Result<Keyring, Unavailable> {
+        match self.ask(&Request::Keyring(name), read).await? {
+            Reply::Keyring(keyring) => Ok(keyring),
             other => Err(unexpected(&other)),
         }
     }

@@ -8,7 +8,7 @@
 
 use mail_model::{AccountId, Address, Domain, GroupId, NodeId, ReplicaId, ShelfId};
 
-use super::record::Target;
+use super::record::{SecretName, Target};
 
 pub(super) const CLUSTER: &[u8] = &[0x01];
 pub(super) const POLICY: &[u8] = &[0x02];
@@ -36,6 +36,7 @@ pub(super) const REMOVED_NODES: &[u8] = &[0x22];
 pub(super) const REMOVED_SHELVES: &[u8] = &[0x23];
 /// How often nodes and shelves have changed.
 pub(super) const MACHINE_CHANGES: &[u8] = &[0x24];
+pub(super) const SECRETS: &[u8] = &[0x25];
 
 /// The goal for seats and groups, and the groups that are forming.
 pub(super) const SEATS: &[u8] = &[0x28];
@@ -62,6 +63,10 @@ pub(super) fn removed_node(id: NodeId) -> Vec<u8> {
 
 pub(super) fn removed_shelf(id: ShelfId) -> Vec<u8> {
     [REMOVED_SHELVES, &id.0].concat()
+}
+
+pub(super) fn secret(name: SecretName) -> Vec<u8> {
+    [SECRETS, &[name as u8]].concat()
 }
 
 pub(super) fn group(id: GroupId) -> Vec<u8> {

@@ -41,16 +41,16 @@ pub use command::{
     RestoreAccount, RetireReplicas, SetCatchAll, SetCredentials, SetPolicy, SetQuota, SetSendAs, SteerRebalance,
 };
 pub use command::{AddNode, AddShelf, AddedShelf, DrainNode, RemoveNode, RemoveShelf, SetAddress};
-pub use command::{ChangeSeats, SetSeats};
+pub use command::{ChangeSeats, SetNodeKey, SetSeats, SetSecret};
 pub use front::{ChangeError, Directory, NewAccount, Read, Unavailable, Unresolved};
 pub use machine::DirectoryMachine;
 pub use query::{
-    AccountSummary, AliasSummary, DomainSummary, GroupInfo, JournalEntry, LoginRecord, NodeInfo, Page, Recipient,
-    RemovedSummary, ReplicaInfo, ShelfInfo, Topology,
+    AccountSummary, AliasSummary, DomainSummary, GroupInfo, JournalEntry, Keyring, LoginRecord, NodeInfo, Page,
+    Recipient, RemovedSummary, ReplicaInfo, ShelfInfo, Topology,
 };
 pub use record::{
     Account, AccountState, Cluster, Credential, DomainKind, Event, ForeignFrom, Group, Node, Policy, RemovedAccount,
     Replica, SendAs, Sending, Shelf, Subject, Target,
 };
-pub use record::{NodeAddress, RemovedNode, RemovedShelf, ShelfTraits};
+pub use record::{Envelope, NodeAddress, NodeKey, RemovedNode, RemovedShelf, SealedSecret, SecretName, ShelfTraits};
 pub use rejection::Rejection;

@@ -370,6 +370,10 @@ pub enum Rejection {
         #[n(0)]
         name: String,
     },
+    /// The sender has read a key or a secret that has changed since.
+    #[n(74)]
+    #[error("a key of a node or a secret has changed meanwhile")]
+    KeysChanged,
     /// No group has this id.
     #[n(38)]
     #[error("there is no group {group}")]

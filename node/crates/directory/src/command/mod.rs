@@ -38,6 +38,7 @@ mod set_credentials;
 mod set_policy;
 mod set_quota;
 mod set_seats;
+mod set_secret;
 mod set_send_as;
 mod steer_rebalance;
 
@@ -61,7 +62,7 @@ pub use erasure::{BeginErasure, EndErasure};
 pub use found::{FirstPolicy, Found, NewNode, NewReplica, NewShelf};
 pub use go_on_from::GoOnFrom;
 pub use group_at_level::GroupAtLevel;
-pub use machines::{AddNode, AddShelf, AddedShelf, DrainNode, RemoveNode, RemoveShelf, SetAddress};
+pub use machines::{AddNode, AddShelf, AddedShelf, DrainNode, RemoveNode, RemoveShelf, SetAddress, SetNodeKey};
 pub use note_events::NoteEvents;
 pub use note_foreign_from::NoteForeignFrom;
 pub use raise_level::RaiseLevel;
@@ -78,6 +79,7 @@ pub use set_credentials::SetCredentials;
 pub use set_policy::{PolicyChange, SetPolicy};
 pub use set_quota::SetQuota;
 pub use set_seats::SetSeats;
+pub use set_secret::SetSecret;
 pub use set_send_as::SetSendAs;
 pub use steer_rebalance::SteerRebalance;
 
@@ -175,6 +177,10 @@ pub enum DirectoryCommand {
     AddShelf(#[n(0)] AddShelf),
     #[n(38)]
     RemoveShelf(#[n(0)] RemoveShelf),
+    #[n(39)]
+    SetNodeKey(#[n(0)] SetNodeKey),
+    #[n(40)]
+    SetSecret(#[n(0)] SetSecret),
 }
 
 /// What a command answers.
@@ -225,6 +231,7 @@ impl DirectoryCommand {
             | Self::SetSeats(_)
             | Self::ChangeSeats(_)
             | Self::SteerRebalance(_) => Level::GROWTH,
+            Self::SetNodeKey(_) | Self::SetSecret(_) => Level::NODE_KEYS,
             Self::DrainShelf(command) if command.accept_risk => Level::RISKY_DRAINS,
             Self::SetPolicy(command) if command.needs_account_rules() => Level::ACCOUNT_RULES,
             Self::SetSendAs(_) | Self::NoteForeignFrom(_) => Level::ACCOUNT_RULES,
@@ -266,6 +273,8 @@ impl DirectoryCommand {
             Self::DrainNode(command) => command.apply(txn, at),
             Self::AddShelf(command) => command.apply(txn, at),
             Self::RemoveShelf(command) => command.apply(txn, at),
+            Self::SetNodeKey(command) => command.apply(txn, at),
+            Self::SetSecret(command) => command.apply(txn, at),
             Self::GoOnFrom(command) => command.apply(txn, at),
             Self::RestoreAccount(command) => command.apply(txn, at),
             Self::BeginErasure(command) => command.apply(txn, at),
@@ -322,6 +331,8 @@ into_command!(
     DrainNode,
     AddShelf,
     RemoveShelf,
+    SetNodeKey,
+    SetSecret,
     GoOnFrom,
     RestoreAccount,
     BeginErasure,
@@ -351,6 +362,15 @@ fn ensure_account_rules(at: &AppliedAt) -> Result<(), Refused> {
 fn ensure_growth(at: &AppliedAt) -> Result<(), Refused> {
     if at.level < Level::GROWTH {
         let reason = format!("it needs level {}", Level::GROWTH);
+        return Err(Rejection::Unreadable { reason }.into());
+    }
+    Ok(())
+}
+
+/// The same for [`Level::NODE_KEYS`].
+fn ensure_node_keys(at: &AppliedAt) -> Result<(), Refused> {
+    if at.level < Level::NODE_KEYS {
+        let reason = format!("it needs level {}", Level::NODE_KEYS);
         return Err(Rejection::Unreadable { reason }.into());
     }
     Ok(())

@@ -2,6 +2,7 @@
 
 mod events;
 mod identities;
+mod keys;
 mod listing;
 mod login;
 mod resolve;
@@ -12,6 +13,7 @@ use minicbor::{Decode, Encode};
 use replication::{ShelfError, StateView};
 
 pub use events::JournalEntry;
+pub use keys::Keyring;
 pub use listing::{AccountSummary, AliasSummary, DomainSummary, Page, RemovedSummary};
 pub use login::LoginRecord;
 pub(super) use login::LoginReply;
@@ -20,7 +22,7 @@ pub(super) use resolve::{Reach, Resolution, reach};
 pub(crate) use topology::topology;
 pub use topology::{GroupInfo, NodeInfo, ReplicaInfo, ShelfInfo, Topology};
 
-use super::record::{self, Account, Policy, Sending};
+use super::record::{self, Account, Policy, SecretName, Sending};
 use super::rows;
 
 /// A question, as it travels to the replica that answers it.
@@ -105,6 +107,9 @@ pub(super) enum Request {
         #[n(1)]
         limit: u32,
     },
+    /// From level 5 on.
+    #[n(26)]
+    Keyring(#[n(0)] SecretName),
 }
 
 /// An answer, one variant per kind of question.
@@ -148,6 +153,8 @@ pub(super) enum Reply {
     Sending(#[n(0)] Sending),
     #[n(25)]
     Senders(#[n(0)] Page<(AccountId, Sending)>),
+    #[n(26)]
+    Keyring(#[n(0)] Keyring),
 }
 
 /// Answers an encoded request by an encoded reply.
@@ -174,6 +181,7 @@ fn reply(view: &StateView, request: &Request) -> Result<Reply, ShelfError> {
         Request::Removed { after, limit } => Reply::Removed(listing::removed(view, *after, *limit)?),
         Request::Sending(id) => Reply::Sending(rows::sending(view, *id)?),
         Request::Senders { after, limit } => Reply::Senders(listing::senders(view, *after, *limit)?),
+        Request::Keyring(name) => Reply::Keyring(keys::keyring(view, *name)?),
         Request::Topology => Reply::Topology(topology(view)?),
         Request::AuthorityKey => Reply::AuthorityKey(rows::authority_key(view)?),
         Request::Policy => Reply::Policy(rows::policy(view)?),

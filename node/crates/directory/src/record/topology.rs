@@ -4,7 +4,7 @@ use mail_model::{AccountId, ClusterId, GroupId, Level, LevelMark, NodeId, Replic
 use minicbor::{Decode, Encode};
 use placement::{Assignment, Stage, VoteChange};
 
-use super::{NodeAddress, ShelfTraits};
+use super::{NodeAddress, NodeKey, ShelfTraits};
 
 /// The cluster and its counters, which only grow: no id is given twice.
 #[derive(Clone, Debug, PartialEq, Eq, Encode, Decode)]
@@ -80,6 +80,9 @@ pub struct Node {
     /// `None` until a founding node has entered it, at [`Level::GROWTH`].
     #[n(3)]
     pub address: Option<NodeAddress>,
+    /// `None` until the node has entered it, at [`Level::NODE_KEYS`].
+    #[n(4)]
+    pub key: Option<NodeKey>,
 }
 
 impl Node {
@@ -90,6 +93,7 @@ impl Node {
             knows: None,
             program: None,
             address: None,
+            key: None,
         }
     }
 }

@@ -8,6 +8,7 @@ mod add_node;
 mod add_shelf;
 mod drain_node;
 mod remove;
+mod set_node_key;
 #[cfg(test)]
 mod tests;
 
@@ -18,6 +19,7 @@ pub use self::add_node::{AddNode, SetAddress};
 pub use self::add_shelf::{AddShelf, AddedShelf};
 pub use self::drain_node::DrainNode;
 pub use self::remove::{RemoveNode, RemoveShelf};
+pub use self::set_node_key::SetNodeKey;
 use super::{ChangeReply, ensure_growth};
 use crate::query::{self, ShelfInfo, Topology};
 use crate::record::Node;

@@ -22,6 +22,7 @@ mod level_0;
 mod level_2;
 mod level_3;
 mod level_4;
+mod level_5;
 mod limits;
 mod log;
 mod recorder;
@@ -91,6 +92,7 @@ const LOGS: &[(&str, &str)] = &[
     ("level-4/directory-rebalance", "4f286b7a9cb09ee6"),
     ("level-4/directory-seats", "f761531131040bc1"),
     ("level-4/directory-machines", "4cb8d2824bd7e936"),
+    ("level-5/directory-keys", "2b56ddbea3b7235e"),
     ("every-level/directory-levels", "99379bca0944d4ac"),
     ("every-level/directory-founded-at-a-level", "a8bfe4dfdccc9cfd"),
     ("every-level/directory-founded-with-a-policy", "47f31d0c08af43b3"),
@@ -217,6 +219,7 @@ fn every_script_has_its_log() {
         .chain(every_level::SCRIPTS)
         .chain(level_3::SCRIPTS.into_iter().flatten())
         .chain(level_4::SCRIPTS.iter().copied().flatten())
+        .chain(level_5::SCRIPTS)
     {
         if log::path(name).exists() {
             missing.extend((!known.contains(name)).then(|| format!("{name}: not in the list of logs")));

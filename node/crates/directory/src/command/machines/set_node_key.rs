@@ -1,0 +1,48 @@
+//! SetNodeKey: a node enters its first key, a renewed one, or one from a new certificate of the CA.
+//!
+//! Invariant: the key of a node only gives way to a later one, and only for a sender that knows the present one.
+
+use mail_model::NodeId;
+use minicbor::{Decode, Encode};
+use replication::{AppliedAt, StateTxn};
+
+use super::{ChangeReply, before, changed, existing};
+use crate::command::ensure_node_keys;
+use crate::record::{Node, NodeKey};
+use crate::rejection::{Refused, Rejection};
+use crate::{key, rows};
+
+/// Makes a key the one that counts for a node.
+#[derive(Clone, Debug, PartialEq, Eq, Encode, Decode)]
+pub struct SetNodeKey {
+    /// Which node.
+    #[n(0)]
+    pub node: NodeId,
+    /// What its row has now.
+    #[n(1)]
+    pub replaces: Option<NodeKey>,
+    /// What it has from now on.
+    #[n(2)]
+    pub key: NodeKey,
+}
+
+impl SetNodeKey {
+    pub(in crate::command) fn apply(&self, txn: &mut StateTxn<'_>, at: &AppliedAt) -> Result<ChangeReply, Refused> {
+        ensure_node_keys(at)?;
+        let topology = before(txn, at)?;
+        let record = existing(&topology, self.node)?;
+        if record.key == Some(self.key) {
+            return Ok(ChangeReply::Done);
+        }
+        let rank = |key: NodeKey| (key.admission, key.renewals);
+        if record.key != self.replaces || record.key.is_some_and(|old| rank(old) >= rank(self.key)) {
+            return Err(Rejection::KeysChanged.into());
+        }
+        let record = Node {
+            key: Some(self.key),
+            ..record.clone()
+        };
+        rows::write(txn, key::node(self.node), &record);
+        Ok(changed(txn, &topology))
+    }
+}

@@ -1,0 +1,62 @@
+//! The keys of nodes, and the secrets that are sealed to them, from [`mail_model::Level::NODE_KEYS`] on. The directory stores
+//! these bytes, and can open none of them.
+
+use mail_model::NodeId;
+use minicbor::{Decode, Encode};
+
+/// The key of a node that counts. `docs/developer/keys.md` has the rules.
+#[derive(Clone, Copy, Debug, PartialEq, Eq, Encode, Decode)]
+pub struct NodeKey {
+    /// The number of the certificate by which the CA admitted the node. A later one has a higher number.
+    #[n(0)]
+    pub admission: u64,
+    /// How often the node has renewed its key since.
+    #[n(1)]
+    pub renewals: u32,
+    /// SHA-256 of the public key that the node shows in handshakes.
+    #[cbor(n(2), with = "minicbor::bytes")]
+    pub fingerprint: [u8; 32],
+    /// The public key that secrets are sealed to (X25519).
+    #[cbor(n(3), with = "minicbor::bytes")]
+    pub encryption: [u8; 32],
+}
+
+/// What a secret is for. Another one needs a new level.
+#[derive(Clone, Copy, Debug, PartialEq, Eq, Encode, Decode)]
+#[cbor(index_only)]
+pub enum SecretName {
+    /// The keys of the TLS session tickets that mail programs get.
+    #[n(0)]
+    TicketKeys = 0,
+}
+
+/// A secret of the cluster.
+#[derive(Clone, Debug, PartialEq, Eq, Encode, Decode)]
+pub struct SealedSecret {
+    /// Counts from 1 how often it was set.
+    #[n(0)]
+    pub version: u64,
+    /// When its content was made, in milliseconds since 1970, by the clock of the node that made it.
+    #[n(1)]
+    pub made_ms: u64,
+    /// The content, once for each node, in the order of their ids.
+    #[n(2)]
+    pub envelopes: Vec<Envelope>,
+    /// The content, sealed to the key of the CA, which the recovery key opens.
+    #[cbor(n(3), with = "minicbor::bytes")]
+    pub for_recovery: Vec<u8>,
+}
+
+/// A secret that is sealed to one node.
+#[derive(Clone, Debug, PartialEq, Eq, Encode, Decode)]
+pub struct Envelope {
+    /// Which node.
+    #[n(0)]
+    pub node: NodeId,
+    /// Its [`NodeKey::encryption`] at that time.
+    #[cbor(n(1), with = "minicbor::bytes")]
+    pub key: [u8; 32],
+    /// What that key opens.
+    #[cbor(n(2), with = "minicbor::bytes")]
+    pub sealed: Vec<u8>,
+}

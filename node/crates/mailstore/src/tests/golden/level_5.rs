@@ -1,0 +1,80 @@
+//! The script of level 5: nodes enter and renew their keys, and seal a secret to them.
+
+use directory::limits::ENVELOPE_BYTES_MAX;
+use directory::testing::{announce, founding, newcomer};
+use directory::{Envelope, NodeKey, RemoveNode, SealedSecret, SecretName, SetNodeKey, SetSecret};
+use mail_model::NodeId;
+
+use super::Script;
+use super::log::Machine::Directory;
+use super::recorder::Recorder;
+
+pub(super) const SCRIPTS: &[Script] = &[("level-5/directory-keys", Directory, keys)];
+
+fn key(admission: u8, renewals: u8) -> NodeKey {
+    NodeKey {
+        admission: admission.into(),
+        renewals: renewals.into(),
+        fingerprint: [admission + renewals; 32],
+        encryption: [admission + renewals; 32],
+    }
+}
+
+fn set(node: u8, replaces: Option<NodeKey>, key: NodeKey) -> SetNodeKey {
+    let node = NodeId([node; 16]);
+    SetNodeKey { node, replaces, key }
+}
+
+fn seal(version: u64, to: &[(u8, NodeKey)]) -> SetSecret {
+    let envelope = |(node, key): &(u8, NodeKey)| Envelope {
+        node: NodeId([*node; 16]),
+        key: key.encryption,
+        sealed: vec![*node; 3],
+    };
+    SetSecret {
+        name: SecretName::TicketKeys,
+        secret: SealedSecret {
+            version,
+            made_ms: 7,
+            envelopes: to.iter().map(envelope).collect(),
+            for_recovery: vec![0; 3],
+        },
+    }
+}
+
+fn keys(log: &mut Recorder) {
+    let (first, renewed, readmitted) = (key(10, 0), key(10, 2), key(20, 0));
+    log.changed(founding());
+    log.about("a key gives way only to a later one, and only for a sender that knows it");
+    log.changed(set(1, None, first));
+    log.changed(set(1, None, first));
+    log.unchanged(set(1, None, renewed));
+    log.changed(set(1, Some(first), renewed));
+    log.unchanged(set(1, Some(renewed), first));
+    log.unchanged(set(1, Some(first), key(10, 3)));
+    log.changed(set(1, Some(renewed), readmitted));
+    log.outcome(announce(1, 5));
+    log.unchanged(set(4, None, first));
+    log.changed(newcomer(4));
+    log.changed(set(4, None, first));
+    log.about("a secret is sealed only to present keys, one version after the other");
+    let both = [(1, readmitted), (4, first)];
+    log.unchanged(seal(1, &[]));
+    log.unchanged(seal(1, &[(4, first), (1, readmitted)]));
+    log.unchanged(seal(1, &[(1, renewed)]));
+    log.unchanged(seal(1, &[(2, first)]));
+    log.changed(seal(1, &both));
+    log.unchanged(seal(1, &both[..1]));
+    let mut long = seal(2, &both);
+    long.secret.envelopes[0].sealed = vec![0; ENVELOPE_BYTES_MAX + 1];
+    log.unchanged(long);
+    log.about("a refused node gets no secret and no key");
+    log.changed(RemoveNode {
+        node: newcomer(4).node,
+        give_up: true,
+        is_refused: true,
+    });
+    log.unchanged(seal(2, &both));
+    log.unchanged(set(4, Some(first), renewed));
+    log.changed(seal(2, &both[..1]));
+}
