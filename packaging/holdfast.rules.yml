@@ -140,6 +140,11 @@ groups:
         labels: { severity: ticket }
         annotations:
           summary: "Background work of a node has panicked: `holdfast events` has the message"
+      - alert: HoldfastKeyFailed
+        expr: increase(holdfast_events_total{kind="key-failed"}[1h]) > 0
+        labels: { severity: ticket }
+        annotations:
+          summary: "{{ $labels.instance }} cannot renew its key: `holdfast status` says why"
       # The events that docs/admin/events.md marks with "now", where no other alert has them.
       - alert: HoldfastEventUrgent
         expr: sum by (kind) (increase(holdfast_events_total{kind=~"shelf-unmended|copies-differ|losses"}[1h])) > 0

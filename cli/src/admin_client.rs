@@ -2,7 +2,8 @@
 //!
 //! Invariants
 //! - Only a node of this cluster is believed: its certificate is of the cluster's CA, for the host that was asked, and
-//!   a node's. The inventory in the administrator's directory says which nodes are removed: they are told nothing.
+//!   a node's. The inventory in the administrator's directory says which nodes are removed, and which keys count. Others
+//!   are told nothing.
 //! - A change is sent to another node only when the one before cannot have taken it. What may have taken effect is said
 //!   as such.
 //!
@@ -15,8 +16,9 @@ use std::time::Duration;
 use anyhow::{Context, anyhow};
 use bytes::Bytes;
 use cluster_config::admin::{Call, Failure, FailureKind};
+use cluster_config::keys::KnownKeys;
 use cluster_config::limits::REPLY_BYTES_MAX;
-use cluster_config::{ClusterConfig, Inventory, Listener, NodeConfig, tls};
+use cluster_config::{ClusterConfig, INVENTORY_FILE, Inventory, Listener, NodeConfig, tls};
 use futures::future::join_all;
 use http_body_util::{BodyExt, Full, Limited};
 use hyper::client::conn::http1;
@@ -102,6 +104,8 @@ pub struct AdminClient {
     /// The same with the nodes of the inventory.
     config: ClusterConfig,
     inventory: Option<Inventory>,
+    /// The keys of that inventory.
+    keys: KnownKeys,
     tls: Arc<ClientConfig>,
 }
 
@@ -122,12 +126,15 @@ impl AdminClient {
         })?;
         let tls = Arc::new(tls);
         let inventory = Inventory::load(&config.admin_dir)?;
+        let keys = credentials.known_keys().clone();
+        keys.set(inventory.as_ref().map_or(&[], |known| &known.keys));
         Ok(Self {
             config: inventory
                 .as_ref()
                 .map_or_else(|| config.clone(), |known| known.complete(&config)),
             written: config,
             inventory,
+            keys,
             tls,
         })
     }
@@ -140,13 +147,14 @@ impl AdminClient {
         let is_news = self
             .inventory
             .as_ref()
-            .map_or(!next.is_as_founded, |known| *known != next);
+            .map_or(next.needs_file(), |known| *known != next);
         if is_news && let Err(error) = found::save_inventory(&self.written.admin_dir, &next) {
             warnings.push(format!(
-                "later commands will not know which nodes were added or removed: {error}"
+                "later commands will not know which nodes were added or removed, and which keys count: {error}"
             ));
         }
         self.config = next.complete(&self.written);
+        self.keys.set(&next.keys);
         self.inventory = Some(next);
         warnings
     }
@@ -251,6 +259,12 @@ impl AdminClient {
         if self.inventory.as_ref().is_some_and(|known| known.has_removed(id)) {
             anyhow::bail!("shows the certificate of a node that was removed, and was told nothing");
         }
+        anyhow::ensure!(
+            self.keys.counts(chain),
+            "shows a key that no longer counts, and was told nothing. If it is the right machine, its log says what to do. If you \
+             have put the whole cluster back from a backup, delete {}",
+            self.config.admin_dir.join(INVENTORY_FILE).display()
+        );
         Ok(stream)
     }
 

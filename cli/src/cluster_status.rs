@@ -223,7 +223,7 @@ impl NodeStatus {
                     NodeState::Isolated
                 },
                 reason: if unheard_by.is_empty() {
-                    report.clock.or_else(|| failing(&report.workers))
+                    report.clock.or(report.key).or_else(|| failing(&report.workers))
                 } else {
                     Some(unheard(unheard_by))
                 },
@@ -452,6 +452,7 @@ mod tests {
             last_group: None,
             seats: None,
             clock: None,
+            key: None,
             workers: Vec::new(),
             crowding: Vec::new(),
             knows: None,

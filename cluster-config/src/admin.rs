@@ -155,6 +155,9 @@ pub struct NodeReport {
     /// What is wrong with its clock, if anything is.
     #[serde(default, skip_serializing_if = "Option::is_none")]
     pub clock: Option<String>,
+    /// What is wrong with its key, if anything is.
+    #[serde(default, skip_serializing_if = "Option::is_none")]
+    pub key: Option<String>,
     /// The highest level that its program knows; absent from a node of before there were levels.
     #[serde(default)]
     pub knows: Option<u32>,

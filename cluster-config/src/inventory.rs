@@ -2,8 +2,8 @@
 //! it before they can ask the directory.
 //!
 //! Invariants
-//! - An inventory never gives way to an older one, and never forgets a removed node.
-//! - There is no file while the cluster has the nodes and shelves of its founding.
+//! - An inventory never gives way to an older one, and never forgets a removed node or the latest key of a node.
+//! - There is no file while the cluster has the nodes and shelves of its founding, and no node has entered a key.
 
 mod compare;
 
@@ -14,6 +14,7 @@ use mail_model::{ClusterId, NodeId, ShelfId};
 use placement::{Labels, Spot};
 use serde::{Deserialize, Serialize};
 
+use crate::keys::KeyEntry;
 use crate::limits::SHELF_WEIGHT_DEFAULT;
 use crate::{FoundingPlan, Listener, NodeConfig, NodePlan, ShelfDir, ShelfPlan, id_text, text};
 
@@ -34,6 +35,9 @@ pub struct Inventory {
     pub nodes: Vec<NodeEntry>,
     /// Nodes whose certificates open nothing.
     pub removed: Vec<FormerNode>,
+    /// The keys that nodes have entered, from level 5 on.
+    #[serde(default, skip_serializing_if = "Vec::is_empty")]
+    pub keys: Vec<KeyEntry>,
 }
 
 /// One node.
@@ -118,6 +122,7 @@ impl Inventory {
             is_as_founded: true,
             nodes: plan.nodes.iter().map(node).collect(),
             removed: Vec::new(),
+            keys: Vec::new(),
         }
     }
 
@@ -157,7 +162,7 @@ impl Inventory {
         ))
     }
 
-    /// The newer of the two, without any node that either has removed.
+    /// The newer of the two, without any node that either has removed, and with the later key of each node.
     #[must_use]
     pub fn merged(&self, heard: &Self) -> Self {
         let (mut newer, older) = if heard.revision >= self.revision {
@@ -171,8 +176,32 @@ impl Inventory {
                 newer.removed.push(former.clone());
             }
         }
+        for key in &older.keys {
+            match newer.keys.iter_mut().find(|other| other.node == key.node) {
+                Some(other) if other.rank() < key.rank() => *other = *key,
+                Some(_) => {}
+                None => newer.keys.push(*key),
+            }
+        }
+        let removed = &newer.removed;
+        newer
+            .keys
+            .retain(|key| removed.iter().all(|former| former.id != key.node));
+        newer.keys.sort_by_key(|key| key.node);
         newer.is_as_founded &= older.is_as_founded;
         newer
+    }
+
+    /// Whether it says more than the founding plan does.
+    #[must_use]
+    pub fn needs_file(&self) -> bool {
+        !self.is_as_founded || !self.keys.is_empty()
+    }
+
+    /// The key that a node has entered.
+    #[must_use]
+    pub fn key(&self, node: NodeId) -> Option<&KeyEntry> {
+        self.keys.iter().find(|key| key.node == node)
     }
 
     /// The node of that name.

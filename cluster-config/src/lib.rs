@@ -15,6 +15,7 @@ mod file;
 mod founding;
 mod id_text;
 mod inventory;
+pub mod keys;
 pub mod limits;
 mod listener;
 mod name;

@@ -75,6 +75,9 @@ pub const SOCKET_PATH_BYTES_MAX: usize = 107;
 /// Name of a group of the system, in bytes (`LOGIN_NAME_MAX` of Linux).
 pub const GROUP_NAME_BYTES_MAX: usize = 255;
 
+/// Most renewals of a node's key after one admission. Each adds a certificate to every handshake, and TLS takes 64 KiB of them.
+pub const KEY_RENEWALS_MAX: u32 = 150;
+
 /// Most bytes of what an administrator's tool asks of a node.
 pub const CALL_BYTES_MAX: usize = 1 << 20;
 /// Most bytes of what a node answers to an administrator's tool.
@@ -107,5 +110,5 @@ mail_model::limits_table!("cluster-config":
     SHELF_PROBATION_S_DEFAULT, SHELF_PROBATION_S_MAX, REPLACE_AFTER_S_DEFAULT, REPLACE_AFTER_S_MAX,
     CONNECTIONS_DEFAULT, CONNECTIONS_HIGH, CONNECTIONS_PER_CLIENT_DEFAULT, CONNECTIONS_PER_CLIENT_PER_SECOND_DEFAULT,
     SOCKET_PATH_BYTES_MAX, GROUP_NAME_BYTES_MAX, CALL_BYTES_MAX, REPLY_BYTES_MAX, DEMO_PORT_STEP, DEMO_NODES_MAX,
-    DEMO_SHELVES_MAX, WRONG_KEYS_MAX, SHELF_WEIGHT_DEFAULT, SHELF_WEIGHT_MAX,
+    DEMO_SHELVES_MAX, WRONG_KEYS_MAX, SHELF_WEIGHT_DEFAULT, SHELF_WEIGHT_MAX, KEY_RENEWALS_MAX,
 );

@@ -2,7 +2,8 @@
 //! clients are met with (DESIGN D22). One provider, aws-lc-rs, named everywhere.
 //!
 //! Invariants
-//! - Nodes and administrators prove themselves by a certificate of the cluster's own CA, and trust no other one.
+//! - Nodes and administrators prove themselves by a certificate of the cluster's own CA, and trust no other one. A node that has renewed its
+//!   key shows a [lineage](crate::keys) that begins with such a certificate.
 //! - A node is who its certificate says: the DNS name `<node id>.node.holdfast`. A client checks it as the server's
 //!   name, a server reads it with [`peer_node`]. Administrators have names under `admin.holdfast`, so that neither
 //!   passes for the other; both calls refuse a certificate with names of both kinds.
@@ -10,18 +11,25 @@
 //!
 //! Must not know: sockets, QUIC, tasks.
 
+mod verifier;
+
 use std::io;
 use std::path::{Path, PathBuf};
 use std::sync::Arc;
 
 use mail_model::NodeId;
+use rustls::client::WebPkiServerVerifier;
+use rustls::client::danger::ServerCertVerifier;
 use rustls::crypto::{CryptoProvider, aws_lc_rs};
 use rustls::pki_types::{CertificateDer, PrivateKeyDer, ServerName};
 use rustls::server::WebPkiClientVerifier;
+use rustls::server::danger::ClientCertVerifier;
 use rustls::{ClientConfig, RootCertStore, ServerConfig};
 use x509_parser::extensions::GeneralName;
 use x509_parser::prelude::{FromDer, X509Certificate};
 
+use self::verifier::Verifier;
+use crate::keys::KnownKeys;
 use crate::pem;
 
 /// File name of the CA's certificate.
@@ -123,6 +131,7 @@ pub struct Credentials {
     chain: Vec<CertificateDer<'static>>,
     key: PrivateKeyDer<'static>,
     roots: Arc<RootCertStore>,
+    known: KnownKeys,
 }
 
 impl Credentials {
@@ -142,7 +151,19 @@ impl Credentials {
             })?;
         }
         let roots = Arc::new(roots);
-        Ok(Self { chain, key, roots })
+        let known = KnownKeys::default();
+        Ok(Self {
+            chain,
+            key,
+            roots,
+            known,
+        })
+    }
+
+    /// The keys of nodes that every set-up from these credentials goes by. It is empty at first.
+    #[must_use]
+    pub fn known_keys(&self) -> &KnownKeys {
+        &self.known
     }
 
     /// The name of the administrator whose credentials these are.
@@ -162,15 +183,28 @@ impl Credentials {
     }
 }
 
-/// How a node meets other nodes that connect to it.
+/// The public key of the CA whose certificate is in `file`: a point of P-256.
+///
+/// # Errors
+/// When the file has no certificate.
+pub fn authority_key(file: &Path) -> Result<Vec<u8>, TlsError> {
+    let chain = read_certificates(file)?;
+    let read = chain.first().and_then(|der| X509Certificate::from_der(der).ok());
+    let (_, certificate) = read.ok_or(TlsError::NotA("a CA"))?;
+    Ok(certificate.public_key().subject_public_key.data.to_vec())
+}
+
+/// How a node meets other nodes that connect to it. Each still has to pass [`KnownKeys::counts`].
 ///
 /// # Errors
 /// When the credentials do not fit together.
 pub fn node_server_config(own: &Credentials) -> Result<ServerConfig, TlsError> {
-    member_server(own, "TLS for other nodes", NODE_PROTOCOL)
+    const WHAT: &str = "TLS for other nodes";
+    let (known, authority) = (own.known.clone(), client_verifier(own, WHAT)?);
+    member_server(own, WHAT, NODE_PROTOCOL, Arc::new(Verifier { known, authority }))
 }
 
-/// How a node connects to other nodes, under the name [`server_name`].
+/// How a node connects to other nodes, under the name [`server_name`]. Each still has to pass [`KnownKeys::counts`].
 ///
 /// # Errors
 /// When the credentials do not fit together.
@@ -183,10 +217,11 @@ pub fn node_client_config(own: &Credentials) -> Result<ClientConfig, TlsError> {
 /// # Errors
 /// When the credentials do not fit together.
 pub fn admin_server_config(own: &Credentials) -> Result<ServerConfig, TlsError> {
-    member_server(own, "TLS for administrators", ADMIN_PROTOCOL)
+    const WHAT: &str = "TLS for administrators";
+    member_server(own, WHAT, ADMIN_PROTOCOL, client_verifier(own, WHAT)?)
 }
 
-/// How an administrator connects to a node, under the name [`server_name`].
+/// How an administrator connects to a node, under the name [`server_name`]. It still has to pass [`KnownKeys::counts`].
 ///
 /// # Errors
 /// When the credentials do not fit together.
@@ -196,8 +231,8 @@ pub fn admin_client_config(own: &Credentials) -> Result<ClientConfig, TlsError> 
 
 /// How mail clients are met. They get tickets to resume their sessions at this node.
 ///
-/// The keys of the tickets are random, change every six hours, and never leave the process. Keys that all nodes derive from a
-/// stored secret would give up forward secrecy.
+/// The keys of the tickets are random, change every six hours, and never leave the process. A node uses them while it has no keys
+/// that all nodes share.
 ///
 /// # Errors
 /// When a file cannot be read, or the key is not that of the certificate.
@@ -214,10 +249,18 @@ pub fn service_config(files: &CertificateFiles) -> Result<ServerConfig, TlsError
     Ok(config)
 }
 
-fn member_server(own: &Credentials, what: &'static str, protocol: &[u8]) -> Result<ServerConfig, TlsError> {
-    let verifier = WebPkiClientVerifier::builder_with_provider(own.roots.clone(), provider())
+fn client_verifier(own: &Credentials, what: &'static str) -> Result<Arc<dyn ClientCertVerifier>, TlsError> {
+    WebPkiClientVerifier::builder_with_provider(own.roots.clone(), provider())
         .build()
-        .map_err(|error| set_up(what, &error))?;
+        .map_err(|error| set_up(what, &error))
+}
+
+fn member_server(
+    own: &Credentials,
+    what: &'static str,
+    protocol: &[u8],
+    verifier: Arc<dyn ClientCertVerifier>,
+) -> Result<ServerConfig, TlsError> {
     let mut config = ServerConfig::builder_with_provider(provider())
         .with_protocol_versions(&[&rustls::version::TLS13])
         .map_err(|error| set_up(what, &error))?
@@ -229,10 +272,16 @@ fn member_server(own: &Credentials, what: &'static str, protocol: &[u8]) -> Resu
 }
 
 fn member_client(own: &Credentials, what: &'static str, protocol: &[u8]) -> Result<ClientConfig, TlsError> {
+    let authority: Arc<dyn ServerCertVerifier> =
+        WebPkiServerVerifier::builder_with_provider(own.roots.clone(), provider())
+            .build()
+            .map_err(|error| set_up(what, &error))?;
+    let known = own.known.clone();
     let mut config = ClientConfig::builder_with_provider(provider())
         .with_protocol_versions(&[&rustls::version::TLS13])
         .map_err(|error| set_up(what, &error))?
-        .with_root_certificates(own.roots.clone())
+        .dangerous()
+        .with_custom_certificate_verifier(Arc::new(Verifier { known, authority }))
         .with_client_auth_cert(own.chain.clone(), own.key.clone_key())
         .map_err(|error| set_up(what, &error))?;
     config.alpn_protocols = vec![protocol.to_vec()];

@@ -18,6 +18,7 @@ pub mod delivery_log;
 mod events;
 mod every_limit;
 mod http;
+mod keys;
 pub mod limits;
 mod listener;
 mod machines;

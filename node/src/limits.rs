@@ -186,6 +186,15 @@ pub const FOUND_EVERY: Duration = Duration::from_millis(500);
 pub const SESSIONS_END_WITHIN: Duration = Duration::from_secs(5);
 /// Time for what sessions have said of their deliveries to reach the groups, while a node stops.
 pub const DELIVERIES_END_WITHIN: Duration = Duration::from_secs(1);
+/// The age at which a node renews its key. A key never expires: the cluster may be down for longer.
+pub const KEY_RENEWED_AFTER: Duration = Duration::from_secs(30 * 86_400);
+/// How often a node looks at its key and at the secrets of the cluster.
+pub const KEYS_EVERY: Duration = Duration::from_secs(1);
+/// How long the directory may fail to take a node's key before the node warns.
+pub const KEY_ENTERED_WITHIN: Duration = Duration::from_secs(600);
+/// The age at which the cluster makes a new key for TLS session tickets. A key opens tickets for as long again.
+pub const TICKET_KEY_RENEWED_AFTER: Duration = Duration::from_secs(6 * 3_600);
+
 /// How long the journal gets to take what is left to tell.
 pub const EVENTS_END_WITHIN: Duration = Duration::from_secs(1);
 /// How long groups get to be led from elsewhere, and replicas to end.
@@ -199,6 +208,8 @@ pub const RUNTIME_END_WITHIN: Duration = Duration::from_millis(200);
 /// The process is gone after this, whatever hangs.
 pub const STOP_WITHIN: Duration = Duration::from_secs(25);
 
+// The renewals last longer than the ten years of a node's certificate.
+const _: () = assert!(KEY_RENEWED_AFTER.as_secs() * cluster_config::limits::KEY_RENEWALS_MAX as u64 > 3_653 * 86_400);
 const _: () = assert!(VOUCHED_HOSTS_MAX * ADMIN_CONNECTIONS_PER_CLIENT_MAX < ADMIN_CONNECTIONS_MAX);
 // Two unix addresses are the most that a header has before its fields.
 const _: () = assert!(PROXY_HEADER_BYTES_MAX > 16 + 216 && PROXY_HEADER_BYTES_MAX <= 16 + u16::MAX as usize);
@@ -242,7 +253,7 @@ mail_model::limits_table!("node":
     RESTARTED_EVERY, WORKING_BYTES, MENDED_AGAIN_AFTER, COMPARED_AT_ONCE, COMPARED_EVERY,
     COMPARED_FIRST_AFTER, COMPARED_AGAIN_AFTER, COMPARED_WITHIN,
     EVENTS_WAITING_MAX, EVENTS_RETRY_EVERY, EVENTS_SAVED_WITHIN, EVENTS_SERIES_WITHIN, EVENTS_SETTLE, OTHERS_EVERY, PEERS_EVERY,
-    WATCHED_NODES_EVERY, INVENTORY_EVERY, NEW_SHELF_WITHIN,
+    WATCHED_NODES_EVERY, INVENTORY_EVERY, NEW_SHELF_WITHIN, KEY_RENEWED_AFTER, KEYS_EVERY, KEY_ENTERED_WITHIN, TICKET_KEY_RENEWED_AFTER,
     PEERS_WITHIN, SHELVES_SAY_WITHIN, FOUND_EVERY, SESSIONS_END_WITHIN, DELIVERIES_END_WITHIN, EVENTS_END_WITHIN, GROUPS_END_WITHIN, TRANSPORT_END_WITHIN,
     SHELF_END_WITHIN, RUNTIME_END_WITHIN, STOP_WITHIN, WORKER_PAUSE, WORKER_FAILING_FOR,
 );

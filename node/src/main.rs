@@ -4,6 +4,7 @@ use std::env;
 use std::io::{self, Write};
 use std::path::PathBuf;
 use std::process::ExitCode;
+use std::time::Duration;
 
 use clap::{CommandFactory, Parser};
 use cluster_config::admin::LimitRow;
@@ -31,7 +32,7 @@ const KNOWN: u32 = mail_model::Level::KNOWN.0;
         holdfast-node --config /etc/holdfast/cluster.toml --node n1\n  \
         holdfast-node --man > holdfast-node.8\n\n\
         Exit status: 0 stopped in order, or done; 1 it could not start, or was not done; 2 wrong usage; \
-        75 stopped in order, to be started again by systemd: holdfast node restart; 78 the cluster has removed it"
+        75 stopped in order, to be started again by systemd: holdfast node restart; 78 the cluster has removed it, or no longer takes its key"
 )]
 struct Arguments {
     /// The cluster file
@@ -46,6 +47,9 @@ struct Arguments {
     /// Run as an older program would that knows levels up to this one: to try an upgrade out
     #[arg(long, value_name = "N", hide = true, value_parser = clap::value_parser!(u32).range(..=i64::from(KNOWN)), default_value_t = KNOWN)]
     knows_level: u32,
+    /// Let the node's key age by a clock that is so many days ahead: to try a renewal out
+    #[arg(long, value_name = "DAYS", hide = true, default_value_t = 0)]
+    key_clock_ahead: u16,
     /// Write what happens as lines of JSON
     #[arg(long)]
     json_log: bool,
@@ -125,7 +129,8 @@ fn run(arguments: &Arguments) -> anyhow::Result<Ending> {
         tracing::warn!("this program knows levels up to {KNOWN}, and runs as one that knows {knows}");
     }
     let runtime = tokio::runtime::Builder::new_multi_thread().enable_all().build()?;
-    let outcome = runtime.block_on(Box::pin(node::boot::run(config, node, knows)));
+    let key_ahead = Duration::from_secs(u64::from(arguments.key_clock_ahead) * 86_400);
+    let outcome = runtime.block_on(Box::pin(node::boot::run(config, node, knows, key_ahead)));
     runtime.shutdown_timeout(RUNTIME_END_WITHIN);
     outcome
 }

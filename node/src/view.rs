@@ -15,6 +15,7 @@ use tokio::sync::{Notify, watch};
 use crate::certificate::ServiceCertificate;
 use crate::events::{AllowedLevel, Journal};
 use crate::every_limit;
+use crate::keys::OwnKey;
 use crate::machines::Machines;
 use crate::names::Names;
 use crate::replicator::NodeReplicator;
@@ -40,6 +41,8 @@ pub(crate) struct NodeView {
     pub(crate) certificate: Arc<ServiceCertificate>,
     /// When the certificate ends that other nodes and administrators see.
     pub(crate) node_certificate_end: SystemTime,
+    /// The key that they see.
+    pub(crate) key: Arc<OwnKey>,
     pub(crate) replicator: NodeReplicator,
     pub(crate) journal: Journal,
     pub(crate) workers: Supervisor,
@@ -78,6 +81,7 @@ impl NodeView {
             dead_nodes: health.dead.iter().map(|node| self.names.node(*node)).collect(),
             last_group: self.plan.groups.iter().map(|group| group.id.0).max(),
             clock: self.clock_ailment(),
+            key: self.key.trouble(),
             workers: self.workers.rows(),
             seats: (!known.seats.is_empty()).then(|| SeatsReport {
                 goal: known.seats.goal.into(),

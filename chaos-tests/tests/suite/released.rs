@@ -13,6 +13,7 @@ use std::thread;
 use chaos_tests::clients::{Place, Python};
 use chaos_tests::process::Cluster;
 use chaos_tests::process::client::{Appended, Dialect, Imap, Pop3, Smtp, Trouble, patiently};
+use cluster_config::Inventory;
 use mail_model::Level;
 use serde_json::Value;
 
@@ -201,7 +202,14 @@ fn deliver_everywhere(cluster: &Cluster, recorded: &Recorded) {
 
 /// Brings the highest level into force.
 fn raise(cluster: &Cluster) {
+    let keys = || {
+        let known = Inventory::load(&cluster.node_dir(1)).expect("it is whole");
+        known.map_or(0, |known| known.keys.len())
+    };
+    assert_eq!(keys(), 0);
     assert_eq!(cluster.finish_upgrade(), u64::from(Level::KNOWN.0));
+    let is_entered = || (keys() == cluster.nodes().count()).then_some(()).ok_or(());
+    patiently(|()| true, is_entered).expect("each node enters its key");
 }
 
 /// Opens an archive, compares, raises the cluster and compares, uses everything, restarts, and compares again.

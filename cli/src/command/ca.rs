@@ -22,7 +22,7 @@ use crate::found::{self, Authority, FoundError, Recipient, RecoveryKey};
 pub(super) enum Ca {
     /// Issue a certificate with a new key; the recovery key is read from standard input
     #[command(after_help = "\
-Certificates for mail clients are valid for 825 days, those of nodes and administrators for ten years.
+Certificates for mail clients are valid for 825 days, those of nodes and administrators for ten years. From level 5 on, all earlier keys of a node stop counting when it starts with the new certificate.
 
 Examples:
   holdfast ca issue --node n2 --out new-n2 < recovery-key
@@ -147,7 +147,7 @@ fn read(file: &Path) -> anyhow::Result<String> {
 }
 
 impl To {
-    fn find<'a>(&'a self, config: &'a ClusterConfig, kept: &Kept) -> anyhow::Result<Recipient<'a>> {
+    fn find<'a>(&'a self, config: &'a ClusterConfig, kept: &'a Kept) -> anyhow::Result<Recipient<'a>> {
         if let Some(name) = &self.admin {
             return Ok(Recipient::Admin(name));
         }
@@ -155,7 +155,8 @@ impl To {
             return Ok(Recipient::Service(config));
         };
         let node = config.node(name).with_context(|| no_node(config, name))?;
-        Ok(Recipient::Node(kept.node(name)?, node))
+        let id = kept.node(name)?;
+        Ok(Recipient::Node(id, node, kept.inventory.key(id)))
     }
 }
 
@@ -183,7 +184,7 @@ fn read_key() -> anyhow::Result<RecoveryKey> {
 
 fn next_step(config: &ClusterConfig, recipient: Recipient<'_>) -> String {
     match recipient {
-        Recipient::Node(_, node) => format!(
+        Recipient::Node(_, node, _) => format!(
             "put both in place of those in {} of {}, with the same owner, then restart it",
             node.state_dir.display(),
             node.name

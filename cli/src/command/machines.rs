@@ -70,6 +70,7 @@ mod tests {
             revision: (0, changes),
             is_as_founded: false,
             nodes: Vec::new(),
+            keys: Vec::new(),
             removed: vec![FormerNode {
                 id: NodeId([2; 16]),
                 name: name.to_owned(),

@@ -63,6 +63,7 @@ pub(super) enum Node {
     ///
     /// The node is the same as before, and goes on with the shelves that it still has: with what they have if nothing of
     /// it is missing, else with new replicas from the other nodes. Run this on its machine, or carry the files there.
+    /// From level 5 on, its old key stops counting when it starts.
     #[command(after_help = "\
 Examples:
   holdfast node restore n2

@@ -259,6 +259,7 @@ mod tests {
             last_group: None,
             seats: None,
             clock: None,
+            key: None,
             workers: Vec::new(),
             crowding: Vec::new(),
             knows: None,

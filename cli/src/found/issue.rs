@@ -5,6 +5,7 @@
 use std::path::Path;
 use std::time::SystemTime;
 
+use cluster_config::keys::KeyEntry;
 use cluster_config::{ClusterConfig, Name, NodeConfig, tls};
 use mail_model::NodeId;
 
@@ -14,8 +15,8 @@ use super::{Authority, FoundError};
 /// Whom a certificate is for.
 #[derive(Clone, Copy, Debug)]
 pub enum Recipient<'a> {
-    /// A node, for other nodes and administrators.
-    Node(NodeId, &'a NodeConfig),
+    /// A node, for other nodes and administrators, with the key that it has entered.
+    Node(NodeId, &'a NodeConfig, Option<&'a KeyEntry>),
     /// An administrator.
     Admin(&'a Name),
     /// All nodes, for mail clients.
@@ -45,7 +46,7 @@ pub fn issue(
     now: SystemTime,
 ) -> Result<tls::CertificateFiles, FoundError> {
     let issued = match recipient {
-        Recipient::Node(id, node) => authority.node(id, &node.host, now),
+        Recipient::Node(id, node, entered) => authority.node(id, &node.host, entered, now),
         Recipient::Admin(name) => authority.admin(name, now),
         Recipient::Service(config) => authority.service(config, now),
     }?;

@@ -82,7 +82,7 @@ impl Joining<'_> {
         inventory.is_as_founded = false;
         // Newer than every answer from before the node is entered.
         inventory.revision.1 += 1;
-        let issued = authority.node(entry.id, &self.node.host, now)?;
+        let issued = authority.node(entry.id, &self.node.host, None, now)?;
         let service = authority.service(config, now)?;
         let mut files = Files::owned_like(self.dir);
         files.add(NewFile::inventory(self.dir, &inventory)?);

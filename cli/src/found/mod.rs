@@ -148,7 +148,7 @@ pub fn prepare(
             bundles.push((node.name.clone(), dir.clone()));
             dir
         };
-        let issued = authority.node(planned.id, &node.host, now)?;
+        let issued = authority.node(planned.id, &node.host, None, now)?;
         add_node(&mut files, &dir, &authority, &issued, (config, &service), &plan)?;
     }
     files.check()?;

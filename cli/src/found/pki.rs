@@ -4,12 +4,14 @@
 //! - The CA signs end certificates only (path length 0).
 //! - A node's certificate serves and connects; an administrator's connects only; the one for mail clients serves only
 //!   and has none of the names by which the cluster knows its members.
+//! - The serial number of a node's certificate is above that of the one that the cluster goes by, whatever the clock says.
 //!
 //! Must not know: files.
 
 use std::net::IpAddr;
 use std::time::{Duration, SystemTime, UNIX_EPOCH};
 
+use cluster_config::keys::KeyEntry;
 use cluster_config::{ClusterConfig, Name, tls};
 use mail_model::NodeId;
 use rcgen::{
@@ -97,20 +99,25 @@ impl Authority {
         self.issuer.key().serialized_der()
     }
 
-    /// A certificate for a node, which also covers the host at which it is reached.
+    /// A certificate for a node, which also covers the host at which it is reached. It outranks the key that the node has
+    /// `entered`.
     ///
     /// # Errors
     /// When it cannot be signed.
-    pub fn node(&self, node: NodeId, host: &str, now: SystemTime) -> Result<Issued, FoundError> {
+    pub fn node(
+        &self,
+        node: NodeId,
+        host: &str,
+        entered: Option<&KeyEntry>,
+        now: SystemTime,
+    ) -> Result<Issued, FoundError> {
         use ExtendedKeyUsagePurpose::{ClientAuth, ServerAuth};
         let names = vec![tls::node_name(node), host.to_owned()];
-        self.issue(
-            "a node's certificate",
-            names,
-            &[ServerAuth, ClientAuth],
-            MEMBER_DAYS,
-            now,
-        )
+        let now_ms = now.duration_since(UNIX_EPOCH).unwrap_or_default().as_millis();
+        let least = entered.map_or(1, |key| key.admission.saturating_add(1));
+        let serial = u64::try_from(now_ms).unwrap_or(0).max(least);
+        let usage = [ServerAuth, ClientAuth];
+        self.issue("a node's certificate", names, &usage, Some(serial), MEMBER_DAYS, now)
     }
 
     /// A certificate for an administrator.
@@ -120,7 +127,7 @@ impl Authority {
     pub fn admin(&self, name: &Name, now: SystemTime) -> Result<Issued, FoundError> {
         let names = vec![tls::admin_name(name)];
         let usage = [ExtendedKeyUsagePurpose::ClientAuth];
-        self.issue("the administrator's certificate", names, &usage, MEMBER_DAYS, now)
+        self.issue("the administrator's certificate", names, &usage, None, MEMBER_DAYS, now)
     }
 
     /// A certificate for mail clients, for all names of the service and the hosts of its nodes.
@@ -135,7 +142,14 @@ impl Authority {
             }
         }
         let usage = [ExtendedKeyUsagePurpose::ServerAuth];
-        self.issue("the certificate for mail clients", names, &usage, SERVICE_DAYS, now)
+        self.issue(
+            "the certificate for mail clients",
+            names,
+            &usage,
+            None,
+            SERVICE_DAYS,
+            now,
+        )
     }
 
     fn issue(
@@ -143,6 +157,7 @@ impl Authority {
         what: &'static str,
         names: Vec<String>,
         usage: &[ExtendedKeyUsagePurpose],
+        serial: Option<u64>,
         days: u32,
         now: SystemTime,
     ) -> Result<Issued, FoundError> {
@@ -153,6 +168,7 @@ impl Authority {
                 Err(_) => SanType::DnsName(name.try_into().map_err(|error| failed(what, &error))?),
             });
         }
+        params.serial_number = serial.map(Into::into);
         params.use_authority_key_identifier_extension = true;
         params.key_usages = vec![KeyUsagePurpose::DigitalSignature];
         params.extended_key_usages = usage.to_vec();

@@ -1,7 +1,7 @@
 //! The state directory of a node that has lost it, made anew from what the cluster or a shelf still has (incident i04).
 //!
 //! Invariants
-//! - The node is who it was: its id is that of the inventory. Its key is a new one.
+//! - The node is who it was: its id is that of the inventory. Its key is a new one, and replaces the old one at its start.
 //! - No shelf is touched but those that are said to be lost, and these only when they are empty.
 
 use std::path::Path;
@@ -41,7 +41,7 @@ pub fn restore(
     let planned = inventory
         .node(name)
         .ok_or_else(|| FoundError::AddedLater(name.to_owned()))?;
-    let issued = authority.node(planned.id, &lost.node.host, now)?;
+    let issued = authority.node(planned.id, &lost.node.host, inventory.key(planned.id), now)?;
     let service = authority.service(config, now)?;
     let mut files = Files::owned_like(lost.state_dir);
     files.must_be_empty(lost.shelves.iter().map(|shelf| shelf.path.clone()));
@@ -53,7 +53,7 @@ pub fn restore(
         lost.state_dir.join(SHELVES_MADE_FILE),
         SHELVES_MADE_NOTE,
     ));
-    if !inventory.is_as_founded {
+    if inventory.needs_file() {
         files.add(NewFile::inventory(lost.state_dir, inventory)?);
     }
     add_node(&mut files, lost.state_dir, authority, &issued, (config, &service), plan)?;

@@ -487,6 +487,7 @@ fn node_report() -> NodeReport {
         last_group: None,
         seats: None,
         clock: None,
+        key: None,
         workers: Vec::new(),
         crowding: Vec::new(),
         knows: Some(2),

@@ -9,6 +9,7 @@ use std::sync::Arc;
 use std::time::{Duration, SystemTime};
 
 use cli::found::{self, FoundError, Founding, Places};
+use cluster_config::keys::{KeyEntry, Lineage};
 use cluster_config::{ClusterConfig, FoundingPlan, check_service_certificate, demo, tls};
 use mail_model::NodeId;
 use rustls::pki_types::pem::PemObject;
@@ -701,7 +702,7 @@ fn a_certificate_that_has_expired_lets_in_neither_a_node_nor_an_administrator() 
         tls::Credentials::load(&files, &root).unwrap()
     };
     let now = SystemTime::now();
-    let node = credentials("good-node", authority.node(id, "127.0.0.1", now).unwrap());
+    let node = credentials("good-node", authority.node(id, "127.0.0.1", None, now).unwrap());
     let admin = |when| credentials("admin-then", authority.admin(name, when).unwrap());
     let reach = |admin: &tls::Credentials, node: &tls::Credentials| {
         let server = tls::admin_server_config(node).unwrap();
@@ -710,7 +711,22 @@ fn a_certificate_that_has_expired_lets_in_neither_a_node_nor_an_administrator() 
     reach(&admin(now), &node).unwrap();
     let refused = reach(&admin(then), &node).unwrap_err();
     assert!(refused.to_string().contains("expired"), "{refused}");
-    let old_node = credentials("old-node", authority.node(id, "127.0.0.1", then).unwrap());
+    let old_node = credentials("old-node", authority.node(id, "127.0.0.1", None, then).unwrap());
     let refused = reach(&admin(now), &old_node).unwrap_err();
     assert!(refused.to_string().contains("expired"), "{refused}");
+}
+
+#[test]
+fn a_new_certificate_outranks_the_entered_key_although_the_clock_is_behind() {
+    let (site, plan) = Site::founded();
+    let (id, now) = (plan.node("n1").unwrap().id, SystemTime::now());
+    let authority = found::Authority::make(&site.config.name, now).unwrap();
+    let entry = |entered: Option<&KeyEntry>, when| {
+        let issued = authority.node(id, "127.0.0.1", entered, when).unwrap();
+        let chain = [PemObject::from_pem_slice(issued.certificate_pem.as_bytes()).unwrap()];
+        Lineage::of(&chain).unwrap().entry()
+    };
+    let first = entry(None, now);
+    assert!(entry(None, now + Duration::from_millis(1)).rank() > first.rank());
+    assert!(entry(Some(&first), now - Duration::from_secs(86_400)).rank() > first.rank());
 }

@@ -111,6 +111,7 @@ impl Played {
             last_group: Some(0),
             seats: None,
             clock: None,
+            key: None,
             workers: Vec::new(),
             crowding: Vec::new(),
             knows: Some(self.knows[number]),

@@ -2,6 +2,7 @@
 
 use std::path::Path;
 
+use cluster_config::keys::KeyEntry;
 use cluster_config::{
     ClusterConfig, FormerNode, FoundedGroup, FoundingPlan, INVENTORY_FILE, Inventory, NodePlan, PlanError, Reach, Role,
     ShelfPlan,
@@ -174,4 +175,32 @@ fn an_inventory_yields_to_no_older_one_and_forgets_no_removed_node() {
     assert_eq!(Inventory::load(dir.path()).unwrap(), Some(later));
     std::fs::write(&file, "").unwrap();
     assert!(Inventory::load(dir.path()).is_err());
+}
+
+#[test]
+fn an_inventory_keeps_the_later_key_of_each_node() {
+    let (nodes, groups, next) = three();
+    let founded = Inventory::of(&new(&nodes, &groups, next).unwrap());
+    assert!(!founded.needs_file() && !founded.to_toml().unwrap().contains("keys"));
+    let with = |revision, admission, renewals| Inventory {
+        revision,
+        keys: vec![KeyEntry {
+            node: founded.nodes[0].id,
+            admission,
+            renewals,
+            fingerprint: [7; 32],
+        }],
+        ..founded.clone()
+    };
+    let known = with((0, 9), 20, 1);
+    assert!(known.needs_file());
+    // The directory has continued from replicas that lacked a renewal, an admission, and every key.
+    let without = Inventory {
+        revision: (5, 0),
+        ..founded.clone()
+    };
+    for recovered in [with((5, 0), 20, 0), with((5, 0), 10, 4), without] {
+        assert_eq!(known.merged(&recovered).keys, known.keys);
+    }
+    assert_eq!(known.merged(&with((0, 10), 30, 0)), with((0, 10), 30, 0));
 }

@@ -57,12 +57,16 @@ pub(crate) async fn connect(
     if timeout(PEERS_WITHIN, addresses.find_all()).await.is_err() {
         tracing::warn!("the addresses of some nodes are still being looked up");
     }
+    let mut server = tls::node_server_config(&setup.credentials)?;
+    let mut client = tls::node_client_config(&setup.credentials)?;
+    server.cert_resolver = setup.key.clone();
+    client.client_auth_cert_resolver = setup.key.clone();
     let config = QuicConfig {
         node: setup.id(),
         bind: node_socket(at),
         peers: setup.machines.peers.clone(),
-        server: tls::node_server_config(&setup.credentials)?,
-        client: tls::node_client_config(&setup.credentials)?,
+        server,
+        client,
         reset_key: reset_key(setup)?,
         waits: Waits::default(),
     };

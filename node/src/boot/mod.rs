@@ -21,14 +21,14 @@ use std::sync::Arc;
 use std::time::{Duration, Instant};
 
 use anyhow::{Context, anyhow, bail};
-use cluster_config::{certificate_end, tls};
+use cluster_config::{NodeConfig, certificate_end, tls};
 use directory::{Directory, Subject};
 use mail_model::Level;
 use mailstore::Mailstore;
 use mailstore::front::DeliveryCloser;
 use nix::sys::resource::{Resource, getrlimit, setrlimit};
 use replication::GroupClient;
-use replication::quic::QuicTransport;
+use replication::quic::{QuicTransport, Refusal};
 use shelf::SharedPool;
 use tokio::signal::unix::{SignalKind, signal};
 use tokio::sync::{Notify, watch};
@@ -44,6 +44,7 @@ use crate::budget::Budgets;
 use crate::certificate::ServiceCertificate;
 use crate::delivery_log::DeliveryLog;
 use crate::events::{AllowedLevel, EventKind, Journal};
+use crate::keys::{self, KeyKeeper, Tickets};
 use crate::limits::{
     BLOCK_CACHE_BYTES, DELIVERIES_END_WITHIN, EVENTS_END_WITHIN, GROUPS_END_WITHIN, SESSIONS_END_WITHIN,
     SHELVES_AWAITED, STOP_WITHIN, TRANSPORT_END_WITHIN, descriptors_wanted,
@@ -92,7 +93,7 @@ impl Ending {
     }
 }
 
-/// The cluster has removed this node.
+/// The cluster has removed this node, or no longer takes its key.
 #[derive(Debug, thiserror::Error)]
 pub enum Removed {
     /// The directory has said so of the node with this name.
@@ -112,27 +113,45 @@ pub enum Removed {
         /// That peer.
         peer: String,
     },
+    /// A peer knows a later key of this node.
+    #[error(
+        "the key of node {name} no longer counts, says node {peer}, and no other node answers it. This state directory is \
+         an old copy, or the node has got a new certificate. Its data is not deleted. If no other machine runs as {name}, \
+         {remedy}"
+    )]
+    FormerKey {
+        /// This node.
+        name: String,
+        /// That peer.
+        peer: String,
+        /// How it gets a key that counts.
+        remedy: String,
+    },
 }
 
 impl Removed {
     /// What the process ends with, so that systemd does not start it again: `EX_CONFIG` of sysexits.h.
     pub const STATUS: u8 = 78;
 
-    fn new(name: &str, peer: Option<String>) -> Self {
-        let name = name.to_owned();
+    fn new(node: &NodeConfig, peer: Option<(String, Refusal)>) -> Self {
+        let name = node.name.to_string();
         match peer {
-            Some(peer) => Self::Reportedly { name, peer },
+            Some((peer, Refusal::Removed)) => Self::Reportedly { name, peer },
+            Some((peer, Refusal::FormerKey)) => {
+                let remedy = keys::remedy(&name, &node.state_dir);
+                Self::FormerKey { name, peer, remedy }
+            }
             None => Self::Certainly(name),
         }
     }
 }
 
 /// Runs node `name` until it is told to stop by SIGTERM or SIGINT, or to restart by an administrator, as a program that knows levels
-/// up to `knows`.
+/// up to `knows`. Its key counts as older by `key_ahead`.
 ///
 /// # Errors
 /// When it cannot start, is [`Removed`], or meets a level that it does not know.
-pub async fn run(file: &Path, name: &str, knows: Level) -> anyhow::Result<Ending> {
+pub async fn run(file: &Path, name: &str, knows: Level, key_ahead: Duration) -> anyhow::Result<Ending> {
     // First of all: without a handler this signal ends the process.
     let hangup = signal(SignalKind::hangup())?;
     let setup = Arc::new(Setup::load(file, name, knows)?);
@@ -151,9 +170,12 @@ pub async fn run(file: &Path, name: &str, knows: Level) -> anyhow::Result<Ending
     let listeners = Listeners::bind(&setup.node)?;
     let files = setup.config.service_certificate(&setup.node);
     let certificate = ServiceCertificate::load(files, setup.config.service.names.clone())?;
-    let mail_tls = MailTls::new(certificate.tls());
+    let mut mail_tls = certificate.tls();
+    let tickets = Tickets::new(mail_tls.ticketer);
+    mail_tls.ticketer = tickets.clone();
     let node_certificate_end = certificate_end(&setup.node.node_certificate())?;
-    let admin_tls = tls::admin_server_config(&setup.credentials)?;
+    let mut admin_tls = tls::admin_server_config(&setup.credentials)?;
+    admin_tls.cert_resolver = setup.key.clone();
 
     let pool = SharedPool::new(1, BLOCK_CACHE_BYTES)?;
     let replicator = groups::replicator(&setup);
@@ -177,6 +199,7 @@ pub async fn run(file: &Path, name: &str, knows: Level) -> anyhow::Result<Ending
         pool,
         certificate,
         node_certificate_end,
+        key: setup.key.clone(),
         replicator: replicator.clone(),
         journal: journal.clone(),
         knows,
@@ -187,13 +210,14 @@ pub async fn run(file: &Path, name: &str, knows: Level) -> anyhow::Result<Ending
         restart: restart.clone(),
         stopping,
     });
-    let background = workers::start(&services, &view, &metrics, &setup.node.state_dir, hangup);
+    let keys = KeyKeeper::new(view.clone(), services.directory.clone(), tickets, key_ahead)?;
+    let background = workers::start(&services, &view, &metrics, &setup.node.state_dir, hangup, keys);
     let admin = AdminApi::new(services.clone(), view.clone());
     let sessions = TaskTracker::new();
     let admission = Admission::new(AdmissionLimits::of(&setup.config));
     listeners.serve(
         &services,
-        (mail_tls, admission),
+        (MailTls::new(mail_tls), admission),
         (admin, admin_tls),
         (metrics, view),
         &sessions,
@@ -212,7 +236,7 @@ pub async fn run(file: &Path, name: &str, knows: Level) -> anyhow::Result<Ending
         _ = stop_signals.1.recv() => Ok(Ending::Stop),
         () = restart.notified() => Ok(Ending::Restart),
         mark = replicator.met_newer_level() => Err(anyhow!(levels::too_old("the cluster", &mark, knows))),
-        peer = setup.machines.removed(|node| replicator.health().dead.contains(&node)) => Err(anyhow!(Removed::new(name, peer))),
+        peer = setup.machines.removed(|node| replicator.health().dead.contains(&node)) => Err(anyhow!(Removed::new(&setup.node, peer))),
     };
     let text = match &ending {
         Ok(Ending::Stop) => format!("node {name} was told to stop"),

@@ -15,6 +15,7 @@ use replication::{GroupPlan, ReplicaPlace};
 use shelf::ShelfConfig;
 
 use super::Removed;
+use crate::keys::OwnKey;
 use crate::machines::Machines;
 use crate::shelves::{Copies, ToKeep};
 
@@ -26,6 +27,8 @@ pub(crate) struct Setup {
     /// This node in the inventory, at the start.
     planned: NodeEntry,
     pub(crate) credentials: tls::Credentials,
+    /// What the node shows in place of the certificate in `credentials`.
+    pub(crate) key: Arc<OwnKey>,
     pub(crate) machines: Arc<Machines>,
     /// The highest level that this program knows.
     pub(crate) knows: Level,
@@ -65,13 +68,15 @@ impl Setup {
                 planned.id
             );
         }
-        let machines = Arc::new(Machines::new(planned.id, node.clone(), knows, &plan, inventory));
+        let (key, known) = (OwnKey::load(name, &node.state_dir)?, credentials.known_keys().clone());
+        let machines = Arc::new(Machines::new(planned.id, node.clone(), knows, &plan, inventory, known));
         Ok(Self {
             config,
             node,
             plan,
             planned,
             credentials,
+            key,
             machines,
             knows,
         })

@@ -16,6 +16,7 @@ use crate::auth::LoginNotes;
 use crate::budget::DiskWatch;
 use crate::delivery::QueueWorker;
 use crate::events::Journal;
+use crate::keys::KeyKeeper;
 use crate::machines::{Follower, Introducer};
 use crate::metrics::Metrics;
 use crate::services::{Services, SharedServices};
@@ -31,6 +32,7 @@ pub(super) fn start(
     metrics: &Metrics,
     state_dir: &Path,
     hangup: Signal,
+    keys: KeyKeeper,
 ) -> Vec<AbortHandle> {
     let Services { store, directory, .. } = &**services;
     let (workers, limits) = (&view.workers, &view.config.limits);
@@ -58,6 +60,7 @@ pub(super) fn start(
         }),
         workers.start(Others(view.clone())),
         workers.start(Introducer(view.machines.clone(), directory.clone())),
+        workers.start(keys),
         workers.start(Follower {
             machines: view.machines.clone(),
             shelves: view.shelves.clone(),

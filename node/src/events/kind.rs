@@ -25,6 +25,10 @@ pub(crate) enum EventKind {
     ReloadFailed,
     /// A node has read its certificate for mail programs again.
     NodeReloaded,
+    /// The directory has a later key for a node.
+    KeyRenewed,
+    /// A node cannot renew its key, or has one that no longer counts.
+    KeyFailed,
     /// An administrator has changed something.
     AdminChange,
     /// A shelf ended its work.
@@ -87,6 +91,8 @@ impl EventKind {
         Self::PasswordGuessing,
         Self::ReloadFailed,
         Self::NodeReloaded,
+        Self::KeyRenewed,
+        Self::KeyFailed,
         Self::AdminChange,
         Self::ShelfFailed,
         Self::ShelfStalled,
@@ -126,6 +132,8 @@ impl EventKind {
             Self::PasswordGuessing => "password-guessing",
             Self::ReloadFailed => "reload-failed",
             Self::NodeReloaded => "node-reloaded",
+            Self::KeyRenewed => "key-renewed",
+            Self::KeyFailed => "key-failed",
             Self::AdminChange => "admin-change",
             Self::ShelfFailed => "shelf-failed",
             Self::ShelfStalled => "shelf-stalled",
@@ -162,6 +170,7 @@ impl EventKind {
                 | Self::WorkerFailed
                 | Self::PasswordGuessing
                 | Self::ReloadFailed
+                | Self::KeyFailed
                 | Self::ShelfFailed
                 | Self::ShelfStalled
                 | Self::ShelfLinkDown

@@ -106,7 +106,7 @@ impl Follower {
     /// For `holdfast node restore`. Nobody waits for it, since a disk may hang.
     fn copy_to_shelves(&self, copies: &mut Copies) {
         let inventory = self.machines.now();
-        for kept in self.shelves.iter().filter(|_| !inventory.is_as_founded) {
+        for kept in self.shelves.iter().filter(|_| inventory.needs_file()) {
             let Some(opened) = kept.in_use() else { continue };
             let (id, wanted, inventory) = (kept.id, (inventory.revision, opened.label().epoch), inventory.clone());
             if copies

@@ -6,6 +6,7 @@ use std::sync::Arc;
 use anyhow::Context;
 use cluster_config::{NodeEntry, Reach, ShelfEntry};
 use directory::{AddNode, AddShelf, AddedShelf, ChangeError, Directory, Read, SetAddress, Topology};
+use mail_model::Level;
 use tokio::time::sleep;
 
 use super::{Machines, added_shelf, address};
@@ -21,10 +22,10 @@ impl Worker for Introducer {
     async fn work(&self) {
         let mut inventory = self.0.inventory.subscribe();
         loop {
-            // `Machines` holds both senders.
-            let _ = self.0.can_change.subscribe().wait_for(|can| *can).await;
+            self.0.reached(Level::GROWTH).await;
             let recovered_ms = self.0.now().revision.0;
             self.introduce_until_answered().await;
+            // `Machines` holds the sender.
             let _ = inventory.wait_for(|now| now.revision.0 != recovered_ms).await;
         }
     }

@@ -2,7 +2,7 @@
 //! `docs/developer/directory.md` has the states.
 //!
 //! Invariants
-//! - A removed node is barred before anybody here can see that it is removed.
+//! - A removed node is barred before anybody here can see that it is removed. The same holds for a former key.
 //! - The inventory has this node and its shelves until the directory says that they are removed.
 //!
 //! Must not know: where replicas belong, what administrators ask.
@@ -16,10 +16,11 @@ use std::collections::BTreeSet;
 use std::io;
 use std::sync::Arc;
 
+use cluster_config::keys::KnownKeys;
 use cluster_config::{FoundingPlan, INVENTORY_FILE, Inventory, NodeConfig, NodeEntry, ShelfDir};
 use directory::{RemovedShelf, Topology};
 use mail_model::{GroupId, Level, NodeId};
-use replication::quic::PeerTable;
+use replication::quic::{PeerTable, Refusal};
 use shelf::ShelfConfig;
 use tokio::sync::{Mutex, watch};
 use tokio::task::spawn_blocking;
@@ -27,7 +28,7 @@ use tokio::task::spawn_blocking;
 pub(crate) use self::addresses::PeerAddresses;
 pub(crate) use self::follow::{Follower, read_file};
 pub(crate) use self::introduce::Introducer;
-pub(crate) use self::rows::{added_shelf, address};
+pub(crate) use self::rows::{added_shelf, address, key_entry};
 use crate::names::Names;
 
 /// See the module.
@@ -40,18 +41,29 @@ pub(crate) struct Machines {
     inventory: watch::Sender<Arc<Inventory>>,
     /// What the next start would find.
     saved: Arc<Mutex<Arc<Inventory>>>,
-    /// Whether the system group takes commands about nodes and shelves.
-    can_change: watch::Sender<bool>,
+    /// The level that is in force in the system group.
+    level: watch::Sender<Level>,
+    /// The keys of the inventory, for TLS.
+    keys: KnownKeys,
     pub(crate) names: Arc<Names>,
     pub(crate) peers: PeerTable,
 }
 
 /// Whether the system group takes commands about nodes and shelves.
 pub(crate) fn can_change(topology: &Topology) -> bool {
-    topology
-        .groups
-        .iter()
-        .any(|info| info.id == GroupId::SYSTEM && info.record.level >= Level::GROWTH)
+    system_level(topology) >= Level::GROWTH
+}
+
+fn system_level(topology: &Topology) -> Level {
+    let system = topology.groups.iter().find(|info| info.id == GroupId::SYSTEM);
+    system.map_or(Level::FIRST, |info| info.record.level)
+}
+
+/// Has handshakes and connections go by the keys of an inventory.
+fn check_keys(inventory: &Inventory, keys: &KnownKeys, peers: &PeerTable) {
+    keys.set(&inventory.keys);
+    let keys = keys.clone();
+    peers.check_keys(move |chain| keys.counts(chain));
 }
 
 /// Puts this node and its shelves back where `next` lacks them: the directory may have continued from an old replica. Each goes
@@ -79,10 +91,18 @@ fn keep_own(next: &mut Inventory, own: &NodeEntry, removed: &[RemovedShelf]) {
 
 impl Machines {
     /// Begins with the inventory of the state directory.
-    pub(crate) fn new(id: NodeId, own: NodeConfig, knows: Level, plan: &FoundingPlan, saved: Inventory) -> Self {
+    pub(crate) fn new(
+        id: NodeId,
+        own: NodeConfig,
+        knows: Level,
+        plan: &FoundingPlan,
+        saved: Inventory,
+        keys: KnownKeys,
+    ) -> Self {
         let (names, peers, saved) = (Arc::new(Names::default()), PeerTable::new(), Arc::new(saved));
         names.learn(&saved, &[]);
         saved.removed.iter().for_each(|former| peers.bar(former.id));
+        check_keys(&saved, &keys, &peers);
         Self {
             id,
             own,
@@ -90,7 +110,8 @@ impl Machines {
             founded: Inventory::of(plan),
             inventory: watch::Sender::new(saved.clone()),
             saved: Arc::new(Mutex::new(saved)),
-            can_change: watch::Sender::default(),
+            level: watch::Sender::default(),
+            keys,
             names,
             peers,
         }
@@ -99,6 +120,17 @@ impl Machines {
     /// The newest inventory.
     pub(crate) fn now(&self) -> Arc<Inventory> {
         self.inventory.borrow().clone()
+    }
+
+    /// Tells of each newer inventory.
+    pub(crate) fn subscribe(&self) -> watch::Receiver<Arc<Inventory>> {
+        self.inventory.subscribe()
+    }
+
+    /// Waits until a level is in force in the system group. Cancel safe.
+    pub(crate) async fn reached(&self, level: Level) {
+        // This value holds the sender.
+        let _ = self.level.subscribe().wait_for(|now| *now >= level).await;
     }
 
     fn own_entry<'i>(&self, inventory: &'i Inventory) -> Option<&'i NodeEntry> {
@@ -117,18 +149,21 @@ impl Machines {
             let is_news = next != **known;
             if is_news {
                 next.removed.iter().for_each(|former| self.peers.bar(former.id));
+                if next.keys != known.keys {
+                    check_keys(&next, &self.keys, &self.peers);
+                }
                 *known = Arc::new(next);
             }
             is_news
         });
-        self.can_change.send_replace(can_change(topology));
+        self.level.send_replace(system_level(topology));
     }
 
     /// Makes the newest inventory durable, and returns it. Cancel safe.
     pub(crate) async fn save(&self) -> io::Result<Arc<Inventory>> {
         let mut saved = self.saved.clone().lock_owned().await;
         let (now, dir) = (self.now(), self.own.state_dir.clone());
-        if now.is_as_founded || Arc::ptr_eq(&saved, &now) {
+        if !now.needs_file() || Arc::ptr_eq(&saved, &now) {
             return Ok(now);
         }
         let write = move || {
@@ -141,12 +176,12 @@ impl Machines {
         spawn_blocking(write).await?
     }
 
-    /// Waits until this node hears that it is removed, and names the peer if only a peer says so. Cancel safe.
-    pub(crate) async fn removed(&self, is_silent: impl Fn(NodeId) -> bool) -> Option<String> {
+    /// Waits until this node hears that it is removed, or refused for its key. Names the peer if only a peer says so. Cancel safe.
+    pub(crate) async fn removed(&self, is_silent: impl Fn(NodeId) -> bool) -> Option<(String, Refusal)> {
         let mut inventory = self.inventory.subscribe();
         tokio::select! {
             // This is not saved: the next start asks again.
-            peer = self.shut_out(is_silent) => return Some(self.names.node(peer)),
+            (peer, why) = self.shut_out(is_silent) => return Some((self.names.node(peer), why)),
             _ = inventory.wait_for(|inventory| inventory.has_removed(self.id)) => {}
         }
         // Without the file, the peers say it at the next start.
@@ -155,21 +190,25 @@ impl Machines {
     }
 
     /// Waits until a peer bars this node while no other peer answers. One peer alone may be in the wrong hands.
-    async fn shut_out(&self, is_silent: impl Fn(NodeId) -> bool) -> NodeId {
+    async fn shut_out(&self, is_silent: impl Fn(NodeId) -> bool) -> (NodeId, Refusal) {
         let mut warned = BTreeSet::new();
         loop {
-            let peer = self.peers.barred_by().await;
+            let (peer, why) = self.peers.barred_by().await;
             let is_alone = self
                 .now()
                 .nodes
                 .iter()
                 .all(|node| [self.id, peer].contains(&node.id) || is_silent(node.id));
             if is_alone {
-                return peer;
+                return (peer, why);
             }
             if warned.insert(peer) {
                 let peer = self.names.node(peer);
-                tracing::warn!(%peer, "a peer says that this node is removed; it runs while another peer answers");
+                let what = match why {
+                    Refusal::Removed => "this node is removed",
+                    Refusal::FormerKey => "the key of this node no longer counts",
+                };
+                tracing::warn!(%peer, "a peer says that {what}; it runs while another peer answers");
             }
         }
     }
@@ -220,6 +259,7 @@ mod tests {
             is_as_founded: false,
             nodes: vec![node],
             removed: Vec::new(),
+            keys: Vec::new(),
         }
     }
 

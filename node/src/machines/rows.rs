@@ -2,9 +2,10 @@
 
 use std::collections::HashMap;
 
+use cluster_config::keys::KeyEntry;
 use cluster_config::limits::SHELF_WEIGHT_DEFAULT;
 use cluster_config::{FormerNode, Inventory, NodeEntry, Reach, ShelfEntry};
-use directory::{AddedShelf, NodeAddress, NodeInfo, ShelfInfo, ShelfTraits, Topology};
+use directory::{AddedShelf, NodeAddress, NodeInfo, NodeKey, ShelfInfo, ShelfTraits, Topology};
 use mail_model::NodeId;
 
 /// What the directory says. The founding gives the order, and the labels that no node has entered yet.
@@ -25,6 +26,10 @@ pub(super) fn inventory(topology: &Topology, founded: &Inventory) -> Inventory {
         name: node.name.clone(),
         is_refused: node.is_refused,
     });
+    let keys = topology
+        .nodes
+        .iter()
+        .filter_map(|info| Some(key_entry(info.id, info.record.key.as_ref()?)));
     let has_same_shelves = nodes
         .iter()
         .map(|node| &node.shelves)
@@ -38,6 +43,7 @@ pub(super) fn inventory(topology: &Topology, founded: &Inventory) -> Inventory {
         is_as_founded: has_same_shelves && topology.removed_shelves.is_empty(),
         nodes,
         removed: removed.collect(),
+        keys: keys.collect(),
     }
 }
 
@@ -67,6 +73,15 @@ fn node(info: &NodeInfo, shelves: &[&ShelfInfo], founded: &[ShelfEntry]) -> Node
         name: info.record.name.clone(),
         reach: info.record.address.clone().map(reach),
         shelves,
+    }
+}
+
+pub(crate) fn key_entry(node: NodeId, key: &NodeKey) -> KeyEntry {
+    KeyEntry {
+        node,
+        admission: key.admission,
+        renewals: key.renewals,
+        fingerprint: key.fingerprint,
     }
 }
 

@@ -77,6 +77,8 @@ pub(super) enum Code {
     NotServed = 34,
     /// The cluster has removed the peer.
     Removed = 35,
+    /// The key that the peer has shown no longer counts.
+    FormerKey = 36,
 }
 
 impl Code {

@@ -24,8 +24,12 @@ pub fn server_name(node: NodeId) -> String {
 
 /// The node that a verified connection belongs to, from `quinn::Connection::peer_identity`.
 pub(super) fn peer_of(identity: Option<Box<dyn Any>>) -> Option<NodeId> {
-    let chain = identity?.downcast::<Vec<CertificateDer<'static>>>().ok()?;
-    node_of(chain.first()?)
+    node_of(chain_of(identity)?.first()?)
+}
+
+/// All certificates of that identity.
+pub(super) fn chain_of(identity: Option<Box<dyn Any>>) -> Option<Vec<CertificateDer<'static>>> {
+    identity?.downcast().ok().map(|chain| *chain)
 }
 
 /// The one member of the cluster that a certificate names, if that is a node.

@@ -168,6 +168,11 @@ pub const FAREWELL_MAX: Duration = Duration::from_millis(500);
 /// Buffers of the UDP socket, all connections together: some milliseconds of a fast link. The kernel may grant less.
 pub const SOCKET_BUFFER_BYTES: usize = 8 << 20;
 
+/// How long a connection stays after the peer's key has stopped counting, so that a renewal breaks no call in flight.
+pub const FORMER_KEY_GRACE: Duration = Duration::from_secs(2);
+/// Bytes of a handshake that may wait for a lost packet. The certificates of a node grow with each renewal of its key.
+pub const HANDSHAKE_BYTES_MAX: usize = 64 << 10;
+
 const _: () = assert!(VOTE.holds() && LOG.holds() && BULK.holds());
 // An answer of the replicating reader, with a record head of every entry in it, is one request.
 const _: () = assert!(2 * REPLICATE_BYTES_MAX <= LOG.request_bytes_max);
@@ -186,7 +191,7 @@ const _: () = assert!(DIAL_MAX.as_millis() < HANDSHAKE_MAX.as_millis());
 mail_model::limits_table!("replication: quic":
     VOTE, LOG, BULK, SERVED_PER_CALL, STREAMS_AT_FIRST, CALLS_WAITING_MAX, STREAM_WINDOW_BYTES,
     CONNECTIONS_PER_PEER_AND_CLASS, CONNECTIONS_MAX, HANDSHAKES_MAX, HANDSHAKE_MAX, ATTEMPT_BYTES_MAX,
-    HANDSHAKES_RESERVED,
+    HANDSHAKES_RESERVED, FORMER_KEY_GRACE, HANDSHAKE_BYTES_MAX,
     ATTEMPTS_BYTES_MAX, CONNECTION_ID_BYTES, DIAL_MAX, FIRST_RTT, ADDRESSES_PER_PEER_MAX, ATTEMPTS_PER_CALL_MAX,
     BACK_OFF_MIN, BACK_OFF_MAX, IDLE_MAX, KEEP_ALIVE, REQUEST_HEAD_MAX, HANDLE_MAX, FAREWELL_MAX, SOCKET_BUFFER_BYTES,
 );

@@ -33,7 +33,7 @@ use tokio::time::{Instant, timeout, timeout_at};
 use super::frame::{Budget, Code, FrameError, VERSION, label, read_reply, request_head};
 use super::identity::{peer_of, server_name};
 use super::limits::{ATTEMPTS_PER_CALL_MAX, BACK_OFF_MAX, BACK_OFF_MIN, CALLS_WAITING_MAX, ClassLimits};
-use super::peers::PeerTable;
+use super::peers::{PeerTable, Refusal};
 use crate::transport::{Class, TransportError};
 
 /// Links to every peer that was called.
@@ -91,6 +91,12 @@ impl Links {
     pub(super) fn cut_barred(&self) {
         let links = self.links.lock().unwrap_or_else(PoisonError::into_inner);
         links.values().for_each(|link| link.cut_if_barred(&self.peers));
+    }
+
+    /// Makes no new calls on these connections. Each ends with its last call.
+    pub(super) fn retire(&self, is_meant: impl Fn(&Connection) -> bool) {
+        let links = self.links.lock().unwrap_or_else(PoisonError::into_inner);
+        links.values().for_each(|link| link.retire(&is_meant));
     }
 
     /// `node` has just connected to this one: it lives, so that no pause is in place.
@@ -164,6 +170,13 @@ impl Link {
             && let State::Up(connection) = &*self.state()
         {
             cut(connection);
+        }
+    }
+
+    fn retire(&self, is_meant: impl Fn(&Connection) -> bool) {
+        let mut state = self.state();
+        if matches!(&*state, State::Up(connection) if is_meant(connection)) {
+            *state = State::fresh();
         }
     }
 
@@ -287,6 +300,7 @@ impl Link {
         links.runtime.spawn(async move {
             link.dial(&endpoint, &peers, &addresses, dial_max, failures).await;
             link.cut_if_barred(&peers);
+            link.retire(|connection| !peers.key_counts(connection));
             drop(done);
         });
         Found::Dial(ended)
@@ -301,15 +315,19 @@ impl Link {
         dial_max: Duration,
         failures: u32,
     ) {
+        let own_key = *peers.own_keys.borrow();
         for address in addresses {
-            let error = match timeout(dial_max, self.connect(endpoint, *address)).await {
+            let error = match timeout(dial_max, self.connect(endpoint, peers, *address)).await {
                 Ok(Ok(connection)) => {
                     tracing::debug!(to = %self.node, class = label(self.class), %address, "connected");
                     *self.state() = State::Up(connection);
                     return;
                 }
-                Ok(Err(DialError::Barred)) if !peers.is_barred(self.node) => {
-                    peers.barred_by.send_replace(Some(self.node));
+                // A refusal of the key that this node had when it began to dial is no news.
+                Ok(Err(DialError::Refused(why)))
+                    if !peers.is_barred(self.node) && own_key == *peers.own_keys.borrow() =>
+                {
+                    peers.barred_by.send_replace(Some((self.node, why)));
                     break;
                 }
                 Ok(Err(e)) => e.to_string(),
@@ -330,7 +348,12 @@ impl Link {
 
     /// Connects and waits for the greeting, by which the peer says that it has verified this node, too: in TLS 1.3 a
     /// client is done before its certificate is looked at.
-    async fn connect(&self, endpoint: &Endpoint, address: SocketAddr) -> Result<Connection, DialError> {
+    async fn connect(
+        &self,
+        endpoint: &Endpoint,
+        peers: &PeerTable,
+        address: SocketAddr,
+    ) -> Result<Connection, DialError> {
         let connection = endpoint
             .connect_with(self.config.clone(), address, &server_name(self.node))?
             .await?;
@@ -338,10 +361,17 @@ impl Link {
             connection.close(Code::NotServed.number(), b"another node");
             return Err(DialError::OtherNode);
         }
+        if !peers.key_counts(&connection) {
+            cut_former_key(&connection);
+            return Err(DialError::FormerKey);
+        }
         let mut version = [0];
         let mut greeting = connection.accept_uni().await.map_err(|error| match error {
             quinn::ConnectionError::ApplicationClosed(close) if close.error_code == Code::Removed.number() => {
-                DialError::Barred
+                DialError::Refused(Refusal::Removed)
+            }
+            quinn::ConnectionError::ApplicationClosed(close) if close.error_code == Code::FormerKey.number() => {
+                DialError::Refused(Refusal::FormerKey)
             }
             other => other.into(),
         })?;
@@ -404,8 +434,10 @@ enum DialError {
     Greeting(#[from] quinn::ReadExactError),
     #[error("the certificate is another node's")]
     OtherNode,
-    #[error("the peer says that the cluster has removed this node")]
-    Barred,
+    #[error("the peer shows a key that no longer counts")]
+    FormerKey,
+    #[error("the peer refuses this node: {0:?}")]
+    Refused(Refusal),
     #[error("frame version {0} is not known")]
     Version(u8),
 }
@@ -413,6 +445,11 @@ enum DialError {
 /// Closes a connection with a barred node, and tells it why.
 pub(super) fn cut(connection: &Connection) {
     connection.close(Code::Removed.number(), b"removed from the cluster");
+}
+
+/// Closes a connection with a peer whose key no longer counts, and tells it why.
+pub(super) fn cut_former_key(connection: &Connection) {
+    connection.close(Code::FormerKey.number(), b"the key no longer counts");
 }
 
 fn usable(connection: &Connection, addresses: &[SocketAddr]) -> bool {

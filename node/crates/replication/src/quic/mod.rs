@@ -18,6 +18,7 @@
 //! Invariants
 //! - The peer is the node it claims to be: a call reaches only the holder of a certificate for the id that was called,
 //!   and `from` is read from the caller's verified certificate. Every handshake verifies both; none is resumed.
+//! - Both ends ask the [`PeerTable`] whether the other's key counts: after each handshake, and whenever keys have changed.
 //! - `Unreachable` means that no handler saw the request, and none will.
 //! - Nothing waits for a class that is less urgent: not a slot, not a window, not a lock.
 //! - Every queue has a bound, in [`limits`].
@@ -53,7 +54,7 @@ use crate::api::BoxFuture;
 use crate::transport::{Class, Handler, Transport, TransportError};
 
 pub use self::identity::server_name;
-pub use self::peers::PeerTable;
+pub use self::peers::{PeerTable, Refusal};
 
 /// What a transport is made from.
 pub struct QuicConfig {

@@ -1,13 +1,37 @@
 //! Who is a peer, and where it is: a table that the layer above keeps up to date while calls are made.
 
 use std::collections::{BTreeSet, HashMap};
+use std::fmt;
 use std::net::{IpAddr, SocketAddr};
 use std::sync::{Arc, PoisonError, RwLock};
 
 use mail_model::NodeId;
+use quinn::Connection;
+use rustls::pki_types::CertificateDer;
 use tokio::sync::watch;
 
+use super::identity::chain_of;
 use super::limits::ADDRESSES_PER_PEER_MAX;
+
+/// Why a peer does not let this node in.
+#[derive(Clone, Copy, Debug, PartialEq, Eq)]
+pub enum Refusal {
+    /// The cluster has removed this node.
+    Removed,
+    /// The key of this node no longer counts.
+    FormerKey,
+}
+
+type Counts = dyn Fn(&[CertificateDer<'_>]) -> bool + Send + Sync;
+
+/// Says whether the key of a verified chain counts.
+pub(super) struct KeyCheck(Box<Counts>);
+
+impl fmt::Debug for KeyCheck {
+    fn fmt(&self, f: &mut fmt::Formatter<'_>) -> fmt::Result {
+        f.write_str("KeyCheck")
+    }
+}
 
 /// The addresses of nodes. Clones share one table.
 ///
@@ -18,7 +42,11 @@ pub struct PeerTable {
     /// Nodes that the cluster has removed. None of them has a row.
     pub(super) barred: watch::Sender<BTreeSet<NodeId>>,
     /// A peer that has barred this node.
-    pub(super) barred_by: watch::Sender<Option<NodeId>>,
+    pub(super) barred_by: watch::Sender<Option<(NodeId, Refusal)>>,
+    /// Without one, every verified key counts.
+    pub(super) key_check: watch::Sender<Option<KeyCheck>>,
+    /// How often this node has changed its key.
+    pub(super) own_keys: watch::Sender<u64>,
 }
 
 impl PeerTable {
@@ -55,15 +83,31 @@ impl PeerTable {
         self.barred.borrow().contains(&node)
     }
 
-    /// Waits until a peer says that it has barred this node, and returns that peer. The next call waits until a peer says it
+    /// Lets in only peers whose certificates pass `counts`. Call it again whenever its answers may have changed. A connection that
+    /// fails it gets no new calls from this node, and ends after [`FORMER_KEY_GRACE`](super::limits::FORMER_KEY_GRACE).
+    pub fn check_keys(&self, counts: impl Fn(&[CertificateDer<'_>]) -> bool + Send + Sync + 'static) {
+        self.key_check.send_replace(Some(KeyCheck(Box::new(counts))));
+    }
+
+    /// Says that this node shows another key from now on. New calls take new connections, so that none is cut with the old key.
+    pub fn own_key_changed(&self) {
+        self.own_keys.send_modify(|count| *count += 1);
+    }
+
+    pub(super) fn key_counts(&self, connection: &Connection) -> bool {
+        let chain = chain_of(connection.peer_identity()).unwrap_or_default();
+        self.key_check.borrow().as_ref().is_none_or(|check| check.0(&chain))
+    }
+
+    /// Waits until a peer says that it refuses this node, and returns that peer. The next call waits until a peer says it
     /// again, as it does at each dial. Cancel safe.
-    pub async fn barred_by(&self) -> NodeId {
+    pub async fn barred_by(&self) -> (NodeId, Refusal) {
         let mut told = self.barred_by.subscribe();
         loop {
             let said = *told.borrow_and_update();
-            if let Some(peer) = said {
+            if let Some(refusal) = said {
                 self.barred_by.send_replace(None);
-                return peer;
+                return refusal;
             }
             // This table holds the sender.
             let _ = told.changed().await;

@@ -20,15 +20,15 @@ use mail_model::NodeId;
 use quinn::crypto::rustls::HandshakeData;
 use quinn::{Connection, ConnectionError, Endpoint, Incoming, RecvStream, SendStream, VarInt};
 use tokio::sync::{OwnedSemaphorePermit, Semaphore, SemaphorePermit, watch};
-use tokio::time::{Instant, timeout, timeout_at};
+use tokio::time::{Instant, sleep, timeout, timeout_at};
 
 use super::frame::{Budget, Code, FrameError, VERSION, class_of, label, read_bytes, read_request_head, reply_head};
 use super::identity::peer_of;
 use super::limits::{
-    CONNECTIONS_MAX, CONNECTIONS_PER_PEER_AND_CLASS, ClassLimits, HANDLE_MAX, HANDSHAKES_MAX, HANDSHAKES_RESERVED,
-    REQUEST_HEAD_MAX, SERVED_PER_CALL,
+    CONNECTIONS_MAX, CONNECTIONS_PER_PEER_AND_CLASS, ClassLimits, FORMER_KEY_GRACE, HANDLE_MAX, HANDSHAKES_MAX,
+    HANDSHAKES_RESERVED, REQUEST_HEAD_MAX, SERVED_PER_CALL,
 };
-use super::link::{Links, cut};
+use super::link::{Links, cut, cut_former_key};
 use crate::transport::{Class, Handler};
 
 /// What all connections to this node share.
@@ -76,6 +76,8 @@ impl Server {
     /// Takes connections until the endpoint is closed.
     pub(super) async fn run(self: Arc<Self>, endpoint: Endpoint) {
         let mut barred = self.links.peers.barred.subscribe();
+        let mut keys = self.links.peers.key_check.subscribe();
+        let mut own_key = self.links.peers.own_keys.subscribe();
         loop {
             tokio::select! {
                 incoming = endpoint.accept() => match incoming {
@@ -83,6 +85,8 @@ impl Server {
                     None => return,
                 },
                 Ok(()) = barred.changed() => self.cut_barred(),
+                Ok(()) = keys.changed() => self.end_former_keys(),
+                Ok(()) = own_key.changed() => self.links.retire(|_| true),
             }
         }
     }
@@ -101,6 +105,22 @@ impl Server {
             let connections = gate.connections.lock().unwrap_or_else(PoisonError::into_inner);
             connections.iter().for_each(cut);
         }
+    }
+
+    /// Ends the connections from and to peers whose keys no longer count.
+    fn end_former_keys(&self) {
+        let is_former = |connection: &Connection| !self.links.peers.key_counts(connection);
+        self.links.retire(is_former);
+        let mut former = Vec::new();
+        let gates = self.gates.lock().unwrap_or_else(PoisonError::into_inner);
+        for gate in gates.values().filter_map(Weak::upgrade) {
+            let connections = gate.connections.lock().unwrap_or_else(PoisonError::into_inner);
+            former.extend(connections.iter().filter(|connection| is_former(connection)).cloned());
+        }
+        tokio::spawn(async move {
+            sleep(FORMER_KEY_GRACE).await;
+            former.iter().for_each(cut_former_key);
+        });
     }
 
     fn take(self: &Arc<Self>, incoming: Incoming) {
@@ -167,6 +187,11 @@ impl Server {
         if self.links.peers.is_barred(from) {
             self.refuse(connection.remote_address(), "the cluster has removed this node");
             cut(&connection);
+            return gate.leave(&connection);
+        }
+        if !self.links.peers.key_counts(&connection) {
+            self.refuse(connection.remote_address(), "the key of this node no longer counts");
+            cut_former_key(&connection);
             return gate.leave(&connection);
         }
         self.note_source(from, connection.remote_address().ip());

@@ -20,8 +20,8 @@ use rustls::server::NoServerSessionStorage;
 use super::QuicError;
 use super::frame::{CLASSES, protocol};
 use super::limits::{
-    ATTEMPT_BYTES_MAX, ATTEMPTS_BYTES_MAX, CONNECTION_ID_BYTES, ClassLimits, FIRST_RTT, HANDSHAKES_MAX, KEEP_ALIVE,
-    SOCKET_BUFFER_BYTES, STREAM_WINDOW_BYTES, STREAMS_AT_FIRST,
+    ATTEMPT_BYTES_MAX, ATTEMPTS_BYTES_MAX, CONNECTION_ID_BYTES, ClassLimits, FIRST_RTT, HANDSHAKE_BYTES_MAX,
+    HANDSHAKES_MAX, KEEP_ALIVE, SOCKET_BUFFER_BYTES, STREAM_WINDOW_BYTES, STREAMS_AT_FIRST,
 };
 use crate::transport::Class;
 
@@ -115,6 +115,7 @@ fn transport(limits: ClassLimits, idle: Duration) -> TransportConfig {
     config.max_idle_timeout(Some(VarInt::from_u32(idle_ms).into()));
     config.keep_alive_interval(Some(KEEP_ALIVE));
     config.initial_rtt(FIRST_RTT);
+    config.crypto_buffer_size(HANDSHAKE_BYTES_MAX);
     config.datagram_receive_buffer_size(None);
     config
 }

@@ -12,6 +12,7 @@ use crate::quic_nodes::{
     Apart, Authority, LONG, Node, PATIENT, SHORT_DIAL, eventually, node_id, raw_client, raw_server, stall_handshakes,
 };
 use bytes::Bytes;
+use replication::quic::Refusal;
 use replication::quic::limits::{BULK, CALLS_WAITING_MAX, CONNECTIONS_PER_PEER_AND_CLASS, LOG, VOTE};
 use replication::quic::{QuicTransport, Waits};
 use replication::{Class, Transport, TransportError};
@@ -613,6 +614,39 @@ async fn a_barred_node_loses_its_connections_both_ways_gets_no_new_one_and_is_to
     a.knows(&b);
     assert_eq!(a.call(2, Class::Vote, request(b'e', 1)).await, unreachable(2));
     assert_eq!(b.call(1, Class::Vote, request(b'e', 1)).await, unreachable(1));
-    assert_eq!(tokio::time::timeout(LONG, b.peers.barred_by()).await, Ok(node_id(1)));
+    assert_eq!(
+        tokio::time::timeout(LONG, b.peers.barred_by()).await,
+        Ok((node_id(1), Refusal::Removed))
+    );
     assert_eq!((a.arrived(), b.arrived()), (1, 1));
+}
+
+#[tokio::test]
+async fn a_key_that_does_not_count_gets_no_connection_either_way_and_is_told() {
+    let ca = Authority::new();
+    let (a, b) = (Node::start(&ca, 1), Node::start(&ca, 2));
+    a.knows(&b);
+    b.knows(&a);
+    a.peers.check_keys(|_| false);
+    assert_eq!(a.call(2, Class::Vote, request(b'e', 1)).await, unreachable(2));
+    assert_eq!(b.call(1, Class::Vote, request(b'e', 1)).await, unreachable(1));
+    let told = tokio::time::timeout(LONG, b.peers.barred_by()).await;
+    assert_eq!(told, Ok((node_id(1), Refusal::FormerKey)));
+    assert_eq!((a.arrived(), b.arrived()), (0, 0));
+}
+
+#[tokio::test]
+async fn a_key_that_stops_counting_loses_its_connections_both_ways() {
+    let ca = Authority::new();
+    let (a, b) = (Node::start(&ca, 1), Node::start(&ca, 2));
+    a.knows(&b);
+    b.knows(&a);
+    a.call(2, Class::Log, request(b'e', 1)).await.expect("it counts");
+    let inward = b.spawn(1, Class::Log, request(b's', 7));
+    a.wait_for_requests(1).await;
+
+    a.peers.check_keys(|_| false);
+    let error = inward.await.expect("it ends").expect_err("it is cut").to_string();
+    assert!(error.contains("no longer counts"), "{error}");
+    assert_eq!(a.call(2, Class::Log, request(b'e', 1)).await, unreachable(2));
 }

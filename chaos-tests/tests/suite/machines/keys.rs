@@ -1,0 +1,218 @@
+//! Keys of nodes renew themselves, former and stolen ones open nothing, and mail programs resume their sessions at any node.
+
+use std::ffi::OsStr;
+use std::fs;
+use std::io::{Read, Write};
+use std::net::TcpStream;
+use std::path::Path;
+use std::sync::Arc;
+
+use chaos_tests::process::client::patiently;
+use chaos_tests::process::{Cluster, Shape};
+use cluster_config::tls::{self, CertificateFiles, Credentials};
+use cluster_config::{INVENTORY_FILE, Inventory};
+use rustls::pki_types::CertificateDer;
+use rustls::pki_types::pem::PemObject;
+use rustls::{ClientConfig, ClientConnection, HandshakeKind, RootCertStore, StreamOwned};
+
+use super::{deliver, eventually, expect, judge, node_program, until};
+
+const RENEWED: &str = "renewed.key";
+const SHAPE: Shape = Shape {
+    nodes: 3,
+    shelves: 1,
+    groups: 1,
+    accounts: 1,
+};
+
+#[test]
+fn keys_are_renewed_while_a_node_is_away_and_former_and_stolen_ones_open_nothing() {
+    let mut cluster = Cluster::start(SHAPE);
+    wait_for_renewals(&cluster, &[0, 0, 0]);
+    let program = MailProgram::shared_by(&cluster, 1, 3);
+
+    renew_while_a_node_is_away(&mut cluster);
+    MailProgram::shared_by(&cluster, 1, 2);
+    assert!(program.resumes(&cluster, 2), "the secret is only sealed anew");
+    a_former_key_opens_nothing(&mut cluster);
+    a_new_certificate_replaces_the_key(&mut cluster);
+
+    a_refused_node_has_no_key_that_opens_anything(&cluster);
+}
+
+#[test]
+fn a_node_that_is_alone_renews_its_key_and_is_restored() {
+    let mut cluster = Cluster::start(Shape { nodes: 1, ..SHAPE });
+    wait_for_renewals(&cluster, &[0]);
+    cluster.stop_node(1);
+    start_a_month_later(&mut cluster, 1);
+    wait_for_renewals(&cluster, &[1]);
+    cluster.stop_node(1);
+    for file in fs::read_dir(cluster.node_dir(1)).expect("it is there").flatten() {
+        if file.path().is_file() {
+            fs::remove_file(file.path()).expect("it can be removed");
+        }
+    }
+    with_recovery_key(&cluster, &["node", "restore", "n1"]);
+    cluster.start_node(1);
+    cluster.wait_until_up(1);
+    // The shelf cannot prove that it has everything.
+    until("it serves", || {
+        let _ = cluster.tool(&["group", "recover", "--accept-data-loss"]);
+        cluster.status().0["groups"][0]["leader"].is_string()
+    });
+    wait_for_renewals(&cluster, &[0]);
+}
+
+fn renew_while_a_node_is_away(cluster: &mut Cluster) {
+    let of_tool = cluster.dir().join("admin").join(INVENTORY_FILE);
+    let unused = fs::read(&of_tool).expect("the tool wrote it");
+    cluster.stop_node(3);
+    cluster.stop_node(2);
+    let obstacle = cluster.node_dir(2).join(format!("{RENEWED}.tmp"));
+    fs::create_dir(&obstacle).expect("it is new");
+    start_a_month_later(cluster, 2);
+    eventually(cluster, "status", 3, "it cannot renew its key");
+    fs::remove_dir(obstacle).expect("it is empty");
+    cluster.wait_for_events(&[], &["key-failed", "key-renewed"]);
+    cluster.stop_node(1);
+    start_a_month_later(cluster, 1);
+    wait_for_renewals(cluster, &[1, 1, 0]);
+
+    // Neither n3 nor this tool has heard of the new keys.
+    fs::write(of_tool, unused).expect("it can be written");
+    expect(cluster, "shelf show n1/shelf1", 0, "shelf1");
+    cluster.start_node(3);
+    cluster.wait_until_up(3);
+    deliver(cluster.port(3, 24), 0);
+    wait_for_renewals(cluster, &[1, 1, 0]);
+}
+
+/// No directory can be read here: only the inventories know the keys.
+fn a_former_key_opens_nothing(cluster: &mut Cluster) {
+    cluster.kill_all(&[1, 2, 3]);
+    let (renewed, aside) = (cluster.node_dir(2).join(RENEWED), cluster.dir().join(RENEWED));
+    fs::rename(&renewed, &aside).expect("it is on the same disk");
+    cluster.start_node(2);
+    eventually(cluster, "shelf show n2/shelf1", 1, "shows a key that no longer counts");
+    cluster.start_node(3);
+    until("n2 is told", || !cluster.is_running(2));
+    let log = fs::read_to_string(cluster.node_dir(2).join("log")).expect("it has one");
+    let told = "says node n3, and no other node answers it. This state directory is an old copy";
+    assert!(
+        log.contains(told) && log.contains("holdfast ca issue --node n2"),
+        "{log}"
+    );
+    fs::rename(aside, renewed).expect("it is on the same disk");
+    cluster.start_node(1);
+}
+
+fn a_new_certificate_replaces_the_key(cluster: &mut Cluster) {
+    let (own, new) = (cluster.node_dir(2), cluster.dir().join("new"));
+    let [from, out] = [&own, &new].map(|dir| dir.to_str().expect("UTF-8"));
+    with_recovery_key(cluster, &["ca", "issue", "--node", "n2", "--from", from, "--out", out]);
+    let swap = || {
+        for [here, there] in ["node.pem", "node.key"].map(|file| [own.join(file), new.join(file)]) {
+            let [ours, theirs] = [&here, &there].map(|file| fs::read(file).expect("it is there"));
+            fs::write(here, theirs).expect("it can be written");
+            fs::write(there, ours).expect("it can be written");
+        }
+    };
+    swap();
+    cluster.start_node(2);
+    wait_for_renewals(cluster, &[1, 0, 0]);
+    cluster.stop_node(2);
+    swap();
+    judge(
+        &node_program(cluster, 2, &[]),
+        78,
+        "the key of node n2 no longer counts",
+    )
+    .unwrap();
+    swap();
+    cluster.start_node(2);
+    cluster.wait_until_up(2);
+    cluster.wait_until_whole();
+}
+
+fn a_refused_node_has_no_key_that_opens_anything(cluster: &Cluster) {
+    let program = MailProgram::shared_by(cluster, 3, 1);
+    eventually(cluster, "node refuse n3 --accept-risk", 0, "is refused");
+    until("n3 stops", || !cluster.is_running(3));
+    assert!(is_answered(cluster, &cluster.dir().join("admin"), "admin"));
+    assert!(!is_answered(cluster, &cluster.node_dir(3), "node"));
+    until("n1 has other ticket keys", || !program.resumes(cluster, 1));
+    MailProgram::shared_by(cluster, 1, 2);
+}
+
+fn start_a_month_later(cluster: &mut Cluster, node: u16) {
+    let wrapper = ["sh", "-c", r#"exec "$0" "$@" --key-clock-ahead 31"#];
+    cluster.start_node_under(node, &wrapper.map(OsStr::new));
+    cluster.wait_until_up(node);
+}
+
+/// Waits until the tool and all nodes that run have saved keys that were renewed so often.
+#[track_caller]
+fn wait_for_renewals(cluster: &Cluster, wanted: &[u32]) {
+    let renewals = |dir: &Path| {
+        let known = Inventory::load(dir).expect("it is whole")?;
+        let keys = known.nodes.iter().map(|node| Some(known.key(node.id)?.renewals));
+        keys.collect::<Option<Vec<_>>>()
+    };
+    until(&format!("keys are renewed {wanted:?} times"), || {
+        let _ = cluster.status();
+        let running = cluster.nodes().filter(|node| cluster.is_running(*node));
+        let mut dirs = running
+            .map(|node| cluster.node_dir(node))
+            .chain([cluster.dir().join("admin")]);
+        dirs.all(|dir| renewals(&dir).is_some_and(|found| found == wanted))
+    });
+}
+
+fn with_recovery_key(cluster: &Cluster, arguments: &[&str]) {
+    let said = cluster.said("recovery key of this cluster");
+    let (_, key) = said.rsplit_once(' ').expect("a key");
+    judge(&cluster.tool_reading(key, arguments), 0, "").unwrap();
+}
+
+fn connect(config: Arc<ClientConfig>, port: u16) -> StreamOwned<ClientConnection, TcpStream> {
+    let connection = ClientConnection::new(config, "127.0.0.1".try_into().expect("a name"));
+    let socket = TcpStream::connect(("127.0.0.1", port)).expect("the node listens");
+    StreamOwned::new(connection.expect("it is set up"), socket)
+}
+
+/// Whether the admin port of n1 answers the holder of these files.
+fn is_answered(cluster: &Cluster, dir: &Path, name: &str) -> bool {
+    let own = Credentials::load(&CertificateFiles::named(dir, name), &dir.join(tls::AUTHORITY_FILE));
+    let config = tls::admin_client_config(&own.expect("they can be read")).expect("they fit");
+    let mut stream = connect(Arc::new(config), cluster.port(1, 90));
+    stream.write_all(b"GET / HTTP/1.1\r\nhost: n1\r\n\r\n").is_ok() && stream.read_exact(&mut [0]).is_ok()
+}
+
+/// A client of IMAP over TLS that keeps its latest tickets.
+struct MailProgram(Arc<ClientConfig>);
+
+impl MailProgram {
+    /// Waits until a session with one node resumes at the other, and returns the program that did so.
+    #[track_caller]
+    fn shared_by(cluster: &Cluster, first: u16, second: u16) -> Self {
+        let mut roots = RootCertStore::empty();
+        let authority = CertificateDer::from_pem_file(cluster.node_dir(1).join(tls::AUTHORITY_FILE));
+        roots.add(authority.expect("it can be read")).expect("it is a CA");
+        let attempt = || {
+            let config = ClientConfig::builder().with_root_certificates(roots.clone());
+            let program = Self(Arc::new(config.with_no_client_auth()));
+            (!program.resumes(cluster, first) && program.resumes(cluster, second))
+                .then_some(program)
+                .ok_or(())
+        };
+        patiently(|()| true, attempt).expect("both nodes have the same ticket keys")
+    }
+
+    fn resumes(&self, cluster: &Cluster, node: u16) -> bool {
+        let mut stream = connect(self.0.clone(), cluster.port(node, 993));
+        // New tickets come before the greeting.
+        stream.read_exact(&mut [0]).expect("it is greeted");
+        stream.conn.handshake_kind() == Some(HandshakeKind::Resumed)
+    }
+}

@@ -1,0 +1,166 @@
+//! Which key of a node counts. `docs/developer/keys.md` has the reasons.
+//!
+//! A node shows its [`Lineage`]: the certificate by which the CA admitted it, and one more for each renewal, signed by the key
+//! before. The directory has one [`KeyEntry`] for each node.
+//!
+//! Invariants
+//! - A lineage counts if it contains the entered key, or begins with a later admission. No other one does.
+//! - No clock has a part in that.
+//!
+//! Must not know: files, connections, private keys.
+
+use std::collections::BTreeMap;
+use std::sync::{Arc, PoisonError, RwLock};
+
+use aws_lc_rs::digest::{SHA256, digest};
+use aws_lc_rs::signature::{ECDSA_P256_SHA256_ASN1, UnparsedPublicKey};
+use mail_model::NodeId;
+use rustls::pki_types::CertificateDer;
+use serde::{Deserialize, Serialize};
+use x509_parser::prelude::{FromDer, X509Certificate};
+
+use crate::limits::KEY_RENEWALS_MAX;
+use crate::{id_text, tls};
+
+/// The key of a node, as the directory has it.
+#[derive(Clone, Copy, Debug, PartialEq, Eq, Serialize, Deserialize)]
+pub struct KeyEntry {
+    /// Which node.
+    #[serde(with = "id_text")]
+    pub node: NodeId,
+    /// See [`Lineage::admission`].
+    pub admission: u64,
+    /// How often the node has renewed its key since.
+    pub renewals: u32,
+    /// SHA-256 of the public key.
+    pub fingerprint: [u8; 32],
+}
+
+impl KeyEntry {
+    /// Of two keys of one node, the later one has the higher rank.
+    #[must_use]
+    pub fn rank(&self) -> (u64, u32) {
+        (self.admission, self.renewals)
+    }
+}
+
+/// The certificates of one node, from its present key back to its admission.
+pub struct Lineage<'a> {
+    node: NodeId,
+    /// Oldest first, at least one.
+    certificates: Vec<X509Certificate<'a>>,
+}
+
+impl<'a> Lineage<'a> {
+    /// Reads the certificates at the head of a chain that name the same node. Verifies nothing. `None` if the first names no node,
+    /// or there are too many.
+    #[must_use]
+    pub fn of(chain: &'a [CertificateDer<'_>]) -> Option<Self> {
+        let node = tls::peer_node(chain).ok()?;
+        let own = chain
+            .chunks(1)
+            .take_while(|one| tls::peer_node(one).is_ok_and(|named| named == node));
+        let read = own.map(|one| Some(X509Certificate::from_der(&one[0]).ok()?.1));
+        let mut certificates: Vec<_> = read.take(KEY_RENEWALS_MAX as usize + 2).collect::<Option<_>>()?;
+        certificates.reverse();
+        let lineage = Self { node, certificates };
+        (lineage.renewals() <= KEY_RENEWALS_MAX).then_some(lineage)
+    }
+
+    /// The number of the CA's certificate, which its serial number gives. Older tools made longer, random ones: then the start of
+    /// its validity counts, in milliseconds since 1970.
+    #[must_use]
+    pub fn admission(&self) -> u64 {
+        let serial = u64::try_from(&self.certificates[0].serial);
+        serial.unwrap_or_else(|_| self.admitted_s().saturating_mul(1_000))
+    }
+
+    /// When the CA's certificate became valid, in seconds since 1970.
+    pub(crate) fn admitted_s(&self) -> u64 {
+        start_s(&self.certificates[0])
+    }
+
+    /// How often the key was renewed. The CA's certificate stands at this index of the chain.
+    #[must_use]
+    pub fn renewals(&self) -> u32 {
+        u32::try_from(self.certificates.len() - 1).unwrap_or(u32::MAX)
+    }
+
+    /// When the present key was made, in seconds since 1970.
+    #[must_use]
+    pub fn made_s(&self) -> u64 {
+        start_s(self.present())
+    }
+
+    /// What the directory has for the present key.
+    #[must_use]
+    pub fn entry(&self) -> KeyEntry {
+        KeyEntry {
+            node: self.node,
+            admission: self.admission(),
+            renewals: self.renewals(),
+            fingerprint: fingerprint(self.present()),
+        }
+    }
+
+    /// Whether each key has signed the next one.
+    #[must_use]
+    pub fn is_unbroken(&self) -> bool {
+        self.certificates.windows(2).all(|pair| {
+            let key = UnparsedPublicKey::new(&ECDSA_P256_SHA256_ASN1, &pair[0].public_key().subject_public_key.data);
+            let (signed, signature) = (pair[1].tbs_certificate.as_ref(), &pair[1].signature_value.data);
+            key.verify(signed, signature).is_ok()
+        })
+    }
+
+    /// Whether this lineage counts where `entered` is the node's key. TLS has to verify it, too.
+    #[must_use]
+    pub fn counts(&self, entered: &KeyEntry) -> bool {
+        let then = self.certificates.get(entered.renewals as usize);
+        let contains = then.is_some_and(|then| fingerprint(then) == entered.fingerprint);
+        self.admission() > entered.admission || self.admission() == entered.admission && contains
+    }
+
+    fn present(&self) -> &X509Certificate<'a> {
+        &self.certificates[self.certificates.len() - 1]
+    }
+}
+
+fn start_s(certificate: &X509Certificate<'_>) -> u64 {
+    u64::try_from(certificate.validity().not_before.timestamp()).unwrap_or(0)
+}
+
+fn fingerprint(certificate: &X509Certificate<'_>) -> [u8; 32] {
+    let mut bytes = [0; 32];
+    bytes.copy_from_slice(digest(&SHA256, certificate.public_key().raw).as_ref());
+    bytes
+}
+
+/// The entered keys, as a node or the tool knows them. Clones share one table.
+#[derive(Clone, Debug, Default)]
+pub struct KnownKeys(Arc<RwLock<BTreeMap<NodeId, KeyEntry>>>);
+
+impl KnownKeys {
+    /// Takes the keys of an inventory.
+    pub fn set(&self, keys: &[KeyEntry]) {
+        let keys = keys.iter().map(|key| (key.node, *key)).collect();
+        *self.0.write().unwrap_or_else(PoisonError::into_inner) = keys;
+    }
+
+    /// Whether a chain that TLS has verified counts. For a node that has entered no key, the CA's word is enough.
+    #[must_use]
+    pub fn counts(&self, chain: &[CertificateDer<'_>]) -> bool {
+        Lineage::of(chain).is_some_and(|lineage| self.of(&lineage).is_none_or(|entered| lineage.counts(&entered)))
+    }
+
+    /// Whether the cluster has seen this admission, or a later one.
+    pub(crate) fn has_admitted(&self, lineage: &Lineage<'_>) -> bool {
+        self.of(lineage)
+            .is_some_and(|entered| lineage.admission() <= entered.admission)
+    }
+
+    fn of(&self, lineage: &Lineage<'_>) -> Option<KeyEntry> {
+        let keys = self.0.read().unwrap_or_else(PoisonError::into_inner);
+        keys.get(&lineage.node).copied()
+    }
+}

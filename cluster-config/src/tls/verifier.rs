@@ -1,0 +1,112 @@
+//! Verifies the certificates of a node: the CA has signed the first, and each key the next.
+//!
+//! Invariant: dates count only for an admission that the cluster has not seen. So neither a long pause nor a wrong clock
+//! separates nodes that know each other.
+//!
+//! A former key passes here, so that its holder can be told why it is refused. [`KnownKeys::counts`] follows each handshake.
+
+use std::slice::from_ref;
+use std::sync::Arc;
+use std::time::Duration;
+
+use rustls::client::danger::{HandshakeSignatureValid, ServerCertVerified, ServerCertVerifier};
+use rustls::pki_types::{CertificateDer, ServerName, UnixTime};
+use rustls::server::danger::{ClientCertVerified, ClientCertVerifier};
+use rustls::{CertificateError, DigitallySignedStruct, DistinguishedName, Error, SignatureScheme};
+
+use crate::keys::{KnownKeys, Lineage};
+
+/// Follows a lineage back, and leaves the rest to the verifier of the CA.
+#[derive(Debug)]
+pub(super) struct Verifier<V: ?Sized> {
+    pub(super) known: KnownKeys,
+    pub(super) authority: Arc<V>,
+}
+
+impl<V: ?Sized> Verifier<V> {
+    /// `by_authority` verifies the certificate of the CA for a time. It comes first, since a stranger can make a long lineage.
+    fn verify<T>(
+        &self,
+        chain: &[CertificateDer<'_>],
+        now: UnixTime,
+        by_authority: impl FnOnce(&CertificateDer<'_>, UnixTime) -> Result<T, Error>,
+    ) -> Result<T, Error> {
+        let Some(lineage) = Lineage::of(chain) else {
+            return by_authority(chain.first().ok_or(Error::NoCertificatesPresented)?, now);
+        };
+        let at = match self.known.has_admitted(&lineage) {
+            true => UnixTime::since_unix_epoch(Duration::from_secs(lineage.admitted_s())),
+            false => now,
+        };
+        let verified = by_authority(&chain[lineage.renewals() as usize], at)?;
+        if !lineage.is_unbroken() {
+            return Err(CertificateError::BadSignature.into());
+        }
+        Ok(verified)
+    }
+}
+
+/// The methods that both directions leave to the verifier of the CA.
+macro_rules! signatures_as_usual {
+    () => {
+        fn verify_tls12_signature(
+            &self,
+            message: &[u8],
+            certificate: &CertificateDer<'_>,
+            signature: &DigitallySignedStruct,
+        ) -> Result<HandshakeSignatureValid, Error> {
+            self.authority
+                .verify_tls12_signature(message, certificate, signature)
+        }
+
+        fn verify_tls13_signature(
+            &self,
+            message: &[u8],
+            certificate: &CertificateDer<'_>,
+            signature: &DigitallySignedStruct,
+        ) -> Result<HandshakeSignatureValid, Error> {
+            self.authority
+                .verify_tls13_signature(message, certificate, signature)
+        }
+
+        fn supported_verify_schemes(&self) -> Vec<SignatureScheme> {
+            self.authority.supported_verify_schemes()
+        }
+    };
+}
+
+impl ServerCertVerifier for Verifier<dyn ServerCertVerifier> {
+    fn verify_server_cert(
+        &self,
+        first: &CertificateDer<'_>,
+        rest: &[CertificateDer<'_>],
+        name: &ServerName<'_>,
+        _ocsp: &[u8],
+        now: UnixTime,
+    ) -> Result<ServerCertVerified, Error> {
+        self.verify(&[from_ref(first), rest].concat(), now, |admission, at| {
+            self.authority.verify_server_cert(admission, &[], name, &[], at)
+        })
+    }
+
+    signatures_as_usual!();
+}
+
+impl ClientCertVerifier for Verifier<dyn ClientCertVerifier> {
+    fn root_hint_subjects(&self) -> &[DistinguishedName] {
+        self.authority.root_hint_subjects()
+    }
+
+    fn verify_client_cert(
+        &self,
+        first: &CertificateDer<'_>,
+        rest: &[CertificateDer<'_>],
+        now: UnixTime,
+    ) -> Result<ClientCertVerified, Error> {
+        self.verify(&[from_ref(first), rest].concat(), now, |admission, at| {
+            self.authority.verify_client_cert(admission, &[], at)
+        })
+    }
+
+    signatures_as_usual!();
+}

@@ -1,0 +1,179 @@
+//! The worker that enters and renews the key of this node, and looks after the keys of session tickets.
+//!
+//! Invariant: each round works its step out anew from the key file and the directory. So it can end at any point.
+
+use std::sync::Arc;
+use std::time::Duration;
+
+use cluster_config::tls;
+use directory::{Directory, Keyring, NodeKey, Read, SecretName, SetNodeKey, SetSecret, Subject};
+use mail_model::Level;
+use tokio::task::spawn_blocking;
+use tokio::time::{Instant, timeout};
+
+use super::own::Keys;
+use super::plan::{self, KeyStep};
+use super::seal::{Opener, Recipients, Seal};
+use super::{Tickets, remedy, tickets};
+use crate::clock::now_ms;
+use crate::events::EventKind;
+use crate::limits::{KEY_ENTERED_WITHIN, KEYS_EVERY};
+use crate::view::NodeView;
+use crate::worker::Worker;
+
+const SECRET: SecretName = SecretName::TicketKeys;
+
+/// See the module.
+pub(crate) struct KeyKeeper {
+    view: Arc<NodeView>,
+    directory: Directory,
+    tickets: Arc<Tickets>,
+    seal: Seal,
+    /// How far the clock by which this node's key ages is ahead. Tests set it.
+    ahead: Duration,
+}
+
+impl Worker for KeyKeeper {
+    const NAME: &'static str = "keys";
+
+    async fn work(&self) {
+        let machines = &self.view.machines;
+        machines.reached(Level::NODE_KEYS).await;
+        let (mut news, mut entering_since) = (machines.subscribe(), None);
+        loop {
+            if let Err(error) = self.round(&mut entering_since).await {
+                tracing::debug!(%error, "keys and secrets wait for the next round");
+            }
+            let _ = timeout(KEYS_EVERY, news.changed()).await;
+        }
+    }
+}
+
+impl KeyKeeper {
+    /// Reads the certificate of the CA. Blocks.
+    pub(crate) fn new(
+        view: Arc<NodeView>,
+        directory: Directory,
+        tickets: Arc<Tickets>,
+        ahead: Duration,
+    ) -> anyhow::Result<Self> {
+        let authority = tls::authority_key(&view.key.state_dir().join(tls::AUTHORITY_FILE))?;
+        let seal = Seal::new(view.plan.cluster, SECRET, authority);
+        Ok(Self {
+            view,
+            directory,
+            tickets,
+            seal,
+            ahead,
+        })
+    }
+
+    async fn round(&self, entering_since: &mut Option<Instant>) -> anyhow::Result<()> {
+        // The inventory first: it is then ahead only of a directory that has forgotten something.
+        let inventory = self.view.machines.now();
+        let keyring = self.directory.keyring(SECRET, Read::Local).await?;
+        let keys = self.view.key.keys();
+        let openers = keys.openers()?;
+        let content = keyring
+            .secret
+            .as_ref()
+            .and_then(|secret| self.seal.open(secret, &openers));
+        let made_ms = keyring.secret.as_ref().map_or(0, |secret| secret.made_ms);
+        self.tickets.set(content.as_deref().unwrap_or_default(), made_ms);
+
+        let now_s = now_ms() / 1_000 + self.ahead.as_secs();
+        let former = openers.get(1).map(|former| former.public);
+        let step = plan::key_step(&keys.lineage(), former, (&keyring, inventory.key(self.view.id)), now_s);
+        let since = entering_since.take().unwrap_or_else(Instant::now);
+        let (name, dir) = (&self.view.node, self.view.key.state_dir());
+        self.warn(match step {
+            KeyStep::Wait => None,
+            KeyStep::Enter => {
+                *entering_since = Some(since);
+                let failure = self.enter(&keys, &openers[0], &keyring).await.err();
+                let lasting = failure.filter(|_| since.elapsed() >= KEY_ENTERED_WITHIN);
+                lasting.map(|error| {
+                    format!("the directory does not take its key, so the former one still counts: {error}")
+                })
+            }
+            KeyStep::Forget | KeyStep::Renew => {
+                let failure = self.replace(keys, step, now_s).await.err();
+                failure.map(|error| format!("it cannot renew its key, and tries again: {error:#}"))
+            }
+            KeyStep::Outdated => Some(format!("its key no longer counts: {}", remedy(name, dir))),
+            KeyStep::Exhausted => Some(format!("it cannot renew its key once more: {}", remedy(name, dir))),
+        });
+        if step == KeyStep::Outdated {
+            return Ok(());
+        }
+        self.tend_secret(&keyring, &plan::recipients(&keyring, &inventory), content)
+            .await
+    }
+
+    /// A series of failures makes one event.
+    fn warn(&self, trouble: Option<String>) {
+        let NodeView {
+            key, journal, node, id, ..
+        } = &*self.view;
+        if let Some(trouble) = trouble.as_ref().filter(|_| key.trouble().is_none()) {
+            journal.note(
+                EventKind::KeyFailed,
+                Subject::Node(*id),
+                format!("node {node}: {trouble}"),
+            );
+        }
+        key.set_trouble(trouble);
+    }
+
+    async fn enter(&self, keys: &Keys, opener: &Opener, keyring: &Keyring) -> anyhow::Result<()> {
+        let entry = keys.lineage().entry();
+        let (node, replaces) = (entry.node, keyring.keys.get(&entry.node).copied());
+        let key = NodeKey {
+            admission: entry.admission,
+            renewals: entry.renewals,
+            fingerprint: entry.fingerprint,
+            encryption: opener.public,
+        };
+        self.directory.change(SetNodeKey { node, replaces, key }).await?;
+        if replaces.is_some() {
+            let text = format!(
+                "node {} has a new key, and its former one no longer counts",
+                self.view.node
+            );
+            self.view.journal.note(EventKind::KeyRenewed, Subject::Node(node), text);
+        }
+        Ok(())
+    }
+
+    /// Renews the key, or forgets the former one.
+    async fn replace(&self, keys: Arc<Keys>, step: KeyStep, now_s: u64) -> anyhow::Result<()> {
+        let view = self.view.clone();
+        let replace = move || {
+            if step == KeyStep::Forget {
+                return view.key.replace(keys.without_former());
+            }
+            view.key.replace(keys.renewed(now_s)?)?;
+            view.machines.peers.own_key_changed();
+            Ok(())
+        };
+        spawn_blocking(replace).await?
+    }
+
+    /// Makes, replaces or seals the secret anew, if that is up to this node. `content` is what this node could open.
+    async fn tend_secret(&self, keyring: &Keyring, to: &Recipients, content: Option<Vec<u8>>) -> anyhow::Result<()> {
+        let (old, now_ms) = (keyring.secret.as_ref(), now_ms());
+        if plan::sealer(old, to, &self.view.replicator.health().dead) != Some(self.view.id) {
+            return Ok(());
+        }
+        let opened = old.zip(content.as_deref());
+        let opened = opened.map(|(old, content)| (plan::fit(old, to), content, old.made_ms));
+        let Some((content, made_ms)) = tickets::next_secret(opened, now_ms)? else {
+            return Ok(());
+        };
+        let secret = self
+            .seal
+            .seal(&content, to, old.map_or(0, |old| old.version) + 1, made_ms)?;
+        self.directory.change(SetSecret { name: SECRET, secret }).await?;
+        Ok(())
+    }
+}

@@ -1,0 +1,33 @@
+//! The key of this node, and the secrets of the cluster that are sealed to it. `docs/developer/keys.md` has the states.
+//!
+//! `plan` decides, `keeper` acts. `own` holds the key, `file` stores it, `seal` and `tickets` encrypt.
+//!
+//! Invariants
+//! - A key is durable before any peer or the directory sees it.
+//! - Below [`mail_model::Level::NODE_KEYS`] nothing here writes a file, or asks the directory.
+//!
+//! Must not know: how a handshake is verified, which `cluster_config::keys` decides.
+
+mod file;
+mod keeper;
+mod own;
+mod plan;
+mod seal;
+#[cfg(test)]
+mod tests;
+mod tickets;
+
+use std::path::Path;
+
+pub(crate) use self::keeper::KeyKeeper;
+pub(crate) use self::own::OwnKey;
+pub(crate) use self::tickets::Tickets;
+
+/// How an administrator gives a node a key that counts.
+pub(crate) fn remedy(name: &str, state_dir: &Path) -> String {
+    let dir = state_dir.display();
+    format!(
+        "run holdfast ca issue --node {name} --from {dir} --out DIR, copy node.pem and node.key from DIR to {dir} with the \
+         same owner, and start the node again"
+    )
+}
