@@ -165,6 +165,14 @@ impl AdminClient {
         &self.config
     }
 
+    /// Whether the cluster has removed the node of this name.
+    #[must_use]
+    pub fn has_removed(&self, name: &str) -> bool {
+        self.inventory
+            .as_ref()
+            .is_some_and(|known| known.former(name).is_some())
+    }
+
     /// Asks one node.
     ///
     /// # Errors

@@ -165,7 +165,7 @@ impl ClusterStatus {
                 let unheard = isolated.get(&name).map(Vec::as_slice).unwrap_or_default();
                 // An older program does not start there any more, and only its own machine says so.
                 let answer = answer.map_err(|reason| match &needed {
-                    Some(program) => format!("{reason}; it needs holdfast {program} or later"),
+                    Some(program) => format!("{reason}; if its holdfast is older than {program}, it cannot start"),
                     None => reason,
                 });
                 let replicas = groups.iter().flat_map(|group| &group.replicas);
@@ -682,7 +682,10 @@ mod tests {
         assert_eq!(of([at(0, None), at(0, None)]).as_deref(), Some("no answer"));
         // One of them has not heard of it yet.
         let told = of([at(2, Some("0.3.0")), at(1, Some("0.2.0"))]);
-        assert_eq!(told.as_deref(), Some("no answer; it needs holdfast 0.3.0 or later"));
+        assert_eq!(
+            told.as_deref(),
+            Some("no answer; if its holdfast is older than 0.3.0, it cannot start")
+        );
     }
 
     #[test]

@@ -1,8 +1,10 @@
 //! What the commands that add and remove nodes and shelves have in common.
 
-use cluster_config::Inventory;
+use anyhow::{Context, ensure};
 use cluster_config::admin::{Call, Removal, group_list};
+use cluster_config::{Inventory, NodeConfig};
 
+use super::ca::no_node;
 use super::{Global, note};
 use crate::admin_client::AdminClient;
 
@@ -11,6 +13,13 @@ pub(super) fn learn(client: &mut AdminClient, inventory: &Inventory) {
     for line in client.learn(inventory) {
         note(&format!("warning: {line}"));
     }
+}
+
+/// The node of this name, as the cluster file or the inventory has it.
+pub(super) fn named<'c>(client: &'c AdminClient, name: &str) -> anyhow::Result<&'c NodeConfig> {
+    ensure!(!client.has_removed(name), "node {name} was removed from the cluster");
+    let config = client.config();
+    config.node(name).with_context(|| no_node(config, name))
 }
 
 /// The newest of the inventories that nodes have sent. A node that most answers call removed is not believed.

@@ -109,10 +109,13 @@ fn without_n2() -> Site {
 }
 
 #[test]
-fn a_node_that_was_removed_is_not_restored() {
+fn a_node_that_was_removed_is_neither_restored_nor_restarted() {
     let site = without_n2();
     let restored = site.run(&["node", "restore", "n2", "--from", site.path("n2").to_str().unwrap()]);
     restored.assert_is(1, &["was removed or replaced"]);
+    for line in [["node", "restart", "n2"], ["shelf", "add", "n2/b"]] {
+        site.run(&line).assert_is(1, &["node n2 was removed from the cluster"]);
+    }
 }
 
 #[test]

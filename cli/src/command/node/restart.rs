@@ -3,7 +3,7 @@
 use std::process::ExitCode;
 use std::time::Duration;
 
-use anyhow::{Context, anyhow, bail, ensure};
+use anyhow::{anyhow, bail, ensure};
 use cluster_config::NodeConfig;
 use cluster_config::admin::RestartNode;
 use serde::Serialize;
@@ -11,7 +11,7 @@ use tokio::time::{Instant, sleep};
 
 use crate::admin_client::AdminClient;
 use crate::cluster_status::{ClusterStatus, NodeState, NodeStatus};
-use crate::command::ca::no_node;
+use crate::command::machines::named;
 use crate::command::{Global, block_on, note, status, upgrade};
 use crate::exit::FOUND;
 use crate::limits::{LOOK_EVERY, RESTARTED_WITHIN};
@@ -69,10 +69,7 @@ impl Stopped {
 pub(super) fn run(global: &Global, restart: &Restart) -> anyhow::Result<ExitCode> {
     let client = AdminClient::new(global.cluster()?)?;
     let config = client.config();
-    let named = restart.nodes.iter().map(|name| {
-        let found = config.node(name);
-        found.with_context(|| no_node(config, name))
-    });
+    let named = restart.nodes.iter().map(|name| named(&client, name));
     let nodes: Vec<&NodeConfig> = match restart.all {
         true => config.nodes.iter().collect(),
         false => named.collect::<anyhow::Result<_>>()?,

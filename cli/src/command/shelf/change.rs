@@ -5,8 +5,7 @@ use cluster_config::admin::{AddShelf, RemoveShelf, ShelfState};
 
 use super::Which;
 use crate::admin_client::AdminClient;
-use crate::command::ca::no_node;
-use crate::command::machines::{learn, losses};
+use crate::command::machines::{learn, losses, named};
 use crate::command::{Changed, Global, note};
 
 /// Which shelf is to go.
@@ -29,10 +28,7 @@ fn names(which: &Which) -> anyhow::Result<(String, String)> {
 
 pub(super) fn add(global: &Global, mut client: AdminClient, which: &Which, accept_risk: bool) -> anyhow::Result<()> {
     let (node, shelf) = names(which)?;
-    let at = client
-        .config()
-        .node(&node)
-        .with_context(|| no_node(client.config(), &node))?;
+    let at = named(&client, &node)?;
     let call = AddShelf {
         node,
         shelf,
