@@ -104,7 +104,8 @@ fn a_former_key_opens_nothing(cluster: &mut Cluster) {
         "{log}"
     );
     fs::rename(aside, renewed).expect("it is on the same disk");
-    cluster.start_node(1);
+    // By the real clock its key is from the future, and it would renew that.
+    start_a_month_later(cluster, 1);
 }
 
 fn a_new_certificate_replaces_the_key(cluster: &mut Cluster) {
