@@ -78,6 +78,10 @@ pub const GROUPS_NAMED_MAX: usize = 10;
 pub const TAKEN_UP_WITHIN: Duration = Duration::from_secs(600);
 /// How long a node may take to serve again after its restart, and how long its restart may wait for a good moment.
 pub const RESTARTED_WITHIN: Duration = Duration::from_secs(600);
+/// How long `status` waits for a group whose replicas all run to get its next leader.
+pub const HAND_OVER_WITHIN: Duration = Duration::from_secs(1);
+/// Time between its looks meanwhile.
+pub const HAND_OVER_LOOK_EVERY: Duration = Duration::from_millis(200);
 /// Time between two looks at a cluster that is waited for.
 pub const LOOK_EVERY: Duration = Duration::from_secs(1);
 
@@ -99,5 +103,5 @@ mail_model::limits_table!("cli":
     DEMO_ACCOUNTS, DEMO_ACCOUNTS_MAX, DEMO_ACCOUNTS_AT_ONCE, DEMO_READY_WITHIN, DEMO_LOOK_EVERY, DEMO_SHOW_EVERY,
     DEMO_GREET_WITHIN, DEMO_STOP_WITHIN, DEMO_LOG_LINES, COMPARE_TRIES, COMPARE_AGAIN_AFTER, MISSING_AWAITED,
     ACCOUNTS_TOLD_AT_ONCE, GROUPS_AT_ONCE, GROUPS_NAMED_MAX, TAKEN_UP_WITHIN,
-    RESTARTED_WITHIN, LOOK_EVERY, CERTIFICATE_ENDS_SOON,
+    RESTARTED_WITHIN, HAND_OVER_WITHIN, HAND_OVER_LOOK_EVERY, LOOK_EVERY, CERTIFICATE_ENDS_SOON,
 );

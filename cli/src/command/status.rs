@@ -5,12 +5,13 @@ use std::process::ExitCode;
 use anyhow::bail;
 use cluster_config::NodeConfig;
 use cluster_config::admin::{FailureKind, GetInventory, GetNode, NodeReport, ShelfRow, ShelfState};
+use tokio::time::{Instant, sleep};
 
 use super::Global;
 use crate::admin_client::{AdminClient, CallError, shown_at};
 use crate::cluster_status::{ClusterStatus, GroupStatus, NodeState, NodeStatus, ReplicaState};
 use crate::exit::{FOUND, NOT_LED};
-use crate::limits::STATUS_WITHIN;
+use crate::limits::{HAND_OVER_LOOK_EVERY, HAND_OVER_WITHIN, STATUS_WITHIN};
 use crate::output::{self, Cell, Rows, Tone};
 
 /// Show how nodes, shelves and groups are, and what would be survived now
@@ -54,7 +55,7 @@ pub(super) fn run(global: &Global, _: &Status) -> anyhow::Result<ExitCode> {
     let is_silent =
         |answer: &Result<_, _>| matches!(answer, Err(CallError::Unreachable { .. } | CallError::NoAnswer { .. }));
     let is_alone = answers.iter().all(|(_, answer)| is_silent(answer));
-    let status = of_answers(&client, answers);
+    let status = global.block_on(after_hand_overs(&client, of_answers(&client, answers)))?;
     if global.json {
         output::json(&status)?;
     } else if !is_alone {
@@ -74,6 +75,20 @@ pub(super) fn run(global: &Global, _: &Status) -> anyhow::Result<ExitCode> {
         (false, true) => FOUND.into(),
         (false, false) => NOT_LED.into(),
     })
+}
+
+/// Asks again while a group whose replicas all run has no leader. A planned hand-over takes a moment, and is no outage.
+async fn after_hand_overs(client: &AdminClient, mut status: ClusterStatus) -> ClusterStatus {
+    let hands_over = |group: &GroupStatus| {
+        let mut states = group.replicas.iter().map(|replica| replica.state);
+        group.leader.is_none() && !group.replicas.is_empty() && states.all(|state| state != ReplicaState::Down)
+    };
+    let deadline = Instant::now() + HAND_OVER_WITHIN;
+    while status.groups.iter().any(hands_over) && Instant::now() < deadline {
+        sleep(HAND_OVER_LOOK_EVERY).await;
+        status = gather(client).await;
+    }
+    status
 }
 
 fn is_refused<T>(answer: &Result<T, CallError>) -> bool {

@@ -6,4 +6,5 @@ mod errors;
 mod founding;
 mod input;
 mod site;
+mod status;
 mod upgrade;
