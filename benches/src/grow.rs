@@ -26,7 +26,7 @@ use crate::turns;
 #[derive(clap::Args)]
 pub(crate) struct Options {
     /// Size of each of the four disks
-    #[arg(long, default_value_t = 4_096, value_parser = RangedU64ValueParser::<u64>::new().range(1_024..=16_384))]
+    #[arg(long, default_value_t = 2_048, value_parser = RangedU64ValueParser::<u64>::new().range(1_024..=16_384))]
     megabytes: u64,
     /// Where the ports of the cluster start; 5,000 above it are used
     #[arg(long, default_value_t = 23_000, value_parser = RangedU64ValueParser::<u16>::new().range(1..=55_000))]

@@ -95,7 +95,7 @@ pub(crate) const GROW_FULL_PERCENT: u64 = 80;
 /// What is delivered between two looks at that.
 pub(crate) const GROW_FILL_BYTES: u64 = 32 << 20;
 /// Messages that come meanwhile in each [`REBUILD_LOOK_EVERY`]. More would fill the disks.
-pub(crate) const GROW_MESSAGES_PER_LOOK: u64 = 40;
+pub(crate) const GROW_MESSAGES_PER_LOOK: u64 = 8;
 /// Time between two rows of its curve.
 pub(crate) const GROW_ROW_EVERY: Duration = Duration::from_secs(15);
 /// How long a node with many groups is left alone before its CPU time is looked at. Leaders are spread anew until
