@@ -53,6 +53,10 @@ const LEVELS: &[LevelInfo] = &[
         program: "0.6.0",
         brings: "keys of nodes that the directory knows and that renew themselves, and TLS sessions that resume at any node",
     },
+    LevelInfo {
+        program: "0.7.0",
+        brings: "certificates that the cluster orders and renews by ACME, and announcements on the service page",
+    },
 ];
 
 impl Level {
@@ -78,6 +82,9 @@ impl Level {
 
     /// From this level on the directory knows the keys of each node, and keeps secrets that are sealed to them.
     pub const NODE_KEYS: Self = Self(5);
+
+    /// From this level on the directory keeps orders of certificates, the certificates, and announcements.
+    pub const ONE_NAME: Self = Self(6);
 
     /// The highest level that this program knows.
     #[expect(clippy::cast_possible_truncation, reason = "a short list")]
