@@ -15,6 +15,7 @@ use placement::Labels;
 use crate::certificate::{certificate_end, check_service_certificate};
 use crate::error::{ConfigError, Problem};
 use crate::listener::{ListenAt, Listener};
+use crate::mail_role::MailRole;
 use crate::name::Name;
 use crate::network::Networks;
 use crate::settings::Setting;
@@ -64,8 +65,10 @@ pub struct ClusterConfig {
 /// What mail clients see, the same on every node.
 #[derive(Clone, Debug, PartialEq, Eq)]
 pub struct ServiceConfig {
-    /// Names by which the service is reached, at least one; greetings carry the first.
+    /// Names that serve every role, at least one; greetings carry the first.
     pub names: Vec<Domain>,
+    /// Further names for each role, maybe none. None of them is in `names`.
+    pub role_names: BTreeMap<MailRole, Vec<Domain>>,
     /// The operator's own certificate and key; without them the one that the founding makes.
     pub certificate: Option<CertificateFiles>,
     /// Clients that may send a password in clear.
@@ -244,7 +247,7 @@ impl ClusterConfig {
             let end = of_nodes.find_map(|files| certificate_end(&files).ok());
             return Ok(end.map(|end| end.duration_since(now).unwrap_or_default()));
         };
-        let checked = check_service_certificate(files, &self.service.names, now);
+        let checked = check_service_certificate(files, &self.service.all_names(), now);
         checked.map(Some).map_err(|wrong| ConfigError::Problems {
             file: self.file.clone(),
             problems: wrong.iter().map(Problem::of_certificate).collect(),

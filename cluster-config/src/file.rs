@@ -9,6 +9,8 @@ use placement::Labels;
 use serde::Deserialize;
 use toml::Spanned;
 
+use crate::mail_role::MailRole;
+
 #[derive(Deserialize)]
 #[serde(deny_unknown_fields)]
 pub(crate) struct ClusterFile {
@@ -36,12 +38,25 @@ pub(crate) struct ClusterTable {
 #[serde(deny_unknown_fields)]
 pub(crate) struct ServiceTable {
     pub(crate) names: Spanned<Vec<Spanned<String>>>,
+    pub(crate) smtp_names: Option<Spanned<Vec<Spanned<String>>>>,
+    pub(crate) imap_names: Option<Spanned<Vec<Spanned<String>>>>,
+    pub(crate) pop_names: Option<Spanned<Vec<Spanned<String>>>>,
     pub(crate) certificate: Option<Spanned<PathBuf>>,
     pub(crate) key: Option<Spanned<PathBuf>>,
     pub(crate) plaintext_passwords_from: Option<Spanned<Vec<Spanned<String>>>>,
     pub(crate) lmtp_from: Option<Spanned<Vec<Spanned<String>>>>,
     pub(crate) proxy_from: Option<Spanned<Vec<Spanned<String>>>>,
     pub(crate) trusted_from: Option<Spanned<Vec<Spanned<String>>>>,
+}
+
+impl ServiceTable {
+    pub(crate) fn names_of(&self, role: MailRole) -> &Option<Spanned<Vec<Spanned<String>>>> {
+        match role {
+            MailRole::Smtp => &self.smtp_names,
+            MailRole::Imap => &self.imap_names,
+            MailRole::Pop => &self.pop_names,
+        }
+    }
 }
 
 #[derive(Default, Deserialize)]

@@ -18,6 +18,7 @@ mod inventory;
 pub mod keys;
 pub mod limits;
 mod listener;
+mod mail_role;
 mod name;
 mod network;
 mod new_address;
@@ -39,6 +40,7 @@ pub use founding::{
 };
 pub use inventory::{FormerNode, INVENTORY_FILE, Inventory, InventoryError, NodeEntry, Reach, ShelfEntry};
 pub use listener::{ListenAt, Listener, Transport};
+pub use mail_role::MailRole;
 pub use name::{InvalidName, Name};
 pub use network::{InvalidNetwork, Network, Networks};
 pub use new_address::{UnusableAddress, new_address};

@@ -114,6 +114,10 @@ fn service(rows: &mut Rows<'_>, config: &ClusterConfig, file: &ClusterFile) {
         Some(given.names.span()),
         DEFAULT,
     );
+    for (role, names) in &service.role_names {
+        let key = format!("service: {}", role.key());
+        rows.add(key, listed(names), span(given.names_of(*role)), "default: none");
+    }
     let files = service.certificate.as_ref();
     let certificate = or_empty(files.map(|files| files.chain.display()));
     rows.add("service: certificate", certificate, span(&given.certificate), MADE);

@@ -28,6 +28,7 @@ use crate::limits::{
     REPLACE_AFTER_S_MAX, SHELF_FULL_PERCENT_DEFAULT, SHELF_FULL_PERCENT_HIGH, SHELF_FULL_PERCENT_LOW,
     SHELF_PROBATION_S_DEFAULT, SHELF_PROBATION_S_MAX,
 };
+use crate::mail_role::MailRole;
 use crate::name::Name;
 use crate::network::{InvalidNetwork, Networks};
 use crate::settings::{line_of, settings};
@@ -246,22 +247,21 @@ fn replication(report: &mut Report<'_>, cluster: &ClusterTable, nodes: &[NodeCon
 }
 
 fn service(report: &mut Report<'_>, table: &ServiceTable) -> ServiceConfig {
-    let mut names = Vec::new();
-    for text in table.names.get_ref() {
-        if let Some(name) = service_name(report, text) {
-            if names.contains(&name) {
-                let what = format!("{name} is listed twice");
-                report.add(Some(text.span()), "service: names", what, "list each name once");
-            }
-            names.push(name);
-        }
-    }
+    let names = service_names(report, "service: names", table.names.get_ref(), &[]);
+    let role_names = MailRole::ALL.map(|role| {
+        let list = table.names_of(role).as_ref().map_or(&[][..], |list| list.get_ref());
+        (
+            role,
+            service_names(report, &format!("service: {}", role.key()), list, &names),
+        )
+    });
     if table.names.get_ref().is_empty() {
         let advice = "list the names that mail programs are given, as [\"mail.example.org\"]";
         report.add(Some(table.names.span()), "service: names", "there is none", advice);
     }
     ServiceConfig {
         names,
+        role_names: role_names.into(),
         certificate: certificate(report, table),
         plaintext_passwords_from: report.networks(
             "service: plaintext_passwords_from",
@@ -278,8 +278,22 @@ fn service(report: &mut Report<'_>, table: &ServiceTable) -> ServiceConfig {
     }
 }
 
-fn service_name(report: &mut Report<'_>, text: &Spanned<String>) -> Option<Domain> {
-    let key = "service: names";
+/// The names of one list. None may be among the `general` ones, which serve every role.
+fn service_names(report: &mut Report<'_>, key: &str, list: &[Spanned<String>], general: &[Domain]) -> Vec<Domain> {
+    let mut names = Vec::new();
+    for text in list {
+        if let Some(name) = service_name(report, key, text) {
+            if names.contains(&name) || general.contains(&name) {
+                let what = format!("{name} is listed twice");
+                report.add(Some(text.span()), key, what, "list each name once");
+            }
+            names.push(name);
+        }
+    }
+    names
+}
+
+fn service_name(report: &mut Report<'_>, key: &str, text: &Spanned<String>) -> Option<Domain> {
     match Domain::new(text.get_ref()) {
         Err(_) => {
             let what = format!("{:?} is not a host name", text.get_ref());

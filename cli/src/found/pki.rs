@@ -135,7 +135,7 @@ impl Authority {
     /// # Errors
     /// When it cannot be signed.
     pub fn service(&self, config: &ClusterConfig, now: SystemTime) -> Result<Issued, FoundError> {
-        let mut names: Vec<String> = config.service.names.iter().map(ToString::to_string).collect();
+        let mut names: Vec<String> = config.service.all_names().iter().map(ToString::to_string).collect();
         for node in &config.nodes {
             if !names.contains(&node.host) {
                 names.push(node.host.clone());

@@ -10,7 +10,7 @@ use std::time::{Duration, SystemTime};
 
 use cli::found::{self, FoundError, Founding, Places};
 use cluster_config::keys::{KeyEntry, Lineage};
-use cluster_config::{ClusterConfig, FoundingPlan, check_service_certificate, demo, tls};
+use cluster_config::{ClusterConfig, FoundingPlan, MailRole, check_service_certificate, demo, tls};
 use mail_model::NodeId;
 use rustls::pki_types::pem::PemObject;
 use rustls::pki_types::{CertificateDer, ServerName};
@@ -289,6 +289,27 @@ fn the_certificate_for_mail_clients_covers_the_service_and_nothing_of_the_cluste
     let posing = tls::node_server_config(&posing).unwrap();
     let id = plan.node("n1").unwrap().id;
     assert!(handshake(tls::node_client_config(&site.member("n2")).unwrap(), id, posing).is_err());
+}
+
+#[test]
+fn i15_a_certificate_that_lacks_the_name_of_a_role_fails_the_check() {
+    let with_imap_name = |site: &mut Site| {
+        let names = vec![mail_model::Domain::new("imap.example.org").unwrap()];
+        site.config.service.role_names.insert(MailRole::Imap, names);
+    };
+    let check_as_own = |site: &mut Site| {
+        site.config.service.certificate = Some(site.config.service_certificate(&site.config.nodes[0]));
+        site.config.check_certificate(SystemTime::now())
+    };
+    let (mut before, _) = Site::founded();
+    with_imap_name(&mut before);
+    let said = check_as_own(&mut before).unwrap_err().to_string();
+    assert!(said.contains("does not cover imap.example.org"), "{said}");
+
+    let mut after = Site::new();
+    with_imap_name(&mut after);
+    after.prepare(&[]).unwrap().write().unwrap();
+    check_as_own(&mut after).unwrap();
 }
 
 #[test]

@@ -3,7 +3,7 @@
 use std::path::Path;
 
 use cluster_config::limits::{DELIVERY_LOG_DAYS_DEFAULT, GROUPS_DEFAULT, MESSAGE_BYTES_DEFAULT, MESSAGE_BYTES_LOW};
-use cluster_config::{ClusterConfig, ConfigError, Listener, LmtpSocket, Problem};
+use cluster_config::{ClusterConfig, ConfigError, Listener, LmtpSocket, MailRole, Problem};
 use mail_model::limits::MESSAGE_BYTES_MAX;
 
 /// Two machines; line numbers below count from `[cluster]` as 1.
@@ -104,6 +104,28 @@ fn a_right_file_means_what_it_says() {
         (peers.len(), peers[0].host.as_str(), peers[0].port),
         (1, "192.0.2.2", 900)
     );
+}
+
+#[test]
+fn a_role_is_announced_under_its_own_name_or_else_under_the_first() {
+    let with = |lines: &str| TWO_NODES.replacen("[service]", &format!("[service]\n{lines}"), 1);
+    let roles = "smtp_names = [\"SMTP.example.org.\", \"old.example.org\"]\npop_names = [\"old.example.org\"]";
+    let service = parse(&with(roles)).unwrap().service;
+    let announced = MailRole::ALL.map(|role| service.name_for(role).as_str());
+    assert_eq!(announced, ["smtp.example.org", "mail.example.org", "old.example.org"]);
+    let all = Vec::from_iter(service.all_names().iter().map(ToString::to_string));
+    assert_eq!(
+        all,
+        ["mail", "imap", "smtp", "old"].map(|name| format!("{name}.example.org"))
+    );
+
+    let wrong = problems(&with("imap_names = [\"Imap.example.org\"]\npop_names = [\"p op\"]"));
+    let wrong = Vec::from_iter(wrong.iter().map(|problem| format!("{}: {}", problem.key, problem.what)));
+    let expected = [
+        "service: imap_names: imap.example.org is listed twice",
+        "service: pop_names: \"p op\" is not a host name",
+    ];
+    assert_eq!(wrong, expected);
 }
 
 #[test]

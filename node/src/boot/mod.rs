@@ -169,7 +169,7 @@ pub async fn run(file: &Path, name: &str, knows: Level, key_ahead: Duration) -> 
     let supervisor = Supervisor::new(setup.id(), journal.clone());
     let listeners = Listeners::bind(&setup.node)?;
     let files = setup.config.service_certificate(&setup.node);
-    let certificate = ServiceCertificate::load(files, setup.config.service.names.clone())?;
+    let certificate = ServiceCertificate::load(files, setup.config.service.all_names())?;
     let mut mail_tls = certificate.tls();
     let tickets = Tickets::new(mail_tls.ticketer);
     mail_tls.ticketer = tickets.clone();

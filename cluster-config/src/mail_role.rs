@@ -1,0 +1,67 @@
+//! Names by role: which of the service's names a mail program is given for which protocol.
+//!
+//! Invariant: a role says what is announced. Every name leads to the same nodes, and no listener refuses a client for the name
+//! that it used.
+
+use mail_model::Domain;
+
+use crate::config::ServiceConfig;
+use crate::listener::Listener;
+
+/// What a name is given out for.
+#[derive(Clone, Copy, Debug, PartialEq, Eq, PartialOrd, Ord, Hash)]
+pub enum MailRole {
+    /// Mail comes in: from other servers (MX) and from users (submission).
+    Smtp,
+    /// IMAP.
+    Imap,
+    /// POP3.
+    Pop,
+}
+
+impl MailRole {
+    /// All, in the order in which they are shown.
+    pub const ALL: [Self; 3] = [Self::Smtp, Self::Imap, Self::Pop];
+
+    /// The key of its names in the table `[service]`.
+    #[must_use]
+    pub fn key(self) -> &'static str {
+        match self {
+            Self::Smtp => "smtp_names",
+            Self::Imap => "imap_names",
+            Self::Pop => "pop_names",
+        }
+    }
+
+    /// The role of a listener; `None` if mail programs and other servers do not use it.
+    #[must_use]
+    pub fn of(listener: Listener) -> Option<Self> {
+        match listener {
+            Listener::Smtp | Listener::Submission | Listener::Submissions => Some(Self::Smtp),
+            Listener::Imap | Listener::Imaps => Some(Self::Imap),
+            Listener::Pop3 | Listener::Pop3s => Some(Self::Pop),
+            _ => None,
+        }
+    }
+}
+
+impl ServiceConfig {
+    /// Every name of the service, each once: first `names`, then those of the roles. A certificate has to cover them all.
+    #[must_use]
+    pub fn all_names(&self) -> Vec<Domain> {
+        let mut all = self.names.clone();
+        for name in self.role_names.values().flatten() {
+            if !all.contains(name) {
+                all.push(name.clone());
+            }
+        }
+        all
+    }
+
+    /// The name that is announced for a role: the first of its own, else the first of `names`.
+    #[must_use]
+    pub fn name_for(&self, role: MailRole) -> &Domain {
+        let own = self.role_names.get(&role).and_then(|names| names.first());
+        own.unwrap_or(&self.names[0])
+    }
+}
