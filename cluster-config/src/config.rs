@@ -71,6 +71,8 @@ pub struct ServiceConfig {
     pub role_names: BTreeMap<MailRole, Vec<Domain>>,
     /// The operator's own certificate and key; without them the one that the founding makes.
     pub certificate: Option<CertificateFiles>,
+    /// Whether nodes serve HTTP and HTTPS, unless their own tables say otherwise.
+    pub web: bool,
     /// Clients that may send a password in clear.
     pub plaintext_passwords_from: Networks,
     /// Clients that may speak LMTP over TCP.
@@ -127,6 +129,8 @@ pub struct NodeConfig {
     pub state_dir: PathBuf,
     /// Unix socket for LMTP, if there is to be one.
     pub lmtp_socket: Option<LmtpSocket>,
+    /// What is added to the standard port of a listener that names none.
+    pub base_port: u16,
     /// The listeners that are on.
     pub listeners: BTreeMap<Listener, ListenAt>,
     /// At least one, in the order of the file.

@@ -53,7 +53,7 @@ pub fn cluster_file(shape: &DemoShape) -> Result<String, DemoError> {
     }
     let mut text = format!(
         "# A demo cluster: every node on this machine, nothing reachable from outside.\n\n\
-         [cluster]\nname = \"demo\"\ngroups = {}\n\n[service]\nnames = [\"localhost\"]\n\n\
+         [cluster]\nname = \"demo\"\ngroups = {}\n\n[service]\nnames = [\"localhost\"]\nweb = true\n\n\
          [limits]\n# It shares its disk with all that is on this machine.\nshelf_full_percent = 99\n",
         shape.groups
     );
@@ -117,7 +117,10 @@ mod tests {
             .iter()
             .flat_map(|node| node.listeners.values())
             .flat_map(|at| &at.bind);
-        assert!(addresses.clone().count() == 33 && addresses.clone().all(|address| address.is_loopback()));
+        assert!(
+            addresses.clone().count() == 3 * Listener::ALL.len()
+                && addresses.clone().all(|address| address.is_loopback())
+        );
         assert!(demo(DEMO_NODES_MAX, 55_000).is_ok());
     }
 

@@ -43,6 +43,7 @@ pub(crate) struct ServiceTable {
     pub(crate) pop_names: Option<Spanned<Vec<Spanned<String>>>>,
     pub(crate) certificate: Option<Spanned<PathBuf>>,
     pub(crate) key: Option<Spanned<PathBuf>>,
+    pub(crate) web: Option<Spanned<bool>>,
     pub(crate) plaintext_passwords_from: Option<Spanned<Vec<Spanned<String>>>>,
     pub(crate) lmtp_from: Option<Spanned<Vec<Spanned<String>>>>,
     pub(crate) proxy_from: Option<Spanned<Vec<Spanned<String>>>>,

@@ -39,7 +39,7 @@ pub use founding::{
     FoundedGroup, FoundingPlan, NodePlan, PLAN_FILE, PlanError, PolicyPlan, ReplicaPlan, Role, ShelfPlan,
 };
 pub use inventory::{FormerNode, INVENTORY_FILE, Inventory, InventoryError, NodeEntry, Reach, ShelfEntry};
-pub use listener::{ListenAt, Listener, Transport};
+pub use listener::{ListenAt, Listener, Transport, https_origin};
 pub use mail_role::MailRole;
 pub use name::{InvalidName, Name};
 pub use network::{InvalidNetwork, Network, Networks};

@@ -2,6 +2,8 @@
 
 use std::net::IpAddr;
 
+use mail_model::Domain;
+
 /// One kind of listener.
 #[derive(Clone, Copy, Debug, PartialEq, Eq, PartialOrd, Ord, Hash)]
 pub enum Listener {
@@ -21,6 +23,10 @@ pub enum Listener {
     Pop3,
     /// POP3, TLS from the first byte.
     Pop3s,
+    /// HTTP in clear, which leads to HTTPS.
+    Http,
+    /// The service page, and settings for mail programs.
+    Https,
     /// Other nodes.
     Quic,
     /// Administrators, under mutual TLS.
@@ -49,7 +55,7 @@ pub struct ListenAt {
 
 impl Listener {
     /// All, in the order in which they are shown.
-    pub const ALL: [Self; 11] = [
+    pub const ALL: [Self; 13] = [
         Self::Smtp,
         Self::Lmtp,
         Self::Submission,
@@ -58,6 +64,8 @@ impl Listener {
         Self::Imaps,
         Self::Pop3,
         Self::Pop3s,
+        Self::Http,
+        Self::Https,
         Self::Quic,
         Self::Admin,
         Self::Metrics,
@@ -75,6 +83,8 @@ impl Listener {
             Self::Imaps => "imaps",
             Self::Pop3 => "pop3",
             Self::Pop3s => "pop3s",
+            Self::Http => "http",
+            Self::Https => "https",
             Self::Quic => "quic",
             Self::Admin => "admin",
             Self::Metrics => "metrics",
@@ -93,6 +103,8 @@ impl Listener {
             Self::Imaps => 993,
             Self::Pop3 => 110,
             Self::Pop3s => 995,
+            Self::Http => 80,
+            Self::Https => 443,
             Self::Quic => 900,
             Self::Admin => 90,
             Self::Metrics => 91,
@@ -108,9 +120,24 @@ impl Listener {
         }
     }
 
+    /// Whether it belongs to the HTTP server, which is off unless the cluster file asks for it.
+    #[must_use]
+    pub fn is_web(self) -> bool {
+        matches!(self, Self::Http | Self::Https)
+    }
+
     /// Whether it stays on the machine unless its own `bind` says otherwise: it asks its clients for no proof.
     #[must_use]
     pub fn is_local(self) -> bool {
         matches!(self, Self::Lmtp | Self::Metrics)
+    }
+}
+
+/// The start of every link to the HTTP server that listens at `port`.
+#[must_use]
+pub fn https_origin(name: &Domain, port: u16) -> String {
+    match port == Listener::Https.standard_port() {
+        true => format!("https://{name}"),
+        false => format!("https://{name}:{port}"),
     }
 }

@@ -123,6 +123,7 @@ fn service(rows: &mut Rows<'_>, config: &ClusterConfig, file: &ClusterFile) {
     rows.add("service: certificate", certificate, span(&given.certificate), MADE);
     let key = or_empty(files.map(|files| files.key.display()));
     rows.add("service: key", key, span(&given.key), MADE);
+    rows.add("service: web", service.web, span(&given.web), DEFAULT);
     let loopback = "default: loopback";
     let from = span(&given.plaintext_passwords_from);
     rows.add(
@@ -210,13 +211,7 @@ fn node(rows: &mut Rows<'_>, node: &NodeConfig, given: &NodeTable) {
     rows.add(key("name"), &node.name, Some(given.name.span()), DEFAULT);
     rows.add(key("id"), or_empty(node.id), span(&given.id), MADE);
     rows.add(key("host"), &node.host, Some(given.host.span()), DEFAULT);
-    let base_port = given.base_port.as_ref();
-    rows.add(
-        key("base_port"),
-        base_port.map_or(0, |port| *port.get_ref()),
-        span(&given.base_port),
-        DEFAULT,
-    );
+    rows.add(key("base_port"), node.base_port, span(&given.base_port), DEFAULT);
     rows.add(
         key("state_dir"),
         node.state_dir.display(),

@@ -163,7 +163,10 @@ fn cluster(report: &mut Report<'_>, path: &Path, file: &ClusterFile) -> Option<C
     );
     let service = self::service(report, service);
     let limits = self::limits(report, limits);
-    let nodes: Vec<NodeConfig> = tables.iter().filter_map(|table| node::check(report, table)).collect();
+    let nodes: Vec<NodeConfig> = tables
+        .iter()
+        .filter_map(|table| node::check(report, table, &service))
+        .collect();
     if tables.is_empty() || tables.len() > NODES_MAX {
         let what = format!("the cluster has {} nodes", tables.len());
         report.add(
@@ -263,6 +266,7 @@ fn service(report: &mut Report<'_>, table: &ServiceTable) -> ServiceConfig {
         names,
         role_names: role_names.into(),
         certificate: certificate(report, table),
+        web: table.web.as_ref().is_some_and(|given| *given.get_ref()),
         plaintext_passwords_from: report.networks(
             "service: plaintext_passwords_from",
             table.plaintext_passwords_from.as_ref(),

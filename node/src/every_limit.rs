@@ -11,6 +11,7 @@ pub fn every_limit() -> Vec<mail_model::Limit> {
         crate::delivery::limits::table(),
         crate::session::imap::limits::table(),
         crate::delivery_log::limits::table(),
+        crate::web::limits::table(),
         smtp_wire::limits::table(),
         imap_wire::limits::table(),
         pop3_wire::limits::table(),

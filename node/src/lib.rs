@@ -35,6 +35,7 @@ mod testing;
 mod time_zone;
 mod upkeep;
 mod view;
+mod web;
 mod worker;
 
 pub use every_limit::every_limit;

@@ -66,6 +66,7 @@ async fn answers(listener: Listener, at: &ListenAt) -> bool {
     let greets = match listener {
         Listener::Smtp | Listener::Lmtp | Listener::Submission | Listener::Imap | Listener::Pop3 => true,
         Listener::Submissions | Listener::Imaps | Listener::Pop3s => false,
+        Listener::Http | Listener::Https => false,
         Listener::Quic | Listener::Admin | Listener::Metrics => false,
     };
     let Some(address) = at.bind.first() else { return true };

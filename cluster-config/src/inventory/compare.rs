@@ -107,6 +107,9 @@ impl NodeEntry {
             host: reach.host.clone(),
             state_dir: PathBuf::new(),
             lmtp_socket: None,
+            base_port: reach
+                .admin_port
+                .map_or(0, |port| port.saturating_sub(Listener::Admin.standard_port())),
             listeners: admin.into_iter().collect(),
             shelves: Vec::new(),
         })

@@ -8,7 +8,7 @@ use placement::Labels;
 use toml::Spanned;
 
 use super::Report;
-use crate::config::{LmtpSocket, NodeConfig, ShelfDir};
+use crate::config::{LmtpSocket, NodeConfig, ServiceConfig, ShelfDir};
 use crate::file::{ListenerTable, NodeTable};
 use crate::limits::{
     GROUP_NAME_BYTES_MAX, SHELF_WEIGHT_DEFAULT, SHELF_WEIGHT_MAX, SHELVES_PER_NODE_MAX, SOCKET_PATH_BYTES_MAX,
@@ -16,12 +16,12 @@ use crate::limits::{
 use crate::listener::{ListenAt, Listener};
 use crate::tls::RESERVED_SUFFIX;
 
-pub(super) fn check(report: &mut Report<'_>, table: &NodeTable) -> Option<NodeConfig> {
+pub(super) fn check(report: &mut Report<'_>, table: &NodeTable, service: &ServiceConfig) -> Option<NodeConfig> {
     let key = format!("node {}", table.name.get_ref());
     let name = report.name(&format!("{key}: name"), &table.name);
     let id = report.id(&format!("{key}: id"), table.id.as_ref());
     let host = host(report, &key, &table.host);
-    let listeners = listeners(report, &key, table);
+    let listeners = listeners(report, &key, table, service);
     let shelves = shelves(report, &key, table);
     let lmtp_socket = lmtp_socket(report, &key, table);
     Some(NodeConfig {
@@ -30,6 +30,7 @@ pub(super) fn check(report: &mut Report<'_>, table: &NodeTable) -> Option<NodeCo
         host: host?,
         state_dir: report.path(table.state_dir.get_ref()),
         lmtp_socket,
+        base_port: base_port(table),
         listeners,
         shelves,
     })
@@ -95,7 +96,12 @@ fn host(report: &mut Report<'_>, key: &str, text: &Spanned<String>) -> Option<St
     }
 }
 
-fn listeners(report: &mut Report<'_>, key: &str, table: &NodeTable) -> BTreeMap<Listener, ListenAt> {
+fn listeners(
+    report: &mut Report<'_>,
+    key: &str,
+    table: &NodeTable,
+    service: &ServiceConfig,
+) -> BTreeMap<Listener, ListenAt> {
     for (name, given) in &table.listeners {
         if !Listener::ALL.iter().any(|listener| listener.name() == name) {
             let known = Listener::ALL.map(Listener::name).join(", ");
@@ -112,6 +118,9 @@ fn listeners(report: &mut Report<'_>, key: &str, table: &NodeTable) -> BTreeMap<
     let everywhere = everywhere.unwrap_or_else(|| vec![IpAddr::V4(Ipv4Addr::UNSPECIFIED)]);
     let on = Listener::ALL.into_iter().filter_map(|listener| {
         let given = table.listeners.get(listener.name());
+        if listener.is_web() && !service.web && given.is_none() {
+            return None;
+        }
         listen_at(report, key, table, listener, given, &everywhere).map(|at| (listener, at))
     });
     on.collect()
@@ -145,7 +154,7 @@ fn listen_at(
             everywhere.to_vec()
         }
     });
-    let base_port = table.base_port.as_ref().map_or(0, |port| *port.get_ref());
+    let base_port = base_port(table);
     let port = match given.and_then(|given| given.port.as_ref()).map(|port| *port.get_ref()) {
         Some(0) => {
             let advice = format!("choose one, the standard is {}", listener.standard_port());
@@ -164,6 +173,10 @@ fn listen_at(
         },
     };
     Some(ListenAt { bind, port })
+}
+
+fn base_port(table: &NodeTable) -> u16 {
+    table.base_port.as_ref().map_or(0, |port| *port.get_ref())
 }
 
 /// `None` when there is no list.

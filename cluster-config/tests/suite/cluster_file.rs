@@ -79,7 +79,11 @@ fn a_right_file_means_what_it_says() {
 
     let n1 = config.node("n1").unwrap();
     assert_eq!(n1.shelves[0].labels.enclosure.as_deref(), Some("sun"));
-    assert_eq!(n1.listeners.len(), Listener::ALL.len());
+    let off = Listener::ALL.into_iter().filter(|one| !n1.listeners.contains_key(one));
+    assert!(
+        off.eq([Listener::Http, Listener::Https]),
+        "an old file opens no new port"
+    );
     let lmtp = &n1.listeners[&Listener::Lmtp];
     assert!(lmtp.port == 24 && lmtp.bind.iter().all(std::net::IpAddr::is_loopback));
     assert_eq!(

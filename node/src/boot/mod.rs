@@ -59,6 +59,7 @@ use crate::systemd;
 use crate::time_zone::ClusterZone;
 use crate::upkeep::retire_shelf;
 use crate::view::NodeView;
+use crate::web;
 use crate::worker::Supervisor;
 
 /// Where a node keeps views of large mailboxes, in its state directory.
@@ -215,11 +216,13 @@ pub async fn run(file: &Path, name: &str, knows: Level, key_ahead: Duration) -> 
     let admin = AdminApi::new(services.clone(), view.clone());
     let sessions = TaskTracker::new();
     let admission = Admission::new(AdmissionLimits::of(&setup.config));
+    let web = web::server(&view, mail_tls.clone());
     listeners.serve(
         &services,
         (MailTls::new(mail_tls), admission),
         (admin, admin_tls),
         (metrics, view),
+        web,
         &sessions,
     )?;
     let version = env!("CARGO_PKG_VERSION");

@@ -29,6 +29,7 @@ use crate::limits::{
     ACCOUNT_CONNECTIONS_MAX, ACCOUNT_CONNECTIONS_PER_CLIENT_MAX, ADMIN_CONNECTIONS_MAX,
     ADMIN_CONNECTIONS_PER_CLIENT_MAX, VOUCHED_HOSTS_MAX,
 };
+use crate::web::limits::{WEB_CONNECTION_EVERY, WEB_CONNECTIONS_MAX, WEB_CONNECTIONS_PER_CLIENT_MAX};
 
 /// What is allowed.
 #[derive(Clone, Debug)]
@@ -53,6 +54,15 @@ impl AdmissionLimits {
             client_every: Duration::from_secs(1) / limits.connections_per_client_per_second.max(1),
             counts_logged_in: limits.is_per_client_written,
             trusted: config.service.trusted_from.clone(),
+        }
+    }
+
+    /// For browsers.
+    pub(super) fn web(config: &ClusterConfig) -> Self {
+        Self {
+            client_every: WEB_CONNECTION_EVERY,
+            trusted: config.service.trusted_from.clone(),
+            ..Self::total(WEB_CONNECTIONS_MAX).with_client_max(WEB_CONNECTIONS_PER_CLIENT_MAX)
         }
     }
 

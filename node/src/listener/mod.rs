@@ -16,6 +16,7 @@ mod mail;
 mod proxy;
 mod service;
 mod unix;
+mod web;
 
 use std::sync::Arc;
 
@@ -27,11 +28,13 @@ use self::bind::Bound;
 use self::mail::MailPorts;
 use self::service::MailService;
 use self::unix::BoundUnix;
+use self::web::WebPorts;
 use crate::admin::AdminApi;
 use crate::limits::METRICS_CONNECTIONS_MAX;
 use crate::metrics::Metrics;
 use crate::services::SharedServices;
 use crate::view::NodeView;
+use crate::web::WebServer;
 
 pub(crate) use self::accept::{Acceptor, Stream};
 pub(crate) use self::admission::{Admission, AdmissionLimits, Ticket};
@@ -78,6 +81,7 @@ impl Listeners {
         (tls, admission): (MailTls, Admission),
         (admin, admin_tls): (AdminApi, ServerConfig),
         (metrics, view): (Metrics, Arc<NodeView>),
+        web: WebServer,
         sessions: &TaskTracker,
     ) -> anyhow::Result<()> {
         let stopping = &services.stopping;
@@ -86,6 +90,11 @@ impl Listeners {
             tls,
             admission,
             sessions: sessions.clone(),
+        });
+        let web = Arc::new(WebPorts {
+            server: web,
+            admission: Admission::new(AdmissionLimits::web(&view.config)),
+            balancers: services.settings.proxy_from.clone(),
         });
         let admin = Arc::new(admin);
         let admin_tls = Arc::new(admin_tls);
@@ -97,6 +106,7 @@ impl Listeners {
             let acceptor = Acceptor::tcp(listener.name(), bound.listen()?, stopping.clone());
             match (listener, MailService::of(listener)) {
                 (_, Some(service)) => drop(tokio::spawn(mail.clone().run(service, acceptor))),
+                (Listener::Http | Listener::Https, _) => drop(tokio::spawn(web.clone().run(listener, acceptor))),
                 (Listener::Admin, _) => {
                     let run = admin.clone().run(admin_tls.clone(), admin_admission.clone(), acceptor);
                     drop(tokio::spawn(run));

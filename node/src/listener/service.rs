@@ -48,6 +48,7 @@ impl MailService {
             Listener::Imaps => Self::secure(Protocol::Imap),
             Listener::Pop3 => Self::clear(Protocol::Pop3),
             Listener::Pop3s => Self::secure(Protocol::Pop3),
+            Listener::Http | Listener::Https => return None,
             Listener::Quic | Listener::Admin | Listener::Metrics => return None,
         })
     }

@@ -1,0 +1,55 @@
+//! The ports for HTTP and HTTPS: admission, whom a balancer connects for, one task per connection.
+
+use std::sync::Arc;
+
+use cluster_config::{Listener, Networks};
+use tokio::net::TcpStream;
+
+use super::accept::{Acceptor, Stream};
+use super::admission::{Admission, Ticket};
+use super::proxy::{self, ProxyError};
+use crate::connection::Peer;
+use crate::web::WebServer;
+
+/// What both ports share.
+pub(super) struct WebPorts {
+    pub(super) server: WebServer,
+    pub(super) admission: Admission,
+    pub(super) balancers: Networks,
+}
+
+impl WebPorts {
+    /// Takes connections until the node stops.
+    pub(super) async fn run(self: Arc<Self>, listener: Listener, mut acceptor: Acceptor) {
+        while let Some((Stream::Tcp(stream), peer)) = acceptor.next().await {
+            match self.admission.admit_unnamed() {
+                Some(ticket) => drop(tokio::spawn(self.clone().connection(listener, stream, peer, ticket))),
+                None => count("holdfast_connections_refused_total", listener),
+            }
+        }
+    }
+
+    async fn connection(self: Arc<Self>, listener: Listener, mut stream: TcpStream, peer: Peer, ticket: Ticket) {
+        let mut client = peer.ip();
+        if self.balancers.contains(client) {
+            client = match proxy::client(&mut stream, client).await {
+                Ok(named) => named,
+                Err(ProxyError::Nothing) => return,
+                Err(error) => {
+                    tracing::warn!(listener = listener.name(), balancer = %client, %error, "a balancer is turned away");
+                    return count("holdfast_proxy_headers_refused_total", listener);
+                }
+            };
+        }
+        if !ticket.name(Peer::Ip(client)) {
+            return count("holdfast_connections_refused_total", listener);
+        }
+        count("holdfast_connections_total", listener);
+        let is_secure = listener == Listener::Https;
+        self.server.serve(ticket.guard(stream), client, is_secure).await;
+    }
+}
+
+fn count(counter: &'static str, listener: Listener) {
+    metrics::counter!(counter, "listener" => listener.name()).increment(1);
+}
