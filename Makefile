@@ -88,7 +88,7 @@ install:
 	install -d $(DESTDIR)$(DATADIR)/holdfast
 	install -m 644 packaging/holdfast.rules.yml packaging/holdfast-dashboard.json packaging/fail2ban-*.conf \
 		$(DESTDIR)$(DATADIR)/holdfast
-	install -m 755 $(addprefix packaging/,check_holdfast copy-certificate import-mail) $(DESTDIR)$(DATADIR)/holdfast
+	install -m 755 $(addprefix packaging/,check_holdfast import-mail) $(DESTDIR)$(DATADIR)/holdfast
 	for page in LICENSE *.md docs/*.md docs/*/*.md; do \
 		install -D -m 644 $$page $(DESTDIR)$(DOCDIR)/$$page && \
 		sed -i 's|/usr/local/share/holdfast|$(DATADIR)/holdfast|g' $(DESTDIR)$(DOCDIR)/$$page || exit 1; \

@@ -100,6 +100,13 @@ groups:
         annotations:
           summary: "The {{ $labels.certificate }} certificate of {{ $labels.instance }} ends in {{ $value | humanizeDuration }}"
           description: "A renewed certificate for mail programs counts after a reload of the node, any other after a restart."
+      - alert: HoldfastCertificateFailed
+        expr: max(holdfast_certificates_failing) > 0
+        for: 2h
+        labels: { severity: ticket }
+        annotations:
+          summary: The cluster fails to order certificates
+          description: "The old ones stay in use until they end. `holdfast status` has the names and the reasons."
       - alert: HoldfastConnectionsRefused
         expr: sum by (instance, listener) (increase(holdfast_connections_refused_total[10m])) > 0
         for: 10m

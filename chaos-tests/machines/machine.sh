@@ -39,7 +39,7 @@ while [ -n "$disks" ]; do
 done
 
 # Nothing of what an earlier set-up of the host may have left.
-rm -rf "$root/etc/holdfast" "$root/var/lib/holdfast" "$root/srv/holdfast" "$root/etc/letsencrypt"
+rm -rf "$root/etc/holdfast" "$root/var/lib/holdfast" "$root/srv/holdfast"
 mkdir -p "$root/usr/local/sbin" "$root/var/log/units" "$root$HOME" "$root/etc/systemd/system"
 cp "$shims"/* "$root/usr/local/sbin/"
 cp "$dir/hosts" "$root/etc/hosts"

@@ -9,7 +9,7 @@
 use std::collections::{BTreeMap, BTreeSet};
 
 use cluster_config::admin::{
-    MemberRow, NodeReport, ReplicaRow, ShelfRow, ShelfState, WorkerRow, WorkerState, group_list,
+    CertificateRow, MemberRow, NodeReport, ReplicaRow, ShelfRow, ShelfState, WorkerRow, WorkerState, group_list,
 };
 use mail_model::{Votes, is_majority};
 use placement::crowded_nodes;
@@ -60,6 +60,8 @@ pub struct ClusterStatus {
     /// What is left to do after `holdfast group resize`.
     #[serde(skip_serializing_if = "Option::is_none")]
     pub resizing: Option<Resizing>,
+    /// Names whose certificates the cluster fails to order. They hold up no restart, which may be the remedy.
+    pub certificates: Vec<CertificateRow>,
 }
 
 /// A node with several voters of groups of which another node has none.
@@ -159,6 +161,9 @@ impl ClusterStatus {
         let survival = Survival::of(&groups.iter().flat_map(GroupStatus::voters).collect::<Vec<_>>());
         let resizing = seats.and_then(|seats| Resizing::of(seats.goal, &groups));
         let weakened = weaknesses(&groups, reports(), answers.len());
+        let mut certificates = Vec::from_iter(reports().flat_map(|report| report.certificates.clone()));
+        certificates.sort_by(|one, other| one.name.cmp(&other.name));
+        certificates.dedup_by(|one, other| one.name == other.name);
         let nodes = answers
             .into_iter()
             .map(|(name, answer)| {
@@ -182,6 +187,7 @@ impl ClusterStatus {
             survival,
             weakened,
             resizing,
+            certificates,
         }
     }
 
@@ -460,6 +466,7 @@ mod tests {
             key: None,
             workers: Vec::new(),
             crowding: Vec::new(),
+            certificates: Vec::new(),
             knows: None,
             allowed: None,
         }

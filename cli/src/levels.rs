@@ -330,6 +330,7 @@ mod tests {
         ClusterStatus {
             resizing: None,
             weakened: Vec::new(),
+            certificates: Vec::new(),
             nodes: names.zip(running).map(|(name, running)| node(name, running)).collect(),
             groups: Vec::new(),
             survives_now: String::new(),

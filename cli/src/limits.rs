@@ -85,6 +85,8 @@ pub const HAND_OVER_LOOK_EVERY: Duration = Duration::from_millis(200);
 /// Time between two looks at a cluster that is waited for.
 pub const LOOK_EVERY: Duration = Duration::from_secs(1);
 
+/// How long `certificate renew` waits for the CA. It looks every [`LOOK_EVERY`].
+pub const RENEWAL_WITHIN: Duration = Duration::from_secs(180);
 /// Certificates with less time left are worth a warning.
 pub const CERTIFICATE_ENDS_SOON: Duration = Duration::from_secs(30 * 86_400);
 
@@ -103,5 +105,5 @@ mail_model::limits_table!("cli":
     DEMO_ACCOUNTS, DEMO_ACCOUNTS_MAX, DEMO_ACCOUNTS_AT_ONCE, DEMO_READY_WITHIN, DEMO_LOOK_EVERY, DEMO_SHOW_EVERY,
     DEMO_GREET_WITHIN, DEMO_STOP_WITHIN, DEMO_LOG_LINES, COMPARE_TRIES, COMPARE_AGAIN_AFTER, MISSING_AWAITED,
     ACCOUNTS_TOLD_AT_ONCE, GROUPS_AT_ONCE, GROUPS_NAMED_MAX, TAKEN_UP_WITHIN,
-    RESTARTED_WITHIN, HAND_OVER_WITHIN, HAND_OVER_LOOK_EVERY, LOOK_EVERY, CERTIFICATE_ENDS_SOON,
+    RESTARTED_WITHIN, HAND_OVER_WITHIN, HAND_OVER_LOOK_EVERY, LOOK_EVERY, RENEWAL_WITHIN, CERTIFICATE_ENDS_SOON,
 );

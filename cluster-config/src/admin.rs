@@ -42,6 +42,7 @@ macro_rules! call {
 }
 
 mod addresses;
+mod certificates;
 mod check;
 mod machines;
 mod plan;
@@ -58,6 +59,7 @@ mod words;
 mod workers;
 
 pub use addresses::{AddAddress, RemoveAddress};
+pub use certificates::{CertificateRow, CertificateState, ListCertificates, RenewCertificates};
 pub use check::{CheckAccount, CheckGroup, CheckRow, CompareGroup, CopiesRow, GroupCheckRow, GroupLeft, RecoverGroup};
 pub use machines::{AddNode, AddShelf, CheckNewNode, DrainNode, GetInventory, Removal, RemoveNode, RemoveShelf};
 pub use plan::{GetPlan, MoveRow, PlanReport, ShareRow, SteerPlan, StuckRow};
@@ -170,6 +172,9 @@ pub struct NodeReport {
     /// Groups that will have several voters on one node without need when all moves are done, each with that node.
     #[serde(default)]
     pub crowding: Vec<(u32, String)>,
+    /// Names whose certificates the cluster fails to order, as far as it knows.
+    #[serde(default, skip_serializing_if = "Vec::is_empty")]
+    pub certificates: Vec<CertificateRow>,
 }
 
 /// What a node runs with.
@@ -727,6 +732,8 @@ mod tests {
             GetUpgrade::PATH,
             RaiseLevel::PATH,
             RestartNode::PATH,
+            ListCertificates::PATH,
+            RenewCertificates::PATH,
         ];
         let distinct: std::collections::BTreeSet<_> = paths.iter().collect();
         assert_eq!(distinct.len(), paths.len());

@@ -58,6 +58,14 @@ pub enum CertificateError {
     },
 }
 
+impl CertificateError {
+    /// Whether the files allow no TLS at all. Otherwise clients only warn.
+    #[must_use]
+    pub fn is_fatal(&self) -> bool {
+        matches!(self, Self::Read(_) | Self::Unusable { .. } | Self::OtherKey { .. })
+    }
+}
+
 /// Checks a certificate against the names of the service at the time `now`, and returns how long it is still valid.
 ///
 /// # Errors
@@ -103,10 +111,15 @@ pub fn check_service_certificate(
 pub fn certificate_end(files: &CertificateFiles) -> Result<SystemTime, CertificateError> {
     let (chain, _) = files.read()?;
     let file = files.chain.display().to_string();
-    let leaf = first(&file, &chain)?;
-    let (_, certificate) = X509Certificate::from_der(leaf).map_err(|error| unusable(&file, error))?;
+    end_of(first(&file, &chain)?).ok_or_else(|| unusable(&file, "it is not X.509"))
+}
+
+/// When a certificate ends. `None` if the bytes are no certificate.
+#[must_use]
+pub fn end_of(certificate: &CertificateDer<'_>) -> Option<SystemTime> {
+    let (_, certificate) = X509Certificate::from_der(certificate).ok()?;
     let end = u64::try_from(certificate.validity().not_after.timestamp()).unwrap_or(0);
-    Ok(UNIX_EPOCH + Duration::from_secs(end))
+    Some(UNIX_EPOCH + Duration::from_secs(end))
 }
 
 fn first<'a>(

@@ -54,6 +54,8 @@ pub struct ClusterConfig {
     pub refuse_weak_passwords: bool,
     /// What mail clients see.
     pub service: ServiceConfig,
+    /// The CA from which the cluster orders its certificates, if it orders any.
+    pub acme: Option<AcmeConfig>,
     /// Bounds that the operator sets.
     pub limits: Limits,
     /// At least one, in the order of the file.
@@ -81,6 +83,17 @@ pub struct ServiceConfig {
     pub proxy_from: Networks,
     /// Relays and webmail servers: the limits for one network do not apply to them.
     pub trusted_from: Networks,
+}
+
+/// A CA that speaks ACME (RFC 8555).
+#[derive(Clone, Debug, PartialEq, Eq)]
+pub struct AcmeConfig {
+    /// The URL of its directory.
+    pub directory: String,
+    /// A file with the certificates that vouch for that URL; without it, those that the machine trusts.
+    pub root: Option<PathBuf>,
+    /// The mail address that it is given.
+    pub contact: Option<String>,
 }
 
 /// Bounds that the operator sets.
@@ -242,10 +255,14 @@ impl ClusterConfig {
 
     /// Looks at the machine: the operator's own certificate for mail clients, if the file names one, must do for every
     /// name of the service at the time `now`. Returns how long that, or else the one of a node of this machine, is still valid.
+    /// With `[acme]` nothing has to be renewed by hand, and the files only have to be usable.
     ///
     /// # Errors
     /// Everything that is wrong with it.
     pub fn check_certificate(&self, now: SystemTime) -> Result<Option<Duration>, ConfigError> {
+        if let Some(acme) = &self.acme {
+            return self.check_acme_files(acme, now).map(|()| None);
+        }
         let Some(files) = &self.service.certificate else {
             let mut of_nodes = self.nodes.iter().map(|node| self.service_certificate(node));
             let end = of_nodes.find_map(|files| certificate_end(&files).ok());
@@ -256,6 +273,27 @@ impl ClusterConfig {
             file: self.file.clone(),
             problems: wrong.iter().map(Problem::of_certificate).collect(),
         })
+    }
+
+    fn check_acme_files(&self, acme: &AcmeConfig, now: SystemTime) -> Result<(), ConfigError> {
+        let own = self.service.certificate.as_ref();
+        let wrong = own.and_then(|files| check_service_certificate(files, &[], now).err());
+        let wrong = wrong.iter().flatten().filter(|error| error.is_fatal());
+        let root = acme.root.as_deref().and_then(|root| crate::tls::roots(root).err());
+        let root = root.map(|error| Problem {
+            line: None,
+            key: "acme: root".to_owned(),
+            what: error.to_string(),
+            advice: "name a PEM file with the root certificate of the CA".to_owned(),
+        });
+        let (file, problems) = (
+            self.file.clone(),
+            Vec::from_iter(wrong.map(Problem::of_certificate).chain(root)),
+        );
+        match problems.is_empty() {
+            true => Ok(()),
+            false => Err(ConfigError::Problems { file, problems }),
+        }
     }
 }
 

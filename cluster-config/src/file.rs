@@ -16,6 +16,7 @@ use crate::mail_role::MailRole;
 pub(crate) struct ClusterFile {
     pub(crate) cluster: ClusterTable,
     pub(crate) service: ServiceTable,
+    pub(crate) acme: Option<AcmeTable>,
     #[serde(default)]
     pub(crate) limits: LimitsTable,
     #[serde(default, rename = "node")]
@@ -58,6 +59,14 @@ impl ServiceTable {
             MailRole::Pop => &self.pop_names,
         }
     }
+}
+
+#[derive(Deserialize)]
+#[serde(deny_unknown_fields)]
+pub(crate) struct AcmeTable {
+    pub(crate) directory: Spanned<String>,
+    pub(crate) root: Option<Spanned<PathBuf>>,
+    pub(crate) contact: Option<Spanned<String>>,
 }
 
 #[derive(Default, Deserialize)]

@@ -29,10 +29,10 @@ pub mod text;
 pub mod tls;
 mod validate;
 
-pub use certificate::{CertificateError, certificate_end, check_service_certificate};
+pub use certificate::{CertificateError, certificate_end, check_service_certificate, end_of};
 pub use config::{
-    ClusterConfig, LOCK_FILE, Limits, LmtpSocket, NEW_SHELF_FILE, NodeConfig, PID_FILE, Peer, SHELVES_MADE_FILE,
-    SHELVES_MADE_NOTE, ServiceConfig, ShelfDir,
+    AcmeConfig, ClusterConfig, LOCK_FILE, Limits, LmtpSocket, NEW_SHELF_FILE, NodeConfig, PID_FILE, Peer,
+    SHELVES_MADE_FILE, SHELVES_MADE_NOTE, ServiceConfig, ShelfDir,
 };
 pub use error::{ConfigError, Problem};
 pub use founding::{

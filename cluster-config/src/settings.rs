@@ -34,6 +34,7 @@ pub(crate) fn settings(config: &ClusterConfig, file: &ClusterFile, text: &str) -
     let mut rows = Rows { text, rows: Vec::new() };
     cluster(&mut rows, config, file);
     service(&mut rows, config, file);
+    acme(&mut rows, config, file);
     limits(&mut rows, config, file);
     for (node, given) in config.nodes.iter().zip(&file.nodes) {
         self::node(&mut rows, node, given);
@@ -150,6 +151,19 @@ fn service(rows: &mut Rows<'_>, config: &ClusterConfig, file: &ClusterFile) {
         span(&given.trusted_from),
         "default: none",
     );
+}
+
+fn acme(rows: &mut Rows<'_>, config: &ClusterConfig, file: &ClusterFile) {
+    let (acme, given) = (config.acme.as_ref(), file.acme.as_ref());
+    let directory = or_empty(acme.map(|acme| &acme.directory));
+    let line = given.map(|given| given.directory.span());
+    rows.add("acme: directory", directory, line, "default: nothing is ordered");
+    let root = or_empty(acme.and_then(|acme| Some(acme.root.as_ref()?.display())));
+    let line = given.and_then(|given| span(&given.root));
+    rows.add("acme: root", root, line, "default: those of the machine");
+    let contact = or_empty(acme.and_then(|acme| acme.contact.as_ref()));
+    let line = given.and_then(|given| span(&given.contact));
+    rows.add("acme: contact", contact, line, "default: none");
 }
 
 fn limits(rows: &mut Rows<'_>, config: &ClusterConfig, file: &ClusterFile) {

@@ -117,6 +117,23 @@ fn read_certificates(file: &Path) -> Result<Vec<CertificateDer<'static>>, TlsErr
     pem::certificates(file).map_err(|error| unreadable("certificate", file, &error))
 }
 
+/// The CAs whose certificates are in `file`.
+///
+/// # Errors
+/// When the file is missing, or has anything else.
+pub fn roots(file: &Path) -> Result<RootCertStore, TlsError> {
+    let mut roots = RootCertStore::empty();
+    for certificate in read_certificates(file)? {
+        roots.add(certificate).map_err(|error| TlsError::Read {
+            what: "CA certificate",
+            file: file.to_owned(),
+            detail: error.to_string(),
+            kind: None,
+        })?;
+    }
+    Ok(roots)
+}
+
 fn unreadable(what: &'static str, file: &Path, error: &io::Error) -> TlsError {
     TlsError::Read {
         what,
@@ -141,16 +158,7 @@ impl Credentials {
     /// When a file is missing or has not what it should.
     pub fn load(files: &CertificateFiles, authority: &Path) -> Result<Self, TlsError> {
         let (chain, key) = files.read()?;
-        let mut roots = RootCertStore::empty();
-        for certificate in read_certificates(authority)? {
-            roots.add(certificate).map_err(|error| TlsError::Read {
-                what: "CA certificate",
-                file: authority.to_owned(),
-                detail: error.to_string(),
-                kind: None,
-            })?;
-        }
-        let roots = Arc::new(roots);
+        let roots = Arc::new(roots(authority)?);
         let known = KnownKeys::default();
         Ok(Self {
             chain,

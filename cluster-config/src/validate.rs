@@ -4,6 +4,7 @@
 //! - A value that is wrong is reported and left out or replaced, and the check goes on, so that one run shows all.
 //! - Nothing is returned when anything was reported.
 
+mod acme;
 mod machine;
 mod node;
 mod tables;
@@ -150,6 +151,7 @@ fn cluster(report: &mut Report<'_>, path: &Path, file: &ClusterFile) -> Option<C
     let ClusterFile {
         cluster,
         service,
+        acme,
         limits,
         nodes: tables,
     } = file;
@@ -176,6 +178,7 @@ fn cluster(report: &mut Report<'_>, path: &Path, file: &ClusterFile) -> Option<C
             format!("write one [[node]] table for each, 1 to {NODES_MAX} of them"),
         );
     }
+    let acme = acme.as_ref().map(|table| acme::check(report, table, &service, &nodes));
     machine::check(report, tables, &nodes);
     let admin_dir = admin_dir(report, cluster.admin_dir.as_ref(), &nodes);
     let refused = cluster.refused_admins.as_ref().map_or(&[][..], |list| list.get_ref());
@@ -197,6 +200,7 @@ fn cluster(report: &mut Report<'_>, path: &Path, file: &ClusterFile) -> Option<C
             .as_ref()
             .is_some_and(|given| *given.get_ref()),
         service,
+        acme,
         limits,
         nodes,
         settings: Vec::new(),

@@ -1,96 +1,186 @@
-//! The certificate that mail programs see. The node reads it at its start and at each SIGHUP.
+//! The certificates that mail programs and browsers see, and which of them a client gets for the name that it asks for (SNI).
 //!
-//! Invariant: a reload ends no session, and one that fails changes nothing.
+//! One is in files: the site's own, or else that of the cluster's CA. The node reads it at its start and at each SIGHUP. The others
+//! were ordered by ACME, and come first.
+//!
+//! Invariant: a new certificate ends no session, and a reload that fails changes nothing.
+//!
+//! Must not know: how certificates are ordered.
 
-use std::sync::{Arc, PoisonError, RwLock, RwLockReadGuard};
-use std::time::SystemTime;
+use std::collections::BTreeMap;
+use std::sync::{Arc, PoisonError, RwLock, RwLockReadGuard, RwLockWriteGuard};
+use std::time::{Duration, SystemTime, UNIX_EPOCH};
 
+use anyhow::Context;
 use cluster_config::tls::{self, CertificateFiles};
-use cluster_config::{CertificateError, certificate_end, check_service_certificate};
+use cluster_config::{check_service_certificate, end_of};
 use mail_model::Domain;
 use rustls::ServerConfig;
-use rustls::server::{ClientHello, ResolvesServerCert};
+use rustls::client::verify_server_name;
+use rustls::crypto::aws_lc_rs::default_provider;
+use rustls::pki_types::pem::PemObject;
+use rustls::pki_types::{CertificateDer, PrivateKeyDer, ServerName};
+use rustls::server::{ClientHello, ParsedCertificate, ResolvesServerCert};
 use rustls::sign::CertifiedKey;
+
+use crate::clock::now_ms;
+
+/// A certificate with its chain and its key. Cheap to clone.
+#[derive(Clone, Debug)]
+pub(crate) struct Identity {
+    pub(crate) certified: Arc<CertifiedKey>,
+    /// When it ends, in milliseconds since 1970.
+    pub(crate) end_ms: u64,
+}
+
+impl Identity {
+    fn new(chain: Vec<CertificateDer<'static>>, key: PrivateKeyDer<'static>) -> anyhow::Result<Self> {
+        let end = chain.first().and_then(end_of).context("it has no certificate")?;
+        Ok(Self {
+            certified: Arc::new(CertifiedKey::from_der(chain, key, &default_provider())?),
+            end_ms: end.duration_since(UNIX_EPOCH)?.as_secs() * 1_000,
+        })
+    }
+
+    /// From a chain in PEM and a key in PKCS #8.
+    ///
+    /// # Errors
+    /// When one cannot be read, or the key is not that of the certificate.
+    pub(crate) fn of_pem(chain: &str, key: Vec<u8>) -> anyhow::Result<Self> {
+        let chain = CertificateDer::pem_slice_iter(chain.as_bytes()).collect::<Result<_, _>>()?;
+        Self::new(chain, PrivateKeyDer::Pkcs8(key.into()))
+    }
+
+    /// Whether clients take it for this name.
+    pub(crate) fn covers(&self, name: &str) -> bool {
+        let leaf = self.certified.end_entity_cert().and_then(ParsedCertificate::try_from);
+        let asked = leaf.ok().zip(ServerName::try_from(name).ok());
+        asked.is_some_and(|(leaf, name)| verify_server_name(&leaf, &name).is_ok())
+    }
+}
 
 /// See the module.
 #[derive(Debug)]
 pub(crate) struct ServiceCertificate {
     files: CertificateFiles,
+    /// The names of the service. A client that asks for none of the cluster's names is taken to mean the first.
     names: Vec<Domain>,
-    current: RwLock<Loaded>,
+    /// Whether the cluster orders certificates. The files then need not cover these names.
+    is_ordering: bool,
+    choice: RwLock<Choice>,
 }
 
 #[derive(Debug)]
-struct Loaded {
-    config: ServerConfig,
-    end: SystemTime,
+struct Choice {
+    from_files: Identity,
+    /// By name.
+    ordered: BTreeMap<String, Identity>,
+}
+
+impl Choice {
+    /// `None` if no certificate covers the name. One that has ended is the last resort.
+    fn covering(&self, name: &str, now_ms: u64) -> Option<&Identity> {
+        let ordered = self.ordered.get(name);
+        let is_valid = |identity: &&Identity| now_ms < identity.end_ms;
+        ordered.filter(is_valid).or_else(|| {
+            let from_files = Some(&self.from_files).filter(|own| own.covers(name));
+            from_files.filter(is_valid).or(ordered).or(from_files)
+        })
+    }
 }
 
 impl ServiceCertificate {
-    /// Reads the certificate for these names. Blocks.
+    /// Reads the files. Blocks.
     ///
     /// # Errors
-    /// When the files allow no TLS.
-    pub(crate) fn load(files: CertificateFiles, names: Vec<Domain>) -> anyhow::Result<Arc<Self>> {
-        let current = RwLock::new(read(&files, &names)?);
-        Ok(Arc::new(Self { files, names, current }))
+    /// When they allow no TLS.
+    pub(crate) fn load(files: CertificateFiles, names: Vec<Domain>, is_ordering: bool) -> anyhow::Result<Arc<Self>> {
+        let choice = RwLock::new(Choice {
+            from_files: read(&files, &names, is_ordering)?,
+            ordered: BTreeMap::new(),
+        });
+        Ok(Arc::new(Self {
+            files,
+            names,
+            is_ordering,
+            choice,
+        }))
     }
 
-    /// Reads it again. Blocks.
+    /// Reads them again. Blocks.
     ///
     /// # Errors
     /// As [`Self::load`].
     pub(crate) fn reload(&self) -> anyhow::Result<()> {
-        let loaded = read(&self.files, &self.names)?;
-        *self.current.write().unwrap_or_else(PoisonError::into_inner) = loaded;
+        let identity = read(&self.files, &self.names, self.is_ordering)?;
+        self.choice_mut().from_files = identity;
         Ok(())
     }
 
-    /// TLS that always shows the current certificate.
-    pub(crate) fn tls(self: &Arc<Self>) -> ServerConfig {
-        let mut config = self.current().config.clone();
+    /// Shows these ordered certificates from now on, each for its name, and no others.
+    pub(crate) fn set_ordered(&self, ordered: BTreeMap<String, Identity>) {
+        self.choice_mut().ordered = ordered;
+    }
+
+    /// TLS that always shows the current certificates. Blocks.
+    ///
+    /// # Errors
+    /// As [`Self::load`].
+    pub(crate) fn tls(self: &Arc<Self>) -> anyhow::Result<ServerConfig> {
+        let mut config = tls::service_config(&self.files)?;
         config.cert_resolver = self.clone();
-        config
+        Ok(config)
     }
 
-    /// When the current certificate ends.
+    /// What a client gets that asks for this name, in lower case, or for none.
+    pub(crate) fn for_name(&self, name: Option<&str>) -> Identity {
+        let (choice, now_ms) = (self.choice(), now_ms());
+        if choice.ordered.is_empty() {
+            return choice.from_files.clone();
+        }
+        let mut names = name.into_iter().chain(self.names.first().map(Domain::as_str));
+        let found = names.find_map(|name| choice.covering(name, now_ms));
+        found.unwrap_or(&choice.from_files).clone()
+    }
+
+    /// When the first of the certificates ends that clients get for the names of the service.
     pub(crate) fn end(&self) -> SystemTime {
-        self.current().end
+        let ends = self.names.iter().map(|name| self.for_name(Some(name.as_str())).end_ms);
+        UNIX_EPOCH + Duration::from_millis(ends.min().unwrap_or(0))
     }
 
-    fn current(&self) -> RwLockReadGuard<'_, Loaded> {
-        self.current.read().unwrap_or_else(PoisonError::into_inner)
+    fn choice(&self) -> RwLockReadGuard<'_, Choice> {
+        self.choice.read().unwrap_or_else(PoisonError::into_inner)
+    }
+
+    fn choice_mut(&self) -> RwLockWriteGuard<'_, Choice> {
+        self.choice.write().unwrap_or_else(PoisonError::into_inner)
     }
 }
 
 impl ResolvesServerCert for ServiceCertificate {
     fn resolve(&self, hello: ClientHello<'_>) -> Option<Arc<CertifiedKey>> {
-        self.current().config.cert_resolver.resolve(hello)
+        let name = hello.server_name().map(|name| name.trim_end_matches('.'));
+        Some(self.for_name(name).certified)
     }
 }
 
 /// Takes a certificate even if mail programs will complain about it: other servers deliver without looking.
-fn read(files: &CertificateFiles, names: &[Domain]) -> anyhow::Result<Loaded> {
+fn read(files: &CertificateFiles, names: &[Domain], is_ordering: bool) -> anyhow::Result<Identity> {
     let checked = check_service_certificate(files, names, SystemTime::now());
     for problem in checked.err().into_iter().flatten() {
-        match problem {
-            CertificateError::Uncovered { .. } | CertificateError::Expired { .. } | CertificateError::NotYet { .. } => {
-                tracing::error!(%problem, "mail programs will not trust this node");
-            }
-            CertificateError::Read(_) | CertificateError::Unusable { .. } | CertificateError::OtherKey { .. } => {
-                return Err(problem.into());
-            }
+        if problem.is_fatal() {
+            return Err(problem.into());
+        } else if !is_ordering {
+            tracing::error!(%problem, "mail programs will not trust this node");
         }
     }
-    Ok(Loaded {
-        config: tls::service_config(files)?,
-        end: certificate_end(files)?,
-    })
+    let (chain, key) = files.read()?;
+    Identity::new(chain, key).with_context(|| format!("use {}", files.chain.display()))
 }
 
 #[cfg(test)]
 mod tests {
-    use rustls::pki_types::CertificateDer;
     use rustls::{ClientConfig, RootCertStore};
     use tokio_rustls::{TlsAcceptor, TlsConnector};
 
@@ -122,13 +212,35 @@ mod tests {
         let files = CertificateFiles::named(dir.path(), "service");
         let old = renew(&files);
         let old_key = std::fs::read(&files.key).unwrap();
-        let certificate = ServiceCertificate::load(files.clone(), vec![Domain::new(NAME).unwrap()]).unwrap();
-        let server = TlsAcceptor::from(Arc::new(certificate.tls()));
+        let certificate = ServiceCertificate::load(files.clone(), vec![Domain::new(NAME).unwrap()], false).unwrap();
+        let server = TlsAcceptor::from(Arc::new(certificate.tls().unwrap()));
         renew(&files);
         std::fs::write(&files.key, old_key).unwrap();
         assert!(certificate.reload().is_err() && shows(&server, &old).await);
         let new = renew(&files);
         certificate.reload().unwrap();
         assert!(shows(&server, &new).await && !shows(&server, &old).await);
+    }
+
+    fn ordered(name: &str, end_ms: u64) -> (String, Identity) {
+        let made = rcgen::generate_simple_self_signed([name.to_owned()]).unwrap();
+        let identity = Identity::of_pem(&made.cert.pem(), made.signing_key.serialize_der()).unwrap();
+        (name.to_owned(), Identity { end_ms, ..identity })
+    }
+
+    #[test]
+    fn a_client_gets_the_ordered_certificate_of_its_name_and_the_files_when_that_has_ended() {
+        let dir = tempfile::tempdir().unwrap();
+        let files = CertificateFiles::named(dir.path(), "service");
+        let own = renew(&files);
+        let certificate = ServiceCertificate::load(files, vec![Domain::new(NAME).unwrap()], true).unwrap();
+        let shown = |name| certificate.for_name(name).certified.cert[0].clone();
+        let leaf = |(_, identity): &(String, Identity)| identity.certified.cert[0].clone();
+        let (main, other) = (ordered(NAME, u64::MAX), ordered("autoconfig.a.org", 1));
+        certificate.set_ordered([main.clone(), other.clone()].into());
+        assert_eq!([Some(NAME), Some("strange.org"), None].map(shown), [&main; 3].map(leaf));
+        assert_eq!(shown(Some("autoconfig.a.org")), leaf(&other));
+        certificate.set_ordered([ordered(NAME, 1)].into());
+        assert_eq!(shown(Some(NAME)), own);
     }
 }

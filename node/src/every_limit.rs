@@ -5,6 +5,7 @@
 pub fn every_limit() -> Vec<mail_model::Limit> {
     let tables = [
         crate::limits::table(),
+        crate::acme::limits::table(),
         crate::auth::limits::table(),
         crate::budget::limits::table(),
         crate::session::limits::table(),

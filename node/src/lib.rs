@@ -5,6 +5,7 @@
 //! Must not know: openraft, RocksDB, the grammar of a protocol.
 
 pub mod accounts;
+mod acme;
 mod admin;
 pub mod auth;
 pub mod boot;

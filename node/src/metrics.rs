@@ -117,6 +117,10 @@ impl Metrics {
             "holdfast_certificate_end_seconds",
             "when a certificate ends that this process uses, in seconds since 1970"
         );
+        describe_gauge!(
+            "holdfast_certificates_failing",
+            "names whose certificates the cluster fails to order"
+        );
         describe_gauge!("holdfast_uptime_seconds", "time since this process began to serve");
         describe_gauge!("holdfast_build_info", "1, with the version of the program");
         describe_counter!("holdfast_logins_total", "passwords that were looked at, by outcome");
@@ -266,6 +270,7 @@ fn show(view: &NodeView) {
         let end = end.duration_since(UNIX_EPOCH).unwrap_or_default();
         gauge!("holdfast_certificate_end_seconds", "certificate" => name).set(end.as_secs_f64());
     }
+    gauge!("holdfast_certificates_failing").set(report.certificates.len() as f64);
     let replicas = &report.replicas;
     let behind = replicas
         .iter()

@@ -12,6 +12,7 @@ use replication::{ClockStatus, Health, ReplicaStatus};
 use shelf::SharedPool;
 use tokio::sync::{Notify, watch};
 
+use crate::acme::{self, Acme};
 use crate::certificate::ServiceCertificate;
 use crate::events::{AllowedLevel, Journal};
 use crate::every_limit;
@@ -39,6 +40,8 @@ pub(crate) struct NodeView {
     pub(crate) pool: SharedPool,
     /// What mail programs see.
     pub(crate) certificate: Arc<ServiceCertificate>,
+    /// The order of certificates.
+    pub(crate) acme: Acme,
     /// When the certificate ends that other nodes and administrators see.
     pub(crate) node_certificate_end: SystemTime,
     /// The key that they see.
@@ -89,6 +92,7 @@ impl NodeView {
                 as_of: known.as_of,
             }),
             crowding: self.crowding(),
+            certificates: acme::troubles(self),
             knows: Some(self.knows.0),
             allowed: self.allowed.heard().map(Into::into),
         }

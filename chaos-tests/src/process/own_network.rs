@@ -31,6 +31,22 @@ impl OwnNetwork {
         Self(())
     }
 
+    /// From now on names are looked up by these texts, in place of the machine's `/etc/hosts` and `/etc/resolv.conf`. The calling
+    /// thread gets mounts of its own for that.
+    ///
+    /// # Panics
+    /// When the system does not let us.
+    pub fn resolve_by(&self, hosts: &str, resolvers: &str) {
+        unshare(CloneFlags::CLONE_NEWNS).expect("mounts of its own take root");
+        run("mount", &["--make-rprivate", "/"]);
+        for (path, text) in [("/etc/hosts", hosts), ("/etc/resolv.conf", resolvers)] {
+            // The mount keeps the file after its name is gone.
+            let file = tempfile::NamedTempFile::new().expect("a file");
+            std::fs::write(&file, text).expect("it can be written");
+            run("mount", &["--bind", &file.path().display().to_string(), path]);
+        }
+    }
+
     /// Nothing passes any more over UDP from one port to another.
     ///
     /// # Panics

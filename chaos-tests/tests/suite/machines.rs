@@ -1,5 +1,6 @@
 //! Nodes and shelves come and go while a client delivers mail and another one keeps its session.
 
+mod certificates;
 mod keys;
 mod resize;
 

@@ -3,8 +3,8 @@
 //!
 //! The machines are namespaces of this one (`chaos_tests::machines`), with loop devices for disks. These things are not
 //! what they are at the reader's, and nothing else:
-//! - What the page marks as not in the test: packages, the compiler, the clock and keys for `ssh`, and the public CA, which
-//!   `openssl` plays.
+//! - What the page marks as not in the test: packages, the compiler and the clock.
+//! - The CA is `pebble`, outside. The cluster file gets its URL and its root in place of the public CA's URL.
 //! - The programs are those that cargo built for the tests: `make tarball` finds them by its variable `BUILT`.
 //! - DNS is `/etc/hosts`. `outside` is the other end of the wire, which no node's firewall knows.
 //! - `systemctl`, `journalctl`, `ssh` and `scp` are played by `chaos-tests/machines/bin`. The first of them runs the unit's
@@ -16,6 +16,8 @@ use std::path::Path;
 use chaos_tests::machines::{Block, OUTSIDE, Shape, World, blocks, may_have_machines};
 use chaos_tests::process;
 use serde_json::Value;
+
+use crate::pebble::Pebble;
 
 /// Set on a machine that may make no namespaces, this leaves the test out.
 const EXCEPTION: &str = "HOLDFAST_WITHOUT_NAMESPACES";
@@ -40,18 +42,8 @@ const MACHINES: [Shape; 3] = [
 const ACCOUNT: &str = "ann@example.org";
 /// As it is typed, and again.
 const PASSWORD: &str = "all along the watchtower\nall along the watchtower\n";
-/// What may be left out: programs that need a package server, a time server, a public CA, the world; and keys for `ssh`,
-/// which is played.
-const MAY_BE_LEFT_OUT: [&str; 8] = [
-    "apt-get",
-    "chronyc",
-    "certbot",
-    "curl",
-    ".",
-    "git",
-    "ssh-keygen",
-    "ssh-copy-id",
-];
+/// What may be left out: programs that need a package server, a time server, the world.
+const MAY_BE_LEFT_OUT: [&str; 5] = ["apt-get", "chronyc", "curl", ".", "git"];
 /// What is done on the machines, in this order.
 const PAGES: [&str; 3] = [
     "docs/admin/quickstart.md",
@@ -60,17 +52,10 @@ const PAGES: [&str; 3] = [
 ];
 /// A clone of the repository, as far as installing needs it.
 const CLONE: &str = "mkdir holdfast && cd /source && cp -r Makefile packaging docs *.md LICENSE ~/holdfast/";
-/// Where certbot would put what the public CA signed.
-const PUBLIC_CA: &str = r#"
-mkdir -p /etc/letsencrypt/live/mail.example.org ca
-cd ca
-new="-newkey ec -pkeyopt ec_paramgen_curve:prime256v1 -nodes"
-openssl req -x509 $new -days 30 -subj "/CN=A public CA" -keyout ca.key -out ca.pem
-openssl req $new -subj /CN=mail.example.org -keyout /etc/letsencrypt/live/mail.example.org/privkey.pem -out request.pem
-echo subjectAltName=DNS:mail.example.org >extensions
-openssl x509 -req -in request.pem -CA ca.pem -CAkey ca.key -CAcreateserial -days 30 -extfile extensions \
-    -out /etc/letsencrypt/live/mail.example.org/fullchain.pem
-"#;
+/// How the page names the public CA.
+const PUBLIC_CA: &str = "directory = \"https://acme-v02.api.letsencrypt.org/directory\"";
+/// Where the machines have the certificate that vouches for the URL of `pebble`.
+const PEBBLE_ROOT: &str = "/etc/pebble.pem";
 /// Only the port for servers, for submission and for IMAP over TLS answer to strangers.
 const LOOK_AT_PORTS: &str = r#"
 for port in 25 465 993; do
@@ -132,15 +117,30 @@ fn the_quickstart_leads_from_bare_disks_to_mail_that_outlives_a_machine() {
 /// The machines, with a public CA that everybody outside trusts.
 struct Evening {
     world: World,
-    dir: tempfile::TempDir,
+    pebble: Pebble,
 }
 
 impl Evening {
     fn begin(source: &Path) -> Self {
         let world = World::start(&MACHINES, source, &process::directory());
         world.must("n1", CLONE, "", &[]);
-        let dir = tempfile::tempdir().expect("a directory");
-        Self { world, dir }
+        let pebble = Pebble::new("192.0.2.1");
+        world.must(
+            OUTSIDE,
+            &format!("(trap '' HUP; {}) &\n{}", pebble.run(), pebble.fetch_issuer()),
+            "",
+            &[],
+        );
+        let root = std::fs::read_to_string(pebble.root()).expect("it was written");
+        for machine in &MACHINES {
+            world.must(
+                machine.name,
+                &format!("install -m 644 /dev/stdin {PEBBLE_ROOT} <<END\n{root}END"),
+                "",
+                &[],
+            );
+        }
+        Self { world, pebble }
     }
 
     /// Does as a block says; gives what was shown.
@@ -152,18 +152,22 @@ impl Evening {
                 "line {}: {reason} is no reason for {beyond:?}",
                 block.line
             );
-            if block.text.contains("certbot certonly") {
-                self.certify();
-            }
             return String::new();
         }
         assert!(!block.places.is_empty(), "line {}: it runs nowhere", block.line);
-        let shown = block.places.iter().map(|place| self.must(place, &block.text));
+        let private = format!("directory = '{}'\nroot = '{PEBBLE_ROOT}'", self.pebble.directory());
+        let text = block.text.replace(PUBLIC_CA, &private);
+        assert!(
+            text.contains("[acme]") == text.contains(&private),
+            "line {}: another CA",
+            block.line
+        );
+        let shown = block.places.iter().map(|place| self.must(place, &text));
         shown.collect()
     }
 
     fn must(&self, place: &str, commands: &str) -> String {
-        let trusted = self.dir.path().join("ca.pem").display().to_string();
+        let trusted = self.pebble.issuer().display().to_string();
         let at_home = [("BUILT", "/built")];
         let abroad = [
             ("SSL_CERT_FILE", trusted.as_str()),
@@ -171,13 +175,6 @@ impl Evening {
         ];
         let variables: &[(&str, &str)] = if place == OUTSIDE { &abroad } else { &at_home };
         self.world.must(place, commands, PASSWORD, variables)
-    }
-
-    /// What certbot and the public CA would do.
-    fn certify(&self) {
-        self.must("n1", PUBLIC_CA);
-        let certificate = self.must("n1", "cat ca/ca.pem");
-        std::fs::write(self.dir.path().join("ca.pem"), certificate).expect("a file");
     }
 
     fn look_at_confinement(&self) {

@@ -3,6 +3,7 @@
 pub(crate) mod account;
 mod alias;
 mod ca;
+mod certificate;
 mod check;
 mod completion;
 mod config;
@@ -132,6 +133,8 @@ enum Command {
     Check(check::Check),
     #[command(subcommand)]
     Ca(ca::Ca),
+    #[command(subcommand)]
+    Certificate(certificate::Certificate),
     ReadList(read_list::ReadList),
     Completion(completion::Completion),
     Man(man::Man),
@@ -266,6 +269,7 @@ pub fn run(cli: &Cli) -> anyhow::Result<ExitCode> {
         Command::Policy(policy) => policy::run(global, policy).map(|()| ExitCode::SUCCESS),
         Command::Group(group) => group::run(global, group),
         Command::Ca(ca) => ca::run(global, ca).map(|()| ExitCode::SUCCESS),
+        Command::Certificate(certificate) => certificate::run(global, certificate),
         Command::Check(check) => check::run(global, check),
         Command::Queue(queue) => queue::run(global, queue),
         Command::Events(events) => events::run(global, events).map(|()| ExitCode::SUCCESS),

@@ -4,7 +4,7 @@ use std::process::ExitCode;
 
 use anyhow::bail;
 use cluster_config::NodeConfig;
-use cluster_config::admin::{FailureKind, GetInventory, GetNode, NodeReport, ShelfRow, ShelfState};
+use cluster_config::admin::{CertificateRow, FailureKind, GetInventory, GetNode, NodeReport, ShelfRow, ShelfState};
 use tokio::time::{Instant, sleep};
 
 use super::Global;
@@ -19,7 +19,7 @@ use crate::output::{self, Cell, Rows, Tone};
 #[command(after_help = "Examples:\n  holdfast status\n  holdfast --dir DIR status --json\n\n\
     The last lines say which losses would be survived now: without a break in service, for which every group needs a \
     majority that runs, and without losing mail, for which every group needs a majority that is not destroyed.\n\n\
-    Exit status, fit for monitoring: 0 all in order; 3 something is down or being resized, or the cluster survives less than it could (a \
+    Exit status, fit for monitoring: 0 all in order; 3 something is down or being resized, the order of a certificate fails, or the cluster survives less than it could (a \
     warning); 4 a group takes no changes (critical); 1 the question could not be asked; 2 wrong usage")]
 pub(super) struct Status {}
 
@@ -70,7 +70,8 @@ pub(super) fn run(global: &Global, _: &Status) -> anyhow::Result<ExitCode> {
             reasons.concat()
         );
     }
-    Ok(match (status.is_in_order(), status.is_led()) {
+    let is_well = status.is_in_order() && status.certificates.is_empty();
+    Ok(match (is_well, status.is_led()) {
         (true, _) => ExitCode::SUCCESS,
         (false, true) => FOUND.into(),
         (false, false) => NOT_LED.into(),
@@ -146,7 +147,19 @@ fn show(status: &ClusterStatus) -> std::io::Result<()> {
         none: "",
     })?;
     output::gap()?;
-    survival_lines(status).iter().try_for_each(|line| output::line(line))
+    let certificates = status.certificates.iter().map(certificate_line);
+    let mut lines = survival_lines(status).into_iter().chain(certificates);
+    lines.try_for_each(|line| output::line(&line))
+}
+
+fn certificate_line(row: &CertificateRow) -> String {
+    let has = match row.end_ms {
+        Some(end_ms) => format!("has one until {}", output::time(end_ms)),
+        None => "has none".to_owned(),
+    };
+    let failure = row.failure.as_deref().unwrap_or_default();
+    let line = format!("certificate: {} {has}, and gets no new one: {failure}", row.name);
+    Tone::Warning.paint(&output::escaped(&line)).into_owned()
 }
 
 /// What would be survived, and what that means.

@@ -262,6 +262,7 @@ mod tests {
             key: None,
             workers: Vec::new(),
             crowding: Vec::new(),
+            certificates: Vec::new(),
             knows: None,
             allowed: None,
         };

@@ -491,6 +491,7 @@ fn node_report() -> NodeReport {
         key: None,
         workers: Vec::new(),
         crowding: Vec::new(),
+        certificates: Vec::new(),
         knows: Some(2),
         allowed: None,
     }

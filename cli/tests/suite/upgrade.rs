@@ -115,6 +115,7 @@ impl Played {
             key: None,
             workers: Vec::new(),
             crowding: Vec::new(),
+            certificates: Vec::new(),
             knows: Some(self.knows[number]),
             allowed: None,
         }

@@ -56,6 +56,23 @@ fn problems(text: &str) -> Vec<Problem> {
 }
 
 #[test]
+fn certificates_are_ordered_only_from_a_ca_that_the_file_names_and_that_can_check_them() {
+    assert_eq!(parse(TWO_NODES).unwrap().acme, None);
+    let with = |table: &str| TWO_NODES.replacen("[[node]]", &format!("{table}\n[[node]]"), 1);
+    let right =
+        with("web = true\n[acme]\ndirectory = 'https://ca.test/'\nroot = 'ca.pem'\ncontact = 'ann@Example.org'");
+    let config = parse(&right).unwrap();
+    let missing = config.check_certificate(std::time::SystemTime::now()).unwrap_err();
+    assert!(missing.to_string().contains("/etc/holdfast/ca.pem"), "{missing}");
+    assert_eq!(config.acme.unwrap().contact.as_deref(), Some("ann@example.org"));
+    let wrong = problems(&with(
+        "[acme]\ndirectory = 'http://ca.test/'\ncontact = 'a?b@example.org'",
+    ));
+    let keys = Vec::from_iter(wrong.iter().map(|problem| problem.key.as_str()));
+    assert_eq!(keys, ["acme: directory", "acme", "acme: contact"]);
+}
+
+#[test]
 fn a_right_file_means_what_it_says() {
     let config = parse(TWO_NODES).unwrap();
     assert_eq!((config.groups, config.replication), (GROUPS_DEFAULT, 3));

@@ -12,6 +12,7 @@ mod accounts;
 mod aliases;
 mod audit;
 mod authority;
+mod certificates;
 mod check;
 mod domains;
 mod drain;
@@ -116,6 +117,7 @@ impl AdminApi {
         let router = on(on(on(router, grow::add_node), grow::check_node), grow::add_shelf);
         let router = on(on(router, shrink::remove_node), shrink::remove_shelf);
         let router = on(on(router, inventory::get), drain::drain_node);
+        let router = on(on(router, certificates::list), certificates::renew);
         let router = on(on(on(router, sessions::list), sessions::end), queue::change);
         let router = router
             .layer(DefaultBodyLimit::max(CALL_BYTES_MAX))

@@ -38,6 +38,7 @@ use tokio_util::task::TaskTracker;
 
 use self::setup::Setup;
 use self::state_dir::StateDir;
+use crate::acme::Acme;
 use crate::admin::AdminApi;
 use crate::auth::{Access, Authenticator};
 use crate::budget::Budgets;
@@ -170,8 +171,8 @@ pub async fn run(file: &Path, name: &str, knows: Level, key_ahead: Duration) -> 
     let supervisor = Supervisor::new(setup.id(), journal.clone());
     let listeners = Listeners::bind(&setup.node)?;
     let files = setup.config.service_certificate(&setup.node);
-    let certificate = ServiceCertificate::load(files, setup.config.service.all_names())?;
-    let mut mail_tls = certificate.tls();
+    let certificate = ServiceCertificate::load(files, setup.config.service.all_names(), setup.config.acme.is_some())?;
+    let mut mail_tls = certificate.tls()?;
     let tickets = Tickets::new(mail_tls.ticketer);
     mail_tls.ticketer = tickets.clone();
     let node_certificate_end = certificate_end(&setup.node.node_certificate())?;
@@ -199,6 +200,7 @@ pub async fn run(file: &Path, name: &str, knows: Level, key_ahead: Duration) -> 
         shelves: shelves.clone(),
         pool,
         certificate,
+        acme: Acme::default(),
         node_certificate_end,
         key: setup.key.clone(),
         replicator: replicator.clone(),

@@ -12,6 +12,7 @@ use tokio::task::AbortHandle;
 use super::others::Others;
 use super::reload::Reload;
 use crate::accounts::Eraser;
+use crate::acme::{CertificateFollower, Orderer};
 use crate::auth::LoginNotes;
 use crate::budget::DiskWatch;
 use crate::delivery::QueueWorker;
@@ -52,7 +53,7 @@ pub(super) fn start(
         allowed: view.allowed.clone(),
         replace_after: Duration::from_secs(limits.replace_after_s.into()),
     };
-    vec![
+    let mut started = vec![
         workers.start(upkeep),
         workers.start(Reload {
             view: view.clone(),
@@ -88,7 +89,20 @@ pub(super) fn start(
             directory.clone(),
             limits.removed_mail_kept(),
         )),
-    ]
+    ];
+    if let Some(config) = view.config.acme.clone() {
+        let (view, directory) = (view.clone(), directory.clone());
+        let follower = CertificateFollower::new(view.clone(), directory.clone(), state_dir.to_owned());
+        started.extend([
+            workers.start(follower),
+            workers.start(Orderer {
+                view,
+                directory,
+                config,
+            }),
+        ]);
+    }
+    started
 }
 
 /// Writes the events of this node into the directory.

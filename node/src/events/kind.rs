@@ -25,6 +25,10 @@ pub(crate) enum EventKind {
     ReloadFailed,
     /// A node has read its certificate for mail programs again.
     NodeReloaded,
+    /// A CA has issued a certificate that the cluster ordered.
+    CertificateIssued,
+    /// An order has brought no certificate.
+    CertificateFailed,
     /// The directory has a later key for a node.
     KeyRenewed,
     /// A node cannot renew its key, or has one that no longer counts.
@@ -91,6 +95,8 @@ impl EventKind {
         Self::PasswordGuessing,
         Self::ReloadFailed,
         Self::NodeReloaded,
+        Self::CertificateIssued,
+        Self::CertificateFailed,
         Self::KeyRenewed,
         Self::KeyFailed,
         Self::AdminChange,
@@ -132,6 +138,8 @@ impl EventKind {
             Self::PasswordGuessing => "password-guessing",
             Self::ReloadFailed => "reload-failed",
             Self::NodeReloaded => "node-reloaded",
+            Self::CertificateIssued => "certificate-issued",
+            Self::CertificateFailed => "certificate-failed",
             Self::KeyRenewed => "key-renewed",
             Self::KeyFailed => "key-failed",
             Self::AdminChange => "admin-change",
@@ -170,6 +178,7 @@ impl EventKind {
                 | Self::WorkerFailed
                 | Self::PasswordGuessing
                 | Self::ReloadFailed
+                | Self::CertificateFailed
                 | Self::KeyFailed
                 | Self::ShelfFailed
                 | Self::ShelfStalled

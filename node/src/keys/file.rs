@@ -38,8 +38,12 @@ pub(super) fn read(dir: &Path) -> anyhow::Result<Option<Keys>> {
 pub(super) fn write(dir: &Path, keys: &Keys) -> anyhow::Result<()> {
     let private = keys.private().map(|key| section("PRIVATE KEY", key.secret_der()));
     let public = keys.chain().iter().map(|one| section("CERTIFICATE", one));
-    let text: String = private.chain(public).collect();
-    let (path, temporary) = (dir.join(FILE), dir.join(format!("{FILE}.tmp")));
+    write_private(dir, FILE, &private.chain(public).collect::<String>())
+}
+
+/// Replaces a file that has keys in it, whole and durably. Blocks.
+pub(crate) fn write_private(dir: &Path, name: &str, text: &str) -> anyhow::Result<()> {
+    let (path, temporary) = (dir.join(name), dir.join(format!("{name}.tmp")));
     let replace = || {
         let mut options = OpenOptions::new();
         let mut file = options

@@ -1,4 +1,4 @@
-//! The worker that enters and renews the key of this node, and looks after the keys of session tickets.
+//! The worker that enters and renews the key of this node, and looks after the secrets of the cluster.
 //!
 //! Invariant: each round works its step out anew from the key file and the directory. So it can end at any point.
 
@@ -14,23 +14,30 @@ use tokio::time::{Instant, timeout};
 use super::own::Keys;
 use super::plan::{self, KeyStep};
 use super::seal::{Opener, Recipients, Seal};
-use super::{Tickets, remedy, tickets};
+use super::{Tickets, remedy, tickets, wrappers};
 use crate::clock::now_ms;
 use crate::events::EventKind;
 use crate::limits::{KEY_ENTERED_WITHIN, KEYS_EVERY};
 use crate::view::NodeView;
 use crate::worker::Worker;
 
-const SECRET: SecretName = SecretName::TicketKeys;
-
 /// See the module.
 pub(crate) struct KeyKeeper {
     view: Arc<NodeView>,
     directory: Directory,
     tickets: Arc<Tickets>,
-    seal: Seal,
+    /// The public key of the CA.
+    authority: Vec<u8>,
     /// How far the clock by which this node's key ages is ahead. Tests set it.
     ahead: Duration,
+}
+
+/// A secret, as this node has read it.
+struct Opened {
+    name: SecretName,
+    keyring: Keyring,
+    /// `None` if this node cannot open it.
+    content: Option<Vec<u8>>,
 }
 
 impl Worker for KeyKeeper {
@@ -58,12 +65,11 @@ impl KeyKeeper {
         ahead: Duration,
     ) -> anyhow::Result<Self> {
         let authority = tls::authority_key(&view.key.state_dir().join(tls::AUTHORITY_FILE))?;
-        let seal = Seal::new(view.plan.cluster, SECRET, authority);
         Ok(Self {
             view,
             directory,
             tickets,
-            seal,
+            authority,
             ahead,
         })
     }
@@ -71,26 +77,29 @@ impl KeyKeeper {
     async fn round(&self, entering_since: &mut Option<Instant>) -> anyhow::Result<()> {
         // The inventory first: it is then ahead only of a directory that has forgotten something.
         let inventory = self.view.machines.now();
-        let keyring = self.directory.keyring(SECRET, Read::Local).await?;
         let keys = self.view.key.keys();
         let openers = keys.openers()?;
-        let content = keyring
-            .secret
-            .as_ref()
-            .and_then(|secret| self.seal.open(secret, &openers));
-        let made_ms = keyring.secret.as_ref().map_or(0, |secret| secret.made_ms);
-        self.tickets.set(content.as_deref().unwrap_or_default(), made_ms);
+        let wrappers = match self.view.machines.has_reached(Level::ONE_NAME) {
+            true => Some(self.open(SecretName::CertificateKeys, &openers).await?),
+            false => None,
+        };
+        let tickets = self.open(SecretName::TicketKeys, &openers).await?;
+        let made_ms = tickets.keyring.secret.as_ref().map_or(0, |secret| secret.made_ms);
+        self.tickets
+            .set(tickets.content.as_deref().unwrap_or_default(), made_ms);
+        let secrets = Vec::from_iter([tickets].into_iter().chain(wrappers));
+        let keyrings = Vec::from_iter(secrets.iter().map(|secret| &secret.keyring));
 
         let now_s = now_ms() / 1_000 + self.ahead.as_secs();
         let former = openers.get(1).map(|former| former.public);
-        let step = plan::key_step(&keys.lineage(), former, (&keyring, inventory.key(self.view.id)), now_s);
+        let step = plan::key_step(&keys.lineage(), former, (&keyrings, inventory.key(self.view.id)), now_s);
         let since = entering_since.take().unwrap_or_else(Instant::now);
         let (name, dir) = (&self.view.node, self.view.key.state_dir());
         self.warn(match step {
             KeyStep::Wait => None,
             KeyStep::Enter => {
                 *entering_since = Some(since);
-                let failure = self.enter(&keys, &openers[0], &keyring).await.err();
+                let failure = self.enter(&keys, &openers[0], keyrings[0]).await.err();
                 let lasting = failure.filter(|_| since.elapsed() >= KEY_ENTERED_WITHIN);
                 lasting.map(|error| {
                     format!("the directory does not take its key, so the former one still counts: {error}")
@@ -106,8 +115,24 @@ impl KeyKeeper {
         if step == KeyStep::Outdated {
             return Ok(());
         }
-        self.tend_secret(&keyring, &plan::recipients(&keyring, &inventory), content)
-            .await
+        for secret in &secrets {
+            self.tend_secret(secret, &plan::recipients(&secret.keyring, &inventory))
+                .await?;
+        }
+        Ok(())
+    }
+
+    fn seal(&self, name: SecretName) -> Seal {
+        Seal::new(self.view.plan.cluster, name, self.authority.clone())
+    }
+
+    async fn open(&self, name: SecretName, openers: &[Opener]) -> anyhow::Result<Opened> {
+        let keyring = self.directory.keyring(name, Read::Local).await?;
+        let content = keyring
+            .secret
+            .as_ref()
+            .and_then(|secret| self.seal(name).open(secret, openers));
+        Ok(Opened { name, keyring, content })
     }
 
     /// A series of failures makes one event.
@@ -159,21 +184,24 @@ impl KeyKeeper {
         spawn_blocking(replace).await?
     }
 
-    /// Makes, replaces or seals the secret anew, if that is up to this node. `content` is what this node could open.
-    async fn tend_secret(&self, keyring: &Keyring, to: &Recipients, content: Option<Vec<u8>>) -> anyhow::Result<()> {
-        let (old, now_ms) = (keyring.secret.as_ref(), now_ms());
+    /// Makes, replaces or seals a secret anew, if that is up to this node.
+    async fn tend_secret(&self, secret: &Opened, to: &Recipients) -> anyhow::Result<()> {
+        let (name, old) = (secret.name, secret.keyring.secret.as_ref());
         if plan::sealer(old, to, &self.view.replicator.health().dead) != Some(self.view.id) {
             return Ok(());
         }
-        let opened = old.zip(content.as_deref());
+        let opened = old.zip(secret.content.as_deref());
         let opened = opened.map(|(old, content)| (plan::fit(old, to), content, old.made_ms));
-        let Some((content, made_ms)) = tickets::next_secret(opened, now_ms)? else {
+        let next = match name {
+            SecretName::TicketKeys => tickets::next_secret(opened, now_ms())?,
+            SecretName::CertificateKeys => wrappers::next_secret(opened, now_ms())?,
+        };
+        let Some((content, made_ms)) = next else {
             return Ok(());
         };
-        let secret = self
-            .seal
-            .seal(&content, to, old.map_or(0, |old| old.version) + 1, made_ms)?;
-        self.directory.change(SetSecret { name: SECRET, secret }).await?;
+        let version = old.map_or(0, |old| old.version) + 1;
+        let secret = self.seal(name).seal(&content, to, version, made_ms)?;
+        self.directory.change(SetSecret { name, secret }).await?;
         Ok(())
     }
 }

@@ -1,6 +1,6 @@
 //! The key of this node, and the secrets of the cluster that are sealed to it. `docs/developer/keys.md` has the states.
 //!
-//! `plan` decides, `keeper` acts. `own` holds the key, `file` stores it, `seal` and `tickets` encrypt.
+//! `plan` decides, `keeper` acts. `own` holds the key, `file` stores it, `seal`, `tickets` and `wrappers` encrypt.
 //!
 //! Invariants
 //! - A key is durable before any peer or the directory sees it.
@@ -16,12 +16,15 @@ mod seal;
 #[cfg(test)]
 mod tests;
 mod tickets;
+mod wrappers;
 
 use std::path::Path;
 
+pub(crate) use self::file::write_private;
 pub(crate) use self::keeper::KeyKeeper;
 pub(crate) use self::own::OwnKey;
 pub(crate) use self::tickets::Tickets;
+pub(crate) use self::wrappers::Wrappers;
 
 /// How an administrator gives a node a key that counts.
 pub(crate) fn remedy(name: &str, state_dir: &Path) -> String {

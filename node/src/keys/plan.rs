@@ -32,22 +32,25 @@ pub(super) enum KeyStep {
 }
 
 /// `former` is the encryption key that the node still has from before its last renewal. `known` is its entry in the inventory,
-/// which is later than that of the directory if the directory has continued from an old replica.
+/// which is later than that of the directory if the directory has continued from an old replica. `keyrings` has one for each
+/// secret, the latest read first.
 pub(super) fn key_step(
     own: &Lineage<'_>,
     former: Option<[u8; 32]>,
-    (keyring, known): (&Keyring, Option<&KeyEntry>),
+    (keyrings, known): (&[&Keyring], Option<&KeyEntry>),
     now_s: u64,
 ) -> KeyStep {
     let present = own.entry();
-    let entered = keyring.keys.get(&present.node).map(|key| key_entry(present.node, key));
+    let entered = keyrings.first().and_then(|keyring| keyring.keys.get(&present.node));
+    let entered = entered.map(|key| key_entry(present.node, key));
     if entered.iter().chain(known).any(|entry| !own.counts(entry)) {
         return KeyStep::Outdated;
     }
     if entered != Some(present) {
         return KeyStep::Enter;
     }
-    let mut envelopes = keyring.secret.iter().flat_map(|secret| &secret.envelopes);
+    let secrets = keyrings.iter().flat_map(|keyring| &keyring.secret);
+    let mut envelopes = secrets.flat_map(|secret| &secret.envelopes);
     match former {
         Some(former) if envelopes.any(|envelope| envelope.key == former) => KeyStep::Wait,
         Some(_) => KeyStep::Forget,

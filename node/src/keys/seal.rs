@@ -41,17 +41,22 @@ impl Opener {
 pub(super) struct Seal {
     /// Cluster and name, which HPKE binds the secret to.
     pub(super) info: Vec<u8>,
-    /// The public key of the CA.
-    authority: Vec<u8>,
+    /// The public key of the CA, if the recovery key is to open the secret.
+    authority: Option<Vec<u8>>,
 }
 
 impl Seal {
     pub(super) fn new(cluster: ClusterId, name: SecretName, authority: Vec<u8>) -> Self {
         let info = [b"holdfast secret 1".as_slice(), &cluster.0, &[name as u8]].concat();
+        let authority = match name {
+            // The key of the CA lasts for twenty years, and would open every recorded session of TLS 1.2.
+            SecretName::TicketKeys => None,
+            SecretName::CertificateKeys => Some(authority),
+        };
         Self { info, authority }
     }
 
-    /// Seals `content` to nodes and to the recovery key.
+    /// Seals `content` to nodes, and to the key of the CA if the recovery key is to open it.
     pub(super) fn seal(
         &self,
         content: &[u8],
@@ -67,11 +72,15 @@ impl Seal {
             let sealed = seal(DH_KEM_X25519_HKDF_SHA256_AES_256, &key)?;
             anyhow::Ok(Envelope { node, key, sealed })
         };
+        let for_recovery = self
+            .authority
+            .as_ref()
+            .map(|key| seal(DH_KEM_P256_HKDF_SHA256_AES_256, key));
         Ok(SealedSecret {
             version,
             made_ms,
             envelopes: to.iter().map(envelope).collect::<Result<_, _>>()?,
-            for_recovery: seal(DH_KEM_P256_HKDF_SHA256_AES_256, &self.authority).context("seal to the CA")?,
+            for_recovery: for_recovery.transpose().context("seal to the CA")?.unwrap_or_default(),
         })
     }
 

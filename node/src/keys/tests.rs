@@ -30,7 +30,7 @@ use super::own::Keys;
 use super::plan::{Fit, KeyStep, fit, key_step, recipients, sealer};
 use super::seal::{Recipients, Seal};
 use super::tickets::next_secret;
-use super::{OwnKey, Tickets, file};
+use super::{OwnKey, Tickets, Wrappers, file};
 use crate::clock::now_ms;
 use crate::limits::{KEY_RENEWED_AFTER, TICKET_KEY_RENEWED_AFTER};
 
@@ -75,8 +75,12 @@ impl Ca {
     }
 
     fn seal(&self, cluster: ClusterId) -> Seal {
+        self.seal_of(cluster, SecretName::CertificateKeys)
+    }
+
+    fn seal_of(&self, cluster: ClusterId, name: SecretName) -> Seal {
         let key = tls::authority_key(&self.admit(1, 1).0.path().join(tls::AUTHORITY_FILE));
-        Seal::new(cluster, SecretName::TicketKeys, key.unwrap())
+        Seal::new(cluster, name, key.unwrap())
     }
 }
 
@@ -151,7 +155,7 @@ impl Member {
     fn step(&self, keyring: &Keyring, known: Option<KeyEntry>, now_s: u64) -> KeyStep {
         let keys = self.1.keys();
         let former = keys.openers().unwrap().get(1).map(|former| former.public);
-        key_step(&keys.lineage(), former, (keyring, known.as_ref()), now_s)
+        key_step(&keys.lineage(), former, (&[keyring], known.as_ref()), now_s)
     }
 
     fn open(&self, seal: &Seal, secret: &SealedSecret) -> Option<Vec<u8>> {
@@ -372,6 +376,40 @@ fn a_node_that_can_open_the_secret_seals_it_anew_and_replaces_it_after_a_removal
         [without(&[]), without(&[3]), without(&[2, 3])],
         [3, 2, 1].map(|n| Some(id(n)))
     );
+}
+
+#[test]
+fn the_key_of_the_ca_opens_no_ticket_keys() {
+    let ca = Ca::new();
+    let (node, seal) = (ca.admit(1, 1), ca.seal_of(CLUSTER, SecretName::TicketKeys));
+    let secret = seal.seal(b"secret", &to(&[&node]), 1, 0).unwrap();
+    assert_eq!(node.open(&seal, &secret).unwrap(), b"secret");
+    assert!(secret.for_recovery.is_empty());
+}
+
+#[test]
+fn a_former_key_stays_until_every_secret_is_sealed_anew() {
+    let ca = Ca::new();
+    let (node, seal) = (ca.admit(1, 1), ca.seal(CLUSTER));
+    let secret = Some(seal.seal(b"secret", &to(&[&node]), 1, 0).unwrap());
+    node.renew(1);
+    let (done, keys) = (keyring(&[&node]), node.1.keys());
+    let behind = Keyring { secret, ..done.clone() };
+    let former = Some(keys.openers().unwrap()[1].public);
+    let step = |keyrings: &[&Keyring]| key_step(&keys.lineage(), former, (keyrings, None), MONTH_S);
+    assert_eq!(step(&[&done, &behind]), KeyStep::Wait);
+    assert_eq!(step(&[&done, &done]), KeyStep::Forget);
+}
+
+#[test]
+fn after_a_removal_old_keys_are_still_unwrapped_and_the_removed_node_unwraps_no_new_one() {
+    let before = Wrappers::fresh();
+    let after = before.after_a_removal();
+    let (old, new) = (before.wrap(b"old").unwrap(), after.wrap(b"new").unwrap());
+    assert_eq!(after.open_key(&old).unwrap(), b"old");
+    assert_eq!(before.open_key(&new), None);
+    assert!(after.is_present(&new) && !after.is_present(&old));
+    assert!((0..new.len()).all(|len| after.open_key(&new[..len]).is_none()));
 }
 
 fn tickets((secret, made_ms): &(Vec<u8>, u64)) -> Arc<Tickets> {

@@ -133,6 +133,11 @@ impl Machines {
         let _ = self.level.subscribe().wait_for(|now| *now >= level).await;
     }
 
+    /// Whether a level is in force in the system group.
+    pub(crate) fn has_reached(&self, level: Level) -> bool {
+        *self.level.borrow() >= level
+    }
+
     fn own_entry<'i>(&self, inventory: &'i Inventory) -> Option<&'i NodeEntry> {
         inventory.nodes.iter().find(|node| node.id == self.id)
     }

@@ -16,6 +16,7 @@ use rustls::ServerConfig;
 
 use self::redirect::Origin;
 pub(crate) use self::server::WebServer;
+use crate::acme;
 use crate::view::NodeView;
 
 /// Puts the routes of both ports together. `tls` is what mail programs are met with.
@@ -26,6 +27,6 @@ pub(crate) fn server(view: &Arc<NodeView>, tls: ServerConfig) -> WebServer {
         .node(&view.node)
         .and_then(|own| own.listeners.get(&Listener::Https));
     let origin = https.map(|at| Origin::new(service.names.clone(), at.port));
-    let plain = redirect::routes(origin);
+    let plain = redirect::routes(origin).merge(acme::routes(&view.acme));
     WebServer::new(plain, Router::new(), tls, service.trusted_from.clone())
 }

@@ -272,6 +272,7 @@ mod tests {
             key: None,
             workers: Vec::new(),
             crowding: Vec::new(),
+            certificates: Vec::new(),
             knows: Some(2),
             allowed: None,
         };

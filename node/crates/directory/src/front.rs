@@ -14,10 +14,10 @@ use replication::{Command, GroupClient, ProposeError, Token};
 use super::command::{AddAccount, Announce, ChangeReply, DirectoryCommand, GroupAtLevel, RaiseLevel};
 use super::limits::{CHANGE_WITHIN, LOCAL_READ_WITHIN, PAGE_ROWS_MAX, READ_INDEX_WITHIN};
 use super::query::{
-    AccountSummary, AliasSummary, DomainSummary, JournalEntry, Keyring, LoginRecord, LoginReply, Page, Recipient,
-    RemovedSummary, Reply, Request, Resolution, Topology,
+    AccountSummary, AliasSummary, CertifiedNames, DomainSummary, JournalEntry, Keyring, LoginRecord, LoginReply, Page,
+    Recipient, RemovedSummary, Reply, Request, Resolution, Topology,
 };
-use super::record::{self, Account, Policy, SecretName, Sending};
+use super::record::{self, Account, Orders, Policy, SecretName, Sending};
 use super::rejection::Rejection;
 
 /// The directory cannot be read as the question needs it. Always temporary.
@@ -393,6 +393,40 @@ impl Directory {
         match self.ask(&Request::Keyring(name), read).await? {
             Reply::Keyring(keyring) => Ok(keyring),
             other => Err(unexpected(&other)),
+        }
+    }
+
+    /// The account at the CA, and the order that is under way. Ask only from [`Level::ONE_NAME`] on.
+    ///
+    /// # Errors
+    /// When the directory cannot answer.
+    pub async fn orders(&self, read: Read) -> Result<Orders, Unavailable> {
+        match self.ask(&Request::Orders, read).await? {
+            Reply::Orders(orders) => Ok(orders),
+            other => Err(unexpected(&other)),
+        }
+    }
+
+    /// The ordered certificates of all names, read page by page. Ask only from [`Level::ONE_NAME`] on.
+    ///
+    /// # Errors
+    /// When the directory cannot answer.
+    pub async fn certified_names(&self, read: Read) -> Result<CertifiedNames, Unavailable> {
+        let mut all = CertifiedNames {
+            changes: u64::MAX,
+            ..CertifiedNames::default()
+        };
+        loop {
+            let after = all.records.keys().next_back().cloned();
+            let part = match self.ask(&Request::CertifiedNames(after), read).await? {
+                Reply::CertifiedNames(part) => part,
+                other => return Err(unexpected(&other)),
+            };
+            all.changes = all.changes.min(part.changes);
+            all.records.extend(part.page.rows);
+            if !part.page.more {
+                return Ok(all);
+            }
         }
     }
 

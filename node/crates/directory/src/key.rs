@@ -44,6 +44,10 @@ pub(super) const SEATS: &[u8] = &[0x28];
 pub(super) const GONE: &[u8] = &[0x29];
 /// The present or last rebalance.
 pub(super) const REBALANCE: &[u8] = &[0x30];
+/// The account at the CA, and the order that is under way.
+pub(super) const ORDERS: &[u8] = &[0x31];
+/// The certificate of each host name.
+pub(super) const CERTIFIED: &[u8] = &[0x32];
 
 const SEPARATOR: &[u8] = &[0];
 const NAMED_ADDRESS: &[u8] = &[1];
@@ -87,6 +91,10 @@ pub(super) fn event(number: u64) -> Vec<u8> {
 
 pub(super) fn domain(name: &Domain) -> Vec<u8> {
     [DOMAINS, name.as_str().as_bytes()].concat()
+}
+
+pub(super) fn certified(name: &Domain) -> Vec<u8> {
+    [CERTIFIED, name.as_str().as_bytes()].concat()
 }
 
 pub(super) fn account(id: AccountId) -> Vec<u8> {
@@ -155,7 +163,12 @@ pub(super) fn last_id(key: &[u8]) -> Option<[u8; 16]> {
 
 /// The domain that stands in a key of [`DOMAINS`].
 pub(super) fn domain_of(key: &[u8]) -> Option<Domain> {
-    Domain::new(std::str::from_utf8(key.strip_prefix(DOMAINS)?).ok()?).ok()
+    name_in(DOMAINS, key)
+}
+
+/// The name that follows `table` in a key.
+pub(super) fn name_in(table: &[u8], key: &[u8]) -> Option<Domain> {
+    Domain::new(std::str::from_utf8(key.strip_prefix(table)?).ok()?).ok()
 }
 
 /// The address that stands in a key of `table`.

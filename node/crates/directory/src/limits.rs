@@ -66,6 +66,12 @@ pub const SEALED_KEY_BYTES_MAX: usize = 8 << 10;
 /// Bytes of a secret that is sealed to one key.
 pub const ENVELOPE_BYTES_MAX: usize = 2 << 10;
 
+/// Names of one ordered certificate. Each has a copy of it in its row.
+pub const ORDER_NAMES_MAX: usize = 25;
+
+/// Bytes of one step of an order, such as a certificate with its chain. Public CAs send less than 8 KiB.
+pub const ORDER_STEP_BYTES_MAX: usize = 32 << 10;
+
 /// Bytes of the name of a release, such as `0.1.0`.
 pub const PROGRAM_BYTES_MAX: usize = 64;
 
@@ -147,5 +153,5 @@ mail_model::limits_table!("mailstore: directory":
     PAGE_ROWS_MAX, PAGE_BYTES_MAX, EVENTS_AT_ONCE_MAX, EVENT_KIND_BYTES_MAX, EVENT_LINE_BYTES_MAX, EVENT_EVIDENCE_MAX,
     EVENTS_KEPT, EVENTS_LOOKED_BACK, LOCAL_READ_WITHIN, READ_INDEX_WITHIN, CHANGE_WITHIN,
     SEND_AS_RIGHTS_MAX, SEND_AS_HOSTS_MAX, POLICY_TEXT_BYTES_MAX, FOREIGN_FROMS_MAX, FOREIGN_FROM_BYTES_MAX,
-    FOREIGN_FROM_RENEWED_MS, ENVELOPE_BYTES_MAX,
+    FOREIGN_FROM_RENEWED_MS, ENVELOPE_BYTES_MAX, ORDER_NAMES_MAX, ORDER_STEP_BYTES_MAX,
 );

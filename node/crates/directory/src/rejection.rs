@@ -374,6 +374,10 @@ pub enum Rejection {
     #[n(74)]
     #[error("a key of a node or a secret has changed meanwhile")]
     KeysChanged,
+    /// The sender has read an order that has gone on since.
+    #[n(75)]
+    #[error("the order of a certificate has gone on meanwhile")]
+    OrderChanged,
     /// No group has this id.
     #[n(38)]
     #[error("there is no group {group}")]

@@ -24,6 +24,7 @@ mod group_at_level;
 mod machines;
 mod note_events;
 mod note_foreign_from;
+mod orders;
 mod raise_level;
 mod remove_account;
 mod remove_address;
@@ -65,6 +66,7 @@ pub use group_at_level::GroupAtLevel;
 pub use machines::{AddNode, AddShelf, AddedShelf, DrainNode, RemoveNode, RemoveShelf, SetAddress, SetNodeKey};
 pub use note_events::NoteEvents;
 pub use note_foreign_from::NoteForeignFrom;
+pub use orders::{AdvanceOrder, HoldChallenges, OrderStep, RenewCertificates};
 pub use raise_level::RaiseLevel;
 pub use remove_account::RemoveAccount;
 pub use remove_address::RemoveAddress;
@@ -86,7 +88,7 @@ pub use steer_rebalance::SteerRebalance;
 use super::limits::{
     CREDENTIAL_BYTES_MAX, CREDENTIALS_MAX, POLICY_TEXT_BYTES_MAX, PROGRAM_BYTES_MAX, SCHEME_BYTES_MAX,
 };
-use super::record::{Account, Cluster, Credential, DomainKind, RemovedAccount};
+use super::record::{Account, Cluster, Credential, DomainKind, RemovedAccount, SecretName};
 use super::rejection::{Refused, Rejection};
 use super::rows::{self, Rows};
 
@@ -159,6 +161,12 @@ pub enum DirectoryCommand {
     SetSendAs(#[n(0)] SetSendAs),
     #[n(32)]
     NoteForeignFrom(#[n(0)] NoteForeignFrom),
+    #[n(41)]
+    AdvanceOrder(#[n(0)] AdvanceOrder),
+    #[n(42)]
+    HoldChallenges(#[n(0)] HoldChallenges),
+    #[n(43)]
+    RenewCertificates(#[n(0)] RenewCertificates),
     #[n(45)]
     SetSeats(#[n(0)] SetSeats),
     #[n(46)]
@@ -231,6 +239,8 @@ impl DirectoryCommand {
             | Self::SetSeats(_)
             | Self::ChangeSeats(_)
             | Self::SteerRebalance(_) => Level::GROWTH,
+            Self::AdvanceOrder(_) | Self::HoldChallenges(_) | Self::RenewCertificates(_) => Level::ONE_NAME,
+            Self::SetSecret(command) if command.name == SecretName::CertificateKeys => Level::ONE_NAME,
             Self::SetNodeKey(_) | Self::SetSecret(_) => Level::NODE_KEYS,
             Self::DrainShelf(command) if command.accept_risk => Level::RISKY_DRAINS,
             Self::SetPolicy(command) if command.needs_account_rules() => Level::ACCOUNT_RULES,
@@ -275,6 +285,9 @@ impl DirectoryCommand {
             Self::RemoveShelf(command) => command.apply(txn, at),
             Self::SetNodeKey(command) => command.apply(txn, at),
             Self::SetSecret(command) => command.apply(txn, at),
+            Self::AdvanceOrder(command) => command.apply(txn, at),
+            Self::HoldChallenges(command) => command.apply(txn, at),
+            Self::RenewCertificates(command) => command.apply(txn, at),
             Self::GoOnFrom(command) => command.apply(txn, at),
             Self::RestoreAccount(command) => command.apply(txn, at),
             Self::BeginErasure(command) => command.apply(txn, at),
@@ -333,6 +346,9 @@ into_command!(
     RemoveShelf,
     SetNodeKey,
     SetSecret,
+    AdvanceOrder,
+    HoldChallenges,
+    RenewCertificates,
     GoOnFrom,
     RestoreAccount,
     BeginErasure,

@@ -7,6 +7,7 @@
 use minicbor::{Decode, Encode};
 use replication::{AppliedAt, StateTxn};
 
+use super::orders::ensure_certificates;
 use super::{ChangeReply, ensure_node_keys};
 use crate::limits::ENVELOPE_BYTES_MAX;
 use crate::record::{SealedSecret, SecretName};
@@ -27,6 +28,9 @@ pub struct SetSecret {
 impl SetSecret {
     pub(super) fn apply(&self, txn: &mut StateTxn<'_>, at: &AppliedAt) -> Result<ChangeReply, Refused> {
         ensure_node_keys(at)?;
+        if self.name == SecretName::CertificateKeys {
+            ensure_certificates(at)?;
+        }
         let (row, new) = (key::secret(self.name), &self.secret);
         let old: Option<SealedSecret> = rows::read(txn, &row)?;
         let mut sealed = new.envelopes.iter().map(|envelope| &envelope.sealed);

@@ -1,5 +1,6 @@
 //! Questions to the directory, and their answers. Everything is read from one view, so an answer never mixes two states.
 
+mod certificates;
 mod events;
 mod identities;
 mod keys;
@@ -12,6 +13,7 @@ use mail_model::{AccountId, Address, Domain};
 use minicbor::{Decode, Encode};
 use replication::{ShelfError, StateView};
 
+pub use certificates::CertifiedNames;
 pub use events::JournalEntry;
 pub use keys::Keyring;
 pub use listing::{AccountSummary, AliasSummary, DomainSummary, Page, RemovedSummary};
@@ -22,7 +24,7 @@ pub(super) use resolve::{Reach, Resolution, reach};
 pub(crate) use topology::topology;
 pub use topology::{GroupInfo, NodeInfo, ReplicaInfo, ShelfInfo, Topology};
 
-use super::record::{self, Account, Policy, SecretName, Sending};
+use super::record::{self, Account, Orders, Policy, SecretName, Sending};
 use super::rows;
 
 /// A question, as it travels to the replica that answers it.
@@ -110,14 +112,16 @@ pub(super) enum Request {
     /// From level 5 on.
     #[n(26)]
     Keyring(#[n(0)] SecretName),
+    /// From level 6 on.
+    #[n(31)]
+    Orders,
+    /// The names after this one. From level 6 on.
+    #[n(32)]
+    CertifiedNames(#[n(0)] Option<Domain>),
 }
 
 /// An answer, one variant per kind of question.
 #[derive(Clone, Debug, PartialEq, Eq, Encode, Decode)]
-#[expect(
-    clippy::large_enum_variant,
-    reason = "it lives only between a query and its encoding"
-)]
 pub(super) enum Reply {
     #[n(0)]
     Unreadable(#[n(0)] String),
@@ -155,6 +159,10 @@ pub(super) enum Reply {
     Senders(#[n(0)] Page<(AccountId, Sending)>),
     #[n(26)]
     Keyring(#[n(0)] Keyring),
+    #[n(31)]
+    Orders(#[n(0)] Orders),
+    #[n(32)]
+    CertifiedNames(#[n(0)] certificates::NamesPage),
 }
 
 /// Answers an encoded request by an encoded reply.
@@ -182,6 +190,8 @@ fn reply(view: &StateView, request: &Request) -> Result<Reply, ShelfError> {
         Request::Sending(id) => Reply::Sending(rows::sending(view, *id)?),
         Request::Senders { after, limit } => Reply::Senders(listing::senders(view, *after, *limit)?),
         Request::Keyring(name) => Reply::Keyring(keys::keyring(view, *name)?),
+        Request::Orders => Reply::Orders(certificates::orders(view)?),
+        Request::CertifiedNames(after) => Reply::CertifiedNames(certificates::names(view, after.as_ref())?),
         Request::Topology => Reply::Topology(topology(view)?),
         Request::AuthorityKey => Reply::AuthorityKey(rows::authority_key(view)?),
         Request::Policy => Reply::Policy(rows::policy(view)?),

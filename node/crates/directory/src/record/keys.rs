@@ -28,6 +28,10 @@ pub enum SecretName {
     /// The keys of the TLS session tickets that mail programs get.
     #[n(0)]
     TicketKeys = 0,
+    /// The keys that encrypt the private keys of ordered certificates and of the ACME account. From
+    /// [`mail_model::Level::ONE_NAME`] on.
+    #[n(1)]
+    CertificateKeys = 1,
 }
 
 /// A secret of the cluster.
@@ -42,7 +46,7 @@ pub struct SealedSecret {
     /// The content, once for each node, in the order of their ids.
     #[n(2)]
     pub envelopes: Vec<Envelope>,
-    /// The content, sealed to the key of the CA, which the recovery key opens.
+    /// The content, sealed to the key of the CA, which the recovery key opens. Empty for a secret that nobody is to recover.
     #[cbor(n(3), with = "minicbor::bytes")]
     pub for_recovery: Vec<u8>,
 }

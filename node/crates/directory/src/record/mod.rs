@@ -6,6 +6,7 @@
 
 mod account;
 mod alias;
+mod certificates;
 mod domain;
 mod event;
 mod keys;
@@ -21,6 +22,7 @@ pub(super) use account::AddressOwner;
 pub use account::{Account, AccountState, Credential, RemovedAccount};
 pub(super) use alias::Alias;
 pub use alias::Target;
+pub use certificates::{AcmeAccount, Certificate, Challenge, NameRecord, Order, OrderFailure, Orders};
 pub use domain::DomainKind;
 pub(super) use domain::DomainRecord;
 pub use event::{Event, Subject};

@@ -1,0 +1,306 @@
+//! The cluster orders its certificates from `pebble`, in a network of its own, while nodes die, join and are refused.
+
+use std::collections::BTreeSet;
+use std::fs;
+use std::io::{BufRead, BufReader, Read, Write};
+use std::net::{TcpListener, TcpStream};
+use std::path::Path;
+use std::process::{Child, Command};
+use std::sync::{Arc, Mutex};
+use std::thread;
+
+use chaos_tests::machines::may_have_machines;
+use chaos_tests::process::client::patiently;
+use chaos_tests::process::limits::PATIENCE;
+use chaos_tests::process::{Cluster, OwnNetwork, Programs, Shape};
+use cluster_config::tls;
+use nix::sys::signal::{Signal, kill};
+use nix::unistd::Pid;
+use rustls::pki_types::CertificateDer;
+use rustls::{ClientConfig, ClientConnection, StreamOwned};
+
+use super::{eventually, expect, join, until};
+use crate::pebble::Pebble;
+
+/// Set on a machine that may make no namespaces, this leaves the test out.
+const EXCEPTION: &str = "HOLDFAST_WITHOUT_NAMESPACES";
+const MAIL: &str = "mail.demo.test";
+const OLD: &str = "old.demo.test";
+const AUTOCONFIG: &str = "autoconfig.demo.test";
+const HOSTS: &str =
+    "127.0.0.1 localhost mail.demo.test old.demo.test autoconfig.demo.test\n127.0.0.99 autodiscover.demo.test\n";
+const RESOLVERS: &str = "nameserver 127.0.0.11\nnameserver 127.0.0.12\nnameserver 127.0.0.13\n";
+
+#[test]
+fn certificates_outlast_a_refusal_a_killed_leader_a_new_node_and_a_lost_majority() {
+    if let Err(reason) = may_have_machines() {
+        assert!(std::env::var_os(EXCEPTION).is_some(), "{reason}: set {EXCEPTION}=1");
+        return;
+    }
+    let mut site = Site::start();
+    let first = a_refused_name_costs_the_others_nothing(&site);
+    let renewed = the_next_leader_finishes_a_renewal(&mut site, &first);
+    a_new_node_gets_the_key_and_its_refusal_replaces_it(&mut site, &renewed);
+    a_node_shows_its_certificate_without_any_directory(&mut site);
+}
+
+fn a_refused_name_costs_the_others_nothing(site: &Site) -> CertificateDer<'static> {
+    let (first, settings) = (
+        site.shown_by(&[1, 2, 3], MAIL, None),
+        site.shown_by(&[1, 2, 3], AUTOCONFIG, None),
+    );
+    assert_ne!(first, settings);
+    assert!(site.connect(1, OLD).is_err());
+    let line = "certificate: old.demo.test has none, and gets no new one: the CA says unauthorized";
+    eventually(&site.cluster, "status", 3, line);
+    site.cluster
+        .wait_for_events(&[], &["certificate-failed", "certificate-issued"]);
+    let listed = site.cluster.tool(&["certificate", "list"]);
+    assert!(
+        !String::from_utf8_lossy(&listed.stdout).contains("autodiscover"),
+        "it leads elsewhere"
+    );
+    expect(
+        &site.cluster,
+        "certificate renew www.demo.test",
+        1,
+        "is no name of the service",
+    );
+    first
+}
+
+fn the_next_leader_finishes_a_renewal(site: &mut Site, first: &CertificateDer<'static>) -> CertificateDer<'static> {
+    let leader = site.cluster.wait_for_status(3)["groups"][0]["leader"]
+        .as_str()
+        .expect("it is led")[1..2]
+        .parse();
+    let leader: u16 = leader.expect("the number of a node");
+    let others = Vec::from_iter((1..=3).filter(|node| *node != leader));
+    let mut sessions = Vec::from_iter(
+        others
+            .iter()
+            .map(|node| site.connect(*node, MAIL).expect("it is trusted")),
+    );
+    let issued = site.pebble.issued();
+    *site.door.lock().expect("it is whole") = Door {
+        ports: others.iter().map(|node| site.cluster.port(*node, 80)).collect(),
+        shut_for: None,
+        victim: Some(site.cluster.pid(leader)),
+    };
+    expect(
+        &site.cluster,
+        "certificate renew Old.Demo.Test.",
+        0,
+        "old.demo.test\tvalid",
+    );
+    assert!(!site.cluster.is_running(leader), "it was killed while the CA waited");
+    let renewed = site.shown_by(&others, MAIL, Some(first));
+    assert_eq!(site.shown_by(&others, OLD, None), renewed);
+    assert_eq!(site.pebble.issued(), issued + 1);
+    for session in &mut sessions {
+        session.get_mut().write_all(b"a NOOP\r\n").expect("it is open");
+        assert!(line(session).starts_with("a OK"));
+    }
+    site.cluster.start_node(leader);
+    assert_eq!(site.shown_by(&[leader], MAIL, Some(first)), renewed);
+    eventually(&site.cluster, "status", 0, "survives now");
+    renewed
+}
+
+fn a_new_node_gets_the_key_and_its_refusal_replaces_it(site: &mut Site, before: &CertificateDer<'static>) {
+    let (cluster, issued) = (&mut site.cluster, site.pebble.issued());
+    let old = fs::read_to_string(cluster.file()).expect("the demo wrote it");
+    let new = format!(
+        "{old}\n[[node]]\nname = 'n4'\nhost = '127.0.0.1'\nbind = ['127.0.0.1']\nbase_port = {}\nstate_dir = 'n4'\n\
+         shelf = [{{ name = 'a', path = 'n4/a' }}]\n",
+        cluster.port(4, 0)
+    );
+    fs::write(cluster.file(), new).expect("it can be written");
+    join(cluster, "add", 4);
+    assert_eq!(site.shown_by(&[4], MAIL, None), *before);
+    assert_eq!(site.pebble.issued(), issued);
+
+    let stolen = site.keys_of(4);
+    eventually(&site.cluster, "node refuse n4 --accept-risk", 0, "is refused");
+    site.shown_by(&[1, 2, 3], MAIL, Some(before));
+    until("n1 has no key that n4 had", || site.keys_of(1).is_disjoint(&stolen));
+}
+
+fn a_node_shows_its_certificate_without_any_directory(site: &mut Site) {
+    let before = site.shown_by(&[1], MAIL, None);
+    site.cluster.kill_all(&[1, 2, 3]);
+    fs::remove_dir_all(site.cluster.node_dir(1).join("shelf1")).expect("it was there");
+    site.cluster.start_node(1);
+    site.cluster.wait_until_up(1);
+    assert_eq!(leaf(&site.connect(1, MAIL).expect("it is trusted at once")), before);
+}
+
+type Session = BufReader<StreamOwned<ClientConnection, TcpStream>>;
+
+/// A cluster, its CA, and what stands between them.
+struct Site {
+    cluster: Cluster,
+    pebble: Pebble,
+    process: Child,
+    door: Arc<Mutex<Door>>,
+}
+
+impl Site {
+    fn start() -> Self {
+        OwnNetwork::enter().resolve_by(HOSTS, RESOLVERS);
+        let shape = Shape {
+            nodes: 3,
+            shelves: 1,
+            groups: 1,
+            accounts: 1,
+        };
+        let mut cluster = Cluster::start_with_spare_ports(shape, Programs::get(), 1);
+        expect(&cluster, "certificate list", 1, "without [acme]");
+        let pebble = Pebble::new("127.0.0.1");
+        let door = Door::open(Door {
+            ports: cluster.nodes().map(|node| cluster.port(node, 80)).collect(),
+            shut_for: Some(OLD),
+            victim: None,
+        });
+        let process = shell(&pebble.run());
+        cluster.nodes().for_each(|node| cluster.stop_node(node));
+        let mut site = Self {
+            cluster,
+            pebble,
+            process,
+            door,
+        };
+        assert!(shell(&site.pebble.fetch_issuer()).wait().expect("it ends").success());
+        site.configure(&site.cluster.file());
+        site.cluster.nodes().for_each(|node| site.cluster.start_node(node));
+        site
+    }
+
+    /// Adds the CA and a second name.
+    fn configure(&self, file: &Path) {
+        let text = fs::read_to_string(file).expect("the demo wrote it");
+        let (directory, root) = (self.pebble.directory(), self.pebble.root());
+        let acme = format!("[acme]\ndirectory = '{directory}'\nroot = {root:?}\ncontact = 'ann@demo.test'\n\n[limits]");
+        let names = |line: &str| match line.starts_with("names = ") {
+            true => format!("names = ['{MAIL}', '{OLD}']\n"),
+            false => format!("{line}\n"),
+        };
+        let text: String = text.replace("[limits]", &acme).lines().map(names).collect();
+        fs::write(file, text).expect("it can be written");
+    }
+
+    /// A greeted client of IMAP over TLS that trusts only what `pebble` issues.
+    fn connect(&self, node: u16, name: &'static str) -> std::io::Result<Session> {
+        let roots = tls::roots(&self.pebble.issuer()).expect("it was fetched");
+        let config = ClientConfig::builder()
+            .with_root_certificates(roots)
+            .with_no_client_auth();
+        let connection = ClientConnection::new(Arc::new(config), name.try_into().expect("a name"));
+        let socket = TcpStream::connect(("127.0.0.1", self.cluster.port(node, 993)))?;
+        socket.set_read_timeout(Some(PATIENCE))?;
+        let mut session = BufReader::new(StreamOwned::new(connection.expect("it is set up"), socket));
+        session.read_line(&mut String::new())?;
+        Ok(session)
+    }
+
+    /// Waits until these nodes show one trusted certificate for the name, other than `former`.
+    #[track_caller]
+    fn shown_by(
+        &self,
+        nodes: &[u16],
+        name: &'static str,
+        former: Option<&CertificateDer<'static>>,
+    ) -> CertificateDer<'static> {
+        let look = || {
+            let shown = nodes
+                .iter()
+                .map(|node| self.connect(*node, name).map(|session| leaf(&session)));
+            let mut shown = shown
+                .collect::<Result<Vec<_>, _>>()
+                .map_err(|error| error.to_string())?;
+            shown.dedup();
+            let only = shown.pop().filter(|only| shown.is_empty() && Some(only) != former);
+            only.ok_or_else(|| "not all show a new one".to_owned())
+        };
+        patiently(|_| true, look).expect(name)
+    }
+
+    /// The private keys that a node has stored, once it has any.
+    fn keys_of(&self, node: u16) -> BTreeSet<String> {
+        let file = self.cluster.node_dir(node).join("certificates.json");
+        let text = patiently(|_| true, || fs::read(&file)).expect("it stores them");
+        let names: serde_json::Map<_, _> = serde_json::from_slice(&text).expect("it is JSON");
+        names.values().map(|entry| entry["key"].to_string()).collect()
+    }
+}
+
+impl Drop for Site {
+    fn drop(&mut self) {
+        let _ = self.process.kill();
+        let _ = self.process.wait();
+    }
+}
+
+/// Port 80, as the CA finds it. It passes each request to all these nodes, and answers only what they all answer.
+struct Door {
+    ports: Vec<u16>,
+    /// It passes no request for this name.
+    shut_for: Option<&'static str>,
+    /// It kills this process at the next request.
+    victim: Option<Pid>,
+}
+
+impl Door {
+    fn open(self) -> Arc<Mutex<Self>> {
+        let listener = TcpListener::bind("127.0.0.1:80").expect("the network is new");
+        let door = Arc::new(Mutex::new(self));
+        let shared = door.clone();
+        thread::spawn(move || {
+            for mut stream in listener.incoming().flatten() {
+                let lines = BufReader::new(&stream).lines().map_while(Result::ok);
+                let head: String = lines
+                    .take_while(|line| !line.is_empty())
+                    .map(|line| line + "\r\n")
+                    .collect();
+                let body = shared.lock().expect("it is whole").answer(&head);
+                let _ = write!(stream, "HTTP/1.0 200 OK\r\n\r\n{body}");
+            }
+        });
+        door
+    }
+
+    fn answer(&mut self, head: &str) -> String {
+        if let Some(victim) = self.victim.take() {
+            kill(victim, Signal::SIGKILL).expect("it runs");
+        }
+        let ask = |port: &u16| {
+            let (mut stream, mut response) = (TcpStream::connect(("127.0.0.1", *port)).ok()?, String::new());
+            write!(stream, "{head}Connection: close\r\n\r\n").ok()?;
+            stream.read_to_string(&mut response).ok()?;
+            Some(response.split_once("\r\n\r\n")?.1.to_owned())
+        };
+        // A node that has not started yet holds up no order.
+        let mut bodies: BTreeSet<String> = self.ports.iter().filter_map(ask).collect();
+        let is_passed = bodies.len() == 1 && self.shut_for.is_none_or(|name| !head.contains(name));
+        bodies.pop_first().filter(|_| is_passed).unwrap_or_default()
+    }
+}
+
+fn shell(commands: &str) -> Child {
+    Command::new("sh").args(["-c", commands]).spawn().expect("sh runs")
+}
+
+fn leaf(session: &Session) -> CertificateDer<'static> {
+    session
+        .get_ref()
+        .conn
+        .peer_certificates()
+        .expect("the handshake is over")[0]
+        .clone()
+}
+
+fn line(session: &mut Session) -> String {
+    let mut line = String::new();
+    session.read_line(&mut line).expect("it answers");
+    line
+}

@@ -1,0 +1,78 @@
+//! Sets up `pebble`, the CA that Let's Encrypt makes for tests. It runs only in a network of the test's own.
+
+use std::fs;
+use std::path::PathBuf;
+
+use serde_json::json;
+use tempfile::TempDir;
+
+/// The files of one `pebble`.
+pub(crate) struct Pebble {
+    dir: TempDir,
+    address: &'static str,
+}
+
+impl Pebble {
+    /// It will listen at `address`, and ask for challenges at port 80.
+    pub(crate) fn new(address: &'static str) -> Self {
+        let dir = tempfile::tempdir().expect("a directory");
+        let pebble = Self { dir, address };
+        let made = rcgen::generate_simple_self_signed([address.to_owned()]).expect("a certificate");
+        let config = json!({ "pebble": {
+            "listenAddress": format!("{address}:14000"),
+            "managementListenAddress": format!("{address}:15000"),
+            "certificate": pebble.root(),
+            "privateKey": pebble.file("key.pem"),
+            "httpPort": 80,
+        }});
+        for (path, text) in [
+            (pebble.root(), made.cert.pem()),
+            (pebble.file("key.pem"), made.signing_key.serialize_pem()),
+            (pebble.file("config.json"), config.to_string()),
+        ] {
+            fs::write(path, text).expect("it can be written");
+        }
+        pebble
+    }
+
+    /// Commands for a shell that becomes `pebble`. It neither dawdles nor refuses good requests by chance.
+    pub(crate) fn run(&self) -> String {
+        let [config, log] = ["config.json", "log"].map(|name| self.file(name).display().to_string());
+        format!("PEBBLE_VA_NOSLEEP=1 PEBBLE_WFE_NONCEREJECT=0 exec pebble -config '{config}' </dev/null >'{log}' 2>&1")
+    }
+
+    /// Commands that wait until it listens, and write the root of what it issues into [`Self::issuer`].
+    pub(crate) fn fetch_issuer(&self) -> String {
+        let (address, root, issuer) = (self.address, self.root(), self.issuer());
+        format!(
+            "curl -sSf --noproxy '*' --retry 60 --retry-delay 1 --retry-connrefused --cacert '{}' -o '{}' https://{address}:15000/roots/0",
+            root.display(),
+            issuer.display()
+        )
+    }
+
+    /// The URL of its directory.
+    pub(crate) fn directory(&self) -> String {
+        format!("https://{}:14000/dir", self.address)
+    }
+
+    /// The certificate that vouches for that URL.
+    pub(crate) fn root(&self) -> PathBuf {
+        self.file("root.pem")
+    }
+
+    /// The certificate that vouches for what it issues.
+    pub(crate) fn issuer(&self) -> PathBuf {
+        self.file("issuer.pem")
+    }
+
+    /// How many certificates it has issued.
+    pub(crate) fn issued(&self) -> usize {
+        let log = fs::read_to_string(self.file("log")).expect("it has run");
+        log.matches("Issued certificate serial").count()
+    }
+
+    fn file(&self, name: &str) -> PathBuf {
+        self.dir.path().join(name)
+    }
+}

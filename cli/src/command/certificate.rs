@@ -1,0 +1,98 @@
+//! `holdfast certificate`: the certificates that the cluster orders by ACME.
+
+use std::process::ExitCode;
+
+use clap::Subcommand;
+use cluster_config::admin::{CertificateRow, CertificateState, ListCertificates, RenewCertificates};
+use tokio::time::{Instant, sleep};
+
+use super::{Global, note};
+use crate::admin_client::AdminClient;
+use crate::exit::FOUND;
+use crate::limits::{LOOK_EVERY, RENEWAL_WITHIN};
+use crate::output::{self, Cell, Rows, Tone};
+
+/// Show and renew the certificates that the cluster orders by ACME
+#[derive(Subcommand)]
+#[command(after_help = "Examples:\n  holdfast certificate list\n  holdfast certificate renew")]
+pub(super) enum Certificate {
+    /// Show each name, when its certificate ends, when the next order is due, and why the last one failed
+    #[command(after_help = "Example:\n  holdfast certificate list\n\n\
+        Exit status: 0 every name is valid; 3 one is not; 1 the question could not be asked")]
+    List,
+    /// Order new certificates now, and wait for them
+    ///
+    /// The cluster renews by itself. Use this after you have removed the cause of a failure. A public CA issues only a few
+    /// certificates a week for the same names.
+    #[command(
+        after_help = "Examples:\n  holdfast certificate renew\n  holdfast certificate renew autoconfig.example.org\n\n\
+        Exit status: 0 each name has its new certificate; 3 an order has failed, or still goes on; 1 nothing was ordered"
+    )]
+    Renew {
+        /// Which names [default: all names of the service]
+        #[arg(value_name = "NAME")]
+        names: Vec<String>,
+    },
+}
+
+pub(super) fn run(global: &Global, certificate: &Certificate) -> anyhow::Result<ExitCode> {
+    let client = AdminClient::new(global.cluster()?)?;
+    let rows = match certificate {
+        Certificate::List => global.block_on(client.anywhere(&ListCertificates {}))??,
+        Certificate::Renew { names } => {
+            let names = names.clone();
+            let names = global.block_on(client.anywhere(&RenewCertificates { names }))??;
+            let Some(rows) = global.block_on(outcome(&client, &names))? else {
+                note("the order goes on, and no node tells how far it is: see holdfast certificate list");
+                return Ok(FOUND.into());
+            };
+            rows
+        }
+    };
+    if global.json {
+        output::json(&rows)?;
+    } else {
+        output::rows(&Rows {
+            kind: None,
+            header: &["NAME", "STATE", "ENDS", "NEXT ORDER", "NOTE"],
+            rows: &rows.iter().map(cells).collect::<Vec<_>>(),
+            none: "the cluster no longer has these names",
+        })?;
+    }
+    let is_well = !rows.is_empty() && rows.iter().all(|row| row.state == CertificateState::Valid);
+    Ok(if is_well { ExitCode::SUCCESS } else { FOUND.into() })
+}
+
+/// The rows of these names, once their orders have ended or time is up. The order outlasts a node that fails, and so does this.
+async fn outcome(client: &AdminClient, names: &[String]) -> Option<Vec<CertificateRow>> {
+    let (deadline, mut last) = (Instant::now() + RENEWAL_WITHIN, None);
+    while Instant::now() < deadline {
+        if let Ok(mut rows) = client.anywhere(&ListCertificates {}).await {
+            rows.retain(|row| names.contains(&row.name));
+            if rows.iter().all(|row| row.state != CertificateState::Ordering) {
+                return Some(rows);
+            }
+            last = Some(rows);
+        }
+        sleep(LOOK_EVERY).await;
+    }
+    last
+}
+
+fn cells(row: &CertificateRow) -> Vec<Cell> {
+    let time = |ms: Option<u64>| ms.map_or_else(|| "-".to_owned(), output::time).into();
+    let state = match row.state {
+        CertificateState::Valid => Tone::Good.cell("valid"),
+        CertificateState::Waiting => Tone::Warning.cell("waiting"),
+        CertificateState::Ordering => Tone::Warning.cell("ordering"),
+        CertificateState::Failing => Tone::Bad.cell("failing"),
+    };
+    let failure = Tone::Warning.cell(row.failure.clone().unwrap_or_default());
+    vec![
+        row.name.as_str().into(),
+        state,
+        time(row.end_ms),
+        time(row.next_ms),
+        failure,
+    ]
+}

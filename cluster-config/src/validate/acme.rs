@@ -1,0 +1,58 @@
+//! Checks `[acme]`: the CA from which the cluster orders its certificates.
+
+use mail_model::Address;
+use toml::Spanned;
+
+use super::Report;
+use crate::config::{AcmeConfig, NodeConfig, ServiceConfig};
+use crate::file::AcmeTable;
+use crate::listener::Listener;
+
+pub(super) fn check(
+    report: &mut Report<'_>,
+    table: &AcmeTable,
+    service: &ServiceConfig,
+    nodes: &[NodeConfig],
+) -> AcmeConfig {
+    let url = table.directory.get_ref();
+    let rest = url.strip_prefix("https://").unwrap_or_default();
+    if rest.is_empty() || rest.starts_with('/') || !rest.bytes().all(|byte| byte.is_ascii_graphic()) {
+        let (what, advice) = (
+            format!("{url:?} is no URL that begins with https://"),
+            "write the URL of the ACME directory, as your CA names it",
+        );
+        report.add(Some(table.directory.span()), "acme: directory", what, advice);
+    }
+    let has_http = nodes.iter().any(|node| node.listeners.contains_key(&Listener::Http));
+    if let Some(name) = service.all_names().first().filter(|_| !has_http) {
+        let what = format!("the CA checks {name} over port 80, and no node has the listener http");
+        report.add(
+            Some(table.directory.span()),
+            "acme",
+            what,
+            "write web = true into [service]",
+        );
+    }
+    AcmeConfig {
+        directory: url.clone(),
+        root: table.root.as_ref().map(|root| report.path(root.get_ref())),
+        contact: table.contact.as_ref().and_then(|text| contact(report, text)),
+    }
+}
+
+fn contact(report: &mut Report<'_>, text: &Spanned<String>) -> Option<String> {
+    // It becomes part of a mailto URL.
+    let is_plain = |byte: u8| byte.is_ascii_alphanumeric() || b"@.+-_".contains(&byte);
+    let address = Address::new(text.get_ref()).ok().map(|address| address.to_string());
+    let address = address.filter(|address| address.bytes().all(is_plain));
+    if address.is_none() {
+        let what = format!("{:?} is no plain mail address", text.get_ref());
+        report.add(
+            Some(text.span()),
+            "acme: contact",
+            what,
+            "write one such as ann@example.org",
+        );
+    }
+    address
+}

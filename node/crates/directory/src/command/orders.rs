@@ -1,0 +1,314 @@
+//! The commands by which the cluster orders certificates. `docs/developer/acme.md` has the states.
+//!
+//! Invariants
+//! - There is at most one order.
+//! - Of two senders that have read the same [`Orders`], one takes the next step. So a former leader changes nothing.
+//! - Only a certificate replaces a certificate. A failure leaves it where it is.
+
+use std::collections::{BTreeMap, BTreeSet};
+
+use mail_model::{Domain, Level, NodeId};
+use minicbor::{Decode, Encode};
+use replication::{AppliedAt, StateTxn};
+
+use super::ChangeReply;
+use crate::limits::{ORDER_NAMES_MAX, ORDER_STEP_BYTES_MAX};
+use crate::record::{self, AcmeAccount, Certificate, Challenge, NameRecord, Order, OrderFailure, Orders};
+use crate::rejection::{Refused, Rejection};
+use crate::{key, rows};
+
+/// Takes the next step.
+#[derive(Clone, Debug, PartialEq, Eq, Encode, Decode)]
+pub struct AdvanceOrder {
+    /// The [`Orders::steps`] that the sender has read.
+    #[n(0)]
+    pub after: u64,
+    /// What happens.
+    #[n(1)]
+    pub step: OrderStep,
+}
+
+/// See [`AdvanceOrder`].
+#[derive(Clone, Debug, PartialEq, Eq, Encode, Decode)]
+pub enum OrderStep {
+    /// An order begins. The CA knows nothing of it yet.
+    #[n(0)]
+    Begin {
+        /// See [`Order::names`].
+        #[n(0)]
+        names: Vec<Domain>,
+        /// See [`Order::key`].
+        #[cbor(n(1), with = "minicbor::bytes")]
+        key: Vec<u8>,
+    },
+    /// The cluster has a new account for it.
+    #[n(1)]
+    Registered(#[n(0)] AcmeAccount),
+    /// The CA has taken it.
+    #[n(2)]
+    Placed {
+        /// See [`Order::url`].
+        #[n(0)]
+        url: String,
+        /// See [`Order::challenges`].
+        #[n(1)]
+        challenges: Vec<Challenge>,
+    },
+    /// It ends with a certificate for all its names.
+    #[n(3)]
+    Issued(#[n(0)] Certificate),
+    /// It ends without one.
+    #[n(4)]
+    Failed {
+        /// The names that have to wait.
+        #[n(0)]
+        failures: BTreeMap<Domain, OrderFailure>,
+        /// See [`Orders::paused_until_ms`].
+        #[n(1)]
+        paused_until_ms: u64,
+        /// Whether the CA no longer knows the account.
+        #[n(2)]
+        is_account_gone: bool,
+    },
+    /// Between two orders: the row of a name goes.
+    #[n(5)]
+    Forget(#[n(0)] Domain),
+}
+
+/// A node says that it answers the challenges of the order.
+#[derive(Clone, Debug, PartialEq, Eq, Encode, Decode)]
+pub struct HoldChallenges {
+    /// The [`Orders::steps`] that it has read them with.
+    #[n(0)]
+    pub after: u64,
+    /// Which node.
+    #[n(1)]
+    pub node: NodeId,
+}
+
+/// An administrator wants new certificates now. This ends all waiting after failures.
+#[derive(Clone, Debug, PartialEq, Eq, Encode, Decode)]
+pub struct RenewCertificates {
+    /// For which names.
+    #[n(0)]
+    pub names: Vec<Domain>,
+}
+
+impl AdvanceOrder {
+    pub(super) fn apply(&self, txn: &mut StateTxn<'_>, at: &AppliedAt) -> Result<ChangeReply, Refused> {
+        let mut orders = orders(txn, at)?;
+        if record::seal(&self.step).len() > ORDER_STEP_BYTES_MAX {
+            return Err(Rejection::too_many("octets of a step of an order", ORDER_STEP_BYTES_MAX).into());
+        }
+        if orders.steps != self.after {
+            return Err(Rejection::OrderChanged.into());
+        }
+        let since_ms = at.log_time_ms;
+        orders.order = match (&self.step, orders.order.take()) {
+            (OrderStep::Begin { names, key }, None) => Some(Order {
+                names: bounded(names)?.to_vec(),
+                key: key.clone(),
+                since_ms,
+                url: None,
+                challenges: Vec::new(),
+                holders: BTreeSet::new(),
+            }),
+            (OrderStep::Registered(account), Some(order @ Order { url: None, .. })) => {
+                orders.account = Some(account.clone());
+                Some(Order { since_ms, ..order })
+            }
+            (OrderStep::Placed { url, challenges }, Some(order @ Order { url: None, .. })) => Some(Order {
+                since_ms,
+                url: Some(url.clone()),
+                challenges: challenges.clone(),
+                ..order
+            }),
+            (OrderStep::Issued(certificate), Some(order @ Order { url: Some(_), .. })) => {
+                change_names(txn, &mut orders, &order.names, |_, _| NameRecord {
+                    certificate: Some(certificate.clone()),
+                    issued_ms: at.log_time_ms,
+                    ..NameRecord::default()
+                })?;
+                None
+            }
+            (
+                OrderStep::Failed {
+                    failures,
+                    paused_until_ms,
+                    is_account_gone,
+                },
+                Some(order),
+            ) => {
+                let failed = order.names.iter().filter(|name| failures.contains_key(name));
+                change_names(txn, &mut orders, failed, |name, old| NameRecord {
+                    failure: failures.get(name).cloned(),
+                    is_asked: false,
+                    ..old
+                })?;
+                orders.paused_until_ms = *paused_until_ms;
+                orders.account.take_if(|_| *is_account_gone);
+                None
+            }
+            (OrderStep::Forget(name), None) => {
+                txn.delete(key::certified(name));
+                orders.name_changes += 1;
+                None
+            }
+            _ => return Err(Rejection::OrderChanged.into()),
+        };
+        orders.steps += 1;
+        Ok(store(txn, &orders))
+    }
+}
+
+impl HoldChallenges {
+    pub(super) fn apply(&self, txn: &mut StateTxn<'_>, at: &AppliedAt) -> Result<ChangeReply, Refused> {
+        let mut orders = orders(txn, at)?;
+        if rows::node(txn, self.node)?.is_none() {
+            return Err(Rejection::NoSuchNode { node: self.node }.into());
+        }
+        match &mut orders.order {
+            Some(order) if order.url.is_some() && orders.steps == self.after => order.holders.insert(self.node),
+            _ => return Err(Rejection::OrderChanged.into()),
+        };
+        Ok(store(txn, &orders))
+    }
+}
+
+impl RenewCertificates {
+    pub(super) fn apply(&self, txn: &mut StateTxn<'_>, at: &AppliedAt) -> Result<ChangeReply, Refused> {
+        let mut orders = orders(txn, at)?;
+        change_names(txn, &mut orders, bounded(&self.names)?, |_, old| NameRecord {
+            is_asked: true,
+            ..old
+        })?;
+        orders.paused_until_ms = 0;
+        Ok(store(txn, &orders))
+    }
+}
+
+/// Refuses a command of [`Level::ONE_NAME`] below that level, where older programs cannot read it.
+pub(super) fn ensure_certificates(at: &AppliedAt) -> Result<(), Refused> {
+    if at.level < Level::ONE_NAME {
+        let reason = format!("it needs level {}", Level::ONE_NAME);
+        return Err(Rejection::Unreadable { reason }.into());
+    }
+    Ok(())
+}
+
+fn orders(txn: &StateTxn<'_>, at: &AppliedAt) -> Result<Orders, Refused> {
+    ensure_certificates(at)?;
+    Ok(rows::read(txn, key::ORDERS)?.unwrap_or_default())
+}
+
+fn store(txn: &mut StateTxn<'_>, orders: &Orders) -> ChangeReply {
+    rows::write(txn, key::ORDERS.to_vec(), orders);
+    ChangeReply::Done
+}
+
+fn bounded(names: &[Domain]) -> Result<&[Domain], Rejection> {
+    match names.len() {
+        ..=ORDER_NAMES_MAX => Ok(names),
+        _ => Err(Rejection::too_many("names of an order", ORDER_NAMES_MAX)),
+    }
+}
+
+/// Rewrites the rows of these names, and counts that in `orders`.
+fn change_names<'n>(
+    txn: &mut StateTxn<'_>,
+    orders: &mut Orders,
+    names: impl IntoIterator<Item = &'n Domain>,
+    change: impl Fn(&Domain, NameRecord) -> NameRecord,
+) -> Result<(), Refused> {
+    for name in names {
+        let row = key::certified(name);
+        let old = rows::read(txn, &row)?.unwrap_or_default();
+        rows::write(txn, row, &change(name, old));
+    }
+    orders.name_changes += 1;
+    Ok(())
+}
+
+#[cfg(test)]
+mod tests {
+    use super::*;
+    use crate::testing::{Replica, domain};
+
+    fn step(after: u64, step: OrderStep) -> AdvanceOrder {
+        AdvanceOrder { after, step }
+    }
+
+    fn begin() -> OrderStep {
+        let (names, key) = (vec![domain("a.org"), domain("b.org")], vec![1]);
+        OrderStep::Begin { names, key }
+    }
+
+    fn placed() -> OrderStep {
+        let (url, challenges) = ("https://ca.test/1".to_owned(), Vec::new());
+        OrderStep::Placed { url, challenges }
+    }
+
+    fn issued() -> OrderStep {
+        OrderStep::Issued(Certificate {
+            authority: "https://ca.test/".to_owned(),
+            chain: "chain".to_owned(),
+            key: vec![1],
+            renew_ms: 2,
+            end_ms: 3,
+        })
+    }
+
+    fn record(replica: &Replica, name: &str) -> NameRecord {
+        let row = rows::read(&replica.view(), &key::certified(&domain(name)));
+        row.unwrap().unwrap()
+    }
+
+    #[test]
+    fn there_is_one_order_and_a_former_leader_changes_nothing() {
+        let mut replica = Replica::founded().at_level(Level::ONE_NAME);
+        replica.done(step(0, begin()));
+        assert_eq!(replica.refusal(step(1, begin())), Rejection::OrderChanged);
+        replica.done(step(1, placed()));
+        replica.done(step(2, issued()));
+        replica.done(step(3, begin()));
+        replica.done(step(4, placed()));
+        // Both would fit the state, but belong to the order before.
+        assert_eq!(replica.refusal(step(2, issued())), Rejection::OrderChanged);
+        let node = NodeId([1; 16]);
+        let late = HoldChallenges { after: 2, node };
+        assert_eq!(replica.refusal(late), Rejection::OrderChanged);
+        replica.done(HoldChallenges { after: 5, node });
+    }
+
+    #[test]
+    fn a_failure_leaves_the_certificate_and_the_other_names() {
+        let mut replica = Replica::founded().at_level(Level::ONE_NAME);
+        for (after, next) in (0..).zip([begin(), placed(), issued(), begin()]) {
+            replica.done(step(after, next));
+        }
+        let names = vec![domain("a.org"), domain("b.org")];
+        replica.done(RenewCertificates { names });
+        let failure = OrderFailure {
+            count: 1,
+            retry_ms: 9,
+            reason: "refused".to_owned(),
+        };
+        let failed = OrderStep::Failed {
+            failures: [(domain("b.org"), failure.clone())].into(),
+            paused_until_ms: 0,
+            is_account_gone: false,
+        };
+        replica.done(step(4, failed));
+        let (a, b) = (record(&replica, "a.org"), record(&replica, "b.org"));
+        assert!(a.certificate.is_some() && a.certificate == b.certificate);
+        assert_eq!((a.failure, a.is_asked), (None, true));
+        assert_eq!((b.failure, b.is_asked), (Some(failure), false));
+    }
+
+    #[test]
+    fn nothing_is_ordered_below_its_level() {
+        let mut replica = Replica::founded().at_level(Level::NODE_KEYS);
+        let refusal = replica.refusal(step(0, begin()));
+        assert!(matches!(refusal, Rejection::Unreadable { .. }));
+    }
+}

@@ -1,0 +1,42 @@
+//! The order that is under way, and the certificates of all names.
+
+use std::collections::BTreeMap;
+
+use mail_model::Domain;
+use minicbor::{Decode, Encode};
+use replication::ShelfError;
+
+use super::listing::{Page, page};
+use crate::key;
+use crate::record::{NameRecord, Orders};
+use crate::rows::{self, Rows};
+
+/// The rows of all names.
+#[derive(Clone, Debug, Default, PartialEq, Eq)]
+pub struct CertifiedNames {
+    /// No row is older than this [`Orders::name_changes`].
+    pub changes: u64,
+    /// By name.
+    pub records: BTreeMap<Domain, NameRecord>,
+}
+
+/// A part of [`CertifiedNames`].
+#[derive(Clone, Debug, PartialEq, Eq, Encode, Decode)]
+pub(crate) struct NamesPage {
+    #[n(0)]
+    pub(crate) changes: u64,
+    #[n(1)]
+    pub(crate) page: Page<(Domain, NameRecord)>,
+}
+
+pub(super) fn orders(rows: &dyn Rows) -> Result<Orders, ShelfError> {
+    Ok(rows::read(rows, key::ORDERS)?.unwrap_or_default())
+}
+
+pub(super) fn names(rows: &dyn Rows, after: Option<&Domain>) -> Result<NamesPage, ShelfError> {
+    let named = |row: &[u8], record| Some((key::name_in(key::CERTIFIED, row)?, record));
+    Ok(NamesPage {
+        changes: orders(rows)?.name_changes,
+        page: page(rows, key::CERTIFIED, after.map(key::certified), u32::MAX, named)?,
+    })
+}

@@ -1,0 +1,145 @@
+//! Certificates that the cluster orders by ACME, from [`mail_model::Level::ONE_NAME`] on. `docs/developer/acme.md` has the states.
+//!
+//! Every private key in here is encrypted with the secret [`super::SecretName::CertificateKeys`]. Times are milliseconds since
+//! 1970.
+
+use std::collections::BTreeSet;
+
+use mail_model::{Domain, NodeId};
+use minicbor::{Decode, Encode};
+
+/// The cluster's business with its CA.
+#[derive(Clone, Debug, Default, PartialEq, Eq, Encode, Decode)]
+pub struct Orders {
+    /// Counts the steps that were taken.
+    #[n(0)]
+    pub steps: u64,
+    /// Counts the changes to any [`NameRecord`].
+    #[n(1)]
+    pub name_changes: u64,
+    /// `None` before the first order, and after the CA has forgotten it.
+    #[n(2)]
+    pub account: Option<AcmeAccount>,
+    /// The one order that is under way.
+    #[n(3)]
+    pub order: Option<Order>,
+    /// No order begins before this time.
+    #[n(4)]
+    pub paused_until_ms: u64,
+}
+
+/// An account at a CA (RFC 8555 section 7.1.2).
+#[derive(Clone, Debug, PartialEq, Eq, Encode, Decode)]
+pub struct AcmeAccount {
+    /// The URL of the CA's directory.
+    #[n(0)]
+    pub authority: String,
+    /// The URL of the account.
+    #[n(1)]
+    pub url: String,
+    /// The mail address that the CA was given.
+    #[n(2)]
+    pub contact: Option<String>,
+    /// Its key (PKCS #8), encrypted.
+    #[cbor(n(3), with = "minicbor::bytes")]
+    pub key: Vec<u8>,
+}
+
+/// An order of one certificate.
+#[derive(Clone, Debug, PartialEq, Eq, Encode, Decode)]
+pub struct Order {
+    /// The names that it is to cover.
+    #[n(0)]
+    pub names: Vec<Domain>,
+    /// Its key (PKCS #8), encrypted.
+    #[cbor(n(1), with = "minicbor::bytes")]
+    pub key: Vec<u8>,
+    /// The log time of its last step.
+    #[n(2)]
+    pub since_ms: u64,
+    /// Its URL, once the CA has it.
+    #[n(3)]
+    pub url: Option<String>,
+    /// What the CA will ask for.
+    #[n(4)]
+    pub challenges: Vec<Challenge>,
+    /// The nodes that answer these challenges.
+    #[n(5)]
+    pub holders: BTreeSet<NodeId>,
+}
+
+/// How the cluster proves that a name is its own.
+#[derive(Clone, Debug, PartialEq, Eq, Encode, Decode)]
+pub enum Challenge {
+    /// http-01 (RFC 8555 section 8.3).
+    #[n(0)]
+    Http {
+        /// The end of the path that the CA asks for.
+        #[n(0)]
+        token: String,
+        /// The body of the response.
+        #[n(1)]
+        answer: String,
+    },
+    /// dns-01 (RFC 8555 section 8.4).
+    #[n(1)]
+    Dns {
+        /// The name to prove, without `_acme-challenge`.
+        #[n(0)]
+        name: Domain,
+        /// The text of the TXT record.
+        #[n(1)]
+        answer: String,
+    },
+}
+
+/// What the cluster has for one host name.
+#[derive(Clone, Debug, Default, PartialEq, Eq, Encode, Decode)]
+pub struct NameRecord {
+    /// The latest certificate that covers it.
+    #[n(0)]
+    pub certificate: Option<Certificate>,
+    /// The log time at which that came.
+    #[n(1)]
+    pub issued_ms: u64,
+    /// The last failure, if no certificate came after it.
+    #[n(2)]
+    pub failure: Option<OrderFailure>,
+    /// Whether an administrator waits for the next order.
+    #[n(3)]
+    pub is_asked: bool,
+}
+
+/// A certificate with its key.
+#[derive(Clone, Debug, PartialEq, Eq, Encode, Decode)]
+pub struct Certificate {
+    /// The URL of the directory of the CA that issued it.
+    #[n(0)]
+    pub authority: String,
+    /// The certificate, then those between it and its root, in PEM.
+    #[n(1)]
+    pub chain: String,
+    /// Its key (PKCS #8), encrypted.
+    #[cbor(n(2), with = "minicbor::bytes")]
+    pub key: Vec<u8>,
+    /// When the next one is due.
+    #[n(3)]
+    pub renew_ms: u64,
+    /// When it expires.
+    #[n(4)]
+    pub end_ms: u64,
+}
+
+/// Why a name got no certificate.
+#[derive(Clone, Debug, PartialEq, Eq, Encode, Decode)]
+pub struct OrderFailure {
+    /// How many orders have failed in a row.
+    #[n(0)]
+    pub count: u32,
+    /// The name is in no order before this time.
+    #[n(1)]
+    pub retry_ms: u64,
+    /// What went wrong last.
+    #[n(2)]
+    pub reason: String,
+}

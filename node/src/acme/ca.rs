@@ -1,0 +1,211 @@
+//! What the cluster says to its CA (RFC 8555 section 7). Each call can be repeated, also by another node.
+//!
+//! Must not know: the directory, when to order.
+
+use std::collections::BTreeMap;
+
+use anyhow::Context;
+use directory::Challenge;
+use instant_acme::{
+    Account, AuthorizationStatus, ChallengeStatus, ChallengeType, Error, Identifier, NewAccount, NewOrder, Order,
+    OrderStatus, Problem,
+};
+use mail_model::Domain;
+use rcgen::{CertificateParams, DistinguishedName, KeyPair};
+
+use super::plan::Setback;
+use super::transport::Transport;
+
+/// How the types of problems begin (RFC 8555 section 6.7).
+const PROBLEM: &str = "urn:ietf:params:acme:error:";
+
+/// How far the CA is with an order.
+pub(super) enum Progress {
+    /// It checks the challenges, or signs.
+    Pending,
+    /// It has issued this chain, in PEM.
+    Issued(String),
+    /// It has ended the order.
+    Refused(Setback),
+}
+
+/// Makes an account, and so agrees to the CA's terms. Returns its URL and its key (PKCS #8).
+pub(super) async fn register(
+    transport: &Transport,
+    authority: &str,
+    contact: Option<&str>,
+) -> anyhow::Result<(String, Vec<u8>)> {
+    let contact = contact.map(|address| format!("mailto:{address}"));
+    let new = NewAccount {
+        contact: &Vec::from_iter(contact.as_deref()),
+        terms_of_service_agreed: true,
+        only_return_existing: false,
+    };
+    let builder = Account::builder_with_http(Box::new(transport.clone()));
+    let (account, credentials) = builder.create(&new, authority.to_owned(), None).await?;
+    let key = credentials.private_key().secret_pkcs8_der().to_vec();
+    Ok((account.id().to_owned(), key))
+}
+
+/// The account at `url`, with its key (PKCS #8).
+pub(super) async fn sign_in(
+    transport: &Transport,
+    authority: &str,
+    url: &str,
+    key: Vec<u8>,
+) -> anyhow::Result<Account> {
+    let builder = Account::builder_with_http(Box::new(transport.clone()));
+    let account = builder.from_parts(url.to_owned(), key.into(), authority.to_owned());
+    Ok(account.await?)
+}
+
+/// Places an order. Returns its URL, and a challenge for each name that the CA has not checked lately.
+pub(super) async fn place(account: &Account, names: &[Domain]) -> anyhow::Result<(String, Vec<Challenge>)> {
+    let identifiers = Vec::from_iter(names.iter().map(|name| Identifier::Dns(name.to_string())));
+    let mut order = account.new_order(&NewOrder::new(&identifiers)).await?;
+    let (url, mut challenges) = (order.url().to_owned(), Vec::new());
+    let mut authorizations = order.authorizations();
+    while let Some(mut authorization) = authorizations.next().await.transpose()? {
+        if authorization.status != AuthorizationStatus::Pending {
+            continue;
+        }
+        let name = Domain::new(&authorization.identifier().to_string())?;
+        let offered = authorization.challenge(ChallengeType::Http01);
+        let offered = offered.with_context(|| format!("the CA offers no challenge that the cluster has for {name}"))?;
+        challenges.push(Challenge::Http {
+            token: offered.token.clone(),
+            answer: offered.key_authorization().as_str().to_owned(),
+        });
+    }
+    Ok((url, challenges))
+}
+
+/// Tells the CA that it can check these challenges now.
+pub(super) async fn invite(account: &Account, url: &str) -> anyhow::Result<()> {
+    let mut order = account.order(url.to_owned()).await?;
+    let mut authorizations = order.authorizations();
+    while let Some(mut authorization) = authorizations.next().await.transpose()? {
+        if authorization.status != AuthorizationStatus::Pending {
+            continue;
+        }
+        if let Some(mut challenge) = authorization.challenge(ChallengeType::Http01)
+            && challenge.status == ChallengeStatus::Pending
+        {
+            challenge.set_ready().await?;
+        }
+    }
+    Ok(())
+}
+
+/// Asks how far the order is, and requests the certificate for `key` (PKCS #8) once all names are proved.
+pub(super) async fn pursue(account: &Account, url: &str, names: &[Domain], key: &[u8]) -> anyhow::Result<Progress> {
+    let mut order = account.order(url.to_owned()).await?;
+    if order.state().status == OrderStatus::Ready {
+        let mut params = CertificateParams::new(Vec::from_iter(names.iter().map(Domain::to_string)))?;
+        params.distinguished_name = DistinguishedName::new();
+        let request = params.serialize_request(&KeyPair::try_from(key)?)?;
+        order.finalize_csr(request.der()).await?;
+    }
+    Ok(match order.state().status {
+        OrderStatus::Valid => order.certificate().await?.map_or(Progress::Pending, Progress::Issued),
+        OrderStatus::Invalid => Progress::Refused(refusal(&mut order, names).await?),
+        OrderStatus::Pending | OrderStatus::Ready | OrderStatus::Processing => Progress::Pending,
+    })
+}
+
+/// Why an order is invalid.
+async fn refusal(order: &mut Order, names: &[Domain]) -> anyhow::Result<Setback> {
+    let mut setback = match &order.state().error {
+        Some(problem) => of_problem(problem, names),
+        None => Setback::ending("the CA has ended the order"),
+    };
+    setback.is_final = true;
+    let mut authorizations = order.authorizations();
+    while let Some(authorization) = authorizations.next().await.transpose()? {
+        let problem = authorization.challenges.iter().find_map(|one| one.error.as_ref());
+        if let Some(problem) = problem.filter(|_| authorization.status == AuthorizationStatus::Invalid) {
+            let name = Domain::new(&authorization.identifier().to_string())?;
+            let reason = said(problem.detail.as_deref(), problem.r#type.as_deref());
+            setback.refused.insert(name, reason);
+        }
+    }
+    setback.refused.retain(|name, _| names.contains(name));
+    Ok(setback)
+}
+
+/// What an error of the calls above means for an order of these names.
+pub(super) fn setback(error: &anyhow::Error, names: &[Domain]) -> Setback {
+    match error.downcast_ref() {
+        Some(Error::Api(problem)) => of_problem(problem, names),
+        _ => Setback {
+            reason: format!("{error:#}"),
+            ..Setback::default()
+        },
+    }
+}
+
+fn of_problem(problem: &Problem, names: &[Domain]) -> Setback {
+    let kind = problem.r#type.as_deref().and_then(|kind| kind.strip_prefix(PROBLEM));
+    let reason = said(problem.detail.as_deref(), problem.r#type.as_deref());
+    let mut refused = BTreeMap::new();
+    for name in names {
+        let identifier = Some(Identifier::Dns(name.to_string()));
+        // Some CAs name what they refuse only in their text.
+        let mut words = reason.split(|letter: char| !letter.is_alphanumeric() && !".-_".contains(letter));
+        let is_named = words.any(|word| word.trim_end_matches('.') == name.as_str());
+        if let Some(part) = problem.subproblems.iter().find(|part| part.identifier == identifier) {
+            refused.insert(name.clone(), said(part.detail.as_deref(), part.r#type.as_deref()));
+        } else if is_named && matches!(kind, Some("rejectedIdentifier" | "caa")) {
+            refused.insert(name.clone(), reason.clone());
+        }
+    }
+    // A CA says `unauthorized` of a deactivated account, and of a failed challenge.
+    let is_deactivated = kind == Some("unauthorized") && reason.contains("deactivated");
+    let is_account_gone = kind == Some("accountDoesNotExist") || is_deactivated;
+    Setback {
+        is_final: is_account_gone || kind == Some("rateLimited") || !refused.is_empty(),
+        reason,
+        refused,
+        retry_after: None,
+        is_account_gone,
+    }
+}
+
+fn said(detail: Option<&str>, kind: Option<&str>) -> String {
+    let kind = kind.map_or("an error", |kind| kind.trim_start_matches(PROBLEM));
+    format!("the CA says {kind}: {}", detail.unwrap_or("it gives no reason"))
+}
+
+#[cfg(test)]
+mod tests {
+    use directory::testing::domain;
+    use serde_json::json;
+
+    use super::*;
+
+    fn judged(kind: &str, detail: &str, subproblems: serde_json::Value) -> Setback {
+        let problem = json!({ "type": format!("{PROBLEM}{kind}"), "detail": detail, "subproblems": subproblems });
+        let error = Error::Api(serde_json::from_value(problem).unwrap());
+        setback(&error.into(), &["a.org", "mail.a.org"].map(domain))
+    }
+
+    fn refused(setback: &Setback) -> Vec<&str> {
+        setback.refused.keys().map(Domain::as_str).collect()
+    }
+
+    #[test]
+    fn a_refusal_is_laid_to_the_names_that_it_names() {
+        let parts = json!([{ "identifier": { "type": "dns", "value": "a.org" }, "detail": "no" }]);
+        assert_eq!(refused(&judged("compound", "some", parts)), ["a.org"]);
+        let in_text = judged("rejectedIdentifier", "not for \"mail.a.org\".", json!([]));
+        assert_eq!(refused(&in_text), ["mail.a.org"]);
+    }
+
+    #[test]
+    fn a_rate_limit_holds_for_the_whole_order_and_a_failing_server_is_asked_again() {
+        let limited = judged("rateLimited", "too many for a.org", json!([]));
+        assert!(limited.refused.is_empty() && limited.is_final && !limited.is_account_gone);
+        assert!(!judged("serverInternal", "later", json!([])).is_final);
+        assert!(judged("accountDoesNotExist", "who?", json!([])).is_account_gone);
+    }
+}

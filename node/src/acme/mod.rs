@@ -1,0 +1,53 @@
+//! Certificates that the cluster orders and renews by ACME (RFC 8555). `docs/developer/acme.md` has the states.
+//!
+//! On the node that leads the system group, `plan` decides and `orderer` acts: `names` says what to cover, `ca` talks to the CA
+//! over `transport`. On every node `follower` reads the directory, `kept` stores the certificates, `challenges` answers the CA,
+//! and `report` tells administrators.
+//!
+//! Invariants
+//! - Without `[acme]` in the cluster file nothing here runs. No CA is a default.
+//! - The directory has an order before the CA hears of it.
+//! - A private key leaves a node only wrapped.
+//!
+//! Must not know: which certificate a client gets, which `certificate` decides.
+
+mod ca;
+mod challenges;
+mod follower;
+mod kept;
+pub(crate) mod limits;
+mod names;
+mod orderer;
+mod plan;
+mod report;
+mod transport;
+
+use std::sync::Arc;
+
+use directory::{CertifiedNames, Orders};
+use tokio::sync::watch;
+
+pub(crate) use self::challenges::routes;
+pub(crate) use self::follower::CertificateFollower;
+pub(crate) use self::names::is_wanted;
+pub(crate) use self::orderer::Orderer;
+pub(crate) use self::report::{rows, troubles};
+use crate::keys::Wrappers;
+
+/// What this node has last read in the directory; `None` until then. Cheap to clone.
+#[derive(Clone, Default)]
+pub(crate) struct Acme(watch::Sender<Option<Arc<Known>>>);
+
+/// See [`Acme`].
+struct Known {
+    orders: Orders,
+    names: Arc<CertifiedNames>,
+    /// `None` until the secret is sealed to this node.
+    wrappers: Option<Wrappers>,
+}
+
+impl Acme {
+    fn known(&self) -> Option<Arc<Known>> {
+        self.0.borrow().clone()
+    }
+}
