@@ -75,7 +75,7 @@ fn release(dir: &str) -> Result<PathBuf, String> {
     }
 }
 
-/// One seed in so many is also run with wrong clocks alone, and with groups that are resized.
+/// One seed in so many is also run with wrong clocks alone, with groups that are resized, and with machines that come and go.
 const CLOCKS_EVERY: u64 = 5;
 
 fn main() -> ExitCode {
@@ -159,6 +159,7 @@ fn simulate(first_seed: u64, runs: u64) -> ExitCode {
         if seed % CLOCKS_EVERY == 0 {
             outcomes.push(sim::run_clocks(seed));
             outcomes.push(sim::seats::run(seed));
+            outcomes.push(sim::growth::run(seed));
         }
         for outcome in outcomes {
             match outcome {

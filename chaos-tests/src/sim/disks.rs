@@ -6,7 +6,7 @@
 use shelf::{ErrorClass, MemFaults};
 
 use super::nemesis;
-use super::world::{Machine, World};
+use super::world::{Machine, Running, World};
 
 /// Reads that go wrong in a row, at most; some of them are more than a shelf tries.
 const MISREADS_MAX: u64 = 12;
@@ -45,7 +45,7 @@ pub(super) fn spoil(world: &World, machine: &Machine) -> &'static str {
 /// Ends what runs of a machine of which a shelf has failed, as far as that is not over: a shelf is opened again with its node
 /// here.
 pub(super) fn end_failed(world: &World, machine: &Machine) {
-    let has_failed = |(_, shelves): (_, Vec<shelf::Shelf>)| shelves.iter().any(|shelf| shelf.failure().is_some());
+    let has_failed = |running: Running| running.shelves.values().any(|shelf| shelf.failure().is_some());
     if machine.running().is_some_and(has_failed) {
         world.crash(machine, nemesis::some_crash(world));
     }

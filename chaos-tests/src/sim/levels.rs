@@ -15,11 +15,11 @@ use futures::FutureExt;
 use mail_model::{GroupId, Level, LevelMark, NodeId, NotRaised, may_raise};
 use replication::Replicator;
 use replication::simulation::{self, SimTypes};
-use shelf::{Crash, Shelf};
+use shelf::Crash;
 
 use super::journal::NEXT;
 use super::oracle::Violation;
-use super::world::{Machine, World};
+use super::world::{Machine, Running, World};
 use super::{disks, nemesis};
 
 /// How long a machine waits for a group to take up a level before it looks after other things.
@@ -113,10 +113,11 @@ pub(super) fn mix(world: &World) {
 }
 
 /// Has the directory know the program of a machine, and the program the level of the cluster. Returns whether it goes on.
-pub(super) fn announce(world: &World, machine: &Machine, replicator: &Replicator<SimTypes>, shelves: &[Shelf]) -> bool {
-    if world.network.reaches_most(machine.id, world.machines.len()) {
+pub(super) fn announce(world: &World, machine: &Machine, running: &Running) -> bool {
+    let Running { replicator, shelves } = running;
+    if world.network.reaches_most(machine.id, world.members().count()) {
         let seen = shelves
-            .iter()
+            .values()
             .map(|shelf| shelf.level().level)
             .max()
             .unwrap_or_default();
@@ -204,8 +205,9 @@ pub(super) fn unsettled(world: &World) -> Option<Violation> {
         let what = format!("it stays at level {level}, and the cluster is at level {cluster}");
         return Some(Violation::NotHealed { group, what });
     }
-    let mut machines = world.machines.iter();
-    let too_old = machines.find(|machine| !machine.is_up() || world.takes(machine) < cluster)?;
+    let too_old = world
+        .members()
+        .find(|machine| !machine.is_up() || world.takes(machine) < cluster)?;
     let what = format!("{} is too old for level {cluster}", too_old.id);
     Some(Violation::DoesNotStart(what))
 }

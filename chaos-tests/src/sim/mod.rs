@@ -7,8 +7,10 @@
 
 pub mod client;
 pub mod clocks;
+pub mod directory;
 mod disks;
 pub mod forget;
+pub mod growth;
 pub mod hang;
 pub mod journal;
 pub mod level_rules;
@@ -19,6 +21,7 @@ pub mod oracle;
 pub mod placement;
 pub mod rules;
 pub mod seats;
+mod strength;
 pub mod unfit;
 pub mod world;
 

@@ -137,10 +137,8 @@ pub(super) async fn restart_all(world: &Arc<World>) -> Result<(), Violation> {
 }
 
 /// Replicas that are on their way or given up, and those that have stopped, with the reason.
-fn not_settled(world: &World) -> String {
-    let running = world.machines.iter().filter_map(Machine::replicator);
-    let statuses = running.flat_map(|(_, replicator)| replicator.status());
-    let stopped = statuses.filter_map(|status| {
+pub(super) fn not_settled(world: &World) -> String {
+    let stopped = world.statuses().into_iter().filter_map(|status| {
         let why = status.stopped?;
         Some(format!(
             "{} of group {} has stopped: {why}",

@@ -127,6 +127,17 @@ pub enum Violation {
     /// A group has voters that it should never have, or does not get those that it should.
     #[error("seats: {0}")]
     Seats(String),
+    /// A change of nodes or shelves has left a group with less than it had.
+    #[error("group {group} is weakened: {what}")]
+    Weakened {
+        /// The group.
+        group: GroupId,
+        /// In what way.
+        what: String,
+    },
+    /// A change of nodes or shelves does not come to its end.
+    #[error("a change does not end: {0}")]
+    Unfinished(String),
     /// A replica that has lost what it acknowledged went on as if nothing had happened.
     #[error("replica {replica} came back with entry {now} after it had acknowledged {before}, and nobody noticed")]
     NotNoticed {

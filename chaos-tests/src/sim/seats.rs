@@ -6,15 +6,11 @@ use std::sync::Arc;
 use std::sync::atomic::Ordering;
 use std::time::Duration;
 
-use mail_model::{GroupId, ReplicaId};
-use placement::{
-    Assignment, Gone, GroupPlan, SeatPlanner, SeatStep, Seating, Seats, Situation, Stage, by_group, may_retire,
-    voter_count, wanted_members,
-};
+use directory::SetSeats;
+use placement::{Assignment, SeatGoal, Stage, voter_count, wanted_members};
 use replication::{ReplicaStatus, simulation};
 
-use super::placement::Directory;
-use super::world::{Machine, World, lock};
+use super::world::{Machine, World};
 use super::{Report, Shape, Violation, client, forget, nemesis, oracle};
 
 /// The steps at which faults strike.
@@ -40,83 +36,15 @@ const SHAPE: Shape = Shape {
     voters: 1,
 };
 
-/// What the directory has of seats, beside the rows of replicas.
-#[derive(Clone)]
-pub(super) struct SeatRows {
-    pub(super) seats: Seats,
-    pub(super) gone: Gone,
-    next_replica: ReplicaId,
-    next_group: GroupId,
-    steps: u64,
-}
-
-impl SeatRows {
-    pub(super) fn after(founded: &[GroupPlan]) -> Self {
-        Self {
-            seats: Seats::default(),
-            gone: Gone::default(),
-            next_replica: ReplicaId(10_001),
-            next_group: GroupId(founded.last().map_or(0, |plan| plan.group.0) + 1),
-            steps: 0,
-        }
-    }
-
-    pub(super) fn new_replica(&mut self) -> ReplicaId {
-        let next = ReplicaId(self.next_replica.0 + 1);
-        std::mem::replace(&mut self.next_replica, next)
-    }
-}
-
-impl Directory {
-    /// The groups that take requests.
-    pub(super) fn open_groups(&self) -> Vec<GroupId> {
-        let all: BTreeSet<_> = self.rows().iter().map(|row| row.group).collect();
-        all.difference(&lock(&self.seats).seats.forming).copied().collect()
-    }
-
-    /// Takes the steps that are due, and returns their groups. Panics where the real directory would refuse one.
-    pub(super) fn plan_seats(
-        &self,
-        planner: &mut SeatPlanner,
-        situation: &Situation<'_>,
-        wall_ms: u64,
-    ) -> Vec<GroupId> {
-        let SeatRows { seats, next_group, .. } = lock(&self.seats).clone();
-        let steps = planner.plan(situation, &seats, next_group, simulation::elapsed(), wall_ms);
-        for (group, step) in &steps {
-            assert_eq!(self.take(*group, step), Ok(()), "{step:?}");
-        }
-        steps.into_iter().map(|(group, _)| group).collect()
-    }
-
-    pub(super) fn take(&self, group: GroupId, step: &SeatStep) -> Result<(), &'static str> {
-        let (mut all, state) = (self.rows(), &mut *lock(&self.seats));
-        let mut rows = by_group(&all).remove(&group).unwrap_or_default();
-        state.steps += 1;
-        let mut seating = Seating {
-            group,
-            rows: &mut rows,
-            seats: &mut state.seats,
-            next_replica: &mut state.next_replica,
-            number: state.steps,
-        };
-        seating.take(step)?;
-        state.next_group = state.next_group.max(GroupId(group.0 + 1));
-        for before in all.extract_if(.., |row| row.group == group) {
-            if rows.iter().all(|row| row.replica != before.replica) {
-                state.gone.add(before.replica.0, before.replica.0);
-            }
-        }
-        if rows.is_empty() {
-            self.levels.forget(group);
-        }
-        all.extend(rows);
-        Ok(())
-    }
-
-    fn want(&self, voters: usize) {
-        lock(&self.seats).seats.goal.replicas = Some(voters);
-    }
+/// Asks for two groups with so many voters.
+fn want(world: &World, voters: usize) {
+    let goal = SeatGoal {
+        replicas: Some(voters),
+        directory: None,
+        groups: Some(2),
+    };
+    let accept_risk = true;
+    world.directory.enter(SetSeats { goal, accept_risk });
 }
 
 /// Runs one seed.
@@ -129,7 +57,6 @@ pub fn run(seed: u64) -> Result<Report, Violation> {
         world.start_all().await?;
         let (load, mut faults) = (client::start(&world), BTreeMap::new());
         simulation::sleep(Duration::from_secs(2)).await;
-        lock(&world.directory.seats).seats.goal.groups = Some(2);
         // The scan at the end damages a disk, so it needs several replicas.
         for (from, to) in [(1, 3), (3, 5), (5, 1), (1, 3)] {
             resize(&world, from, to, &mut faults).await?;
@@ -151,22 +78,21 @@ async fn resize(
 ) -> Result<(), Violation> {
     let mut waiting: BTreeSet<_> = MOMENTS.into_iter().filter(|_| world.random(3) > 0).collect();
     let (end, mut mended_at) = (simulation::elapsed() + REACHED_WITHIN, None);
-    world.directory.want(to);
+    want(world, to);
     while simulation::elapsed() < end {
         simulation::sleep(LOOK).await;
         if mended_at.take_if(|at| simulation::elapsed() >= *at).is_some() {
             world.network.mend();
-            world.directory.want(to);
+            want(world, to);
             nemesis::restart_all(world).await?;
         }
-        let groups = by_group(&world.directory.rows());
+        let groups = world.directory.rows().groups.clone();
         // Clients cost most of the time, so they work while votes change and now and then.
         let is_marked = groups.values().flatten().any(|row| row.vote_change.is_some());
         world
             .is_left_alone
             .store(!is_marked && world.random(20) > 0, Ordering::Relaxed);
-        let running = world.machines.iter().filter_map(Machine::replicator);
-        let statuses: Vec<_> = running.flat_map(|(_, replicator)| replicator.status()).collect();
+        let statuses = world.statuses();
         statuses.iter().try_for_each(check_voters)?;
         let mut is_reached = world.directory.open_groups().len() == 2 && world.directory.is_whole();
         for (&group, rows) in &groups {
@@ -189,7 +115,7 @@ async fn resize(
     }
     Err(Violation::Seats(format!(
         "no way from {from} to {to}: {:?}",
-        world.directory.rows()
+        world.directory.rows().replicas
     )))
 }
 
@@ -253,16 +179,15 @@ async fn strike(
     let victim = leading
         .filter(|_| world.random(2) == 0)
         .unwrap_or_else(|| world.pick(rows));
-    let machine = world.machines.iter().find(|machine| machine.id == victim.place.node);
-    let machine = machine.expect("a machine of the cluster");
+    let machine = world.machine(victim.place.node);
     match world.random(6) {
-        0 | 1 if lose(world, machine, rows, victim).await => "lost replica",
+        0 | 1 if lose(world, machine, victim).await => "lost replica",
         2 => {
             forget::cut_off(world, machine);
             "partition"
         }
         3 => {
-            world.directory.want(goal_before);
+            want(world, goal_before);
             "goal taken back"
         }
         4 => {
@@ -279,12 +204,13 @@ async fn strike(
 }
 
 /// Destroys a replica whenever the directory would give it up. So a run fails if the directory allows too much.
-async fn lose(world: &World, machine: &Machine, rows: &[Assignment], victim: &Assignment) -> bool {
-    let may = !victim.retired && may_retire(rows, &[victim.replica].into()).is_ok();
-    let Some((_, replicator)) = machine.replicator().filter(|_| may) else {
+async fn lose(world: &World, machine: &Machine, victim: &Assignment) -> bool {
+    let Some((_, replicator)) = machine.replicator().filter(|_| !victim.retired) else {
         return false;
     };
-    world.directory.give_up(victim.replica);
-    replicator.end_replica(victim.replica).await;
-    true
+    let is_given_up = world.directory.give_up([victim.replica]).is_ok();
+    if is_given_up {
+        replicator.end_replica(victim.replica).await;
+    }
+    is_given_up
 }

@@ -1,5 +1,6 @@
 //! The simulated cluster: nodes with memory disks, clocks that may be wrong, and starting and crashing them.
 
+use std::collections::{BTreeMap, BTreeSet};
 use std::sync::atomic::{AtomicBool, AtomicI64, Ordering};
 use std::sync::{Arc, Mutex, MutexGuard, OnceLock, PoisonError};
 use std::time::Duration;
@@ -7,14 +8,17 @@ use std::time::Duration;
 use mail_model::{GroupId, Level, NodeId, ReplicaId, ShelfId};
 use rand::{RngExt, SeedableRng, rngs::StdRng};
 use replication::simulation::{self, SimTypes};
-use replication::{Clock, GroupPlan, Incarnation, ReplicaPlace, Replicator, ReplicatorConfig, StartError, Starting};
+use replication::{
+    Clock, GroupPlan, Incarnation, ReplicaPlace, ReplicaStatus, Replicator, ReplicatorConfig, StartError, Starting,
+};
 use shelf::{Column, Crash, ErrorClass, MemDisk, ReplicaState, Shelf};
 
+use super::directory::Directory;
 use super::journal::{Journal, NEXT, Part};
 use super::level_rules::LevelRule;
 use super::network::Network;
 use super::oracle::{Oracle, Violation};
-use super::placement::{self, Directory};
+use super::placement;
 
 /// How big a cluster is simulated.
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
@@ -57,17 +61,21 @@ impl Shape {
 const LOG_KEEP_BYTES: u64 = 32 << 10;
 
 /// What runs of a node between two crashes.
-struct Running {
-    replicator: Replicator<SimTypes>,
-    shelves: Vec<Shelf>,
+#[derive(Clone)]
+pub(super) struct Running {
+    pub(super) replicator: Replicator<SimTypes>,
+    pub(super) shelves: BTreeMap<ShelfId, Shelf>,
 }
 
 /// One machine: its disks outlive what runs on it.
 pub struct Machine {
     /// The node.
     pub id: NodeId,
-    /// Its disks.
+    /// Its disks. It uses those that the directory lists.
     pub disks: Vec<(ShelfId, MemDisk)>,
+    /// Those that are destroyed, and not replaced.
+    destroyed: Mutex<BTreeSet<ShelfId>>,
+    is_destroyed: AtomicBool,
     skew_ms: Arc<AtomicI64>,
     /// The highest level that the installed program knows.
     knows: Mutex<Level>,
@@ -86,11 +94,8 @@ impl Machine {
     }
 
     /// What runs of it now.
-    pub(super) fn running(&self) -> Option<(Replicator<SimTypes>, Vec<Shelf>)> {
-        let running = lock(&self.running);
-        running
-            .as_ref()
-            .map(|running| (running.replicator.clone(), running.shelves.clone()))
+    pub(super) fn running(&self) -> Option<Running> {
+        lock(&self.running).clone()
     }
 
     /// Whether anything runs.
@@ -123,6 +128,25 @@ impl Machine {
         self.disks.iter().any(|(_, disk)| disk.level().level > knows)
     }
 
+    /// Wipes a disk and takes it out. The node goes on with its others.
+    pub(super) fn destroy_disk(&self, id: ShelfId) {
+        lock(&self.destroyed).insert(id);
+        let disks = self.disks.iter().filter(|(shelf, _)| *shelf == id);
+        disks.for_each(|(_, disk)| disk.wipe());
+        if let Some(running) = &mut *lock(&self.running)
+            && let Some(shelf) = running.shelves.remove(&id)
+        {
+            shelf.fail(ErrorClass::Link, "its disk is destroyed");
+            let replicator = running.replicator.clone();
+            simulation::spawn(async move { replicator.end_replicas_on(id).await });
+        }
+    }
+
+    /// Puts an empty disk in the place of a destroyed one.
+    pub(super) fn replace_disk(&self, id: ShelfId) {
+        lock(&self.destroyed).remove(&id);
+    }
+
     /// Sets its clock wrong by so much.
     pub fn skew(&self, ms: i64) {
         self.skew_ms.store(ms, Ordering::Relaxed);
@@ -149,13 +173,18 @@ pub fn right_time_ms() -> i64 {
     START_MS + i64::try_from(simulation::elapsed().as_millis()).unwrap_or(i64::MAX)
 }
 
+/// The same, as the directory and the planner want it.
+pub(super) fn wall_ms() -> u64 {
+    right_time_ms().unsigned_abs()
+}
+
 /// Real time for a shelf to let go of its disk. That is done by a thread, and a run that went on meanwhile would be another
 /// one each time.
 pub(super) const CLOSED_WITHIN: Duration = Duration::from_secs(60);
 
 /// Everything of a run.
 pub struct World {
-    /// The machines.
+    /// The machines, also those that are no nodes of the cluster yet, or no longer.
     pub machines: Vec<Machine>,
     /// Between them.
     pub network: Network,
@@ -180,16 +209,23 @@ impl World {
     /// Empty machines.
     #[must_use]
     pub fn new(seed: u64, shape: Shape) -> Self {
+        Self::with_spares(seed, shape, 0, 0)
+    }
+
+    /// The same, with more machines and more disks in each than the cluster is founded on.
+    pub(super) fn with_spares(seed: u64, shape: Shape, machines: usize, disks: usize) -> Self {
         let byte = |number: usize| u8::try_from(number + 1).expect("a small cluster");
-        let machines: Vec<_> = (0..shape.nodes)
+        let machines: Vec<_> = (0..shape.nodes + machines)
             .map(|node| Machine {
                 id: NodeId([byte(node); 16]),
-                disks: (0..shape.shelves)
+                disks: (0..shape.shelves + disks)
                     .map(|shelf| {
                         let id = ShelfId([byte(node) << 4 | byte(shelf); 16]);
                         (id, MemDisk::new(&format!("n{}-{}", node + 1, shelf + 1)))
                     })
                     .collect(),
+                destroyed: Mutex::default(),
+                is_destroyed: AtomicBool::new(false),
                 skew_ms: Arc::default(),
                 knows: Mutex::new(Level::KNOWN),
                 starts: Mutex::new(0),
@@ -198,7 +234,7 @@ impl World {
             .collect();
         // Node by node first, so that a group's replicas are on different nodes when there are enough.
         let places: Vec<_> = (0..shape.shelves)
-            .flat_map(|shelf| machines.iter().map(move |machine| (machine, shelf)))
+            .flat_map(|shelf| machines[..shape.nodes].iter().map(move |machine| (machine, shelf)))
             .map(|(machine, shelf)| ReplicaPlace {
                 node: machine.id,
                 shelf: machine.disks[shelf].0,
@@ -243,6 +279,24 @@ impl World {
     pub fn pick<'t, T>(&self, of: &'t [T]) -> &'t T {
         let at = usize::try_from(self.random(of.len() as u64)).expect("fits");
         &of[at]
+    }
+
+    /// The machines that the directory lists.
+    pub(super) fn members(&self) -> impl Iterator<Item = &Machine> {
+        let rows = self.directory.rows();
+        let machines = self.machines.iter();
+        machines.filter(move |machine| rows.nodes.contains(&machine.id))
+    }
+
+    pub(super) fn machine(&self, node: NodeId) -> &Machine {
+        let machine = self.machines.iter().find(|machine| machine.id == node);
+        machine.expect("a machine of this world")
+    }
+
+    /// What every replica that runs says of itself.
+    pub(super) fn statuses(&self) -> Vec<ReplicaStatus> {
+        let running = self.machines.iter().filter_map(Machine::replicator);
+        running.flat_map(|(_, replicator)| replicator.status()).collect()
     }
 
     /// Takes a rule out, before anything starts.
@@ -313,10 +367,15 @@ impl World {
     }
 
     /// Starts a node on what its disks hold. If its program is too old for them, somebody installs the newer one first.
+    /// A machine stays down if it is destroyed, or the directory does not list it.
     ///
     /// # Errors
     /// When what they hold cannot be run.
     pub async fn start(self: &Arc<Self>, machine: &Machine) -> Result<(), Violation> {
+        let rows = self.directory.rows();
+        if machine.is_destroyed.load(Ordering::Relaxed) || !rows.nodes.contains(&machine.id) {
+            return Ok(());
+        }
         if machine.is_too_old() && !self.lacks(LevelRule::ShelfSaysLevel) {
             machine.install(NEXT);
         }
@@ -333,17 +392,20 @@ impl World {
                 random: self.random(u64::MAX),
             },
             groups: self.groups.clone(),
-            shelves: std::collections::BTreeSet::new(),
+            shelves: BTreeSet::new(),
             clock,
             knows: self.takes(machine),
         });
+        replicator.set_nodes(rows.nodes.clone());
         self.network
             .plug_in(machine.id, start, machine.knows(), replicator.clone());
-        let (mut shelves, mut starting) = (Vec::new(), Vec::new());
-        for (shelf_id, disk) in &machine.disks {
-            let shelf = Shelf::simulated(disk.open()).map_err(Violation::from_shelf)?;
-            simulation::spawn(pump(shelf.clone(), disk.clone(), self.clone()));
-            simulation::spawn(keep(shelf.clone(), *shelf_id, replicator.clone()));
+        let (mut shelves, mut starting) = (BTreeMap::new(), Vec::new());
+        for (shelf_id, disk) in machine.disks.iter().filter(|(id, _)| rows.has_shelf(*id)) {
+            if lock(&machine.destroyed).contains(shelf_id) {
+                replicator.shelf_is_away(*shelf_id);
+                continue;
+            }
+            let shelf = self.open(*shelf_id, disk, &replicator)?;
             let replicas = shelf.replicas().map_err(Violation::from_shelf)?;
             for replica in replicas.iter().filter(|replica| replica.state == ReplicaState::Active) {
                 let place = ReplicaPlace {
@@ -356,7 +418,7 @@ impl World {
                     app: Arc::new(self.journal(machine)),
                 });
             }
-            shelves.push(shelf);
+            shelves.insert(*shelf_id, shelf);
         }
         for started in replicator.start_replicas(starting).await {
             match started {
@@ -373,9 +435,40 @@ impl World {
         Ok(())
     }
 
-    /// Damages every blob on one disk of the first machine: reading them there is an error from now on.
+    fn open(self: &Arc<Self>, id: ShelfId, disk: &MemDisk, node: &Replicator<SimTypes>) -> Result<Shelf, Violation> {
+        let shelf = Shelf::simulated(disk.open()).map_err(Violation::from_shelf)?;
+        simulation::spawn(pump(shelf.clone(), disk.clone(), self.clone()));
+        simulation::spawn(keep(shelf.clone(), id, node.clone()));
+        Ok(shelf)
+    }
+
+    /// A node that runs opens the shelves that it has got since its start, which are empty. It forgets the removed ones.
+    pub(super) fn follow_shelves(self: &Arc<Self>, machine: &Machine) {
+        let Some(Running { replicator, shelves }) = &mut *lock(&machine.running) else {
+            return;
+        };
+        let rows = self.directory.rows();
+        for (id, disk) in &machine.disks {
+            if !rows.has_shelf(*id) {
+                replicator.shelf_is_back(*id);
+            } else if !shelves.contains_key(id) && !lock(&machine.destroyed).contains(id) {
+                shelves.insert(*id, self.open(*id, disk, replicator).expect("an empty disk opens"));
+                replicator.shelf_is_back(*id);
+            }
+        }
+    }
+
+    /// Ends a machine for good, with all that its disks hold.
+    pub(super) fn destroy(&self, machine: &Machine) {
+        machine.is_destroyed.store(true, Ordering::Relaxed);
+        self.crash(machine, Crash::KeepAll);
+        machine.disks.iter().for_each(|(id, _)| machine.destroy_disk(*id));
+    }
+
+    /// Damages every blob on one disk of the cluster, the first one: reading them there is an error from now on.
     pub fn damage_blobs(&self) {
-        let (_, disk) = &self.machines[0].disks[0];
+        let (rows, mut disks) = (self.directory.rows(), self.members().flat_map(|machine| &machine.disks));
+        let (_, disk) = disks.find(|(id, _)| rows.has_shelf(*id)).expect("a node has a shelf");
         for key in disk.keys(Column::Blob) {
             disk.corrupt(Column::Blob, &key);
         }
@@ -388,7 +481,7 @@ impl World {
         let shelves = running
             .iter()
             .filter_map(|running| running.as_ref())
-            .flat_map(|running| &running.shelves);
+            .flat_map(|running| running.shelves.values());
         shelves.filter_map(|shelf| Some(shelf.incidents().last()?.number)).sum()
     }
 

@@ -5,6 +5,7 @@ use std::sync::Arc;
 use std::sync::atomic::Ordering;
 use std::time::Duration;
 
+use chaos_tests::sim::growth::{self, Change, Consent};
 use chaos_tests::sim::journal::NEXT;
 use chaos_tests::sim::level_rules::{self, LevelRule};
 use chaos_tests::sim::rules::{self, Rule};
@@ -63,6 +64,34 @@ fn groups_are_added_and_resized_with_a_fault_at_each_step() {
     }
     for what in sim::seats::MOMENTS.iter().chain(&["lost replica", "goal taken back"]) {
         assert!(struck.contains_key(what), "no {what}: {struck:?}");
+    }
+}
+
+#[test]
+fn nodes_and_shelves_are_added_drained_removed_and_replaced_with_a_fault_at_each_step() {
+    let mut struck = BTreeMap::new();
+    for seed in 900..902 {
+        let report = growth::run(seed).unwrap_or_else(|violation| panic!("seed {seed}: {violation}"));
+        assert!(
+            report.acknowledged > 100 && report.successions >= 10,
+            "seed {seed}: {report:?}"
+        );
+        struck.extend(report.faults);
+    }
+    for what in growth::MOMENTS.iter().chain(&["power cut", "lost disk"]) {
+        assert!(struck.contains_key(what), "no {what}: {struck:?}");
+    }
+}
+
+#[test]
+fn a_change_that_takes_a_risk_is_seen_to_weaken_a_group() {
+    for (change, consent, seen) in [
+        (Change::ExchangeNode, Consent::RiskyDrain, "share a node"),
+        (Change::RemoveNode, Consent::RiskyRemoval, "is given up"),
+    ] {
+        let outcome = growth::run_changes(902, &[change], consent);
+        let is_seen = matches!(&outcome, Err(Violation::Weakened { what, .. }) if what.contains(seen));
+        assert!(is_seen, "{change:?}: {outcome:?}");
     }
 }
 

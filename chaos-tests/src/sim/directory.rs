@@ -1,0 +1,246 @@
+//! The directory of a simulated cluster: the product's state machine, with its commands and refusals, on one replica in memory.
+//!
+//! The simulator has no system group. So every machine reads the latest rows at once, and no fault reaches them.
+
+use std::collections::{BTreeMap, BTreeSet};
+use std::sync::atomic::{AtomicBool, AtomicUsize, Ordering};
+use std::sync::{Arc, Mutex};
+
+use directory::{
+    AdvanceReplica, ChangeError, DirectoryCommand, DirectoryMachine, DrainShelf, Found, NewNode, NewReplica, NewShelf,
+    Read, Rejection, RetireReplicas, Topology,
+};
+use futures::FutureExt;
+use mail_model::{ClusterId, GroupId, Level, LevelMark, NodeId, ReplicaId, ShelfId};
+use placement::{
+    Assignment, GroupPlan, Groups, Labels, ReplicaPlace, Spot, Stage, by_group, is_whole, vacancies, wanted_members,
+};
+use replication::testing::{MemoryGroups, MemoryReplica};
+
+use super::levels::Levels;
+use super::world::{World, lock, wall_ms};
+
+/// A founding has to name a replica of the system group. That one is on no machine, and [`Rows`] leaves it out.
+const NOWHERE: (ReplicaId, ReplicaPlace) = (
+    ReplicaId(10_000),
+    ReplicaPlace {
+        node: NodeId([0; 16]),
+        shelf: ShelfId([0; 16]),
+    },
+);
+
+/// See the module.
+pub struct Directory {
+    system_group: Arc<MemoryGroups<DirectoryMachine>>,
+    rows: Mutex<Arc<Rows>>,
+    successions: AtomicUsize,
+    /// Whether intact replicas move. They do while faults go on, and stand still while the oracle looks at them.
+    pub(super) moves_intact: AtomicBool,
+    /// Levels of the cluster and the groups. They go one beyond those that the product's directory knows.
+    pub levels: Levels,
+}
+
+/// What the directory says at one moment.
+pub(super) struct Rows {
+    pub(super) topology: Topology,
+    pub(super) nodes: BTreeSet<NodeId>,
+    pub(super) spots: Vec<Spot>,
+    pub(super) replicas: Vec<Assignment>,
+    pub(super) groups: Groups,
+}
+
+impl Rows {
+    fn read(system_group: &Arc<MemoryGroups<DirectoryMachine>>) -> Self {
+        let directory = directory::Directory::new(system_group.clone());
+        let topology = at_once(directory.topology(Read::Fresh)).expect("it is in memory");
+        let topology = topology.expect("it is founded");
+        let shelves = topology.shelves.iter().filter(|info| info.id != NOWHERE.1.shelf);
+        let spots = Vec::from_iter(shelves.map(|info| Spot {
+            node: info.record.node,
+            shelf: info.id,
+            labels: Labels::default(),
+            weight: 1,
+        }));
+        let mut replicas = topology.assignments();
+        replicas.retain(|row| row.group != GroupId::SYSTEM);
+        // Only the last loss counts as recent. Otherwise the planner would wait for a human in most runs.
+        let last_ms = replicas.iter().filter_map(|row| row.lost_ms).max();
+        for row in &mut replicas {
+            row.lost_ms.take_if(|ms| Some(*ms) != last_ms);
+        }
+        Self {
+            nodes: spots.iter().map(|spot| spot.node).collect(),
+            groups: by_group(&replicas),
+            topology,
+            spots,
+            replicas,
+        }
+    }
+
+    pub(super) fn has_shelf(&self, shelf: ShelfId) -> bool {
+        self.spots.iter().any(|spot| spot.shelf == shelf)
+    }
+
+    /// The replicas that are not retired.
+    pub(super) fn live(&self) -> impl Iterator<Item = &Assignment> {
+        self.replicas.iter().filter(|row| !row.retired)
+    }
+}
+
+fn at_once<T>(call: impl Future<Output = T>) -> T {
+    call.now_or_never().expect("a group in memory waits for nothing")
+}
+
+fn founding(places: &[ReplicaPlace], groups: &[GroupPlan]) -> Found {
+    let places = || places.iter().chain([&NOWHERE.1]);
+    let names: BTreeMap<_, _> = places().map(|place| (place.node, place.node.to_string())).collect();
+    let shelf = |place: &ReplicaPlace| NewShelf {
+        id: place.shelf,
+        node: place.node,
+        name: place.shelf.to_string(),
+    };
+    let voters = groups.iter().map(|plan| (plan.group, &plan.voters[..]));
+    let voters: BTreeMap<_, _> = voters.chain([(GroupId::SYSTEM, &[NOWHERE][..])]).collect();
+    let replicas = voters.iter().flat_map(|(&group, voters)| {
+        voters.iter().map(move |(id, place)| NewReplica {
+            id: *id,
+            group,
+            shelf: place.shelf,
+            learner: false,
+        })
+    });
+    Found {
+        cluster: ClusterId([1; 16]),
+        version: 1,
+        nodes: names.into_iter().map(|(id, name)| NewNode { id, name }).collect(),
+        shelves: places().map(shelf).collect(),
+        groups: voters.keys().copied().collect(),
+        replicas: replicas.collect(),
+        sealed_authority_key: None,
+        level: LevelMark::default(),
+        policy: None,
+    }
+}
+
+impl Directory {
+    /// As the groups are founded.
+    pub(super) fn of(places: &[ReplicaPlace], groups: &[GroupPlan]) -> Self {
+        let mut replica = MemoryReplica::new(GroupId::SYSTEM);
+        (replica.level, replica.now_ms) = (Level::KNOWN, wall_ms());
+        let system_group = Arc::new(MemoryGroups::new([replica]));
+        let directory = directory::Directory::new(system_group.clone());
+        at_once(directory.change(founding(places, groups))).expect("the shape is possible");
+        let rows = Rows::read(&system_group);
+        Self {
+            levels: Levels::of(rows.nodes.iter().copied(), rows.groups.keys().copied()),
+            rows: Mutex::new(Arc::new(rows)),
+            system_group,
+            successions: AtomicUsize::new(0),
+            moves_intact: AtomicBool::new(false),
+        }
+    }
+
+    pub(super) fn rows(&self) -> Arc<Rows> {
+        lock(&self.rows).clone()
+    }
+
+    /// Applies a command.
+    ///
+    /// # Errors
+    /// Why the directory refuses it.
+    pub(super) fn change(&self, command: impl Into<DirectoryCommand>) -> Result<(), Rejection> {
+        // No two entries have the same time, so there is one last loss.
+        self.system_group.replica(GroupId::SYSTEM, |replica| {
+            replica.now_ms = wall_ms().max(replica.now_ms + 1);
+        });
+        match at_once(directory::Directory::new(self.system_group.clone()).change(command)) {
+            Ok(_) => *lock(&self.rows) = Arc::new(Rows::read(&self.system_group)),
+            Err(ChangeError::Rejected(rejection)) => return Err(rejection),
+            Err(error) => panic!("a group in memory fails: {error}"),
+        }
+        Ok(())
+    }
+
+    /// Applies a command that was decided on the latest rows. Panics if the directory refuses it.
+    #[track_caller]
+    pub(super) fn enter(&self, command: impl Into<DirectoryCommand>) {
+        let command = command.into();
+        assert_eq!(self.change(command.clone()), Ok(()), "{command:?}");
+    }
+
+    /// Gives replicas up: all of them, or none if a group needs one.
+    pub(super) fn give_up(&self, replicas: impl IntoIterator<Item = ReplicaId>) -> Result<(), Rejection> {
+        self.change(RetireReplicas {
+            replicas: replicas.into_iter().collect(),
+            accept_data_loss: false,
+        })
+    }
+
+    /// A replica has come to a stage, unless it was given up meanwhile.
+    pub(super) fn advance(&self, replica: ReplicaId, stage: Stage) {
+        let rows = self.rows();
+        let Some(row) = rows.live().find(|row| row.replica == replica && row.stage < stage) else {
+            return;
+        };
+        self.enter(AdvanceReplica { replica, stage });
+        if stage == Stage::Member && row.succeeds.is_some() {
+            self.successions.fetch_add(1, Ordering::Relaxed);
+        }
+    }
+
+    /// How many successors have taken a place.
+    #[must_use]
+    pub fn successions(&self) -> usize {
+        self.successions.load(Ordering::Relaxed)
+    }
+
+    /// Whether every group has all its replicas, and none is on its way.
+    #[must_use]
+    pub fn is_whole(&self) -> bool {
+        self.rows().groups.iter().all(|(group, rows)| is_whole(rows, *group))
+    }
+
+    /// What is on its way, and whose place is vacant.
+    pub(super) fn in_motion(&self) -> Vec<Assignment> {
+        let all = self.rows();
+        let vacant = all.groups.iter().flat_map(|(group, rows)| vacancies(rows, *group));
+        let on_its_way = all.live().filter(|row| row.stage != Stage::Member);
+        vacant.chain(on_its_way.copied()).collect()
+    }
+
+    /// The groups that take requests.
+    pub(super) fn open_groups(&self) -> Vec<GroupId> {
+        let rows = self.rows();
+        let (groups, forming) = (rows.groups.keys(), &rows.topology.seats.forming);
+        groups.filter(|group| !forming.contains(group)).copied().collect()
+    }
+
+    /// Lets intact replicas move, or stops that. Cancels every drain.
+    pub(super) fn let_intact_move(&self, may_move: bool) {
+        self.moves_intact.store(may_move, Ordering::Relaxed);
+        self.drain_only(None);
+    }
+
+    /// Drains a shelf of `group`, in place of the last one. Returns whether the group has another shelf to move to.
+    pub(super) fn drain(&self, world: &World, group: GroupId) -> bool {
+        let rows = self.rows();
+        let members: Vec<_> = wanted_members(&rows.replicas, group).into_values().collect();
+        let (place, _) = world.pick(&members);
+        let has_spare = rows.spots.len() > members.len();
+        self.drain_only(has_spare.then_some(place.shelf));
+        has_spare
+    }
+
+    fn drain_only(&self, wanted: Option<ShelfId>) {
+        for info in &self.rows().topology.shelves {
+            let (shelf, drained) = (info.id, Some(info.id) == wanted);
+            if info.record.drained != drained {
+                self.enter(DrainShelf {
+                    shelf,
+                    drained,
+                    accept_risk: false,
+                });
+            }
+        }
+    }
+}

@@ -1,0 +1,180 @@
+//! An administrator who changes nodes and shelves, by the commands that the product's tool has the directory apply.
+//!
+//! This one is impatient: it asks for a removal until the directory takes it, and wipes the disks in the same moment.
+
+use directory::{
+    AddNode, AddShelf, AddedShelf, DrainNode, DrainShelf, NodeAddress, RemoveNode, RemoveShelf, ShelfTraits,
+    SteerRebalance,
+};
+use mail_model::{NodeId, ShelfId};
+use placement::{Assignment, Labels, Pace, RebalanceState, ReplicaPlace, Steer};
+
+use super::{Change, Consent, SHAPE};
+use crate::sim::directory::Rows;
+use crate::sim::world::{Machine, World};
+
+/// One step of a [`Change`].
+#[derive(Clone, Copy, Debug, PartialEq, Eq)]
+pub(super) enum Step {
+    /// A machine becomes a node, in the place of another one if that is named.
+    AddNode(NodeId, Option<NodeId>),
+    AddShelf(ReplicaPlace),
+    Rebalance,
+    /// Waits until the rebalance is over and has brought a replica there.
+    AwaitShare(Part),
+    Drain(Part),
+    /// Leaves the planner alone for a while, without a fault.
+    Watch,
+    Remove(Part),
+    /// An accident.
+    Lose(Part),
+    ReplaceShelf(ReplicaPlace),
+}
+
+/// What a step is about.
+#[derive(Clone, Copy, Debug, PartialEq, Eq)]
+pub(super) enum Part {
+    Node(NodeId),
+    Shelf(ReplicaPlace),
+}
+
+impl Part {
+    /// Its replicas that are not retired.
+    pub(super) fn replicas(self, rows: &Rows) -> impl Iterator<Item = &Assignment> {
+        rows.live().filter(move |row| match self {
+            Self::Node(node) => row.place.node == node,
+            Self::Shelf(place) => row.place == place,
+        })
+    }
+
+    fn destroy(self, world: &World) {
+        match self {
+            Self::Node(node) => world.destroy(world.machine(node)),
+            Self::Shelf(place) => world.machine(place.node).destroy_disk(place.shelf),
+        }
+    }
+}
+
+impl Change {
+    /// Chooses the machines and disks, and returns the steps in their order.
+    pub(super) fn steps(self, world: &World) -> Vec<Step> {
+        let rows = world.directory.rows();
+        let places = Vec::from_iter(rows.live().map(|row| row.place));
+        let used = *world.pick(&places);
+        let (node, shelf) = (Part::Node(used.node), Part::Shelf(used));
+        match self {
+            Self::AddNode => {
+                let new = unused_machine(world, &rows).id;
+                vec![
+                    Step::AddNode(new, None),
+                    Step::Rebalance,
+                    Step::AwaitShare(Part::Node(new)),
+                ]
+            }
+            Self::AddShelf => {
+                // The fullest shelf has a replica to spare for a neighbour.
+                let load = |place: &&ReplicaPlace| Part::Shelf(**place).replicas(&rows).count();
+                let node = places.iter().max_by_key(load).expect("there are replicas").node;
+                let (shelf, _) = world.machine(node).disks[SHAPE.shelves];
+                let new = ReplicaPlace { node, shelf };
+                vec![Step::AddShelf(new), Step::Rebalance, Step::AwaitShare(Part::Shelf(new))]
+            }
+            Self::RemoveNode => vec![Step::Drain(node), Step::Remove(node)],
+            Self::RemoveShelf => vec![Step::Drain(shelf), Step::Remove(shelf)],
+            Self::ExchangeNode => {
+                let new = unused_machine(world, &rows).id;
+                vec![
+                    Step::Drain(node),
+                    Step::Watch,
+                    Step::AddNode(new, None),
+                    Step::Remove(node),
+                ]
+            }
+            Self::ReplaceNode => {
+                let new = unused_machine(world, &rows).id;
+                vec![Step::Lose(node), Step::AddNode(new, Some(used.node))]
+            }
+            Self::ReplaceShelf => vec![Step::Lose(shelf), Step::ReplaceShelf(used)],
+        }
+    }
+}
+
+fn unused_machine<'w>(world: &'w World, rows: &Rows) -> &'w Machine {
+    let removed = rows.topology.removed_nodes.len();
+    &world.machines[rows.nodes.len() + removed]
+}
+
+fn described(id: ShelfId) -> AddedShelf {
+    let (labels, weight) = (Labels::default(), 1);
+    let (name, traits) = (id.to_string(), ShelfTraits { labels, weight });
+    AddedShelf { id, name, traits }
+}
+
+impl Step {
+    /// Takes the step. Returns `false` if it is too early for that.
+    pub(super) fn take(self, world: &World, consent: Consent) -> bool {
+        let (directory, rows) = (&world.directory, world.directory.rows());
+        let (drained, accept_risk) = (true, consent == Consent::RiskyDrain);
+        match self {
+            Self::AddNode(node, replaces) => directory.enter(add_node(world.machine(node), replaces)),
+            Self::AddShelf(ReplicaPlace { node, shelf }) => {
+                let shelf = described(shelf);
+                directory.enter(AddShelf { node, shelf });
+            }
+            Self::Rebalance => {
+                let steer = Steer::Start(Some(*world.pick(&[Pace::Slow, Pace::Normal, Pace::Fast])));
+                directory.enter(SteerRebalance { steer });
+            }
+            Self::AwaitShare(part) => {
+                let is_over = rows.topology.rebalance.unwrap_or_default().state == RebalanceState::Idle;
+                return is_over && part.replicas(&rows).next().is_some();
+            }
+            Self::Drain(Part::Node(node)) => directory.enter(DrainNode {
+                node,
+                drained,
+                accept_risk,
+            }),
+            Self::Drain(Part::Shelf(ReplicaPlace { shelf, .. })) => directory.enter(DrainShelf {
+                shelf,
+                drained,
+                accept_risk,
+            }),
+            Self::Watch => {}
+            Self::Remove(part) => return remove(world, part, consent == Consent::RiskyRemoval),
+            Self::Lose(part) => part.destroy(world),
+            Self::ReplaceShelf(place) => {
+                let lost = Part::Shelf(place).replicas(&rows).map(|row| row.replica);
+                assert_eq!(directory.give_up(lost), Ok(()), "one loss leaves every majority");
+                world.machine(place.node).replace_disk(place.shelf);
+            }
+        }
+        true
+    }
+}
+
+fn add_node(machine: &Machine, replaces: Option<NodeId>) -> AddNode {
+    let disks = &machine.disks[..SHAPE.shelves];
+    AddNode {
+        node: machine.id,
+        name: machine.id.to_string(),
+        address: NodeAddress {
+            host: machine.id.to_string(),
+            node_port: None,
+            admin_port: None,
+        },
+        shelves: disks.iter().map(|(id, _)| described(*id)).collect(),
+        replaces,
+    }
+}
+
+fn remove(world: &World, part: Part, give_up: bool) -> bool {
+    let taken = match part {
+        Part::Node(node) => world.directory.change(RemoveNode {
+            node,
+            give_up,
+            is_refused: false,
+        }),
+        Part::Shelf(ReplicaPlace { shelf, .. }) => world.directory.change(RemoveShelf { shelf, give_up }),
+    };
+    taken.inspect(|()| part.destroy(world)).is_ok()
+}

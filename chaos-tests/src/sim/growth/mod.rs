@@ -1,0 +1,313 @@
+//! Nodes and shelves are added, drained, removed and replaced under clients. In each change, a fault strikes after every command
+//! and once at each step of a move. The directory, the planner and the steps are those of the product; [`super::strength`] watches.
+//!
+//! Invariant: an accident destroys a disk or machine only when all groups have recovered from the last one.
+
+mod admin;
+
+use std::collections::{BTreeMap, BTreeSet, VecDeque};
+use std::sync::Arc;
+use std::sync::atomic::Ordering;
+use std::time::Duration;
+
+use placement::{Assignment, ReplicaPlace, Stage};
+use rand::{SeedableRng, rngs::StdRng, seq::SliceRandom};
+use replication::{ReplicaStatus, simulation};
+use shelf::{Column, ErrorClass};
+
+use self::admin::{Part, Step};
+use super::strength::{Strength, check_bodies};
+use super::world::{Machine, World};
+use super::{Report, Shape, Violation, client, forget, nemesis, oracle};
+
+const ORDERED: &str = "at ordered";
+const PLANNED: &str = "at planned";
+const MADE: &str = "at made";
+const BODIES: &str = "at bodies coming in";
+const INSTALLED: &str = "at installed";
+const JOINT: &str = "at joint";
+const UNREPORTED: &str = "at unreported";
+const SUCCEEDED: &str = "at succeeded";
+
+/// When faults strike: after a command of the administrator, and at the steps of a move.
+pub const MOMENTS: [&str; 8] = [ORDERED, PLANNED, MADE, BODIES, INSTALLED, JOINT, UNREPORTED, SUCCEEDED];
+
+/// Time between two looks: while a successor is being filled, and otherwise. The first is less than a round trip.
+const LOOKS: (Duration, Duration) = (Duration::from_millis(2), Duration::from_millis(50));
+/// Clients write for so long before the first change, so that a copy has bodies.
+const FILLED_FOR: Duration = Duration::from_secs(3);
+/// In so long the planner has heard that all is well, and has planned.
+const WATCHED_FOR: Duration = Duration::from_secs(3);
+/// How long one change may take, faults included. After a successor was lost, the planner balances nothing for two minutes.
+const CHANGED_WITHIN: Duration = Duration::from_secs(600);
+/// Each node has room for a second replica of a group, so the planner could weaken one.
+const SHAPE: Shape = Shape {
+    nodes: 3,
+    shelves: 2,
+    groups: 3,
+    voters: 3,
+};
+
+/// What an administrator does. Each one needs at most one more machine, or one more disk.
+#[derive(Clone, Copy, Debug, PartialEq, Eq)]
+pub enum Change {
+    /// Adds a node, and balances onto it.
+    AddNode,
+    /// Adds a shelf, and balances onto it.
+    AddShelf,
+    /// Drains and removes a node. It needs a fourth one.
+    RemoveNode,
+    /// Drains and removes a shelf.
+    RemoveShelf,
+    /// Drains a node before it adds the next one, and removes it then. Of three nodes, the drain has to wait.
+    ExchangeNode,
+    /// A machine is destroyed, and another one takes its place.
+    ReplaceNode,
+    /// A disk is destroyed, and an empty one takes its place.
+    ReplaceShelf,
+}
+
+/// What an administrator allows. Each risk takes a safety rule out.
+#[derive(Clone, Copy, Debug, PartialEq, Eq)]
+pub enum Consent {
+    /// Nothing may weaken a group.
+    Safely,
+    /// A drain has `--accept-risk`: replicas move to where they are less safe.
+    RiskyDrain,
+    /// A removal has it: voters are given up before they have moved.
+    RiskyRemoval,
+}
+
+/// Runs one seed: every change once, in an order by the seed.
+///
+/// # Errors
+/// The first thing that did not hold.
+pub fn run(seed: u64) -> Result<Report, Violation> {
+    use Change::{AddNode, AddShelf, ExchangeNode, RemoveNode, RemoveShelf, ReplaceNode, ReplaceShelf};
+    let mut changes = [
+        AddNode,
+        RemoveNode,
+        ExchangeNode,
+        ReplaceNode,
+        AddShelf,
+        RemoveShelf,
+        ReplaceShelf,
+    ];
+    changes.shuffle(&mut StdRng::seed_from_u64(seed));
+    // Three nodes have none to spare.
+    let at = |change| changes.iter().position(|other| *other == change).unwrap_or_default();
+    let (added, removed) = (at(AddNode), at(RemoveNode));
+    if removed < added {
+        changes.swap(added, removed);
+    }
+    run_changes(seed, &changes, Consent::Safely)
+}
+
+/// Runs one seed with these changes, of which no two are the same.
+///
+/// # Errors
+/// The first thing that did not hold.
+pub fn run_changes(seed: u64, changes: &[Change], consent: Consent) -> Result<Report, Violation> {
+    simulation::run(seed, async move {
+        let world = Arc::new(World::with_spares(seed, SHAPE, 3, 1));
+        world.start_all().await?;
+        let load = client::start(&world);
+        simulation::sleep(FILLED_FOR).await;
+        world.directory.let_intact_move(true);
+        let (mut strength, mut faults) = (Strength::new(SHAPE.voters), BTreeMap::new());
+        for change in changes {
+            let course = Course {
+                world: &world,
+                strength: &mut strength,
+                faults: &mut faults,
+                consent,
+                steps: change.steps(&world).into(),
+                step_at: Duration::ZERO,
+                spared: MOMENTS.into(),
+                arriving: Vec::new(),
+                mended_at: None,
+            };
+            course.run().await?;
+        }
+        world.directory.let_intact_move(false);
+        load.stop().await;
+        nemesis::heal(&world).await?;
+        Ok(Report {
+            faults,
+            successions: world.directory.successions(),
+            ..oracle::scan(&world).await?
+        })
+    })
+}
+
+/// One change on its way.
+struct Course<'a> {
+    world: &'a Arc<World>,
+    strength: &'a mut Strength,
+    faults: &'a mut BTreeMap<&'static str, usize>,
+    consent: Consent,
+    /// What the administrator has still to do, and when the next of it.
+    steps: VecDeque<Step>,
+    step_at: Duration,
+    /// The moments at which no fault has struck yet.
+    spared: BTreeSet<&'static str>,
+    /// The successors that were on their way at the last look.
+    arriving: Vec<Assignment>,
+    /// When the machines start and the network is mended.
+    mended_at: Option<Duration>,
+}
+
+impl Course<'_> {
+    /// Goes on until all steps are taken, and every group is as strong as before.
+    async fn run(mut self) -> Result<(), Violation> {
+        let (world, end) = (self.world, simulation::elapsed() + CHANGED_WITHIN);
+        while simulation::elapsed() < end {
+            let is_filled = self.arriving.iter().any(|row| row.stage == Stage::Joining);
+            let is_close = !self.arriving.is_empty() && (is_filled || self.spared.contains(MADE));
+            // Clients cost most of the time, so they work while replicas move and now and then.
+            let is_left_alone = world.random(if is_filled && self.mended_at.is_none() { 2 } else { 20 }) > 0;
+            world.is_left_alone.store(is_left_alone, Ordering::Relaxed);
+            simulation::sleep(if is_close { LOOKS.0 } else { LOOKS.1 }).await;
+            if self.mended_at.take_if(|at| simulation::elapsed() >= *at).is_some() {
+                world.network.mend();
+                nemesis::restart_all(world).await?;
+                check_bodies(world)?;
+            }
+            let statuses = world.statuses();
+            self.strength.look(&world.directory.rows(), &statuses)?;
+            self.strike_moves(&statuses);
+            self.administer();
+            if self.steps.is_empty() && self.mended_at.is_none() && self.is_safe() {
+                return check_bodies(world);
+            }
+        }
+        let (steps, moving) = (self.steps, nemesis::not_settled(world));
+        Err(Violation::Unfinished(format!("{steps:?} are left, and {moving:?}")))
+    }
+
+    fn is_safe(&self) -> bool {
+        self.strength.is_full() && self.world.directory.is_whole()
+    }
+
+    /// Takes the next step of the administrator, if it is time.
+    fn administer(&mut self) {
+        let (world, now) = (self.world, simulation::elapsed());
+        let Some(&step) = self.steps.front().filter(|_| now >= self.step_at) else {
+            return;
+        };
+        if let Step::Lose(part) = step {
+            self.strength.note_accident(part.replicas(&world.directory.rows()));
+        }
+        if step == Step::Watch && self.mended_at.is_some() || !step.take(world, self.consent) {
+            return;
+        }
+        self.steps.pop_front();
+        self.step_at = now + if step == Step::Watch { WATCHED_FOR } else { self.pause() };
+        if !matches!(step, Step::AwaitShare(_) | Step::Watch) {
+            let place = world.pick(&world.directory.rows().spots).place();
+            self.strike(ORDERED, place);
+        }
+    }
+
+    /// Now and then longer than the planner waits for a shelf that is away.
+    fn pause(&self) -> Duration {
+        let ms_max = if self.world.random(8) == 0 { 12_000 } else { 2_000 };
+        Duration::from_millis(self.world.random(ms_max))
+    }
+
+    /// Strikes at a move that is at a step which was spared so far: its successor, the replica that leaves, or their leader.
+    fn strike_moves(&mut self, statuses: &[ReplicaStatus]) {
+        let (world, rows) = (self.world, self.world.directory.rows());
+        let arriving = rows.live().filter(|row| row.stage != Stage::Member);
+        let before = std::mem::replace(&mut self.arriving, arriving.copied().collect());
+        let was_arriving = |row: &&Assignment| before.iter().any(|other| other.replica == row.replica);
+        for row in rows.live().filter(was_arriving) {
+            let leader = self.strength.leader(statuses, row.group);
+            let moment = moment(world, row, statuses, leader);
+            if !self.spared.remove(moment) {
+                continue;
+            }
+            let involved = [Some(row.replica), row.succeeds, leader.map(|leader| leader.replica)];
+            let involved = rows.replicas.iter().filter(|row| involved.contains(&Some(row.replica)));
+            let mut places = Vec::from_iter(involved.map(|row| row.place));
+            places.retain(|place| rows.has_shelf(place.shelf));
+            return match moment {
+                BODIES | INSTALLED => self.strike(moment, row.place),
+                _ => self.strike(moment, *world.pick(&places)),
+            };
+        }
+    }
+
+    fn strike(&mut self, moment: &'static str, place: ReplicaPlace) {
+        let (world, machine) = (self.world, self.world.machine(place.node));
+        // A crash takes the bodies that a copy has not flushed; a partition would not.
+        let kinds = if [BODIES, INSTALLED].contains(&moment) { 3 } else { 5 };
+        let fault = match world.random(kinds) {
+            0 => {
+                world.machines.iter().for_each(|machine| crash(world, machine));
+                "power cut"
+            }
+            3 => {
+                forget::cut_off(world, machine);
+                "partition"
+            }
+            4 if moment != ORDERED && self.may_lose_a_disk() => {
+                self.steps.push_front(Step::ReplaceShelf(place));
+                self.steps.push_front(Step::Lose(Part::Shelf(place)));
+                self.step_at = Duration::ZERO;
+                "lost disk"
+            }
+            _ => {
+                crash(world, machine);
+                "crash"
+            }
+        };
+        for what in [moment, fault] {
+            *self.faults.entry(what).or_default() += 1;
+        }
+        self.mended_at = Some(simulation::elapsed() + self.pause());
+    }
+
+    fn may_lose_a_disk(&self) -> bool {
+        let is_of_accident =
+            |step: &Step| matches!(step, Step::Lose(_) | Step::ReplaceShelf(_) | Step::AddNode(_, Some(_)));
+        self.strength.is_full() && !self.steps.iter().any(is_of_accident)
+    }
+}
+
+/// Also ends the tasks that work the old shelves. A run has dozens of crashes, and idle ones would take most of its time.
+fn crash(world: &World, machine: &Machine) {
+    let running = machine.running();
+    world.crash(machine, nemesis::some_crash(world));
+    for shelf in running.iter().flat_map(|running| running.shelves.values()) {
+        shelf.fail(ErrorClass::Closed, "its node has crashed");
+    }
+}
+
+/// The step at which a successor is.
+fn moment(world: &World, row: &Assignment, all: &[ReplicaStatus], leader: Option<&ReplicaStatus>) -> &'static str {
+    let mut members = leader.iter().flat_map(|leader| &leader.members);
+    let votes = members.find_map(|(replica, _, votes)| (*replica == row.replica).then_some(*votes));
+    let (votes, own) = (
+        votes.unwrap_or_default(),
+        all.iter().find(|own| own.replica == row.replica),
+    );
+    match row.stage {
+        Stage::Planned => PLANNED,
+        Stage::Member => SUCCEEDED,
+        Stage::Joining if votes.old => UNREPORTED,
+        Stage::Joining if votes.new => JOINT,
+        Stage::Joining if own.is_some_and(|own| own.applied_index > 0) => INSTALLED,
+        Stage::Joining if own.is_some() && has_bodies(world, row) => BODIES,
+        Stage::Joining => MADE,
+    }
+}
+
+/// The keys of a replica begin with its id.
+fn has_bodies(world: &World, row: &Assignment) -> bool {
+    let disks = world.machine(row.place.node).disks.iter();
+    let mut keys = disks
+        .filter(|(id, _)| *id == row.place.shelf)
+        .flat_map(|(_, disk)| disk.keys(Column::Blob));
+    keys.any(|key| key.starts_with(&row.replica.0.to_be_bytes()))
+}

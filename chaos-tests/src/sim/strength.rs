@@ -1,0 +1,155 @@
+//! Checks that no step of a move weakens a group. It goes by the members that leaders have and by what disks hold, and asks the
+//! planner nothing.
+//!
+//! Invariants that it checks, for the old and for the new voters of a joint membership
+//! - A group keeps its number of voters, and no voter is given up unless an accident has destroyed it.
+//! - A new voter has applied all that its group had committed when it was planned.
+//! - Voters are on different nodes. Only while a group recovers from an accident may two share one.
+//! - A replica has every body that its state refers to on its own disk, also after a power cut.
+
+use std::collections::{BTreeMap, BTreeSet};
+
+use mail_model::{GroupId, LogIndex, ReplicaId, Votes};
+use placement::Assignment;
+use replication::{ReplicaStatus, StateMachine};
+use shelf::{ReplicaState, Shelf, ShelfError};
+
+use super::directory::Rows;
+use super::journal::Journal;
+use super::oracle::Violation;
+use super::world::World;
+
+/// See the module.
+pub(super) struct Strength {
+    voters: usize,
+    /// The highest term and committed entry that were seen of each group.
+    reached: BTreeMap<GroupId, (u64, u64)>,
+    /// The entry that each replica has to apply before it votes; `None` once it was seen to vote.
+    owed: BTreeMap<ReplicaId, Option<u64>>,
+    destroyed: BTreeSet<ReplicaId>,
+    recovering: BTreeSet<GroupId>,
+}
+
+impl Strength {
+    /// For groups of so many voters, each on a node of its own.
+    pub(super) fn new(voters: usize) -> Self {
+        Self {
+            voters,
+            reached: BTreeMap::new(),
+            owed: BTreeMap::new(),
+            destroyed: BTreeSet::new(),
+            recovering: BTreeSet::new(),
+        }
+    }
+
+    /// An accident destroys these replicas.
+    pub(super) fn note_accident<'r>(&mut self, rows: impl Iterator<Item = &'r Assignment>) {
+        for row in rows {
+            self.destroyed.insert(row.replica);
+            self.recovering.insert(row.group);
+        }
+    }
+
+    /// Whether all groups have recovered from the last accident.
+    pub(super) fn is_full(&self) -> bool {
+        self.recovering.is_empty()
+    }
+
+    /// The leader of a group, unless a later term was seen: an old leader knows old members.
+    pub(super) fn leader<'s>(&self, statuses: &'s [ReplicaStatus], group: GroupId) -> Option<&'s ReplicaStatus> {
+        let (term, _) = self.reached.get(&group)?;
+        let mut leading = statuses.iter().filter(|status| status.group == group && status.leads);
+        leading.find(|status| status.term == *term)
+    }
+
+    /// Looks at the voters of all groups.
+    pub(super) fn look(&mut self, rows: &Rows, statuses: &[ReplicaStatus]) -> Result<(), Violation> {
+        for status in statuses {
+            let (term, committed) = self.reached.entry(status.group).or_default();
+            (*term, *committed) = (status.term.max(*term), status.committed_index.max(*committed));
+        }
+        for row in &rows.replicas {
+            let (_, committed) = self.reached.get(&row.group).copied().unwrap_or_default();
+            self.owed.entry(row.replica).or_insert(row.succeeds.map(|_| committed));
+        }
+        for (&group, rows) in &rows.groups {
+            if let Some(leader) = self.leader(statuses, group) {
+                let checked = self.check_new_voters(leader, statuses);
+                let checked = checked.and_then(|()| self.check_voters(leader, rows));
+                checked.map_err(|what| Violation::Weakened { group, what })?;
+            }
+        }
+        Ok(())
+    }
+
+    fn check_new_voters(&mut self, leader: &ReplicaStatus, statuses: &[ReplicaStatus]) -> Result<(), String> {
+        for (replica, ..) in leader.members.iter().filter(|(.., votes)| votes.any()) {
+            let owed = self.owed.insert(*replica, None).flatten();
+            let status = statuses.iter().find(|status| status.replica == *replica);
+            if let Some((status, owed)) = status.zip(owed).filter(|(status, owed)| status.applied_index < *owed) {
+                let applied = status.applied_index;
+                return Err(format!("replica {replica} votes with {applied} entries of {owed}"));
+            }
+        }
+        Ok(())
+    }
+
+    fn check_voters(&mut self, leader: &ReplicaStatus, rows: &[Assignment]) -> Result<(), String> {
+        let sides: [fn(Votes) -> bool; 2] = [|votes| votes.old, |votes| votes.new];
+        let mut survives = self.voters;
+        for has_vote in sides {
+            let mut voters = leader.members.clone();
+            voters.retain(|(.., votes)| has_vote(*votes));
+            if voters.len() != self.voters {
+                return Err(format!("it has {} voters", voters.len()));
+            }
+            voters.retain(|(replica, ..)| !self.destroyed.contains(replica));
+            let is_live = |replica| rows.iter().any(|row| row.replica == replica && !row.retired);
+            if let Some((replica, ..)) = voters.iter().find(|(replica, ..)| !is_live(*replica)) {
+                return Err(format!("its intact voter {replica} is given up"));
+            }
+            let nodes: BTreeSet<_> = voters.iter().map(|(_, place, _)| place.node).collect();
+            survives = survives.min(nodes.len());
+        }
+        if survives + usize::from(self.recovering.contains(&leader.group)) < self.voters {
+            return Err(format!("its voters share a node: {:?}", leader.members));
+        }
+        // Until the directory says so, too, another leader may come with the members of before.
+        let live = rows.iter().filter(|row| !row.retired).map(|row| row.replica);
+        let members = leader.members.iter().map(|(replica, ..)| *replica);
+        if survives == self.voters && live.eq(members) && placement::is_whole(rows, leader.group) {
+            self.recovering.remove(&leader.group);
+        }
+        Ok(())
+    }
+}
+
+/// Looks for the bodies of all replicas on open shelves. A read by a client would fetch a missing one from another replica.
+pub(super) fn check_bodies(world: &World) -> Result<(), Violation> {
+    for machine in &world.machines {
+        for shelf in machine.running().iter().flat_map(|running| running.shelves.values()) {
+            let found = missing_body(shelf, world.journal(machine)).map_err(Violation::from_shelf)?;
+            if let Some((group, replica, index)) = found {
+                let what = format!("replica {replica} lacks the body of entry {index}");
+                return Err(Violation::Weakened { group, what });
+            }
+        }
+    }
+    Ok(())
+}
+
+fn missing_body(shelf: &Shelf, journal: Journal) -> Result<Option<(GroupId, ReplicaId, LogIndex)>, ShelfError> {
+    for info in shelf
+        .replicas()?
+        .iter()
+        .filter(|info| info.state == ReplicaState::Active)
+    {
+        let view = shelf.replica(info.id)?.state_view()?;
+        for index in journal.live_blobs(&view, LogIndex(0), usize::MAX)? {
+            if view.blob(index)?.is_none() {
+                return Ok(Some((info.group, info.id, index)));
+            }
+        }
+    }
+    Ok(None)
+}
