@@ -39,6 +39,7 @@ fn nodes_and_shelves_are_added_drained_removed_replaced_and_refused_under_client
     add_a_node_while_another_is_away(&mut cluster);
     exchange_a_shelf(&cluster);
     drain_and_remove_a_node(&cluster);
+    replace_a_lost_disk(&cluster);
     replace_a_lost_node(&mut cluster);
     refuse_a_running_node(&cluster);
 
@@ -96,6 +97,27 @@ fn exchange_a_shelf(cluster: &Cluster) {
     expect(cluster, "shelf remove n1/shelf1", 0, "is removed");
     eventually(cluster, "shelf show n1/shelf1", 1, "has no shelf");
     expect(cluster, "shelf add n1/shelf1", 1, "empty the directory first");
+}
+
+/// It is the only shelf of the node that serves the clients.
+fn replace_a_lost_disk(cluster: &Cluster) {
+    let replicas = || {
+        let shown = cluster.told(&["shelf", "show", "n1/b"]);
+        let replicas = shown["replicas"].as_array().expect("a list").iter();
+        Vec::from_iter(replicas.map(|replica| replica["replica"].clone()))
+    };
+    cluster.wait_until_whole();
+    let (dir, old) = (cluster.node_dir(1).join("b"), replicas());
+    expect(cluster, "shelf replace n1/b", 1, "is in use");
+    fs::rename(&dir, cluster.dir().join("lost-disk")).expect("it is on the same disk");
+    cluster.wait_for_shelf(1, 1, &["link-down"]);
+    fs::create_dir(&dir).expect("it is new");
+    eventually(cluster, "shelf replace n1/b", 0, "n1/b");
+    until("the new disk has new replicas", || {
+        let new = replicas();
+        !new.is_empty() && new.iter().all(|replica| !old.contains(replica))
+    });
+    cluster.wait_until_whole();
 }
 
 fn drain_and_remove_a_node(cluster: &Cluster) {
