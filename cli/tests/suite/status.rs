@@ -1,9 +1,31 @@
 //! What `holdfast status` makes of nodes whose answers change while it asks.
 
-use cluster_config::admin::{Call, GetNode};
+use std::sync::Arc;
+use std::sync::atomic::{AtomicUsize, Ordering};
+
+use cluster_config::admin::{Call, GetInventory, GetNode};
+use cluster_config::keys::KeyEntry;
+use cluster_config::{FoundingPlan, Inventory};
 use serde_json::{Value, json};
 
 use super::site::Site;
+
+/// What n1 says of itself. It has the only replica of the only group.
+fn report(leads: bool) -> String {
+    let report = json!({
+        "cluster": "c", "node": "n1", "version": "1", "pid": 1, "uptime_s": 1, "shelves": [], "dead_nodes": [],
+        "last_group": 0, "workers": [], "crowding": [],
+        "replicas": [{
+            "replica": 1, "group": 0, "leads": leads, "term": 1, "committed_index": 1, "applied_index": 1,
+            "members": [{"replica": 1, "node": "n1", "shelf": "a", "votes": true, "voted": true}],
+        }],
+    });
+    report.to_string()
+}
+
+fn status(site: &Site) -> Value {
+    serde_json::from_slice(&site.output(&["status", "--json"]).stdout).unwrap()
+}
 
 /// The leader that it shows for a group whose only replica leads after so many looks.
 fn leader_after(looks: usize) -> Value {
@@ -11,22 +33,44 @@ fn leader_after(looks: usize) -> Value {
     site.close(1);
     site.play(0, move |path| {
         asked += usize::from(path == GetNode::PATH);
-        let report = json!({
-            "cluster": "c", "node": "n1", "version": "1", "pid": 1, "uptime_s": 1, "shelves": [], "dead_nodes": [],
-            "last_group": 0, "workers": [], "crowding": [],
-            "replicas": [{
-                "replica": 1, "group": 0, "leads": asked > looks, "term": 1, "committed_index": 1, "applied_index": 1,
-                "members": [{"replica": 1, "node": "n1", "shelf": "a", "votes": true, "voted": true}],
-            }],
-        });
-        Some((200, report.to_string()))
+        Some((200, report(asked > looks)))
     });
-    let status: Value = serde_json::from_slice(&site.output(&["status", "--json"]).stdout).unwrap();
-    status["groups"][0]["leader"].clone()
+    status(&site)["groups"][0]["leader"].clone()
 }
 
 #[test]
 fn a_hand_over_is_no_outage_unless_it_lasts() {
     assert_eq!(leader_after(1), "n1/a");
     assert_eq!(leader_after(usize::MAX), Value::Null);
+}
+
+#[test]
+fn a_node_is_told_nothing_from_the_moment_that_the_tool_hears_of_a_later_key() {
+    let (mut site, calls) = (Site::new(), Arc::new(AtomicUsize::new(0)));
+    let mut inventory = Inventory::of(&FoundingPlan::load(&site.path("n1")).unwrap());
+    inventory.keys.push(KeyEntry {
+        node: inventory.nodes[0].id,
+        admission: u64::MAX / 2,
+        renewals: 0,
+        fingerprint: [7; 32],
+    });
+    let (inventory, counted) = (json!(inventory).to_string(), calls.clone());
+    site.close(1);
+    site.play(0, move |path| {
+        counted.fetch_add(1, Ordering::Relaxed);
+        // Without a leader, the same command asks again.
+        Some((
+            200,
+            if path == GetInventory::PATH {
+                inventory.clone()
+            } else {
+                report(false)
+            },
+        ))
+    });
+    let reason = status(&site)["nodes"][0]["reason"].to_string();
+    assert!(reason.contains("a key that no longer counts"), "{reason}");
+    site.run(&["shelf", "show", "n1/shelf1"])
+        .assert_is(1, &["a key that no longer counts"]);
+    assert_eq!(calls.load(Ordering::Relaxed), 2, "only the first two calls are sent");
 }

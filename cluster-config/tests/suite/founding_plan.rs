@@ -203,4 +203,13 @@ fn an_inventory_keeps_the_later_key_of_each_node() {
         assert_eq!(known.merged(&recovered).keys, known.keys);
     }
     assert_eq!(known.merged(&with((0, 10), 30, 0)), with((0, 10), 30, 0));
+    let refused = Inventory {
+        removed: vec![FormerNode {
+            id: founded.nodes[0].id,
+            name: founded.nodes[0].name.clone(),
+            is_refused: true,
+        }],
+        ..with((0, 10), 20, 1)
+    };
+    assert_eq!(known.merged(&refused).keys, []);
 }

@@ -4,7 +4,7 @@
 use std::collections::HashSet;
 use std::net::UdpSocket;
 use std::sync::Arc;
-use std::sync::atomic::{AtomicU32, Ordering};
+use std::sync::atomic::{AtomicBool, AtomicU32, Ordering};
 use std::task::{Context, Poll, Waker};
 use std::time::{Duration, Instant};
 
@@ -649,4 +649,16 @@ async fn a_key_that_stops_counting_loses_its_connections_both_ways() {
     let error = inward.await.expect("it ends").expect_err("it is cut").to_string();
     assert!(error.contains("no longer counts"), "{error}");
     assert_eq!(a.call(2, Class::Log, request(b'e', 1)).await, unreachable(2));
+}
+
+#[tokio::test]
+async fn a_key_that_stops_counting_during_the_dial_gets_no_call() {
+    let ca = Authority::new();
+    let (a, b) = (Node::start(&ca, 1), Node::start(&ca, 2));
+    a.knows(&b);
+    // It counts for the check of the handshake alone. The news came before the connection was up, and so did not find it.
+    let counts = AtomicBool::new(true);
+    a.peers.check_keys(move |_| counts.swap(false, Ordering::Relaxed));
+    assert_eq!(a.call(2, Class::Log, request(b'e', 1)).await, unreachable(2));
+    assert_eq!(b.arrived(), 0);
 }

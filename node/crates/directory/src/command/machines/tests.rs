@@ -5,7 +5,7 @@ use placement::{Stage, is_whole, vacancies};
 
 use super::*;
 use crate::testing::{Replica, announce, newcomer};
-use crate::{AdvanceReplica, DirectoryCommand, ReplaceReplica};
+use crate::{AdvanceReplica, DirectoryCommand, Envelope, NodeKey, ReplaceReplica, SealedSecret, SecretName, SetSecret};
 
 fn cluster() -> Replica {
     let mut replica = Replica::founded();
@@ -82,6 +82,40 @@ fn each_command_needs_its_level_and_writes_nothing_when_it_is_repeated() {
         }
     }
     assert_eq!(cluster.topology().machine_changes, Some(5));
+}
+
+#[test]
+fn keys_and_secrets_are_refused_below_their_level() {
+    let (node, encryption) = (NodeId([1; 16]), [2; 32]);
+    let key = NodeKey {
+        admission: 1,
+        renewals: 0,
+        fingerprint: [1; 32],
+        encryption,
+    };
+    let envelope = Envelope {
+        node,
+        key: encryption,
+        sealed: vec![3],
+    };
+    let secret = SealedSecret {
+        version: 1,
+        made_ms: 7,
+        envelopes: vec![envelope],
+        for_recovery: vec![4],
+    };
+    let (name, replaces) = (SecretName::TicketKeys, None);
+    let commands: [DirectoryCommand; 2] = [
+        SetNodeKey { node, replaces, key }.into(),
+        SetSecret { name, secret }.into(),
+    ];
+    let mut cluster = cluster();
+    for command in commands {
+        cluster.memory.level = Level::GROWTH;
+        assert!(matches!(cluster.refusal(command.clone()), Rejection::Unreadable { .. }));
+        cluster.memory.level = Level::NODE_KEYS;
+        cluster.done(command);
+    }
 }
 
 #[test]
