@@ -1,7 +1,9 @@
-//! Remembers where the disk of a shelf was mounted, so that no new shelf is made on the disk below an empty mount point.
+//! Finds signs that the disk of a new shelf is not mounted, so that no shelf is made on the disk below an empty mount point.
 //!
-//! The note is a file in the node's state directory. It is only a hint: it is not synced, and a node runs without it.
+//! A note in the node's state directory says where the disk of each shelf was mounted. It is only a hint: it is not synced, and a
+//! node runs without it. Nothing here touches the disk of another shelf, which may hang.
 
+use std::collections::BTreeMap;
 use std::ffi::OsString;
 use std::os::unix::ffi::{OsStrExt, OsStringExt};
 use std::os::unix::fs::MetadataExt;
@@ -10,39 +12,122 @@ use std::{fs, io};
 
 use shelf::ShelfConfig;
 
-fn note_of(config: &ShelfConfig) -> PathBuf {
-    config.state_dir.join(format!("mount-of-{}", config.name))
+fn note_of(config: &ShelfConfig, shelf: &str) -> PathBuf {
+    config.state_dir.join(format!("mount-of-{shelf}"))
 }
 
 /// Notes the mount point of a shelf that was just opened. Blocks.
 pub(super) fn remember(config: &ShelfConfig) -> io::Result<()> {
     let now = mount_point(&config.dir)?;
-    if remembered(config).as_ref() == Some(&now) {
+    if remembered(config, &config.name).as_ref() == Some(&now) {
         return Ok(());
     }
-    fs::write(note_of(config), now.as_os_str().as_bytes())
+    fs::write(note_of(config, &config.name), now.as_os_str().as_bytes())
 }
 
-fn remembered(config: &ShelfConfig) -> Option<PathBuf> {
-    let noted = fs::read(note_of(config)).ok().filter(|bytes| !bytes.is_empty())?;
+fn remembered(config: &ShelfConfig, shelf: &str) -> Option<PathBuf> {
+    let noted = fs::read(note_of(config, shelf))
+        .ok()
+        .filter(|bytes| !bytes.is_empty())?;
     Some(OsString::from_vec(noted).into())
 }
 
-/// Says why the disk of a shelf does not seem to be mounted, if it does not. Blocks.
-pub(super) fn doubt(config: &ShelfConfig) -> Option<String> {
-    judge(remembered(config).as_deref(), &mount_point(&config.dir).ok()?)
+/// Says why the disk of a shelf does not seem to be mounted, if it does not. `others` names shelves of this node. Blocks.
+pub(super) fn doubt(config: &ShelfConfig, others: &[String]) -> Option<String> {
+    let [fstab, mounts] = ["/etc/fstab", "/proc/self/mounts"].map(|file| fs::read(file).unwrap_or_default());
+    Place::of(config, others, &fstab, &mounts)?.doubt()
 }
 
-fn judge(before: Option<&Path>, now: &Path) -> Option<String> {
-    match before {
-        Some(before) if before != now && before.starts_with(now) => Some(format!(
-            "its old disk was at {}, and nothing is mounted there: the new shelf would be on the file system of {}",
-            before.display(),
-            now.display()
-        )),
-        None if now == Path::new("/") => Some("the new shelf would be on the system disk".to_owned()),
-        _ => None,
+/// Where a new shelf would be.
+#[derive(Default)]
+struct Place {
+    /// The mount point of the file system that would have it.
+    now: PathBuf,
+    /// That of its old disk.
+    before: Option<PathBuf>,
+    /// A mount point on its path that fstab has, and the kernel has not.
+    unmounted: Option<PathBuf>,
+    is_in_memory: bool,
+    /// What else the node keeps on that file system.
+    neighbours: Vec<String>,
+}
+
+impl Place {
+    fn of(config: &ShelfConfig, others: &[String], fstab: &[u8], mounts: &[u8]) -> Option<Self> {
+        let (now, mounts) = (mount_point(&config.dir).ok()?, mount_table(mounts));
+        let (fstab, real) = (mount_table(fstab), resolved(&config.dir));
+        let on_path = config.dir.ancestors().chain(real.ancestors());
+        let mut listed = on_path.filter(|path| fstab.contains_key(*path)).map(resolved);
+        let shelves = others
+            .iter()
+            .map(|name| (format!("shelf {name}"), remembered(config, name)));
+        let state = ("the state directory".to_owned(), mount_point(&config.state_dir).ok());
+        let neighbours = shelves.chain([state]).filter(|(_, at)| at.as_ref() == Some(&now));
+        Some(Self {
+            before: remembered(config, &config.name),
+            // A bind mount may be of the file system that it is mounted on. Only the kernel's table shows it then.
+            unmounted: listed.find(|point| is_below(point, &now) && !mounts.contains_key(point)),
+            is_in_memory: matches!(mounts.get(&now).copied(), Some(b"tmpfs" | b"ramfs")),
+            neighbours: neighbours.map(|(name, _)| name).collect(),
+            now,
+        })
     }
+
+    fn doubt(&self) -> Option<String> {
+        let now = self.now.display();
+        let instead = format!("and nothing is mounted there: the new shelf would be on the file system of {now}");
+        if let Some(point) = &self.unmounted {
+            return Some(format!("/etc/fstab has {}, {instead}", point.display()));
+        }
+        let place = match (&self.before, &self.neighbours[..]) {
+            (Some(before), _) if *before == self.now => return None,
+            (Some(before), _) if is_below(before, &self.now) => {
+                return Some(format!("its old disk was at {}, {instead}", before.display()));
+            }
+            _ if self.now == Path::new("/") => "on the system disk".to_owned(),
+            // The node shares this file system already, so somebody wants that.
+            (_, [_, _, ..]) => return None,
+            (_, [other]) => format!("on the file system of {now}, with {other}"),
+            (_, []) if self.is_in_memory => format!("in {now}, which is kept in memory"),
+            (_, []) => return None,
+        };
+        Some(format!("the new shelf would be {place}"))
+    }
+}
+
+fn is_below(path: &Path, top: &Path) -> bool {
+    path != top && path.starts_with(top)
+}
+
+/// The type of file system at each mount point, from a file in the format of fstab(5).
+fn mount_table(file: &[u8]) -> BTreeMap<PathBuf, &[u8]> {
+    let entries = file.split(|byte| *byte == b'\n').filter_map(|line| {
+        let mut fields = line.split(u8::is_ascii_whitespace).filter(|field| !field.is_empty());
+        fields.next().filter(|source| !source.starts_with(b"#"))?;
+        Some((unescaped(fields.next()?), fields.next().unwrap_or_default()))
+    });
+    entries.collect()
+}
+
+/// fstab writes a space as `\040`.
+fn unescaped(mut field: &[u8]) -> PathBuf {
+    let mut path = Vec::new();
+    while let [first, rest @ ..] = field {
+        let escape = rest.split_at_checked(3).filter(|_| *first == b'\\');
+        let escape =
+            escape.and_then(|(digits, after)| Some((u8::from_str_radix(str::from_utf8(digits).ok()?, 8).ok()?, after)));
+        let (byte, after) = escape.unwrap_or((*first, rest));
+        path.push(byte);
+        field = after;
+    }
+    OsString::from_vec(path).into()
+}
+
+/// The path without symbolic links. Its end need not exist.
+fn resolved(path: &Path) -> PathBuf {
+    let mut starts = path.ancestors();
+    let real = starts.find_map(|start| Some(start.canonicalize().ok()?.join(path.strip_prefix(start).ok()?)));
+    real.unwrap_or_else(|| path.to_owned()).components().collect()
 }
 
 /// The top directory of the file system that has `dir`, or would have it.
@@ -56,6 +141,8 @@ fn mount_point(dir: &Path) -> io::Result<PathBuf> {
 
 #[cfg(test)]
 mod tests {
+    use mail_model::{ClusterId, Level, NodeId};
+
     use super::*;
 
     #[test]
@@ -67,22 +154,93 @@ mod tests {
     }
 
     #[test]
-    fn only_a_file_system_below_the_old_mount_point_is_doubted() {
-        for (before, now, is_doubted) in [
-            (Some("/srv/a"), "/", true),
-            (Some("/srv/a"), "/srv", true),
-            (Some("/srv/a"), "/srv/a", false),
-            (Some("/srv/a"), "/srv/b", false),
-            (Some("/"), "/", false),
-            (Some("/"), "/srv/a", false),
-            (None, "/", true),
-            (None, "/srv/a", false),
+    fn a_file_system_is_doubted_unless_it_is_the_old_one_a_disk_of_its_own_or_shared_already() {
+        let state = "the state directory";
+        for (before, now, neighbours, said) in [
+            (Some("/srv/a"), "/", &[][..], Some("its old disk was at /srv/a")),
+            (Some("/srv/a"), "/srv", &[state, "shelf b"], Some("its old disk")),
+            (Some("/srv/a"), "/srv/a", &["shelf b"], None),
+            (Some("/srv/a"), "/srv/b", &[], None),
+            (Some("/"), "/", &[state], None),
+            (Some("/"), "/srv/a", &[], None),
+            (None, "/", &[state, "shelf b"], Some("on the system disk")),
+            (None, "/srv/a", &[], None),
+            (None, "/srv/b", &["shelf b"], Some("of /srv/b, with shelf b")),
+            (None, "/var", &[state], Some("of /var, with the state directory")),
+            (None, "/data", &[state, "shelf b"], None),
         ] {
-            assert_eq!(
-                judge(before.map(Path::new), Path::new(now)).is_some(),
-                is_doubted,
+            let place = Place {
+                before: before.map(PathBuf::from),
+                now: now.into(),
+                neighbours: neighbours.iter().map(ToString::to_string).collect(),
+                ..Place::default()
+            };
+            let doubt = place.doubt();
+            assert_eq!(doubt.is_some(), said.is_some(), "{before:?}, {now}: {doubt:?}");
+            assert!(
+                doubt.unwrap_or_default().contains(said.unwrap_or_default()),
                 "{before:?}, {now}"
             );
         }
+    }
+
+    fn config(state_dir: &Path, dir: &Path) -> ShelfConfig {
+        ShelfConfig {
+            name: "new".to_owned(),
+            dir: dir.to_owned(),
+            cluster: ClusterId([1; 16]),
+            node: NodeId([1; 16]),
+            state_dir: state_dir.to_owned(),
+            siblings: Vec::new(),
+            epoch: 0,
+            knows: Level::KNOWN,
+        }
+    }
+
+    #[test]
+    fn a_mount_point_of_fstab_is_missed_until_the_kernel_has_it() {
+        let dir = tempfile::tempdir().unwrap();
+        let top = dir.path().canonicalize().unwrap();
+        fs::create_dir(top.join("disk 3")).unwrap();
+        std::os::unix::fs::symlink("disk 3", top.join("link")).unwrap();
+        let line = |point: &str| format!("LABEL=a\t{}/{point}  ext4 nofail 0 2\r\n", top.display());
+        let unmounted = |path: &str, fstab: &str, mounts: &str| {
+            let place = Place::of(&config(&top, &top.join(path)), &[], fstab.as_bytes(), mounts.as_bytes()).unwrap();
+            assert!(place.unmounted.is_none() || place.doubt().unwrap().starts_with("/etc/fstab has"));
+            place.unmounted
+        };
+        let disk = line(r"disk\0403/");
+        for (path, fstab) in [
+            ("disk 3", &disk),
+            ("disk 3/data", &disk),
+            ("link/data", &disk),
+            ("link", &line("link")),
+        ] {
+            assert_eq!(unmounted(path, fstab, ""), Some(top.join("disk 3")), "{path}");
+            assert_eq!(unmounted(path, fstab, &disk), None, "{path}");
+        }
+        assert_eq!(unmounted("gone/data", &line("gone"), ""), Some(top.join("gone")));
+        assert_eq!(unmounted("disk 30", &disk, ""), None);
+        for fstab in [&format!(" #{disk}"), "/dev/a / ext4\n/dev/b none swap\nbroken\na \\9\\"] {
+            assert_eq!(unmounted("disk 3", fstab, ""), None, "{fstab}");
+        }
+    }
+
+    #[test]
+    fn neighbours_are_known_by_their_notes_and_memory_by_the_kernel() {
+        let state = tempfile::tempdir().unwrap();
+        let config = config(state.path(), Path::new("/proc/disk/data"));
+        for (shelf, point) in [("a", "/proc"), ("b", "/srv/b"), ("removed", "/proc")] {
+            fs::write(note_of(&config, shelf), point).unwrap();
+        }
+        let doubt = |others: &[String], mounts: &[u8]| Place::of(&config, others, b"", mounts).unwrap().doubt();
+        let others = ["a", "b", "unopened"].map(str::to_owned);
+        assert!(doubt(&others, b"").unwrap().ends_with("of /proc, with shelf a"));
+        assert_eq!(doubt(&others[1..], b"proc /proc proc rw 0 0"), None);
+        assert!(
+            doubt(&[], b"tmpfs /proc tmpfs rw 0 0")
+                .unwrap()
+                .ends_with("kept in memory")
+        );
     }
 }

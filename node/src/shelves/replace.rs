@@ -24,7 +24,7 @@ impl KeptShelf {
         let config = self.config.clone();
         let checking = spawn_blocking(move || match shelf::is_reserved(&config.dir) {
             true => Ok(false),
-            false => check(&config, accept_risk).map(|()| true),
+            false => check(&config, &[], accept_risk).map(|()| true),
         });
         Ok(checking.await??.then_some(Replacement { shelf: self, _turn }))
     }
@@ -38,11 +38,11 @@ impl Replacement<'_> {
     }
 }
 
-/// Whether a new shelf may be made in this directory.
-pub(super) fn check(config: &ShelfConfig, accept_risk: bool) -> anyhow::Result<()> {
+/// Whether a new shelf may be made in this directory. It should not share a file system with the shelves named in `others`.
+pub(super) fn check(config: &ShelfConfig, others: &[String], accept_risk: bool) -> anyhow::Result<()> {
     let ShelfConfig { name, dir, .. } = config;
     shelf::may_reserve(&ShelfLabel::new(name, 0), dir)?;
-    if let Some(doubt) = mount::doubt(config).filter(|_| !accept_risk) {
+    if let Some(doubt) = mount::doubt(config, others).filter(|_| !accept_risk) {
         bail!(
             "shelf {name}: {doubt}; is its disk mounted? Nothing was changed. To make it there anyway, add --accept-risk"
         );

@@ -87,6 +87,7 @@ impl Shelves {
     /// When the directory is not empty or not writable, or no disk seems to be mounted and that risk is not accepted.
     pub(crate) async fn make(&self, config: ShelfConfig, accept_risk: bool) -> anyhow::Result<ShelfId> {
         let (turn, pool) = (self.making.clone().acquire_owned().await?, self.common.pool.clone());
+        let others = Vec::from_iter(self.iter().map(|shelf| shelf.name.clone()));
         let make = move || {
             let _turn = turn;
             let (label, cluster, node) = (ShelfLabel::new(&config.name, 0), config.cluster, config.node);
@@ -95,7 +96,7 @@ impl Shelves {
             {
                 return Ok(found.shelf);
             }
-            replace::check(&config, accept_risk)?;
+            replace::check(&config, &others, accept_risk)?;
             let shelf = ShelfId(rand::random());
             shelf::reserve(&label, &config.dir)?;
             shelf::init(
