@@ -231,7 +231,11 @@ impl NodeStatus {
                     NodeState::Isolated
                 },
                 reason: if unheard_by.is_empty() {
-                    report.clock.or(report.key).or_else(|| failing(&report.workers))
+                    let troubles = [report.clock, report.inventory, report.key, failing(&report.workers)];
+                    troubles
+                        .into_iter()
+                        .flatten()
+                        .reduce(|all, next| format!("{all}; {next}"))
                 } else {
                     Some(unheard(unheard_by))
                 },
@@ -464,6 +468,7 @@ mod tests {
             seats: None,
             clock: None,
             key: None,
+            inventory: None,
             workers: Vec::new(),
             crowding: Vec::new(),
             certificates: Vec::new(),

@@ -160,6 +160,9 @@ pub struct NodeReport {
     /// What is wrong with its key, if anything is.
     #[serde(default, skip_serializing_if = "Option::is_none")]
     pub key: Option<String>,
+    /// Why it cannot save its inventory, or does not open a shelf that the cluster has for it.
+    #[serde(default, skip_serializing_if = "Option::is_none")]
+    pub inventory: Option<String>,
     /// The highest level that its program knows; absent from a node of before there were levels.
     #[serde(default)]
     pub knows: Option<u32>,

@@ -85,6 +85,7 @@ impl NodeView {
             last_group: self.plan.groups.iter().map(|group| group.id.0).max(),
             clock: self.clock_ailment(),
             key: self.key.trouble(),
+            inventory: self.machines.trouble.borrow().clone(),
             workers: self.workers.rows(),
             seats: (!known.seats.is_empty()).then(|| SeatsReport {
                 goal: known.seats.goal.into(),

@@ -260,6 +260,7 @@ mod tests {
             seats: None,
             clock: None,
             key: None,
+            inventory: None,
             workers: Vec::new(),
             crowding: Vec::new(),
             certificates: Vec::new(),

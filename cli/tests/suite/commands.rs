@@ -489,6 +489,7 @@ fn node_report() -> NodeReport {
         seats: None,
         clock: None,
         key: None,
+        inventory: None,
         workers: Vec::new(),
         crowding: Vec::new(),
         certificates: Vec::new(),

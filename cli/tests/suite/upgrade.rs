@@ -113,6 +113,7 @@ impl Played {
             seats: None,
             clock: None,
             key: None,
+            inventory: None,
             workers: Vec::new(),
             crowding: Vec::new(),
             certificates: Vec::new(),

@@ -3,6 +3,7 @@
 //! Invariant: a shelf is used only after the saved inventory names it. Else the next start would not find its replicas.
 
 use std::collections::{BTreeMap, BTreeSet};
+use std::io;
 use std::path::{Path, PathBuf};
 use std::sync::Arc;
 
@@ -27,6 +28,15 @@ pub(crate) struct Follower {
 /// For each shelf: the revision of the inventory and the opening of the shelf that the last copy was for, and its writer.
 type Copies = BTreeMap<ShelfId, (((u64, u64), u64), JoinHandle<()>)>;
 
+/// Why a turn has opened no shelf.
+#[derive(Debug, thiserror::Error)]
+enum Obstacle {
+    #[error("it cannot save its inventory: {0}")]
+    Unsaved(io::Error),
+    #[error("it cannot read its cluster file: {0:#}")]
+    File(anyhow::Error),
+}
+
 /// The cluster file as it is now.
 pub(crate) async fn read_file(file: &Path) -> anyhow::Result<ClusterConfig> {
     let file = file.to_owned();
@@ -41,12 +51,16 @@ impl Worker for Follower {
         let (mut warned, mut copies, mut is_due) = (Vec::new(), Copies::new(), true);
         loop {
             if is_due {
-                let (is_done, warnings) = self.follow().await.unwrap_or_else(|error| {
-                    (
-                        false,
-                        vec![format!("nodes and shelves cannot be brought up to date: {error:#}")],
-                    )
+                let inventory = self.machines.now();
+                let followed = self.follow().await;
+                let trouble = self.trouble(&inventory, followed.as_ref().err());
+                let is_done = followed.is_ok() && trouble.is_none();
+                let warnings = followed.unwrap_or_else(|obstacle| {
+                    vec![format!(
+                        "this node does not bring its nodes and shelves up to date: {obstacle}"
+                    )]
                 });
+                self.machines.trouble.send_replace(trouble);
                 for line in warnings.iter().filter(|line| !warned.contains(*line)) {
                     tracing::warn!("{line}");
                 }
@@ -59,8 +73,8 @@ impl Worker for Follower {
 }
 
 impl Follower {
-    /// Returns whether every shelf of this node is kept, and the warnings.
-    async fn follow(&self) -> anyhow::Result<(bool, Vec<String>)> {
+    /// Returns the warnings.
+    async fn follow(&self) -> Result<Vec<String>, Obstacle> {
         let Self {
             machines,
             shelves,
@@ -69,8 +83,8 @@ impl Follower {
         if let Some(wanted) = self.own_shelves(&machines.now()) {
             shelves.want(&wanted).await;
         }
-        let inventory = machines.save().await?;
-        let config = read_file(file).await?;
+        let inventory = machines.save().await.map_err(Obstacle::Unsaved)?;
+        let config = read_file(file).await.map_err(Obstacle::File)?;
         if let Some((entry, node)) = machines
             .own_entry(&inventory)
             .zip(config.node(machines.own.name.as_str()))
@@ -84,12 +98,29 @@ impl Follower {
                 }
             }
         }
-        let kept = shelves.iter().map(|shelf| shelf.id).collect();
         let warnings = inventory
             .differences(&config)
             .into_iter()
             .map(|line| format!("the cluster file differs from the cluster: {line}"));
-        Ok((self.own_shelves(&inventory) == Some(kept), warnings.collect()))
+        Ok(warnings.collect())
+    }
+
+    /// What `holdfast status` says after a turn that has followed `inventory`. A shelf that is not opened has no row there.
+    fn trouble(&self, inventory: &Inventory, obstacle: Option<&Obstacle>) -> Option<String> {
+        let listed = &self.machines.own_entry(inventory)?.shelves;
+        let unused = listed
+            .iter()
+            .filter(|shelf| self.shelves.iter().all(|kept| kept.id != shelf.id));
+        let unused = Vec::from_iter(unused.map(|shelf| format!("shelf {}", shelf.name))).join(" and ");
+        match (unused.is_empty(), obstacle) {
+            (true, Some(unsaved @ Obstacle::Unsaved(_))) => Some(unsaved.to_string()),
+            (true, _) => None,
+            (false, Some(obstacle)) => Some(format!("it does not use {unused}, because {obstacle}")),
+            (false, None) => Some(format!(
+                "it does not use {unused}, which {} on its machine lacks: add it there, or use holdfast shelf remove",
+                self.file.display()
+            )),
+        }
     }
 
     fn own_shelves(&self, inventory: &Inventory) -> Option<BTreeSet<ShelfId>> {

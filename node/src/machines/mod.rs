@@ -45,6 +45,8 @@ pub(crate) struct Machines {
     level: watch::Sender<Level>,
     /// The keys of the inventory, for TLS.
     keys: KnownKeys,
+    /// Why the inventory is not saved, or a shelf of it is not opened.
+    pub(crate) trouble: watch::Sender<Option<String>>,
     pub(crate) names: Arc<Names>,
     pub(crate) peers: PeerTable,
 }
@@ -112,6 +114,7 @@ impl Machines {
             saved: Arc::new(Mutex::new(saved)),
             level: watch::Sender::default(),
             keys,
+            trouble: watch::Sender::default(),
             names,
             peers,
         }

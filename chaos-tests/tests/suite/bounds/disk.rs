@@ -2,13 +2,14 @@
 //! again once there is room (DESIGN D12).
 
 use std::ffi::OsStr;
+use std::fmt::Display;
 use std::fs;
 use std::io::ErrorKind;
-use std::path::PathBuf;
+use std::path::{Path, PathBuf};
 use std::thread;
 use std::time::Instant;
 
-use chaos_tests::process::client::{Dialect, Smtp, Trouble};
+use chaos_tests::process::client::{Dialect, Smtp, Trouble, patiently};
 use chaos_tests::process::limits::{LOOK_EVERY, PATIENCE};
 use chaos_tests::process::{Cluster, Shape};
 
@@ -38,6 +39,12 @@ const FULL: &str = r#"was="$0.was" && mkdir "$was" && mount --bind "$0" "$was" &
     cat /dev/zero >"$0/core" 2>/dev/null
     exec "$@""#;
 
+/// The way to a file of a node that sees another file system there than this process does.
+fn seen_by(pid: impl Display, file: &Path) -> PathBuf {
+    let root = PathBuf::from(format!("/proc/{pid}/root"));
+    root.join(file.strip_prefix("/").expect("it is absolute"))
+}
+
 struct Rig {
     cluster: Cluster,
 }
@@ -64,12 +71,10 @@ impl Rig {
         self.cluster.wait_until_up(node);
     }
 
-    /// What fills a node's shelf: nothing of ours, as when backups land on the wrong disk. The node sees another file
-    /// system there than this process does.
+    /// What fills a node's shelf: nothing of ours, as when backups land on the wrong disk.
     fn filler(&self, node: u16) -> PathBuf {
-        let shelf = self.cluster.node_dir(node).join("shelf1/backup.tar");
-        let root = PathBuf::from(format!("/proc/{}/root", self.cluster.pid(node)));
-        root.join(shelf.strip_prefix("/").expect("it is absolute"))
+        let shelf = self.cluster.node_dir(node).join("shelf1");
+        seen_by(self.cluster.pid(node), &shelf.join("backup.tar"))
     }
 
     /// Fills a node's shelf up to so many percent.
@@ -130,7 +135,7 @@ impl Rig {
 }
 
 #[test]
-fn a_node_whose_system_disk_is_full_starts_and_uses_its_shelves() {
+fn a_node_whose_system_disk_is_full_uses_its_shelves_and_says_why_it_uses_no_new_one() {
     let mut cluster = Cluster::start(THREE);
     cluster.kill(3);
     let state_dir = cluster.node_dir(3);
@@ -143,6 +148,40 @@ fn a_node_whose_system_disk_is_full_starts_and_uses_its_shelves() {
     Beside::start(&cluster, 3).stop_and_assert_served();
     let log = fs::read_to_string(state_dir.join("log")).expect("there is a log");
     assert!(log.contains("serves without a pid file"), "it was not full:\n{log}");
+
+    cluster.start_node(2);
+    let table = "[[node.shelf]]\nname = 'new'\npath = 'new'\n";
+    let text = fs::read_to_string(cluster.file()).expect("the demo wrote it");
+    fs::write(cluster.file(), format!("{text}\n{table}")).expect("it can be written");
+    let added = cluster.tool(&["shelf", "add", "n3/new", "--accept-risk"]);
+    assert!(
+        String::from_utf8_lossy(&added.stderr).contains("not in use yet"),
+        "{added:?}"
+    );
+    let says = |words: &[&str]| {
+        let look = || {
+            let (status, code) = cluster.status();
+            let reason = status["nodes"][2]["reason"].as_str().unwrap_or_default();
+            let is_so = code == Some(3) && words.iter().all(|words| reason.contains(words));
+            is_so.then_some(()).ok_or(status)
+        };
+        patiently(|_| true, look).expect("the status names shelf and cause");
+    };
+    says(&["does not use shelf new", "inventory.toml", "No space left"]);
+    fs::write(cluster.file(), &text).expect("it can be written");
+    let pid = cluster.status().0["nodes"][2]["pid"].take();
+    fs::remove_file(seen_by(pid, &state_dir.join("core"))).expect("it fills the disk");
+    says(&["does not use shelf new", "on its machine lacks"]);
+    fs::write(cluster.file(), format!("{text}\n{table}")).expect("it can be written");
+    cluster.wait_for_shelf(3, 2, &["healthy"]);
+    patiently(
+        |_| true,
+        || match &cluster.status().0["nodes"][2]["reason"] {
+            reason if reason.is_null() => Ok(()),
+            reason => Err(reason.clone()),
+        },
+    )
+    .expect("the node has no trouble any more");
 }
 
 #[test]
