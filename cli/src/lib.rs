@@ -6,6 +6,7 @@ pub mod admin_client;
 pub mod cluster_status;
 pub mod command;
 mod demo;
+mod dns;
 pub mod exit;
 pub mod found;
 pub mod levels;

@@ -87,6 +87,17 @@ pub const LOOK_EVERY: Duration = Duration::from_secs(1);
 
 /// How long `certificate renew` waits for the CA. It looks every [`LOOK_EVERY`].
 pub const RENEWAL_WITHIN: Duration = Duration::from_secs(180);
+/// How long `dns check` waits for one answer.
+pub const DNS_ANSWER_WITHIN: Duration = Duration::from_secs(4);
+/// How often it then asks again.
+pub const DNS_RETRIES: usize = 1;
+/// Domains that it checks at once, each with a dozen questions.
+pub const DNS_DOMAINS_AT_ONCE: usize = 2;
+/// The lifetime that `dns show` gives a record, in seconds.
+pub const RECORD_TTL_S: u32 = 3_600;
+/// The same for records that change when nodes come and go.
+pub const NODE_RECORD_TTL_S: u32 = 300;
+
 /// Certificates with less time left are worth a warning.
 pub const CERTIFICATE_ENDS_SOON: Duration = Duration::from_secs(30 * 86_400);
 
@@ -106,4 +117,5 @@ mail_model::limits_table!("cli":
     DEMO_GREET_WITHIN, DEMO_STOP_WITHIN, DEMO_LOG_LINES, COMPARE_TRIES, COMPARE_AGAIN_AFTER, MISSING_AWAITED,
     ACCOUNTS_TOLD_AT_ONCE, GROUPS_AT_ONCE, GROUPS_NAMED_MAX, TAKEN_UP_WITHIN,
     RESTARTED_WITHIN, HAND_OVER_WITHIN, HAND_OVER_LOOK_EVERY, LOOK_EVERY, RENEWAL_WITHIN, CERTIFICATE_ENDS_SOON,
+    DNS_ANSWER_WITHIN, DNS_RETRIES, DNS_DOMAINS_AT_ONCE, RECORD_TTL_S, NODE_RECORD_TTL_S,
 );

@@ -44,6 +44,7 @@ macro_rules! call {
 mod addresses;
 mod certificates;
 mod check;
+mod dns;
 mod machines;
 mod plan;
 mod policy;
@@ -61,6 +62,7 @@ mod workers;
 pub use addresses::{AddAddress, RemoveAddress};
 pub use certificates::{CertificateRow, CertificateState, ListCertificates, RenewCertificates};
 pub use check::{CheckAccount, CheckGroup, CheckRow, CompareGroup, CopiesRow, GroupCheckRow, GroupLeft, RecoverGroup};
+pub use dns::{GetPublic, PublicReport};
 pub use machines::{AddNode, AddShelf, CheckNewNode, DrainNode, GetInventory, Removal, RemoveNode, RemoveShelf};
 pub use plan::{GetPlan, MoveRow, PlanReport, ShareRow, SteerPlan, StuckRow};
 pub use policy::{ForeignFromRule, GetPolicy, PolicyChange, PolicyRow, SetDetail, SetPolicy};

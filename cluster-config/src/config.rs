@@ -6,6 +6,7 @@
 
 use std::collections::BTreeMap;
 use std::io;
+use std::net::IpAddr;
 use std::path::{Path, PathBuf};
 use std::time::{Duration, SystemTime};
 
@@ -71,6 +72,10 @@ pub struct ServiceConfig {
     pub names: Vec<Domain>,
     /// Further names for each role, maybe none. None of them is in `names`.
     pub role_names: BTreeMap<MailRole, Vec<Domain>>,
+    /// The zone that the site delegates to the nodes. Without one, no node has the listener `dns`.
+    pub zone: Option<Domain>,
+    /// Addresses that one node holds at a time, all together.
+    pub floating_addresses: Vec<IpAddr>,
     /// The operator's own certificate and key; without them the one that the founding makes.
     pub certificate: Option<CertificateFiles>,
     /// Whether nodes serve HTTP and HTTPS, unless their own tables say otherwise.
@@ -138,6 +143,8 @@ pub struct NodeConfig {
     pub id: Option<NodeId>,
     /// Host name or address at which the other nodes and administrators reach it.
     pub host: String,
+    /// Where clients reach it. Empty if that is at the addresses of `host`.
+    pub public_addresses: Vec<IpAddr>,
     /// Where it keeps what is its own.
     pub state_dir: PathBuf,
     /// Unix socket for LMTP, if there is to be one.

@@ -10,6 +10,7 @@ pub mod admin;
 mod certificate;
 mod config;
 pub mod demo;
+pub mod dns;
 mod error;
 mod file;
 mod founding;

@@ -75,6 +75,13 @@ pub const SOCKET_PATH_BYTES_MAX: usize = 107;
 /// Name of a group of the system, in bytes (`LOGIN_NAME_MAX` of Linux).
 pub const GROUP_NAME_BYTES_MAX: usize = 255;
 
+/// Most public addresses of a node, and most floating addresses.
+pub const PUBLIC_ADDRESSES_MAX: usize = 8;
+/// Most bytes of the name of the zone: the names below it have to fit, too.
+pub const ZONE_BYTES_MAX: usize = 200;
+/// Seconds for which a resolver may keep an answer of the zone.
+pub const ZONE_TTL_S: u32 = 30;
+
 /// Most renewals of a node's key after one admission. Each adds a certificate to every handshake, and TLS takes 64 KiB of them.
 pub const KEY_RENEWALS_MAX: u32 = 150;
 
@@ -111,4 +118,5 @@ mail_model::limits_table!("cluster-config":
     CONNECTIONS_DEFAULT, CONNECTIONS_HIGH, CONNECTIONS_PER_CLIENT_DEFAULT, CONNECTIONS_PER_CLIENT_PER_SECOND_DEFAULT,
     SOCKET_PATH_BYTES_MAX, GROUP_NAME_BYTES_MAX, CALL_BYTES_MAX, REPLY_BYTES_MAX, DEMO_PORT_STEP, DEMO_NODES_MAX,
     DEMO_SHELVES_MAX, WRONG_KEYS_MAX, SHELF_WEIGHT_DEFAULT, SHELF_WEIGHT_MAX, KEY_RENEWALS_MAX,
+    PUBLIC_ADDRESSES_MAX, ZONE_BYTES_MAX, ZONE_TTL_S,
 );

@@ -27,6 +27,8 @@ pub enum Listener {
     Http,
     /// The service page, and settings for mail programs.
     Https,
+    /// The name server of the zone, over TCP and UDP.
+    Dns,
     /// Other nodes.
     Quic,
     /// Administrators, under mutual TLS.
@@ -55,7 +57,7 @@ pub struct ListenAt {
 
 impl Listener {
     /// All, in the order in which they are shown.
-    pub const ALL: [Self; 13] = [
+    pub const ALL: [Self; 14] = [
         Self::Smtp,
         Self::Lmtp,
         Self::Submission,
@@ -66,6 +68,7 @@ impl Listener {
         Self::Pop3s,
         Self::Http,
         Self::Https,
+        Self::Dns,
         Self::Quic,
         Self::Admin,
         Self::Metrics,
@@ -85,6 +88,7 @@ impl Listener {
             Self::Pop3s => "pop3s",
             Self::Http => "http",
             Self::Https => "https",
+            Self::Dns => "dns",
             Self::Quic => "quic",
             Self::Admin => "admin",
             Self::Metrics => "metrics",
@@ -105,18 +109,20 @@ impl Listener {
             Self::Pop3s => 995,
             Self::Http => 80,
             Self::Https => 443,
+            Self::Dns => 53,
             Self::Quic => 900,
             Self::Admin => 90,
             Self::Metrics => 91,
         }
     }
 
-    /// What it is carried by.
+    /// Whether it takes a port of that transport.
     #[must_use]
-    pub fn transport(self) -> Transport {
+    pub fn uses(self, transport: Transport) -> bool {
         match self {
-            Self::Quic => Transport::Udp,
-            _ => Transport::Tcp,
+            Self::Dns => true,
+            Self::Quic => transport == Transport::Udp,
+            _ => transport == Transport::Tcp,
         }
     }
 

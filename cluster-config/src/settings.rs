@@ -119,6 +119,14 @@ fn service(rows: &mut Rows<'_>, config: &ClusterConfig, file: &ClusterFile) {
         let key = format!("service: {}", role.key());
         rows.add(key, listed(names), span(given.names_of(*role)), "default: none");
     }
+    rows.add(
+        "service: zone",
+        or_empty(service.zone.as_ref()),
+        span(&given.zone),
+        "default: none",
+    );
+    let (floating, from) = (listed(&service.floating_addresses), span(&given.floating_addresses));
+    rows.add("service: floating_addresses", floating, from, "default: none");
     let files = service.certificate.as_ref();
     let certificate = or_empty(files.map(|files| files.chain.display()));
     rows.add("service: certificate", certificate, span(&given.certificate), MADE);
@@ -226,6 +234,8 @@ fn node(rows: &mut Rows<'_>, node: &NodeConfig, given: &NodeTable) {
     rows.add(key("id"), or_empty(node.id), span(&given.id), MADE);
     rows.add(key("host"), &node.host, Some(given.host.span()), DEFAULT);
     rows.add(key("base_port"), node.base_port, span(&given.base_port), DEFAULT);
+    let (public, from) = (listed(&node.public_addresses), span(&given.public_addresses));
+    rows.add(key("public_addresses"), public, from, "default: those of host");
     rows.add(
         key("state_dir"),
         node.state_dir.display(),

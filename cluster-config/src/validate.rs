@@ -7,6 +7,7 @@
 mod acme;
 mod machine;
 mod node;
+mod public;
 mod tables;
 
 use std::ops::Range;
@@ -269,6 +270,8 @@ fn service(report: &mut Report<'_>, table: &ServiceTable) -> ServiceConfig {
     ServiceConfig {
         names,
         role_names: role_names.into(),
+        zone: public::zone(report, table),
+        floating_addresses: public::addresses(report, public::FLOATING, table.floating_addresses.as_ref()),
         certificate: certificate(report, table),
         web: table.web.as_ref().is_some_and(|given| *given.get_ref()),
         plaintext_passwords_from: report.networks(

@@ -236,6 +236,7 @@ const _: () = assert!(replication::limits::HAND_OVER_MS < GROUPS_END_WITHIN.as_m
 const _: () = assert!(
     SESSIONS_END_WITHIN.as_secs()
         + DELIVERIES_END_WITHIN.as_secs()
+        + crate::dns::limits::TURN_END_WITHIN.as_secs()
         + EVENTS_END_WITHIN.as_secs()
         + GROUPS_END_WITHIN.as_secs()
         + TRANSPORT_END_WITHIN.as_secs()

@@ -76,6 +76,18 @@ impl Metrics {
             "holdfast_no_space_total",
             "changes refused because most shelves of their group are full"
         );
+        describe_counter!(
+            "holdfast_dns_answers_total",
+            "queries of the DNS, by the code of their answer"
+        );
+        describe_counter!(
+            "holdfast_dns_limited_total",
+            "queries over UDP whose network had used up its allowance"
+        );
+        describe_gauge!(
+            "holdfast_floating_addresses_held",
+            "1 while this node has the floating addresses, else 0"
+        );
         describe_gauge!("holdfast_shelf_in_use", "1 while the shelf is in use, else 0");
         describe_gauge!(
             "holdfast_shelf_state",

@@ -127,6 +127,13 @@ impl World {
         }
     }
 
+    /// The directory that each machine sees as `/run/machines`, as [`OUTSIDE`] sees it. `NAME.pid` there names a process of
+    /// each machine.
+    #[must_use]
+    pub fn shared(&self) -> PathBuf {
+        self.dir.path().join("memory/shared")
+    }
+
     /// Runs commands at a place, as root, at a terminal on which `input` is typed.
     ///
     /// # Panics
@@ -150,7 +157,7 @@ impl World {
                 "--",
             ]);
         if place != OUTSIDE {
-            let pid = self.dir.path().join("memory/shared").join(format!("{place}.pid"));
+            let pid = self.shared().join(format!("{place}.pid"));
             let script = "exec nsenter -t $(cat \"$0\") -m -n -u -- \"$@\"";
             enter.args(["sh", "-c", script]).arg(pid);
         }

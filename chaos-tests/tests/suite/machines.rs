@@ -4,6 +4,7 @@ mod certificates;
 mod keys;
 mod resize;
 
+use std::collections::BTreeSet;
 use std::fs;
 use std::process::{Command, Output};
 use std::sync::mpsc::{self, RecvTimeoutError};
@@ -37,6 +38,7 @@ fn nodes_and_shelves_are_added_drained_removed_replaced_and_refused_under_client
     });
 
     add_a_node_while_another_is_away(&mut cluster);
+    await_in_zone(&cluster, &[1, 2, 3, 4]);
     exchange_a_shelf(&cluster);
     drain_and_remove_a_node(&cluster);
     replace_a_lost_disk(&cluster);
@@ -85,6 +87,21 @@ fn add_a_node_while_another_is_away(cluster: &mut Cluster) {
     fs::write(cluster.file(), new).expect("it can be written");
 }
 
+/// Waits until n1 sends clients to just these nodes (incident i17). They share an address, so their ports tell them apart.
+fn await_in_zone(cluster: &Cluster, nodes: &[u16]) {
+    let wanted = nodes
+        .iter()
+        .map(|node| format!("0 1 {} mail.demo.test.", cluster.port(*node, 993)));
+    let wanted = BTreeSet::from_iter(wanted);
+    let port = cluster.port(1, 53).to_string();
+    let question = ["+short", "@127.0.0.1", "-p", &port, "_imaps._tcp.mail.demo.test", "SRV"];
+    until(&format!("the zone names {nodes:?}"), || {
+        let dug = Command::new("dig").args(question).output();
+        let said = dug.expect("dig is there, as .ci/packages wants it").stdout;
+        BTreeSet::from_iter(String::from_utf8_lossy(&said).lines().map(str::to_owned)) == wanted
+    });
+}
+
 fn exchange_a_shelf(cluster: &Cluster) {
     expect(cluster, "shelf add n1/b", 1, "add it to the shelves of the node");
     let text = fs::read_to_string(cluster.file()).expect("it was read before");
@@ -124,6 +141,7 @@ fn drain_and_remove_a_node(cluster: &Cluster) {
     expect(cluster, "shelf remove n2/shelf1", 1, "would have no shelf");
     expect(cluster, "node remove n2", 1, "still holds replicas");
     eventually(cluster, "node drain n2", 0, "n2: it is empty");
+    await_in_zone(cluster, &[1, 3, 4]);
     for _ in 0..2 {
         expect(cluster, "node remove n2", 0, "is removed");
     }

@@ -10,6 +10,7 @@ mod local_copies;
 mod lying_links;
 mod machines;
 mod monitoring;
+mod names;
 mod pebble;
 mod queue;
 mod quickstart;

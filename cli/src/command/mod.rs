@@ -8,6 +8,7 @@ mod check;
 mod completion;
 mod config;
 mod demo;
+mod dns;
 pub(crate) mod domain;
 mod events;
 mod group;
@@ -106,6 +107,8 @@ enum Command {
     Status(status::Status),
     #[command(subcommand)]
     Domain(domain::Domain),
+    #[command(subcommand)]
+    Dns(dns::Dns),
     #[command(subcommand)]
     Account(account::Account),
     #[command(subcommand)]
@@ -265,6 +268,7 @@ pub fn run(cli: &Cli) -> anyhow::Result<ExitCode> {
         Command::Mailbox(mailbox) => mailbox::run(global, mailbox).map(|()| ExitCode::SUCCESS),
         Command::Session(session) => session::run(global, session),
         Command::Domain(domain) => domain::run(global, domain).map(|()| ExitCode::SUCCESS),
+        Command::Dns(dns) => dns::run(global, dns),
         Command::Alias(alias) => alias::run(global, alias).map(|()| ExitCode::SUCCESS),
         Command::Policy(policy) => policy::run(global, policy).map(|()| ExitCode::SUCCESS),
         Command::Group(group) => group::run(global, group),

@@ -131,10 +131,13 @@ fn taken_port(config: &ClusterConfig) -> Option<String> {
     let places =
         listeners.flat_map(|(node, (listener, at))| at.bind.iter().map(move |ip| (node, listener, *ip, at.port)));
     places.into_iter().find_map(|(node, listener, ip, port)| {
-        let bound = match listener.transport() {
-            Transport::Tcp => TcpListener::bind((ip, port)).map(drop),
-            Transport::Udp => UdpSocket::bind((ip, port)).map(drop),
-        };
+        let bound = [Transport::Tcp, Transport::Udp]
+            .into_iter()
+            .try_for_each(|transport| match transport {
+                _ if !listener.uses(transport) => Ok(()),
+                Transport::Tcp => TcpListener::bind((ip, port)).map(drop),
+                Transport::Udp => UdpSocket::bind((ip, port)).map(drop),
+            });
         let (name, node) = (listener.name(), &node.name);
         bound
             .err()

@@ -1,8 +1,10 @@
 //! Waiting for a demo to be ready: every listener answers, and every group has a leader.
 
 use anyhow::bail;
+use cluster_config::admin::GetPublic;
 use cluster_config::{ClusterConfig, ListenAt, Listener, Transport};
 use futures::future::join_all;
+use hickory_resolver::proto::rr::RecordType;
 use tokio::io::AsyncReadExt;
 use tokio::net::TcpStream;
 use tokio::time::{Instant, sleep, timeout};
@@ -11,6 +13,8 @@ use super::processes::Nodes;
 use crate::admin_client::AdminClient;
 use crate::cluster_status::{ClusterStatus, NodeState};
 use crate::command::status;
+use crate::dns::Data;
+use crate::dns::resolver::{Dns, Network, Via};
 use crate::limits::{DEMO_GREET_WITHIN, DEMO_LOOK_EVERY, DEMO_READY_WITHIN};
 use crate::progress::Progress;
 
@@ -27,7 +31,7 @@ pub(crate) async fn wait(
         progress.say(how_far(&status));
         let missing = match status.is_led() {
             false => Some("some groups have no leader".to_owned()),
-            true => silent_listener(client.config()).await,
+            true => silent_listener(client.config()).await.or(incomplete_zone(client).await),
         };
         match missing {
             None => return Ok(status),
@@ -52,7 +56,7 @@ async fn silent_listener(config: &ClusterConfig) -> Option<String> {
         let over_tcp = node
             .listeners
             .iter()
-            .filter(|(listener, _)| listener.transport() == Transport::Tcp);
+            .filter(|(listener, _)| listener.uses(Transport::Tcp));
         over_tcp.map(move |(listener, at)| async move {
             let silent = !answers(*listener, at).await;
             silent.then(|| format!("the {} listener of {} is silent", listener.name(), node.name))
@@ -61,13 +65,34 @@ async fn silent_listener(config: &ClusterConfig) -> Option<String> {
     join_all(all).await.into_iter().flatten().next()
 }
 
+/// A node whose zone does not have all nodes yet, if there is one.
+async fn incomplete_zone(client: &AdminClient) -> Option<String> {
+    let config = client.config();
+    let zone = config.service.zone.as_ref()?;
+    // Below its level the zone never answers, and this call is refused.
+    client.anywhere(&GetPublic {}).await.ok()?;
+    let servers = config
+        .nodes
+        .iter()
+        .filter_map(|node| Some((node, node.listeners.get(&Listener::Dns)?)));
+    for (node, at) in servers.clone() {
+        let dns = Network::new(Some((*at.bind.first()?, at.port).into())).ok()?;
+        let answer = dns.ask(Via::Resolver, zone.as_str(), RecordType::NS).await;
+        let named = answer.iter().flatten().filter(|(_, data)| matches!(data, Data::Ns(_)));
+        if named.count() < servers.clone().count() {
+            return Some(format!("the zone of {} lacks some nodes", node.name));
+        }
+    }
+    None
+}
+
 /// Whether a listener takes a connection and, where its protocol has one, greets.
 async fn answers(listener: Listener, at: &ListenAt) -> bool {
     let greets = match listener {
         Listener::Smtp | Listener::Lmtp | Listener::Submission | Listener::Imap | Listener::Pop3 => true,
         Listener::Submissions | Listener::Imaps | Listener::Pop3s => false,
         Listener::Http | Listener::Https => false,
-        Listener::Quic | Listener::Admin | Listener::Metrics => false,
+        Listener::Dns | Listener::Quic | Listener::Admin | Listener::Metrics => false,
     };
     let Some(address) = at.bind.first() else { return true };
     let greeted = async {

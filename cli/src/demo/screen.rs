@@ -20,7 +20,7 @@ use crate::output::{self, Cell, Rows, Tone};
 pub(crate) fn introduce(config: &ClusterConfig, accounts: u32) -> std::io::Result<()> {
     let listeners: Vec<Listener> = Listener::ALL
         .into_iter()
-        .filter(|listener| listener.transport() == Transport::Tcp)
+        .filter(|listener| listener.uses(Transport::Tcp))
         .filter(|listener| config.nodes.iter().any(|node| node.listeners.contains_key(listener)))
         .collect();
     if output::is_terminal() {

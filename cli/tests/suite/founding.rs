@@ -566,7 +566,7 @@ fn check_tells_every_mistake_and_what_the_founding_decided_otherwise() {
         "{told}"
     );
     assert!(
-        told.contains("node n1 is on 127.0.0.1 too, and uses the same 11 ports"),
+        told.contains("node n1 is on 127.0.0.1 too, and uses the same 14 ports"),
         "{told}"
     );
 }

@@ -105,6 +105,7 @@ impl NodeEntry {
             name: self.name.parse().ok()?,
             id: Some(self.id),
             host: reach.host.clone(),
+            public_addresses: Vec::new(),
             state_dir: PathBuf::new(),
             lmtp_socket: None,
             base_port: reach

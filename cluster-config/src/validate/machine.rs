@@ -7,7 +7,7 @@ use std::path::{Path, PathBuf};
 use super::Report;
 use crate::config::NodeConfig;
 use crate::file::NodeTable;
-use crate::listener::{ListenAt, Listener};
+use crate::listener::{ListenAt, Listener, Transport};
 
 /// `nodes` are those of `tables` that are legal by themselves; both in the order of the file.
 pub(super) fn check(report: &mut Report<'_>, tables: &[NodeTable], nodes: &[NodeConfig]) {
@@ -101,7 +101,8 @@ fn ports(report: &mut Report<'_>, node: &Located<'_>, same_host: &[&Located<'_>]
             let clash = other.node.listeners.iter().find(|(candidate, taken)| {
                 // Of two on one node, the later in the table is reported.
                 let earlier = !own || *candidate < listener;
-                earlier && candidate.transport() == listener.transport() && meet(at, taken)
+                let is_shared = |transport| candidate.uses(transport) && listener.uses(transport);
+                earlier && (is_shared(Transport::Tcp) || is_shared(Transport::Udp)) && meet(at, taken)
             });
             if let Some((taken_by, _)) = clash {
                 let what = format!(

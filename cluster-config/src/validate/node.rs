@@ -7,7 +7,7 @@ use mail_model::Domain;
 use placement::Labels;
 use toml::Spanned;
 
-use super::Report;
+use super::{Report, public};
 use crate::config::{LmtpSocket, NodeConfig, ServiceConfig, ShelfDir};
 use crate::file::{ListenerTable, NodeTable};
 use crate::limits::{
@@ -22,18 +22,26 @@ pub(super) fn check(report: &mut Report<'_>, table: &NodeTable, service: &Servic
     let id = report.id(&format!("{key}: id"), table.id.as_ref());
     let host = host(report, &key, &table.host);
     let listeners = listeners(report, &key, table, service);
+    let public_addresses = public::addresses(
+        report,
+        &format!("{key}: public_addresses"),
+        table.public_addresses.as_ref(),
+    );
     let shelves = shelves(report, &key, table);
     let lmtp_socket = lmtp_socket(report, &key, table);
-    Some(NodeConfig {
+    let mut node = NodeConfig {
         name: name?,
         id,
         host: host?,
+        public_addresses,
         state_dir: report.path(table.state_dir.get_ref()),
         lmtp_socket,
         base_port: base_port(table),
         listeners,
         shelves,
-    })
+    };
+    public::check(report, service, table, &mut node);
+    Some(node)
 }
 
 fn lmtp_socket(report: &mut Report<'_>, key: &str, table: &NodeTable) -> Option<LmtpSocket> {

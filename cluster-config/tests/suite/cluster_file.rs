@@ -98,7 +98,7 @@ fn a_right_file_means_what_it_says() {
     assert_eq!(n1.shelves[0].labels.enclosure.as_deref(), Some("sun"));
     let off = Listener::ALL.into_iter().filter(|one| !n1.listeners.contains_key(one));
     assert!(
-        off.eq([Listener::Http, Listener::Https]),
+        off.eq([Listener::Http, Listener::Https, Listener::Dns]),
         "an old file opens no new port"
     );
     let lmtp = &n1.listeners[&Listener::Lmtp];
@@ -147,6 +147,67 @@ fn a_role_is_announced_under_its_own_name_or_else_under_the_first() {
         "service: pop_names: \"p op\" is not a host name",
     ];
     assert_eq!(wrong, expected);
+}
+
+#[test]
+fn only_a_zone_opens_the_port_of_the_dns() {
+    let port = |text: &str| {
+        parse(text).unwrap().nodes[0]
+            .listeners
+            .get(&Listener::Dns)
+            .map(|at| at.port)
+    };
+    assert_eq!(port(TWO_NODES), None);
+    assert_eq!(
+        port(&TWO_NODES.replacen("[service]", "[service]\nzone = \"mail.example.org\"", 1)),
+        Some(53)
+    );
+}
+
+#[test]
+fn a_zone_or_an_address_that_cannot_work_is_refused() {
+    let cases = [
+        ("[service]", "zone = \"org\"", "org cannot be delegated"),
+        (
+            "[service]",
+            "zone = \"Example.org.\"",
+            "it is inside the zone example.org",
+        ),
+        ("[node.listeners]", "dns = { port = 5353 }", "there is no zone"),
+        (
+            "[service]",
+            "floating_addresses = [\"192.0.2.2\"]",
+            "192.0.2.2 is an address of node n2",
+        ),
+        (
+            "[service]",
+            "floating_addresses = [\"192.0.2.9\"]",
+            "imap would not listen at the floating address",
+        ),
+        (
+            "[service]",
+            "floating_addresses = [\"2001:db8::9\"]",
+            "smtp would not listen at the floating address",
+        ),
+        (
+            "[service]",
+            "floating_addresses = [\"192.0.2.9/24\"]",
+            "invalid IP address",
+        ),
+        ("[[node]]", "public_addresses = [\"::\"]", "nobody can connect to ::"),
+        (
+            "[[node]]",
+            "public_addresses = [\"192.0.2.1\", \"::ffff:192.0.2.1\"]",
+            "192.0.2.1 is listed twice",
+        ),
+    ];
+    for (table, line, expected) in cases {
+        let found = problems(&TWO_NODES.replacen(table, &format!("{table}\n{line}"), 1));
+        assert!(
+            found.iter().any(|problem| problem.what.contains(expected)),
+            "{line}: {found:?}"
+        );
+    }
 }
 
 #[test]

@@ -14,6 +14,7 @@ mod audit;
 mod authority;
 mod certificates;
 mod check;
+mod dns;
 mod domains;
 mod drain;
 mod events;
@@ -116,8 +117,8 @@ impl AdminApi {
         );
         let router = on(on(on(router, grow::add_node), grow::check_node), grow::add_shelf);
         let router = on(on(router, shrink::remove_node), shrink::remove_shelf);
-        let router = on(on(router, inventory::get), drain::drain_node);
         let router = on(on(router, certificates::list), certificates::renew);
+        let router = on(on(on(router, inventory::get), drain::drain_node), dns::public);
         let router = on(on(on(router, sessions::list), sessions::end), queue::change);
         let router = router
             .layer(DefaultBodyLimit::max(CALL_BYTES_MAX))

@@ -44,7 +44,9 @@ use crate::auth::{Access, Authenticator};
 use crate::budget::Budgets;
 use crate::certificate::ServiceCertificate;
 use crate::delivery_log::DeliveryLog;
+use crate::dns::NameServer;
 use crate::events::{AllowedLevel, EventKind, Journal};
+use crate::floating::{Floating, Kernel};
 use crate::keys::{self, KeyKeeper, Tickets};
 use crate::limits::{
     BLOCK_CACHE_BYTES, DELIVERIES_END_WITHIN, EVENTS_END_WITHIN, GROUPS_END_WITHIN, SESSIONS_END_WITHIN,
@@ -170,6 +172,7 @@ pub async fn run(file: &Path, name: &str, knows: Level, key_ahead: Duration) -> 
     let journal = Journal::open(&setup.node.state_dir, setup.id());
     let supervisor = Supervisor::new(setup.id(), journal.clone());
     let listeners = Listeners::bind(&setup.node)?;
+    let kernel = Kernel::for_addresses(&setup.config.service.floating_addresses).await?;
     let files = setup.config.service_certificate(&setup.node);
     let certificate = ServiceCertificate::load(files, setup.config.service.all_names(), setup.config.acme.is_some())?;
     let mut mail_tls = certificate.tls()?;
@@ -214,7 +217,12 @@ pub async fn run(file: &Path, name: &str, knows: Level, key_ahead: Duration) -> 
         stopping,
     });
     let keys = KeyKeeper::new(view.clone(), services.directory.clone(), tickets, key_ahead)?;
-    let background = workers::start(&services, &view, &metrics, &setup.node.state_dir, hangup, keys);
+    let mut background = workers::start(&services, &view, &metrics, &setup.node.state_dir, hangup, keys);
+    let (_texts, texts) = watch::channel(Vec::new());
+    let name_server = NameServer::new(&view, &services.directory, texts);
+    let floating = kernel.map(|kernel| Floating::new(kernel, &view, &services.directory));
+    background.extend(name_server.clone().map(|server| view.workers.start(server)));
+    background.extend(floating.clone().map(|floating| view.workers.start(floating)));
     let admin = AdminApi::new(services.clone(), view.clone());
     let sessions = TaskTracker::new();
     let admission = Admission::new(AdmissionLimits::of(&setup.config));
@@ -224,7 +232,7 @@ pub async fn run(file: &Path, name: &str, knows: Level, key_ahead: Duration) -> 
         (MailTls::new(mail_tls), admission),
         (admin, admin_tls),
         (metrics, view),
-        web,
+        (web, name_server),
         &sessions,
     )?;
     let version = env!("CARGO_PKG_VERSION");
@@ -253,7 +261,16 @@ pub async fn run(file: &Path, name: &str, knows: Level, key_ahead: Duration) -> 
     end_in_time();
     stop.send_replace(true);
     background.iter().for_each(AbortHandle::abort);
-    shut_down(&sessions, &services, &journal, &replicator, transport, &shelves).await;
+    shut_down(
+        &sessions,
+        floating,
+        &services,
+        &journal,
+        &replicator,
+        transport,
+        &shelves,
+    )
+    .await;
     tracing::info!("node has stopped");
     ending
 }
@@ -298,6 +315,7 @@ async fn keep_shelves(
 /// Lets go of everything, top down, each step within its own time.
 async fn shut_down(
     sessions: &TaskTracker,
+    floating: Option<Arc<Floating>>,
     services: &SharedServices,
     journal: &Journal,
     replicator: &NodeReplicator,
@@ -310,6 +328,9 @@ async fn shut_down(
             sessions = sessions.len(),
             "some sessions did not end in time and are cut off"
         );
+    }
+    if let Some(floating) = floating {
+        floating.leave().await;
     }
     // What sessions have said at last: an open delivery would swallow the next message that is like it.
     let closer = DeliveryCloser::new(services.store.clone());

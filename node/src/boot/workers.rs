@@ -16,6 +16,7 @@ use crate::acme::{CertificateFollower, Orderer};
 use crate::auth::LoginNotes;
 use crate::budget::DiskWatch;
 use crate::delivery::QueueWorker;
+use crate::dns::Publisher;
 use crate::events::Journal;
 use crate::keys::KeyKeeper;
 use crate::machines::{Follower, Introducer};
@@ -61,6 +62,7 @@ pub(super) fn start(
         }),
         workers.start(Others(view.clone())),
         workers.start(Introducer(view.machines.clone(), directory.clone())),
+        workers.start(Publisher(view.clone(), directory.clone())),
         workers.start(keys),
         workers.start(Follower {
             machines: view.machines.clone(),

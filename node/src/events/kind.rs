@@ -17,6 +17,10 @@ pub(crate) enum EventKind {
     ClockRight,
     /// A machine has no data for the time zone of the cluster.
     TimeZoneMissing,
+    /// A node has begun to hold the floating addresses.
+    AddressTaken,
+    /// A node cannot hold them.
+    AddressFailed,
     /// A background worker has panicked.
     WorkerFailed,
     /// Somebody has tried many passwords at an account.
@@ -91,6 +95,8 @@ impl EventKind {
         Self::ClockOff,
         Self::ClockRight,
         Self::TimeZoneMissing,
+        Self::AddressTaken,
+        Self::AddressFailed,
         Self::WorkerFailed,
         Self::PasswordGuessing,
         Self::ReloadFailed,
@@ -134,6 +140,8 @@ impl EventKind {
             Self::ClockOff => "clock-off",
             Self::ClockRight => "clock-right",
             Self::TimeZoneMissing => "time-zone-missing",
+            Self::AddressTaken => "address-taken",
+            Self::AddressFailed => "address-failed",
             Self::WorkerFailed => "worker-failed",
             Self::PasswordGuessing => "password-guessing",
             Self::ReloadFailed => "reload-failed",
@@ -175,6 +183,7 @@ impl EventKind {
             Self::NodeSilent
                 | Self::ClockOff
                 | Self::TimeZoneMissing
+                | Self::AddressFailed
                 | Self::WorkerFailed
                 | Self::PasswordGuessing
                 | Self::ReloadFailed

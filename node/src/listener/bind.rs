@@ -4,10 +4,11 @@ use std::io;
 use std::net::SocketAddr;
 use std::time::Duration;
 
-use cluster_config::Listener;
+use cluster_config::{ListenAt, Listener};
 use nix::sys::socket::{setsockopt, sockopt};
 use tokio::net::{TcpListener, TcpSocket};
 
+use crate::dns::Datagrams;
 use crate::limits::{BACKLOG, KEEPALIVE_AFTER, KEEPALIVE_EVERY, KEEPALIVE_PROBES};
 
 /// A port that is taken and not open yet.
@@ -65,6 +66,18 @@ impl Bound {
             error,
         })
     }
+}
+
+/// Takes the UDP ports of the listener `dns`.
+pub(super) fn datagrams(at: &ListenAt) -> Result<Vec<Datagrams>, BindError> {
+    let take = |address| {
+        Datagrams::bind(address).map_err(|error| BindError {
+            listener: Listener::Dns,
+            address,
+            error,
+        })
+    };
+    at.bind.iter().map(|address| take((*address, at.port).into())).collect()
 }
 
 fn socket(address: SocketAddr) -> io::Result<TcpSocket> {

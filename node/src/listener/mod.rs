@@ -30,6 +30,8 @@ use self::service::MailService;
 use self::unix::BoundUnix;
 use self::web::WebPorts;
 use crate::admin::AdminApi;
+use crate::dns::limits::{DNS_CONNECTIONS_MAX, DNS_CONNECTIONS_PER_CLIENT_MAX};
+use crate::dns::{Datagrams, NameServer};
 use crate::limits::METRICS_CONNECTIONS_MAX;
 use crate::metrics::Metrics;
 use crate::services::SharedServices;
@@ -49,9 +51,11 @@ impl MailTls {
     }
 }
 
-/// The ports of this node over TCP and the socket for LMTP, taken and not open yet.
+/// The ports of this node, except that for other nodes, and the socket for LMTP, taken and not open yet.
 pub(crate) struct Listeners {
     bound: Vec<Bound>,
+    /// The UDP ports of the listener `dns`.
+    datagrams: Vec<Datagrams>,
     lmtp_socket: Option<BoundUnix>,
 }
 
@@ -61,7 +65,7 @@ impl Listeners {
         let over_tcp = node
             .listeners
             .iter()
-            .filter(|(listener, _)| listener.transport() == Transport::Tcp);
+            .filter(|(listener, _)| listener.uses(Transport::Tcp));
         let mut bound = Vec::new();
         for (listener, at) in over_tcp {
             for address in &at.bind {
@@ -70,6 +74,10 @@ impl Listeners {
         }
         Ok(Self {
             bound,
+            datagrams: node
+                .listeners
+                .get(&Listener::Dns)
+                .map_or(Ok(Vec::new()), bind::datagrams)?,
             lmtp_socket: node.lmtp_socket.as_ref().map(BoundUnix::take).transpose()?,
         })
     }
@@ -81,7 +89,7 @@ impl Listeners {
         (tls, admission): (MailTls, Admission),
         (admin, admin_tls): (AdminApi, ServerConfig),
         (metrics, view): (Metrics, Arc<NodeView>),
-        web: WebServer,
+        (web, name_server): (WebServer, Option<NameServer>),
         sessions: &TaskTracker,
     ) -> anyhow::Result<()> {
         let stopping = &services.stopping;
@@ -101,6 +109,8 @@ impl Listeners {
         let admin_admission = Admission::new(AdmissionLimits::admin());
         let metrics = Arc::new(metrics);
         let metrics_admission = Admission::new(AdmissionLimits::total(METRICS_CONNECTIONS_MAX));
+        let dns_admission =
+            Admission::new(AdmissionLimits::total(DNS_CONNECTIONS_MAX).with_client_max(DNS_CONNECTIONS_PER_CLIENT_MAX));
         for bound in self.bound {
             let listener = bound.listener;
             let acceptor = Acceptor::tcp(listener.name(), bound.listen()?, stopping.clone());
@@ -115,9 +125,15 @@ impl Listeners {
                     let run = metrics.clone().run(view.clone(), metrics_admission.clone(), acceptor);
                     drop(tokio::spawn(run));
                 }
+                (Listener::Dns, _) if let Some(server) = &name_server => {
+                    drop(tokio::spawn(server.clone().run_tcp(dns_admission.clone(), acceptor)));
+                }
                 // Nothing else is carried by TCP.
                 _ => {}
             }
+        }
+        for (port, server) in self.datagrams.into_iter().zip(name_server.iter().cycle()) {
+            drop(tokio::spawn(server.clone().run_udp(port)));
         }
         if let Some(bound) = self.lmtp_socket {
             let acceptor = Acceptor::unix(Listener::Lmtp.name(), bound.listen()?, stopping.clone());

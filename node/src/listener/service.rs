@@ -49,7 +49,7 @@ impl MailService {
             Listener::Pop3 => Self::clear(Protocol::Pop3),
             Listener::Pop3s => Self::secure(Protocol::Pop3),
             Listener::Http | Listener::Https => return None,
-            Listener::Quic | Listener::Admin | Listener::Metrics => return None,
+            Listener::Dns | Listener::Quic | Listener::Admin | Listener::Metrics => return None,
         })
     }
 

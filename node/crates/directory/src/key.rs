@@ -48,6 +48,8 @@ pub(super) const REBALANCE: &[u8] = &[0x30];
 pub(super) const ORDERS: &[u8] = &[0x31];
 /// The certificate of each host name.
 pub(super) const CERTIFIED: &[u8] = &[0x32];
+/// Who holds the floating addresses.
+pub(super) const TURN: &[u8] = &[0x40];
 
 const SEPARATOR: &[u8] = &[0];
 const NAMED_ADDRESS: &[u8] = &[1];

@@ -43,6 +43,7 @@ pub use command::{
 pub use command::{AddNode, AddShelf, AddedShelf, DrainNode, RemoveNode, RemoveShelf, SetAddress};
 pub use command::{AdvanceOrder, HoldChallenges, OrderStep, RenewCertificates};
 pub use command::{ChangeSeats, SetNodeKey, SetSeats, SetSecret};
+pub use command::{PassTurn, SetPublic};
 pub use front::{ChangeError, Directory, NewAccount, Read, Unavailable, Unresolved};
 pub use machine::DirectoryMachine;
 pub use query::CertifiedNames;
@@ -56,4 +57,5 @@ pub use record::{
 };
 pub use record::{AcmeAccount, Certificate, Challenge, NameRecord, Order, OrderFailure, Orders};
 pub use record::{Envelope, NodeAddress, NodeKey, RemovedNode, RemovedShelf, SealedSecret, SecretName, ShelfTraits};
+pub use record::{Public, Turn};
 pub use rejection::Rejection;

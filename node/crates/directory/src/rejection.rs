@@ -378,6 +378,10 @@ pub enum Rejection {
     #[n(75)]
     #[error("the order of a certificate has gone on meanwhile")]
     OrderChanged,
+    /// Another node has begun the next turn of the floating addresses.
+    #[n(90)]
+    #[error("the floating addresses have changed their holder meanwhile")]
+    TurnPassed,
     /// No group has this id.
     #[n(38)]
     #[error("there is no group {group}")]

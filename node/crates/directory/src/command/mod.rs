@@ -63,7 +63,9 @@ pub use erasure::{BeginErasure, EndErasure};
 pub use found::{FirstPolicy, Found, NewNode, NewReplica, NewShelf};
 pub use go_on_from::GoOnFrom;
 pub use group_at_level::GroupAtLevel;
-pub use machines::{AddNode, AddShelf, AddedShelf, DrainNode, RemoveNode, RemoveShelf, SetAddress, SetNodeKey};
+pub use machines::{
+    AddNode, AddShelf, AddedShelf, DrainNode, PassTurn, RemoveNode, RemoveShelf, SetAddress, SetNodeKey, SetPublic,
+};
 pub use note_events::NoteEvents;
 pub use note_foreign_from::NoteForeignFrom;
 pub use orders::{AdvanceOrder, HoldChallenges, OrderStep, RenewCertificates};
@@ -173,6 +175,10 @@ pub enum DirectoryCommand {
     ChangeSeats(#[n(0)] ChangeSeats),
     #[n(55)]
     SteerRebalance(#[n(0)] SteerRebalance),
+    #[n(56)]
+    SetPublic(#[n(0)] SetPublic),
+    #[n(57)]
+    PassTurn(#[n(0)] PassTurn),
     #[n(33)]
     AddNode(#[n(0)] AddNode),
     #[n(34)]
@@ -243,6 +249,7 @@ impl DirectoryCommand {
             Self::SetSecret(command) if command.name == SecretName::CertificateKeys => Level::ONE_NAME,
             Self::SetNodeKey(_) | Self::SetSecret(_) => Level::NODE_KEYS,
             Self::DrainShelf(command) if command.accept_risk => Level::RISKY_DRAINS,
+            Self::SetPublic(_) | Self::PassTurn(_) => Level::ONE_NAME,
             Self::SetPolicy(command) if command.needs_account_rules() => Level::ACCOUNT_RULES,
             Self::SetSendAs(_) | Self::NoteForeignFrom(_) => Level::ACCOUNT_RULES,
             _ => Level::FIRST,
@@ -281,6 +288,8 @@ impl DirectoryCommand {
             Self::SetAddress(command) => command.apply(txn, at),
             Self::RemoveNode(command) => command.apply(txn, at),
             Self::DrainNode(command) => command.apply(txn, at),
+            Self::SetPublic(command) => command.apply(txn, at),
+            Self::PassTurn(command) => command.apply(txn, at),
             Self::AddShelf(command) => command.apply(txn, at),
             Self::RemoveShelf(command) => command.apply(txn, at),
             Self::SetNodeKey(command) => command.apply(txn, at),
@@ -340,6 +349,8 @@ into_command!(
     SteerRebalance,
     AddNode,
     SetAddress,
+    SetPublic,
+    PassTurn,
     RemoveNode,
     DrainNode,
     AddShelf,
@@ -387,6 +398,15 @@ fn ensure_growth(at: &AppliedAt) -> Result<(), Refused> {
 fn ensure_node_keys(at: &AppliedAt) -> Result<(), Refused> {
     if at.level < Level::NODE_KEYS {
         let reason = format!("it needs level {}", Level::NODE_KEYS);
+        return Err(Rejection::Unreadable { reason }.into());
+    }
+    Ok(())
+}
+
+/// The same for [`Level::ONE_NAME`].
+fn ensure_one_name(at: &AppliedAt) -> Result<(), Refused> {
+    if at.level < Level::ONE_NAME {
+        let reason = format!("it needs level {}", Level::ONE_NAME);
         return Err(Rejection::Unreadable { reason }.into());
     }
     Ok(())

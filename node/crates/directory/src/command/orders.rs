@@ -7,11 +7,11 @@
 
 use std::collections::{BTreeMap, BTreeSet};
 
-use mail_model::{Domain, Level, NodeId};
+use mail_model::{Domain, NodeId};
 use minicbor::{Decode, Encode};
 use replication::{AppliedAt, StateTxn};
 
-use super::ChangeReply;
+use super::{ChangeReply, ensure_one_name};
 use crate::limits::{ORDER_NAMES_MAX, ORDER_STEP_BYTES_MAX};
 use crate::record::{self, AcmeAccount, Certificate, Challenge, NameRecord, Order, OrderFailure, Orders};
 use crate::rejection::{Refused, Rejection};
@@ -187,17 +187,8 @@ impl RenewCertificates {
     }
 }
 
-/// Refuses a command of [`Level::ONE_NAME`] below that level, where older programs cannot read it.
-pub(super) fn ensure_certificates(at: &AppliedAt) -> Result<(), Refused> {
-    if at.level < Level::ONE_NAME {
-        let reason = format!("it needs level {}", Level::ONE_NAME);
-        return Err(Rejection::Unreadable { reason }.into());
-    }
-    Ok(())
-}
-
 fn orders(txn: &StateTxn<'_>, at: &AppliedAt) -> Result<Orders, Refused> {
-    ensure_certificates(at)?;
+    ensure_one_name(at)?;
     Ok(rows::read(txn, key::ORDERS)?.unwrap_or_default())
 }
 
@@ -233,6 +224,7 @@ fn change_names<'n>(
 mod tests {
     use super::*;
     use crate::testing::{Replica, domain};
+    use mail_model::Level;
 
     fn step(after: u64, step: OrderStep) -> AdvanceOrder {
         AdvanceOrder { after, step }

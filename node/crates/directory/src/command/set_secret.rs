@@ -7,8 +7,7 @@
 use minicbor::{Decode, Encode};
 use replication::{AppliedAt, StateTxn};
 
-use super::orders::ensure_certificates;
-use super::{ChangeReply, ensure_node_keys};
+use super::{ChangeReply, ensure_node_keys, ensure_one_name};
 use crate::limits::ENVELOPE_BYTES_MAX;
 use crate::record::{SealedSecret, SecretName};
 use crate::rejection::{Refused, Rejection};
@@ -29,7 +28,7 @@ impl SetSecret {
     pub(super) fn apply(&self, txn: &mut StateTxn<'_>, at: &AppliedAt) -> Result<ChangeReply, Refused> {
         ensure_node_keys(at)?;
         if self.name == SecretName::CertificateKeys {
-            ensure_certificates(at)?;
+            ensure_one_name(at)?;
         }
         let (row, new) = (key::secret(self.name), &self.secret);
         let old: Option<SealedSecret> = rows::read(txn, &row)?;

@@ -9,7 +9,7 @@ use replication::{GivenUp, KeyRange, ReplicaPlace, ShelfError};
 
 use crate::key;
 use crate::limits::{FOUND_ROWS_MAX, NODES_EVER_MAX, REPLICAS_MAX, SHELVES_EVER_MAX};
-use crate::record::{self, Cluster, Group, Node, RemovedNode, RemovedShelf, Replica, Shelf};
+use crate::record::{self, Cluster, Group, Node, RemovedNode, RemovedShelf, Replica, Shelf, Turn};
 use crate::rows::{self, Rows};
 
 /// A node with its id.
@@ -92,6 +92,9 @@ pub struct Topology {
     /// How often nodes, shelves, addresses and labels have changed, if ever.
     #[n(10)]
     pub machine_changes: Option<u64>,
+    /// Who holds the floating addresses, if a node ever did.
+    #[n(11)]
+    pub turn: Option<Turn>,
 }
 
 impl Topology {
@@ -208,6 +211,7 @@ pub(crate) fn topology(rows: &dyn Rows) -> Result<Option<Topology>, ShelfError> 
         removed_nodes: table(rows, key::REMOVED_NODES, NODES_EVER_MAX, |_, node| Some(node))?,
         removed_shelves: table(rows, key::REMOVED_SHELVES, SHELVES_EVER_MAX, |_, shelf| Some(shelf))?,
         machine_changes: rows::read(rows, key::MACHINE_CHANGES)?,
+        turn: rows::read(rows, key::TURN)?,
     }))
 }
 

@@ -12,6 +12,7 @@ mod event;
 mod keys;
 mod machine;
 mod policy;
+mod public;
 mod sending;
 mod topology;
 
@@ -29,6 +30,7 @@ pub use event::{Event, Subject};
 pub use keys::{Envelope, NodeKey, SealedSecret, SecretName};
 pub use machine::{NodeAddress, RemovedNode, RemovedShelf, ShelfTraits};
 pub use policy::Policy;
+pub use public::{Public, Turn};
 pub use sending::{ForeignFrom, SendAs, Sending};
 pub(super) use topology::AuthorityKey;
 pub use topology::{Cluster, Group, Node, Replica, Shelf};

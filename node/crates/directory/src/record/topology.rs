@@ -4,7 +4,7 @@ use mail_model::{AccountId, ClusterId, GroupId, Level, LevelMark, NodeId, Replic
 use minicbor::{Decode, Encode};
 use placement::{Assignment, Stage, VoteChange};
 
-use super::{NodeAddress, NodeKey, ShelfTraits};
+use super::{NodeAddress, NodeKey, Public, ShelfTraits};
 
 /// The cluster and its counters, which only grow: no id is given twice.
 #[derive(Clone, Debug, PartialEq, Eq, Encode, Decode)]
@@ -83,6 +83,9 @@ pub struct Node {
     /// `None` until the node has entered it, at [`Level::NODE_KEYS`].
     #[n(4)]
     pub key: Option<NodeKey>,
+    /// `None` until the node has entered it, at [`Level::ONE_NAME`].
+    #[n(5)]
+    pub public: Option<Public>,
 }
 
 impl Node {
@@ -94,6 +97,7 @@ impl Node {
             program: None,
             address: None,
             key: None,
+            public: None,
         }
     }
 }

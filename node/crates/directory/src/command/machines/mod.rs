@@ -7,6 +7,7 @@
 mod add_node;
 mod add_shelf;
 mod drain_node;
+mod public;
 mod remove;
 mod set_node_key;
 #[cfg(test)]
@@ -18,6 +19,7 @@ use replication::{AppliedAt, StateTxn};
 pub use self::add_node::{AddNode, SetAddress};
 pub use self::add_shelf::{AddShelf, AddedShelf};
 pub use self::drain_node::DrainNode;
+pub use self::public::{PassTurn, SetPublic};
 pub use self::remove::{RemoveNode, RemoveShelf};
 pub use self::set_node_key::SetNodeKey;
 use super::{ChangeReply, ensure_growth};

@@ -24,6 +24,7 @@ mod level_3;
 mod level_4;
 mod level_5;
 mod level_6_orders;
+mod level_6_public;
 mod limits;
 mod log;
 mod recorder;
@@ -95,6 +96,7 @@ const LOGS: &[(&str, &str)] = &[
     ("level-4/directory-machines", "4cb8d2824bd7e936"),
     ("level-5/directory-keys", "2b56ddbea3b7235e"),
     ("level-6/directory-orders", "9ab06acf747eebe6"),
+    ("level-6/directory-public", "3ff1f2caa7134d32"),
     ("every-level/directory-levels", "99379bca0944d4ac"),
     ("every-level/directory-founded-at-a-level", "a8bfe4dfdccc9cfd"),
     ("every-level/directory-founded-with-a-policy", "47f31d0c08af43b3"),
@@ -219,6 +221,7 @@ fn every_script_has_its_log() {
         .iter()
         .chain(level_2::SCRIPTS)
         .chain(every_level::SCRIPTS)
+        .chain(level_6_public::SCRIPTS)
         .chain(level_3::SCRIPTS.into_iter().flatten())
         .chain(level_4::SCRIPTS.iter().copied().flatten())
         .chain(level_5::SCRIPTS)

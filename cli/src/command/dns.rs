@@ -1,0 +1,186 @@
+//! `holdfast dns`: what belongs into the site's own DNS, and what is wrong there.
+
+use std::net::{IpAddr, SocketAddr};
+use std::process::ExitCode;
+
+use anyhow::ensure;
+use clap::{Args, Subcommand};
+use cluster_config::Listener;
+use cluster_config::admin::GetPublic;
+use mail_model::Domain;
+use serde::Serialize;
+
+use super::{Global, domain, note};
+use crate::admin_client::AdminClient;
+use crate::dns::check::{self, Finding, Verdict};
+use crate::dns::resolver::Network;
+use crate::dns::{Site, records};
+use crate::exit::FOUND;
+use crate::output::{self, Rows, Tone};
+
+/// Show the records that belong into your DNS, and check them
+#[derive(Subcommand)]
+#[command(after_help = "Examples:\n  holdfast dns show\n  holdfast dns check")]
+pub(super) enum Dns {
+    /// Print the records for your own zones, as lines of a zone file
+    ///
+    /// They follow from the names, the zone and the floating addresses in the cluster file, and from the nodes and domains that
+    /// the cluster has now.
+    #[command(after_help = "Examples:\n  holdfast dns show\n  holdfast dns show example.org --relay relay.example.org")]
+    Show(Scope),
+    /// Ask the DNS as clients do, and say what is wrong and why that matters
+    ///
+    /// It checks the delegation, each node as a name server, and the names of the service. For each domain it checks MX, the SRV
+    /// records, autoconfig and autodiscover. The resolver may have an old record in its cache.
+    #[command(
+        after_help = "Examples:\n  holdfast dns check\n  holdfast dns check example.org --resolver 192.0.2.53\n\n\
+    Exit status: 0 nothing is wrong; 1 the cluster cannot be asked; 2 wrong usage; 3 something is wrong, or the DNS did not say"
+    )]
+    Check {
+        #[command(flatten)]
+        scope: Scope,
+        /// The recursive resolver to ask, with or without a port [default: those of /etc/resolv.conf]
+        #[arg(long, value_name = "ADDRESS", value_parser = resolver)]
+        resolver: Option<SocketAddr>,
+    },
+}
+
+#[derive(Args)]
+pub(super) struct Scope {
+    /// Only these domains [default: all of the cluster]
+    #[arg(value_name = "DOMAIN", value_parser = Domain::new)]
+    domains: Vec<Domain>,
+    /// A host in front of the cluster that takes mail from other servers, repeated for several
+    #[arg(long = "relay", value_name = "HOST", value_parser = Domain::new)]
+    relays: Vec<Domain>,
+}
+
+fn resolver(text: &str) -> Result<SocketAddr, &'static str> {
+    let without_port = text
+        .parse::<IpAddr>()
+        .map(|address| (address, Listener::Dns.standard_port()).into());
+    let address = without_port.or_else(|_| text.parse());
+    address.map_err(|_| "write an address, such as 192.0.2.53, 192.0.2.53:5353 or [2001:db8::53]:5353")
+}
+
+/// The records, as JSON.
+#[derive(Serialize)]
+struct Shown {
+    records: Vec<RecordRow>,
+    /// The node whose turn it is to hold the floating addresses.
+    floating_holder: Option<String>,
+}
+
+#[derive(Serialize)]
+struct RecordRow {
+    name: String,
+    ttl: u32,
+    r#type: &'static str,
+    data: String,
+}
+
+pub(super) fn run(global: &Global, dns: &Dns) -> anyhow::Result<ExitCode> {
+    let (Dns::Show(scope) | Dns::Check { scope, .. }) = dns;
+    let client = AdminClient::new(global.cluster()?)?;
+    let (site, holder) = global.block_on(site(&client, scope))??;
+    match dns {
+        Dns::Show(_) => show(global, &site, holder).map(|()| ExitCode::SUCCESS),
+        Dns::Check { resolver, .. } => {
+            let findings = async { anyhow::Ok(check::findings(&site, &Network::new(*resolver)?).await) };
+            report(global, &global.block_on(findings)??)
+        }
+    }
+}
+
+/// The site, and the holder of its floating addresses.
+async fn site(client: &AdminClient, scope: &Scope) -> anyhow::Result<(Site, Option<String>)> {
+    let public = client.anywhere(&GetPublic {}).await?;
+    let rows = domain::all(client).await?;
+    let mut domains: Vec<Domain> = rows
+        .iter()
+        .map(|row| Domain::new(&row.domain))
+        .collect::<Result<_, _>>()?;
+    for name in &scope.domains {
+        ensure!(
+            domains.contains(name),
+            "the domain {name} is not one of this cluster: holdfast domain list shows all domains"
+        );
+    }
+    domains.retain(|name| scope.domains.is_empty() || scope.domains.contains(name));
+    let site = Site {
+        service: client.config().service.clone(),
+        nodes: public.nodes,
+        domains,
+        relays: scope.relays.clone(),
+    };
+    let holder = public.holder.filter(|_| !site.service.floating_addresses.is_empty());
+    Ok((site, holder))
+}
+
+fn show(global: &Global, site: &Site, floating_holder: Option<String>) -> anyhow::Result<()> {
+    for node in site.nodes.iter().filter(|node| node.addresses.is_empty()) {
+        note(&format!(
+            "node {} has entered no address, and is left out: start it, or set its public_addresses",
+            node.name
+        ));
+    }
+    let sections = records::sections(site);
+    if global.json {
+        let records = sections
+            .into_iter()
+            .flat_map(|section| section.records)
+            .map(|(name, data)| RecordRow {
+                name: format!("{name}."),
+                ttl: records::ttl_s(&data),
+                r#type: data.kind(),
+                data: data.to_string(),
+            });
+        let records = records.collect();
+        return output::json(&Shown {
+            records,
+            floating_holder,
+        });
+    }
+    let mut paragraphs = Vec::from_iter(sections.iter().map(records::Section::to_string));
+    paragraphs.extend(floating_holder.map(|node| format!("; Node {node} holds the floating addresses now.")));
+    Ok(output::line(&output::escaped(&paragraphs.join("\n\n")))?)
+}
+
+fn report(global: &Global, findings: &[Finding]) -> anyhow::Result<ExitCode> {
+    let is_well = findings.iter().all(|finding| finding.verdict <= Verdict::Note);
+    let status = if is_well { ExitCode::SUCCESS } else { FOUND.into() };
+    if global.json {
+        return output::json(findings).map(|()| status);
+    }
+    let row = |finding: &Finding| {
+        let verdict = match finding.verdict {
+            Verdict::Ok => Tone::Good.cell("ok"),
+            Verdict::Note => Tone::Plain.cell("note"),
+            Verdict::Unknown => Tone::Warning.cell("unknown"),
+            Verdict::Wrong => Tone::Bad.cell("wrong"),
+        };
+        let Finding {
+            check,
+            name,
+            found,
+            why,
+            ..
+        } = finding;
+        let text = if why.is_empty() {
+            found.clone()
+        } else {
+            format!("{found}: {why}")
+        };
+        vec![verdict, (*check).into(), name.into(), text.into()]
+    };
+    output::rows(&Rows {
+        kind: None,
+        header: &["", "CHECK", "NAME", "FOUND"],
+        rows: &Vec::from_iter(findings.iter().map(row)),
+        none: "there is nothing to check: the service has no name in the DNS, and the cluster has no domain",
+    })?;
+    if !is_well && !global.quiet {
+        note("holdfast dns show prints the records that belong there");
+    }
+    Ok(status)
+}

@@ -1,0 +1,147 @@
+//! Finds what is wrong in the DNS. A check judges where a name leads, so records may differ from those of `holdfast dns show`.
+//!
+//! A further check is a function from a [`Checker`] to a [`Finding`], and a line in [`findings`] or `domain::all`.
+
+mod delegation;
+mod domain;
+mod names;
+
+use std::collections::BTreeSet;
+use std::fmt::Display;
+use std::net::IpAddr;
+
+use futures::future::join_all;
+use futures::{StreamExt, stream};
+use hickory_resolver::proto::rr::RecordType;
+use serde::Serialize;
+
+use super::resolver::{Dns, Via};
+use super::{Data, Site};
+use crate::limits::DNS_DOMAINS_AT_ONCE;
+
+/// How a check ended.
+#[derive(Clone, Copy, Debug, PartialEq, Eq, PartialOrd, Ord, Serialize)]
+#[serde(rename_all = "lowercase")]
+pub(crate) enum Verdict {
+    Ok,
+    /// It works, within a limit that the administrator should know.
+    Note,
+    /// The DNS did not say.
+    Unknown,
+    Wrong,
+}
+
+/// The result of one check of one name.
+#[derive(Clone, Debug, PartialEq, Eq, Serialize)]
+pub(crate) struct Finding {
+    /// Which check, as a word for programs.
+    pub(crate) check: &'static str,
+    pub(crate) name: String,
+    pub(crate) verdict: Verdict,
+    /// What the DNS says.
+    pub(crate) found: String,
+    /// Why that matters; empty if all is well.
+    pub(crate) why: String,
+}
+
+/// What is not in order.
+struct Flaw {
+    verdict: Verdict,
+    found: String,
+    why: String,
+}
+
+/// What a check finds: in words what is in order, or a flaw.
+type Outcome = Result<String, Flaw>;
+
+impl Verdict {
+    fn flaw(self, found: impl Into<String>, why: impl Into<String>) -> Flaw {
+        Flaw {
+            verdict: self,
+            found: found.into(),
+            why: why.into(),
+        }
+    }
+}
+
+impl Finding {
+    fn of(check: &'static str, name: &str, outcome: Outcome) -> Self {
+        let Flaw { verdict, found, why } = outcome.map_or_else(|flaw| flaw, |found| Verdict::Ok.flaw(found, ""));
+        Self {
+            check,
+            name: name.to_owned(),
+            verdict,
+            found,
+            why,
+        }
+    }
+}
+
+/// Runs all checks.
+pub(crate) async fn findings(site: &Site, dns: &impl Dns) -> Vec<Finding> {
+    let (checker, names) = (Checker { site, dns }, site.names());
+    let mut findings = match &site.service.zone {
+        Some(zone) => delegation::all(&checker, zone).await,
+        None => Vec::new(),
+    };
+    findings.extend(join_all(names.iter().map(|name| names::one(&checker, name))).await);
+    let domains = stream::iter(&site.domains).map(|name| domain::all(&checker, name));
+    findings.extend(domains.buffered(DNS_DOMAINS_AT_ONCE).concat().await);
+    findings
+}
+
+/// What a check works with.
+struct Checker<'a, D> {
+    site: &'a Site,
+    dns: &'a D,
+}
+
+/// Where the name of a host leads.
+struct Host {
+    addresses: BTreeSet<IpAddr>,
+    /// The name that has the addresses, if the host is an alias.
+    alias_of: Option<String>,
+}
+
+impl<D: Dns> Checker<'_, D> {
+    /// What the resolver says, aliases included.
+    async fn resolve(&self, name: &str, kind: RecordType) -> Result<Vec<Data>, Flaw> {
+        let answer = self.dns.ask(Via::Resolver, name, kind).await.map_err(|error| {
+            let why = "clients of this resolver get no answer either; if the name leads into the zone, mend the delegation first";
+            Verdict::Unknown.flaw(format!("{name} {kind}: {error}"), why)
+        })?;
+        Ok(answer.into_iter().map(|(_, data)| data).collect())
+    }
+
+    async fn host(&self, name: &str) -> Result<Host, Flaw> {
+        let (v4, v6) = futures::try_join!(self.resolve(name, RecordType::A), self.resolve(name, RecordType::AAAA))?;
+        let all = || v4.iter().chain(&v6);
+        let alias_of = all().rev().find_map(|data| match data {
+            Data::Cname(name) => Some(name.clone()),
+            _ => None,
+        });
+        let addresses = all().filter_map(Data::address).collect();
+        Ok(Host { addresses, alias_of })
+    }
+
+    /// The same for a host that has to lead to the cluster alone. `why` says what happens otherwise.
+    async fn own_host(&self, name: &str, why: &str) -> Result<Host, Flaw> {
+        let (host, service) = (self.host(name).await?, &self.site.service);
+        if host.addresses.is_empty() {
+            return Err(Verdict::Wrong.flaw(format!("{name} has no address"), why));
+        }
+        let is_foreign = |address: &&IpAddr| {
+            let mut of_nodes = self.site.nodes.iter().flat_map(|node| &node.addresses);
+            let is_balancer = service.proxy_from.contains(**address);
+            !(is_balancer || service.floating_addresses.contains(address) || of_nodes.any(|own| own == *address))
+        };
+        match listed(host.addresses.iter().filter(is_foreign)) {
+            foreign if foreign.is_empty() => Ok(host),
+            foreign => Err(Verdict::Wrong.flaw(format!("{name} leads to {foreign}, where no node is"), why)),
+        }
+    }
+}
+
+fn listed<T: Display>(all: impl IntoIterator<Item = T>) -> String {
+    Vec::from_iter(all.into_iter().map(|one| one.to_string())).join(", ")
+}

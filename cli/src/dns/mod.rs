@@ -1,0 +1,99 @@
+//! What belongs into a site's own DNS (`records`), and what is wrong there (`check`). Only `resolver` has sockets.
+
+pub(crate) mod check;
+pub(crate) mod records;
+pub(crate) mod resolver;
+#[cfg(test)]
+mod tests;
+
+use std::fmt;
+use std::net::IpAddr;
+
+use cluster_config::ServiceConfig;
+use cluster_config::dns::PublicNode;
+use mail_model::Domain;
+
+/// A cluster, as far as the DNS is concerned.
+pub(crate) struct Site {
+    pub(crate) service: ServiceConfig,
+    pub(crate) nodes: Vec<PublicNode>,
+    /// The mail domains that are asked about.
+    pub(crate) domains: Vec<Domain>,
+    /// Hosts in front of the cluster that take mail from other servers.
+    pub(crate) relays: Vec<Domain>,
+}
+
+impl Site {
+    /// The names of the service that the DNS can have. `localhost` is none.
+    fn names(&self) -> Vec<Domain> {
+        let mut names = self.service.all_names();
+        names.retain(|name| name.as_str().contains('.'));
+        names
+    }
+
+    /// The delegated zone, if `name` lies in it.
+    fn zone_of(&self, name: &str) -> Option<&Domain> {
+        self.service
+            .zone
+            .as_ref()
+            .filter(|zone| cluster_config::dns::is_inside(name, zone))
+    }
+
+    /// Whether a name has other records beside its addresses, so that it cannot be an alias (RFC 1034 section 3.6.2).
+    fn has_other_records(&self, name: &Domain) -> bool {
+        let is_above = |zone: &Domain| cluster_config::dns::is_inside(zone.as_str(), name);
+        self.domains.contains(name) || self.service.zone.as_ref().is_some_and(is_above)
+    }
+}
+
+/// The data of a record. Names are in lower case, and lack the final dot.
+#[derive(Clone, Debug, PartialEq, Eq)]
+pub(crate) enum Data {
+    Address(IpAddr),
+    Cname(String),
+    Ns(String),
+    Soa(String),
+    /// Preference and host.
+    Mx(u16, String),
+    /// An empty target says that the service is not offered.
+    Srv {
+        priority: u16,
+        port: u16,
+        target: String,
+    },
+}
+
+impl Data {
+    /// Its type, as a zone file has it.
+    pub(crate) fn kind(&self) -> &'static str {
+        match self {
+            Self::Address(IpAddr::V4(_)) => "A",
+            Self::Address(IpAddr::V6(_)) => "AAAA",
+            Self::Cname(_) => "CNAME",
+            Self::Ns(_) => "NS",
+            Self::Soa(_) => "SOA",
+            Self::Mx(..) => "MX",
+            Self::Srv { .. } => "SRV",
+        }
+    }
+
+    fn address(&self) -> Option<IpAddr> {
+        match self {
+            Self::Address(address) => Some(*address),
+            _ => None,
+        }
+    }
+}
+
+impl fmt::Display for Data {
+    fn fmt(&self, f: &mut fmt::Formatter<'_>) -> fmt::Result {
+        match self {
+            Self::Address(address) => write!(f, "{address}"),
+            Self::Cname(name) | Self::Ns(name) | Self::Soa(name) => write!(f, "{name}."),
+            Self::Mx(preference, host) => write!(f, "{preference} {host}."),
+            Self::Srv { priority, port, target } => {
+                write!(f, "{priority} {} {port} {target}.", u8::from(!target.is_empty()))
+            }
+        }
+    }
+}

@@ -1,0 +1,146 @@
+//! The records that belong into the site's own zones. Pure.
+//!
+//! Invariants
+//! - Nothing here depends on the health of a node.
+//! - An alias is the only record of its name, and no MX record names one.
+
+use std::fmt;
+
+use cluster_config::dns::{self, MX_PREFERENCE, PublicNode, SERVICES, SETTINGS_HOSTS};
+use cluster_config::{Listener, MailRole};
+use mail_model::Domain;
+
+use super::{Data, Site};
+use crate::limits::{NODE_RECORD_TTL_S, RECORD_TTL_S};
+
+/// What plain records cannot do.
+pub(super) const PLAIN_LIMIT: &str = "Plain records know nothing of health. While a machine is silent, mail programs that try its \
+    address first hang for up to two minutes. A zone or floating addresses in the cluster file avoid that.";
+
+/// Records that belong together.
+pub(crate) struct Section {
+    /// What they are for, in whole sentences.
+    pub(crate) about: String,
+    pub(crate) records: Vec<(String, Data)>,
+}
+
+/// How long a record may be cached, in seconds.
+pub(crate) fn ttl_s(data: &Data) -> u32 {
+    match data {
+        Data::Address(_) | Data::Ns(_) => NODE_RECORD_TTL_S,
+        _ => RECORD_TTL_S,
+    }
+}
+
+/// All of them.
+pub(crate) fn sections(site: &Site) -> Vec<Section> {
+    let mut sections = Vec::from_iter(site.service.zone.as_ref().map(|zone| delegation(site, zone)));
+    sections.push(names(site));
+    let outside = site.domains.iter().filter(|name| site.zone_of(name.as_str()).is_none());
+    sections.extend(outside.map(|name| domain(site, name)));
+    sections.retain(|section| !section.records.is_empty());
+    sections
+}
+
+fn delegation(site: &Site, zone: &Domain) -> Section {
+    let mut records = Vec::new();
+    for node in dns::offering(&site.nodes, &[Listener::Dns]) {
+        let host = dns::ns_name(node, zone);
+        records.push((zone.to_string(), Data::Ns(host.clone())));
+        records.extend(
+            node.addresses
+                .iter()
+                .map(|address| (host.clone(), Data::Address(*address))),
+        );
+    }
+    let about = format!("The nodes answer for {zone}. Remove all other records at that name and below it.");
+    Section { about, records }
+}
+
+fn names(site: &Site) -> Section {
+    let (service, mut records) = (&site.service, Vec::new());
+    for name in site.names().iter().filter(|name| site.zone_of(name.as_str()).is_none()) {
+        let data = match &service.zone {
+            Some(zone) if !site.has_other_records(name) => vec![Data::Cname(zone.to_string())],
+            _ if service.floating_addresses.is_empty() => {
+                let addresses = dns::addresses(&lasting(site, &service.listeners_of(name)));
+                addresses.into_iter().map(Data::Address).collect()
+            }
+            _ => service.floating_addresses.iter().copied().map(Data::Address).collect(),
+        };
+        records.extend(data.into_iter().map(|data| (name.to_string(), data)));
+    }
+    let is_plain = service.floating_addresses.is_empty() && records.iter().any(|(_, data)| data.address().is_some());
+    let about = format!(
+        "The names that mail programs are given. {}",
+        if is_plain { PLAIN_LIMIT } else { "" }
+    );
+    let about = about.trim_end().to_owned();
+    Section { about, records }
+}
+
+fn domain(site: &Site, domain: &Domain) -> Section {
+    let (service, zone) = (&site.service, site.service.zone.as_ref());
+    let mut exchangers = Vec::from_iter(site.relays.iter().map(ToString::to_string));
+    if exchangers.is_empty() && !dns::offering(&site.nodes, &[Listener::Smtp]).is_empty() {
+        exchangers.push(zone.map_or_else(|| service.name_for(MailRole::Smtp).to_string(), dns::mx_name));
+    }
+    let exchangers = exchangers.into_iter().map(|host| Data::Mx(MX_PREFERENCE, host));
+    let mut records = Vec::from_iter(exchangers.map(|data| (domain.to_string(), data)));
+    for (label, listener, priority) in SERVICES {
+        let srv = |port, target: &str| {
+            let target = target.to_owned();
+            Data::Srv { priority, port, target }
+        };
+        let ports = dns::ports(&lasting(site, &[listener]), listener);
+        let data = match zone {
+            Some(zone) => vec![Data::Cname(format!("{label}.{zone}"))],
+            None if ports.is_empty() => vec![srv(0, "")],
+            None => Vec::from_iter(
+                ports
+                    .into_iter()
+                    .map(|port| srv(port, service.srv_target(listener).as_str())),
+            ),
+        };
+        records.extend(data.into_iter().map(|data| (format!("{label}.{domain}"), data)));
+    }
+    if !dns::offering(&site.nodes, &[Listener::Https]).is_empty() {
+        for host in SETTINGS_HOSTS {
+            let target = zone.map_or_else(|| service.names[0].to_string(), |zone| format!("{host}.{zone}"));
+            let name = format!("{host}.{domain}");
+            // As a name of the service, it has its records already.
+            if site.names().iter().all(|other| other.as_str() != name) {
+                records.push((name, Data::Cname(target)));
+            }
+        }
+    }
+    let about = format!("Where mail for {domain} goes, and where mail programs find their settings.");
+    Section { about, records }
+}
+
+/// The nodes for records that a person changes: those that are not drained, or else all.
+pub(super) fn lasting<'s>(site: &'s Site, listeners: &[Listener]) -> Vec<&'s PublicNode> {
+    let mut nodes = dns::offering(&site.nodes, listeners);
+    if nodes.iter().any(|node| !node.is_drained) {
+        nodes.retain(|node| !node.is_drained);
+    }
+    nodes
+}
+
+/// As lines of a zone file.
+impl fmt::Display for Section {
+    fn fmt(&self, f: &mut fmt::Formatter<'_>) -> fmt::Result {
+        write!(f, "; {}", self.about.replace(". ", ".\n; "))?;
+        let width = self.records.iter().map(|(name, _)| name.len() + 1).max().unwrap_or(0);
+        for (name, data) in &self.records {
+            write!(
+                f,
+                "\n{:width$} {:4} IN {:5} {data}",
+                format!("{name}."),
+                ttl_s(data),
+                data.kind()
+            )?;
+        }
+        Ok(())
+    }
+}

@@ -1,0 +1,300 @@
+//! What `holdfast dns show` prints passes `holdfast dns check`, and each mistake is found. The DNS is a table here.
+
+use std::path::Path;
+
+use cluster_config::dns::{PublicNode, SERVICES, SETTINGS_HOSTS};
+use cluster_config::{ClusterConfig, Listener, Transport};
+use futures::executor::block_on;
+use hickory_resolver::proto::rr::RecordType;
+use mail_model::Domain;
+
+use super::check::{Verdict, findings};
+use super::resolver::{Answer, Dns, Via};
+use super::{Data, Site, records};
+
+const ZONE: &str = "mail.example.org";
+const DELEGATED: &str = "zone = \"mail.example.org\"";
+const FLOATING: &str = "floating_addresses = [\"192.0.2.10\"]";
+
+/// Three nodes with all listeners. Node *n* has the address 192.0.2.*n*.
+fn site(line: &str) -> Site {
+    let file = format!(
+        "cluster = {{ name = \"c\" }}\n\
+         node = [{{ name = \"n1\", host = \"h\", state_dir = \"s\", shelf = [{{ name = \"a\", path = \"a\" }}] }}]\n\
+         [service]\nnames = [\"{ZONE}\"]\nimap_names = [\"imap.example.org\"]\n{line}"
+    );
+    let node = |number| PublicNode {
+        name: format!("n{number}"),
+        addresses: vec![[192, 0, 2, number].into()],
+        ports: Listener::ALL
+            .map(|listener| listener.standard_port())
+            .map(|port| (port, port))
+            .into(),
+        is_healthy: number != 1,
+        is_drained: false,
+    };
+    Site {
+        service: ClusterConfig::parse(Path::new("/d/cluster.toml"), &file)
+            .unwrap()
+            .service,
+        nodes: (1..=3).map(node).collect(),
+        domains: ["example.net", "example.org"]
+            .map(|name| Domain::new(name).unwrap())
+            .into(),
+        relays: Vec::new(),
+    }
+}
+
+fn at(number: u8) -> Data {
+    Data::Address([192, 0, 2, number].into())
+}
+
+fn srv(port: u16, target: &str) -> Data {
+    let (priority, target) = (0, target.to_owned());
+    Data::Srv { priority, port, target }
+}
+
+/// All records of the world. The site's own name server is 192.0.2.53.
+struct Table {
+    records: Answer,
+    /// Who does not answer.
+    silent: Option<Via>,
+}
+
+impl Table {
+    /// With what `holdfast dns show` prints, and what the nodes serve.
+    fn of(site: &Site) -> Self {
+        let mut records = Vec::from_iter(records::sections(site).into_iter().flat_map(|section| section.records));
+        records.push(("example.org".to_owned(), Data::Ns("ns.example.org".to_owned())));
+        records.push(("ns.example.org".to_owned(), at(53)));
+        if site.service.zone.is_some() {
+            records.extend([at(2), Data::Soa(String::new())].map(|data| (ZONE.to_owned(), data)));
+            records.extend(
+                SETTINGS_HOSTS
+                    .iter()
+                    .chain(&["mx"])
+                    .map(|host| (format!("{host}.{ZONE}"), at(2))),
+            );
+            records.extend(
+                SERVICES.map(|(label, listener, _)| (format!("{label}.{ZONE}"), srv(listener.standard_port(), ZONE))),
+            );
+        }
+        Self { records, silent: None }
+    }
+
+    /// Replaces the records of a name.
+    fn set(&mut self, name: &str, data: &[Data]) {
+        self.records.retain(|(other, _)| other != name);
+        self.records
+            .extend(data.iter().map(|data| (name.to_owned(), data.clone())));
+    }
+
+    /// The findings that are not "ok", as lines.
+    fn flaws(&self, site: &Site) -> Vec<String> {
+        let flaws = block_on(findings(site, self))
+            .into_iter()
+            .filter(|finding| finding.verdict != Verdict::Ok);
+        let flaws = flaws.inspect(|flaw| assert!(!flaw.why.is_empty()));
+        flaws
+            .map(|flaw| format!("{:?} {} {}: {}", flaw.verdict, flaw.check, flaw.name, flaw.found))
+            .collect()
+    }
+}
+
+impl Dns for Table {
+    async fn ask(&self, via: Via, name: &str, kind: RecordType) -> Result<Answer, String> {
+        if self.silent == Some(via) {
+            return Err("there is no answer".to_owned());
+        }
+        let (mut answer, mut name, kind) = (Answer::new(), name.to_owned(), kind.to_string());
+        let of = |name: &str, kind: &str| {
+            let found = self
+                .records
+                .iter()
+                .filter(|(owner, data)| owner == name && data.kind() == kind);
+            Vec::from_iter(found.cloned())
+        };
+        while let [alias @ (_, Data::Cname(real))] = &of(&name, "CNAME")[..] {
+            answer.push(alias.clone());
+            name.clone_from(real);
+        }
+        for record in of(&name, &kind) {
+            if let (Data::Ns(server), Via::Server(..)) = (&record.1, via) {
+                answer.extend(of(server, "A"));
+            }
+            answer.push(record);
+        }
+        Ok(answer)
+    }
+}
+
+#[test]
+fn what_is_shown_passes_the_check_and_plain_records_name_their_limit() {
+    for line in [DELEGATED, FLOATING] {
+        let site = site(line);
+        assert_eq!(Table::of(&site).flaws(&site), [""; 0], "{line}");
+    }
+    let plain = site("");
+    let notes = [ZONE, "imap.example.org"].map(|name| format!("Note name {name}: 192.0.2.1, 192.0.2.2, 192.0.2.3"));
+    assert_eq!(Table::of(&plain).flaws(&plain), notes);
+    assert!(
+        records::sections(&plain)[0]
+            .to_string()
+            .contains("\n; Plain records know nothing of health.\n")
+    );
+}
+
+#[test]
+fn a_delegating_site_gets_aliases_wherever_they_are_allowed() {
+    let mut site = site(DELEGATED);
+    site.nodes.truncate(1);
+    site.domains = ["example.org", "lists.mail.example.org"]
+        .map(|name| Domain::new(name).unwrap())
+        .into();
+    site.service.names.push(site.domains[0].clone());
+    let text = Vec::from_iter(records::sections(&site).iter().map(ToString::to_string)).join("\n");
+    let lines = text.lines().filter(|line| !line.starts_with(';'));
+    let lines = Vec::from_iter(lines.map(|line| Vec::from_iter(line.split_whitespace()).join(" ")));
+    let expected = [
+        "mail.example.org. 300 IN NS n1.ns.mail.example.org.",
+        "n1.ns.mail.example.org. 300 IN A 192.0.2.1",
+        "example.org. 300 IN A 192.0.2.1",
+        "imap.example.org. 3600 IN CNAME mail.example.org.",
+        "example.org. 3600 IN MX 10 mx.mail.example.org.",
+        "_submissions._tcp.example.org. 3600 IN CNAME _submissions._tcp.mail.example.org.",
+    ];
+    assert_eq!(lines[..expected.len()], expected);
+    assert_eq!(
+        lines.last().unwrap(),
+        "autodiscover.example.org. 3600 IN CNAME autodiscover.mail.example.org."
+    );
+}
+
+#[test]
+fn i15_each_mistake_in_the_records_is_found_alone() {
+    let mx = |host: &str| Data::Mx(10, host.to_owned());
+    let cases: &[(&str, &[Data], &str)] = &[
+        (
+            "imap.example.org",
+            &[],
+            "Wrong name imap.example.org: imap.example.org has no address",
+        ),
+        (
+            "imap.example.org",
+            &[at(2), at(99)],
+            "leads to 192.0.2.99, where no node is",
+        ),
+        (
+            "imap.example.org",
+            &[at(2)],
+            "Wrong name imap.example.org: plain records for 192.0.2.2",
+        ),
+        ("example.net", &[], "Wrong mx example.net: no MX record names a host"),
+        ("example.net", &[mx("")], "no MX record names a host"),
+        (
+            "example.net",
+            &[mx(ZONE), mx("ns.example.org")],
+            "ns.example.org leads to 192.0.2.53",
+        ),
+        (
+            "example.net",
+            &[mx("imap.example.org")],
+            "imap.example.org is an alias of mail.example.org",
+        ),
+        (
+            "_imaps._tcp.example.net",
+            &[],
+            "Wrong srv _imaps._tcp.example.net: there is no SRV record",
+        ),
+        (
+            "_imap._tcp.example.net",
+            &[srv(0, "")],
+            "Note srv _imap._tcp.example.net: the record says",
+        ),
+        (
+            "_imaps._tcp.example.net",
+            &[srv(143, ZONE)],
+            "no node has imaps on port 143",
+        ),
+        (
+            "_autodiscover._tcp.example.org",
+            &[srv(443, "mx.mail.example.org")],
+            "is no name of the service",
+        ),
+        ("autoconfig.example.net", &[], "Wrong autoconfig autoconfig.example.net"),
+        (
+            "autodiscover.example.net",
+            &[at(99)],
+            "Wrong autodiscover autodiscover.example.net",
+        ),
+        (
+            "n1.ns.mail.example.org",
+            &[],
+            "Wrong delegation mail.example.org: n1.ns.mail.example.org has no address",
+        ),
+        (
+            "n1.ns.mail.example.org",
+            &[at(99)],
+            "Wrong delegation mail.example.org: n1.ns.mail.example.org leads to",
+        ),
+        (
+            "n1.ns.mail.example.org",
+            &[at(2)],
+            "Note delegation mail.example.org: no NS record leads to n1",
+        ),
+        (
+            ZONE,
+            &[at(2), Data::Soa(String::new())],
+            "the zone above has no NS records for it",
+        ),
+        (
+            "ns.example.org",
+            &[],
+            "Unknown delegation mail.example.org: the zone example.org cannot be asked",
+        ),
+    ];
+    let site = site(DELEGATED);
+    for (name, data, expected) in cases {
+        let mut table = Table::of(&site);
+        table.set(name, data);
+        let flaws = table.flaws(&site);
+        assert!(
+            matches!(&flaws[..], [flaw] if flaw.contains(expected)),
+            "{expected}: {flaws:#?}"
+        );
+    }
+}
+
+#[test]
+fn a_closed_port_is_wrong_and_a_silent_resolver_proves_nothing() {
+    let site = site(DELEGATED);
+    let mut table = Table::of(&site);
+    table.silent = Some(Via::Server(([192, 0, 2, 3], 53).into(), Transport::Tcp));
+    let closed = "Wrong name-server n3.ns.mail.example.org: at 192.0.2.3:53 over TCP, there is no answer";
+    assert_eq!(table.flaws(&site), [closed]);
+    table.silent = Some(Via::Resolver);
+    let flaws = table.flaws(&site);
+    assert!(
+        flaws.len() == 23 && flaws.iter().all(|flaw| flaw.starts_with("Unknown")),
+        "{flaws:#?}"
+    );
+}
+
+#[test]
+fn plain_records_have_to_follow_the_nodes_and_a_named_relay_is_no_mistake() {
+    let mut site = site("");
+    site.relays.push(Domain::new("ns.example.org").unwrap());
+    let mut table = Table::of(&site);
+    assert!(
+        table
+            .records
+            .contains(&("example.net".to_owned(), Data::Mx(10, "ns.example.org".to_owned())))
+    );
+    table.set("imap.example.org", &[at(1)]);
+    site.nodes[2].is_drained = true;
+    let expected = [
+        "Wrong name mail.example.org: it leads to 192.0.2.3",
+        "Note name imap.example.org: it lacks 192.0.2.2",
+    ];
+    assert_eq!(table.flaws(&site), expected);
+}

@@ -1,0 +1,122 @@
+//! What the DNS should say of a cluster (DESIGN D27). The nodes serve it, and the tool prints and checks it.
+//!
+//! Invariant: as long as some node offers a service, [`named`] names a node for it.
+//!
+//! Must not know: the wire format of the DNS, how health is found out.
+
+use std::collections::{BTreeMap, BTreeSet};
+use std::net::IpAddr;
+
+use mail_model::Domain;
+use serde::{Deserialize, Serialize};
+
+use crate::{Listener, MailRole, ServiceConfig};
+
+/// The hosts in each mail domain at which mail programs look for their settings.
+pub const SETTINGS_HOSTS: [&str; 2] = ["autoconfig", "autodiscover"];
+/// The preference of the cluster's MX record.
+pub const MX_PREFERENCE: u16 = 10;
+
+/// The SRV records of a mail domain (RFC 6186, RFC 8314 section 5.1, Outlook's autodiscover): name, listener and priority.
+/// Programs prefer the lowest priority, so IMAP comes before POP3, and TLS before STARTTLS.
+pub const SERVICES: [(&str, Listener, u16); 7] = [
+    ("_submissions._tcp", Listener::Submissions, 0),
+    ("_submission._tcp", Listener::Submission, 10),
+    ("_imaps._tcp", Listener::Imaps, 0),
+    ("_imap._tcp", Listener::Imap, 10),
+    ("_pop3s._tcp", Listener::Pop3s, 20),
+    ("_pop3._tcp", Listener::Pop3, 30),
+    ("_autodiscover._tcp", Listener::Https, 0),
+];
+
+/// A node as clients reach it.
+#[derive(Clone, Debug, PartialEq, Eq, Serialize, Deserialize)]
+pub struct PublicNode {
+    /// Its name.
+    pub name: String,
+    /// Empty until the node has entered them, and if it finds none.
+    pub addresses: Vec<IpAddr>,
+    /// The port of each listener that is on, by the listener's standard port.
+    pub ports: BTreeMap<u16, u16>,
+    /// It answers the other nodes, and has a shelf in use.
+    pub is_healthy: bool,
+    /// All its shelves are drained.
+    pub is_drained: bool,
+}
+
+impl PublicNode {
+    /// Where it has a listener, if clients can reach that.
+    #[must_use]
+    pub fn port(&self, listener: Listener) -> Option<u16> {
+        let port = self.ports.get(&listener.standard_port());
+        port.copied().filter(|_| !self.addresses.is_empty())
+    }
+}
+
+/// The nodes with any of `listeners`, whatever their health.
+pub fn offering<'n>(nodes: &'n [PublicNode], listeners: &[Listener]) -> Vec<&'n PublicNode> {
+    let offers = |node: &&PublicNode| listeners.iter().any(|listener| node.port(*listener).is_some());
+    nodes.iter().filter(offers).collect()
+}
+
+/// Those of them that clients are sent to: the healthy, undrained ones; without any, the healthy ones; without any, all.
+#[must_use]
+pub fn named<'n>(nodes: &'n [PublicNode], listeners: &[Listener]) -> Vec<&'n PublicNode> {
+    let rank = |node: &PublicNode| (!node.is_healthy, node.is_healthy && node.is_drained);
+    let mut nodes = offering(nodes, listeners);
+    let best = nodes.iter().map(|node| rank(node)).min();
+    nodes.retain(|node| Some(rank(node)) == best);
+    nodes
+}
+
+/// The addresses of some nodes, each once.
+#[must_use]
+pub fn addresses(nodes: &[&PublicNode]) -> BTreeSet<IpAddr> {
+    nodes.iter().flat_map(|node| node.addresses.iter().copied()).collect()
+}
+
+/// The ports at which some nodes have a listener. Only nodes that share a machine have different ones.
+#[must_use]
+pub fn ports(nodes: &[&PublicNode], listener: Listener) -> BTreeSet<u16> {
+    nodes.iter().filter_map(|node| node.port(listener)).collect()
+}
+
+/// Whether `name` is `zone`, or lies below it.
+#[must_use]
+pub fn is_inside(name: &str, zone: &Domain) -> bool {
+    let front = name.strip_suffix(zone.as_str());
+    front.is_some_and(|front| front.is_empty() || front.ends_with('.'))
+}
+
+/// The name in MX records. It has the addresses of all nodes, whatever their health: a sender tries one after the other.
+#[must_use]
+pub fn mx_name(zone: &Domain) -> String {
+    format!("mx.{zone}")
+}
+
+/// The name of a node in NS records.
+#[must_use]
+pub fn ns_name(node: &PublicNode, zone: &Domain) -> String {
+    format!("{}.ns.{zone}", node.name)
+}
+
+impl ServiceConfig {
+    /// The listeners that a name stands for: those of its roles, or those of all roles.
+    #[must_use]
+    pub fn listeners_of(&self, name: &Domain) -> Vec<Listener> {
+        let has = |role: &MailRole| self.role_names.get(role).is_some_and(|names| names.contains(name));
+        let is_general = !MailRole::ALL.iter().any(has);
+        let is_meant = |listener: &Listener| MailRole::of(*listener).is_some_and(|role| is_general || has(&role));
+        Listener::ALL.into_iter().filter(is_meant).collect()
+    }
+
+    /// The name in the SRV record of a listener. A name outside the zone is an alias, which RFC 2782 does not allow there, so
+    /// a name inside comes first.
+    #[must_use]
+    pub fn srv_target(&self, listener: Listener) -> &Domain {
+        let own = MailRole::of(listener).and_then(|role| self.role_names.get(&role));
+        let names = || own.into_iter().flatten().chain(&self.names);
+        let inside = names().find(|name| self.zone.as_ref().is_some_and(|zone| is_inside(name.as_str(), zone)));
+        inside.or_else(|| names().next()).unwrap_or(&self.names[0])
+    }
+}

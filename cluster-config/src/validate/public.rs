@@ -1,0 +1,99 @@
+//! The checks of how clients find the nodes: the zone, public addresses and floating addresses.
+
+use std::net::IpAddr;
+
+use mail_model::Domain;
+use toml::Spanned;
+
+use super::{Report, service_name};
+use crate::config::{NodeConfig, ServiceConfig};
+use crate::dns::is_inside;
+use crate::file::{NodeTable, ServiceTable};
+use crate::limits::{PUBLIC_ADDRESSES_MAX, ZONE_BYTES_MAX};
+use crate::listener::Listener;
+use crate::mail_role::MailRole;
+
+const ZONE: &str = "service: zone";
+pub(super) const FLOATING: &str = "service: floating_addresses";
+
+pub(super) fn zone(report: &mut Report<'_>, table: &ServiceTable) -> Option<Domain> {
+    let text = table.zone.as_ref()?;
+    let zone = service_name(report, ZONE, text)?;
+    if !zone.as_str().contains('.') || zone.as_str().len() > ZONE_BYTES_MAX {
+        let advice =
+            format!("choose a name below your domain, such as mail.example.org, of at most {ZONE_BYTES_MAX} bytes");
+        report.add(Some(text.span()), ZONE, format!("{zone} cannot be delegated"), advice);
+    }
+    Some(zone)
+}
+
+/// A list of addresses that clients connect to.
+pub(super) fn addresses(
+    report: &mut Report<'_>,
+    key: &str,
+    list: Option<&Spanned<Vec<Spanned<String>>>>,
+) -> Vec<IpAddr> {
+    let advice = "write addresses that clients connect to, as [\"192.0.2.10\", \"2001:db8::10\"]";
+    let mut addresses = Vec::new();
+    for text in list.map_or(&[][..], |list| list.get_ref()) {
+        let Some(address) = report.value::<IpAddr>(key, text, advice) else {
+            continue;
+        };
+        let address = address.to_canonical();
+        let what = if address.is_unspecified() || address.is_multicast() {
+            format!("nobody can connect to {address}")
+        } else if addresses.contains(&address) {
+            format!("{address} is listed twice")
+        } else if addresses.len() == PUBLIC_ADDRESSES_MAX {
+            format!("there are more than {PUBLIC_ADDRESSES_MAX}")
+        } else {
+            addresses.push(address);
+            continue;
+        };
+        report.add(Some(text.span()), key, what, advice);
+    }
+    addresses
+}
+
+/// Checks a node against the service. Without a zone, the node has no listener for the DNS.
+pub(super) fn check(report: &mut Report<'_>, service: &ServiceConfig, table: &NodeTable, node: &mut NodeConfig) {
+    let key = |rest: &str| format!("node {}: {rest}", table.name.get_ref());
+    match &service.zone {
+        Some(zone) if is_inside(&node.host, zone) => {
+            let what =
+                format!("it is inside the zone {zone}, which answers only after the nodes have found each other");
+            let advice = "use a name outside that zone, or an address";
+            report.add(Some(table.host.span()), &key("host"), what, advice);
+        }
+        Some(_) => {}
+        None => {
+            let written = table.listeners.get(Listener::Dns.name());
+            if let (Some(_), Some(written)) = (node.listeners.remove(&Listener::Dns), written) {
+                let advice = "add zone to [service], or leave this out";
+                report.add(Some(written.span()), &key("listeners: dns"), "there is no zone", advice);
+            }
+        }
+    }
+    for floating in &service.floating_addresses {
+        if node.public_addresses.contains(floating) || node.host == floating.to_string() {
+            let what = format!("{floating} is an address of node {}", node.name);
+            report.add(
+                Some(table.name.span()),
+                FLOATING,
+                what,
+                "choose one that no machine has",
+            );
+        }
+        let covers = |bound: &IpAddr| bound.is_unspecified() && bound.is_ipv4() == floating.is_ipv4();
+        let mut listeners = node.listeners.iter();
+        let deaf = listeners.find(|(listener, at)| MailRole::of(**listener).is_some() && !at.bind.iter().any(covers));
+        if let Some((listener, _)) = deaf {
+            let what = format!(
+                "{} would not listen at the floating address {floating}",
+                listener.name()
+            );
+            let all = if floating.is_ipv4() { "0.0.0.0" } else { "::" };
+            report.add(Some(table.name.span()), &key("bind"), what, format!("add \"{all}\""));
+        }
+    }
+}

@@ -1,0 +1,32 @@
+//! Where clients reach the cluster, from [`mail_model::Level::ONE_NAME`] on (DESIGN D27).
+
+use std::collections::BTreeMap;
+use std::net::IpAddr;
+
+use mail_model::NodeId;
+use minicbor::{Decode, Encode};
+
+/// Where clients reach a node.
+#[derive(Clone, Debug, Default, PartialEq, Eq, Encode, Decode)]
+pub struct Public {
+    /// Its own addresses, as clients see them.
+    #[n(0)]
+    pub addresses: Vec<IpAddr>,
+    /// The port of each listener that is on, by the listener's standard port.
+    #[n(1)]
+    pub ports: BTreeMap<u16, u16>,
+}
+
+/// Whose turn it is to hold the floating addresses. The default is the state before the first turn.
+#[derive(Clone, Copy, Debug, Default, PartialEq, Eq, Encode, Decode)]
+pub struct Turn {
+    /// Grows by one with each change.
+    #[n(0)]
+    pub number: u64,
+    /// `None` while any node may take them.
+    #[n(1)]
+    pub holder: Option<NodeId>,
+    /// The holder of an earlier turn may still have had them when this turn began.
+    #[n(2)]
+    pub may_overlap: bool,
+}

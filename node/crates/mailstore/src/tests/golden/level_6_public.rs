@@ -1,0 +1,54 @@
+//! A script of level 6: nodes say where clients reach them, and take turns with the floating addresses.
+
+use std::net::IpAddr;
+
+use directory::limits::PUBLIC_ENTRIES_MAX;
+use directory::testing::{announce, founding};
+use directory::{PassTurn, Public, SetPublic, Turn};
+use mail_model::NodeId;
+
+use super::Script;
+use super::log::Machine::Directory;
+use super::recorder::Recorder;
+
+pub(super) const SCRIPTS: &[Script] = &[("level-6/directory-public", Directory, public)];
+
+fn set(node: u8, addresses: &[&str]) -> SetPublic {
+    SetPublic {
+        node: NodeId([node; 16]),
+        public: Public {
+            addresses: addresses.iter().map(|text| text.parse::<IpAddr>().unwrap()).collect(),
+            ports: [(25, 2525), (993, 993)].into(),
+        },
+    }
+}
+
+fn pass(number: u64, holder: Option<u8>, may_overlap: bool) -> PassTurn {
+    let holder = holder.map(|node| NodeId([node; 16]));
+    let next = Turn {
+        number,
+        holder,
+        may_overlap,
+    };
+    PassTurn { next }
+}
+
+fn public(log: &mut Recorder) {
+    log.changed(founding());
+    log.about("a node enters its public addresses, and keeps them over a restart");
+    log.changed(set(1, &["192.0.2.1", "2001:db8::1"]));
+    log.changed(set(1, &["192.0.2.1", "2001:db8::1"]));
+    log.outcome(announce(1, 6));
+    log.changed(set(1, &[]));
+    log.unchanged(set(9, &["192.0.2.9"]));
+    log.unchanged(set(2, &["192.0.2.2"; PUBLIC_ENTRIES_MAX]));
+    log.about("of two nodes that have read the same turn, one wins");
+    log.unchanged(pass(0, Some(1), false));
+    log.changed(pass(1, Some(1), false));
+    log.changed(pass(1, Some(1), false));
+    log.unchanged(pass(1, Some(2), false));
+    log.unchanged(pass(3, None, true));
+    log.changed(pass(2, None, true));
+    log.unchanged(pass(3, Some(9), true));
+    log.changed(pass(3, Some(2), true));
+}

@@ -1,0 +1,115 @@
+//! From the bytes of a query to its reply (RFC 1034 section 4.3.2, RFC 2308, RFC 6891). Pure.
+//!
+//! Invariant: a reply gets no reply, so two servers cannot be set on each other.
+
+use cluster_config::limits::ZONE_TTL_S;
+use hickory_proto::op::{Edns, Header, Message, MessageType, Metadata, OpCode, Query, ResponseCode};
+use hickory_proto::rr::rdata::TXT;
+use hickory_proto::rr::{DNSClass, Name, RData, Record, RecordType};
+use hickory_proto::serialize::binary::BinDecodable;
+use mail_model::Domain;
+
+use super::limits::DNS_DATAGRAM_BYTES_MAX;
+use super::zone::{Zone, name};
+
+/// The reply, if the bytes get one, and the most bytes that their sender takes over UDP. `zone` is `None` while the node
+/// has no recent contact to a majority.
+pub(super) fn reply(
+    origin: &Domain,
+    zone: Option<&Zone>,
+    texts: &[(Domain, String)],
+    bytes: &[u8],
+) -> Option<(Message, usize)> {
+    let header = Header::from_bytes(bytes).ok()?.metadata;
+    if header.message_type == MessageType::Response {
+        return None;
+    }
+    let mut reply = Message::response(header.id, header.op_code);
+    reply.metadata = Metadata::response_from_request(&header);
+    // What cannot be read has no question.
+    let request = Message::from_vec(bytes).unwrap_or_else(|_| reply.clone());
+    if request.edns.is_some() {
+        reply.edns.insert(Edns::new()).set_max_payload(DNS_DATAGRAM_BYTES_MAX);
+    }
+    if let [query] = &request.queries[..] {
+        reply.add_query(query.clone());
+    }
+    let origin = name(origin.as_str())?;
+    reply.metadata.response_code = match (&request.queries[..], zone) {
+        _ if header.op_code != OpCode::Query => ResponseCode::NotImp,
+        _ if request.version() > 0 => ResponseCode::BADVERS,
+        ([query], _) if !is_ours(&origin, query) => ResponseCode::Refused,
+        ([_], None) => ResponseCode::ServFail,
+        ([query], Some(zone)) => look_up(zone, texts, query, &mut reply),
+        _ => ResponseCode::FormErr,
+    };
+    Some((reply, request.max_payload().min(DNS_DATAGRAM_BYTES_MAX).into()))
+}
+
+/// The bytes of a reply. If they are more than `bytes_max`, those of a reply that only says "use TCP"; `None` if even that is.
+pub(super) fn encode(reply: &Message, bytes_max: usize) -> Option<Vec<u8>> {
+    let fitting = |reply: &Message| reply.to_vec().ok().filter(|bytes| bytes.len() <= bytes_max);
+    fitting(reply).or_else(|| fitting(&reply.truncate()))
+}
+
+/// The code of a reply, as a label of metrics.
+pub(super) fn code_name(reply: &Message) -> &'static str {
+    match reply.metadata.response_code {
+        ResponseCode::NoError => "noerror",
+        ResponseCode::NXDomain => "nxdomain",
+        ResponseCode::ServFail => "servfail",
+        ResponseCode::Refused => "refused",
+        _ => "bad-query",
+    }
+}
+
+/// No other server may copy the zone: its copy would name dead nodes.
+fn is_ours(origin: &Name, query: &Query) -> bool {
+    let is_transfer = matches!(query.query_type, RecordType::AXFR | RecordType::IXFR);
+    query.query_class == DNSClass::IN && origin.zone_of(&query.name) && !is_transfer
+}
+
+fn look_up(zone: &Zone, texts: &[(Domain, String)], query: &Query, reply: &mut Message) -> ResponseCode {
+    let known = zone.records(&query.name);
+    let (mut exists, mut found) = (known.is_some(), known.unwrap_or_default().to_vec());
+    for (owner, text) in texts {
+        let Some(owner) = name(owner.as_str()) else { continue };
+        exists |= query.name.zone_of(&owner);
+        if owner == query.name {
+            let strings = text.as_bytes().chunks(u8::MAX.into());
+            found.extend(TXT::try_new(strings).map(RData::TXT));
+        }
+    }
+    let wanted = match query.query_type {
+        // One type is enough (RFC 8482 section 4.1).
+        RecordType::ANY => found.first().map(RData::record_type),
+        wanted => Some(wanted),
+    };
+    found.retain(|data| Some(data.record_type()) == wanted);
+    // Many programs take the first address.
+    let first = usize::from(reply.metadata.id).checked_rem(found.len());
+    found.rotate_left(first.unwrap_or(0));
+    reply.metadata.authoritative = true;
+    if found.is_empty() {
+        let at_origin = zone.records(&zone.origin).unwrap_or_default();
+        let soa = at_origin.iter().filter(|data| data.record_type() == RecordType::SOA);
+        reply.add_authorities(soa.map(|data| record(&zone.origin, data)));
+    }
+    for data in &found {
+        // The owner is spelled as in the query: some resolvers mix its letter case, and compare.
+        reply.add_answer(record(&query.name, data));
+        if let RData::NS(server) = data {
+            let glue = zone.records(server).unwrap_or_default();
+            reply.add_additionals(glue.iter().map(|data| record(server, data)));
+        }
+    }
+    if exists {
+        ResponseCode::NoError
+    } else {
+        ResponseCode::NXDomain
+    }
+}
+
+fn record(owner: &Name, data: &RData) -> Record {
+    Record::from_rdata(owner.clone(), ZONE_TTL_S, data.clone())
+}

@@ -1,0 +1,114 @@
+//! The name server for the zone that a site delegates to its nodes (DESIGN D27). `zone` and `answer` decide, without sockets
+//! and clock; `udp` and `tcp` carry the bytes.
+//!
+//! Invariants
+//! - The zone is made only right after a majority of the system group has answered. So a node that is cut off never tells
+//!   clients that all others are dead: it repeats what it knew, and then answers SERVFAIL.
+//! - No query waits for the directory, and none makes the node ask another server.
+//!
+//! Must not know: what the TXT records are for.
+
+mod answer;
+pub(crate) mod limits;
+mod public;
+mod tcp;
+#[cfg(test)]
+mod tests;
+mod udp;
+mod zone;
+
+use std::sync::Arc;
+
+use directory::{Directory, Read, Unavailable};
+use hickory_proto::op::Message;
+use mail_model::Domain;
+use tokio::sync::watch;
+use tokio::time::Instant;
+
+pub(crate) use self::public::{Publisher, public_nodes};
+use self::udp::Allowance;
+pub(crate) use self::udp::Datagrams;
+use self::zone::{Facts, Zone};
+use crate::contact::Contact;
+use crate::view::NodeView;
+use crate::worker::Worker;
+
+/// TXT records for the zone, as name and text. Each query sees the latest value. Names outside the zone are not served.
+pub(crate) type Texts = watch::Receiver<Vec<(Domain, String)>>;
+
+/// See the module. Cheap to clone.
+#[derive(Clone)]
+pub(crate) struct NameServer {
+    origin: Domain,
+    view: Arc<NodeView>,
+    directory: Directory,
+    texts: Texts,
+    allowance: Allowance,
+    /// The zone, and until when it counts.
+    zone: watch::Sender<Option<(Arc<Zone>, Instant)>>,
+}
+
+impl NameServer {
+    /// `None` if the cluster file names no zone.
+    pub(crate) fn new(view: &Arc<NodeView>, directory: &Directory, texts: Texts) -> Option<Self> {
+        Some(Self {
+            origin: view.config.service.zone.clone()?,
+            view: view.clone(),
+            directory: directory.clone(),
+            texts,
+            allowance: Allowance::default(),
+            zone: watch::Sender::default(),
+        })
+    }
+
+    /// The reply to the bytes of a query, and the most bytes that its sender takes over UDP.
+    fn reply(&self, query: &[u8]) -> Option<(Message, usize)> {
+        let zone = self.zone.borrow().clone();
+        let zone = zone.filter(|(_, until)| Instant::now() < *until).map(|(zone, _)| zone);
+        let reply = answer::reply(&self.origin, zone.as_deref(), &self.texts.borrow(), query)?;
+        metrics::counter!("holdfast_dns_answers_total", "code" => answer::code_name(&reply.0)).increment(1);
+        Some(reply)
+    }
+
+    /// The mail domains that lie in the zone.
+    async fn domains(&self) -> Result<Vec<Domain>, Unavailable> {
+        let (mut inside, mut after) = (Vec::new(), None);
+        loop {
+            let page = self.directory.domains(after, Read::Fresh).await?;
+            after = page.rows.last().map(|row| row.domain.clone());
+            let domains = page.rows.into_iter().map(|row| row.domain);
+            inside.extend(domains.filter(|domain| cluster_config::dns::is_inside(domain.as_str(), &self.origin)));
+            if !page.more {
+                return Ok(inside);
+            }
+        }
+    }
+}
+
+impl Worker for NameServer {
+    const NAME: &'static str = "zone";
+
+    async fn work(&self) {
+        let mut contact = Contact::new(&self.view.replicator);
+        let (mut domains, mut read_at) = (Vec::new(), None);
+        loop {
+            let Some(confirmed) = contact.next().await else {
+                continue;
+            };
+            let nodes = public_nodes(&confirmed.topology, &self.view.replicator.health());
+            if read_at != Some(confirmed.token) {
+                let Ok(read) = self.domains().await else { continue };
+                (domains, read_at) = (read, Some(confirmed.token));
+            }
+            let zone = Zone::of(&Facts {
+                origin: &self.origin,
+                service: &self.view.config.service,
+                nodes: &nodes,
+                domains: &domains,
+                serial: confirmed.token.0,
+            });
+            self.zone
+                .send_replace(zone.map(|zone| (Arc::new(zone), confirmed.until())));
+        }
+    }
+}

@@ -1,0 +1,346 @@
+//! The answers of the zone, from bytes to bytes, without sockets.
+
+use std::net::IpAddr;
+use std::path::Path;
+use std::time::Duration;
+
+use cluster_config::dns::PublicNode;
+use cluster_config::{ClusterConfig, Listener};
+use hickory_proto::op::{Edns, Message, MessageType, OpCode, Query, ResponseCode};
+use hickory_proto::rr::RecordType::{self, A, AAAA, ANY, AXFR, MX, NS, SOA, SRV, TXT};
+use hickory_proto::rr::{DNSClass, Name};
+use mail_model::Domain;
+use proptest::prelude::*;
+use tokio::io::{AsyncReadExt, AsyncWriteExt, duplex};
+
+use super::limits::{DNS_BYTES_PER_SECOND, DNS_CONNECTION_WITHIN};
+use super::udp::Allowance;
+use super::zone::{Facts, Zone};
+use super::{answer, public, tcp};
+
+const ZONE: &str = "mail.example.org";
+const FILE: &str = r#"
+cluster = { name = "c" }
+node = [{ name = "n1", host = "n1.example.org", state_dir = "s", shelf = [{ name = "a", path = "a" }] }]
+
+[service]
+names = ["old.example.org", "mail.example.org"]
+smtp_names = ["smtp.example.org"]
+pop_names = ["pop.mail.example.org"]
+zone = "Mail.Example.org."
+"#;
+
+/// Three healthy nodes with all listeners. Node *n* has the address 192.0.2.*n*.
+struct Site {
+    config: ClusterConfig,
+    nodes: Vec<PublicNode>,
+    domains: Vec<Domain>,
+    texts: Vec<(Domain, String)>,
+    has_contact: bool,
+}
+
+fn node(number: u8) -> PublicNode {
+    PublicNode {
+        name: format!("n{number}"),
+        addresses: vec![[192, 0, 2, number].into()],
+        ports: Listener::ALL
+            .map(|listener| listener.standard_port())
+            .map(|port| (port, port))
+            .into(),
+        is_healthy: true,
+        is_drained: false,
+    }
+}
+
+fn query(name: &str, kind: RecordType) -> Message {
+    let mut query = Message::new(7, MessageType::Query, OpCode::Query);
+    query.add_query(Query::query(Name::from_ascii(format!("{name}.")).unwrap(), kind));
+    query
+}
+
+impl Site {
+    fn new() -> Self {
+        Self {
+            config: ClusterConfig::parse(Path::new("/d/cluster.toml"), FILE).unwrap(),
+            nodes: (1..=3).map(node).collect(),
+            domains: Vec::new(),
+            texts: Vec::new(),
+            has_contact: true,
+        }
+    }
+
+    fn reply(&self, bytes: &[u8]) -> Option<(Message, usize)> {
+        let service = &self.config.service;
+        let origin = service.zone.as_ref().unwrap();
+        let zone = Zone::of(&Facts {
+            origin,
+            service,
+            nodes: &self.nodes,
+            domains: &self.domains,
+            serial: 9,
+        });
+        answer::reply(origin, zone.as_ref().filter(|_| self.has_contact), &self.texts, bytes)
+    }
+
+    /// What arrives over UDP.
+    fn send(&self, query: &Message) -> Message {
+        let (reply, bytes_max) = self.reply(&query.to_vec().unwrap()).unwrap();
+        Message::from_vec(&answer::encode(&reply, bytes_max).unwrap()).unwrap()
+    }
+
+    fn code(&self, name: &str, kind: RecordType) -> ResponseCode {
+        self.send(&query(name, kind)).metadata.response_code
+    }
+
+    /// The data of the answer, sorted.
+    #[track_caller]
+    fn dig(&self, name: &str, kind: RecordType) -> String {
+        let reply = self.send(&query(name, kind));
+        assert_eq!(
+            (reply.response_code, reply.authoritative),
+            (ResponseCode::NoError, true)
+        );
+        assert!(reply.all_sections().all(|record| record.ttl == 30));
+        let mut data = Vec::from_iter(reply.answers.iter().map(|record| record.data.to_string()));
+        data.sort();
+        data.join(", ")
+    }
+}
+
+#[test]
+fn i17_a_name_leads_to_healthy_undrained_nodes_and_never_to_nobody() {
+    let mut site = Site::new();
+    assert_eq!(site.dig(ZONE, A), "192.0.2.1, 192.0.2.2, 192.0.2.3");
+    site.nodes[0].is_healthy = false;
+    assert_eq!(site.dig(ZONE, A), "192.0.2.2, 192.0.2.3");
+    site.nodes[1].is_drained = true;
+    assert_eq!(site.dig(ZONE, A), "192.0.2.3");
+    site.nodes[2].is_healthy = false;
+    assert_eq!(
+        site.dig(ZONE, A),
+        "192.0.2.2",
+        "a drained node is better than a dead one"
+    );
+    site.nodes[1].is_healthy = false;
+    assert_eq!(site.dig(ZONE, A), "192.0.2.1, 192.0.2.2, 192.0.2.3");
+}
+
+#[test]
+fn ns_and_mx_do_not_change_with_health() {
+    let mut site = Site::new();
+    (site.nodes[0].is_healthy, site.nodes[1].is_drained) = (false, true);
+    assert_eq!(site.dig(ZONE, MX), "10 mx.mail.example.org.");
+    assert_eq!(site.dig("mx.mail.example.org", A), "192.0.2.1, 192.0.2.2, 192.0.2.3");
+    let servers = "n1.ns.mail.example.org., n2.ns.mail.example.org., n3.ns.mail.example.org.";
+    assert_eq!(site.dig(ZONE, NS), servers);
+    assert_eq!(site.send(&query(ZONE, NS)).additionals.len(), 3);
+    assert_eq!(site.dig("n1.ns.mail.example.org", A), "192.0.2.1");
+    let soa = "n1.ns.mail.example.org. hostmaster.example.org. 9 7200 1800 1209600 30";
+    assert_eq!(site.dig(ZONE, SOA), soa);
+}
+
+#[test]
+fn i15_the_name_of_a_role_leads_to_the_nodes_that_have_the_role() {
+    let mut site = Site::new();
+    let switch_off = |node: &mut PublicNode| node.ports.retain(|port, _| ![110, 995].contains(port));
+    switch_off(&mut site.nodes[0]);
+    assert_eq!(site.dig("pop.mail.example.org", A), "192.0.2.2, 192.0.2.3");
+    assert_eq!(
+        site.dig("_pop3s._tcp.mail.example.org", SRV),
+        "20 1 995 pop.mail.example.org."
+    );
+    // The names before it are aliases.
+    assert_eq!(
+        site.dig("_submission._tcp.mail.example.org", SRV),
+        "10 1 587 mail.example.org."
+    );
+    site.nodes.iter_mut().for_each(switch_off);
+    assert_eq!(site.dig("_pop3s._tcp.mail.example.org", SRV), "0 0 0 .");
+    assert_eq!(site.dig("pop.mail.example.org", A), "192.0.2.1, 192.0.2.2, 192.0.2.3");
+}
+
+#[test]
+fn a_dead_node_is_not_named_for_being_the_only_one_with_ipv6() {
+    let mut site = Site::new();
+    site.nodes[0].addresses.push("2001:db8::1".parse().unwrap());
+    assert_eq!(site.dig(ZONE, AAAA), "2001:db8::1");
+    site.nodes[0].is_healthy = false;
+    assert_eq!(site.dig(ZONE, AAAA), "");
+}
+
+#[test]
+fn without_contact_or_addresses_the_zone_fails_and_denies_nothing() {
+    let mut site = Site::new();
+    site.has_contact = false;
+    for name in [ZONE, "nothing.mail.example.org"] {
+        assert_eq!(site.code(name, A), ResponseCode::ServFail);
+    }
+    assert_eq!(site.code("example.org", A), ResponseCode::Refused);
+    site.has_contact = true;
+    site.nodes.iter_mut().for_each(|node| node.addresses.clear());
+    assert_eq!(site.code(ZONE, A), ResponseCode::ServFail);
+}
+
+#[test]
+fn a_missing_name_and_a_missing_type_are_told_apart_and_come_with_the_soa() {
+    let site = Site::new();
+    let cases = [
+        ("nothing.mail.example.org", ResponseCode::NXDomain),
+        ("*.mail.example.org", ResponseCode::NXDomain),
+        ("_tcp.mail.example.org", ResponseCode::NoError),
+        ("ns.mail.example.org", ResponseCode::NoError),
+        (ZONE, ResponseCode::NoError),
+    ];
+    for (name, code) in cases {
+        let reply = site.send(&query(name, AAAA));
+        let authorities = Vec::from_iter(reply.authorities.iter().map(|record| record.record_type()));
+        assert_eq!(
+            (reply.response_code, reply.answers.len(), authorities),
+            (code, 0, vec![SOA]),
+            "{name}"
+        );
+    }
+}
+
+#[test]
+fn a_mail_domain_in_the_zone_has_its_records_there() {
+    let mut site = Site::new();
+    site.domains = ["lists.mail.example.org", ZONE]
+        .map(|name| Domain::new(name).unwrap())
+        .into();
+    site.nodes[0].is_healthy = false;
+    for domain in &site.domains {
+        assert_eq!(site.dig(domain.as_str(), MX), "10 mx.mail.example.org.");
+        assert_eq!(
+            site.dig(&format!("_imaps._tcp.{domain}"), SRV),
+            "0 1 993 mail.example.org."
+        );
+        assert_eq!(site.dig(&format!("autoconfig.{domain}"), A), "192.0.2.2, 192.0.2.3");
+    }
+}
+
+#[test]
+fn supplied_texts_are_served_in_the_zone_only() {
+    let mut site = Site::new();
+    let text = |name, text: &str| (Domain::new(name).unwrap(), text.to_owned());
+    let (name, long) = ("_acme-challenge.new.mail.example.org", "x".repeat(300));
+    site.texts = vec![text(name, "one"), text(name, &long), text("example.org", "other")];
+    assert_eq!(site.dig(name, TXT), format!("one, {long}"));
+    assert_eq!(site.dig("new.mail.example.org", TXT), "");
+    assert_eq!(site.code("example.org", TXT), ResponseCode::Refused);
+}
+
+#[test]
+fn a_reply_keeps_the_spelling_of_the_query_and_varies_the_first_address() {
+    let (site, mut query) = (Site::new(), query("MaIl.eXample.ORG", A));
+    let first = [0, 1, 2].map(|id| {
+        query.metadata.id = id;
+        let record = site.send(&query).answers.remove(0);
+        format!("{} {}", record.name.to_ascii(), record.data)
+    });
+    assert_eq!(
+        first,
+        [1, 2, 3].map(|number| format!("MaIl.eXample.ORG. 192.0.2.{number}"))
+    );
+}
+
+#[test]
+fn what_is_no_plain_query_for_the_zone_gets_no_records() {
+    let site = Site::new();
+    let code = |change: fn(&mut Message)| {
+        let mut query = query(ZONE, A);
+        change(&mut query);
+        let reply = site.send(&query);
+        assert!(reply.answers.is_empty() && !reply.recursion_available && !reply.authoritative);
+        u16::from(reply.response_code)
+    };
+    let [refused, unknown, malformed, too_new] = [5, 4, 1, 16];
+    assert_eq!(code(|it| *it = query("email.example.org", A)), refused);
+    assert_eq!(code(|it| *it = query("smtp.example.org", A)), refused);
+    assert_eq!(code(|it| *it = query(ZONE, AXFR)), refused);
+    assert_eq!(code(|it| it.queries[0].query_class = DNSClass::CH), refused);
+    assert_eq!(code(|it| it.metadata.op_code = OpCode::Update), unknown);
+    assert_eq!(code(|it| it.queries.clear()), malformed);
+    assert_eq!(code(|it| it.queries.push(it.queries[0].clone())), malformed);
+    assert_eq!(code(|it| _ = it.edns.insert(Edns::new()).set_version(1)), too_new);
+    assert!(site.reply(&query(ZONE, A).into_response().to_vec().unwrap()).is_none());
+    assert_eq!(site.send(&query(ZONE, ANY)).answers.len(), 1);
+}
+
+#[test]
+fn a_reply_that_is_too_large_for_its_sender_says_use_tcp() {
+    let (mut site, mut query) = (Site::new(), query(ZONE, A));
+    let mut sent = |nodes, query: &Message| {
+        site.nodes = (1..=nodes).map(node).collect();
+        let reply = site.send(query);
+        (reply.truncation, reply.answers.len())
+    };
+    assert_eq!(sent(40, &query), (true, 0));
+    query.edns.insert(Edns::new()).set_max_payload(4_096);
+    assert_eq!(sent(40, &query), (false, 40));
+    assert_eq!(sent(100, &query), (true, 0));
+}
+
+#[tokio::test(start_paused = true)]
+async fn a_flood_gets_no_more_bytes_than_it_sends_and_takes_nothing_from_other_networks() {
+    let (allowance, query) = (Allowance::default(), query(ZONE, NS).to_vec().unwrap());
+    let (reply, bytes_max) = Site::new().reply(&query).unwrap();
+    let sent = |to: [u8; 4]| allowance.datagram(to.into(), query.len(), &reply, bytes_max).unwrap();
+    let whole = reply.to_vec().unwrap().len();
+    let gained: usize = (0..2_000).map(|_| sent([198, 51, 100, 1]).len() - query.len()).sum();
+    assert!(gained as u64 <= DNS_BYTES_PER_SECOND, "{gained}");
+    assert!(Message::from_vec(&sent([198, 51, 100, 1])).unwrap().truncation);
+    assert_eq!(sent([203, 0, 113, 1]).len(), whole);
+    tokio::time::advance(Duration::from_secs(1)).await;
+    assert_eq!(sent([198, 51, 100, 1]).len(), whole);
+}
+
+#[tokio::test(start_paused = true)]
+async fn a_connection_carries_several_queries_and_ends_in_time() {
+    let talk = async |sent: &[u8]| {
+        let ((mut client, server), began) = (duplex(64), tokio::time::Instant::now());
+        client.write_all(sent).await.unwrap();
+        tcp::converse(server, |query| Some(query.repeat(2))).await;
+        let mut heard = Vec::new();
+        client.read_to_end(&mut heard).await.unwrap();
+        (heard, began.elapsed())
+    };
+    assert_eq!(
+        talk(b"\0\x01a\0\x01b\0\x09c").await,
+        (b"\0\x02aa\0\x02bb".to_vec(), DNS_CONNECTION_WITHIN)
+    );
+    assert_eq!(talk(b"\xff\xff").await, (Vec::new(), Duration::ZERO));
+}
+
+#[test]
+fn of_the_addresses_of_a_host_only_those_count_that_clients_can_use() {
+    let mut node = Site::new().config.nodes.remove(0);
+    let found =
+        ["127.0.1.1", "2001:db8::1", "192.0.2.1", "fe80::1", "192.0.2.1"].map(|text| text.parse::<IpAddr>().unwrap());
+    assert_eq!(public::usable(&node, found.into()), [found[2]]);
+    node.listeners
+        .values_mut()
+        .for_each(|at| at.bind.push("::".parse().unwrap()));
+    assert_eq!(public::usable(&node, found.into()), [found[2], found[1]]);
+    node.host = "127.0.1.1".to_owned();
+    assert_eq!(public::usable(&node, vec![found[0]]), [found[0]]);
+}
+
+proptest! {
+    #[test]
+    fn a_damaged_query_gets_a_readable_reply_or_none(changes in prop::collection::vec(any::<(u8, u8)>(), 0..4), cut in 0..60_usize) {
+        let mut query = query(ZONE, NS);
+        query.set_edns(Edns::new());
+        let mut bytes = query.to_vec().unwrap();
+        for (at, byte) in changes {
+            let at = usize::from(at) % bytes.len();
+            bytes[at] = byte;
+        }
+        bytes.truncate(cut);
+        if let Some((reply, bytes_max)) = Site::new().reply(&bytes) {
+            let sent = answer::encode(&reply, bytes_max).unwrap();
+            prop_assert_eq!(&sent[..2], &bytes[..2]);
+            prop_assert!(Message::from_vec(&sent).is_ok());
+        }
+    }
+}

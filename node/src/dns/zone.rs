@@ -1,0 +1,142 @@
+//! The records of the zone, as a function of what the node knows.
+//!
+//! Invariants
+//! - Each name of the service that lies in the zone has an address.
+//! - NS and MX records, and the addresses behind them, do not depend on health.
+
+use std::collections::HashMap;
+
+use cluster_config::dns::{self, MX_PREFERENCE, PublicNode, SERVICES, SETTINGS_HOSTS};
+use cluster_config::limits::ZONE_TTL_S;
+use cluster_config::{Listener, ServiceConfig};
+use hickory_proto::rr::rdata::{MX, NS, SOA, SRV};
+use hickory_proto::rr::{Name, RData};
+use mail_model::Domain;
+
+/// Refresh, retry and expiry of the SOA record, in seconds. No secondary reads them; checkers of zones expect the usual values.
+const SOA_TIMERS: (i32, i32, i32) = (7_200, 1_800, 1_209_600);
+
+/// What a zone is made of.
+pub(super) struct Facts<'a> {
+    pub(super) origin: &'a Domain,
+    pub(super) service: &'a ServiceConfig,
+    pub(super) nodes: &'a [PublicNode],
+    /// The mail domains that lie in the zone.
+    pub(super) domains: &'a [Domain],
+    /// Grows with each change of the directory.
+    pub(super) serial: u64,
+}
+
+/// See the module.
+pub(super) struct Zone {
+    pub(super) origin: Name,
+    /// A name that only has names below it is here without records: NXDOMAIN would deny those, too (RFC 8020).
+    records: HashMap<Name, Vec<RData>>,
+}
+
+/// `None` if it is too long for the DNS.
+pub(super) fn name(text: &str) -> Option<Name> {
+    Name::from_labels(text.split('.').map(str::as_bytes)).ok()
+}
+
+impl Zone {
+    /// `None` as long as no node has entered an address for mail clients, or none for the DNS.
+    pub(super) fn of(facts: &Facts<'_>) -> Option<Self> {
+        let Facts {
+            origin, service, nodes, ..
+        } = *facts;
+        let mut zone = Self {
+            origin: name(origin.as_str())?,
+            records: HashMap::new(),
+        };
+        zone.add_authority(facts)?;
+        let anybody = dns::named(nodes, &service.listeners_of(&service.names[0]));
+        if anybody.is_empty() {
+            return None;
+        }
+        let names = service.all_names();
+        for name in names.iter().chain([origin]) {
+            let named = dns::named(nodes, &service.listeners_of(name));
+            zone.set_addresses(name.as_str(), if named.is_empty() { &anybody } else { &named });
+        }
+        let exchangers = dns::offering(nodes, &[Listener::Smtp]);
+        if !exchangers.is_empty() {
+            zone.set_addresses(&dns::mx_name(origin), &exchangers);
+        }
+        for domain in facts.domains.iter().filter(|domain| *domain != origin).chain([origin]) {
+            zone.add_domain(facts, domain)?;
+        }
+        Some(zone)
+    }
+
+    /// The records of a name; `None` if the name does not exist. Letter case does not count.
+    pub(super) fn records(&self, name: &Name) -> Option<&[RData]> {
+        self.records.get(name).map(Vec::as_slice)
+    }
+
+    /// Adds SOA and NS.
+    fn add_authority(&mut self, facts: &Facts<'_>) -> Option<()> {
+        let origin = facts.origin;
+        let servers = dns::offering(facts.nodes, &[Listener::Dns]);
+        let primary = name(&dns::ns_name(servers.first()?, origin))?;
+        let mailbox = self.origin.base_name().prepend_label("hostmaster").ok()?;
+        let (refresh, retry, expire) = SOA_TIMERS;
+        #[expect(clippy::cast_possible_truncation, reason = "a serial wraps around (RFC 1982)")]
+        let serial = facts.serial as u32;
+        let soa = SOA::new(primary, mailbox, serial, refresh, retry, expire, ZONE_TTL_S);
+        self.add(origin.as_str(), RData::SOA(soa));
+        for server in servers {
+            let host = dns::ns_name(server, origin);
+            self.add(origin.as_str(), RData::NS(NS(name(&host)?)));
+            self.set_addresses(&host, &[server]);
+        }
+        Some(())
+    }
+
+    /// Adds what a mail domain has. The site's own domains point at those of the origin.
+    fn add_domain(&mut self, facts: &Facts<'_>, domain: &Domain) -> Option<()> {
+        let exchanger = name(&dns::mx_name(facts.origin))?;
+        if self.records(&exchanger).is_some() {
+            self.add(domain.as_str(), RData::MX(MX::new(MX_PREFERENCE, exchanger)));
+        }
+        for (label, listener, priority) in SERVICES {
+            let (owner, target) = (format!("{label}.{domain}"), facts.service.srv_target(listener));
+            let ports = dns::ports(&dns::named(facts.nodes, &[listener]), listener);
+            if ports.is_empty() {
+                // The service is not offered (RFC 6186 section 3.4).
+                self.add(&owner, RData::SRV(SRV::new(0, 0, 0, Name::root())));
+            }
+            for port in ports {
+                self.add(&owner, RData::SRV(SRV::new(priority, 1, port, name(target.as_str())?)));
+            }
+        }
+        let web = dns::named(facts.nodes, &[Listener::Https]);
+        for host in SETTINGS_HOSTS.iter().filter(|_| !web.is_empty()) {
+            self.set_addresses(&format!("{host}.{domain}"), &web);
+        }
+        Some(())
+    }
+
+    /// Gives a name the addresses of these nodes, in place of those that it has.
+    fn set_addresses(&mut self, owner: &str, nodes: &[&PublicNode]) {
+        if let Some(records) = self.entry(owner) {
+            records.retain(|data| data.ip_addr().is_none());
+            records.extend(dns::addresses(nodes).into_iter().map(RData::from));
+        }
+    }
+
+    fn add(&mut self, owner: &str, data: RData) {
+        if let Some(records) = self.entry(owner) {
+            records.push(data);
+        }
+    }
+
+    /// Makes a name exist, with all names above it. `None` if it cannot be in the zone.
+    fn entry(&mut self, owner: &str) -> Option<&mut Vec<RData>> {
+        let owner = name(owner).filter(|owner| self.origin.zone_of(owner))?;
+        for labels in self.origin.iter().len()..owner.iter().len() {
+            self.records.entry(owner.trim_to(labels)).or_default();
+        }
+        Some(self.records.entry(owner).or_default())
+    }
+}
