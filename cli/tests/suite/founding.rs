@@ -555,7 +555,7 @@ fn check_tells_every_mistake_and_what_the_founding_decided_otherwise() {
     fs::write(
         &site.config.file,
         text.replace("base_port = 22000", "base_port = 21000")
-            .replace("demo", "De mo"),
+            .replace("\"demo\"", "\"De mo\""),
     )
     .unwrap();
     let checked = site.holdfast(&["config", "check"]);
