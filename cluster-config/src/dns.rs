@@ -88,6 +88,14 @@ pub fn is_inside(name: &str, zone: &Domain) -> bool {
     front.is_some_and(|front| front.is_empty() || front.ends_with('.'))
 }
 
+impl crate::ServiceConfig {
+    /// Whether the nodes answer DNS for this name.
+    #[must_use]
+    pub fn is_in_zone(&self, name: &Domain) -> bool {
+        self.zone.as_ref().is_some_and(|zone| is_inside(name.as_str(), zone))
+    }
+}
+
 /// The name in MX records. It has the addresses of all nodes, whatever their health: a sender tries one after the other.
 #[must_use]
 pub fn mx_name(zone: &Domain) -> String {

@@ -24,7 +24,11 @@ pub(super) fn check(
         report.add(Some(table.directory.span()), "acme: directory", what, advice);
     }
     let has_http = nodes.iter().any(|node| node.listeners.contains_key(&Listener::Http));
-    if let Some(name) = service.all_names().first().filter(|_| !has_http) {
+    if let Some(name) = service
+        .all_names()
+        .iter()
+        .find(|name| !has_http && !service.is_in_zone(name))
+    {
         let what = format!("the CA checks {name} over port 80, and no node has the listener http");
         report.add(
             Some(table.directory.span()),

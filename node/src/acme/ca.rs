@@ -60,7 +60,11 @@ pub(super) async fn sign_in(
 }
 
 /// Places an order. Returns its URL, and a challenge for each name that the CA has not checked lately.
-pub(super) async fn place(account: &Account, names: &[Domain]) -> anyhow::Result<(String, Vec<Challenge>)> {
+pub(super) async fn place(
+    account: &Account,
+    names: &[Domain],
+    is_in_zone: impl Fn(&Domain) -> bool,
+) -> anyhow::Result<(String, Vec<Challenge>)> {
     let identifiers = Vec::from_iter(names.iter().map(|name| Identifier::Dns(name.to_string())));
     let mut order = account.new_order(&NewOrder::new(&identifiers)).await?;
     let (url, mut challenges) = (order.url().to_owned(), Vec::new());
@@ -70,25 +74,35 @@ pub(super) async fn place(account: &Account, names: &[Domain]) -> anyhow::Result
             continue;
         }
         let name = Domain::new(&authorization.identifier().to_string())?;
-        let offered = authorization.challenge(ChallengeType::Http01);
+        let by_dns = is_in_zone(&name);
+        let offered = authorization.challenge(kind(by_dns));
         let offered = offered.with_context(|| format!("the CA offers no challenge that the cluster has for {name}"))?;
-        challenges.push(Challenge::Http {
-            token: offered.token.clone(),
-            answer: offered.key_authorization().as_str().to_owned(),
+        let proof = offered.key_authorization();
+        challenges.push(match by_dns {
+            true => Challenge::Dns {
+                name,
+                answer: proof.dns_value(),
+            },
+            false => Challenge::Http {
+                token: offered.token.clone(),
+                answer: proof.as_str().to_owned(),
+            },
         });
     }
     Ok((url, challenges))
 }
 
 /// Tells the CA that it can check these challenges now.
-pub(super) async fn invite(account: &Account, url: &str) -> anyhow::Result<()> {
+pub(super) async fn invite(account: &Account, url: &str, challenges: &[Challenge]) -> anyhow::Result<()> {
     let mut order = account.order(url.to_owned()).await?;
     let mut authorizations = order.authorizations();
     while let Some(mut authorization) = authorizations.next().await.transpose()? {
         if authorization.status != AuthorizationStatus::Pending {
             continue;
         }
-        if let Some(mut challenge) = authorization.challenge(ChallengeType::Http01)
+        let own = Domain::new(&authorization.identifier().to_string())?;
+        let is_own = |challenge: &Challenge| matches!(challenge, Challenge::Dns { name, .. } if *name == own);
+        if let Some(mut challenge) = authorization.challenge(kind(challenges.iter().any(is_own)))
             && challenge.status == ChallengeStatus::Pending
         {
             challenge.set_ready().await?;
@@ -111,6 +125,14 @@ pub(super) async fn pursue(account: &Account, url: &str, names: &[Domain], key: 
         OrderStatus::Invalid => Progress::Refused(refusal(&mut order, names).await?),
         OrderStatus::Pending | OrderStatus::Ready | OrderStatus::Processing => Progress::Pending,
     })
+}
+
+fn kind(by_dns: bool) -> ChallengeType {
+    if by_dns {
+        ChallengeType::Dns01
+    } else {
+        ChallengeType::Http01
+    }
 }
 
 /// Why an order is invalid.

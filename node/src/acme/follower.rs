@@ -75,7 +75,7 @@ impl CertificateFollower {
             *saved = Saved::No;
         }
         if before.is_none_or(|old| old.orders != known.orders) {
-            self.view.acme.0.send_replace(Some(known.clone()));
+            self.view.acme.publish(known.clone());
         }
         if *saved != Saved::Yes {
             *saved = self.save(*saved).await;

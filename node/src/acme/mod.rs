@@ -25,6 +25,7 @@ mod transport;
 use std::sync::Arc;
 
 use directory::{CertifiedNames, Orders};
+use mail_model::Domain;
 use tokio::sync::watch;
 
 pub(crate) use self::challenges::routes;
@@ -34,9 +35,14 @@ pub(crate) use self::orderer::Orderer;
 pub(crate) use self::report::{rows, troubles};
 use crate::keys::Wrappers;
 
-/// What this node has last read in the directory; `None` until then. Cheap to clone.
+/// What this node has last read in the directory. Cheap to clone.
 #[derive(Clone, Default)]
-pub(crate) struct Acme(watch::Sender<Option<Arc<Known>>>);
+pub(crate) struct Acme {
+    /// `None` until it has read that.
+    known: watch::Sender<Option<Arc<Known>>>,
+    /// The TXT records of its challenges, as name and text.
+    texts: watch::Sender<Vec<(Domain, String)>>,
+}
 
 /// See [`Acme`].
 struct Known {
@@ -48,6 +54,6 @@ struct Known {
 
 impl Acme {
     fn known(&self) -> Option<Arc<Known>> {
-        self.0.borrow().clone()
+        self.known.borrow().clone()
     }
 }

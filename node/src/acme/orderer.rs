@@ -67,7 +67,7 @@ impl Worker for Orderer {
     const NAME: &'static str = "acme";
 
     async fn work(&self) {
-        let (mut news, mut memory) = (self.view.acme.0.subscribe(), Memory::default());
+        let (mut news, mut memory) = (self.view.acme.known.subscribe(), Memory::default());
         loop {
             let known = news.borrow_and_update().clone();
             let known = known.filter(|_| self.view.replicator.leads(GroupId::SYSTEM));
@@ -229,11 +229,12 @@ impl<'a> Round<'a> {
             (None, None) => return Ok(Ok(Some(self.register(transport).await?))),
         };
         let Some(url) = &order.url else {
-            let (url, challenges) = ca::place(account, &order.names).await?;
+            let is_in_zone = |name: &Domain| self.view.config.service.is_in_zone(name);
+            let (url, challenges) = ca::place(account, &order.names, is_in_zone).await?;
             return Ok(Ok(Some(OrderStep::Placed { url, challenges })));
         };
         if !talk.is_invited {
-            ca::invite(account, url).await?;
+            ca::invite(account, url, &order.challenges).await?;
             talk.is_invited = true;
         }
         let key = self

@@ -218,8 +218,7 @@ pub async fn run(file: &Path, name: &str, knows: Level, key_ahead: Duration) -> 
     });
     let keys = KeyKeeper::new(view.clone(), services.directory.clone(), tickets, key_ahead)?;
     let mut background = workers::start(&services, &view, &metrics, &setup.node.state_dir, hangup, keys);
-    let (_texts, texts) = watch::channel(Vec::new());
-    let name_server = NameServer::new(&view, &services.directory, texts);
+    let name_server = NameServer::new(&view, &services.directory, view.acme.texts());
     let floating = kernel.map(|kernel| Floating::new(kernel, &view, &services.directory));
     background.extend(name_server.clone().map(|server| view.workers.start(server)));
     background.extend(floating.clone().map(|floating| view.workers.start(floating)));

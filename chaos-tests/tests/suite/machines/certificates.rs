@@ -24,11 +24,12 @@ use crate::pebble::Pebble;
 
 /// Set on a machine that may make no namespaces, this leaves the test out.
 const EXCEPTION: &str = "HOLDFAST_WITHOUT_NAMESPACES";
+/// In the cluster's own zone, so the CA checks it by DNS.
 const MAIL: &str = "mail.demo.test";
+/// Outside of it, so the CA checks it by HTTP.
 const OLD: &str = "old.demo.test";
 const AUTOCONFIG: &str = "autoconfig.demo.test";
-const HOSTS: &str =
-    "127.0.0.1 localhost mail.demo.test old.demo.test autoconfig.demo.test\n127.0.0.99 autodiscover.demo.test\n";
+const HOSTS: &str = "127.0.0.1 localhost old.demo.test autoconfig.demo.test\n127.0.0.99 autodiscover.demo.test\n";
 const RESOLVERS: &str = "nameserver 127.0.0.11\nnameserver 127.0.0.12\nnameserver 127.0.0.13\n";
 
 #[test]
@@ -176,9 +177,14 @@ impl Site {
         site
     }
 
-    /// Adds the CA and a second name.
+    /// Adds the CA and a second name, and has each node answer DNS where resolvers ask.
     fn configure(&self, file: &Path) {
-        let text = fs::read_to_string(file).expect("the demo wrote it");
+        let mut text = fs::read_to_string(file).expect("the demo wrote it");
+        for node in self.cluster.nodes() {
+            let base_port = format!("base_port = {}\n", self.cluster.port(node, 0));
+            let dns = format!("listeners.dns = {{ bind = ['127.0.0.1{node}'], port = 53 }}\n");
+            text = text.replace(&base_port, &(base_port.clone() + &dns));
+        }
         let (directory, root) = (self.pebble.directory(), self.pebble.root());
         let acme = format!("[acme]\ndirectory = '{directory}'\nroot = {root:?}\ncontact = 'ann@demo.test'\n\n[limits]");
         let names = |line: &str| match line.starts_with("names = ") {
