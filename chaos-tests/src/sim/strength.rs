@@ -3,7 +3,7 @@
 //!
 //! Invariants that it checks, for the old and for the new voters of a joint membership
 //! - A group keeps its number of voters, and no voter is given up unless an accident has destroyed it.
-//! - A new voter has applied all that its group had committed when it was planned.
+//! - A new voter has every entry that its group had committed when it was planned.
 //! - Voters are on different nodes. Only while a group recovers from an accident may two share one.
 //! - A replica has every body that its state refers to on its own disk, also after a power cut.
 
@@ -24,7 +24,7 @@ pub(super) struct Strength {
     voters: usize,
     /// The highest term and committed entry that were seen of each group.
     reached: BTreeMap<GroupId, (u64, u64)>,
-    /// The entry that each replica has to apply before it votes; `None` once it was seen to vote.
+    /// The entry that each replica has to have before it votes; `None` once it was seen to vote.
     owed: BTreeMap<ReplicaId, Option<u64>>,
     destroyed: BTreeSet<ReplicaId>,
     recovering: BTreeSet<GroupId>,
@@ -83,12 +83,20 @@ impl Strength {
     }
 
     fn check_new_voters(&mut self, leader: &ReplicaStatus, statuses: &[ReplicaStatus]) -> Result<(), String> {
-        for (replica, ..) in leader.members.iter().filter(|(.., votes)| votes.any()) {
-            let owed = self.owed.insert(*replica, None).flatten();
-            let status = statuses.iter().find(|status| status.replica == *replica);
-            if let Some((status, owed)) = status.zip(owed).filter(|(status, owed)| status.applied_index < *owed) {
-                let applied = status.applied_index;
-                return Err(format!("replica {replica} votes with {applied} entries of {owed}"));
+        let votes = |id| {
+            leader
+                .members
+                .iter()
+                .any(|(replica, _, votes)| *replica == id && votes.any())
+        };
+        // In the moment of its start a replica reports zeros.
+        for status in statuses
+            .iter()
+            .filter(|status| status.term > 0 && votes(status.replica))
+        {
+            let (replica, has) = (status.replica, status.last_index.max(status.applied_index));
+            if let Some(owed) = self.owed.insert(replica, None).flatten().filter(|owed| has < *owed) {
+                return Err(format!("replica {replica} votes with {has} entries of {owed}"));
             }
         }
         Ok(())
