@@ -14,16 +14,11 @@ use std::sync::Arc;
 use std::time::Duration;
 
 use anyhow::{Context, anyhow};
-use bytes::Bytes;
 use cluster_config::admin::{Call, Failure, FailureKind};
 use cluster_config::keys::KnownKeys;
-use cluster_config::limits::REPLY_BYTES_MAX;
 use cluster_config::{ClusterConfig, INVENTORY_FILE, Inventory, Listener, NodeConfig, tls};
 use futures::future::join_all;
-use http_body_util::{BodyExt, Full, Limited};
-use hyper::client::conn::http1;
-use hyper::{Request, StatusCode, header};
-use hyper_util::rt::TokioIo;
+use inspect::call::{UnknownCall, post};
 use rustls::ClientConfig;
 use rustls::pki_types::ServerName;
 use tokio::net::TcpStream;
@@ -70,11 +65,6 @@ pub enum CallError {
     Nobody(Vec<CallError>),
 }
 
-/// A node has no route for the path of a call.
-#[derive(Debug, thiserror::Error)]
-#[error("runs an older program that lacks this command: holdfast upgrade status shows what each node runs")]
-struct UnknownCall;
-
 fn silent(node: &str, is_change: bool, detail: &str) -> String {
     if is_change {
         format!(
@@ -115,15 +105,7 @@ impl AdminClient {
     /// # Errors
     /// When the certificate cannot be read.
     pub fn new(config: ClusterConfig) -> anyhow::Result<Self> {
-        let files = config.admin_certificate();
-        let credentials = tls::Credentials::load(&files, &config.admin_authority());
-        let credentials = credentials.map_err(|error| anyhow!("{error}; {}", advice(&config, error.read_kind())))?;
-        let tls = tls::admin_client_config(&credentials)
-            .with_context(|| format!("use {} with {}", files.chain.display(), files.key.display()))?;
-        credentials.admin().map_err(|_| {
-            let (chain, dir) = (files.chain.display(), config.admin_dir.display());
-            anyhow!("{chain} is not an administrator's certificate: put the one from holdfast init or holdfast ca issue into {dir}")
-        })?;
+        let (credentials, tls) = credentials(&config)?;
         let tls = Arc::new(tls);
         let inventory = Inventory::load(&config.admin_dir)?;
         let keys = credentials.known_keys().clone();
@@ -300,6 +282,23 @@ impl AdminClient {
     }
 }
 
+/// The administrator's certificate and key, and TLS with them.
+///
+/// # Errors
+/// When they cannot be read, do not belong together, or are not an administrator's.
+pub(crate) fn credentials(config: &ClusterConfig) -> anyhow::Result<(tls::Credentials, ClientConfig)> {
+    let files = config.admin_certificate();
+    let credentials = tls::Credentials::load(&files, &config.admin_authority());
+    let credentials = credentials.map_err(|error| anyhow!("{error}; {}", advice(config, error.read_kind())))?;
+    let tls = tls::admin_client_config(&credentials)
+        .with_context(|| format!("use {} with {}", files.chain.display(), files.key.display()))?;
+    credentials.admin().map_err(|_| {
+            let (chain, dir) = (files.chain.display(), config.admin_dir.display());
+            anyhow!("{chain} is not an administrator's certificate: put the one from holdfast init or holdfast ca issue into {dir}")
+        })?;
+    Ok((credentials, tls))
+}
+
 /// Where an administrator reaches a node.
 pub(crate) fn shown_at(node: &NodeConfig) -> String {
     let port = node.listeners.get(&Listener::Admin).map(|at| at.port);
@@ -385,34 +384,6 @@ impl CallError {
             Self::NoAnswer { is_change, .. } => *is_change,
         }
     }
-}
-
-async fn post<C: Call>(
-    host: &str,
-    stream: TlsStream<TcpStream>,
-    call: &C,
-) -> anyhow::Result<Result<C::Reply, Failure>> {
-    let (mut sender, connection) = http1::handshake(TokioIo::new(stream)).await?;
-    // What goes wrong with the connection is told by the request as well.
-    tokio::spawn(async move { drop(connection.await) });
-    let request = Request::post(C::PATH)
-        .header(header::HOST, host)
-        .header(header::CONTENT_TYPE, "application/json")
-        .body(Full::new(Bytes::from(serde_json::to_vec(call)?)))?;
-    let response = sender.send_request(request).await?;
-    let status = response.status();
-    if status == StatusCode::NOT_FOUND {
-        return Err(UnknownCall.into());
-    }
-    let body = Limited::new(response.into_body(), REPLY_BYTES_MAX).collect().await;
-    let body = body.map_err(|error| anyhow::anyhow!(error))?.to_bytes();
-    if status == StatusCode::OK {
-        return Ok(Ok(serde_json::from_slice(&body).context("the answer cannot be read")?));
-    }
-    let failure = serde_json::from_slice(&body);
-    failure
-        .map(Err)
-        .with_context(|| format!("the answer has status {status}"))
 }
 
 #[cfg(test)]

@@ -17,6 +17,8 @@ pub(crate) const NOT_DONE: u8 = 1;
 pub(crate) const FOUND: u8 = 3;
 /// Some group has no leader: the mail of its accounts has to wait.
 pub(crate) const NOT_LED: u8 = 4;
+/// Some service works at no node.
+pub(crate) const NOT_SERVED: u8 = 4;
 /// A change may have taken effect or not, since the node that was asked gave no answer.
 pub(crate) const UNCERTAIN: u8 = 5;
 

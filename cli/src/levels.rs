@@ -5,9 +5,9 @@
 //! - Levels follow one another: none is allowed before every group has taken up the one before it.
 
 use cluster_config::admin::{AnnouncedRow, NextLevelRow, UpgradeReport};
+use inspect::cluster_status::{ClusterStatus, NodeState, NodeStatus};
 use serde::Serialize;
 
-use crate::cluster_status::{ClusterStatus, NodeState, NodeStatus};
 use crate::limits::GROUPS_NAMED_MAX;
 
 /// See the module.
@@ -268,9 +268,9 @@ fn lagging(groups: &[u32]) -> String {
 #[cfg(test)]
 mod tests {
     use cluster_config::admin::{GroupLevelRow, LevelRow};
+    use inspect::survival::Survival;
 
     use super::*;
-    use crate::survival::Survival;
 
     /// A node as `holdfast status` shows it: up with this program, or down.
     fn node(name: &str, running: Option<(&str, u32)>) -> NodeStatus {

@@ -3,7 +3,6 @@
 //! Must not know: RocksDB, Raft. What happens inside a running cluster is asked of its nodes.
 
 pub mod admin_client;
-pub mod cluster_status;
 pub mod command;
 mod demo;
 mod dns;
@@ -13,5 +12,3 @@ pub mod levels;
 pub mod limits;
 mod output;
 mod progress;
-pub mod resizing;
-pub mod survival;

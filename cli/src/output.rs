@@ -11,6 +11,7 @@ use std::io::{self, IsTerminal, Write};
 use anstream::{AutoStream, ColorChoice};
 use anstyle::{AnsiColor, Style};
 use comfy_table::{Attribute, Color, ColumnConstraint, ContentArrangement, Table, presets};
+pub(crate) use inspect::amounts::{bytes, duration};
 use serde::Serialize;
 
 use crate::limits::{TABLE_WRAPPED_MIN, TERMINAL_WIDTH};
@@ -266,24 +267,6 @@ pub(crate) fn line(text: &str) -> io::Result<()> {
     let mut out = io::stdout().lock();
     writeln!(out, "{text}")?;
     out.flush()
-}
-
-/// Bytes as a human reads them.
-#[must_use]
-pub(crate) fn bytes(bytes: u64) -> String {
-    const UNITS: [&str; 5] = ["B", "KiB", "MiB", "GiB", "TiB"];
-    let mut scaled = bytes;
-    let mut rest = 0;
-    let mut unit = 0;
-    while scaled >= 1_024 && unit + 1 < UNITS.len() {
-        rest = scaled % 1_024;
-        scaled /= 1_024;
-        unit += 1;
-    }
-    match unit {
-        0 => format!("{scaled} B"),
-        _ => format!("{scaled}.{} {}", rest * 10 / 1_024, UNITS[unit]),
-    }
 }
 
 /// Milliseconds since 1970 as a human reads them, UTC.

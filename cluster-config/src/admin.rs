@@ -42,6 +42,7 @@ macro_rules! call {
 }
 
 mod addresses;
+mod announcements;
 mod certificates;
 mod check;
 mod dns;
@@ -60,6 +61,7 @@ mod words;
 mod workers;
 
 pub use addresses::{AddAddress, RemoveAddress};
+pub use announcements::{AddAnnouncement, AnnouncementRow, ListAnnouncements, WithdrawAnnouncement};
 pub use certificates::{CertificateRow, CertificateState, ListCertificates, RenewCertificates};
 pub use check::{CheckAccount, CheckGroup, CheckRow, CompareGroup, CopiesRow, GroupCheckRow, GroupLeft, RecoverGroup};
 pub use dns::{GetPublic, PublicReport};

@@ -15,7 +15,7 @@ use placement::Labels;
 
 use crate::certificate::{certificate_end, check_service_certificate};
 use crate::error::{ConfigError, Problem};
-use crate::listener::{ListenAt, Listener};
+use crate::listener::{ListenAt, Listener, https_origin};
 use crate::mail_role::MailRole;
 use crate::name::Name;
 use crate::network::Networks;
@@ -246,6 +246,22 @@ impl ClusterConfig {
             Some(files) => files.clone(),
             None => node.service_certificate_made(),
         }
+    }
+
+    /// Where the service page is, as `https://mail.example.org`; `None` if no node serves it.
+    #[must_use]
+    pub fn page_origin(&self) -> Option<String> {
+        let at = self
+            .nodes
+            .iter()
+            .find_map(|node| node.listeners.get(&Listener::Https))?;
+        Some(https_origin(&self.service.names[0], at.port))
+    }
+
+    /// Whether the certificate of this administrator is not taken any more.
+    #[must_use]
+    pub fn refuses_admin(&self, name: &str) -> bool {
+        self.refused_admins.iter().any(|refused| refused.as_str() == name)
     }
 
     /// The administrator's certificate.

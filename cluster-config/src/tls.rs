@@ -11,6 +11,7 @@
 //!
 //! Must not know: sockets, QUIC, tasks.
 
+mod pass;
 mod verifier;
 
 use std::io;
@@ -28,6 +29,7 @@ use rustls::{ClientConfig, RootCertStore, ServerConfig};
 use x509_parser::extensions::GeneralName;
 use x509_parser::prelude::{FromDer, X509Certificate};
 
+pub use self::pass::{Pass, PassChecker};
 use self::verifier::Verifier;
 use crate::keys::KnownKeys;
 use crate::pem;
@@ -191,14 +193,24 @@ impl Credentials {
     }
 }
 
+/// The certificate of the CA in `file`.
+///
+/// # Errors
+/// When the file has no certificate.
+pub fn authority_certificate(file: &Path) -> Result<CertificateDer<'static>, TlsError> {
+    read_certificates(file)?
+        .into_iter()
+        .next()
+        .ok_or(TlsError::NotA("a CA"))
+}
+
 /// The public key of the CA whose certificate is in `file`: a point of P-256.
 ///
 /// # Errors
 /// When the file has no certificate.
 pub fn authority_key(file: &Path) -> Result<Vec<u8>, TlsError> {
-    let chain = read_certificates(file)?;
-    let read = chain.first().and_then(|der| X509Certificate::from_der(der).ok());
-    let (_, certificate) = read.ok_or(TlsError::NotA("a CA"))?;
+    let der = authority_certificate(file)?;
+    let (_, certificate) = X509Certificate::from_der(&der).map_err(|_| TlsError::NotA("a CA"))?;
     Ok(certificate.public_key().subject_public_key.data.to_vec())
 }
 
@@ -220,13 +232,15 @@ pub fn node_client_config(own: &Credentials) -> Result<ClientConfig, TlsError> {
     member_client(own, "TLS to other nodes", NODE_PROTOCOL)
 }
 
-/// How a node meets administrators. Whoever connects still has to be asked with [`peer_admin`].
+/// How a node meets administrators, and nodes that ask for its report. Each still has to pass [`peer_admin`] or
+/// [`KnownKeys::counts`].
 ///
 /// # Errors
 /// When the credentials do not fit together.
 pub fn admin_server_config(own: &Credentials) -> Result<ServerConfig, TlsError> {
     const WHAT: &str = "TLS for administrators";
-    member_server(own, WHAT, ADMIN_PROTOCOL, client_verifier(own, WHAT)?)
+    let (known, authority) = (own.known.clone(), client_verifier(own, WHAT)?);
+    member_server(own, WHAT, ADMIN_PROTOCOL, Arc::new(Verifier { known, authority }))
 }
 
 /// How an administrator connects to a node, under the name [`server_name`]. It still has to pass [`KnownKeys::counts`].

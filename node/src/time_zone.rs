@@ -4,8 +4,8 @@
 //! need no zone data, all nodes name the same day, and no INTERNALDATE ever changes (RFC 3501 2.3.1.1).
 
 use directory::{Directory, Read, Subject};
-use jiff::Timestamp;
 use jiff::tz::TimeZone;
+use jiff::{Timestamp, ZonedDateTime};
 use mail_model::{InternalDate, NodeId};
 use tokio::sync::watch;
 use tokio::task::spawn_blocking;
@@ -29,6 +29,14 @@ impl ClusterZone {
     /// The date of a message that arrives now.
     pub(crate) fn now(&self) -> InternalDate {
         self.date_at(Timestamp::now())
+    }
+
+    /// A time in milliseconds since 1970, in this zone.
+    pub(crate) fn at(&self, time_ms: u64) -> ZonedDateTime {
+        let instant = i64::try_from(time_ms)
+            .ok()
+            .and_then(|ms| Timestamp::from_millisecond(ms).ok());
+        instant.unwrap_or_default().to_zoned_datetime(self.0.borrow().clone())
     }
 
     fn date_at(&self, instant: Timestamp) -> InternalDate {

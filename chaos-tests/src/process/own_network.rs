@@ -56,6 +56,19 @@ impl OwnNetwork {
         run("nft", &[&rule]);
     }
 
+    /// A firewall refuses connections to a TCP port, whatever listens there.
+    ///
+    /// # Panics
+    /// When there is no rule to be had.
+    pub fn refuse(&self, port: u16) {
+        run(
+            "nft",
+            &[&format!(
+                "add rule {TABLE} input tcp dport {port} reject with tcp reset"
+            )],
+        );
+    }
+
     /// Everything passes again.
     ///
     /// # Panics

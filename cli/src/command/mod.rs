@@ -2,6 +2,7 @@
 
 pub(crate) mod account;
 mod alias;
+mod announce;
 mod ca;
 mod certificate;
 mod check;
@@ -23,8 +24,10 @@ mod policy;
 mod queue;
 mod read_list;
 mod rebalance;
+mod selftest;
 mod session;
 mod shelf;
+mod sign_in;
 mod size;
 pub(crate) mod status;
 mod trace;
@@ -92,7 +95,7 @@ Exit status:
   1  not done, and nothing changed
   2  wrong usage
   3  somebody has to look: something is down (status) or wrong (check), not found (trace), or done in part
-  4  status: a group has no leader
+  4  status: a group has no leader; selftest: a service works at no node
   5  a change may have taken effect or not: look, then ask again";
 const GLOBAL: &str = "Options of every command";
 /// Where the cluster file is when nothing is said and none is here.
@@ -105,6 +108,9 @@ enum Command {
     #[command(subcommand)]
     Config(config::Config),
     Status(status::Status),
+    Selftest(selftest::Selftest),
+    Announce(announce::Announce),
+    SignIn(sign_in::SignIn),
     #[command(subcommand)]
     Domain(domain::Domain),
     #[command(subcommand)]
@@ -264,6 +270,9 @@ pub fn run(cli: &Cli) -> anyhow::Result<ExitCode> {
         Command::Init(init) => init::run(global, init).map(|()| ExitCode::SUCCESS),
         Command::Config(config) => config::run(global, config),
         Command::Status(status) => status::run(global, status),
+        Command::Selftest(selftest) => selftest::run(global, selftest),
+        Command::Announce(announce) => announce::run(global, announce).map(|()| ExitCode::SUCCESS),
+        Command::SignIn(sign_in) => sign_in::run(global, sign_in).map(|()| ExitCode::SUCCESS),
         Command::Account(account) => account::run(global, account),
         Command::Mailbox(mailbox) => mailbox::run(global, mailbox).map(|()| ExitCode::SUCCESS),
         Command::Session(session) => session::run(global, session),

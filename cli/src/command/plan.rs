@@ -6,7 +6,6 @@ use placement::{Pace, RebalanceState};
 
 use super::Global;
 use super::config::counted;
-use super::status::duration;
 use crate::admin_client::AdminClient;
 use crate::limits::PLANNED_MOVES_SHOWN;
 use crate::output::{self, Cell, Rows};
@@ -169,7 +168,10 @@ fn summary(report: &PlanReport) -> Vec<String> {
         (RebalanceState::Idle, _) => format!("No rebalance runs: {rest}."),
     }];
     if let (Some(rate), Some(left_s @ 1..)) = (report.moves_per_hour, report.left_s) {
-        lines.push(format!("{rate:.1} moves an hour, about {} left.", duration(left_s)));
+        lines.push(format!(
+            "{rate:.1} moves an hour, about {} left.",
+            output::duration(left_s)
+        ));
     }
     lines.extend(
         report

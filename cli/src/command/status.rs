@@ -5,11 +5,11 @@ use std::process::ExitCode;
 use anyhow::bail;
 use cluster_config::NodeConfig;
 use cluster_config::admin::{CertificateRow, FailureKind, GetInventory, GetNode, NodeReport, ShelfRow, ShelfState};
+use inspect::cluster_status::{ClusterStatus, GroupStatus, NodeState, NodeStatus, ReplicaState};
 use tokio::time::{Instant, sleep};
 
 use super::Global;
 use crate::admin_client::{AdminClient, CallError, shown_at};
-use crate::cluster_status::{ClusterStatus, GroupStatus, NodeState, NodeStatus, ReplicaState};
 use crate::exit::{FOUND, NOT_LED};
 use crate::limits::{HAND_OVER_LOOK_EVERY, HAND_OVER_WITHIN, STATUS_WITHIN};
 use crate::output::{self, Cell, Rows, Tone};
@@ -200,7 +200,7 @@ pub(crate) fn state_cell(state: NodeState) -> Cell {
 }
 
 fn node_row(node: &NodeStatus) -> Vec<Cell> {
-    let up_for = node.uptime_s.map_or_else(|| "-".to_owned(), duration);
+    let up_for = node.uptime_s.map_or_else(|| "-".to_owned(), output::duration);
     vec![
         node.name.as_str().into(),
         state_cell(node.state),
@@ -209,15 +209,6 @@ fn node_row(node: &NodeStatus) -> Vec<Cell> {
         up_for.into(),
         Tone::Warning.cell(node.reason.clone().unwrap_or_default()),
     ]
-}
-
-pub(super) fn duration(seconds: u64) -> String {
-    match seconds {
-        0..60 => format!("{seconds} s"),
-        60..3_600 => format!("{} min", seconds / 60),
-        3_600..172_800 => format!("{} h", seconds / 3_600),
-        _ => format!("{} d", seconds / 86_400),
-    }
 }
 
 /// Name, state, free, size, note.

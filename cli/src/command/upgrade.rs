@@ -7,12 +7,12 @@ use anyhow::{Context, anyhow, bail, ensure};
 use clap::Subcommand;
 use cluster_config::NodeConfig;
 use cluster_config::admin::{GetUpgrade, NextLevelRow, RaiseLevel};
+use inspect::cluster_status::ClusterStatus;
 use mail_model::Level;
 use tokio::time::{Instant, sleep};
 
 use super::{Global, block_on, check, note, status};
 use crate::admin_client::{AdminClient, CallError};
-use crate::cluster_status::ClusterStatus;
 use crate::exit::FOUND;
 use crate::levels::{LevelStatus, NextLevel, NodeLevel, Step};
 use crate::limits::{LOOK_EVERY, TAKEN_UP_WITHIN};

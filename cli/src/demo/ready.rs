@@ -5,13 +5,13 @@ use cluster_config::admin::GetPublic;
 use cluster_config::{ClusterConfig, ListenAt, Listener, Transport};
 use futures::future::join_all;
 use hickory_resolver::proto::rr::RecordType;
+use inspect::cluster_status::{ClusterStatus, NodeState};
 use tokio::io::AsyncReadExt;
 use tokio::net::TcpStream;
 use tokio::time::{Instant, sleep, timeout};
 
 use super::processes::Nodes;
 use crate::admin_client::AdminClient;
-use crate::cluster_status::{ClusterStatus, NodeState};
 use crate::command::status;
 use crate::dns::Data;
 use crate::dns::resolver::{Dns, Network, Via};

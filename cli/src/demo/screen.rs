@@ -6,12 +6,12 @@ use std::path::Path;
 
 use cluster_config::admin::{ShelfRow, ShelfState};
 use cluster_config::{ClusterConfig, Listener, NodeConfig, PID_FILE, Transport};
+use inspect::cluster_status::{ClusterStatus, NodeState, NodeStatus};
 use tokio::time::sleep;
 
 use super::accounts::{PASSWORD, address};
 use super::processes::{Nodes, Programs, quoted};
 use crate::admin_client::AdminClient;
-use crate::cluster_status::{ClusterStatus, NodeState, NodeStatus};
 use crate::command::status;
 use crate::limits::DEMO_SHOW_EVERY;
 use crate::output::{self, Cell, Rows, Tone};
@@ -108,6 +108,8 @@ pub(crate) fn paste_lines(config: &ClusterConfig, programs: &Programs, dir: &Pat
         port(last, Listener::Submission),
         port(last, Listener::Submissions),
     ));
+    lines.push(format!("  certificate to trust: {}", quoted(&config.admin_authority())));
+    lines.extend(config.page_origin().map(|origin| format!("service page: {origin}/")));
     lines.push("Ctrl-C stops it; started again on the same directory, it finds all mail".to_owned());
     lines
 }

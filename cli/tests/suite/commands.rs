@@ -8,7 +8,6 @@ use std::process::{Command as Process, Output};
 
 use clap::error::ErrorKind;
 use clap::{Command, CommandFactory, Parser};
-use cli::cluster_status::ClusterStatus;
 use cli::command::Cli;
 use cli::levels::LevelStatus;
 use cluster_config::admin::{
@@ -16,6 +15,7 @@ use cluster_config::admin::{
     GroupLeft, LevelRow, LimitRow, MemberRow, NodeReport, PolicyRow, ProbeRow, Probed, QueueRow, RemovedRow,
     ReplicaRow, ShelfReport, ShelfRow, ShelfState, TraceRow, UpgradeReport,
 };
+use inspect::cluster_status::ClusterStatus;
 use serde::Serialize;
 use serde_json::Value;
 

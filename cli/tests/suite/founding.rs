@@ -212,6 +212,28 @@ fn an_administrator_is_no_node_and_cannot_serve_as_one() {
     assert!(handshake(tls::admin_client_config(&site.admin()).unwrap(), id, posing).is_err());
 }
 
+#[test]
+fn a_pass_counts_only_from_an_administrator_of_this_cluster_and_only_for_its_time() {
+    let (site, other) = (Site::founded().0, Site::founded().0);
+    let checker = tls::PassChecker::new(&site.member("n1")).unwrap();
+    let now_s = SystemTime::UNIX_EPOCH.elapsed().unwrap().as_secs();
+    let pass = site.admin().pass(now_s + 60).unwrap();
+    let good = checker.check(&pass, now_s).unwrap();
+    assert_eq!((good.administrator.as_str(), good.left_s), ("founder", 60));
+    assert_eq!(checker.check(&pass, now_s + 60), None);
+    // The first ten letters have the end, but for its last four bits.
+    let later = site.admin().pass(now_s + 600).unwrap();
+    for (what, wrong) in [
+        ("prolonged", format!("{}{}", &later[..10], &pass[10..])),
+        ("cut", pass[..pass.len() - 4].to_owned()),
+        ("for days", site.admin().pass(now_s + 2 * 86_400).unwrap()),
+        ("of a node", site.member("n2").pass(now_s + 60).unwrap()),
+        ("of another cluster", other.admin().pass(now_s + 60).unwrap()),
+    ] {
+        assert_eq!(checker.check(&wrong, now_s), None, "{what}");
+    }
+}
+
 /// A client that trusts the cluster's CA and has no certificate.
 fn anonymous(site: &Site) -> ClientConfig {
     let mut roots = rustls::RootCertStore::empty();

@@ -2,7 +2,8 @@
 //! per subject.
 //!
 //! Invariants
-//! - Nobody is answered but the holder of an administrator's certificate of this cluster.
+//! - Only the holder of an administrator's certificate of this cluster is answered. Another node gets this node's report, for the
+//!   service page, and nothing else.
 //! - A failure says whether the change may still take effect (DESIGN P6).
 //! - Who changed what is in the journal.
 //!
@@ -10,6 +11,7 @@
 
 mod accounts;
 mod aliases;
+mod announcements;
 mod audit;
 mod authority;
 mod certificates;
@@ -53,6 +55,7 @@ use tokio_rustls::TlsAcceptor;
 
 use self::audit::Audit;
 use self::failure::{Fail, from_json};
+pub(crate) use self::queue::queue_page;
 use crate::http;
 use crate::limits::HANDSHAKE_WITHIN;
 use crate::listener::{Acceptor, Admission, Stream, Ticket};
@@ -69,8 +72,7 @@ struct Node {
 impl Node {
     /// Certificates cannot be taken back; the cluster file says whose are not taken any more.
     fn admit(&self, who: &Administrator) -> Result<(), Fail> {
-        let mut refused = self.view.config.refused_admins.iter();
-        match refused.any(|name| name.as_str() == who.0) {
+        match self.view.config.refuses_admin(&who.0) {
             true => Err(Fail::refused(format_args!(
                 "the certificate of administrator {} is not taken any more, as the cluster file says (refused_admins)",
                 who.0
@@ -87,6 +89,7 @@ struct Administrator(String);
 /// The API of this node.
 pub(crate) struct AdminApi {
     router: Router,
+    view: Arc<NodeView>,
 }
 
 impl AdminApi {
@@ -120,10 +123,15 @@ impl AdminApi {
         let router = on(on(router, certificates::list), certificates::renew);
         let router = on(on(on(router, inventory::get), drain::drain_node), dns::public);
         let router = on(on(on(router, sessions::list), sessions::end), queue::change);
-        let router = router
-            .layer(DefaultBodyLimit::max(CALL_BYTES_MAX))
-            .with_state(Node { services, view });
-        Self { router }
+        let router = on(
+            on(on(router, announcements::add), announcements::list),
+            announcements::withdraw,
+        );
+        let router = router.layer(DefaultBodyLimit::max(CALL_BYTES_MAX)).with_state(Node {
+            services,
+            view: view.clone(),
+        });
+        Self { router, view }
     }
 
     /// Answers on one port until the node stops.
@@ -153,6 +161,12 @@ impl AdminApi {
                 ticket.vouch();
                 let router = self.router.clone().layer(Extension(Administrator(name)));
                 http::serve(stream, router).await;
+            }
+            Err(_) if self.view.machines.is_member(chain) => {
+                let view = self.view.clone();
+                // The body is read, so that the connection is not reset before the answer.
+                let report = post(async move |_: axum::body::Bytes| Json(view.report()));
+                http::serve(stream, Router::new().route(GetNode::PATH, report)).await;
             }
             Err(error) => tracing::warn!(%error, "an administrator's connection was refused"),
         }

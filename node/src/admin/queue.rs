@@ -3,6 +3,7 @@
 use cluster_config::admin::{ChangeQueue, ListQueue, Page, QueueChanged, QueueRow};
 use mail_model::GroupId;
 use mailstore::front::QueuedDelivery;
+use mailstore::{Mailstore, StoreError};
 
 use super::Node;
 use super::failure::Fail;
@@ -10,10 +11,14 @@ use crate::delivery::QueueWorker;
 use crate::limits::QUEUE_ROWS_MAX;
 
 pub(super) async fn list(node: Node, call: ListQueue) -> Result<Page<QueueRow>, Fail> {
-    let group = mail_group(call.group)?;
+    Ok(queue_page(&node.services.store, mail_group(call.group)?).await?)
+}
+
+/// The first deliveries that wait in a mail group, the soonest first.
+pub(crate) async fn queue_page(store: &Mailstore, group: GroupId) -> Result<Page<QueueRow>, StoreError> {
     let mut waiting: Vec<QueuedDelivery> = Vec::new();
     while waiting.len() <= QUEUE_ROWS_MAX {
-        let page = node.services.store.queued(group, u64::MAX, waiting.last()).await?;
+        let page = store.queued(group, u64::MAX, waiting.last()).await?;
         if page.is_empty() {
             break;
         }
@@ -23,7 +28,7 @@ pub(super) async fn list(node: Node, call: ListQueue) -> Result<Page<QueueRow>, 
     let rows = waiting
         .iter()
         .take(QUEUE_ROWS_MAX)
-        .map(|delivery| row(call.group, delivery));
+        .map(|delivery| row(group.0, delivery));
     Ok(Page {
         rows: rows.collect(),
         more,

@@ -225,7 +225,7 @@ pub async fn run(file: &Path, name: &str, knows: Level, key_ahead: Duration) -> 
     let admin = AdminApi::new(services.clone(), view.clone());
     let sessions = TaskTracker::new();
     let admission = Admission::new(AdmissionLimits::of(&setup.config));
-    let web = web::server(&view, mail_tls.clone());
+    let web = web::server(&services, &view, (&setup.node, &setup.credentials), mail_tls.clone())?;
     listeners.serve(
         &services,
         (MailTls::new(mail_tls), admission),

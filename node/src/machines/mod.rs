@@ -17,10 +17,11 @@ use std::io;
 use std::sync::Arc;
 
 use cluster_config::keys::KnownKeys;
-use cluster_config::{FoundingPlan, INVENTORY_FILE, Inventory, NodeConfig, NodeEntry, ShelfDir};
+use cluster_config::{FoundingPlan, INVENTORY_FILE, Inventory, NodeConfig, NodeEntry, ShelfDir, tls};
 use directory::{RemovedShelf, Topology};
 use mail_model::{GroupId, Level, NodeId};
 use replication::quic::{PeerTable, Refusal};
+use rustls::pki_types::CertificateDer;
 use shelf::ShelfConfig;
 use tokio::sync::{Mutex, watch};
 use tokio::task::spawn_blocking;
@@ -139,6 +140,11 @@ impl Machines {
     /// Whether a level is in force in the system group.
     pub(crate) fn has_reached(&self, level: Level) -> bool {
         *self.level.borrow() >= level
+    }
+
+    /// Whether a chain that TLS has verified is that of a node which is not removed, with a key that counts.
+    pub(crate) fn is_member(&self, chain: &[CertificateDer<'_>]) -> bool {
+        tls::peer_node(chain).is_ok_and(|node| !self.now().has_removed(node)) && self.keys.counts(chain)
     }
 
     fn own_entry<'i>(&self, inventory: &'i Inventory) -> Option<&'i NodeEntry> {

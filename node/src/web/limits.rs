@@ -1,6 +1,8 @@
-//! The bounds of the HTTP server.
+//! The bounds of the HTTP server and its pages.
 
 use std::time::Duration;
+
+use inspect::limits::{PROBE_ACCEPTED_WITHIN, PROBE_TALK_WITHIN};
 
 /// Connections to the ports for HTTP and HTTPS at once. They take no place from mail programs.
 pub(crate) const WEB_CONNECTIONS_MAX: usize = 1_024;
@@ -27,11 +29,31 @@ pub(crate) const WEB_ANSWER_WITHIN: Duration = Duration::from_secs(15);
 /// A connection takes new requests for so long. It ends with their answers, whatever the client does.
 pub(crate) const WEB_CONNECTION_KEPT: Duration = Duration::from_secs(45);
 
+/// A node measures the services at most this often, and only while somebody looks at its page.
+pub(crate) const MEASURED_EVERY: Duration = Duration::from_secs(10);
+/// Time in which all mail groups have to answer for a page. A change of leader takes less.
+pub(crate) const GROUPS_ANSWER_WITHIN: Duration = Duration::from_secs(4);
+/// Mail groups that a page asks at once.
+pub(crate) const GROUPS_ASKED_AT_ONCE: usize = 256;
+/// Time in which another node has to give its report for the administrator's page.
+pub(crate) const REPORT_WITHIN: Duration = Duration::from_secs(3);
+/// Newest events from which the service page tells what happened.
+pub(crate) const HISTORY_EVENTS_MAX: u32 = 2_000;
+/// Items that it makes of them.
+pub(crate) const HISTORY_ITEMS_MAX: usize = 20;
+/// Trouble that comes back within this time is one item there.
+pub(crate) const TROUBLES_JOINED_WITHIN: Duration = Duration::from_secs(60);
+/// The newest announcement stands at the top of the page for so long.
+pub(crate) const ANNOUNCEMENT_ON_TOP_FOR: Duration = Duration::from_secs(7 * 86_400);
+
+const _: () = assert!(PROBE_ACCEPTED_WITHIN.as_millis() + PROBE_TALK_WITHIN.as_millis() < MEASURED_EVERY.as_millis());
+const _: () = assert!(MEASURED_EVERY.as_millis() < WEB_ANSWER_WITHIN.as_millis());
 const _: () = assert!(WEB_CONNECTIONS_PER_CLIENT_MAX < WEB_CONNECTIONS_MAX);
 const _: () = assert!(WEB_BODY_BYTES_MAX <= WEB_WINDOW_BYTES as usize);
 
 mail_model::limits_table!("node: web":
     WEB_CONNECTIONS_MAX, WEB_CONNECTIONS_PER_CLIENT_MAX, WEB_CONNECTION_EVERY, WEB_REQUESTS_AT_ONCE,
     WEB_REQUESTS_REFILLED_AFTER, WEB_STREAMS_MAX, WEB_HEAD_BYTES_MAX, WEB_BODY_BYTES_MAX, WEB_WINDOW_BYTES, WEB_HEAD_WITHIN,
-    WEB_ANSWER_WITHIN, WEB_CONNECTION_KEPT,
+    WEB_ANSWER_WITHIN, WEB_CONNECTION_KEPT, MEASURED_EVERY, GROUPS_ANSWER_WITHIN, GROUPS_ASKED_AT_ONCE, REPORT_WITHIN,
+    HISTORY_EVENTS_MAX, HISTORY_ITEMS_MAX, TROUBLES_JOINED_WITHIN, ANNOUNCEMENT_ON_TOP_FOR,
 );

@@ -1,32 +1,180 @@
 //! The HTTP server of a node (DESIGN D34): all that browsers and mail programs fetch from it.
 //!
-//! Invariant: the port for HTTP serves no page and no settings. It leads to HTTPS, even while that is down (incident i27).
+//! `server` speaks HTTP. `front` is the service page, `admin` its part for administrators, `settings` what mail programs look up.
+//! Their templates are in `node/templates`.
+//!
+//! Invariants
+//! - The port for HTTP serves no page and no settings. It leads to HTTPS, even while that is down (incident i27).
+//! - No answer depends on whether an account exists.
 //!
 //! Must not know: how ports are taken, what a mailbox holds.
 
+mod admin;
+mod authority;
+mod front;
+mod history;
+mod latest;
 pub(crate) mod limits;
 mod redirect;
+mod reports;
 mod server;
+mod settings;
 
 use std::sync::Arc;
 
+use askama::Template;
 use axum::Router;
-use cluster_config::Listener;
+use axum::http::{HeaderValue, StatusCode, header};
+use axum::middleware::map_response;
+use axum::response::{Html, IntoResponse, Response};
+use axum::routing::get;
+use cluster_config::tls::{Credentials, PassChecker};
+use cluster_config::{ClusterConfig, Listener, NodeConfig};
+use inspect::selftest::Selftest;
+use mail_model::Domain;
 use rustls::ServerConfig;
 
+use self::authority::Authority;
+use self::latest::Latest;
 use self::redirect::Origin;
+use self::reports::Reports;
 pub(crate) use self::server::WebServer;
+use self::settings::Server;
 use crate::acme;
+use crate::services::SharedServices;
 use crate::view::NodeView;
 
-/// Puts the routes of both ports together. `tls` is what mail programs are met with.
-pub(crate) fn server(view: &Arc<NodeView>, tls: ServerConfig) -> WebServer {
+/// Browsers then use nothing but HTTPS for this name, for half a year.
+const ONLY_HTTPS: HeaderValue = HeaderValue::from_static("max-age=15552000");
+
+/// What all pages work with.
+struct Site {
+    services: SharedServices,
+    view: Arc<NodeView>,
+    servers: Vec<Server>,
+    authority: Authority,
+    selftest: Selftest,
+    measured: Latest<front::Measured>,
+    passes: PassChecker,
+    reports: Reports,
+}
+
+/// Puts the routes of both ports together. `tls` is what mail programs are met with. Blocks.
+///
+/// # Errors
+/// When the certificate of the CA cannot be read.
+pub(crate) fn server(
+    services: &SharedServices,
+    view: &Arc<NodeView>,
+    (node, credentials): (&NodeConfig, &Credentials),
+    tls: ServerConfig,
+) -> anyhow::Result<WebServer> {
     let service = &view.config.service;
-    let https = view
-        .config
-        .node(&view.node)
-        .and_then(|own| own.listeners.get(&Listener::Https));
-    let origin = https.map(|at| Origin::new(service.names.clone(), at.port));
-    let plain = redirect::routes(origin).merge(acme::routes(&view.acme));
-    WebServer::new(plain, Router::new(), tls, service.trusted_from.clone())
+    let port = node.listeners.get(&Listener::Https).map(|at| at.port);
+    let plain = redirect::routes(port.map(|port| Origin::new(service.all_names(), port)));
+    let plain = plain.merge(acme::routes(&view.acme));
+    let secure = match port {
+        Some(port) => Site::new(services, view, node, credentials)?.routes(port),
+        None => Router::new(),
+    };
+    Ok(WebServer::new(plain, secure, tls, service.trusted_from.clone()))
+}
+
+impl Site {
+    fn new(
+        services: &SharedServices,
+        view: &Arc<NodeView>,
+        node: &NodeConfig,
+        credentials: &Credentials,
+    ) -> anyhow::Result<Self> {
+        Ok(Self {
+            services: services.clone(),
+            view: view.clone(),
+            servers: settings::servers(&view.config.service, node),
+            authority: Authority::load(&node.authority())?,
+            selftest: Selftest::new(&node.authority())?,
+            measured: Latest::default(),
+            passes: PassChecker::new(credentials)?,
+            reports: Reports::new(credentials, view)?,
+        })
+    }
+
+    fn routes(self, port: u16) -> Router {
+        let style = (
+            [(header::CONTENT_TYPE, "text/css")],
+            include_str!("../../templates/style.css"),
+        );
+        let routes = Router::new()
+            .route("/", get(front::page))
+            .route("/style.css", get(style))
+            .route("/ca.crt", get(authority::download))
+            .merge(admin::routes())
+            .merge(settings::routes())
+            .fallback(async || Refusal::new(StatusCode::NOT_FOUND, "There is no such page."))
+            .with_state(Arc::new(self));
+        // A browser applies the header to all ports of a name. A demo must not do that to localhost.
+        if port != Listener::Https.standard_port() {
+            return routes;
+        }
+        routes.layer(map_response(async |mut response: Response| {
+            let headers = response.headers_mut();
+            headers.insert(header::STRICT_TRANSPORT_SECURITY, ONLY_HTTPS);
+            response
+        }))
+    }
+
+    /// The name by which users know the service.
+    fn name(&self) -> &Domain {
+        &self.services.settings.host
+    }
+
+    /// The cluster file with the nodes that the cluster has now.
+    fn cluster(&self) -> ClusterConfig {
+        self.view.machines.now().complete(&self.view.config)
+    }
+
+    /// A time, as people at this site read it.
+    fn time(&self, time_ms: u64) -> Time {
+        let time = self.services.zone.at(time_ms);
+        Time {
+            exact: time.strftime("%Y-%m-%dT%H:%M:%S%:z").to_string(),
+            minute: time.strftime("%-d %B %Y, %H:%M %Z").to_string(),
+            second: time.strftime("%H:%M:%S %Z").to_string(),
+        }
+    }
+}
+
+/// A time in three forms.
+struct Time {
+    /// For programs.
+    exact: String,
+    /// Day and minute.
+    minute: String,
+    /// The time of day.
+    second: String,
+}
+
+/// A page that says why there is no other.
+#[derive(Debug, Template)]
+#[template(path = "refusal.html")]
+struct Refusal {
+    status: StatusCode,
+    text: String,
+}
+
+impl Refusal {
+    fn new(status: StatusCode, text: impl Into<String>) -> Self {
+        let text = text.into();
+        Self { status, text }
+    }
+}
+
+impl IntoResponse for Refusal {
+    fn into_response(self) -> Response {
+        (self.status, Html(rendered(&self))).into_response()
+    }
+}
+
+fn rendered(template: &impl Template) -> String {
+    template.render().expect("texts and numbers can be written to a string")
 }

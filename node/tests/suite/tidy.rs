@@ -22,7 +22,8 @@ const ARROWS: &[(&str, &[&str])] = &[
     ("directory", &["mail-model", "placement", "replication"]),
     ("mailstore", &["mail-message", "mail-model", "replication"]),
     ("cluster-config", &["mail-model", "placement"]),
-    ("cli", &["cluster-config", "mail-model", "placement"]),
+    ("inspect", &["cluster-config", "mail-model", "placement"]),
+    ("cli", &["cluster-config", "inspect", "mail-model", "placement"]),
 ];
 
 /// Dependencies that one part of the house has to itself, and which crates that is.
@@ -538,7 +539,7 @@ fn bounds_stand_with_the_other_bounds() {
     let mut findings = Vec::new();
     for (path, text) in sources() {
         let is_of_tests = path.contains("tests") || path.ends_with("/testing.rs") || path.ends_with("/transcript.rs");
-        let is_of_product = ["cli/", "cluster-config/", "node/"]
+        let is_of_product = ["cli/", "cluster-config/", "inspect/", "node/"]
             .iter()
             .any(|dir| path.starts_with(dir));
         if path.ends_with("limits.rs") || is_of_tests || !is_of_product {

@@ -6,11 +6,11 @@ use std::time::Duration;
 use anyhow::{anyhow, bail, ensure};
 use cluster_config::NodeConfig;
 use cluster_config::admin::RestartNode;
+use inspect::cluster_status::{ClusterStatus, NodeState, NodeStatus};
 use serde::Serialize;
 use tokio::time::{Instant, sleep};
 
 use crate::admin_client::AdminClient;
-use crate::cluster_status::{ClusterStatus, NodeState, NodeStatus};
 use crate::command::machines::named;
 use crate::command::{Global, block_on, note, status, upgrade};
 use crate::exit::FOUND;

@@ -11,13 +11,13 @@ use bytes::Bytes;
 use mail_model::{AccountId, Address, Domain, GroupId, Level, LevelMark};
 use replication::{Command, GroupClient, ProposeError, Token};
 
-use super::command::{AddAccount, Announce, ChangeReply, DirectoryCommand, GroupAtLevel, RaiseLevel};
+use super::command::{AddAccount, AddAnnouncement, Announce, ChangeReply, DirectoryCommand, GroupAtLevel, RaiseLevel};
 use super::limits::{CHANGE_WITHIN, LOCAL_READ_WITHIN, PAGE_ROWS_MAX, READ_INDEX_WITHIN};
 use super::query::{
     AccountSummary, AliasSummary, CertifiedNames, DomainSummary, JournalEntry, Keyring, LoginRecord, LoginReply, Page,
     Recipient, RemovedSummary, Reply, Request, Resolution, Topology,
 };
-use super::record::{self, Account, Orders, Policy, SecretName, Sending};
+use super::record::{self, Account, Announcement, Orders, Policy, SecretName, Sending};
 use super::rejection::Rejection;
 
 /// The directory cannot be read as the question needs it. Always temporary.
@@ -437,6 +437,30 @@ impl Directory {
     pub async fn events(&self, after: Option<u64>, limit: u32, read: Read) -> Result<Page<JournalEntry>, Unavailable> {
         match self.ask(&Request::Events { after, limit }, read).await? {
             Reply::Events(page) => Ok(page),
+            other => Err(unexpected(&other)),
+        }
+    }
+
+    /// Puts a text on the service page, and returns its number. Needs [`Level::ONE_NAME`].
+    ///
+    /// # Errors
+    /// When it was refused, or could not be committed in time.
+    pub async fn add_announcement(&self, text: String) -> Result<u64, ChangeError> {
+        match self.change(AddAnnouncement { text }).await? {
+            ChangeReply::AnnouncementAdded { number } => Ok(number),
+            other => Err(ChangeError::Unreadable(format!(
+                "{other:?} to a text for the service page"
+            ))),
+        }
+    }
+
+    /// What the service page tells users, the oldest first. Ask only from [`Level::ONE_NAME`] on.
+    ///
+    /// # Errors
+    /// When the directory cannot answer.
+    pub async fn announcements(&self, read: Read) -> Result<Vec<Announcement>, Unavailable> {
+        match self.ask(&Request::Announcements, read).await? {
+            Reply::Announcements(all) => Ok(all),
             other => Err(unexpected(&other)),
         }
     }

@@ -51,6 +51,9 @@ pub(super) const CERTIFIED: &[u8] = &[0x32];
 /// Who holds the floating addresses.
 pub(super) const TURN: &[u8] = &[0x40];
 
+/// What the service page tells users.
+pub(super) const ANNOUNCEMENTS: &[u8] = &[0x38];
+
 const SEPARATOR: &[u8] = &[0];
 const NAMED_ADDRESS: &[u8] = &[1];
 const NAMED_ACCOUNT: &[u8] = &[2];

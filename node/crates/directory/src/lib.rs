@@ -40,6 +40,7 @@ pub use command::{
     RaiseLevel, RemoveAccount, RemoveAddress, RemoveAlias, RemoveDomain, RemoveDomainAlias, ReplaceReplica,
     RestoreAccount, RetireReplicas, SetCatchAll, SetCredentials, SetPolicy, SetQuota, SetSendAs, SteerRebalance,
 };
+pub use command::{AddAnnouncement, WithdrawAnnouncement};
 pub use command::{AddNode, AddShelf, AddedShelf, DrainNode, RemoveNode, RemoveShelf, SetAddress};
 pub use command::{AdvanceOrder, HoldChallenges, OrderStep, RenewCertificates};
 pub use command::{ChangeSeats, SetNodeKey, SetSeats, SetSecret};
@@ -52,8 +53,8 @@ pub use query::{
     Recipient, RemovedSummary, ReplicaInfo, ShelfInfo, Topology,
 };
 pub use record::{
-    Account, AccountState, Cluster, Credential, DomainKind, Event, ForeignFrom, Group, Node, Policy, RemovedAccount,
-    Replica, SendAs, Sending, Shelf, Subject, Target,
+    Account, AccountState, Announcement, Cluster, Credential, DomainKind, Event, ForeignFrom, Group, Node, Policy,
+    RemovedAccount, Replica, SendAs, Sending, Shelf, Subject, Target,
 };
 pub use record::{AcmeAccount, Certificate, Challenge, NameRecord, Order, OrderFailure, Orders};
 pub use record::{Envelope, NodeAddress, NodeKey, RemovedNode, RemovedShelf, SealedSecret, SecretName, ShelfTraits};

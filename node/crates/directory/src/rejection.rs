@@ -390,6 +390,14 @@ pub enum Rejection {
         #[n(0)]
         group: GroupId,
     },
+    /// No announcement has this number.
+    #[n(85)]
+    #[error("there is no announcement {number}")]
+    NoSuchAnnouncement {
+        /// The number.
+        #[n(0)]
+        number: u64,
+    },
     /// The cluster cannot have so many groups or voters.
     #[n(50)]
     #[error("{reason}")]

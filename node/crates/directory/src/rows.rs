@@ -10,8 +10,8 @@ use replication::{KeyRange, RowVisitor, ShelfError, StateTxn, StateView};
 
 use super::key;
 use super::record::{
-    self, Account, AddressOwner, Alias, AuthorityKey, Cluster, DomainKind, DomainRecord, Event, Group, Node, Policy,
-    RemovedAccount, Replica, Sending, Shelf, Target,
+    self, Account, AddressOwner, Alias, Announcements, AuthorityKey, Cluster, DomainKind, DomainRecord, Event, Group,
+    Node, Policy, RemovedAccount, Replica, Sending, Shelf, Target,
 };
 
 /// Rows that can be read: so that a command and a query answer the same question by the same code.
@@ -120,6 +120,10 @@ pub(super) fn cluster(rows: &dyn Rows) -> Result<Option<Cluster>, ShelfError> {
 
 pub(super) fn policy(rows: &dyn Rows) -> Result<Policy, ShelfError> {
     Ok(read(rows, key::POLICY)?.unwrap_or_default())
+}
+
+pub(super) fn announcements(rows: &dyn Rows) -> Result<Announcements, ShelfError> {
+    Ok(read(rows, key::ANNOUNCEMENTS)?.unwrap_or_default())
 }
 
 pub(super) fn seats(rows: &dyn Rows) -> Result<Seats, ShelfError> {

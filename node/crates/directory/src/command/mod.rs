@@ -13,6 +13,7 @@ mod add_domain;
 mod add_domain_alias;
 mod advance_replica;
 mod announce;
+mod announcements;
 mod change_seats;
 mod disable_account;
 mod drain_shelf;
@@ -55,6 +56,7 @@ pub use add_domain::AddDomain;
 pub use add_domain_alias::AddDomainAlias;
 pub use advance_replica::AdvanceReplica;
 pub use announce::Announce;
+pub use announcements::{AddAnnouncement, WithdrawAnnouncement};
 pub use change_seats::ChangeSeats;
 pub use disable_account::DisableAccount;
 pub use drain_shelf::DrainShelf;
@@ -173,6 +175,10 @@ pub enum DirectoryCommand {
     SetSeats(#[n(0)] SetSeats),
     #[n(46)]
     ChangeSeats(#[n(0)] ChangeSeats),
+    #[n(50)]
+    AddAnnouncement(#[n(0)] AddAnnouncement),
+    #[n(51)]
+    WithdrawAnnouncement(#[n(0)] WithdrawAnnouncement),
     #[n(55)]
     SteerRebalance(#[n(0)] SteerRebalance),
     #[n(56)]
@@ -226,6 +232,13 @@ pub enum ChangeReply {
         #[n(0)]
         replica: ReplicaId,
     },
+    /// The announcement is on the page.
+    #[n(10)]
+    AnnouncementAdded {
+        /// Its number.
+        #[n(0)]
+        number: u64,
+    },
     /// What a node has announced is noted, and this is the level of the cluster. A program that does not know it has to end.
     #[n(4)]
     AtLevel(#[n(0)] LevelMark),
@@ -251,6 +264,7 @@ impl DirectoryCommand {
             Self::DrainShelf(command) if command.accept_risk => Level::RISKY_DRAINS,
             Self::SetPublic(_) | Self::PassTurn(_) => Level::ONE_NAME,
             Self::SetPolicy(command) if command.needs_account_rules() => Level::ACCOUNT_RULES,
+            Self::AddAnnouncement(_) | Self::WithdrawAnnouncement(_) => Level::ONE_NAME,
             Self::SetSendAs(_) | Self::NoteForeignFrom(_) => Level::ACCOUNT_RULES,
             _ => Level::FIRST,
         }
@@ -304,6 +318,8 @@ impl DirectoryCommand {
             Self::Announce(command) => command.apply(txn),
             Self::RaiseLevel(command) => command.apply(txn),
             Self::GroupAtLevel(command) => command.apply(txn),
+            Self::AddAnnouncement(command) => command.apply(txn, at),
+            Self::WithdrawAnnouncement(command) => command.apply(txn, at),
             Self::SetSendAs(command) => command.apply(txn, at),
             Self::NoteForeignFrom(command) => command.apply(txn, at),
         }
@@ -367,6 +383,8 @@ into_command!(
     Announce,
     RaiseLevel,
     GroupAtLevel,
+    AddAnnouncement,
+    WithdrawAnnouncement,
     SetSendAs,
     NoteForeignFrom
 );

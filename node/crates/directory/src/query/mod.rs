@@ -24,7 +24,7 @@ pub(super) use resolve::{Reach, Resolution, reach};
 pub(crate) use topology::topology;
 pub use topology::{GroupInfo, NodeInfo, ReplicaInfo, ShelfInfo, Topology};
 
-use super::record::{self, Account, Orders, Policy, SecretName, Sending};
+use super::record::{self, Account, Announcement, Orders, Policy, SecretName, Sending};
 use super::rows;
 
 /// A question, as it travels to the replica that answers it.
@@ -109,6 +109,9 @@ pub(super) enum Request {
         #[n(1)]
         limit: u32,
     },
+    /// From level 6 on.
+    #[n(40)]
+    Announcements,
     /// From level 5 on.
     #[n(26)]
     Keyring(#[n(0)] SecretName),
@@ -153,6 +156,8 @@ pub(super) enum Reply {
     AuthorityKey(#[n(0)] Option<String>),
     #[n(23)]
     Events(#[n(0)] Page<JournalEntry>),
+    #[n(40)]
+    Announcements(#[n(0)] Vec<Announcement>),
     #[n(24)]
     Sending(#[n(0)] Sending),
     #[n(25)]
@@ -194,6 +199,7 @@ fn reply(view: &StateView, request: &Request) -> Result<Reply, ShelfError> {
         Request::CertifiedNames(after) => Reply::CertifiedNames(certificates::names(view, after.as_ref())?),
         Request::Topology => Reply::Topology(topology(view)?),
         Request::AuthorityKey => Reply::AuthorityKey(rows::authority_key(view)?),
+        Request::Announcements => Reply::Announcements(rows::announcements(view)?.list),
         Request::Policy => Reply::Policy(rows::policy(view)?),
         Request::Events { after, limit } => Reply::Events(events::events(view, *after, *limit)?),
     })

@@ -6,6 +6,7 @@
 
 mod account;
 mod alias;
+mod announcement;
 mod certificates;
 mod domain;
 mod event;
@@ -23,6 +24,8 @@ pub(super) use account::AddressOwner;
 pub use account::{Account, AccountState, Credential, RemovedAccount};
 pub(super) use alias::Alias;
 pub use alias::Target;
+pub use announcement::Announcement;
+pub(super) use announcement::Announcements;
 pub use certificates::{AcmeAccount, Certificate, Challenge, NameRecord, Order, OrderFailure, Orders};
 pub use domain::DomainKind;
 pub(super) use domain::DomainRecord;

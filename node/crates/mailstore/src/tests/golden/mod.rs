@@ -16,6 +16,7 @@
 //!
 //! Invariant: a file is never written again. Whoever thinks that one has to be has found a change that would make replicas differ.
 
+mod announcements;
 mod coverage;
 mod every_level;
 mod level_0;
@@ -97,6 +98,7 @@ const LOGS: &[(&str, &str)] = &[
     ("level-5/directory-keys", "2b56ddbea3b7235e"),
     ("level-6/directory-orders", "9ab06acf747eebe6"),
     ("level-6/directory-public", "3ff1f2caa7134d32"),
+    ("level-6/directory-announcements", "d26d5179788c4f19"),
     ("every-level/directory-levels", "99379bca0944d4ac"),
     ("every-level/directory-founded-at-a-level", "a8bfe4dfdccc9cfd"),
     ("every-level/directory-founded-with-a-policy", "47f31d0c08af43b3"),
@@ -219,6 +221,7 @@ fn every_script_has_its_log() {
     let mut missing = Vec::new();
     for (name, machine, script) in level_0::SCRIPTS
         .iter()
+        .chain(announcements::SCRIPTS)
         .chain(level_2::SCRIPTS)
         .chain(every_level::SCRIPTS)
         .chain(level_6_public::SCRIPTS)

@@ -1,0 +1,212 @@
+//! The service page, the self-test and the settings of mail programs, as curl, openssl and Python see them.
+//!
+//! A node keeps what it has measured for some seconds. So each fault is looked at through a node that has not measured yet.
+
+use std::fs;
+use std::process::Command;
+
+use chaos_tests::process::{Cluster, OwnNetwork, Shape};
+
+const HOSTILE: &str = "<script>alert(1)</script> & \"more\"";
+
+/// Prints the values of a profile's account, and the types of its parts.
+const READ_PROFILE: &str = "
+import plistlib, sys
+parts = plistlib.load(open(sys.argv[1], 'rb'))['PayloadContent']
+print([part['PayloadType'] for part in parts], parts[-1]['EmailAddress'], parts[-1]['IncomingMailServerPortNumber'])
+";
+
+/// What a program prints that has to succeed. It runs in the cluster's directory.
+fn run(cluster: &Cluster, line: &str, more: &[&str]) -> String {
+    let mut words = line.split(' ');
+    let mut command = Command::new(words.next().expect("a program"));
+    let ended = command
+        .args(words)
+        .args(more)
+        .current_dir(cluster.dir())
+        .output()
+        .expect("it is installed");
+    assert!(
+        ended.status.success(),
+        "{line}: {}",
+        String::from_utf8_lossy(&ended.stderr)
+    );
+    String::from_utf8_lossy(&ended.stdout).into_owned()
+}
+
+/// A browser that trusts the cluster's CA, follows redirects, and keeps cookies.
+fn curl(cluster: &Cluster, arguments: &[&str]) -> String {
+    run(
+        cluster,
+        "curl -sSL --noproxy * --cacert admin/ca.pem -b cookies -c cookies",
+        arguments,
+    )
+}
+
+fn url(cluster: &Cluster, node: u16, path: &str) -> String {
+    format!("https://localhost:{}{path}", cluster.port(node, 443))
+}
+
+fn tool(cluster: &Cluster, arguments: &[&str], status: i32) -> String {
+    let ended = cluster.tool(arguments);
+    let said = String::from_utf8_lossy(&[ended.stdout, ended.stderr].concat()).into_owned();
+    assert_eq!(ended.status.code(), Some(status), "{said}");
+    said
+}
+
+#[track_caller]
+fn assert_has(text: &str, parts: &[&str]) {
+    for part in parts {
+        assert!(text.contains(part), "no {part:?} in {text}");
+    }
+}
+
+fn programs_find_their_settings_and_learn_nothing_about_accounts(cluster: &Cluster) {
+    tool(cluster, &["domain", "add", "second.test"], 0);
+    let imaps = cluster.port(1, 993);
+    let autoconfig = |address: &str| {
+        let host = format!("Host: autoconfig.{}", address.split_once('@').expect("an address").1);
+        let url = format!(
+            "http://127.0.0.1:{}/mail/config-v1.1.xml?emailaddress={address}",
+            cluster.port(1, 80)
+        );
+        curl(cluster, &["-H", &host, &url])
+    };
+    assert_has(
+        &autoconfig("a@Second.test."),
+        &["<domain>second.test<", &format!("<port>{imaps}<")],
+    );
+    assert!(
+        !autoconfig("a@demo.test").contains("STARTTLS"),
+        "Evolution would prefer it"
+    );
+    assert_eq!(autoconfig("user1@demo.test"), autoconfig("nobody@demo.test"));
+    assert_has(&autoconfig("a@other.test"), &["no mailboxes for other.test"]);
+
+    let autodiscover = |local: &str, domain: &str| {
+        let request =
+            format!("<Autodiscover><Request><EMailAddress>{local}@{domain}</EMailAddress></Request></Autodiscover>");
+        let url = format!("http://localhost:{}/Autodiscover/Autodiscover.xml", cluster.port(1, 80));
+        curl(cluster, &["-d", &request, &url]).replace(local, "NAME")
+    };
+    assert_has(
+        &autodiscover("nobody", "second.test"),
+        &["<LoginName>NAME@second.test<", &format!("<Port>{imaps}<")],
+    );
+    assert_eq!(autodiscover("user1", "demo.test"), autodiscover("nobody", "demo.test"));
+    assert_has(&autodiscover("nobody", "other.test"), &["<ErrorCode>500<"]);
+
+    let profile = url(cluster, 1, "/mail.mobileconfig?emailaddress=%3Cr%26d@second.test");
+    curl(
+        cluster,
+        &["-o", "signed", &profile, "-o", "ca.crt", &url(cluster, 1, "/ca.crt")],
+    );
+    run(
+        cluster,
+        "openssl cms -verify -inform DER -in signed -CAfile admin/ca.pem -purpose any -out profile",
+        &[],
+    );
+    assert_eq!(
+        run(cluster, "python3 -c", &[READ_PROFILE, "profile"]),
+        format!("['com.apple.security.root', 'com.apple.mail.managed'] <r&d@second.test {imaps}\n")
+    );
+}
+
+fn the_page_shows_a_blocked_port_and_an_announcement_as_text(cluster: &Cluster, network: &OwnNetwork) {
+    assert_has(&tool(cluster, &["selftest"], 0), &["on site only", "leads to TLS"]);
+    tool(cluster, &["announce", "\u{1b}[2J"], 1);
+    tool(cluster, &["announce", HOSTILE], 0);
+    network.refuse(cluster.port(2, 993));
+    let page = curl(cluster, &["-i", "--http2", &url(cluster, 1, "/")]);
+    let finding = format!("Port {} of server n2: the connection is refused.", cluster.port(2, 993));
+    assert_has(
+        &page,
+        &[
+            "HTTP/2 200",
+            "cache-control: no-store",
+            "closed at n2",
+            &finding,
+            "alert(1)",
+        ],
+    );
+    assert!(!page.contains("<script"), "{page}");
+    let sum = run(
+        cluster,
+        "openssl x509 -in ca.crt -inform DER -noout -fingerprint -sha256",
+        &[],
+    );
+    assert_has(&page, &[sum.trim().split_once('=').expect("a value").1]);
+    assert_has(&tool(cluster, &["selftest"], 3), &["closed at n2", &finding]);
+    cluster.nodes().for_each(|node| network.refuse(cluster.port(node, 25)));
+    assert_has(&tool(cluster, &["selftest", "--json"], 4), &[r#""verdict": "down""#]);
+    network.mend();
+    tool(cluster, &["announce", "--withdraw", "1"], 0);
+    tool(cluster, &["announce", "--withdraw", "1"], 1);
+    assert!(!curl(cluster, &[&url(cluster, 1, "/")]).contains("alert(1)"));
+}
+
+fn a_port_that_is_switched_off_is_proved_closed(cluster: &Cluster, network: &OwnNetwork) {
+    let written = fs::read_to_string(cluster.file()).expect("the demo wrote it");
+    let off = written.replace("state_dir", "listeners.pop3.enabled = false\nstate_dir");
+    fs::write(cluster.file(), off).expect("it can be changed");
+    assert_has(&tool(cluster, &["selftest"], 3), &["open by mistake"]);
+    cluster.nodes().for_each(|node| network.refuse(cluster.port(node, 110)));
+    assert_has(&tool(cluster, &["selftest"], 0), &["closed on purpose"]);
+    network.mend();
+    fs::write(cluster.file(), written).expect("it can be changed");
+}
+
+fn a_node_may_ask_another_for_its_report_and_for_nothing_else(cluster: &Cluster) {
+    let status = |call: &str| {
+        let url = format!("https://127.0.0.1:{}/v1/{call}", cluster.port(2, 90));
+        let as_n1 = ["--cert", "n1/node.pem", "--key", "n1/node.key", "-o", "/dev/null"];
+        curl(
+            cluster,
+            &[&as_n1[..], &["-d", "{}", "-w", "%{http_code}", &url]].concat(),
+        )
+    };
+    assert_eq!([status("node"), status("account/list")], ["200", "404"]);
+}
+
+fn users_and_a_signed_in_administrator_see_a_node_that_is_away(cluster: &mut Cluster) {
+    let status = |path: &str| {
+        curl(
+            cluster,
+            &["-o", "/dev/null", "-w", "%{http_code}", &url(cluster, 2, path)],
+        )
+    };
+    assert_eq!([status("/admin"), status("/admin/sign-in?pass=AAAA")], ["403", "403"]);
+    let link = tool(cluster, &["sign-in"], 0);
+    assert_has(
+        &curl(cluster, &[link.trim()]),
+        &["n3/shelf2", "any one node", "No mail waits", "founder"],
+    );
+    cluster.stop_node(3);
+    cluster.wait_until_led();
+    let admin = curl(cluster, &[&url(cluster, 2, "/admin")]);
+    assert_has(&admin, &["n1/shelf1", "n3/shelf1 (down)", "no loss of a node"]);
+    cluster.wait_for_events(&[], &["node-stops"]);
+    let page = curl(cluster, &[&url(cluster, 2, "/")]);
+    assert_has(
+        &page,
+        &["Mail works", "Server n3 does not answer.", "Server n3 was shut down"],
+    );
+    assert!(!page.contains("shelf"), "{page}");
+    let left = curl(cluster, &["-i", "-d", "", &url(cluster, 2, "/admin/sign-out")]);
+    assert_has(&left, &["set-cookie: __Host-pass=; Max-Age=0;"]);
+}
+
+#[test]
+fn i33_the_page_and_the_tool_show_what_a_client_would_find() {
+    if std::env::var_os("HOLDFAST_WITHOUT_NAMESPACES").is_some() {
+        return;
+    }
+    // A test has a thread of its own, and the network ends with it.
+    let network = OwnNetwork::enter();
+    let mut cluster = Cluster::start(Shape::SMALL);
+    programs_find_their_settings_and_learn_nothing_about_accounts(&cluster);
+    the_page_shows_a_blocked_port_and_an_announcement_as_text(&cluster, &network);
+    a_port_that_is_switched_off_is_proved_closed(&cluster, &network);
+    a_node_may_ask_another_for_its_report_and_for_nothing_else(&cluster);
+    users_and_a_signed_in_administrator_see_a_node_that_is_away(&mut cluster);
+}

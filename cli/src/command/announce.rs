@@ -1,0 +1,68 @@
+//! `holdfast announce`: tells users something on the service page.
+
+use cluster_config::admin::{AddAnnouncement, AnnouncementRow, ListAnnouncements, WithdrawAnnouncement};
+use serde_json::json;
+
+use super::{Global, note};
+use crate::admin_client::AdminClient;
+use crate::output::{self, Rows};
+
+/// Tell users something on the service page, or withdraw it
+///
+/// Everybody who can reach the page can read it. The newest announcement stands at the top for a week. The last 50 stay under
+/// "What happened" until you withdraw them.
+#[derive(clap::Args)]
+#[command(
+    group = clap::ArgGroup::new("what").args(["text", "list", "withdraw"]).required(true),
+    after_help = "Examples:\n  holdfast announce 'We replace a disk on Saturday. Mail goes on as usual.'\n  \
+    holdfast announce --list\n  holdfast announce --withdraw 3"
+)]
+pub(super) struct Announce {
+    /// Plain text of up to 2000 bytes
+    text: Option<String>,
+    /// Show all announcements with their numbers
+    #[arg(long)]
+    list: bool,
+    /// Take this announcement off the page
+    #[arg(long, value_name = "NUMBER")]
+    withdraw: Option<u64>,
+}
+
+pub(super) fn run(global: &Global, announce: &Announce) -> anyhow::Result<()> {
+    let client = AdminClient::new(global.cluster()?)?;
+    let (number, done) = match (announce.text.clone(), announce.withdraw) {
+        (Some(text), _) => (global.block_on(client.anywhere(&AddAnnouncement { text }))??, "added"),
+        (None, Some(number)) => {
+            let withdrawn = global.block_on(client.anywhere(&WithdrawAnnouncement { number }))?;
+            withdrawn.map_err(|error| error.advised("holdfast announce --list shows all"))?;
+            (number, "withdrawn")
+        }
+        (None, None) => return list(global, &client),
+    };
+    if client.config().page_origin().is_none() {
+        note("no node serves the page: write web = true into [service] of the cluster file");
+    }
+    let what = format!("announcement {number}");
+    let value = json!({ "what": what, "done": done, "number": number });
+    global.done(&format!("{what} {done}"), &value)
+}
+
+fn list(global: &Global, client: &AdminClient) -> anyhow::Result<()> {
+    let all = global.block_on(client.anywhere(&ListAnnouncements {}))??;
+    if global.json {
+        return output::json(&all);
+    }
+    let row = |one: AnnouncementRow| {
+        vec![
+            one.number.to_string().into(),
+            output::time(one.time_ms).into(),
+            one.text.into(),
+        ]
+    };
+    Ok(output::rows(&Rows {
+        kind: None,
+        header: &["NUMBER", "TIME (UTC)", "TEXT"],
+        rows: &Vec::from_iter(all.into_iter().map(row)),
+        none: "there is no announcement",
+    })?)
+}

@@ -1,0 +1,37 @@
+//! What administrators tell users on the service page.
+
+use serde::{Deserialize, Serialize};
+
+use super::{Call, Done};
+
+/// Adds an announcement. The reply is its number.
+#[derive(Clone, Debug, PartialEq, Eq, Serialize, Deserialize)]
+pub struct AddAnnouncement {
+    /// Plain text, which may have several lines.
+    pub text: String,
+}
+call!(change AddAnnouncement, "announcement/add", u64);
+
+/// Takes an announcement away.
+#[derive(Clone, Copy, Debug, PartialEq, Eq, Serialize, Deserialize)]
+pub struct WithdrawAnnouncement {
+    /// Which one.
+    pub number: u64,
+}
+call!(change WithdrawAnnouncement, "announcement/withdraw", Done);
+
+/// All announcements, the oldest first.
+#[derive(Clone, Copy, Debug, PartialEq, Eq, Serialize, Deserialize)]
+pub struct ListAnnouncements {}
+call!(ListAnnouncements, "announcement/list", Vec<AnnouncementRow>);
+
+/// One announcement.
+#[derive(Clone, Debug, PartialEq, Eq, Serialize, Deserialize)]
+pub struct AnnouncementRow {
+    /// Its number.
+    pub number: u64,
+    /// When it was made, in milliseconds since 1970.
+    pub time_ms: u64,
+    /// What it says.
+    pub text: String,
+}

@@ -1,0 +1,87 @@
+//! A pass lets an administrator's browser see the state of the cluster for a while.
+//!
+//! The tool signs the end of that time with the administrator's key. Any node checks it against the CA, and stores nothing. So a
+//! pass works at a node that has just started, and without a majority. It is base 64 of: the end (seconds since 1970, 8 bytes),
+//! the length of the signature (1 byte), the signature, and the certificate.
+//!
+//! Invariant: a pass opens pages that only show. It changes nothing, and does not reveal the key.
+
+use std::sync::Arc;
+use std::time::Duration;
+
+use aws_lc_rs::signature::{ECDSA_P256_SHA256_ASN1, UnparsedPublicKey};
+use base64::Engine;
+use base64::engine::general_purpose::URL_SAFE_NO_PAD;
+use rustls::SignatureScheme;
+use rustls::pki_types::{CertificateDer, UnixTime};
+use rustls::server::danger::ClientCertVerifier;
+use x509_parser::prelude::{FromDer, X509Certificate};
+
+use super::{Credentials, TlsError, client_verifier, peer_admin, provider, set_up};
+use crate::limits::{PASS_CLOCK_SLACK_S, PASS_MINUTES_MAX};
+
+const WHAT: &str = "a pass for the service page";
+
+/// Nothing else that this key signs begins so.
+fn signed_part(end_s: u64) -> Vec<u8> {
+    [b"holdfast service page pass 1\0".as_slice(), &end_s.to_be_bytes()].concat()
+}
+
+impl Credentials {
+    /// A pass of this administrator that ends at `end_s`, in seconds since 1970. It needs no escaping in links and cookies.
+    ///
+    /// # Errors
+    /// When the key is not one of P-256.
+    pub fn pass(&self, end_s: u64) -> Result<String, TlsError> {
+        let key = provider().key_provider.load_private_key(self.key.clone_key());
+        let key = key.map_err(|error| set_up(WHAT, &error))?;
+        let signer = key.choose_scheme(&[SignatureScheme::ECDSA_NISTP256_SHA256]);
+        let signer = signer.ok_or(TlsError::NotA("an administrator"))?;
+        let signature = signer.sign(&signed_part(end_s)).map_err(|error| set_up(WHAT, &error))?;
+        let length = u8::try_from(signature.len()).map_err(|error| set_up(WHAT, &error))?;
+        let parts: [&[u8]; 4] = [&end_s.to_be_bytes(), &[length], &signature, &self.chain[0]];
+        Ok(URL_SAFE_NO_PAD.encode(parts.concat()))
+    }
+}
+
+/// A pass that counts.
+#[derive(Clone, Debug, PartialEq, Eq)]
+pub struct Pass {
+    /// The name in the certificate.
+    pub administrator: String,
+    /// Seconds until it ends.
+    pub left_s: u64,
+}
+
+/// Checks passes against the cluster's CA.
+pub struct PassChecker(Arc<dyn ClientCertVerifier>);
+
+impl PassChecker {
+    /// For the CA that these credentials trust.
+    ///
+    /// # Errors
+    /// When they trust none.
+    pub fn new(own: &Credentials) -> Result<Self, TlsError> {
+        client_verifier(own, WHAT).map(Self)
+    }
+
+    /// `None` unless an administrator has signed `text`, and it is good at `now_s`, in seconds since 1970.
+    #[must_use]
+    pub fn check(&self, text: &str, now_s: u64) -> Option<Pass> {
+        let bytes = URL_SAFE_NO_PAD.decode(text).ok()?;
+        let (end, rest) = bytes.split_first_chunk()?;
+        let (length, rest) = rest.split_first()?;
+        let (signature, certificate) = rest.split_at_checked(usize::from(*length))?;
+        let end_s = u64::from_be_bytes(*end);
+        let allowed = 1..=PASS_MINUTES_MAX * 60 + PASS_CLOCK_SLACK_S;
+        let left_s = end_s.checked_sub(now_s).filter(|left_s| allowed.contains(left_s))?;
+        let chain = [CertificateDer::from(certificate)];
+        let now = UnixTime::since_unix_epoch(Duration::from_secs(now_s));
+        self.0.verify_client_cert(&chain[0], &[], now).ok()?;
+        let (_, read) = X509Certificate::from_der(certificate).ok()?;
+        let key = UnparsedPublicKey::new(&ECDSA_P256_SHA256_ASN1, &read.public_key().subject_public_key.data);
+        key.verify(&signed_part(end_s), signature).ok()?;
+        let administrator = peer_admin(&chain).ok()?;
+        Some(Pass { administrator, left_s })
+    }
+}

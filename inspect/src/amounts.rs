@@ -1,0 +1,30 @@
+//! Sizes and lengths of time, as a human reads them.
+
+/// Bytes as a human reads them.
+#[must_use]
+pub fn bytes(bytes: u64) -> String {
+    const UNITS: [&str; 5] = ["B", "KiB", "MiB", "GiB", "TiB"];
+    let mut scaled = bytes;
+    let mut rest = 0;
+    let mut unit = 0;
+    while scaled >= 1_024 && unit + 1 < UNITS.len() {
+        rest = scaled % 1_024;
+        scaled /= 1_024;
+        unit += 1;
+    }
+    match unit {
+        0 => format!("{scaled} B"),
+        _ => format!("{scaled}.{} {}", rest * 10 / 1_024, UNITS[unit]),
+    }
+}
+
+/// Seconds as a human reads them.
+#[must_use]
+pub fn duration(seconds: u64) -> String {
+    match seconds {
+        0..60 => format!("{seconds} s"),
+        60..3_600 => format!("{} min", seconds / 60),
+        3_600..172_800 => format!("{} h", seconds / 3_600),
+        _ => format!("{} d", seconds / 86_400),
+    }
+}

@@ -1,0 +1,67 @@
+//! Measures which services work, by connecting to every node as a client does (incidents i21, i33).
+//!
+//! `port` says what to try, `probe` tries it, and `report` sums up.
+//!
+//! Invariants
+//! - The cluster file only says what to expect. Every state is measured, also that of a listener that is switched off.
+//! - A probe sends no password and no mail, and says good-bye. A node logs nothing about it.
+//! - A reason has no address in it, and no text that a server has sent. So strangers may read it.
+
+mod port;
+mod probe;
+mod report;
+
+use std::path::Path;
+use std::sync::Arc;
+
+use cluster_config::{ClusterConfig, NodeConfig, tls};
+use futures::future::join_all;
+use futures::{StreamExt, stream};
+use rustls::client::Resumption;
+use rustls::crypto::aws_lc_rs::default_provider;
+use rustls::{ClientConfig, RootCertStore};
+use tokio_rustls::TlsConnector;
+
+use self::port::Port;
+pub use self::port::{Mode, Service};
+pub use self::report::{Cell, Check, Report, Row, State, Verdict};
+
+/// A client that trusts what mail programs trust.
+#[derive(Clone)]
+pub struct Selftest {
+    tls: TlsConnector,
+}
+
+impl Selftest {
+    /// Trusts the CAs of this machine, and that of the cluster in the file `authority`. Blocks.
+    ///
+    /// # Errors
+    /// When that file has no certificate.
+    pub fn new(authority: &Path) -> anyhow::Result<Self> {
+        let mut roots = RootCertStore::empty();
+        roots.add_parsable_certificates(rustls_native_certs::load_native_certs().certs);
+        roots.add(tls::authority_certificate(authority)?)?;
+        let mut config = ClientConfig::builder_with_provider(Arc::new(default_provider()))
+            .with_safe_default_protocol_versions()?
+            .with_root_certificates(roots)
+            .with_no_client_auth();
+        // A resumed session shows no certificate.
+        config.resumption = Resumption::disabled();
+        let tls = Arc::new(config).into();
+        Ok(Self { tls })
+    }
+
+    /// Tries every port of every node, once.
+    pub async fn run(&self, config: &ClusterConfig) -> Report {
+        let of_nodes = join_all(config.nodes.iter().map(|node| self.node(config, node))).await;
+        Report::of(of_nodes.concat())
+    }
+
+    async fn node(&self, config: &ClusterConfig, node: &NodeConfig) -> Vec<Check> {
+        // Half of what one client may have leaves room for another self-test from this machine.
+        let at_once = (config.limits.connections_per_client_max as usize / 2).max(1);
+        let probe = |port| probe::probe(port, &self.tls, &config.service);
+        let probes = Vec::from_iter(Port::all_of(config, node).into_iter().map(probe));
+        stream::iter(probes).buffered(at_once).concat().await
+    }
+}

@@ -1,0 +1,225 @@
+//! Which ports the self-test tries, and what the cluster file lets it expect there. Pure.
+
+use std::net::IpAddr;
+
+use cluster_config::{ClusterConfig, ListenAt, Listener, MailRole, NodeConfig};
+use mail_model::Domain;
+use serde::Serialize;
+
+/// What people use: a row of the table.
+#[derive(Clone, Copy, Debug, PartialEq, Eq, Serialize)]
+#[serde(rename_all = "lowercase")]
+pub enum Service {
+    /// IMAP.
+    Imap,
+    /// POP3.
+    Pop3,
+    /// SMTP from users.
+    Submission,
+    /// SMTP from other servers.
+    Smtp,
+    /// The service page.
+    Web,
+}
+
+impl Service {
+    /// All, in the order of the table.
+    pub const ALL: [Self; 5] = [Self::Imap, Self::Pop3, Self::Submission, Self::Smtp, Self::Web];
+
+    /// What users call it.
+    #[must_use]
+    pub fn title(self) -> &'static str {
+        match self {
+            Self::Imap => "Reading (IMAP)",
+            Self::Pop3 => "Fetching (POP3)",
+            Self::Submission => "Sending (SMTP)",
+            Self::Smtp => "Mail from other sites",
+            Self::Web => "Service page",
+        }
+    }
+
+    /// Its listener that begins in clear, and the one that begins with TLS.
+    #[must_use]
+    pub fn listeners(self) -> (Listener, Option<Listener>) {
+        match self {
+            Self::Imap => (Listener::Imap, Some(Listener::Imaps)),
+            Self::Pop3 => (Listener::Pop3, Some(Listener::Pop3s)),
+            Self::Submission => (Listener::Submission, Some(Listener::Submissions)),
+            Self::Smtp => (Listener::Smtp, None),
+            Self::Web => (Listener::Http, Some(Listener::Https)),
+        }
+    }
+}
+
+/// How a connection is encrypted: a column of the table.
+#[derive(Clone, Copy, Debug, PartialEq, Eq, Serialize)]
+#[serde(rename_all = "lowercase")]
+pub enum Mode {
+    /// Not at all.
+    Plaintext,
+    /// After a command.
+    StartTls,
+    /// From the first byte.
+    Tls,
+}
+
+impl Mode {
+    /// All, in the order of the table.
+    pub const ALL: [Self; 3] = [Self::Plaintext, Self::StartTls, Self::Tls];
+
+    /// What users call it.
+    #[must_use]
+    pub fn title(self) -> &'static str {
+        match self {
+            Self::Plaintext => "Plaintext",
+            Self::StartTls => "STARTTLS",
+            Self::Tls => "TLS",
+        }
+    }
+}
+
+/// One port of one node.
+#[derive(Clone, Debug, PartialEq, Eq)]
+pub(super) struct Port {
+    pub(super) node: String,
+    pub(super) service: Service,
+    /// What one connection to it measures.
+    pub(super) modes: &'static [Mode],
+    /// The name that the certificate has to cover.
+    pub(super) name: Domain,
+    pub(super) host: String,
+    pub(super) number: u16,
+    /// Whether it should be open.
+    pub(super) is_on: bool,
+}
+
+impl Port {
+    pub(super) fn all_of(config: &ClusterConfig, node: &NodeConfig) -> Vec<Self> {
+        let node = &as_served(config, node);
+        let mut ports = Vec::new();
+        for service in Service::ALL {
+            let (clear, secure) = service.listeners();
+            let modes: &[Mode] = match service {
+                // Without the page, these ports may belong to a web server.
+                Service::Web if !node.listeners.contains_key(&Listener::Https) => continue,
+                Service::Web => &[Mode::Plaintext],
+                _ => &[Mode::Plaintext, Mode::StartTls],
+            };
+            ports.extend(Self::of(config, node, service, clear, modes));
+            ports.extend(secure.and_then(|secure| Self::of(config, node, service, secure, &[Mode::Tls])));
+        }
+        ports
+    }
+
+    /// `None` if the listener is off, and something else may have its port.
+    fn of(
+        config: &ClusterConfig,
+        node: &NodeConfig,
+        service: Service,
+        listener: Listener,
+        modes: &'static [Mode],
+    ) -> Option<Self> {
+        let at = node.listeners.get(&listener);
+        let number = at.map_or(node.base_port.saturating_add(listener.standard_port()), |at| at.port);
+        if at.is_none() && (listener.is_web() || node.listeners.values().any(|other| other.port == number)) {
+            return None;
+        }
+        let host = at.and_then(|at| reached_at(&node.host, at));
+        let name = MailRole::of(listener).map_or(&config.service.names[0], |role| config.service.name_for(role));
+        Some(Self {
+            node: node.name.to_string(),
+            service,
+            modes,
+            name: name.clone(),
+            is_on: host.is_some(),
+            host: host.unwrap_or_else(|| node.host.clone()),
+            number,
+        })
+    }
+}
+
+/// A node that only the inventory knows has no listeners for clients. It is taken to serve like the first node of the file.
+fn as_served(config: &ClusterConfig, node: &NodeConfig) -> NodeConfig {
+    let mut node = node.clone();
+    if node.state_dir.as_os_str().is_empty() {
+        let first = &config.nodes[0];
+        for (listener, at) in &first.listeners {
+            let port = at.port.saturating_sub(first.base_port).saturating_add(node.base_port);
+            let is_local = reached_at(&first.host, at).is_none();
+            let bind = if is_local { at.bind.clone() } else { Vec::new() };
+            node.listeners.insert(*listener, ListenAt { bind, port });
+        }
+    }
+    node
+}
+
+/// Where clients find a listener of `host`; `None` if it serves only its own machine.
+fn reached_at(host: &str, at: &ListenAt) -> Option<String> {
+    let own: Option<IpAddr> = host.parse().ok();
+    if at.bind.is_empty()
+        || at
+            .bind
+            .iter()
+            .any(|bound| bound.is_unspecified() || Some(*bound) == own)
+    {
+        return Some(host.to_owned());
+    }
+    let is_here = host == "localhost" || own.is_some_and(|own| own.is_loopback());
+    let bound = at.bind.iter().find(|bound| is_here || !bound.is_loopback());
+    bound.map(IpAddr::to_string)
+}
+
+#[cfg(test)]
+mod tests {
+    use std::path::{Path, PathBuf};
+
+    use super::*;
+
+    const FILE: &str = r#"
+        cluster = { name = "c" }
+        service = { names = ["mail.a.org"], imap_names = ["imap.a.org"] }
+        [[node]]
+        name = "n1"
+        host = "n1.a.org"
+        state_dir = "s"
+        shelf = [{ name = "a", path = "a" }]
+        [node.listeners]
+        imaps = { bind = ["127.0.0.1", "192.0.2.1"] }
+        pop3 = { enabled = false }
+        pop3s = { bind = ["127.0.0.1"] }
+        smtp = { enabled = false }
+        submission = { port = 25 }
+    "#;
+
+    fn tried(config: &ClusterConfig, node: &NodeConfig) -> Vec<String> {
+        let line = |port: Port| format!("{} at {}:{} {}", port.name, port.host, port.number, port.is_on);
+        Port::all_of(config, node).into_iter().map(line).collect()
+    }
+
+    #[test]
+    fn a_port_is_tried_where_clients_find_it_and_expected_closed_if_none_should() {
+        let config = ClusterConfig::parse(Path::new("/d/cluster.toml"), FILE).unwrap();
+        let expected = [
+            "imap.a.org at n1.a.org:143 true",
+            "imap.a.org at 192.0.2.1:993 true",
+            "mail.a.org at n1.a.org:110 false",
+            "mail.a.org at n1.a.org:995 false",
+            "mail.a.org at n1.a.org:25 true",
+            "mail.a.org at n1.a.org:465 true",
+        ];
+        assert_eq!(tried(&config, &config.nodes[0]), expected);
+        let added = NodeConfig {
+            host: "n2.a.org".to_owned(),
+            state_dir: PathBuf::new(),
+            base_port: 1_000,
+            listeners: [].into(),
+            ..config.nodes[0].clone()
+        };
+        let expected = [
+            "imap.a.org at n2.a.org:1993 true",
+            "mail.a.org at n2.a.org:1110 false",
+            "mail.a.org at n2.a.org:1995 false",
+        ];
+        assert_eq!(tried(&config, &added)[1..4], expected);
+    }
+}

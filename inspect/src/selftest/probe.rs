@@ -1,0 +1,304 @@
+//! One connection to one port: the greeting, TLS, and whether a log-in is offered.
+
+use std::io;
+
+use cluster_config::ServiceConfig;
+use rustls::CertificateError;
+use rustls::pki_types::ServerName;
+use tokio::io::{AsyncBufReadExt, AsyncRead, AsyncReadExt, AsyncWrite, AsyncWriteExt, BufReader};
+use tokio::net::TcpStream;
+use tokio::time::timeout;
+use tokio_rustls::TlsConnector;
+
+use super::port::{Mode, Port, Service};
+use super::report::{Check, State};
+use crate::limits::{PROBE_ACCEPTED_WITHIN, PROBE_ANSWER_BYTES_MAX, PROBE_TALK_WITHIN};
+
+/// The PROXY header by which a balancer connects for itself.
+const OWN_HEADER: &[u8] = b"\r\n\r\n\0\r\nQUIT\n\x20\0\0\0";
+
+/// Why something does not work, for users.
+type Reason = &'static str;
+
+const BROKEN: Reason = "the connection breaks off";
+
+/// What a client says in one protocol for mail, and how the answers look. Each exchange is a command and how its answer begins.
+struct Dialect {
+    greeting: &'static str,
+    capabilities: (&'static str, &'static str),
+    start_tls: (&'static str, &'static str),
+    good_bye: (&'static str, &'static str),
+    /// Whether a line ends the answer to `capabilities`.
+    is_last: fn(&str) -> bool,
+    offers_password: fn(&str) -> bool,
+}
+
+const IMAP: Dialect = Dialect {
+    greeting: "* OK",
+    capabilities: ("a CAPABILITY\r\n", "* CAPABILITY"),
+    start_tls: ("b STARTTLS\r\n", "b OK"),
+    good_bye: ("c LOGOUT\r\n", "* BYE"),
+    is_last: |line| !line.starts_with('*'),
+    offers_password: |answer| !answer.contains("LOGINDISABLED"),
+};
+
+const POP3: Dialect = Dialect {
+    greeting: "+OK",
+    capabilities: ("CAPA\r\n", "+OK"),
+    start_tls: ("STLS\r\n", "+OK"),
+    good_bye: ("QUIT\r\n", "+OK"),
+    is_last: |line| line == ".\r\n" || line.starts_with("-ERR"),
+    offers_password: |answer| answer.contains("\nUSER\r"),
+};
+
+const SMTP: Dialect = Dialect {
+    greeting: "220 ",
+    capabilities: ("EHLO selftest.invalid\r\n", "250"),
+    start_tls: ("STARTTLS\r\n", "220 "),
+    good_bye: ("QUIT\r\n", "221 "),
+    is_last: |line| !line.starts_with("250-"),
+    offers_password: |answer| answer.contains(" PLAIN"),
+};
+
+/// One check for each mode of the port.
+pub(super) async fn probe(port: Port, tls: &TlsConnector, service: &ServiceConfig) -> Vec<Check> {
+    let mut seen = Vec::new();
+    // What holds for the modes that the probe did not get to.
+    let rest = match (connect(&port).await, port.is_on) {
+        (Err(_), false) => (State::Off, None),
+        (Ok(_), false) => (
+            State::Open,
+            Some("it is switched off, but something takes connections there"),
+        ),
+        (Err(reason), true) => (State::Closed, Some(reason)),
+        (Ok(stream), true) => {
+            let talked = timeout(
+                PROBE_TALK_WITHIN,
+                Box::pin(talk(stream, &port, tls, service, &mut seen)),
+            )
+            .await;
+            let talked = talked.unwrap_or(Err("the server takes the connection, and does not answer"));
+            (State::Failed, talked.err())
+        }
+    };
+    let check = |(mode, (state, reason)): (&Mode, _)| Check {
+        node: port.node.clone(),
+        service: port.service,
+        mode: *mode,
+        port: port.number,
+        state,
+        reason,
+    };
+    let states = seen.into_iter().chain(std::iter::repeat(rest));
+    port.modes.iter().zip(states).map(check).collect()
+}
+
+async fn connect(port: &Port) -> Result<TcpStream, Reason> {
+    match timeout(
+        PROBE_ACCEPTED_WITHIN,
+        TcpStream::connect((port.host.as_str(), port.number)),
+    )
+    .await
+    {
+        Ok(Ok(stream)) => Ok(stream),
+        Ok(Err(error)) if error.kind() == io::ErrorKind::ConnectionRefused => Err("the connection is refused"),
+        Ok(Err(_)) => Err("the server cannot be reached"),
+        Err(_) => Err("nothing answers"),
+    }
+}
+
+/// Adds to `seen` the state of each mode, in their order.
+async fn talk(
+    mut stream: TcpStream,
+    port: &Port,
+    tls: &TlsConnector,
+    service: &ServiceConfig,
+    seen: &mut Vec<(State, Option<Reason>)>,
+) -> Result<(), Reason> {
+    let own = stream.local_addr().map_err(|_| BROKEN)?.ip();
+    if service.proxy_from.contains(own) {
+        stream.write_all(OWN_HEADER).await.map_err(|_| BROKEN)?;
+    }
+    let dialect = match port.service {
+        Service::Imap => IMAP,
+        Service::Pop3 => POP3,
+        Service::Submission | Service::Smtp => SMTP,
+        Service::Web => {
+            seen.push((browse(stream, port, tls).await?, None));
+            return Ok(());
+        }
+    };
+    let has_passwords = port.service != Service::Smtp;
+    let mut lines = if port.modes == [Mode::Tls] {
+        let mut lines = Lines::new(secure(stream, port, tls).await?);
+        lines.be_greeted(&dialect).await?;
+        lines
+    } else {
+        let mut lines = Lines::new(stream);
+        lines.be_greeted(&dialect).await?;
+        seen.push(match lines.offers_password(&dialect).await? {
+            _ if !has_passwords => (State::Ok, None),
+            false => (State::NoLogin, None),
+            true if service.plaintext_passwords_from.contains(own) => (State::LocalLogin, None),
+            true => (State::Failed, Some("the server asks for passwords without encryption")),
+        });
+        let started = lines.exchange(dialect.start_tls, |_| true).await;
+        started.map_err(|_| "the server does not start TLS")?;
+        Lines::new(secure(lines.0.into_inner(), port, tls).await?)
+    };
+    if !lines.offers_password(&dialect).await? && has_passwords {
+        return Err("the server offers no log-in");
+    }
+    seen.push((State::Ok, None));
+    lines.exchange(dialect.good_bye, |_| true).await.map(drop)
+}
+
+/// Asks for the style sheet. The page itself would start a self-test.
+async fn browse(stream: TcpStream, port: &Port, tls: &TlsConnector) -> Result<State, Reason> {
+    let request = format!(
+        "HEAD /style.css HTTP/1.1\r\nhost: {}\r\nconnection: close\r\n\r\n",
+        port.name
+    );
+    let is_last = |line: &str| line == "\r\n";
+    if port.modes == [Mode::Tls] {
+        let mut lines = Lines::new(secure(stream, port, tls).await?);
+        lines.exchange((&request, "HTTP/1.1 200"), is_last).await?;
+        return Ok(State::Ok);
+    }
+    let head = Lines::new(stream).exchange((&request, "HTTP/1.1 "), is_last).await?;
+    match head.to_lowercase().contains("\nlocation: https://") {
+        true => Ok(State::Redirects),
+        false => Err("the server does not lead to HTTPS"),
+    }
+}
+
+async fn secure(
+    stream: TcpStream,
+    port: &Port,
+    tls: &TlsConnector,
+) -> Result<tokio_rustls::client::TlsStream<TcpStream>, Reason> {
+    let name = ServerName::try_from(port.name.to_string()).map_err(|_| "no certificate can have the service's name")?;
+    tls.connect(name, stream).await.map_err(|error| {
+        let Some(rustls::Error::InvalidCertificate(wrong)) = error.get_ref().and_then(|inner| inner.downcast_ref())
+        else {
+            return "the TLS handshake fails";
+        };
+        match wrong {
+            CertificateError::ExpiredContext { .. } => "the certificate has expired",
+            CertificateError::NotValidYetContext { .. } => "the certificate is not valid yet",
+            CertificateError::NotValidForNameContext { .. } => "the certificate is for another name",
+            CertificateError::UnknownIssuer => "the certificate is from an unknown authority",
+            _ => "the certificate is not valid",
+        }
+    })
+}
+
+/// A connection that is read line by line.
+struct Lines<S>(BufReader<S>);
+
+impl<S: AsyncRead + AsyncWrite + Unpin> Lines<S> {
+    fn new(stream: S) -> Self {
+        Self(BufReader::new(stream))
+    }
+
+    async fn be_greeted(&mut self, dialect: &Dialect) -> Result<(), Reason> {
+        let greeted = self.exchange(("", dialect.greeting), |_| true).await;
+        greeted.map(drop).map_err(|_| "the server turns clients away")
+    }
+
+    async fn offers_password(&mut self, dialect: &Dialect) -> Result<bool, Reason> {
+        let answer = self.exchange(dialect.capabilities, dialect.is_last).await?;
+        Ok((dialect.offers_password)(&answer))
+    }
+
+    /// Sends a command, and returns the answer if that begins as expected.
+    async fn exchange(
+        &mut self,
+        (command, expected): (&str, &str),
+        is_last: fn(&str) -> bool,
+    ) -> Result<String, Reason> {
+        self.0.write_all(command.as_bytes()).await.map_err(|_| BROKEN)?;
+        self.0.flush().await.map_err(|_| BROKEN)?;
+        let (mut answer, mut bounded) = (String::new(), (&mut self.0).take(PROBE_ANSWER_BYTES_MAX));
+        loop {
+            let start = answer.len();
+            if bounded.read_line(&mut answer).await.map_err(|_| BROKEN)? == 0 {
+                return Err(BROKEN);
+            }
+            if !answer.starts_with(expected) {
+                return Err("the server gives a wrong answer");
+            }
+            if is_last(&answer[start..]) {
+                return Ok(answer);
+            }
+        }
+    }
+}
+
+#[cfg(test)]
+mod tests {
+    use std::path::Path;
+    use std::sync::Arc;
+
+    use cluster_config::{ClusterConfig, Networks, demo};
+    use rustls::{ClientConfig, RootCertStore};
+    use tokio::net::TcpListener;
+
+    use super::*;
+
+    /// What a probe from a foreign network makes of a port for IMAP that sends `said`, and then nothing more.
+    async fn measured(said: String, is_on: bool) -> Vec<(State, Option<Reason>)> {
+        let shape = demo::DemoShape {
+            nodes: 1,
+            shelves: 1,
+            groups: 1,
+            base_port: 20_000,
+        };
+        let mut config = ClusterConfig::parse(Path::new("/d/c"), &demo::cluster_file(&shape).unwrap()).unwrap();
+        config.service.plaintext_passwords_from = Networks::default();
+        let listener = TcpListener::bind("127.0.0.1:0").await.unwrap();
+        let port = Port {
+            number: listener.local_addr().unwrap().port(),
+            is_on,
+            ..Port::all_of(&config, &config.nodes[0]).remove(0)
+        };
+        tokio::spawn(async move {
+            let (mut stream, _) = listener.accept().await?;
+            stream.write_all(said.as_bytes()).await?;
+            stream.shutdown().await?;
+            stream.read_to_end(&mut Vec::new()).await
+        });
+        let tls = ClientConfig::builder().with_root_certificates(RootCertStore::empty());
+        let checks = probe(port, &Arc::new(tls.with_no_client_auth()).into(), &config.service).await;
+        checks.into_iter().map(|check| (check.state, check.reason)).collect()
+    }
+
+    #[tokio::test]
+    async fn i21_each_kind_of_encryption_at_one_port_has_a_state_of_its_own() {
+        let said =
+            |capabilities: &str, rest: &str| format!("* OK\r\n* CAPABILITY {capabilities}\r\na OK\r\n{rest}\r\n");
+        let failed = |reason| (State::Failed, Some(reason));
+        assert_eq!(
+            measured(said("LOGINDISABLED", "b BAD"), true).await,
+            [(State::NoLogin, None), failed("the server does not start TLS")]
+        );
+        assert_eq!(
+            measured(said("AUTH=PLAIN", "b OK"), true).await,
+            [
+                failed("the server asks for passwords without encryption"),
+                failed("the TLS handshake fails")
+            ]
+        );
+        assert_eq!(
+            measured("* BYE <b>\r\n".to_owned(), true).await,
+            [failed("the server turns clients away"); 2]
+        );
+        let long = said(&"x".repeat(PROBE_ANSWER_BYTES_MAX as usize), "b OK");
+        assert_eq!(measured(long, true).await, [failed(BROKEN); 2]);
+    }
+
+    #[tokio::test]
+    async fn i33_a_port_that_is_switched_off_is_not_believed_to_be_closed() {
+        assert_eq!(measured(String::new(), false).await[0].0, State::Open);
+    }
+}

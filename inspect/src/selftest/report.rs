@@ -1,0 +1,267 @@
+//! Sums the checks of all nodes up into one table, and says in sentences what is wrong. Pure.
+//!
+//! Invariant: a node that is closed on all ports is named once, and left out of the table. So the table shows what the others do.
+
+use std::collections::{BTreeMap, BTreeSet};
+
+use serde::Serialize;
+
+use super::port::{Mode, Service};
+
+/// What a probe has found. Later ones are worse.
+#[derive(Clone, Copy, Debug, PartialEq, Eq, PartialOrd, Ord, Serialize)]
+#[serde(rename_all = "kebab-case")]
+pub enum State {
+    /// It works.
+    Ok,
+    /// It leads to HTTPS.
+    Redirects,
+    /// It answers, and takes no password without encryption.
+    NoLogin,
+    /// It takes passwords in clear, since the probe came from `plaintext_passwords_from`.
+    LocalLogin,
+    /// It is switched off, and closed.
+    Off,
+    /// It is switched off, but open.
+    Open,
+    /// It is open, but does not work.
+    Failed,
+    /// It should be open, and is not.
+    Closed,
+}
+
+impl State {
+    /// Whether somebody has to look.
+    #[must_use]
+    pub fn is_fault(self) -> bool {
+        self > Self::Off
+    }
+
+    fn words(self) -> &'static str {
+        match self {
+            Self::Ok => "OK",
+            Self::Redirects => "leads to TLS",
+            Self::NoLogin => "no log-in",
+            Self::LocalLogin => "on site only",
+            Self::Off => "closed on purpose",
+            Self::Open => "open by mistake",
+            Self::Failed => "fails",
+            Self::Closed => "closed",
+        }
+    }
+}
+
+/// One service in one mode at one node.
+#[derive(Clone, Debug, PartialEq, Eq, Serialize)]
+pub struct Check {
+    /// The name of the node.
+    pub node: String,
+    /// The row.
+    pub service: Service,
+    /// The column.
+    pub mode: Mode,
+    /// The TCP port.
+    pub port: u16,
+    /// What was found.
+    pub state: State,
+    /// Why that is a fault, if it is one.
+    pub reason: Option<&'static str>,
+}
+
+/// One service in one mode, at all nodes.
+#[derive(Clone, Debug, PartialEq, Eq)]
+pub struct Cell {
+    /// The port, or those of all nodes if they differ.
+    pub ports: String,
+    /// The worst state at any node.
+    pub state: State,
+    /// That state in words, with the nodes that have it unless all do.
+    pub words: String,
+}
+
+/// One service.
+#[derive(Clone, Debug, PartialEq, Eq)]
+pub struct Row {
+    /// Which one.
+    pub service: Service,
+    /// For [`Mode::ALL`]; `None` where the service has no such mode.
+    pub cells: [Option<Cell>; 3],
+}
+
+/// How it is, all in all. Later ones are worse.
+#[derive(Clone, Copy, Debug, PartialEq, Eq, PartialOrd, Ord, Serialize)]
+#[serde(rename_all = "lowercase")]
+pub enum Verdict {
+    /// Nothing is wrong.
+    Ok,
+    /// Something is wrong, but each service works at some node.
+    Impaired,
+    /// A service works nowhere.
+    Down,
+}
+
+/// See the module.
+#[derive(Clone, Debug, PartialEq, Eq, Serialize)]
+pub struct Report {
+    /// How it is, all in all.
+    pub verdict: Verdict,
+    /// What is wrong, a sentence each.
+    pub findings: Vec<String>,
+    /// Nodes at which all ports are closed.
+    pub away: BTreeSet<String>,
+    /// Everything that was measured, node by node.
+    pub checks: Vec<Check>,
+    /// The table.
+    #[serde(skip)]
+    pub rows: Vec<Row>,
+}
+
+impl Report {
+    pub(super) fn of(checks: Vec<Check>) -> Self {
+        let nodes = |wanted: fn(State) -> bool| {
+            let found = checks.iter().filter(|check| wanted(check.state));
+            BTreeSet::from_iter(found.map(|check| check.node.clone()))
+        };
+        let answering = nodes(|state| !matches!(state, State::Closed | State::Off));
+        let away = &nodes(|state| state == State::Closed) - &answering;
+        let present = || checks.iter().filter(|check| !away.contains(&check.node));
+        let mut findings = Vec::from_iter(away.iter().map(|node| format!("Server {node} does not answer.")));
+        findings.extend(faults(present()));
+        let shown = match answering.is_empty() {
+            true => Vec::from_iter(&checks),
+            false => present().collect(),
+        };
+        let verdict = match Service::ALL.iter().any(|service| is_down(*service, &checks)) {
+            true => Verdict::Down,
+            false if findings.is_empty() => Verdict::Ok,
+            false => Verdict::Impaired,
+        };
+        let rows = Service::ALL.into_iter().filter_map(|service| row(service, &shown));
+        Self {
+            verdict,
+            findings,
+            rows: rows.collect(),
+            away,
+            checks,
+        }
+    }
+}
+
+/// A log-in in clear does not count as working: it is no fallback (incident i27).
+fn is_down(service: Service, checks: &[Check]) -> bool {
+    let states = || {
+        checks
+            .iter()
+            .filter(|check| check.service == service)
+            .map(|check| check.state)
+    };
+    states().any(|state| state >= State::Failed) && states().all(|state| state != State::Ok)
+}
+
+fn faults<'a>(checks: impl Iterator<Item = &'a Check>) -> Vec<String> {
+    let mut ports: BTreeMap<_, BTreeSet<u16>> = BTreeMap::new();
+    for check in checks {
+        if let Some(reason) = check.reason {
+            ports
+                .entry((check.node.as_str(), reason))
+                .or_default()
+                .insert(check.port);
+        }
+    }
+    // Nodes with the same fault at the same ports share a sentence.
+    let mut shared: BTreeMap<_, Vec<&str>> = BTreeMap::new();
+    for ((node, reason), ports) in ports {
+        shared.entry((ports, reason)).or_default().push(node);
+    }
+    let sentence = |((ports, reason), nodes): ((BTreeSet<u16>, &str), Vec<&str>)| {
+        let plural = |count: usize| if count == 1 { "" } else { "s" };
+        let (ports_s, nodes_s) = (plural(ports.len()), plural(nodes.len()));
+        format!(
+            "Port{ports_s} {} of server{nodes_s} {}: {reason}.",
+            listed(ports),
+            listed(nodes)
+        )
+    };
+    shared.into_iter().map(sentence).collect()
+}
+
+fn row(service: Service, checks: &[&Check]) -> Option<Row> {
+    let cells = Mode::ALL.map(|mode| {
+        let here = checks
+            .iter()
+            .filter(|check| (check.service, check.mode) == (service, mode));
+        cell(&Vec::from_iter(here.copied()))
+    });
+    cells.iter().any(Option::is_some).then_some(Row { service, cells })
+}
+
+fn cell(checks: &[&Check]) -> Option<Cell> {
+    let state = checks.iter().map(|check| check.state).max()?;
+    let worst = checks.iter().filter(|check| check.state == state);
+    let nodes = Vec::from_iter(worst.map(|check| &check.node));
+    let words = match state >= State::Off && nodes.len() < checks.len() {
+        true => format!("{} at {}", state.words(), listed(nodes)),
+        false => state.words().to_owned(),
+    };
+    let ports = listed(BTreeSet::from_iter(checks.iter().map(|check| check.port)));
+    Some(Cell { ports, state, words })
+}
+
+fn listed(all: impl IntoIterator<Item: ToString>) -> String {
+    Vec::from_iter(all.into_iter().map(|one| one.to_string())).join(", ")
+}
+
+#[cfg(test)]
+mod tests {
+    use super::State::{Closed, Failed, LocalLogin, NoLogin, Off};
+    use super::*;
+
+    const WELL: [State; 3] = [NoLogin, State::Ok, State::Ok];
+
+    /// For nodes n1, n2 and so on with these states of IMAP.
+    fn report(nodes: &[[State; 3]]) -> Report {
+        let checks = nodes.iter().zip(1..).flat_map(|(states, number)| {
+            let modes = Mode::ALL.into_iter().zip([143, 143, 993]).zip(*states);
+            modes.map(move |((mode, port), state)| Check {
+                node: format!("n{number}"),
+                service: Service::Imap,
+                mode,
+                port,
+                state,
+                reason: state.is_fault().then_some("why"),
+            })
+        });
+        Report::of(checks.collect())
+    }
+
+    fn words(report: &Report) -> Vec<&str> {
+        let cells = report.rows[0].cells.iter().flatten();
+        cells.map(|cell| cell.words.as_str()).collect()
+    }
+
+    #[test]
+    fn a_node_that_is_away_is_named_once_and_hides_no_fault_of_another() {
+        let report = report(&[WELL, [Closed; 3], [NoLogin, State::Ok, Closed]]);
+        assert_eq!(words(&report), ["no log-in", "OK", "closed at n3"]);
+        assert_eq!(
+            report.findings,
+            ["Server n2 does not answer.", "Port 993 of server n3: why."]
+        );
+        assert_eq!(report.verdict, Verdict::Impaired);
+    }
+
+    #[test]
+    fn what_is_switched_off_is_no_fault_but_silence_everywhere_is() {
+        assert_eq!(report(&[[Off; 3], [Off; 3]]).verdict, Verdict::Ok);
+        let silent = report(&[[Off, Off, Closed]; 2]);
+        assert_eq!(words(&silent), ["closed on purpose", "closed on purpose", "closed"]);
+        assert_eq!(silent.verdict, Verdict::Down);
+    }
+
+    #[test]
+    fn i27_a_service_that_works_only_in_clear_is_down() {
+        let report = report(&[[LocalLogin, Failed, Failed]; 2]);
+        assert_eq!(report.findings, ["Ports 143, 993 of servers n1, n2: why."]);
+        assert_eq!(report.verdict, Verdict::Down);
+    }
+}

@@ -1,0 +1,66 @@
+//! AddAnnouncement and WithdrawAnnouncement: an administrator changes what the service page tells users.
+//!
+//! Invariant: their row exists only from [`Level::ONE_NAME`] on.
+
+use mail_model::Level;
+use minicbor::{Decode, Encode};
+use replication::{AppliedAt, StateTxn};
+
+use super::{ChangeReply, founded};
+use crate::limits::{ANNOUNCEMENT_BYTES_MAX, ANNOUNCEMENTS_KEPT};
+use crate::record::{Announcement, Announcements};
+use crate::rejection::{Refused, Rejection};
+use crate::{key, rows};
+
+/// Adds an announcement. The oldest one goes if there are too many.
+#[derive(Clone, Debug, PartialEq, Eq, Encode, Decode)]
+pub struct AddAnnouncement {
+    /// What it says.
+    #[n(0)]
+    pub text: String,
+}
+
+/// Takes an announcement away.
+#[derive(Clone, Debug, PartialEq, Eq, Encode, Decode)]
+pub struct WithdrawAnnouncement {
+    /// Which one.
+    #[n(0)]
+    pub number: u64,
+}
+
+impl AddAnnouncement {
+    pub(super) fn apply(&self, txn: &mut StateTxn<'_>, at: &AppliedAt) -> Result<ChangeReply, Refused> {
+        let mut all = present(txn, at)?;
+        if self.text.len() > ANNOUNCEMENT_BYTES_MAX {
+            return Err(Rejection::too_many("octets of an announcement", ANNOUNCEMENT_BYTES_MAX).into());
+        }
+        all.last += 1;
+        all.list.push(Announcement {
+            number: all.last,
+            time_ms: at.log_time_ms,
+            text: self.text.clone(),
+        });
+        all.list.drain(..all.list.len().saturating_sub(ANNOUNCEMENTS_KEPT));
+        rows::write(txn, key::ANNOUNCEMENTS.to_vec(), &all);
+        Ok(ChangeReply::AnnouncementAdded { number: all.last })
+    }
+}
+
+impl WithdrawAnnouncement {
+    pub(super) fn apply(&self, txn: &mut StateTxn<'_>, at: &AppliedAt) -> Result<ChangeReply, Refused> {
+        let (mut all, number) = (present(txn, at)?, self.number);
+        let found = all.list.iter().position(|one| one.number == number);
+        all.list.remove(found.ok_or(Rejection::NoSuchAnnouncement { number })?);
+        rows::write(txn, key::ANNOUNCEMENTS.to_vec(), &all);
+        Ok(ChangeReply::Done)
+    }
+}
+
+fn present(txn: &StateTxn<'_>, at: &AppliedAt) -> Result<Announcements, Refused> {
+    if at.level < Level::ONE_NAME {
+        let reason = format!("it needs level {}", Level::ONE_NAME);
+        return Err(Rejection::Unreadable { reason }.into());
+    }
+    founded(txn)?;
+    Ok(rows::announcements(txn)?)
+}

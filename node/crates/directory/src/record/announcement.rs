@@ -1,0 +1,29 @@
+//! What administrators tell users on the service page.
+//!
+//! Invariants: numbers only grow, so a withdrawal never hits a later announcement. The list is in the order of its numbers.
+
+use minicbor::{Decode, Encode};
+
+/// All announcements of the cluster.
+#[derive(Clone, Debug, Default, PartialEq, Eq, Encode, Decode)]
+pub(crate) struct Announcements {
+    /// The last number that was given; 0 before the first.
+    #[n(0)]
+    pub(crate) last: u64,
+    #[n(1)]
+    pub(crate) list: Vec<Announcement>,
+}
+
+/// One announcement.
+#[derive(Clone, Debug, PartialEq, Eq, Encode, Decode)]
+pub struct Announcement {
+    /// Its number, from 1.
+    #[n(0)]
+    pub number: u64,
+    /// When it was made, in milliseconds of log time.
+    #[n(1)]
+    pub time_ms: u64,
+    /// Plain text, as the administrator typed it.
+    #[n(2)]
+    pub text: String,
+}

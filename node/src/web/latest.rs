@@ -1,0 +1,61 @@
+//! Shares one measurement among all who ask within a short time.
+//!
+//! Invariant: however many visitors come or hang up, one measurement begins in [`MEASURED_EVERY`]. Without visitors, none does.
+
+use std::sync::{Arc, Mutex, PoisonError};
+
+use futures::FutureExt;
+use futures::future::{BoxFuture, Shared};
+use tokio::time::Instant;
+
+use super::limits::MEASURED_EVERY;
+
+type Measurement<T> = Shared<BoxFuture<'static, Option<Arc<T>>>>;
+
+/// See the module.
+pub(super) struct Latest<T>(Mutex<Option<(Instant, Measurement<T>)>>);
+
+impl<T> Default for Latest<T> {
+    fn default() -> Self {
+        Self(Mutex::new(None))
+    }
+}
+
+impl<T: Send + Sync + 'static> Latest<T> {
+    /// The latest result, or that of `measure` if one is due. `None` if it has panicked. The measurement goes on without its caller.
+    pub(super) fn get(&self, measure: impl Future<Output = T> + Send + 'static) -> Measurement<T> {
+        let mut latest = self.0.lock().unwrap_or_else(PoisonError::into_inner);
+        latest.take_if(|(began, _)| began.elapsed() >= MEASURED_EVERY);
+        let begin = || {
+            let task = tokio::spawn(measure).map(|ended| ended.ok().map(Arc::new));
+            (Instant::now(), task.boxed().shared())
+        };
+        latest.get_or_insert_with(begin).1.clone()
+    }
+}
+
+#[cfg(test)]
+mod tests {
+    use std::sync::atomic::{AtomicU32, Ordering};
+
+    use tokio::time::{advance, sleep};
+
+    use super::*;
+
+    #[tokio::test(start_paused = true)]
+    async fn visitors_share_one_measurement_even_if_they_hang_up() {
+        static BEGUN: AtomicU32 = AtomicU32::new(0);
+        let measure = async || {
+            let number = BEGUN.fetch_add(1, Ordering::Relaxed);
+            sleep(MEASURED_EVERY / 2).await;
+            number
+        };
+        let latest = Latest::default();
+        for _ in 0..100 {
+            assert_eq!(latest.get(measure()).now_or_never(), None);
+        }
+        assert_eq!(latest.get(measure()).await, Some(0.into()));
+        advance(MEASURED_EVERY / 2).await;
+        assert_eq!(latest.get(measure()).await, Some(1.into()));
+    }
+}

@@ -1,0 +1,153 @@
+//! Signs a document with a key of TLS, as CMS SignedData with the document inside (RFC 5652).
+//!
+//! Invariant: the key signs only two attributes, in which the document is a hash. No visitor can make that pass for a part of a
+//! TLS handshake.
+
+use aws_lc_rs::digest::{self, digest};
+use rustls::SignatureScheme;
+use rustls::sign::CertifiedKey;
+use x509_parser::parse_x509_certificate;
+use yasna::models::ObjectIdentifier;
+use yasna::{DERWriter, Tag, construct_der};
+
+type Oid = &'static [u64];
+
+const DATA: Oid = &[1, 2, 840, 113_549, 1, 7, 1];
+const SIGNED_DATA: Oid = &[1, 2, 840, 113_549, 1, 7, 2];
+const CONTENT_TYPE: Oid = &[1, 2, 840, 113_549, 1, 9, 3];
+const MESSAGE_DIGEST: Oid = &[1, 2, 840, 113_549, 1, 9, 4];
+const SHA_256: Oid = &[2, 16, 840, 1, 101, 3, 4, 2, 1];
+const SHA_384: Oid = &[2, 16, 840, 1, 101, 3, 4, 2, 2];
+const RSA: Oid = &[1, 2, 840, 113_549, 1, 1, 1];
+const ECDSA_SHA_256: Oid = &[1, 2, 840, 10_045, 4, 3, 2];
+const ECDSA_SHA_384: Oid = &[1, 2, 840, 10_045, 4, 3, 3];
+
+/// The kinds of keys that public CAs sign: each with its hash, and the names of that hash and of the signature.
+const SCHEMES: [(SignatureScheme, &digest::Algorithm, Oid, Oid); 3] = [
+    (
+        SignatureScheme::ECDSA_NISTP256_SHA256,
+        &digest::SHA256,
+        SHA_256,
+        ECDSA_SHA_256,
+    ),
+    (
+        SignatureScheme::ECDSA_NISTP384_SHA384,
+        &digest::SHA384,
+        SHA_384,
+        ECDSA_SHA_384,
+    ),
+    (SignatureScheme::RSA_PKCS1_SHA256, &digest::SHA256, SHA_256, RSA),
+];
+
+/// The document with its signature and the chain, in DER. `None` for a key of another kind.
+pub(super) fn signed(document: &[u8], key: &CertifiedKey) -> Option<Vec<u8>> {
+    let chosen = |scheme: &'static (SignatureScheme, _, _, _)| Some((key.key.choose_scheme(&[scheme.0])?, *scheme));
+    let (signer, (_, hash, hash_name, signature_name)) = SCHEMES.iter().find_map(chosen)?;
+    let (_, certificate) = parse_x509_certificate(key.cert.first()?).ok()?;
+    let attributes = [
+        attribute(CONTENT_TYPE, |value| value.write_oid(&oid(DATA))),
+        attribute(MESSAGE_DIGEST, |value| {
+            value.write_bytes(digest(hash, document).as_ref())
+        }),
+    ];
+    let signature = signer.sign(&construct_der(|out| set(out, &attributes))).ok()?;
+    let signer_info = construct_der(|out| {
+        out.write_sequence(|info| {
+            info.next().write_u8(1);
+            info.next().write_sequence(|id| {
+                id.next().write_der(certificate.issuer().as_raw());
+                id.next().write_bigint_bytes(certificate.raw_serial(), true);
+            });
+            info.next().write_der(&algorithm(hash_name));
+            info.next()
+                .write_tagged_implicit(Tag::context(0), |out| set(out, &attributes));
+            info.next().write_der(&algorithm(signature_name));
+            info.next().write_bytes(&signature);
+        });
+    });
+    Some(content(SIGNED_DATA, |out| {
+        out.write_sequence(|data| {
+            data.next().write_u8(1);
+            set(data.next(), &[algorithm(hash_name)]);
+            data.next().write_der(&content(DATA, |out| out.write_bytes(document)));
+            data.next()
+                .write_tagged_implicit(Tag::context(0), |out| set(out, &key.cert));
+            set(data.next(), &[signer_info]);
+        });
+    }))
+}
+
+fn oid(numbers: Oid) -> ObjectIdentifier {
+    ObjectIdentifier::from_slice(numbers)
+}
+
+/// A sequence that begins with an object identifier.
+fn named(name: Oid, rest: impl FnOnce(&mut yasna::DERWriterSeq<'_>)) -> Vec<u8> {
+    construct_der(|out| {
+        out.write_sequence(|parts| {
+            parts.next().write_oid(&oid(name));
+            rest(parts);
+        });
+    })
+}
+
+/// Only RSA has a parameter, which is null (RFC 5754).
+fn algorithm(name: Oid) -> Vec<u8> {
+    named(name, |parts| {
+        if name == RSA {
+            parts.next().write_null();
+        }
+    })
+}
+
+fn attribute(name: Oid, value: impl FnOnce(DERWriter<'_>)) -> Vec<u8> {
+    named(name, |parts| set(parts.next(), &[construct_der(value)]))
+}
+
+fn content(kind: Oid, value: impl FnOnce(DERWriter<'_>)) -> Vec<u8> {
+    named(kind, |parts| parts.next().write_tagged(Tag::context(0), value))
+}
+
+fn set(out: DERWriter<'_>, members: &[impl AsRef<[u8]>]) {
+    out.write_set_of(|set| members.iter().for_each(|member| set.next().write_der(member.as_ref())));
+}
+
+#[cfg(test)]
+mod tests {
+    use std::fs;
+    use std::process::Command;
+
+    use cluster_config::tls::CertificateFiles;
+    use rustls::crypto::aws_lc_rs::default_provider;
+
+    use super::*;
+
+    #[test]
+    fn openssl_verifies_the_signature_of_each_kind_of_key_and_notices_a_change() {
+        let dir = tempfile::tempdir().unwrap();
+        let openssl = |line: &str| {
+            Command::new("openssl")
+                .args(line.split(' '))
+                .current_dir(&dir)
+                .output()
+                .unwrap()
+        };
+        let verified = |signed: &[u8]| {
+            fs::write(dir.path().join("signed"), signed).unwrap();
+            let ended = openssl("cms -verify -inform DER -in signed -CAfile a.pem");
+            ended.status.success().then_some(ended.stdout)
+        };
+        for kind in ["rsa:2048", "ec -pkeyopt group:P-256", "ec -pkeyopt group:P-384"] {
+            openssl(&format!(
+                "req -x509 -nodes -subj /CN=a -out a.pem -keyout a.key -newkey {kind}"
+            ));
+            let (chain, key) = CertificateFiles::named(dir.path(), "a").read().unwrap();
+            let key = CertifiedKey::from_der(chain, key, &default_provider()).unwrap();
+            let mut signed = signed(b"document", &key).unwrap();
+            assert_eq!(verified(&signed).as_deref(), Some(b"document".as_slice()), "{kind}");
+            let at = signed.windows(8).position(|part| part == b"document").unwrap();
+            signed[at] = b'D';
+            assert_eq!(verified(&signed), None, "{kind}");
+        }
+    }
+}

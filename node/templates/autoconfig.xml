@@ -1,0 +1,17 @@
+<?xml version="1.0" encoding="UTF-8"?>
+<clientConfig version="1.1">
+  <emailProvider id="{{ domain }}">
+    <domain>{{ domain }}</domain>
+    <displayName>{{ domain }}</displayName>
+    <displayShortName>{{ domain }}</displayShortName>
+    {%- for server in servers %}
+    <{{ server.direction() }}Server type="{{ server.protocol() }}">
+      <hostname>{{ server.host }}</hostname>
+      <port>{{ server.port }}</port>
+      <socketType>{% if server.is_tls %}SSL{% else %}STARTTLS{% endif %}</socketType>
+      <username>%EMAILADDRESS%</username>
+      <authentication>password-cleartext</authentication>
+    </{{ server.direction() }}Server>
+    {%- endfor %}
+  </emailProvider>
+</clientConfig>
