@@ -115,6 +115,8 @@ pub const SCRUB_RESUMED_AFTER: Duration = Duration::from_secs(60);
 pub const SCRUB_BYTES_PER_SECOND: u64 = 20 << 20;
 /// How fast garbage collection copies bodies, at most. The disk reads them once and writes them twice.
 pub const GARBAGE_BYTES_PER_SECOND: u64 = 20 << 20;
+/// How long garbage collection pauses after an error.
+pub const GARBAGE_RETRY_AFTER: Duration = Duration::from_secs(60);
 /// Least time between two events about pieces of one shelf that were replaced outside of a scrub.
 pub const MENDS_TOLD_EVERY: Duration = Duration::from_secs(60);
 /// How long other replicas may take to hand over a good copy of a damaged piece.
@@ -251,7 +253,7 @@ mail_model::limits_table!("node":
     SIGNS_OF_LIFE_PER_WATCHDOG, BLOCK_CACHE_BYTES, NEW_SHELVES_CACHE_BYTES, SLOW_AFTER, SLOW_CALLS_MAX, SLOW_CALLS_FOR, UNFIT_AFTER, STALLED_AFTER,
     WATCH_EVERY, MISREADS_MAX, MISREADS_FOR, MISREADS_SHOWN_FOR, PROBED_WITHIN, RELAPSE_WITHIN, PROBATION_TIMES_MAX, LOOK_AGAIN_MIN, LOOK_AGAIN_MAX,
     TRIALS_MAX, RENEWED_WITHIN, SCRUB_EVERY, SCRUB_LOOK_EVERY, SCRUB_RESUMED_AFTER, SCRUB_BYTES_PER_SECOND, MEND_WITHIN,
-    GARBAGE_BYTES_PER_SECOND, MENDS_TOLD_EVERY, ACCESS_EVERY,
+    GARBAGE_BYTES_PER_SECOND, GARBAGE_RETRY_AFTER, MENDS_TOLD_EVERY, ACCESS_EVERY,
     SHELVES_AWAITED, SPACE_EVERY, SPACE_UNANSWERED_MAX, EVIDENCE_SHOWN, PLACEMENT_EVERY, PLACEMENT_PAUSE,
     RESTARTED_EVERY, WORKING_BYTES, MENDED_AGAIN_AFTER, COMPARED_AT_ONCE, COMPARED_EVERY,
     COMPARED_FIRST_AFTER, COMPARED_AGAIN_AFTER, COMPARED_WITHIN,

@@ -7,12 +7,18 @@ use shelf::{Collected, ErrorClass, Shelf, ShelfError};
 use tokio::time::sleep;
 
 use super::scrub::{Scrubs, mend, on_a_thread};
-use crate::limits::GARBAGE_BYTES_PER_SECOND;
+use super::space::Marks;
+use crate::limits::{GARBAGE_BYTES_PER_SECOND, GARBAGE_RETRY_AFTER};
 use crate::replicator::NodeReplicator;
 
 /// Collects until the shelf is closed or fails, and returns the error that says so.
-pub(super) async fn run(shelf: Shelf, replicator: NodeReplicator, scrubs: Arc<Scrubs>) -> Result<(), ShelfError> {
-    let mut collector = shelf.collector(GARBAGE_BYTES_PER_SECOND);
+pub(super) async fn run(
+    shelf: Shelf,
+    replicator: NodeReplicator,
+    scrubs: Arc<Scrubs>,
+    marks: Marks,
+) -> Result<(), ShelfError> {
+    let mut collector = shelf.collector(GARBAGE_BYTES_PER_SECOND, marks.full_permille);
     loop {
         let collected;
         (collected, collector) = on_a_thread(&shelf, move || Ok((collector.step(), collector))).await?;
@@ -28,7 +34,7 @@ pub(super) async fn run(shelf: Shelf, replicator: NodeReplicator, scrubs: Arc<Sc
             Err(error) if error.class() == ErrorClass::Closed || shelf.failure().is_some() => return Err(error),
             Err(error) => {
                 tracing::warn!(%error, "garbage collection pauses");
-                sleep(GARBAGE_LOOK_EVERY).await;
+                sleep(GARBAGE_RETRY_AFTER).await;
             }
         }
     }

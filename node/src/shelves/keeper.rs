@@ -311,7 +311,12 @@ impl Keeper {
     fn begin_upkeep(&self, shelf: Shelf) {
         tokio::spawn(access::run(shelf.clone()));
         let replicator = self.looker.replicator.clone();
-        tokio::spawn(garbage::run(shelf.clone(), replicator, self.scrubs.clone()));
+        tokio::spawn(garbage::run(
+            shelf.clone(),
+            replicator,
+            self.scrubs.clone(),
+            self.looker.marks,
+        ));
         let (name, id, journal) = (self.name.clone(), self.id, self.journal.clone());
         tokio::spawn(mends::run(shelf.mended_in_use(), move |pieces| {
             let (kind, text) = story::of_mends(&name, pieces);

@@ -27,11 +27,12 @@ pub(crate) struct BlobFile {
     pub(crate) garbage_bytes: u64,
 }
 
-/// What the blob files of a shelf hold, and what is left of its disk, in bytes.
+/// What the blob files of a shelf hold, and what is used and left of its disk, in bytes.
 #[derive(Clone, Copy, Debug)]
 pub(crate) struct Held {
     pub(crate) all: u64,
     pub(crate) garbage: u64,
+    pub(crate) used: u64,
     pub(crate) free: u64,
 }
 
@@ -93,6 +94,7 @@ impl BlobFiles {
         Ok(Held {
             all: self.number("rocksdb.live-blob-file-size")?,
             garbage: self.number("rocksdb.live-blob-file-garbage-size")?,
+            used: room.blocks().saturating_sub(room.blocks_free()) * room.fragment_size(),
             free: room.blocks_available() * room.fragment_size(),
         })
     }

@@ -5,7 +5,8 @@
 //!
 //! Invariants
 //! - A damaged piece is reported and stays where it is. It costs the room of its file at most.
-//! - A collection begins when a quarter is garbage, or when the disk needs the room. It ends when half of that is left.
+//! - A collection begins when a quarter is garbage, or when there is more garbage than room until the shelf takes no more mail.
+//!   It ends when half of that is left.
 //! - A round is bounded, and the next one waits for its end: the old files stay until then, and the disk may be nearly full.
 //! - A collector copies out of each file once.
 
@@ -21,7 +22,7 @@ use crate::committer::Core;
 use crate::engine::{Column, KeyRange};
 use crate::error::ShelfError;
 use crate::key::{self, Prefix};
-use crate::limits::{GARBAGE_PAGE_BYTES, GARBAGE_ROUND_BYTES};
+use crate::limits::{GARBAGE_PAGE_BYTES, GARBAGE_PERMILLE_MIN, GARBAGE_ROUND_BYTES};
 use crate::load;
 use crate::record::ReplicaState;
 use crate::scrub::DamagedPiece;
@@ -42,6 +43,7 @@ pub enum Collected {
 pub struct Collector {
     shelf: Shelf,
     bytes_per_second: u64,
+    full_permille: u32,
     round: Option<Round>,
     /// Whether the last look began a round.
     is_collecting: bool,
@@ -62,12 +64,14 @@ struct Round {
 }
 
 impl Shelf {
-    /// A collector of garbage that copies at this rate at most.
+    /// A collector of garbage that copies at this rate at most. The shelf takes no more mail once `full_permille` thousandths of its
+    /// disk are used.
     #[must_use]
-    pub fn collector(&self, bytes_per_second: u64) -> Collector {
+    pub fn collector(&self, bytes_per_second: u64, full_permille: u32) -> Collector {
         Collector {
             shelf: self.clone(),
             bytes_per_second,
+            full_permille,
             round: None,
             is_collecting: false,
             taken: BTreeSet::new(),
@@ -111,13 +115,13 @@ impl Collector {
 
     fn begin_round(&mut self, files: &BlobFiles) -> Result<Collected, ShelfError> {
         let held = files.held()?;
-        let mut chosen = Vec::new();
-        if is_worth_it(held, self.is_collecting) {
+        let (spare, mut chosen) = (spare(held, self.full_permille), Vec::new());
+        if is_worth_it(held.all, held.garbage, spare, self.is_collecting) {
             let (stay, others): (Vec<_>, _) = files
                 .list()?
                 .into_iter()
                 .partition(|file| self.taken.contains(&file.number));
-            chosen = choose(others, held.free, self.is_collecting);
+            chosen = choose(others, spare, held.free, self.is_collecting);
             self.taken = stay.iter().map(|file| file.number).collect();
             self.taken.extend(&chosen);
         }
@@ -189,32 +193,37 @@ fn piece_in_use(core: &Core, key: &[u8]) -> Result<Option<DamagedPiece>, ShelfEr
     Ok(is_in_use.then_some(DamagedPiece { replica, index }))
 }
 
-fn is_worth_it(held: Held, is_collecting: bool) -> bool {
-    let much = (held.all / 4).min(held.free);
-    held.garbage > if is_collecting { much / 2 } else { much }
+/// The bytes of garbage that the disk can spare: its room until it is `full_permille` full, and at least a little.
+fn spare(held: Held, full_permille: u32) -> u64 {
+    let permille = (held.used + held.free) / 1_000;
+    let until_full = (permille * u64::from(full_permille)).saturating_sub(held.used);
+    until_full.max(permille * GARBAGE_PERMILLE_MIN)
 }
 
-/// The files of the next round: those with the largest share of garbage. Together they are at most an eighth of the `free` bytes,
-/// unless the first one is larger.
-fn choose(mut files: Vec<BlobFile>, free: u64, is_collecting: bool) -> Vec<u64> {
+fn is_worth_it(all: u64, garbage: u64, spare: u64, is_collecting: bool) -> bool {
+    let much = (all / 4).min(spare);
+    garbage > if is_collecting { much / 2 } else { much }
+}
+
+/// The files of the next round: those with the largest share of garbage. Their copies take at most an eighth of the `free` bytes,
+/// unless those of the first one take more.
+fn choose(mut files: Vec<BlobFile>, spare: u64, free: u64, is_collecting: bool) -> Vec<u64> {
     files.sort_by_key(|file| Reverse((file.garbage_bytes * 1_000).div_ceil(file.bytes.max(1))));
-    let mut left = Held {
-        all: files.iter().map(|file| file.bytes).sum(),
-        garbage: files.iter().map(|file| file.garbage_bytes).sum(),
-        free,
-    };
-    let (mut chosen, mut bytes) = (Vec::new(), 0);
+    let mut all: u64 = files.iter().map(|file| file.bytes).sum();
+    let mut garbage: u64 = files.iter().map(|file| file.garbage_bytes).sum();
+    let (mut chosen, mut bytes, mut copies) = (Vec::new(), 0, 0);
     for file in files {
         bytes += file.bytes;
+        copies += file.bytes.saturating_sub(file.garbage_bytes);
         let is_taken = match chosen.is_empty() {
-            true => is_worth_it(left, is_collecting),
-            false => is_worth_it(left, true) && bytes <= GARBAGE_ROUND_BYTES.min(free / 8),
+            true => is_worth_it(all, garbage, spare, is_collecting),
+            false => is_worth_it(all, garbage, spare, true) && bytes <= GARBAGE_ROUND_BYTES && copies <= free / 8,
         };
         if !is_taken {
             break;
         }
-        left.all -= file.garbage_bytes;
-        left.garbage -= file.garbage_bytes;
+        all -= file.garbage_bytes;
+        garbage -= file.garbage_bytes;
         chosen.push(file.number);
     }
     chosen
@@ -226,14 +235,30 @@ mod tests {
 
     #[test]
     fn bodies_are_copied_while_a_quarter_is_garbage_or_the_disk_needs_the_room() {
-        let is_worth_it = |garbage, free, is_collecting| {
-            let all = 1_000;
-            is_worth_it(Held { all, garbage, free }, is_collecting)
-        };
+        let is_worth_it = |garbage, spare, is_collecting| is_worth_it(1_000, garbage, spare, is_collecting);
         assert!(!is_worth_it(0, 0, false) && !is_worth_it(0, 0, true));
         assert!(!is_worth_it(250, 10_000, false) && is_worth_it(251, 10_000, false));
         assert!(!is_worth_it(125, 10_000, true) && is_worth_it(126, 10_000, true));
         assert!(!is_worth_it(50, 50, false) && is_worth_it(51, 50, false));
+    }
+
+    #[test]
+    fn garbage_goes_before_it_makes_a_shelf_refuse_mail() {
+        let begins = |mail: u64, garbage: u64| {
+            let used = mail + garbage;
+            let held = Held {
+                all: used,
+                garbage,
+                used,
+                free: 100_000 - used,
+            };
+            is_worth_it(used, garbage, spare(held, 950), false)
+        };
+        assert!(!begins(91_000, 2_000) && begins(91_000, 2_001));
+        assert!(
+            !begins(96_000, 500) && begins(96_000, 501),
+            "less is not worth the copies"
+        );
     }
 
     #[test]
@@ -244,11 +269,16 @@ mod tests {
                 bytes,
                 garbage_bytes: bytes * percent / 100,
             };
-            choose((0..).zip([0, 60, 10, 90, 70]).map(file).collect(), free, false)
+            choose(
+                (0..).zip([0, 60, 10, 90, 70]).map(file).collect(),
+                u64::MAX,
+                free,
+                false,
+            )
         };
         assert_eq!(chosen(100, u64::MAX), [3, 4, 1]);
-        assert_eq!(chosen(100, 1_600), [3, 4]);
-        assert_eq!(chosen(100, 100), [3]);
+        assert_eq!(chosen(100, 8 * (10 + 30)), [3, 4]);
+        assert_eq!(chosen(100, 8), [3]);
         assert_eq!(chosen(GARBAGE_ROUND_BYTES / 2, u64::MAX), [3, 4]);
     }
 }

@@ -107,12 +107,16 @@ pub const WAL_BYTES_MAX: u64 = 256 << 20;
 
 /// Size at which RocksDB starts a new blob file: what garbage collection rewrites at a time.
 pub const BLOB_FILE_BYTES: u64 = 256 << 20;
-/// How often a shelf looks whether deleted bodies take much room.
-pub const GARBAGE_LOOK_EVERY: Duration = Duration::from_secs(60);
+/// How often a shelf looks whether deleted bodies take much room. An account that stores and deletes in a loop makes garbage as
+/// fast as the disk writes.
+pub const GARBAGE_LOOK_EVERY: Duration = Duration::from_secs(2);
+/// Garbage that stays even on a full disk, in thousandths of the disk: to gain less, the collector might copy all of it.
+pub const GARBAGE_PERMILLE_MIN: u64 = 5;
 /// How often deletions are written to a file for their own sake.
 pub const RECLAIM_EVERY: Duration = Duration::from_secs(60);
-/// Deletions in a row for which alone a file of bodies' keys is merged with older ones.
-pub const DELETIONS_TOGETHER: usize = 4_096;
+/// Deletions in a row for which alone a file of bodies' keys is merged with older ones. Fewer hide at most as much garbage as a
+/// write buffer holds.
+pub const DELETIONS_TOGETHER: usize = BLOB_WRITE_BUFFER_BYTES / PIECE_BYTES;
 /// How long a read that went wrong may spend on having the system forget files, where the error names none.
 pub const FORGET_WITHIN: Duration = Duration::from_secs(1);
 /// Size of the blob files that one round of garbage collection empties.
@@ -157,6 +161,6 @@ mail_model::limits_table!("shelf":
     SCRUB_PROBES_MAX,
     RELEASE_POLL, BLOB_WRITE_BUFFER_BYTES, WRITE_BUFFER_BYTES,
     MEMTABLE_FILTER_BYTES, MEMTABLE_BYTES_MAX, WAL_BYTES_MAX, BLOB_FILE_BYTES, GARBAGE_LOOK_EVERY, RECLAIM_EVERY, DELETIONS_TOGETHER, FORGET_WITHIN,
-    GARBAGE_ROUND_BYTES, GARBAGE_PAGE_BYTES, SECTOR_BYTES, BAD_SECTORS_MAX, OPEN_FILES_MAX, BACKGROUND_JOBS,
+    GARBAGE_PERMILLE_MIN, GARBAGE_ROUND_BYTES, GARBAGE_PAGE_BYTES, SECTOR_BYTES, BAD_SECTORS_MAX, OPEN_FILES_MAX, BACKGROUND_JOBS,
     BACKGROUND_FLUSHES, FILE_READ_BYTES, FIRST_PAGE_ROWS, FIRST_PAGE_BYTES, ROWS_PER_TOUCH,
 );

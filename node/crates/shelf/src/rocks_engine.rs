@@ -353,6 +353,7 @@ impl Engine for RocksEngine {
 #[cfg(test)]
 pub(crate) mod tests {
     use super::*;
+    use crate::limits::{BLOB_WRITE_BUFFER_BYTES, PIECE_BYTES};
 
     /// An empty database, open, and its directory.
     pub(crate) fn scratch() -> (tempfile::TempDir, RocksEngine) {
@@ -404,6 +405,24 @@ pub(crate) mod tests {
             .wait_for_compact(&rocksdb::WaitForCompactOptions::default())
             .expect("compacted");
         assert_eq!(engine.blob_files.held().expect("told").garbage / (64 << 10), 3);
+    }
+
+    #[test]
+    fn deleted_bodies_of_one_write_buffer_count_as_garbage_among_many_new_ones() {
+        let (_dir, engine) = scratch();
+        let pieces = u16::try_from(BLOB_WRITE_BUFFER_BYTES / PIECE_BYTES).expect("some hundreds");
+        let mut batch = Batch::new();
+        (0..=pieces).for_each(|piece| batch.put(Column::Blob, piece.to_be_bytes(), vec![1; 1_000]));
+        engine.write(&batch).expect("written");
+        engine.reclaim_range(&KeyRange::all());
+        let mut batch = Batch::new();
+        (0..pieces).for_each(|piece| batch.delete(Column::Blob, piece.to_be_bytes()));
+        (pieces + 1..3 * pieces).for_each(|piece| batch.put(Column::Blob, piece.to_be_bytes(), "new"));
+        engine.write(&batch).expect("written");
+        engine.flush_blobs().expect("flushed");
+        let compacted = engine.db.wait_for_compact(&rocksdb::WaitForCompactOptions::default());
+        compacted.expect("compacted");
+        assert!(engine.blob_files.held().expect("told").garbage >= u64::from(pieces) * 1_000);
     }
 
     #[test]

@@ -83,7 +83,7 @@ fn pieces_on_disk(rig: &Rig, shelf: &Shelf) -> u8 {
 #[test]
 fn a_rotten_piece_is_reported_and_its_file_goes_once_it_is_replaced() {
     let (rig, shelf) = half_deleted(true);
-    let mut collector = shelf.collector(u64::MAX);
+    let mut collector = shelf.collector(u64::MAX, 1_000);
     assert_eq!(collect(&mut collector), Collected::Damaged(DAMAGED));
     let store = shelf.replica(REPLICA).expect("opens");
     store.restore_blob(DAMAGED.index, body(ROTTEN)).expect("written");
@@ -95,7 +95,7 @@ fn a_rotten_piece_is_reported_and_its_file_goes_once_it_is_replaced() {
 #[test]
 fn a_rotten_piece_without_a_good_copy_keeps_its_file_and_is_tried_once() {
     let (rig, shelf) = half_deleted(true);
-    let mut collector = shelf.collector(u64::MAX);
+    let mut collector = shelf.collector(u64::MAX, 1_000);
     assert_eq!(collect(&mut collector), Collected::Damaged(DAMAGED));
     assert_eq!(collect(&mut collector), Collected::Idle);
     assert_eq!(collector.step().expect("looks"), Collected::Idle);
@@ -123,7 +123,7 @@ fn a_rotten_piece_behind_an_installed_snapshot_is_kept_aside_and_can_be_replaced
 fn nobody_is_asked_to_replace_a_piece_of_a_retired_replica() {
     let (rig, shelf) = half_deleted(true);
     shelf.retire_replica(REPLICA).expect("retired");
-    assert_eq!(collect(&mut shelf.collector(u64::MAX)), Collected::Idle);
+    assert_eq!(collect(&mut shelf.collector(u64::MAX, 1_000)), Collected::Idle);
     assert_eq!(pieces_on_disk(&rig, &shelf), 3 * PIECES - 1);
 }
 
@@ -132,7 +132,7 @@ fn a_round_ends_only_after_the_views_that_see_its_old_files() {
     let (rig, shelf) = half_deleted(false);
     let store = shelf.replica(REPLICA).expect("opens");
     let older = store.state_view().expect("taken");
-    let mut collector = shelf.collector(u64::MAX);
+    let mut collector = shelf.collector(u64::MAX, 1_000);
     assert_eq!(collect(&mut collector), Collected::Idle);
     let newer = store.state_view().expect("taken");
     drop(older);
@@ -145,11 +145,11 @@ fn a_round_ends_only_after_the_views_that_see_its_old_files() {
 fn the_next_opening_gets_the_room_back_wherever_a_round_was_interrupted() {
     for steps in 2..=4 {
         let (rig, shelf) = half_deleted(false);
-        let mut collector = shelf.collector(u64::MAX);
+        let mut collector = shelf.collector(u64::MAX, 1_000);
         (0..steps).for_each(|_| assert_eq!(collector.step().expect("goes on"), Collected::More));
         assert!(shelf.close(PATIENCE));
         let (shelf, _) = rig.sound();
-        assert_eq!(collect(&mut shelf.collector(u64::MAX)), Collected::Idle);
+        assert_eq!(collect(&mut shelf.collector(u64::MAX, 1_000)), Collected::Idle);
         assert_eq!(unreadable(&shelf), []);
         assert_eq!(pieces_on_disk(&rig, &shelf), PIECES, "after {steps} steps");
     }
