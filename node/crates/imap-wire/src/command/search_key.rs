@@ -7,7 +7,7 @@ use mail_model::{Keyword, SystemFlags};
 
 use crate::limits::{SEARCH_DEPTH_MAX, SEARCH_KEYS_MAX};
 use crate::refusal::{Parse, Refusal};
-use crate::syntax::{CalendarDate, Cursor, SequenceSet, is_atom_char, read_date, read_sequence_set};
+use crate::syntax::{CalendarDate, Cursor, SequenceSet, is_astring_char, is_atom_char, read_date, read_sequence_set};
 
 /// What a message has to be like. Texts are compared without regard to case, as substrings.
 #[derive(Clone, Debug, PartialEq)]
@@ -214,8 +214,10 @@ fn read_key_with_argument(name: &str, cursor: &mut Cursor<'_>, start: &Cursor<'_
     read(cursor)
 }
 
+/// Libraries that quote nothing send a word in UTF-8 as an atom.
 fn read_text(cursor: &mut Cursor<'_>) -> Parse<String> {
-    cursor.astring_text("a search string")
+    let text = cursor.string_or("a search string", |byte| is_astring_char(byte) || !byte.is_ascii())?;
+    String::from_utf8(text.into_owned()).map_err(|_| Refusal::bad("a search string is not UTF-8"))
 }
 
 fn read_header(cursor: &mut Cursor<'_>) -> Parse<SearchKey> {
@@ -334,7 +336,13 @@ mod tests {
         ] {
             assert!(read(text).is_err(), "{text}");
         }
-        assert!(Cursor::new(b"\"\xFF\"").astring_text("a search string").is_err());
+        assert!(read_text(&mut Cursor::new(b"\"\xFF\"")).is_err());
+    }
+
+    #[test]
+    fn a_word_in_utf8_needs_no_quotes() {
+        assert_eq!(read("(FROM Müller)").unwrap(), read("(FROM \"Müller\")").unwrap());
+        assert!(read_text(&mut Cursor::new(b"M\xFCller")).is_err());
     }
 
     #[test]
