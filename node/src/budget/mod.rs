@@ -34,6 +34,7 @@ pub(crate) struct Budgets {
 pub(crate) enum Reached {
     UploadMemory,
     UploadDisk,
+    UploadTime,
     Messages,
     MessageBytes,
     RefusedRecipients,
@@ -42,9 +43,10 @@ pub(crate) enum Reached {
 }
 
 impl Reached {
-    pub(crate) const ALL: [Self; 7] = [
+    pub(crate) const ALL: [Self; 8] = [
         Self::UploadMemory,
         Self::UploadDisk,
+        Self::UploadTime,
         Self::Messages,
         Self::MessageBytes,
         Self::RefusedRecipients,
@@ -57,6 +59,7 @@ impl Reached {
         match self {
             Self::UploadMemory => "upload-memory",
             Self::UploadDisk => "upload-disk",
+            Self::UploadTime => "upload-time",
             Self::Messages => "messages",
             Self::MessageBytes => "message-bytes",
             Self::RefusedRecipients => "refused-recipients",

@@ -187,7 +187,7 @@ mod tests {
         assert_eq!(now() - begun, smtp_wire::limits::COMMAND_TIMEOUT);
         tokio::spawn(pump.close());
         client
-            .run("S: 220 …\nS: 421 4.4.2 nothing was heard for too long\nS!")
+            .run("S: 220 …\nS: 421 4.4.2 the client was silent or too slow\nS!")
             .await;
     }
 

@@ -228,7 +228,7 @@ pub(crate) fn too_much_discarded() -> Reply {
 }
 
 pub(crate) fn timed_out() -> Reply {
-    Reply::new(421, Detail(4, 2), "nothing was heard for too long")
+    Reply::new(421, Detail(4, 2), "the client was silent or too slow")
 }
 
 pub(crate) fn shutting_down() -> Reply {

@@ -20,6 +20,7 @@ use super::error::{End, Failure};
 use super::limits::{LOGIN_WITHIN, OUTPUT_KEEP_BYTES, READ_BYTES_QUIET, SENT_IN_PLACE_BYTES, TLS_HANDSHAKE_WITHIN};
 use super::outcome::{CommandResult, Done};
 use super::selected::{Selected, Telling};
+use crate::budget::Reached;
 use crate::connection::Connection;
 use crate::services::SharedServices;
 use crate::session::channel::{Channel, Heard, Pace};
@@ -135,6 +136,11 @@ impl Session {
                 self.renew_deadline();
                 self.keep_alive();
                 Ok(())
+            }
+            Action::Timeout if matches!(self.doing, Doing::Append(_)) => {
+                let client = self.channel.connection.peer().ip();
+                self.services.refusals.report(Reached::UploadTime, client);
+                Err(End::Bye(None, "the message arrives too slowly".into()))
             }
             Action::Timeout => Err(End::Bye(None, "no command for too long".into())),
         }

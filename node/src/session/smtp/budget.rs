@@ -6,6 +6,7 @@ use smtp_wire::{Profile, Reply, replies};
 use super::session::Session;
 use super::words;
 use crate::budget::{Client, Reached, Upload};
+use crate::session::channel::now;
 
 /// What the budgets say of the message of the open transaction.
 #[derive(Default)]
@@ -74,6 +75,14 @@ impl Session {
         upload.count_arrived(bytes);
         if let Err(limit) = upload.hold(message.footprint()) {
             self.defer(limit);
+        }
+    }
+
+    /// The node ends the connection. Reports a message whose time is over.
+    pub(super) fn charge_end(&mut self) {
+        if self.charge.deadline().is_some_and(|deadline| deadline <= now()) {
+            let client = self.pump.channel.connection.peer().ip();
+            self.services.refusals.report(Reached::UploadTime, client);
         }
     }
 

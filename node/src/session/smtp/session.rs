@@ -117,6 +117,7 @@ impl Session {
             Event::Quit => Err(End),
             Event::Closed(reason) => {
                 tracing::debug!(?reason, "SMTP connection closed");
+                self.charge_end();
                 // A time-out, or another end on our part, says nothing of what the client has heard.
                 self.was_waiting = false;
                 Err(End)

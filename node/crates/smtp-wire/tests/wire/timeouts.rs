@@ -46,7 +46,7 @@ fn silence_ends_with_421() {
     session.server.time_out();
     assert_eq!(session.server.next_event(), Some(Event::Closed(CloseReason::TimedOut)));
     assert_eq!(session.server.next_event(), None);
-    assert_eq!(session.output(), "421 4.4.2 nothing was heard for too long\r\n");
+    assert_eq!(session.output(), "421 4.4.2 the client was silent or too slow\r\n");
 }
 
 #[test]

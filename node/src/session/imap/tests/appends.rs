@@ -177,7 +177,10 @@ async fn later_messages_have_one_time_together_before_the_first_is_swept() {
     while slow.try_send(&vec![b'x'; 40_000]).await.is_ok() && begun.elapsed() < 2 * MULTIAPPEND_WITHIN {
         tokio::time::sleep(Duration::from_mins(1)).await;
     }
-    assert_eq!(slow.line().await.as_deref(), Some("* BYE no command for too long"));
+    assert_eq!(
+        slow.line().await.as_deref(),
+        Some("* BYE the message arrives too slowly")
+    );
     let lasted = begun.elapsed();
     assert!(
         lasted >= MULTIAPPEND_WITHIN && lasted < MULTIAPPEND_WITHIN + Duration::from_mins(20),

@@ -127,7 +127,7 @@ async fn a_message_that_drips_in_is_given_up() {
         tokio::time::sleep(Duration::from_mins(1)).await;
     }
     let bye = slow.line().await;
-    assert_eq!(bye.as_deref(), Some("* BYE no command for too long"));
+    assert_eq!(bye.as_deref(), Some("* BYE the message arrives too slowly"));
     let lasted = begun.elapsed();
     assert!(
         lasted >= UPLOAD_LAG_MAX && lasted < UPLOAD_LAG_MAX + Duration::from_mins(2),

@@ -2,11 +2,13 @@
 
 use std::time::Duration;
 
+use smtp_wire::limits::MESSAGE_TIMEOUT;
 use tokio::time::{Instant, sleep};
 
 use super::*;
-use crate::budget;
 use crate::budget::limits::{REFUSED_PAUSE_MAX, SENT_BYTES_MAX};
+use crate::budget::{self, Reached};
+use crate::refusals::Refused;
 use crate::testing::node_with_accounts;
 
 const ENVELOPE: &str = "C: MAIL FROM:<ann@example.org>\nS: 250 …\nC: RCPT TO:<user1@demo.test>\nS: 250 …";
@@ -84,6 +86,27 @@ async fn chunks_keep_a_message_open_only_while_they_keep_the_least_rate() {
     sleep(Duration::from_mins(2)).await;
     client.run("S: 421 4.4.2 …\nS!").await;
     assert_eq!(node.services.budgets.uploads.held(), Default::default());
+}
+
+#[tokio::test]
+async fn a_message_that_keeps_the_least_rate_has_six_hours_and_its_end_is_reported() {
+    let node = node_with_accounts(1).await;
+    let mut client = greeted(&node.services, Profile::Smtp).await;
+    client.run(ENVELOPE).await;
+    client.run("C: BDAT 8\nC: A: b\nC:\nS: 250 …").await;
+    tokio::time::pause();
+    let chunk = format!("C: BDAT 100000\nC: {}\nS: 250 …", "x".repeat(100_000 - 2));
+    for _ in 0..MESSAGE_TIMEOUT.as_secs() / 190 {
+        sleep(Duration::from_secs(190)).await;
+        client.run(&chunk).await;
+    }
+    sleep(Duration::from_secs(MESSAGE_TIMEOUT.as_secs() % 190 + 1)).await;
+    client.run("S: 421 4.4.2 the client was silent or too slow\nS!").await;
+    let again = node
+        .services
+        .refusals
+        .count(Refused::Limit(Reached::UploadTime), ELSEWHERE.into());
+    assert_eq!(again, None, "it was reported a moment ago");
 }
 
 #[tokio::test]
