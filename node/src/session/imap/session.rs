@@ -7,6 +7,7 @@
 
 use std::future::pending;
 
+use bytes::BytesMut;
 use imap_wire::command::Tagged;
 use imap_wire::limits::{AUTOLOGOUT, AUTOLOGOUT_BEFORE_LOGIN, AppendLimit};
 use imap_wire::response::{self, Code, Status};
@@ -17,7 +18,9 @@ use tokio::time::{Instant, sleep_until};
 
 use super::append::Incoming;
 use super::error::{End, Failure};
-use super::limits::{LOGIN_WITHIN, OUTPUT_KEEP_BYTES, READ_BYTES_QUIET, SENT_IN_PLACE_BYTES, TLS_HANDSHAKE_WITHIN};
+use super::limits::{
+    LOGIN_WITHIN, OUTPUT_KEEP_BYTES, READ_BYTES_IDLE, READ_BYTES_QUIET, SENT_IN_PLACE_BYTES, TLS_HANDSHAKE_WITHIN,
+};
 use super::outcome::{CommandResult, Done};
 use super::selected::{Selected, Telling};
 use crate::budget::Reached;
@@ -146,12 +149,18 @@ impl Session {
         }
     }
 
-    /// Cancel safe in all its parts.
+    /// Everything has to be sent before. Cancel safe in all its parts.
     async fn wait(&mut self) -> Result<Action, End> {
         let idle = match self.doing {
             Doing::Idle { keep_alive, retry } => Some((keep_alive, retry)),
             _ => None,
         };
+        // Most sessions idle for hours, so they hold no buffers meanwhile.
+        let mut bytes_max = usize::MAX;
+        if idle.is_some() {
+            self.channel.out = BytesMut::new();
+            bytes_max = READ_BYTES_IDLE;
+        }
         let selected = self.selected.as_mut();
         let news = async {
             match (idle, selected) {
@@ -169,7 +178,7 @@ impl Session {
         tokio::select! {
             // A client that talks without pause does not hold up the end.
             biased;
-            heard = self.channel.hear(usize::MAX) => Ok(Action::Heard(heard?)),
+            heard = self.channel.hear(bytes_max) => Ok(Action::Heard(heard?)),
             () = news => Ok(Action::News),
             () = sleep_until(self.deadline) => Ok(Action::Timeout),
             () = keep_alive => Ok(Action::KeepAlive),
