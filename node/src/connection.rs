@@ -129,7 +129,8 @@ impl Connection {
             .filter(|_| !self.is_secure)
             .ok_or(io::ErrorKind::Unsupported)?;
         let stream = self.stream.take().ok_or(io::ErrorKind::NotConnected)?;
-        let stream = TlsAcceptor::from(tls).accept(stream).await?;
+        // Boxed, so that the task does not keep the room of the handshake for as long as it lives.
+        let stream = Box::pin(TlsAcceptor::from(tls).accept(stream)).await?;
         self.stream = Some(Box::new(stream));
         self.is_secure = true;
         Ok(())

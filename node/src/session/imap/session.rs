@@ -236,7 +236,7 @@ impl Session {
     /// Drops what is under way; the bytes of messages that were not appended are freed.
     async fn abandon(&mut self) {
         if let Doing::Append(incoming) = std::mem::replace(&mut self.doing, Doing::Nothing) {
-            incoming.abort().await;
+            Box::pin(incoming.abort()).await;
         }
     }
 

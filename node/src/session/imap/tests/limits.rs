@@ -7,7 +7,18 @@ use tokio::time::Instant;
 
 use super::harness::{Client, check, node_and_client};
 use crate::budget::limits::UPLOAD_LAG_MAX;
+use crate::connection::Peer;
+use crate::session::{imap, transcript};
 use crate::testing::node_with_accounts;
+
+/// A session holds the room of its largest step for as long as it lives, so large steps are boxed.
+#[tokio::test]
+async fn a_session_takes_three_kibibytes_beside_its_connection() {
+    let node = node_with_accounts(1).await;
+    let (_client, connection) = transcript::pair(Peer::Local, None);
+    let bytes = size_of_val(&imap::serve(connection, node.services.clone()));
+    assert!(bytes <= 3 << 10, "{bytes}");
+}
 
 #[tokio::test]
 async fn a_silent_client_is_sent_away_before_log_in_and_after() {
