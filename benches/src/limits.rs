@@ -86,6 +86,8 @@ pub(crate) const REBUILD_CLIENTS: usize = 4;
 pub(crate) const REBUILD_WATCH: Duration = Duration::from_secs(8);
 /// Time between looks at whether all copies are there.
 pub(crate) const REBUILD_LOOK_EVERY: Duration = Duration::from_millis(200);
+/// The same on an idle cluster, where each look takes processor time from the copy.
+pub(crate) const REBUILD_IDLE_LOOK_EVERY: Duration = Duration::from_secs(1);
 /// How long that may take.
 pub(crate) const REBUILD_WITHIN: Duration = Duration::from_secs(600);
 /// The rebuild with clients is slow, so it has only one of so many parts of the mail.

@@ -12,7 +12,9 @@ use anyhow::ensure;
 use clap::builder::RangedU64ValueParser;
 
 use crate::disk;
-use crate::limits::{REBUILD_LOADED_SHARE, REBUILD_LOOK_EVERY, REBUILD_WATCH, REBUILD_WITHIN, WRITTEN_MEGABYTES_MAX};
+use crate::limits::{
+    REBUILD_IDLE_LOOK_EVERY, REBUILD_LOADED_SHARE, REBUILD_WATCH, REBUILD_WITHIN, WRITTEN_MEGABYTES_MAX,
+};
 use crate::report::{short, table};
 use crate::senders::{Senders, p99_ms};
 use crate::server::Server;
@@ -51,7 +53,7 @@ pub(crate) fn run(dir: &Path, options: &Options) -> anyhow::Result<()> {
     server.settle()?;
     let disk = disk::written_per_second(place.path(), all)?;
     let idle = rebuild(&mut server, |_| {
-        sleep(REBUILD_LOOK_EVERY);
+        sleep(REBUILD_IDLE_LOOK_EVERY);
         Ok(())
     })?;
     senders.ensure_all_there(&server)?;
