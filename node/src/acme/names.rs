@@ -4,6 +4,7 @@ use std::collections::BTreeSet;
 use std::net::IpAddr;
 
 use cluster_config::ClusterConfig;
+use cluster_config::dns::SETTINGS_HOSTS;
 use directory::limits::ORDER_NAMES_MAX;
 use directory::{Directory, Read, Unavailable};
 use futures::future::join_all;
@@ -13,9 +14,6 @@ use tokio::time::timeout;
 
 use super::limits::{CERTIFIED_DOMAINS_MAX, NAME_RESOLVED_WITHIN};
 use super::plan::Bundle;
-
-/// What Thunderbird and Outlook put before the domain of an address.
-const SETTINGS_LABELS: [&str; 2] = ["autoconfig", "autodiscover"];
 
 /// The names of the service share one certificate, since a client without SNI gets that of the first. Each domain has its own.
 pub(super) async fn bundles(
@@ -37,7 +35,7 @@ pub(super) async fn bundles(
         }
     }
     let optional = domains.iter().take(CERTIFIED_DOMAINS_MAX).map(|domain| {
-        let names = SETTINGS_LABELS.map(|label| Domain::new(&format!("{label}.{domain}")));
+        let names = SETTINGS_HOSTS.map(|label| Domain::new(&format!("{label}.{domain}")));
         Bundle {
             names: names
                 .into_iter()
