@@ -55,7 +55,8 @@ const LEVELS: &[LevelInfo] = &[
     },
     LevelInfo {
         program: "0.7.0",
-        brings: "certificates that the cluster orders and renews by ACME, and announcements on the service page",
+        brings: "a DNS zone and floating addresses, certificates that the cluster orders and renews by ACME, \
+                 and announcements on the service page",
     },
 ];
 
@@ -83,7 +84,7 @@ impl Level {
     /// From this level on the directory knows the keys of each node, and keeps secrets that are sealed to them.
     pub const NODE_KEYS: Self = Self(5);
 
-    /// From this level on the directory keeps orders of certificates, the certificates, and announcements.
+    /// From this level on the directory keeps public and floating addresses, certificates and their orders, and announcements.
     pub const ONE_NAME: Self = Self(6);
 
     /// The highest level that this program knows.
