@@ -163,6 +163,7 @@ fn a_rebalance_survives_the_leader_of_the_directory(cluster: &mut Cluster) {
     cluster.kill(leader);
     cluster.wait_until_led();
     cluster.start_node(leader);
+    cluster.wait_until_up(leader);
     let done = deliver_until(cluster, "/state", json!("idle"));
     assert_eq!(done["moved"], planned["moves"].as_array().expect("a list").len());
     let shelves = done["shelves"].as_array().expect("a list");
