@@ -17,7 +17,8 @@ mount -t proc proc /proc
 mount -t tmpfs -o size=4g tmpfs "$dir"
 mkdir "$dir/shared"
 ip link set lo up
-ip link add br0 type bridge
+# Without an address of its own it takes that of a port, and forgets its neighbours when that port leaves.
+ip link add br0 address 02:00:00:00:00:01 type bridge
 ip addr add 192.0.2.1/24 dev br0
 ip link set br0 up
 
