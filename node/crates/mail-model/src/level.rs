@@ -58,6 +58,10 @@ const LEVELS: &[LevelInfo] = &[
         brings: "a DNS zone and floating addresses, certificates that the cluster orders and renews by ACME, \
                  and announcements on the service page",
     },
+    LevelInfo {
+        program: "0.8.0",
+        brings: "mail to other sites, with its queue, notices and DKIM keys, and aliases that lead elsewhere",
+    },
 ];
 
 impl Level {
@@ -86,6 +90,9 @@ impl Level {
 
     /// From this level on the directory keeps public and floating addresses, certificates and their orders, and announcements.
     pub const ONE_NAME: Self = Self(6);
+
+    /// From this level on mail groups queue mail for other sites. The directory keeps DKIM keys, and aliases may lead elsewhere.
+    pub const MAIL_OUT: Self = Self(7);
 
     /// The highest level that this program knows.
     #[expect(clippy::cast_possible_truncation, reason = "a short list")]

@@ -2,6 +2,7 @@
 //! a database, a socket or a clock.
 
 mod address;
+mod dsn;
 mod envelope;
 mod flag;
 mod ids;
@@ -14,6 +15,7 @@ mod raise;
 mod sasl;
 
 pub use address::{Address, Domain, InvalidAddress};
+pub use dsn::{MessageDsn, Notify, RecipientDsn, Returned, StatusCode};
 pub use envelope::{ForwardPath, Host, Mailbox, ReversePath, is_atom_byte};
 pub use flag::{FlagSet, InvalidKeyword, Keyword, SystemFlags};
 pub use ids::{AccountId, BlobId, ClusterId, GroupId, InvalidId, LogIndex, MailboxId, NodeId, ReplicaId, ShelfId};
