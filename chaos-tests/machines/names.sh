@@ -38,6 +38,22 @@ is_held_by_another() {
     [[ -n $now && $now != "$1" ]]
 }
 
+# Succeeds if a node has heard of so many connections at the holder.
+knows_of() { on "$1" curl -s 127.0.0.1:91/metrics | grep -cx "holdfast_floating_connections_known $2" >/dev/null; }
+# Connects to IMAP, says nothing, and writes to a file how the connection ends.
+idle_at='exec 3<>"/dev/tcp/$0/143" && cat <&3 >"$1" 2>&1'
+
+# Makes the machine "home" behind a NAT, as most people are.
+add_home() {
+    unshare --net --uts --mount sh -c 'echo $$ >home.pid && exec sleep infinity' >/dev/null 2>&1 &
+    await test -s home.pid
+    ip link add home up type veth peer name eth0 netns "$(cat home.pid)"
+    ip address add 198.51.100.1/24 dev home
+    on home sh -c 'ip address add 198.51.100.2/24 dev eth0 && ip link set eth0 up && ip route add default via 198.51.100.1'
+    echo 1 >/proc/sys/net/ipv4/ip_forward
+    nft 'add table nat; add chain nat out { type nat hook postrouting priority 100; }; add rule nat out iif home masquerade'
+}
+
 # Starts a node with no more capabilities than docs/admin/names.md gives it.
 start() {
     on "$1" setpriv --bounding-set -all,+net_bind_service,+net_admin,+net_raw \
@@ -120,11 +136,15 @@ all_is_well() {
 }
 
 a_machine_goes_silent() {
-    local began=$SECONDS others greeting status=0
+    local began others status=0
     silent=$(holders)
     others=$(printf '%s\n' n1 n2 n3 | grep -v "$silent")
-    exec 3<>/dev/tcp/192.0.2.10/143
-    read -r greeting <&3
+    add_home
+    on home bash -c "$idle_at" 192.0.2.10 "$SHARED/idle4" >/dev/null &
+    bash -c "$idle_at" 2001:db8::10 idle6 >/dev/null &
+    for file in idle4 idle6; do await grep -qs OK $file; done
+    for node in $others; do await knows_of $node 2; done
+    began=$SECONDS
     # Its link stays up, and nothing passes.
     ip link set "$silent" nomaster
     for node in $others; do
@@ -147,11 +167,8 @@ a_machine_goes_silent() {
     await points_at 2001:db8::10 "$(holders)"
     greets 192.0.2.10
     greets 2001:db8::10
-    printf 'a NOOP\r\n' >&3
-    read -r -t 10 greeting <&3 2>/dev/null || status=$?
-    # Above 128 it would have waited in vain.
-    ((status == 1))
-    echo "$(holders) has the floating addresses after $((SECONDS - began)) s"
+    for file in idle4 idle6; do await grep -q reset $file; done
+    echo "$(holders) has the floating addresses, and has reset idle connections, after $((SECONDS - began)) s"
     wait $check || status=$?
     ((status == 3))
     grep -A 1 "\"$silent.ns.mail.example.org\"," check.json | grep -c wrong >/dev/null

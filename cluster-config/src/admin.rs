@@ -64,7 +64,7 @@ pub use addresses::{AddAddress, RemoveAddress};
 pub use announcements::{AddAnnouncement, AnnouncementRow, ListAnnouncements, WithdrawAnnouncement};
 pub use certificates::{CertificateRow, CertificateState, ListCertificates, RenewCertificates};
 pub use check::{CheckAccount, CheckGroup, CheckRow, CompareGroup, CopiesRow, GroupCheckRow, GroupLeft, RecoverGroup};
-pub use dns::{GetPublic, PublicReport};
+pub use dns::{FloatingConnection, GetPublic, ListFloating, PublicReport};
 pub use machines::{AddNode, AddShelf, CheckNewNode, DrainNode, GetInventory, Removal, RemoveNode, RemoveShelf};
 pub use plan::{GetPlan, MoveRow, PlanReport, ShareRow, SteerPlan, StuckRow};
 pub use policy::{ForeignFromRule, GetPolicy, PolicyChange, PolicyRow, SetDetail, SetPolicy};

@@ -28,6 +28,7 @@ mod listener;
 mod machines;
 mod metrics;
 mod names;
+mod node_calls;
 mod refusals;
 mod replicator;
 pub mod services;

@@ -88,6 +88,10 @@ impl Metrics {
             "holdfast_floating_addresses_held",
             "1 while this node has the floating addresses, else 0"
         );
+        describe_gauge!(
+            "holdfast_floating_connections_known",
+            "connections to the floating addresses at another node, which this node would reset if it took over"
+        );
         describe_gauge!("holdfast_shelf_in_use", "1 while the shelf is in use, else 0");
         describe_gauge!(
             "holdfast_shelf_state",

@@ -63,6 +63,11 @@ pub(crate) struct NodeView {
 }
 
 impl NodeView {
+    /// The cluster file with the nodes that the cluster has now.
+    pub(crate) fn cluster(&self) -> ClusterConfig {
+        self.machines.now().complete(&self.config)
+    }
+
     /// All of it.
     pub(crate) fn report(&self) -> NodeReport {
         let health = self.replicator.health();

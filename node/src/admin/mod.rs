@@ -2,8 +2,8 @@
 //! per subject.
 //!
 //! Invariants
-//! - Only the holder of an administrator's certificate of this cluster is answered. Another node gets this node's report, for the
-//!   service page, and nothing else.
+//! - Only the holder of an administrator's certificate of this cluster is answered. Another node gets the calls of
+//!   `from_nodes`, and nothing else.
 //! - A failure says whether the change may still take effect (DESIGN P6).
 //! - Who changed what is in the journal.
 //!
@@ -21,6 +21,7 @@ mod domains;
 mod drain;
 mod events;
 mod failure;
+mod from_nodes;
 mod groups;
 mod grow;
 mod inventory;
@@ -163,10 +164,7 @@ impl AdminApi {
                 http::serve(stream, router).await;
             }
             Err(_) if self.view.machines.is_member(chain) => {
-                let view = self.view.clone();
-                // The body is read, so that the connection is not reset before the answer.
-                let report = post(async move |_: axum::body::Bytes| Json(view.report()));
-                http::serve(stream, Router::new().route(GetNode::PATH, report)).await;
+                http::serve(stream, from_nodes::routes(self.view.clone())).await;
             }
             Err(error) => tracing::warn!(%error, "an administrator's connection was refused"),
         }

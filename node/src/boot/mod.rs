@@ -54,6 +54,7 @@ use crate::limits::{
 };
 use crate::listener::{Admission, AdmissionLimits, Listeners, MailTls};
 use crate::metrics::Metrics;
+use crate::node_calls::NodeCalls;
 use crate::refusals::Refusals;
 use crate::replicator::NodeReplicator;
 use crate::services::{Services, Settings, SharedServices};
@@ -219,7 +220,8 @@ pub async fn run(file: &Path, name: &str, knows: Level, key_ahead: Duration) -> 
     let keys = KeyKeeper::new(view.clone(), services.directory.clone(), tickets, key_ahead)?;
     let mut background = workers::start(&services, &view, &metrics, &setup.node.state_dir, hangup, keys);
     let name_server = NameServer::new(&view, &services.directory, view.acme.texts());
-    let floating = kernel.map(|kernel| Floating::new(kernel, &view, &services.directory));
+    let calls = NodeCalls::new(&setup.credentials, &view)?;
+    let floating = kernel.map(|kernel| Floating::new(kernel, &view, &services.directory, calls));
     background.extend(name_server.clone().map(|server| view.workers.start(server)));
     background.extend(floating.clone().map(|floating| view.workers.start(floating)));
     let admin = AdminApi::new(services.clone(), view.clone());

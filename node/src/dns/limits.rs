@@ -36,10 +36,12 @@ pub(crate) const OVERLAP_ENDS_AFTER: Duration = Duration::from_secs(10);
 pub(crate) const RELUCTANT_FOR: Duration = Duration::from_secs(3);
 /// How long a node takes no turn after the kernel has refused it an address.
 pub(crate) const UNFIT_FOR: Duration = Duration::from_secs(30);
-/// How many times in a row a new holder tells its neighbours: a frame may get lost.
+/// How many times in a row a new holder tells its neighbours, and prompts the clients of the last one: a frame may get lost.
 pub(crate) const FIRST_ANNOUNCEMENTS: u64 = 5;
 /// After so many renewals it tells them again.
 pub(crate) const RENEWALS_PER_ANNOUNCEMENT: u64 = 30;
+/// How often the holder lists its connections for one of the other nodes, which ask in turn.
+pub(crate) const LISTED_EVERY: Duration = Duration::from_secs(1);
 /// How long a node that stops takes to pass its turn on.
 pub(crate) const TURN_END_WITHIN: Duration = Duration::from_secs(1);
 
@@ -61,5 +63,6 @@ const _: () = assert!(crate::limits::SESSIONS_END_WITHIN.as_secs() + CONTACT_EVE
 mail_model::limits_table!("node: dns":
     CONTACT_EVERY, CONTACT_WITHIN, CONTACT_LASTS, FAILOVER_WITHIN, DNS_QUERY_BYTES_MAX, DNS_DATAGRAM_BYTES_MAX,
     DNS_BYTES_PER_SECOND, DNS_CONNECTIONS_MAX, DNS_CONNECTIONS_PER_CLIENT_MAX, DNS_CONNECTION_WITHIN, HOLDER_SILENT_AFTER,
-    OVERLAP_ENDS_AFTER, RELUCTANT_FOR, UNFIT_FOR, FIRST_ANNOUNCEMENTS, RENEWALS_PER_ANNOUNCEMENT, TURN_END_WITHIN,
+    OVERLAP_ENDS_AFTER, RELUCTANT_FOR, UNFIT_FOR, FIRST_ANNOUNCEMENTS, RENEWALS_PER_ANNOUNCEMENT, LISTED_EVERY,
+    TURN_END_WITHIN,
 );

@@ -1,13 +1,25 @@
-//! The Ethernet frames that tell neighbours where an address is now: gratuitous ARP (RFC 5227 section 3) and the unsolicited
-//! neighbour advertisement (RFC 4861 section 7.2.6). Pure.
+//! What a new holder sends. Ethernet frames tell neighbours where an address is now: gratuitous ARP (RFC 5227 section 3) and the
+//! unsolicited neighbour advertisement (RFC 4861 section 7.2.6). TCP segments prompt the clients of the last holder. Pure.
 
 use std::net::{IpAddr, Ipv4Addr, Ipv6Addr};
+
+use cluster_config::admin::FloatingConnection;
 
 /// An Ethernet address.
 pub(super) type Mac = [u8; 6];
 
 const ALL_NODES: Ipv6Addr = Ipv6Addr::new(0xff02, 0, 0, 0, 0, 0, 0, 1);
 const ICMP_V6: u8 = 58;
+const TCP: u8 = 6;
+
+/// The flags of a segment that makes a client say how far its connection has got.
+#[derive(Clone, Copy)]
+pub(super) enum Prompt {
+    /// Every TCP answers this, but a NAT drops it for its wrong numbers.
+    Ack = 0x10,
+    /// The NAT of Linux passes this on. The client answers it as RFC 5961 section 4 says.
+    SynAck = 0x12,
+}
 
 /// The frame that says that `address` is at `mac`.
 pub(super) fn announcement(address: IpAddr, mac: Mac) -> Vec<u8> {
@@ -35,6 +47,31 @@ fn advertisement(address: Ipv6Addr, mac: Mac) -> Vec<u8> {
     let head = [0x60, 0, 0, 0, 0, length, ICMP_V6, 255];
     let (multicast, kind) = ([0x33, 0x33, 0, 0, 0, 1], [0x86, 0xdd]);
     [&multicast[..], &mac, &kind, &head, &source, &destination, &message].concat()
+}
+
+/// A segment from the server's end of a connection, with 0 as both its numbers.
+pub(super) fn segment(FloatingConnection { server, client }: FloatingConnection, prompt: Prompt) -> Vec<u8> {
+    let (from, to) = (server.port().to_be_bytes(), client.port().to_be_bytes());
+    // Five words of header, the flags, a window of 1,024 bytes, room for the checksum, no urgent data.
+    let mut segment = [&from[..], &to, &[0; 8], &[5 << 4, prompt as u8, 4, 0, 0, 0, 0, 0]].concat();
+    let sum = checksum(
+        &[
+            &octets(server.ip())[..],
+            &octets(client.ip()),
+            &[0, TCP, 0, 20],
+            &segment,
+        ]
+        .concat(),
+    );
+    segment[16..18].copy_from_slice(&sum.to_be_bytes());
+    segment
+}
+
+fn octets(address: IpAddr) -> Vec<u8> {
+    match address {
+        IpAddr::V4(address) => address.octets().into(),
+        IpAddr::V6(address) => address.octets().into(),
+    }
 }
 
 /// The checksum of RFC 1071, over an even number of bytes.

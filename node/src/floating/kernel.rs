@@ -1,22 +1,26 @@
-//! What floating addresses need of the kernel: it finds their interface, adds and removes them over netlink, and sends frames.
+//! What floating addresses need of the kernel: it finds their interface, adds and removes them over netlink, and sends packets.
 //!
 //! Invariant: an address is added without a network and as deprecated. So no route changes, and the machine's own connections
 //! never leave from it.
 
+use std::collections::BTreeSet;
 use std::io;
-use std::net::IpAddr;
+use std::net::{IpAddr, SocketAddr};
 use std::os::fd::{AsRawFd, OwnedFd};
 
 use anyhow::{Context, ensure};
+use cluster_config::admin::FloatingConnection;
 use nix::errno::Errno;
 use nix::ifaddrs::{InterfaceAddress, getifaddrs};
 use nix::net::if_::InterfaceFlags;
-use nix::sys::socket::{AddressFamily, LinkAddr, MsgFlags, SockFlag, SockType, SockaddrStorage, sendto, socket};
+use nix::sys::socket::{
+    AddressFamily, LinkAddr, MsgFlags, SockFlag, SockProtocol, SockType, SockaddrStorage, bind, sendto, socket,
+};
 use rtnetlink::packet_route::address::{AddressAttribute, AddressFlags, CacheInfo};
 use rtnetlink::{AddressAddRequest, Handle};
 use tokio::time::Instant;
 
-use super::frames::announcement;
+use super::frames::{Prompt, announcement, segment};
 
 /// See the module.
 pub(crate) struct Kernel {
@@ -124,6 +128,26 @@ impl Kernel {
             _ => Err(error),
         })
     }
+}
+
+/// Sends one segment on each connection. This machine has to have their floating addresses. Blocks.
+pub(super) fn prompt(connections: &[FloatingConnection], prompt: Prompt) -> io::Result<()> {
+    let without_port = |end: SocketAddr| SockaddrStorage::from(SocketAddr::new(end.ip(), 0));
+    let servers = BTreeSet::from_iter(connections.iter().map(|connection| connection.server));
+    for server in servers {
+        let family = match server {
+            SocketAddr::V4(_) => AddressFamily::Inet,
+            SocketAddr::V6(_) => AddressFamily::Inet6,
+        };
+        let raw = socket(family, SockType::Raw, SockFlag::SOCK_CLOEXEC, SockProtocol::Tcp)?;
+        bind(raw.as_raw_fd(), &without_port(server))?;
+        for connection in connections.iter().filter(|connection| connection.server == server) {
+            let (segment, client) = (segment(*connection, prompt), without_port(connection.client));
+            // A client without a route must not keep the others waiting. A full queue loses this segment, and more will follow.
+            let _ = sendto(raw.as_raw_fd(), &segment, &client, MsgFlags::empty());
+        }
+    }
+    Ok(())
 }
 
 fn io_error(error: rtnetlink::Error) -> io::Error {

@@ -9,8 +9,10 @@
 //!
 //! [`CONTACT_LASTS`]: crate::dns::limits::CONTACT_LASTS
 
+mod connections;
 mod frames;
 mod kernel;
+mod orphans;
 mod turns;
 
 use std::net::IpAddr;
@@ -18,18 +20,21 @@ use std::sync::Arc;
 
 use cluster_config::MailRole;
 use directory::{Directory, PassTurn, Read, Subject, Turn};
-use mail_model::{GroupId, Level};
+use mail_model::{GroupId, Level, NodeId};
 use replication::GroupClient;
-use tokio::sync::Mutex;
+use tokio::sync::{Mutex, watch};
 use tokio::time::{Instant, timeout};
 
+pub(crate) use self::connections::connections;
 pub(crate) use self::kernel::Kernel;
 use self::kernel::Placed;
+use self::orphans::Orphans;
 use self::turns::{Fitness, Sight, Step, Turns};
 use crate::contact::{Confirmed, Contact};
 use crate::dns::limits::{FIRST_ANNOUNCEMENTS, RENEWALS_PER_ANNOUNCEMENT, TURN_END_WITHIN, UNFIT_FOR};
 use crate::dns::public_nodes;
 use crate::events::EventKind;
+use crate::node_calls::NodeCalls;
 use crate::view::NodeView;
 use crate::worker::Worker;
 
@@ -38,6 +43,7 @@ pub(crate) struct Floating {
     view: Arc<NodeView>,
     directory: Directory,
     kernel: Kernel,
+    orphans: Orphans,
     /// The worker holds this lock until it is aborted.
     state: Mutex<State>,
 }
@@ -54,11 +60,12 @@ struct State {
 }
 
 impl Floating {
-    pub(crate) fn new(kernel: Kernel, view: &Arc<NodeView>, directory: &Directory) -> Arc<Self> {
+    pub(crate) fn new(kernel: Kernel, view: &Arc<NodeView>, directory: &Directory, calls: NodeCalls) -> Arc<Self> {
         Arc::new(Self {
             view: view.clone(),
             directory: directory.clone(),
             kernel,
+            orphans: Orphans::new(view, calls),
             state: Mutex::new(State {
                 turns: Turns::new(view.id),
                 placed: Vec::new(),
@@ -85,6 +92,19 @@ impl Floating {
 
     fn addresses(&self) -> &[IpAddr] {
         &self.view.config.service.floating_addresses
+    }
+
+    /// Acts on each answer of a majority, and tells whose turn it is. Never ends.
+    async fn take_turns(&self, holder: watch::Sender<Option<NodeId>>) {
+        let (state, mut contact) = (&mut *self.state.lock().await, Contact::new(&self.view.replicator));
+        loop {
+            if let Some(confirmed) = contact.next().await {
+                holder.send_replace(confirmed.topology.turn.and_then(|turn| turn.holder));
+                self.step(state, &confirmed).await;
+            }
+            let holds = state.lease.is_some_and(|(until, _)| Instant::now() < until);
+            metrics::gauge!("holdfast_floating_addresses_held").set(f64::from(u8::from(holds)));
+        }
     }
 
     async fn step(&self, state: &mut State, confirmed: &Confirmed) {
@@ -148,6 +168,7 @@ impl Floating {
             }
         }
         state.lease = Some((until, renewals));
+        self.orphans.prompt(renewals);
         if renewals == 0 {
             let addresses = Vec::from_iter(self.addresses().iter().map(ToString::to_string)).join(" and ");
             self.note(
@@ -194,14 +215,8 @@ impl Worker for Arc<Floating> {
     const NAME: &'static str = "floating-addresses";
 
     async fn work(&self) {
-        let (state, mut contact) = (&mut *self.state.lock().await, Contact::new(&self.view.replicator));
         self.view.machines.reached(Level::ONE_NAME).await;
-        loop {
-            if let Some(confirmed) = contact.next().await {
-                self.step(state, &confirmed).await;
-            }
-            let holds = state.lease.is_some_and(|(until, _)| Instant::now() < until);
-            metrics::gauge!("holdfast_floating_addresses_held").set(f64::from(u8::from(holds)));
-        }
+        let (tell, holder) = watch::channel(None);
+        tokio::join!(self.take_turns(tell), self.orphans.follow(holder));
     }
 }

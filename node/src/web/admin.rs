@@ -90,7 +90,7 @@ struct Page<'a> {
 async fn page(State(site): State<Arc<Site>>, headers: HeaderMap) -> Result<Html<String>, Refusal> {
     let text = "This page is for administrators. Run holdfast sign-in, and open the link that it prints.";
     let pass = signed_in(&site, &headers).ok_or_else(|| Refusal::new(StatusCode::FORBIDDEN, text))?;
-    let (cluster, end) = (site.cluster(), Instant::now() + GROUPS_ANSWER_WITHIN);
+    let (cluster, end) = (site.view.cluster(), Instant::now() + GROUPS_ANSWER_WITHIN);
     let queues = stream::iter(site.mail_groups()).map(|group| queue(&site, group, end));
     let queues = queues.buffered(GROUPS_ASKED_AT_ONCE).collect::<Vec<_>>();
     let (status, queues) = tokio::join!(site.reports.status(&cluster), queues);

@@ -106,7 +106,7 @@ async fn announcements(site: &Site) -> Result<Vec<Announcement>, Unavailable> {
 }
 
 async fn measure(site: Arc<Site>) -> Measured {
-    let (time_ms, cluster) = (now_ms(), site.cluster());
+    let (time_ms, cluster) = (now_ms(), site.view.cluster());
     let (report, mailboxes, events) = tokio::join!(site.selftest.run(&cluster), mailboxes(&site), events(&site));
     let name_of = |node| site.view.names.node(node);
     Measured {

@@ -29,7 +29,7 @@ use axum::middleware::map_response;
 use axum::response::{Html, IntoResponse, Response};
 use axum::routing::get;
 use cluster_config::tls::{Credentials, PassChecker};
-use cluster_config::{ClusterConfig, Listener, NodeConfig};
+use cluster_config::{Listener, NodeConfig};
 use inspect::selftest::Selftest;
 use mail_model::Domain;
 use rustls::ServerConfig;
@@ -41,6 +41,7 @@ use self::reports::Reports;
 pub(crate) use self::server::WebServer;
 use self::settings::Server;
 use crate::acme;
+use crate::node_calls::NodeCalls;
 use crate::services::SharedServices;
 use crate::view::NodeView;
 
@@ -95,7 +96,10 @@ impl Site {
             selftest: Selftest::new(&node.authority())?,
             measured: Latest::default(),
             passes: PassChecker::new(credentials)?,
-            reports: Reports::new(credentials, view)?,
+            reports: Reports {
+                view: view.clone(),
+                calls: NodeCalls::new(credentials, view)?,
+            },
         })
     }
 
@@ -126,11 +130,6 @@ impl Site {
     /// The name by which users know the service.
     fn name(&self) -> &Domain {
         &self.services.settings.host
-    }
-
-    /// The cluster file with the nodes that the cluster has now.
-    fn cluster(&self) -> ClusterConfig {
-        self.view.machines.now().complete(&self.view.config)
     }
 
     /// A time, as people at this site read it.
