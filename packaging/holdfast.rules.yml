@@ -94,7 +94,8 @@ groups:
           summary: More than one recipient in twenty is put off
           description: "Senders try again, so that nothing is lost yet. `holdfast trace` has the replies."
       - alert: HoldfastCertificateEnds
-        expr: holdfast_certificate_end_seconds - time() < 14 * 86400
+        # An ordered certificate may live for a day only. The next alert watches over its renewal.
+        expr: holdfast_certificate_end_seconds - time() < 14 * 86400 unless holdfast_certificate_ordered == 1
         for: 1h
         labels: { severity: ticket }
         annotations:

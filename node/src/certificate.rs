@@ -149,6 +149,12 @@ impl ServiceCertificate {
         UNIX_EPOCH + Duration::from_millis(ends.min().unwrap_or(0))
     }
 
+    /// Whether every name of the service has an ordered certificate.
+    pub(crate) fn is_ordered(&self) -> bool {
+        let choice = self.choice();
+        self.names.iter().all(|name| choice.ordered.contains_key(name.as_str()))
+    }
+
     fn choice(&self) -> RwLockReadGuard<'_, Choice> {
         self.choice.read().unwrap_or_else(PoisonError::into_inner)
     }

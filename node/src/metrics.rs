@@ -134,6 +134,10 @@ impl Metrics {
             "when a certificate ends that this process uses, in seconds since 1970"
         );
         describe_gauge!(
+            "holdfast_certificate_ordered",
+            "1 if the cluster has ordered the certificates of all names of the service, and so renews them, else 0"
+        );
+        describe_gauge!(
             "holdfast_certificates_failing",
             "names whose certificates the cluster fails to order"
         );
@@ -286,6 +290,7 @@ fn show(view: &NodeView) {
         let end = end.duration_since(UNIX_EPOCH).unwrap_or_default();
         gauge!("holdfast_certificate_end_seconds", "certificate" => name).set(end.as_secs_f64());
     }
+    gauge!("holdfast_certificate_ordered", "certificate" => "service").set(u8::from(view.certificate.is_ordered()));
     gauge!("holdfast_certificates_failing").set(report.certificates.len() as f64);
     let replicas = &report.replicas;
     let behind = replicas
