@@ -138,5 +138,6 @@ fn delivery(number: u64) -> Delivery {
         sender: Some("ann@sender.test".to_owned()),
         message_id: Some(format!("{number}.bench@sender.test")),
         may_queue: false,
+        outgoing: None,
     }
 }

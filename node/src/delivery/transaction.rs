@@ -272,6 +272,7 @@ impl Transaction {
             sender: Some(text_of(&self.sender)),
             message_id: facts.message_id.clone(),
             may_queue: !self.origin.answers_each,
+            outgoing: None,
         };
         (delivery, recipients.collect())
     }

@@ -237,6 +237,7 @@ async fn deliver(node: &Node, account: &Account, number: usize) {
         sender: None,
         message_id: None,
         may_queue: false,
+        outgoing: None,
     };
     let recipient = DeliverRecipient {
         account: account.id(),

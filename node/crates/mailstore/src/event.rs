@@ -7,6 +7,9 @@ use minicbor::{Decode, Encode};
 
 use crate::codec::{self, CodecError};
 
+/// The topic under which `apply` announces each new summary of the outbound queue. No account has this id.
+pub(crate) const OUTBOUND_TOPIC: u64 = u64::MAX;
+
 /// One command changed the account.
 #[derive(Clone, Debug, PartialEq, Eq, Encode, Decode)]
 pub struct AccountEvent {

@@ -11,6 +11,7 @@ use mail_model::{AccountId, LogIndex, MailboxId, ModSeq, Uid};
 use replication::KeyRange;
 
 use crate::id::{DeliveryId, DeliveryKey, ThreadKey, UploadId};
+use crate::record::{Lane, OutboundName};
 
 const ACCOUNT: u8 = 0x01;
 const MAILBOX: u8 = 0x02;
@@ -38,6 +39,12 @@ const KEPT: u8 = 0x17;
 const REPLY: u8 = 0x18;
 const REMAINS: u8 = 0x19;
 const BARE: u8 = 0x1A;
+const OUTBOUND_SUMMARY: u8 = 0x1B;
+const OUTBOUND_MESSAGE: u8 = 0x1C;
+const OUTBOUND_ROW: u8 = 0x1D;
+const LANE: u8 = 0x1E;
+const TAKEN: u8 = 0x1F;
+const ALLOWANCE: u8 = 0x20;
 
 /// The tables whose keys begin with an account: all that is stored of one.
 const OF_ACCOUNT: [u8; 17] = [
@@ -80,6 +87,23 @@ impl Key {
 
     fn number(self, number: u64) -> Self {
         self.bytes(&number.to_be_bytes())
+    }
+
+    fn lane(lane: Lane) -> Self {
+        let (kind, node) = match lane {
+            Lane::AnySender => (0, [0; 16]),
+            Lane::For(node) => (1, node.0),
+            Lane::ClaimedBy(node) => (2, node.0),
+        };
+        Self::table(LANE).bytes(&[kind]).bytes(&node)
+    }
+
+    fn outbound_message(self, name: OutboundName) -> Self {
+        self.number(name.queued_ms).bytes(&name.delivery.0)
+    }
+
+    fn outbound_row(self, name: OutboundName) -> Self {
+        self.outbound_message(name).bytes(&name.number.to_be_bytes())
     }
 
     fn uid(self, uid: u32) -> Self {
@@ -400,6 +424,74 @@ pub(crate) fn queue_due_of(key: &[u8]) -> Option<(DeliveryKey, DeliveryId)> {
 fn names_at(key: &[u8], at: usize) -> Option<(DeliveryKey, DeliveryId)> {
     let part = |from: usize| key.get(from..from + 16)?.try_into().ok();
     Some((DeliveryKey(part(at)?), DeliveryId(part(at + 16)?)))
+}
+
+pub(crate) fn outbound_summary() -> Vec<u8> {
+    Key::table(OUTBOUND_SUMMARY).0
+}
+
+/// The message that a row belongs to.
+pub(crate) fn outbound_message(name: OutboundName) -> Vec<u8> {
+    Key::table(OUTBOUND_MESSAGE).outbound_message(name).0
+}
+
+pub(crate) fn outbound_messages() -> KeyRange {
+    Key::table(OUTBOUND_MESSAGE).range()
+}
+
+pub(crate) fn outbound_row(name: OutboundName) -> Vec<u8> {
+    Key::table(OUTBOUND_ROW).outbound_row(name).0
+}
+
+/// The rows of all messages that were queued from `queued_ms` on.
+pub(crate) fn outbound_rows_from(queued_ms: u64) -> KeyRange {
+    KeyRange::new(
+        Key::table(OUTBOUND_ROW).number(queued_ms).0,
+        Key::table(OUTBOUND_ROW + 1).0,
+    )
+}
+
+/// The name in the key of an outbound row.
+pub(crate) fn outbound_name_of(key: &[u8]) -> Option<OutboundName> {
+    outbound_name_at(key, 1)
+}
+
+pub(crate) fn lane_entry(lane: Lane, due_ms: u64, name: OutboundName) -> Vec<u8> {
+    Key::lane(lane).number(due_ms).outbound_row(name).0
+}
+
+/// What is due in a lane from `due_ms` on.
+pub(crate) fn lane_from(lane: Lane, due_ms: u64) -> KeyRange {
+    KeyRange {
+        from: Key::lane(lane).number(due_ms).0,
+        to: Key::lane(lane).range().to,
+    }
+}
+
+pub(crate) fn lanes() -> KeyRange {
+    Key::table(LANE).range()
+}
+
+/// Time and name in the key of an entry of a lane.
+pub(crate) fn lane_entry_of(key: &[u8]) -> Option<(u64, OutboundName)> {
+    Some((number_at(key, 18)?, outbound_name_at(key, 26)?))
+}
+
+fn outbound_name_at(key: &[u8], at: usize) -> Option<OutboundName> {
+    Some(OutboundName {
+        queued_ms: number_at(key, at)?,
+        delivery: DeliveryId(key.get(at + 8..at + 24)?.try_into().ok()?),
+        number: u16::from_be_bytes(key.get(at + 24..at + 26)?.try_into().ok()?),
+    })
+}
+
+pub(crate) fn taken(key: DeliveryKey) -> Vec<u8> {
+    Key::table(TAKEN).bytes(&key.0).0
+}
+
+/// `originator` is a [`crate::record::Originator`], sealed.
+pub(crate) fn allowance(originator: &[u8]) -> Vec<u8> {
+    Key::table(ALLOWANCE).bytes(originator).0
 }
 
 pub(crate) fn maildrop(account: AccountId) -> Vec<u8> {

@@ -34,5 +34,5 @@ pub use front::{Account, Mailstore, StoreError};
 pub use id::{DeliveryId, DeliveryKey, IdSeed, LockId, ThreadKey, UploadId};
 pub use machine::MailMachine;
 pub use rejection::{LimitKind, Rejection};
-pub use state::BodySource;
+pub use state::{Allowance, BodySource};
 pub use uid_set::{UidRange, UidSet};

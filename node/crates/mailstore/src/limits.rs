@@ -192,6 +192,44 @@ pub const QUEUE_COUNT_MAX: usize = 100_000;
 /// Queued deliveries that one command changes.
 pub const QUEUED_PER_COMMAND: usize = 1_000;
 
+/// Recipients elsewhere of one message. They are queued by one entry.
+pub const OUTBOUND_RECIPIENTS_MAX: usize = 1_000;
+
+/// Recipients of one row of the outbound queue: every server takes so many in one transaction (RFC 5321 4.5.3.1.8).
+pub const OUTBOUND_ROW_RECIPIENTS_MAX: usize = 100;
+
+/// Rows of the outbound queue that one command changes.
+pub const OUTBOUND_ROWS_PER_COMMAND: usize = 512;
+
+/// Largest prefix of a message for other sites: signatures and trace headers.
+pub const OUTBOUND_PREFIX_BYTES_MAX: usize = 16 << 10;
+
+/// Bytes that the outbound queue keeps of the far side's last reply, for each recipient.
+pub const LAST_WORDS_BYTES_MAX: usize = 512;
+
+/// Milliseconds for which a claim on an outbound row holds without renewal. The mail that a dead node was sending waits so long.
+pub const CLAIM_MS: u64 = 60_000;
+
+/// Milliseconds until mail for another site is tried again: greylisting is over by then. Doubled with each attempt, up to
+/// [`OUTBOUND_RETRY_MS_MAX`].
+pub const OUTBOUND_RETRY_MS_MIN: u64 = 300_000;
+/// See [`OUTBOUND_RETRY_MS_MIN`].
+pub const OUTBOUND_RETRY_MS_MAX: u64 = HOUR_MS;
+
+/// Milliseconds after which a sender is told that mail for another site is delayed.
+pub const DELAY_TOLD_AFTER_MS: u64 = 4 * HOUR_MS;
+
+/// Milliseconds until a notice that could not be placed is tried again.
+pub const NOTICE_RETRY_MS: u64 = 30_000;
+
+/// Milliseconds over which `recipients_per_hour` is counted.
+pub const ALLOWANCE_HOUR_MS: u64 = HOUR_MS;
+/// Milliseconds over which `recipients_per_day` is counted.
+pub const ALLOWANCE_DAY_MS: u64 = 24 * HOUR_MS;
+
+/// Daily allowances that are held for one originator in a day. Further mail is deferred: held mail fills disks, too.
+pub const HELD_ALLOWANCES_MAX: u32 = 10;
+
 /// Messages that look the same of which a recipient's group remembers, for what a queue may still hold of them.
 pub const KNOWN_MAX: usize = 16;
 
@@ -275,6 +313,11 @@ const _: () = assert!(
         <= PAYLOAD_BYTES_MAX
 );
 const _: () = assert!(QUEUE_PAGE <= QUEUED_PER_COMMAND && QUEUED_PER_COMMAND * 64 <= PAYLOAD_BYTES_MAX);
+// One claim can take the largest row, and one command settles all that one claim has taken.
+const _: () =
+    assert!(OUTBOUND_ROW_RECIPIENTS_MAX <= OUTBOUND_ROWS_PER_COMMAND && QUEUE_PAGE <= OUTBOUND_ROWS_PER_COMMAND);
+const _: () = assert!(OUTBOUND_ROWS_PER_COMMAND * (LAST_WORDS_BYTES_MAX + 512) <= PAYLOAD_BYTES_MAX);
+const _: () = assert!(OUTBOUND_RETRY_MS_MAX < DELAY_TOLD_AFTER_MS && DELAY_TOLD_AFTER_MS < QUEUED_MS);
 // The last piece, the delivery and the queues of two groups.
 const _: () = assert!(2 * DIRECT_WITHIN.as_secs() + 2 * ENQUEUE_WITHIN.as_secs() < 28);
 const _: () = assert!(QUEUED_MS < EPISODE_MS && REDELIVERY_MS < EPISODE_MS);
@@ -311,4 +354,7 @@ mail_model::limits_table!("mailstore":
     KEPT_FIELDS_BYTES_MAX, KEPT_FIELD_LIST_BYTES_MAX, KEPT_FIELD_LISTS_MAX, KEPT_FIELDS_MESSAGE_BYTES_MAX,
     KEPT_FIELDS_OVERHEAD_BYTES, KEPT_FIELDS_FOR,
     ALLOWANCE_PER_TOMBSTONE_BYTES, REPLY_SLOTS, SENT_ROOM_QUOTA_PART, SENT_ROOM_BYTES_MIN, DELETE_SWEEPS_WITHIN,
+    OUTBOUND_RECIPIENTS_MAX, OUTBOUND_ROW_RECIPIENTS_MAX, OUTBOUND_ROWS_PER_COMMAND, OUTBOUND_PREFIX_BYTES_MAX, LAST_WORDS_BYTES_MAX,
+    CLAIM_MS, OUTBOUND_RETRY_MS_MIN, OUTBOUND_RETRY_MS_MAX, DELAY_TOLD_AFTER_MS, NOTICE_RETRY_MS, ALLOWANCE_HOUR_MS, ALLOWANCE_DAY_MS,
+    HELD_ALLOWANCES_MAX,
 );

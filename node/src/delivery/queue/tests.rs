@@ -45,6 +45,7 @@ fn transaction(received_ms: u64) -> Delivery {
         sender: Some(CARL.to_owned()),
         message_id: Some("m@test.example".to_owned()),
         may_queue: true,
+        outgoing: None,
     }
 }
 
@@ -108,13 +109,18 @@ impl World {
                 .deliver(self.cluster.body(&[ONE], b"").await, &transaction(0), &[])
                 .await
                 .open;
-            return Deliveries { answers, open };
+            return Deliveries {
+                answers,
+                outgoing: None,
+                open,
+            };
         }
         let delivery = transaction(self.now_ms());
         match writer.finish().await {
             Ok(body) => store.deliver(body, &delivery, &recipients).await,
             Err(error) => Deliveries {
                 answers: vec![Err(error); recipients.len()],
+                outgoing: None,
                 open: store
                     .deliver(self.cluster.body(&[ONE], b"").await, &delivery, &[])
                     .await

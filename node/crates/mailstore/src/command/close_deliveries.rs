@@ -1,7 +1,7 @@
 //! CloseDeliveries: the clients of these deliveries went on after our `250`, so they know of them; what looks the same
 //! from now on is another message (DESIGN M14).
 
-use mail_model::AccountId;
+use mail_model::{AccountId, Level};
 use minicbor::{Decode, Encode};
 
 use crate::codec;
@@ -9,10 +9,10 @@ use crate::command::GroupCommand;
 use crate::id::{DeliveryId, DeliveryKey};
 use crate::key;
 use crate::limits::{CLOSES_PER_COMMAND, QUEUED_PER_COMMAND};
-use crate::record::QueuedRow;
+use crate::record::{Due, QueuedRow, TakenRow};
 use crate::rejection::Rejection;
 use crate::rows::{Failure, Rows, Work};
-use crate::state::Redelivery;
+use crate::state::{Redelivery, due_row};
 
 /// See the module.
 #[derive(Clone, Debug, PartialEq, Eq, Encode, Decode)]
@@ -55,10 +55,20 @@ pub enum Reach {
     /// It is such another group.
     #[n(2)]
     Source,
+    /// From level 7: the recipient is at another site, and this group has queued the message. The account means nothing.
+    #[n(3)]
+    Elsewhere,
 }
 
 impl GroupCommand for CloseDeliveries {
     type Reply = ();
+
+    fn level(&self) -> Level {
+        match self.deliveries.iter().any(|closed| closed.reach == Reach::Elsewhere) {
+            true => Level::MAIL_OUT,
+            false => Level::FIRST,
+        }
+    }
 
     fn apply(&self, work: &mut Work<'_, '_>) -> Result<(), Failure> {
         if self.deliveries.len() > CLOSES_PER_COMMAND {
@@ -67,6 +77,10 @@ impl GroupCommand for CloseDeliveries {
         for closed in &self.deliveries {
             if closed.reach == Reach::Source {
                 close_queued(work, closed)?;
+                continue;
+            }
+            if closed.reach == Reach::Elsewhere {
+                close_taken(work, closed)?;
                 continue;
             }
             // This alone makes a row where none was.
@@ -93,6 +107,16 @@ fn close_queued(work: &mut Work<'_, '_>, closed: &ClosedDelivery) -> Result<(), 
             let heard_ms = Some(closed.heard_ms);
             work.put(row_key, &QueuedRow { heard_ms, ..row });
         }
+    }
+    Ok(())
+}
+
+/// The client knows that the message is on its way. One that it sent later stays open.
+fn close_taken(work: &mut Work<'_, '_>, closed: &ClosedDelivery) -> Result<(), Failure> {
+    let row: Option<TakenRow> = work.row("taken row", &key::taken(closed.key))?;
+    if let Some(row) = row.filter(|row| row.received_ms <= closed.heard_ms) {
+        work.delete(key::taken(closed.key));
+        work.delete(due_row(row.due_ms, &Due::Taken(closed.key)));
     }
     Ok(())
 }

@@ -8,12 +8,15 @@
 mod advance_recent;
 mod append;
 mod append_to_selected;
+mod change_outbound;
 mod choose_use;
+mod claim_outbound;
 mod close_deliveries;
 mod copy;
 mod create_mailbox;
 mod delete_mailbox;
 mod deliver;
+mod enqueue_outbound;
 mod ensure_account;
 mod erase_account;
 mod expunge;
@@ -24,6 +27,7 @@ mod pop3_quit;
 mod queue;
 mod rename_mailbox;
 mod set_quota;
+mod settle_outbound;
 mod store_flags;
 mod subscribe;
 mod sweep;
@@ -35,12 +39,15 @@ use minicbor::{Decode, Encode};
 pub use advance_recent::{AdvanceRecent, ClaimedRecent};
 pub use append::{AppendItem, AppendMessages, Appended};
 pub use append_to_selected::AppendToSelected;
+pub use change_outbound::{ChangeOutbound, OutboundChange};
 pub use choose_use::{ChooseUse, CreateWithUses};
+pub use claim_outbound::{ClaimOutbound, Claimed, GiveClaimsBack, RenewClaims};
 pub use close_deliveries::{CloseDeliveries, ClosedDelivery, Reach};
 pub use copy::{Copied, CopyMessages, CopyStep};
 pub use create_mailbox::CreateMailbox;
 pub use delete_mailbox::DeleteMailbox;
 pub use deliver::{Deliver, DeliverTo, Delivered, RecipientOutcome, Spanning};
+pub use enqueue_outbound::{EnqueueOutbound, Enqueued, OutgoingTo};
 pub use ensure_account::EnsureAccount;
 pub use erase_account::EraseAccount;
 pub use expunge::{Expunge, Expunged};
@@ -51,12 +58,14 @@ pub use pop3_quit::Pop3Quit;
 pub use queue::{CompleteQueued, Enqueue, EnqueueFor, QueueName, Retry, RetryQueued};
 pub use rename_mailbox::RenameMailbox;
 pub use set_quota::SetQuota;
+pub use settle_outbound::{RecipientResult, SettleOutbound, Settlement, Verdict};
 pub use store_flags::{StoreFlags, StoreMode, Stored};
 pub use subscribe::SetSubscription;
 pub use sweep::{Sweep, Swept};
 pub use upload::{AbortUpload, UploadPiece};
 
 use crate::codec;
+use crate::record::Originator;
 use crate::rejection::Rejection;
 use crate::rows::{Failure, Work};
 
@@ -130,6 +139,8 @@ impl AnyCommand {
             | Self::CreateMailbox(_)
             | Self::CreateWithUses(_)
             | Self::Enqueue(_) => true,
+            // A notice takes the place of the message that it is about.
+            Self::EnqueueOutbound(command) => command.envelope.originator != Originator::Cluster,
             Self::CopyStep(step) => !step.only_to_delete,
             Self::SetSubscription(command) => command.subscribed,
             Self::EnsureAccount(_)
@@ -150,6 +161,11 @@ impl AnyCommand {
             | Self::CompleteQueued(_)
             | Self::GoOn(_)
             | Self::ChooseUse(_)
+            | Self::ClaimOutbound(_)
+            | Self::RenewClaims(_)
+            | Self::GiveClaimsBack(_)
+            | Self::SettleOutbound(_)
+            | Self::ChangeOutbound(_)
             | Self::EraseAccount(_) => false,
         }
     }
@@ -185,4 +201,10 @@ commands! {
     26 ChooseUse
     27 CreateWithUses
     28 AppendToSelected
+    29 EnqueueOutbound
+    30 ClaimOutbound
+    31 RenewClaims
+    32 GiveClaimsBack
+    33 SettleOutbound
+    34 ChangeOutbound
 }

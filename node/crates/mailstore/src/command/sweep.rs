@@ -1,5 +1,5 @@
-//! Sweep: does what log time has made due: idle uploads, kept bodies, tombstones, open deliveries, rows of deleted mailboxes. Proposed by
-//! the node that leads the group; a bounded number of rows each time.
+//! Sweep: does what log time has made due: idle uploads, kept bodies, tombstones, open deliveries, allowances, rows of deleted
+//! mailboxes. Proposed by the node that leads the group; a bounded number of rows each time.
 
 use std::collections::BTreeMap;
 
@@ -13,7 +13,9 @@ use crate::key;
 use crate::limits::{SWEEP_ROWS, UPLOAD_IDLE_MS};
 use crate::record::{Due, UploadRow};
 use crate::rows::{Failure, Rows, Work};
-use crate::state::{AccountWork, credit_kept, drop_kept_body, drop_tombstone, due_row, give_up_upload, sweep_mailbox};
+use crate::state::{
+    AccountWork, credit_kept, drop_kept_body, drop_tombstone, due_row, forget_allowance, give_up_upload, sweep_mailbox,
+};
 
 /// See the module.
 #[derive(Clone, Debug, PartialEq, Eq, Encode, Decode)]
@@ -60,6 +62,8 @@ impl GroupCommand for Sweep {
                 Due::Tombstone(account, mailbox, uid) => drop_tombstone(work, account, mailbox, uid)?,
                 Due::Upload(upload) => sweep_upload(work, upload)?,
                 Due::Delivery(account, delivery) => work.delete(key::delivery(account, delivery)),
+                Due::Taken(delivery) => work.delete(key::taken(delivery)),
+                Due::Allowance(originator) => forget_allowance(work, &originator)?,
                 Due::DeletedMailbox(..) => {}
             }
         }

@@ -173,6 +173,21 @@ impl BodyReader {
         self.left
     }
 
+    /// The first bytes, at most so many.
+    ///
+    /// # Errors
+    /// See [`StoreError`].
+    pub async fn beginning(mut self, bytes_max: usize) -> Result<Vec<u8>, StoreError> {
+        let mut beginning = Vec::new();
+        while beginning.len() < bytes_max
+            && let Some(bytes) = self.next().await?
+        {
+            beginning.extend_from_slice(&bytes);
+        }
+        beginning.truncate(bytes_max);
+        Ok(beginning)
+    }
+
     /// The next bytes; `None` at the end. Cancel safe.
     ///
     /// # Errors

@@ -13,7 +13,7 @@ use futures::stream::{self, StreamExt};
 use mail_model::{AccountId, GroupId};
 
 use super::{Mailstore, StoreError};
-use crate::command::{CloseDeliveries, ClosedDelivery};
+use crate::command::{CloseDeliveries, ClosedDelivery, Reach};
 use crate::id::DeliveryKey;
 use crate::limits::{CLOSE_EVERY, CLOSES_PER_COMMAND, CLOSES_WAITING_MAX, COMMAND_WITHIN};
 
@@ -170,7 +170,8 @@ impl OpenDeliveries {
     /// Leaves those of other accounts open for good: the client was told that they do not have the message, and will
     /// send it again.
     pub fn retain(&mut self, is_told: impl Fn(AccountId) -> bool) {
-        self.deliveries.retain(|(_, closed)| is_told(closed.account));
+        self.deliveries
+            .retain(|(_, closed)| closed.reach == Reach::Elsewhere || is_told(closed.account));
     }
 
     /// The client sent its next command after a reply that took the message. Never waits.

@@ -7,8 +7,8 @@ use std::time::Duration;
 use futures::future::join_all;
 use mail_model::{AccountId, EmailId, GroupId, InternalDate, LogIndex, MailboxId, Uid, UidValidity};
 
-use super::{Body, Mailstore, OpenDeliveries, StoreError};
-use crate::command::{ClosedDelivery, Deliver, DeliverTo, Delivered, Reach, RecipientOutcome, Spanning};
+use super::{Body, Mailstore, OpenDeliveries, Outgoing, StoreError};
+use crate::command::{ClosedDelivery, Deliver, DeliverTo, Delivered, Enqueued, Reach, RecipientOutcome, Spanning};
 use crate::id::{DeliveryId, DeliveryKey, IdSeed};
 use crate::limits::{COMMAND_WITHIN, DIRECT_WITHIN, RECIPIENTS_PER_COMMAND};
 use crate::rejection::Rejection;
@@ -88,11 +88,13 @@ pub struct Delivery {
     /// Whether recipients may be queued whose groups are out of reach: where one reply stands for all of them. Never
     /// without a sender.
     pub may_queue: bool,
+    /// Its recipients at other sites.
+    pub outgoing: Option<Outgoing>,
 }
 
 /// What a message is to all of its recipients when a client sends it again (DESIGN M14): its bytes and its sender. The client's
 /// network and the other recipients may change from one attempt to the next.
-fn look_of(body: &Body, sender: &str) -> blake3::Hasher {
+pub(super) fn look_of(body: &Body, sender: &str) -> blake3::Hasher {
     let mut hasher = blake3::Hasher::new();
     // Behind its length, so that it does not run into what follows.
     hasher
@@ -114,6 +116,8 @@ fn key_of(look: &blake3::Hasher, account: AccountId) -> DeliveryKey {
 pub struct Deliveries {
     /// One answer per recipient, in their order.
     pub answers: Vec<Result<Accepted, StoreError>>,
+    /// One answer for all recipients at other sites, if there are any. `OverQuota` says that too much of the originator is held.
+    pub outgoing: Option<Result<Enqueued, StoreError>>,
     /// To be closed when the client goes on after our reply; dropped when it does not.
     pub open: OpenDeliveries,
 }
@@ -148,7 +152,8 @@ pub(super) struct GroupAttempt<'r> {
 
 impl Mailstore {
     /// Delivers into the INBOXes of the recipients and answers for each, in their order. An account that is named twice
-    /// gets the message once and both names get its answer.
+    /// gets the message once and both names get its answer. Recipients at other sites are queued last. Where one reply stands
+    /// for all, they are queued only if everybody here has the message or will have it.
     pub async fn deliver(&self, body: Body, delivery: &Delivery, recipients: &[DeliverRecipient]) -> Deliveries {
         let groups = by_group(&body, delivery, recipients);
         let may_wait = delivery.may_queue && groups.len() > 1 || recipients.iter().any(|to| !to.has_room);
@@ -156,14 +161,20 @@ impl Mailstore {
             .into_iter()
             .map(|(group, of_group)| self.attempt(&body, delivery, group, of_group, may_wait));
         let mut attempts = join_all(attempts).await;
-        let used = match &delivery.sender {
-            Some(sender) => self.queue_rest(&body, delivery, sender, &mut attempts).await,
-            None => None,
-        };
+        if let Some(sender) = &delivery.sender {
+            self.queue_rest(&body, delivery, sender, &mut attempts).await;
+        }
         let is_left = |attempt: &&GroupAttempt<'_>| attempt.keeps_upload && attempt.stored.is_none();
-        let left = attempts.iter().filter(is_left).map(|attempt| attempt.group);
-        body.give_up(left.filter(|group| Some(*group) != used).collect()).await;
-        let open = self.open_deliveries(delivery, &attempts);
+        let mut left: Vec<_> = attempts.iter().filter(is_left).map(|attempt| attempt.group).collect();
+        let mut open = self.open_deliveries(delivery, &attempts);
+        let mut outgoing = None;
+        if let Some(to_send) = &delivery.outgoing {
+            // Boxed, so that other deliveries need no room for it.
+            let queued = Box::pin(self.queue_outgoing(&body, delivery, to_send, &attempts, &mut open)).await;
+            left.retain(|group| !queued.as_ref().is_ok_and(|(used, _)| used == group));
+            outgoing = Some(queued.map(|(_, enqueued)| enqueued));
+        }
+        body.give_up(left).await;
         let of_attempt = |attempt: GroupAttempt<'_>| {
             let to: Vec<_> = attempt.recipients.iter().map(|keyed| keyed.to.account).collect();
             to.into_iter().zip(attempt.answers)
@@ -174,7 +185,11 @@ impl Mailstore {
             answers.get(&to.account).cloned().unwrap_or_else(unknown)
         };
         let answers = recipients.iter().map(answer).collect();
-        Deliveries { answers, open }
+        Deliveries {
+            answers,
+            outgoing,
+            open,
+        }
     }
 
     async fn attempt<'r>(
@@ -204,7 +219,7 @@ impl Mailstore {
             return attempt;
         }
         // A command that finds all of its recipients served would take the upload along, which the next one needs.
-        let keeps_upload = may_wait || asked > RECIPIENTS_PER_COMMAND;
+        let keeps_upload = may_wait || asked > RECIPIENTS_PER_COMMAND || delivery.outgoing.is_some();
         let spanning = keeps_upload.then_some(Spanning::Direct);
         for chunk in attempt.recipients[..asked].chunks(RECIPIENTS_PER_COMMAND) {
             let stored = attempt.stored;

@@ -2,7 +2,7 @@
 //!
 //! Invariant: nothing is queued unless that settles the whole transaction.
 
-use mail_model::GroupId;
+use mail_model::LogIndex;
 
 use super::deliver::{GroupAttempt, Keyed};
 use super::{Accepted, Body, Delivery, Mailstore, Queued, StoreError};
@@ -17,36 +17,43 @@ fn is_out_of_reach(error: &StoreError) -> bool {
 
 impl Mailstore {
     /// Queues the recipients whose groups are out of reach, or who have no room, in a group that has answered, if that settles the
-    /// whole transaction; their answers say so. Returns the group that has taken them.
+    /// whole transaction; their answers say so.
     pub(super) async fn queue_rest(
         &self,
         body: &Body,
         delivery: &Delivery,
         sender: &str,
         attempts: &mut [GroupAttempt<'_>],
-    ) -> Option<GroupId> {
+    ) {
         if !can_wait(attempts, delivery.may_queue) {
-            return None;
+            return;
         }
-        let mut sources: Vec<_> = attempts.iter().filter(|attempt| attempt.has_answered).collect();
+        let mut sources: Vec<_> = attempts
+            .iter()
+            .enumerate()
+            .filter(|(_, attempt)| attempt.has_answered)
+            .collect();
         // Where the body is stored, nothing has to be sent again.
-        sources.sort_by_key(|attempt| attempt.stored.is_none());
+        sources.sort_by_key(|(_, attempt)| attempt.stored.is_none());
         let waiting: Vec<_> = attempts.iter().flat_map(waiting).collect();
         let mut used = None;
-        for source in sources.into_iter().take(SOURCES_TRIED) {
+        for (at, source) in sources.into_iter().take(SOURCES_TRIED) {
             match self.enqueue(body, delivery, sender, source, &waiting).await {
-                Ok(()) => {
-                    used = Some(source.group);
+                Ok(stored) => {
+                    used = Some((at, stored));
                     break;
                 }
                 Err(error) => tracing::debug!(source = %source.group, %error, "a delivery cannot be queued here"),
             }
         }
-        let (source, delivery) = (used?, delivery.id);
-        accept(attempts, Queued { source, delivery });
-        Some(source)
+        if let Some((at, stored)) = used {
+            attempts[at].stored = stored;
+            let (source, delivery) = (attempts[at].group, delivery.id);
+            accept(attempts, Queued { source, delivery });
+        }
     }
 
+    /// Returns the stored body.
     async fn enqueue(
         &self,
         body: &Body,
@@ -54,7 +61,7 @@ impl Mailstore {
         sender: &str,
         source: &GroupAttempt<'_>,
         waiting: &[(&Keyed<'_>, bool)],
-    ) -> Result<(), StoreError> {
+    ) -> Result<Option<LogIndex>, StoreError> {
         let names: Vec<_> = waiting.iter().filter_map(|(keyed, _)| keyed.name()).collect();
         self.close_before(source.group, &names, ENQUEUE_WITHIN).await?;
         let mut stored = source.stored;
@@ -82,7 +89,7 @@ impl Mailstore {
             let (body, _) = self.run(source.group, command, blob, ENQUEUE_WITHIN).await?;
             stored = stored.or(body);
         }
-        Ok(())
+        Ok(stored)
     }
 }
 

@@ -59,7 +59,7 @@ impl QueuedDelivery {
     }
 }
 
-fn key_of(parts: &[&[u8]]) -> DeliveryKey {
+pub(super) fn key_of(parts: &[&[u8]]) -> DeliveryKey {
     let mut hasher = blake3::Hasher::new();
     for part in parts {
         hasher.update(part);
@@ -212,15 +212,7 @@ impl GroupQueue {
     /// # Errors
     /// See [`StoreError`].
     pub async fn beginning_of(&self, delivery: &QueuedDelivery, bytes_max: usize) -> Result<Vec<u8>, StoreError> {
-        let mut reader = self.body(delivery.row.body).await?;
-        let mut beginning = Vec::new();
-        while beginning.len() < bytes_max
-            && let Some(bytes) = reader.next().await?
-        {
-            beginning.extend_from_slice(&bytes);
-        }
-        beginning.truncate(bytes_max);
-        Ok(beginning)
+        self.body(delivery.row.body).await?.beginning(bytes_max).await
     }
 
     /// Puts deliveries off, each with the group where its account is now.

@@ -13,8 +13,11 @@ use crate::codec;
 use crate::key;
 use crate::limits::{CHECKED_ROWS, FINDINGS_MAX};
 use crate::query::GroupQuery;
-use crate::record::{BodyRow, ErasedRow, HotRow, QueuedRow, TombstoneRow, UploadPieceRow};
+use crate::record::{
+    BodyRow, ErasedRow, HotRow, OutboundMessage, OutboundRow, OutboundSummary, QueuedRow, TombstoneRow, UploadPieceRow,
+};
 use crate::rows::{Failure, Row, Rows, missing};
+use crate::state::outbound_summary;
 
 /// See the module.
 #[derive(Clone, Debug, PartialEq, Eq, Encode, Decode)]
@@ -43,6 +46,7 @@ impl GroupQuery for CheckBodies {
         add_messages(rows, &mut held, &mut report)?;
         add_tombstones(rows, &mut held)?;
         add_queued(rows, &mut held, &mut report)?;
+        add_outbound(rows, &mut held, &mut report)?;
         report.references = held.0.len() as u64;
         let mut pieces = compare_bodies(rows, &held.in_order(), &mut report)?;
         add_uploaded(rows, &mut pieces)?;
@@ -119,6 +123,50 @@ fn add_queued(rows: &impl Rows, held: &mut Held, report: &mut BodiesReport) -> R
     })?;
     if due != deliveries {
         report.find(|| format!("{due} due rows for {deliveries} queued deliveries"));
+    }
+    Ok(())
+}
+
+/// A message for other sites holds its body. Its rows stand in their lanes, and the summary counts them.
+fn add_outbound(rows: &impl Rows, held: &mut Held, report: &mut BodiesReport) -> Result<(), Failure> {
+    let (mut of_messages, mut in_lanes, mut found) = (0, 0, OutboundSummary::default());
+    each(rows, key::outbound_messages(), |_, message| {
+        let message: OutboundMessage = codec::open("outbound message", message)?;
+        held.add(message.body);
+        of_messages += u64::from(message.rows);
+        Ok(())
+    })?;
+    each(rows, key::outbound_rows_from(0), |row_key, row| {
+        let name = key::outbound_name_of(row_key).ok_or_else(|| missing("name of an outbound row"))?;
+        let row: OutboundRow = codec::open("outbound row", row)?;
+        found.rows += 1;
+        found.held += u64::from(row.hold.is_some());
+        found.oldest_ms.get_or_insert(name.queued_ms);
+        if rows.bytes(&key::outbound_message(name))?.is_none() {
+            report.find(|| format!("outbound message {} is not there", name.delivery));
+        }
+        if let Some((lane, due_ms)) = row.place() {
+            found.enter(lane, due_ms);
+            if rows.bytes(&key::lane_entry(lane, due_ms, name))?.is_none() {
+                report.find(|| format!("outbound message {} is never due", name.delivery));
+            }
+        }
+        Ok(())
+    })?;
+    each(rows, key::lanes(), |_, _| {
+        in_lanes += 1;
+        Ok(())
+    })?;
+    if of_messages != found.rows || in_lanes != found.lanes.iter().map(|lane| lane.rows).sum::<u64>() {
+        report.find(|| {
+            format!(
+                "{} outbound rows; messages count {of_messages}, lanes have {in_lanes}",
+                found.rows
+            )
+        });
+    }
+    if !outbound_summary(rows)?.describes(&found) {
+        report.find(|| "the summary of the outbound queue differs from its rows".to_owned());
     }
     Ok(())
 }

@@ -9,6 +9,7 @@ mod due;
 mod hot_page;
 mod list;
 mod maildrop;
+mod outbound;
 mod queue;
 mod select;
 mod sent_room;
@@ -25,6 +26,7 @@ pub use due::GetDue;
 pub use hot_page::{GetHotPage, HotPage};
 pub use list::{ListMailboxes, MailboxInfo, MailboxList};
 pub use maildrop::{GetMaildrop, MaildropItem, MaildropPage};
+pub use outbound::{GetOutbound, GetOutboundSummary, ListOutbound, OutboundEntry};
 pub use queue::{CountQueue, GetBody, GetQueue, QueuePage};
 pub use select::{GetMailbox, MailboxRef, Selected};
 pub use sent_room::HasSentRoom;
@@ -81,5 +83,8 @@ queries! {
     20 GetQueue
     21 GetBody
     22 CountQueue
+    23 GetOutboundSummary
+    24 ListOutbound
+    25 GetOutbound
     30 CheckBodies
 }

@@ -6,10 +6,11 @@
 use mail_model::{AccountId, MailboxId, Uid};
 use minicbor::{Decode, Encode};
 
+use super::Originator;
 use crate::id::{DeliveryKey, UploadId};
 
 /// See the module.
-#[derive(Clone, Copy, Debug, PartialEq, Eq, Encode, Decode)]
+#[derive(Clone, Debug, PartialEq, Eq, Encode, Decode)]
 pub enum Due {
     /// Nobody may fetch the body of an expunged message any more.
     #[n(0)]
@@ -26,4 +27,10 @@ pub enum Due {
     /// The same message again is another message.
     #[n(4)]
     Delivery(#[n(0)] AccountId, #[n(1)] DeliveryKey),
+    /// From level 7: the same for a recipient elsewhere.
+    #[n(5)]
+    Taken(#[n(0)] DeliveryKey),
+    /// From level 7: the day of an allowance is over.
+    #[n(6)]
+    Allowance(#[n(0)] Originator),
 }

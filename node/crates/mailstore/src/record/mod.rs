@@ -3,6 +3,7 @@
 //! Invariants: field numbers are given once and never reused; every row begins with its version.
 
 mod account;
+mod allowance;
 mod amount;
 mod body;
 mod delivery;
@@ -12,13 +13,18 @@ mod kept;
 mod mailbox;
 mod maildrop;
 mod message;
+mod outbound;
+mod outbound_summary;
+pub(crate) mod path;
 mod queued;
 mod remains;
 mod reply;
+mod taken;
 mod tombstone;
 mod upload;
 
 pub use account::AccountRow;
+pub use allowance::{AllowanceRow, Period};
 pub use amount::Amount;
 pub use body::{BodyFacts, BodyRow, Piece, StructureRow};
 pub use delivery::{DeliveryRow, Placement};
@@ -29,8 +35,14 @@ pub use mailbox::{KeywordsRow, MailboxRow};
 pub use maildrop::MaildropRow;
 pub use message::{ColdRow, HotRow, KeywordBits, Pop3Identity};
 pub(crate) use message::{HOT_ROW_BYTES_MAX, HOT_ROW_BYTES_MIN};
+pub use outbound::{
+    Claim, Hold, LastWords, NoticesTo, Originator, OutboundEnvelope, OutboundMessage, OutboundName, OutboundRecipient,
+    OutboundRow, Progress, Purpose,
+};
+pub use outbound_summary::{Lane, LaneSummary, OutboundSummary};
 pub use queued::QueuedRow;
 pub use remains::{BareRow, RemainsRow, UnsweptRow};
 pub use reply::ReplyRow;
+pub use taken::TakenRow;
 pub use tombstone::{KeptRows, TombstoneRow};
 pub use upload::{UploadPieceRow, UploadRow};

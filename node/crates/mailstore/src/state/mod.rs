@@ -1,11 +1,13 @@
 //! What several commands and queries do with rows: accounts and their mailboxes, messages, bodies, keywords, threads.
 
 mod account_work;
+mod allowance;
 mod bodies;
 mod kept;
 mod keywords;
 mod messages;
 mod names;
+mod outbound;
 mod redelivery;
 mod removal;
 mod room;
@@ -18,12 +20,15 @@ mod unswept;
 mod usual_names;
 
 pub(crate) use account_work::{AccountWork, account_row, mailbox_row};
+pub use allowance::Allowance;
+pub(crate) use allowance::{forget_allowance, spend};
 pub use bodies::BodySource;
 pub(crate) use bodies::{StoredBody, adopt, give_up_upload, reference, release};
 pub(crate) use kept::credit_kept;
 pub(crate) use keywords::{keyword_bits, keywords_row, known_bits};
 pub(crate) use messages::{EXPUNGED, NewInstance, hot_row, hot_rows, kept_rows};
 pub(crate) use names::{all_mailboxes, child, find, full_names, name_of};
+pub(crate) use outbound::{OutboundWork, outbound_message, outbound_row, outbound_summary};
 pub(crate) use redelivery::{Attempt, Redelivery};
 pub(crate) use removal::{due_row, erase_some};
 pub(crate) use room::check_counts;

@@ -5,9 +5,11 @@
 #![cfg_attr(not(test), allow(dead_code))]
 
 mod cluster;
+mod outbound;
 mod replica;
 
 pub use cluster::Cluster;
+pub use outbound::{N1, N2, mailbox, outgoing};
 pub(crate) use replica::{MailReplica, Replica};
 pub use replication::testing::Fault;
 

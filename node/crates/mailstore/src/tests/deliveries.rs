@@ -30,6 +30,7 @@ pub(super) fn once() -> Delivery {
         received_ms: 1_790_000_000_000,
         message_id: None,
         may_queue: false,
+        outgoing: None,
     }
 }
 

@@ -23,6 +23,7 @@ async fn send(cluster: &Cluster) -> Vec<Result<Accepted, StoreError>> {
         sender: Some("carl@test.example".to_owned()),
         message_id: None,
         may_queue: false,
+        outgoing: None,
     };
     let recipients = [ANN, BOB].map(|account| DeliverRecipient {
         account,

@@ -163,6 +163,7 @@ async fn deliver(node: &TestNode, prefix: &str, message: &str) {
         sender: None,
         message_id: None,
         may_queue: false,
+        outgoing: None,
     };
     let to = DeliverRecipient {
         account: account.id(),

@@ -28,6 +28,10 @@ const EXCEPTIONS: &[(Occurrence, &str)] = &[
         refused(Machine::Mail, 24),
         "EraseAccount marks accounts that never were, too",
     ),
+    (
+        refused(Machine::Mail, 32),
+        "GiveClaimsBack names nothing that could be missing",
+    ),
 ];
 
 /// Something that a log can hold, by the numbers that the log has.

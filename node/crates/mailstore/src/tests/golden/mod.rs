@@ -26,6 +26,7 @@ mod level_4;
 mod level_5;
 mod level_6_orders;
 mod level_6_public;
+mod level_7_outbound;
 mod limits;
 mod log;
 mod recorder;
@@ -222,6 +223,7 @@ fn every_script_has_its_log() {
     for (name, machine, script) in level_0::SCRIPTS
         .iter()
         .chain(announcements::SCRIPTS)
+        .chain(level_7_outbound::SCRIPTS)
         .chain(level_2::SCRIPTS)
         .chain(every_level::SCRIPTS)
         .chain(level_6_public::SCRIPTS)

@@ -1,0 +1,102 @@
+//! ChangeOutbound: an administrator steers rows of the outbound queue.
+//!
+//! No change ends a claim: an attempt that has begun may still deliver the message.
+
+use mail_model::Level;
+use minicbor::{Decode, Encode};
+
+use crate::command::GroupCommand;
+use crate::limits::OUTBOUND_ROWS_PER_COMMAND;
+use crate::record::{Hold, OutboundName, OutboundRow, Progress};
+use crate::rejection::Rejection;
+use crate::rows::{Failure, Work};
+use crate::state::{OutboundWork, forget_allowance, outbound_message, outbound_row};
+
+/// See the module.
+#[derive(Clone, Debug, PartialEq, Eq, Encode, Decode)]
+pub struct ChangeOutbound {
+    /// What is done.
+    #[n(0)]
+    pub change: OutboundChange,
+    /// To which rows; at most [`OUTBOUND_ROWS_PER_COMMAND`].
+    #[n(1)]
+    pub names: Vec<OutboundName>,
+}
+
+/// What an administrator does to a row.
+#[derive(Clone, Copy, Debug, PartialEq, Eq, Encode, Decode)]
+#[cbor(index_only)]
+pub enum OutboundChange {
+    /// Makes the next attempt due now, unless the row is held.
+    #[n(0)]
+    Retry,
+    /// Stops attempts. A held row is never given up.
+    #[n(1)]
+    Hold,
+    /// Ends a hold. The row has its whole time again. If an allowance held it, its originator begins a new hour and day.
+    #[n(2)]
+    Release,
+    /// Gives up the recipients who wait, and tells the sender.
+    #[n(3)]
+    Bounce,
+    /// Removes the row, and tells nobody.
+    #[n(4)]
+    Remove,
+}
+
+impl GroupCommand for ChangeOutbound {
+    /// For each row, whether it was there and the change applied to it.
+    type Reply = Vec<bool>;
+
+    fn level(&self) -> Level {
+        Level::MAIL_OUT
+    }
+
+    fn apply(&self, work: &mut Work<'_, '_>) -> Result<Vec<bool>, Failure> {
+        if self.names.len() > OUTBOUND_ROWS_PER_COMMAND {
+            return Err(Rejection::Malformed.into());
+        }
+        let now_ms = work.now_ms();
+        let mut queue = OutboundWork::begin(work)?;
+        let mut applied = Vec::with_capacity(self.names.len());
+        for name in &self.names {
+            if self.change == OutboundChange::Release {
+                renew_allowance(queue.work, *name)?;
+            }
+            applied.push(queue.change(*name, |row| self.change.make(row, now_ms))? == Some(true));
+        }
+        queue.finish()?;
+        Ok(applied)
+    }
+}
+
+/// An administrator who releases what an allowance has held vouches for the originator.
+fn renew_allowance(work: &mut Work<'_, '_>, name: OutboundName) -> Result<(), Failure> {
+    match outbound_row(work, name)?.and_then(|row| row.hold) {
+        Some(Hold::HourlyAllowance | Hold::DailyAllowance) => {
+            let originator = outbound_message(work, name)?.envelope.originator;
+            forget_allowance(work, &originator)
+        }
+        Some(Hold::Administrator) | None => Ok(()),
+    }
+}
+
+impl OutboundChange {
+    /// Returns whether it applies to the row.
+    fn make(self, row: &mut OutboundRow, now_ms: u64) -> bool {
+        match self {
+            Self::Retry if row.is_active() => row.attempt_ms = row.attempt_ms.min(now_ms),
+            Self::Hold if row.is_active() => row.hold = Some(Hold::Administrator),
+            Self::Release if row.hold.is_some() => (row.hold, row.attempt_ms, row.since_ms) = (None, now_ms, now_ms),
+            Self::Bounce if row.waiting().next().is_some() => {
+                for to in row.recipients.iter_mut().filter(|to| to.progress.waits()) {
+                    (to.progress, to.owed) = (Progress::Bounced, to.dsn.wanted().failure.then_some(row.notices));
+                }
+                (row.hold, row.notices, row.notice_ms) = (None, row.notices.saturating_add(1), now_ms);
+            }
+            Self::Remove => row.recipients.clear(),
+            Self::Retry | Self::Hold | Self::Release | Self::Bounce => return false,
+        }
+        true
+    }
+}

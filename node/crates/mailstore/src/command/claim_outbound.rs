@@ -1,0 +1,138 @@
+//! Claims on rows of the outbound queue (DESIGN D28): a node takes them, renews them, or gives them all back.
+//!
+//! Invariant: a row has one claim at a time. It gets another only after the end of that one, or after its holder gave it up.
+
+use mail_model::{Level, LogIndex, NodeId};
+use minicbor::{Decode, Encode};
+
+use crate::command::GroupCommand;
+use crate::limits::{CLAIM_MS, OUTBOUND_ROWS_PER_COMMAND};
+use crate::record::{Claim, Lane, OutboundName, OutboundSummary};
+use crate::rejection::Rejection;
+use crate::rows::{Failure, Work};
+use crate::state::OutboundWork;
+
+/// Claims the rows of one lane that are due, the earliest first.
+#[derive(Clone, Copy, Debug, PartialEq, Eq, Encode, Decode)]
+pub struct ClaimOutbound {
+    /// Who claims.
+    #[n(0)]
+    pub node: NodeId,
+    /// From where.
+    #[n(1)]
+    pub lane: Lane,
+    /// The lane is meant for another node, which does not serve it.
+    #[n(2)]
+    pub stands_in: bool,
+    /// The most recipients that the rows may have together; at most [`OUTBOUND_ROWS_PER_COMMAND`].
+    #[n(3)]
+    pub recipients_max: u32,
+}
+
+/// What a node has claimed. The index of the entry names the claims.
+#[derive(Clone, Debug, PartialEq, Eq, Encode, Decode)]
+pub struct Claimed {
+    /// The rows.
+    #[n(0)]
+    pub names: Vec<OutboundName>,
+    /// The queue afterwards.
+    #[n(1)]
+    pub summary: OutboundSummary,
+}
+
+impl GroupCommand for ClaimOutbound {
+    type Reply = Claimed;
+
+    fn level(&self) -> Level {
+        Level::MAIL_OUT
+    }
+
+    fn apply(&self, work: &mut Work<'_, '_>) -> Result<Claimed, Failure> {
+        let mut room = self.recipients_max as usize;
+        if room > OUTBOUND_ROWS_PER_COMMAND {
+            return Err(Rejection::Malformed.into());
+        }
+        let (now_ms, entry) = (work.now_ms(), work.index());
+        let mut queue = OutboundWork::begin(work)?;
+        let names = queue.work_off(self.lane, now_ms, room, |row| {
+            let Some(left) = room.checked_sub(row.recipients.len()) else {
+                return false;
+            };
+            room = left;
+            row.claim = Some(Claim {
+                node: self.node,
+                entry,
+                until_ms: now_ms.saturating_add(CLAIM_MS),
+                purpose: row.purpose(now_ms),
+            });
+            true
+        })?;
+        if !self.stands_in {
+            queue.mark_served(self.lane);
+        }
+        let summary = queue.finish()?;
+        Ok(Claimed { names, summary })
+    }
+}
+
+/// Moves the end of claims.
+#[derive(Clone, Debug, PartialEq, Eq, Encode, Decode)]
+pub struct RenewClaims {
+    /// Rows, each with the entry that granted its claim; at most [`OUTBOUND_ROWS_PER_COMMAND`].
+    #[n(0)]
+    pub claims: Vec<(OutboundName, LogIndex)>,
+}
+
+impl GroupCommand for RenewClaims {
+    /// For each claim, whether it was renewed. It is not if it is lost, or if an administrator has stopped the row.
+    type Reply = Vec<bool>;
+
+    fn level(&self) -> Level {
+        Level::MAIL_OUT
+    }
+
+    fn apply(&self, work: &mut Work<'_, '_>) -> Result<Vec<bool>, Failure> {
+        if self.claims.len() > OUTBOUND_ROWS_PER_COMMAND {
+            return Err(Rejection::Malformed.into());
+        }
+        let until_ms = work.now_ms().saturating_add(CLAIM_MS);
+        let mut queue = OutboundWork::begin(work)?;
+        let mut renewed = Vec::with_capacity(self.claims.len());
+        for (name, entry) in &self.claims {
+            let is_renewed = queue.change(*name, |row| {
+                let is_active = row.is_active();
+                let claim = row.claim.as_mut().filter(|claim| claim.entry == *entry && is_active);
+                claim.map(|claim| claim.until_ms = until_ms).is_some()
+            })?;
+            renewed.push(is_renewed == Some(true));
+        }
+        queue.finish()?;
+        Ok(renewed)
+    }
+}
+
+/// Ends claims of a node that works on none of them: it stops, or has just started.
+#[derive(Clone, Copy, Debug, PartialEq, Eq, Encode, Decode)]
+pub struct GiveClaimsBack {
+    /// The holder.
+    #[n(0)]
+    pub node: NodeId,
+}
+
+impl GroupCommand for GiveClaimsBack {
+    /// Whether the node has further claims.
+    type Reply = bool;
+
+    fn level(&self) -> Level {
+        Level::MAIL_OUT
+    }
+
+    fn apply(&self, work: &mut Work<'_, '_>) -> Result<bool, Failure> {
+        let lane = Lane::ClaimedBy(self.node);
+        let mut queue = OutboundWork::begin(work)?;
+        queue.work_off(lane, u64::MAX, OUTBOUND_ROWS_PER_COMMAND, |row| {
+            row.claim.take().is_some()
+        })?;
+        Ok(queue.finish()?.lane(lane).is_some())
+    }
+}

@@ -1,0 +1,208 @@
+//! EnqueueOutbound: takes a message for all its recipients at other sites, in one entry (DESIGN D28).
+//!
+//! A recipient for whom the same message is taken already is passed over, until its client is known to have heard of that
+//! (DESIGN M14).
+
+use std::collections::HashMap;
+
+use mail_model::{DOMAIN_BYTES_MAX, Host, InternalDate, Level, Mailbox, NodeId, RecipientDsn};
+use minicbor::{Decode, Encode};
+
+use crate::command::GroupCommand;
+use crate::id::{DeliveryId, DeliveryKey};
+use crate::key;
+use crate::limits::{
+    OUTBOUND_PREFIX_BYTES_MAX, OUTBOUND_RECIPIENTS_MAX, OUTBOUND_ROW_RECIPIENTS_MAX, PATH_BYTES_MAX, REDELIVERY_MS,
+};
+use crate::record::path::mailbox;
+use crate::record::{
+    Due, Hold, Originator, OutboundEnvelope, OutboundMessage, OutboundName, OutboundRecipient, OutboundRow, Progress,
+    TakenRow,
+};
+use crate::rejection::{LimitKind, Rejection};
+use crate::rows::{Failure, Rows, Work};
+use crate::state::{Allowance, BodySource, OutboundWork, adopt, due_row, give_up_upload, spend};
+
+/// See the module.
+#[derive(Clone, Debug, PartialEq, Eq, Encode, Decode)]
+pub struct EnqueueOutbound {
+    /// The message without its prefix.
+    #[n(0)]
+    pub source: BodySource,
+    /// The mail transaction.
+    #[n(1)]
+    pub delivery: DeliveryId,
+    /// When the message was received.
+    #[n(2)]
+    pub date: InternalDate,
+    /// When the transaction began, in milliseconds since 1970 by the clock of its front node.
+    #[n(3)]
+    pub received_ms: u64,
+    /// The Message-ID without brackets.
+    #[n(4)]
+    pub message_id: Option<String>,
+    /// What all recipients have in common.
+    #[n(5)]
+    pub envelope: OutboundEnvelope,
+    /// Each with what the same message sent again looks like.
+    #[n(6)]
+    pub recipients: Vec<(OutgoingTo, DeliveryKey)>,
+    /// What it costs its originator, if anything.
+    #[n(7)]
+    pub allowance: Option<Allowance>,
+}
+
+/// One recipient at another site.
+#[derive(Clone, Debug, PartialEq, Eq, Encode, Decode)]
+pub struct OutgoingTo {
+    /// The forward path.
+    #[cbor(n(0), with = "mailbox")]
+    pub mailbox: Mailbox,
+    /// The DSN parameters of RCPT.
+    #[n(1)]
+    pub dsn: RecipientDsn,
+    /// The node that sends to its host; `None` leaves that to any sender.
+    #[n(2)]
+    pub node: Option<NodeId>,
+}
+
+/// What the queue has made of a message.
+#[derive(Clone, Copy, Debug, PartialEq, Eq, Encode, Decode)]
+pub enum Enqueued {
+    /// It leaves as soon as can be.
+    #[n(0)]
+    Leaves,
+    /// It waits for an administrator.
+    #[n(1)]
+    Held(#[n(0)] Hold),
+    /// Earlier transactions have brought it for all these recipients. This is one of them.
+    #[n(2)]
+    Repeated(#[n(0)] DeliveryId),
+}
+
+impl GroupCommand for EnqueueOutbound {
+    type Reply = Enqueued;
+
+    fn level(&self) -> Level {
+        Level::MAIL_OUT
+    }
+
+    fn apply(&self, work: &mut Work<'_, '_>) -> Result<Enqueued, Failure> {
+        self.check()?;
+        let (mut new, mut first) = (Vec::new(), self.delivery);
+        for (to, key) in &self.recipients {
+            match self.take(work, *key)? {
+                Some(earlier) => first = earlier,
+                None => new.push(to),
+            }
+        }
+        if new.is_empty() {
+            if let BodySource::Upload { upload, .. } = self.source {
+                give_up_upload(work, upload)?;
+            }
+            return Ok(Enqueued::Repeated(first));
+        }
+        let name = OutboundName {
+            queued_ms: work.now_ms(),
+            delivery: self.delivery,
+            number: 0,
+        };
+        if work.bytes(&key::outbound_message(name))?.is_some() {
+            return Err(Rejection::Malformed.into());
+        }
+        let hold = match self.allowance {
+            Some(allowance) => spend(work, &self.envelope.originator, allowance)?,
+            None => None,
+        };
+        let rows = rows_for(&new, hold, name.queued_ms);
+        let body = adopt(work, &self.source)?;
+        let message = OutboundMessage {
+            envelope: self.envelope.clone(),
+            body: body.id,
+            bytes: body.facts.size + self.envelope.prefix.len() as u64,
+            date: self.date,
+            message_id: self.message_id.clone(),
+            rows: u16::try_from(rows.len()).map_err(|_| Rejection::Malformed)?,
+        };
+        let mut queue = OutboundWork::begin(work)?;
+        queue.add(name, &message, &rows)?;
+        queue.finish()?;
+        Ok(hold.map_or(Enqueued::Leaves, Enqueued::Held))
+    }
+}
+
+impl EnqueueOutbound {
+    fn check(&self) -> Result<(), Rejection> {
+        let forwarder = match &self.envelope.originator {
+            Originator::Forwarding(name) => Some(name),
+            Originator::Account(_) | Originator::Host(_) | Originator::Cluster => None,
+        };
+        let own = [
+            self.message_id.as_ref(),
+            self.envelope.dsn.envelope_id.as_ref(),
+            forwarder,
+        ];
+        let originals = self.recipients.iter().map(|(to, _)| to.dsn.original.as_ref());
+        let mut texts = originals.chain(own).flatten();
+        let is_legal = |to: &OutgoingTo| match to.mailbox.host() {
+            Host::Domain(domain) => domain.as_str().len() <= DOMAIN_BYTES_MAX,
+            Host::Literal(_) => true,
+        };
+        let are_legal = self.recipients.iter().all(|(to, _)| is_legal(to));
+        if self.recipients.is_empty() || !are_legal || texts.any(|text| text.len() > PATH_BYTES_MAX) {
+            return Err(Rejection::Malformed);
+        }
+        if self.recipients.len() > OUTBOUND_RECIPIENTS_MAX || self.envelope.prefix.len() > OUTBOUND_PREFIX_BYTES_MAX {
+            return Err(Rejection::Limit(LimitKind::Size));
+        }
+        Ok(())
+    }
+
+    /// Remembers one recipient. Returns the transaction that has brought the message for it before, if one has.
+    fn take(&self, work: &mut Work<'_, '_>, key: DeliveryKey) -> Result<Option<DeliveryId>, Failure> {
+        if let Some(row) = work.row::<TakenRow>("taken row", &key::taken(key))? {
+            return Ok(Some(row.delivery));
+        }
+        let row = TakenRow {
+            delivery: self.delivery,
+            received_ms: self.received_ms,
+            due_ms: work.now_ms().saturating_add(REDELIVERY_MS),
+        };
+        work.put(key::taken(key), &row);
+        work.put_bytes(due_row(row.due_ms, &Due::Taken(key)), Vec::new());
+        Ok(None)
+    }
+}
+
+/// One row for each host, in the order in which they are named. A host with many recipients gets several.
+fn rows_for(recipients: &[&OutgoingTo], hold: Option<Hold>, now_ms: u64) -> Vec<OutboundRow> {
+    let mut rows: Vec<OutboundRow> = Vec::new();
+    let mut with_room = HashMap::new();
+    for to in recipients {
+        let at = *with_room.entry(to.mailbox.host()).or_insert(rows.len());
+        if at == rows.len() {
+            rows.push(OutboundRow {
+                recipients: Vec::new(),
+                node: to.node,
+                claim: None,
+                hold,
+                attempts: 0,
+                attempt_ms: now_ms,
+                notice_ms: 0,
+                notices: 0,
+                since_ms: now_ms,
+            });
+        }
+        rows[at].recipients.push(OutboundRecipient {
+            mailbox: to.mailbox.clone(),
+            dsn: to.dsn.clone(),
+            progress: Progress::Waiting,
+            last: None,
+            owed: None,
+        });
+        if rows[at].recipients.len() == OUTBOUND_ROW_RECIPIENTS_MAX {
+            with_room.remove(to.mailbox.host());
+        }
+    }
+    rows
+}

@@ -1,0 +1,162 @@
+//! SettleOutbound: what came of claims. It ends them, and decides when the next attempt is due, when a recipient is given up, and
+//! which notices are owed (RFC 3461, section 5.2).
+//!
+//! Invariant: of a claim that is lost, only facts count: that the far side has taken the message, and that a notice was placed.
+//! So the command may be repeated.
+
+use mail_model::{DOMAIN_BYTES_MAX, Level, LogIndex, NodeId};
+use minicbor::{Decode, Encode};
+
+use crate::command::GroupCommand;
+use crate::limits::{
+    DELAY_TOLD_AFTER_MS, LAST_WORDS_BYTES_MAX, NOTICE_RETRY_MS, OUTBOUND_RETRY_MS_MAX, OUTBOUND_RETRY_MS_MIN,
+    OUTBOUND_ROWS_PER_COMMAND,
+};
+use crate::record::{LastWords, OutboundName, OutboundRow, Progress, Purpose};
+use crate::rejection::Rejection;
+use crate::rows::{Failure, Work};
+use crate::state::OutboundWork;
+
+/// See the module.
+#[derive(Clone, Debug, PartialEq, Eq, Encode, Decode)]
+pub struct SettleOutbound {
+    /// At most [`OUTBOUND_ROWS_PER_COMMAND`]. Rows that are gone are passed over.
+    #[n(0)]
+    pub settlements: Vec<Settlement>,
+}
+
+/// What came of one claim.
+#[derive(Clone, Debug, PartialEq, Eq, Encode, Decode)]
+pub struct Settlement {
+    /// The row.
+    #[n(0)]
+    pub name: OutboundName,
+    /// The entry that granted the claim.
+    #[n(1)]
+    pub claim: LogIndex,
+    /// The node that sends the row from now on; `None` leaves it to any sender.
+    #[n(2)]
+    pub node: Option<NodeId>,
+    /// The numbers of the notices that are placed.
+    #[n(3)]
+    pub told: Vec<u32>,
+    /// How the attempt ended. Empty if none was made.
+    #[n(4)]
+    pub results: Vec<RecipientResult>,
+    /// If none was made: none is due for so many milliseconds.
+    #[n(5)]
+    pub pause_ms: u32,
+}
+
+/// How an attempt ended for one recipient.
+#[derive(Clone, Debug, PartialEq, Eq, Encode, Decode)]
+pub struct RecipientResult {
+    /// Its place in the row.
+    #[n(0)]
+    pub recipient: u16,
+    /// Whether it is done with.
+    #[n(1)]
+    pub verdict: Verdict,
+    /// Why.
+    #[n(2)]
+    pub words: LastWords,
+}
+
+/// Whether a recipient is done with.
+#[derive(Clone, Copy, Debug, PartialEq, Eq, Encode, Decode)]
+pub enum Verdict {
+    /// The far side has taken the message.
+    #[n(0)]
+    Sent {
+        /// Whether it speaks DSN, and so sends the notice of success itself.
+        #[n(0)]
+        far_side_notifies: bool,
+    },
+    /// Try again later.
+    #[n(1)]
+    Deferred,
+    /// Another attempt would end the same way.
+    #[n(2)]
+    Failed,
+}
+
+impl GroupCommand for SettleOutbound {
+    type Reply = ();
+
+    fn level(&self) -> Level {
+        Level::MAIL_OUT
+    }
+
+    fn apply(&self, work: &mut Work<'_, '_>) -> Result<(), Failure> {
+        let fits = |RecipientResult { words, .. }: &RecipientResult| {
+            words.text.len() <= LAST_WORDS_BYTES_MAX
+                && words.remote.as_ref().is_none_or(|name| name.len() <= DOMAIN_BYTES_MAX)
+        };
+        let mut results = self.settlements.iter().flat_map(|settlement| &settlement.results);
+        if self.settlements.len() > OUTBOUND_ROWS_PER_COMMAND || !results.all(fits) {
+            return Err(Rejection::Malformed.into());
+        }
+        let now_ms = work.now_ms();
+        let mut queue = OutboundWork::begin(work)?;
+        for settlement in &self.settlements {
+            queue.change(settlement.name, |row| settlement.settle(row, now_ms))?;
+        }
+        queue.finish().map(drop)
+    }
+}
+
+impl Settlement {
+    fn settle(&self, row: &mut OutboundRow, now_ms: u64) {
+        for to in &mut row.recipients {
+            to.owed = to.owed.filter(|number| !self.told.contains(number));
+        }
+        let Some(claim) = row.claim.take_if(|claim| claim.entry == self.claim) else {
+            let is_sent = |result: &&RecipientResult| matches!(result.verdict, Verdict::Sent { .. });
+            return record(row, self.results.iter().filter(is_sent), false, now_ms);
+        };
+        row.node = self.node;
+        if row.owes_notice() {
+            row.notice_ms = now_ms.saturating_add(NOTICE_RETRY_MS);
+        }
+        if self.results.is_empty() {
+            row.attempt_ms = row.attempt_ms.max(now_ms.saturating_add(self.pause_ms.into()));
+            return;
+        }
+        let is_last = claim.purpose == Purpose::LastAttempt && row.hold.is_none();
+        record(row, self.results.iter(), is_last, now_ms);
+        row.attempt_ms = now_ms.saturating_add(pause_ms(row.attempts));
+        row.attempts = row.attempts.saturating_add(1);
+    }
+}
+
+/// Moves recipients on. One new notice tells of all whose sender wants to know.
+fn record<'r>(row: &mut OutboundRow, results: impl Iterator<Item = &'r RecipientResult>, is_last: bool, now_ms: u64) {
+    let (age_ms, notice) = (now_ms.saturating_sub(row.since_ms), row.notices);
+    for result in results {
+        let to = row.recipients.get_mut(usize::from(result.recipient));
+        let Some(to) = to.filter(|to| to.progress.waits()) else {
+            continue;
+        };
+        let wanted = to.dsn.wanted();
+        let (progress, is_told) = match result.verdict {
+            Verdict::Sent { far_side_notifies } => (Progress::Sent, wanted.success && !far_side_notifies),
+            Verdict::Failed => (Progress::Refused, wanted.failure),
+            Verdict::Deferred if is_last => (Progress::Expired, wanted.failure),
+            Verdict::Deferred if age_ms >= DELAY_TOLD_AFTER_MS => (Progress::Delayed, wanted.delay),
+            Verdict::Deferred => (to.progress, false),
+        };
+        to.last = Some(result.words.clone());
+        if progress != to.progress {
+            (to.progress, to.owed) = (progress, is_told.then_some(notice));
+            if is_told {
+                (row.notices, row.notice_ms) = (notice.saturating_add(1), now_ms);
+            }
+        }
+    }
+}
+
+/// How long a row waits, in milliseconds, if so many attempts came before the one that has just failed.
+fn pause_ms(attempts: u32) -> u64 {
+    let doubled = OUTBOUND_RETRY_MS_MIN.saturating_mul(2_u64.saturating_pow(attempts));
+    doubled.min(OUTBOUND_RETRY_MS_MAX)
+}

@@ -1,0 +1,243 @@
+//! The outbound queue of one group, for workers and administrators. `docs/developer/outbound.md` has the states.
+//!
+//! Must not know: which node should send what, how a message is sent, and what a notice says.
+
+use std::sync::Arc;
+use std::sync::atomic::{AtomicU64, Ordering};
+
+use bytes::Bytes;
+use mail_model::{GroupId, Level, LogIndex, NodeId};
+use replication::{Feed, FeedEvent, Token};
+
+use super::queued::key_of;
+use super::{BodyReader, Mailstore, StoreError};
+use crate::codec;
+use crate::command::{
+    ChangeOutbound, ClaimOutbound, GiveClaimsBack, GroupCommand, OutboundChange, RenewClaims, SettleOutbound,
+    Settlement,
+};
+use crate::event::OUTBOUND_TOPIC;
+use crate::id::DeliveryKey;
+use crate::limits::{ALLOWANCE_DAY_MS, DIRECT_WITHIN, OUTBOUND_ROWS_PER_COMMAND, READ_WITHIN};
+use crate::query::{GetBody, GetOutbound, GetOutboundSummary, GroupQuery, ListOutbound, OutboundEntry};
+use crate::record::{OutboundName, OutboundSummary};
+
+/// See the module. Each read shows what this handle and its clones have done before.
+#[derive(Clone)]
+pub struct OutboundQueue {
+    store: Mailstore,
+    group: GroupId,
+    seen: Arc<AtomicU64>,
+}
+
+/// The summary of a queue, kept up to date without polling.
+pub struct OutboundFeed {
+    feed: Feed,
+    /// The entry that the summary reflects.
+    as_of: Token,
+    summary: OutboundSummary,
+}
+
+impl Mailstore {
+    /// The outbound queue of a group.
+    #[must_use]
+    pub fn outbound(&self, group: GroupId) -> OutboundQueue {
+        let (store, seen) = (self.clone(), Arc::default());
+        OutboundQueue { store, group, seen }
+    }
+
+    /// The groups that are known here to have an outbound queue, ascending.
+    #[must_use]
+    pub fn outbound_groups(&self) -> Vec<GroupId> {
+        let mut groups = self.client().mail_groups();
+        groups.retain(|group| self.client().level(*group) >= Level::MAIL_OUT);
+        groups
+    }
+}
+
+impl OutboundQueue {
+    /// The group that holds it.
+    #[must_use]
+    pub fn group(&self) -> GroupId {
+        self.group
+    }
+
+    /// Whether this node leads that group now.
+    #[must_use]
+    pub fn is_led_here(&self) -> bool {
+        self.store.client().leads(self.group)
+    }
+
+    /// Later reads show all that the group has committed by now.
+    ///
+    /// # Errors
+    /// See [`StoreError`].
+    pub async fn catch_up(&self) -> Result<(), StoreError> {
+        let latest = self.store.client().read_index(self.group, READ_WITHIN).await?;
+        self.seen.fetch_max(latest.0, Ordering::AcqRel);
+        Ok(())
+    }
+
+    /// Depth, age and lanes, as the nearest replica has them. It reads one row.
+    ///
+    /// # Errors
+    /// See [`StoreError`].
+    pub async fn summary(&self) -> Result<OutboundSummary, StoreError> {
+        Ok(self.ask(GetOutboundSummary).await?.0)
+    }
+
+    /// Follows the summary from now on. It begins with all that the group has committed.
+    ///
+    /// # Errors
+    /// See [`StoreError`].
+    pub async fn follow(&self) -> Result<OutboundFeed, StoreError> {
+        let feed = self.store.client().subscribe(self.group, OUTBOUND_TOPIC);
+        self.catch_up().await?;
+        let (summary, as_of) = self.ask(GetOutboundSummary).await?;
+        Ok(OutboundFeed { feed, as_of, summary })
+    }
+
+    /// Reads the summary anew, after [`OutboundFeed::changed`] has found a gap.
+    ///
+    /// # Errors
+    /// See [`StoreError`].
+    pub async fn refresh(&self, feed: &mut OutboundFeed) -> Result<(), StoreError> {
+        (feed.summary, feed.as_of) = self.ask(GetOutboundSummary).await?;
+        Ok(())
+    }
+
+    /// A page of the queue, the oldest first, behind `after` if that is given. The last page is empty.
+    ///
+    /// # Errors
+    /// See [`StoreError`].
+    pub async fn page(&self, after: Option<OutboundName>) -> Result<Vec<OutboundEntry>, StoreError> {
+        Ok(self.ask(ListOutbound { after }).await?.0)
+    }
+
+    /// Changes rows for an administrator; a page is one entry. Says for each row whether the change applied to it.
+    ///
+    /// # Errors
+    /// See [`StoreError`]. Earlier rows may be changed.
+    pub async fn change(&self, change: OutboundChange, names: &[OutboundName]) -> Result<Vec<bool>, StoreError> {
+        let mut applied = Vec::with_capacity(names.len());
+        for names in names.chunks(OUTBOUND_ROWS_PER_COMMAND).map(<[_]>::to_vec) {
+            applied.extend(self.run(ChangeOutbound { change, names }).await?.0);
+        }
+        Ok(applied)
+    }
+
+    /// Claims rows that are due. Returns the entry that granted the claims, and the rows. `feed` shows the queue afterwards.
+    ///
+    /// # Errors
+    /// See [`StoreError`]. Rows may be claimed all the same.
+    pub async fn claim(
+        &self,
+        claim: ClaimOutbound,
+        feed: &mut OutboundFeed,
+    ) -> Result<(LogIndex, Vec<OutboundEntry>), StoreError> {
+        let (claimed, token) = self.run(claim).await?;
+        feed.take(token, claimed.summary);
+        let (entry, mut names) = (LogIndex(token.0), claimed.names);
+        let mut entries = Vec::with_capacity(names.len());
+        while !names.is_empty() {
+            let (page, _) = self.ask(GetOutbound { names: names.clone() }).await?;
+            names.drain(..page.len().clamp(1, names.len()));
+            entries.extend(page.into_iter().flatten());
+        }
+        entries.retain(|found| found.row.claim.is_some_and(|claim| claim.entry == entry));
+        Ok((entry, entries))
+    }
+
+    /// Renews at most [`OUTBOUND_ROWS_PER_COMMAND`] claims. Says for each whether it was renewed.
+    ///
+    /// # Errors
+    /// See [`StoreError`].
+    pub async fn renew(&self, claims: Vec<(OutboundName, LogIndex)>) -> Result<Vec<bool>, StoreError> {
+        Ok(self.run(RenewClaims { claims }).await?.0)
+    }
+
+    /// Ends claims whose rows have at most [`OUTBOUND_ROWS_PER_COMMAND`] recipients together. May be repeated.
+    ///
+    /// # Errors
+    /// See [`StoreError`].
+    pub async fn settle(&self, settlements: Vec<Settlement>) -> Result<(), StoreError> {
+        self.run(SettleOutbound { settlements }).await.map(drop)
+    }
+
+    /// Ends all claims of a node, which must not work on any of them.
+    ///
+    /// # Errors
+    /// See [`StoreError`].
+    pub async fn give_back(&self, node: NodeId) -> Result<(), StoreError> {
+        while self.run(GiveClaimsBack { node }).await?.0 {}
+        Ok(())
+    }
+
+    /// The bytes of a message: `prefix`, then the body.
+    ///
+    /// # Errors
+    /// See [`StoreError`].
+    pub async fn read(&self, prefix: Bytes, body: LogIndex) -> Result<BodyReader, StoreError> {
+        let (row, _) = self.ask(GetBody { body }).await?;
+        Ok(self.store.read_body(self.group, prefix, &row, None, 0..u64::MAX))
+    }
+
+    async fn run<C: GroupCommand>(&self, command: C) -> Result<(C::Reply, Token), StoreError> {
+        let (reply, token) = self.store.run(self.group, command, None, DIRECT_WITHIN).await?;
+        self.seen.fetch_max(token.0, Ordering::AcqRel);
+        Ok((reply, token))
+    }
+
+    async fn ask<Q: GroupQuery>(&self, query: Q) -> Result<(Q::Reply, Token), StoreError> {
+        let seen = Token(self.seen.load(Ordering::Acquire));
+        self.store.ask(self.group, seen, query).await
+    }
+}
+
+impl OutboundFeed {
+    /// The latest summary that has come.
+    #[must_use]
+    pub fn summary(&self) -> &OutboundSummary {
+        &self.summary
+    }
+
+    /// Waits for news, and takes all that has come. Returns whether that had no gap. Cancel safe.
+    pub async fn changed(&mut self) -> bool {
+        let Some(first) = self.feed.next().await else {
+            // The node shuts down.
+            return std::future::pending().await;
+        };
+        let mut last = first;
+        while let Some(next) = self.feed.try_next() {
+            last = next;
+        }
+        // Each event has the whole summary, so only a gap at the end counts.
+        let FeedEvent::Event { token, event } = last else {
+            return false;
+        };
+        let summary = codec::open("outbound summary", &event);
+        summary.map(|summary| self.take(token, summary)).is_ok()
+    }
+
+    fn take(&mut self, as_of: Token, summary: OutboundSummary) {
+        if as_of >= self.as_of {
+            (self.as_of, self.summary) = (as_of, summary);
+        }
+    }
+}
+
+impl OutboundEntry {
+    /// The key of one notice about its message. `mark` tells the notices about one message apart.
+    #[must_use]
+    pub fn notice_key(&self, mark: &str) -> DeliveryKey {
+        let queued = self.name.queued_ms.to_be_bytes();
+        key_of(&[b"outbound", &queued, &self.name.delivery.0, mark.as_bytes()])
+    }
+
+    /// The key of one notice for all that its originator has queued on the same day.
+    #[must_use]
+    pub fn daily_key(&self) -> DeliveryKey {
+        let day = (self.name.queued_ms / ALLOWANCE_DAY_MS).to_be_bytes();
+        key_of(&[b"outbound daily", &day, &codec::seal(&self.message.envelope.originator)])
+    }
+}

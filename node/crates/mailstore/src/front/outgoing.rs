@@ -1,0 +1,155 @@
+//! The way into the outbound queue (DESIGN D28). `outbound` has the way out.
+
+use std::time::Duration;
+
+use mail_model::{AccountId, GroupId, LogIndex};
+
+use super::deliver::{GroupAttempt, look_of};
+use super::queued::key_of;
+use super::{Body, Delivery, Mailstore, OpenDeliveries, OwnMessage, StoreError};
+use crate::command::{ClosedDelivery, EnqueueOutbound, Enqueued, OutgoingTo, Reach};
+use crate::id::{DeliveryId, DeliveryKey};
+use crate::limits::{DIRECT_WITHIN, ENQUEUE_WITHIN, PATH_BYTES_MAX};
+use crate::record::OutboundEnvelope;
+use crate::state::Allowance;
+
+/// Stands for recipients elsewhere, where closings name an account.
+const NO_ACCOUNT: AccountId = AccountId(0);
+
+/// The part of a transaction that is for other sites.
+#[derive(Clone, Debug)]
+pub struct Outgoing {
+    /// The group that queues it and counts its allowance: always the same for one originator. The body is written for it.
+    pub group: GroupId,
+    /// What all recipients have in common.
+    pub envelope: OutboundEnvelope,
+    /// At least one, at most [`crate::limits::OUTBOUND_RECIPIENTS_MAX`]. One that is named twice gets the message once.
+    pub recipients: Vec<OutgoingTo>,
+    /// What it costs its originator, if anything.
+    pub allowance: Option<Allowance>,
+}
+
+impl Outgoing {
+    /// What the message is to each recipient when a client sends it again (DESIGN M14).
+    fn keys(&self, body: &Body, delivery: &Delivery) -> Vec<DeliveryKey> {
+        let look = look_of(body, delivery.sender.as_deref().unwrap_or_default());
+        let key = |to: &OutgoingTo| {
+            let (mut key, mut hasher) = ([0; 16], look.clone());
+            let path = format!("elsewhere <{}>", to.mailbox);
+            hasher.update(path.as_bytes()).finalize_xof().fill(&mut key);
+            DeliveryKey(key)
+        };
+        self.recipients.iter().map(key).collect()
+    }
+}
+
+impl Mailstore {
+    /// Queues the recipients elsewhere, after those here have had their `attempts`. Returns the group that has taken them.
+    pub(super) async fn queue_outgoing(
+        &self,
+        body: &Body,
+        delivery: &Delivery,
+        outgoing: &Outgoing,
+        attempts: &[GroupAttempt<'_>],
+        open: &mut OpenDeliveries,
+    ) -> Result<(GroupId, Enqueued), StoreError> {
+        let all_have_it = attempts.iter().flat_map(|attempt| &attempt.answers).all(Result::is_ok);
+        // With one reply for all, the client hears of a failure. It may never send again, or send something else.
+        if delivery.may_queue && !all_have_it {
+            return Err(StoreError::Unavailable(
+                "recipients here have to get it first".to_owned(),
+            ));
+        }
+        let keys = outgoing.keys(body, delivery);
+        let enqueue = |group, within| {
+            let attempt = attempts.iter().find(|attempt| attempt.group == group);
+            let stored = attempt.and_then(|attempt| attempt.stored);
+            self.enqueue_outbound(group, (body, stored), delivery, (outgoing, &keys), within)
+        };
+        let (group, enqueued) = match enqueue(outgoing.group, DIRECT_WITHIN).await {
+            Ok(enqueued) => (outgoing.group, enqueued),
+            Err(error @ (StoreError::Unavailable(_) | StoreError::Uncertain(_) | StoreError::NoSpace(_))) => {
+                let other = self
+                    .stand_in(outgoing.group, body, attempts)
+                    .ok_or_else(|| error.clone())?;
+                (other, enqueue(other, ENQUEUE_WITHIN).await.map_err(|_| error)?)
+            }
+            Err(error) => return Err(error),
+        };
+        // A client that is told of any failure sends again, perhaps to an alias that also leads elsewhere.
+        for key in keys.into_iter().filter(|_| all_have_it) {
+            let closed = ClosedDelivery {
+                account: NO_ACCOUNT,
+                key,
+                delivery: delivery.id,
+                reach: Reach::Elsewhere,
+                heard_ms: delivery.received_ms,
+            };
+            open.add(group, closed);
+        }
+        Ok((group, enqueued))
+    }
+
+    /// A group that can have the body, and probably has a majority: it has just answered, or this node leads it.
+    fn stand_in(&self, failed: GroupId, body: &Body, attempts: &[GroupAttempt<'_>]) -> Option<GroupId> {
+        let answered = attempts.iter().filter(|attempt| attempt.has_answered);
+        let likely = answered.map(|attempt| attempt.group).chain(self.led_groups());
+        let mut groups = likely.chain(self.client().mail_groups());
+        groups.find(|group| *group != failed && body.source(*group).is_ok())
+    }
+
+    async fn enqueue_outbound(
+        &self,
+        group: GroupId,
+        (body, stored): (&Body, Option<LogIndex>),
+        delivery: &Delivery,
+        (outgoing, keys): (&Outgoing, &[DeliveryKey]),
+        within: Duration,
+    ) -> Result<Enqueued, StoreError> {
+        let names: Vec<_> = keys.iter().map(|key| (NO_ACCOUNT, *key)).collect();
+        self.close_before(group, &names, within).await?;
+        let (source, blob) = body.source_or(stored, group)?;
+        let command = EnqueueOutbound {
+            source,
+            delivery: delivery.id,
+            date: delivery.date,
+            received_ms: delivery.received_ms,
+            message_id: delivery.message_id.clone().filter(|id| id.len() <= PATH_BYTES_MAX),
+            envelope: outgoing.envelope.clone(),
+            recipients: outgoing.recipients.iter().cloned().zip(keys.iter().copied()).collect(),
+            allowance: outgoing.allowance,
+        };
+        Ok(self.run(group, command, blob, within).await?.0)
+    }
+
+    /// Queues a message of our own for recipients elsewhere. Sent again to the same group under the same key, it leaves once.
+    ///
+    /// # Errors
+    /// See [`StoreError`].
+    pub async fn send_own(
+        &self,
+        group: GroupId,
+        message: &OwnMessage<'_>,
+        envelope: OutboundEnvelope,
+        recipients: Vec<OutgoingTo>,
+    ) -> Result<(), StoreError> {
+        let mut writer = self.body_writer([group]);
+        writer.push(message.bytes).await?;
+        let (source, blob) = writer.finish().await?.source(group)?;
+        let keyed = |to: OutgoingTo| {
+            let key = key_of(&[&message.key.0, to.mailbox.to_string().as_bytes()]);
+            (to, key)
+        };
+        let command = EnqueueOutbound {
+            source,
+            delivery: DeliveryId(message.key.0),
+            date: message.date,
+            received_ms: 0,
+            message_id: None,
+            envelope,
+            recipients: recipients.into_iter().map(keyed).collect(),
+            allowance: None,
+        };
+        self.run(group, command, blob, DIRECT_WITHIN).await.map(drop)
+    }
+}

@@ -1,0 +1,110 @@
+//! The outbound queue as its workers and administrators see it.
+
+use mail_model::Level;
+use minicbor::{Decode, Encode};
+
+use crate::codec;
+use crate::key;
+use crate::limits::{DETAILS_BYTES, OUTBOUND_ROWS_PER_COMMAND, QUEUE_PAGE};
+use crate::query::GroupQuery;
+use crate::record::{OutboundMessage, OutboundName, OutboundRow, OutboundSummary};
+use crate::rejection::Rejection;
+use crate::rows::{Failure, Rows, missing};
+use crate::state::outbound_summary;
+
+/// One row with its message.
+#[derive(Clone, Debug, PartialEq, Eq, Encode, Decode)]
+pub struct OutboundEntry {
+    /// Its name in its group.
+    #[n(0)]
+    pub name: OutboundName,
+    /// What it shares with the rows for other hosts.
+    #[n(1)]
+    pub message: OutboundMessage,
+    /// Recipients, attempts, claim and hold.
+    #[n(2)]
+    pub row: OutboundRow,
+}
+
+/// Depth, age and lanes. It reads one row.
+#[derive(Clone, Debug, PartialEq, Eq, Encode, Decode)]
+pub struct GetOutboundSummary;
+
+impl GroupQuery for GetOutboundSummary {
+    type Reply = OutboundSummary;
+
+    fn run(&self, rows: &impl Rows, _: Level) -> Result<OutboundSummary, Failure> {
+        outbound_summary(rows)
+    }
+}
+
+/// A page of the queue, the oldest first. The last page is empty.
+#[derive(Clone, Debug, PartialEq, Eq, Encode, Decode)]
+pub struct ListOutbound {
+    /// Behind this row, which may be gone.
+    #[n(0)]
+    pub after: Option<OutboundName>,
+}
+
+impl GroupQuery for ListOutbound {
+    type Reply = Vec<OutboundEntry>;
+
+    fn run(&self, rows: &impl Rows, _: Level) -> Result<Vec<OutboundEntry>, Failure> {
+        let Some(oldest_ms) = outbound_summary(rows)?.oldest_ms else {
+            return Ok(Vec::new());
+        };
+        let mut range = key::outbound_rows_from(oldest_ms);
+        if let Some(after) = self.after {
+            range.from = range.from.max([key::outbound_row(after), vec![0]].concat());
+        }
+        let (mut page, mut bytes) = (Vec::new(), 0);
+        for (key, row) in rows.rows(&range, QUEUE_PAGE)? {
+            let name = key::outbound_name_of(&key).ok_or_else(|| missing("name of an outbound row"))?;
+            page.push(entry(rows, name, &row, &mut bytes)?);
+            if bytes >= DETAILS_BYTES {
+                break;
+            }
+        }
+        Ok(page)
+    }
+}
+
+/// Rows by their names.
+#[derive(Clone, Debug, PartialEq, Eq, Encode, Decode)]
+pub struct GetOutbound {
+    /// At most [`OUTBOUND_ROWS_PER_COMMAND`].
+    #[n(0)]
+    pub names: Vec<OutboundName>,
+}
+
+impl GroupQuery for GetOutbound {
+    /// One for each of the first names, at least for one; `None` for a row that is gone.
+    type Reply = Vec<Option<OutboundEntry>>;
+
+    fn run(&self, rows: &impl Rows, _: Level) -> Result<Self::Reply, Failure> {
+        if self.names.len() > OUTBOUND_ROWS_PER_COMMAND {
+            return Err(Rejection::Malformed.into());
+        }
+        let (mut page, mut bytes) = (Vec::new(), 0);
+        for name in &self.names {
+            let row = rows.bytes(&key::outbound_row(*name))?;
+            page.push(row.map(|row| entry(rows, *name, &row, &mut bytes)).transpose()?);
+            if bytes >= DETAILS_BYTES {
+                break;
+            }
+        }
+        Ok(page)
+    }
+}
+
+/// Adds the size of the entry to `bytes`.
+fn entry(rows: &impl Rows, name: OutboundName, row: &[u8], bytes: &mut usize) -> Result<OutboundEntry, Failure> {
+    let message = rows.bytes(&key::outbound_message(name))?;
+    let message = message.ok_or_else(|| missing("outbound message"))?;
+    *bytes += row.len() + message.len();
+    Ok(OutboundEntry {
+        name,
+        message: codec::open("outbound message", &message)?,
+        row: codec::open("outbound row", row)?,
+    })
+}

@@ -1,0 +1,303 @@
+//! A message on its way to other sites (DESIGN D28). `docs/developer/outbound.md` has its states. Times are log time, in
+//! milliseconds since 1970.
+//!
+//! Invariants
+//! - A message has one [`OutboundMessage`], which holds one reference to the body, and an [`OutboundRow`] for each host.
+//! - A row stays while a recipient waits, or its sender is owed a notice. The message goes with its last row.
+
+use std::net::IpAddr;
+
+use mail_model::{
+    AccountId, InternalDate, LogIndex, Mailbox, MessageDsn, NodeId, RecipientDsn, ReversePath, StatusCode,
+};
+use minicbor::{Decode, Encode};
+
+use super::Lane;
+use super::path::{mailbox, reverse_path};
+use crate::id::DeliveryId;
+use crate::limits::QUEUED_MS;
+
+/// Names one [`OutboundRow`] in its group. Names sort by age.
+#[derive(Clone, Copy, Debug, PartialEq, Eq, PartialOrd, Ord, Hash, Encode, Decode)]
+pub struct OutboundName {
+    /// When the message was queued.
+    #[n(0)]
+    pub queued_ms: u64,
+    /// Its mail transaction.
+    #[n(1)]
+    pub delivery: DeliveryId,
+    /// Counts the rows of the message, from 0.
+    #[n(2)]
+    pub number: u16,
+}
+
+/// Who has a message sent.
+#[derive(Clone, Debug, PartialEq, Eq, Encode, Decode)]
+pub enum Originator {
+    /// Somebody who has logged in.
+    #[n(0)]
+    Account(#[n(0)] AccountId),
+    /// A host that may relay without a log-in.
+    #[n(1)]
+    Host(#[n(0)] IpAddr),
+    /// An address or domain here that forwards the mail of strangers.
+    #[n(2)]
+    Forwarding(#[n(0)] String),
+    /// The cluster itself: the message is a notice.
+    #[n(3)]
+    Cluster,
+}
+
+/// Who hears what becomes of a message.
+#[derive(Clone, Debug, PartialEq, Eq, Encode, Decode)]
+pub enum NoticesTo {
+    /// Nobody: it came from `<>`.
+    #[n(0)]
+    Nobody,
+    /// A sender whom we believe, here or elsewhere.
+    #[n(1)]
+    Known(#[cbor(n(0), with = "mailbox")] Mailbox),
+    /// A sender who may be forged. No notice leaves the cluster for it.
+    #[n(2)]
+    Unproven(#[cbor(n(0), with = "mailbox")] Mailbox),
+}
+
+/// What all recipients of a message have in common.
+#[derive(Clone, Debug, PartialEq, Eq, Encode, Decode)]
+pub struct OutboundEnvelope {
+    /// The reverse path with which it leaves.
+    #[cbor(n(0), with = "reverse_path")]
+    pub sender: ReversePath,
+    /// The DSN parameters of MAIL.
+    #[n(1)]
+    pub dsn: MessageDsn,
+    /// Whether it came with the parameter SMTPUTF8.
+    #[n(2)]
+    pub is_utf8: bool,
+    /// Signatures and trace headers: whole lines with CRLF.
+    #[cbor(n(3), with = "minicbor::bytes")]
+    pub prefix: Vec<u8>,
+    /// Who has it sent.
+    #[n(4)]
+    pub originator: Originator,
+    /// Who hears what becomes of it.
+    #[n(5)]
+    pub notices_to: NoticesTo,
+}
+
+/// What the rows of a message share.
+#[derive(Clone, Debug, PartialEq, Eq, Encode, Decode)]
+pub struct OutboundMessage {
+    /// Sender, prefix and the like.
+    #[n(0)]
+    pub envelope: OutboundEnvelope,
+    /// The message without its prefix.
+    #[n(1)]
+    pub body: LogIndex,
+    /// Bytes of prefix and body.
+    #[n(2)]
+    pub bytes: u64,
+    /// When it was received.
+    #[n(3)]
+    pub date: InternalDate,
+    /// The Message-ID without brackets.
+    #[n(4)]
+    pub message_id: Option<String>,
+    /// How many rows it still has.
+    #[n(5)]
+    pub rows: u16,
+}
+
+/// One message for one host.
+#[derive(Clone, Debug, PartialEq, Eq, Encode, Decode)]
+pub struct OutboundRow {
+    /// At least one. All have the same host after the `@`.
+    #[n(0)]
+    pub recipients: Vec<OutboundRecipient>,
+    /// The node that sends it, so that retries come from one address; `None` while it waits for any sender.
+    #[n(1)]
+    pub node: Option<NodeId>,
+    /// Who works on it now.
+    #[n(2)]
+    pub claim: Option<Claim>,
+    /// Why no attempt is made.
+    #[n(3)]
+    pub hold: Option<Hold>,
+    /// Attempts so far.
+    #[n(4)]
+    pub attempts: u32,
+    /// When the next attempt is due.
+    #[n(5)]
+    pub attempt_ms: u64,
+    /// When notices that are owed are due.
+    #[n(6)]
+    pub notice_ms: u64,
+    /// How many notices it has given rise to.
+    #[n(7)]
+    pub notices: u32,
+    /// When it was queued or last released. The time until it is given up counts from then.
+    #[n(8)]
+    pub since_ms: u64,
+}
+
+/// The right of one node to work on a row.
+#[derive(Clone, Copy, Debug, PartialEq, Eq, Encode, Decode)]
+pub struct Claim {
+    /// The holder.
+    #[n(0)]
+    pub node: NodeId,
+    /// The entry that granted it. It tells claims apart.
+    #[n(1)]
+    pub entry: LogIndex,
+    /// From when on another claim may be granted.
+    #[n(2)]
+    pub until_ms: u64,
+    /// What was due when it was granted.
+    #[n(3)]
+    pub purpose: Purpose,
+}
+
+/// What the holder of a claim has to do. It always places the notices that are owed.
+#[derive(Clone, Copy, Debug, PartialEq, Eq, Encode, Decode)]
+#[cbor(index_only)]
+pub enum Purpose {
+    /// Nothing else.
+    #[n(0)]
+    Notices,
+    /// An attempt.
+    #[n(1)]
+    Attempt,
+    /// An attempt after which the recipients are given up.
+    #[n(2)]
+    LastAttempt,
+}
+
+/// Why a row waits for an administrator.
+#[derive(Clone, Copy, Debug, PartialEq, Eq, Encode, Decode)]
+#[cbor(index_only)]
+pub enum Hold {
+    /// An administrator has said so.
+    #[n(0)]
+    Administrator,
+    /// Its originator had used up the allowance for an hour.
+    #[n(1)]
+    HourlyAllowance,
+    /// The same for a day.
+    #[n(2)]
+    DailyAllowance,
+}
+
+/// One recipient at another site.
+#[derive(Clone, Debug, PartialEq, Eq, Encode, Decode)]
+pub struct OutboundRecipient {
+    /// The forward path.
+    #[cbor(n(0), with = "mailbox")]
+    pub mailbox: Mailbox,
+    /// The DSN parameters of RCPT.
+    #[n(1)]
+    pub dsn: RecipientDsn,
+    /// How far it has come.
+    #[n(2)]
+    pub progress: Progress,
+    /// How the last attempt ended.
+    #[n(3)]
+    pub last: Option<LastWords>,
+    /// The number of the notice that has to tell the sender of its progress.
+    #[n(4)]
+    pub owed: Option<u32>,
+}
+
+/// How far a recipient has come. It never goes back.
+#[derive(Clone, Copy, Debug, PartialEq, Eq, Encode, Decode)]
+#[cbor(index_only)]
+pub enum Progress {
+    /// It waits for an attempt.
+    #[n(0)]
+    Waiting,
+    /// The same, and so long that the sender is told.
+    #[n(1)]
+    Delayed,
+    /// The far side has taken the message.
+    #[n(2)]
+    Sent,
+    /// The far side has refused it for good.
+    #[n(3)]
+    Refused,
+    /// Attempts have failed for too long.
+    #[n(4)]
+    Expired,
+    /// An administrator has given it up.
+    #[n(5)]
+    Bounced,
+}
+
+/// How an attempt ended for one recipient.
+#[derive(Clone, Debug, PartialEq, Eq, Encode, Decode)]
+pub struct LastWords {
+    /// The enhanced status code.
+    #[n(0)]
+    pub status: StatusCode,
+    /// One line.
+    #[n(1)]
+    pub text: String,
+    /// Whether `text` is the reply of the far side. Otherwise it is ours.
+    #[n(2)]
+    pub is_reply: bool,
+    /// The name of the last host that was tried.
+    #[n(3)]
+    pub remote: Option<String>,
+}
+
+impl Progress {
+    /// Whether attempts go on.
+    #[must_use]
+    pub fn waits(self) -> bool {
+        matches!(self, Self::Waiting | Self::Delayed)
+    }
+}
+
+impl OutboundRow {
+    /// The recipients for whom attempts go on, each with its place among all.
+    pub fn waiting(&self) -> impl Iterator<Item = (u16, &OutboundRecipient)> {
+        (0..).zip(&self.recipients).filter(|(_, to)| to.progress.waits())
+    }
+
+    /// Whether an attempt comes by itself.
+    #[must_use]
+    pub fn is_active(&self) -> bool {
+        self.hold.is_none() && self.waiting().next().is_some()
+    }
+
+    /// What a claim that is granted now is for.
+    pub(crate) fn purpose(&self, now_ms: u64) -> Purpose {
+        // One attempt after a long outage of our own is not enough to give up.
+        let was_delayed = || self.waiting().all(|(_, to)| to.progress == Progress::Delayed);
+        if !self.is_active() || now_ms < self.attempt_ms {
+            Purpose::Notices
+        } else if now_ms.saturating_sub(self.since_ms) >= QUEUED_MS && was_delayed() {
+            Purpose::LastAttempt
+        } else {
+            Purpose::Attempt
+        }
+    }
+
+    pub(crate) fn owes_notice(&self) -> bool {
+        self.recipients.iter().any(|to| to.owed.is_some())
+    }
+
+    /// Whether nothing is left to do.
+    pub(crate) fn is_done(&self) -> bool {
+        self.waiting().next().is_none() && !self.owes_notice()
+    }
+
+    /// Where it waits, and from when on it may be claimed; `None` if only an administrator moves it on.
+    pub(crate) fn place(&self) -> Option<(Lane, u64)> {
+        if let Some(claim) = self.claim {
+            return Some((Lane::ClaimedBy(claim.node), claim.until_ms));
+        }
+        let attempt_ms = self.is_active().then_some(self.attempt_ms);
+        let notice_ms = self.owes_notice().then_some(self.notice_ms);
+        let due_ms = attempt_ms.into_iter().chain(notice_ms).min()?;
+        Some((self.node.map_or(Lane::AnySender, Lane::For), due_ms))
+    }
+}

@@ -1,0 +1,108 @@
+//! The outbound queue of a group in one small row: how much waits, for whom, and from when on. Workers follow it, so none of them
+//! polls. Times are log time, in milliseconds since 1970.
+//!
+//! Every search of the queue begins at a time that stands here. A search from the start of a table would step over all keys that
+//! were deleted lately, and a queue deletes every key that it writes.
+
+use mail_model::NodeId;
+use minicbor::{Decode, Encode};
+
+/// Rows that wait for the same worker, in the order of their times.
+#[derive(Clone, Copy, Debug, PartialEq, Eq, PartialOrd, Ord, Encode, Decode)]
+pub enum Lane {
+    /// For whichever node can send to any host.
+    #[n(0)]
+    AnySender,
+    /// For this node.
+    #[n(1)]
+    For(#[n(0)] NodeId),
+    /// Claimed by this node. Their time is the end of the claim.
+    #[n(2)]
+    ClaimedBy(#[n(0)] NodeId),
+}
+
+/// A lane that has rows.
+#[derive(Clone, Copy, Debug, PartialEq, Eq, Encode, Decode)]
+pub struct LaneSummary {
+    /// Which one.
+    #[n(0)]
+    pub lane: Lane,
+    /// Its rows.
+    #[n(1)]
+    pub rows: u64,
+    /// None of them is due earlier. A claim makes this exact.
+    #[n(2)]
+    pub first_ms: u64,
+    /// When a node that the lane is meant for last claimed from it; zero if none has.
+    #[n(3)]
+    pub served_ms: u64,
+}
+
+/// See the module. An empty queue has no such row.
+#[derive(Clone, Debug, Default, PartialEq, Eq, Encode, Decode)]
+pub struct OutboundSummary {
+    /// All rows.
+    #[n(0)]
+    pub rows: u64,
+    /// Those that are held.
+    #[n(1)]
+    pub held: u64,
+    /// When the oldest message was queued.
+    #[n(2)]
+    pub oldest_ms: Option<u64>,
+    /// In their order.
+    #[n(3)]
+    pub lanes: Vec<LaneSummary>,
+    /// When the queue last changed.
+    #[n(4)]
+    pub changed_ms: u64,
+}
+
+impl OutboundSummary {
+    /// `None` if the lane is empty.
+    #[must_use]
+    pub fn lane(&self, lane: Lane) -> Option<&LaneSummary> {
+        self.lanes.iter().find(|known| known.lane == lane)
+    }
+
+    pub(crate) fn lane_mut(&mut self, lane: Lane) -> Option<&mut LaneSummary> {
+        self.lanes.iter_mut().find(|known| known.lane == lane)
+    }
+
+    /// Whether it is true of a queue for which `found` was made row by row.
+    pub(crate) fn describes(&self, found: &Self) -> bool {
+        let counts = |of: &Self| (of.rows, of.held, of.oldest_ms, of.lanes.len());
+        let fits = |(own, found): (&LaneSummary, &LaneSummary)| {
+            (own.lane, own.rows) == (found.lane, found.rows) && own.first_ms <= found.first_ms
+        };
+        counts(self) == counts(found) && self.lanes.iter().zip(&found.lanes).all(fits)
+    }
+
+    /// A row joins a lane.
+    pub(crate) fn enter(&mut self, lane: Lane, due_ms: u64) {
+        match self.lanes.binary_search_by_key(&lane, |known| known.lane) {
+            Ok(at) => {
+                let known = &mut self.lanes[at];
+                known.rows += 1;
+                known.first_ms = known.first_ms.min(due_ms);
+            }
+            Err(at) => {
+                let new = LaneSummary {
+                    lane,
+                    rows: 1,
+                    first_ms: due_ms,
+                    served_ms: 0,
+                };
+                self.lanes.insert(at, new);
+            }
+        }
+    }
+
+    /// A row leaves a lane.
+    pub(crate) fn leave(&mut self, lane: Lane) {
+        if let Some(known) = self.lane_mut(lane) {
+            known.rows = known.rows.saturating_sub(1);
+        }
+        self.lanes.retain(|known| known.rows > 0);
+    }
+}

@@ -1,0 +1,76 @@
+//! How rows and commands hold the paths of an envelope: local part and host, apart. What is no legal mailbox cannot be read.
+
+use std::net::IpAddr;
+
+use mail_model::{Domain, Host, Mailbox};
+use minicbor::{Decode, Encode, decode};
+
+#[derive(Encode, Decode)]
+struct Stored(#[n(0)] String, #[n(1)] StoredHost);
+
+#[derive(Encode, Decode)]
+enum StoredHost {
+    #[n(0)]
+    Domain(#[n(0)] Domain),
+    #[n(1)]
+    Literal(#[n(0)] IpAddr),
+}
+
+impl Stored {
+    fn of(mailbox: &Mailbox) -> Self {
+        let host = match mailbox.host() {
+            Host::Domain(domain) => StoredHost::Domain(domain.clone()),
+            Host::Literal(address) => StoredHost::Literal(*address),
+        };
+        Self(mailbox.local().to_owned(), host)
+    }
+
+    fn into_mailbox(self) -> Result<Mailbox, decode::Error> {
+        let host = match self.1 {
+            StoredHost::Domain(domain) => Host::Domain(domain),
+            StoredHost::Literal(address) => Host::Literal(address),
+        };
+        Mailbox::new(self.0, host).ok_or_else(|| decode::Error::message("the local part is not legal"))
+    }
+}
+
+/// For `#[cbor(with)]`.
+pub(crate) mod mailbox {
+    use mail_model::Mailbox;
+    use minicbor::encode::{Error, Write};
+    use minicbor::{Decoder, Encoder};
+
+    use super::Stored;
+
+    pub(crate) fn encode<C, W: Write>(it: &Mailbox, to: &mut Encoder<W>, _: &mut C) -> Result<(), Error<W::Error>> {
+        to.encode(Stored::of(it)).map(drop)
+    }
+
+    pub(crate) fn decode<C>(from: &mut Decoder<'_>, _: &mut C) -> Result<Mailbox, minicbor::decode::Error> {
+        from.decode::<Stored>()?.into_mailbox()
+    }
+}
+
+/// For `#[cbor(with)]`. `<>` is null.
+pub(crate) mod reverse_path {
+    use mail_model::ReversePath;
+    use minicbor::encode::{Error, Write};
+    use minicbor::{Decoder, Encoder};
+
+    use super::Stored;
+
+    pub(crate) fn encode<C, W: Write>(it: &ReversePath, to: &mut Encoder<W>, _: &mut C) -> Result<(), Error<W::Error>> {
+        let stored = match it {
+            ReversePath::Null => None,
+            ReversePath::Mailbox(mailbox) => Some(Stored::of(mailbox)),
+        };
+        to.encode(stored).map(drop)
+    }
+
+    pub(crate) fn decode<C>(from: &mut Decoder<'_>, _: &mut C) -> Result<ReversePath, minicbor::decode::Error> {
+        match from.decode::<Option<Stored>>()? {
+            None => Ok(ReversePath::Null),
+            Some(stored) => stored.into_mailbox().map(ReversePath::Mailbox),
+        }
+    }
+}

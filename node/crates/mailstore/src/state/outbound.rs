@@ -1,0 +1,188 @@
+//! The outbound queue within one command: rows change here, so that lanes, summary and references follow them.
+//!
+//! Invariants
+//! - A row stands in the lane that [`OutboundRow::place`] names, and in no other.
+//! - The summary counts all rows. No row is earlier than the time that it gives for the lane.
+//! - A command that changes the summary announces it.
+
+use crate::codec;
+use crate::event::OUTBOUND_TOPIC;
+use crate::key;
+use crate::record::{Lane, OutboundMessage, OutboundName, OutboundRow, OutboundSummary};
+use crate::rows::{Failure, Rows, Work, missing};
+use crate::state::{reference, release};
+
+/// See the module. Nothing is complete before [`OutboundWork::finish`].
+pub(crate) struct OutboundWork<'w, 't, 'v> {
+    pub(crate) work: &'w mut Work<'t, 'v>,
+    before: OutboundSummary,
+    summary: OutboundSummary,
+    has_lost_oldest: bool,
+}
+
+pub(crate) fn outbound_summary(rows: &impl Rows) -> Result<OutboundSummary, Failure> {
+    let summary = rows.row("outbound summary", &key::outbound_summary())?;
+    Ok(summary.unwrap_or_default())
+}
+
+/// The message of a row that is there.
+pub(crate) fn outbound_message(rows: &impl Rows, name: OutboundName) -> Result<OutboundMessage, Failure> {
+    let message = rows.row("outbound message", &key::outbound_message(name))?;
+    message.ok_or_else(|| missing("outbound message"))
+}
+
+pub(crate) fn outbound_row(rows: &impl Rows, name: OutboundName) -> Result<Option<OutboundRow>, Failure> {
+    rows.row("outbound row", &key::outbound_row(name))
+}
+
+impl<'w, 't, 'v> OutboundWork<'w, 't, 'v> {
+    pub(crate) fn begin(work: &'w mut Work<'t, 'v>) -> Result<Self, Failure> {
+        let summary = outbound_summary(work)?;
+        Ok(Self {
+            work,
+            before: summary.clone(),
+            summary,
+            has_lost_oldest: false,
+        })
+    }
+
+    /// Adds a message with all its rows. `first` is the name of row 0.
+    pub(crate) fn add(
+        &mut self,
+        first: OutboundName,
+        message: &OutboundMessage,
+        rows: &[OutboundRow],
+    ) -> Result<(), Failure> {
+        reference(self.work, message.body)?;
+        self.work.put(key::outbound_message(first), message);
+        self.summary.oldest_ms.get_or_insert(first.queued_ms);
+        for (number, row) in (0..).zip(rows) {
+            self.put(OutboundName { number, ..first }, row);
+        }
+        Ok(())
+    }
+
+    /// Changes a row, and removes it if nothing is left to do. `None` if it is gone already.
+    pub(crate) fn change<T>(
+        &mut self,
+        name: OutboundName,
+        change: impl FnOnce(&mut OutboundRow) -> T,
+    ) -> Result<Option<T>, Failure> {
+        let Some(before) = outbound_row(self.work, name)? else {
+            return Ok(None);
+        };
+        let mut row = before.clone();
+        let outcome = change(&mut row);
+        if row != before {
+            self.take(name, &before);
+            match row.is_done() {
+                true => self.leave_message(name)?,
+                false => self.put(name, &row),
+            }
+        }
+        Ok(Some(outcome))
+    }
+
+    /// Changes the first row of a lane, and the next, until `step` says no, or none is due by `by_ms`. Returns the names of
+    /// those that it took.
+    pub(crate) fn work_off(
+        &mut self,
+        lane: Lane,
+        by_ms: u64,
+        rows_max: usize,
+        mut step: impl FnMut(&mut OutboundRow) -> bool,
+    ) -> Result<Vec<OutboundName>, Failure> {
+        let Some(known) = self.summary.lane(lane).copied() else {
+            return Ok(Vec::new());
+        };
+        // The search ends at the last row, and not at the end of all deleted keys behind it.
+        let wanted = usize::try_from(known.rows).map_or(rows_max + 1, |rows| rows.min(rows_max + 1));
+        let entries = self.work.rows(&key::lane_from(lane, known.first_ms), wanted)?;
+        // The time is found anew: rows that `step` puts back lower it, and so does the first one that stays.
+        let mut first_ms = u64::MAX;
+        if let Some(known) = self.summary.lane_mut(lane) {
+            known.first_ms = first_ms;
+        }
+        let mut taken = Vec::new();
+        for (entry, _) in entries {
+            let (due_ms, name) = key::lane_entry_of(&entry).ok_or_else(|| missing("name in a lane"))?;
+            let may_take = due_ms <= by_ms && taken.len() < rows_max;
+            if !(may_take && self.change(name, &mut step)?.ok_or_else(|| missing("outbound row"))?) {
+                first_ms = due_ms;
+                break;
+            }
+            taken.push(name);
+        }
+        if let Some(known) = self.summary.lane_mut(lane) {
+            known.first_ms = known.first_ms.min(first_ms);
+        }
+        Ok(taken)
+    }
+
+    /// A node that the lane is meant for works on it.
+    pub(crate) fn mark_served(&mut self, lane: Lane) {
+        let now_ms = self.work.now_ms();
+        if let Some(known) = self.summary.lane_mut(lane) {
+            known.served_ms = now_ms;
+        }
+    }
+
+    /// Writes the summary, and returns it.
+    pub(crate) fn finish(mut self) -> Result<OutboundSummary, Failure> {
+        if self.has_lost_oldest {
+            self.summary.oldest_ms = self.find_oldest()?;
+        }
+        if self.summary != self.before {
+            self.summary.changed_ms = self.work.now_ms();
+            match self.summary.rows {
+                0 => self.work.delete(key::outbound_summary()),
+                _ => self.work.put(key::outbound_summary(), &self.summary),
+            }
+            self.work.emit(OUTBOUND_TOPIC, codec::seal(&self.summary));
+        }
+        Ok(self.summary)
+    }
+
+    fn find_oldest(&self) -> Result<Option<u64>, Failure> {
+        let Some(from_ms) = self.summary.oldest_ms.filter(|_| self.summary.rows > 0) else {
+            return Ok(None);
+        };
+        let first = self.work.rows(&key::outbound_rows_from(from_ms), 1)?;
+        let name = first.first().and_then(|(key, _)| key::outbound_name_of(key));
+        Ok(Some(name.ok_or_else(|| missing("oldest outbound row"))?.queued_ms))
+    }
+
+    fn put(&mut self, name: OutboundName, row: &OutboundRow) {
+        self.work.put(key::outbound_row(name), row);
+        self.summary.rows += 1;
+        self.summary.held += u64::from(row.hold.is_some());
+        if let Some((lane, due_ms)) = row.place() {
+            self.work.put_bytes(key::lane_entry(lane, due_ms, name), Vec::new());
+            self.summary.enter(lane, due_ms);
+        }
+    }
+
+    /// Undoes [`Self::put`].
+    fn take(&mut self, name: OutboundName, row: &OutboundRow) {
+        self.work.delete(key::outbound_row(name));
+        self.summary.rows = self.summary.rows.saturating_sub(1);
+        self.summary.held = self.summary.held.saturating_sub(row.hold.is_some().into());
+        if let Some((lane, due_ms)) = row.place() {
+            self.work.delete(key::lane_entry(lane, due_ms, name));
+            self.summary.leave(lane);
+        }
+    }
+
+    /// A message has one row less. The last one takes it along.
+    fn leave_message(&mut self, name: OutboundName) -> Result<(), Failure> {
+        let mut message = outbound_message(self.work, name)?;
+        message.rows = message.rows.saturating_sub(1);
+        if message.rows > 0 {
+            self.work.put(key::outbound_message(name), &message);
+            return Ok(());
+        }
+        self.work.delete(key::outbound_message(name));
+        self.has_lost_oldest |= self.summary.oldest_ms == Some(name.queued_ms);
+        release(self.work, message.body).map(drop)
+    }
+}

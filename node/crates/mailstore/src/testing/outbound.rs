@@ -1,0 +1,76 @@
+//! Mail for other sites in few words.
+
+use mail_model::{Domain, Host, Mailbox, MessageDsn, NodeId, RecipientDsn, ReversePath};
+
+use super::{ANN, Cluster, DATE, ONE};
+use crate::command::{Enqueued, OutgoingTo};
+use crate::front::{Delivery, Outgoing};
+use crate::id::DeliveryId;
+use crate::record::{NoticesTo, Originator, OutboundEnvelope};
+
+/// A node.
+pub const N1: NodeId = NodeId([1; 16]);
+/// Another one.
+pub const N2: NodeId = NodeId([2; 16]);
+
+/// A mailbox in a domain.
+///
+/// # Panics
+/// When it is none.
+#[must_use]
+pub fn mailbox(text: &str) -> Mailbox {
+    let (local, domain) = text.rsplit_once('@').expect("an @");
+    let host = Host::Domain(Domain::new(domain).expect("a domain"));
+    Mailbox::new(local.to_owned(), host).expect("a local part")
+}
+
+/// From Ann, who has logged in at [`N1`], through group [`ONE`].
+#[must_use]
+pub fn outgoing(recipients: &[&str]) -> Outgoing {
+    let ann = mailbox("ann@test.example");
+    let to = |text: &&str| OutgoingTo {
+        mailbox: mailbox(text),
+        dsn: RecipientDsn::default(),
+        node: Some(N1),
+    };
+    Outgoing {
+        group: ONE,
+        envelope: OutboundEnvelope {
+            sender: ReversePath::Mailbox(ann.clone()),
+            dsn: MessageDsn::default(),
+            is_utf8: false,
+            prefix: b"Received: by test.example\r\n".to_vec(),
+            originator: Originator::Account(ANN),
+            notices_to: NoticesTo::Known(ann),
+        },
+        recipients: recipients.iter().map(to).collect(),
+        allowance: None,
+    }
+}
+
+impl Cluster {
+    /// A transaction of Ann that begins now.
+    #[must_use]
+    pub fn submission(&self, outgoing: Outgoing) -> Delivery {
+        Delivery {
+            id: DeliveryId::random(),
+            date: DATE,
+            received_ms: self.now_ms(outgoing.group),
+            sender: Some("ann@test.example".to_owned()),
+            message_id: None,
+            may_queue: true,
+            outgoing: Some(outgoing),
+        }
+    }
+
+    /// Queues a message for other sites alone. Its client goes on afterwards.
+    ///
+    /// # Panics
+    /// When it is not taken.
+    pub async fn send_out(&self, message: &[u8], outgoing: Outgoing) -> Enqueued {
+        let body = self.body(&[outgoing.group], message).await;
+        let delivered = self.mailstore().deliver(body, &self.submission(outgoing), &[]).await;
+        delivered.open.close();
+        delivered.outgoing.expect("an answer").expect("queued")
+    }
+}

@@ -1,0 +1,193 @@
+//! The script of level 7 for the outbound queue.
+
+use std::net::IpAddr;
+
+use mail_model::{Host, LogIndex, Mailbox, NodeId, Notify, Returned, ReversePath, StatusCode};
+
+use super::Script;
+use super::log::Machine::Mail;
+use super::recorder::Recorder;
+use super::words::inline;
+use crate::command::{
+    ChangeOutbound, ClaimOutbound, CloseDeliveries, ClosedDelivery, EnqueueOutbound, GiveClaimsBack, OutboundChange,
+    Reach, RecipientResult, RenewClaims, SettleOutbound, Settlement, Sweep, Verdict,
+};
+use crate::limits::{CLAIM_MS, DELAY_TOLD_AFTER_MS, OUTBOUND_PREFIX_BYTES_MAX, OUTBOUND_ROWS_PER_COMMAND, QUEUED_MS};
+use crate::record::{Lane, LastWords, NoticesTo, Originator, OutboundName};
+use crate::testing::{ANN, DATE, N1, N2, mailbox, outgoing};
+use crate::{Allowance, DeliveryId, DeliveryKey, LimitKind, Rejection};
+
+pub(super) const SCRIPTS: &[Script] = &[("level-7/mail-outbound", Mail, |log| {
+    attempts(log);
+    allowances(log);
+    bounds(log);
+})];
+
+const SENT: Verdict = Verdict::Sent {
+    far_side_notifies: false,
+};
+
+fn key(message: u8, recipient: u8) -> DeliveryKey {
+    DeliveryKey(u128::from(u16::from_be_bytes([message, recipient])).to_be_bytes())
+}
+
+fn enqueue(number: u8, recipients: &[&str]) -> EnqueueOutbound {
+    let mail = outgoing(recipients);
+    let keys = (0..).map(|recipient| key(number, recipient));
+    EnqueueOutbound {
+        source: inline("text"),
+        delivery: DeliveryId([number; 16]),
+        date: DATE,
+        received_ms: number.into(),
+        message_id: Some("1@test.example".to_owned()),
+        envelope: mail.envelope,
+        recipients: mail.recipients.into_iter().zip(keys).collect(),
+        allowance: None,
+    }
+}
+
+fn claim(node: NodeId, lane: Lane) -> ClaimOutbound {
+    ClaimOutbound {
+        node,
+        lane,
+        stands_in: node == N2,
+        recipients_max: 100,
+    }
+}
+
+fn settle(name: OutboundName, claim: u64, verdicts: &[Verdict]) -> SettleOutbound {
+    let result = |(recipient, verdict): (u16, &Verdict)| RecipientResult {
+        recipient,
+        verdict: *verdict,
+        words: LastWords {
+            status: StatusCode(4, 7, 1),
+            text: "451 4.7.1 later".to_owned(),
+            is_reply: true,
+            remote: Some("mx.a.org".to_owned()),
+        },
+    };
+    let settlement = Settlement {
+        name,
+        claim: LogIndex(claim),
+        node: Some(N1),
+        told: vec![0],
+        results: (0..).zip(verdicts).map(result).collect(),
+        pause_ms: 7,
+    };
+    let settlements = vec![settlement];
+    SettleOutbound { settlements }
+}
+
+fn change(change: OutboundChange, name: OutboundName) -> ChangeOutbound {
+    let names = vec![name];
+    ChangeOutbound { change, names }
+}
+
+fn attempts(log: &mut Recorder) {
+    let mut mail = enqueue(1, &["x@a.org", "y@a.org", "z@a.org", "x@b.org"]);
+    mail.envelope.dsn.returned = Some(Returned::Full);
+    mail.recipients[0].0.dsn.notify = Some(Notify {
+        success: true,
+        ..Notify::default()
+    });
+    mail.recipients[3].0.mailbox = Mailbox::new("a b".to_owned(), Host::Literal(IpAddr::from([192, 0, 2, 1]))).unwrap();
+    mail.recipients[3].0.node = None;
+    log.done_with_blob(mail.clone());
+    log.about("the same message again");
+    log.done_with_blob(mail);
+    let closed = ClosedDelivery {
+        account: ANN,
+        key: key(1, 0),
+        delivery: DeliveryId([1; 16]),
+        reach: Reach::Elsewhere,
+        heard_ms: 1,
+    };
+    log.done(CloseDeliveries {
+        deliveries: vec![closed],
+    });
+    let other = log.done(claim(N2, Lane::AnySender)).names[0];
+    log.done(GiveClaimsBack { node: N2 });
+    log.done(change(OutboundChange::Bounce, other));
+    let name = log.done(claim(N1, Lane::For(N1))).names[0];
+    let lost = log.index;
+    log.wait(1);
+    let claims = vec![(name, LogIndex(lost)), (other, LogIndex(lost))];
+    log.done(RenewClaims { claims });
+    log.wait(CLAIM_MS);
+    log.done(claim(N2, Lane::ClaimedBy(N1)));
+    let new = log.index;
+    log.about("a late result, and then that of the holder");
+    log.done(settle(name, lost, &[SENT, Verdict::Failed]));
+    log.done(settle(name, new, &[]));
+    let passed_on = Verdict::Sent {
+        far_side_notifies: true,
+    };
+    for wait_ms in [7, 600_000, DELAY_TOLD_AFTER_MS, 0, 0, 0, QUEUED_MS] {
+        log.wait(wait_ms);
+        log.done(change(OutboundChange::Retry, name));
+        log.done(claim(N1, Lane::For(N1)));
+        log.done(settle(
+            name,
+            log.index,
+            &[passed_on, Verdict::Failed, Verdict::Deferred],
+        ));
+    }
+    log.done(claim(N1, Lane::AnySender));
+    log.done(settle(other, log.index, &[]));
+    log.done(change(OutboundChange::Remove, name));
+}
+
+fn allowances(log: &mut Recorder) {
+    let paid = |number, cost| {
+        let (mut mail, per_hour, per_day) = (enqueue(number, &["x@a.org"]), 2, 3);
+        mail.envelope.originator = Originator::Host(IpAddr::from([10, 0, 0, 1]));
+        mail.allowance = Some(Allowance {
+            cost,
+            per_hour,
+            per_day,
+        });
+        mail
+    };
+    let name = |number, queued_ms| OutboundName {
+        queued_ms,
+        delivery: DeliveryId([number; 16]),
+        number: 0,
+    };
+    for (number, cost) in [(2, 2), (3, 1), (4, 30)] {
+        log.done_with_blob(paid(number, cost));
+    }
+    log.refused_with_blob(Rejection::OverQuota, paid(5, 1));
+    log.done(change(OutboundChange::Hold, name(2, log.now_ms)));
+    log.done(change(OutboundChange::Release, name(3, log.now_ms)));
+    let mut forwarded = paid(6, 1);
+    forwarded.envelope.originator = Originator::Forwarding("team@test.example".to_owned());
+    forwarded.envelope.notices_to = NoticesTo::Unproven(mailbox("carl@c.org"));
+    log.done_with_blob(forwarded);
+    let mut notice = enqueue(7, &["x@a.org"]);
+    notice.envelope.sender = ReversePath::Null;
+    (notice.envelope.originator, notice.envelope.notices_to) = (Originator::Cluster, NoticesTo::Nobody);
+    log.done_with_blob(notice);
+    log.wait(QUEUED_MS);
+    log.done(Sweep);
+}
+
+fn bounds(log: &mut Recorder) {
+    let too_many = OUTBOUND_ROWS_PER_COMMAND + 1;
+    log.refused_with_blob(Rejection::Malformed, enqueue(8, &[]));
+    let mut signed = enqueue(8, &["x@a.org"]);
+    signed.envelope.prefix = vec![b'x'; OUTBOUND_PREFIX_BYTES_MAX + 1];
+    log.refused_with_blob(Rejection::Limit(LimitKind::Size), signed);
+    let greedy = ClaimOutbound {
+        recipients_max: too_many.try_into().unwrap(),
+        ..claim(N1, Lane::For(N1))
+    };
+    log.refused(Rejection::Malformed, greedy);
+    let name = log.done(claim(N1, Lane::For(N1))).names[0];
+    let claims = vec![(name, LogIndex(1)); too_many];
+    log.refused(Rejection::Malformed, RenewClaims { claims });
+    let mut wordy = settle(name, 1, &[SENT]);
+    wordy.settlements[0].results[0].words.text = "x".repeat(513);
+    log.refused(Rejection::Malformed, wordy);
+    let (change, names) = (OutboundChange::Hold, vec![name; too_many]);
+    log.refused(Rejection::Malformed, ChangeOutbound { change, names });
+}

@@ -1,0 +1,404 @@
+//! The outbound queue: how mail gets in, who may work on it, and what each result leads to.
+
+use std::time::Duration;
+
+use mail_model::{LogIndex, NodeId, Notify, StatusCode};
+
+use super::deliveries::to;
+use crate::command::{ClaimOutbound, Enqueued, OutboundChange, RecipientResult, Settlement, Verdict};
+use crate::front::{DeliveryCloser, OutboundQueue, Sweeper};
+use crate::limits::{CLAIM_MS, DELAY_TOLD_AFTER_MS, HELD_ALLOWANCES_MAX, QUEUED_MS};
+use crate::query::OutboundEntry;
+use crate::record::{Hold, Lane, LastWords, OutboundSummary, Progress, Purpose};
+use crate::testing::{ANN, BOB, Cluster, Fault, N1, N2, ONE, TWO, message, noise, outgoing};
+use crate::{Allowance, Rejection};
+
+const SENT: Verdict = Verdict::Sent {
+    far_side_notifies: false,
+};
+
+struct Site {
+    cluster: Cluster,
+    queue: OutboundQueue,
+}
+
+impl Site {
+    fn new() -> Self {
+        let cluster = Cluster::new(&[ONE, TWO]);
+        let queue = cluster.mailstore().outbound(ONE);
+        Self { cluster, queue }
+    }
+
+    async fn with(recipients: &[&str]) -> Self {
+        let site = Self::new();
+        site.cluster.send_out(&message(0), outgoing(recipients)).await;
+        site
+    }
+
+    fn pass(&self, ms: u64) {
+        self.cluster.pass(ONE, Duration::from_millis(ms));
+    }
+
+    async fn claim_up_to(&self, node: NodeId, lane: Lane, recipients_max: u32) -> Vec<OutboundEntry> {
+        let claim = ClaimOutbound {
+            node,
+            lane,
+            stands_in: false,
+            recipients_max,
+        };
+        let mut feed = self.queue.follow().await.unwrap();
+        let (_, entries) = self.queue.claim(claim, &mut feed).await.unwrap();
+        self.cluster.check(ONE, &[]);
+        entries
+    }
+
+    async fn claim(&self, node: NodeId, lane: Lane) -> Vec<OutboundEntry> {
+        self.claim_up_to(node, lane, 500).await
+    }
+
+    async fn claim_one(&self) -> OutboundEntry {
+        let [entry] = self.claim(N1, Lane::For(N1)).await.try_into().unwrap();
+        entry
+    }
+
+    /// The holder has placed the notices that were owed, and has these verdicts for the recipients who waited.
+    async fn settle(&self, entry: &OutboundEntry, verdicts: &[Verdict]) {
+        let claim = entry.row.claim.unwrap();
+        let result = |((recipient, _), verdict): ((u16, _), &Verdict)| RecipientResult {
+            recipient,
+            verdict: *verdict,
+            words: LastWords {
+                status: StatusCode(4, 0, 0),
+                text: format!("{verdict:?}"),
+                is_reply: true,
+                remote: None,
+            },
+        };
+        let settlement = Settlement {
+            name: entry.name,
+            claim: claim.entry,
+            node: Some(claim.node),
+            told: entry.row.recipients.iter().filter_map(|to| to.owed).collect(),
+            results: entry.row.waiting().zip(verdicts).map(result).collect(),
+            pause_ms: 0,
+        };
+        self.queue.settle(vec![settlement]).await.unwrap();
+        self.cluster.check(ONE, &[]);
+    }
+
+    async fn renew(&self, entry: &OutboundEntry) -> bool {
+        let claim: LogIndex = entry.row.claim.unwrap().entry;
+        self.queue.renew(vec![(entry.name, claim)]).await.unwrap() == [true]
+    }
+
+    async fn change(&self, change: OutboundChange) -> Vec<bool> {
+        let names: Vec<_> = self.all().await.iter().map(|entry| entry.name).collect();
+        let applied = self.queue.change(change, &names).await.unwrap();
+        self.cluster.check(ONE, &[]);
+        applied
+    }
+
+    async fn all(&self) -> Vec<OutboundEntry> {
+        let mut all: Vec<OutboundEntry> = Vec::new();
+        loop {
+            match self.queue.page(all.last().map(|last| last.name)).await.unwrap() {
+                page if page.is_empty() => return all,
+                page => all.extend(page),
+            }
+        }
+    }
+
+    /// Each recipient's progress, and whether a notice of it is owed.
+    async fn states(&self) -> Vec<(Progress, bool)> {
+        let recipients = self.all().await.into_iter().flat_map(|entry| entry.row.recipients);
+        recipients.map(|to| (to.progress, to.owed.is_some())).collect()
+    }
+
+    async fn summary(&self) -> OutboundSummary {
+        self.queue.summary().await.unwrap()
+    }
+
+    /// After some days not a row and not a blob is left.
+    async fn assert_nothing_stays(&self) {
+        self.pass(2 * QUEUED_MS);
+        let sweeper = Sweeper::new(self.cluster.mailstore().clone());
+        sweeper.sweep(ONE, self.cluster.now_ms(ONE)).await.unwrap();
+        self.cluster.assert_erased(ONE, &[]);
+    }
+}
+
+#[tokio::test]
+async fn a_message_is_one_entry_with_a_row_for_each_host_and_goes_with_the_last() {
+    let many: Vec<_> = (0..101).map(|number| format!("{number}@c.org")).collect();
+    let mut recipients = vec!["x@a.org", "y@b.org", "z@A.org.", "x@a.org"];
+    recipients.extend(many.iter().map(String::as_str));
+    let site = Site::with(&recipients).await;
+    assert_eq!(site.cluster.groups.total().applied, 1);
+    let sizes = |entries: &[OutboundEntry]| Vec::from_iter(entries.iter().map(|entry| entry.row.recipients.len()));
+    let first = site.claim_up_to(N1, Lane::For(N1), 102).await;
+    let rest = site.claim(N1, Lane::For(N1)).await;
+    assert_eq!((sizes(&first), sizes(&rest)), (vec![2, 1], vec![100, 1]));
+    for entry in first.iter().chain(&rest) {
+        assert_eq!(site.cluster.live_blobs(ONE), 1);
+        site.settle(entry, &[SENT; 100]).await;
+    }
+    site.assert_nothing_stays().await;
+}
+
+#[tokio::test]
+async fn a_row_has_one_claim_until_that_ends() {
+    let site = Site::with(&["x@a.org"]).await;
+    let first = site.claim_one().await;
+    site.pass(CLAIM_MS - 1);
+    assert!(site.renew(&first).await);
+    site.pass(CLAIM_MS - 1);
+    for lane in [Lane::For(N1), Lane::ClaimedBy(N1), Lane::AnySender] {
+        assert_eq!(site.claim(N2, lane).await, []);
+    }
+    site.pass(1);
+    assert_eq!(site.claim(N2, Lane::ClaimedBy(N1)).await.len(), 1);
+    assert!(!site.renew(&first).await);
+    site.queue.give_back(N1).await.unwrap();
+    assert_eq!(site.claim(N1, Lane::For(N1)).await, [], "it gives back only its own");
+    site.queue.give_back(N2).await.unwrap();
+    site.claim_one().await;
+}
+
+#[tokio::test]
+async fn of_a_lost_claim_only_sent_counts() {
+    let site = Site::with(&["x@a.org", "y@a.org", "z@a.org"]).await;
+    let lost = site.claim_one().await;
+    site.pass(CLAIM_MS);
+    let [new] = site.claim(N1, Lane::ClaimedBy(N1)).await.try_into().unwrap();
+    site.settle(&lost, &[SENT, Verdict::Deferred, Verdict::Failed]).await;
+    let waits = (Progress::Waiting, false);
+    assert_eq!(site.states().await, [(Progress::Sent, false), waits, waits]);
+    assert!(site.renew(&new).await);
+    site.settle(&new, &[Verdict::Failed, SENT, SENT]).await;
+    site.assert_nothing_stays().await;
+}
+
+#[tokio::test]
+async fn retries_back_off_and_the_sender_hears_once_of_the_delay_and_once_of_the_end() {
+    let site = Site::with(&["x@a.org"]).await;
+    let began_ms = site.cluster.now_ms(ONE);
+    let (mut attempts, mut notices) = (Vec::new(), Vec::new());
+    while let Some(lane) = site.summary().await.lanes.first() {
+        site.pass(lane.first_ms - site.cluster.now_ms(ONE));
+        let (entry, minute) = (site.claim_one().await, (lane.first_ms - began_ms) / 60_000);
+        let recipient = &entry.row.recipients[0];
+        notices.extend(recipient.owed.map(|number| (number, recipient.progress, minute)));
+        let is_for_attempt = entry.row.claim.unwrap().purpose != Purpose::Notices;
+        attempts.extend(is_for_attempt.then_some(minute));
+        site.settle(&entry, &[Verdict::Deferred][..is_for_attempt.into()]).await;
+    }
+    assert_eq!(attempts[..8], [0, 5, 15, 35, 75, 135, 195, 255]);
+    assert_eq!(notices, [(0, Progress::Delayed, 255), (1, Progress::Expired, 7_215)]);
+    site.assert_nothing_stays().await;
+}
+
+#[tokio::test]
+async fn one_attempt_after_our_own_outage_gives_nothing_up() {
+    let site = Site::with(&["x@a.org"]).await;
+    site.pass(2 * QUEUED_MS);
+    site.settle(&site.claim_one().await, &[Verdict::Deferred]).await;
+    assert_eq!(site.states().await, [(Progress::Delayed, true)]);
+}
+
+#[tokio::test]
+async fn a_row_stays_until_the_notices_that_were_asked_for_are_placed() {
+    let (site, mut mail) = (
+        Site::new(),
+        outgoing(&["a@a.org", "b@a.org", "c@a.org", "d@a.org", "e@a.org"]),
+    );
+    let never = Notify::default();
+    let success = Notify { success: true, ..never };
+    for (to, notify) in mail.recipients.iter_mut().zip([success, success, never]) {
+        to.dsn.notify = Some(notify);
+    }
+    site.cluster.send_out(&message(0), mail).await;
+    let passed_on = Verdict::Sent {
+        far_side_notifies: true,
+    };
+    let verdicts = [SENT, passed_on, Verdict::Failed, Verdict::Failed, SENT];
+    site.settle(&site.claim_one().await, &verdicts).await;
+    let owed = Vec::from_iter(site.states().await.into_iter().map(|(_, is_owed)| is_owed));
+    assert_eq!(owed, [true, false, false, true, false]);
+    let entry = site.claim_one().await;
+    assert_eq!(entry.row.claim.unwrap().purpose, Purpose::Notices);
+    site.settle(&entry, &[]).await;
+    site.assert_nothing_stays().await;
+}
+
+#[tokio::test]
+async fn a_notice_that_arises_while_another_is_placed_is_still_owed() {
+    let site = Site::with(&["x@a.org"]).await;
+    site.pass(DELAY_TOLD_AFTER_MS);
+    site.settle(&site.claim_one().await, &[Verdict::Deferred]).await;
+    let telling = site.claim_one().await;
+    site.change(OutboundChange::Bounce).await;
+    site.settle(&telling, &[]).await;
+    assert_eq!(site.states().await, [(Progress::Bounced, true)]);
+}
+
+#[tokio::test]
+async fn an_administrator_holds_releases_retries_and_removes() {
+    let site = Site::with(&["x@a.org"]).await;
+    let under_way = site.claim_one().await;
+    assert_eq!(site.change(OutboundChange::Hold).await, [true]);
+    assert!(!site.renew(&under_way).await, "the holder has to stop");
+    site.settle(&under_way, &[Verdict::Deferred]).await;
+    site.pass(2 * QUEUED_MS);
+    assert_eq!(site.change(OutboundChange::Retry).await, [false]);
+    let summary = site.summary().await;
+    assert_eq!((summary.rows, summary.held, summary.lanes.len()), (1, 1, 0));
+    site.change(OutboundChange::Release).await;
+    site.settle(&site.claim_one().await, &[Verdict::Deferred]).await;
+    assert_eq!(
+        site.states().await,
+        [(Progress::Waiting, false)],
+        "its time begins anew"
+    );
+    assert_eq!(site.claim(N1, Lane::For(N1)).await, []);
+    site.change(OutboundChange::Retry).await;
+    let under_way = site.claim_one().await;
+    site.change(OutboundChange::Remove).await;
+    site.settle(&under_way, &[Verdict::Failed]).await;
+    site.assert_nothing_stays().await;
+}
+
+#[tokio::test]
+async fn what_exceeds_an_allowance_is_held() {
+    let site = Site::new();
+    let mail = |cost| {
+        let mut mail = outgoing(&["x@a.org"]);
+        let (per_hour, per_day) = (3, 5);
+        mail.allowance = Some(Allowance {
+            cost,
+            per_hour,
+            per_day,
+        });
+        mail
+    };
+    let send = async |cost| site.cluster.send_out(&message(0), mail(cost)).await;
+    assert_eq!(send(2).await, Enqueued::Leaves);
+    assert_eq!(send(2).await, Enqueued::Held(Hold::HourlyAllowance));
+    assert_eq!(send(1).await, Enqueued::Leaves);
+    assert_eq!(send(1).await, Enqueued::Held(Hold::HourlyAllowance));
+    site.pass(3_600_000);
+    assert_eq!(send(2).await, Enqueued::Leaves);
+    assert_eq!(
+        send(5 * HELD_ALLOWANCES_MAX).await,
+        Enqueued::Held(Hold::DailyAllowance)
+    );
+    assert_eq!(site.claim(N1, Lane::For(N1)).await.len(), 3);
+
+    let body = site.cluster.body(&[ONE], &message(1)).await;
+    let store = site.cluster.mailstore();
+    let delivered = store.deliver(body, &site.cluster.submission(mail(1)), &[]).await;
+    assert_eq!(
+        delivered.outgoing.unwrap().unwrap_err().rejection(),
+        Some(Rejection::OverQuota)
+    );
+
+    site.change(OutboundChange::Release).await;
+    assert_eq!(send(3).await, Enqueued::Leaves);
+    site.change(OutboundChange::Remove).await;
+    site.assert_nothing_stays().await;
+}
+
+#[tokio::test]
+async fn m14_a_message_that_is_sent_again_leaves_once_for_each_recipient() {
+    let (site, large) = (Site::new(), noise(600_000));
+    let store = site.cluster.mailstore();
+    let send = async |recipients: &[&str]| {
+        site.pass(1);
+        let (body, delivery) = (
+            site.cluster.body(&[ONE], &large).await,
+            site.cluster.submission(outgoing(recipients)),
+        );
+        (store.deliver(body, &delivery, &[]).await, delivery.id)
+    };
+    let (_, first) = send(&["x@a.org"]).await;
+    let (again, _) = send(&["x@a.org"]).await;
+    assert_eq!(again.outgoing.unwrap().unwrap(), Enqueued::Repeated(first));
+    assert_eq!(site.cluster.live_blobs(ONE), 3, "the second upload is given up");
+    let (heard, _) = send(&["x@a.org", "y@b.org"]).await;
+    assert_eq!(site.states().await.len(), 2);
+    heard.open.close();
+    DeliveryCloser::new(store.clone()).turn().await;
+    let _ = send(&["x@a.org"]).await;
+    assert_eq!(site.states().await.len(), 3, "sent on purpose");
+}
+
+#[tokio::test]
+async fn mail_leaves_only_once_everybody_here_has_it_and_shares_their_body() {
+    let (site, large) = (Site::new(), noise(600_000));
+    let store = site.cluster.mailstore();
+    store.account(ANN, ONE).ensure(None).await.unwrap();
+    let send = async |here: &[_]| {
+        let (body, delivery) = (
+            site.cluster.body(&[ONE], &large).await,
+            site.cluster.submission(outgoing(&["x@a.org"])),
+        );
+        store.deliver(body, &delivery, here).await.outgoing.unwrap()
+    };
+    send(&[to(ANN, ONE), to(BOB, ONE)]).await.unwrap_err();
+    assert_eq!(site.all().await, []);
+    // Ann has it already, so the upload is left for the queue.
+    send(&[to(ANN, ONE)]).await.unwrap();
+    site.cluster.check(ONE, &[ANN]);
+
+    let (body, delivery) = (
+        site.cluster.body(&[ONE], &noise(500_000)).await,
+        site.cluster.submission(outgoing(&["x@a.org"])),
+    );
+    store
+        .deliver(body, &delivery, &[to(ANN, ONE)])
+        .await
+        .outgoing
+        .unwrap()
+        .unwrap();
+    assert_eq!(site.cluster.live_blobs(ONE), 3 + 3 + 2);
+    while !store.erase_some(ANN, ONE).await.unwrap() {}
+    assert_eq!(
+        site.claim(N1, Lane::For(N1)).await.len(),
+        2,
+        "what was accepted leaves, also after an erasure"
+    );
+}
+
+#[tokio::test]
+async fn another_group_queues_for_one_that_is_out_of_reach() {
+    let site = Site::new();
+    site.cluster.groups.set(ONE, Fault::NoLeader);
+    site.cluster.send_out(&message(0), outgoing(&["x@a.org"])).await;
+    let page = site.cluster.mailstore().outbound(TWO).page(None).await;
+    assert_eq!(page.unwrap().len(), 1);
+}
+
+#[tokio::test]
+async fn the_feed_has_depth_and_age_and_pages_go_by_age() {
+    let site = Site::new();
+    let (mut feed, began_ms) = (site.queue.follow().await.unwrap(), site.cluster.now_ms(ONE));
+    for number in 0..300 {
+        site.cluster.send_out(&message(number), outgoing(&["x@a.org"])).await;
+        assert!(feed.changed().await);
+        site.pass(1);
+    }
+    assert!(
+        site.all()
+            .await
+            .iter()
+            .map(|entry| entry.name.queued_ms)
+            .eq(began_ms..began_ms + 300)
+    );
+    let claimed = site.claim_up_to(N1, Lane::For(N1), 3).await;
+    for (sent, oldest) in [(1, 0), (0, 2)] {
+        site.settle(&claimed[sent], &[SENT]).await;
+        assert!(feed.changed().await);
+        assert_eq!(feed.summary().oldest_ms, Some(began_ms + oldest));
+    }
+    assert_eq!(feed.summary().rows, 298);
+    assert_eq!(feed.summary().lane(Lane::For(N1)).unwrap().first_ms, began_ms + 3);
+}
