@@ -97,6 +97,7 @@ const LOGS: &[(&str, &str)] = &[
     ("level-4/directory-seats", "f761531131040bc1"),
     ("level-4/directory-machines", "4cb8d2824bd7e936"),
     ("level-5/directory-keys", "2b56ddbea3b7235e"),
+    ("level-7/mail-outbound", "a94fde165864f93e"),
     ("level-6/directory-orders", "9ab06acf747eebe6"),
     ("level-6/directory-public", "3ff1f2caa7134d32"),
     ("level-6/directory-announcements", "d26d5179788c4f19"),
