@@ -19,6 +19,7 @@ use crate::listener::{ListenAt, Listener, https_origin};
 use crate::mail_role::MailRole;
 use crate::name::Name;
 use crate::network::Networks;
+use crate::outbound::{OutboundConfig, SenderConfig};
 use crate::settings::Setting;
 use crate::tls::CertificateFiles;
 use crate::{text, validate};
@@ -57,6 +58,8 @@ pub struct ClusterConfig {
     pub service: ServiceConfig,
     /// The CA from which the cluster orders its certificates, if it orders any.
     pub acme: Option<AcmeConfig>,
+    /// How mail leaves for other sites, if any does.
+    pub outbound: Option<OutboundConfig>,
     /// Bounds that the operator sets.
     pub limits: Limits,
     /// At least one, in the order of the file.
@@ -145,6 +148,8 @@ pub struct NodeConfig {
     pub host: String,
     /// Where clients reach it. Empty if that is at the addresses of `host`.
     pub public_addresses: Vec<IpAddr>,
+    /// How it sends by MX, if it does.
+    pub sender: Option<SenderConfig>,
     /// Where it keeps what is its own.
     pub state_dir: PathBuf,
     /// Unix socket for LMTP, if there is to be one.
@@ -296,6 +301,19 @@ impl ClusterConfig {
             file: self.file.clone(),
             problems: wrong.iter().map(Problem::of_certificate).collect(),
         })
+    }
+
+    /// Looks at the machine: the files that smarthosts name must be usable.
+    ///
+    /// # Errors
+    /// Everything that is wrong with them.
+    pub fn check_smarthost_files(&self) -> Result<(), ConfigError> {
+        let problems = Vec::from_iter(self.outbound.iter().flat_map(OutboundConfig::problems_of_files));
+        let file = self.file.clone();
+        match problems.is_empty() {
+            true => Ok(()),
+            false => Err(ConfigError::Problems { file, problems }),
+        }
     }
 
     fn check_acme_files(&self, acme: &AcmeConfig, now: SystemTime) -> Result<(), ConfigError> {

@@ -10,6 +10,7 @@ use serde::Deserialize;
 use toml::Spanned;
 
 use crate::mail_role::MailRole;
+use crate::outbound::SmarthostTls;
 
 #[derive(Deserialize)]
 #[serde(deny_unknown_fields)]
@@ -17,6 +18,7 @@ pub(crate) struct ClusterFile {
     pub(crate) cluster: ClusterTable,
     pub(crate) service: ServiceTable,
     pub(crate) acme: Option<AcmeTable>,
+    pub(crate) outbound: Option<OutboundTable>,
     #[serde(default)]
     pub(crate) limits: LimitsTable,
     #[serde(default, rename = "node")]
@@ -71,6 +73,36 @@ pub(crate) struct AcmeTable {
     pub(crate) contact: Option<Spanned<String>>,
 }
 
+#[derive(Deserialize)]
+#[serde(deny_unknown_fields)]
+pub(crate) struct OutboundTable {
+    pub(crate) relay_from: Option<Spanned<Vec<Spanned<String>>>>,
+    pub(crate) resolvers: Option<Spanned<Vec<Spanned<String>>>>,
+    pub(crate) recipients_per_hour: Option<Spanned<u32>>,
+    pub(crate) recipients_per_day: Option<Spanned<u32>>,
+    #[serde(default, rename = "smarthost")]
+    pub(crate) smarthosts: Vec<SmarthostTable>,
+}
+
+#[derive(Deserialize)]
+#[serde(deny_unknown_fields)]
+pub(crate) struct SmarthostTable {
+    pub(crate) host: Spanned<String>,
+    pub(crate) port: Option<Spanned<u16>>,
+    pub(crate) tls: Option<Spanned<SmarthostTls>>,
+    pub(crate) root: Option<Spanned<PathBuf>>,
+    pub(crate) user: Option<Spanned<String>>,
+    pub(crate) password_file: Option<Spanned<PathBuf>>,
+    pub(crate) domains: Option<Spanned<Vec<Spanned<String>>>>,
+}
+
+#[derive(Deserialize)]
+#[serde(deny_unknown_fields)]
+pub(crate) struct SenderTable {
+    pub(crate) addresses: Spanned<Vec<Spanned<String>>>,
+    pub(crate) helo: Spanned<String>,
+}
+
 #[derive(Default, Deserialize)]
 #[serde(deny_unknown_fields)]
 pub(crate) struct LimitsTable {
@@ -93,6 +125,7 @@ pub(crate) struct NodeTable {
     pub(crate) host: Spanned<String>,
     pub(crate) public_addresses: Option<Spanned<Vec<Spanned<String>>>>,
     pub(crate) bind: Option<Spanned<Vec<Spanned<String>>>>,
+    pub(crate) sender: Option<SenderTable>,
     pub(crate) base_port: Option<Spanned<u16>>,
     pub(crate) state_dir: Spanned<PathBuf>,
     pub(crate) lmtp_socket: Option<Spanned<PathBuf>>,

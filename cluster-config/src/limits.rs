@@ -70,6 +70,13 @@ pub const CONNECTIONS_PER_CLIENT_DEFAULT: u32 = 256;
 /// New ones of one client address a second when the file names no number: more than a busy relay makes.
 pub const CONNECTIONS_PER_CLIENT_PER_SECOND_DEFAULT: u32 = 50;
 
+/// Recipients at other sites that one account or host may write to in an hour, when the file names no number.
+pub const RECIPIENTS_PER_HOUR_DEFAULT: u32 = 1_000;
+/// The same for a day.
+pub const RECIPIENTS_PER_DAY_DEFAULT: u32 = 5_000;
+/// The most that either may be.
+pub const RECIPIENTS_HIGH: u32 = 1_000_000_000;
+
 /// Most bytes of a unix socket's path, its ending NUL aside (`sun_path`).
 pub const SOCKET_PATH_BYTES_MAX: usize = 107;
 /// Name of a group of the system, in bytes (`LOGIN_NAME_MAX` of Linux).
@@ -125,4 +132,5 @@ mail_model::limits_table!("cluster-config":
     PASS_MINUTES_MAX, PASS_CLOCK_SLACK_S,
     DEMO_SHELVES_MAX, WRONG_KEYS_MAX, SHELF_WEIGHT_DEFAULT, SHELF_WEIGHT_MAX, KEY_RENEWALS_MAX,
     PUBLIC_ADDRESSES_MAX, ZONE_BYTES_MAX, ZONE_TTL_S,
+    RECIPIENTS_PER_HOUR_DEFAULT, RECIPIENTS_PER_DAY_DEFAULT, RECIPIENTS_HIGH,
 );

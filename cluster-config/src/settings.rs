@@ -2,7 +2,8 @@
 //! each with where it is from. Pure.
 //!
 //! Invariants
-//! - There is a setting for every key that a cluster file may have, for every node and shelf in it.
+//! - There is a setting for every key that a cluster file may have, for every node and shelf in it. The keys for sending
+//!   have one only if the file has their table.
 //! - Keys are written as in the errors about them (`node n1: listeners: imap: port`).
 
 use std::fmt::Display;
@@ -35,6 +36,7 @@ pub(crate) fn settings(config: &ClusterConfig, file: &ClusterFile, text: &str) -
     cluster(&mut rows, config, file);
     service(&mut rows, config, file);
     acme(&mut rows, config, file);
+    outbound(&mut rows, config, file);
     limits(&mut rows, config, file);
     for (node, given) in config.nodes.iter().zip(&file.nodes) {
         self::node(&mut rows, node, given);
@@ -174,6 +176,59 @@ fn acme(rows: &mut Rows<'_>, config: &ClusterConfig, file: &ClusterFile) {
     rows.add("acme: contact", contact, line, "default: none");
 }
 
+/// Nothing without the table: nodes of older releases then show the same settings.
+fn outbound(rows: &mut Rows<'_>, config: &ClusterConfig, file: &ClusterFile) {
+    let (Some(outbound), Some(given)) = (&config.outbound, &file.outbound) else {
+        return;
+    };
+    rows.add(
+        "outbound: relay_from",
+        &outbound.relay_from,
+        span(&given.relay_from),
+        "default: none",
+    );
+    let (resolvers, line) = (listed(&outbound.resolvers), span(&given.resolvers));
+    rows.add("outbound: resolvers", resolvers, line, "default: those of the machine");
+    let line = span(&given.recipients_per_hour);
+    rows.add(
+        "outbound: recipients_per_hour",
+        outbound.recipients_per_hour,
+        line,
+        DEFAULT,
+    );
+    let line = span(&given.recipients_per_day);
+    rows.add(
+        "outbound: recipients_per_day",
+        outbound.recipients_per_day,
+        line,
+        DEFAULT,
+    );
+    for ((smarthost, given), number) in outbound.smarthosts.iter().zip(&given.smarthosts).zip(1..) {
+        let key = |rest: &str| format!("outbound: smarthost {number}: {rest}");
+        rows.add(key("host"), smarthost.name(), Some(given.host.span()), DEFAULT);
+        rows.add(key("port"), smarthost.port, span(&given.port), DEFAULT);
+        rows.add(key("tls"), smarthost.tls, span(&given.tls), DEFAULT);
+        let root = or_empty(smarthost.root.as_ref().map(|root| root.display()));
+        rows.add(key("root"), root, span(&given.root), "default: those of the machine");
+        let login = smarthost.login.as_ref();
+        let user = or_empty(login.map(|login| &login.user));
+        rows.add(key("user"), user, span(&given.user), "default: no log-in");
+        let file = or_empty(login.map(|login| login.password_file.display()));
+        rows.add(
+            key("password_file"),
+            file,
+            span(&given.password_file),
+            "default: no log-in",
+        );
+        rows.add(
+            key("domains"),
+            listed(&smarthost.domains),
+            span(&given.domains),
+            "default: all",
+        );
+    }
+}
+
 fn limits(rows: &mut Rows<'_>, config: &ClusterConfig, file: &ClusterFile) {
     let (limits, given) = (&config.limits, &file.limits);
     let all = [
@@ -236,6 +291,16 @@ fn node(rows: &mut Rows<'_>, node: &NodeConfig, given: &NodeTable) {
     rows.add(key("base_port"), node.base_port, span(&given.base_port), DEFAULT);
     let (public, from) = (listed(&node.public_addresses), span(&given.public_addresses));
     rows.add(key("public_addresses"), public, from, "default: those of host");
+    if let (Some(sender), Some(given)) = (&node.sender, &given.sender) {
+        let addresses = listed(&sender.addresses);
+        rows.add(
+            key("sender: addresses"),
+            addresses,
+            Some(given.addresses.span()),
+            DEFAULT,
+        );
+        rows.add(key("sender: helo"), &sender.helo, Some(given.helo.span()), DEFAULT);
+    }
     rows.add(
         key("state_dir"),
         node.state_dir.display(),
@@ -369,7 +434,9 @@ mod tests {
 
     #[test]
     fn every_key_of_the_documentation_is_shown() {
-        let config = ClusterConfig::parse(Path::new("/d/cluster.toml"), FILE).unwrap();
+        let sending = "[node.sender]\naddresses = ['192.0.2.7']\nhelo = 'out.example.org'\n\
+                       [[outbound.smarthost]]\nhost = 'relay.example.net'\n";
+        let config = ClusterConfig::parse(Path::new("/d/cluster.toml"), &format!("{FILE}{sending}")).unwrap();
         let page = include_str!("../../docs/admin/cluster-file.md");
         let (_, tables) = page.split_once("## `[cluster]`").unwrap();
         let cells = tables.lines().filter(|line| line.starts_with("| `"));

@@ -7,6 +7,7 @@
 mod acme;
 mod machine;
 mod node;
+mod outbound;
 mod public;
 mod tables;
 
@@ -153,6 +154,7 @@ fn cluster(report: &mut Report<'_>, path: &Path, file: &ClusterFile) -> Option<C
         cluster,
         service,
         acme,
+        outbound,
         limits,
         nodes: tables,
     } = file;
@@ -180,6 +182,7 @@ fn cluster(report: &mut Report<'_>, path: &Path, file: &ClusterFile) -> Option<C
         );
     }
     let acme = acme.as_ref().map(|table| acme::check(report, table, &service, &nodes));
+    let outbound = outbound::check(report, outbound.as_ref(), tables);
     machine::check(report, tables, &nodes);
     let admin_dir = admin_dir(report, cluster.admin_dir.as_ref(), &nodes);
     let refused = cluster.refused_admins.as_ref().map_or(&[][..], |list| list.get_ref());
@@ -202,6 +205,7 @@ fn cluster(report: &mut Report<'_>, path: &Path, file: &ClusterFile) -> Option<C
             .is_some_and(|given| *given.get_ref()),
         service,
         acme,
+        outbound,
         limits,
         nodes,
         settings: Vec::new(),

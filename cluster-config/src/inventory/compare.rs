@@ -106,6 +106,7 @@ impl NodeEntry {
             id: Some(self.id),
             host: reach.host.clone(),
             public_addresses: Vec::new(),
+            sender: None,
             state_dir: PathBuf::new(),
             lmtp_socket: None,
             base_port: reach

@@ -7,7 +7,7 @@ use mail_model::Domain;
 use placement::Labels;
 use toml::Spanned;
 
-use super::{Report, public};
+use super::{Report, outbound, public};
 use crate::config::{LmtpSocket, NodeConfig, ServiceConfig, ShelfDir};
 use crate::file::{ListenerTable, NodeTable};
 use crate::limits::{
@@ -27,6 +27,8 @@ pub(super) fn check(report: &mut Report<'_>, table: &NodeTable, service: &Servic
         &format!("{key}: public_addresses"),
         table.public_addresses.as_ref(),
     );
+    let sender = table.sender.as_ref();
+    let sender = sender.and_then(|sender| outbound::sender(report, &key, sender, service));
     let shelves = shelves(report, &key, table);
     let lmtp_socket = lmtp_socket(report, &key, table);
     let mut node = NodeConfig {
@@ -34,6 +36,7 @@ pub(super) fn check(report: &mut Report<'_>, table: &NodeTable, service: &Servic
         id,
         host: host?,
         public_addresses,
+        sender,
         state_dir: report.path(table.state_dir.get_ref()),
         lmtp_socket,
         base_port: base_port(table),

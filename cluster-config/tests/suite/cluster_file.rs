@@ -5,6 +5,7 @@ use std::path::Path;
 use cluster_config::limits::{DELIVERY_LOG_DAYS_DEFAULT, GROUPS_DEFAULT, MESSAGE_BYTES_DEFAULT, MESSAGE_BYTES_LOW};
 use cluster_config::{ClusterConfig, ConfigError, Listener, LmtpSocket, MailRole, Problem};
 use mail_model::limits::MESSAGE_BYTES_MAX;
+use mail_model::{Domain, Host};
 
 /// Two machines; line numbers below count from `[cluster]` as 1.
 const TWO_NODES: &str = r#"[cluster]
@@ -70,6 +71,93 @@ fn certificates_are_ordered_only_from_a_ca_that_the_file_names_and_that_can_chec
     ));
     let keys = Vec::from_iter(wrong.iter().map(|problem| problem.key.as_str()));
     assert_eq!(keys, ["acme: directory", "acme", "acme: contact"]);
+}
+
+/// [`TWO_NODES`] with `tables` at its end, and `line` in the table of n1.
+fn sending(line: &str, tables: &str) -> String {
+    TWO_NODES.replacen("name = \"n1\"\n", &format!("name = \"n1\"\n{line}\n"), 1) + tables
+}
+
+const SENDER: &str = "sender = { addresses = ['192.0.2.7', '2001:db8::7'], helo = 'Out.example.org.' }";
+const SMARTHOST: &str = "[[outbound.smarthost]]\nhost = 'relay.example.net'\n";
+
+#[test]
+fn mail_for_a_domain_goes_to_the_smarthosts_that_name_it_then_to_those_for_all_then_by_mx() {
+    let routes = |text: &str, domain: &str| {
+        let outbound = parse(text).unwrap().outbound.unwrap();
+        let host = Host::Domain(Domain::new(domain).unwrap());
+        let smarthosts = outbound.smarthosts_for(&host);
+        Vec::from_iter(smarthosts.map(|one| format!("{} {} {}", one.name(), one.port, one.tls)))
+    };
+    let partner = "[[outbound.smarthost]]\nhost = '192.0.2.9'\ntls = 'optional'\ndomains = ['Partner.example.']\n";
+    let relayed = sending("", &format!("{SMARTHOST}{partner}{SMARTHOST}port = 465"));
+    assert_eq!(routes(&relayed, "partner.example"), ["192.0.2.9 25 optional"]);
+    assert_eq!(
+        routes(&relayed, "sub.partner.example"),
+        ["relay.example.net 587 starttls", "relay.example.net 465 implicit"]
+    );
+    assert!(routes(&sending(SENDER, partner), "other.example").is_empty());
+    assert_eq!(parse(TWO_NODES).unwrap().outbound, None);
+}
+
+#[test]
+fn each_mistake_in_the_keys_for_sending_is_named() {
+    let sender = |addresses: &str, helo: &str| format!("sender = {{ addresses = [{addresses}], helo = '{helo}' }}");
+    let of_smarthost = |lines: &str| sending("", &format!("{SMARTHOST}{lines}"));
+    let of_outbound = |lines: &str| sending(SENDER, &format!("[outbound]\n{lines}"));
+    let of_sender = |line: String| sending(&line, "[outbound]");
+    for (text, said) in [
+        (sending("", "[outbound]"), "outbound: mail has no way out"),
+        (of_smarthost("domains = ['a.example']"), "outbound: mail has no way out"),
+        (sending(SENDER, ""), "node n1: sender: no mail leaves"),
+        (
+            of_outbound("relay_from = ['0.0.0.0/1', '128.0.0.0/1']"),
+            "match everyone",
+        ),
+        (
+            of_outbound("resolvers = ['localhost']"),
+            "not the address of a resolver",
+        ),
+        (of_outbound("recipients_per_hour = 0"), "0 is out of bounds"),
+        (of_smarthost("user = 'u'"), "there is no password_file"),
+        (of_smarthost("password = 'x'"), "unknown field `password`"),
+        (of_smarthost("tls = 'none'"), "expected one of `starttls`"),
+        (
+            of_smarthost("tls = 'optional'\nuser = 'u'\npassword_file = 'p'"),
+            "could read the password",
+        ),
+        (of_sender(sender("", "out.example.org")), "there are 0"),
+        (
+            of_sender(sender("'0.0.0.0'", "out.example.org")),
+            "nobody can send from",
+        ),
+        (of_sender(sender("'192.0.2.7'", "out")), "no full host name"),
+    ] {
+        let found = problems(&text);
+        assert!(
+            matches!(&found[..], [one] if one.to_string().contains(said)),
+            "{said}: {found:?}"
+        );
+    }
+}
+
+#[test]
+fn the_password_of_a_smarthost_is_read_from_its_file_and_never_shown() {
+    let dir = tempfile::tempdir().unwrap();
+    let text = sending("", &format!("{SMARTHOST}user = 'site'\npassword_file = 'password'"));
+    let load = || ClusterConfig::parse(&dir.path().join("cluster.toml"), &text).unwrap();
+    let missing = load().check_smarthost_files().unwrap_err().to_string();
+    assert!(
+        missing.contains("smarthost relay.example.net: password_file: read /"),
+        "{missing}"
+    );
+
+    std::fs::write(dir.path().join("password"), "tr0ub4dor \r\n").unwrap();
+    let config = load();
+    config.check_smarthost_files().unwrap();
+    assert!(!format!("{config:?}").contains("tr0ub4dor"));
+    let login = config.outbound.unwrap().smarthosts.remove(0).login.unwrap();
+    assert_eq!(login.password().unwrap().expose(), "tr0ub4dor ");
 }
 
 #[test]

@@ -1,0 +1,167 @@
+//! How mail leaves for other sites: `[outbound]` and the nodes' `sender`, once they have been checked.
+//!
+//! Invariant: every domain has a route. Either a smarthost takes all mail, or a node is a sender.
+
+use std::io::{self, BufReader};
+use std::net::{IpAddr, SocketAddr};
+use std::path::PathBuf;
+use std::{fmt, fs};
+
+use mail_model::{Domain, Host, Secret};
+use serde::Deserialize;
+
+use crate::error::Problem;
+use crate::network::Networks;
+use crate::text;
+
+/// The table `[outbound]`. Without it, no mail leaves.
+#[derive(Clone, Debug, PartialEq, Eq)]
+pub struct OutboundConfig {
+    /// Clients that may send anywhere without a log-in.
+    pub relay_from: Networks,
+    /// The resolvers to ask. Empty if they are those of the machine.
+    pub resolvers: Vec<SocketAddr>,
+    /// Recipients at other sites that one account, or one host of `relay_from`, may write to in an hour.
+    pub recipients_per_hour: u32,
+    /// The same for a day.
+    pub recipients_per_day: u32,
+    /// In the order of the file.
+    pub smarthosts: Vec<Smarthost>,
+}
+
+/// A server that takes our mail and sends it on.
+#[derive(Clone, Debug, PartialEq, Eq)]
+pub struct Smarthost {
+    /// Its name or address. Its certificate has to cover this.
+    pub host: Host,
+    /// Its TCP port.
+    pub port: u16,
+    /// How the connection is encrypted.
+    pub tls: SmarthostTls,
+    /// A file with the certificates that vouch for it. Without one, those that the machine trusts.
+    pub root: Option<PathBuf>,
+    /// How nodes log in. Never together with [`SmarthostTls::Optional`].
+    pub login: Option<SmarthostLogin>,
+    /// The domains whose mail it takes. Empty if it takes all mail that no other smarthost names.
+    pub domains: Vec<Domain>,
+}
+
+/// How the connection to a smarthost is encrypted.
+#[derive(Clone, Copy, Debug, PartialEq, Eq, Deserialize)]
+#[serde(rename_all = "lowercase")]
+pub enum SmarthostTls {
+    /// By STARTTLS, with a valid certificate.
+    Starttls,
+    /// From the first byte, with a valid certificate.
+    Implicit,
+    /// By STARTTLS if the smarthost offers it, with any certificate.
+    Optional,
+}
+
+/// The account at a smarthost.
+#[derive(Clone, Debug, PartialEq, Eq)]
+pub struct SmarthostLogin {
+    /// Its name.
+    pub user: String,
+    /// The file whose first line is its password.
+    pub password_file: PathBuf,
+}
+
+/// What makes a node send by MX.
+#[derive(Clone, Debug, PartialEq, Eq)]
+pub struct SenderConfig {
+    /// The local addresses that it sends from, at least one.
+    pub addresses: Vec<IpAddr>,
+    /// The name that it says in EHLO.
+    pub helo: Domain,
+}
+
+impl OutboundConfig {
+    /// The smarthosts that take mail for `host`, in the order in which they are tried. None if that mail goes by MX.
+    pub fn smarthosts_for<'a>(&'a self, host: &Host) -> impl Iterator<Item = &'a Smarthost> {
+        let names = move |smarthost: &Smarthost| matches!(host, Host::Domain(name) if smarthost.domains.contains(name));
+        let is_named = self.smarthosts.iter().any(names);
+        self.smarthosts.iter().filter(move |smarthost| match is_named {
+            true => names(smarthost),
+            false => smarthost.domains.is_empty(),
+        })
+    }
+
+    /// What is wrong with the files that the smarthosts name.
+    pub(crate) fn problems_of_files(&self) -> Vec<Problem> {
+        let mut problems = Vec::new();
+        for smarthost in &self.smarthosts {
+            let mut add = |key: &str, what: String, advice: &str| {
+                problems.push(Problem {
+                    line: None,
+                    key: format!("outbound: smarthost {}: {key}", smarthost.name()),
+                    what,
+                    advice: advice.to_owned(),
+                });
+            };
+            if let Some(Err(error)) = smarthost.root.as_deref().map(crate::tls::roots) {
+                add(
+                    "root",
+                    error.to_string(),
+                    "name a PEM file with the certificate of its CA",
+                );
+            }
+            if let Some(Err(error)) = smarthost.login.as_ref().map(SmarthostLogin::password) {
+                add(
+                    "password_file",
+                    error.to_string(),
+                    "write the password into that file on every node",
+                );
+            }
+        }
+        problems
+    }
+}
+
+impl Smarthost {
+    /// Its name or address as the cluster file writes it, without brackets.
+    #[must_use]
+    pub fn name(&self) -> String {
+        match &self.host {
+            Host::Domain(name) => name.to_string(),
+            Host::Literal(address) => address.to_string(),
+        }
+    }
+}
+
+impl SmarthostLogin {
+    /// Reads the password from its file. Blocks.
+    ///
+    /// # Errors
+    /// When the file cannot be read, or its first line is empty. The error names the file.
+    pub fn password(&self) -> io::Result<Secret> {
+        let line = fs::File::open(&self.password_file).and_then(|file| text::read_line(BufReader::new(file)));
+        let filled = line.and_then(|line| match line.is_empty() {
+            true => Err(text::invalid("its first line is empty")),
+            false => Ok(Secret::new(line)),
+        });
+        filled.map_err(|error| io::Error::new(error.kind(), format!("read {}: {error}", self.password_file.display())))
+    }
+}
+
+impl SmarthostTls {
+    /// The port that goes with it.
+    pub(crate) fn standard_port(self) -> u16 {
+        match self {
+            Self::Starttls => 587,
+            Self::Implicit => 465,
+            Self::Optional => 25,
+        }
+    }
+}
+
+/// As the cluster file writes it.
+impl fmt::Display for SmarthostTls {
+    fn fmt(&self, f: &mut fmt::Formatter<'_>) -> fmt::Result {
+        f.write_str(match self {
+            Self::Starttls => "starttls",
+            Self::Implicit => "implicit",
+            Self::Optional => "optional",
+        })
+    }
+}

@@ -1,0 +1,187 @@
+//! Checks how mail leaves: `[outbound]`, its smarthosts, and the nodes' `sender`.
+
+use std::net::{IpAddr, SocketAddr};
+
+use mail_model::{Domain, Host, SASL_TEXT_BYTES_MAX};
+use toml::Spanned;
+
+use super::{Report, service_name};
+use crate::config::ServiceConfig;
+use crate::file::{NodeTable, OutboundTable, SenderTable, SmarthostTable};
+use crate::limits::{PUBLIC_ADDRESSES_MAX, RECIPIENTS_HIGH, RECIPIENTS_PER_DAY_DEFAULT, RECIPIENTS_PER_HOUR_DEFAULT};
+use crate::listener::Listener;
+use crate::network::Networks;
+use crate::outbound::{OutboundConfig, SenderConfig, Smarthost, SmarthostLogin, SmarthostTls};
+
+type List = Spanned<Vec<Spanned<String>>>;
+
+pub(super) fn check(
+    report: &mut Report<'_>,
+    table: Option<&OutboundTable>,
+    nodes: &[NodeTable],
+) -> Option<OutboundConfig> {
+    let mut senders = nodes
+        .iter()
+        .filter_map(|node| Some((&node.name, node.sender.as_ref()?)));
+    let Some(table) = table else {
+        for (name, sender) in senders {
+            let key = format!("node {}: sender", name.get_ref());
+            let advice = "add the table [outbound], or leave this out";
+            report.add(Some(sender.helo.span()), &key, "no mail leaves this cluster", advice);
+        }
+        return None;
+    };
+    if senders.next().is_none() && table.smarthosts.iter().all(|smarthost| smarthost.domains.is_some()) {
+        let advice = "add an [[outbound.smarthost]] without domains, or give a node a sender";
+        report.add(None, "outbound", "mail has no way out", advice);
+    }
+    let mut allowance = |key: &str, given: &Option<Spanned<u32>>, default| {
+        report.number(
+            &format!("outbound: {key}"),
+            given.as_ref(),
+            1..=RECIPIENTS_HIGH,
+            default,
+        )
+    };
+    let per_hour = allowance(
+        "recipients_per_hour",
+        &table.recipients_per_hour,
+        RECIPIENTS_PER_HOUR_DEFAULT,
+    );
+    let per_day = RECIPIENTS_PER_DAY_DEFAULT.max(per_hour);
+    let per_day = allowance("recipients_per_day", &table.recipients_per_day, per_day);
+    let smarthosts = table.smarthosts.iter().filter_map(|table| smarthost(report, table));
+    Some(OutboundConfig {
+        smarthosts: smarthosts.collect(),
+        relay_from: report.networks("outbound: relay_from", table.relay_from.as_ref(), Networks::default()),
+        resolvers: items(&table.resolvers)
+            .filter_map(|text| resolver(report, text))
+            .collect(),
+        recipients_per_hour: per_hour,
+        recipients_per_day: per_day,
+    })
+}
+
+fn items(list: &Option<List>) -> impl Iterator<Item = &Spanned<String>> {
+    list.iter().flat_map(Spanned::get_ref)
+}
+
+fn resolver(report: &mut Report<'_>, text: &Spanned<String>) -> Option<SocketAddr> {
+    let written = text.get_ref();
+    let without_port = || Some(SocketAddr::new(written.parse().ok()?, Listener::Dns.standard_port()));
+    let resolver = written.parse().ok().or_else(without_port);
+    let resolver = resolver.filter(|resolver| resolver.port() != 0 && !resolver.ip().is_unspecified());
+    if resolver.is_none() {
+        let what = format!("{written:?} is not the address of a resolver");
+        let advice = "write it as 127.0.0.1, 127.0.0.1:5353 or [::1]:5353";
+        report.add(Some(text.span()), "outbound: resolvers", what, advice);
+    }
+    resolver
+}
+
+fn smarthost(report: &mut Report<'_>, table: &SmarthostTable) -> Option<Smarthost> {
+    let key = |rest: &str| format!("outbound: smarthost {}: {rest}", table.host.get_ref());
+    let host = match table.host.get_ref().parse() {
+        Ok(address) => Some(Host::Literal(address)),
+        Err(_) => service_name(report, &key("host"), &table.host).map(Host::Domain),
+    };
+    let tls = match (&table.tls, &table.port) {
+        (Some(tls), _) => *tls.get_ref(),
+        (None, Some(port)) if *port.get_ref() == SmarthostTls::Implicit.standard_port() => SmarthostTls::Implicit,
+        (None, _) => SmarthostTls::Starttls,
+    };
+    if tls == SmarthostTls::Optional {
+        let advice = "choose tls = \"starttls\" or \"implicit\", or leave this out";
+        if let Some(user) = &table.user {
+            let what = "anybody on the way could read the password";
+            report.add(Some(user.span()), &key("user"), what, advice);
+        }
+        if let Some(root) = &table.root {
+            report.add(Some(root.span()), &key("root"), "no certificate is checked", advice);
+        }
+    }
+    if let Some(list) = table.domains.as_ref().filter(|list| list.get_ref().is_empty()) {
+        let advice = "list some, or leave this out for all";
+        report.add(Some(list.span()), &key("domains"), "there is none", advice);
+    }
+    let domains = items(&table.domains).filter_map(|text| service_name(report, &key("domains"), text));
+    Some(Smarthost {
+        domains: domains.collect(),
+        port: report.number(&key("port"), table.port.as_ref(), 1..=u16::MAX, tls.standard_port()),
+        tls,
+        root: table.root.as_ref().map(|root| report.path(root.get_ref())),
+        login: login(report, &key("user"), table),
+        host: host?,
+    })
+}
+
+fn login(report: &mut Report<'_>, key: &str, table: &SmarthostTable) -> Option<SmarthostLogin> {
+    let is_name = |user: &str| (1..=SASL_TEXT_BYTES_MAX).contains(&user.len()) && !user.contains(char::is_control);
+    let (span, what, advice) = match (&table.user, &table.password_file) {
+        (None, None) => return None,
+        (Some(user), Some(file)) if is_name(user.get_ref()) => {
+            return Some(SmarthostLogin {
+                user: user.get_ref().clone(),
+                password_file: report.path(file.get_ref()),
+            });
+        }
+        (Some(user), Some(_)) => (
+            user.span(),
+            "this is no user name",
+            "write the name of your account there",
+        ),
+        (Some(user), None) => (user.span(), "there is no password_file", "add it, or leave both out"),
+        (None, Some(file)) => (
+            file.span(),
+            "there is a password_file but no user",
+            "add it, or leave both out",
+        ),
+    };
+    report.add(Some(span), key, what, advice);
+    None
+}
+
+/// The `sender` of the node that `key` names.
+pub(super) fn sender(
+    report: &mut Report<'_>,
+    key: &str,
+    table: &SenderTable,
+    service: &ServiceConfig,
+) -> Option<SenderConfig> {
+    let (helo_key, key) = (format!("{key}: sender: helo"), format!("{key}: sender: addresses"));
+    let advice = "write fixed addresses of this machine, as [\"192.0.2.7\", \"2001:db8::7\"]";
+    let written = table.addresses.get_ref();
+    if !(1..=PUBLIC_ADDRESSES_MAX).contains(&written.len()) {
+        let what = format!("there are {}, and not 1 to {PUBLIC_ADDRESSES_MAX}", written.len());
+        report.add(Some(table.addresses.span()), &key, what, advice);
+    }
+    let mut addresses = Vec::new();
+    for text in written {
+        let Some(address) = report.value::<IpAddr>(&key, text, advice) else {
+            continue;
+        };
+        let address = address.to_canonical();
+        let what = if address.is_unspecified() || address.is_multicast() {
+            format!("nobody can send from {address}")
+        } else if service.floating_addresses.contains(&address) {
+            format!("{address} is a floating address")
+        } else if addresses.contains(&address) {
+            format!("{address} is listed twice")
+        } else {
+            addresses.push(address);
+            continue;
+        };
+        report.add(Some(text.span()), &key, what, advice);
+    }
+    let helo = helo(report, &helo_key, &table.helo)?;
+    Some(SenderConfig { addresses, helo })
+}
+
+fn helo(report: &mut Report<'_>, key: &str, text: &Spanned<String>) -> Option<Domain> {
+    let name = service_name(report, key, text)?;
+    if !name.as_str().contains('.') || name.as_str().parse::<IpAddr>().is_ok() {
+        let advice = "write the name that the PTR records of the addresses have, such as out1.example.org";
+        report.add(Some(text.span()), key, format!("{name} is no full host name"), advice);
+    }
+    Some(name)
+}
