@@ -4,10 +4,11 @@
 //! Extensions: PIPELINING (RFC 2920), SIZE (RFC 1870), 8BITMIME (RFC 6152), CHUNKING (RFC 3030, without BINARYMIME),
 //! ENHANCEDSTATUSCODES (RFC 2034), SMTPUTF8 (RFC 6531), STARTTLS (RFC 3207), AUTH with PLAIN and LOGIN (RFC 4954).
 //!
-//! A session drives a [`Server`] as any [`Machine`], and answers its questions.
+//! A session drives a [`Server`] as any [`Machine`], and answers its questions. The other side, which sends mail, is [`client`].
 //!
 //! Must not know: which addresses exist, where messages go, what a database or a socket is.
 
+pub mod client;
 mod command;
 mod config;
 mod dots;

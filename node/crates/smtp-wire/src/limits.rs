@@ -76,6 +76,27 @@ pub const MESSAGE_TIMEOUT: Duration = Duration::from_hours(6);
 /// (RFC 5321 4.5.3.2.6), but each second of it is one in which the connection can break and the message be sent twice.
 pub const FINAL_REPLY_TIME_MAX: Duration = Duration::from_secs(30);
 
+/// How long the client waits for a greeting, or for the replies to its commands (RFC 5321 4.5.3.2).
+pub const REPLY_WITHIN: Duration = Duration::from_mins(5);
+
+/// How long it waits for the reply to a whole message. To give up earlier would send it twice (RFC 5321 4.5.3.2.6).
+pub const FINAL_REPLY_WITHIN: Duration = Duration::from_mins(10);
+
+/// Longest reply that the client reads, in octets, all lines together.
+pub const REPLY_READ_BYTES_MAX: usize = 16 << 10;
+
+/// Octets of a reply that are kept for the queue, the log and notices.
+pub const REPLY_KEPT_BYTES_MAX: usize = 512;
+
+/// Recipients that the client names in one transaction: what every server takes (RFC 5321 4.5.3.1.8).
+pub const RECIPIENTS_SENT_MAX: usize = 100;
+
+/// Octets of a message that the client gathers before it writes them, or makes a chunk of them.
+pub const SENT_AT_ONCE_BYTES: usize = 64 << 10;
+
+/// Chunks that the client sends ahead of their replies, if the server has PIPELINING.
+pub const CHUNKS_UNANSWERED_MAX: usize = 32;
+
 const _: () = assert!(COMMAND_BYTES_MAX >= 512 + 26 + 500);
 const _: () = assert!(COMMAND_BYTES_MAX < AUTH_LINE_BYTES_MAX);
 const _: () = assert!(AUTH_LINE_BYTES_MAX < INPUT_BYTES_MAX);
@@ -92,4 +113,6 @@ mail_model::limits_table!("smtp-wire":
     REPLY_TEXT_BYTES_MAX, RECIPIENTS_MAX, REFUSED_RECIPIENTS_MAX, TRANSACTIONS_MAX, ERRORS_MAX, UNKNOWN_COMMANDS_MAX,
     AUTH_FAILURES_MAX, FRUITLESS_COMMANDS_MAX, RECEIVED_FIELDS_MAX, LINE_BYTES_ADVISED, DISCARDED_BYTES_MAX,
     CHUNK_BYTES_MAX, COMMAND_TIMEOUT, DATA_TIMEOUT, MESSAGE_TIMEOUT, FINAL_REPLY_TIME_MAX,
+    REPLY_WITHIN, FINAL_REPLY_WITHIN, REPLY_READ_BYTES_MAX, REPLY_KEPT_BYTES_MAX, RECIPIENTS_SENT_MAX, SENT_AT_ONCE_BYTES,
+    CHUNKS_UNANSWERED_MAX,
 );

@@ -61,6 +61,11 @@ impl LineEnds {
         Bytes::from_static(if self.held > 0 { b"\r\n" } else { b"" })
     }
 
+    /// Whether the empty line after the header has been given.
+    pub(crate) fn is_in_body(&self) -> bool {
+        self.is_in_body
+    }
+
     fn put_lone_cr(&mut self, out: &mut BytesMut) {
         self.put(if self.is_in_body { b"\r\n" } else { b" " }, out);
     }

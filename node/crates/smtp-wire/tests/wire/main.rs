@@ -2,6 +2,7 @@
 
 mod auth;
 mod chunking;
+mod client;
 mod data;
 mod harness;
 mod limits;

@@ -1,0 +1,211 @@
+//! The client's side of one SMTP connection: replies in, commands out, and a [`Step`] that says what the caller does next.
+//!
+//! Invariants
+//! - A reply answers only a command that had left before it came. Any other reply ends the connection.
+//! - Nothing that came in clear text counts after STARTTLS: neither bytes nor extensions (RFC 3207 4.2).
+//! - A password leaves only under TLS. With [`Tls::Required`], so does the envelope.
+//! - Each transaction ends with one [`Outcome`] for each recipient, however the connection ends.
+//!
+//! Must not know: sockets, clocks, certificates, which host is tried next.
+
+mod body;
+mod envelope;
+mod extensions;
+mod opening;
+mod outcome;
+mod reply;
+mod transaction;
+
+use std::collections::VecDeque;
+use std::time::Duration;
+
+use bytes::{BufMut, Bytes, BytesMut};
+use mail_model::{Domain, Secret};
+
+pub use self::envelope::Envelope;
+use self::extensions::Extensions;
+pub use self::outcome::{Failure, Lack, Outcome};
+pub use self::reply::Reply;
+use self::reply::ReplyReader;
+use self::transaction::Transaction;
+use crate::limits::{FINAL_REPLY_WITHIN, REPLY_WITHIN};
+
+/// What one connection begins with.
+#[derive(Clone, Debug)]
+pub struct Config {
+    /// The name that EHLO says.
+    pub helo: Domain,
+    /// What is done about TLS.
+    pub tls: Tls,
+    /// Name and password. With them the connection fails unless it gets TLS and logs in.
+    pub login: Option<(String, Secret)>,
+}
+
+/// What a client does about TLS.
+#[derive(Clone, Copy, Debug, PartialEq, Eq)]
+pub enum Tls {
+    /// It stays in clear text.
+    Never,
+    /// It starts TLS if the server can.
+    IfOffered,
+    /// It starts TLS, or fails.
+    Required,
+    /// The connection has TLS already.
+    Active,
+}
+
+/// What the caller does next. Before each step it sends [`Client::take_output`].
+#[derive(Clone, Debug, PartialEq, Eq)]
+pub enum Step {
+    /// Read, and call [`Client::receive`]. The server has so much time for all replies that are due.
+    Read(Duration),
+    /// Negotiate TLS, and call [`Client::tls_started`].
+    StartTls,
+    /// Call [`Client::begin`] or [`Client::quit`].
+    Ready,
+    /// Call [`Client::content`] with the next bytes of the message, or [`Client::end_content`].
+    Content,
+    /// The transaction is over: one outcome for each recipient, in the order of the envelope.
+    Done(Vec<Outcome>),
+    /// Close the connection.
+    Failed(Failure),
+}
+
+/// See the module.
+#[derive(Debug)]
+pub struct Client {
+    config: Config,
+    phase: Phase,
+    extensions: Extensions,
+    reader: ReplyReader,
+    output: BytesMut,
+    /// Commands without a reply, oldest first.
+    due: VecDeque<Due>,
+    /// How many of the last ones are still in `output`.
+    unsent: usize,
+    /// Whether the server may still hold a transaction that got no message.
+    needs_reset: bool,
+    /// What [`Step::Done`] has yet to report.
+    done: Option<Vec<Outcome>>,
+}
+
+#[derive(Debug)]
+enum Phase {
+    Opening,
+    Handshake,
+    Ready,
+    Sending(Box<Transaction>),
+    Failed(Failure),
+}
+
+/// A command whose reply is due.
+#[derive(Clone, Copy, Debug, PartialEq, Eq)]
+enum Due {
+    Opening(opening::Command),
+    Transaction(transaction::Command),
+}
+
+impl Client {
+    /// A connection that has just been made. It waits for the greeting.
+    #[must_use]
+    pub fn new(config: Config) -> Self {
+        Self {
+            config,
+            phase: Phase::Opening,
+            extensions: Extensions::default(),
+            reader: ReplyReader::default(),
+            output: BytesMut::new(),
+            due: [Due::Opening(opening::Command::Connect)].into(),
+            unsent: 0,
+            needs_reset: false,
+            done: None,
+        }
+    }
+
+    /// What to do next.
+    pub fn step(&mut self) -> Step {
+        if let Some(outcomes) = self.done.take() {
+            return Step::Done(outcomes);
+        }
+        match &self.phase {
+            Phase::Opening => Step::Read(REPLY_WITHIN),
+            Phase::Handshake => Step::StartTls,
+            Phase::Ready => Step::Ready,
+            Phase::Sending(transaction) if self.wants_content(transaction) => Step::Content,
+            Phase::Sending(transaction) if transaction.is_complete => Step::Read(FINAL_REPLY_WITHIN),
+            Phase::Sending(_) => Step::Read(REPLY_WITHIN),
+            Phase::Failed(failure) => Step::Failed(failure.clone()),
+        }
+    }
+
+    /// The bytes to be sent to the server. Empty when there are none.
+    pub fn take_output(&mut self) -> Bytes {
+        self.unsent = 0;
+        // An idle connection keeps no buffer.
+        std::mem::take(&mut self.output).freeze()
+    }
+
+    /// Takes bytes from the server.
+    pub fn receive(&mut self, mut bytes: &[u8]) {
+        while !bytes.is_empty() && !matches!(self.phase, Phase::Handshake | Phase::Failed(_)) {
+            match self.reader.read(&mut bytes) {
+                Ok(None) => {}
+                Ok(Some(reply)) => self.take_reply(reply),
+                Err(failure) => self.fail(failure),
+            }
+        }
+    }
+
+    /// The connection is broken, or the caller gives it up. An open transaction is done with what is known.
+    pub fn fail(&mut self, failure: Failure) {
+        match std::mem::replace(&mut self.phase, Phase::Failed(failure.clone())) {
+            Phase::Sending(transaction) => self.done = Some(transaction.cut_off(&failure)),
+            first @ Phase::Failed(_) => self.phase = first,
+            Phase::Opening | Phase::Handshake | Phase::Ready => {}
+        }
+        self.output.clear();
+    }
+
+    /// Whether [`Client::begin`] may be called.
+    #[must_use]
+    pub fn is_ready(&self) -> bool {
+        matches!(self.phase, Phase::Ready) && self.done.is_none()
+    }
+
+    /// Whether the server sends notices as the envelope asks (RFC 3461).
+    #[must_use]
+    pub fn has_dsn(&self) -> bool {
+        self.extensions.dsn
+    }
+
+    /// The last bytes of the connection. The caller need not wait for their reply. They are empty unless the client is ready.
+    pub fn quit(&mut self) -> &'static [u8] {
+        let last: &[u8] = if self.is_ready() { b"QUIT\r\n" } else { b"" };
+        self.fail(Failure::Lost("the client has quit".to_owned()));
+        last
+    }
+
+    fn take_reply(&mut self, reply: Reply) {
+        // RFC 5321 3.8: it may come at any time.
+        if reply.code() == 421 {
+            return self.fail(Failure::Refused(reply));
+        }
+        let is_asked = self.due.len() > self.unsent;
+        match self.due.pop_front().filter(|_| is_asked) {
+            Some(Due::Opening(command)) => self.open_on(command, reply),
+            Some(Due::Transaction(command)) => self.send_on(command, reply),
+            None => self.fail(Failure::OutOfTurn(reply)),
+        }
+    }
+
+    fn say(&mut self, line: &str, due: Due) {
+        self.output.put_slice(line.as_bytes());
+        self.output.put_slice(b"\r\n");
+        self.expect(due);
+    }
+
+    fn expect(&mut self, due: Due) {
+        self.due.push_back(due);
+        self.unsent += 1;
+    }
+}

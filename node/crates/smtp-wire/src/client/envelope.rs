@@ -1,0 +1,104 @@
+//! Writes MAIL and RCPT, each with the parameters that the server has offered.
+//!
+//! Invariant: no value can end a line. A mailbox has no control character, and other texts are written as xtext.
+
+use std::fmt::Write;
+
+use mail_model::{Mailbox, MessageDsn, Notify, RecipientDsn, Returned, ReversePath};
+
+use super::Lack;
+use super::extensions::Extensions;
+
+/// What a transaction is about.
+#[derive(Clone, Debug)]
+pub struct Envelope<'a> {
+    /// Who gets the notices.
+    pub sender: &'a ReversePath,
+    /// What the sender asked of them.
+    pub dsn: &'a MessageDsn,
+    /// Whom the message is for.
+    pub recipients: Vec<&'a (Mailbox, RecipientDsn)>,
+    /// Whether the message came with SMTPUTF8.
+    pub is_utf8: bool,
+    /// The size of the message.
+    pub bytes: u64,
+}
+
+impl Envelope<'_> {
+    pub(super) fn mail(&self, offered: &Extensions) -> Result<String, Lack> {
+        let mut line = format!("MAIL FROM:{}", self.sender);
+        if !line.is_ascii() && !offered.utf8 {
+            return Err(Lack::Utf8Address);
+        }
+        if let Some(max) = offered.bytes_max.filter(|max| self.bytes > max.get()) {
+            return Err(Lack::Room(max.get()));
+        }
+        let has_utf8 = !line.is_ascii() || self.recipients.iter().any(|(mailbox, _)| !mailbox.local().is_ascii());
+        if offered.size {
+            line += &format!(" SIZE={}", self.bytes);
+        }
+        // Nobody has read the message yet. ASCII is 8-bit text, too.
+        if offered.eight_bit {
+            line += " BODY=8BITMIME";
+        }
+        if offered.utf8 && (self.is_utf8 || has_utf8) {
+            line += " SMTPUTF8";
+        }
+        if offered.dsn {
+            line += match self.dsn.returned {
+                Some(Returned::Header) => " RET=HDRS",
+                Some(Returned::Full) => " RET=FULL",
+                None => "",
+            };
+            if let Some(id) = &self.dsn.envelope_id {
+                line += &format!(" ENVID={}", xtext(id));
+            }
+        }
+        Ok(line)
+    }
+}
+
+pub(super) fn rcpt((mailbox, dsn): &(Mailbox, RecipientDsn), offered: &Extensions) -> Result<String, Lack> {
+    let mut line = format!("RCPT TO:<{mailbox}>");
+    if !line.is_ascii() && !offered.utf8 {
+        return Err(Lack::Utf8Address);
+    }
+    if offered.dsn {
+        if let Some(notify) = dsn.notify {
+            line += &format!(" NOTIFY={}", events(notify));
+        }
+        if let Some(original) = &dsn.original {
+            line += &format!(" ORCPT={}", xtext(original));
+        }
+    }
+    Ok(line)
+}
+
+fn events(notify: Notify) -> String {
+    let all = [
+        (notify.success, "SUCCESS"),
+        (notify.failure, "FAILURE"),
+        (notify.delay, "DELAY"),
+    ];
+    let wanted = Vec::from_iter(
+        all.into_iter()
+            .filter_map(|(is_wanted, name)| is_wanted.then_some(name)),
+    );
+    if wanted.is_empty() {
+        "NEVER".to_owned()
+    } else {
+        wanted.join(",")
+    }
+}
+
+/// RFC 3461 4.
+fn xtext(text: &str) -> String {
+    let mut written = String::with_capacity(text.len());
+    for byte in text.bytes() {
+        match char::from(byte) {
+            letter @ '!'..='~' if !matches!(letter, '+' | '=') => written.push(letter),
+            _ => write!(written, "+{byte:02X}").expect("writing to a string succeeds"),
+        }
+    }
+    written
+}
