@@ -14,6 +14,7 @@ pub fn every_limit() -> Vec<mail_model::Limit> {
         crate::delivery_log::limits::table(),
         crate::web::limits::table(),
         crate::dns::limits::table(),
+        crate::outbound::courier::limits::table(),
         inspect::limits::table(),
         smtp_wire::limits::table(),
         imap_wire::limits::table(),

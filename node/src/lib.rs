@@ -29,8 +29,12 @@ mod machines;
 mod metrics;
 mod names;
 mod node_calls;
+#[expect(dead_code, reason = "the queue has no worker yet")]
+mod outbound;
 mod refusals;
 mod replicator;
+#[expect(dead_code, reason = "the queue has no worker yet")]
+mod resolver;
 pub mod services;
 pub mod session;
 mod shelves;

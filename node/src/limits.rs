@@ -23,6 +23,15 @@ pub const KEEPALIVE_PROBES: u32 = 4;
 /// Bytes taken from a socket at a time.
 pub const SOCKET_READ_BYTES: usize = 16 << 10;
 
+/// How long a node waits for an answer of the DNS.
+pub const QUESTION_WITHIN: Duration = Duration::from_secs(10);
+/// Questions to the DNS that a node has open at once. Each needs up to three descriptors.
+pub const QUESTIONS_MAX: usize = 1_024;
+/// Those of them that are not slow yet. A larger burst would overflow the socket of the resolver.
+pub const QUESTIONS_FRESH_MAX: usize = 128;
+/// Time after which a question is slow, and leaves its place to others: dead name servers must not delay living ones.
+pub const QUESTION_SLOW_AFTER: Duration = Duration::from_millis(250);
+
 /// File descriptors that all but connections of mail clients needs.
 const DESCRIPTORS_BESIDE: u64 = 16_384;
 
@@ -250,6 +259,7 @@ mail_model::limits_table!("node":
     HANDSHAKE_WITHIN, PROXY_HEADER_BYTES_MAX, PROXY_HEADER_WITHIN, BACKLOG, ACCEPT_PAUSE, KEEPALIVE_AFTER, KEEPALIVE_EVERY, KEEPALIVE_PROBES, SOCKET_READ_BYTES,
     CLIENTS_SWEPT_AT, REFUSALS_TOLD_EVERY, REFUSALS_NETWORKS_MAX, ADMIN_CONNECTIONS_MAX, ADMIN_CONNECTIONS_PER_CLIENT_MAX, ADMIN_HEAD_WITHIN, ADMIN_CALL_WITHIN, QUEUE_ROWS_MAX, METRICS_CONNECTIONS_MAX, GAUGES_EVERY,
     ACCOUNT_CONNECTIONS_PER_CLIENT_MAX, ACCOUNT_CONNECTIONS_MAX, VOUCHED_HOSTS_MAX,
+    QUESTION_WITHIN, QUESTIONS_MAX, QUESTIONS_FRESH_MAX, QUESTION_SLOW_AFTER,
     SIGNS_OF_LIFE_PER_WATCHDOG, BLOCK_CACHE_BYTES, NEW_SHELVES_CACHE_BYTES, SLOW_AFTER, SLOW_CALLS_MAX, SLOW_CALLS_FOR, UNFIT_AFTER, STALLED_AFTER,
     WATCH_EVERY, MISREADS_MAX, MISREADS_FOR, MISREADS_SHOWN_FOR, PROBED_WITHIN, RELAPSE_WITHIN, PROBATION_TIMES_MAX, LOOK_AGAIN_MIN, LOOK_AGAIN_MAX,
     TRIALS_MAX, RENEWED_WITHIN, SCRUB_EVERY, SCRUB_LOOK_EVERY, SCRUB_RESUMED_AFTER, SCRUB_BYTES_PER_SECOND, MEND_WITHIN,

@@ -1,0 +1,324 @@
+//! One connection to another site: moves bytes between its socket and the client of `smtp-wire`.
+//!
+//! Invariants
+//! - A connection that exists has met its [`Terms`]. Only [`Demand::Opportunistic`] falls back to clear text.
+//! - Nothing of a transaction is written after the end of its claim.
+
+use std::future::poll_fn;
+use std::io;
+use std::net::{IpAddr, SocketAddr};
+use std::pin::pin;
+use std::task::Poll;
+
+use cluster_config::{Smarthost, SmarthostTls};
+use futures::{FutureExt, StreamExt};
+use mail_model::{Domain, Secret};
+use nix::sys::socket::{setsockopt, sockopt};
+use smtp_wire::client::{self, Client, Envelope, Failure, Outcome, Step};
+use tokio::io::{AsyncReadExt, AsyncWriteExt};
+use tokio::net::{TcpSocket, TcpStream};
+use tokio::sync::watch;
+use tokio::task::unconstrained;
+use tokio::time::{Instant, timeout, timeout_at};
+use tokio_rustls::client::TlsStream;
+use tokio_util::either::Either;
+
+use super::limits::{CONNECT_SLOW_AFTER, CONNECT_WITHIN, PIECE_WITHIN, READ_BYTES, REPLY_SLOW_AFTER, TRANSACTIONS_MAX};
+use super::scheduler::Turn;
+use super::tls::{Demand, Tls};
+use super::trouble::{Cause, Trouble};
+use crate::outbound::parcel::{Parcel, Protection};
+
+const CLAIM_ENDED: &str = "the claim on the message has ended";
+
+type Stream = Either<TcpStream, Box<TlsStream<TcpStream>>>;
+
+/// What a parcel asks of its connection to an address.
+#[derive(Clone, Debug, PartialEq, Eq, Hash)]
+pub(super) struct Terms {
+    /// The name of the host.
+    pub(super) name: String,
+    pub(super) demand: Demand,
+    pub(super) way: Way,
+}
+
+#[derive(Clone, Copy, Debug, PartialEq, Eq, Hash)]
+pub(super) enum Way {
+    /// To an MX host, from this address.
+    From(IpAddr),
+    /// To the smarthost with this place in the cluster file.
+    Smarthost(usize),
+}
+
+/// How a connection is made.
+pub(super) struct Opening<'a> {
+    pub(super) address: SocketAddr,
+    pub(super) terms: &'a Terms,
+    pub(super) helo: &'a Domain,
+    pub(super) smarthost: Option<&'a Smarthost>,
+    pub(super) tls: &'a Tls,
+}
+
+/// See the module. It says QUIT when it is dropped.
+pub(super) struct Connection {
+    stream: Stream,
+    client: Client,
+    terms: Terms,
+    transactions: u32,
+}
+
+/// Why a connection did not get ready.
+enum Unopened {
+    Handshake(String),
+    Other(Trouble),
+}
+
+impl Opening<'_> {
+    pub(super) async fn open(&self, turn: &mut Turn<'_>) -> Result<Connection, Trouble> {
+        let (tls, login) = self.credentials().await?;
+        let is_implicit = self
+            .smarthost
+            .is_some_and(|smarthost| smarthost.tls == SmarthostTls::Implicit);
+        let mut way_in = match self.terms.demand {
+            _ if is_implicit => client::Tls::Active,
+            Demand::Opportunistic => client::Tls::IfOffered,
+            _ => client::Tls::Required,
+        };
+        loop {
+            let config = client::Config {
+                helo: self.helo.clone(),
+                tls: way_in,
+                login: login.clone(),
+            };
+            match self.open_once(config, &tls, turn).await {
+                Ok(connection) => return Ok(connection),
+                Err(Unopened::Handshake(_)) if way_in == client::Tls::IfOffered => way_in = client::Tls::Never,
+                Err(Unopened::Handshake(words)) => return Err(self.explained(Trouble::new(Cause::Tls, words))),
+                Err(Unopened::Other(trouble)) => return Err(self.explained(trouble)),
+            }
+        }
+    }
+
+    /// Reads the files of a smarthost, so that a new password needs no restart.
+    async fn credentials(&self) -> Result<(Tls, Option<(String, Secret)>), Trouble> {
+        let Some(Smarthost { root, login, .. }) = self.smarthost.cloned() else {
+            return Ok((self.tls.clone(), None));
+        };
+        let tls = self.tls.clone();
+        let read = move || {
+            let roots = root.as_deref().map(cluster_config::tls::roots).transpose();
+            let roots = roots.map_err(|error| Trouble::new(Cause::Tls, error))?;
+            let login = login
+                .map(|login| Ok((login.user.clone(), login.password()?)))
+                .transpose();
+            let login = login.map_err(|error: io::Error| Trouble::new(Cause::LogIn, error))?;
+            Ok((roots.map_or(tls.clone(), |roots| tls.trusting(roots)), login))
+        };
+        let read = tokio::task::spawn_blocking(read).await;
+        read.map_err(|error| Trouble::new(Cause::LogIn, error))?
+    }
+
+    async fn open_once(&self, config: client::Config, tls: &Tls, turn: &mut Turn<'_>) -> Result<Connection, Unopened> {
+        let Terms { name, demand, way } = self.terms;
+        let source = match way {
+            Way::From(source) => Some(*source),
+            Way::Smarthost(_) => None,
+        };
+        let tcp = turn.wait(CONNECT_SLOW_AFTER, connect(self.address, source)).await;
+        let unreachable = |error| Trouble::new(Cause::Unreachable, format!("connect to {}: {error}", self.address));
+        let tcp = tcp.map_err(|error| Unopened::Other(unreachable(error)))?;
+        let secure = async |tcp, turn: &mut Turn<'_>| {
+            let secured = turn.wait(REPLY_SLOW_AFTER, tls.connect(tcp, name, demand)).await;
+            secured
+                .map(|stream| Stream::Right(Box::new(stream)))
+                .map_err(Unopened::Handshake)
+        };
+        let mut stream = match config.tls {
+            client::Tls::Active => secure(tcp, turn).await?,
+            _ => Stream::Left(tcp),
+        };
+        let mut client = Client::new(config);
+        loop {
+            match (converse(&mut stream, &mut client, turn, None).await, stream) {
+                (Step::StartTls, Stream::Left(tcp)) => {
+                    stream = secure(tcp, turn).await?;
+                    client.tls_started();
+                }
+                (Step::Ready, stream) => {
+                    return Ok(Connection {
+                        stream,
+                        client,
+                        terms: self.terms.clone(),
+                        transactions: 0,
+                    });
+                }
+                (Step::Failed(failure), _) => return Err(Unopened::Other(failure.into())),
+                (step, _) => unreachable!("{step:?} while a connection opens"),
+            }
+        }
+    }
+
+    /// Says who demands the TLS that cannot be had.
+    fn explained(&self, trouble: Trouble) -> Trouble {
+        let who = match (&self.terms.demand, self.terms.way) {
+            _ if trouble.cause != Cause::Tls => return trouble,
+            (_, Way::Smarthost(_)) => "the cluster file",
+            (Demand::Verified, _) => "MTA-STS",
+            _ => "DANE",
+        };
+        Trouble::new(Cause::Tls, format!("{who} demands TLS, and {}", trouble.attempt.words))
+    }
+}
+
+/// Makes a TCP connection within [`CONNECT_WITHIN`].
+pub(super) async fn connect(address: SocketAddr, source: Option<IpAddr>) -> io::Result<TcpStream> {
+    let socket = if address.is_ipv4() {
+        TcpSocket::new_v4()?
+    } else {
+        TcpSocket::new_v6()?
+    };
+    if let Some(source) = source {
+        // Otherwise each connection of the last minute keeps a port for itself, and a busy node runs out of them.
+        setsockopt(&socket, sockopt::IpBindAddressNoPort, &true)?;
+        socket.bind(SocketAddr::new(source, 0))?;
+    }
+    socket.set_nodelay(true)?;
+    let connected = timeout(CONNECT_WITHIN, socket.connect(address)).await;
+    connected.map_err(|_| io::Error::new(io::ErrorKind::TimedOut, "there is no answer"))?
+}
+
+impl Connection {
+    pub(super) fn protection(&self) -> Protection {
+        match self.stream {
+            Stream::Left(_) => Protection::Clear,
+            Stream::Right(_) => self.terms.demand.protection(),
+        }
+    }
+
+    pub(super) fn has_dsn(&self) -> bool {
+        self.client.has_dsn()
+    }
+
+    pub(super) fn is_ready(&self) -> bool {
+        self.client.is_ready()
+    }
+
+    /// Whether it may be kept for another parcel.
+    pub(super) fn is_reusable(&self) -> bool {
+        self.is_ready() && self.transactions < TRANSACTIONS_MAX
+    }
+
+    /// Whether it will do for a parcel with these terms. In clear text, the server was never told a name.
+    pub(super) fn meets(&self, terms: &Terms) -> bool {
+        let Terms { name, demand, way } = &self.terms;
+        (demand, way) == (&terms.demand, &terms.way) && (*name == terms.name || self.protection() == Protection::Clear)
+    }
+
+    /// Whether the server has neither closed the connection nor said anything while it was idle.
+    pub(super) fn is_quiet(&mut self) -> bool {
+        unconstrained(self.stream.read(&mut [0])).now_or_never().is_none()
+    }
+
+    /// One transaction with the content of `parcel`. The error says why that could not be read.
+    pub(super) async fn transact(
+        &mut self,
+        envelope: &Envelope<'_>,
+        parcel: &Parcel,
+        turn: &mut Turn<'_>,
+    ) -> io::Result<Vec<Outcome>> {
+        self.transactions += 1;
+        self.client.begin(envelope);
+        let mut content = None;
+        loop {
+            match converse(&mut self.stream, &mut self.client, turn, Some(&parcel.claim)).await {
+                Step::Content => {
+                    turn.resume().await;
+                    let pieces = content.get_or_insert_with(|| parcel.content.open());
+                    match timeout(PIECE_WITHIN, pieces.next()).await?.transpose()? {
+                        Some(piece) => self.client.content(&piece),
+                        None if has_ended(&parcel.claim) => self.client.fail(Failure::Lost(CLAIM_ENDED.to_owned())),
+                        None => {
+                            content = None;
+                            self.client.end_content();
+                        }
+                    }
+                }
+                Step::Done(outcomes) => return Ok(outcomes),
+                step => unreachable!("{step:?} within a transaction"),
+            }
+        }
+    }
+}
+
+impl Drop for Connection {
+    fn drop(&mut self) {
+        let quit = self.client.quit();
+        // In any other state this could flush the end of a message that has been given up.
+        if !quit.is_empty() {
+            let leave = async {
+                self.stream.write_all(quit).await?;
+                self.stream.shutdown().await
+            };
+            let _ = unconstrained(leave).now_or_never();
+        }
+    }
+}
+
+/// Writes and reads until the client has another step.
+async fn converse(
+    stream: &mut Stream,
+    client: &mut Client,
+    turn: &mut Turn<'_>,
+    claim: Option<&watch::Receiver<Instant>>,
+) -> Step {
+    let lost = |error: io::Error| match error.kind() {
+        io::ErrorKind::TimedOut => Failure::Lost("the server does not answer in time".to_owned()),
+        io::ErrorKind::UnexpectedEof => Failure::Lost("the server has closed the connection".to_owned()),
+        _ => Failure::Lost(format!("the connection is lost: {error}")),
+    };
+    let (mut input, mut since) = (Vec::new(), Instant::now());
+    loop {
+        let output = client.take_output();
+        if !output.is_empty() {
+            if let Err(error) = write(stream, &output, claim).await {
+                client.fail(lost(error));
+            }
+            since = Instant::now();
+        }
+        drop(output);
+        let patience = match client.step() {
+            Step::Read(patience) => patience,
+            other => return other,
+        };
+        input.clear();
+        input.reserve(READ_BYTES);
+        let read = timeout_at(since + patience, stream.read_buf(&mut input));
+        match turn
+            .wait(REPLY_SLOW_AFTER, read)
+            .await
+            .map_err(io::Error::from)
+            .flatten()
+        {
+            Ok(0) => client.fail(lost(io::ErrorKind::UnexpectedEof.into())),
+            Ok(_) => client.receive(&input),
+            Err(error) => client.fail(lost(error)),
+        }
+    }
+}
+
+async fn write(stream: &mut Stream, bytes: &[u8], claim: Option<&watch::Receiver<Instant>>) -> io::Result<()> {
+    let mut write = pin!(async {
+        stream.write_all(bytes).await?;
+        stream.flush().await
+    });
+    // By the clock, before each try: a timer may fire late in a process that has been stopped.
+    let claimed = poll_fn(|context| match claim.is_some_and(has_ended) {
+        true => Poll::Ready(Err(io::Error::other(CLAIM_ENDED))),
+        false => write.as_mut().poll(context),
+    });
+    timeout(PIECE_WITHIN, claimed).await?
+}
+
+pub(super) fn has_ended(claim: &watch::Receiver<Instant>) -> bool {
+    *claim.borrow() <= Instant::now()
+}

@@ -1,0 +1,103 @@
+//! Fetches a policy of MTA-STS over HTTPS (RFC 8461 section 3.3): with a valid certificate, without redirects, within bounds.
+
+use std::net::{IpAddr, SocketAddr};
+
+use anyhow::{Context, anyhow, ensure};
+use bytes::Bytes;
+use cluster_config::Listener;
+use http_body_util::{BodyExt, Empty, Limited};
+use hyper::header::{CONNECTION, CONTENT_TYPE, HOST};
+use hyper::{Request, StatusCode};
+use hyper_util::rt::TokioIo;
+use tokio::io::{AsyncRead, AsyncWrite};
+
+use crate::outbound::courier::connection::connect;
+use crate::outbound::courier::limits::POLICY_BYTES_MAX;
+use crate::outbound::courier::tls::{Demand, Tls};
+
+/// The policy at `host`, from the first of its addresses that takes a connection.
+pub(super) async fn fetch(tls: &Tls, host: &str, addresses: &[IpAddr]) -> anyhow::Result<String> {
+    let mut failure = anyhow!("{host} has no address");
+    for address in addresses {
+        match connect(SocketAddr::new(*address, Listener::Https.standard_port()), None).await {
+            Ok(tcp) => {
+                let stream = tls.connect(tcp, host, &Demand::Verified).await;
+                return get(stream.map_err(anyhow::Error::msg)?, host).await;
+            }
+            Err(error) => failure = anyhow!(error).context(format!("connect to {address}")),
+        }
+    }
+    Err(failure)
+}
+
+async fn get(stream: impl AsyncRead + AsyncWrite + Unpin, host: &str) -> anyhow::Result<String> {
+    let mut http = hyper::client::conn::http1::Builder::new();
+    let (mut sender, connection) = http
+        .max_buf_size(POLICY_BYTES_MAX)
+        .handshake(TokioIo::new(stream))
+        .await?;
+    let request = Request::get("/.well-known/mta-sts.txt")
+        .header(HOST, host)
+        .header(CONNECTION, "close");
+    let exchange = async {
+        let (head, body) = sender
+            .send_request(request.body(Empty::<Bytes>::new())?)
+            .await?
+            .into_parts();
+        ensure!(head.status == StatusCode::OK, "the server answers {}", head.status);
+        let kind = head
+            .headers
+            .get(CONTENT_TYPE)
+            .and_then(|kind| kind.to_str().ok()?.split(';').next());
+        ensure!(
+            kind.is_some_and(|kind| kind.trim().eq_ignore_ascii_case("text/plain")),
+            "it is not text/plain"
+        );
+        let body = Limited::new(body, POLICY_BYTES_MAX).collect().await;
+        let body = body.map_err(|error| anyhow!(error))?.to_bytes();
+        String::from_utf8(body.into()).context("it is not UTF-8")
+    };
+    // The exchange learns how the connection has ended.
+    let driven = async {
+        let _ = connection.await;
+        std::future::pending().await
+    };
+    tokio::select! {
+        text = exchange => text,
+        never = driven => never,
+    }
+}
+
+#[cfg(test)]
+mod tests {
+    use tokio::io::{AsyncReadExt, AsyncWriteExt, duplex};
+
+    use super::*;
+
+    async fn got(response: String) -> Result<String, String> {
+        let (ours, mut theirs) = duplex(1 << 20);
+        tokio::spawn(async move {
+            assert!(theirs.read(&mut [0; 512]).await.unwrap() > 0);
+            theirs.write_all(response.as_bytes()).await.unwrap();
+        });
+        get(ours, "mta-sts.far.test").await.map_err(|error| error.to_string())
+    }
+
+    #[tokio::test]
+    async fn only_a_whole_short_text_with_the_status_200_is_a_policy() {
+        let ok = "HTTP/1.1 200 OK\r\nContent-Type: Text/Plain; charset=utf-8\r\n";
+        assert_eq!(got(format!("{ok}\r\npolicy")).await.as_deref(), Ok("policy"));
+        for (response, why) in [
+            (
+                "HTTP/1.1 301 Moved\r\nLocation: /other\r\n\r\n".to_owned(),
+                "answers 301",
+            ),
+            (ok.replace("Plain", "html") + "\r\npolicy", "not text/plain"),
+            (format!("{ok}\r\n{}", "x".repeat(POLICY_BYTES_MAX + 1)), "limit"),
+            (format!("{ok}Content-Length: 99\r\n\r\npolicy"), "body"),
+        ] {
+            let error = got(response).await.unwrap_err();
+            assert!(error.contains(why), "{error}");
+        }
+    }
+}

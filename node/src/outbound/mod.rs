@@ -1,0 +1,5 @@
+//! Mail to other sites.
+
+pub(crate) mod courier;
+mod fitness;
+mod parcel;
