@@ -5,6 +5,7 @@
 //!   cannot be had, the answer is temporary (DESIGN D16).
 //! - Every call ends within the bounds of [`super::limits`].
 
+use std::collections::BTreeMap;
 use std::sync::Arc;
 
 use bytes::Bytes;
@@ -17,7 +18,7 @@ use super::query::{
     AccountSummary, AliasSummary, CertifiedNames, DomainSummary, JournalEntry, Keyring, LoginRecord, LoginReply, Page,
     Recipient, RemovedSummary, Reply, Request, Resolution, Topology,
 };
-use super::record::{self, Account, Announcement, Orders, Policy, SecretName, Sending};
+use super::record::{self, Account, Announcement, DkimDomain, DkimKeys, Orders, Policy, SecretName, Sending};
 use super::rejection::Rejection;
 
 /// The directory cannot be read as the question needs it. Always temporary.
@@ -339,6 +340,21 @@ impl Directory {
         }
     }
 
+    /// The names of all domains and domain aliases, read page by page.
+    ///
+    /// # Errors
+    /// When the directory cannot answer.
+    pub async fn domain_names(&self, read: Read) -> Result<Vec<Domain>, Unavailable> {
+        let mut all: Vec<Domain> = Vec::new();
+        loop {
+            let page = self.domains(all.last().cloned(), read).await?;
+            all.extend(page.rows.into_iter().map(|row| row.domain));
+            if !page.more {
+                return Ok(all);
+            }
+        }
+    }
+
     /// A page of aliases by domain and local part, after `after`.
     ///
     /// # Errors
@@ -425,6 +441,36 @@ impl Directory {
             all.changes = all.changes.min(part.changes);
             all.records.extend(part.page.rows);
             if !part.page.more {
+                return Ok(all);
+            }
+        }
+    }
+
+    /// The keys that sign outgoing mail. Ask only from [`Level::MAIL_OUT`] on.
+    ///
+    /// # Errors
+    /// When the directory cannot answer.
+    pub async fn dkim_keys(&self, read: Read) -> Result<DkimKeys, Unavailable> {
+        match self.ask(&Request::DkimKeys, read).await? {
+            Reply::DkimKeys(keys) => Ok(keys),
+            other => Err(unexpected(&other)),
+        }
+    }
+
+    /// How each domain is signed, read page by page. Ask only from [`Level::MAIL_OUT`] on.
+    ///
+    /// # Errors
+    /// When the directory cannot answer.
+    pub async fn dkim_domains(&self, read: Read) -> Result<BTreeMap<Domain, DkimDomain>, Unavailable> {
+        let mut all = BTreeMap::new();
+        loop {
+            let after = all.keys().next_back().cloned();
+            let page = match self.ask(&Request::DkimDomains(after), read).await? {
+                Reply::DkimDomains(page) => page,
+                other => return Err(unexpected(&other)),
+            };
+            all.extend(page.rows);
+            if !page.more {
                 return Ok(all);
             }
         }

@@ -48,6 +48,10 @@ pub(super) const REBALANCE: &[u8] = &[0x30];
 pub(super) const ORDERS: &[u8] = &[0x31];
 /// The certificate of each host name.
 pub(super) const CERTIFIED: &[u8] = &[0x32];
+/// The keys that sign outgoing mail.
+pub(super) const DKIM_KEYS: &[u8] = &[0x48];
+/// Which of them sign for each domain.
+pub(super) const DKIM_DOMAINS: &[u8] = &[0x49];
 /// Who holds the floating addresses.
 pub(super) const TURN: &[u8] = &[0x40];
 
@@ -100,6 +104,10 @@ pub(super) fn domain(name: &Domain) -> Vec<u8> {
 
 pub(super) fn certified(name: &Domain) -> Vec<u8> {
     [CERTIFIED, name.as_str().as_bytes()].concat()
+}
+
+pub(super) fn dkim_domain(name: &Domain) -> Vec<u8> {
+    [DKIM_DOMAINS, name.as_str().as_bytes()].concat()
 }
 
 pub(super) fn account(id: AccountId) -> Vec<u8> {

@@ -42,6 +42,7 @@ pub use command::{
 };
 pub use command::{AddAnnouncement, WithdrawAnnouncement};
 pub use command::{AddNode, AddShelf, AddedShelf, DrainNode, RemoveNode, RemoveShelf, SetAddress};
+pub use command::{AdvanceDkim, DkimStep, RotateDkim};
 pub use command::{AdvanceOrder, HoldChallenges, OrderStep, RenewCertificates};
 pub use command::{ChangeSeats, SetNodeKey, SetSeats, SetSecret};
 pub use command::{PassTurn, SetPublic};
@@ -57,6 +58,7 @@ pub use record::{
     RemovedAccount, Replica, SendAs, Sending, Shelf, Subject, Target,
 };
 pub use record::{AcmeAccount, Certificate, Challenge, NameRecord, Order, OrderFailure, Orders};
+pub use record::{DkimDomain, DkimKey, DkimKeys, DkimPair};
 pub use record::{Envelope, NodeAddress, NodeKey, RemovedNode, RemovedShelf, SealedSecret, SecretName, ShelfTraits};
 pub use record::{Public, Turn};
 pub use rejection::Rejection;

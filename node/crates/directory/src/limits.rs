@@ -74,6 +74,12 @@ pub const ORDER_NAMES_MAX: usize = 25;
 /// Bytes of one step of an order, such as a certificate with its chain. Public CAs send less than 8 KiB.
 pub const ORDER_STEP_BYTES_MAX: usize = 32 << 10;
 
+/// Bytes of one step of the DKIM keys, such as a new pair or the news of some domains.
+pub const DKIM_STEP_BYTES_MAX: usize = 64 << 10;
+
+/// How long a DKIM key stays after its last signature, in milliseconds. Queues try a message for five days.
+pub const DKIM_KEPT_MS: u64 = 7 * 86_400_000;
+
 /// Bytes of the name of a release, such as `0.1.0`.
 pub const PROGRAM_BYTES_MAX: usize = 64;
 
@@ -160,7 +166,7 @@ mail_model::limits_table!("mailstore: directory":
     ANNOUNCEMENT_BYTES_MAX, ANNOUNCEMENTS_KEPT, MACHINE_TEXT_BYTES_MAX, NODES_EVER_MAX, SHELVES_EVER_MAX, PUBLIC_ENTRIES_MAX,
     SEALED_KEY_BYTES_MAX, PROGRAM_BYTES_MAX, FOUND_ROWS_MAX, FOUND_REPLICAS_MAX, REPLICAS_MAX, NUMBERS_SKIPPED,
     PAGE_ROWS_MAX, PAGE_BYTES_MAX, EVENTS_AT_ONCE_MAX, EVENT_KIND_BYTES_MAX, EVENT_LINE_BYTES_MAX, EVENT_EVIDENCE_MAX,
-    EVENTS_KEPT, EVENTS_LOOKED_BACK, LOCAL_READ_WITHIN, READ_INDEX_WITHIN, CHANGE_WITHIN,
+    DKIM_STEP_BYTES_MAX, DKIM_KEPT_MS, EVENTS_KEPT, EVENTS_LOOKED_BACK, LOCAL_READ_WITHIN, READ_INDEX_WITHIN, CHANGE_WITHIN,
     SEND_AS_RIGHTS_MAX, SEND_AS_HOSTS_MAX, POLICY_TEXT_BYTES_MAX, FOREIGN_FROMS_MAX, FOREIGN_FROM_BYTES_MAX,
     FOREIGN_FROM_RENEWED_MS, ENVELOPE_BYTES_MAX, ORDER_NAMES_MAX, ORDER_STEP_BYTES_MAX,
 );

@@ -378,6 +378,18 @@ pub enum Rejection {
     #[n(75)]
     #[error("the order of a certificate has gone on meanwhile")]
     OrderChanged,
+    /// The sender has read DKIM keys that have changed since.
+    #[n(110)]
+    #[error("the DKIM keys have changed meanwhile")]
+    DkimChanged,
+    /// Mail may still need the records of a pair.
+    #[n(111)]
+    #[error("a DKIM key signs, or has signed within the last seven days")]
+    DkimKeyInUse,
+    /// There is nothing to rotate.
+    #[n(112)]
+    #[error("the cluster has made no DKIM keys yet")]
+    NoDkimKeys,
     /// Another node has begun the next turn of the floating addresses.
     #[n(90)]
     #[error("the floating addresses have changed their holder meanwhile")]

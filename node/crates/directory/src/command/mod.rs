@@ -16,6 +16,7 @@ mod announce;
 mod announcements;
 mod change_seats;
 mod disable_account;
+mod dkim;
 mod drain_shelf;
 mod enable_account;
 mod erasure;
@@ -59,6 +60,7 @@ pub use announce::Announce;
 pub use announcements::{AddAnnouncement, WithdrawAnnouncement};
 pub use change_seats::ChangeSeats;
 pub use disable_account::DisableAccount;
+pub use dkim::{AdvanceDkim, DkimStep, RotateDkim};
 pub use drain_shelf::DrainShelf;
 pub use enable_account::EnableAccount;
 pub use erasure::{BeginErasure, EndErasure};
@@ -171,6 +173,10 @@ pub enum DirectoryCommand {
     HoldChallenges(#[n(0)] HoldChallenges),
     #[n(43)]
     RenewCertificates(#[n(0)] RenewCertificates),
+    #[n(65)]
+    AdvanceDkim(#[n(0)] AdvanceDkim),
+    #[n(66)]
+    RotateDkim(#[n(0)] RotateDkim),
     #[n(45)]
     SetSeats(#[n(0)] SetSeats),
     #[n(46)]
@@ -259,6 +265,7 @@ impl DirectoryCommand {
             | Self::ChangeSeats(_)
             | Self::SteerRebalance(_) => Level::GROWTH,
             Self::AdvanceOrder(_) | Self::HoldChallenges(_) | Self::RenewCertificates(_) => Level::ONE_NAME,
+            Self::AdvanceDkim(_) | Self::RotateDkim(_) => Level::MAIL_OUT,
             Self::SetSecret(command) if command.name == SecretName::CertificateKeys => Level::ONE_NAME,
             Self::SetNodeKey(_) | Self::SetSecret(_) => Level::NODE_KEYS,
             Self::DrainShelf(command) if command.accept_risk => Level::RISKY_DRAINS,
@@ -311,6 +318,8 @@ impl DirectoryCommand {
             Self::AdvanceOrder(command) => command.apply(txn, at),
             Self::HoldChallenges(command) => command.apply(txn, at),
             Self::RenewCertificates(command) => command.apply(txn, at),
+            Self::AdvanceDkim(command) => command.apply(txn, at),
+            Self::RotateDkim(command) => command.apply(txn, at),
             Self::GoOnFrom(command) => command.apply(txn, at),
             Self::RestoreAccount(command) => command.apply(txn, at),
             Self::BeginErasure(command) => command.apply(txn, at),
@@ -376,6 +385,8 @@ into_command!(
     AdvanceOrder,
     HoldChallenges,
     RenewCertificates,
+    AdvanceDkim,
+    RotateDkim,
     GoOnFrom,
     RestoreAccount,
     BeginErasure,
@@ -425,6 +436,15 @@ fn ensure_node_keys(at: &AppliedAt) -> Result<(), Refused> {
 fn ensure_one_name(at: &AppliedAt) -> Result<(), Refused> {
     if at.level < Level::ONE_NAME {
         let reason = format!("it needs level {}", Level::ONE_NAME);
+        return Err(Rejection::Unreadable { reason }.into());
+    }
+    Ok(())
+}
+
+/// The same for [`Level::MAIL_OUT`].
+fn ensure_mail_out(at: &AppliedAt) -> Result<(), Refused> {
+    if at.level < Level::MAIL_OUT {
+        let reason = format!("it needs level {}", Level::MAIL_OUT);
         return Err(Rejection::Unreadable { reason }.into());
     }
     Ok(())

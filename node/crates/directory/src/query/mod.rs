@@ -1,6 +1,7 @@
 //! Questions to the directory, and their answers. Everything is read from one view, so an answer never mixes two states.
 
 mod certificates;
+mod dkim;
 mod events;
 mod identities;
 mod keys;
@@ -24,7 +25,7 @@ pub(super) use resolve::{Reach, Resolution, reach};
 pub(crate) use topology::topology;
 pub use topology::{GroupInfo, NodeInfo, ReplicaInfo, ShelfInfo, Topology};
 
-use super::record::{self, Account, Announcement, Orders, Policy, SecretName, Sending};
+use super::record::{self, Account, Announcement, DkimDomain, DkimKeys, Orders, Policy, SecretName, Sending};
 use super::rows;
 
 /// A question, as it travels to the replica that answers it.
@@ -115,6 +116,12 @@ pub(super) enum Request {
     /// From level 5 on.
     #[n(26)]
     Keyring(#[n(0)] SecretName),
+    /// From level 7 on.
+    #[n(48)]
+    DkimKeys,
+    /// The domains after this one. From level 7 on.
+    #[n(49)]
+    DkimDomains(#[n(0)] Option<Domain>),
     /// From level 6 on.
     #[n(31)]
     Orders,
@@ -164,6 +171,10 @@ pub(super) enum Reply {
     Senders(#[n(0)] Page<(AccountId, Sending)>),
     #[n(26)]
     Keyring(#[n(0)] Keyring),
+    #[n(48)]
+    DkimKeys(#[n(0)] DkimKeys),
+    #[n(49)]
+    DkimDomains(#[n(0)] Page<(Domain, DkimDomain)>),
     #[n(31)]
     Orders(#[n(0)] Orders),
     #[n(32)]
@@ -195,6 +206,8 @@ fn reply(view: &StateView, request: &Request) -> Result<Reply, ShelfError> {
         Request::Sending(id) => Reply::Sending(rows::sending(view, *id)?),
         Request::Senders { after, limit } => Reply::Senders(listing::senders(view, *after, *limit)?),
         Request::Keyring(name) => Reply::Keyring(keys::keyring(view, *name)?),
+        Request::DkimKeys => Reply::DkimKeys(dkim::keys(view)?),
+        Request::DkimDomains(after) => Reply::DkimDomains(dkim::domains(view, after.as_ref())?),
         Request::Orders => Reply::Orders(certificates::orders(view)?),
         Request::CertifiedNames(after) => Reply::CertifiedNames(certificates::names(view, after.as_ref())?),
         Request::Topology => Reply::Topology(topology(view)?),

@@ -28,7 +28,7 @@ pub enum SecretName {
     /// The keys of the TLS session tickets that mail programs get.
     #[n(0)]
     TicketKeys = 0,
-    /// The keys that encrypt the private keys of ordered certificates and of the ACME account. From
+    /// The keys that encrypt the private keys of ordered certificates, of the ACME account, and of DKIM. From
     /// [`mail_model::Level::ONE_NAME`] on.
     #[n(1)]
     CertificateKeys = 1,

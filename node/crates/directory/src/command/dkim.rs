@@ -1,0 +1,233 @@
+//! The commands that change the DKIM keys. `docs/developer/dkim.md` has the states.
+//!
+//! Invariants
+//! - Of two senders that have read the same [`DkimKeys`], one takes the next step. So a former leader changes nothing.
+//! - Each pair counts the domains that sign with its keys.
+//! - Only an administrator takes away a pair that signs, or that signed within [`crate::limits::DKIM_KEPT_MS`].
+
+use mail_model::Domain;
+use minicbor::{Decode, Encode};
+use replication::{AppliedAt, StateTxn};
+
+use super::{ChangeReply, ensure_mail_out};
+use crate::limits::DKIM_STEP_BYTES_MAX;
+use crate::record::{self, DkimDomain, DkimKey, DkimKeys, DkimPair};
+use crate::rejection::{Refused, Rejection};
+use crate::{key, rows};
+
+/// Takes the next step.
+#[derive(Clone, Debug, PartialEq, Eq, Encode, Decode)]
+pub struct AdvanceDkim {
+    /// The [`DkimKeys::steps`] that the sender has read.
+    #[n(0)]
+    pub after: u64,
+    /// What happens.
+    #[n(1)]
+    pub step: DkimStep,
+}
+
+/// See [`AdvanceDkim`].
+#[derive(Clone, Debug, PartialEq, Eq, Encode, Decode)]
+pub enum DkimStep {
+    /// The cluster has a new pair. It signs nothing yet.
+    #[n(0)]
+    Make(#[n(0)] [DkimKey; 2]),
+    /// These domains sign so from now on. The default value deletes the row of a domain.
+    #[n(1)]
+    Sign(#[n(0)] Vec<(Domain, DkimDomain)>),
+    /// The pair with this number goes.
+    #[n(2)]
+    Withdraw(#[n(0)] u64),
+}
+
+/// An administrator wants a new pair.
+#[derive(Clone, Debug, PartialEq, Eq, Encode, Decode)]
+pub struct RotateDkim {
+    /// Whether all present pairs go at once.
+    #[n(0)]
+    pub revokes: bool,
+}
+
+impl AdvanceDkim {
+    pub(super) fn apply(&self, txn: &mut StateTxn<'_>, at: &AppliedAt) -> Result<ChangeReply, Refused> {
+        let mut keys = keys(txn, at)?;
+        if record::seal(&self.step).len() > DKIM_STEP_BYTES_MAX {
+            return Err(Rejection::too_many("octets of a step of the DKIM keys", DKIM_STEP_BYTES_MAX).into());
+        }
+        if keys.steps != self.after {
+            return Err(Rejection::DkimChanged.into());
+        }
+        match &self.step {
+            DkimStep::Make(new) => make(&mut keys, new.clone(), at.log_time_ms)?,
+            DkimStep::Sign(domains) => sign(txn, &mut keys, domains, at.log_time_ms)?,
+            DkimStep::Withdraw(number) => withdraw(&mut keys, *number, at.log_time_ms)?,
+        }
+        keys.steps += 1;
+        Ok(store(txn, &keys))
+    }
+}
+
+impl RotateDkim {
+    pub(super) fn apply(&self, txn: &mut StateTxn<'_>, at: &AppliedAt) -> Result<ChangeReply, Refused> {
+        let mut keys = keys(txn, at)?;
+        if keys.last_number == 0 {
+            return Err(Rejection::NoDkimKeys.into());
+        }
+        keys.is_asked = true;
+        if self.revokes {
+            keys.pairs.clear();
+            keys.steps += 1;
+        }
+        Ok(store(txn, &keys))
+    }
+}
+
+fn make(keys: &mut DkimKeys, new: [DkimKey; 2], made_ms: u64) -> Result<(), Rejection> {
+    let is_vacant = |number: &u64| keys.pairs.iter().all(|pair| pair.number % 2 != number % 2);
+    let vacant = [keys.last_number + 1, keys.last_number + 2].into_iter().find(is_vacant);
+    let number = vacant.ok_or(Rejection::DkimKeyInUse)?;
+    keys.pairs.push(DkimPair {
+        number,
+        made_ms,
+        keys: new,
+        domains: [0; 2],
+        left_ms: None,
+    });
+    (keys.last_number, keys.is_asked) = (number, false);
+    Ok(())
+}
+
+fn sign(
+    txn: &mut StateTxn<'_>,
+    keys: &mut DkimKeys,
+    domains: &[(Domain, DkimDomain)],
+    now_ms: u64,
+) -> Result<(), Refused> {
+    let mut named = domains.iter().flat_map(|(_, new)| new.pairs).flatten();
+    if named.any(|number| keys.pairs.iter().all(|pair| pair.number != number)) {
+        return Err(Rejection::DkimChanged.into());
+    }
+    for (domain, new) in domains {
+        let row = key::dkim_domain(domain);
+        let old: DkimDomain = rows::read(txn, &row)?.unwrap_or_default();
+        for pair in &mut keys.pairs {
+            for (count, (old, new)) in pair.domains.iter_mut().zip(old.pairs.into_iter().zip(new.pairs)) {
+                match (old == Some(pair.number), new == Some(pair.number)) {
+                    (false, true) => *count += 1,
+                    (true, false) => (*count, pair.left_ms) = (count.saturating_sub(1), Some(now_ms)),
+                    _ => {}
+                }
+            }
+        }
+        match *new == DkimDomain::default() {
+            true => txn.delete(row),
+            false => rows::write(txn, row, new),
+        }
+    }
+    Ok(())
+}
+
+fn withdraw(keys: &mut DkimKeys, number: u64, now_ms: u64) -> Result<(), Rejection> {
+    let at = keys.pairs.iter().position(|pair| pair.number == number);
+    match keys.pairs.remove(at.ok_or(Rejection::DkimChanged)?).is_free(now_ms) {
+        true => Ok(()),
+        false => Err(Rejection::DkimKeyInUse),
+    }
+}
+
+fn keys(txn: &StateTxn<'_>, at: &AppliedAt) -> Result<DkimKeys, Refused> {
+    ensure_mail_out(at)?;
+    Ok(rows::read(txn, key::DKIM_KEYS)?.unwrap_or_default())
+}
+
+fn store(txn: &mut StateTxn<'_>, keys: &DkimKeys) -> ChangeReply {
+    rows::write(txn, key::DKIM_KEYS.to_vec(), keys);
+    ChangeReply::Done
+}
+
+#[cfg(test)]
+mod tests {
+    use mail_model::Level;
+
+    use super::*;
+    use crate::limits::DKIM_KEPT_MS;
+    use crate::testing::{Replica, domain};
+
+    fn keys(replica: &Replica) -> DkimKeys {
+        let row = rows::read(&replica.view(), key::DKIM_KEYS);
+        row.unwrap().unwrap_or_default()
+    }
+
+    fn numbers(replica: &Replica) -> Vec<u64> {
+        keys(replica).pairs.iter().map(|pair| pair.number).collect()
+    }
+
+    fn next(replica: &Replica, step: DkimStep) -> AdvanceDkim {
+        let after = keys(replica).steps;
+        AdvanceDkim { after, step }
+    }
+
+    fn make() -> DkimStep {
+        DkimStep::Make([1, 2].map(|byte| DkimKey {
+            public: vec![byte],
+            wrapped: vec![byte],
+        }))
+    }
+
+    fn sign(name: &str, rsa: u64, ed25519: u64) -> DkimStep {
+        let (pairs, lack) = ([Some(rsa), Some(ed25519)], None);
+        DkimStep::Sign(vec![(domain(name), DkimDomain { pairs, lack })])
+    }
+
+    fn after(steps: impl IntoIterator<Item = DkimStep>) -> Replica {
+        let mut replica = Replica::founded().at_level(Level::MAIL_OUT);
+        for step in steps {
+            replica.done(next(&replica, step));
+        }
+        replica
+    }
+
+    #[test]
+    fn a_pair_stays_for_seven_days_after_the_last_domain_has_left_it() {
+        let mut replica = after([make(), sign("a.org", 1, 1), sign("b.org", 1, 1), make()]);
+        for step in [sign("a.org", 2, 2), sign("b.org", 2, 1), sign("b.org", 2, 2)] {
+            replica.memory.now_ms += 2 * DKIM_KEPT_MS;
+            let refusal = replica.refusal(next(&replica, DkimStep::Withdraw(1)));
+            assert_eq!(refusal, Rejection::DkimKeyInUse);
+            replica.done(next(&replica, step));
+        }
+        replica.memory.now_ms += DKIM_KEPT_MS - 3_000;
+        for step in [DkimStep::Withdraw(1), make()] {
+            assert_eq!(replica.refusal(next(&replica, step)), Rejection::DkimKeyInUse);
+        }
+        replica.done(next(&replica, DkimStep::Withdraw(1)));
+        replica.done(next(&replica, make()));
+        assert_eq!(numbers(&replica), [2, 3]);
+    }
+
+    #[test]
+    fn a_new_pair_never_takes_the_selectors_of_one_that_stays() {
+        let replica = after([make(), sign("a.org", 1, 1), make(), DkimStep::Withdraw(2), make()]);
+        assert_eq!(numbers(&replica), [1, 4]);
+    }
+
+    #[test]
+    fn a_former_leader_brings_no_revoked_pair_back_into_use() {
+        let mut replica = after([make(), sign("a.org", 1, 1)]);
+        let late = [sign("b.org", 1, 1), make()].map(|step| next(&replica, step));
+        replica.done(RotateDkim { revokes: true });
+        for command in late.into_iter().chain([next(&replica, sign("b.org", 1, 1))]) {
+            assert_eq!(replica.refusal(command), Rejection::DkimChanged);
+        }
+        replica.done(next(&replica, make()));
+        replica.done(next(&replica, sign("a.org", 2, 2)));
+        assert_eq!((numbers(&replica), keys(&replica).pairs[0].domains), (vec![2], [1, 1]));
+    }
+
+    #[test]
+    fn no_key_is_made_below_its_level() {
+        let mut replica = Replica::founded().at_level(Level::ONE_NAME);
+        let refusal = replica.refusal(next(&replica, make()));
+        assert!(matches!(refusal, Rejection::Unreadable { .. }));
+    }
+}

@@ -1,0 +1,81 @@
+//! The keys that sign outgoing mail, from [`mail_model::Level::MAIL_OUT`] on. `docs/developer/dkim.md` has the states.
+//!
+//! An array of two has one entry for each algorithm: RSA first, then ed25519. Times are log time, in milliseconds since 1970.
+
+use minicbor::{Decode, Encode};
+
+use crate::limits::DKIM_KEPT_MS;
+
+/// The keys of the cluster. All its domains share them.
+#[derive(Clone, Debug, Default, PartialEq, Eq, Encode, Decode)]
+pub struct DkimKeys {
+    /// Counts the changes to the pairs, and to any [`DkimDomain`].
+    #[n(0)]
+    pub steps: u64,
+    /// The number of the last pair that was made.
+    #[n(1)]
+    pub last_number: u64,
+    /// At most two, the older one first. One has an odd number, the other an even one.
+    #[n(2)]
+    pub pairs: Vec<DkimPair>,
+    /// Whether an administrator waits for the next pair.
+    #[n(3)]
+    pub is_asked: bool,
+}
+
+/// One key for each algorithm.
+#[derive(Clone, Debug, PartialEq, Eq, Encode, Decode)]
+pub struct DkimPair {
+    /// Never given twice. Odd numbers share their selectors, and so do even ones.
+    #[n(0)]
+    pub number: u64,
+    /// When it was made.
+    #[n(1)]
+    pub made_ms: u64,
+    /// The keys.
+    #[n(2)]
+    pub keys: [DkimKey; 2],
+    /// How many domains sign with each key.
+    #[n(3)]
+    pub domains: [u64; 2],
+    /// When a domain last stopped signing with one of them.
+    #[n(4)]
+    pub left_ms: Option<u64>,
+}
+
+/// One key.
+#[derive(Clone, Debug, PartialEq, Eq, Encode, Decode)]
+pub struct DkimKey {
+    /// What the tag `p=` of its record encodes.
+    #[cbor(n(0), with = "minicbor::bytes")]
+    pub public: Vec<u8>,
+    /// The private key (PKCS #8), encrypted with the secret [`super::SecretName::CertificateKeys`].
+    #[cbor(n(1), with = "minicbor::bytes")]
+    pub wrapped: Vec<u8>,
+}
+
+/// How the mail of one domain is signed.
+#[derive(Clone, Debug, Default, PartialEq, Eq, Encode, Decode)]
+pub struct DkimDomain {
+    /// The number of the pair whose key signs. A pair that was revoked signs nothing.
+    #[n(0)]
+    pub pairs: [Option<u64>; 2],
+    /// Why a key of the newest pair does not sign.
+    #[n(1)]
+    pub lack: Option<String>,
+}
+
+impl DkimPair {
+    /// From when on no mail needs its records. `None` while a domain signs with it.
+    #[must_use]
+    pub fn free_ms(&self) -> Option<u64> {
+        let kept_until = |left_ms: u64| left_ms.saturating_add(DKIM_KEPT_MS);
+        (self.domains == [0; 2]).then(|| self.left_ms.map_or(self.made_ms, kept_until))
+    }
+
+    /// Whether it may be withdrawn at that time.
+    #[must_use]
+    pub fn is_free(&self, now_ms: u64) -> bool {
+        self.free_ms().is_some_and(|free_ms| free_ms <= now_ms)
+    }
+}
