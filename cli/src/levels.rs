@@ -331,6 +331,7 @@ mod tests {
             resizing: None,
             weakened: Vec::new(),
             certificates: Vec::new(),
+            sending: Default::default(),
             nodes: names.zip(running).map(|(name, running)| node(name, running)).collect(),
             groups: Vec::new(),
             survives_now: String::new(),

@@ -45,6 +45,7 @@ mod addresses;
 mod announcements;
 mod certificates;
 mod check;
+mod dkim;
 mod dns;
 mod machines;
 mod plan;
@@ -64,6 +65,7 @@ pub use addresses::{AddAddress, RemoveAddress};
 pub use announcements::{AddAnnouncement, AnnouncementRow, ListAnnouncements, WithdrawAnnouncement};
 pub use certificates::{CertificateRow, CertificateState, ListCertificates, RenewCertificates};
 pub use check::{CheckAccount, CheckGroup, CheckRow, CompareGroup, CopiesRow, GroupCheckRow, GroupLeft, RecoverGroup};
+pub use dkim::{DkimDomainRow, DkimKeyRow, DkimReport, GetDkim, RotateDkim};
 pub use dns::{FloatingConnection, GetPublic, ListFloating, PublicReport};
 pub use machines::{AddNode, AddShelf, CheckNewNode, DrainNode, GetInventory, Removal, RemoveNode, RemoveShelf};
 pub use plan::{GetPlan, MoveRow, PlanReport, ShareRow, SteerPlan, StuckRow};
@@ -182,6 +184,9 @@ pub struct NodeReport {
     /// Names whose certificates the cluster fails to order, as far as it knows.
     #[serde(default, skip_serializing_if = "Vec::is_empty")]
     pub certificates: Vec<CertificateRow>,
+    /// Why mail does not leave from one of its addresses, or without a trustworthy signature.
+    #[serde(default, skip_serializing_if = "Vec::is_empty")]
+    pub sending: Vec<String>,
 }
 
 /// What a node runs with.

@@ -26,6 +26,7 @@ mod new_address;
 mod outbound;
 mod page;
 mod pem;
+pub mod sending;
 mod settings;
 pub mod text;
 pub mod tls;

@@ -62,6 +62,8 @@ pub struct ClusterStatus {
     pub resizing: Option<Resizing>,
     /// Names whose certificates the cluster fails to order. They hold up no restart, which may be the remedy.
     pub certificates: Vec<CertificateRow>,
+    /// What is wrong with sender addresses and DKIM keys. It holds up no restart either.
+    pub sending: BTreeSet<String>,
 }
 
 /// A node with several voters of groups of which another node has none.
@@ -164,6 +166,7 @@ impl ClusterStatus {
         let mut certificates = Vec::from_iter(reports().flat_map(|report| report.certificates.clone()));
         certificates.sort_by(|one, other| one.name.cmp(&other.name));
         certificates.dedup_by(|one, other| one.name == other.name);
+        let sending = reports().flat_map(|report| report.sending.clone()).collect();
         let nodes = answers
             .into_iter()
             .map(|(name, answer)| {
@@ -188,6 +191,7 @@ impl ClusterStatus {
             weakened,
             resizing,
             certificates,
+            sending,
         }
     }
 
@@ -207,6 +211,12 @@ impl ClusterStatus {
             && self.nodes.iter().all(NodeStatus::is_in_order)
             && replicas.clone().all(|replica| replica.state != ReplicaState::Down)
             && !self.groups.iter().any(GroupStatus::lacks_copies)
+    }
+
+    /// Whether it is in order, and nobody has to look at certificates or at sending.
+    #[must_use]
+    pub fn is_well(&self) -> bool {
+        self.is_in_order() && self.certificates.is_empty() && self.sending.is_empty()
     }
 
     /// Whether a node may stop now without anybody having to wait: all is in order, and every group goes on without it. Where
@@ -472,6 +482,7 @@ mod tests {
             workers: Vec::new(),
             crowding: Vec::new(),
             certificates: Vec::new(),
+            sending: Vec::new(),
             knows: None,
             allowed: None,
         }

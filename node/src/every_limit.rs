@@ -15,6 +15,7 @@ pub fn every_limit() -> Vec<mail_model::Limit> {
         crate::web::limits::table(),
         crate::dns::limits::table(),
         crate::outbound::courier::limits::table(),
+        crate::dkim::limits::table(),
         inspect::limits::table(),
         smtp_wire::limits::table(),
         imap_wire::limits::table(),

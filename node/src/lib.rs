@@ -17,6 +17,8 @@ pub mod connection;
 mod contact;
 pub mod delivery;
 pub mod delivery_log;
+#[expect(dead_code, reason = "no mail leaves yet")]
+mod dkim;
 mod dns;
 mod events;
 mod every_limit;
@@ -33,7 +35,6 @@ mod node_calls;
 mod outbound;
 mod refusals;
 mod replicator;
-#[expect(dead_code, reason = "the queue has no worker yet")]
 mod resolver;
 pub mod services;
 pub mod session;

@@ -205,6 +205,10 @@ pub const KEYS_EVERY: Duration = Duration::from_secs(1);
 pub const KEY_ENTERED_WITHIN: Duration = Duration::from_secs(600);
 /// The age at which the cluster makes a new key for TLS session tickets. A key opens tickets for as long again.
 pub const TICKET_KEY_RENEWED_AFTER: Duration = Duration::from_secs(6 * 3_600);
+/// How often a node checks PTR and HELO name of its sender addresses.
+pub const FIT_SENDERS_EVERY: Duration = Duration::from_secs(300);
+/// The same while it does not use one of them.
+pub const UNFIT_SENDERS_EVERY: Duration = Duration::from_secs(5);
 /// Keys for the keys of ordered certificates that the cluster keeps, the present one included. Each removal of a node adds one.
 pub const WRAPPERS_KEPT: usize = 16;
 
@@ -269,6 +273,7 @@ mail_model::limits_table!("node":
     COMPARED_FIRST_AFTER, COMPARED_AGAIN_AFTER, COMPARED_WITHIN,
     EVENTS_WAITING_MAX, EVENTS_RETRY_EVERY, EVENTS_SAVED_WITHIN, EVENTS_SERIES_WITHIN, EVENTS_SETTLE, OTHERS_EVERY, PEERS_EVERY,
     WATCHED_NODES_EVERY, INVENTORY_EVERY, NEW_SHELF_WITHIN, KEY_RENEWED_AFTER, KEYS_EVERY, KEY_ENTERED_WITHIN, TICKET_KEY_RENEWED_AFTER,
+    FIT_SENDERS_EVERY, UNFIT_SENDERS_EVERY,
     WRAPPERS_KEPT,
     PEERS_WITHIN, SHELVES_SAY_WITHIN, FOUND_EVERY, SESSIONS_END_WITHIN, DELIVERIES_END_WITHIN, EVENTS_END_WITHIN, GROUPS_END_WITHIN, TRANSPORT_END_WITHIN,
     SHELF_END_WITHIN, RUNTIME_END_WITHIN, STOP_WITHIN, WORKER_PAUSE, WORKER_FAILING_FOR,

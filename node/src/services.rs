@@ -11,6 +11,7 @@ use tokio::sync::watch;
 use crate::auth::{Access, Authenticator};
 use crate::budget::Budgets;
 use crate::delivery_log::DeliveryLog;
+use crate::dkim::Dkim;
 use crate::refusals::Refusals;
 use crate::time_zone::ClusterZone;
 
@@ -22,6 +23,8 @@ pub struct Services {
     pub directory: Directory,
     /// Dates new mail.
     pub(crate) zone: ClusterZone,
+    /// Signs mail that leaves.
+    pub(crate) dkim: Dkim,
     /// Checks passwords.
     pub auth: Authenticator,
     /// Ends sessions of who is locked out.

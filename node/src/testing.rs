@@ -19,6 +19,7 @@ use crate::accounts;
 use crate::auth::{Access, Authenticator};
 use crate::budget::Budgets;
 use crate::delivery_log::DeliveryLog;
+use crate::dkim::Dkim;
 use crate::refusals::Refusals;
 use crate::services::{Services, Settings, SharedServices};
 use crate::time_zone::ClusterZone;
@@ -158,6 +159,7 @@ pub(crate) async fn node_with_accounts(accounts: usize) -> TestNode {
     let following = spawn(access.clone());
     let services = Services {
         zone: ClusterZone::default(),
+        dkim: Dkim::default(),
         store,
         directory,
         auth,
@@ -199,6 +201,7 @@ impl OtherNode {
         let dir = tempfile::tempdir().expect("a directory");
         let services = Services {
             zone: node.services.zone.clone(),
+            dkim: node.services.dkim.clone(),
             store: Mailstore::new(client),
             auth: Authenticator::new(directory.clone()).expect("random bytes"),
             directory,

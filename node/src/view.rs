@@ -14,11 +14,13 @@ use tokio::sync::{Notify, watch};
 
 use crate::acme::{self, Acme};
 use crate::certificate::ServiceCertificate;
+use crate::dkim::Dkim;
 use crate::events::{AllowedLevel, Journal};
 use crate::every_limit;
 use crate::keys::OwnKey;
 use crate::machines::Machines;
 use crate::names::Names;
+use crate::outbound::Fitness;
 use crate::replicator::NodeReplicator;
 use crate::shelves::{KeptShelf, Shelves};
 use crate::upkeep::Known;
@@ -42,6 +44,10 @@ pub(crate) struct NodeView {
     pub(crate) certificate: Arc<ServiceCertificate>,
     /// The order of certificates.
     pub(crate) acme: Acme,
+    /// What outgoing mail is signed with.
+    pub(crate) dkim: Dkim,
+    /// Which of its addresses may send by MX.
+    pub(crate) fitness: Fitness,
     /// When the certificate ends that other nodes and administrators see.
     pub(crate) node_certificate_end: SystemTime,
     /// The key that they see.
@@ -99,6 +105,7 @@ impl NodeView {
             }),
             crowding: self.crowding(),
             certificates: acme::troubles(self),
+            sending: [self.fitness.troubles(&self.node), Vec::from_iter(self.dkim.trouble())].concat(),
             knows: Some(self.knows.0),
             allowed: self.allowed.heard().map(Into::into),
         }

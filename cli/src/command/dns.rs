@@ -6,7 +6,7 @@ use std::process::ExitCode;
 use anyhow::ensure;
 use clap::{Args, Subcommand};
 use cluster_config::Listener;
-use cluster_config::admin::GetPublic;
+use cluster_config::admin::{GetDkim, GetPublic};
 use mail_model::Domain;
 use serde::Serialize;
 
@@ -14,7 +14,7 @@ use super::{Global, domain, note};
 use crate::admin_client::AdminClient;
 use crate::dns::check::{self, Finding, Verdict};
 use crate::dns::resolver::Network;
-use crate::dns::{Site, records};
+use crate::dns::{NO_KEYS, Sending, Site, records};
 use crate::exit::FOUND;
 use crate::output::{self, Rows, Tone};
 
@@ -24,14 +24,15 @@ use crate::output::{self, Rows, Tone};
 pub(super) enum Dns {
     /// Print the records for your own zones, as lines of a zone file
     ///
-    /// They follow from the names, the zone and the floating addresses in the cluster file, and from the nodes and domains that
-    /// the cluster has now.
+    /// They follow from the names, the zone, the floating addresses and the senders in the cluster file, and from the nodes,
+    /// domains and DKIM keys that the cluster has now.
     #[command(after_help = "Examples:\n  holdfast dns show\n  holdfast dns show example.org --relay relay.example.org")]
     Show(Scope),
     /// Ask the DNS as clients do, and say what is wrong and why that matters
     ///
     /// It checks the delegation, each node as a name server, and the names of the service. For each domain it checks MX, the SRV
-    /// records, autoconfig and autodiscover. The resolver may have an old record in its cache.
+    /// records, autoconfig and autodiscover. If mail leaves, it checks PTR and HELO name of each sender, and SPF, DKIM, DMARC and
+    /// their alignment for each domain. The resolver may have an old record in its cache.
     #[command(
         after_help = "Examples:\n  holdfast dns check\n  holdfast dns check example.org --resolver 192.0.2.53\n\n\
     Exit status: 0 nothing is wrong; 1 the cluster cannot be asked; 2 wrong usage; 3 something is wrong, or the DNS did not say"
@@ -107,11 +108,19 @@ async fn site(client: &AdminClient, scope: &Scope) -> anyhow::Result<(Site, Opti
         );
     }
     domains.retain(|name| scope.domains.is_empty() || scope.domains.contains(name));
+    let sending = match client.config().exits() {
+        Some(exits) => {
+            let dkim = client.anywhere(&GetDkim {}).await?;
+            Some(Sending { exits, dkim })
+        }
+        None => None,
+    };
     let site = Site {
         service: client.config().service.clone(),
         nodes: public.nodes,
         domains,
         relays: scope.relays.clone(),
+        sending,
     };
     let holder = public.holder.filter(|_| !site.service.floating_addresses.is_empty());
     Ok((site, holder))
@@ -123,6 +132,13 @@ fn show(global: &Global, site: &Site, floating_holder: Option<String>) -> anyhow
             "node {} has entered no address, and is left out: start it, or set its public_addresses",
             node.name
         ));
+    }
+    if site
+        .sending
+        .as_ref()
+        .is_some_and(|sending| sending.dkim.keys.is_empty())
+    {
+        note(NO_KEYS);
     }
     let sections = records::sections(site);
     if global.json {

@@ -9,6 +9,7 @@ mod check;
 mod completion;
 mod config;
 mod demo;
+mod dkim;
 mod dns;
 pub(crate) mod domain;
 mod events;
@@ -115,6 +116,8 @@ enum Command {
     Domain(domain::Domain),
     #[command(subcommand)]
     Dns(dns::Dns),
+    #[command(subcommand)]
+    Dkim(dkim::Dkim),
     #[command(subcommand)]
     Account(account::Account),
     #[command(subcommand)]
@@ -278,6 +281,7 @@ pub fn run(cli: &Cli) -> anyhow::Result<ExitCode> {
         Command::Session(session) => session::run(global, session),
         Command::Domain(domain) => domain::run(global, domain).map(|()| ExitCode::SUCCESS),
         Command::Dns(dns) => dns::run(global, dns),
+        Command::Dkim(dkim) => dkim::run(global, dkim),
         Command::Alias(alias) => alias::run(global, alias).map(|()| ExitCode::SUCCESS),
         Command::Policy(policy) => policy::run(global, policy).map(|()| ExitCode::SUCCESS),
         Command::Group(group) => group::run(global, group),

@@ -70,8 +70,7 @@ pub(super) fn run(global: &Global, _: &Status) -> anyhow::Result<ExitCode> {
             reasons.concat()
         );
     }
-    let is_well = status.is_in_order() && status.certificates.is_empty();
-    Ok(match (is_well, status.is_led()) {
+    Ok(match (status.is_well(), status.is_led()) {
         (true, _) => ExitCode::SUCCESS,
         (false, true) => FOUND.into(),
         (false, false) => NOT_LED.into(),
@@ -148,7 +147,11 @@ fn show(status: &ClusterStatus) -> std::io::Result<()> {
     })?;
     output::gap()?;
     let certificates = status.certificates.iter().map(certificate_line);
-    let mut lines = survival_lines(status).into_iter().chain(certificates);
+    let sending = status
+        .sending
+        .iter()
+        .map(|trouble| output::escaped(trouble).to_string());
+    let mut lines = survival_lines(status).into_iter().chain(certificates).chain(sending);
     lines.try_for_each(|line| output::line(&line))
 }
 

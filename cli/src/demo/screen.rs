@@ -266,6 +266,7 @@ mod tests {
             workers: Vec::new(),
             crowding: Vec::new(),
             certificates: Vec::new(),
+            sending: Vec::new(),
             knows: None,
             allowed: None,
         };

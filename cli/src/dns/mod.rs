@@ -10,8 +10,15 @@ use std::fmt;
 use std::net::IpAddr;
 
 use cluster_config::ServiceConfig;
+use cluster_config::admin::{DkimDomainRow, DkimReport};
 use cluster_config::dns::PublicNode;
+use cluster_config::sending::Exits;
+use hickory_resolver::proto::rr::Name;
 use mail_model::Domain;
+
+/// Why a cluster that is to send mail has no DKIM keys.
+pub(crate) const NO_KEYS: &str =
+    "the cluster has no DKIM keys yet: it makes them from level 7 on, once its nodes run with [outbound]";
 
 /// A cluster, as far as the DNS is concerned.
 pub(crate) struct Site {
@@ -21,6 +28,30 @@ pub(crate) struct Site {
     pub(crate) domains: Vec<Domain>,
     /// Hosts in front of the cluster that take mail from other servers.
     pub(crate) relays: Vec<Domain>,
+    /// `None` if no mail leaves.
+    pub(crate) sending: Option<Sending>,
+}
+
+/// How the mail of a cluster leaves, and is signed.
+pub(crate) struct Sending {
+    pub(crate) exits: Exits,
+    pub(crate) dkim: DkimReport,
+}
+
+impl Sending {
+    fn row(&self, domain: &Domain) -> Option<&DkimDomainRow> {
+        self.dkim.domains.iter().find(|row| row.domain == domain.as_str())
+    }
+
+    /// The keys that sign for a domain.
+    fn selectors(&self, domain: &Domain) -> &[String] {
+        self.row(domain).map_or(&[], |row| &row.selectors)
+    }
+}
+
+/// The name of the PTR record of an address.
+fn reverse_name(address: IpAddr) -> String {
+    Name::from(address).to_ascii().trim_end_matches('.').to_owned()
 }
 
 impl Site {
@@ -53,6 +84,9 @@ pub(crate) enum Data {
     Cname(String),
     Ns(String),
     Soa(String),
+    Ptr(String),
+    /// Its strings, joined.
+    Txt(String),
     /// Preference and host.
     Mx(u16, String),
     /// An empty target says that the service is not offered.
@@ -72,8 +106,17 @@ impl Data {
             Self::Cname(_) => "CNAME",
             Self::Ns(_) => "NS",
             Self::Soa(_) => "SOA",
+            Self::Ptr(_) => "PTR",
+            Self::Txt(_) => "TXT",
             Self::Mx(..) => "MX",
             Self::Srv { .. } => "SRV",
+        }
+    }
+
+    fn text(&self) -> Option<String> {
+        match self {
+            Self::Txt(text) => Some(text.clone()),
+            _ => None,
         }
     }
 
@@ -89,7 +132,12 @@ impl fmt::Display for Data {
     fn fmt(&self, f: &mut fmt::Formatter<'_>) -> fmt::Result {
         match self {
             Self::Address(address) => write!(f, "{address}"),
-            Self::Cname(name) | Self::Ns(name) | Self::Soa(name) => write!(f, "{name}."),
+            Self::Cname(name) | Self::Ns(name) | Self::Soa(name) | Self::Ptr(name) => write!(f, "{name}."),
+            // A string has at most 255 octets. Our own texts need no escapes.
+            Self::Txt(text) => {
+                let strings = text.as_bytes().chunks(u8::MAX.into()).map(String::from_utf8_lossy);
+                write!(f, "\"{}\"", Vec::from_iter(strings).join("\" \""))
+            }
             Self::Mx(preference, host) => write!(f, "{preference} {host}."),
             Self::Srv { priority, port, target } => {
                 write!(f, "{priority} {} {port} {target}.", u8::from(!target.is_empty()))

@@ -7,10 +7,11 @@
 use std::fmt;
 
 use cluster_config::dns::{self, MX_PREFERENCE, PublicNode, SERVICES, SETTINGS_HOSTS};
+use cluster_config::sending::{DMARC, dkim_name, selectors};
 use cluster_config::{Listener, MailRole};
 use mail_model::Domain;
 
-use super::{Data, Site};
+use super::{Data, Sending, Site, reverse_name};
 use crate::limits::{NODE_RECORD_TTL_S, RECORD_TTL_S};
 
 /// What plain records cannot do.
@@ -37,7 +38,11 @@ pub(crate) fn sections(site: &Site) -> Vec<Section> {
     let mut sections = Vec::from_iter(site.service.zone.as_ref().map(|zone| delegation(site, zone)));
     sections.push(names(site));
     let outside = site.domains.iter().filter(|name| site.zone_of(name.as_str()).is_none());
-    sections.extend(outside.map(|name| domain(site, name)));
+    for name in outside {
+        sections.push(domain(site, name));
+        sections.extend(site.sending.as_ref().map(|sending| authors(site, sending, name)));
+    }
+    sections.extend(site.sending.iter().flat_map(|sending| senders(site, sending)));
     sections.retain(|section| !section.records.is_empty());
     sections
 }
@@ -116,6 +121,60 @@ fn domain(site: &Site, domain: &Domain) -> Section {
     }
     let about = format!("Where mail for {domain} goes, and where mail programs find their settings.");
     Section { about, records }
+}
+
+fn authors(site: &Site, sending: &Sending, domain: &Domain) -> Section {
+    let mut records = Vec::from_iter(sending.exits.spf().map(|spf| (domain.to_string(), Data::Txt(spf))));
+    for selector in selectors() {
+        let key = sending.dkim.keys.iter().find(|key| key.selector == selector);
+        let data = match &site.service.zone {
+            Some(zone) => Some(Data::Cname(dkim_name(&selector, zone))),
+            None => key.map(|key| Data::Txt(key.record.clone())),
+        };
+        records.extend(data.map(|data| (dkim_name(&selector, domain), data)));
+    }
+    records.push((format!("_dmarc.{domain}"), Data::Txt(DMARC.to_owned())));
+    let smarthost = match sending.exits.has_smarthost {
+        true => " SPF needs a term for your smarthost: its provider says which.",
+        false => "",
+    };
+    let about = format!(
+        "What vouches for mail from {domain}: SPF, DKIM and DMARC. Keep a DMARC record that it has, and add to an SPF record \
+         that it has.{smarthost}"
+    );
+    Section { about, records }
+}
+
+/// The records of the HELO names, and those of the addresses.
+fn senders(site: &Site, sending: &Sending) -> [Section; 2] {
+    let (mut forward, mut reverse) = (Vec::new(), Vec::new());
+    let add = |records: &mut Vec<_>, record| {
+        if !records.contains(&record) {
+            records.push(record);
+        }
+    };
+    for sender in &sending.exits.senders {
+        let helo = sender.helo.to_string();
+        add(&mut reverse, (reverse_name(sender.public), Data::Ptr(helo.clone())));
+        // A name of the service has its records already, and may be an alias.
+        if site.zone_of(&helo).is_none() && !site.names().contains(&sender.helo) {
+            add(&mut forward, (helo.clone(), Data::Address(sender.public)));
+            if let Some(spf) = sending.exits.spf().filter(|_| !site.domains.contains(&sender.helo)) {
+                add(&mut forward, (helo, Data::Txt(spf)));
+            }
+        }
+    }
+    let section = |about: &str, records| Section {
+        about: about.to_owned(),
+        records,
+    };
+    [
+        section("The names by which the senders greet other servers.", forward),
+        section(
+            "The names of their addresses. Whoever gave you an address sets its record.",
+            reverse,
+        ),
+    ]
 }
 
 /// The nodes for records that a person changes: those that are not drained, or else all.

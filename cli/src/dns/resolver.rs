@@ -105,6 +105,8 @@ fn entry(record: &Record) -> Option<(String, Data)> {
         RData::CNAME(alias) => Data::Cname(text(alias)),
         RData::NS(server) => Data::Ns(text(server)),
         RData::SOA(soa) => Data::Soa(text(&soa.mname)),
+        RData::PTR(name) => Data::Ptr(text(name)),
+        RData::TXT(txt) => Data::Txt(String::from_utf8_lossy(&txt.txt_data.concat()).into_owned()),
         RData::MX(mx) => Data::Mx(mx.preference, text(&mx.exchange)),
         RData::SRV(srv) => Data::Srv {
             priority: srv.priority,

@@ -1,5 +1,7 @@
 //! What `holdfast dns show` prints passes `holdfast dns check`, and each mistake is found. The DNS is a table here.
 
+mod sending;
+
 use std::path::Path;
 
 use cluster_config::dns::{PublicNode, SERVICES, SETTINGS_HOSTS};
@@ -42,6 +44,7 @@ fn site(line: &str) -> Site {
             .map(|name| Domain::new(name).unwrap())
             .into(),
         relays: Vec::new(),
+        sending: None,
     }
 }
 

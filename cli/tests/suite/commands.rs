@@ -493,6 +493,7 @@ fn node_report() -> NodeReport {
         workers: Vec::new(),
         crowding: Vec::new(),
         certificates: Vec::new(),
+        sending: Vec::new(),
         knows: Some(2),
         allowed: None,
     }

@@ -117,6 +117,7 @@ impl Played {
             workers: Vec::new(),
             crowding: Vec::new(),
             certificates: Vec::new(),
+            sending: Vec::new(),
             knows: Some(self.knows[number]),
             allowed: None,
         }

@@ -16,6 +16,7 @@ mod audit;
 mod authority;
 mod certificates;
 mod check;
+mod dkim;
 mod dns;
 mod domains;
 mod drain;
@@ -121,6 +122,7 @@ impl AdminApi {
         );
         let router = on(on(on(router, grow::add_node), grow::check_node), grow::add_shelf);
         let router = on(on(router, shrink::remove_node), shrink::remove_shelf);
+        let router = on(on(router, dkim::get), dkim::rotate);
         let router = on(on(router, certificates::list), certificates::renew);
         let router = on(on(on(router, inventory::get), drain::drain_node), dns::public);
         let router = on(on(on(router, sessions::list), sessions::end), queue::change);

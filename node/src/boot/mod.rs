@@ -44,6 +44,7 @@ use crate::auth::{Access, Authenticator};
 use crate::budget::Budgets;
 use crate::certificate::ServiceCertificate;
 use crate::delivery_log::DeliveryLog;
+use crate::dkim::Dkim;
 use crate::dns::NameServer;
 use crate::events::{AllowedLevel, EventKind, Journal};
 use crate::floating::{Floating, Kernel};
@@ -55,6 +56,7 @@ use crate::limits::{
 use crate::listener::{Admission, AdmissionLimits, Listeners, MailTls};
 use crate::metrics::Metrics;
 use crate::node_calls::NodeCalls;
+use crate::outbound::Fitness;
 use crate::refusals::Refusals;
 use crate::replicator::NodeReplicator;
 use crate::services::{Services, Settings, SharedServices};
@@ -205,6 +207,8 @@ pub async fn run(file: &Path, name: &str, knows: Level, key_ahead: Duration) -> 
         pool,
         certificate,
         acme: Acme::default(),
+        dkim: services.dkim.clone(),
+        fitness: Fitness::default(),
         node_certificate_end,
         key: setup.key.clone(),
         replicator: replicator.clone(),
@@ -372,6 +376,11 @@ fn services(
     let delivery_log = DeliveryLog::open(&setup.node.state_dir, limits.delivery_log_days);
     Ok(Arc::new(Services {
         zone: ClusterZone::default(),
+        dkim: setup
+            .config
+            .outbound
+            .as_ref()
+            .map_or_else(Dkim::default, |_| Dkim::awaited()),
         store: Mailstore::with_views_in(setup.node.state_dir.join(VIEWS_DIR), client),
         auth: Authenticator::new(directory.clone())?,
         access: Access::new(directory.clone()),

@@ -16,11 +16,14 @@ use crate::acme::{CertificateFollower, Orderer};
 use crate::auth::LoginNotes;
 use crate::budget::DiskWatch;
 use crate::delivery::QueueWorker;
+use crate::dkim::{DkimFollower, DkimKeeper};
 use crate::dns::Publisher;
 use crate::events::Journal;
 use crate::keys::KeyKeeper;
 use crate::machines::{Follower, Introducer};
 use crate::metrics::Metrics;
+use crate::outbound::SenderCheck;
+use crate::resolver::Resolver;
 use crate::services::{Services, SharedServices};
 use crate::time_zone::ZoneFollower;
 use crate::upkeep::Upkeep;
@@ -92,6 +95,21 @@ pub(super) fn start(
             limits.removed_mail_kept(),
         )),
     ];
+    if let Some(outbound) = &view.config.outbound {
+        let resolver = Resolver::new(&outbound.resolvers);
+        started.extend([
+            workers.start(DkimFollower(view.clone(), directory.clone())),
+            workers.start(DkimKeeper {
+                view: view.clone(),
+                directory: directory.clone(),
+                resolver: resolver.clone(),
+            }),
+            workers.start(SenderCheck {
+                view: view.clone(),
+                resolver,
+            }),
+        ]);
+    }
     if let Some(config) = view.config.acme.clone() {
         let (view, directory) = (view.clone(), directory.clone());
         let follower = CertificateFollower::new(view.clone(), directory.clone(), state_dir.to_owned());

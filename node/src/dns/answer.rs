@@ -4,13 +4,12 @@
 
 use cluster_config::limits::ZONE_TTL_S;
 use hickory_proto::op::{Edns, Header, Message, MessageType, Metadata, OpCode, Query, ResponseCode};
-use hickory_proto::rr::rdata::TXT;
 use hickory_proto::rr::{DNSClass, Name, RData, Record, RecordType};
 use hickory_proto::serialize::binary::BinDecodable;
 use mail_model::Domain;
 
 use super::limits::DNS_DATAGRAM_BYTES_MAX;
-use super::zone::{Zone, name};
+use super::zone::{self, Zone, name};
 
 /// The reply, if the bytes get one, and the most bytes that their sender takes over UDP. `zone` is `None` while the node
 /// has no recent contact to a majority.
@@ -76,8 +75,7 @@ fn look_up(zone: &Zone, texts: &[(Domain, String)], query: &Query, reply: &mut M
         let Some(owner) = name(owner.as_str()) else { continue };
         exists |= query.name.zone_of(&owner);
         if owner == query.name {
-            let strings = text.as_bytes().chunks(u8::MAX.into());
-            found.extend(TXT::try_new(strings).map(RData::TXT));
+            found.extend(zone::text(text));
         }
     }
     let wanted = match query.query_type {

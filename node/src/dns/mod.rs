@@ -6,7 +6,7 @@
 //!   clients that all others are dead: it repeats what it knew, and then answers SERVFAIL.
 //! - No query waits for the directory, and none makes the node ask another server.
 //!
-//! Must not know: what the TXT records are for.
+//! Must not know: what the TXT records of ACME are for, how a DKIM key signs.
 
 mod answer;
 pub(crate) mod limits;
@@ -21,7 +21,7 @@ use std::sync::Arc;
 
 use directory::{Directory, Read, Unavailable};
 use hickory_proto::op::Message;
-use mail_model::Domain;
+use mail_model::{Domain, Level};
 use tokio::sync::watch;
 use tokio::time::Instant;
 
@@ -30,6 +30,7 @@ use self::udp::Allowance;
 pub(crate) use self::udp::Datagrams;
 use self::zone::{Facts, Zone};
 use crate::contact::Contact;
+use crate::dkim;
 use crate::view::NodeView;
 use crate::worker::Worker;
 
@@ -70,18 +71,15 @@ impl NameServer {
         Some(reply)
     }
 
-    /// The mail domains that lie in the zone.
-    async fn domains(&self) -> Result<Vec<Domain>, Unavailable> {
-        let (mut inside, mut after) = (Vec::new(), None);
-        loop {
-            let page = self.directory.domains(after, Read::Fresh).await?;
-            after = page.rows.last().map(|row| row.domain.clone());
-            let domains = page.rows.into_iter().map(|row| row.domain);
-            inside.extend(domains.filter(|domain| cluster_config::dns::is_inside(domain.as_str(), &self.origin)));
-            if !page.more {
-                return Ok(inside);
-            }
-        }
+    /// The mail domains that lie in the zone, and the DKIM records.
+    async fn read(&self, level: Level) -> Result<(Vec<Domain>, Vec<(String, String)>), Unavailable> {
+        let mut domains = self.directory.domain_names(Read::Fresh).await?;
+        domains.retain(|domain| cluster_config::dns::is_inside(domain.as_str(), &self.origin));
+        let dkim = match level >= Level::MAIL_OUT {
+            true => dkim::records(&self.directory.dkim_keys(Read::Fresh).await?),
+            false => Vec::new(),
+        };
+        Ok((domains, dkim))
     }
 }
 
@@ -90,21 +88,26 @@ impl Worker for NameServer {
 
     async fn work(&self) {
         let mut contact = Contact::new(&self.view.replicator);
-        let (mut domains, mut read_at) = (Vec::new(), None);
+        let (mut domains, mut dkim, mut read_at) = (Vec::new(), Vec::new(), None);
+        let exits = self.view.config.exits().unwrap_or_default();
         loop {
             let Some(confirmed) = contact.next().await else {
                 continue;
             };
             let nodes = public_nodes(&confirmed.topology, &self.view.replicator.health());
             if read_at != Some(confirmed.token) {
-                let Ok(read) = self.domains().await else { continue };
-                (domains, read_at) = (read, Some(confirmed.token));
+                let Ok(read) = self.read(confirmed.topology.cluster.level).await else {
+                    continue;
+                };
+                ((domains, dkim), read_at) = (read, Some(confirmed.token));
             }
             let zone = Zone::of(&Facts {
                 origin: &self.origin,
                 service: &self.view.config.service,
                 nodes: &nodes,
                 domains: &domains,
+                dkim: &dkim,
+                exits: &exits,
                 serial: confirmed.token.0,
             });
             self.zone

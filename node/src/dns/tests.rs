@@ -5,6 +5,7 @@ use std::path::Path;
 use std::time::Duration;
 
 use cluster_config::dns::PublicNode;
+use cluster_config::sending::{Exits, Sender};
 use cluster_config::{ClusterConfig, Listener};
 use hickory_proto::op::{Edns, Message, MessageType, OpCode, Query, ResponseCode};
 use hickory_proto::rr::RecordType::{self, A, AAAA, ANY, AXFR, MX, NS, SOA, SRV, TXT};
@@ -36,6 +37,8 @@ struct Site {
     nodes: Vec<PublicNode>,
     domains: Vec<Domain>,
     texts: Vec<(Domain, String)>,
+    dkim: Vec<(String, String)>,
+    exits: Exits,
     has_contact: bool,
 }
 
@@ -65,6 +68,8 @@ impl Site {
             nodes: (1..=3).map(node).collect(),
             domains: Vec::new(),
             texts: Vec::new(),
+            dkim: Vec::new(),
+            exits: Exits::default(),
             has_contact: true,
         }
     }
@@ -77,6 +82,8 @@ impl Site {
             service,
             nodes: &self.nodes,
             domains: &self.domains,
+            dkim: &self.dkim,
+            exits: &self.exits,
             serial: 9,
         });
         answer::reply(origin, zone.as_ref().filter(|_| self.has_contact), &self.texts, bytes)
@@ -105,6 +112,29 @@ impl Site {
         data.sort();
         data.join(", ")
     }
+}
+
+#[test]
+fn the_zone_has_the_records_for_sending_that_the_site_cannot_publish() {
+    let mut site = Site::new();
+    let (domain, helo, key) = ("lists.mail.example.org", "out.mail.example.org", "k".repeat(400));
+    let sender = |number| Sender {
+        node: "n1".to_owned(),
+        local: [10, 0, 0, number].into(),
+        public: [192, 0, 2, number].into(),
+        helo: Domain::new(helo).unwrap(),
+    };
+    site.domains.push(Domain::new(domain).unwrap());
+    site.dkim.push(("s".to_owned(), key.clone()));
+    site.exits.senders = vec![sender(7), sender(8)];
+    for name in [ZONE, domain] {
+        assert_eq!(site.dig(&format!("s._domainkey.{name}"), TXT), key);
+    }
+    assert_eq!(site.dig(helo, A), "192.0.2.7, 192.0.2.8");
+    let spf = "v=spf1 ip4:192.0.2.7 ip4:192.0.2.8 ~all";
+    assert_eq!([helo, domain].map(|name| site.dig(name, TXT)), [spf, spf]);
+    site.exits.has_smarthost = true;
+    assert_eq!([helo, domain].map(|name| site.dig(name, TXT)), [spf, ""]);
 }
 
 #[test]

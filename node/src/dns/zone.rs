@@ -8,8 +8,9 @@ use std::collections::HashMap;
 
 use cluster_config::dns::{self, MX_PREFERENCE, PublicNode, SERVICES, SETTINGS_HOSTS};
 use cluster_config::limits::ZONE_TTL_S;
+use cluster_config::sending::{Exits, dkim_name};
 use cluster_config::{Listener, ServiceConfig};
-use hickory_proto::rr::rdata::{MX, NS, SOA, SRV};
+use hickory_proto::rr::rdata::{MX, NS, SOA, SRV, TXT};
 use hickory_proto::rr::{Name, RData};
 use mail_model::Domain;
 
@@ -23,6 +24,9 @@ pub(super) struct Facts<'a> {
     pub(super) nodes: &'a [PublicNode],
     /// The mail domains that lie in the zone.
     pub(super) domains: &'a [Domain],
+    /// Each DKIM selector with its record.
+    pub(super) dkim: &'a [(String, String)],
+    pub(super) exits: &'a Exits,
     /// Grows with each change of the directory.
     pub(super) serial: u64,
 }
@@ -37,6 +41,13 @@ pub(super) struct Zone {
 /// `None` if it is too long for the DNS.
 pub(super) fn name(text: &str) -> Option<Name> {
     Name::from_labels(text.split('.').map(str::as_bytes)).ok()
+}
+
+/// A TXT record, in as many strings as it needs.
+pub(super) fn text(text: &str) -> Option<RData> {
+    TXT::try_new(text.as_bytes().chunks(u8::MAX.into()))
+        .ok()
+        .map(RData::TXT)
 }
 
 impl Zone {
@@ -66,6 +77,7 @@ impl Zone {
         for domain in facts.domains.iter().filter(|domain| *domain != origin).chain([origin]) {
             zone.add_domain(facts, domain)?;
         }
+        zone.add_senders(facts);
         Some(zone)
     }
 
@@ -110,11 +122,32 @@ impl Zone {
                 self.add(&owner, RData::SRV(SRV::new(priority, 1, port, name(target.as_str())?)));
             }
         }
+        for (selector, record) in facts.dkim {
+            self.add(&dkim_name(selector, domain), text(record)?);
+        }
         let web = dns::named(facts.nodes, &[Listener::Https]);
         for host in SETTINGS_HOSTS.iter().filter(|_| !web.is_empty()) {
             self.set_addresses(&format!("{host}.{domain}"), &web);
         }
         Some(())
+    }
+
+    /// Adds the addresses of HELO names, and SPF. A mail domain gets none if mail may leave from the unknown addresses of a
+    /// smarthost. DMARC comes from the zone above.
+    fn add_senders(&mut self, facts: &Facts<'_>) {
+        let senders = &facts.exits.senders;
+        let addresses = senders.iter().map(|sender| (&sender.helo, RData::from(sender.public)));
+        let domains = facts.domains.iter().filter(|_| !facts.exits.has_smarthost);
+        let spf = facts.exits.spf().and_then(|spf| text(&spf));
+        let named = senders.iter().map(|sender| &sender.helo).chain(domains);
+        // Mail programs get a name of the service, so health decides on its addresses.
+        let (service, origin) = (facts.service.all_names(), facts.origin);
+        let addresses = addresses.filter(|(helo, _)| !service.contains(helo) && *helo != origin);
+        for (owner, data) in addresses.chain(named.filter_map(|owner| Some((owner, spf.clone()?)))) {
+            if let Some(records) = self.entry(owner.as_str()).filter(|records| !records.contains(&data)) {
+                records.push(data);
+            }
+        }
     }
 
     /// Gives a name the addresses of these nodes, in place of those that it has.

@@ -33,6 +33,10 @@ pub(crate) enum EventKind {
     CertificateIssued,
     /// An order has brought no certificate.
     CertificateFailed,
+    /// The cluster has made or withdrawn DKIM keys, or other ones sign for a domain.
+    DkimChanged,
+    /// A node does not use one of its sender addresses.
+    SenderUnfit,
     /// The directory has a later key for a node.
     KeyRenewed,
     /// A node cannot renew its key, or has one that no longer counts.
@@ -103,6 +107,8 @@ impl EventKind {
         Self::NodeReloaded,
         Self::CertificateIssued,
         Self::CertificateFailed,
+        Self::DkimChanged,
+        Self::SenderUnfit,
         Self::KeyRenewed,
         Self::KeyFailed,
         Self::AdminChange,
@@ -148,6 +154,8 @@ impl EventKind {
             Self::NodeReloaded => "node-reloaded",
             Self::CertificateIssued => "certificate-issued",
             Self::CertificateFailed => "certificate-failed",
+            Self::DkimChanged => "dkim-changed",
+            Self::SenderUnfit => "sender-unfit",
             Self::KeyRenewed => "key-renewed",
             Self::KeyFailed => "key-failed",
             Self::AdminChange => "admin-change",
@@ -188,6 +196,7 @@ impl EventKind {
                 | Self::PasswordGuessing
                 | Self::ReloadFailed
                 | Self::CertificateFailed
+                | Self::SenderUnfit
                 | Self::KeyFailed
                 | Self::ShelfFailed
                 | Self::ShelfStalled

@@ -1,4 +1,4 @@
-//! The keys that encrypt the private keys of ordered certificates and of the ACME account.
+//! The keys that encrypt the private keys of ordered certificates, of the ACME account, and of DKIM.
 //!
 //! The secret is the present key, followed by former ones. A wrapped key is the mark of its wrapper, a random nonce and the cipher
 //! text (AES-256-GCM).

@@ -3,3 +3,5 @@
 pub(crate) mod courier;
 mod fitness;
 mod parcel;
+
+pub(crate) use self::fitness::{Fitness, SenderCheck};

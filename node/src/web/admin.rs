@@ -118,8 +118,7 @@ async fn queue(site: &Site, group: GroupId, end: Instant) -> Option<Queue> {
 impl Page<'_> {
     /// With its class in the style sheet.
     fn headline(&self) -> (&'static str, &'static str) {
-        let is_well = self.status.is_in_order() && self.status.certificates.is_empty();
-        match (is_well, self.status.is_led()) {
+        match (self.status.is_well(), self.status.is_led()) {
             (true, _) => ("good", "All is in order"),
             (false, true) => ("warning", "Something needs a look, but every group has a leader"),
             (false, false) => ("bad", "A group has no leader"),

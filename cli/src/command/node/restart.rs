@@ -274,6 +274,7 @@ mod tests {
             workers: Vec::new(),
             crowding: Vec::new(),
             certificates: Vec::new(),
+            sending: Vec::new(),
             knows: Some(2),
             allowed: None,
         };

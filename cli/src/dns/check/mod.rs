@@ -5,6 +5,8 @@
 mod delegation;
 mod domain;
 mod names;
+mod sending;
+mod spf;
 
 use std::collections::BTreeSet;
 use std::fmt::Display;
@@ -85,7 +87,19 @@ pub(crate) async fn findings(site: &Site, dns: &impl Dns) -> Vec<Finding> {
         None => Vec::new(),
     };
     findings.extend(join_all(names.iter().map(|name| names::one(&checker, name))).await);
-    let domains = stream::iter(&site.domains).map(|name| domain::all(&checker, name));
+    let senders = site.sending.iter().flat_map(|sending| &sending.exits.senders);
+    findings.extend(
+        join_all(senders.map(|one| sending::sender(&checker, one)))
+            .await
+            .concat(),
+    );
+    let domains = stream::iter(&site.domains).map(async |name| {
+        let mut findings = domain::all(&checker, name).await;
+        if let Some(sending) = &site.sending {
+            findings.extend(sending::domain(&checker, sending, name).await);
+        }
+        findings
+    });
     findings.extend(domains.buffered(DNS_DOMAINS_AT_ONCE).concat().await);
     findings
 }
@@ -111,6 +125,11 @@ impl<D: Dns> Checker<'_, D> {
             Verdict::Unknown.flaw(format!("{name} {kind}: {error}"), why)
         })?;
         Ok(answer.into_iter().map(|(_, data)| data).collect())
+    }
+
+    async fn texts(&self, name: &str) -> Result<Vec<String>, Flaw> {
+        let records = self.resolve(name, RecordType::TXT).await?;
+        Ok(records.iter().filter_map(Data::text).collect())
     }
 
     async fn host(&self, name: &str) -> Result<Host, Flaw> {

@@ -51,6 +51,6 @@ pub use section::{Section, SectionBytes, SectionText};
 pub use text_match::{TextMatch, fold};
 pub use transfer::{TransferEncoding, TransferReader};
 pub use write::{
-    Additions, Author, Completion, FailureReport, HeaderTooLarge, Received, delivered_to_field, return_path_field,
-    rfc5322_date, was_authenticated,
+    Additions, Author, Completion, FailureReport, HeaderTooLarge, Received, authors, delivered_to_field,
+    return_path_field, rfc5322_date, was_authenticated,
 };

@@ -19,7 +19,8 @@ pub enum Author {
 }
 
 /// The authors in all From fields of a header. An unreadable field stands for all of them.
-pub(super) fn authors(header: &[u8]) -> Vec<Author> {
+#[must_use]
+pub fn authors(header: &[u8]) -> Vec<Author> {
     let mut authors = Vec::new();
     for field in fields(header).filter(|field| field.is("From")) {
         let value = field.value();

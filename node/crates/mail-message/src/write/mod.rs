@@ -11,7 +11,7 @@ mod long_lines;
 mod raw_header;
 mod trace;
 
-pub use authors::Author;
+pub use authors::{Author, authors};
 pub use completion::{Additions, Completion, HeaderTooLarge};
 pub use date::rfc5322_date;
 pub use failure_report::FailureReport;

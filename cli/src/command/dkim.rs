@@ -1,0 +1,119 @@
+//! `holdfast dkim`: the keys that sign outgoing mail.
+
+use std::process::ExitCode;
+
+use anyhow::ensure;
+use clap::Subcommand;
+use cluster_config::admin::{DkimDomainRow, DkimKeyRow, DkimReport, GetDkim, RotateDkim};
+
+use super::{Global, note};
+use crate::admin_client::AdminClient;
+use crate::dns::NO_KEYS;
+use crate::exit::FOUND;
+use crate::output::{self, Cell, Rows, Tone};
+
+/// Show and replace the keys that sign outgoing mail
+#[derive(Subcommand)]
+#[command(after_help = "Examples:\n  holdfast dkim show\n  holdfast dkim rotate")]
+pub(super) enum Dkim {
+    /// Show the keys, which of them sign for each domain, and what keeps the newest ones from it
+    ///
+    /// A key signs for a domain once each of its name servers has the record that holdfast dns show prints. The cluster notices a
+    /// new record within five minutes.
+    #[command(after_help = "Example:\n  holdfast dkim show\n\n\
+        Exit status: 0 every domain signs with the newest keys; 3 one does not; 1 the question could not be asked")]
+    Show,
+    /// Have the cluster make new keys
+    ///
+    /// The present keys sign for a domain until it has the records of the new ones, and stay for seven days after that. There are
+    /// at most two pairs, so a second rotation waits for the first. With a zone the cluster rotates by itself, twice a year.
+    #[command(after_help = "Examples:\n  holdfast dkim rotate\n  holdfast dkim rotate --revoke")]
+    Rotate {
+        /// Drop the present keys at once, after a theft. Mail that waits loses its signature, and new mail has none until the new
+        /// records are there
+        #[arg(long)]
+        revoke: bool,
+    },
+}
+
+pub(super) fn run(global: &Global, dkim: &Dkim) -> anyhow::Result<ExitCode> {
+    let client = AdminClient::new(global.cluster()?)?;
+    ensure!(
+        client.config().outbound.is_some(),
+        "no mail leaves this cluster, so it signs none: its cluster file has no [outbound]"
+    );
+    let report = global.block_on(client.anywhere(&GetDkim {}))??;
+    let Dkim::Rotate { revoke } = *dkim else {
+        return show(global, &report);
+    };
+    global.block_on(client.anywhere(&RotateDkim { revoke }))??;
+    let is_needed = |is_newest| {
+        report
+            .keys
+            .iter()
+            .any(|key| key.is_newest == is_newest && key.domains > 0)
+    };
+    let has_former = report.keys.iter().any(|key| !key.is_newest);
+    let done = match revoke {
+        true => "the keys are revoked, and the cluster makes new ones",
+        false if has_former && is_needed(true) => "the cluster makes new keys once the former ones have gone",
+        false => "the cluster makes new keys",
+    };
+    let next = match client.config().service.zone {
+        Some(_) => "holdfast dkim show says when they sign",
+        None => "bring your DNS in line with holdfast dns show, and run holdfast dns check",
+    };
+    global.done(&format!("{done}: {next}"), &RotateDkim { revoke })?;
+    Ok(ExitCode::SUCCESS)
+}
+
+fn show(global: &Global, report: &DkimReport) -> anyhow::Result<ExitCode> {
+    if global.json {
+        output::json(report)?;
+    } else if report.keys.is_empty() {
+        note(NO_KEYS);
+    } else {
+        output::rows(&Rows {
+            kind: Some("key"),
+            header: &["SELECTOR", "STATE", "MADE", "DOMAINS", "GOES"],
+            rows: &Vec::from_iter(report.keys.iter().map(key_cells)),
+            none: "",
+        })?;
+        output::gap()?;
+        output::rows(&Rows {
+            kind: Some("domain"),
+            header: &["DOMAIN", "SIGNED BY", "NOTE"],
+            rows: &Vec::from_iter(report.domains.iter().map(domain_cells)),
+            none: "the cluster has no domain",
+        })?;
+        if report.is_asked {
+            note("new keys were asked for: they come once no mail needs one of the two pairs");
+        }
+    }
+    let is_well = !report.keys.is_empty() && report.domains.iter().all(|row| row.lack.is_none());
+    Ok(if is_well { ExitCode::SUCCESS } else { FOUND.into() })
+}
+
+fn key_cells(key: &DkimKeyRow) -> Vec<Cell> {
+    let state = match key.domains {
+        0 if key.is_newest => Tone::Warning.cell("waiting"),
+        0 => Tone::Plain.cell("retired"),
+        _ => Tone::Good.cell("signing"),
+    };
+    vec![
+        key.selector.as_str().into(),
+        state,
+        output::time(key.made_ms).into(),
+        key.domains.to_string().into(),
+        key.end_ms.map_or_else(|| "-".to_owned(), output::time).into(),
+    ]
+}
+
+fn domain_cells(row: &DkimDomainRow) -> Vec<Cell> {
+    let selectors = match row.selectors.is_empty() {
+        true => Tone::Bad.cell("none"),
+        false => Tone::Good.cell(row.selectors.join(",")),
+    };
+    let lack = Tone::Warning.cell(row.lack.clone().unwrap_or_default());
+    vec![row.domain.as_str().into(), selectors, lack]
+}

@@ -1,0 +1,192 @@
+//! Checks what large providers demand of mail from the cluster: PTR and HELO of each sender; SPF, DKIM and DMARC of each domain.
+
+use cluster_config::sending::{Algorithm, Sender, dkim_name, has_key, selectors, tag, with_parents};
+use futures::future::join_all;
+use hickory_resolver::proto::rr::RecordType;
+use mail_model::Domain;
+
+use super::spf::{self, Decision};
+use super::{Checker, Finding, Flaw, Outcome, Verdict, listed};
+use crate::dns::resolver::Dns;
+use crate::dns::{Data, Sending, reverse_name};
+
+const UNUSED: &str = "large providers refuse mail from such an address, so the node does not send from it";
+const UNAUTHORIZED: &str = "receivers refuse such mail, or take it for spam";
+
+pub(super) async fn sender(checker: &Checker<'_, impl Dns>, sender: &Sender) -> Vec<Finding> {
+    let (helo, address) = (sender.helo.as_str(), sender.public.to_string());
+    let ptr = async {
+        let records = checker.resolve(&reverse_name(sender.public), RecordType::PTR).await?;
+        let names = Vec::from_iter(records.into_iter().filter_map(|data| match data {
+            Data::Ptr(name) => Some(name),
+            _ => None,
+        }));
+        match sender.ptr_flaw(&names) {
+            Some(found) => Err(Verdict::Wrong.flaw(found, format!("{UNUSED}; ask whoever gave you the address"))),
+            None if names.len() > 1 => {
+                Err(Verdict::Note.flaw(listed(names), "many receivers look at only one of them"))
+            }
+            None => Ok(listed(names)),
+        }
+    };
+    let forward = async {
+        let addresses = Vec::from_iter(checker.host(helo).await?.addresses);
+        let flaw = sender.helo_flaw(&addresses);
+        flaw.map_or(Ok(address.clone()), |found| Err(Verdict::Wrong.flaw(found, UNUSED)))
+    };
+    // Receivers take this record for mail without a sender (RFC 7208 section 2.4).
+    let spf = async {
+        match spf::decide(checker, helo, Some(sender)).await? {
+            Decision::NoRecord => {
+                Err(Verdict::Note.flaw("there is no SPF record", "notices of the cluster pass no SPF"))
+            }
+            decision => allowed(decision, sender).map(|()| format!("allows {address}")),
+        }
+    };
+    let (ptr, forward, spf) = futures::join!(ptr, forward, spf);
+    vec![
+        Finding::of("ptr", &address, ptr),
+        Finding::of("helo", helo, forward),
+        Finding::of("spf", helo, spf),
+    ]
+}
+
+pub(super) async fn domain(checker: &Checker<'_, impl Dns>, sending: &Sending, domain: &Domain) -> Vec<Finding> {
+    let keys = selectors().map(async |selector| {
+        let outcome = dkim(checker, sending, domain, &selector).await;
+        Finding::of("dkim", &dkim_name(&selector, domain), outcome)
+    });
+    let (spf, keys, dmarc) = futures::join!(spf(checker, sending, domain), join_all(keys), dmarc(checker, domain));
+    let aligned = alignment(checker, sending, domain, &keys, (spf.is_ok(), dmarc.as_deref().ok()));
+    let last = [
+        Finding::of("dmarc", &format!("_dmarc.{domain}"), dmarc),
+        Finding::of("alignment", domain.as_str(), aligned),
+    ];
+    [&[Finding::of("spf", domain.as_str(), spf)][..], &keys, &last].concat()
+}
+
+fn allowed(decision: Decision, sender: &Sender) -> Result<(), Flaw> {
+    let Sender { public, node, .. } = sender;
+    let found = match decision {
+        Decision::Allowed => return Ok(()),
+        Decision::NoRecord => "there is no SPF record".to_owned(),
+        Decision::NotAllowed(Some(term)) => format!("{public} of node {node} falls under {term}"),
+        Decision::NotAllowed(None) => format!("no term names {public} of node {node}"),
+    };
+    Err(Verdict::Wrong.flaw(found, UNAUTHORIZED))
+}
+
+async fn spf(checker: &Checker<'_, impl Dns>, sending: &Sending, domain: &Domain) -> Outcome {
+    let exits = &sending.exits;
+    for sender in &exits.senders {
+        allowed(spf::decide(checker, domain.as_str(), Some(sender)).await?, sender)?;
+    }
+    match spf::decide(checker, domain.as_str(), None).await {
+        Ok(Decision::NoRecord) => Err(Verdict::Wrong.flaw("there is no SPF record", UNAUTHORIZED)),
+        Ok(Decision::Allowed) => Err(Verdict::Wrong.flaw("it allows every address", "anybody can send as this domain")),
+        Ok(Decision::NotAllowed(_)) if exits.has_smarthost => Err(Verdict::Note.flaw(
+            "the record is well formed",
+            "only the smarthost's provider knows its addresses: see that the record has the term which they publish",
+        )),
+        Ok(Decision::NotAllowed(_)) => Ok(format!("allows {}", listed(exits.senders.iter().map(|one| one.public)))),
+        Err(flaw) if flaw.verdict == Verdict::Wrong && !exits.has_smarthost => Err(Verdict::Note.flaw(
+            flaw.found,
+            "the nodes pass, but for senders later in the record it is an error",
+        )),
+        Err(flaw) => Err(flaw),
+    }
+}
+
+async fn dkim(checker: &Checker<'_, impl Dns>, sending: &Sending, domain: &Domain, selector: &str) -> Outcome {
+    let (site, name) = (checker.site, dkim_name(selector, domain));
+    let records = checker.resolve(&name, RecordType::TXT).await?;
+    let texts = Vec::from_iter(records.iter().filter_map(Data::text));
+    let found = match sending.dkim.keys.iter().find(|key| key.selector == selector) {
+        Some(key) if has_key(&texts, &key.record) => "the key of the cluster",
+        Some(key) => {
+            let found = if texts.is_empty() {
+                "there is no record"
+            } else {
+                "the record has another text than the key's"
+            };
+            let is_needed = key.is_newest || sending.selectors(domain).contains(&key.selector);
+            return Err(match key.algorithm {
+                _ if !is_needed => Verdict::Note.flaw(found, "mail that still waits in a queue has lost its signature"),
+                Algorithm::Rsa => {
+                    Verdict::Wrong.flaw(found, "this key cannot sign, and large providers refuse unsigned mail")
+                }
+                Algorithm::Ed25519 => {
+                    Verdict::Note.flaw(found, "this key cannot sign; the RSA key is enough for today")
+                }
+            });
+        }
+        None if texts
+            .iter()
+            .any(|text| tag(text, "p").is_some_and(|key| !key.is_empty())) =>
+        {
+            let why = "whoever has that key can sign for the domain; remove the record";
+            return Err(Verdict::Wrong.flaw("a key that the cluster does not have", why));
+        }
+        None => "no key at present",
+    };
+    let is_served = |data: &Data| matches!(data, Data::Cname(target) if site.zone_of(target).is_some());
+    if site.service.zone.is_some() && site.zone_of(&name).is_none() && !records.iter().any(is_served) {
+        let why = "the next keys will not sign until you publish them";
+        return Err(Verdict::Note.flaw("it is no alias into the zone", why));
+    }
+    Ok(found.to_owned())
+}
+
+/// The record that counts: that of the domain, or of the nearest name above it.
+async fn dmarc(checker: &Checker<'_, impl Dns>, domain: &Domain) -> Outcome {
+    let why = "large providers demand a DMARC policy, if only p=none";
+    for above in with_parents(domain.as_str()) {
+        let mut records = checker.texts(&format!("_dmarc.{above}")).await?;
+        records.retain(|record| tag(record.split(';').next().unwrap_or_default(), "v").as_deref() == Some("DMARC1"));
+        let is_policy = |policy: String| ["none", "quarantine", "reject"].contains(&policy.to_lowercase().as_str());
+        return match &records[..] {
+            [] => continue,
+            [record] if tag(record, "p").is_some_and(is_policy) => Ok(record.clone()),
+            [_] => Err(Verdict::Wrong.flaw(format!("the record of {above} has no valid p="), why)),
+            _ => Err(Verdict::Wrong.flaw(format!("{above} has several records, which count as none"), why)),
+        };
+    }
+    Err(Verdict::Wrong.flaw("there is no DMARC record", why))
+}
+
+/// Whether DKIM and SPF vouch for the domain of the From field, as DMARC wants. `keys` are the findings of its selectors.
+fn alignment(
+    checker: &Checker<'_, impl Dns>,
+    sending: &Sending,
+    domain: &Domain,
+    keys: &[Finding],
+    (has_spf, dmarc): (bool, Option<&str>),
+) -> Outcome {
+    let verifies = |selector: &&String| {
+        let name = dkim_name(selector, domain);
+        keys.iter().any(|key| key.name == name && key.verdict != Verdict::Wrong)
+    };
+    let mut rsa = sending.dkim.keys.iter().filter(|key| key.algorithm == Algorithm::Rsa);
+    let signing = Vec::from_iter(sending.selectors(domain).iter().filter(verifies));
+    if !rsa.any(|key| signing.contains(&&key.selector)) {
+        let lack = match sending.row(domain).and_then(|row| row.lack.as_deref()) {
+            _ if sending.dkim.keys.is_empty() => crate::dns::NO_KEYS,
+            lack => lack.unwrap_or("its record is wrong"),
+        };
+        let why = match has_spf {
+            true => "only SPF vouches for the From field, so mail fails DMARC once somebody forwards it",
+            false => "nothing is known to vouch for the From field, so mail fails DMARC",
+        };
+        return Err(Verdict::Wrong.flaw(format!("mail has no valid RSA signature: {lack}"), why));
+    }
+    let host = &checker.site.service.names[0];
+    let is_strict = dmarc
+        .and_then(|record| tag(record, "adkim"))
+        .is_some_and(|mode| mode.eq_ignore_ascii_case("s"));
+    let is_own = |name: &&str| sending.dkim.domains.iter().any(|row| row.domain == *name);
+    if is_strict && host != domain && with_parents(host.as_str()).find(is_own) == Some(domain.as_str()) {
+        let why = format!("notices come from {host} with the signature of {domain}, and fail DMARC");
+        return Err(Verdict::Note.flaw("the policy has adkim=s", why));
+    }
+    Ok(if has_spf { "by DKIM and SPF" } else { "by DKIM" }.to_owned())
+}

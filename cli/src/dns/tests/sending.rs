@@ -1,0 +1,271 @@
+//! The same for the records that mail to other sites needs.
+
+use cluster_config::admin::{DkimDomainRow, DkimKeyRow, DkimReport};
+use cluster_config::sending::{Algorithm, Exits, NO_KEY, Sender, dkim_name, selectors};
+
+use super::*;
+use crate::dns::Sending;
+
+const HELO: &str = "out.example.org";
+
+fn txt(text: &str) -> Data {
+    Data::Txt(text.to_owned())
+}
+
+/// It sends from 192.0.2.7 and 2001:db8::7, and has the one domain `example.org`, for which the first pair signs.
+fn sending_site(line: &str) -> Site {
+    let sender = |address: &str| Sender {
+        node: "n1".to_owned(),
+        local: address.parse().unwrap(),
+        public: address.parse().unwrap(),
+        helo: Domain::new(HELO).unwrap(),
+    };
+    let key = |algorithm: Algorithm| DkimKeyRow {
+        selector: algorithm.selector(1),
+        algorithm,
+        record: format!("v=DKIM1; k={}; p={}", algorithm.name(), "A".repeat(300)),
+        is_newest: true,
+        made_ms: 0,
+        domains: 1,
+        end_ms: None,
+    };
+    let row = DkimDomainRow {
+        domain: "example.org".to_owned(),
+        selectors: selectors().take(2).collect(),
+        lack: None,
+    };
+    let mut site = site(line);
+    site.domains.remove(0);
+    site.sending = Some(Sending {
+        exits: Exits {
+            senders: ["192.0.2.7", "2001:db8::7"].map(sender).into(),
+            has_smarthost: false,
+        },
+        dkim: DkimReport {
+            keys: Algorithm::ALL.map(key).into(),
+            is_asked: false,
+            domains: vec![row],
+        },
+    });
+    site
+}
+
+fn table(site: &Site) -> Table {
+    let mut table = Table::of(site);
+    for (at, selector) in selectors().enumerate() {
+        let key = site.sending.as_ref().unwrap().dkim.keys.get(at);
+        let name = dkim_name(&selector, &Domain::new(ZONE).unwrap());
+        table.set(&name, &[txt(key.map_or(NO_KEY, |key| &key.record))]);
+    }
+    table
+}
+
+/// The flaws once the TXT records of `example.org` are these.
+fn with_spf(site: &Site, records: &[&str]) -> String {
+    let mut table = table(site);
+    let is_spf = |(name, data): &(String, Data)| name == "example.org" && data.kind() == "TXT";
+    table.records.retain(|record| !is_spf(record));
+    table
+        .records
+        .extend(records.iter().map(|text| ("example.org".to_owned(), txt(text))));
+    table.set("own.example", &[txt("v=spf1 ip4:192.0.2.0/29 ip6:2001:db8::/32 -all")]);
+    table.set("other.example", &[txt("v=spf1 ip4:198.51.100.1 -all")]);
+    table.set("loop.example", &[txt("v=spf1 include:loop.example")]);
+    table.set("mx.example", &[Data::Mx(1, HELO.to_owned())]);
+    table.flaws(site).join("\n")
+}
+
+#[test]
+fn what_is_shown_for_sending_passes_the_check() {
+    for (line, key) in [
+        (DELEGATED, "CNAME hf1-rsa._domainkey.mail.example.org.".to_owned()),
+        (
+            FLOATING,
+            format!("TXT   \"v=DKIM1; k=rsa; p={}\" \"{}\"", "A".repeat(237), "A".repeat(63)),
+        ),
+    ] {
+        let site = sending_site(line);
+        assert_eq!(table(&site).flaws(&site), [""; 0], "{line}");
+        let text = Vec::from_iter(records::sections(&site).iter().map(ToString::to_string)).concat();
+        assert!(
+            text.contains(&key) && text.contains("\n7.2.0.192.in-addr.arpa. "),
+            "{text}"
+        );
+    }
+}
+
+#[test]
+fn each_mistake_in_the_records_for_sending_is_found() {
+    let (rsa, spare, dmarc) = (
+        "hf1-rsa._domainkey.example.org",
+        "hf2-rsa._domainkey.example.org",
+        "_dmarc.example.org",
+    );
+    let (reverse, ptr) = ("7.2.0.192.in-addr.arpa", |name: &str| Data::Ptr(name.to_owned()));
+    let (v6, spf) = (Data::Address("2001:db8::7".parse().unwrap()), txt("v=spf1 a -all"));
+    let site = sending_site(DELEGATED);
+    let plain = txt(&site.sending.as_ref().unwrap().dkim.keys[0].record);
+    let unaligned = "Wrong alignment example.org: mail has no valid RSA signature";
+    let cases: &[(&str, &[Data], &[&str])] = &[
+        (reverse, &[], &["Wrong ptr 192.0.2.7: 192.0.2.7 has no PTR record"]),
+        (
+            reverse,
+            &[ptr("pool.example")],
+            &["names pool.example, and not out.example.org"],
+        ),
+        (reverse, &[ptr("pool.example"), ptr(HELO)], &["Note ptr"]),
+        (
+            HELO,
+            &[at(7), spf],
+            &[
+                "out.example.org has no AAAA record for 2001:db8::7",
+                "Wrong spf out.example.org",
+            ],
+        ),
+        (
+            HELO,
+            &[at(7), v6],
+            &["Note spf out.example.org", "Note spf out.example.org"],
+        ),
+        (
+            rsa,
+            &[],
+            &[
+                "Wrong dkim hf1-rsa._domainkey.example.org: there is no record",
+                unaligned,
+            ],
+        ),
+        (
+            rsa,
+            &[txt("v=DKIM1; p=AAAA")],
+            &["the record has another text", unaligned],
+        ),
+        (
+            rsa,
+            &[plain],
+            &["Note dkim hf1-rsa._domainkey.example.org: it is no alias"],
+        ),
+        ("hf1-ed25519._domainkey.example.org", &[], &["Note dkim hf1-ed25519"]),
+        (
+            spare,
+            &[],
+            &["Note dkim hf2-rsa._domainkey.example.org: it is no alias"],
+        ),
+        (
+            spare,
+            &[txt("v=DKIM1; p=AAAA")],
+            &["Wrong dkim hf2-rsa._domainkey.example.org: a key that"],
+        ),
+        (
+            dmarc,
+            &[txt("p=none; v=DMARC1")],
+            &["Wrong dmarc _dmarc.example.org: there is no DMARC record"],
+        ),
+        (dmarc, &[txt("v=DMARC1; p=bounce")], &["has no valid p="]),
+        (
+            dmarc,
+            &[txt("v=DMARC1; p=none"), txt("v=DMARC1; p=reject")],
+            &["has several records"],
+        ),
+        (
+            dmarc,
+            &[txt("v = DMARC1; p=Reject; adkim=s")],
+            &["Note alignment example.org: the policy has adkim=s"],
+        ),
+    ];
+    for (name, data, expected) in cases {
+        let mut table = table(&site);
+        table.set(name, data);
+        let flaws = table.flaws(&site);
+        let is_found = flaws.iter().zip(*expected).all(|(flaw, part)| flaw.contains(part));
+        assert!(is_found && flaws.len() == expected.len(), "{expected:?}: {flaws:#?}");
+    }
+}
+
+#[test]
+fn right_records_do_not_hide_that_the_cluster_does_not_sign() {
+    let mut site = sending_site(FLOATING);
+    let row = &mut site.sending.as_mut().unwrap().dkim.domains[0];
+    row.selectors.remove(0);
+    row.lack = Some("ns2 has no record".to_owned());
+    let expected = "Wrong alignment example.org: mail has no valid RSA signature: ns2 has no record";
+    assert_eq!(table(&site).flaws(&site), [expected]);
+}
+
+#[test]
+fn spf_is_evaluated_for_each_sender_address() {
+    let (site, nine) = (sending_site(FLOATING), "include:other.example ".repeat(9));
+    for (terms, expected) in [
+        ("Include:own.example. -all", ""),
+        ("exp=why.example redirect=own.example", ""),
+        ("a:out.example.org", ""),
+        ("mx:mx.example/24//64 ?all", ""),
+        ("ptr -all", ""),
+        (&format!("{nine} include:own.example"), ""),
+        (
+            &format!("{nine} a:other.example include:own.example"),
+            "Wrong spf example.org: it needs more than 10",
+        ),
+        (
+            &format!("include:own.example {nine} mx"),
+            "Note spf example.org: it needs more than 10",
+        ),
+        (
+            "include:loop.example",
+            "more than 10 look-ups, the last for loop.example",
+        ),
+        (
+            "a:x.example mx:y.example exists:z.example include:own.example",
+            "find nothing, the last for z.example",
+        ),
+        (
+            "ip4:192.0.2.7 ~all",
+            "Wrong spf example.org: 2001:db8::7 of node n1 falls under ~all",
+        ),
+        ("ip4:192.0.2.8/29 ip6:2001:db8::7", "no term names 192.0.2.7"),
+        ("-ip4:192.0.2.7 include:own.example", "falls under -ip4:192.0.2.7"),
+        ("-all redirect=own.example", "falls under -all"),
+        (
+            "include:gone.example include:own.example",
+            "it refers to gone.example, which has no SPF record",
+        ),
+        ("include:own.example ip:192.0.2.9", "has the term ip:192.0.2.9"),
+        ("ip4:192.0.2.7/33", "has the term"),
+        ("ip4:2001:db8::7", "has the term"),
+        ("+all", "it allows every address"),
+        (
+            "exists:%{i}.spf.example -all",
+            "Note spf example.org: it depends on %{i}.spf.example",
+        ),
+    ] {
+        let flaws = with_spf(&site, &["site-verification=1", &format!("v=spf1 {terms}")]);
+        assert!(
+            flaws.contains(expected) && flaws.is_empty() == expected.is_empty(),
+            "{terms}: {flaws}"
+        );
+    }
+    assert!(with_spf(&site, &["v=spf10 all"]).contains("there is no SPF record"));
+    assert!(with_spf(&site, &["v=spf1 a", "v=spf1 mx"]).contains("has 2 SPF records"));
+}
+
+#[test]
+fn with_a_smarthost_only_the_form_of_spf_can_be_known() {
+    let mut site = sending_site(FLOATING);
+    site.sending.as_mut().unwrap().exits = Exits {
+        senders: Vec::new(),
+        has_smarthost: true,
+    };
+    for (records, expected) in [
+        (
+            &["v=spf1 include:other.example -all"][..],
+            "Note spf example.org: the record is well formed",
+        ),
+        (
+            &["v=spf1 include:gone.example"],
+            "Wrong spf example.org: it refers to gone.example",
+        ),
+        (&[], "Wrong spf example.org: there is no SPF record"),
+    ] {
+        assert!(with_spf(&site, records).starts_with(expected), "{records:?}");
+    }
+}

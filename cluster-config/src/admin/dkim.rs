@@ -1,0 +1,60 @@
+//! The keys that sign outgoing mail.
+
+use serde::{Deserialize, Serialize};
+
+use super::Call;
+use crate::sending::Algorithm;
+
+/// Which keys has the cluster, and which of them sign for each domain?
+#[derive(Clone, Copy, Debug, PartialEq, Eq, Serialize, Deserialize)]
+pub struct GetDkim {}
+call!(GetDkim, "dkim/get", DkimReport);
+
+/// See [`GetDkim`]. Empty below level 7.
+#[derive(Clone, Debug, Default, PartialEq, Eq, Serialize, Deserialize)]
+pub struct DkimReport {
+    /// The older ones first.
+    pub keys: Vec<DkimKeyRow>,
+    /// Whether an administrator waits for new keys.
+    pub is_asked: bool,
+    /// All domains and domain aliases, by name.
+    pub domains: Vec<DkimDomainRow>,
+}
+
+/// One key.
+#[derive(Clone, Debug, PartialEq, Eq, Serialize, Deserialize)]
+pub struct DkimKeyRow {
+    /// What signatures call it.
+    pub selector: String,
+    /// How it signs.
+    pub algorithm: Algorithm,
+    /// The text of its TXT record.
+    pub record: String,
+    /// Whether it is of the newest pair.
+    pub is_newest: bool,
+    /// When it was made, in milliseconds since 1970.
+    pub made_ms: u64,
+    /// How many domains sign with it.
+    pub domains: u64,
+    /// When it goes, in milliseconds since 1970; absent for the newest pair, and while a domain signs with its pair.
+    pub end_ms: Option<u64>,
+}
+
+/// How the mail of one domain is signed.
+#[derive(Clone, Debug, PartialEq, Eq, Serialize, Deserialize)]
+pub struct DkimDomainRow {
+    /// Its name.
+    pub domain: String,
+    /// The keys that sign.
+    pub selectors: Vec<String>,
+    /// Why a key of the newest pair does not sign, if one does not.
+    pub lack: Option<String>,
+}
+
+/// Has the cluster make new keys.
+#[derive(Clone, Copy, Debug, PartialEq, Eq, Serialize, Deserialize)]
+pub struct RotateDkim {
+    /// Whether all present keys go at once.
+    pub revoke: bool,
+}
+call!(change RotateDkim, "dkim/rotate", ());

@@ -1,0 +1,229 @@
+//! What the DNS should say of a cluster that sends mail: PTR, SPF, DKIM and DMARC. The nodes serve and watch it, and the tool
+//! prints and checks it.
+//!
+//! Must not know: the wire format of the DNS, how a key signs.
+
+use std::net::IpAddr;
+
+use mail_model::Domain;
+use serde::{Deserialize, Serialize};
+
+use crate::{ClusterConfig, NodeConfig};
+
+/// The record of a selector that has no key (RFC 6376 section 3.6.1).
+pub const NO_KEY: &str = "v=DKIM1; p=";
+/// A DMARC record that asks receivers for nothing. Large providers demand at least this.
+pub const DMARC: &str = "v=DMARC1; p=none";
+
+/// How a DKIM key signs.
+#[derive(Clone, Copy, Debug, PartialEq, Eq, PartialOrd, Ord, Serialize, Deserialize)]
+#[serde(rename_all = "lowercase")]
+pub enum Algorithm {
+    /// Every receiver verifies it.
+    Rsa,
+    /// RFC 8463. Many receivers pass it by.
+    Ed25519,
+}
+
+impl Algorithm {
+    /// In the order in which the directory has them.
+    pub const ALL: [Self; 2] = [Self::Rsa, Self::Ed25519];
+
+    /// As the tag `k=` has it.
+    #[must_use]
+    pub fn name(self) -> &'static str {
+        match self {
+            Self::Rsa => "rsa",
+            Self::Ed25519 => "ed25519",
+        }
+    }
+
+    /// The selector of this key in the pair with that number. Pairs take turns at two selectors, so that aliases last.
+    #[must_use]
+    pub fn selector(self, pair: u64) -> String {
+        format!("hf{}-{}", 2 - pair % 2, self.name())
+    }
+}
+
+/// All selectors that the cluster ever uses.
+pub fn selectors() -> impl Iterator<Item = String> {
+    let of_pair = |pair| Algorithm::ALL.map(|algorithm| algorithm.selector(pair));
+    [1, 2].into_iter().flat_map(of_pair)
+}
+
+/// The name of a DKIM record.
+#[must_use]
+pub fn dkim_name(selector: &str, domain: &Domain) -> String {
+    format!("{selector}._domainkey.{domain}")
+}
+
+/// The value of a tag in a DKIM or DMARC record, without white space (RFC 6376 section 3.2).
+#[must_use]
+pub fn tag(record: &str, name: &str) -> Option<String> {
+    let mut tags = record.split(';').filter_map(|tag| tag.split_once('='));
+    let (_, value) = tags.find(|(found, _)| found.trim() == name)?;
+    Some(value.split_ascii_whitespace().collect())
+}
+
+/// Whether the TXT records of a name give receivers the key of the record `wanted`. Of several records they may take any.
+#[must_use]
+pub fn has_key(found: &[String], wanted: &str) -> bool {
+    let or = |record, name, default: &str| tag(record, name).unwrap_or_else(|| default.to_owned());
+    let key = |record| (or(record, "v", "DKIM1"), or(record, "k", "rsa"), tag(record, "p"));
+    !found.is_empty() && found.iter().all(|record| key(record) == key(wanted))
+}
+
+/// `name` and the names above it, the longest first, without the top level.
+pub fn with_parents(name: &str) -> impl Iterator<Item = &str> {
+    let names = std::iter::successors(Some(name), |name| Some(name.split_once('.')?.1));
+    names.filter(|name| name.contains('.'))
+}
+
+/// One address from which a node sends by MX.
+#[derive(Clone, Debug, PartialEq, Eq)]
+pub struct Sender {
+    /// The name of the node.
+    pub node: String,
+    /// The address on its machine.
+    pub local: IpAddr,
+    /// The address that other sites see. Behind NAT it is the node's public one.
+    pub public: IpAddr,
+    /// The name that it says in EHLO.
+    pub helo: Domain,
+}
+
+impl NodeConfig {
+    /// None if it does not send by MX.
+    #[must_use]
+    pub fn senders(&self) -> Vec<Sender> {
+        let public = |local: IpAddr| {
+            let is_outer = |outer: &&IpAddr| outer.is_ipv4() == local.is_ipv4() && !is_private(**outer);
+            let outer = self.public_addresses.iter().find(is_outer);
+            outer.copied().filter(|_| is_private(local)).unwrap_or(local)
+        };
+        let senders = self.sender.iter().flat_map(|sender| {
+            sender.addresses.iter().map(|local| Sender {
+                node: self.name.to_string(),
+                local: *local,
+                public: public(*local),
+                helo: sender.helo.clone(),
+            })
+        });
+        senders.collect()
+    }
+}
+
+/// How the mail of a cluster leaves.
+#[derive(Clone, Debug, Default, PartialEq, Eq)]
+pub struct Exits {
+    /// The addresses of all nodes that send by MX.
+    pub senders: Vec<Sender>,
+    /// Whether some mail leaves through a smarthost, whose addresses nobody here knows.
+    pub has_smarthost: bool,
+}
+
+impl ClusterConfig {
+    /// `None` if no mail leaves.
+    #[must_use]
+    pub fn exits(&self) -> Option<Exits> {
+        Some(Exits {
+            has_smarthost: !self.outbound.as_ref()?.smarthosts.is_empty(),
+            senders: self.nodes.iter().flat_map(NodeConfig::senders).collect(),
+        })
+    }
+}
+
+impl Exits {
+    /// The SPF record of a mail domain, as far as the senders are concerned. `None` without any.
+    #[must_use]
+    pub fn spf(&self) -> Option<String> {
+        let mut terms = Vec::new();
+        for Sender { public, .. } in &self.senders {
+            let term = format!("ip{}:{public}", if public.is_ipv4() { 4 } else { 6 });
+            if !terms.contains(&term) {
+                terms.push(term);
+            }
+        }
+        (!terms.is_empty()).then(|| format!("v=spf1 {} ~all", terms.join(" ")))
+    }
+}
+
+impl Sender {
+    /// What is wrong if the PTR records of its address have these names.
+    #[must_use]
+    pub fn ptr_flaw(&self, names: &[String]) -> Option<String> {
+        let Self { public, helo, .. } = self;
+        match names {
+            [] => Some(format!("{public} has no PTR record, and needs one that names {helo}")),
+            _ if names.iter().any(|name| name == helo.as_str()) => None,
+            [name, ..] => Some(format!("the PTR record of {public} names {name}, and not {helo}")),
+        }
+    }
+
+    /// What is wrong if its HELO name has these addresses.
+    #[must_use]
+    pub fn helo_flaw(&self, addresses: &[IpAddr]) -> Option<String> {
+        let Self { public, helo, .. } = self;
+        let kind = if public.is_ipv4() { "A" } else { "AAAA" };
+        (!addresses.contains(public)).then(|| format!("{helo} has no {kind} record for {public}"))
+    }
+}
+
+/// Whether the internet does not route it (RFC 1918, RFC 4193, RFC 6598).
+fn is_private(address: IpAddr) -> bool {
+    match address {
+        IpAddr::V4(v4) => v4.is_private() || matches!(v4.octets(), [100, 64..128, ..]),
+        IpAddr::V6(v6) => v6.is_unique_local(),
+    }
+}
+
+#[cfg(test)]
+mod tests {
+    use std::path::Path;
+
+    use super::*;
+
+    #[test]
+    fn a_record_has_the_key_however_it_is_spaced() {
+        let has = |found: &[&str]| {
+            let found = Vec::from_iter(found.iter().map(ToString::to_string));
+            has_key(&found, "v=DKIM1; k=rsa; p=AB+c==")
+        };
+        assert!(has(&["p = AB +c==;t=s"]));
+        for found in [
+            &[][..],
+            &[NO_KEY],
+            &["v=DKIM1; p=AB+C=="],
+            &["v=DKIM2; p=AB+c=="],
+            &["k=ed25519; p=AB+c=="],
+            &["p=AB+c==", "p=old"],
+        ] {
+            assert!(!has(found), "{found:?}");
+        }
+    }
+
+    #[test]
+    fn parents_end_below_the_top_level() {
+        assert!(with_parents("a.b.org").eq(["a.b.org", "b.org"]));
+        assert_eq!(with_parents("localhost").count(), 0);
+    }
+
+    #[test]
+    fn behind_nat_other_sites_see_the_public_address() {
+        let file = r#"
+            cluster = { name = "c" }
+            service = { names = ["mail.example.org"] }
+            outbound = {}
+            [[node]]
+            name = "n1"
+            host = "10.0.0.7"
+            public_addresses = ["192.0.2.1", "2001:db8::1"]
+            sender = { addresses = ["10.0.0.7", "192.0.2.7", "2001:db8::7"], helo = "out.example.org" }
+            state_dir = "s"
+            shelf = [{ name = "a", path = "a" }]
+        "#;
+        let config = ClusterConfig::parse(Path::new("/d/cluster.toml"), file).unwrap();
+        let spf = config.exits().unwrap().spf().unwrap();
+        assert_eq!(spf, "v=spf1 ip4:192.0.2.1 ip4:192.0.2.7 ip6:2001:db8::7 ~all");
+    }
+}

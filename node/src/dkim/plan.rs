@@ -1,0 +1,150 @@
+//! Decides when pairs come and go, and which keys sign for a domain.
+//!
+//! Must not know: the network, the clock.
+
+use cluster_config::sending::Algorithm;
+use directory::{DkimDomain, DkimKeys, DkimPair};
+
+use super::limits::{DKIM_LACK_BYTES_MAX, DKIM_ROTATED_AFTER};
+
+/// What becomes of the pairs.
+#[derive(Clone, Copy, Debug, PartialEq, Eq)]
+pub(super) enum Next {
+    Make,
+    Withdraw(u64),
+}
+
+/// `is_secret` says of a pair that no removed node knows it. Without a zone a person has to publish each new pair, so age alone
+/// replaces none.
+pub(super) fn next(
+    keys: &DkimKeys,
+    is_secret: impl Fn(&DkimPair) -> bool,
+    has_zone: bool,
+    now_ms: u64,
+) -> Option<Next> {
+    let is_old = |pair: &DkimPair| now_ms.saturating_sub(pair.made_ms) / 1_000 >= DKIM_ROTATED_AFTER.as_secs();
+    let is_due = |pair| keys.is_asked || !is_secret(pair) || has_zone && is_old(pair);
+    match &keys.pairs[..] {
+        [] => Some(Next::Make),
+        [only] if is_due(only) => Some(Next::Make),
+        [former, _] if former.is_free(now_ms) => Some(Next::Withdraw(former.number)),
+        [_, newest] if is_due(newest) && newest.is_free(now_ms) => Some(Next::Withdraw(newest.number)),
+        _ => None,
+    }
+}
+
+/// Which authoritative servers have the record of a key. A text says what is wrong, and where.
+#[derive(Clone, Debug, PartialEq, Eq)]
+pub(super) enum Presence {
+    Everywhere,
+    /// Some have it and some do not, or some do not answer.
+    Unsure(String),
+    /// All have answered, and none has it.
+    Nowhere(String),
+}
+
+/// How a domain signs from now on. For each algorithm it takes the newest key whose record is everywhere. A key that signs goes on
+/// until a newer one does, or its record is nowhere. `presence` has one entry for each pair.
+pub(super) fn signing(pairs: &[DkimPair], old: &DkimDomain, presence: &[[Presence; 2]]) -> DkimDomain {
+    let mut new = DkimDomain::default();
+    for at in Algorithm::ALL.map(|algorithm| algorithm as usize) {
+        for (pair, presence) in pairs.iter().zip(presence).rev() {
+            match &presence[at] {
+                Presence::Everywhere => {}
+                Presence::Unsure(_) if old.pairs[at] == Some(pair.number) => {}
+                Presence::Unsure(why) | Presence::Nowhere(why) => {
+                    let cut = || why[..why.floor_char_boundary(DKIM_LACK_BYTES_MAX)].to_owned();
+                    new.lack.get_or_insert_with(cut);
+                    continue;
+                }
+            }
+            new.pairs[at] = Some(pair.number);
+            break;
+        }
+    }
+    new
+}
+
+#[cfg(test)]
+mod tests {
+    use directory::DkimKey;
+    use directory::limits::DKIM_KEPT_MS;
+
+    use super::*;
+
+    fn pair(number: u64, domains: u64, left_ms: Option<u64>) -> DkimPair {
+        let (public, wrapped) = (Vec::new(), Vec::new());
+        let key = DkimKey { public, wrapped };
+        DkimPair {
+            number,
+            made_ms: 0,
+            keys: [key.clone(), key],
+            domains: [domains; 2],
+            left_ms,
+        }
+    }
+
+    fn keys(pairs: &[DkimPair], is_asked: bool) -> DkimKeys {
+        DkimKeys {
+            pairs: pairs.to_vec(),
+            is_asked,
+            ..DkimKeys::default()
+        }
+    }
+
+    #[test]
+    fn a_pair_is_replaced_on_request_after_a_removal_and_by_age_only_with_a_zone() {
+        let (one, old_ms) = ([pair(1, 1, None)], DKIM_ROTATED_AFTER.as_secs() * 1_000);
+        assert_eq!(next(&keys(&[], false), |_| true, false, 0), Some(Next::Make));
+        assert_eq!(next(&keys(&one, true), |_| true, false, 0), Some(Next::Make));
+        assert_eq!(next(&keys(&one, false), |_| false, false, 0), Some(Next::Make));
+        assert_eq!(next(&keys(&one, false), |_| true, true, old_ms), Some(Next::Make));
+        assert_eq!(next(&keys(&one, false), |_| true, true, old_ms - 1), None);
+        assert_eq!(next(&keys(&one, false), |_| true, false, old_ms), None);
+    }
+
+    #[test]
+    fn a_third_pair_waits_until_mail_needs_one_of_the_two_no_more() {
+        let next = |pairs: [DkimPair; 2], is_asked, now_ms| next(&keys(&pairs, is_asked), |_| true, false, now_ms);
+        let switched = || [pair(1, 0, Some(5)), pair(2, 1, None)];
+        assert_eq!(next(switched(), true, DKIM_KEPT_MS + 4), None);
+        assert_eq!(next(switched(), false, DKIM_KEPT_MS + 5), Some(Next::Withdraw(1)));
+        let unpublished = || [pair(1, 1, None), pair(2, 0, None)];
+        assert_eq!(next(unpublished(), false, 0), None);
+        assert_eq!(next(unpublished(), true, 0), Some(Next::Withdraw(2)));
+    }
+
+    #[test]
+    fn a_key_begins_to_sign_when_every_server_has_it_and_stops_when_none_has() {
+        let presence = |letter| match letter {
+            'e' => Presence::Everywhere,
+            'u' => Presence::Unsure("unsure".to_owned()),
+            _ => Presence::Nowhere("nowhere".to_owned()),
+        };
+        // What has signed, where the former and the newest key are, what signs then, and what is said to lack.
+        for (old, found, new, lack) in [
+            (None, "nu", None, Some("unsure")),
+            (None, "ee", Some(2), None),
+            (None, "en", Some(1), Some("nowhere")),
+            (None, "un", None, Some("nowhere")),
+            (Some(1), "uu", Some(1), Some("unsure")),
+            (Some(1), "ue", Some(2), None),
+            (Some(1), "nn", None, Some("nowhere")),
+            (Some(2), "eu", Some(2), None),
+            (Some(2), "en", Some(1), Some("nowhere")),
+            (Some(9), "uu", None, Some("unsure")),
+        ] {
+            let before = DkimDomain {
+                pairs: [old, None],
+                lack: None,
+            };
+            let found = Vec::from_iter(found.chars().map(|letter| [presence(letter), Presence::Everywhere]));
+            let after = signing(&[pair(1, 0, None), pair(2, 0, None)], &before, &found);
+            assert_eq!(
+                (after.pairs, after.lack.as_deref()),
+                ([new, Some(2)], lack),
+                "{old:?} {found:?}"
+            );
+        }
+    }
+}
