@@ -4,8 +4,21 @@
 //! keeps everything below `n<n>` beside the file.
 
 use std::fmt::Write;
+use std::net::SocketAddr;
+use std::str::FromStr;
+
+use mail_model::Domain;
 
 use crate::limits::{DEMO_NODES_MAX, DEMO_PORT_STEP, DEMO_SHELVES_MAX, GROUPS_MAX};
+
+const ZONE: &str = "zone = \"mail.demo.test\"\n";
+/// The DKIM records of the demo's domain lie in this one.
+const ZONE_WITH_RELAY: &str = "zone = \"demo.test\" # for --relay\n";
+/// Around the tables of a relay.
+const RELAY_MARKS: [&str; 2] = [
+    "\n# From here: holdfast demo --relay\n",
+    "# Up to here: holdfast demo --relay\n",
+];
 
 /// The shape of a demo.
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
@@ -54,7 +67,7 @@ pub fn cluster_file(shape: &DemoShape) -> Result<String, DemoError> {
     let mut text = format!(
         "# A demo cluster: every node on this machine, nothing reachable from outside.\n\n\
          [cluster]\nname = \"demo\"\ngroups = {}\n\n[service]\nnames = [\"localhost\", \"mail.demo.test\"]\n\
-         zone = \"mail.demo.test\"\nweb = true\n\n\
+         {ZONE}web = true\n\n\
          [limits]\n# It shares its disk with all that is on this machine.\nshelf_full_percent = 99\n",
         shape.groups
     );
@@ -74,6 +87,46 @@ pub fn cluster_file(shape: &DemoShape) -> Result<String, DemoError> {
         }
     }
     Ok(text)
+}
+
+/// The server that takes a demo's mail for other sites, written `HOST:PORT`.
+#[derive(Clone, Debug, PartialEq, Eq)]
+pub struct Relay {
+    host: String,
+    port: u16,
+}
+
+impl FromStr for Relay {
+    type Err = &'static str;
+
+    fn from_str(text: &str) -> Result<Self, Self::Err> {
+        let named = || {
+            let (host, port) = text.split_once(':')?;
+            Some((Domain::new(host).ok()?.to_string(), port.parse().ok()?))
+        };
+        let address = text.parse::<SocketAddr>().ok();
+        match address.map(|at| (at.ip().to_string(), at.port())).or_else(named) {
+            Some((host, port @ 1..)) => Ok(Self { host, port }),
+            _ => Err("write a host and a port, such as localhost:2525, 192.0.2.7:25 or [::1]:2525"),
+        }
+    }
+}
+
+/// The text of a demo's cluster file with this relay, or without the one that it had. All else stays as it is.
+#[must_use]
+pub fn with_relay(text: &str, relay: Option<&Relay>) -> String {
+    let [from, to] = RELAY_MARKS;
+    let around = text
+        .split_once(from)
+        .and_then(|(front, rest)| Some([front, rest.split_once(to)?.1].concat()));
+    let plain = around.as_deref().unwrap_or(text).replace(ZONE_WITH_RELAY, ZONE);
+    match relay {
+        None => plain,
+        Some(Relay { host, port }) => format!(
+            "{}{from}[[outbound.smarthost]]\nhost = \"{host}\"\nport = {port}\ntls = \"optional\"\n{to}",
+            plain.replace(ZONE, ZONE_WITH_RELAY)
+        ),
+    }
 }
 
 /// What is added to the standard ports of node `node`; `None` when one of them would be too large.
@@ -123,6 +176,29 @@ mod tests {
                 && addresses.clone().all(|address| address.is_loopback())
         );
         assert!(demo(DEMO_NODES_MAX, 55_000).is_ok());
+    }
+
+    #[test]
+    fn a_relay_comes_changes_and_goes_without_a_trace() {
+        let shape = DemoShape {
+            nodes: 1,
+            shelves: 1,
+            groups: 1,
+            base_port: 1,
+        };
+        let plain = cluster_file(&shape).unwrap();
+        let mut text = plain.clone();
+        for (written, host, port) in [("Relay.example.:25", "relay.example", 25), ("[::1]:2525", "::1", 2_525)] {
+            text = with_relay(&text, Some(&written.parse().unwrap()));
+            let config = ClusterConfig::parse(Path::new("/d/cluster.toml"), &text).unwrap();
+            let relays = config.outbound.unwrap().smarthosts;
+            assert!(matches!(&relays[..], [relay] if relay.name() == host && relay.port == port));
+            assert_eq!(config.service.zone.unwrap().as_str(), "demo.test");
+        }
+        assert_eq!(with_relay(&format!("{text}# mine\n"), None), format!("{plain}# mine\n"));
+        for wrong in ["relay", "relay:0", "relay:smtp", "::1:25", "a\"b:25", ":25"] {
+            assert!(wrong.parse::<Relay>().is_err(), "{wrong}");
+        }
     }
 
     #[test]

@@ -10,13 +10,14 @@ use std::process::ExitCode;
 
 use anyhow::{Context, bail};
 use clap::builder::RangedU64ValueParser;
+use cluster_config::demo::Relay;
 use tokio::signal::unix::{Signal, SignalKind, signal};
 
 use super::{Global, go_on};
 use crate::admin_client::AdminClient;
 use crate::demo::place::{Place, Shape};
 use crate::demo::processes::{Nodes, Programs};
-use crate::demo::{accounts, ready, screen};
+use crate::demo::{accounts, ready, relay, screen};
 use crate::limits::{DEMO_ACCOUNTS, DEMO_ACCOUNTS_MAX, DEMO_GROUPS};
 use crate::output;
 use crate::progress::Progress;
@@ -24,7 +25,7 @@ use crate::progress::Progress;
 /// Run a whole cluster on this machine, with accounts ready to use
 #[derive(clap::Args)]
 #[command(
-    after_help = "Examples:\n  holdfast demo\n  holdfast demo --dir DIR --nodes 5 --base-port 30000\n\n\
+    after_help = "Examples:\n  holdfast demo\n  holdfast demo --dir DIR --nodes 5 --base-port 30000\n  holdfast demo --relay localhost:2525\n\n\
     Runs until Ctrl-C, SIGTERM or the end of the terminal. Started again on the same directory, it finds all mail. Ports of node n are \
     base + 1000 n + the standard port; accounts are user1@demo.test and so on, with the password demo."
 )]
@@ -45,6 +46,9 @@ pub(super) struct Demo {
     #[arg(long, value_name = "NUMBER", default_value_t = DEMO_ACCOUNTS,
           value_parser = RangedU64ValueParser::<u32>::new().range(0..=u64::from(DEMO_ACCOUNTS_MAX)))]
     accounts: u32,
+    /// The SMTP server that takes all mail for other sites, without a log-in [default: no mail leaves]
+    #[arg(long, value_name = "HOST:PORT")]
+    relay: Option<Relay>,
 }
 
 pub(super) fn run(global: &Global, demo: &Demo) -> anyhow::Result<ExitCode> {
@@ -62,7 +66,7 @@ pub(super) fn run(global: &Global, demo: &Demo) -> anyhow::Result<ExitCode> {
     };
     let programs = Programs::find()?;
     let place = Place::take(&dir)?;
-    let config = place.cluster(&demo.shape())?;
+    let config = place.cluster(&demo.shape(), demo.relay.as_ref())?;
     output::line(&format!("demo in {}", place.dir().display()))?;
     if let Some(recovery_key) = place.found(&config)? {
         output::line(&format!(
@@ -105,9 +109,11 @@ async fn live(
     accounts::provide(client, accounts, &progress)
         .await
         .context("make the accounts")?;
+    let relay_lines = relay::wait(client, &progress).await?;
     drop(progress);
     let programs = nodes.programs();
     screen::introduce(client.config(), accounts)?;
+    relay_lines.iter().try_for_each(|line| output::line(line))?;
     output::line(&screen::ready_line(&status, accounts, place.dir()))?;
     for line in screen::paste_lines(client.config(), programs, place.dir()) {
         output::line(&line)?;

@@ -6,6 +6,7 @@ pub(crate) mod accounts;
 pub(crate) mod place;
 pub(crate) mod processes;
 pub(crate) mod ready;
+pub(crate) mod relay;
 pub(crate) mod screen;
 
 pub(crate) use processes::NODE_PROGRAM;

@@ -10,7 +10,7 @@ use std::path::{Path, PathBuf};
 use std::time::SystemTime;
 
 use anyhow::{Context, bail};
-use cluster_config::demo::cluster_file;
+use cluster_config::demo::{Relay, cluster_file, with_relay};
 use cluster_config::{ClusterConfig, Listener, PLAN_FILE, Transport};
 use nix::fcntl::{Flock, FlockArg};
 
@@ -76,8 +76,9 @@ impl Place {
         &self.dir
     }
 
-    /// The cluster file: the one that is there, which has to be of the shape that was asked for, or a new one.
-    pub(crate) fn cluster(&self, shape: &Shape) -> anyhow::Result<ClusterConfig> {
+    /// The cluster file: the one that is there, which has to be of the shape that was asked for, or a new one. Either has this
+    /// relay, or none.
+    pub(crate) fn cluster(&self, shape: &Shape, relay: Option<&Relay>) -> anyhow::Result<ClusterConfig> {
         let file = self.dir.join(CLUSTER_FILE);
         if file.exists() {
             let config = ClusterConfig::load(&file)?;
@@ -87,21 +88,30 @@ impl Place {
                     self.dir.display()
                 );
             }
-            return Ok(config);
+            let old = fs::read_to_string(&file).with_context(|| format!("read {}", file.display()))?;
+            let text = with_relay(&old, relay);
+            if text == old {
+                return Ok(config);
+            }
+            let config = ClusterConfig::parse(&file, &text)?;
+            return self.write(&file, &text).map(|()| config);
         }
-        let text = cluster_file(&shape.or_default())?;
+        let text = with_relay(&cluster_file(&shape.or_default())?, relay);
         let config = ClusterConfig::parse(&file, &text)?;
         if let Some(port) = taken_port(&config) {
             bail!("{port}: choose other ports with --base-port PORT, or stop the program that has it");
         }
+        self.write(&file, &text).map(|()| config)
+    }
+
+    fn write(&self, file: &Path, text: &str) -> anyhow::Result<()> {
         let new = self.dir.join("cluster.toml.new");
         let write = || {
             let mut out = File::create(&new)?;
             out.write_all(text.as_bytes())?;
-            fs::rename(&new, &file)
+            fs::rename(&new, file)
         };
-        write().with_context(|| format!("write {}", file.display()))?;
-        Ok(config)
+        write().with_context(|| format!("write {}", file.display()))
     }
 
     /// Founds the cluster, unless it was, and returns its recovery key.
@@ -210,11 +220,11 @@ mod tests {
             base_port: Some(base),
             ..NOTHING_ASKED
         };
-        let error = place.cluster(&shape).unwrap_err().to_string();
+        let error = place.cluster(&shape, None).unwrap_err().to_string();
         let named = format!("port {}, for imap of n2", base + 2_143);
         assert!(error.contains(&named) && error.contains("--base-port"), "{error}");
         drop(holder);
-        assert!(place.cluster(&shape).is_ok());
+        assert!(place.cluster(&shape, None).is_ok());
     }
 
     #[test]
@@ -227,14 +237,14 @@ mod tests {
             base_port: Some(base),
             ..NOTHING_ASKED
         };
-        assert_eq!(place.cluster(&five).unwrap().nodes.len(), 5);
-        assert_eq!(place.cluster(&NOTHING_ASKED).unwrap().nodes.len(), 5);
-        assert!(place.cluster(&five).is_ok());
+        assert_eq!(place.cluster(&five, None).unwrap().nodes.len(), 5);
+        assert_eq!(place.cluster(&NOTHING_ASKED, None).unwrap().nodes.len(), 5);
+        assert!(place.cluster(&five, None).is_ok());
         let other = Shape {
             base_port: Some(base + 1),
             ..NOTHING_ASKED
         };
-        let error = place.cluster(&other).unwrap_err().to_string();
+        let error = place.cluster(&other, None).unwrap_err().to_string();
         assert!(error.contains(&format!("has base port {base}")), "{error}");
     }
 
@@ -263,7 +273,7 @@ mod tests {
             base_port: Some(free_base()),
             ..NOTHING_ASKED
         };
-        let config = place.cluster(&shape).unwrap();
+        let config = place.cluster(&shape, None).unwrap();
         assert!(place.found(&config).unwrap().is_some());
         assert!(place.found(&config).unwrap().is_none());
     }

@@ -1,0 +1,63 @@
+//! What a demo says of mail for other sites. With `--relay` it first waits until such mail is signed.
+
+use anyhow::bail;
+use cluster_config::admin::{DkimReport, GetDkim, GetUpgrade};
+use cluster_config::sending::dkim_name;
+use cluster_config::{ClusterConfig, Listener};
+use mail_model::Level;
+use tokio::time::{Instant, sleep};
+
+use super::accounts::DOMAIN;
+use crate::admin_client::AdminClient;
+use crate::limits::{DEMO_LOOK_EVERY, DEMO_READY_WITHIN};
+use crate::progress::Progress;
+
+/// The lines to show.
+pub(crate) async fn wait(client: &AdminClient, progress: &Progress) -> anyhow::Result<Vec<String>> {
+    let config = client.config();
+    let Some(outbound) = &config.outbound else {
+        return Ok(vec![
+            "no mail leaves for other sites; with --relay HOST:PORT it goes there".to_owned(),
+        ]);
+    };
+    if client.anywhere(&GetUpgrade {}).await?.allowed.level < Level::MAIL_OUT.0 {
+        return Ok(vec![
+            "no mail leaves for other sites before holdfast upgrade finish: an older release has made this demo"
+                .to_owned(),
+        ]);
+    }
+    let leaves = match outbound.smarthosts.first() {
+        Some(relay) => format!("mail for other sites goes to {}, port {}", relay.name(), relay.port),
+        None => "mail for other sites leaves as the cluster file says".to_owned(),
+    };
+    if config.service.zone.as_ref().is_none_or(|zone| zone.as_str() != DOMAIN) {
+        return Ok(vec![leaves]);
+    }
+    progress.say("making DKIM keys");
+    let deadline = Instant::now() + DEMO_READY_WITHIN;
+    loop {
+        let report = client.anywhere(&GetDkim {}).await.ok();
+        match report.and_then(|report| key_line(config, &report)) {
+            Some(key) => return Ok(vec![leaves, key]),
+            None if Instant::now() >= deadline => bail!("no DKIM key signs for {DOMAIN}: see holdfast dkim show"),
+            None => sleep(DEMO_LOOK_EVERY).await,
+        }
+    }
+}
+
+/// How to get the key that signs, once one does.
+fn key_line(config: &ClusterConfig, report: &DkimReport) -> Option<String> {
+    let selector = report
+        .domains
+        .iter()
+        .find(|row| row.domain == DOMAIN)?
+        .selectors
+        .first()?;
+    let name = dkim_name(selector, config.service.zone.as_ref()?);
+    let mut servers = config.nodes.iter();
+    let (node, at) = servers.find_map(|node| Some((node, node.listeners.get(&Listener::Dns)?)))?;
+    Some(format!(
+        "  signed by DKIM: dig -p {} @{} {name} TXT",
+        at.port, node.host
+    ))
+}
