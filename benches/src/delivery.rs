@@ -6,7 +6,7 @@ use std::sync::Arc;
 use anyhow::ensure;
 
 use crate::limits::{CONNECTIONS, MESSAGE_BYTES};
-use crate::lmtp::{self, Work};
+use crate::lmtp::{self, Recipients, Work};
 use crate::message::Stock;
 use crate::report::{Findings, Shown};
 use crate::turns::{self, Bench, Cell};
@@ -70,7 +70,7 @@ fn cells(options: &Options) -> (Vec<Cell>, Vec<Work>) {
                 });
                 works.push(Work {
                     connections,
-                    recipients: 1,
+                    recipients: Recipients::Accounts(1),
                     stock: stock.clone(),
                     wanted: options.turns.wanted(),
                     messages_max: u64::MAX,

@@ -23,7 +23,7 @@ use crate::limits::{
     ACCOUNTS, DESCRIPTORS, IDLE_MESSAGES, IDLE_OPENERS, IDLE_SESSIONS, IDLE_SESSIONS_MAX, IDLE_SOURCES, IDLE_WATCH,
     MESSAGE_BYTES,
 };
-use crate::lmtp::{self, Work};
+use crate::lmtp::{self, Recipients, Work};
 use crate::memory::{self, Memory};
 use crate::message::Stock;
 use crate::report::{short, table};
@@ -191,7 +191,7 @@ async fn leave(waiter: Waiter) -> anyhow::Result<()> {
 async fn tell(server: &Server, waiters: Vec<Waiter>) -> anyhow::Result<()> {
     let work = Work {
         connections: 1,
-        recipients: 1,
+        recipients: Recipients::Accounts(1),
         stock: Arc::new(Stock::new(MESSAGE_BYTES[0])),
         wanted: Duration::from_secs(60),
         messages_max: 1,

@@ -125,6 +125,17 @@ pub(crate) const SETTLED_CORES: f64 = 0.15;
 /// How long what a server does after the last reply is waited for, and counted as its work.
 pub(crate) const SETTLE_WITHIN: Duration = Duration::from_secs(4);
 
+/// Messages that a server is given for other sites, at most.
+pub(crate) const QUEUE_MESSAGES_MAX: u64 = 1_000_000;
+/// How long it may take to send them.
+pub(crate) const QUEUE_WITHIN: Duration = Duration::from_mins(30);
+/// How often its memory is looked at meanwhile. With hundreds of processes a look is dear.
+pub(crate) const QUEUE_LOOK_EVERY: Duration = Duration::from_secs(5);
+/// Processes with which Postfix sends: as many as a node has connections.
+pub(crate) const POSTFIX_SENDERS: usize = 256;
+/// How long one of them waits for a host that drops packets. With the default of 30 s, such hosts would hold all of them.
+pub(crate) const POSTFIX_CONNECT_WITHIN: Duration = Duration::from_secs(1);
+
 /// Messages in the mailbox whose opening and reading is counted.
 pub(crate) const MICRO_MESSAGES: usize = 200;
 /// How many times as many instructions as before a hot path may take.

@@ -1,4 +1,5 @@
-//! The load: LMTP clients (RFC 2033) that deliver one message after the other, each as fast as its server answers.
+//! The load: LMTP clients (RFC 2033) that deliver one message after the other, each as fast as its server answers. With one
+//! recipient at another site they speak SMTP, which then differs in the greeting alone.
 //!
 //! Invariants
 //! - A message counts once its recipient was answered with 250.
@@ -23,13 +24,54 @@ use crate::turns::Load;
 #[derive(Clone)]
 pub(crate) struct Work {
     pub(crate) connections: usize,
-    /// Accounts that each message goes to: one, or more, the first of them another for each message.
-    pub(crate) recipients: usize,
+    pub(crate) recipients: Recipients,
     pub(crate) stock: Arc<Stock>,
     /// About how long.
     pub(crate) wanted: Duration,
     /// Most messages; a message to several accounts is one.
     pub(crate) messages_max: u64,
+}
+
+/// Whom each message goes to.
+#[derive(Clone, Copy)]
+pub(crate) enum Recipients {
+    /// So many accounts, the first of them another for each message.
+    Accounts(usize),
+    /// One address in the next of so many domains. Its local part is a [`Stamp`], whose time counts from this instant.
+    Elsewhere(u64, Instant),
+}
+
+impl Recipients {
+    fn count(self) -> usize {
+        match self {
+            Self::Accounts(count) => count,
+            Self::Elsewhere(..) => 1,
+        }
+    }
+
+    fn address(self, number: u64, at: u64) -> String {
+        match self {
+            Self::Accounts(_) => format!("user{}@demo.test", (number + at) % ACCOUNTS as u64 + 1),
+            Self::Elsewhere(domains, began) => {
+                format!("{number}.{}@d{}.test", began.elapsed().as_millis(), number % domains)
+            }
+        }
+    }
+}
+
+/// What an address at another site tells of its message.
+pub(crate) struct Stamp {
+    pub(crate) number: u64,
+    pub(crate) sent_ms: u64,
+}
+
+impl Stamp {
+    /// That in a RCPT command.
+    pub(crate) fn find(command: &str) -> Option<Self> {
+        let (number, sent_ms) = command.split_once('<')?.1.split_once('@')?.0.split_once('.')?;
+        let (number, sent_ms) = (number.parse().ok()?, sent_ms.parse().ok()?);
+        Some(Self { number, sent_ms })
+    }
 }
 
 /// Delivers over connections that take the addresses in turn. Numbers of messages are taken from `numbers`, which tell
@@ -40,7 +82,7 @@ pub(crate) struct Work {
 pub(crate) async fn deliver(addresses: &[SocketAddr], work: &Work, numbers: &Arc<AtomicU64>) -> anyhow::Result<Load> {
     let mut clients = Vec::new();
     for address in addresses.iter().cycle().take(work.connections) {
-        clients.push(Client::connect(*address).await?);
+        clients.push(Client::connect(*address, work.recipients).await?);
     }
     let started = Instant::now();
     let mut tasks = JoinSet::new();
@@ -54,7 +96,7 @@ pub(crate) async fn deliver(addresses: &[SocketAddr], work: &Work, numbers: &Arc
     }
     Ok(Load {
         took: started.elapsed(),
-        operations: waits.len() * work.recipients,
+        operations: waits.len() * work.recipients.count(),
         waits,
     })
 }
@@ -66,7 +108,7 @@ struct Client {
 }
 
 impl Client {
-    async fn connect(address: SocketAddr) -> anyhow::Result<Self> {
+    async fn connect(address: SocketAddr, recipients: Recipients) -> anyhow::Result<Self> {
         let stream = TcpStream::connect(address)
             .await
             .with_context(|| format!("connect to {address}"))?;
@@ -77,7 +119,11 @@ impl Client {
             declares_size: false,
         };
         client.expect("220").await?;
-        client.send(b"LHLO bench.sender.test\r\n").await?;
+        let hello = match recipients {
+            Recipients::Accounts(_) => b"LHLO bench.sender.test\r\n",
+            Recipients::Elsewhere(..) => b"EHLO bench.sender.test\r\n",
+        };
+        client.send(hello).await?;
         let offered = client.expect("250").await?;
         client.declares_size = offered.iter().any(|line| line[4..].starts_with("SIZE"));
         ensure!(
@@ -116,18 +162,17 @@ impl Client {
         } else {
             "\r\n"
         });
-        for recipient in 0..work.recipients as u64 {
-            let account = (number + recipient) % ACCOUNTS as u64 + 1;
-            commands.push_str(&format!("RCPT TO:<user{account}@demo.test>\r\n"));
+        for at in 0..work.recipients.count() as u64 {
+            commands.push_str(&format!("RCPT TO:<{}>\r\n", work.recipients.address(number, at)));
         }
         commands.push_str("DATA\r\n");
         self.send(commands.as_bytes()).await?;
-        for _ in 0..=work.recipients {
+        for _ in 0..=work.recipients.count() {
             self.expect("250").await?;
         }
         self.expect("354").await?;
         self.send(message).await?;
-        for _ in 0..work.recipients {
+        for _ in 0..work.recipients.count() {
             self.expect("250").await?;
         }
         Ok(())

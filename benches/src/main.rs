@@ -28,6 +28,7 @@ mod message;
 mod micro;
 mod mixed;
 mod process_io;
+mod queue;
 mod rebuild;
 mod report;
 mod restart;
@@ -81,6 +82,8 @@ enum What {
     Rebuild(rebuild::Options),
     /// A fourth node for three that are nearly full, and what users feel of it. Needs root, so it is no part of all
     Grow(grow::Options),
+    /// Mail to many other sites, a third of them dead, beside Postfix. Needs root, so it is no part of all
+    Queue(queue::Options),
     /// CPU of many groups that nobody asks anything
     IdleGroups(idle_groups::Options),
     /// Instructions of the hot paths, compared with those of before
@@ -100,6 +103,7 @@ fn main() -> ExitCode {
         What::Restart(options) => restart::run(&arguments.dir, options),
         What::Rebuild(options) => rebuild::run(&arguments.dir, options),
         What::Grow(options) => grow::run(&arguments.dir, options),
+        What::Queue(options) => queue::run(&arguments.dir, options),
         What::IdleGroups(options) => idle_groups::run(&arguments.dir, options),
         What::Micro(options) => micro::run(options),
         What::Login(options) => login::run(&arguments.dir, options),

@@ -17,7 +17,7 @@ use crate::imap::{self, Client, How};
 use crate::limits::{
     ACCOUNTS, FILL_CLIENTS, FILL_WITHIN, RESTART_LOOK_EVERY, RESTART_MESSAGES_MAX, SHORT_MESSAGE_BYTES, START_WITHIN,
 };
-use crate::lmtp::{self, Work};
+use crate::lmtp::{self, Recipients, Work};
 use crate::memory;
 use crate::message::Stock;
 use crate::report::table;
@@ -52,7 +52,7 @@ pub(crate) fn run(dir: &Path, options: &Options) -> anyhow::Result<()> {
     let numbers = Arc::default();
     let work = Work {
         connections: FILL_CLIENTS,
-        recipients: ACCOUNTS,
+        recipients: Recipients::Accounts(ACCOUNTS),
         stock: Arc::new(Stock::new(SHORT_MESSAGE_BYTES)),
         wanted: FILL_WITHIN,
         messages_max: options.messages / ACCOUNTS as u64,
@@ -77,7 +77,7 @@ pub(crate) fn run(dir: &Path, options: &Options) -> anyhow::Result<()> {
             let work = Work {
                 wanted: Duration::from_secs(2),
                 messages_max: u64::MAX,
-                recipients: 1,
+                recipients: Recipients::Accounts(1),
                 ..work.clone()
             };
             runtime.block_on(lmtp::deliver(&server.lmtp, &work, &numbers))?;
@@ -133,7 +133,7 @@ async fn select(server: &Server) -> anyhow::Result<()> {
 async fn deliver_to_all(server: &Server) -> anyhow::Result<()> {
     let work = Work {
         connections: 1,
-        recipients: ACCOUNTS,
+        recipients: Recipients::Accounts(ACCOUNTS),
         stock: Arc::new(Stock::new(SHORT_MESSAGE_BYTES)),
         wanted: START_WITHIN,
         messages_max: 1,

@@ -7,7 +7,7 @@ use anyhow::ensure;
 use tokio::runtime::Runtime;
 
 use crate::limits::{CONNECTIONS, FILL_WITHIN, MESSAGE_BYTES, REBUILD_CLIENTS, REBUILD_LOOK_EVERY};
-use crate::lmtp::{self, Work};
+use crate::lmtp::{self, Recipients, Work};
 use crate::message::{Kind, Stock};
 use crate::server::Server;
 use crate::statistics::quantile;
@@ -37,7 +37,7 @@ impl Senders {
     pub(crate) fn fill(&mut self, server: &Server, octets: u64) -> anyhow::Result<()> {
         let work = Work {
             connections: CONNECTIONS[2],
-            recipients: 1,
+            recipients: Recipients::Accounts(1),
             stock: self.large.clone(),
             wanted: FILL_WITHIN,
             messages_max: octets / MESSAGE_BYTES[1] as u64,
@@ -54,7 +54,7 @@ impl Senders {
     pub(crate) fn send(&mut self, server: &Server, messages_max: u64) -> anyhow::Result<Vec<f64>> {
         let work = Work {
             connections: REBUILD_CLIENTS,
-            recipients: 1,
+            recipients: Recipients::Accounts(1),
             stock: self.small.clone(),
             wanted: REBUILD_LOOK_EVERY,
             messages_max,

@@ -16,7 +16,7 @@ use nix::sys::resource::{UsageWho, getrusage};
 use crate::limits::{
     CONNECTIONS, LOOK_EVERY, MESSAGE_BYTES, WRITTEN_MEGABYTES_MAX, WRITTEN_QUIET, WRITTEN_SETTLE_WITHIN, WRITTEN_WITHIN,
 };
-use crate::lmtp::{self, Work};
+use crate::lmtp::{self, Recipients, Work};
 use crate::message::{Kind as Stuff, Stock};
 use crate::process_io;
 use crate::report::{short, table};
@@ -73,7 +73,7 @@ fn measure(server: &mut Server, size: usize, replicas: u64, octets: u64) -> anyh
     let (ended_before, before) = (written_by_ended()?, written(server)?);
     let work = Work {
         connections: CONNECTIONS[2],
-        recipients: 1,
+        recipients: Recipients::Accounts(1),
         stock: Arc::new(Stock::of(Stuff::Incompressible, size)),
         wanted: WRITTEN_WITHIN,
         messages_max: octets / size as u64,

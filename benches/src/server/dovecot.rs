@@ -59,6 +59,7 @@ pub(super) fn start(dir: &Path) -> anyhow::Result<Server> {
         name: "Dovecot".to_owned(),
         description: format!("Dovecot {version}, sdbox, mail_fsync=always, one copy"),
         is_second: false,
+        smtp: Vec::new(),
         lmtp: vec![ports.lmtp],
         imap: vec![ports.imap],
         imaps: vec![ports.imaps],

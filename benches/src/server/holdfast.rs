@@ -12,10 +12,11 @@ use std::time::Instant;
 use anyhow::{Context, bail, ensure};
 use serde_json::Value;
 
-use super::process::{Process, stop_all, wait_listening};
+use super::process::{Process, stop_all, succeed, wait_listening};
 use super::{Again, Build, Halt, Server, loopback};
 use crate::limits::{ACCOUNTS, LOOK_EVERY, START_WITHIN};
 
+const SMTP: u16 = 25;
 const LMTP: u16 = 24;
 const IMAP: u16 = 143;
 const IMAPS: u16 = 993;
@@ -96,6 +97,7 @@ pub(super) fn start(dir: &Path, shape: Shape, build: &Build) -> anyhow::Result<S
             build.dir.display()
         ),
         is_second: build.is_second,
+        smtp: shape.at_all(SMTP),
         lmtp: shape.at_all(LMTP),
         imap: shape.at_all(IMAP),
         imaps: shape.at_all(IMAPS),
@@ -178,9 +180,7 @@ impl Again for Nodes {
              shelf = [{{ name = 'shelf1', path = '{name}-shelf1' }}]\n",
             self.shape.at(node, 0).port()
         );
-        let file = OpenOptions::new().append(true).open(self.dir.join("cluster.toml"));
-        file.and_then(|mut file| file.write_all(table.as_bytes()))
-            .context("write the cluster file")?;
+        add_to_cluster_file(&self.dir, &table)?;
         let key = self.dir.with_extension("key");
         fs::write(
             &key,
@@ -213,6 +213,12 @@ impl Again for Nodes {
     }
 }
 
+pub(super) fn add_to_cluster_file(dir: &Path, text: &str) -> anyhow::Result<()> {
+    let file = OpenOptions::new().append(true).open(dir.join("cluster.toml"));
+    file.and_then(|mut file| file.write_all(text.as_bytes()))
+        .context("write the cluster file")
+}
+
 fn start_node(build: &Build, dir: &Path, node: u16) -> anyhow::Result<Process> {
     let log = dir.join(format!("n{node}/log"));
     let file = OpenOptions::new().append(true).create(true).open(&log);
@@ -237,12 +243,4 @@ fn tool_command(build: &Build, dir: &Path, arguments: &[&str]) -> Command {
     let mut command = Command::new(build.tool());
     command.arg("--dir").arg(dir).args(arguments).stdin(Stdio::null());
     command
-}
-
-/// The standard output of a command that has to end with 0.
-fn succeed(command: &mut Command) -> anyhow::Result<Vec<u8>> {
-    let Output { status, stdout, stderr } = command.output().with_context(|| format!("run {command:?}"))?;
-    let said = String::from_utf8_lossy(&stderr) + String::from_utf8_lossy(&stdout);
-    ensure!(status.success(), "{command:?}: {status}: {said}");
-    Ok(stdout)
 }

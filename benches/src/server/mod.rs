@@ -5,6 +5,7 @@
 mod build;
 mod dovecot;
 mod holdfast;
+mod postfix;
 mod process;
 
 use std::net::{Ipv4Addr, SocketAddr};
@@ -31,6 +32,8 @@ pub(crate) struct Server {
     pub(crate) is_second: bool,
     /// Where it takes mail: clients take them in turn.
     pub(crate) lmtp: Vec<SocketAddr>,
+    /// Where it takes mail for other sites.
+    pub(crate) smtp: Vec<SocketAddr>,
     /// Where it speaks IMAP without TLS, and with.
     pub(crate) imap: Vec<SocketAddr>,
     pub(crate) imaps: Vec<SocketAddr>,
@@ -96,6 +99,23 @@ impl Server {
     /// When it is not there, or does not start.
     pub(crate) fn dovecot(dir: &Path) -> anyhow::Result<Self> {
         dovecot::start(dir)
+    }
+
+    /// Postfix from the distribution, as a relay with this host name.
+    ///
+    /// # Errors
+    /// When it is not there, or does not start.
+    pub(crate) fn postfix(dir: &Path, name: &str) -> anyhow::Result<Self> {
+        postfix::start(dir, name)
+    }
+
+    /// Adds tables to the file of a cluster, and starts it anew.
+    ///
+    /// # Errors
+    /// When it is no cluster, or does not start.
+    pub(crate) fn add_to_cluster_file(&mut self, tables: &str) -> anyhow::Result<()> {
+        holdfast::add_to_cluster_file(&self.dir, tables)?;
+        self.restart(false)
     }
 
     /// The processes that it consists of, those that they have started aside.

@@ -3,11 +3,11 @@
 use std::fs;
 use std::net::{SocketAddr, TcpStream};
 use std::path::Path;
-use std::process::{Child, Command, ExitStatus};
+use std::process::{Child, Command, ExitStatus, Output};
 use std::thread::sleep;
 use std::time::Instant;
 
-use anyhow::{Context, bail};
+use anyhow::{Context, bail, ensure};
 use nix::sys::signal::{Signal, kill};
 use nix::unistd::Pid;
 
@@ -85,4 +85,12 @@ pub(super) fn wait_listening(process: &mut Process, address: SocketAddr, log: &P
         sleep(LOOK_EVERY);
     }
     Ok(())
+}
+
+/// The standard output of a command that has to end with 0.
+pub(super) fn succeed(command: &mut Command) -> anyhow::Result<Vec<u8>> {
+    let Output { status, stdout, stderr } = command.output().with_context(|| format!("run {command:?}"))?;
+    let said = String::from_utf8_lossy(&stderr) + String::from_utf8_lossy(&stdout);
+    ensure!(status.success(), "{command:?}: {status}: {said}");
+    Ok(stdout)
 }

@@ -1,0 +1,181 @@
+//! `bench queue`: how fast mail leaves for many domains when a third of them are dead, beside Postfix.
+//!
+//! Both servers get the same messages over SMTP, one server after the other, and send them by MX to the same receiver. Time
+//! counts from the first message that a server is given to the last `250` of the receiver.
+//!
+//! Invariant: all of it happens in a network namespace without a link, so no packet leaves this machine.
+
+mod names;
+mod receiver;
+mod world;
+
+use std::path::Path;
+use std::sync::Arc;
+use std::time::{Duration, Instant};
+
+use anyhow::ensure;
+use clap::ValueEnum;
+use clap::builder::RangedU64ValueParser;
+use tokio::runtime::Runtime;
+
+use self::receiver::Receiver;
+use self::world::{DOMAINS_MAX, SENDER_ADDRESS, SENDER_NAME, World};
+use crate::limits::{CONNECTIONS, MESSAGE_BYTES, QUEUE_LOOK_EVERY, QUEUE_MESSAGES_MAX, QUEUE_WITHIN};
+use crate::lmtp::{self, Recipients, Work};
+use crate::message::Stock;
+use crate::report::{short, table};
+use crate::server::Server;
+use crate::statistics::{quantile, ratio};
+use crate::{disk, memory, turns};
+
+#[derive(clap::Args)]
+pub(crate) struct Options {
+    /// Messages for each server, each to one recipient
+    #[arg(long, default_value_t = 100_000, value_parser = RangedU64ValueParser::<u64>::new().range(1..=QUEUE_MESSAGES_MAX))]
+    messages: u64,
+    /// Domains, which get the messages in turn
+    #[arg(long, default_value_t = 10_000, value_parser = RangedU64ValueParser::<u64>::new().range(1..=DOMAINS_MAX))]
+    domains: u64,
+    /// Let all domains live: the floor for how long mail to living ones takes
+    #[arg(long)]
+    all_alive: bool,
+    /// The servers, separated by commas; the others are compared with the first of them
+    #[arg(long, value_enum, value_delimiter = ',', value_name = "SERVERS", default_values_t = [Kind::Postfix, Kind::OneNode])]
+    servers: Vec<Kind>,
+}
+
+#[derive(Clone, Copy, ValueEnum)]
+enum Kind {
+    /// From the distribution
+    Postfix,
+    /// Holdfast with one shelf
+    OneNode,
+}
+
+/// What one server did.
+struct Found {
+    name: String,
+    /// Synced appends per second of the disk, right before.
+    disk: f64,
+    accepted_in: Duration,
+    sent_in: Duration,
+    /// Seconds from the start of each message at the server to its `250` at the receiver, in ascending order.
+    delays: Vec<f64>,
+    cpu: Duration,
+    memory_bytes_max: u64,
+}
+
+pub(crate) fn run(dir: &Path, options: &Options) -> anyhow::Result<()> {
+    let Some(world) = World::enter(options.all_alive)? else {
+        return Ok(());
+    };
+    let runtime = turns::runtime()?;
+    runtime.block_on(names::serve(world))?;
+    let mut found = Vec::new();
+    for kind in &options.servers {
+        let place = turns::place(dir)?;
+        let server = start(*kind, place.path(), &runtime)?;
+        found.push(runtime.block_on(measure(&server, place.path(), world, options))?);
+        server.stop()?;
+    }
+    let (messages, domains, alive) = (options.messages, options.domains, found[0].delays.len());
+    println!("### Mail to other sites\n\n{messages} messages to {domains} domains; {alive} are for living ones.\n");
+    let rows = found.iter().map(|one| row(one, &found[0]));
+    println!("{}\n", table(HEADER.map(str::to_owned).to_vec(), rows));
+    Ok(())
+}
+
+/// The name server has to answer while a server starts.
+fn start(kind: Kind, place: &Path, runtime: &Runtime) -> anyhow::Result<Server> {
+    let place = place.to_owned();
+    runtime.block_on(runtime.spawn_blocking(move || match kind {
+        Kind::Postfix => Server::postfix(&place.join("postfix"), SENDER_NAME),
+        Kind::OneNode => {
+            let mut server = turns::Kind::OneNode.start(&place, 23_000)?;
+            server.add_to_cluster_file(&format!(
+                "[node.sender]\naddresses = ['{SENDER_ADDRESS}']\nhelo = '{SENDER_NAME}'\n[outbound]\nrelay_from = ['127.0.0.1']\n\
+                 recipients_per_hour = {QUEUE_MESSAGES_MAX}\nrecipients_per_day = {QUEUE_MESSAGES_MAX}\n"
+            ))?;
+            Ok(server)
+        }
+    }))?
+}
+
+async fn measure(server: &Server, place: &Path, world: World, options: &Options) -> anyhow::Result<Found> {
+    let alive = (0..options.messages).filter(|number| world.is_alive(number % options.domains));
+    let (alive, receiver) = (alive.count(), Receiver::start().await?);
+    let (disk, cpu_before) = (disk::synced_appends_per_second(place)?, server.cpu()?);
+    let started = Instant::now();
+    let work = Work {
+        connections: CONNECTIONS[2],
+        recipients: Recipients::Elsewhere(options.domains, receiver.began()),
+        stock: Arc::new(Stock::new(MESSAGE_BYTES[0])),
+        wanted: QUEUE_WITHIN,
+        messages_max: options.messages,
+    };
+    let watch = async {
+        let mut most = 0;
+        loop {
+            let roots = server.roots().to_vec();
+            most = most.max(
+                tokio::task::spawn_blocking(move || memory::of_trees(&roots))
+                    .await??
+                    .pss,
+            );
+            let arrived = receiver.count();
+            if arrived >= alive {
+                return Ok(most);
+            }
+            let name = &server.name;
+            ensure!(started.elapsed() < QUEUE_WITHIN, "{name} has sent {arrived} of {alive}");
+            tokio::time::sleep(QUEUE_LOOK_EVERY).await;
+        }
+    };
+    let numbers = Arc::default();
+    let (load, memory_bytes_max) = tokio::try_join!(lmtp::deliver(&server.smtp, &work, &numbers), watch)?;
+    let cpu = server.cpu()?.saturating_sub(cpu_before);
+    let (last, delays) = receiver.finish().await?;
+    Ok(Found {
+        name: server.name.clone(),
+        disk,
+        accepted_in: load.took,
+        sent_in: last - started,
+        delays,
+        cpu,
+        memory_bytes_max,
+    })
+}
+
+const HEADER: [&str; 10] = [
+    "server",
+    "accepted in, s",
+    "sent in, s",
+    "× as fast",
+    "delay p50, s",
+    "p99, s",
+    "CPU, s",
+    "memory, MiB",
+    "disk syncs/s",
+    "goal",
+];
+
+fn row(found: &Found, first: &Found) -> Vec<String> {
+    let sent_in = found.sent_in.as_secs_f64();
+    let mut row = vec![found.name.clone()];
+    let figures = [
+        found.accepted_in.as_secs_f64(),
+        sent_in,
+        ratio(first.sent_in.as_secs_f64(), sent_in),
+        quantile(&found.delays, 0.5),
+        quantile(&found.delays, 0.99),
+        found.cpu.as_secs_f64(),
+    ];
+    row.extend(figures.map(short));
+    let goal = if found.name == first.name { "" } else { "≥ 1 ×" };
+    row.extend([
+        (found.memory_bytes_max >> 20).to_string(),
+        short(found.disk),
+        goal.to_owned(),
+    ]);
+    row
+}
