@@ -52,8 +52,6 @@ pub const QUEUES_AT_ONCE: usize = 8;
 pub const QUEUE_COUNT_TURNS: u32 = 15;
 /// Time after which an administrator's retry or removal in one group begins no further delivery.
 pub const QUEUE_CHANGED_WITHIN: Duration = Duration::from_secs(60);
-/// Bytes of an undeliverable message that are read for its header.
-pub const NOTICE_HEADER_BYTES: usize = 16 << 10;
 
 const _: () = assert!(ACCOUNTS_MAX >= EXPANSION_RECIPIENTS_MAX);
 const _: () = assert!(COMMAND_WITHIN.as_secs() < STORED_WITHIN.as_secs());
@@ -64,7 +62,7 @@ const _: () = assert!(3 * (2 * LOCAL_BYTES_MAX + DOMAIN_BYTES_MAX) + TRACE_NAME_
 
 mail_model::limits_table!("node: delivery":
     ACCOUNTS_MAX, QUOTA_WITHIN, QUOTAS_AT_ONCE, STORED_WITHIN, MESSAGE_ID_FIELD_BYTES, QUEUE_EVERY, QUEUE_PAGES_PER_TURN,
-    QUEUES_AT_ONCE, QUEUE_COUNT_TURNS, QUEUE_CHANGED_WITHIN, NOTICE_HEADER_BYTES,
+    QUEUES_AT_ONCE, QUEUE_COUNT_TURNS, QUEUE_CHANGED_WITHIN,
     FOREIGN_FROM_NOTED_WITHIN, TIME_ZONE_EVERY, TIME_ZONE_FIRST_EVERY, CLIENT_ENDS_WITHIN, ACKNOWLEDGED_WITHIN,
     ACKNOWLEDGED_PAUSE_MIN, FIN_AFTER_ALERT_WITHIN,
 );

@@ -1,5 +1,5 @@
 //! Reading and writing mail: the structure of a message (RFC 5322, RFC 2045 to 2047, RFC 2231), its stored record, what
-//! IMAP shows of it (RFC 3501 7.4.2, 6.4.5), and text search over it; the fields and reports that a delivery writes.
+//! IMAP shows of it (RFC 3501 7.4.2, 6.4.5), and text search over it; the fields and notices that a delivery writes.
 //!
 //! Invariants
 //! - Every sequence of bytes is a message and has a structure; nothing here fails on, or panics at, a content.
@@ -51,6 +51,6 @@ pub use section::{Section, SectionBytes, SectionText};
 pub use text_match::{TextMatch, fold};
 pub use transfer::{TransferEncoding, TransferReader};
 pub use write::{
-    Additions, Author, Completion, FailureReport, HeaderTooLarge, Received, authors, delivered_to_field,
-    return_path_field, rfc5322_date, was_authenticated,
+    Additions, Author, Completion, HeaderTooLarge, Notice, NoticeAction, Received, Reported, authors,
+    delivered_to_field, return_path_field, rfc5322_date, was_authenticated,
 };

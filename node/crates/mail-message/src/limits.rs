@@ -123,6 +123,15 @@ pub const SUBMITTED_HEADER_BYTES_MAX: usize = 512 << 10;
 /// Bytes of a submitted part without a transfer encoding that are held back, to see whether it needs one.
 pub const SUBMITTED_HELD_BYTES_MAX: usize = 1 << 20;
 
+/// Bytes of a message that a notice reads for its header.
+pub const NOTICE_HEADER_BYTES_MAX: usize = 16 << 10;
+
+/// Largest message that a notice returns whole, where the sender asked for that. Of a larger one it returns the header.
+pub const NOTICE_RETURNED_BYTES_MAX: usize = 128 << 10;
+
+/// Bytes of one reply, name or address that a notice quotes; the rest is cut off.
+pub const NOTICE_WORDS_BYTES_MAX: usize = 800;
+
 /// Most addresses in the From fields of a submitted message.
 pub const AUTHORS_MAX: usize = 32;
 
@@ -133,6 +142,7 @@ const _: () = assert!(BOUNDARY_BYTES_MAX >= 70);
 const _: () = assert!(MESSAGE_ID_BYTES_MAX <= THREAD_FIELD_BYTES_MAX && MESSAGE_ID_BYTES_MAX <= FIELD_BYTES_MAX);
 const _: () = assert!(PARTS_MAX < u32::MAX as usize && NEST_MAX < PARTS_MAX);
 const _: () = assert!(REFERENCES_MAX >= 2);
+const _: () = assert!(NOTICE_WORDS_BYTES_MAX + 100 < WRITTEN_LINE_BYTES_MAX);
 
 mail_model::limits_table!("mail-message":
     WRITTEN_LINE_BYTES_MAX, ENCODED_LINE_BYTES_MAX, SUBMITTED_HEADER_BYTES_MAX, SUBMITTED_HELD_BYTES_MAX, AUTHORS_MAX,
@@ -141,5 +151,6 @@ mail_model::limits_table!("mail-message":
     MESSAGE_ID_BYTES_MAX, REFERENCES_MAX, HTML_NAME_BYTES_MAX, EDITS_BYTES_MAX, ENCODED_PIECE_BYTES_MAX,
     IN_REPLY_TO_MAX, THREAD_FIELD_BYTES_MAX, BASE_SUBJECT_BYTES_MAX, PART_BYTES_MAX, STATE_BYTES_MAX,
     RECORD_BYTES_MAX, SEARCH_KEY_BYTES_MAX, CHARSET_LINE_BYTES_MAX, QUOTED_BYTES_MAX, ENCODED_WORD_BYTES_MAX,
-    BLANKS_HELD_MAX, SEARCHED_BYTES, TRACE_NAME_BYTES_MAX,
+    BLANKS_HELD_MAX, SEARCHED_BYTES, TRACE_NAME_BYTES_MAX, NOTICE_HEADER_BYTES_MAX, NOTICE_RETURNED_BYTES_MAX,
+    NOTICE_WORDS_BYTES_MAX,
 );

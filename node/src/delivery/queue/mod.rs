@@ -164,7 +164,7 @@ impl QueueWorker {
             Settled::Placed(placed) => (LoggedOutcome::placed(row.account, &placed, None), "delivered"),
             Settled::Undeliverable(why) => {
                 let (enhanced, text) = notice::status(why);
-                let (code, enhanced, text) = (550, Some(enhanced.to_owned()), text.to_owned());
+                let (code, enhanced, text) = (550, Some(enhanced.to_string()), text.to_owned());
                 (LoggedOutcome::Refused { code, enhanced, text }, "failed")
             }
         };

@@ -1,21 +1,20 @@
 //! Notices about queued mail that cannot be delivered: who is told, and what.
 
-use directory::{Recipient, Unresolved};
-use mail_message::{FailureReport, delivered_to_field, return_path_field, was_authenticated};
-use mail_model::{Address, InternalDate, ReversePath};
+use directory::{Recipient, Route, Unresolved};
+use mail_message::{Notice, NoticeAction, Reported, delivered_to_field, return_path_field, was_authenticated};
+use mail_model::{Address, InternalDate, MessageDsn, ReversePath, StatusCode};
 use mailstore::StoreError;
 use mailstore::front::{GroupQueue, OwnMessage, OwnRecipient, QueuedDelivery};
 
 use super::{QueueWorker, Undeliverable};
-use crate::delivery::limits::NOTICE_HEADER_BYTES;
 
 /// The enhanced status code (RFC 3463), and the reason in words.
-pub(super) fn status(why: Undeliverable) -> (&'static str, &'static str) {
+pub(super) fn status(why: Undeliverable) -> (StatusCode, &'static str) {
     match why {
-        Undeliverable::NoSuchAccount => ("5.1.1", "the account has been removed"),
-        Undeliverable::Expired => ("4.4.7", "its mailbox could not be reached for five days"),
-        Undeliverable::Full => ("5.2.2", "its mailbox has been full for five days"),
-        Undeliverable::Removed => ("5.0.0", "an administrator removed it from the queue"),
+        Undeliverable::NoSuchAccount => (StatusCode(5, 1, 1), "the account has been removed"),
+        Undeliverable::Expired => (StatusCode(4, 4, 7), "its mailbox could not be reached for five days"),
+        Undeliverable::Full => (StatusCode(5, 2, 2), "its mailbox has been full for five days"),
+        Undeliverable::Removed => (StatusCode(5, 0, 0), "an administrator removed it from the queue"),
     }
 }
 
@@ -43,20 +42,16 @@ impl QueueWorker {
             None => (self.directory.resolve_postmaster().await, delivery.notice_key()),
         };
         let to = to.map_err(|error| error.to_string())?;
-        let header = match queue.beginning_of(delivery, NOTICE_HEADER_BYTES).await {
-            // No copy of it is whole: that is why it was not delivered.
-            Err(StoreError::Damaged(_)) => Vec::new(),
-            header => header.map_err(|error| error.to_string())?,
-        };
         let date = self.zone.now();
-        let bytes = &self.notice(delivery, &header, why, date, key == delivery.daily_key());
+        let is_daily = key == delivery.daily_key();
+        let bytes = &self.notice(queue, delivery, why, date, is_daily).await?;
         let message = OwnMessage { bytes, date, key };
-        let sent = self.store.place_own(&message, to.iter().map(addressed)).await;
+        let sent = self.store.place_own(&message, to.accounts.iter().map(addressed)).await;
         sent.map_err(|error| error.to_string())
     }
 
     /// The sender's accounts, if there are any.
-    async fn sender_here(&self, sender: &str) -> Result<Option<Vec<Recipient>>, Unresolved> {
+    async fn sender_here(&self, sender: &str) -> Result<Option<Route>, Unresolved> {
         let Ok(address) = Address::new(sender) else {
             return Ok(None);
         };
@@ -66,26 +61,34 @@ impl QueueWorker {
         }
     }
 
-    fn notice(
+    async fn notice(
         &self,
+        queue: &GroupQueue,
         delivery: &QueuedDelivery,
-        header: &[u8],
         why: Undeliverable,
         date: InternalDate,
         is_daily: bool,
-    ) -> Vec<u8> {
+    ) -> Result<Vec<u8>, String> {
         let row = delivery.row();
         let (status, reason) = status(why);
-        let report = FailureReport {
+        let notice = Notice {
             host: self.settings.host.as_str(),
             id: &delivery.id_text(),
-            sender: &row.sender,
-            recipient: &row.recipient,
-            account: row.account,
+            mark: &row.account.to_string(),
+            to: &row.sender,
+            dsn: &MessageDsn::default(),
             arrived: row.date,
             date,
-            status,
-            reason,
+            action: NoticeAction::Failed,
+            recipients: &[Reported {
+                address: &row.recipient,
+                original: None,
+                status,
+                // An alias has several accounts.
+                words: &format!("{reason} (account {})", row.account),
+                is_reply: false,
+                remote: None,
+            }],
             remark: match why {
                 _ if is_daily => Some(
                     "The sender had not logged in. You get one such notice a day: other messages may have failed too.",
@@ -97,7 +100,12 @@ impl QueueWorker {
                 Undeliverable::NoSuchAccount | Undeliverable::Expired => None,
             },
         };
-        report.message(header)
+        match queue.beginning_of(delivery, notice.wanted_bytes()).await {
+            Ok(beginning) => Ok(notice.message(&beginning)),
+            // No copy of it is whole: that is why it was not delivered.
+            Err(StoreError::Damaged(_)) => Ok(notice.message(&[])),
+            Err(error) => Err(error.to_string()),
+        }
     }
 }
 
@@ -118,6 +126,6 @@ mod tests {
 
     #[test]
     fn a_mailbox_out_of_reach_is_a_temporary_fault_that_lasted_too_long() {
-        assert_eq!(status(Undeliverable::Expired).0, "4.4.7");
+        assert_eq!(status(Undeliverable::Expired).0, StatusCode(4, 4, 7));
     }
 }

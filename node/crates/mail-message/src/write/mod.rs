@@ -1,18 +1,18 @@
-//! Writing mail: dates, the fields that a delivery puts before a message, and the report about a message that cannot be
-//! delivered. `completion` rewrites a submitted message.
+//! Writing mail: dates, the fields that a delivery puts before a message, and notices about what became of
+//! a message. `completion` rewrites a submitted message.
 //!
 //! Invariant: nothing from outside can end a field. Lines end with CR LF.
 
 mod authors;
 mod completion;
 mod date;
-mod failure_report;
 mod long_lines;
+mod notice;
 mod raw_header;
 mod trace;
 
 pub use authors::{Author, authors};
 pub use completion::{Additions, Completion, HeaderTooLarge};
 pub use date::rfc5322_date;
-pub use failure_report::FailureReport;
+pub use notice::{Notice, NoticeAction, Reported};
 pub use trace::{Received, delivered_to_field, return_path_field, was_authenticated};

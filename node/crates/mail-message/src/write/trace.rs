@@ -59,6 +59,16 @@ impl Received<'_> {
         }
         let mut words = Folder::new("Received:");
         words.push(&from);
+        self.end(words)
+    }
+
+    /// The same without name and address of the client, for people who write to other sites: these would show where they are.
+    #[must_use]
+    pub fn field_without_client(&self) -> String {
+        self.end(Folder::new("Received:"))
+    }
+
+    fn end(&self, mut words: Folder) -> String {
         words.push(&format!("by {}", safe(self.by)));
         words.push(&format!("with {}", safe(self.protocol)));
         words.push(&format!("id {}", safe(self.id)));

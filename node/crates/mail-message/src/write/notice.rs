@@ -1,0 +1,263 @@
+//! A notice to a sender about what became of a message (RFC 3464, RFC 6522, RFC 6533): words for a person, fields for a program,
+//! and the message or its header.
+//!
+//! Invariants
+//! - It says that a program wrote it (RFC 3834). Whoever sends it does so from `<>`, so that nothing answers it.
+//! - Text from outside never begins a line, so it cannot forge a field or end a part.
+//! - It is ASCII in short lines, which every server takes. Only a message that is returned whole keeps its bytes.
+
+#[cfg(test)]
+mod tests;
+mod words;
+
+use mail_model::{InternalDate, MessageDsn, Returned, StatusCode};
+
+use super::date::rfc5322_date;
+use super::long_lines::{Piece, Recoder, Recoding};
+use crate::downgrade::downgraded;
+use crate::limits::{NOTICE_HEADER_BYTES_MAX, NOTICE_RETURNED_BYTES_MAX, WRITTEN_LINE_BYTES_MAX};
+
+/// What became of the message, for all recipients of one notice (RFC 3464 2.3.3).
+#[derive(Clone, Copy, Debug, PartialEq, Eq)]
+pub enum NoticeAction {
+    /// It is given up.
+    Failed,
+    /// It still waits.
+    Delayed {
+        /// When it will be given up.
+        until: InternalDate,
+    },
+    /// It went to a server that sends no notice of success.
+    Relayed,
+    /// It is in the mailbox.
+    Delivered,
+    /// It reached an alias or a forwarding address, and goes on from there.
+    Expanded,
+}
+
+/// One recipient of a notice. Any text is safe here.
+#[derive(Clone, Copy, Debug)]
+pub struct Reported<'a> {
+    /// The forward path without brackets.
+    pub address: &'a str,
+    /// `ORCPT`, as in [`mail_model::RecipientDsn::original`].
+    pub original: Option<&'a str>,
+    /// The enhanced status code.
+    pub status: StatusCode,
+    /// Why: our reason as the end of a sentence, or the reply of the far side with its code. May be empty.
+    pub words: &'a str,
+    /// Whether the words are a reply of the far side.
+    pub is_reply: bool,
+    /// The name of the server that was tried last.
+    pub remote: Option<&'a str>,
+}
+
+/// See the module.
+#[derive(Clone, Copy, Debug)]
+pub struct Notice<'a> {
+    /// The name of this server.
+    pub host: &'a str,
+    /// The transaction, as its `250` named it.
+    pub id: &'a str,
+    /// Tells the notices about one transaction apart in their Message-IDs: letters, digits and dots.
+    pub mark: &'a str,
+    /// Who is told, without brackets; empty for the postmaster.
+    pub to: &'a str,
+    /// What the sender asked for with MAIL.
+    pub dsn: &'a MessageDsn,
+    /// When the message was taken.
+    pub arrived: InternalDate,
+    /// Now.
+    pub date: InternalDate,
+    /// What became of it.
+    pub action: NoticeAction,
+    /// For whom; one at least.
+    pub recipients: &'a [Reported<'a>],
+    /// Another sentence for whoever reads it.
+    pub remark: Option<&'a str>,
+}
+
+impl Notice<'_> {
+    /// How many bytes from the start of the message [`Self::message`] wants.
+    #[must_use]
+    pub fn wanted_bytes(&self) -> usize {
+        match self.may_return_all() {
+            // The last byte shows that the message is too large.
+            true => NOTICE_RETURNED_BYTES_MAX + 1,
+            false => NOTICE_HEADER_BYTES_MAX,
+        }
+    }
+
+    /// Only a failure returns a message (RFC 3461 4.3).
+    fn may_return_all(&self) -> bool {
+        self.action == NoticeAction::Failed && self.dsn.returned == Some(Returned::Full)
+    }
+
+    /// The whole notice. `beginning` has [`Self::wanted_bytes`] of the message that it is about, or all of a shorter one, or
+    /// nothing of one that cannot be read.
+    #[must_use]
+    pub fn message(&self, beginning: &[u8]) -> Vec<u8> {
+        let returns_all = self.may_return_all() && self.can_enclose(beginning);
+        let is_8bit = returns_all && !beginning.is_ascii();
+        let text = words::for_people(self, returns_all);
+        let parts = [
+            text_part("text/plain", text.lines().map(str::as_bytes)),
+            self.status_part().into_bytes(),
+            match returns_all {
+                true => enclosed(beginning),
+                false => text_part("text/rfc822-headers", self.lines_of_header(beginning)),
+            },
+        ];
+        let mut message = downgraded(self.header(is_8bit).as_bytes());
+        for part in parts {
+            message.extend_from_slice(format!("\r\n--{}\r\n", self.id).as_bytes());
+            message.extend_from_slice(&part);
+        }
+        message.extend_from_slice(format!("\r\n--{}--\r\n", self.id).as_bytes());
+        message
+    }
+
+    fn is_delimiter(&self, line: &[u8]) -> bool {
+        line.strip_prefix(b"--")
+            .is_some_and(|rest| rest.starts_with(self.id.as_bytes()))
+    }
+
+    fn can_enclose(&self, message: &[u8]) -> bool {
+        let fits = |line: &[u8]| line.len() <= WRITTEN_LINE_BYTES_MAX && !self.is_delimiter(line);
+        (1..=NOTICE_RETURNED_BYTES_MAX).contains(&message.len()) && whole_lines(message).all(fits)
+    }
+
+    fn lines_of_header<'m>(&self, beginning: &'m [u8]) -> impl Iterator<Item = &'m [u8]> + Clone {
+        let header = beginning.get(..NOTICE_HEADER_BYTES_MAX).unwrap_or(beginning);
+        whole_lines(header).take_while(|line| !line.is_empty() && !self.is_delimiter(line))
+    }
+
+    fn header(&self, is_8bit: bool) -> String {
+        let Self { host, id, mark, .. } = self;
+        let to = match self.to {
+            "" => format!("postmaster@{host}"),
+            to => words::one_line(to),
+        };
+        let encoding = if is_8bit { EIGHT_BIT } else { "" };
+        format!(
+            "From: Mail delivery <MAILER-DAEMON@{host}>\r\n\
+             To: <{to}>\r\n\
+             Subject: {subject}\r\n\
+             Date: {date}\r\n\
+             Message-ID: <notice.{id}.{mark}@{host}>\r\n\
+             Auto-Submitted: auto-replied\r\n\
+             MIME-Version: 1.0\r\n\
+             Content-Type: multipart/report; report-type=delivery-status;\r\n boundary=\"{id}\"\r\n\
+             {encoding}",
+            subject = words::subject(self),
+            date = rfc5322_date(self.date),
+        )
+    }
+
+    fn status_part(&self) -> String {
+        let mut part = "Content-Type: message/delivery-status\r\n\r\n".to_owned();
+        if let Some(id) = &self.dsn.envelope_id {
+            part += &field("Original-Envelope-Id", id);
+        }
+        part += &field("Reporting-MTA", &format!("dns; {}", self.host));
+        part += &field("Arrival-Date", &rfc5322_date(self.arrived));
+        for to in self.recipients {
+            part += "\r\n";
+            part += &self.fields_of(to);
+        }
+        part
+    }
+
+    fn fields_of(&self, to: &Reported<'_>) -> String {
+        let (action, until) = match self.action {
+            NoticeAction::Failed => ("failed", None),
+            NoticeAction::Delayed { until } => ("delayed", Some(rfc5322_date(until))),
+            NoticeAction::Relayed => ("relayed", None),
+            NoticeAction::Delivered => ("delivered", None),
+            NoticeAction::Expanded => ("expanded", None),
+        };
+        let reply = to.is_reply.then(|| format!("smtp; {}", to.words));
+        let fields = [
+            ("Original-Recipient", to.original.map(str::to_owned)),
+            ("Final-Recipient", Some(typed(to.address))),
+            ("Action", Some(action.to_owned())),
+            ("Status", Some(to.status.to_string())),
+            ("Remote-MTA", to.remote.map(|name| format!("dns; {name}"))),
+            ("Diagnostic-Code", reply),
+            ("Will-Retry-Until", until),
+        ];
+        let given = fields
+            .iter()
+            .filter_map(|(name, value)| Some(field(name, value.as_ref()?)));
+        given.collect()
+    }
+}
+
+const EIGHT_BIT: &str = "Content-Transfer-Encoding: 8bit\r\n";
+
+/// A field of the status part, which is ASCII.
+fn field(name: &str, value: &str) -> String {
+    let value = words::one_line(value).replace(|letter: char| !letter.is_ascii(), "?");
+    words::wrapped(&format!("{name}: {value}")).join("\r\n ") + "\r\n"
+}
+
+/// An address with its type. One with UTF-8 is written in ASCII (RFC 6533 3).
+fn typed(address: &str) -> String {
+    if address.is_ascii() {
+        return format!("rfc822; {address}");
+    }
+    let written = |letter: char| match letter.is_ascii_graphic() && !matches!(letter, '+' | '=' | '\\') {
+        true => letter.to_string(),
+        false => format!("\\x{{{:X}}}", u32::from(letter)),
+    };
+    format!("utf-8; {}", address.chars().map(written).collect::<String>())
+}
+
+/// A part with these lines, as quoted-printable unless they are short and plain.
+fn text_part<'l>(kind: &str, lines: impl Iterator<Item = &'l [u8]> + Clone) -> Vec<u8> {
+    let is_plain = |line: &[u8]| {
+        line.len() <= WRITTEN_LINE_BYTES_MAX && line.iter().all(|byte| matches!(byte, b' '..=b'~' | b'\t'))
+    };
+    let (recoding, form) = match lines.clone().all(is_plain) {
+        true => (Recoding::Keep, "us-ascii"),
+        false => (Recoding::Quote, "utf-8\r\nContent-Transfer-Encoding: quoted-printable"),
+    };
+    let mut part = format!("Content-Type: {kind}; charset={form}\r\n\r\n").into_bytes();
+    let mut recoder = Recoder::new(recoding);
+    for text in lines {
+        let (is_long, ends_line) = (false, true);
+        recoder.push(
+            Piece {
+                text,
+                is_long,
+                ends_line,
+            },
+            &mut part,
+        );
+    }
+    part
+}
+
+/// A part with the whole message. One with UTF-8 in its header has a type of its own (RFC 6532 3.7).
+fn enclosed(message: &[u8]) -> Vec<u8> {
+    let mut header = whole_lines(message).take_while(|line| !line.is_empty());
+    let kind = if header.all(<[u8]>::is_ascii) {
+        "rfc822"
+    } else {
+        "global"
+    };
+    let encoding = if message.is_ascii() { "" } else { EIGHT_BIT };
+    [
+        format!("Content-Type: message/{kind}\r\n{encoding}\r\n").as_bytes(),
+        message,
+    ]
+    .concat()
+}
+
+/// The lines that have an end, without it.
+fn whole_lines(text: &[u8]) -> impl Iterator<Item = &[u8]> + Clone {
+    let lines = text.split_inclusive(|byte| *byte == b'\n');
+    lines
+        .filter_map(|line| line.strip_suffix(b"\n"))
+        .map(|line| line.strip_suffix(b"\r").unwrap_or(line))
+}

@@ -1,0 +1,124 @@
+//! What a notice says to a person: what happened, what it means, and what the far side said.
+
+use mail_model::StatusCode;
+
+use super::{Notice, NoticeAction, Reported};
+use crate::limits::NOTICE_WORDS_BYTES_MAX;
+use crate::write::date::rfc5322_date;
+
+/// Where lines are broken, if they have a blank.
+const COLUMNS: usize = 72;
+
+pub(super) fn subject(notice: &Notice<'_>) -> String {
+    let whom = match notice.recipients {
+        [only] => one_line(only.address),
+        all => format!("{} recipients", all.len()),
+    };
+    match notice.action {
+        NoticeAction::Failed => format!("Your message was not delivered to {whom}"),
+        NoticeAction::Delayed { .. } => format!("Your message to {whom} is delayed"),
+        NoticeAction::Relayed | NoticeAction::Expanded => format!("Your message to {whom} was passed on"),
+        NoticeAction::Delivered => format!("Your message was delivered to {whom}"),
+    }
+}
+
+/// The first part, in lines that end with LF.
+pub(super) fn for_people(notice: &Notice<'_>, returns_all: bool) -> String {
+    let (what, next) = match notice.action {
+        NoticeAction::Failed => (
+            "could not be delivered to:",
+            "This server does not try again.".to_owned(),
+        ),
+        NoticeAction::Delayed { until } => (
+            "has not yet reached:",
+            format!(
+                "You need not send it again. This server keeps trying until {}.",
+                rfc5322_date(until)
+            ),
+        ),
+        NoticeAction::Relayed => (
+            "was handed to the server of:",
+            "That server does not confirm deliveries.".to_owned(),
+        ),
+        NoticeAction::Delivered => ("is in the mailbox of:", "It may not have been read yet.".to_owned()),
+        NoticeAction::Expanded => (
+            "has reached:",
+            "From there it goes on to other addresses, and no confirmation follows.".to_owned(),
+        ),
+    };
+    let mut text = format!("Your message of {}\n{what}\n\n", rfc5322_date(notice.arrived));
+    let reason = |to: &Reported<'_>| (to.status, to.words.to_owned(), to.remote.map(str::to_owned));
+    for alike in notice.recipients.chunk_by(|one, next| reason(one) == reason(next)) {
+        text.extend(alike.iter().map(|to| format!("  <{}>\n", one_line(to.address))));
+        text.extend(why(&alike[0]).iter().map(|line| format!("    {line}\n")));
+        text.push('\n');
+    }
+    let enclosed = match returns_all {
+        true => "The message is attached.",
+        false => "The header of the message is attached.",
+    };
+    let trace = format!("Your administrator finds it under the id {}.", notice.id);
+    let sentences = [Some(next.as_str()), notice.remark, Some(enclosed), Some(&trace)];
+    let lines = sentences.into_iter().flatten().flat_map(wrapped);
+    text.extend(lines.map(|line| line + "\n"));
+    text
+}
+
+/// The lines below a recipient. Our own words explain themselves, a reply of the far side seldom does.
+fn why(to: &Reported<'_>) -> Vec<String> {
+    let words = one_line(to.words);
+    if words.is_empty() {
+        return Vec::new();
+    }
+    if !to.is_reply {
+        return wrapped(&format!("Reason: {words}."));
+    }
+    let mut lines = meaning(to.status).map(wrapped).unwrap_or_default();
+    lines.push(match to.remote {
+        Some(name) => format!("The server {} said:", one_line(name)),
+        None => "The other server said:".to_owned(),
+    });
+    lines.extend(wrapped(&words).iter().map(|line| format!("> {line}")));
+    lines
+}
+
+/// What a code of the far side means for the sender (RFC 3463).
+fn meaning(StatusCode(class, subject, detail): StatusCode) -> Option<&'static str> {
+    Some(match (class, subject, detail) {
+        (2, ..) => return None,
+        (_, 2, 2) => "The mailbox is full.",
+        (_, 4, 6) => "The message went round in circles between servers.",
+        (5, 1, 1 | 3) => "This address does not exist. Check its spelling.",
+        (5, 1, 2 | 10) => "This domain takes no mail. Check what follows the @.",
+        (5, 1, 6) | (5, 2, 1) => "This address is no longer in use.",
+        (5, 2, 3) | (5, 3, 4) => "The message is too large. Send it with smaller attachments.",
+        (5, 6, _) => "The other server does not take the content of the message.",
+        (5, 7, _) => "The other server refuses the message by its own rules. Your administrator may be able to help.",
+        (5, ..) => "The other server refuses the message.",
+        _ => "The other server has a problem, or asks for patience.",
+    })
+}
+
+/// Text from outside as one short line, without anything that moves the cursor or turns the direction of writing.
+pub(super) fn one_line(text: &str) -> String {
+    let text = &text[..text.floor_char_boundary(NOTICE_WORDS_BYTES_MAX)];
+    let is_gap = |letter: char| {
+        letter.is_control()
+            || letter.is_whitespace()
+            || matches!(letter, '\u{202a}'..='\u{202e}' | '\u{2066}'..='\u{2069}')
+    };
+    let words: Vec<_> = text.split(is_gap).filter(|word| !word.is_empty()).collect();
+    words.join(" ")
+}
+
+/// Breaks a line at blanks.
+pub(super) fn wrapped(text: &str) -> Vec<String> {
+    let mut lines: Vec<String> = Vec::new();
+    for word in text.split(' ') {
+        match lines.last_mut() {
+            Some(line) if line.len() + word.len() < COLUMNS => *line += &format!(" {word}"),
+            _ => lines.push(word.to_owned()),
+        }
+    }
+    lines
+}
