@@ -226,7 +226,7 @@ fn lmtp_message(times: usize) -> anyhow::Result<()> {
             ensure!(machine.receive(input, now) == input.len(), "the machine takes no more");
             while let Some(event) = machine.next_event() {
                 match event {
-                    Event::Mail(_) | Event::Rcpt(_) | Event::DataStart => machine.accept()?,
+                    Event::Mail(_) | Event::Rcpt(..) | Event::DataStart => machine.accept()?,
                     Event::Chunk(chunk) => octets += black_box(chunk).len(),
                     Event::DataEnd(_) => drop(machine.conclude(&taken)?),
                     _ => {}

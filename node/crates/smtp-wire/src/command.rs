@@ -4,6 +4,7 @@
 
 mod auth;
 mod bdat;
+mod dsn;
 mod hello;
 mod mail;
 mod rcpt;
@@ -12,7 +13,7 @@ pub(crate) use auth::AuthCommand;
 pub use hello::{Hello, HelloVerb};
 pub use mail::{BodyType, MailRequest};
 
-use mail_model::ForwardPath;
+use mail_model::{ForwardPath, RecipientDsn};
 
 use crate::replies;
 use crate::reply::Reply;
@@ -22,9 +23,16 @@ use crate::reply::Reply;
 pub(crate) enum Command {
     Hello(Hello),
     Mail(MailRequest),
-    Rcpt { recipient: ForwardPath, needs_utf8: bool },
+    Rcpt {
+        recipient: ForwardPath,
+        dsn: RecipientDsn,
+        needs_utf8: bool,
+    },
     Data,
-    Bdat { bytes: u64, is_last: bool },
+    Bdat {
+        bytes: u64,
+        is_last: bool,
+    },
     Reset,
     Noop,
     Quit,

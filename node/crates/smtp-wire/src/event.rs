@@ -2,7 +2,7 @@
 
 use bytes::Bytes;
 use line_wire::Mechanism;
-use mail_model::{ForwardPath, PlainCredentials};
+use mail_model::{ForwardPath, PlainCredentials, RecipientDsn};
 
 use crate::command::{Hello, MailRequest};
 use crate::intake::{Fault, MessageFacts};
@@ -18,8 +18,8 @@ pub enum Event {
     Hello(Hello),
     /// *Question*: may this sender begin a transaction?
     Mail(MailRequest),
-    /// *Question*: is this recipient taken?
-    Rcpt(ForwardPath),
+    /// *Question*: is this recipient taken? It has parameters only where DSN is offered.
+    Rcpt(ForwardPath, RecipientDsn),
     /// *Question*: can a message be stored now? Its bytes follow.
     DataStart,
     /// The next bytes of the message.

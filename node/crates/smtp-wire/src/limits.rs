@@ -17,6 +17,12 @@ pub const INPUT_BYTES_MAX: usize = 64 << 10;
 /// Longest name that a client gives itself, in octets (RFC 5321 4.5.3.1.2).
 pub const HELLO_BYTES_MAX: usize = 255;
 
+/// Longest value of ENVID, in octets (RFC 3461 4.4).
+pub const ENVELOPE_ID_BYTES_MAX: usize = 100;
+
+/// Longest value of ORCPT, in octets (RFC 3461 4.2).
+pub const ORIGINAL_RECIPIENT_BYTES_MAX: usize = 500;
+
 /// Longest reply line in octets, CR LF included (RFC 5321 4.5.3.1.5); longer texts are continued on the next line.
 pub const REPLY_LINE_BYTES_MAX: usize = 512;
 
@@ -108,7 +114,7 @@ const _: () = assert!(FINAL_REPLY_TIME_MAX.as_secs() < DATA_TIMEOUT.as_secs());
 const _: () = assert!(DATA_TIMEOUT.as_secs() < MESSAGE_TIMEOUT.as_secs());
 
 mail_model::limits_table!("smtp-wire":
-    LINE_END_CRS_MAX,
+    LINE_END_CRS_MAX, ENVELOPE_ID_BYTES_MAX, ORIGINAL_RECIPIENT_BYTES_MAX,
     COMMAND_BYTES_MAX, AUTH_LINE_BYTES_MAX, INPUT_BYTES_MAX, HELLO_BYTES_MAX, REPLY_LINE_BYTES_MAX,
     REPLY_TEXT_BYTES_MAX, RECIPIENTS_MAX, REFUSED_RECIPIENTS_MAX, TRANSACTIONS_MAX, ERRORS_MAX, UNKNOWN_COMMANDS_MAX,
     AUTH_FAILURES_MAX, FRUITLESS_COMMANDS_MAX, RECEIVED_FIELDS_MAX, LINE_BYTES_ADVISED, DISCARDED_BYTES_MAX,

@@ -307,6 +307,32 @@ pub fn relay_refused() -> Reply {
     Reply::new(550, Detail(7, 1), "mail to other sites is not accepted here")
 }
 
+/// The client has logged in, but this cluster sends nothing to other sites.
+#[must_use]
+pub fn no_way_out() -> Reply {
+    Reply::new(
+        550,
+        Detail(7, 1),
+        "this server is not set up to send to other sites, ask your administrator",
+    )
+}
+
+/// The recipient is in no domain that mail is sent to.
+#[must_use]
+pub fn no_such_destination() -> Reply {
+    Reply::new(550, Detail(1, 2), "the address needs a full domain name after its @")
+}
+
+/// The message has been forwarded for one of its recipients before.
+#[must_use]
+pub fn forwarding_loop() -> Reply {
+    Reply::new(
+        554,
+        Detail(4, 6),
+        "the message was forwarded from here before, it is in a loop",
+    )
+}
+
 /// The sender is none of the account's addresses.
 #[must_use]
 pub fn sender_not_owned() -> Reply {

@@ -47,6 +47,7 @@ pub struct Server {
     lines: Lines<Event, Question, Body>,
     hello: Option<Hello>,
     is_authenticated: bool,
+    offers_dsn: bool,
     /// Whether the last MAIL said SMTPUTF8.
     is_utf8: bool,
     transaction: Option<Transaction>,
@@ -187,6 +188,7 @@ impl Server {
             lines: Lines::new(&RULES, now),
             hello: None,
             is_authenticated: false,
+            offers_dsn: false,
             is_utf8: false,
             transaction: None,
             tally: Tally::default(),
@@ -195,6 +197,11 @@ impl Server {
         };
         server.say(&replies::greeting(&server.config.host, service));
         server
+    }
+
+    /// Offers DSN (RFC 3461) from now on. The session then owes the client the notices that it asks for.
+    pub fn offer_dsn(&mut self) {
+        self.offers_dsn = true;
     }
 
     /// Answers the open question with yes.

@@ -91,7 +91,7 @@ impl Session {
         match event {
             Event::Hello(_) => Ok(()),
             Event::Mail(request) => self.mail(request).await,
-            Event::Rcpt(recipient) => self.rcpt(recipient).await,
+            Event::Rcpt(recipient, _) => self.rcpt(recipient).await,
             Event::DataStart => self.data_start(),
             Event::Chunk(bytes) => {
                 self.chunk(&bytes).await;

@@ -1,8 +1,8 @@
-//! MAIL (RFC 5321 4.1.1.2) with SIZE (RFC 1870), BODY (RFC 6152), AUTH (RFC 4954 5) and SMTPUTF8 (RFC 6531).
+//! MAIL (RFC 5321 4.1.1.2) with SIZE (RFC 1870), BODY (RFC 6152), AUTH (RFC 4954 5), SMTPUTF8 (RFC 6531) and DSN (RFC 3461).
 
-use mail_model::ReversePath;
+use mail_model::{MessageDsn, ReversePath};
 
-use super::{BadCommand, Command, after_prefix, number, parameters};
+use super::{BadCommand, Command, after_prefix, dsn, number, parameters};
 use crate::path::{Path, read_path};
 
 /// What a client says its message is made of (RFC 6152 3). Both are kept as they come.
@@ -26,6 +26,8 @@ pub struct MailRequest {
     pub body: BodyType,
     /// SMTPUTF8: addresses and header fields may have UTF-8.
     pub is_utf8: bool,
+    /// `RET` and `ENVID`, where DSN is offered.
+    pub dsn: MessageDsn,
 }
 
 pub(super) fn read(argument: &[u8]) -> Result<Command, BadCommand> {
@@ -42,6 +44,7 @@ pub(super) fn read(argument: &[u8]) -> Result<Command, BadCommand> {
         declared_bytes: None,
         body: BodyType::SevenBit,
         is_utf8: false,
+        dsn: MessageDsn::default(),
     };
     for (key, value) in parameters(rest).ok_or(BadCommand::Sender)? {
         match (key.as_slice(), value) {
@@ -52,6 +55,8 @@ pub(super) fn read(argument: &[u8]) -> Result<Command, BadCommand> {
             // Says on whose word the message was submitted elsewhere. Nothing here trusts it.
             (b"AUTH", Some(value)) if !value.is_empty() => {}
             (b"SMTPUTF8", None) => request.is_utf8 = true,
+            (b"RET", value) => dsn::set(&mut request.dsn.returned, value.and_then(dsn::returned))?,
+            (b"ENVID", value) => dsn::set(&mut request.dsn.envelope_id, value.and_then(dsn::envelope_id))?,
             (b"SIZE" | b"BODY" | b"AUTH" | b"SMTPUTF8", _) => return Err(BadCommand::ParameterValue),
             _ => return Err(BadCommand::UnknownParameter),
         }
@@ -108,7 +113,8 @@ mod tests {
             ("MAIL FROM:<a@b> SIZE=99999999999999999999", BadCommand::ParameterValue),
             ("MAIL FROM:<a@b> BODY=9BIT", BadCommand::ParameterValue),
             ("MAIL FROM:<a@b> BODY=BINARYMIME", BadCommand::BinaryBody),
-            ("MAIL FROM:<a@b> RET=FULL", BadCommand::UnknownParameter),
+            ("MAIL FROM:<a@b> RET=FULL RET=HDRS", BadCommand::ParameterValue),
+            ("MAIL FROM:<a@b> REQUIRETLS", BadCommand::UnknownParameter),
         ] {
             assert_eq!(read(text), Err(expected), "{text}");
         }

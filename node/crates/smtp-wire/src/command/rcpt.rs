@@ -1,8 +1,8 @@
-//! RCPT (RFC 5321 4.1.1.3). No parameter is offered, so none is taken.
+//! RCPT (RFC 5321 4.1.1.3) with DSN (RFC 3461).
 
-use mail_model::ForwardPath;
+use mail_model::{ForwardPath, RecipientDsn};
 
-use super::{BadCommand, Command, after_prefix, parameters};
+use super::{BadCommand, Command, after_prefix, dsn, parameters};
 use crate::path::{Path, read_path};
 
 pub(super) fn read(argument: &[u8]) -> Result<Command, BadCommand> {
@@ -13,14 +13,20 @@ pub(super) fn read(argument: &[u8]) -> Result<Command, BadCommand> {
         Path::Postmaster => ForwardPath::Postmaster,
         Path::Mailbox(mailbox) => ForwardPath::Mailbox(mailbox),
     };
-    let mut parameters = parameters(rest).ok_or(BadCommand::Recipient)?;
-    match parameters.next() {
-        None => Ok(Command::Rcpt {
-            recipient,
-            needs_utf8: !argument.is_ascii(),
-        }),
-        Some(_) => Err(BadCommand::UnknownParameter),
+    let needs_utf8 = !argument[..argument.len() - rest.len()].is_ascii();
+    let mut dsn = RecipientDsn::default();
+    for (key, value) in parameters(rest).ok_or(BadCommand::Recipient)? {
+        match key.as_slice() {
+            b"NOTIFY" => dsn::set(&mut dsn.notify, value.and_then(dsn::notify))?,
+            b"ORCPT" => dsn::set(&mut dsn.original, value.and_then(dsn::original))?,
+            _ => return Err(BadCommand::UnknownParameter),
+        }
     }
+    Ok(Command::Rcpt {
+        recipient,
+        dsn,
+        needs_utf8,
+    })
 }
 
 #[cfg(test)]
@@ -34,6 +40,7 @@ mod tests {
             read("RCPT TO:<postmaster>"),
             Ok(Command::Rcpt {
                 recipient: ForwardPath::Postmaster,
+                dsn: RecipientDsn::default(),
                 needs_utf8: false
             })
         );
@@ -42,7 +49,7 @@ mod tests {
         };
         assert_eq!(recipient.to_string(), "ann@example.org");
         assert_eq!(read("RCPT TO:<>"), Err(BadCommand::Recipient));
-        assert_eq!(read("RCPT TO:<a@b> NOTIFY=NEVER"), Err(BadCommand::UnknownParameter));
+        assert_eq!(read("RCPT TO:<a@b> RRVS=x"), Err(BadCommand::UnknownParameter));
         assert_eq!(read("RCPT <a@b>"), Err(BadCommand::Usage("RCPT TO:<address>")));
     }
 }

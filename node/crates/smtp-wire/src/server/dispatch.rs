@@ -1,6 +1,6 @@
 //! What each command does in the state it meets (RFC 5321 4.1.4).
 
-use mail_model::ForwardPath;
+use mail_model::{ForwardPath, MessageDsn, RecipientDsn};
 
 use super::{Question, Server, Transaction};
 use crate::command::{BadCommand, Command, Hello, HelloVerb, MailRequest};
@@ -18,7 +18,11 @@ impl Server {
         match command {
             Command::Hello(hello) => self.take_hello(hello),
             Command::Mail(request) => self.take_mail(request),
-            Command::Rcpt { recipient, needs_utf8 } => self.take_rcpt(recipient, needs_utf8),
+            Command::Rcpt {
+                recipient,
+                dsn,
+                needs_utf8,
+            } => self.take_rcpt(recipient, dsn, needs_utf8),
             Command::Data => self.take_data(),
             Command::Bdat { bytes, is_last } => self.take_bdat(bytes, is_last),
             Command::Reset => {
@@ -82,6 +86,9 @@ impl Server {
             "CHUNKING".to_owned(),
             "ENHANCEDSTATUSCODES".to_owned(),
         ];
+        if self.offers_dsn {
+            capabilities.push("DSN".to_owned());
+        }
         if self.config.tls == Tls::Offered {
             capabilities.push("STARTTLS".to_owned());
         }
@@ -92,6 +99,9 @@ impl Server {
     }
 
     fn take_mail(&mut self, request: MailRequest) {
+        if !self.offers_dsn && request.dsn != MessageDsn::default() {
+            return self.fail(&replies::unknown_parameter());
+        }
         if self.hello.is_none() {
             return self.fail(&replies::hello_first());
         }
@@ -120,7 +130,10 @@ impl Server {
         self.say(&replies::sender_ok());
     }
 
-    fn take_rcpt(&mut self, recipient: ForwardPath, needs_utf8: bool) {
+    fn take_rcpt(&mut self, recipient: ForwardPath, dsn: RecipientDsn, needs_utf8: bool) {
+        if !self.offers_dsn && dsn != RecipientDsn::default() {
+            return self.fail(&replies::unknown_parameter());
+        }
         let Some(transaction) = &self.transaction else {
             return self.fail(&replies::mail_first());
         };
@@ -133,7 +146,7 @@ impl Server {
         if transaction.recipients >= RECIPIENTS_MAX {
             return self.say(&replies::too_many_recipients());
         }
-        self.lines.ask(Question::Rcpt, Event::Rcpt(recipient));
+        self.lines.ask(Question::Rcpt, Event::Rcpt(recipient, dsn));
     }
 
     pub(super) fn add_recipient(&mut self) {

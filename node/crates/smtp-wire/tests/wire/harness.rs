@@ -99,7 +99,7 @@ impl Session {
         match event {
             Event::Hello(_) => {}
             Event::Mail(request) => self.answer_mail(&request),
-            Event::Rcpt(recipient) => self.answer_rcpt(&recipient),
+            Event::Rcpt(recipient, _) => self.answer_rcpt(&recipient),
             Event::DataStart if self.can_store => self.server.accept().unwrap(),
             Event::DataStart => self.server.refuse(replies::try_later()).unwrap(),
             Event::Chunk(bytes) => {

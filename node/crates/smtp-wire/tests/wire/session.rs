@@ -1,6 +1,6 @@
 //! Commands of plain SMTP, each as a transcript.
 
-use crate::harness::{Session, config, play, wire};
+use crate::harness::{Session, config, go_on, play, wire};
 use smtp_wire::{CloseReason, Event, HelloVerb, Machine, Profile, WrongAnswer, replies};
 
 #[test]
@@ -253,7 +253,7 @@ fn an_answer_that_fits_no_question_changes_nothing() {
     assert!(matches!(server.next_event(), Some(Event::Mail(_))));
     assert_eq!(server.refuse(replies::delivered("x")), Err(WrongAnswer));
     server.accept().unwrap();
-    assert!(matches!(server.next_event(), Some(Event::Rcpt(_))));
+    assert!(matches!(server.next_event(), Some(Event::Rcpt(..))));
     server.accept().unwrap();
     assert_eq!(server.next_event(), Some(Event::DataStart));
     server.accept().unwrap();
@@ -307,4 +307,25 @@ fn addresses_have_utf8_only_in_a_transaction_that_says_so() {
     );
     assert_eq!(session.delivered[0].sender, "<jörg@xn--bcher-kva.example>");
     assert_eq!(session.delivered[0].recipients, ["用户@demo.test"]);
+}
+
+#[test]
+fn notices_can_be_asked_for_where_dsn_is_offered() {
+    let mut session = Session::new(config(Profile::Smtp));
+    session.server.offer_dsn();
+    assert!(session.send(b"EHLO a\r\n").ends_with("250 DSN\r\n"));
+    go_on(
+        &mut session,
+        "C: MAIL FROM:<a@b.example> RET=HDRS ENVID=a+2Bb
+         S: 250 2.1.0 ...
+         C: RCPT TO:<user1@demo.test> NOTIFY=NEVER NOTIFY=SUCCESS
+         S: 501 5.5.4 ...",
+    );
+    let rcpt = b"RCPT TO:<user1@demo.test> notify=success ORCPT=rfc822;User+2B1@demo.test\r\n";
+    session.server.receive(rcpt, session.now);
+    let Some(Event::Rcpt(_, dsn)) = session.server.next_event() else {
+        panic!("a recipient");
+    };
+    assert!(dsn.wanted().success && !dsn.wanted().failure);
+    assert_eq!(dsn.original.as_deref(), Some("rfc822;User+1@demo.test"));
 }

@@ -1,0 +1,119 @@
+//! The parameters by which a client asks for notices (RFC 3461 4).
+//!
+//! Invariant: every text that comes out is printable ASCII.
+
+use mail_model::{Notify, Returned};
+
+use super::BadCommand;
+use crate::limits::{ENVELOPE_ID_BYTES_MAX, ORIGINAL_RECIPIENT_BYTES_MAX};
+
+/// Fills a parameter, which may come once.
+pub(super) fn set<T>(parameter: &mut Option<T>, value: Option<T>) -> Result<(), BadCommand> {
+    if parameter.is_some() || value.is_none() {
+        return Err(BadCommand::ParameterValue);
+    }
+    *parameter = value;
+    Ok(())
+}
+
+/// `RET`.
+pub(super) fn returned(value: &[u8]) -> Option<Returned> {
+    match value.to_ascii_uppercase().as_slice() {
+        b"FULL" => Some(Returned::Full),
+        b"HDRS" => Some(Returned::Header),
+        _ => None,
+    }
+}
+
+/// `ENVID`.
+pub(super) fn envelope_id(value: &[u8]) -> Option<String> {
+    decoded(value).filter(|id| id.is_ascii() && value.len() <= ENVELOPE_ID_BYTES_MAX)
+}
+
+/// `NOTIFY`.
+pub(super) fn notify(value: &[u8]) -> Option<Notify> {
+    let mut notify = Notify::default();
+    if value.eq_ignore_ascii_case(b"NEVER") {
+        return Some(notify);
+    }
+    for word in value.to_ascii_uppercase().split(|byte| *byte == b',') {
+        match word {
+            b"SUCCESS" => notify.success = true,
+            b"FAILURE" => notify.failure = true,
+            b"DELAY" => notify.delay = true,
+            _ => return None,
+        }
+    }
+    Some(notify)
+}
+
+/// `ORCPT`. An address with UTF-8 gets the form that every server takes (RFC 6533 3), whatever type the client gave it.
+pub(super) fn original(value: &[u8]) -> Option<String> {
+    let text = decoded(value).filter(|_| value.len() <= ORIGINAL_RECIPIENT_BYTES_MAX)?;
+    let (kind, address) = text.split_once(';')?;
+    let is_kind = !kind.is_empty() && kind.bytes().all(|byte| byte.is_ascii_alphanumeric() || byte == b'-');
+    if !is_kind || address.is_empty() {
+        return None;
+    }
+    if address.is_ascii() {
+        return Some(text);
+    }
+    let written = |letter: char| match letter.is_ascii_graphic() && !matches!(letter, '+' | '=') {
+        true => letter.to_string(),
+        false => format!("\\x{{{:X}}}", u32::from(letter)),
+    };
+    let text = format!("utf-8;{}", address.chars().map(written).collect::<String>());
+    (text.len() <= ORIGINAL_RECIPIENT_BYTES_MAX).then_some(text)
+}
+
+/// What xtext stands for, if that is a text without control characters.
+fn decoded(xtext: &[u8]) -> Option<String> {
+    let mut bytes = xtext.iter().copied();
+    let mut text = Vec::new();
+    while let Some(byte) = bytes.next() {
+        let mut digit = || char::from(bytes.next()?).to_digit(16);
+        text.push(match byte {
+            b'+' => u8::try_from(digit()? << 4 | digit()?).ok()?,
+            byte => byte,
+        });
+    }
+    let text = String::from_utf8(text).ok()?;
+    (!text.is_empty() && !text.contains(char::is_control)).then_some(text)
+}
+
+#[cfg(test)]
+mod tests {
+    use super::*;
+
+    #[test]
+    fn texts_are_decoded_and_stay_one_line_of_ascii() {
+        for (value, expected) in [
+            ("rfc822;Ann+2Bx@a.org", Some("rfc822;Ann+x@a.org")),
+            ("utf-8;\\x{E4}@a.org", Some("utf-8;\\x{E4}@a.org")),
+            ("utf-8;ä@a.org", Some("utf-8;\\x{E4}@a.org")),
+            ("rfc822;+C3+A4@a.org", Some("utf-8;\\x{E4}@a.org")),
+            ("rfc822;a+0D+0ARSET", None),
+            ("rfc822;a+4", None),
+            ("rfc822;", None),
+            ("ann@a.org", None),
+            ("a+20b;c", None),
+        ] {
+            assert_eq!(original(value.as_bytes()).as_deref(), expected, "{value}");
+        }
+        assert_eq!(original(format!("rfc822;{}", "x".repeat(500)).as_bytes()), None);
+        assert_eq!(envelope_id(b"a+20b").as_deref(), Some("a b"));
+        for bad in ["", "a+0A", "+C3+A4", &"x".repeat(101)] {
+            assert_eq!(envelope_id(bad.as_bytes()), None, "{bad}");
+        }
+    }
+
+    #[test]
+    fn never_stands_alone() {
+        assert_eq!(notify(b"never"), Some(Notify::default()));
+        let both = notify(b"Success,DELAY").unwrap();
+        assert!(both.success && both.delay && !both.failure);
+        for bad in ["", "NEVER,SUCCESS", "SUCCESS,", "ALWAYS"] {
+            assert_eq!(notify(bad.as_bytes()), None, "{bad}");
+        }
+    }
+}
