@@ -23,7 +23,7 @@ pub(super) async fn resolve(directory: &Directory, given: &ForwardPath) -> Resul
         },
     };
     let accounts = resolved.map_err(|error| refusal(&error))?;
-    Ok(accounts.into_iter().map(Destination::Account).collect())
+    Ok(accounts.accounts.into_iter().map(Destination::Account).collect())
 }
 
 fn refusal(error: &Unresolved) -> Refusal {

@@ -194,7 +194,7 @@ impl KeyKeeper {
         let opened = opened.map(|(old, content)| (plan::fit(old, to), content, old.made_ms));
         let next = match name {
             SecretName::TicketKeys => tickets::next_secret(opened, now_ms())?,
-            SecretName::CertificateKeys => wrappers::next_secret(opened, now_ms())?,
+            SecretName::CertificateKeys | SecretName::SrsKeys => wrappers::next_secret(opened, now_ms())?,
         };
         let Some((content, made_ms)) = next else {
             return Ok(());

@@ -51,6 +51,8 @@ impl Seal {
         let authority = match name {
             // The key of the CA lasts for twenty years, and would open every recorded session of TLS 1.2.
             SecretName::TicketKeys => None,
+            // Without them only bounces of the last days are lost.
+            SecretName::SrsKeys => None,
             SecretName::CertificateKeys => Some(authority),
         };
         Self { info, authority }

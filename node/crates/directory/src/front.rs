@@ -16,9 +16,9 @@ use super::command::{AddAccount, AddAnnouncement, Announce, ChangeReply, Directo
 use super::limits::{CHANGE_WITHIN, LOCAL_READ_WITHIN, PAGE_ROWS_MAX, READ_INDEX_WITHIN};
 use super::query::{
     AccountSummary, AliasSummary, CertifiedNames, DomainSummary, JournalEntry, Keyring, LoginRecord, LoginReply, Page,
-    Recipient, RemovedSummary, Reply, Request, Resolution, Topology,
+    RemovedSummary, Reply, Request, Resolution, Route, Topology,
 };
-use super::record::{self, Account, Announcement, DkimDomain, DkimKeys, Orders, Policy, SecretName, Sending};
+use super::record::{self, Account, Announcement, DkimDomain, DkimKeys, Orders, Outward, Policy, SecretName, Sending};
 use super::rejection::Rejection;
 
 /// The directory cannot be read as the question needs it. Always temporary.
@@ -188,27 +188,28 @@ impl Directory {
         self.change(GroupAtLevel { group, level }).await.map(drop)
     }
 
-    /// Who gets mail for `address`; never empty.
+    /// Who gets mail for `address`; one at least. Only a fresh read says that somebody is elsewhere.
     ///
     /// # Errors
     /// When it is nobody, permanently or for now.
-    pub async fn resolve(&self, address: &Address) -> Result<Vec<Recipient>, Unresolved> {
-        self.recipients(&Request::Resolve(address.clone())).await
+    pub async fn resolve(&self, address: &Address) -> Result<Route, Unresolved> {
+        self.route(&Request::Resolve(address.clone())).await
     }
 
-    /// Who gets mail for `postmaster` without a domain (RFC 5321 4.5.1); never empty.
+    /// The same for `postmaster` without a domain (RFC 5321 4.5.1).
     ///
     /// # Errors
     /// When it is nobody for now.
-    pub async fn resolve_postmaster(&self) -> Result<Vec<Recipient>, Unresolved> {
-        self.recipients(&Request::ResolvePostmaster).await
+    pub async fn resolve_postmaster(&self) -> Result<Route, Unresolved> {
+        self.route(&Request::ResolvePostmaster).await
     }
 
-    async fn recipients(&self, request: &Request) -> Result<Vec<Recipient>, Unresolved> {
+    async fn route(&self, request: &Request) -> Result<Route, Unresolved> {
         let is_yes = |reply: &Reply| matches!(reply, Reply::Resolution(Resolution::Found(_)));
         match self.settle(request, is_yes).await? {
             Reply::Resolution(resolution) => match resolution {
-                Resolution::Found(recipients) => Ok(recipients),
+                Resolution::Found(accounts) => Ok(accounts.into()),
+                Resolution::Leaves(route) => Ok(route),
                 Resolution::NoSuchUser => Err(Unresolved::NoSuchUser),
                 Resolution::NoSuchDomain => Err(Unresolved::NoSuchDomain),
                 Resolution::Disabled => Err(Unresolved::Disabled),
@@ -281,6 +282,32 @@ impl Directory {
         let limit = page_rows();
         match self.ask(&Request::Senders { after, limit }, read).await? {
             Reply::Senders(page) => Ok(page),
+            other => Err(unexpected(&other)),
+        }
+    }
+
+    /// The forwarding and the allowance of an account. Needs [`Level::MAIL_OUT`].
+    ///
+    /// # Errors
+    /// When the directory cannot answer.
+    pub async fn outward(&self, account: AccountId, read: Read) -> Result<Outward, Unavailable> {
+        match self.ask(&Request::Outward(account), read).await? {
+            Reply::Outward(outward) => Ok(outward),
+            other => Err(unexpected(&other)),
+        }
+    }
+
+    /// A page of the accounts that have one of these, by id, after `after`. Needs [`Level::MAIL_OUT`].
+    ///
+    /// # Errors
+    /// When the directory cannot answer.
+    pub async fn outwards(
+        &self,
+        after: Option<AccountId>,
+        read: Read,
+    ) -> Result<Page<(AccountId, Outward)>, Unavailable> {
+        match self.ask(&Request::Outwards(after), read).await? {
+            Reply::Outwards(page) => Ok(page),
             other => Err(unexpected(&other)),
         }
     }
@@ -581,11 +608,11 @@ mod tests {
         let (client, directory, ann) = with_ann();
         client.set(GroupId::SYSTEM, Fault::NoLeader);
         let found = directory.resolve(&address("ann@a.org")).await.unwrap();
-        assert_eq!(found[0].account, ann);
+        assert_eq!(found.accounts[0].account, ann);
         assert!(directory.may_send_as(ann, &address("ann@a.org")).await.unwrap());
         let record = directory.login_record("ann", Read::Local).await.unwrap().unwrap();
         assert_eq!(record.account, ann);
-        assert_eq!(directory.resolve_postmaster().await.unwrap()[0].account, ann);
+        assert_eq!(directory.resolve_postmaster().await.unwrap().accounts[0].account, ann);
     }
 
     #[tokio::test]
@@ -620,7 +647,7 @@ mod tests {
         };
         assert_eq!(directory.change(command).await, Ok(ChangeReply::Done));
         let found = directory.resolve(&address("info@a.org")).await.unwrap();
-        assert_eq!(found[0].account, ann);
+        assert_eq!(found.accounts[0].account, ann);
         client.set(GroupId::SYSTEM, Fault::NoLeader);
         assert!(
             !directory
@@ -665,7 +692,7 @@ mod tests {
         let account = new.account;
         directory.change(ActivateAccount { account }).await.unwrap();
         assert_eq!(
-            directory.resolve(&address("bob@a.org")).await.unwrap()[0].group,
+            directory.resolve(&address("bob@a.org")).await.unwrap().accounts[0].group,
             new.group
         );
         assert_eq!(

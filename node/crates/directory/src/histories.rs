@@ -277,6 +277,7 @@ fn check_naming(view: &StateView, aliases: &BTreeMap<Address, Alias>) {
             Target::Address(address) => {
                 rows::owner(view, address).expect("reads").is_some() || aliases.contains_key(address)
             }
+            Target::Elsewhere(_) => true,
         };
         assert!(exists, "{namer} names {target}, which does not exist");
         expected.insert(key::named(&target, kind, &namer));

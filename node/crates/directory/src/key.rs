@@ -54,6 +54,8 @@ pub(super) const DKIM_KEYS: &[u8] = &[0x48];
 pub(super) const DKIM_DOMAINS: &[u8] = &[0x49];
 /// Who holds the floating addresses.
 pub(super) const TURN: &[u8] = &[0x40];
+/// Forwarding and allowance of an account.
+pub(super) const OUTWARD: &[u8] = &[0x44];
 
 /// What the service page tells users.
 pub(super) const ANNOUNCEMENTS: &[u8] = &[0x38];
@@ -61,6 +63,7 @@ pub(super) const ANNOUNCEMENTS: &[u8] = &[0x38];
 const SEPARATOR: &[u8] = &[0];
 const NAMED_ADDRESS: &[u8] = &[1];
 const NAMED_ACCOUNT: &[u8] = &[2];
+const NAMED_ELSEWHERE: &[u8] = &[3];
 
 pub(super) fn node(id: NodeId) -> Vec<u8> {
     [NODES, &id.0].concat()
@@ -126,6 +129,10 @@ pub(super) fn sending(id: AccountId) -> Vec<u8> {
     [SENDING, &id.0.to_be_bytes()].concat()
 }
 
+pub(super) fn outward(id: AccountId) -> Vec<u8> {
+    [OUTWARD, &id.0.to_be_bytes()].concat()
+}
+
 fn of_address(table: &[u8], address: &Address) -> Vec<u8> {
     let domain = address.domain().as_str().as_bytes();
     [table, domain, SEPARATOR, address.local().as_bytes()].concat()
@@ -149,6 +156,7 @@ pub(super) fn naming(target: &Target) -> Vec<u8> {
     match target {
         Target::Address(address) => [&of_address(&[NAMED, NAMED_ADDRESS].concat(), address), SEPARATOR].concat(),
         Target::Account(id) => [NAMED, NAMED_ACCOUNT, &id.0.to_be_bytes()].concat(),
+        Target::Elsewhere(address) => [&of_address(&[NAMED, NAMED_ELSEWHERE].concat(), address), SEPARATOR].concat(),
     }
 }
 

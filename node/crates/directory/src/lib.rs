@@ -6,7 +6,7 @@
 //!
 //! Invariants
 //! - Account, group and replica ids come from counters that only grow: no id is given twice, also not after a removal.
-//! - What is named exists: an alias, a catch-all or the postmaster rule never points at nothing.
+//! - What is named exists: an alias, a forwarding, a catch-all or the postmaster rule never points at nothing.
 //! - An address leads to one account or is one alias; the row of an address and the record of its account say the same.
 //! - One command is one transaction, and one query reads one view: a reader sees the old directory or the new one.
 //! - A local read may say yes; no permanent no is said without ReadIndex.
@@ -46,6 +46,7 @@ pub use command::{AdvanceDkim, DkimStep, RotateDkim};
 pub use command::{AdvanceOrder, HoldChallenges, OrderStep, RenewCertificates};
 pub use command::{ChangeSeats, SetNodeKey, SetSeats, SetSecret};
 pub use command::{PassTurn, SetPublic};
+pub use command::{SetAllowance, SetForwarding};
 pub use front::{ChangeError, Directory, NewAccount, Read, Unavailable, Unresolved};
 pub use machine::DirectoryMachine;
 pub use query::CertifiedNames;
@@ -53,11 +54,13 @@ pub use query::{
     AccountSummary, AliasSummary, DomainSummary, GroupInfo, JournalEntry, Keyring, LoginRecord, NodeInfo, Page,
     Recipient, RemovedSummary, ReplicaInfo, ShelfInfo, Topology,
 };
+pub use query::{Forward, Route};
 pub use record::{
     Account, AccountState, Announcement, Cluster, Credential, DomainKind, Event, ForeignFrom, Group, Node, Policy,
     RemovedAccount, Replica, SendAs, Sending, Shelf, Subject, Target,
 };
 pub use record::{AcmeAccount, Certificate, Challenge, NameRecord, Order, OrderFailure, Orders};
+pub use record::{Allowance, Outward};
 pub use record::{DkimDomain, DkimKey, DkimKeys, DkimPair};
 pub use record::{Envelope, NodeAddress, NodeKey, RemovedNode, RemovedShelf, SealedSecret, SecretName, ShelfTraits};
 pub use record::{Public, Turn};

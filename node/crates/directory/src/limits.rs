@@ -20,13 +20,16 @@ pub const CREDENTIAL_BYTES_MAX: usize = 512;
 /// Targets of one alias. Whoever needs more wants a list, with its bounces and its archive.
 pub const ALIAS_TARGETS_MAX: usize = 1_000;
 
+/// Targets to which the mail of one account is forwarded. Whoever needs more forwards to an alias.
+pub const FORWARDING_TARGETS_MAX: usize = 20;
+
 /// Aliases that stand behind each other on the way from an address to an account.
 pub const EXPANSION_DEPTH_MAX: usize = 16;
 
 /// Rows that the expansion of one address may read, over all its branches.
 pub const EXPANSION_ROWS_MAX: usize = 4_000;
 
-/// Accounts that one address may reach. Over it, mail is deferred and an administrator has to act.
+/// Accounts and addresses elsewhere that one address may reach. Over it, mail is deferred and an administrator has to act.
 pub const EXPANSION_RECIPIENTS_MAX: usize = 1_000;
 
 /// Addresses that the answer to "as whom may it send" lists.
@@ -161,7 +164,7 @@ const _: () = assert!(LOCAL_READ_WITHIN.as_millis() < READ_INDEX_WITHIN.as_milli
 const _: () = assert!(READ_INDEX_WITHIN.as_millis() < CHANGE_WITHIN.as_millis());
 
 mail_model::limits_table!("mailstore: directory":
-    ACCOUNT_ADDRESSES_MAX, CREDENTIALS_MAX, SCHEME_BYTES_MAX, CREDENTIAL_BYTES_MAX, ALIAS_TARGETS_MAX,
+    ACCOUNT_ADDRESSES_MAX, CREDENTIALS_MAX, SCHEME_BYTES_MAX, CREDENTIAL_BYTES_MAX, ALIAS_TARGETS_MAX, FORWARDING_TARGETS_MAX,
     EXPANSION_DEPTH_MAX, EXPANSION_ROWS_MAX, EXPANSION_RECIPIENTS_MAX, IDENTITIES_MAX, NAME_BYTES_MAX,
     ANNOUNCEMENT_BYTES_MAX, ANNOUNCEMENTS_KEPT, MACHINE_TEXT_BYTES_MAX, NODES_EVER_MAX, SHELVES_EVER_MAX, PUBLIC_ENTRIES_MAX,
     SEALED_KEY_BYTES_MAX, PROGRAM_BYTES_MAX, FOUND_ROWS_MAX, FOUND_REPLICAS_MAX, REPLICAS_MAX, NUMBERS_SKIPPED,

@@ -1,11 +1,11 @@
-//! Who names what: for each alias, catch-all and postmaster rule a row at every target, so that the way back is one scan.
+//! Who names what: for each alias, forwarding, catch-all and postmaster rule a row at every target, so that the way back is one scan.
 //!
 //! Invariant: whatever is named exists. Removing it is refused until nobody names it, and every change of a namer goes
 //! through [`rename`].
 
 use std::ops::ControlFlow;
 
-use mail_model::{Address, Domain};
+use mail_model::{AccountId, Address, Domain};
 use replication::{KeyRange, ShelfError, StateTxn};
 
 use super::key;
@@ -22,11 +22,13 @@ pub(super) enum Namer<'a> {
     Alias(&'a Address),
     CatchAll(&'a Domain),
     Postmaster,
+    Forwarding(AccountId),
 }
 
 const ALIAS: u8 = 1;
 const CATCH_ALL: u8 = 2;
 const POSTMASTER: u8 = 3;
+const FORWARDING: u8 = 4;
 
 impl Namer<'_> {
     fn row(&self, target: &Target) -> Vec<u8> {
@@ -34,6 +36,7 @@ impl Namer<'_> {
             Self::Alias(address) => key::named(target, ALIAS, &address.to_string()),
             Self::CatchAll(domain) => key::named(target, CATCH_ALL, domain.as_str()),
             Self::Postmaster => key::named(target, POSTMASTER, ""),
+            Self::Forwarding(account) => key::named(target, FORWARDING, &account.to_string()),
         }
     }
 }
@@ -66,6 +69,15 @@ pub(super) fn settle(rows: &dyn Rows, target: &Target) -> Result<Target, Refused
             }
             Ok(Target::Address(address))
         }
+        Target::Elsewhere(_) => Err(missing().into()),
+    }
+}
+
+/// The same for an alias or a forwarding, which may also name an address in a domain that is none of ours.
+pub(super) fn settle_member(rows: &dyn Rows, target: &Target) -> Result<Target, Refused> {
+    match target {
+        Target::Elsewhere(address) if rows::domain(rows, address.domain())?.is_none() => Ok(target.clone()),
+        _ => settle(rows, target),
     }
 }
 
@@ -78,6 +90,7 @@ pub(super) fn ensure_unnamed(rows: &dyn Rows, target: &Target) -> Result<(), Ref
     let by = match row[prefix.len()..].split_first() {
         Some((&CATCH_ALL, domain)) => format!("the catch-all of {}", String::from_utf8_lossy(domain)),
         Some((&POSTMASTER, _)) => "the postmaster policy".to_owned(),
+        Some((&FORWARDING, id)) => format!("the forwarding of account {}", String::from_utf8_lossy(id)),
         Some((_, address)) => format!("the alias {}", String::from_utf8_lossy(address)),
         None => return Err(super::record::damaged(&row, "nobody named").into()),
     };

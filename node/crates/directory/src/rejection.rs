@@ -207,6 +207,14 @@ pub enum Rejection {
         #[n(1)]
         target: Target,
     },
+    /// The mail of an account would go round in circles.
+    #[n(100)]
+    #[error("{target} leads back to the account")]
+    ForwardedBack {
+        /// The target.
+        #[n(0)]
+        target: Target,
+    },
     /// A limit of the directory.
     #[n(22)]
     #[error("{what}: at most {limit}")]

@@ -11,7 +11,7 @@ use replication::{KeyRange, RowVisitor, ShelfError, StateTxn, StateView};
 use super::key;
 use super::record::{
     self, Account, AddressOwner, Alias, Announcements, AuthorityKey, Cluster, DomainKind, DomainRecord, Event, Group,
-    Node, Policy, RemovedAccount, Replica, Sending, Shelf, Target,
+    Node, Outward, Policy, RemovedAccount, Replica, Sending, Shelf, Target,
 };
 
 /// Rows that can be read: so that a command and a query answer the same question by the same code.
@@ -164,6 +164,10 @@ pub(super) fn account(rows: &dyn Rows, id: AccountId) -> Result<Option<Account>,
 
 pub(super) fn sending(rows: &dyn Rows, id: AccountId) -> Result<Sending, ShelfError> {
     Ok(read(rows, &key::sending(id))?.unwrap_or_default())
+}
+
+pub(super) fn outward(rows: &dyn Rows, id: AccountId) -> Result<Outward, ShelfError> {
+    Ok(read(rows, &key::outward(id))?.unwrap_or_default())
 }
 
 pub(super) fn removed(rows: &dyn Rows, id: AccountId) -> Result<Option<RemovedAccount>, ShelfError> {

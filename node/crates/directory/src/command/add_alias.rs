@@ -2,9 +2,9 @@
 
 use mail_model::Address;
 use minicbor::{Decode, Encode};
-use replication::StateTxn;
+use replication::{AppliedAt, StateTxn};
 
-use super::{ChangeReply, ensure_free, ensure_own_domain, founded};
+use super::{ChangeReply, ensure_free, ensure_mail_out, ensure_own_domain, founded};
 use crate::key;
 use crate::limits::ALIAS_TARGETS_MAX;
 use crate::naming::{self, Namer};
@@ -19,13 +19,20 @@ pub struct AddAlias {
     /// The address that stands for others.
     #[n(0)]
     pub address: Address,
-    /// Addresses and accounts of this cluster; one at least.
+    /// Addresses and accounts of this cluster, and addresses elsewhere; one at least.
     #[n(1)]
     pub targets: Vec<Target>,
 }
 
 impl AddAlias {
-    pub(super) fn apply(&self, txn: &mut StateTxn<'_>) -> Result<ChangeReply, Refused> {
+    pub(super) fn leads_elsewhere(&self) -> bool {
+        self.targets.iter().any(|target| matches!(target, Target::Elsewhere(_)))
+    }
+
+    pub(super) fn apply(&self, txn: &mut StateTxn<'_>, at: &AppliedAt) -> Result<ChangeReply, Refused> {
+        if self.leads_elsewhere() {
+            ensure_mail_out(at)?;
+        }
         founded(txn)?;
         ensure_own_domain(txn, self.address.domain())?;
         if self.targets.is_empty() {
@@ -62,8 +69,8 @@ impl AddAlias {
                 return Err(Rejection::Loop { address, target: what }.into());
             }
         }
-        let target = naming::settle(txn, target)?;
-        match query::reach(txn, &target, &self.address)? {
+        let target = naming::settle_member(txn, target)?;
+        match query::reach(txn, &target, &Target::Address(self.address.clone()))? {
             Reach::Apart => Ok(target),
             Reach::LeadsThere => Err(Rejection::Loop { address, target: what }.into()),
             Reach::TooFar { what, limit } => Err(Rejection::too_many(what, limit).into()),

@@ -27,6 +27,7 @@ mod machines;
 mod note_events;
 mod note_foreign_from;
 mod orders;
+mod outward;
 mod raise_level;
 mod remove_account;
 mod remove_address;
@@ -73,6 +74,7 @@ pub use machines::{
 pub use note_events::NoteEvents;
 pub use note_foreign_from::NoteForeignFrom;
 pub use orders::{AdvanceOrder, HoldChallenges, OrderStep, RenewCertificates};
+pub use outward::{SetAllowance, SetForwarding};
 pub use raise_level::RaiseLevel;
 pub use remove_account::RemoveAccount;
 pub use remove_address::RemoveAddress;
@@ -191,6 +193,10 @@ pub enum DirectoryCommand {
     SetPublic(#[n(0)] SetPublic),
     #[n(57)]
     PassTurn(#[n(0)] PassTurn),
+    #[n(60)]
+    SetForwarding(#[n(0)] SetForwarding),
+    #[n(61)]
+    SetAllowance(#[n(0)] SetAllowance),
     #[n(33)]
     AddNode(#[n(0)] AddNode),
     #[n(34)]
@@ -267,6 +273,9 @@ impl DirectoryCommand {
             Self::AdvanceOrder(_) | Self::HoldChallenges(_) | Self::RenewCertificates(_) => Level::ONE_NAME,
             Self::AdvanceDkim(_) | Self::RotateDkim(_) => Level::MAIL_OUT,
             Self::SetSecret(command) if command.name == SecretName::CertificateKeys => Level::ONE_NAME,
+            Self::SetSecret(command) if command.name == SecretName::SrsKeys => Level::MAIL_OUT,
+            Self::AddAlias(command) if command.leads_elsewhere() => Level::MAIL_OUT,
+            Self::SetForwarding(_) | Self::SetAllowance(_) => Level::MAIL_OUT,
             Self::SetNodeKey(_) | Self::SetSecret(_) => Level::NODE_KEYS,
             Self::DrainShelf(command) if command.accept_risk => Level::RISKY_DRAINS,
             Self::SetPublic(_) | Self::PassTurn(_) => Level::ONE_NAME,
@@ -293,7 +302,9 @@ impl DirectoryCommand {
             Self::SetQuota(command) => command.apply(txn),
             Self::AddAddress(command) => command.apply(txn),
             Self::RemoveAddress(command) => command.apply(txn),
-            Self::AddAlias(command) => command.apply(txn),
+            Self::AddAlias(command) => command.apply(txn, at),
+            Self::SetForwarding(command) => command.apply(txn, at),
+            Self::SetAllowance(command) => command.apply(txn, at),
             Self::RemoveAlias(command) => command.apply(txn),
             Self::SetCatchAll(command) => command.apply(txn),
             Self::SetPolicy(command) => command.apply(txn, at),
@@ -362,6 +373,8 @@ into_command!(
     RemoveAddress,
     AddAlias,
     RemoveAlias,
+    SetForwarding,
+    SetAllowance,
     SetCatchAll,
     SetPolicy,
     RetireReplicas,

@@ -5,7 +5,7 @@ use mail_model::AccountId;
 use minicbor::{Decode, Encode};
 use replication::{AppliedAt, StateTxn};
 
-use super::{ChangeReply, existing};
+use super::{ChangeReply, existing, outward};
 use crate::access;
 use crate::key;
 use crate::naming;
@@ -39,6 +39,7 @@ impl RemoveAccount {
         if txn.get(&key::sending(self.account))?.is_some() {
             txn.delete(key::sending(self.account));
         }
+        outward::forget(txn, self.account)?;
         let tombstone = RemovedAccount {
             group: record.group,
             address: record.primary().cloned(),

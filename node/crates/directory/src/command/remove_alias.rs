@@ -17,7 +17,7 @@ pub struct RemoveAlias {
     /// Which alias.
     #[n(0)]
     pub address: Address,
-    /// What it shall not name any more; empty for the whole alias.
+    /// What it shall not name any more; empty for the whole alias. An address elsewhere is given as [`Target::Address`].
     #[n(1)]
     pub targets: Vec<Target>,
 }
@@ -32,7 +32,11 @@ impl RemoveAlias {
         let mut targets = before.clone();
         for target in &self.targets {
             let stored = as_stored(txn, target)?;
-            let same = targets.iter().position(|own| *own == stored);
+            let same = targets.iter().position(|own| match (own, target) {
+                // Its domain may have become one of ours.
+                (Target::Elsewhere(far), Target::Address(named)) => far == named,
+                _ => *own == stored,
+            });
             let Some(at) = same.map_or_else(|| of_same_account(txn, &targets, &stored), |at| Ok(Some(at)))? else {
                 let target = target.clone();
                 return Err(Rejection::NotItsTarget { address, target }.into());
@@ -79,6 +83,7 @@ fn account_of(rows: &dyn Rows, target: &Target) -> Result<Option<AccountId>, Ref
     match target {
         Target::Account(id) => Ok(Some(*id)),
         Target::Address(address) => Ok(rows::owner(rows, address)?),
+        Target::Elsewhere(_) => Ok(None),
     }
 }
 

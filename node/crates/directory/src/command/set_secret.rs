@@ -7,7 +7,7 @@
 use minicbor::{Decode, Encode};
 use replication::{AppliedAt, StateTxn};
 
-use super::{ChangeReply, ensure_node_keys, ensure_one_name};
+use super::{ChangeReply, ensure_mail_out, ensure_node_keys, ensure_one_name};
 use crate::limits::ENVELOPE_BYTES_MAX;
 use crate::record::{SealedSecret, SecretName};
 use crate::rejection::{Refused, Rejection};
@@ -27,8 +27,10 @@ pub struct SetSecret {
 impl SetSecret {
     pub(super) fn apply(&self, txn: &mut StateTxn<'_>, at: &AppliedAt) -> Result<ChangeReply, Refused> {
         ensure_node_keys(at)?;
-        if self.name == SecretName::CertificateKeys {
-            ensure_one_name(at)?;
+        match self.name {
+            SecretName::TicketKeys => {}
+            SecretName::CertificateKeys => ensure_one_name(at)?,
+            SecretName::SrsKeys => ensure_mail_out(at)?,
         }
         let (row, new) = (key::secret(self.name), &self.secret);
         let old: Option<SealedSecret> = rows::read(txn, &row)?;

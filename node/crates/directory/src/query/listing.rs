@@ -6,7 +6,9 @@ use replication::{KeyRange, ShelfError};
 
 use crate::key;
 use crate::limits::{PAGE_BYTES_MAX, PAGE_ROWS_MAX};
-use crate::record::{self, Account, AccountState, Alias, DomainKind, DomainRecord, RemovedAccount, Sending, Target};
+use crate::record::{
+    self, Account, AccountState, Alias, DomainKind, DomainRecord, Outward, RemovedAccount, Sending, Target,
+};
 use crate::rows::{self, Rows};
 
 /// Some rows of a listing.
@@ -149,6 +151,12 @@ pub(super) fn senders(
 ) -> Result<Page<(AccountId, Sending)>, ShelfError> {
     page(rows, key::SENDING, after.map(key::sending), limit, |row, sending| {
         Some((AccountId(key::last_u64(row)?), sending))
+    })
+}
+
+pub(super) fn outwards(rows: &dyn Rows, after: Option<AccountId>) -> Result<Page<(AccountId, Outward)>, ShelfError> {
+    page(rows, key::OUTWARD, after.map(key::outward), u32::MAX, |row, outward| {
+        Some((AccountId(key::last_u64(row)?), outward))
     })
 }
 

@@ -20,12 +20,12 @@ pub use keys::Keyring;
 pub use listing::{AccountSummary, AliasSummary, DomainSummary, Page, RemovedSummary};
 pub use login::LoginRecord;
 pub(super) use login::LoginReply;
-pub use resolve::Recipient;
+pub use resolve::{Forward, Recipient, Route};
 pub(super) use resolve::{Reach, Resolution, reach};
 pub(crate) use topology::topology;
 pub use topology::{GroupInfo, NodeInfo, ReplicaInfo, ShelfInfo, Topology};
 
-use super::record::{self, Account, Announcement, DkimDomain, DkimKeys, Orders, Policy, SecretName, Sending};
+use super::record::{self, Account, Announcement, DkimDomain, DkimKeys, Orders, Outward, Policy, SecretName, Sending};
 use super::rows;
 
 /// A question, as it travels to the replica that answers it.
@@ -110,6 +110,12 @@ pub(super) enum Request {
         #[n(1)]
         limit: u32,
     },
+    /// From level 7 on.
+    #[n(44)]
+    Outward(#[n(0)] AccountId),
+    /// The accounts after this one that have such a row. From level 7 on.
+    #[n(45)]
+    Outwards(#[n(0)] Option<AccountId>),
     /// From level 6 on.
     #[n(40)]
     Announcements,
@@ -163,6 +169,10 @@ pub(super) enum Reply {
     AuthorityKey(#[n(0)] Option<String>),
     #[n(23)]
     Events(#[n(0)] Page<JournalEntry>),
+    #[n(44)]
+    Outward(#[n(0)] Outward),
+    #[n(45)]
+    Outwards(#[n(0)] Page<(AccountId, Outward)>),
     #[n(40)]
     Announcements(#[n(0)] Vec<Announcement>),
     #[n(24)]
@@ -205,6 +215,8 @@ fn reply(view: &StateView, request: &Request) -> Result<Reply, ShelfError> {
         Request::Removed { after, limit } => Reply::Removed(listing::removed(view, *after, *limit)?),
         Request::Sending(id) => Reply::Sending(rows::sending(view, *id)?),
         Request::Senders { after, limit } => Reply::Senders(listing::senders(view, *after, *limit)?),
+        Request::Outward(id) => Reply::Outward(rows::outward(view, *id)?),
+        Request::Outwards(after) => Reply::Outwards(listing::outwards(view, *after)?),
         Request::Keyring(name) => Reply::Keyring(keys::keyring(view, *name)?),
         Request::DkimKeys => Reply::DkimKeys(dkim::keys(view)?),
         Request::DkimDomains(after) => Reply::DkimDomains(dkim::domains(view, after.as_ref())?),

@@ -1,7 +1,7 @@
-//! From an address to the accounts that get its mail.
+//! From an address to the accounts that get its mail, and to the addresses elsewhere.
 //!
 //! The order: the address itself, the address without its `+detail`, the postmaster rule, the catch-all. What is found
-//! first is expanded through aliases.
+//! first is expanded through aliases and forwardings.
 //!
 //! Invariants
 //! - Expansion ends: every target is visited once, and depth, rows and recipients have bounds.
@@ -44,6 +44,35 @@ pub struct Recipient {
     pub quota_bytes: Option<u64>,
 }
 
+/// An address at another site that gets the mail.
+#[derive(Clone, Debug, PartialEq, Eq, Encode, Decode)]
+pub struct Forward {
+    /// That address.
+    #[n(0)]
+    pub to: Address,
+    /// The address here that leads there, as in [`Recipient::address`].
+    #[n(1)]
+    pub by: Address,
+}
+
+/// Everybody who gets the mail for one address, each once.
+#[derive(Clone, Debug, Default, PartialEq, Eq, Encode, Decode)]
+pub struct Route {
+    /// Those here.
+    #[n(0)]
+    pub accounts: Vec<Recipient>,
+    /// Those at other sites.
+    #[n(1)]
+    pub elsewhere: Vec<Forward>,
+}
+
+impl From<Vec<Recipient>> for Route {
+    fn from(accounts: Vec<Recipient>) -> Self {
+        let elsewhere = Vec::new();
+        Self { accounts, elsewhere }
+    }
+}
+
 /// What became of an address.
 #[derive(Clone, Debug, PartialEq, Eq, Encode, Decode)]
 pub(crate) enum Resolution {
@@ -68,6 +97,9 @@ pub(crate) enum Resolution {
     /// It leads to the postmaster, and no account is active yet.
     #[n(6)]
     NoPostmaster,
+    /// Some who get the mail are elsewhere. From [`mail_model::Level::MAIL_OUT`] on.
+    #[n(7)]
+    Leaves(#[n(0)] Route),
 }
 
 /// Where an address leads at its first step.
@@ -151,7 +183,10 @@ fn postmaster_as(rows: &dyn Rows, address: Option<&Address>, detail: Option<Stri
                 detail,
             },
         )?;
-        if matches!(resolution, Resolution::Found(_) | Resolution::TooMany) {
+        if matches!(
+            resolution,
+            Resolution::Found(_) | Resolution::Leaves(_) | Resolution::TooMany
+        ) {
             return Ok(resolution);
         }
     }
@@ -160,7 +195,7 @@ fn postmaster_as(rows: &dyn Rows, address: Option<&Address>, detail: Option<Stri
 
 fn address_of(rows: &dyn Rows, target: &Target) -> Result<Option<Address>, ShelfError> {
     match target {
-        Target::Address(address) => Ok(Some(address.clone())),
+        Target::Address(address) | Target::Elsewhere(address) => Ok(Some(address.clone())),
         Target::Account(id) => Ok(rows::account(rows, *id)?.and_then(|account| account.primary().cloned())),
     }
 }
@@ -199,7 +234,9 @@ fn expand(rows: &dyn Rows, from: Match) -> Result<Resolution, ShelfError> {
         let Some(account) = rows::account(rows, id)? else {
             continue;
         };
+        let gets_mail = account.state != AccountState::Active || walk.forward(rows, id)?;
         match account.state {
+            _ if !gets_mail => {}
             AccountState::Active if recipients.len() == EXPANSION_RECIPIENTS_MAX => return Ok(Resolution::TooMany),
             AccountState::Active => recipients.push(Recipient {
                 account: id,
@@ -212,22 +249,35 @@ fn expand(rows: &dyn Rows, from: Match) -> Result<Resolution, ShelfError> {
             AccountState::Disabled => disabled = true,
         }
     }
+    let forward = |to: &Address| Forward {
+        to: to.clone(),
+        by: from.address.clone(),
+    };
+    let elsewhere: Vec<_> = walk.elsewhere.iter().map(forward).collect();
     Ok(match (walk.too_far, not_ready, recipients.is_empty(), disabled) {
+        _ if recipients.len() + elsewhere.len() > EXPANSION_RECIPIENTS_MAX => Resolution::TooMany,
         (Some(_), ..) => Resolution::TooMany,
         (None, true, ..) => Resolution::NotReady,
+        _ if !elsewhere.is_empty() => Resolution::Leaves(Route {
+            accounts: recipients,
+            elsewhere,
+        }),
         (None, false, false, _) => Resolution::Found(recipients),
         (None, false, true, true) => Resolution::Disabled,
         (None, false, true, false) => Resolution::NoSuchUser,
     })
 }
 
-/// A walk along aliases, in the order in which they name their targets.
+/// A walk along aliases and forwardings, in the order in which they name their targets.
 struct Walk {
     /// What is still to be visited, the next one last, with the number of aliases before it.
     ahead: Vec<(Target, usize)>,
     /// Targets seen: makes a circle, should there ever be one, end.
     seen: BTreeSet<Target>,
     accounts: BTreeSet<AccountId>,
+    elsewhere: Vec<Address>,
+    /// The number of aliases before the target that was visited last.
+    depth: usize,
     rows_read: usize,
     /// The bound that was reached, if one was.
     too_far: Option<(&'static str, usize)>,
@@ -239,6 +289,8 @@ impl Walk {
             seen: BTreeSet::from([target.clone()]),
             ahead: vec![(target, 0)],
             accounts: BTreeSet::new(),
+            elsewhere: Vec::new(),
+            depth: 0,
             rows_read: 0,
             too_far: None,
         }
@@ -247,6 +299,7 @@ impl Walk {
     /// The next account, each once; `None` at the end, or once a bound is reached.
     fn next_account(&mut self, rows: &dyn Rows) -> Result<Option<AccountId>, ShelfError> {
         while let Some((target, depth)) = self.ahead.pop() {
+            self.depth = depth;
             self.rows_read += 1;
             if self.rows_read > EXPANSION_ROWS_MAX {
                 self.too_far = Some(("targets behind an alias", EXPANSION_ROWS_MAX));
@@ -257,10 +310,14 @@ impl Walk {
                 Target::Address(address) => match rows::owner(rows, &address)? {
                     Some(id) => Some(id),
                     None => {
-                        self.follow(rows, &address, depth)?;
+                        self.follow(rows::alias(rows, &address)?.map(|alias| alias.targets));
                         None
                     }
                 },
+                Target::Elsewhere(address) => {
+                    self.leave(rows, address)?;
+                    None
+                }
             };
             if self.too_far.is_some() {
                 return Ok(None);
@@ -272,24 +329,40 @@ impl Walk {
         Ok(None)
     }
 
-    fn follow(&mut self, rows: &dyn Rows, address: &Address, depth: usize) -> Result<(), ShelfError> {
-        let Some(alias) = rows::alias(rows, address)? else {
-            return Ok(());
-        };
-        if depth == EXPANSION_DEPTH_MAX {
-            self.too_far = Some(("aliases behind each other", EXPANSION_DEPTH_MAX));
-            return Ok(());
-        }
-        for target in alias.targets.into_iter().rev() {
-            if self.seen.insert(target.clone()) {
-                self.ahead.push((target, depth + 1));
-            }
+    /// Goes on to where the account that was visited last forwards its mail. Returns whether the account gets the mail, too.
+    fn forward(&mut self, rows: &dyn Rows, account: AccountId) -> Result<bool, ShelfError> {
+        let outward = rows::outward(rows, account)?;
+        let targets = Some(outward.forwarded_to).filter(|targets| !targets.is_empty());
+        let gets_mail = targets.is_none() || outward.keeps_copy;
+        self.follow(targets);
+        Ok(gets_mail)
+    }
+
+    /// An address was elsewhere when it was named. Its domain may have moved here since.
+    fn leave(&mut self, rows: &dyn Rows, address: Address) -> Result<(), ShelfError> {
+        match rows::canonical(rows, &address)? {
+            Some((here, _)) if exists(rows, &here)? => self.follow(Some(vec![Target::Address(here)])),
+            _ => self.elsewhere.push(address),
         }
         Ok(())
     }
+
+    /// Goes on to what the target that was visited last stands for.
+    fn follow(&mut self, targets: Option<Vec<Target>>) {
+        let Some(targets) = targets else { return };
+        if self.depth == EXPANSION_DEPTH_MAX {
+            self.too_far = Some(("aliases behind each other", EXPANSION_DEPTH_MAX));
+            return;
+        }
+        for target in targets.into_iter().rev() {
+            if self.seen.insert(target.clone()) {
+                self.ahead.push((target, self.depth + 1));
+            }
+        }
+    }
 }
 
-/// What an alias would get into by naming a target.
+/// What an alias or a forwarding would get into by naming a target.
 pub(crate) enum Reach {
     /// The target never comes back to it.
     Apart,
@@ -304,14 +377,16 @@ pub(crate) enum Reach {
     },
 }
 
-/// Whether `from`, named by the alias `address`, leads back to it.
-pub(crate) fn reach(rows: &dyn Rows, from: &Target, address: &Address) -> Result<Reach, ShelfError> {
+/// Whether `from`, named by the alias or account `namer`, leads back to it.
+pub(crate) fn reach(rows: &dyn Rows, from: &Target, namer: &Target) -> Result<Reach, ShelfError> {
     let mut walk = Walk::from(from.clone());
     for (_, depth) in &mut walk.ahead {
         *depth = 1;
     }
-    while walk.next_account(rows)?.is_some() {}
-    if walk.seen.contains(&Target::Address(address.clone())) {
+    while let Some(account) = walk.next_account(rows)? {
+        walk.forward(rows, account)?;
+    }
+    if walk.seen.contains(namer) || matches!(namer, Target::Account(id) if walk.accounts.contains(id)) {
         return Ok(Reach::LeadsThere);
     }
     Ok(match walk.too_far {

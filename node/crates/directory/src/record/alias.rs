@@ -5,7 +5,7 @@ use std::fmt;
 use mail_model::{AccountId, Address};
 use minicbor::{Decode, Encode};
 
-/// Whom an alias, a catch-all or the postmaster rule names.
+/// Whom an alias, a forwarding, a catch-all or the postmaster rule names.
 #[derive(Clone, Debug, PartialEq, Eq, PartialOrd, Ord, Hash, Encode, Decode)]
 pub enum Target {
     /// An address of this cluster: of an account, or an alias again.
@@ -14,18 +14,21 @@ pub enum Target {
     /// An account, whatever its addresses are.
     #[n(1)]
     Account(#[n(0)] AccountId),
+    /// An address at another site. Only aliases and forwardings name one, from [`mail_model::Level::MAIL_OUT`] on.
+    #[n(2)]
+    Elsewhere(#[n(0)] Address),
 }
 
 impl fmt::Display for Target {
     fn fmt(&self, f: &mut fmt::Formatter<'_>) -> fmt::Result {
         match self {
-            Self::Address(address) => address.fmt(f),
+            Self::Address(address) | Self::Elsewhere(address) => address.fmt(f),
             Self::Account(id) => write!(f, "account {id}"),
         }
     }
 }
 
-/// An alias: one address to many targets, all of which exist.
+/// An alias: one address to many targets, all of which exist or are elsewhere.
 #[derive(Clone, Debug, PartialEq, Eq, Encode, Decode)]
 pub(crate) struct Alias {
     /// Its targets, each once, in the order in which they were added; never empty.

@@ -32,6 +32,9 @@ pub enum SecretName {
     /// [`mail_model::Level::ONE_NAME`] on.
     #[n(1)]
     CertificateKeys = 1,
+    /// The keys that sign the rewritten senders of forwarded mail. From [`mail_model::Level::MAIL_OUT`] on.
+    #[n(2)]
+    SrsKeys = 2,
 }
 
 /// A secret of the cluster.

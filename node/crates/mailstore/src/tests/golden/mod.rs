@@ -27,6 +27,7 @@ mod level_5;
 mod level_6_orders;
 mod level_6_public;
 mod level_7_dkim;
+mod level_7_forwarding;
 mod level_7_outbound;
 mod limits;
 mod log;
@@ -103,6 +104,7 @@ const LOGS: &[(&str, &str)] = &[
     ("level-6/directory-public", "3ff1f2caa7134d32"),
     ("level-6/directory-announcements", "d26d5179788c4f19"),
     ("level-7/directory-dkim", "455cf30d6fd08cfd"),
+    ("level-7/directory-forwarding", "e65e32fd1be041bd"),
     ("every-level/directory-levels", "99379bca0944d4ac"),
     ("every-level/directory-founded-at-a-level", "a8bfe4dfdccc9cfd"),
     ("every-level/directory-founded-with-a-policy", "47f31d0c08af43b3"),
@@ -232,6 +234,7 @@ fn every_script_has_its_log() {
         .chain(level_6_public::SCRIPTS)
         .chain(level_3::SCRIPTS.into_iter().flatten())
         .chain(level_4::SCRIPTS.iter().copied().flatten())
+        .chain(level_7_forwarding::SCRIPTS)
         .chain(level_5::SCRIPTS)
         .chain(level_7_dkim::SCRIPTS)
         .chain(level_6_orders::SCRIPTS)

@@ -1,0 +1,221 @@
+//! SetForwarding and SetAllowance: what leaves an account.
+
+use mail_model::AccountId;
+use minicbor::{Decode, Encode};
+use replication::{AppliedAt, StateTxn};
+
+use super::{ChangeReply, ensure_mail_out, existing};
+use crate::limits::FORWARDING_TARGETS_MAX;
+use crate::naming::{self, Namer};
+use crate::query::{self, Reach};
+use crate::record::{Allowance, Outward, Target};
+use crate::rejection::{Refused, Rejection};
+use crate::{key, rows};
+
+/// Says who gets the mail of an account from now on.
+#[derive(Clone, Debug, PartialEq, Eq, Encode, Decode)]
+pub struct SetForwarding {
+    /// Whose mail.
+    #[n(0)]
+    pub account: AccountId,
+    /// Empty ends the forwarding.
+    #[n(1)]
+    pub targets: Vec<Target>,
+    /// Whether the account gets the mail, too.
+    #[n(2)]
+    pub keeps_copy: bool,
+}
+
+impl SetForwarding {
+    pub(super) fn apply(&self, txn: &mut StateTxn<'_>, at: &AppliedAt) -> Result<ChangeReply, Refused> {
+        ensure_mail_out(at)?;
+        existing(txn, self.account)?;
+        if self.targets.len() > FORWARDING_TARGETS_MAX {
+            return Err(Rejection::too_many("targets of a forwarding", FORWARDING_TARGETS_MAX).into());
+        }
+        let mut targets = Vec::new();
+        for target in &self.targets {
+            let target = self.settle(txn, target)?;
+            if !targets.contains(&target) {
+                targets.push(target);
+            }
+        }
+        let mut outward = rows::outward(txn, self.account)?;
+        naming::rename(txn, &Namer::Forwarding(self.account), &outward.forwarded_to, &targets);
+        outward.keeps_copy = self.keeps_copy && !targets.is_empty();
+        outward.forwarded_to = targets;
+        store(txn, self.account, &outward);
+        Ok(ChangeReply::Done)
+    }
+
+    /// The target as it is stored, if it exists and does not lead back here.
+    fn settle(&self, txn: &StateTxn<'_>, named: &Target) -> Result<Target, Refused> {
+        let target = naming::settle_member(txn, named)?;
+        match query::reach(txn, &target, &Target::Account(self.account))? {
+            Reach::Apart => Ok(target),
+            Reach::LeadsThere => Err(Rejection::ForwardedBack { target }.into()),
+            Reach::TooFar { what, limit } => Err(Rejection::too_many(what, limit).into()),
+        }
+    }
+}
+
+/// Gives an account an allowance of its own, or takes it away.
+#[derive(Clone, Debug, PartialEq, Eq, Encode, Decode)]
+pub struct SetAllowance {
+    /// Which one.
+    #[n(0)]
+    pub account: AccountId,
+    /// `None` for the numbers of the cluster file.
+    #[n(1)]
+    pub allowance: Option<Allowance>,
+}
+
+impl SetAllowance {
+    pub(super) fn apply(&self, txn: &mut StateTxn<'_>, at: &AppliedAt) -> Result<ChangeReply, Refused> {
+        ensure_mail_out(at)?;
+        existing(txn, self.account)?;
+        let mut outward = rows::outward(txn, self.account)?;
+        outward.allowance = self.allowance;
+        store(txn, self.account, &outward);
+        Ok(ChangeReply::Done)
+    }
+}
+
+/// An account is removed: it forwards nothing any more, also when it is restored.
+pub(super) fn forget(txn: &mut StateTxn<'_>, account: AccountId) -> Result<(), Refused> {
+    let outward = rows::outward(txn, account)?;
+    if outward != Outward::default() {
+        naming::rename(txn, &Namer::Forwarding(account), &outward.forwarded_to, &[]);
+        txn.delete(key::outward(account));
+    }
+    Ok(())
+}
+
+fn store(txn: &mut StateTxn<'_>, account: AccountId, outward: &Outward) {
+    if *outward == Outward::default() {
+        txn.delete(key::outward(account));
+    } else {
+        rows::write(txn, key::outward(account), outward);
+    }
+}
+
+#[cfg(test)]
+mod tests {
+    use mail_model::Level;
+
+    use super::*;
+    use crate::command::{AddAlias, DisableAccount, RemoveAccount, RemoveAlias, SetCatchAll};
+    use crate::query::Resolution;
+    use crate::testing::{Replica, address, domain, names};
+
+    fn far(text: &str) -> Target {
+        Target::Elsewhere(address(text))
+    }
+
+    fn forward(account: AccountId, targets: Vec<Target>, keeps_copy: bool) -> SetForwarding {
+        SetForwarding {
+            account,
+            targets,
+            keeps_copy,
+        }
+    }
+
+    fn alias(name: &str, targets: Vec<Target>) -> AddAlias {
+        let address = address(name);
+        AddAlias { address, targets }
+    }
+
+    fn with_ann_and_bob() -> (Replica, AccountId, AccountId) {
+        let mut replica = Replica::with_domain("a.org").at_level(Level::MAIL_OUT);
+        let (ann, bob) = (replica.active("ann@a.org"), replica.active("bob@a.org"));
+        (replica, ann, bob)
+    }
+
+    /// Accounts and addresses elsewhere.
+    fn reached(replica: &Replica, name: &str) -> Vec<String> {
+        let route = match replica.resolve(name) {
+            Resolution::Leaves(route) => route,
+            Resolution::Found(accounts) => accounts.into(),
+            other => panic!("{name} reaches nobody: {other:?}"),
+        };
+        let accounts = route.accounts.iter().map(|to| to.account.to_string());
+        let elsewhere = route.elsewhere.iter().map(|far| format!("{} by {}", far.to, far.by));
+        accounts.chain(elsewhere).collect()
+    }
+
+    #[test]
+    fn forwarding_holds_on_every_way_to_the_account() {
+        let (mut replica, ann, bob) = with_ann_and_bob();
+        replica.done(forward(ann, vec![far("ann@far.org")], false));
+        assert_eq!(reached(&replica, "Ann+x@a.org"), ["ann@far.org by ann@a.org"]);
+        assert_eq!(
+            reached(&replica, "postmaster@a.org"),
+            ["ann@far.org by postmaster@a.org"]
+        );
+        replica.done(alias("team@a.org", vec![Target::Account(ann), far("ann@far.org")]));
+        assert_eq!(reached(&replica, "team@a.org"), ["ann@far.org by team@a.org"]);
+        replica.done(forward(ann, vec![Target::Account(bob)], true));
+        assert_eq!(replica.accounts_of("ann@a.org"), [ann, bob]);
+        replica.done(DisableAccount { account: ann });
+        assert_eq!(replica.resolve("ann@a.org"), Resolution::Disabled);
+    }
+
+    #[test]
+    fn forwarding_never_leads_in_a_circle_or_to_nobody() {
+        let (mut replica, ann, bob) = with_ann_and_bob();
+        replica.alias("team@a.org", &["ann@a.org"]);
+        for back in ["ann@a.org", "team@a.org"] {
+            let refused = replica.refusal(forward(ann, names(&[back]), true));
+            assert!(matches!(refused, Rejection::ForwardedBack { .. }));
+        }
+        replica.done(forward(bob, names(&["team@a.org"]), false));
+        let refused = replica.refusal(alias("team@a.org", names(&["bob@a.org"])));
+        assert!(matches!(refused, Rejection::Loop { .. }));
+        let team = RemoveAlias {
+            address: address("team@a.org"),
+            targets: Vec::new(),
+        };
+        let refused = replica.refusal(team.clone()).to_string();
+        assert!(
+            refused.contains(&format!("the forwarding of account {bob}")),
+            "{refused}"
+        );
+        replica.done(RemoveAccount { account: bob });
+        replica.done(team);
+        assert!(!replica.rows().keys().any(|row| row.starts_with(key::OUTWARD)));
+    }
+
+    #[test]
+    fn an_address_elsewhere_stays_here_once_it_exists_here() {
+        let (mut replica, ..) = with_ann_and_bob();
+        replica.done(alias("info@a.org", vec![far("eve@b.org")]));
+        replica.domain("b.org");
+        assert_eq!(reached(&replica, "info@a.org"), ["eve@b.org by info@a.org"]);
+        let eve = replica.active("eve@b.org");
+        assert_eq!(replica.accounts_of("info@a.org"), [eve]);
+        replica.done(RemoveAlias {
+            address: address("info@a.org"),
+            targets: names(&["eve@b.org"]),
+        });
+        assert_eq!(replica.resolve("info@a.org"), Resolution::NoSuchUser);
+    }
+
+    #[test]
+    fn only_aliases_and_forwardings_lead_elsewhere_and_only_from_their_level_on() {
+        let (mut replica, ann, _) = with_ann_and_bob();
+        let catch_all = SetCatchAll {
+            domain: domain("a.org"),
+            target: Some(far("x@far.org")),
+        };
+        assert!(matches!(replica.refusal(catch_all), Rejection::NoSuchTarget { .. }));
+        let typo = alias("x@a.org", vec![far("nobody@a.org")]);
+        assert!(matches!(replica.refusal(typo), Rejection::NoSuchTarget { .. }));
+        let mut replica = replica.at_level(Level::ONE_NAME);
+        for refused in [
+            replica.refusal(alias("x@a.org", vec![far("x@far.org")])),
+            replica.refusal(forward(ann, Vec::new(), false)),
+        ] {
+            assert!(matches!(refused, Rejection::Unreadable { .. }));
+        }
+    }
+}

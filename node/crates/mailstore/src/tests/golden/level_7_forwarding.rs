@@ -1,0 +1,80 @@
+//! A script of level 7: aliases and forwardings lead elsewhere, and an account gets an allowance of its own.
+
+use directory::limits::FORWARDING_TARGETS_MAX;
+use directory::testing::{address, domain, founding, names};
+use directory::{
+    AddAccount, AddAlias, AddDomain, Allowance, ChangeReply, RemoveAccount, RemoveAlias, SetAllowance, SetCatchAll,
+    SetForwarding, Target,
+};
+use mail_model::AccountId;
+
+use super::Script;
+use super::log::Machine::Directory;
+use super::recorder::Recorder;
+
+pub(super) const SCRIPTS: &[Script] = &[("level-7/directory-forwarding", Directory, forwarding)];
+
+fn account(log: &mut Recorder, name: &str) -> AccountId {
+    let added = log.outcome(AddAccount {
+        address: address(name),
+        credentials: Vec::new(),
+        quota_bytes: None,
+    });
+    match added {
+        ChangeReply::AccountAdded { account, .. } => account,
+        other => panic!("no account: {other:?}"),
+    }
+}
+
+fn forwarding(log: &mut Recorder) {
+    let far = |text| Target::Elsewhere(address(text));
+    let forward = |account, targets| SetForwarding {
+        account,
+        targets,
+        keeps_copy: true,
+    };
+    let team = |targets| AddAlias {
+        address: address("team@a.org"),
+        targets,
+    };
+    log.changed(founding());
+    log.changed(AddDomain {
+        domain: domain("a.org"),
+    });
+    let (ann, bob) = (account(log, "ann@a.org"), account(log, "bob@a.org"));
+    log.about("an alias names addresses elsewhere, a catch-all does not");
+    log.changed(team(vec![far("eve@far.org"), far("joe@far.org"), Target::Account(ann)]));
+    log.unchanged(team(vec![far("nobody@a.org")]));
+    log.changed(RemoveAlias {
+        address: address("team@a.org"),
+        targets: names(&["joe@far.org"]),
+    });
+    log.unchanged(SetCatchAll {
+        domain: domain("a.org"),
+        target: Some(far("eve@far.org")),
+    });
+    log.about("forwarding makes no circle");
+    log.unchanged(forward(ann, names(&["team@a.org"])));
+    log.unchanged(forward(ann, vec![far("x@far.org"); FORWARDING_TARGETS_MAX + 1]));
+    log.changed(forward(ann, vec![far("x@far.org"); FORWARDING_TARGETS_MAX]));
+    log.changed(forward(ann, Vec::new()));
+    log.changed(forward(
+        bob,
+        vec![far("bob@far.org"), Target::Address(address("team@a.org"))],
+    ));
+    log.unchanged(team(names(&["bob@a.org"])));
+    log.about("forwarding and allowance go with their account");
+    let allowance = Some(Allowance {
+        per_hour: 7,
+        per_day: 70,
+    });
+    log.changed(SetAllowance {
+        account: bob,
+        allowance,
+    });
+    log.changed(RemoveAccount { account: bob });
+    log.unchanged(SetAllowance {
+        account: bob,
+        allowance,
+    });
+}
