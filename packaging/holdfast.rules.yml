@@ -84,6 +84,41 @@ groups:
         annotations:
           summary: "{{ $value }} deliveries have waited for an hour"
           description: "`holdfast queue` shows for whom, and whether a mailbox is full or its group out of reach."
+      - alert: HoldfastMailHeld
+        expr: increase(holdfast_events_total{kind="mail-held"}[1h]) > 0
+        labels: { severity: page }
+        annotations:
+          summary: Somebody has used up the allowance for mail to other sites
+          description: "A password may be stolen. `holdfast events` says whose, and what to do."
+      - alert: HoldfastMailStillHeld
+        expr: sum(holdfast_outbound_held) > 0
+        for: 12h
+        labels: { severity: ticket }
+        annotations:
+          summary: "{{ $value }} messages for other sites wait for an administrator"
+      - alert: HoldfastOutboundOld
+        expr: max(holdfast_outbound_oldest_seconds) > 86400
+        for: 10m
+        labels: { severity: ticket }
+        annotations:
+          summary: "A message for another site has waited for {{ $value | humanizeDuration }}"
+          description: "`holdfast queue summary` shows why."
+      - alert: HoldfastOutboundDeep
+        expr: sum(holdfast_outbound_queued) - sum(holdfast_outbound_held) > 1000
+        for: 1h
+        labels: { severity: ticket }
+        annotations:
+          summary: "{{ $value }} messages wait for other sites"
+          description: "`holdfast queue summary` shows why."
+      - alert: HoldfastOutboundRefused
+        expr: |
+          sum(increase(holdfast_outbound_attempts_total{result="failed"}[1h]))
+            > 20 + 0.1 * sum(increase(holdfast_outbound_attempts_total[1h]))
+        for: 15m
+        labels: { severity: ticket }
+        annotations:
+          summary: Other sites refuse more than one recipient in ten
+          description: "The site may be on a block list. `holdfast trace` has the replies."
       - alert: HoldfastMailDeferred
         expr: |
           sum(rate(holdfast_recipients_total{outcome="deferred"}[10m]))

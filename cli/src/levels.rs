@@ -332,6 +332,7 @@ mod tests {
             weakened: Vec::new(),
             certificates: Vec::new(),
             sending: Default::default(),
+            held: Vec::new(),
             nodes: names.zip(running).map(|(name, running)| node(name, running)).collect(),
             groups: Vec::new(),
             survives_now: String::new(),

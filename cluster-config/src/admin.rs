@@ -48,6 +48,7 @@ mod check;
 mod dkim;
 mod dns;
 mod machines;
+mod outward;
 mod plan;
 mod policy;
 mod queue;
@@ -68,9 +69,13 @@ pub use check::{CheckAccount, CheckGroup, CheckRow, CompareGroup, CopiesRow, Gro
 pub use dkim::{DkimDomainRow, DkimKeyRow, DkimReport, GetDkim, RotateDkim};
 pub use dns::{FloatingConnection, GetPublic, ListFloating, PublicReport};
 pub use machines::{AddNode, AddShelf, CheckNewNode, DrainNode, GetInventory, Removal, RemoveNode, RemoveShelf};
+pub use outward::{Allowance, ListOutward, OutwardRow, SetAllowance, SetForwarding};
 pub use plan::{GetPlan, MoveRow, PlanReport, ShareRow, SteerPlan, StuckRow};
 pub use policy::{ForeignFromRule, GetPolicy, PolicyChange, PolicyRow, SetDetail, SetPolicy};
-pub use queue::{ChangeQueue, QueueAction, QueueChanged, QueueFilter};
+pub use queue::{
+    ChangeQueue, HeldRow, ListQueue, QueueAction, QueueChanged, QueueFilter, QueuePage, QueueReason, QueueRow,
+    QueueSum, SumBy, SumQueue,
+};
 pub use removed::{EraseAccount, ListRemoved, RemoveAccount, RemovedRow, RestoreAccount};
 pub use seats::{ResizeGroups, SeatGoalRow, SeatsReport};
 pub use send_as::{ForeignFromRow, ListForeignFrom, ListSendAs, SendAsRow, SetSendAs};
@@ -187,6 +192,9 @@ pub struct NodeReport {
     /// Why mail does not leave from one of its addresses, or without a trustworthy signature.
     #[serde(default, skip_serializing_if = "Vec::is_empty")]
     pub sending: Vec<String>,
+    /// Mail that allowances hold in the groups that it leads.
+    #[serde(default, skip_serializing_if = "Vec::is_empty")]
+    pub held: Vec<HeldRow>,
 }
 
 /// What a node runs with.
@@ -553,41 +561,6 @@ pub struct SetCatchAll {
 }
 call!(change SetCatchAll, "alias/catch-all", Done);
 
-/// What waits in the queue of a mail group; the soonest first.
-#[derive(Clone, Debug, PartialEq, Eq, Serialize, Deserialize)]
-pub struct ListQueue {
-    /// Which group.
-    pub group: u32,
-}
-call!(ListQueue, "queue/list", Page<QueueRow>);
-
-/// A delivery that waits.
-#[derive(Clone, Debug, PartialEq, Eq, Serialize, Deserialize)]
-pub struct QueueRow {
-    /// The transaction, as its 250 reply named it.
-    pub id: String,
-    /// The reverse path, empty for `<>`.
-    pub sender: String,
-    /// The forward path.
-    pub recipient: String,
-    /// The Message-ID, where there is one.
-    #[serde(default, skip_serializing_if = "Option::is_none")]
-    pub message_id: Option<String>,
-    /// The group that holds it meanwhile.
-    pub group: u32,
-    /// The group where the recipient's account is.
-    pub target: u32,
-    /// When it was queued, in milliseconds since 1970.
-    pub queued_ms: u64,
-    /// How often it could not be delivered.
-    pub attempts: u32,
-    /// When it is tried again, in milliseconds since 1970.
-    pub next_ms: u64,
-    /// Whether it waits for room in a mailbox, and not for a group.
-    #[serde(default)]
-    pub is_full: bool,
-}
-
 /// Searches the delivery log of the node that is asked.
 #[derive(Clone, Debug, PartialEq, Eq, Serialize, Deserialize)]
 pub struct Trace {
@@ -712,6 +685,9 @@ mod tests {
             EraseAccount::PATH,
             SetPassword::PATH,
             SetQuota::PATH,
+            SetForwarding::PATH,
+            SetAllowance::PATH,
+            ListOutward::PATH,
             ListDomains::PATH,
             AddDomain::PATH,
             RemoveDomain::PATH,
@@ -726,6 +702,7 @@ mod tests {
             GetAuthority::PATH,
             ListQueue::PATH,
             ChangeQueue::PATH,
+            SumQueue::PATH,
             FindAccount::PATH,
             GetUsage::PATH,
             ListMailboxes::PATH,

@@ -9,7 +9,8 @@
 use std::collections::{BTreeMap, BTreeSet};
 
 use cluster_config::admin::{
-    CertificateRow, MemberRow, NodeReport, ReplicaRow, ShelfRow, ShelfState, WorkerRow, WorkerState, group_list,
+    CertificateRow, HeldRow, MemberRow, NodeReport, ReplicaRow, ShelfRow, ShelfState, WorkerRow, WorkerState,
+    group_list,
 };
 use mail_model::{Votes, is_majority};
 use placement::crowded_nodes;
@@ -64,6 +65,8 @@ pub struct ClusterStatus {
     pub certificates: Vec<CertificateRow>,
     /// What is wrong with sender addresses and DKIM keys. It holds up no restart either.
     pub sending: BTreeSet<String>,
+    /// Mail that allowances hold. It holds up no restart either.
+    pub held: Vec<HeldRow>,
 }
 
 /// A node with several voters of groups of which another node has none.
@@ -167,6 +170,7 @@ impl ClusterStatus {
         certificates.sort_by(|one, other| one.name.cmp(&other.name));
         certificates.dedup_by(|one, other| one.name == other.name);
         let sending = reports().flat_map(|report| report.sending.clone()).collect();
+        let held = Vec::from_iter(reports().flat_map(|report| report.held.clone()));
         let nodes = answers
             .into_iter()
             .map(|(name, answer)| {
@@ -192,6 +196,7 @@ impl ClusterStatus {
             resizing,
             certificates,
             sending,
+            held,
         }
     }
 
@@ -216,7 +221,7 @@ impl ClusterStatus {
     /// Whether it is in order, and nobody has to look at certificates or at sending.
     #[must_use]
     pub fn is_well(&self) -> bool {
-        self.is_in_order() && self.certificates.is_empty() && self.sending.is_empty()
+        self.is_in_order() && self.certificates.is_empty() && self.sending.is_empty() && self.held.is_empty()
     }
 
     /// Whether a node may stop now without anybody having to wait: all is in order, and every group goes on without it. Where
@@ -483,6 +488,7 @@ mod tests {
             crowding: Vec::new(),
             certificates: Vec::new(),
             sending: Vec::new(),
+            held: Vec::new(),
             knows: None,
             allowed: None,
         }

@@ -63,8 +63,12 @@ pub const ADMIN_CONNECTIONS_MAX: usize = 1_024;
 pub const ADMIN_HEAD_WITHIN: Duration = Duration::from_secs(10);
 /// How long one call may take, the longest check of an account included.
 pub const ADMIN_CALL_WITHIN: Duration = Duration::from_secs(120);
-/// Queued deliveries that one answer to an administrator lists.
+/// Queued deliveries after which one answer to an administrator ends.
 pub const QUEUE_ROWS_MAX: usize = 1_000;
+/// How often a node looks whether the groups that it leads hold mail.
+pub const HELD_EVERY: Duration = Duration::from_secs(2);
+/// Time after which it reads such a queue again, to see whose mail that is.
+pub const HELD_READ_AGAIN_AFTER: Duration = Duration::from_secs(60);
 /// Connections for metrics at once.
 pub const METRICS_CONNECTIONS_MAX: usize = 16;
 /// Time between looks at what the metrics show as a level.
@@ -261,7 +265,7 @@ const _: () = assert!(
 
 mail_model::limits_table!("node":
     HANDSHAKE_WITHIN, PROXY_HEADER_BYTES_MAX, PROXY_HEADER_WITHIN, BACKLOG, ACCEPT_PAUSE, KEEPALIVE_AFTER, KEEPALIVE_EVERY, KEEPALIVE_PROBES, SOCKET_READ_BYTES,
-    CLIENTS_SWEPT_AT, REFUSALS_TOLD_EVERY, REFUSALS_NETWORKS_MAX, ADMIN_CONNECTIONS_MAX, ADMIN_CONNECTIONS_PER_CLIENT_MAX, ADMIN_HEAD_WITHIN, ADMIN_CALL_WITHIN, QUEUE_ROWS_MAX, METRICS_CONNECTIONS_MAX, GAUGES_EVERY,
+    CLIENTS_SWEPT_AT, REFUSALS_TOLD_EVERY, REFUSALS_NETWORKS_MAX, ADMIN_CONNECTIONS_MAX, ADMIN_CONNECTIONS_PER_CLIENT_MAX, ADMIN_HEAD_WITHIN, ADMIN_CALL_WITHIN, QUEUE_ROWS_MAX, HELD_EVERY, HELD_READ_AGAIN_AFTER, METRICS_CONNECTIONS_MAX, GAUGES_EVERY,
     ACCOUNT_CONNECTIONS_PER_CLIENT_MAX, ACCOUNT_CONNECTIONS_MAX, VOUCHED_HOSTS_MAX,
     QUESTION_WITHIN, QUESTIONS_MAX, QUESTIONS_FRESH_MAX, QUESTION_SLOW_AFTER,
     SIGNS_OF_LIFE_PER_WATCHDOG, BLOCK_CACHE_BYTES, NEW_SHELVES_CACHE_BYTES, SLOW_AFTER, SLOW_CALLS_MAX, SLOW_CALLS_FOR, UNFIT_AFTER, STALLED_AFTER,

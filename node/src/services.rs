@@ -10,6 +10,7 @@ use tokio::sync::watch;
 
 use crate::auth::{Access, Authenticator};
 use crate::budget::Budgets;
+use crate::delivery::WayOut;
 use crate::delivery_log::DeliveryLog;
 use crate::dkim::Dkim;
 use crate::refusals::Refusals;
@@ -25,6 +26,8 @@ pub struct Services {
     pub(crate) zone: ClusterZone,
     /// Signs mail that leaves.
     pub(crate) dkim: Dkim,
+    /// Who may send to other sites.
+    pub(crate) way_out: WayOut,
     /// Checks passwords.
     pub auth: Authenticator,
     /// Ends sessions of who is locked out.

@@ -3,7 +3,7 @@
 use std::sync::Arc;
 use std::time::Duration;
 
-use cluster_config::Networks;
+use cluster_config::{Networks, OutboundConfig};
 use directory::{AddDomain, Directory, DirectoryMachine, Found, NewNode, NewReplica, NewShelf};
 use mail_model::{Address, ClusterId, Domain, GroupId, Level, LevelMark, NodeId, ReplicaId, Secret, ShelfId};
 use mailstore::{MailMachine, Mailstore};
@@ -18,6 +18,7 @@ use tokio::task::JoinHandle;
 use crate::accounts;
 use crate::auth::{Access, Authenticator};
 use crate::budget::Budgets;
+use crate::delivery::WayOut;
 use crate::delivery_log::DeliveryLog;
 use crate::dkim::Dkim;
 use crate::refusals::Refusals;
@@ -54,7 +55,7 @@ impl Drop for AbortOnDrop {
 const NODE: NodeId = NodeId([1; 16]);
 const SHELF: ShelfId = ShelfId([2; 16]);
 
-fn groups() -> Vec<GroupPlan> {
+fn groups(level: Level) -> Vec<GroupPlan> {
     let place = ReplicaPlace {
         node: NODE,
         shelf: SHELF,
@@ -63,7 +64,7 @@ fn groups() -> Vec<GroupPlan> {
         group: GroupId(group),
         voters: vec![(ReplicaId(u64::from(group) + 1), place)],
         learners: Vec::new(),
-        level: Level::FIRST,
+        level,
     };
     (0..=MAIL_GROUPS).map(plan).collect()
 }
@@ -83,6 +84,27 @@ pub(crate) fn settings() -> Settings {
 
 /// A node with the domain `demo.test` and the accounts `user1@demo.test` to `userN@demo.test`.
 pub(crate) async fn node_with_accounts(accounts: usize) -> TestNode {
+    node_at(LevelMark::default(), WayOut::default(), accounts).await
+}
+
+/// The same with `[outbound]`, at its level. `10.1.0.0/16` may relay, `10.1.0.9` is a balancer, and an hour has 5 recipients.
+/// Nothing sends what is queued.
+pub(crate) async fn node_with_way_out(accounts: usize) -> TestNode {
+    let networks = |text: &str| Networks::new(vec![text.parse().expect("a network")]).expect("leaves others out");
+    let config = OutboundConfig {
+        relay_from: networks("10.1.0.0/16"),
+        resolvers: Vec::new(),
+        recipients_per_hour: 5,
+        recipients_per_day: 50,
+        smarthosts: Vec::new(),
+    };
+    let way_out = WayOut::new(Some(config), networks("10.1.0.9"), NODE, true);
+    way_out.set_srs_keys(&[7; 32], 0);
+    node_at(directory::testing::mark(Level::MAIL_OUT.0), way_out, accounts).await
+}
+
+async fn node_at(level: LevelMark, way_out: WayOut, accounts: usize) -> TestNode {
+    let groups = || groups(level.level);
     let replicator = Replicator::<TokioTypes>::new(ReplicatorConfig {
         node: NODE,
         incarnation: Incarnation {
@@ -134,7 +156,7 @@ pub(crate) async fn node_with_accounts(accounts: usize) -> TestNode {
             })
             .collect(),
         sealed_authority_key: Some("sealed".to_owned()),
-        level: LevelMark::default(),
+        level: level.clone(),
         policy: None,
     };
     directory.change(found).await.expect("founds");
@@ -160,6 +182,7 @@ pub(crate) async fn node_with_accounts(accounts: usize) -> TestNode {
     let services = Services {
         zone: ClusterZone::default(),
         dkim: Dkim::default(),
+        way_out,
         store,
         directory,
         auth,
@@ -202,6 +225,7 @@ impl OtherNode {
         let services = Services {
             zone: node.services.zone.clone(),
             dkim: node.services.dkim.clone(),
+            way_out: node.services.way_out.clone(),
             store: Mailstore::new(client),
             auth: Authenticator::new(directory.clone()).expect("random bytes"),
             directory,

@@ -13,6 +13,7 @@ use shelf::SharedPool;
 use tokio::sync::{Notify, watch};
 
 use crate::acme::{self, Acme};
+use crate::admin::Held;
 use crate::certificate::ServiceCertificate;
 use crate::dkim::Dkim;
 use crate::events::{AllowedLevel, Journal};
@@ -54,6 +55,8 @@ pub(crate) struct NodeView {
     pub(crate) key: Arc<OwnKey>,
     pub(crate) replicator: NodeReplicator,
     pub(crate) journal: Journal,
+    /// Mail that allowances hold.
+    pub(crate) held: Held,
     pub(crate) workers: Supervisor,
     /// Where replicas belong, as the directory said last.
     pub(crate) known: watch::Sender<Known>,
@@ -106,6 +109,7 @@ impl NodeView {
             crowding: self.crowding(),
             certificates: acme::troubles(self),
             sending: [self.fitness.troubles(&self.node), Vec::from_iter(self.dkim.trouble())].concat(),
+            held: self.held.rows(),
             knows: Some(self.knows.0),
             allowed: self.allowed.heard().map(Into::into),
         }

@@ -119,6 +119,7 @@ async fn deliver_to_one(store: &Mailstore, messages: usize) -> anyhow::Result<()
             prefix: b"Return-Path: <ann@sender.test>\r\nDelivered-To: user1@demo.test\r\n".to_vec(),
             path: "user1@demo.test".to_owned(),
             has_room: true,
+            asked: None,
         };
         let delivered = store.deliver(body, &delivery(number), &[recipient]).await;
         let answer = delivered.answers.into_iter().next().context("no answer")?;

@@ -1,6 +1,7 @@
 //! `holdfast account`: accounts and their passwords.
 
 mod address;
+mod outward;
 mod password;
 pub(super) mod removed;
 mod send_as;
@@ -21,7 +22,7 @@ use super::{Changed, Global, domain, note};
 use crate::admin_client::AdminClient;
 use crate::output::{self, Cell, Rows, Tone};
 
-/// Add, list, show, disable, enable and remove accounts; set addresses, passwords and quotas
+/// Add, list, show, disable, enable and remove accounts; set addresses, passwords, quotas and forwarding
 #[derive(Subcommand)]
 #[command(
     after_help = "Examples:\n  holdfast account add ann@example.org\n  holdfast account list\n  \
@@ -101,6 +102,8 @@ pub(super) enum Account {
     Address(address::Address),
     #[command(subcommand)]
     SendAs(send_as::SendAs),
+    Forward(outward::Forward),
+    Allowance(outward::Allow),
     /// Set the password of an account
     #[command(after_help = "Example:\n  holdfast account passwd ann@example.org")]
     Passwd {
@@ -147,6 +150,8 @@ pub(super) fn run(global: &Global, account: &Account) -> anyhow::Result<ExitCode
         Account::Erase { account, yes } => removed::erase(global, &client, account, *yes),
         Account::Address(change) => address::run(global, &client, change),
         Account::SendAs(command) => send_as::run(global, &client, command),
+        Account::Forward(command) => outward::forward(global, &client, command),
+        Account::Allowance(command) => outward::allow(global, &client, command),
         Account::Passwd { address, password } => {
             let call = SetPassword {
                 address: address.clone(),

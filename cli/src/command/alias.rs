@@ -23,7 +23,7 @@ pub(super) enum Alias {
     Add {
         /// The alias, or @DOMAIN
         alias: String,
-        /// Addresses of this cluster
+        /// Addresses here or at other sites; for a catch-all one here
         #[arg(required = true)]
         targets: Vec<String>,
     },

@@ -1,80 +1,169 @@
-//! `holdfast queue`: mail that was taken for people whose groups are out of reach, or whose mailboxes are full.
+//! `holdfast queue`: mail that was taken and has not arrived yet, here or at another site.
 
 mod change;
+mod list;
+mod summary;
 
 use std::process::ExitCode;
 
-use cluster_config::admin::{ListQueue, QueueRow};
+use clap::{ArgGroup, Subcommand};
+use cluster_config::admin::{QueueAction, QueueFilter, QueueReason};
+use mail_model::Domain;
 
-use super::{Global, check, note};
+use super::Global;
 use crate::admin_client::AdminClient;
-use crate::output::{self, Cell, Rows};
 
-/// Show the mail that waits because a mailbox is full, or the group that has it is out of reach; retry or remove it
+/// Show the mail that waits for another site, a full mailbox, or a group out of reach; retry, hold, release or give it up
 #[derive(clap::Args)]
-#[command(after_help = "Examples:\n  holdfast queue\n  holdfast queue --json\n  holdfast queue retry")]
+#[command(
+    after_help = "Examples:\n  holdfast queue\n  holdfast queue summary\n  holdfast queue retry --domain example.net\n\n\
+    Without a command it lists what waits."
+)]
 pub(super) struct Queue {
     #[command(subcommand)]
-    change: Option<change::Change>,
+    command: Option<Command>,
 }
 
-pub(super) fn run(global: &Global, queue: &Queue) -> anyhow::Result<ExitCode> {
-    let client = AdminClient::new(global.cluster()?)?;
-    if let Some(change) = &queue.change {
-        return change::run(global, &client, change);
-    }
-    let (rows, not_all) = global.block_on(list(&client))??;
-    if global.json {
-        output::json(&rows)?;
-    } else {
-        output::rows(&Rows {
-            kind: None,
-            header: &[
-                "QUEUED (UTC)",
-                "ID",
-                "FROM",
-                "TO",
-                "IN GROUP",
-                "FOR GROUP",
-                "WAITS FOR",
-                "ATTEMPTS",
-                "NEXT (UTC)",
-            ],
-            rows: &rows.iter().map(row).collect::<Vec<_>>(),
-            none: "nothing waits",
-        })?;
-    }
-    for group in not_all {
-        note(&format!("more waits in group {group}"));
-    }
-    Ok(ExitCode::SUCCESS)
+#[derive(Subcommand)]
+enum Command {
+    /// List what waits, a line for each recipient
+    #[command(
+        after_help = "Examples:\n  holdfast queue list --from ann@example.org\n  holdfast queue list --all --json"
+    )]
+    List {
+        #[command(flatten)]
+        which: Which,
+        /// List all, however many [default: 1000 of each group, and 100 on a terminal]
+        #[arg(long)]
+        all: bool,
+    },
+    /// Count what waits, by domain and reason, the most first
+    #[command(
+        after_help = "Examples:\n  holdfast queue summary\n  holdfast queue summary --by-sender --reason allowance"
+    )]
+    Summary {
+        #[command(flatten)]
+        which: Which,
+        /// Count by sender instead of by domain
+        #[arg(long)]
+        by_sender: bool,
+    },
+    /// Show all that the queue knows of one message, with the last words of the other sites
+    #[command(after_help = "Example:\n  holdfast queue show 5c1f0e7a9b3d4c62a8e1f07d2b946c35")]
+    Show {
+        /// Its id, or its Message-ID
+        id: String,
+    },
+    /// Try now to deliver mail that waits and is not held: all of it, unless some is named
+    #[command(
+        after_help = "Examples:\n  holdfast queue retry\n  holdfast queue retry --to ann@example.org\n\n\
+        Mail for an account here that cannot be delivered keeps its schedule. The command then ends with status 3.\n\
+        Mail for other sites becomes due, and the command does not wait for it: holdfast trace shows the outcome."
+    )]
+    Retry(Which),
+    /// Keep mail for other sites from being sent
+    #[command(
+        group(named()),
+        after_help = "Example:\n  holdfast queue hold --from ann@example.org\n\n\
+        It holds what waits now. An attempt that has begun may still deliver the message."
+    )]
+    Hold(Which),
+    /// Let held mail go
+    #[command(
+        group(named()),
+        after_help = "Example:\n  holdfast queue release --from news@example.org"
+    )]
+    Release(Which),
+    /// Give up mail that waits; its sender gets a notice, or else the postmaster
+    #[command(
+        group(named()),
+        after_help = "Example:\n  holdfast queue bounce --domain exmaple.net\n\n\
+        Nothing brings the message back. An attempt that has begun may still deliver it.\n\
+        Mail for an account here stays if its notice cannot be delivered. The command then ends with status 3."
+    )]
+    Bounce(Which),
+    /// Give up mail that waits; about mail for other sites nobody gets a notice
+    #[command(
+        group(named()),
+        after_help = "Examples:\n  holdfast queue remove 5c1f0e7a9b3d4c62a8e1f07d2b946c35\n  \
+        holdfast queue remove --from ann@example.org --reason allowance\n\n\
+        Nothing brings the message back, and trace shows the removal. An attempt that has begun may still deliver it.\n\
+        Mail for an account here is bounced."
+    )]
+    Remove(Which),
 }
 
-/// What waits, and the groups in which more does than they list.
-async fn list(client: &AdminClient) -> anyhow::Result<(Vec<QueueRow>, Vec<u32>)> {
-    let (mut rows, mut not_all) = (Vec::new(), Vec::new());
-    for group in check::mail_groups(client).await? {
-        let page = client.anywhere(&ListQueue { group }).await?;
-        rows.extend(page.rows);
-        if page.more {
-            not_all.push(group);
+#[derive(Default, clap::Args)]
+struct Which {
+    /// Only the messages with these ids, as holdfast queue shows them, or with these Message-IDs
+    #[arg(value_name = "ID")]
+    ids: Vec<String>,
+    /// Only deliveries to this recipient
+    #[arg(long, value_name = "ADDRESS")]
+    to: Option<String>,
+    /// Only mail from this sender; the first address of an account, or the IP address of a host, also finds all that it sent to
+    /// other sites, and via:ADDRESS what that address forwards
+    #[arg(long, value_name = "SENDER")]
+    from: Option<String>,
+    /// Only deliveries to this domain
+    #[arg(long, value_parser = Domain::new)]
+    domain: Option<Domain>,
+    /// Only what waits for this reason: new, deferred, allowance, held; for accounts here full or group
+    #[arg(long)]
+    reason: Option<QueueReason>,
+    /// Only deliveries whose last attempt ended with these words, such as 4.7.1
+    #[arg(long, value_name = "TEXT", value_parser = clap::builder::NonEmptyStringValueParser::new())]
+    said: Option<String>,
+}
+
+/// What cannot be undone never means all mail.
+fn named() -> ArgGroup {
+    let conditions = ["ids", "to", "from", "domain", "reason", "said"];
+    ArgGroup::new("named").args(conditions).multiple(true).required(true)
+}
+
+impl Which {
+    fn filter(&self) -> QueueFilter {
+        let bare = |text: &String| text.trim_matches(['<', '>']).to_owned();
+        QueueFilter {
+            ids: self.ids.iter().map(bare).collect(),
+            recipient: self.to.as_ref().map(bare),
+            from: self.from.as_ref().map(bare),
+            domain: self.domain.as_ref().map(Domain::to_string),
+            reason: self.reason,
+            said: self.said.clone(),
         }
     }
-    rows.sort_by_key(|row| row.queued_ms);
-    Ok((rows, not_all))
 }
 
-fn row(of: &QueueRow) -> Vec<Cell> {
-    let fields = [
-        output::time(of.queued_ms),
-        of.id.clone(),
-        format!("<{}>", of.sender),
-        format!("<{}>", of.recipient),
-        of.group.to_string(),
-        of.target.to_string(),
-        if of.is_full { "room" } else { "the group" }.to_owned(),
-        of.attempts.to_string(),
-        output::time(of.next_ms),
-    ];
-    fields.map(Cell::from).into()
+const NO_SUCH_MAIL: &str =
+    "no such mail waits: holdfast queue shows what does, and holdfast trace what became of a message";
+
+pub(super) fn run(global: &Global, queue: &Queue) -> anyhow::Result<ExitCode> {
+    let client = &AdminClient::new(global.cluster()?)?;
+    let (action, which) = match &queue.command {
+        None => return list::list(global, client, &QueueFilter::default(), false),
+        Some(Command::List { which, all }) => return list::list(global, client, &which.filter(), *all),
+        Some(Command::Summary { which, by_sender }) => {
+            return summary::run(global, client, &which.filter(), *by_sender);
+        }
+        Some(Command::Show { id }) => {
+            let ids = vec![id.clone()];
+            return list::show(
+                global,
+                client,
+                &Which {
+                    ids,
+                    ..Which::default()
+                }
+                .filter(),
+            );
+        }
+        Some(Command::Retry(which)) => (QueueAction::Retry, which),
+        Some(Command::Hold(which)) => (QueueAction::Hold, which),
+        Some(Command::Release(which)) => (QueueAction::Release, which),
+        Some(Command::Bounce(which)) => (QueueAction::Bounce, which),
+        Some(Command::Remove(which)) => (QueueAction::Remove, which),
+    };
+    change::run(global, client, action, &which.filter())
 }

@@ -4,7 +4,9 @@ use std::process::ExitCode;
 
 use anyhow::bail;
 use cluster_config::NodeConfig;
-use cluster_config::admin::{CertificateRow, FailureKind, GetInventory, GetNode, NodeReport, ShelfRow, ShelfState};
+use cluster_config::admin::{
+    CertificateRow, FailureKind, GetInventory, GetNode, HeldRow, NodeReport, ShelfRow, ShelfState,
+};
 use inspect::cluster_status::{ClusterStatus, GroupStatus, NodeState, NodeStatus, ReplicaState};
 use tokio::time::{Instant, sleep};
 
@@ -19,7 +21,7 @@ use crate::output::{self, Cell, Rows, Tone};
 #[command(after_help = "Examples:\n  holdfast status\n  holdfast --dir DIR status --json\n\n\
     The last lines say which losses would be survived now: without a break in service, for which every group needs a \
     majority that runs, and without losing mail, for which every group needs a majority that is not destroyed.\n\n\
-    Exit status, fit for monitoring: 0 all in order; 3 something is down or being resized, the order of a certificate fails, or the cluster survives less than it could (a \
+    Exit status, fit for monitoring: 0 all in order; 3 something is down or being resized, the order of a certificate fails, an allowance holds mail, or the cluster survives less than it could (a \
     warning); 4 a group takes no changes (critical); 1 the question could not be asked; 2 wrong usage")]
 pub(super) struct Status {}
 
@@ -151,8 +153,19 @@ fn show(status: &ClusterStatus) -> std::io::Result<()> {
         .sending
         .iter()
         .map(|trouble| output::escaped(trouble).to_string());
-    let mut lines = survival_lines(status).into_iter().chain(certificates).chain(sending);
+    let mut lines = survival_lines(status)
+        .into_iter()
+        .chain(certificates)
+        .chain(sending)
+        .chain(status.held.iter().map(held_line));
     lines.try_for_each(|line| output::line(&line))
+}
+
+fn held_line(HeldRow { charged_to, deliveries }: &HeldRow) -> String {
+    let line = format!(
+        "held: {charged_to} has used up its allowance, and mail to {deliveries} recipients waits: holdfast events says what to do"
+    );
+    Tone::Warning.paint(&output::escaped(&line)).into_owned()
 }
 
 fn certificate_line(row: &CertificateRow) -> String {

@@ -267,6 +267,7 @@ mod tests {
             crowding: Vec::new(),
             certificates: Vec::new(),
             sending: Vec::new(),
+            held: Vec::new(),
             knows: None,
             allowed: None,
         };

@@ -12,8 +12,8 @@ use cli::command::Cli;
 use cli::levels::LevelStatus;
 use cluster_config::admin::{
     AccountRow, AliasRow, CheckRow, CopiesRow, DomainRow, EventRow, ForeignFromRow, ForeignFromRule, GroupCheckRow,
-    GroupLeft, LevelRow, LimitRow, MemberRow, NodeReport, PolicyRow, ProbeRow, Probed, QueueRow, RemovedRow,
-    ReplicaRow, ShelfReport, ShelfRow, ShelfState, TraceRow, UpgradeReport,
+    GroupLeft, LevelRow, LimitRow, MemberRow, NodeReport, PolicyRow, ProbeRow, Probed, QueueReason, QueueRow,
+    RemovedRow, ReplicaRow, ShelfReport, ShelfRow, ShelfState, TraceRow, UpgradeReport,
 };
 use inspect::cluster_status::ClusterStatus;
 use serde::Serialize;
@@ -325,6 +325,9 @@ fn the_fields_of_lists_are_documented() {
             attempts: 1,
             next_ms: 1,
             is_full: true,
+            reason: Some(QueueReason::Held),
+            charged_to: Some(text("c")),
+            last: Some(text("l")),
         },
     );
     assert_documented(
@@ -494,6 +497,7 @@ fn node_report() -> NodeReport {
         crowding: Vec::new(),
         certificates: Vec::new(),
         sending: Vec::new(),
+        held: Vec::new(),
         knows: Some(2),
         allowed: None,
     }

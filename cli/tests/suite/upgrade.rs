@@ -118,6 +118,7 @@ impl Played {
             crowding: Vec::new(),
             certificates: Vec::new(),
             sending: Vec::new(),
+            held: Vec::new(),
             knows: Some(self.knows[number]),
             allowed: None,
         }

@@ -1,10 +1,267 @@
-//! Changes that an administrator makes to the queue of a mail group.
+//! What waits in a mail group, for accounts here and for other sites, and what an administrator does with it.
 
+use std::collections::BTreeMap;
+use std::fmt;
+use std::str::FromStr;
+
+use mail_model::{Address, Domain};
 use serde::{Deserialize, Serialize};
 
 use super::Call;
 
-/// Retries or removes queued deliveries. Any node can be asked.
+/// A page of what waits in a mail group.
+#[derive(Clone, Debug, PartialEq, Eq, Serialize, Deserialize)]
+pub struct ListQueue {
+    /// Which group.
+    pub group: u32,
+    /// Which deliveries. An older node lists all.
+    #[serde(default)]
+    pub filter: QueueFilter,
+    /// [`QueuePage::next`] of the page before.
+    #[serde(default)]
+    pub after: Option<String>,
+}
+call!(ListQueue, "queue/list", QueuePage);
+
+/// See [`ListQueue`].
+#[derive(Clone, Debug, Default, PartialEq, Eq, Serialize, Deserialize)]
+pub struct QueuePage {
+    /// The deliveries.
+    pub rows: Vec<QueueRow>,
+    /// Whether more may follow.
+    pub more: bool,
+    /// Where they begin. Absent from an older node.
+    #[serde(default)]
+    pub next: Option<String>,
+}
+
+/// One message that waits for one recipient.
+#[derive(Clone, Debug, Default, PartialEq, Eq, Serialize, Deserialize)]
+pub struct QueueRow {
+    /// The transaction, as its 250 reply named it.
+    pub id: String,
+    /// The reverse path, empty for `<>`.
+    pub sender: String,
+    /// The forward path.
+    pub recipient: String,
+    /// The Message-ID, where there is one.
+    #[serde(default, skip_serializing_if = "Option::is_none")]
+    pub message_id: Option<String>,
+    /// The group that holds it meanwhile.
+    pub group: u32,
+    /// The group where the recipient's account is; 0 for a recipient at another site.
+    pub target: u32,
+    /// When it was queued, in milliseconds since 1970.
+    pub queued_ms: u64,
+    /// How often it could not be delivered.
+    pub attempts: u32,
+    /// When it is tried again, in milliseconds since 1970; 0 while it is held.
+    pub next_ms: u64,
+    /// Whether it waits for room in a mailbox.
+    #[serde(default)]
+    pub is_full: bool,
+    /// Why it waits. Absent from an older node: see [`Self::reason`].
+    #[serde(default, skip_serializing_if = "Option::is_none")]
+    pub reason: Option<QueueReason>,
+    /// Whose allowance it counts for: the first address of an account, the IP address of a host, or `via:` and what forwards it.
+    #[serde(default, skip_serializing_if = "Option::is_none")]
+    pub charged_to: Option<String>,
+    /// What the last attempt at another site came to: the reply, or our own words.
+    #[serde(default, skip_serializing_if = "Option::is_none")]
+    pub last: Option<String>,
+}
+
+impl QueueRow {
+    /// Why it waits, whatever node has listed it.
+    #[must_use]
+    pub fn reason(&self) -> QueueReason {
+        let here = if self.is_full {
+            QueueReason::Full
+        } else {
+            QueueReason::Group
+        };
+        self.reason.unwrap_or(here)
+    }
+
+    /// What follows the `@` of the recipient.
+    #[must_use]
+    pub fn domain(&self) -> &str {
+        self.recipient.rsplit_once('@').map_or("", |(_, domain)| domain)
+    }
+}
+
+/// Why a delivery waits.
+#[derive(Clone, Copy, Debug, PartialEq, Eq, PartialOrd, Ord, Serialize, Deserialize)]
+#[serde(rename_all = "lowercase")]
+pub enum QueueReason {
+    /// A mailbox here has no room.
+    Full,
+    /// The group of a mailbox here is out of reach.
+    Group,
+    /// It is for another site, and its first attempt has not ended.
+    New,
+    /// The other site has not taken it so far.
+    Deferred,
+    /// Its sender has used up the allowance.
+    Allowance,
+    /// An administrator holds it.
+    Held,
+}
+
+impl QueueReason {
+    const ALL: [Self; 6] = [
+        Self::Full,
+        Self::Group,
+        Self::New,
+        Self::Deferred,
+        Self::Allowance,
+        Self::Held,
+    ];
+}
+
+impl fmt::Display for QueueReason {
+    fn fmt(&self, f: &mut fmt::Formatter<'_>) -> fmt::Result {
+        f.write_str(&format!("{self:?}").to_lowercase())
+    }
+}
+
+impl FromStr for QueueReason {
+    type Err = String;
+
+    fn from_str(text: &str) -> Result<Self, String> {
+        let names = Self::ALL.map(|reason| reason.to_string());
+        let at = names.iter().position(|name| name.eq_ignore_ascii_case(text));
+        at.map(|at| Self::ALL[at])
+            .ok_or_else(|| format!("the reasons are {}", names.join(", ")))
+    }
+}
+
+/// Selects the deliveries that meet all of its conditions. A node refuses a field that it does not know: it would select too much
+/// without it.
+#[derive(Clone, Debug, Default, PartialEq, Eq, Serialize, Deserialize)]
+#[serde(deny_unknown_fields)]
+pub struct QueueFilter {
+    /// Ids of transactions, or Message-IDs without brackets; empty for any.
+    pub ids: Vec<String>,
+    /// A forward path without brackets.
+    pub recipient: Option<String>,
+    /// A reverse path without brackets, or a value of [`QueueRow::charged_to`].
+    #[serde(default, skip_serializing_if = "Option::is_none")]
+    pub from: Option<String>,
+    /// The domain of the recipient.
+    #[serde(default, skip_serializing_if = "Option::is_none")]
+    pub domain: Option<String>,
+    /// Why it waits.
+    #[serde(default, skip_serializing_if = "Option::is_none")]
+    pub reason: Option<QueueReason>,
+    /// A part of [`QueueRow::last`].
+    #[serde(default, skip_serializing_if = "Option::is_none")]
+    pub said: Option<String>,
+}
+
+impl QueueFilter {
+    /// Whether it selects a delivery. The spelling of names does not matter.
+    #[must_use]
+    pub fn selects(&self, row: &QueueRow) -> bool {
+        let is_id = |id: &String| id.eq_ignore_ascii_case(&row.id) || Some(id) == row.message_id.as_ref();
+        let is_from = |from: &String| row.charged_to.iter().chain([&row.sender]).any(|own| is_same(from, own));
+        let is_domain = |name: &String| Domain::new(name).is_ok_and(|name| name.as_str() == row.domain());
+        let has_said = |words: &String| {
+            row.last
+                .iter()
+                .any(|last| last.to_lowercase().contains(&words.to_lowercase()))
+        };
+        (self.ids.is_empty() || self.ids.iter().any(is_id))
+            && self.reason.is_none_or(|reason| reason == row.reason())
+            && self.recipient.iter().all(|to| is_same(to, &row.recipient))
+            && self.from.iter().all(is_from)
+            && self.domain.iter().all(is_domain)
+            && self.said.iter().all(has_said)
+    }
+}
+
+fn is_same(named: &str, own: &str) -> bool {
+    named.eq_ignore_ascii_case(own) || Address::new(named).is_ok_and(|named| named.quoted().eq_ignore_ascii_case(own))
+}
+
+/// Counts what waits in a mail group.
+#[derive(Clone, Debug, PartialEq, Eq, Serialize, Deserialize)]
+pub struct SumQueue {
+    /// Which group.
+    pub group: u32,
+    /// Which deliveries.
+    pub filter: QueueFilter,
+    /// What is told apart besides the reason.
+    pub by: SumBy,
+}
+call!(SumQueue, "queue/sum", Vec<QueueSum>);
+
+/// See [`SumQueue`].
+#[derive(Clone, Copy, Debug, PartialEq, Eq, Serialize, Deserialize)]
+#[serde(rename_all = "lowercase")]
+pub enum SumBy {
+    /// The domain of the recipient.
+    Domain,
+    /// Whose allowance it counts for, or else the reverse path.
+    Sender,
+}
+
+/// The deliveries of one domain or sender that wait for one reason.
+#[derive(Clone, Debug, PartialEq, Eq, Serialize, Deserialize)]
+pub struct QueueSum {
+    /// The domain or the sender.
+    pub name: String,
+    /// Why they wait.
+    pub reason: QueueReason,
+    /// How many there are.
+    pub deliveries: u64,
+    /// When the oldest one was queued, in milliseconds since 1970.
+    pub oldest_ms: u64,
+    /// [`QueueRow::last`] of the oldest one.
+    #[serde(default, skip_serializing_if = "Option::is_none")]
+    pub last: Option<String>,
+}
+
+impl QueueSum {
+    /// Of one delivery.
+    #[must_use]
+    pub fn of(row: QueueRow, by: SumBy) -> Self {
+        let name = match by {
+            SumBy::Domain => row.domain(),
+            SumBy::Sender => row.charged_to.as_ref().unwrap_or(&row.sender),
+        };
+        Self {
+            name: name.to_owned(),
+            reason: row.reason(),
+            deliveries: 1,
+            oldest_ms: row.queued_ms,
+            last: row.last,
+        }
+    }
+
+    /// Adds it to the sum of the same name and reason.
+    pub fn add_to(self, sums: &mut BTreeMap<(String, QueueReason), Self>) {
+        let key = (self.name.clone(), self.reason);
+        let mut both = self;
+        if let Some(other) = sums.remove(&key) {
+            let deliveries = both.deliveries + other.deliveries;
+            both = std::cmp::min_by_key(other, both, |sum| sum.oldest_ms);
+            both.deliveries = deliveries;
+        }
+        sums.insert(key, both);
+    }
+}
+
+/// Mail that an allowance holds.
+#[derive(Clone, Debug, PartialEq, Eq, Serialize, Deserialize)]
+pub struct HeldRow {
+    /// As in [`QueueRow::charged_to`].
+    pub charged_to: String,
+    /// For how many recipients.
+    pub deliveries: u64,
+}
+
+/// Changes queued deliveries. Any node can be asked.
 #[derive(Clone, Debug, PartialEq, Eq, Serialize, Deserialize)]
 pub struct ChangeQueue {
     /// The group that holds them.
@@ -20,29 +277,16 @@ call!(change ChangeQueue, "queue/change", QueueChanged);
 #[derive(Clone, Copy, Debug, PartialEq, Eq, Serialize, Deserialize)]
 #[serde(rename_all = "lowercase")]
 pub enum QueueAction {
-    /// Makes an extra attempt now.
+    /// Makes an extra attempt at an account here, and makes mail for other sites due.
     Retry,
-    /// Tells the sender or the postmaster, and then gives the delivery up (DESIGN M13).
+    /// Keeps mail for other sites from being sent.
+    Hold,
+    /// Lets held mail go.
+    Release,
+    /// Gives the delivery up, with a notice to the sender or the postmaster (DESIGN M13).
+    Bounce,
+    /// The same, but without a notice about mail for other sites.
     Remove,
-}
-
-/// Selects deliveries. A node refuses a field that it does not know: it would select too much without it.
-#[derive(Clone, Debug, Default, PartialEq, Eq, Serialize, Deserialize)]
-#[serde(deny_unknown_fields)]
-pub struct QueueFilter {
-    /// Ids of transactions; empty for any.
-    pub ids: Vec<String>,
-    /// A forward path without brackets; `None` for any.
-    pub recipient: Option<String>,
-}
-
-impl QueueFilter {
-    /// Whether it selects a delivery. Case does not matter.
-    #[must_use]
-    pub fn selects(&self, id: &str, recipient: &str) -> bool {
-        let has_id = self.ids.is_empty() || self.ids.iter().any(|named| named.eq_ignore_ascii_case(id));
-        has_id && self.recipient.iter().all(|named| named.eq_ignore_ascii_case(recipient))
-    }
 }
 
 /// What became of the selected deliveries.
@@ -50,10 +294,64 @@ impl QueueFilter {
 pub struct QueueChanged {
     /// How many are in their mailboxes now.
     pub delivered: usize,
-    /// How many were given up. A retry does that only if the account is gone.
+    /// How many were given up with a notice. A retry does that only if the account is gone.
     pub removed: usize,
-    /// How many are still in the queue.
+    /// How many were given up without one.
+    #[serde(default)]
+    pub dropped: usize,
+    /// How many are held now.
+    #[serde(default)]
+    pub held: usize,
+    /// How many are due now, and leave for other sites next.
+    #[serde(default)]
+    pub due: usize,
+    /// How many are still in the queue as they were.
     pub waiting: usize,
-    /// What kept deliveries from being tried or removed, a line each.
+    /// What kept deliveries from being changed, a line each.
     pub troubles: Vec<String>,
+}
+
+impl QueueChanged {
+    /// Adds what became of others.
+    pub fn add(&mut self, other: Self) {
+        self.delivered += other.delivered;
+        self.removed += other.removed;
+        self.dropped += other.dropped;
+        self.held += other.held;
+        self.due += other.due;
+        self.waiting += other.waiting;
+        self.troubles.extend(other.troubles);
+    }
+}
+
+#[cfg(test)]
+mod tests {
+    use super::*;
+
+    #[test]
+    fn a_filter_selects_what_meets_all_of_its_conditions() {
+        let row = QueueRow {
+            id: "4f2a".to_owned(),
+            recipient: "Bob@xn--bcher-kva.example".to_owned(),
+            reason: Some(QueueReason::Deferred),
+            charged_to: Some("ann@a.org".to_owned()),
+            last: Some("451 4.7.1 Greylisted".to_owned()),
+            ..QueueRow::default()
+        };
+        let selects = |filter: &str| toml::from_str::<QueueFilter>(filter).unwrap().selects(&row);
+        assert!(selects(
+            "ids = ['4F2A']\nrecipient = 'bob@Bücher.example.'\nfrom = 'ANN@a.org'"
+        ));
+        assert!(selects(
+            "ids = []\nfrom = ''\ndomain = 'bücher.example'\nreason = 'deferred'\nsaid = 'grey'"
+        ));
+        for other in [
+            "from = 'via:ann@a.org'",
+            "domain = 'example'",
+            "reason = 'held'",
+            "said = '5.7.1'",
+        ] {
+            assert!(!selects(&format!("ids = ['4f2a']\n{other}")), "{other}");
+        }
+    }
 }

@@ -3,10 +3,14 @@
 use cluster_config::admin::{AddAlias, AliasRow, Done, ListAliases, Page, RemoveAlias, SetCatchAll};
 use directory::{
     AddAlias as AddToDirectory, Read, RemoveAlias as RemoveFromDirectory, SetCatchAll as SetInDirectory, Target,
+    Unresolved,
 };
+use mail_model::Level;
 
 use super::Node;
 use super::failure::{Fail, address, domain, new_address};
+use super::policy::ensure_level;
+use crate::delivery::is_site;
 
 pub(super) async fn list(node: Node, call: ListAliases) -> Result<Page<AliasRow>, Fail> {
     let after = call.after.as_deref().map(address).transpose()?;
@@ -60,10 +64,40 @@ async fn read_all(node: &Node, texts: &[String]) -> Result<Vec<Target>, Fail> {
     Ok(targets)
 }
 
+/// The targets of an alias or a forwarding. Those in other domains than ours are elsewhere.
+pub(super) async fn read_members(node: &Node, texts: &[String]) -> Result<Vec<Target>, Fail> {
+    let mut targets = Vec::with_capacity(texts.len());
+    for text in texts {
+        let named = address(text)?;
+        targets.push(match node.services.directory.resolve(&named).await {
+            Err(Unresolved::NoSuchDomain) => elsewhere(node, text).await?,
+            Err(Unresolved::Unavailable(error)) => return Err(error.into()),
+            _ => read(node, text).await?,
+        });
+    }
+    Ok(targets)
+}
+
+async fn elsewhere(node: &Node, text: &str) -> Result<Target, Fail> {
+    if node.view.config.outbound.is_none() {
+        return Err(Fail::refused(format_args!(
+            "{text} does not exist in this cluster, and mail leaves for other sites only if the cluster file has [outbound]"
+        )));
+    }
+    ensure_level(node, Level::MAIL_OUT).await?;
+    let address = new_address(text)?;
+    if !is_site(address.domain()) {
+        return Err(Fail::refused(format_args!(
+            "{text} needs a full domain name after its @"
+        )));
+    }
+    Ok(Target::Elsewhere(address))
+}
+
 pub(super) async fn add(node: Node, call: AddAlias) -> Result<Done, Fail> {
     let command = AddToDirectory {
         address: new_address(&call.address)?,
-        targets: read_all(&node, &call.targets).await?,
+        targets: read_members(&node, &call.targets).await?,
     };
     node.services.directory.change(command).await?;
     tracing::info!(targets = call.targets.len(), "alias added");

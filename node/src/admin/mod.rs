@@ -26,6 +26,7 @@ mod from_nodes;
 mod groups;
 mod grow;
 mod inventory;
+mod outward;
 mod plan;
 mod policy;
 mod queue;
@@ -57,7 +58,7 @@ use tokio_rustls::TlsAcceptor;
 
 use self::audit::Audit;
 use self::failure::{Fail, from_json};
-pub(crate) use self::queue::queue_page;
+pub(crate) use self::queue::{Held, HeldWatch, depth as queue_depth};
 use crate::http;
 use crate::limits::HANDSHAKE_WITHIN;
 use crate::listener::{Acceptor, Admission, Stream, Ticket};
@@ -106,6 +107,7 @@ impl AdminApi {
         let router = on(on(router, accounts::add_address), accounts::remove_address);
         let router = on(on(on(router, policy::get), policy::set), policy::set_detail);
         let router = on(on(on(router, send_as::set), send_as::list), send_as::missing);
+        let router = on(on(on(router, outward::forward), outward::allow), outward::list);
         let router = on(on(on(router, removed::list), removed::restore), removed::erase);
         let router = on(on(on(router, domains::list), domains::add), domains::remove);
         let router = on(on(on(router, aliases::list), aliases::add), aliases::remove);
@@ -121,7 +123,7 @@ impl AdminApi {
             plan::steer,
         );
         let router = on(on(on(router, grow::add_node), grow::check_node), grow::add_shelf);
-        let router = on(on(router, shrink::remove_node), shrink::remove_shelf);
+        let router = on(on(on(router, shrink::remove_node), shrink::remove_shelf), queue::sum);
         let router = on(on(router, dkim::get), dkim::rotate);
         let router = on(on(router, certificates::list), certificates::renew);
         let router = on(on(on(router, inventory::get), drain::drain_node), dns::public);

@@ -106,6 +106,14 @@ fn told(outcome: &LoggedOutcome, names: &Names) -> (&'static str, String) {
             }
             ("accepted", detail)
         }
+        LoggedOutcome::Queued { to, held, first } => {
+            let held = if *held { ", held: the allowance is used up" } else { "" };
+            let first = first.as_ref().map(|first| format!(", the same as {first}"));
+            (
+                "accepted",
+                format!("queued for <{to}>{held}{}", first.unwrap_or_default()),
+            )
+        }
         LoggedOutcome::Refused { code, enhanced, text } => ("refused", reply(*code, enhanced.as_deref(), text)),
         LoggedOutcome::Deferred { code, enhanced, text } => ("deferred", reply(*code, enhanced.as_deref(), text)),
     }

@@ -39,10 +39,11 @@ use tokio_util::task::TaskTracker;
 use self::setup::Setup;
 use self::state_dir::StateDir;
 use crate::acme::Acme;
-use crate::admin::AdminApi;
+use crate::admin::{AdminApi, Held};
 use crate::auth::{Access, Authenticator};
 use crate::budget::Budgets;
 use crate::certificate::ServiceCertificate;
+use crate::delivery::WayOut;
 use crate::delivery_log::DeliveryLog;
 use crate::dkim::Dkim;
 use crate::dns::NameServer;
@@ -213,6 +214,7 @@ pub async fn run(file: &Path, name: &str, knows: Level, key_ahead: Duration) -> 
         key: setup.key.clone(),
         replicator: replicator.clone(),
         journal: journal.clone(),
+        held: Held::default(),
         knows,
         allowed: AllowedLevel::default(),
         workers: supervisor,
@@ -221,7 +223,7 @@ pub async fn run(file: &Path, name: &str, knows: Level, key_ahead: Duration) -> 
         restart: restart.clone(),
         stopping,
     });
-    let keys = KeyKeeper::new(view.clone(), services.directory.clone(), tickets, key_ahead)?;
+    let keys = KeyKeeper::new(view.clone(), &services, tickets, key_ahead)?;
     let mut background = workers::start(&services, &view, &metrics, &setup.node.state_dir, hangup, keys);
     let name_server = NameServer::new(&view, &services.directory, view.acme.texts());
     let calls = NodeCalls::new(&setup.credentials, &view)?;
@@ -381,6 +383,12 @@ fn services(
             .outbound
             .as_ref()
             .map_or_else(Dkim::default, |_| Dkim::awaited()),
+        way_out: WayOut::new(
+            setup.config.outbound.clone(),
+            service.proxy_from.clone(),
+            setup.id(),
+            setup.node.sender.is_some(),
+        ),
         store: Mailstore::with_views_in(setup.node.state_dir.join(VIEWS_DIR), client),
         auth: Authenticator::new(directory.clone())?,
         access: Access::new(directory.clone()),

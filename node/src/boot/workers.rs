@@ -13,6 +13,7 @@ use super::others::Others;
 use super::reload::Reload;
 use crate::accounts::Eraser;
 use crate::acme::{CertificateFollower, Orderer};
+use crate::admin::HeldWatch;
 use crate::auth::LoginNotes;
 use crate::budget::DiskWatch;
 use crate::delivery::QueueWorker;
@@ -81,6 +82,11 @@ pub(super) fn start(
         workers.start(DiskWatch(services.budgets.uploads.clone(), view.clone())),
         workers.start(services.access.clone()),
         workers.start(QueueWorker::new(services)),
+        workers.start(HeldWatch {
+            services: services.clone(),
+            journal: view.journal.clone(),
+            held: view.held.clone(),
+        }),
         workers.start(DeliveryCloser::new(store.clone())),
         workers.start(ZoneFollower {
             zone: services.zone.clone(),

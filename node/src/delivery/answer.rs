@@ -1,6 +1,6 @@
 //! What the sender of a message hears of it.
 //!
-//! Invariant: an answer that takes a message stands for every account of its recipients, each of which has the message or has it
+//! Invariant: an answer that takes a message stands for every addressee of its recipients, each of which has the message or has it
 //! in a queue. For less there are only temporary refusals: who tries again finds those delivered that have the message (DESIGN
 //! M14), and the others perhaps by then. Only a message that is larger than each of their mailboxes may be is refused for good.
 
@@ -10,7 +10,7 @@ use mail_model::AccountId;
 use mailstore::DeliveryId;
 use mailstore::front::Accepted;
 
-use super::outcome::AccountResult;
+use super::outcome::{Kept, Outcome};
 use super::resolve::Destination;
 use super::{Refusal, Transaction};
 
@@ -28,16 +28,16 @@ pub(crate) enum Answer {
 }
 
 impl Answer {
-    /// For what became of these accounts; `own` is the message that was sent just now.
-    pub(super) fn of<'a>(own: DeliveryId, outcomes: impl Iterator<Item = &'a AccountResult>) -> Self {
+    /// For what became of these addressees; `own` is the message that was sent just now.
+    pub(super) fn of<'a>(own: DeliveryId, outcomes: impl Iterator<Item = &'a Outcome>) -> Self {
         let mut firsts = Vec::new();
         let mut is_queued = false;
         let mut refused: Option<Refusal> = None;
         for outcome in outcomes {
             match outcome {
-                Ok(accepted) => {
-                    firsts.push(accepted.delivery());
-                    is_queued |= matches!(accepted, Accepted::Queued(_));
+                Ok(kept) => {
+                    firsts.push(kept.brought_before(own).unwrap_or(own));
+                    is_queued |= !matches!(kept, Kept::Here(Accepted::Placed(_)));
                 }
                 Err(failure) => {
                     // What is not the recipient's own doing comes first: it may be over sooner. What is for ever comes last.
@@ -68,7 +68,7 @@ impl Answer {
 
 impl Transaction {
     /// One for all recipients, or one for each; `outcomes` are those of the addressees, in their order.
-    pub(super) fn answers(&self, outcomes: &[AccountResult]) -> Vec<Answer> {
+    pub(super) fn answers(&self, outcomes: &[Outcome]) -> Vec<Answer> {
         if !self.origin.answers_each {
             return vec![Answer::of(self.id, outcomes.iter())];
         }
@@ -90,12 +90,8 @@ impl Transaction {
                 Some(answer) if answer.takes() => &mut told,
                 _ => &mut untold,
             };
-            set.extend(
-                taken
-                    .destinations
-                    .iter()
-                    .map(|Destination::Account(account)| account.account),
-            );
+            let accounts = taken.destinations.iter().filter_map(Destination::account);
+            set.extend(accounts.map(|account| account.account));
         }
         told.retain(|account| !untold.contains(account));
         told
@@ -105,6 +101,7 @@ impl Transaction {
 #[cfg(test)]
 mod tests {
     use mail_model::{EmailId, GroupId, MailboxId, Uid, UidValidity};
+    use mailstore::command::Enqueued;
     use mailstore::front::{Placed, Queued};
     use mailstore::{Rejection, StoreError};
 
@@ -114,19 +111,19 @@ mod tests {
     const OWN: DeliveryId = DeliveryId([1; 16]);
     const FIRST: DeliveryId = DeliveryId([2; 16]);
 
-    fn placed(delivery: DeliveryId) -> AccountResult {
-        Ok(Accepted::Placed(Placed {
+    fn placed(delivery: DeliveryId) -> Outcome {
+        Ok(Kept::Here(Accepted::Placed(Placed {
             mailbox: MailboxId(1),
             uid_validity: UidValidity::MIN,
             uid: Uid::MIN,
             email: EmailId::default(),
             delivery,
-        }))
+        })))
     }
 
-    fn queued(delivery: DeliveryId) -> AccountResult {
+    fn queued(delivery: DeliveryId) -> Outcome {
         let source = GroupId(1);
-        Ok(Accepted::Queued(Queued { source, delivery }))
+        Ok(Kept::Here(Accepted::Queued(Queued { source, delivery })))
     }
 
     #[test]
@@ -137,7 +134,11 @@ mod tests {
         let over = || Err(Failure::Store(Rejection::OverQuota.into()));
         let no_space = || Err(Failure::Store(StoreError::NoSpace(String::new())));
         let lost = || Err(Failure::Store(StoreError::Uncertain(String::new())));
+        let leaves = || Ok(Kept::Outbound(Enqueued::Leaves));
+        let has_left = || Ok(Kept::Outbound(Enqueued::Repeated(FIRST)));
         for (outcomes, expected) in [
+            (vec![placed(OWN), leaves()], Answer::Queued(OWN)),
+            (vec![placed(FIRST), has_left()], Answer::DeliveredBefore(FIRST)),
             (vec![placed(OWN)], Answer::Delivered(OWN)),
             (vec![placed(OWN), queued(OWN)], Answer::Queued(OWN)),
             (vec![queued(OWN), late()], Answer::Refused(Refusal::Later)),

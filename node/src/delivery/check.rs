@@ -2,6 +2,7 @@
 
 use std::collections::BTreeSet;
 
+use directory::Recipient;
 use futures::stream::{self, StreamExt};
 use mail_model::GroupId;
 use mailstore::Mailstore;
@@ -10,7 +11,6 @@ use mailstore::query::Quota;
 use tokio::time::{Instant, timeout_at};
 
 use super::limits::{QUOTA_WITHIN, QUOTAS_AT_ONCE};
-use super::resolve::Destination;
 
 /// Whether an account can take a message.
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
@@ -23,17 +23,16 @@ pub(super) enum Room {
     TooSmall,
 }
 
-/// Whether each destination can take a message of so many bytes, in their order. Groups of `mute` are not asked, and those
+/// Whether each account can take a message of so many bytes, in their order. Groups of `mute` are not asked, and those
 /// that give no answer join them.
 pub(super) async fn rooms(
     store: &Mailstore,
-    destinations: &[Destination],
+    accounts: &[Recipient],
     bytes: u64,
     mute: &mut BTreeSet<GroupId>,
 ) -> Vec<Room> {
     let deadline = Instant::now() + QUOTA_WITHIN;
-    let asked = |destination: Destination| {
-        let Destination::Account(recipient) = destination;
+    let asked = |recipient: Recipient| {
         let is_mute = mute.contains(&recipient.group);
         async move {
             if is_mute {
@@ -46,7 +45,7 @@ pub(super) async fn rooms(
             }
         }
     };
-    let asked: Vec<_> = destinations.iter().cloned().map(asked).collect();
+    let asked: Vec<_> = accounts.iter().cloned().map(asked).collect();
     let answers: Vec<_> = stream::iter(asked).buffered(QUOTAS_AT_ONCE).collect().await;
     let told = |answer: Result<Room, GroupId>| {
         answer.unwrap_or_else(|group| {

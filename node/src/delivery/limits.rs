@@ -13,7 +13,7 @@ use crate::limits::ADMIN_CALL_WITHIN;
 /// message needs 2 MiB for them; a recipient that would lead past it is refused, over SMTP with 452 4.5.3.
 pub const ACCOUNTS_MAX: usize = 4_000;
 
-/// Time to learn how full the accounts of one recipient are. Without an answer the recipient is taken: the delivery decides,
+/// Time to learn how full the accounts of one recipient are, or whether a group can queue. Without an answer the recipient is taken: the delivery decides,
 /// and a group that stands still makes no sender wait for long.
 pub const QUOTA_WITHIN: Duration = Duration::from_secs(2);
 /// Accounts that are asked at a time.
@@ -22,8 +22,11 @@ pub const QUOTAS_AT_ONCE: usize = 16;
 /// By when a message is stored, or its sender is told to try again.
 pub const STORED_WITHIN: Duration = Duration::from_secs(28);
 
-/// Bytes of the Message-ID field that are looked at for the delivery log.
-pub const MESSAGE_ID_FIELD_BYTES: usize = 4 << 10;
+/// Bytes of the fields Message-ID and Delivered-To that are looked at, for the delivery log and for loops.
+pub const FIELDS_READ_BYTES: usize = 16 << 10;
+
+/// Days for which a bounce of forwarded mail finds its way back. Servers try for five days, and there may be several.
+pub const SRS_DAYS: u64 = 21;
 
 /// Time that a submission waits for the note about its foreign From field.
 pub const FOREIGN_FROM_NOTED_WITHIN: Duration = Duration::from_secs(2);
@@ -50,18 +53,18 @@ pub const QUEUE_PAGES_PER_TURN: usize = 20;
 pub const QUEUES_AT_ONCE: usize = 8;
 /// Turns of the queue's worker after which it counts what waits.
 pub const QUEUE_COUNT_TURNS: u32 = 15;
-/// Time after which an administrator's retry or removal in one group begins no further delivery.
-pub const QUEUE_CHANGED_WITHIN: Duration = Duration::from_secs(60);
+/// Time after which an administrator's change to one of the two queues of a group begins no further delivery.
+pub const QUEUE_CHANGED_WITHIN: Duration = Duration::from_secs(30);
 
 const _: () = assert!(ACCOUNTS_MAX >= EXPANSION_RECIPIENTS_MAX);
 const _: () = assert!(COMMAND_WITHIN.as_secs() < STORED_WITHIN.as_secs());
-const _: () = assert!(QUEUE_CHANGED_WITHIN.as_secs() + 2 * COMMAND_WITHIN.as_secs() < ADMIN_CALL_WITHIN.as_secs());
+const _: () = assert!(2 * QUEUE_CHANGED_WITHIN.as_secs() + 2 * COMMAND_WITHIN.as_secs() < ADMIN_CALL_WITHIN.as_secs());
 const _: () = assert!(2 * LOCAL_BYTES_MAX + DOMAIN_BYTES_MAX + 4 < PATH_BYTES_MAX);
 // Return-Path, Delivered-To and `for` with every byte of a local part quoted, the client's name, and what is ours.
 const _: () = assert!(3 * (2 * LOCAL_BYTES_MAX + DOMAIN_BYTES_MAX) + TRACE_NAME_BYTES_MAX + 1_024 < PREFIX_BYTES_MAX);
 
 mail_model::limits_table!("node: delivery":
-    ACCOUNTS_MAX, QUOTA_WITHIN, QUOTAS_AT_ONCE, STORED_WITHIN, MESSAGE_ID_FIELD_BYTES, QUEUE_EVERY, QUEUE_PAGES_PER_TURN,
+    ACCOUNTS_MAX, QUOTA_WITHIN, QUOTAS_AT_ONCE, STORED_WITHIN, FIELDS_READ_BYTES, SRS_DAYS, QUEUE_EVERY, QUEUE_PAGES_PER_TURN,
     QUEUES_AT_ONCE, QUEUE_COUNT_TURNS, QUEUE_CHANGED_WITHIN,
     FOREIGN_FROM_NOTED_WITHIN, TIME_ZONE_EVERY, TIME_ZONE_FIRST_EVERY, CLIENT_ENDS_WITHIN, ACKNOWLEDGED_WITHIN,
     ACKNOWLEDGED_PAUSE_MIN, FIN_AFTER_ALERT_WITHIN,

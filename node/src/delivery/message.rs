@@ -3,15 +3,18 @@
 //! Invariant: what was uploaded of a message that is given up is freed, if its groups can be reached, and nobody waits for
 //! it.
 
-use mail_message::{Author, FieldReader};
+use mail_message::limits::NOTICE_HEADER_BYTES_MAX;
+use mail_message::{Author, Field, FieldReader};
+use mail_model::Address;
 use mailstore::StoreError;
 use mailstore::front::{BodyWriter, Footprint};
 
 use super::Refusal;
-use super::limits::MESSAGE_ID_FIELD_BYTES;
+use super::limits::FIELDS_READ_BYTES;
 use super::submission::Submission;
 
-const MESSAGE_ID: &[&str] = &["Message-ID"];
+const MESSAGE_ID: &str = "Message-ID";
+const FIELDS: &[&str] = &[MESSAGE_ID, "Delivered-To"];
 
 /// A message that arrives.
 pub(crate) struct Message {
@@ -20,16 +23,21 @@ pub(crate) struct Message {
     /// Until its header is over.
     fields: Option<FieldReader<'static>>,
     message_id: Option<String>,
+    delivered_to: Vec<Address>,
+    /// Its first bytes, if a notice of success will quote its header.
+    pub(super) beginning: Option<Vec<u8>>,
     /// Of a submitted message, until it is whole.
     submission: Option<Box<Submission>>,
 }
 
 impl Message {
-    pub(super) fn new(writer: BodyWriter, submission: Option<Box<Submission>>) -> Self {
+    pub(super) fn new(writer: BodyWriter, submission: Option<Box<Submission>>, keeps_beginning: bool) -> Self {
         Self {
             body: Ok(writer),
-            fields: Some(FieldReader::new(MESSAGE_ID, MESSAGE_ID_FIELD_BYTES)),
+            fields: Some(FieldReader::new(FIELDS, FIELDS_READ_BYTES)),
             message_id: None,
+            delivered_to: Vec::new(),
+            beginning: keeps_beginning.then(Vec::new),
             submission,
         }
     }
@@ -54,6 +62,9 @@ impl Message {
     }
 
     async fn store(&mut self, bytes: &[u8]) {
+        if let Some(beginning) = &mut self.beginning {
+            beginning.extend(bytes.iter().take(NOTICE_HEADER_BYTES_MAX - beginning.len()));
+        }
         if self.fields.as_mut().is_some_and(|fields| fields.push(bytes)) {
             self.end_header();
         }
@@ -68,16 +79,24 @@ impl Message {
     }
 
     fn end_header(&mut self) {
-        let fields = self.fields.take().map(FieldReader::finish).unwrap_or_default();
-        self.message_id = fields.first().and_then(|field| message_id(&field.text()));
+        let Some(reader) = self.fields.take() else { return };
+        let is_id = |field: &Field| field.name.eq_ignore_ascii_case(MESSAGE_ID.as_bytes());
+        let (ids, delivered_to): (Vec<_>, Vec<_>) = reader.finish().into_iter().partition(is_id);
+        self.message_id = ids.first().and_then(|field| message_id(&field.text()));
+        let address = |field: &Field| Address::new(field.text().trim_matches(['<', '>'])).ok();
+        self.delivered_to = delivered_to.iter().filter_map(address).collect();
     }
 
     /// The Message-ID without its brackets, once the message is whole.
     pub(super) fn message_id(&mut self) -> Option<String> {
-        if self.fields.is_some() {
-            self.end_header();
-        }
+        self.end_header();
         self.message_id.clone()
+    }
+
+    /// The addresses that it has passed, once it is whole.
+    pub(super) fn delivered_to(&mut self) -> &[Address] {
+        self.end_header();
+        &self.delivered_to
     }
 
     /// What it holds now.

@@ -6,18 +6,21 @@
 //! | when | step | file |
 //! |---|---|---|
 //! | somebody who has logged in sends | whether the sender is an address that they may send as | `sender` |
-//! | a recipient is named | which accounts it stands for | `resolve` |
+//! | a recipient is named | which accounts and addresses elsewhere it stands for | `resolve` |
+//! | | whether it may be elsewhere | `way_out`, `srs` |
 //! | | whether these have room | `check` |
 //! | the message comes in | a submitted one is completed | `submission` |
 //! | | its bytes go to the groups of these accounts | `message` |
 //! | it is whole | whether the account that submits it may use its From field | `sender` |
 //! | | each account gets trace headers of its own | `trace` |
+//! | | what leaves gets its sender, group and allowance | `outgoing` |
 //! | | it is placed in the mailboxes, or queued | `place` |
-//! | at each end | what became of each account | `outcome` |
+//! | at each end | what became of each addressee | `outcome` |
+//! | | a notice of success, if the sender asks for one | `success` |
 //! | | what the sender hears | `answer` |
 //! | | a line in the delivery log | `record` |
 //!
-//! `queue` goes on with what was queued.
+//! `queue` goes on with what was queued for accounts here. `notifier` brings every notice to its readers.
 //!
 //! Invariants
 //! - A recipient is refused for good only on the word of ReadIndex (DESIGN D16); after a message was accepted nothing bounces.
@@ -31,20 +34,27 @@ mod answer;
 mod check;
 pub mod limits;
 mod message;
+mod notifier;
 mod outcome;
+mod outgoing;
 mod place;
 mod queue;
 mod record;
 mod resolve;
 mod sender;
+mod srs;
 mod submission;
+mod success;
 mod trace;
 mod transaction;
+mod way_out;
 
 pub(crate) use answer::Answer;
 pub(crate) use mailstore::front::OpenDeliveries;
 pub(crate) use message::Message;
+pub(crate) use notifier::{Notifier, Untold};
 pub(crate) use outcome::Refusal;
-pub(crate) use queue::QueueWorker;
+pub(crate) use queue::{QueueWorker, listed};
 pub(crate) use sender::{check_sender, is_send_as_host};
 pub(crate) use transaction::{Origin, Transaction};
+pub(crate) use way_out::{Relayer, WayOut, is_site};

@@ -1,7 +1,8 @@
-//! What became of each account of a message, and why somebody is refused.
+//! What became of each addressee of a message, and why somebody is refused.
 
+use mailstore::command::Enqueued;
 use mailstore::front::{Accepted, ErrorClass};
-use mailstore::{LimitKind, Rejection, StoreError};
+use mailstore::{DeliveryId, LimitKind, Rejection, StoreError};
 
 /// Why a sender, a recipient or a message is refused.
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
@@ -14,8 +15,16 @@ pub(crate) enum Refusal {
     HeaderTooLarge,
     /// Nobody has this address. For good.
     NoSuchRecipient,
-    /// The domain is not of this cluster. For good.
+    /// The domain is not of this cluster, and the client may not send elsewhere. For good.
     NotOurDomain,
+    /// It may, but no mail leaves this cluster. For good.
+    NoWayOut,
+    /// It may, but the recipient has no domain name that another site could have. For good.
+    NoSuchSite,
+    /// The message was forwarded from here before. For good.
+    Loop,
+    /// The allowance for mail to other sites is used up, and holds all the mail that it may.
+    TooMuchHeld,
     /// The account takes no mail. For good.
     RecipientDisabled,
     /// The message has as many recipients as it may have: the others need a message of their own.
@@ -30,16 +39,38 @@ pub(crate) enum Refusal {
     Later,
 }
 
-/// What became of one account.
-pub(super) type AccountResult = Result<Accepted, Failure>;
+/// What became of one addressee.
+pub(super) type Outcome = Result<Kept, Failure>;
 
-/// Why an account does not have the message, as far as anybody can say.
+/// Where the message is for an addressee.
+#[derive(Clone, Copy, Debug)]
+pub(super) enum Kept {
+    /// In the mailbox of an account, or on its way there.
+    Here(Accepted),
+    /// In the queue for other sites.
+    Outbound(Enqueued),
+}
+
+impl Kept {
+    /// The transaction that brought it, if that is known to be another one than `own`.
+    pub(super) fn brought_before(&self, own: DeliveryId) -> Option<DeliveryId> {
+        match self {
+            Self::Here(accepted) => Some(accepted.delivery()).filter(|first| *first != own),
+            Self::Outbound(Enqueued::Repeated(first)) => Some(*first).filter(|first| *first != own),
+            Self::Outbound(Enqueued::Leaves | Enqueued::Held(_)) => None,
+        }
+    }
+}
+
+/// Why an addressee does not have the message, as far as anybody can say.
 #[derive(Clone, Debug)]
 pub(super) enum Failure {
     /// It has no room.
     Full,
     /// It never has so much.
     TooSmall,
+    /// Too much mail of its originator is held.
+    TooMuchHeld,
     /// The store said so.
     Store(StoreError),
     /// The store said nothing in time.
@@ -51,6 +82,7 @@ impl Failure {
         match self {
             Self::Full => Refusal::Full,
             Self::TooSmall => Refusal::TooLarge,
+            Self::TooMuchHeld => Refusal::TooMuchHeld,
             Self::Store(error) if error.rejection() == Some(Rejection::OverQuota) => Refusal::Full,
             // A submitted message grows when it is encoded anew.
             Self::Store(error) if error.rejection() == Some(Rejection::Limit(LimitKind::Size)) => Refusal::TooLarge,
@@ -66,7 +98,7 @@ impl Failure {
                 tracing::error!(id, %error, "a message cannot be stored");
             }
             Self::Store(error) => tracing::debug!(id, %error, "a message is deferred"),
-            Self::Full | Self::TooSmall => {}
+            Self::Full | Self::TooSmall | Self::TooMuchHeld => {}
             Self::Late => tracing::debug!(id, "a message was not stored in time"),
         }
     }

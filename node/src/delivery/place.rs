@@ -1,35 +1,60 @@
-//! The last step: the message is placed in the mailboxes of its recipients, or queued for those who cannot have it yet.
+//! The last step: the message is placed in the mailboxes of its recipients, or queued for those who cannot have it yet, and for
+//! other sites.
 //!
 //! Invariant: a delivery that was begun goes on when nobody waits for it any more: its proposals are settled (DESIGN P6).
 
 use mailstore::front::{BodyWriter, DeliverRecipient, Deliveries, Delivery, OpenDeliveries};
-use mailstore::{Mailstore, StoreError};
+use mailstore::{Mailstore, Rejection, StoreError};
 use tokio::time::{Instant, timeout_at};
 
-use super::outcome::{AccountResult, Failure};
+use super::outcome::{Failure, Kept, Outcome};
 
-/// Delivers to all of `recipients`. The outcomes are theirs, in their order.
+/// What the store has made of a message.
+pub(super) struct Placed {
+    /// For the accounts, in their order; empty if the message has failed as a whole.
+    pub(super) here: Vec<Outcome>,
+    /// For all other addressees.
+    pub(super) others: Outcome,
+    pub(super) open: Option<OpenDeliveries>,
+}
+
+/// Delivers to all of `recipients`, and to those elsewhere.
 pub(super) async fn place(
     store: Mailstore,
     body: BodyWriter,
     delivery: Delivery,
     recipients: Vec<DeliverRecipient>,
     deadline: Instant,
-) -> (Vec<AccountResult>, Option<OpenDeliveries>) {
-    let count = recipients.len();
+) -> Placed {
     let task = tokio::spawn(async move {
         let body = body.finish().await?;
         Ok::<Deliveries, StoreError>(store.deliver(body, &delivery, &recipients).await)
     });
     let failure = match timeout_at(deadline, task).await {
-        Ok(Ok(Ok(delivered))) => {
-            let answers = delivered.answers.into_iter();
-            let outcomes = answers.map(|answer| answer.map_err(Failure::Store));
-            return (outcomes.collect(), Some(delivered.open));
-        }
+        Ok(Ok(Ok(delivered))) => return placed(delivered),
         Ok(Ok(Err(error))) => Failure::Store(error),
         Ok(Err(error)) => Failure::Store(StoreError::Broken(format!("the delivery ended: {error}"))),
         Err(_) => Failure::Late,
     };
-    (vec![Err(failure); count], None)
+    Placed {
+        here: Vec::new(),
+        others: Err(failure),
+        open: None,
+    }
+}
+
+fn placed(delivered: Deliveries) -> Placed {
+    let here = delivered.answers.into_iter();
+    Placed {
+        here: here
+            .map(|answer| answer.map(Kept::Here).map_err(Failure::Store))
+            .collect(),
+        others: match delivered.outgoing {
+            Some(Ok(enqueued)) => Ok(Kept::Outbound(enqueued)),
+            Some(Err(error)) if error.rejection() == Some(Rejection::OverQuota) => Err(Failure::TooMuchHeld),
+            Some(Err(error)) => Err(Failure::Store(error)),
+            None => Err(Failure::Late),
+        },
+        open: Some(delivered.open),
+    }
 }

@@ -1,12 +1,13 @@
-//! Lines of the delivery log: one for each recipient that is refused when it is named, and one for each account of those
+//! Lines of the delivery log: one for each recipient that is refused when it is named, and one for each addressee of those
 //! whose message came to its end.
 
 use mail_model::{ForwardPath, ReversePath};
 use mailstore::DeliveryId;
+use mailstore::command::Enqueued;
 use mailstore::front::Accepted;
 
 use super::Transaction;
-use super::outcome::AccountResult;
+use super::outcome::{Kept, Outcome};
 use super::resolve::Destination;
 use crate::clock::now_ms;
 use crate::connection::Peer;
@@ -24,15 +25,14 @@ pub(super) struct Facts {
 }
 
 impl Transaction {
-    /// What became of the accounts of a message that was whole, in their order.
-    pub(super) fn record_settled(&self, facts: &Facts, outcomes: &[AccountResult]) {
-        for ((given, destination), outcome) in self.addressees().zip(outcomes) {
-            let Destination::Account(account) = destination;
+    /// What became of the addressees of a message that was whole, in their order.
+    pub(super) fn record_settled(&self, facts: &Facts, outcomes: &[Outcome]) {
+        for ((taken, destination), outcome) in self.addressees().zip(outcomes) {
             let outcome = match outcome {
-                Ok(accepted) => accepted_as(account, accepted, self.id),
+                Ok(kept) => accepted_as(destination, kept, self.id),
                 Err(failure) => (self.origin.words)(failure.refusal()),
             };
-            self.record(facts, given, std::slice::from_ref(destination), outcome);
+            self.record(facts, &taken.given, std::slice::from_ref(destination), outcome);
         }
     }
 
@@ -48,7 +48,7 @@ impl Transaction {
             "holdfast_recipients_total",
             "protocol" => self.origin.service,
             "outcome" => match &outcome {
-                LoggedOutcome::Accepted { .. } => "accepted",
+                LoggedOutcome::Accepted { .. } | LoggedOutcome::Queued { .. } => "accepted",
                 LoggedOutcome::Refused { .. } => "refused",
                 // No fault of the cluster, and tried again and again.
                 LoggedOutcome::Deferred { enhanced: Some(code), .. } if code == MAILBOX_FULL => "full",
@@ -73,7 +73,7 @@ impl Transaction {
                 LoggedOutcome::Accepted { .. } => Vec::new(),
                 _ => destinations
                     .iter()
-                    .map(|Destination::Account(to)| to.account.0)
+                    .filter_map(|to| Some(to.account()?.account.0))
                     .collect(),
             },
             message_id: facts.message_id.clone(),
@@ -91,16 +91,23 @@ pub(super) fn text_of(sender: &ReversePath) -> String {
     }
 }
 
-fn accepted_as(account: &directory::Recipient, accepted: &Accepted, own: DeliveryId) -> LoggedOutcome {
-    let first = (accepted.delivery() != own).then(|| accepted.delivery().to_string());
-    match accepted {
-        Accepted::Placed(placed) => LoggedOutcome::placed(account.account, placed, first),
-        Accepted::Queued(_) => LoggedOutcome::Accepted {
-            account: account.account.0,
+fn accepted_as(destination: &Destination, kept: &Kept, own: DeliveryId) -> LoggedOutcome {
+    let first = kept.brought_before(own).map(|first| first.to_string());
+    match (destination, kept) {
+        (Destination::Account(to), Kept::Here(Accepted::Placed(placed))) => {
+            LoggedOutcome::placed(to.account, placed, first)
+        }
+        (Destination::Account(to), _) => LoggedOutcome::Accepted {
+            account: to.account.0,
             mailbox: None,
             uid: None,
             email: None,
             queued: true,
+            first,
+        },
+        (Destination::Elsewhere(to, _), _) => LoggedOutcome::Queued {
+            to: to.to_string(),
+            held: matches!(kept, Kept::Outbound(Enqueued::Held(_))),
             first,
         },
     }

@@ -9,8 +9,8 @@ use crate::connection::Peer;
 
 impl Transaction {
     /// The Received field, which all recipients have in common.
-    pub(super) fn received(&self, date: InternalDate) -> String {
-        let received = Received {
+    pub(super) fn received(&self, date: InternalDate) -> Received<'_> {
+        Received {
             hello: self.origin.hello.as_deref().unwrap_or("unknown"),
             peer: match self.origin.peer {
                 Peer::Ip(ip) => Some(ip.to_canonical()),
@@ -24,11 +24,10 @@ impl Transaction {
                 _ => None,
             },
             date,
-        };
-        received.field()
+        }
     }
 
-    /// Everything for one account, whole lines; `received` is what [`Self::received`] gave.
+    /// Everything for one account, whole lines; `received` is the field of [`Self::received`].
     pub(super) fn prefix(&self, received: &str, account: &directory::Recipient) -> Vec<u8> {
         let mut prefix = return_path_field(&self.sender);
         prefix.push_str(&delivered_to_field(&delivered_to(account)));

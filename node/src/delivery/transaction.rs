@@ -2,20 +2,21 @@
 
 use std::collections::BTreeSet;
 
-use mail_model::{AccountId, ForwardPath, GroupId, ReversePath};
+use mail_model::{AccountId, ForwardPath, GroupId, MessageDsn, RecipientDsn, ReversePath};
 use mailstore::DeliveryId;
 use mailstore::front::{BodyWriter, DeliverRecipient, Delivery};
+use mailstore::limits::OUTBOUND_RECIPIENTS_MAX;
 use tokio::time::{Instant, timeout_at};
 
 use super::check::{Room, rooms};
 use super::limits::{ACCOUNTS_MAX, STORED_WITHIN};
-use super::outcome::{AccountResult, Failure};
+use super::outcome::{Failure, Outcome};
 use super::place::place;
 use super::record::{Facts, text_of};
-use super::resolve::{Destination, resolve};
+use super::resolve::Destination;
 use super::sender::check_authors;
 use super::submission::Submission;
-use super::{Answer, Message, OpenDeliveries, Refusal};
+use super::{Answer, Message, OpenDeliveries, Refusal, Relayer};
 use crate::clock::now_ms;
 use crate::connection::Peer;
 use crate::delivery_log;
@@ -31,6 +32,8 @@ pub(crate) struct Origin {
     pub(crate) peer: Peer,
     /// The account that has logged in. Its messages are completed, and their From fields checked.
     pub(crate) submitter: Option<AccountId>,
+    /// The client, if it may name recipients at other sites.
+    pub(crate) relayer: Option<Relayer>,
     /// Whether nobody between can read along.
     pub(crate) is_secure: bool,
     /// What the client calls itself.
@@ -40,6 +43,13 @@ pub(crate) struct Origin {
     pub(crate) answers_each: bool,
     /// The words for a refusal there, as the delivery log has them.
     pub(crate) words: fn(Refusal) -> delivery_log::LoggedOutcome,
+}
+
+impl Origin {
+    /// Whether the client has announced UTF-8 in addresses and headers.
+    pub(super) fn is_utf8(&self) -> bool {
+        mail_message::Received::is_utf8(&self.protocol)
+    }
 }
 
 /// See the module.
@@ -52,8 +62,11 @@ pub(crate) struct Transaction {
     /// In milliseconds since 1970.
     began_ms: u64,
     pub(super) sender: ReversePath,
-    declared_bytes: Option<u64>,
+    pub(super) dsn: MessageDsn,
+    pub(super) declared_bytes: Option<u64>,
     pub(super) recipients: Vec<Taken>,
+    /// The group that queues the message for other sites, once that has begun.
+    pub(super) queueing: Option<GroupId>,
     /// Some of its accounts are members of an alias, and have no room.
     has_full_members: bool,
     /// Groups that could not say in time how full their accounts are.
@@ -64,6 +77,8 @@ pub(crate) struct Transaction {
 pub(super) struct Taken {
     /// As the client gave it.
     pub(super) given: ForwardPath,
+    /// The notices that the client asks for.
+    pub(super) dsn: RecipientDsn,
     /// Where its mail goes; never empty.
     pub(super) destinations: Vec<Destination>,
 }
@@ -84,6 +99,7 @@ impl Transaction {
         services: SharedServices,
         origin: Origin,
         sender: ReversePath,
+        dsn: MessageDsn,
         declared_bytes: Option<u64>,
     ) -> Self {
         let id = DeliveryId::random();
@@ -94,8 +110,10 @@ impl Transaction {
             id_text: id.to_string(),
             began_ms: now_ms(),
             sender,
+            dsn,
             declared_bytes,
             recipients: Vec::new(),
+            queueing: None,
             has_full_members: false,
             mute: BTreeSet::new(),
         }
@@ -105,27 +123,34 @@ impl Transaction {
     ///
     /// # Errors
     /// Why the message cannot go there; the others stay.
-    pub(crate) async fn take(&mut self, given: ForwardPath) -> Result<(), Refusal> {
-        let (admitted, destinations) = match resolve(&self.services.directory, &given).await {
+    pub(crate) async fn take(&mut self, given: ForwardPath, dsn: RecipientDsn) -> Result<(), Refusal> {
+        let (admitted, destinations) = match self.resolve(&given).await {
             Ok(destinations) => (self.admit(&destinations).await, destinations),
             Err(refusal) => (Err(refusal), Vec::new()),
         };
         match admitted {
-            Ok(()) => self.recipients.push(Taken { given, destinations }),
+            Ok(()) => self.recipients.push(Taken {
+                given,
+                dsn,
+                destinations,
+            }),
             Err(refusal) => self.record(&Facts::default(), &given, &destinations, (self.origin.words)(refusal)),
         }
         admitted
     }
 
     async fn admit(&mut self, destinations: &[Destination]) -> Result<(), Refusal> {
-        if self.addressees().count() + destinations.len() > ACCOUNTS_MAX {
+        let accounts: Vec<_> = destinations.iter().filter_map(Destination::account).cloned().collect();
+        if self.accounts().count() + accounts.len() > ACCOUNTS_MAX
+            || self.elsewhere().count() + destinations.len() - accounts.len() > OUTBOUND_RECIPIENTS_MAX
+        {
             return Err(Refusal::TooManyRecipients);
         }
         // Without a word about its size a message still has one byte.
         let bytes = self.declared_bytes.unwrap_or(1);
-        let rooms = rooms(&self.services.store, destinations, bytes, &mut self.mute).await;
+        let rooms = rooms(&self.services.store, &accounts, bytes, &mut self.mute).await;
         // Of an alias, those with room have the mail at once; for the others it waits until they have, too.
-        if rooms.contains(&Room::Left) {
+        if rooms.is_empty() || rooms.contains(&Room::Left) {
             self.has_full_members |= rooms.iter().any(|room| *room != Room::Left);
             return Ok(());
         }
@@ -136,24 +161,25 @@ impl Transaction {
     }
 
     /// Everybody who gets the message, once for each recipient that leads there.
-    pub(super) fn addressees(&self) -> impl Iterator<Item = (&ForwardPath, &Destination)> {
+    pub(super) fn addressees(&self) -> impl Iterator<Item = (&Taken, &Destination)> {
         let taken = self.recipients.iter();
-        taken.flat_map(|taken| {
-            taken
-                .destinations
-                .iter()
-                .map(move |destination| (&taken.given, destination))
-        })
+        taken.flat_map(|taken| taken.destinations.iter().map(move |destination| (taken, destination)))
+    }
+
+    /// Those of them who are here.
+    pub(super) fn accounts(&self) -> impl Iterator<Item = (&Taken, &directory::Recipient)> {
+        self.addressees()
+            .filter_map(|(taken, destination)| Some((taken, destination.account()?)))
     }
 
     /// Takes the message of these recipients; no others come.
-    pub(crate) fn start_message(&self) -> Message {
-        let groups = self
-            .addressees()
-            .map(|(_, Destination::Account(account))| account.group);
-        let is_utf8 = mail_message::Received::is_utf8(&self.origin.protocol);
+    pub(crate) async fn start_message(&mut self) -> Message {
+        self.queueing = self.queueing_group().await;
+        let groups = self.accounts().map(|(_, account)| account.group).chain(self.queueing);
+        let writer = self.services.store.body_writer(groups).with_utf8(self.origin.is_utf8());
         let submission = self.origin.submitter.map(|_| Box::new(Submission::new(self)));
-        Message::new(self.services.store.body_writer(groups).with_utf8(is_utf8), submission)
+        let wants_success = self.recipients.iter().any(|taken| taken.dsn.wanted().success);
+        Message::new(writer, submission, wants_success)
     }
 
     /// The message was refused for its form, with `words`.
@@ -174,8 +200,11 @@ impl Transaction {
         if let Some(account) = self.origin.submitter {
             let checked = Box::pin(timeout_at(deadline, self.end_submission(account, &mut message)));
             if let Err(refusal) = checked.await.unwrap_or(Err(Refusal::Later)) {
-                return self.refuse_submission(message, refusal);
+                return self.refuse_message(message, refusal);
             }
+        }
+        if self.is_looping(message.delivered_to()) {
+            return self.refuse_message(message, Refusal::Loop);
         }
         // Completing changes the size.
         let bytes = message.body.as_ref().map_or(bytes, BodyWriter::size);
@@ -183,16 +212,14 @@ impl Transaction {
         let facts = Facts { message_id, bytes };
         let (outcomes, open) = match message.body {
             Ok(body) => self.settle(body, &facts, deadline).await,
-            Err(error) => {
-                let failed = Err(Failure::Store(error));
-                (vec![failed; self.addressees().count()], None)
-            }
+            Err(error) => (self.outcomes([], &Err(Failure::Store(error))), None),
         };
         if let Some(failure) = outcomes.iter().find_map(|outcome| outcome.as_ref().err()) {
             failure.trace(&self.id_text);
         }
         self.record_settled(&facts, &outcomes);
         let answers = self.answers(&outcomes);
+        Box::pin(self.confirm(&outcomes, &answers, &message.beginning.unwrap_or_default(), deadline)).await;
         let open = open.map(|mut open| {
             let told = self.told(&answers);
             open.retain(|account| told.contains(&account));
@@ -211,11 +238,16 @@ impl Transaction {
         check_authors(&self.services.directory, account, self.origin.peer.ip(), authors).await
     }
 
-    fn refuse_submission(self, message: Message, refusal: Refusal) -> Delivered {
+    fn refuse_message(self, message: Message, refusal: Refusal) -> Delivered {
         let words = (self.origin.words)(refusal);
+        let count = if self.origin.answers_each {
+            self.recipients.len()
+        } else {
+            1
+        };
         self.refuse(Some(message), &words);
         Delivered {
-            answers: vec![Answer::Refused(refusal)],
+            answers: vec![Answer::Refused(refusal); count],
             open: None,
             has_message_id: true,
         }
@@ -227,44 +259,51 @@ impl Transaction {
         body: BodyWriter,
         facts: &Facts,
         deadline: Instant,
-    ) -> (Vec<AccountResult>, Option<OpenDeliveries>) {
+    ) -> (Vec<Outcome>, Option<OpenDeliveries>) {
         let rooms = self.rooms_for(facts.bytes).await;
-        if !rooms.contains(&Room::Left) {
+        // With one answer for all, nothing leaves unless those here have the message.
+        let may_leave = self.queueing.is_some() && (rooms.is_empty() || self.origin.answers_each);
+        if !rooms.contains(&Room::Left) && !may_leave {
             tokio::spawn(body.abort());
-            let failures = rooms.into_iter().map(|room| match room {
-                Room::TooSmall => Err(Failure::TooSmall),
-                Room::Left | Room::Full => Err(Failure::Full),
-            });
-            return (failures.collect(), None);
+            let failure = |room| match room {
+                Room::TooSmall => Failure::TooSmall,
+                Room::Left | Room::Full => Failure::Full,
+            };
+            let first = rooms.first().copied().map_or(Failure::Late, failure);
+            let here = rooms.into_iter().map(|room| Err(failure(room)));
+            return (self.outcomes(here, &Err(first)), None);
         }
-        let (delivery, recipients) = self.delivery(&rooms, facts);
-        place(self.services.store.clone(), body, delivery, recipients, deadline).await
+        let Ok((delivery, recipients)) = self.delivery(&rooms, facts).await else {
+            tokio::spawn(body.abort());
+            return (self.outcomes([], &Err(Failure::Late)), None);
+        };
+        let placed = place(self.services.store.clone(), body, delivery, recipients, deadline).await;
+        (self.outcomes(placed.here, &placed.others), placed.open)
     }
 
-    /// What each addressee can take, now that the size is known. It was asked for already where the client declared as much.
+    /// The outcomes of the addressees: those of the accounts in their order, and one for all others.
+    fn outcomes(&self, here: impl IntoIterator<Item = Outcome>, others: &Outcome) -> Vec<Outcome> {
+        let mut here = here.into_iter();
+        let of = |(_, destination): (_, &Destination)| destination.account().and_then(|_| here.next());
+        self.addressees()
+            .map(of)
+            .map(|own| own.unwrap_or_else(|| others.clone()))
+            .collect()
+    }
+
+    /// What each account can take, now that the size is known. It was asked for already where the client declared as much.
     async fn rooms_for(&mut self, bytes: u64) -> Vec<Room> {
-        let destinations: Vec<_> = self.addressees().map(|(_, destination)| destination.clone()).collect();
+        let accounts: Vec<_> = self.accounts().map(|(_, account)| account.clone()).collect();
         let was_asked = self.declared_bytes.is_some_and(|declared| declared >= bytes);
         if was_asked && !self.has_full_members {
-            return vec![Room::Left; destinations.len()];
+            return vec![Room::Left; accounts.len()];
         }
-        rooms(&self.services.store, &destinations, bytes, &mut self.mute).await
+        rooms(&self.services.store, &accounts, bytes, &mut self.mute).await
     }
 
-    /// The delivery to all addressees, each of whom has room or not.
-    fn delivery(&self, rooms: &[Room], facts: &Facts) -> (Delivery, Vec<DeliverRecipient>) {
+    /// The delivery to all addressees. Each account has room or not.
+    async fn delivery(&self, rooms: &[Room], facts: &Facts) -> Result<(Delivery, Vec<DeliverRecipient>), Refusal> {
         let date = self.services.zone.now();
-        let received = self.received(date);
-        let recipients = self.addressees().zip(rooms).map(|((given, destination), room)| {
-            let Destination::Account(account) = destination;
-            DeliverRecipient {
-                account: account.account,
-                group: account.group,
-                prefix: self.prefix(&received, account),
-                path: given.to_string(),
-                has_room: *room == Room::Left,
-            }
-        });
         let delivery = Delivery {
             id: self.id,
             date,
@@ -272,8 +311,20 @@ impl Transaction {
             sender: Some(text_of(&self.sender)),
             message_id: facts.message_id.clone(),
             may_queue: !self.origin.answers_each,
-            outgoing: None,
+            outgoing: self.outgoing(date).await?,
         };
-        (delivery, recipients.collect())
+        let received = self.received(date).field();
+        let recipients = self
+            .accounts()
+            .zip(rooms)
+            .map(|((taken, account), room)| DeliverRecipient {
+                account: account.account,
+                group: account.group,
+                prefix: self.prefix(&received, account),
+                path: taken.given.to_string(),
+                has_room: *room == Room::Left,
+                asked: self.asked(taken),
+            });
+        Ok((delivery, recipients.collect()))
     }
 }

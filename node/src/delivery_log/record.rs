@@ -67,6 +67,16 @@ pub enum LoggedOutcome {
         #[serde(default, skip_serializing_if = "Option::is_none")]
         first: Option<String>,
     },
+    /// Committed to the queue for other sites.
+    Queued {
+        /// The address there.
+        to: String,
+        /// Whether an allowance holds it.
+        held: bool,
+        /// As in [`Self::Accepted`].
+        #[serde(default, skip_serializing_if = "Option::is_none")]
+        first: Option<String>,
+    },
     /// A permanent no.
     Refused {
         /// The reply code, 5xx.
@@ -107,14 +117,17 @@ impl LoggedOutcome {
 impl DeliveryRecord {
     /// Whether the message was refused or deferred.
     pub(super) fn is_refusal(&self) -> bool {
-        !matches!(self.outcome, LoggedOutcome::Accepted { .. })
+        matches!(
+            self.outcome,
+            LoggedOutcome::Refused { .. } | LoggedOutcome::Deferred { .. }
+        )
     }
 
     /// Whether the message was for this account, by whatever address.
     pub(super) fn is_for(&self, AccountId(wanted): AccountId) -> bool {
         match self.outcome {
             LoggedOutcome::Accepted { account, .. } => account == wanted,
-            LoggedOutcome::Refused { .. } | LoggedOutcome::Deferred { .. } => self.accounts.contains(&wanted),
+            _ => self.accounts.contains(&wanted),
         }
     }
 
@@ -136,6 +149,10 @@ impl DeliveryRecord {
         match &mut self.outcome {
             LoggedOutcome::Accepted { email, first, .. } => {
                 clip_some(email, NAME_BYTES_MAX);
+                clip_some(first, NAME_BYTES_MAX);
+            }
+            LoggedOutcome::Queued { to, first, .. } => {
+                clip(to, NAME_BYTES_MAX);
                 clip_some(first, NAME_BYTES_MAX);
             }
             LoggedOutcome::Refused { enhanced, text, .. } | LoggedOutcome::Deferred { enhanced, text, .. } => {

@@ -25,6 +25,8 @@ pub(crate) enum EventKind {
     WorkerFailed,
     /// Somebody has tried many passwords at an account.
     PasswordGuessing,
+    /// An allowance holds mail for other sites.
+    MailHeld,
     /// A node could not read its certificate again, and keeps the old one.
     ReloadFailed,
     /// A node has read its certificate for mail programs again.
@@ -103,6 +105,7 @@ impl EventKind {
         Self::AddressFailed,
         Self::WorkerFailed,
         Self::PasswordGuessing,
+        Self::MailHeld,
         Self::ReloadFailed,
         Self::NodeReloaded,
         Self::CertificateIssued,
@@ -150,6 +153,7 @@ impl EventKind {
             Self::AddressFailed => "address-failed",
             Self::WorkerFailed => "worker-failed",
             Self::PasswordGuessing => "password-guessing",
+            Self::MailHeld => "mail-held",
             Self::ReloadFailed => "reload-failed",
             Self::NodeReloaded => "node-reloaded",
             Self::CertificateIssued => "certificate-issued",
@@ -194,6 +198,7 @@ impl EventKind {
                 | Self::AddressFailed
                 | Self::WorkerFailed
                 | Self::PasswordGuessing
+                | Self::MailHeld
                 | Self::ReloadFailed
                 | Self::CertificateFailed
                 | Self::SenderUnfit

@@ -16,8 +16,10 @@ use super::plan::{self, KeyStep};
 use super::seal::{Opener, Recipients, Seal};
 use super::{Tickets, remedy, tickets, wrappers};
 use crate::clock::now_ms;
+use crate::delivery::WayOut;
 use crate::events::EventKind;
 use crate::limits::{KEY_ENTERED_WITHIN, KEYS_EVERY};
+use crate::services::Services;
 use crate::view::NodeView;
 use crate::worker::Worker;
 
@@ -26,6 +28,7 @@ pub(crate) struct KeyKeeper {
     view: Arc<NodeView>,
     directory: Directory,
     tickets: Arc<Tickets>,
+    way_out: WayOut,
     /// The public key of the CA.
     authority: Vec<u8>,
     /// How far the clock by which this node's key ages is ahead. Tests set it.
@@ -38,6 +41,17 @@ struct Opened {
     keyring: Keyring,
     /// `None` if this node cannot open it.
     content: Option<Vec<u8>>,
+}
+
+impl Opened {
+    /// Empty if this node cannot open it.
+    fn bytes(&self) -> &[u8] {
+        self.content.as_deref().unwrap_or_default()
+    }
+
+    fn made_ms(&self) -> u64 {
+        self.keyring.secret.as_ref().map_or(0, |secret| secret.made_ms)
+    }
 }
 
 impl Worker for KeyKeeper {
@@ -60,15 +74,16 @@ impl KeyKeeper {
     /// Reads the certificate of the CA. Blocks.
     pub(crate) fn new(
         view: Arc<NodeView>,
-        directory: Directory,
+        services: &Services,
         tickets: Arc<Tickets>,
         ahead: Duration,
     ) -> anyhow::Result<Self> {
         let authority = tls::authority_key(&view.key.state_dir().join(tls::AUTHORITY_FILE))?;
         Ok(Self {
             view,
-            directory,
+            directory: services.directory.clone(),
             tickets,
+            way_out: services.way_out.clone(),
             authority,
             ahead,
         })
@@ -83,11 +98,16 @@ impl KeyKeeper {
             true => Some(self.open(SecretName::CertificateKeys, &openers).await?),
             false => None,
         };
+        let srs = match self.view.machines.has_reached(Level::MAIL_OUT) {
+            true => Some(self.open(SecretName::SrsKeys, &openers).await?),
+            false => None,
+        };
+        if let Some(srs) = &srs {
+            self.way_out.set_srs_keys(srs.bytes(), srs.made_ms());
+        }
         let tickets = self.open(SecretName::TicketKeys, &openers).await?;
-        let made_ms = tickets.keyring.secret.as_ref().map_or(0, |secret| secret.made_ms);
-        self.tickets
-            .set(tickets.content.as_deref().unwrap_or_default(), made_ms);
-        let secrets = Vec::from_iter([tickets].into_iter().chain(wrappers));
+        self.tickets.set(tickets.bytes(), tickets.made_ms());
+        let secrets = Vec::from_iter([tickets].into_iter().chain(wrappers).chain(srs));
         let keyrings = Vec::from_iter(secrets.iter().map(|secret| &secret.keyring));
 
         let now_s = now_ms() / 1_000 + self.ahead.as_secs();

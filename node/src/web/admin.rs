@@ -23,8 +23,9 @@ use tokio::time::{Instant, timeout_at};
 
 use super::limits::{GROUPS_ANSWER_WITHIN, GROUPS_ASKED_AT_ONCE};
 use super::{Refusal, Site, Time, rendered};
-use crate::admin::queue_page;
+use crate::admin::queue_depth;
 use crate::clock::now_ms;
+use crate::limits::QUEUE_ROWS_MAX;
 
 /// With this prefix, browsers take the cookie from no other host of the domain.
 const COOKIE: &str = "__Host-pass=";
@@ -72,8 +73,8 @@ fn signed_in(site: &Site, headers: &HeaderMap) -> Option<Pass> {
 /// What waits in one group.
 struct Queue {
     group: GroupId,
-    /// `None` if the group does not answer. Else the number in words, and since when the oldest one waits.
-    waiting: Option<(String, Time)>,
+    /// `None` if the group does not answer. Else how much waits for accounts here and for other sites, in words, and since when.
+    waiting: Option<(String, String, Time)>,
 }
 
 #[derive(Template)]
@@ -106,12 +107,19 @@ async fn page(State(site): State<Arc<Site>>, headers: HeaderMap) -> Result<Html<
 
 /// `None` if nothing waits.
 async fn queue(site: &Site, group: GroupId, end: Instant) -> Option<Queue> {
-    let Ok(Ok(page)) = timeout_at(end, queue_page(&site.services.store, group)).await else {
+    let Ok(Ok(depth)) = timeout_at(end, queue_depth(&site.services.store, group)).await else {
         return Some(Queue { group, waiting: None });
     };
-    let oldest = site.time(page.rows.iter().map(|row| row.queued_ms).min()?);
-    let count = format!("{}{}", if page.more { "more than " } else { "" }, page.rows.len());
-    let waiting = Some((count, oldest));
+    let oldest = site.time(depth.oldest_ms?);
+    let here = match depth.here {
+        0..=QUEUE_ROWS_MAX => depth.here.to_string(),
+        _ => format!("more than {QUEUE_ROWS_MAX}"),
+    };
+    let outbound = match depth.held {
+        0 => depth.outbound.to_string(),
+        held => format!("{}, of which {held} held", depth.outbound),
+    };
+    let waiting = Some((here, outbound, oldest));
     Some(Queue { group, waiting })
 }
 

@@ -245,6 +245,7 @@ async fn deliver(node: &Node, account: &Account, number: usize) {
         prefix: b"Return-Path: <a@demo.test>\r\n".to_vec(),
         path: String::new(),
         has_room: true,
+        asked: None,
     };
     let answers = node.store.deliver(body, &delivery, &[recipient]).await.answers;
     answers.into_iter().next().expect("one answer").expect("delivered");

@@ -6,10 +6,11 @@ use std::cmp::Reverse;
 use std::collections::BTreeMap;
 use std::process::ExitCode;
 
-use cluster_config::admin::{AccountRow, GetUsage, UsageRow};
+use cluster_config::admin::{AccountRow, GetUsage, ListOutward, UsageRow};
 use futures::StreamExt;
 use serde::Serialize;
 
+use super::outward;
 use crate::admin_client::{AdminClient, CallError};
 use crate::command::{Global, note, parts};
 use crate::exit::FOUND;
@@ -39,6 +40,14 @@ pub(super) fn show(global: &Global, client: &AdminClient, address: &str) -> anyh
     }
     let [used, quota, full, messages] = cells(usage);
     let source = if row.quota_bytes.is_some() { "account" } else { "policy" };
+    // An older node does not know the call.
+    let outward = global.block_on(client.anywhere(&ListOutward {}))?.unwrap_or_default();
+    let own = outward.iter().find(|own| row.addresses.contains(&own.address));
+    let leaves = [
+        own.and_then(outward::forwarding)
+            .map(|text| ("forwarded to", text.into())),
+        own.and_then(outward::allowance).map(|text| ("allowance", text.into())),
+    ];
     let fields = [
         ("addresses", row.addresses.join(" ").into()),
         ("state", row.state.into()),
@@ -51,10 +60,11 @@ pub(super) fn show(global: &Global, client: &AdminClient, address: &str) -> anyh
         ("group", row.group.to_string().into()),
         ("created (UTC)", output::time(row.created_ms).into()),
     ];
+    let fields = fields.into_iter().chain(leaves.into_iter().flatten());
     output::rows(&Rows {
         kind: None,
         header: &["FIELD", "VALUE"],
-        rows: &fields.map(|(name, value)| vec![name.into(), value]),
+        rows: &fields.map(|(name, value)| vec![name.into(), value]).collect::<Vec<_>>(),
         none: "",
     })?;
     Ok(status)

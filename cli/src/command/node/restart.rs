@@ -275,6 +275,7 @@ mod tests {
             crowding: Vec::new(),
             certificates: Vec::new(),
             sending: Vec::new(),
+            held: Vec::new(),
             knows: Some(2),
             allowed: None,
         };

@@ -110,7 +110,7 @@ impl<'w, 'q> Attempts<'w, 'q> {
 
     async fn take_answer(&mut self, delivery: &'q QueuedDelivery, answer: Result<Placed, StoreError>) {
         let error = match answer {
-            Ok(placed) => return self.done.push((delivery, Settled::Placed(placed))),
+            Ok(placed) => return self.end_as(delivery, Settled::Placed(placed)).await,
             Err(error) => error,
         };
         let row = delivery.row();
@@ -158,11 +158,16 @@ impl<'w, 'q> Attempts<'w, 'q> {
     }
 
     async fn give_up(&mut self, delivery: &'q QueuedDelivery, why: Undeliverable) {
-        match self.worker.notify(self.queue, delivery, why).await {
-            Ok(()) => self.done.push((delivery, Settled::Undeliverable(why))),
+        self.end_as(delivery, Settled::Undeliverable(why)).await;
+    }
+
+    /// A delivery stays until its notice is placed. Another attempt at one that is in its mailbox places nothing.
+    async fn end_as(&mut self, delivery: &'q QueuedDelivery, how: Settled) {
+        match Box::pin(self.worker.notify(self.queue, delivery, how)).await {
+            Ok(()) => self.done.push((delivery, how)),
             Err(reason) => {
                 let row = delivery.row();
-                tracing::warn!(recipient = row.recipient, reason, "a sender cannot be told yet");
+                tracing::warn!(recipient = row.recipient, %reason, "a sender cannot be told yet");
                 self.put_off.push((delivery, row.group));
             }
         }

@@ -7,7 +7,7 @@
 
 use std::collections::BTreeSet;
 
-use cluster_config::admin::{QueueAction, QueueChanged, QueueFilter};
+use cluster_config::admin::{QueueAction, QueueChanged, QueueFilter, QueueReason, QueueRow};
 use mail_model::GroupId;
 use mailstore::StoreError;
 use mailstore::front::{GroupQueue, QueueBatch, QueuedDelivery};
@@ -28,6 +28,30 @@ struct Change<'w> {
     /// Senders whose notice failed. The pass waits for each only once.
     untold: BTreeSet<String>,
     changed: QueueChanged,
+}
+
+/// A delivery that waits in `group`, as administrators see it.
+pub(crate) fn listed(group: GroupId, delivery: &QueuedDelivery) -> QueueRow {
+    let row = delivery.row();
+    QueueRow {
+        id: delivery.id_text(),
+        sender: row.sender.clone(),
+        recipient: row.recipient.clone(),
+        message_id: row.message_id.clone(),
+        group: group.0,
+        target: row.group.0,
+        queued_ms: row.queued_ms,
+        attempts: row.attempts,
+        next_ms: row.next_ms,
+        is_full: row.heeds_quota,
+        reason: Some(if row.heeds_quota {
+            QueueReason::Full
+        } else {
+            QueueReason::Group
+        }),
+        charged_to: None,
+        last: None,
+    }
 }
 
 impl QueueWorker {
@@ -62,7 +86,8 @@ impl Change<'_> {
         while let Some(page) = self.next_page(&mut after).await? {
             let done = match action {
                 QueueAction::Retry => self.retry(&page).await,
-                QueueAction::Remove => self.give_up(&page).await,
+                QueueAction::Bounce | QueueAction::Remove => self.give_up(&page).await,
+                QueueAction::Hold | QueueAction::Release => Vec::new(),
             };
             self.worker.settle(&mut self.queue, &done).await?;
             for (_, how) in done {
@@ -89,7 +114,7 @@ impl Change<'_> {
     async fn next_page(&self, after: &mut Option<QueuedDelivery>) -> Result<Option<Vec<QueuedDelivery>>, StoreError> {
         let mut page = self.queue.page(after.as_ref()).await?;
         *after = page.last().cloned();
-        page.retain(|delivery| self.filter.selects(&delivery.id_text(), &delivery.row().recipient));
+        page.retain(|delivery| self.filter.selects(&listed(self.queue.group(), delivery)));
         Ok(after.is_some().then_some(page))
     }
 
@@ -111,14 +136,14 @@ impl Change<'_> {
     }
 
     async fn give_up<'q>(&mut self, page: &'q [QueuedDelivery]) -> Done<'q> {
-        let (mut done, why) = (Vec::new(), Undeliverable::Removed);
+        let (mut done, how) = (Vec::new(), Settled::Undeliverable(Undeliverable::Removed));
         for delivery in page {
             let sender = &delivery.row().sender;
             if self.is_late() || self.untold.contains(sender) {
                 continue;
             }
-            match self.worker.notify(&self.queue, delivery, why).await {
-                Ok(()) => done.push((delivery, Settled::Undeliverable(why))),
+            match self.worker.notify(&self.queue, delivery, how).await {
+                Ok(()) => done.push((delivery, how)),
                 Err(reason) => {
                     self.untold.insert(sender.clone());
                     let trouble = format!("mail from <{sender}> stays, because the notice about it failed: {reason}");

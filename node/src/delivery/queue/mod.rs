@@ -19,6 +19,7 @@ use mail_model::GroupId;
 use mailstore::front::{GroupQueue, LedQueues, Placed, QueueBatch, QueuedDelivery};
 use mailstore::{Mailstore, StoreError};
 
+use super::Notifier;
 use super::limits::{QUEUE_COUNT_TURNS, QUEUE_EVERY, QUEUE_PAGES_PER_TURN, QUEUES_AT_ONCE};
 use crate::clock::now_ms;
 use crate::delivery_log::{DeliveryLog, DeliveryRecord, LoggedOutcome};
@@ -26,6 +27,7 @@ use crate::services::{Services, Settings};
 use crate::time_zone::ClusterZone;
 use crate::worker::Worker;
 use attempt::Attempts;
+pub(crate) use change::listed;
 
 /// What the delivery log calls the way of a message that comes from the queue.
 const PROTOCOL: &str = "queue";
@@ -56,6 +58,7 @@ enum Settled {
 pub(crate) struct QueueWorker {
     store: Mailstore,
     directory: Directory,
+    notifier: Notifier,
     queues: LedQueues,
     delivery_log: DeliveryLog,
     settings: Settings,
@@ -83,25 +86,19 @@ impl QueueWorker {
     /// For the groups that this node leads at each time.
     pub(crate) fn new(services: &Services) -> Self {
         Self::over(
-            services.store.clone(),
-            services.directory.clone(),
+            Notifier::new(services),
             services.delivery_log.clone(),
             services.settings.clone(),
             services.zone.clone(),
         )
     }
 
-    fn over(
-        store: Mailstore,
-        directory: Directory,
-        delivery_log: DeliveryLog,
-        settings: Settings,
-        zone: ClusterZone,
-    ) -> Self {
+    fn over(notifier: Notifier, delivery_log: DeliveryLog, settings: Settings, zone: ClusterZone) -> Self {
         Self {
-            queues: LedQueues::new(store.clone()),
-            store,
-            directory,
+            queues: LedQueues::new(notifier.store.clone()),
+            store: notifier.store.clone(),
+            directory: notifier.directory.clone(),
+            notifier,
             delivery_log,
             settings,
             zone,

@@ -1,12 +1,16 @@
-//! Notices about queued mail that cannot be delivered: who is told, and what.
+//! Notices about the end of queued mail: who is told, and what.
 
-use directory::{Recipient, Route, Unresolved};
-use mail_message::{Notice, NoticeAction, Reported, delivered_to_field, return_path_field, was_authenticated};
-use mail_model::{Address, InternalDate, MessageDsn, ReversePath, StatusCode};
-use mailstore::StoreError;
-use mailstore::front::{GroupQueue, OwnMessage, OwnRecipient, QueuedDelivery};
+use mail_message::{Notice, NoticeAction, Reported, was_authenticated};
+use mail_model::{Address, StatusCode};
+use mailstore::front::{GroupQueue, OwnMessage, QueuedDelivery};
+use mailstore::record::{AskedNotices, NoticesTo, QueuedRow};
+use mailstore::{DeliveryKey, StoreError};
 
-use super::{QueueWorker, Undeliverable};
+use super::{QueueWorker, Settled, Undeliverable};
+use crate::delivery::Untold;
+use crate::delivery::notifier::Readers;
+use crate::delivery::resolve::mailbox_of;
+use crate::delivery::success::SUCCESS;
 
 /// The enhanced status code (RFC 3463), and the reason in words.
 pub(super) fn status(why: Undeliverable) -> (StatusCode, &'static str) {
@@ -19,104 +23,108 @@ pub(super) fn status(why: Undeliverable) -> (StatusCode, &'static str) {
 }
 
 impl QueueWorker {
-    /// Tells the sender, or the postmaster where the sender has no account here. A notice that is sent again under its key is there
-    /// once.
+    /// Sends the notice that is owed when a delivery ends so, if one is. Sent again, it is there once.
     pub(super) async fn notify(
         &self,
         queue: &GroupQueue,
         delivery: &QueuedDelivery,
-        why: Undeliverable,
-    ) -> Result<(), String> {
-        // Nobody is told of a notice, but the postmaster of a mailbox that stays full, and of a removal.
-        let sender = &delivery.row().sender;
-        if sender.is_empty() && !matches!(why, Undeliverable::Full | Undeliverable::Removed) {
+        how: Settled,
+    ) -> Result<(), Untold> {
+        let Some((readers, key)) = self.readers(delivery, how).await? else {
             return Ok(());
-        }
-        let sender = self.sender_here(sender).await;
-        let (to, key) = match sender.map_err(|error| error.to_string())? {
-            Some(sender) if was_authenticated(&delivery.row().prefix) => (Ok(sender), delivery.notice_key()),
-            // Anybody can name a sender, and notices pass the quota.
-            Some(sender) => (Ok(sender), delivery.daily_key()),
-            // The postmaster hears of a mailbox, and not of each message.
-            None if why == Undeliverable::Full => (self.directory.resolve_postmaster().await, delivery.full_key()),
-            None => (self.directory.resolve_postmaster().await, delivery.notice_key()),
         };
-        let to = to.map_err(|error| error.to_string())?;
-        let date = self.zone.now();
-        let is_daily = key == delivery.daily_key();
-        let bytes = &self.notice(queue, delivery, why, date, is_daily).await?;
-        let message = OwnMessage { bytes, date, key };
-        let sent = self.store.place_own(&message, to.accounts.iter().map(addressed)).await;
-        sent.map_err(|error| error.to_string())
-    }
-
-    /// The sender's accounts, if there are any.
-    async fn sender_here(&self, sender: &str) -> Result<Option<Route>, Unresolved> {
-        let Ok(address) = Address::new(sender) else {
-            return Ok(None);
+        let (row, date) = (delivery.row(), self.zone.now());
+        let AskedNotices { message, recipient } = row.asked.clone().unwrap_or_default();
+        let (action, status, words) = match how {
+            Settled::Placed(_) => (NoticeAction::Delivered, SUCCESS, String::new()),
+            Settled::Undeliverable(why) => {
+                let (status, reason) = status(why);
+                // An alias has several accounts.
+                (
+                    NoticeAction::Failed,
+                    status,
+                    format!("{reason} (account {})", row.account),
+                )
+            }
         };
-        match self.directory.resolve(&address).await {
-            Err(error) if error.is_permanent() => Ok(None),
-            settled => settled.map(Some),
-        }
-    }
-
-    async fn notice(
-        &self,
-        queue: &GroupQueue,
-        delivery: &QueuedDelivery,
-        why: Undeliverable,
-        date: InternalDate,
-        is_daily: bool,
-    ) -> Result<Vec<u8>, String> {
-        let row = delivery.row();
-        let (status, reason) = status(why);
         let notice = Notice {
             host: self.settings.host.as_str(),
             id: &delivery.id_text(),
             mark: &row.account.to_string(),
             to: &row.sender,
-            dsn: &MessageDsn::default(),
+            dsn: &message,
             arrived: row.date,
             date,
-            action: NoticeAction::Failed,
+            action,
             recipients: &[Reported {
                 address: &row.recipient,
-                original: None,
+                original: recipient.original.as_deref(),
                 status,
-                // An alias has several accounts.
-                words: &format!("{reason} (account {})", row.account),
+                words: &words,
                 is_reply: false,
                 remote: None,
             }],
-            remark: match why {
-                _ if is_daily => Some(
-                    "The sender had not logged in. You get one such notice a day: other messages may have failed too.",
-                ),
-                Undeliverable::Full => {
-                    Some("The postmaster hears of a full mailbox once in some days, not for each message.")
-                }
-                Undeliverable::Removed => Some("An attempt that had already begun may still have delivered it."),
-                Undeliverable::NoSuchAccount | Undeliverable::Expired => None,
-            },
+            remark: remark(how, key == delivery.daily_key()),
         };
-        match queue.beginning_of(delivery, notice.wanted_bytes()).await {
-            Ok(beginning) => Ok(notice.message(&beginning)),
+        let beginning = match queue.beginning_of(delivery, notice.wanted_bytes()).await {
             // No copy of it is whole: that is why it was not delivered.
-            Err(StoreError::Damaged(_)) => Ok(notice.message(&[])),
-            Err(error) => Err(error.to_string()),
+            Err(StoreError::Damaged(_)) => Vec::new(),
+            beginning => beginning?,
+        };
+        let bytes = &notice.message(&beginning);
+        self.notifier
+            .send(&readers, &OwnMessage { bytes, date, key }, queue.group())
+            .await
+    }
+
+    /// The sender, or for a failure the postmaster where the sender cannot be told; and the key of the notice.
+    async fn readers(&self, delivery: &QueuedDelivery, how: Settled) -> Result<Option<(Readers, DeliveryKey)>, Untold> {
+        let row = delivery.row();
+        let wanted = row.asked.clone().unwrap_or_default().recipient.wanted();
+        let is_owed = match how {
+            Settled::Placed(_) => wanted.success,
+            Settled::Undeliverable(Undeliverable::Full | Undeliverable::Removed) => wanted.failure,
+            // Nobody is told of a notice, but the postmaster of a mailbox that stays full, and of a removal.
+            Settled::Undeliverable(_) => wanted.failure && !row.sender.is_empty(),
+        };
+        if !is_owed {
+            return Ok(None);
         }
+        let sender = sender_of(row);
+        Ok(Some(match (self.notifier.sender(&sender).await?, how) {
+            (Some(readers), _) if matches!(sender, NoticesTo::Known(_)) => (readers, delivery.notice_key()),
+            // Anybody can name a sender, and notices pass the quota.
+            (Some(readers), _) => (readers, delivery.daily_key()),
+            (None, Settled::Placed(_)) => return Ok(None),
+            // The postmaster hears of a mailbox, and not of each message.
+            (None, Settled::Undeliverable(Undeliverable::Full)) => {
+                (self.notifier.postmaster().await?, delivery.full_key())
+            }
+            (None, Settled::Undeliverable(_)) => (self.notifier.postmaster().await?, delivery.notice_key()),
+        }))
     }
 }
 
-/// A notice comes from `<>`, so that nothing answers it.
-fn addressed(to: &Recipient) -> OwnRecipient {
-    let mut prefix = return_path_field(&ReversePath::Null);
-    prefix.push_str(&delivered_to_field(&to.address));
-    OwnRecipient {
-        account: to.account,
-        group: to.group,
-        prefix: prefix.into_bytes(),
+fn sender_of(row: &QueuedRow) -> NoticesTo {
+    match Address::new(&row.sender).ok().as_ref().and_then(mailbox_of) {
+        Some(sender) if row.asked.is_some() || was_authenticated(&row.prefix) => NoticesTo::Known(sender),
+        Some(sender) => NoticesTo::Unproven(sender),
+        None => NoticesTo::Nobody,
+    }
+}
+
+fn remark(how: Settled, is_daily: bool) -> Option<&'static str> {
+    match how {
+        _ if is_daily => {
+            Some("The sender had not logged in. You get one such notice a day: other messages may have failed too.")
+        }
+        Settled::Undeliverable(Undeliverable::Full) => {
+            Some("The postmaster hears of a full mailbox once in some days, not for each message.")
+        }
+        Settled::Undeliverable(Undeliverable::Removed) => {
+            Some("An attempt that had already begun may still have delivered it.")
+        }
+        Settled::Undeliverable(_) | Settled::Placed(_) => None,
     }
 }
 

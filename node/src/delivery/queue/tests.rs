@@ -1,5 +1,6 @@
 //! The queue (DESIGN M13, D17): what one group cannot take now is taken once, however the steps fail or repeat.
 
+mod asked;
 mod change;
 mod forged;
 
@@ -13,12 +14,14 @@ use mailstore::front::{
     Accepted, Account, DeliverRecipient, Deliveries, Delivery, DeliveryCloser, ErrorClass, Freshness, StoreError,
 };
 use mailstore::limits::{QUEUE_RETRY_MS_MAX, QUEUE_RETRY_MS_MIN, QUEUED_MS};
+use mailstore::record::AskedNotices;
 use mailstore::testing::{ANN, BOB, Cluster, DATE, Fault, ONE, TWO, message, name, noise, uid};
 use mailstore::{DeliveryId, DeliveryKey, Mailstore};
 use proptest::prelude::*;
 
 use super::QueueWorker;
 use crate::auth::testing::founding;
+use crate::delivery::{Notifier, WayOut};
 use crate::delivery_log::{DeliveryLog, LoggedOutcome, Query};
 use crate::testing::settings;
 use crate::time_zone::ClusterZone;
@@ -34,6 +37,7 @@ fn to(account: AccountId, group: GroupId) -> DeliverRecipient {
         prefix: format!("Delivered-To: {account}\r\n").into_bytes(),
         path: format!("{account}@test.example"),
         has_room: true,
+        asked: None,
     }
 }
 
@@ -74,14 +78,12 @@ impl World {
         }
         let dir = tempfile::tempdir().unwrap();
         let delivery_log = DeliveryLog::open(dir.path(), 30).unwrap();
-        let store = cluster.mailstore().clone();
-        let worker = QueueWorker::over(
-            store,
-            directory.clone(),
-            delivery_log.clone(),
-            settings(),
-            ClusterZone::default(),
-        );
+        let notifier = Notifier {
+            store: cluster.mailstore().clone(),
+            directory: directory.clone(),
+            way_out: WayOut::default(),
+        };
+        let worker = QueueWorker::over(notifier, delivery_log.clone(), settings(), ClusterZone::default());
         Self {
             cluster,
             accounts: handles,
@@ -417,10 +419,10 @@ async fn with_names() -> (World, AccountId) {
 
 /// Queues a message in group 3 for an account that group `TWO` does not have.
 fn enqueue(world: &World, sender: &str, account: AccountId) {
-    enqueue_with(world, sender, account, "");
+    enqueue_with(world, sender, account, "", None);
 }
 
-fn enqueue_with(world: &World, sender: &str, account: AccountId, prefix: &str) {
+fn enqueue_with(world: &World, sender: &str, account: AccountId, prefix: &str, asked: Option<AskedNotices>) {
     let to = EnqueueFor {
         account,
         group: TWO,
@@ -428,6 +430,7 @@ fn enqueue_with(world: &World, sender: &str, account: AccountId, prefix: &str) {
         key: DeliveryKey([u8::try_from(account.0).unwrap(); 16]),
         recipient: "gone@a.org".to_owned(),
         heeds_quota: false,
+        asked,
     };
     world.cluster.enqueue(THREE, &message(7), sender, to);
 }

@@ -14,13 +14,13 @@ use super::words;
 use crate::delivery::Answer;
 
 impl Session {
-    pub(super) fn data_start(&mut self) -> Result<(), End> {
+    pub(super) async fn data_start(&mut self) -> Result<(), End> {
         self.charge_start();
         if let Some(reply) = self.charge.refusal() {
             return Ok(self.pump.machine.refuse(reply)?);
         }
-        let transaction = self.transaction.as_ref().ok_or(End)?;
-        self.message = Some(transaction.start_message());
+        let transaction = self.transaction.as_mut().ok_or(End)?;
+        self.message = Some(transaction.start_message().await);
         Ok(self.pump.machine.accept()?)
     }
 

@@ -6,19 +6,20 @@ use smtp_wire::{MailRequest, Profile};
 use super::budget::Charge;
 use super::session::{End, Session};
 use super::words;
-use crate::delivery::{Origin, Refusal, Transaction, check_sender};
+use crate::delivery::{Origin, Refusal, Relayer, Transaction, check_sender};
 
 impl Session {
     pub(super) async fn mail(&mut self, request: MailRequest) -> Result<(), End> {
         let MailRequest {
             reverse_path: sender,
             declared_bytes,
+            dsn,
             ..
         } = request;
         if let Err(refusal) = self.check_sender(&sender).await {
             return Ok(self.pump.machine.refuse(words::refusal(refusal))?);
         }
-        let transaction = Transaction::new(self.services.clone(), self.origin(), sender, declared_bytes);
+        let transaction = Transaction::new(self.services.clone(), self.origin(), sender, dsn, declared_bytes);
         self.transaction = Some(transaction);
         // A message that was deferred at its first BDAT has ended without an event.
         self.charge = Charge::None;
@@ -37,6 +38,15 @@ impl Session {
         }
     }
 
+    /// The client, if it may send anywhere. LMTP is for last deliveries.
+    pub(super) fn relayer(&self) -> Option<Relayer> {
+        match (self.profile, &self.user) {
+            (Profile::Submission, Some(user)) => Some(Relayer::Account(user.account, user.group)),
+            (Profile::Smtp, _) => self.services.way_out.host(self.pump.channel.connection.peer()),
+            (Profile::Submission, None) | (Profile::Lmtp, _) => None,
+        }
+    }
+
     fn origin(&self) -> Origin {
         let (machine, connection) = (&self.pump.machine, &self.pump.channel.connection);
         Origin {
@@ -48,6 +58,7 @@ impl Session {
             protocol: machine.protocol().to_string(),
             peer: connection.peer(),
             submitter: self.user.as_ref().map(|user| user.account),
+            relayer: self.relayer(),
             is_secure: connection.is_secure(),
             hello: machine.hello().map(|hello| hello.name.clone()),
             answers_each: self.profile == Profile::Lmtp,

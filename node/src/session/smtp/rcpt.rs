@@ -1,6 +1,6 @@
 //! RCPT (RFC 5321 3.3).
 
-use mail_model::ForwardPath;
+use mail_model::{ForwardPath, RecipientDsn};
 use tokio::time::timeout;
 
 use super::session::{End, Session};
@@ -8,12 +8,12 @@ use super::words;
 use crate::budget::Reached;
 
 impl Session {
-    pub(super) async fn rcpt(&mut self, recipient: ForwardPath) -> Result<(), End> {
+    pub(super) async fn rcpt(&mut self, recipient: ForwardPath, dsn: RecipientDsn) -> Result<(), End> {
         if let Some(reply) = self.charge.refusal() {
             return Ok(self.pump.machine.refuse(reply)?);
         }
         let transaction = self.transaction.as_mut().ok_or(End)?;
-        let Err(refusal) = transaction.take(recipient).await else {
+        let Err(refusal) = transaction.take(recipient, dsn).await else {
             return Ok(self.pump.machine.accept()?);
         };
         let reply = words::refusal(refusal);

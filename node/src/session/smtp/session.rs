@@ -1,5 +1,6 @@
 //! The session itself: what it knows of its client, and which file answers which event.
 
+use directory::Read;
 use smtp_wire::limits::{CHUNK_BYTES_MAX, FINAL_REPLY_TIME_MAX, HELLO_BYTES_MAX, RECIPIENTS_MAX};
 use smtp_wire::{AuthPolicy, Config, Event, Profile, Server, replies};
 
@@ -8,7 +9,7 @@ use crate::auth::LoggedIn;
 use crate::connection::Connection;
 use crate::delivery::limits::{ACCOUNTS_MAX, STORED_WITHIN};
 use crate::delivery::{Message, OpenDeliveries, Transaction};
-use crate::services::SharedServices;
+use crate::services::{Services, SharedServices};
 use crate::session::channel::now;
 use crate::session::login::{auth_policy, tls_of};
 pub(super) use crate::session::pump::End;
@@ -71,6 +72,7 @@ impl Session {
 
     /// Goes on until somebody ends it.
     pub(super) async fn run(mut self) {
+        self.offer_dsn().await;
         while let Ok(event) = self.pump.next().await {
             self.close_heard();
             if self.take(event).await.is_err() {
@@ -87,12 +89,22 @@ impl Session {
         self.pump.close().await;
     }
 
+    /// Offers DSN to clients that may send anywhere. A notice for a stranger could go to a forged sender, and strangers' own servers
+    /// confirm what they have handed over.
+    async fn offer_dsn(&mut self) {
+        let Services { way_out, directory, .. } = &*self.services;
+        let may_relay = self.profile == Profile::Submission || self.relayer().is_some();
+        if may_relay && way_out.is_open(directory, Read::Local).await == Ok(true) {
+            self.pump.machine.offer_dsn();
+        }
+    }
+
     async fn take(&mut self, event: Event) -> Result<(), End> {
         match event {
             Event::Hello(_) => Ok(()),
             Event::Mail(request) => self.mail(request).await,
-            Event::Rcpt(recipient, _) => self.rcpt(recipient).await,
-            Event::DataStart => self.data_start(),
+            Event::Rcpt(recipient, dsn) => self.rcpt(recipient, dsn).await,
+            Event::DataStart => self.data_start().await,
             Event::Chunk(bytes) => {
                 self.chunk(&bytes).await;
                 Ok(())

@@ -1,7 +1,7 @@
 //! The queue (DESIGN M13): deliveries that this group holds for recipients in other groups, until those can be reached.
 //! `docs/developer/delivery.md` has the protocol.
 
-use mail_model::{AccountId, GroupId, InternalDate, LogIndex};
+use mail_model::{AccountId, GroupId, InternalDate, Level, LogIndex};
 use minicbor::{Decode, Encode};
 
 use crate::command::GroupCommand;
@@ -11,7 +11,7 @@ use crate::limits::{
     PATH_BYTES_MAX, PREFIX_BYTES_MAX, QUEUE_RETRY_MS_MAX, QUEUE_RETRY_MS_MIN, QUEUED_PER_COMMAND,
     RECIPIENTS_PER_COMMAND,
 };
-use crate::record::QueuedRow;
+use crate::record::{AskedNotices, QueuedRow};
 use crate::rejection::{LimitKind, Rejection};
 use crate::rows::{Failure, Rows, Work};
 use crate::state::{BodySource, StoredBody, adopt, reference, release};
@@ -64,11 +64,21 @@ pub struct EnqueueFor {
     #[n(5)]
     #[cbor(default)]
     pub heeds_quota: bool,
+    /// The notices that the sender has asked for.
+    #[n(6)]
+    pub asked: Option<AskedNotices>,
 }
 
 impl GroupCommand for Enqueue {
     /// The body, if anybody was not queued yet: further commands may refer to it.
     type Reply = Option<LogIndex>;
+
+    fn level(&self) -> Level {
+        match self.recipients.iter().any(|to| to.asked.is_some()) {
+            true => Level::MAIL_OUT,
+            false => Level::FIRST,
+        }
+    }
 
     fn apply(&self, work: &mut Work<'_, '_>) -> Result<Option<LogIndex>, Failure> {
         self.check()?;
@@ -92,7 +102,10 @@ impl GroupCommand for Enqueue {
 impl Enqueue {
     fn check(&self) -> Result<(), Rejection> {
         let is_path = |path: &str| path.len() <= PATH_BYTES_MAX;
+        let asked = self.recipients.iter().flat_map(|to| &to.asked);
+        let mut parameters = asked.flat_map(|asked| asked.message.envelope_id.iter().chain(&asked.recipient.original));
         let paths_fit = is_path(&self.sender)
+            && parameters.all(|text| is_path(text))
             && self.message_id.as_deref().is_none_or(is_path)
             && self.recipients.iter().all(|to| is_path(&to.recipient));
         if self.recipients.is_empty() || self.recipients.len() > RECIPIENTS_PER_COMMAND || !paths_fit {
@@ -121,6 +134,7 @@ impl Enqueue {
             heard_ms: None,
             received_ms: self.received_ms,
             heeds_quota: to.heeds_quota,
+            asked: to.asked.clone(),
         };
         reference(work, body.id)?;
         work.put(key::queued(to.key, self.delivery), &row);

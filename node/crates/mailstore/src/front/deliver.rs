@@ -11,6 +11,7 @@ use super::{Body, Mailstore, OpenDeliveries, Outgoing, StoreError};
 use crate::command::{ClosedDelivery, Deliver, DeliverTo, Delivered, Enqueued, Reach, RecipientOutcome, Spanning};
 use crate::id::{DeliveryId, DeliveryKey, IdSeed};
 use crate::limits::{COMMAND_WITHIN, DIRECT_WITHIN, RECIPIENTS_PER_COMMAND};
+use crate::record::AskedNotices;
 use crate::rejection::Rejection;
 
 /// One recipient, as the directory resolved it.
@@ -26,6 +27,8 @@ pub struct DeliverRecipient {
     pub path: String,
     /// Whether the account has room, as far as anybody could say. For one without, the message waits, if somebody else has it.
     pub has_room: bool,
+    /// The notices that the sender has asked for. They stay with a delivery that is queued.
+    pub asked: Option<AskedNotices>,
 }
 
 /// Where a recipient has the message, durable on a majority of its group.

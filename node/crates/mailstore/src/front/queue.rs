@@ -75,6 +75,7 @@ impl Mailstore {
                     key: keyed.key?,
                     recipient: keyed.to.path.clone(),
                     heeds_quota: *heeds_quota,
+                    asked: keyed.to.asked.clone(),
                 })
             };
             let command = Enqueue {

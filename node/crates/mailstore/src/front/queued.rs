@@ -40,7 +40,7 @@ impl QueuedDelivery {
         &self.row
     }
 
-    /// The key of the notice that it cannot be delivered.
+    /// The key of the notice about its end.
     #[must_use]
     pub fn notice_key(&self) -> DeliveryKey {
         key_of(&[b"notice", &self.name.key.0, &self.name.delivery.0])

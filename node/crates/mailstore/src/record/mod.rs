@@ -40,7 +40,7 @@ pub use outbound::{
     OutboundRow, Progress, Purpose,
 };
 pub use outbound_summary::{Lane, LaneSummary, OutboundSummary};
-pub use queued::QueuedRow;
+pub use queued::{AskedNotices, QueuedRow};
 pub use remains::{BareRow, RemainsRow, UnsweptRow};
 pub use reply::ReplyRow;
 pub use taken::TakenRow;

@@ -5,7 +5,7 @@
 //! - Exactly one due row names it; both go together.
 //! - It holds one reference to its body.
 
-use mail_model::{AccountId, GroupId, InternalDate, LogIndex};
+use mail_model::{AccountId, GroupId, InternalDate, LogIndex, MessageDsn, RecipientDsn};
 use minicbor::{Decode, Encode};
 
 /// See the module.
@@ -54,4 +54,18 @@ pub struct QueuedRow {
     #[n(13)]
     #[cbor(default)]
     pub heeds_quota: bool,
+    /// The notices that its sender has asked for.
+    #[n(14)]
+    pub asked: Option<AskedNotices>,
+}
+
+/// The DSN parameters of one delivery, from a client that has logged in or may relay. From [`mail_model::Level::MAIL_OUT`] on.
+#[derive(Clone, Debug, Default, PartialEq, Eq, Encode, Decode)]
+pub struct AskedNotices {
+    /// Those of MAIL.
+    #[n(0)]
+    pub message: MessageDsn,
+    /// Those of RCPT.
+    #[n(1)]
+    pub recipient: RecipientDsn,
 }

@@ -18,6 +18,7 @@ pub(super) fn to(account: mail_model::AccountId, group: mail_model::GroupId) -> 
         prefix,
         path,
         has_room: true,
+        asked: None,
     }
 }
 

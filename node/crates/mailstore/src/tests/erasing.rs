@@ -31,6 +31,7 @@ async fn send(cluster: &Cluster) -> Vec<Result<Accepted, StoreError>> {
         prefix: Vec::new(),
         path: String::new(),
         has_room: true,
+        asked: None,
     });
     let body = cluster.body(&[ONE], &noise(600_000)).await;
     cluster.mailstore().deliver(body, &delivery, &recipients).await.answers

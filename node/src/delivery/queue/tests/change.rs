@@ -94,6 +94,7 @@ async fn only_what_is_named_is_removed_also_behind_the_first_page() {
         let filter = QueueFilter {
             ids: vec![id.to_uppercase()],
             recipient: Some(recipient.to_owned()),
+            ..QueueFilter::default()
         };
         let changed = world.worker.change(THREE, QueueAction::Remove, &filter).await;
         assert_eq!(counts(changed), [0, removed, 0]);

@@ -24,7 +24,7 @@ async fn a_sender_who_has_not_logged_in_gets_one_notice_a_day() {
         let prefix = format!("Return-Path: <bob@a.org>\r\n{}", received.field());
         for day in 1..=2 {
             for number in 0..3 {
-                enqueue_with(&world, &format!("bob+{number}@a.org"), AccountId(99), &prefix);
+                enqueue_with(&world, &format!("bob+{number}@a.org"), AccountId(99), &prefix, None);
             }
             world.work_off().await;
             assert_eq!(world.count(1).await, day * each_day, "{protocol}");

@@ -171,6 +171,7 @@ async fn deliver(node: &TestNode, prefix: &str, message: &str) {
         prefix: prefix.as_bytes().to_vec(),
         path: String::new(),
         has_room: true,
+        asked: None,
     };
     let delivered = store.deliver(body, &delivery, &[to]).await;
     assert!(delivered.answers[0].is_ok(), "{:?}", delivered.answers[0]);

@@ -4,6 +4,7 @@ mod budgets;
 mod deliveries;
 mod faults;
 mod lmtp;
+mod other_sites;
 mod recipients;
 mod repetition;
 mod stream;

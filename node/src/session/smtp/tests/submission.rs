@@ -10,7 +10,7 @@ use crate::testing::node_with_accounts;
 
 const LOCAL: Peer = Peer::Ip(std::net::IpAddr::V4(std::net::Ipv4Addr::LOCALHOST));
 
-fn plain(authzid: &str, name: &str, password: &str) -> String {
+pub(super) fn plain(authzid: &str, name: &str, password: &str) -> String {
     STANDARD.encode(format!("{authzid}\0{name}\0{password}"))
 }
 
@@ -32,7 +32,7 @@ async fn mail_is_submitted_under_an_own_address_to_this_cluster_alone() {
     let script = "C: MAIL FROM:<user1+tag@demo.test>
         S: 250 2.1.0 sender ok
         C: RCPT TO:<bob@elsewhere.example>
-        S: 550 5.7.1 mail to other sites is not accepted here
+        S: 550 5.7.1 this server is not set up to send to other sites, ask your administrator
         C: RCPT TO:<user2@demo.test>
         S: 250 2.1.5 recipient ok
         C: DATA

@@ -1,4 +1,5 @@
-//! A script of level 7: aliases and forwardings lead elsewhere, and an account gets an allowance of its own.
+//! Scripts of level 7: aliases and forwardings lead elsewhere, an account gets an allowance of its own, and a delivery to an account
+//! waits with the notices that its sender has asked for.
 
 use directory::limits::FORWARDING_TARGETS_MAX;
 use directory::testing::{address, domain, founding, names};
@@ -6,13 +7,51 @@ use directory::{
     AddAccount, AddAlias, AddDomain, Allowance, ChangeReply, RemoveAccount, RemoveAlias, SetAllowance, SetCatchAll,
     SetForwarding, Target,
 };
-use mail_model::AccountId;
+use mail_model::{AccountId, GroupId, Notify, Returned};
 
 use super::Script;
-use super::log::Machine::Directory;
+use super::log::Machine::{Directory, Mail};
 use super::recorder::Recorder;
+use super::words::inline;
+use crate::command::{Enqueue, EnqueueFor};
+use crate::limits::PATH_BYTES_MAX;
+use crate::record::AskedNotices;
+use crate::testing::{ANN, DATE};
+use crate::{DeliveryId, DeliveryKey, Rejection};
 
-pub(super) const SCRIPTS: &[Script] = &[("level-7/directory-forwarding", Directory, forwarding)];
+pub(super) const SCRIPTS: &[Script] = &[
+    ("level-7/directory-forwarding", Directory, forwarding),
+    ("level-7/mail-asked-notices", Mail, asked_notices),
+];
+
+fn asked_notices(log: &mut Recorder) {
+    let enqueue = |bytes| {
+        let mut asked = AskedNotices::default();
+        asked.message.returned = Some(Returned::Full);
+        asked.recipient.notify = Some(Notify::default());
+        asked.recipient.original = Some("x".repeat(bytes));
+        let to = EnqueueFor {
+            account: ANN,
+            group: GroupId(2),
+            prefix: Vec::new(),
+            key: DeliveryKey([1; 16]),
+            recipient: "ann@a.org".to_owned(),
+            heeds_quota: false,
+            asked: Some(asked),
+        };
+        Enqueue {
+            source: inline("to wait"),
+            date: DATE,
+            delivery: DeliveryId([1; 16]),
+            sender: "bob@a.org".to_owned(),
+            message_id: None,
+            recipients: vec![to],
+            received_ms: 1,
+        }
+    };
+    log.refused_with_blob(Rejection::Malformed, enqueue(PATH_BYTES_MAX + 1));
+    log.done_with_blob(enqueue(PATH_BYTES_MAX));
+}
 
 fn account(log: &mut Recorder, name: &str) -> AccountId {
     let added = log.outcome(AddAccount {

@@ -43,6 +43,7 @@ fn to(account: AccountId, key: u64) -> EnqueueFor {
         key: DeliveryKey(id(key)),
         recipient: format!("{account}@test.example"),
         heeds_quota: false,
+        asked: None,
     }
 }
 

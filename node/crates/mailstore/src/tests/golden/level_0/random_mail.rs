@@ -239,6 +239,7 @@ fn of_queue(log: &Recorder, dice: &mut Dice) -> Sealed {
                 key,
                 recipient: "x@y.example".to_owned(),
                 heeds_quota: dice.once_in(2),
+                asked: None,
             };
             let command = Enqueue {
                 source: source(log, dice),

@@ -1,0 +1,150 @@
+//! `holdfast account forward` and `account allowance`: what leaves an account.
+
+use anyhow::ensure;
+use clap::Args;
+use cluster_config::admin::{Allowance, ListOutward, OutwardRow, SetAllowance, SetForwarding};
+
+use super::{ask, changed};
+use crate::admin_client::AdminClient;
+use crate::command::Global;
+use crate::output::{self, Cell, Rows};
+
+/// Send the mail of an account on to other addresses, here or at other sites; without arguments, list who does
+#[derive(Args)]
+#[command(
+    after_help = "Examples:\n  holdfast account forward ann@example.org ann@example.net\n  \
+    holdfast account forward ann@example.org bob@example.org --no-copy\n  \
+    holdfast account forward ann@example.org --stop\n  holdfast account forward\n\n\
+    The targets replace those that the account had. A disabled account forwards nothing."
+)]
+pub(in crate::command) struct Forward {
+    /// An address of the account
+    address: Option<String>,
+    /// Who gets its mail
+    targets: Vec<String>,
+    /// Do not keep the mail in the account
+    #[arg(long, requires = "targets")]
+    no_copy: bool,
+    /// End the forwarding
+    #[arg(long, requires = "address", conflicts_with = "targets")]
+    stop: bool,
+}
+
+/// Set how many recipients at other sites an account may write to; without arguments, list the exceptions
+#[derive(Args)]
+#[command(
+    after_help = "Examples:\n  holdfast account allowance news@example.org 20000 50000\n  \
+    holdfast account allowance news@example.org --default\n  holdfast account allowance\n\n\
+    Mail beyond the allowance is held. What is held already waits for holdfast queue release."
+)]
+pub(in crate::command) struct Allow {
+    /// An address of the account
+    address: Option<String>,
+    /// Recipients in an hour; 0 holds all its mail to other sites
+    #[arg(requires = "per_day")]
+    per_hour: Option<u32>,
+    /// Recipients in a day
+    per_day: Option<u32>,
+    /// Go back to recipients_per_hour and recipients_per_day of the cluster file
+    #[arg(long, requires = "address", conflicts_with = "per_hour")]
+    default: bool,
+}
+
+pub(super) fn forward(global: &Global, client: &AdminClient, command: &Forward) -> anyhow::Result<()> {
+    let Some(address) = &command.address else {
+        let header = &["ACCOUNT", "FORWARDED TO"];
+        return list(global, client, header, forwarding, "no account forwards its mail");
+    };
+    ensure!(
+        command.stop || !command.targets.is_empty(),
+        "name who gets the mail of {address}, or end its forwarding with --stop"
+    );
+    let call = SetForwarding {
+        address: address.clone(),
+        targets: command.targets.clone(),
+        keeps_copy: !command.no_copy,
+    };
+    ask(global, client, &call)?;
+    match command.stop {
+        true => changed(global, address, "forwarding ended", "forwards nothing"),
+        false => {
+            let text = format!("forwards its mail to {}", targets(&call.targets, call.keeps_copy));
+            changed(global, address, "forwarding set", &text)
+        }
+    }
+}
+
+pub(super) fn allow(global: &Global, client: &AdminClient, command: &Allow) -> anyhow::Result<()> {
+    let Some(address) = &command.address else {
+        let header = &["ACCOUNT", "ALLOWANCE"];
+        return list(
+            global,
+            client,
+            header,
+            allowance,
+            "no account has an allowance of its own",
+        );
+    };
+    let numbers = command.per_hour.zip(command.per_day);
+    let allowance = numbers.map(|(per_hour, per_day)| Allowance { per_hour, per_day });
+    ensure!(
+        command.default || allowance.is_some(),
+        "give the recipients in an hour and in a day, or --default"
+    );
+    ensure!(
+        numbers.is_none_or(|(per_hour, per_day)| per_hour <= per_day),
+        "an hour cannot have more recipients than a day"
+    );
+    let call = SetAllowance {
+        address: address.clone(),
+        allowance,
+    };
+    ask(global, client, &call)?;
+    let text = match allowance {
+        Some(allowance) => format!("may write to {}", numbers_of(allowance)),
+        None => "has the allowance of the cluster file".to_owned(),
+    };
+    changed(global, address, "allowance set", &text)
+}
+
+/// Where the mail of an account goes, if it is forwarded.
+pub(super) fn forwarding(row: &OutwardRow) -> Option<String> {
+    (!row.forwarded_to.is_empty()).then(|| targets(&row.forwarded_to, row.keeps_copy))
+}
+
+/// The allowance of an account, if it has its own.
+pub(super) fn allowance(row: &OutwardRow) -> Option<String> {
+    row.allowance.map(numbers_of)
+}
+
+fn targets(targets: &[String], keeps_copy: bool) -> String {
+    let copy = if keeps_copy { "keeps a copy" } else { "keeps no copy" };
+    format!("{}, and {copy}", targets.join(" "))
+}
+
+fn numbers_of(Allowance { per_hour, per_day }: Allowance) -> String {
+    format!("{per_hour} recipients at other sites in an hour, and {per_day} in a day")
+}
+
+/// Lists the accounts of which `told` has something to say.
+fn list(
+    global: &Global,
+    client: &AdminClient,
+    header: &[&str],
+    told: fn(&OutwardRow) -> Option<String>,
+    none: &str,
+) -> anyhow::Result<()> {
+    let mut all = global.block_on(client.anywhere(&ListOutward {}))??;
+    all.retain(|row| told(row).is_some());
+    if global.json {
+        return output::json(&all);
+    }
+    let row =
+        |row: &OutwardRow| -> Vec<Cell> { vec![row.address.clone().into(), told(row).unwrap_or_default().into()] };
+    Ok(output::rows(&Rows {
+        kind: None,
+        header,
+        rows: &all.iter().map(row).collect::<Vec<_>>(),
+        none,
+    })?)
+}

@@ -1,0 +1,139 @@
+//! `holdfast queue list` and `queue show`.
+
+use std::process::ExitCode;
+
+use anyhow::ensure;
+use cluster_config::admin::{ListQueue, QueueFilter, QueueReason, QueueRow};
+
+use super::NO_SUCH_MAIL;
+use crate::admin_client::AdminClient;
+use crate::command::{Global, check, note};
+use crate::limits::QUEUE_ROWS_SHOWN;
+use crate::output::{self, Cell, Rows};
+
+pub(super) fn list(global: &Global, client: &AdminClient, filter: &QueueFilter, all: bool) -> anyhow::Result<ExitCode> {
+    let (mut rows, listed_in_part) = global.block_on(fetch(client, filter, all))??;
+    let is_cut = output::is_terminal() && !global.json && !all && rows.len() > QUEUE_ROWS_SHOWN;
+    if is_cut {
+        rows.truncate(QUEUE_ROWS_SHOWN);
+    }
+    if global.json {
+        output::json(&rows)?;
+    } else {
+        let row = if output::is_terminal() { for_people } else { for_scripts };
+        output::rows(&Rows {
+            kind: None,
+            header: &["QUEUED (UTC)", "ID", "FROM", "TO", "REASON", "NEXT (UTC)"],
+            rows: &rows.iter().map(row).collect::<Vec<_>>(),
+            none: "nothing waits",
+        })?;
+    }
+    if is_cut || !listed_in_part.is_empty() {
+        note("more waits: holdfast queue summary counts it, and holdfast queue list --all lists it");
+    }
+    Ok(ExitCode::SUCCESS)
+}
+
+pub(super) fn show(global: &Global, client: &AdminClient, filter: &QueueFilter) -> anyhow::Result<ExitCode> {
+    let (rows, _) = global.block_on(fetch(client, filter, true))??;
+    ensure!(!rows.is_empty(), "{NO_SUCH_MAIL}");
+    if global.json {
+        return output::json(&rows).map(|()| ExitCode::SUCCESS);
+    }
+    let mut fields = Vec::new();
+    for message in rows.chunk_by(|one, next| one.id == next.id) {
+        let first = &message[0];
+        fields.extend([
+            ("id", Some(first.id.clone())),
+            ("Message-ID", first.message_id.as_ref().map(|id| format!("<{id}>"))),
+            ("queued (UTC)", Some(output::time(first.queued_ms))),
+            ("from", Some(format!("<{}>", first.sender))),
+            ("charged to", message.iter().find_map(|row| row.charged_to.clone())),
+        ]);
+        for row in message {
+            let (to, reason, attempts) = (&row.recipient, row.reason(), row.attempts);
+            fields.extend([
+                ("to", Some(format!("<{to}>"))),
+                ("  reason", Some(format!("{reason}, in group {}", row.group))),
+                ("  attempts", Some(attempts.to_string())),
+                ("  last", row.last.clone()),
+                ("  next (UTC)", Some(next(row)).filter(|next| !next.is_empty())),
+            ]);
+        }
+    }
+    let fields = fields
+        .into_iter()
+        .filter_map(|(name, value)| Some(vec![name.into(), value?.into()]));
+    output::rows(&Rows {
+        kind: None,
+        header: &["FIELD", "VALUE"],
+        rows: &fields.collect::<Vec<_>>(),
+        none: "",
+    })?;
+    Ok(ExitCode::SUCCESS)
+}
+
+/// What `filter` selects, the oldest first, and the groups in which more may wait. Without `all` it is one page of each group.
+pub(super) async fn fetch(
+    client: &AdminClient,
+    filter: &QueueFilter,
+    all: bool,
+) -> anyhow::Result<(Vec<QueueRow>, Vec<u32>)> {
+    let (mut rows, mut listed_in_part) = (Vec::new(), Vec::new());
+    for group in check::mail_groups(client).await? {
+        let (filter, after) = (filter.clone(), None);
+        let mut call = ListQueue { group, filter, after };
+        loop {
+            let page = client.anywhere(&call).await?;
+            rows.extend(page.rows);
+            call.after = page.next.filter(|_| all);
+            if call.after.is_none() {
+                listed_in_part.extend(page.more.then_some(group));
+                break;
+            }
+        }
+    }
+    // An older node knows no filter.
+    rows.retain(|row| filter.selects(row));
+    rows.sort_by(|one, other| (one.queued_ms, &one.id).cmp(&(other.queued_ms, &other.id)));
+    Ok((rows, listed_in_part))
+}
+
+fn next(row: &QueueRow) -> String {
+    match row.next_ms {
+        0 => String::new(),
+        ms => output::time(ms),
+    }
+}
+
+fn for_people(row: &QueueRow) -> Vec<Cell> {
+    let fields = [
+        output::time(row.queued_ms),
+        row.id.clone(),
+        format!("<{}>", row.sender),
+        format!("<{}>", row.recipient),
+        row.reason().to_string(),
+        next(row),
+    ];
+    fields.map(Cell::from).into()
+}
+
+/// Scripts know these columns, and the two words for mail to accounts here.
+fn for_scripts(row: &QueueRow) -> Vec<Cell> {
+    let fields = [
+        output::time(row.queued_ms),
+        row.id.clone(),
+        format!("<{}>", row.sender),
+        format!("<{}>", row.recipient),
+        row.group.to_string(),
+        row.target.to_string(),
+        match row.reason() {
+            QueueReason::Full => "room".to_owned(),
+            QueueReason::Group => "the group".to_owned(),
+            reason => reason.to_string(),
+        },
+        row.attempts.to_string(),
+        next(row),
+    ];
+    fields.into_iter().chain(row.last.clone()).map(Cell::from).collect()
+}

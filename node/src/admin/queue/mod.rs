@@ -1,0 +1,83 @@
+//! Lists, counts and changes what waits in a mail group: first its deliveries to accounts here, then its mail for other sites.
+
+mod change;
+mod held;
+mod rows;
+mod scan;
+#[cfg(test)]
+mod tests;
+
+use std::collections::BTreeMap;
+
+use cluster_config::admin::{ChangeQueue, ListQueue, QueueAction, QueueChanged, QueuePage, QueueSum, SumQueue};
+use mail_model::GroupId;
+
+pub(crate) use self::held::{Held, HeldWatch};
+use self::scan::Scan;
+pub(crate) use self::scan::depth;
+use super::Node;
+use super::failure::Fail;
+use crate::delivery::QueueWorker;
+use crate::limits::QUEUE_ROWS_MAX;
+use crate::services::Services;
+
+pub(super) async fn list(node: Node, call: ListQueue) -> Result<QueuePage, Fail> {
+    page(&node.services, call).await
+}
+
+async fn page(services: &Services, call: ListQueue) -> Result<QueuePage, Fail> {
+    let mut scan = Scan::new(services, mail_group(call.group)?);
+    if let Some(after) = &call.after {
+        scan.go_on_from(after)
+            .ok_or_else(|| Fail::refused("no page of this queue ends there"))?;
+    }
+    let mut page = QueuePage::default();
+    while let Some(rows) = scan.next().await? {
+        page.rows
+            .extend(rows.into_iter().filter(|row| call.filter.selects(row)));
+        if page.rows.len() >= QUEUE_ROWS_MAX {
+            let next = scan.place();
+            page.more = scan.next().await?.is_some();
+            page.next = page.more.then_some(next);
+            break;
+        }
+    }
+    Ok(page)
+}
+
+pub(super) async fn sum(node: Node, call: SumQueue) -> Result<Vec<QueueSum>, Fail> {
+    let (mut scan, mut sums) = (Scan::new(&node.services, mail_group(call.group)?), BTreeMap::new());
+    while let Some(rows) = scan.next().await? {
+        let selected = rows.into_iter().filter(|row| call.filter.selects(row));
+        selected.for_each(|row| QueueSum::of(row, call.by).add_to(&mut sums));
+    }
+    Ok(sums.into_values().collect())
+}
+
+pub(super) async fn change(node: Node, call: ChangeQueue) -> Result<QueueChanged, Fail> {
+    change_both(&node.services, &call).await
+}
+
+async fn change_both(services: &Services, call: &ChangeQueue) -> Result<QueueChanged, Fail> {
+    let (group, action) = (mail_group(call.group)?, call.action);
+    let mut changed = change::outbound(services, group, action, &call.filter).await?;
+    // Mail for accounts here is never held.
+    if !matches!(action, QueueAction::Hold | QueueAction::Release) {
+        let worker = QueueWorker::new(services);
+        match Box::pin(worker.change(group, action, &call.filter)).await {
+            Ok(here) => changed.add(here),
+            Err(error) if changed == QueueChanged::default() => return Err(error.into()),
+            Err(error) => return Err(Fail::uncertain(error)),
+        }
+    }
+    tracing::info!(%group, ?action, "queue changed");
+    Ok(changed)
+}
+
+/// The group with this number, unless it is the system group.
+pub(super) fn mail_group(number: u32) -> Result<GroupId, Fail> {
+    match GroupId(number) {
+        GroupId::SYSTEM => Err(Fail::refused("the system group holds no mail")),
+        group => Ok(group),
+    }
+}

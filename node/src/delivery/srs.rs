@@ -1,0 +1,215 @@
+//! The Sender Rewriting Scheme. Forwarded mail leaves with a sender in one of our domains, so that it passes SPF at the far side.
+//! That address holds the first sender, and a bounce to it goes back there.
+//!
+//! | sender | becomes |
+//! |---|---|
+//! | `ann@a.org` | `SRS0=HASH=DAY=a.org=ann@ours` |
+//! | `SRS0=rest@b.org` | `SRS1=HASHDAY=b.org==rest@ours`, which leads back to `b.org` |
+//! | `SRS1=hash=b.org==rest@c.org` | the same |
+//!
+//! Invariants
+//! - Only an address that this cluster made in the last [`SRS_DAYS`] leads anywhere. The hash covers all of it, our domain too.
+//! - The case of letters does not count, since servers change it.
+//!
+//! Must not know: the clock, where keys come from.
+
+use aws_lc_rs::constant_time::verify_slices_are_equal;
+use mail_model::{Domain, Host, Mailbox};
+
+use super::limits::SRS_DAYS;
+
+const DAY_MS: u64 = 86_400_000;
+const KEY_LEN: usize = 32;
+const BASE32: &[u8; 32] = b"abcdefghijklmnopqrstuvwxyz234567";
+/// Letters of a hash: 40 bits, against somebody who can only try them one RCPT at a time.
+const HASH_LEN: usize = 8;
+
+/// The keys of the cluster: the present one, and then former ones.
+#[derive(Clone, PartialEq, Eq)]
+pub(super) struct SrsKeys {
+    keys: Vec<[u8; KEY_LEN]>,
+    /// When the present one was made.
+    made_ms: u64,
+}
+
+/// Whether a local part looks like a rewritten one.
+pub(super) fn is_rewritten(local: &str) -> bool {
+    behind("SRS0", local).or(behind("SRS1", local)).is_some()
+}
+
+/// What follows a tag, from its separator on.
+fn behind<'a>(tag: &str, local: &'a str) -> Option<&'a str> {
+    let (found, rest) = local.split_at_checked(tag.len())?;
+    (found.eq_ignore_ascii_case(tag) && rest.starts_with(['=', '+', '-'])).then_some(rest)
+}
+
+impl SrsKeys {
+    /// Reads the content of the secret. `None` if it has no key.
+    pub(super) fn new(secret: &[u8], made_ms: u64) -> Option<Self> {
+        let keys = secret.as_chunks::<KEY_LEN>().0.to_vec();
+        (!keys.is_empty()).then_some(Self { keys, made_ms })
+    }
+
+    /// The sender of mail that `ours` forwards. `None` if there is no way back to `sender`: it is too long, or has no domain.
+    pub(super) fn rewrite(&self, sender: &Mailbox, ours: &Domain, now_ms: u64) -> Option<Mailbox> {
+        let Host::Domain(theirs) = sender.host() else {
+            return None;
+        };
+        let (day, local) = (stamp(now_ms / DAY_MS), sender.local());
+        let hash = |tag, way_back: &str| hash(&self.keys[0], tag, &day, way_back, ours);
+        let to_first_hop = match (behind("SRS0", local), behind("SRS1", local)) {
+            (Some(rest), _) => Some(format!("{theirs}={rest}")),
+            (_, Some(rest)) => rest[1..].split_once('=').map(|(_, way_back)| way_back.to_owned()),
+            _ => None,
+        };
+        let local = match to_first_hop.filter(|way_back| target("SRS0", way_back).is_some()) {
+            Some(way_back) => format!("SRS1={}{day}={way_back}", hash("SRS1", &way_back)),
+            None => {
+                let way_back = format!("{theirs}={local}");
+                format!("SRS0={}={day}={way_back}", hash("SRS0", &way_back))
+            }
+        };
+        Mailbox::new(local, Host::Domain(ours.clone()))
+    }
+
+    /// Where a bounce to `address` goes. `None` unless this cluster made that address lately.
+    pub(super) fn way_back(&self, address: &Mailbox, now_ms: u64) -> Option<Mailbox> {
+        let Host::Domain(ours) = address.host() else {
+            return None;
+        };
+        let (tag, signed, day, way_back, prefix) = match behind("SRS0", address.local()) {
+            Some(rest) => {
+                let (signed, rest) = rest[1..].split_once('=')?;
+                let (day, way_back) = rest.split_once('=')?;
+                ("SRS0", signed, day, way_back, "")
+            }
+            None => {
+                let (both, way_back) = behind("SRS1", address.local())?[1..].split_once('=')?;
+                let (signed, day) = both.split_at_checked(HASH_LEN)?;
+                ("SRS1", signed, day, way_back, "SRS0")
+            }
+        };
+        let today = now_ms / DAY_MS;
+        // The clock of another node may be past midnight already.
+        let made_on = (today.saturating_sub(SRS_DAYS)..=today + 1).find(|at| stamp(*at).eq_ignore_ascii_case(day))?;
+        // A removed node knows the former keys.
+        let usable = if made_on <= self.made_ms / DAY_MS {
+            self.keys.len()
+        } else {
+            1
+        };
+        let signed = signed.to_ascii_lowercase();
+        let fits =
+            |key| verify_slices_are_equal(hash(key, tag, day, way_back, ours).as_bytes(), signed.as_bytes()).is_ok();
+        self.keys[..usable].iter().any(fits).then(|| target(prefix, way_back))?
+    }
+}
+
+/// The mailbox that `domain=local` stands for, with a prefix before its local part.
+fn target(prefix: &str, way_back: &str) -> Option<Mailbox> {
+    let (domain, local) = way_back.split_once('=')?;
+    Mailbox::new(format!("{prefix}{local}"), Host::Domain(Domain::new(domain).ok()?))
+}
+
+/// A day since 1970 as two letters. They repeat after 1,024 days.
+fn stamp(day: u64) -> String {
+    [day >> 5, day].map(letter).iter().collect()
+}
+
+fn letter(bits: u64) -> char {
+    char::from(BASE32[(bits % 32) as usize])
+}
+
+fn hash(key: &[u8; KEY_LEN], tag: &str, day: &str, way_back: &str, ours: &Domain) -> String {
+    // No part has a control character.
+    let text = [tag, day, way_back, ours.as_str()].join("\0").to_ascii_lowercase();
+    let hash = blake3::keyed_hash(key, text.as_bytes());
+    hash.as_bytes()[..HASH_LEN]
+        .iter()
+        .map(|byte| letter((*byte).into()))
+        .collect()
+}
+
+#[cfg(test)]
+mod tests {
+    use super::*;
+
+    const NOW: u64 = 20_000 * DAY_MS;
+
+    fn mailbox(text: &str) -> Mailbox {
+        let (local, domain) = text.rsplit_once('@').unwrap();
+        Mailbox::new(local.to_owned(), Host::Domain(Domain::new(domain).unwrap())).unwrap()
+    }
+
+    fn keys(secret: &[u8], made_ms: u64) -> SrsKeys {
+        let secret: Vec<_> = secret.iter().flat_map(|byte| [*byte; KEY_LEN]).collect();
+        SrsKeys::new(&secret, made_ms).unwrap()
+    }
+
+    fn rewritten(keys: &SrsKeys, sender: &str, now_ms: u64) -> String {
+        let ours = Domain::new("ours.org").unwrap();
+        keys.rewrite(&mailbox(sender), &ours, now_ms).unwrap().to_string()
+    }
+
+    fn back(keys: &SrsKeys, address: &str, now_ms: u64) -> Option<String> {
+        keys.way_back(&mailbox(address), now_ms).map(|to| to.to_string())
+    }
+
+    #[test]
+    fn a_bounce_finds_the_sender_or_the_first_forwarder() {
+        let keys = keys(&[1], 0);
+        for (sender, tag, end, way_back) in [
+            ("Ann=x+y@a.org", "SRS0=", "=ra=a.org=Ann=x+y", "Ann=x+y@a.org"),
+            (
+                "SRS0=h=t=a.org=ann@b.org",
+                "SRS1=",
+                "ra=b.org==h=t=a.org=ann",
+                "SRS0=h=t=a.org=ann@b.org",
+            ),
+            (
+                "srs1=x=b.org=+h=t=a.org=ann@c.org",
+                "SRS1=",
+                "ra=b.org=+h=t=a.org=ann",
+                "SRS0+h=t=a.org=ann@b.org",
+            ),
+            ("SRS1=odd@c.org", "SRS0=", "=ra=c.org=SRS1=odd", "SRS1=odd@c.org"),
+        ] {
+            let address = rewritten(&keys, sender, NOW);
+            assert_eq!(address, format!("{tag}{}{end}@ours.org", &address[5..][..HASH_LEN]));
+            assert_eq!(back(&keys, &address, NOW).as_deref(), Some(way_back));
+            for changed in [address.to_lowercase(), address.to_uppercase()] {
+                assert!(back(&keys, &changed, NOW).unwrap().eq_ignore_ascii_case(way_back));
+            }
+        }
+        let long = mailbox(&format!("{}@a.org", "x".repeat(mail_model::LOCAL_BYTES_MAX)));
+        assert_eq!(keys.rewrite(&long, &Domain::new("ours.org").unwrap(), NOW), None);
+    }
+
+    #[test]
+    fn an_address_that_is_changed_or_old_leads_nowhere() {
+        let keys = keys(&[1], 0);
+        for sender in ["ann@a.org", "SRS0=h=t=a.org=ann@b.org"] {
+            let address = rewritten(&keys, sender, NOW);
+            assert!(back(&keys, &address, NOW + SRS_DAYS * DAY_MS).is_some());
+            assert_eq!(back(&keys, &address, NOW + (SRS_DAYS + 1) * DAY_MS), None);
+            let hash = &address[5..][..HASH_LEN];
+            for (part, other) in [
+                ("ann", "eve"),
+                (".org=", ".net="),
+                ("ra=", "rb="),
+                ("@ours", "@also"),
+                (hash, ""),
+            ] {
+                assert_eq!(back(&keys, &address.replace(part, other), NOW), None, "{part}");
+            }
+        }
+    }
+
+    #[test]
+    fn a_former_key_counts_only_for_addresses_of_its_time() {
+        let (former, present) = (keys(&[1], 0), keys(&[2, 1], NOW));
+        let later = NOW + 2 * DAY_MS;
+        assert!(back(&present, &rewritten(&former, "ann@a.org", NOW), later).is_some());
+        assert_eq!(back(&present, &rewritten(&former, "ann@a.org", later), later), None);
+    }
+}

@@ -1,0 +1,104 @@
+//! Whether mail may leave for other sites, and who may send it there.
+//!
+//! Invariants
+//! - Mail leaves only with `[outbound]` in the cluster file, and from [`Level::MAIL_OUT`] on.
+//! - A client names recipients elsewhere only as a [`Relayer`]. Nothing in an address or a message makes it one.
+
+use std::net::IpAddr;
+use std::sync::atomic::{AtomicBool, Ordering};
+use std::sync::{Arc, PoisonError, RwLock};
+
+use cluster_config::{Networks, OutboundConfig};
+use directory::{Allowance, Directory, Read, Unavailable};
+use mail_model::{AccountId, Domain, GroupId, Host, Level, NodeId};
+
+use super::srs::SrsKeys;
+use crate::connection::Peer;
+
+/// Somebody who may send anywhere.
+#[derive(Clone, Copy, Debug, PartialEq, Eq)]
+pub(crate) enum Relayer {
+    /// A person who has logged in, and the group of the account.
+    Account(AccountId, GroupId),
+    /// A host of `relay_from`.
+    Host(IpAddr),
+}
+
+/// See the module. Cheap to clone.
+#[derive(Clone, Default)]
+pub(crate) struct WayOut(Arc<Shared>);
+
+#[derive(Default)]
+struct Shared {
+    config: Option<OutboundConfig>,
+    proxy_from: Networks,
+    node: Option<NodeId>,
+    /// Whether this node sends by MX.
+    is_sender: bool,
+    /// The directory has said that the level is reached. A level never falls.
+    has_level: AtomicBool,
+    srs: RwLock<Option<SrsKeys>>,
+}
+
+impl WayOut {
+    pub(crate) fn new(config: Option<OutboundConfig>, proxy_from: Networks, node: NodeId, is_sender: bool) -> Self {
+        Self(Arc::new(Shared {
+            config,
+            proxy_from,
+            node: Some(node),
+            is_sender,
+            ..Shared::default()
+        }))
+    }
+
+    /// Whether mail may leave. A refusal for good needs [`Read::Fresh`].
+    pub(crate) async fn is_open(&self, directory: &Directory, read: Read) -> Result<bool, Unavailable> {
+        let Shared { config, has_level, .. } = &*self.0;
+        if config.is_some() && !has_level.load(Ordering::Relaxed) && directory.level(read).await? >= Level::MAIL_OUT {
+            has_level.store(true, Ordering::Relaxed);
+        }
+        Ok(has_level.load(Ordering::Relaxed))
+    }
+
+    /// The client at `peer`, if it may send anywhere without a log-in. A balancer never may: its own address stands for every
+    /// client that it does not name.
+    pub(crate) fn host(&self, peer: Peer) -> Option<Relayer> {
+        let (Peer::Ip(address), Some(config)) = (peer, &self.0.config) else {
+            return None;
+        };
+        let may = config.relay_from.contains(address) && !self.0.proxy_from.contains(address);
+        may.then(|| Relayer::Host(address.to_canonical()))
+    }
+
+    /// Who sends what this node queues for `host`: the node itself if it can, else any sender.
+    pub(crate) fn node_for(&self, host: &Host) -> Option<NodeId> {
+        let has_smarthost = |config: &OutboundConfig| config.smarthosts_for(host).next().is_some();
+        let can_send = self.0.is_sender || self.0.config.as_ref().is_some_and(has_smarthost);
+        self.0.node.filter(|_| can_send)
+    }
+
+    /// The allowance of the cluster file.
+    pub(super) fn allowance(&self) -> Allowance {
+        let config = self.0.config.as_ref();
+        Allowance {
+            per_hour: config.map_or(0, |config| config.recipients_per_hour),
+            per_day: config.map_or(0, |config| config.recipients_per_day),
+        }
+    }
+
+    /// Takes the keys for SRS from the content of their secret.
+    pub(crate) fn set_srs_keys(&self, secret: &[u8], made_ms: u64) {
+        *self.0.srs.write().unwrap_or_else(PoisonError::into_inner) = SrsKeys::new(secret, made_ms);
+    }
+
+    /// `None` until this node has opened the secret.
+    pub(super) fn srs_keys(&self) -> Option<SrsKeys> {
+        self.0.srs.read().unwrap_or_else(PoisonError::into_inner).clone()
+    }
+}
+
+/// Whether `domain` can be the name of another site. `localhost` and `10.0.0.1` would lead into our own network.
+pub(crate) fn is_site(domain: &Domain) -> bool {
+    let top = domain.as_str().rsplit_once('.').map(|(_, top)| top);
+    top.is_some_and(|top| top != "localhost" && top.starts_with(|letter: char| letter.is_ascii_alphabetic()))
+}
