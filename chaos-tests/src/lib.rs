@@ -10,6 +10,7 @@ pub mod machines;
 pub mod mail;
 pub mod outage;
 pub mod process;
+pub mod sending;
 pub mod sim;
 pub mod trace;
 pub mod upgrade;

@@ -24,7 +24,7 @@ use std::sync::mpsc::{self, SyncSender};
 use tokio::task::spawn_blocking;
 
 pub use reader::{Found, Query};
-pub use record::{DeliveryRecord, LoggedOutcome};
+pub use record::{AttemptResult, DeliveryRecord, LoggedOutcome};
 
 use limits::{FLUSH_WITHIN, RECORDS_QUEUED_MAX};
 use writer::{Order, Writer};

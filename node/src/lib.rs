@@ -31,7 +31,6 @@ mod machines;
 mod metrics;
 mod names;
 mod node_calls;
-#[expect(dead_code, reason = "the queue has no worker yet")]
 mod outbound;
 mod refusals;
 mod replicator;

@@ -160,6 +160,9 @@ async fn node_at(level: LevelMark, way_out: WayOut, accounts: usize) -> TestNode
         policy: None,
     };
     directory.change(found).await.expect("founds");
+    for plan in groups() {
+        while replicator.take_up_level(plan.group, level.level).await.expect("rises") < Some(level.level) {}
+    }
     let domain = Domain::new("demo.test").expect("a domain");
     directory
         .change(AddDomain { domain: domain.clone() })

@@ -6,9 +6,10 @@ use std::process::ExitCode;
 
 use chaos_tests::campaign::{self, Harm};
 use chaos_tests::outage;
+use chaos_tests::sending;
 use chaos_tests::sim::{self, Shape};
 use chaos_tests::upgrade;
-use clap::{Parser, Subcommand};
+use clap::{Parser, Subcommand, ValueEnum};
 
 /// Puts clusters under faults and checks that nothing acknowledged is lost, doubled or changed.
 #[derive(Parser)]
@@ -55,6 +56,16 @@ enum Command {
         #[arg(long, default_value_t = 20)]
         times: usize,
     },
+    /// Strike the node that sends mail to another site, while the far side holds back its 250
+    #[command(after_help = "Example: chaos sending --times 3 --harm freeze")]
+    Sending {
+        /// What is done; may be given again [default: everything]
+        #[arg(long = "harm", value_enum)]
+        harms: Vec<sending::Harm>,
+        /// How often each
+        #[arg(long, default_value_t = 1)]
+        times: usize,
+    },
     /// Take a real cluster from an older release to the programs beside this one, back, and forward again, while mail comes in
     #[command(after_help = "Example: chaos upgrade --older \"$(.ci/older HEAD~10)\"")]
     Upgrade {
@@ -88,6 +99,7 @@ fn main() -> ExitCode {
             harms,
         } => campaign(seed, runs, rounds, &harms),
         Command::Outages { harm, times } => outages(harm, times),
+        Command::Sending { harms, times } => sending(&harms, times),
         Command::Upgrade { older } => upgrade(older),
     }
 }
@@ -98,6 +110,24 @@ fn upgrade(older: Option<PathBuf>) -> ExitCode {
         None => upgrade::run(upgrade::play_older().path()),
     };
     match outcome {
+        Ok(report) => {
+            println!("all holds: {report}");
+            ExitCode::SUCCESS
+        }
+        Err(violation) => {
+            println!("{violation}");
+            ExitCode::FAILURE
+        }
+    }
+}
+
+fn sending(harms: &[sending::Harm], times: usize) -> ExitCode {
+    let harms = if harms.is_empty() {
+        sending::Harm::value_variants()
+    } else {
+        harms
+    };
+    match sending::run(&harms.repeat(times)) {
         Ok(report) => {
             println!("all holds: {report}");
             ExitCode::SUCCESS

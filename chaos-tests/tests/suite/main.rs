@@ -15,6 +15,7 @@ mod pebble;
 mod queue;
 mod quickstart;
 mod released;
+mod sending;
 mod service_page;
 mod simulation;
 mod sync_before_reply;

@@ -108,7 +108,7 @@ fn detail(record: &TraceRow) -> Cell {
 
 fn outcome(record: &TraceRow) -> Cell {
     match record.outcome.as_str() {
-        "accepted" => Tone::Good.cell(&record.outcome),
+        "accepted" | "sent" => Tone::Good.cell(&record.outcome),
         _ => Tone::Warning.cell(&record.outcome),
     }
 }

@@ -604,9 +604,10 @@ fn config_show_tells_every_value_and_limit_and_where_they_are_from() {
     // The same in lines, of which a word picks some.
     let lines = holdfast(&site, &["config", "show", "CONNECT_within"]);
     let lines = String::from_utf8(lines.stdout).unwrap();
+    assert!(lines.lines().all(|line| line.contains("\tCONNECT_WITHIN\t")), "{lines}");
     assert_eq!(
-        lines,
-        "limit\tcli\tCONNECT_WITHIN\t4000\tms\tHow long a node may take to be reached, TLS included.\n"
+        lines.lines().last(),
+        Some("limit\tcli\tCONNECT_WITHIN\t4000\tms\tHow long a node may take to be reached, TLS included.")
     );
 }
 

@@ -114,6 +114,19 @@ fn told(outcome: &LoggedOutcome, names: &Names) -> (&'static str, String) {
                 format!("queued for <{to}>{held}{}", first.unwrap_or_default()),
             )
         }
+        LoggedOutcome::Attempted {
+            result,
+            attempt,
+            text,
+            remote,
+            ..
+        } => {
+            let at = remote.as_ref().map(|remote| format!(" at {remote}"));
+            (
+                result.name(),
+                format!("attempt {attempt}{}: {text}", at.unwrap_or_default()),
+            )
+        }
         LoggedOutcome::Refused { code, enhanced, text } => ("refused", reply(*code, enhanced.as_deref(), text)),
         LoggedOutcome::Deferred { code, enhanced, text } => ("deferred", reply(*code, enhanced.as_deref(), text)),
     }

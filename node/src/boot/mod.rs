@@ -225,13 +225,14 @@ pub async fn run(file: &Path, name: &str, knows: Level, key_ahead: Duration) -> 
     });
     let keys = KeyKeeper::new(view.clone(), &services, tickets, key_ahead)?;
     let mut background = workers::start(&services, &view, &metrics, &setup.node.state_dir, hangup, keys);
+    let sessions = TaskTracker::new();
+    background.extend(workers::start_sending(&services, &view, &setup.node, &sessions));
     let name_server = NameServer::new(&view, &services.directory, view.acme.texts());
     let calls = NodeCalls::new(&setup.credentials, &view)?;
     let floating = kernel.map(|kernel| Floating::new(kernel, &view, &services.directory, calls));
     background.extend(name_server.clone().map(|server| view.workers.start(server)));
     background.extend(floating.clone().map(|floating| view.workers.start(floating)));
     let admin = AdminApi::new(services.clone(), view.clone());
-    let sessions = TaskTracker::new();
     let admission = Admission::new(AdmissionLimits::of(&setup.config));
     let web = web::server(&services, &view, (&setup.node, &setup.credentials), mail_tls.clone())?;
     listeners.serve(

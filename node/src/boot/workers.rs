@@ -4,10 +4,12 @@ use std::path::Path;
 use std::sync::Arc;
 use std::time::Duration;
 
+use cluster_config::NodeConfig;
 use directory::Directory;
 use mailstore::front::{DeliveryCloser, Sweeper};
 use tokio::signal::unix::Signal;
 use tokio::task::AbortHandle;
+use tokio_util::task::TaskTracker;
 
 use super::others::Others;
 use super::reload::Reload;
@@ -23,7 +25,8 @@ use crate::events::Journal;
 use crate::keys::KeyKeeper;
 use crate::machines::{Follower, Introducer};
 use crate::metrics::Metrics;
-use crate::outbound::SenderCheck;
+use crate::outbound::courier::Courier;
+use crate::outbound::{SenderCheck, dispatcher};
 use crate::resolver::Resolver;
 use crate::services::{Services, SharedServices};
 use crate::time_zone::ZoneFollower;
@@ -101,21 +104,6 @@ pub(super) fn start(
             limits.removed_mail_kept(),
         )),
     ];
-    if let Some(outbound) = &view.config.outbound {
-        let resolver = Resolver::new(&outbound.resolvers);
-        started.extend([
-            workers.start(DkimFollower(view.clone(), directory.clone())),
-            workers.start(DkimKeeper {
-                view: view.clone(),
-                directory: directory.clone(),
-                resolver: resolver.clone(),
-            }),
-            workers.start(SenderCheck {
-                view: view.clone(),
-                resolver,
-            }),
-        ]);
-    }
     if let Some(config) = view.config.acme.clone() {
         let (view, directory) = (view.clone(), directory.clone());
         let follower = CertificateFollower::new(view.clone(), directory.clone(), state_dir.to_owned());
@@ -129,6 +117,35 @@ pub(super) fn start(
         ]);
     }
     started
+}
+
+/// Starts the workers for mail to other sites, if any leaves. Returns those that have to end before the node shuts down. Blocks.
+pub(super) fn start_sending(
+    services: &Services,
+    view: &Arc<NodeView>,
+    node: &NodeConfig,
+    sessions: &TaskTracker,
+) -> Vec<AbortHandle> {
+    let Some(outbound) = &view.config.outbound else {
+        return Vec::new();
+    };
+    let (workers, directory, resolver) = (&view.workers, &services.directory, Resolver::new(&outbound.resolvers));
+    if let Some(courier) = Courier::new(&view.config, node, resolver.clone(), view.fitness.clone()) {
+        workers.start(courier.clone());
+        workers.start(dispatcher(services, view.clone(), courier, sessions.token()));
+    }
+    vec![
+        workers.start(DkimFollower(view.clone(), directory.clone())),
+        workers.start(DkimKeeper {
+            view: view.clone(),
+            directory: directory.clone(),
+            resolver: resolver.clone(),
+        }),
+        workers.start(SenderCheck {
+            view: view.clone(),
+            resolver,
+        }),
+    ]
 }
 
 /// Writes the events of this node into the directory.

@@ -52,7 +52,7 @@ mod way_out;
 pub(crate) use answer::Answer;
 pub(crate) use mailstore::front::OpenDeliveries;
 pub(crate) use message::Message;
-pub(crate) use notifier::{Notifier, Untold};
+pub(crate) use notifier::{Notifier, Readers, Untold};
 pub(crate) use outcome::Refusal;
 pub(crate) use queue::{QueueWorker, listed};
 pub(crate) use sender::{check_sender, is_send_as_host};

@@ -49,6 +49,7 @@ impl Transaction {
             "protocol" => self.origin.service,
             "outcome" => match &outcome {
                 LoggedOutcome::Accepted { .. } | LoggedOutcome::Queued { .. } => "accepted",
+                LoggedOutcome::Attempted { result, .. } => result.name(),
                 LoggedOutcome::Refused { .. } => "refused",
                 // No fault of the cluster, and tried again and again.
                 LoggedOutcome::Deferred { enhanced: Some(code), .. } if code == MAILBOX_FULL => "full",

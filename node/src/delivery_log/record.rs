@@ -77,6 +77,20 @@ pub enum LoggedOutcome {
         #[serde(default, skip_serializing_if = "Option::is_none")]
         first: Option<String>,
     },
+    /// This node has tried to send it to another site.
+    Attempted {
+        /// How that ended.
+        result: AttemptResult,
+        /// Counts the attempts, from 1.
+        attempt: u32,
+        /// The enhanced code.
+        enhanced: String,
+        /// The last reply of the far side, or our reason.
+        text: String,
+        /// Name, address and protection of the last host that was tried.
+        #[serde(default, skip_serializing_if = "Option::is_none")]
+        remote: Option<String>,
+    },
     /// A permanent no.
     Refused {
         /// The reply code, 5xx.
@@ -97,6 +111,34 @@ pub enum LoggedOutcome {
         /// The text of the reply.
         text: String,
     },
+}
+
+/// How an attempt at a recipient of another site has ended.
+#[derive(Clone, Copy, Debug, PartialEq, Eq, Serialize, Deserialize)]
+#[serde(rename_all = "lowercase")]
+pub enum AttemptResult {
+    /// The far side has taken the message.
+    Sent,
+    /// Another attempt follows.
+    Deferred,
+    /// Another attempt would end the same way.
+    Failed,
+    /// It was the last attempt.
+    Expired,
+}
+
+impl AttemptResult {
+    pub(crate) const ALL: [Self; 4] = [Self::Sent, Self::Deferred, Self::Failed, Self::Expired];
+
+    /// As the log and the metrics have it.
+    pub(crate) fn name(self) -> &'static str {
+        match self {
+            Self::Sent => "sent",
+            Self::Deferred => "deferred",
+            Self::Failed => "failed",
+            Self::Expired => "expired",
+        }
+    }
 }
 
 impl LoggedOutcome {
@@ -150,6 +192,10 @@ impl DeliveryRecord {
             LoggedOutcome::Accepted { email, first, .. } => {
                 clip_some(email, NAME_BYTES_MAX);
                 clip_some(first, NAME_BYTES_MAX);
+            }
+            LoggedOutcome::Attempted { text, remote, .. } => {
+                clip(text, TEXT_BYTES_MAX);
+                clip_some(remote, NAME_BYTES_MAX);
             }
             LoggedOutcome::Queued { to, first, .. } => {
                 clip(to, NAME_BYTES_MAX);

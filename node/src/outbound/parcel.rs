@@ -11,6 +11,7 @@ use bytes::Bytes;
 use futures::stream::BoxStream;
 use mail_model::{Host, Mailbox, MessageDsn, RecipientDsn, ReversePath, StatusCode};
 use mailstore::DeliveryId;
+pub(crate) use mailstore::command::Verdict;
 use tokio::sync::watch;
 use tokio::time::Instant;
 
@@ -49,20 +50,6 @@ pub(crate) struct Attempt {
     pub(crate) is_reply: bool,
     /// The last host that was tried.
     pub(crate) remote: Option<Remote>,
-}
-
-/// Whether a recipient is done with.
-#[derive(Clone, Copy, Debug, PartialEq, Eq)]
-pub(crate) enum Verdict {
-    /// The far side has taken the message.
-    Sent {
-        /// Whether it speaks DSN, and so sends the notice of success itself.
-        far_side_notifies: bool,
-    },
-    /// Try again later.
-    Deferred,
-    /// Another attempt would end the same way.
-    Failed,
 }
 
 /// The far side of an attempt.

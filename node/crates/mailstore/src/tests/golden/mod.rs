@@ -103,6 +103,7 @@ const LOGS: &[(&str, &str)] = &[
     ("level-6/directory-orders", "9ab06acf747eebe6"),
     ("level-6/directory-public", "3ff1f2caa7134d32"),
     ("level-6/directory-announcements", "d26d5179788c4f19"),
+    ("level-7/mail-asked-notices", "bb111ca684ffae4d"),
     ("level-7/directory-dkim", "455cf30d6fd08cfd"),
     ("level-7/directory-forwarding", "e65e32fd1be041bd"),
     ("every-level/directory-levels", "99379bca0944d4ac"),

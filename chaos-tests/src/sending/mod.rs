@@ -1,0 +1,186 @@
+//! Mail leaves a real cluster while the node that sends it is struck (DESIGN D28).
+//!
+//! In each round one node takes a burst of mail for another site. The far side holds back its `250`, so that some messages are in
+//! flight and the others wait under claims. Then the node is struck. Every message has to arrive, and only those in flight may
+//! arrive twice.
+//!
+//! Must not know: what is inside a node.
+
+mod receiver;
+
+use std::{fmt, fs};
+
+use nix::sys::signal::{Signal, kill};
+
+use self::receiver::{NUMBER_FIELD, Receiver};
+use crate::process::client::{Dialect, Smtp, Trouble, patiently};
+use crate::process::{Cluster, Shape};
+
+const SHAPE: Shape = Shape {
+    nodes: 3,
+    shelves: 1,
+    groups: 3,
+    accounts: 1,
+};
+/// Messages of a round: more than a node has connections to one host.
+const BURST: u64 = 40;
+
+/// What happens to the node that sends.
+#[derive(Clone, Copy, Debug, PartialEq, Eq, clap::ValueEnum)]
+pub enum Harm {
+    /// It is killed right before the far side's 250, and started again.
+    KillBefore,
+    /// It is killed right after the far side's 250, and started again.
+    KillAfter,
+    /// It is killed, and stays away until the others have sent its mail.
+    Loss,
+    /// It stands still until the others have sent its mail, and then goes on as if it still led and held its claims.
+    Freeze,
+    /// It is told to stop, and stays away. Nothing may arrive twice.
+    Stop,
+}
+
+/// What a run has seen.
+#[derive(Clone, Copy, Debug, Default)]
+pub struct Report {
+    /// Messages that were accepted. All have arrived.
+    pub sent: u64,
+    /// Those that were in flight at a strike.
+    pub in_flight: usize,
+    /// Those of them that arrived twice.
+    pub doubled: usize,
+}
+
+impl fmt::Display for Report {
+    fn fmt(&self, f: &mut fmt::Formatter<'_>) -> fmt::Result {
+        let Self {
+            sent,
+            in_flight,
+            doubled,
+        } = self;
+        write!(f, "{sent} sent, 0 lost, {doubled} doubled of {in_flight} in flight")
+    }
+}
+
+/// One round for each harm. The nodes take turns.
+///
+/// # Errors
+/// Says what is lost or doubled.
+///
+/// # Panics
+/// When the cluster does not start, or takes no mail.
+pub fn run(harms: &[Harm]) -> Result<Report, String> {
+    let receiver = Receiver::start().expect("a port is free");
+    let cluster = relaying_to(receiver.port);
+    let mut run = Run {
+        cluster,
+        receiver,
+        sent: 0,
+    };
+    for (harm, node) in harms.iter().zip((1..=SHAPE.nodes).cycle()) {
+        if let Err(violation) = run.round(*harm, node) {
+            return Err(format!(
+                "{harm:?} of n{node}: {violation}; see {}",
+                run.cluster.keep().display()
+            ));
+        }
+    }
+    Ok(run.receiver.with(|state| Report {
+        sent: run.sent,
+        in_flight: state.in_flight.len(),
+        doubled: state.arrivals.values().filter(|count| **count > 1).count(),
+    }))
+}
+
+fn relaying_to(port: u16) -> Cluster {
+    let mut cluster = Cluster::start(SHAPE);
+    cluster.stop();
+    let outbound = format!(
+        "\n[outbound]\nrelay_from = [\"127.0.0.1/32\"]\nrecipients_per_hour = 100000\nrecipients_per_day = 100000\n\
+         [[outbound.smarthost]]\nhost = \"127.0.0.1\"\nport = {port}\ntls = \"optional\"\n"
+    );
+    let text = fs::read_to_string(cluster.file()).expect("the demo wrote it");
+    fs::write(cluster.file(), text + &outbound).expect("it can be written");
+    cluster.start_demo();
+    cluster
+}
+
+struct Run {
+    cluster: Cluster,
+    receiver: Receiver,
+    sent: u64,
+}
+
+impl Run {
+    fn round(&mut self, harm: Harm, node: u16) -> Result<(), String> {
+        self.receiver
+            .with(|state| (state.is_holding, state.suspect_below) = (true, u64::MAX));
+        self.send_burst(node);
+        if !self.receiver.wait_until(|state| state.held > 0) {
+            return Err("nothing leaves".to_owned());
+        }
+        let pid = self.cluster.pid(node);
+        match harm {
+            Harm::KillBefore | Harm::Loss => self.cluster.kill(node),
+            Harm::KillAfter => {
+                self.receiver.with(|state| state.is_holding = false);
+                self.receiver.wait_until(|state| state.held == 0);
+                self.cluster.kill(node);
+            }
+            Harm::Freeze => kill(pid, Signal::SIGSTOP).expect("it runs"),
+            Harm::Stop => {
+                self.receiver.with(|state| state.is_holding = false);
+                self.cluster.stop_node(node);
+            }
+        }
+        self.receiver
+            .with(|state| (state.is_holding, state.suspect_below) = (false, state.connections));
+        if matches!(harm, Harm::KillBefore | Harm::KillAfter) {
+            self.cluster.start_node(node);
+        }
+        let sent = self.sent;
+        self.receiver.wait_until(|state| state.arrivals.len() as u64 == sent);
+        self.cluster.wait_until_delivered();
+        self.receiver.with(|state| state.suspect_below = 0);
+        match harm {
+            Harm::Freeze => kill(pid, Signal::SIGCONT).expect("it is there"),
+            Harm::Loss | Harm::Stop => self.cluster.start_node(node),
+            Harm::KillBefore | Harm::KillAfter => {}
+        }
+        self.cluster.wait_until_up(node);
+        self.cluster.wait_until_whole();
+        self.check(harm)
+    }
+
+    fn send_burst(&mut self, node: u16) {
+        for number in self.sent..self.sent + BURST {
+            let to = [format!("x@far{}.example", number % 7)];
+            let message = format!(
+                "Message-ID: <{number}@demo.test>\r\nFrom: user1@demo.test\r\n{NUMBER_FIELD}{number}\r\n\r\nhello\r\n"
+            );
+            let send = || {
+                let mut smtp = Smtp::connect(self.cluster.port(node, 25), Dialect::Smtp)?;
+                smtp.deliver("user1@demo.test", &to, message.as_bytes()).remove(0)?;
+                smtp.quit()
+            };
+            patiently(Trouble::is_temporary, send).expect("it is taken");
+        }
+        self.sent += BURST;
+    }
+
+    /// All rounds so far: a late double shows in the next one.
+    fn check(&self, harm: Harm) -> Result<(), String> {
+        self.receiver.with(|state| {
+            for number in 0..self.sent {
+                let was_stopped = harm == Harm::Stop && number >= self.sent - BURST;
+                let most = 1 + u32::from(state.in_flight.contains(&number) && !was_stopped);
+                match state.arrivals.get(&number) {
+                    None => return Err(format!("message {number} is lost")),
+                    Some(count) if *count > most => return Err(format!("message {number} has come {count} times")),
+                    Some(_) => {}
+                }
+            }
+            Ok(())
+        })
+    }
+}

@@ -1,0 +1,134 @@
+//! The far side: an SMTP server on loopback that counts what it gets, and can hold back its `250`.
+
+use std::collections::{BTreeMap, BTreeSet};
+use std::io::{self, BufRead, BufReader, Write};
+use std::net::{Ipv4Addr, TcpListener, TcpStream};
+use std::sync::{Arc, Condvar, Mutex, MutexGuard};
+use std::thread;
+
+use crate::process::limits::PATIENCE;
+
+/// The field that has the number of a message.
+pub(super) const NUMBER_FIELD: &str = "Subject: number ";
+
+/// It listens until the process ends.
+pub(super) struct Receiver {
+    pub(super) port: u16,
+    shared: Arc<Shared>,
+}
+
+#[derive(Default)]
+struct Shared {
+    state: Mutex<State>,
+    changed: Condvar,
+}
+
+/// What it has seen.
+#[derive(Default)]
+pub(super) struct State {
+    /// How often each message has come.
+    pub(super) arrivals: BTreeMap<u64, u32>,
+    /// The messages that came over a suspect connection.
+    pub(super) in_flight: BTreeSet<u64>,
+    /// While this is set, no message gets its `250`.
+    pub(super) is_holding: bool,
+    /// Messages that wait for their `250`.
+    pub(super) held: usize,
+    /// Connections so far.
+    pub(super) connections: u64,
+    /// Connections with a lower number than this may belong to a node that is struck.
+    pub(super) suspect_below: u64,
+}
+
+impl Receiver {
+    pub(super) fn start() -> io::Result<Self> {
+        let listener = TcpListener::bind((Ipv4Addr::LOCALHOST, 0))?;
+        let receiver = Self {
+            port: listener.local_addr()?.port(),
+            shared: Arc::default(),
+        };
+        let shared = receiver.shared.clone();
+        thread::spawn(move || {
+            for stream in listener.incoming().flatten() {
+                let shared = shared.clone();
+                // Killed nodes break their connections.
+                thread::spawn(move || drop(shared.serve(&stream)));
+            }
+        });
+        Ok(receiver)
+    }
+
+    pub(super) fn with<T>(&self, change: impl FnOnce(&mut State) -> T) -> T {
+        self.shared.with(change)
+    }
+
+    /// Returns whether it came true in time.
+    pub(super) fn wait_until(&self, holds: impl Fn(&State) -> bool) -> bool {
+        self.shared.wait_until(holds)
+    }
+}
+
+impl Shared {
+    fn lock(&self) -> MutexGuard<'_, State> {
+        self.state.lock().expect("nobody panics with it")
+    }
+
+    fn with<T>(&self, change: impl FnOnce(&mut State) -> T) -> T {
+        let outcome = change(&mut self.lock());
+        self.changed.notify_all();
+        outcome
+    }
+
+    fn wait_until(&self, holds: impl Fn(&State) -> bool) -> bool {
+        let waited = self
+            .changed
+            .wait_timeout_while(self.lock(), PATIENCE, |state| !holds(state));
+        !waited.expect("nobody panics with it").1.timed_out()
+    }
+
+    fn serve(&self, mut stream: &TcpStream) -> io::Result<()> {
+        let connection = self.with(|state| {
+            state.connections += 1;
+            state.connections - 1
+        });
+        let mut lines = BufReader::new(stream).lines();
+        stream.write_all(b"220 far.example\r\n")?;
+        while let Some(command) = lines.next().transpose()? {
+            match command.as_str() {
+                "QUIT" => return stream.write_all(b"221 bye\r\n"),
+                "DATA" => {
+                    stream.write_all(b"354 go on\r\n")?;
+                    self.take(connection, read_message(&mut lines)?);
+                    let replied = stream.write_all(b"250 taken\r\n");
+                    self.with(|state| state.held -= 1);
+                    replied?;
+                }
+                _ => stream.write_all(b"250 ok\r\n")?,
+            }
+        }
+        Ok(())
+    }
+
+    /// Counts a message, and waits until it may be answered.
+    fn take(&self, connection: u64, number: u64) {
+        self.with(|state| {
+            *state.arrivals.entry(number).or_default() += 1;
+            if connection < state.suspect_below {
+                state.in_flight.insert(number);
+            }
+            state.held += 1;
+        });
+        self.wait_until(|state| !state.is_holding);
+    }
+}
+
+/// The number of a message that comes whole.
+fn read_message(lines: &mut impl Iterator<Item = io::Result<String>>) -> io::Result<u64> {
+    let mut number = None;
+    loop {
+        match lines.next().ok_or(io::ErrorKind::UnexpectedEof)??.as_str() {
+            "." => return Ok(number.ok_or(io::ErrorKind::InvalidData)?),
+            line => number = number.or_else(|| line.strip_prefix(NUMBER_FIELD)?.parse().ok()),
+        }
+    }
+}

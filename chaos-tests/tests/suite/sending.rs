@@ -1,0 +1,9 @@
+//! Mail for another site arrives although the node that sends it is killed. `chaos sending` has the harms that take minutes.
+
+use chaos_tests::sending::{self, Harm};
+
+#[test]
+fn a_kill_around_the_250_of_the_far_side_loses_nothing_and_doubles_only_what_was_in_flight() {
+    let report = sending::run(&[Harm::KillBefore, Harm::KillAfter]).unwrap();
+    assert!(report.doubled > 0, "the first kill met no message in flight: {report}");
+}

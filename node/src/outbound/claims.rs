@@ -1,0 +1,90 @@
+//! The claims that this node holds in one group, each with its end by this node's monotonic clock.
+//!
+//! Invariant: an end is [`CLAIM_USED_FOR`] after an instant before the entry was proposed that granted or renewed the claim. So the
+//! holder stops before the group grants another claim (DESIGN D28).
+
+use std::collections::HashMap;
+use std::sync::{Arc, Mutex, MutexGuard, PoisonError};
+
+use mail_model::LogIndex;
+use mailstore::record::OutboundName;
+use tokio::sync::{OwnedSemaphorePermit, watch};
+use tokio::time::Instant;
+
+use super::limits::{CLAIM_USED_FOR, RENEWED_WITH_LEFT};
+
+/// A row, and the entry that granted the claim on it.
+pub(super) type ClaimName = (OutboundName, LogIndex);
+
+/// The claims that are to be renewed. Cheap to clone.
+#[derive(Clone, Default)]
+pub(super) struct Claims(Arc<Mutex<HashMap<ClaimName, watch::Sender<Instant>>>>);
+
+/// One claim. It is renewed, and takes its places, until it is dropped.
+pub(super) struct Held {
+    pub(super) name: ClaimName,
+    end: watch::Sender<Instant>,
+    claims: Claims,
+    _places: Option<OwnedSemaphorePermit>,
+}
+
+impl Claims {
+    /// A claim that was asked for at `asked_at`.
+    pub(super) fn hold(&self, name: ClaimName, asked_at: Instant, places: Option<OwnedSemaphorePermit>) -> Held {
+        let end = watch::Sender::new(asked_at + CLAIM_USED_FOR);
+        self.lock().insert(name, end.clone());
+        Held {
+            name,
+            end,
+            claims: self.clone(),
+            _places: places,
+        }
+    }
+
+    /// Those that need a renewal.
+    pub(super) fn ending(&self, now: Instant) -> Vec<ClaimName> {
+        let claims = self.lock();
+        let ending = claims
+            .iter()
+            .filter(|(_, end)| *end.borrow() <= now + RENEWED_WITH_LEFT);
+        ending.map(|(name, _)| *name).collect()
+    }
+
+    /// The group has renewed a claim, as it was asked to at `asked_at`.
+    pub(super) fn renewed(&self, name: &ClaimName, asked_at: Instant) {
+        if let Some(end) = self.lock().get(name) {
+            end.send_replace(asked_at + CLAIM_USED_FOR);
+        }
+    }
+
+    /// A claim ends now, for good.
+    pub(super) fn end(&self, name: &ClaimName) {
+        if let Some(end) = self.lock().remove(name) {
+            end.send_replace(Instant::now());
+        }
+    }
+
+    /// All claims end now, for good.
+    pub(super) fn end_all(&self) {
+        for (_, end) in self.lock().drain() {
+            end.send_replace(Instant::now());
+        }
+    }
+
+    fn lock(&self) -> MutexGuard<'_, HashMap<ClaimName, watch::Sender<Instant>>> {
+        self.0.lock().unwrap_or_else(PoisonError::into_inner)
+    }
+}
+
+impl Held {
+    /// Follows the end of the claim.
+    pub(super) fn end(&self) -> watch::Receiver<Instant> {
+        self.end.subscribe()
+    }
+}
+
+impl Drop for Held {
+    fn drop(&mut self) {
+        self.claims.lock().remove(&self.name);
+    }
+}

@@ -1,0 +1,261 @@
+//! The work of this node on the outbound queue of one group. Three loops run side by side: one claims, one renews, one settles.
+//! Each claimed row is an [`Errand`] in a task of its own.
+//!
+//! Invariants
+//! - Each loop has one entry under way at most. What comes meanwhile shares the next one.
+//! - A result is kept until the group has taken it.
+//! - The node gives its claims back only while no errand runs.
+
+use std::collections::VecDeque;
+use std::sync::Arc;
+use std::sync::atomic::{AtomicBool, Ordering};
+use std::time::Duration;
+
+use futures::FutureExt;
+use mailstore::StoreError;
+use mailstore::command::{ClaimOutbound, Settlement};
+use mailstore::front::{OutboundFeed, OutboundQueue};
+use mailstore::limits::OUTBOUND_ROWS_PER_COMMAND;
+use mailstore::record::Lane;
+use tokio::sync::{mpsc, watch};
+use tokio::task::JoinSet;
+use tokio::time::{Instant, sleep, sleep_until, timeout};
+
+use super::claims::{Claims, Held};
+use super::dispatcher::Office;
+use super::errand::Errand;
+use super::limits::{
+    ASKED_AGAIN_AFTER, GATHER_FOR, RECIPIENTS_PER_CLAIM, RENEW_EVERY, REPLIES_END_WITHIN, SETTLED_FIRST_FOR, SLEEP_MAX,
+};
+use super::post::Post;
+use super::roster::{Roster, Turn};
+
+/// What came of a claim.
+type Outcome = (Settlement, Held);
+
+/// See the module.
+pub(super) struct Shift<P> {
+    office: Arc<Office<P>>,
+    queue: OutboundQueue,
+    claims: Claims,
+    has_claimed: AtomicBool,
+}
+
+/// The errands that run, and where they put their outcomes. The places of the office bound both.
+struct Errands {
+    tasks: JoinSet<()>,
+    outcomes: mpsc::UnboundedSender<Outcome>,
+}
+
+impl<P: Post> Shift<P> {
+    pub(super) fn new(office: Arc<Office<P>>, queue: OutboundQueue) -> Self {
+        Self {
+            office,
+            queue,
+            claims: Claims::default(),
+            has_claimed: AtomicBool::new(false),
+        }
+    }
+
+    /// Runs until the node stops.
+    pub(super) async fn run(self, mut roster: watch::Receiver<Roster>) {
+        let (outcomes, to_settle) = mpsc::unbounded_channel();
+        let working = async {
+            let tasks = JoinSet::new();
+            let mut errands = Errands { tasks, outcomes };
+            tokio::select! {
+                biased;
+                () = self.office.stopped() => {}
+                () = self.keep_claiming(&mut roster, &mut errands) => {}
+                () = self.keep_renewing() => {}
+            }
+            self.claims.end_all();
+            let replies = async { while errands.tasks.join_next().await.is_some() {} };
+            let _ = timeout(REPLIES_END_WITHIN, replies).await;
+            errands.tasks.shutdown().await;
+        };
+        tokio::join!(working, self.keep_settling(to_settle));
+        let own = roster.borrow().own;
+        if self.has_claimed.load(Ordering::Relaxed)
+            && let Err(error) = self.queue.give_back(own).await
+        {
+            self.note(&error, "claims are left to end by themselves");
+        }
+    }
+
+    async fn keep_claiming(&self, roster: &mut watch::Receiver<Roster>, errands: &mut Errands) {
+        let mut feed = self.insist(|| self.begin(roster)).await;
+        loop {
+            if let Err(error) = self.take_turn(roster, &mut feed, errands).await {
+                self.note(&error, "nothing is claimed until the group is back");
+                self.insist(|| self.queue.catch_up()).await;
+                sleep(SETTLED_FIRST_FOR).await;
+                feed = self.insist(|| self.queue.follow()).await;
+            }
+        }
+    }
+
+    /// Claims of this node that are there at the start are those of a process that has ended.
+    async fn begin(&self, roster: &watch::Receiver<Roster>) -> Result<OutboundFeed, StoreError> {
+        let (feed, own) = (self.queue.follow().await?, roster.borrow().own);
+        if feed.summary().lane(Lane::ClaimedBy(own)).is_some() {
+            self.queue.give_back(own).await?;
+        }
+        Ok(feed)
+    }
+
+    /// Claims what is due, or waits until that may have changed.
+    async fn take_turn(
+        &self,
+        roster: &mut watch::Receiver<Roster>,
+        feed: &mut OutboundFeed,
+        errands: &mut Errands,
+    ) -> Result<(), StoreError> {
+        if feed.changed().now_or_never() == Some(false) {
+            self.queue.refresh(feed).await?;
+        }
+        let now = roster.borrow_and_update().clone();
+        let is_whole = match self.next_turn(&now, feed) {
+            Some((turn, Duration::ZERO)) => return self.claim(&now, turn, feed, errands).await,
+            next => tokio::select! {
+                is_whole = feed.changed() => is_whole,
+                Ok(()) = roster.changed() => true,
+                () = sleep(next.map_or(SLEEP_MAX, |(_, wait)| wait.min(SLEEP_MAX))), if next.is_some() => true,
+            },
+        };
+        if !is_whole {
+            self.queue.refresh(feed).await?;
+        }
+        Ok(())
+    }
+
+    /// The next turn of this node, and the time until then.
+    fn next_turn(&self, roster: &Roster, feed: &OutboundFeed) -> Option<(Turn, Duration)> {
+        let turn = roster.next_turn(feed.summary())?;
+        // A new message is due at once, also where the clock is behind the leader's.
+        let now_ms = self.office.post.now_ms().max(feed.summary().changed_ms);
+        Some((turn, Duration::from_millis(turn.due_ms.saturating_sub(now_ms))))
+    }
+
+    async fn claim(
+        &self,
+        roster: &Roster,
+        turn: Turn,
+        feed: &mut OutboundFeed,
+        errands: &mut Errands,
+    ) -> Result<(), StoreError> {
+        let places = self
+            .office
+            .places
+            .clone()
+            .acquire_many_owned(RECIPIENTS_PER_CLAIM)
+            .await;
+        let mut places = places.expect("nobody closes the semaphore");
+        let claim = ClaimOutbound {
+            node: roster.own,
+            lane: turn.lane,
+            stands_in: turn.stands_in,
+            recipients_max: RECIPIENTS_PER_CLAIM,
+        };
+        self.has_claimed.store(true, Ordering::Relaxed);
+        let asked_at = Instant::now();
+        let (granted, entries) = self.queue.claim(claim, feed).await?;
+        let is_empty = entries.is_empty();
+        while errands.tasks.try_join_next().is_some() {}
+        for entry in entries {
+            let held = self.claims.hold(
+                (entry.name, granted),
+                asked_at,
+                places.split(entry.row.recipients.len()),
+            );
+            let errand = Errand {
+                office: self.office.clone(),
+                queue: self.queue.clone(),
+                own: roster.own,
+                lane: turn.lane,
+                entry,
+            };
+            let outcomes = errands.outcomes.clone();
+            // After a panic nobody renews the claim, so the row is tried again when that has ended.
+            errands
+                .tasks
+                .spawn(async move { drop(outcomes.send((errand.run(&held).await, held))) });
+        }
+        drop(places);
+        let is_due = self
+            .next_turn(roster, feed)
+            .is_some_and(|(next, wait)| next.lane == turn.lane && wait.is_zero());
+        match (is_due, is_empty) {
+            (true, false) => {}
+            // The clock of this node is ahead of the leader's.
+            (true, true) => sleep(ASKED_AGAIN_AFTER).await,
+            (false, _) => sleep_until(asked_at + GATHER_FOR).await,
+        }
+        Ok(())
+    }
+
+    async fn keep_renewing(&self) {
+        loop {
+            sleep(RENEW_EVERY).await;
+            if let Err(error) = self.renew().await {
+                self.note(&error, "claims are not renewed");
+            }
+        }
+    }
+
+    async fn renew(&self) -> Result<(), StoreError> {
+        for names in self.claims.ending(Instant::now()).chunks(OUTBOUND_ROWS_PER_COMMAND) {
+            let asked_at = Instant::now();
+            for (name, is_renewed) in names.iter().zip(self.queue.renew(names.to_vec()).await?) {
+                match is_renewed {
+                    true => self.claims.renewed(name, asked_at),
+                    false => self.claims.end(name),
+                }
+            }
+        }
+        Ok(())
+    }
+
+    /// Returns when no errand is left, and all outcomes are committed.
+    async fn keep_settling(&self, mut outcomes: mpsc::UnboundedReceiver<Outcome>) {
+        let mut waiting = VecDeque::new();
+        loop {
+            if waiting.is_empty() {
+                let Some(first) = outcomes.recv().await else { return };
+                waiting.push_back(first);
+            }
+            waiting.extend(std::iter::from_fn(|| outcomes.try_recv().ok()));
+            let (batch, _held): (Vec<_>, Vec<_>) = waiting.drain(..fitting(&waiting)).unzip();
+            let asked_at = Instant::now();
+            self.insist(|| self.queue.settle(batch.clone())).await;
+            if waiting.is_empty() {
+                sleep_until(asked_at + GATHER_FOR).await;
+            }
+        }
+    }
+
+    /// Asks until the group answers.
+    async fn insist<T, F: Future<Output = Result<T, StoreError>>>(&self, ask: impl Fn() -> F) -> T {
+        loop {
+            match ask().await {
+                Ok(answer) => return answer,
+                Err(error) => self.note(&error, "the group is asked again"),
+            }
+            sleep(ASKED_AGAIN_AFTER).await;
+        }
+    }
+
+    fn note(&self, error: &StoreError, consequence: &str) {
+        tracing::debug!(group = %self.queue.group(), %error, "outbound queue: {consequence}");
+    }
+}
+
+/// How many of the first outcomes fit into one entry.
+fn fitting(outcomes: &VecDeque<Outcome>) -> usize {
+    let mut recipients = 0;
+    let fits = |(settlement, _): &&Outcome| {
+        recipients += settlement.results.len().max(1);
+        recipients <= OUTBOUND_ROWS_PER_COMMAND
+    };
+    outcomes.iter().take_while(fits).count()
+}
