@@ -17,7 +17,6 @@ pub mod connection;
 mod contact;
 pub mod delivery;
 pub mod delivery_log;
-#[expect(dead_code, reason = "no mail leaves yet")]
 mod dkim;
 mod dns;
 mod events;

@@ -84,12 +84,17 @@ pub(crate) fn settings() -> Settings {
 
 /// A node with the domain `demo.test` and the accounts `user1@demo.test` to `userN@demo.test`.
 pub(crate) async fn node_with_accounts(accounts: usize) -> TestNode {
-    node_at(LevelMark::default(), WayOut::default(), accounts).await
+    node_at(LevelMark::default(), WayOut::default(), Dkim::default(), accounts).await
 }
 
 /// The same with `[outbound]`, at its level. `10.1.0.0/16` may relay, `10.1.0.9` is a balancer, and an hour has 5 recipients.
 /// Nothing sends what is queued.
 pub(crate) async fn node_with_way_out(accounts: usize) -> TestNode {
+    node_that_signs(Dkim::default(), accounts).await
+}
+
+/// The same with DKIM keys.
+pub(crate) async fn node_that_signs(dkim: Dkim, accounts: usize) -> TestNode {
     let networks = |text: &str| Networks::new(vec![text.parse().expect("a network")]).expect("leaves others out");
     let config = OutboundConfig {
         relay_from: networks("10.1.0.0/16"),
@@ -100,10 +105,10 @@ pub(crate) async fn node_with_way_out(accounts: usize) -> TestNode {
     };
     let way_out = WayOut::new(Some(config), networks("10.1.0.9"), NODE, true);
     way_out.set_srs_keys(&[7; 32], 0);
-    node_at(directory::testing::mark(Level::MAIL_OUT.0), way_out, accounts).await
+    node_at(directory::testing::mark(Level::MAIL_OUT.0), way_out, dkim, accounts).await
 }
 
-async fn node_at(level: LevelMark, way_out: WayOut, accounts: usize) -> TestNode {
+async fn node_at(level: LevelMark, way_out: WayOut, dkim: Dkim, accounts: usize) -> TestNode {
     let groups = || groups(level.level);
     let replicator = Replicator::<TokioTypes>::new(ReplicatorConfig {
         node: NODE,
@@ -184,7 +189,7 @@ async fn node_at(level: LevelMark, way_out: WayOut, accounts: usize) -> TestNode
     let following = spawn(access.clone());
     let services = Services {
         zone: ClusterZone::default(),
-        dkim: Dkim::default(),
+        dkim,
         way_out,
         store,
         directory,

@@ -12,6 +12,7 @@ use mailstore::front::{BodyWriter, Footprint};
 use super::Refusal;
 use super::limits::FIELDS_READ_BYTES;
 use super::submission::Submission;
+use crate::dkim::Signing;
 
 const MESSAGE_ID: &str = "Message-ID";
 const FIELDS: &[&str] = &[MESSAGE_ID, "Delivered-To"];
@@ -26,6 +27,8 @@ pub(crate) struct Message {
     delivered_to: Vec<Address>,
     /// Its first bytes, if a notice of success will quote its header.
     pub(super) beginning: Option<Vec<u8>>,
+    /// Of a message that may get a DKIM signature.
+    pub(super) signing: Option<Box<Signing>>,
     /// Of a submitted message, until it is whole.
     submission: Option<Box<Submission>>,
 }
@@ -38,6 +41,7 @@ impl Message {
             message_id: None,
             delivered_to: Vec::new(),
             beginning: keeps_beginning.then(Vec::new),
+            signing: None,
             submission,
         }
     }
@@ -64,6 +68,9 @@ impl Message {
     async fn store(&mut self, bytes: &[u8]) {
         if let Some(beginning) = &mut self.beginning {
             beginning.extend(bytes.iter().take(NOTICE_HEADER_BYTES_MAX - beginning.len()));
+        }
+        if let Some(signing) = &mut self.signing {
+            signing.push(bytes);
         }
         if self.fields.as_mut().is_some_and(|fields| fields.push(bytes)) {
             self.end_header();
@@ -103,6 +110,7 @@ impl Message {
     pub(crate) fn footprint(&self) -> Footprint {
         let mut footprint = self.body.as_ref().map(BodyWriter::footprint).unwrap_or_default();
         footprint.memory_bytes += self.submission.as_deref().map_or(0, Submission::held_bytes);
+        footprint.memory_bytes += self.signing.as_deref().map_or(0, Signing::held_bytes);
         footprint
     }
 

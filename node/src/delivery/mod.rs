@@ -12,6 +12,7 @@
 //! | the message comes in | a submitted one is completed | `submission` |
 //! | | its bytes go to the groups of these accounts | `message` |
 //! | it is whole | whether the account that submits it may use its From field | `sender` |
+//! | | what leaves gets DKIM signatures | `outgoing` |
 //! | | each account gets trace headers of its own | `trace` |
 //! | | what leaves gets its sender, group and allowance | `outgoing` |
 //! | | it is placed in the mailboxes, or queued | `place` |

@@ -17,6 +17,7 @@ use mailstore::{Mailstore, StoreError};
 
 use super::WayOut;
 use super::resolve::mailbox_of;
+use crate::dkim::{Dkim, NotReady};
 use crate::services::Services;
 
 /// See the module. Cheap to clone.
@@ -25,6 +26,7 @@ pub(crate) struct Notifier {
     pub(crate) store: Mailstore,
     pub(crate) directory: Directory,
     pub(crate) way_out: WayOut,
+    pub(crate) dkim: Dkim,
 }
 
 /// Everybody who gets one notice.
@@ -42,6 +44,8 @@ pub(crate) enum Untold {
     Directory(#[from] Unavailable),
     #[error(transparent)]
     Store(#[from] StoreError),
+    #[error(transparent)]
+    Dkim(#[from] NotReady),
     #[error("its readers are at other sites, and the cluster file has no [outbound]")]
     NoWayOut,
 }
@@ -52,6 +56,7 @@ impl Notifier {
             store: services.store.clone(),
             directory: services.directory.clone(),
             way_out: services.way_out.clone(),
+            dkim: services.dkim.clone(),
         }
     }
 
@@ -91,7 +96,7 @@ impl Notifier {
             sender: ReversePath::Null,
             dsn: MessageDsn::default(),
             is_utf8: readers.elsewhere.iter().any(|to| !to.local().is_ascii()),
-            prefix: Vec::new(),
+            prefix: self.dkim.sign_whole(notice.bytes).await?.into_bytes(),
             originator: Originator::Cluster,
             notices_to: NoticesTo::Nobody,
         };

@@ -26,6 +26,7 @@ use super::resolve::{Destination, Way};
 use super::transaction::Taken;
 use super::{Refusal, Relayer, Transaction};
 use crate::clock::now_ms;
+use crate::dkim::Signing;
 
 impl Transaction {
     /// The recipients elsewhere, once for each recipient that leads there.
@@ -40,6 +41,17 @@ impl Transaction {
     fn relayer(&self) -> Option<Relayer> {
         let has_named = self.elsewhere().any(|(.., way)| *way == Way::Named);
         self.origin.relayer.filter(|_| has_named)
+    }
+
+    /// Whether the site answers for the message. What a host of `relay_from` only hands in for addresses here may be a stranger's.
+    fn is_own(&self) -> bool {
+        self.origin.submitter.is_some() || self.relayer().is_some()
+    }
+
+    /// `None` if no signature will leave. A stranger's message gets none: its From field may be forged.
+    pub(super) fn begin_signing(&self) -> Option<Box<Signing>> {
+        let may_sign = self.queueing.is_some() && self.is_own();
+        may_sign.then(|| self.services.dkim.begin())?.map(Box::new)
     }
 
     /// The addresses here by which the message leaves.
@@ -82,7 +94,7 @@ impl Transaction {
     }
 
     /// What the store queues for other sites; `None` if nothing leaves.
-    pub(super) async fn outgoing(&self, date: InternalDate) -> Result<Option<Outgoing>, Refusal> {
+    pub(super) async fn outgoing(&self, date: InternalDate, signatures: &str) -> Result<Option<Outgoing>, Refusal> {
         let Some(originator) = self.originator() else {
             return Ok(None);
         };
@@ -95,7 +107,7 @@ impl Transaction {
             sender: self.outgoing_sender()?,
             dsn: self.dsn.clone(),
             is_utf8: self.origin.is_utf8(),
-            prefix: self.outgoing_prefix(date).into_bytes(),
+            prefix: [signatures, &self.outgoing_prefix(date)].concat().into_bytes(),
             originator,
             notices_to: self.notices_to(),
         };
@@ -117,7 +129,7 @@ impl Transaction {
 
     /// A stranger's is rewritten even if it is in one of our domains: forged, it would otherwise pass SPF.
     fn outgoing_sender(&self) -> Result<ReversePath, Refusal> {
-        let is_own = self.origin.submitter.is_some() || self.relayer().is_some();
+        let is_own = self.is_own();
         let (ReversePath::Mailbox(sender), Some(by), false) = (&self.sender, self.forwarders().pop_first(), is_own)
         else {
             return Ok(self.sender.clone());

@@ -179,7 +179,9 @@ impl Transaction {
         let writer = self.services.store.body_writer(groups).with_utf8(self.origin.is_utf8());
         let submission = self.origin.submitter.map(|_| Box::new(Submission::new(self)));
         let wants_success = self.recipients.iter().any(|taken| taken.dsn.wanted().success);
-        Message::new(writer, submission, wants_success)
+        let mut message = Message::new(writer, submission, wants_success);
+        message.signing = self.begin_signing();
+        message
     }
 
     /// The message was refused for its form, with `words`.
@@ -206,12 +208,19 @@ impl Transaction {
         if self.is_looping(message.delivered_to()) {
             return self.refuse_message(message, Refusal::Loop);
         }
+        let signatures = match message.signing.take() {
+            Some(signing) => Box::pin(self.services.dkim.sign(*signing)).await,
+            None => Ok(String::new()),
+        };
+        let Ok(signatures) = signatures else {
+            return self.refuse_message(message, Refusal::Later);
+        };
         // Completing changes the size.
         let bytes = message.body.as_ref().map_or(bytes, BodyWriter::size);
         let message_id = message.message_id();
         let facts = Facts { message_id, bytes };
         let (outcomes, open) = match message.body {
-            Ok(body) => self.settle(body, &facts, deadline).await,
+            Ok(body) => self.settle(body, &facts, &signatures, deadline).await,
             Err(error) => (self.outcomes([], &Err(Failure::Store(error))), None),
         };
         if let Some(failure) = outcomes.iter().find_map(|outcome| outcome.as_ref().err()) {
@@ -258,6 +267,7 @@ impl Transaction {
         &mut self,
         body: BodyWriter,
         facts: &Facts,
+        signatures: &str,
         deadline: Instant,
     ) -> (Vec<Outcome>, Option<OpenDeliveries>) {
         let rooms = self.rooms_for(facts.bytes).await;
@@ -273,7 +283,7 @@ impl Transaction {
             let here = rooms.into_iter().map(|room| Err(failure(room)));
             return (self.outcomes(here, &Err(first)), None);
         }
-        let Ok((delivery, recipients)) = self.delivery(&rooms, facts).await else {
+        let Ok((delivery, recipients)) = self.delivery(&rooms, facts, signatures).await else {
             tokio::spawn(body.abort());
             return (self.outcomes([], &Err(Failure::Late)), None);
         };
@@ -302,7 +312,7 @@ impl Transaction {
     }
 
     /// The delivery to all addressees. Each account has room or not.
-    async fn delivery(&self, rooms: &[Room], facts: &Facts) -> Result<(Delivery, Vec<DeliverRecipient>), Refusal> {
+    async fn delivery(&self, rooms: &[Room], facts: &Facts, signatures: &str) -> Result<(Delivery, Vec<DeliverRecipient>), Refusal> {
         let date = self.services.zone.now();
         let delivery = Delivery {
             id: self.id,
@@ -311,7 +321,7 @@ impl Transaction {
             sender: Some(text_of(&self.sender)),
             message_id: facts.message_id.clone(),
             may_queue: !self.origin.answers_each,
-            outgoing: self.outgoing(date).await?,
+            outgoing: self.outgoing(date, signatures).await?,
         };
         let received = self.received(date).field();
         let recipients = self

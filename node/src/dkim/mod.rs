@@ -92,6 +92,15 @@ impl Dkim {
         signed.await.map_err(|_| NotReady)
     }
 
+    /// The same for a message in memory.
+    pub(crate) async fn sign_whole(&self, message: &[u8]) -> Result<String, NotReady> {
+        let Some(mut signing) = self.begin() else {
+            return Ok(String::new());
+        };
+        signing.push(message);
+        self.sign(signing).await
+    }
+
     async fn known(&self) -> Arc<Known> {
         let mut news = self.0.subscribe();
         // This value holds the sender.

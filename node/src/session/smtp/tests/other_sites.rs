@@ -7,7 +7,8 @@ use mailstore::record::{NoticesTo, Originator};
 
 use super::submission::plain;
 use super::*;
-use crate::testing::{TestNode, node_with_way_out};
+use crate::dkim::Dkim;
+use crate::testing::{TestNode, node_that_signs, node_with_way_out};
 
 const NOT_RELAYED: &str = "550 5.7.1 mail to other sites is not accepted here";
 const STRANGER: &str = "192.0.2.7";
@@ -251,6 +252,25 @@ async fn forwarded_mail_gets_a_sender_of_ours_to_which_only_bounces_go_back() {
     let rows = queued(&node, &reply).await;
     assert!(rows[0].message.envelope.sender.to_string().starts_with("<SRS0="));
     assert!(!prefix(&rows).contains('@'));
+}
+
+#[tokio::test]
+async fn only_mail_for_which_the_site_answers_is_signed() {
+    let node = node_that_signs(Dkim::signing_for(&["demo.test"]), 1).await;
+    let (address, targets) = (address("team@demo.test"), vec![Target::Elsewhere(address("two@far.example"))]);
+    node.services.directory.change(AddAlias { address, targets }).await.unwrap();
+    for (profile, from, to, signatures) in [
+        (Profile::Submission, "127.0.0.1", "<eve@far.example>", 2),
+        (Profile::Submission, "127.0.0.1", "<team@demo.test>", 2),
+        (Profile::Smtp, "10.1.2.3", "<eve@far.example>", 2),
+        // A gateway, which passes on what strangers send.
+        (Profile::Smtp, "10.1.2.3", "<team@demo.test>", 0),
+        (Profile::Smtp, STRANGER, "<team@demo.test>", 0),
+    ] {
+        let (mut client, header) = (client(&node, profile, from).await.0, format!("From: user1@demo.test\r\nX: {from}{to}"));
+        let rows = queued(&node, &send(&mut client, "<user1@demo.test>", &[to], &header).await).await;
+        assert_eq!(prefix(&rows).matches("DKIM-Signature:").count(), signatures, "{from} {to}");
+    }
 }
 
 #[tokio::test]
