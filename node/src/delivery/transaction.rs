@@ -312,7 +312,12 @@ impl Transaction {
     }
 
     /// The delivery to all addressees. Each account has room or not.
-    async fn delivery(&self, rooms: &[Room], facts: &Facts, signatures: &str) -> Result<(Delivery, Vec<DeliverRecipient>), Refusal> {
+    async fn delivery(
+        &self,
+        rooms: &[Room],
+        facts: &Facts,
+        signatures: &str,
+    ) -> Result<(Delivery, Vec<DeliverRecipient>), Refusal> {
         let date = self.services.zone.now();
         let delivery = Delivery {
             id: self.id,

@@ -89,6 +89,8 @@ impl Signer {
             .inspect_err(|error| tracing::warn!(%error, "a DKIM key fails to sign"))
             .ok()?;
         signature.write(&mut field, true);
-        String::from_utf8(field).ok()
+        // A signature that fills its last line is followed by a fold. dkimpy takes that for part of what is signed, and fails.
+        let field = str::from_utf8(&field).ok()?.trim_end_matches(['\r', '\n', '\t', ';']);
+        Some(format!("{field};\r\n"))
     }
 }

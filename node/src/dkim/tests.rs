@@ -171,6 +171,16 @@ async fn both_keys_sign_what_their_records_verify() {
 }
 
 #[tokio::test]
+async fn no_fold_follows_a_signature_however_its_lines_break() {
+    let dkim = Dkim::signing_for(&["a.org"]);
+    for count in 0..30 {
+        let header = format!("From: a@a.org\r\nSubject: s\r\n{}", "To: b@b.org\r\n".repeat(count));
+        let text = dkim.sign_whole(header.as_bytes()).await.unwrap();
+        assert_eq!(text.matches("=;\r\n").count(), 2, "{text}");
+    }
+}
+
+#[tokio::test]
 async fn only_one_plain_author_of_a_domain_that_signs_gets_a_signature() {
     let dkim = Dkim::signing_for(&["a.org", "b.a.org"]);
     let many = "Content-Transfer-Encoding: x\r\n".repeat(SIGNED_FIELDS_MAX - 1);

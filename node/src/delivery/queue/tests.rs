@@ -79,7 +79,7 @@ impl World {
         let dir = tempfile::tempdir().unwrap();
         let delivery_log = DeliveryLog::open(dir.path(), 30).unwrap();
         let notifier = Notifier {
-dkim: crate::dkim::Dkim::default(),
+            dkim: crate::dkim::Dkim::default(),
             store: cluster.mailstore().clone(),
             directory: directory.clone(),
             way_out: WayOut::default(),

@@ -203,7 +203,7 @@ impl World {
                 calls: self.calls.0.clone(),
             },
             notifier: Notifier {
-dkim: crate::dkim::Dkim::default(),
+                dkim: crate::dkim::Dkim::default(),
                 store: self.cluster.other_node(),
                 directory: self.directory.clone(),
                 way_out: WayOut::new(Some(config), Networks::default(), own, is_sender),

@@ -257,8 +257,15 @@ async fn forwarded_mail_gets_a_sender_of_ours_to_which_only_bounces_go_back() {
 #[tokio::test]
 async fn only_mail_for_which_the_site_answers_is_signed() {
     let node = node_that_signs(Dkim::signing_for(&["demo.test"]), 1).await;
-    let (address, targets) = (address("team@demo.test"), vec![Target::Elsewhere(address("two@far.example"))]);
-    node.services.directory.change(AddAlias { address, targets }).await.unwrap();
+    let (address, targets) = (
+        address("team@demo.test"),
+        vec![Target::Elsewhere(address("two@far.example"))],
+    );
+    node.services
+        .directory
+        .change(AddAlias { address, targets })
+        .await
+        .unwrap();
     for (profile, from, to, signatures) in [
         (Profile::Submission, "127.0.0.1", "<eve@far.example>", 2),
         (Profile::Submission, "127.0.0.1", "<team@demo.test>", 2),
@@ -267,9 +274,16 @@ async fn only_mail_for_which_the_site_answers_is_signed() {
         (Profile::Smtp, "10.1.2.3", "<team@demo.test>", 0),
         (Profile::Smtp, STRANGER, "<team@demo.test>", 0),
     ] {
-        let (mut client, header) = (client(&node, profile, from).await.0, format!("From: user1@demo.test\r\nX: {from}{to}"));
+        let (mut client, header) = (
+            client(&node, profile, from).await.0,
+            format!("From: user1@demo.test\r\nX: {from}{to}"),
+        );
         let rows = queued(&node, &send(&mut client, "<user1@demo.test>", &[to], &header).await).await;
-        assert_eq!(prefix(&rows).matches("DKIM-Signature:").count(), signatures, "{from} {to}");
+        assert_eq!(
+            prefix(&rows).matches("DKIM-Signature:").count(),
+            signatures,
+            "{from} {to}"
+        );
     }
 }
 
