@@ -24,7 +24,7 @@ TMPFILESDIR ?= $(PREFIX)/lib/tmpfiles.d
 TARBALL ?= holdfast.tar.gz
 DEB ?= holdfast.deb
 
-.PHONY: help deps deps-test deps-micro deps-bench build install tarball deb demo test bench bench-micro profile chaos simulate outages upgrade-test fuzz
+.PHONY: help deps deps-test deps-micro deps-bench build install tarball deb demo test bench bench-micro profile chaos simulate outages strict-receiver upgrade-test fuzz
 
 help:
 	@echo "make demo         build, and run a three-node cluster on this machine with accounts ready to use"
@@ -37,6 +37,7 @@ help:
 	@echo "make simulate     simulate clusters under faults: SEED=1 RUNS=20"
 	@echo "make outages      measure how long groups take no writes when what leads them fails: HARM=link-cut TIMES=20; or kill, hang"
 	@echo "make upgrade-test upgrade a real cluster while mail comes in, and go back: FROM=66f3db8 starts from the programs of that commit"
+	@echo "make strict-receiver  spoil each DNS record for sending, before a receiver that demands what large providers do; needs root"
 	@echo "make install      build, and install into PREFIX=/usr/local below DESTDIR, with a unit for systemd"
 	@echo "make tarball      the same as a tarball, to be unpacked at the root of other machines: TARBALL=holdfast.tar.gz"
 	@echo "make deb          the same as a package for Debian and Ubuntu, which installs into /usr: DEB=holdfast.deb"
@@ -155,6 +156,9 @@ simulate: build-all
 outages: HARM ?= link-cut
 outages: build-all
 	$(CARGO_TARGET_DIR)/debug/chaos outages --harm $(HARM) --times $(TIMES)
+
+strict-receiver: deps-test build-all
+	$(CARGO_TARGET_DIR)/debug/chaos strict-receiver
 
 upgrade-test: build-all
 ifdef FROM

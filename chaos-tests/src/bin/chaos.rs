@@ -5,6 +5,7 @@ use std::path::PathBuf;
 use std::process::ExitCode;
 
 use chaos_tests::campaign::{self, Harm};
+use chaos_tests::machines;
 use chaos_tests::outage;
 use chaos_tests::sending;
 use chaos_tests::sim::{self, Shape};
@@ -66,6 +67,8 @@ enum Command {
         #[arg(long, default_value_t = 1)]
         times: usize,
     },
+    /// Spoil each DNS record for sending in turn, before a receiver that demands what large providers do
+    StrictReceiver,
     /// Take a real cluster from an older release to the programs beside this one, back, and forward again, while mail comes in
     #[command(after_help = "Example: chaos upgrade --older \"$(.ci/older HEAD~10)\"")]
     Upgrade {
@@ -100,6 +103,13 @@ fn main() -> ExitCode {
         } => campaign(seed, runs, rounds, &harms),
         Command::Outages { harm, times } => outages(harm, times),
         Command::Sending { harms, times } => sending(&harms, times),
+        Command::StrictReceiver => {
+            print!(
+                "{}",
+                machines::play("signatures.sh", &machines::THREE, "strict_receiver")
+            );
+            ExitCode::SUCCESS
+        }
         Command::Upgrade { older } => upgrade(older),
     }
 }

@@ -42,6 +42,25 @@ pub struct Shape {
     pub disks: usize,
 }
 
+/// Three machines without disks.
+pub const THREE: [Shape; 3] = [
+    Shape {
+        name: "n1",
+        address: "192.0.2.11",
+        disks: 0,
+    },
+    Shape {
+        name: "n2",
+        address: "192.0.2.12",
+        disks: 0,
+    },
+    Shape {
+        name: "n3",
+        address: "192.0.2.13",
+        disks: 0,
+    },
+];
+
 /// See the module.
 pub struct World {
     dir: TempDir,
@@ -79,6 +98,38 @@ pub fn may_have_machines() -> Result<(), String> {
         Ok(output) if output.status.success() => Ok(()),
         Ok(output) => Err(String::from_utf8_lossy(&output.stderr).trim().to_owned()),
     }
+}
+
+/// Whether a test is to leave its machines out: there can be none here, and `HOLDFAST_WITHOUT_NAMESPACES` is set.
+///
+/// # Panics
+/// When there can be none, and it is not set.
+#[must_use]
+pub fn are_left_out() -> bool {
+    const EXCEPTION: &str = "HOLDFAST_WITHOUT_NAMESPACES";
+    let Err(reason) = may_have_machines() else { return false };
+    assert!(
+        std::env::var_os(EXCEPTION).is_some(),
+        "there can be no machines here, and {EXCEPTION} is not set: {reason}"
+    );
+    eprintln!("left out, as {EXCEPTION} says: {reason}");
+    true
+}
+
+/// Runs `steps`, which are functions of a script in `chaos-tests/machines`, outside of new machines. Returns what they wrote.
+///
+/// # Panics
+/// When one fails.
+#[must_use]
+pub fn play(script: &str, shapes: &[Shape], steps: &str) -> String {
+    let source = Path::new(env!("CARGO_MANIFEST_DIR")).join("..");
+    let built = &*crate::process::directory();
+    let world = World::start(shapes, &source, built);
+    let shared = world.shared();
+    let variables = [("SOURCE", &*source), ("BUILT", built), ("SHARED", &shared)];
+    let variables = variables.map(|(name, path)| (name, path.to_str().expect("UTF-8")));
+    let steps = format!(". \"$SOURCE/chaos-tests/machines/{script}\"\n{steps}");
+    world.must(OUTSIDE, &steps, "", &variables)
 }
 
 impl World {

@@ -17,6 +17,7 @@ mod quickstart;
 mod released;
 mod sending;
 mod service_page;
+mod signatures;
 mod simulation;
 mod sync_before_reply;
 mod upgrade;
