@@ -5,8 +5,9 @@ use std::net::{IpAddr, SocketAddr};
 use anyhow::{Context, anyhow, ensure};
 use bytes::Bytes;
 use cluster_config::Listener;
-use http_body_util::{BodyExt, Empty, Limited};
-use hyper::header::{CONNECTION, CONTENT_TYPE, HOST};
+use futures::StreamExt;
+use http_body_util::{BodyExt, Empty};
+use hyper::header::{CONNECTION, CONTENT_LENGTH, CONTENT_TYPE, HOST, TRANSFER_ENCODING};
 use hyper::{Request, StatusCode};
 use hyper_util::rt::TokioIo;
 use tokio::io::{AsyncRead, AsyncWrite};
@@ -53,9 +54,24 @@ async fn get(stream: impl AsyncRead + AsyncWrite + Unpin, host: &str) -> anyhow:
             kind.is_some_and(|kind| kind.trim().eq_ignore_ascii_case("text/plain")),
             "it is not text/plain"
         );
-        let body = Limited::new(body, POLICY_BYTES_MAX).collect().await;
-        let body = body.map_err(|error| anyhow!(error))?.to_bytes();
-        String::from_utf8(body.into()).context("it is not UTF-8")
+        let has_length = [CONTENT_LENGTH, TRANSFER_ENCODING]
+            .iter()
+            .any(|name| head.headers.contains_key(name));
+        let (mut pieces, mut text) = (body.into_data_stream(), Vec::new());
+        while let Some(piece) = pieces.next().await {
+            match piece {
+                Ok(piece) => text.extend_from_slice(&piece),
+                // Simple servers just close the connection, without ending TLS. No policy would mean clear text, so whole lines
+                // count: to cut a policy between lines makes it no weaker.
+                Err(_) if !has_length && text.ends_with(b"\n") => break,
+                Err(error) => return Err(error.into()),
+            }
+            ensure!(
+                text.len() <= POLICY_BYTES_MAX,
+                "it has more than {POLICY_BYTES_MAX} bytes"
+            );
+        }
+        String::from_utf8(text).context("it is not UTF-8")
     };
     // The exchange learns how the connection has ended.
     let driven = async {
@@ -70,31 +86,44 @@ async fn get(stream: impl AsyncRead + AsyncWrite + Unpin, host: &str) -> anyhow:
 
 #[cfg(test)]
 mod tests {
-    use tokio::io::{AsyncReadExt, AsyncWriteExt, duplex};
+    use std::io;
+
+    use tokio::io::{AsyncReadExt, AsyncWriteExt, duplex, join, split};
+    use tokio_util::io::StreamReader;
 
     use super::*;
 
+    /// The server closes the connection without ending TLS.
     async fn got(response: String) -> Result<String, String> {
         let (ours, mut theirs) = duplex(1 << 20);
         tokio::spawn(async move {
             assert!(theirs.read(&mut [0; 512]).await.unwrap() > 0);
             theirs.write_all(response.as_bytes()).await.unwrap();
         });
-        get(ours, "mta-sts.far.test").await.map_err(|error| error.to_string())
+        let (read, write) = split(ours);
+        let end = futures::stream::iter([Err::<Bytes, _>(io::Error::from(io::ErrorKind::UnexpectedEof))]);
+        get(join(read.chain(StreamReader::new(end)), write), "mta-sts.far.test")
+            .await
+            .map_err(|error| error.to_string())
     }
 
     #[tokio::test]
     async fn only_a_whole_short_text_with_the_status_200_is_a_policy() {
         let ok = "HTTP/1.1 200 OK\r\nContent-Type: Text/Plain; charset=utf-8\r\n";
-        assert_eq!(got(format!("{ok}\r\npolicy")).await.as_deref(), Ok("policy"));
+        assert_eq!(
+            got(format!("{ok}Content-Length: 6\r\n\r\npolicy")).await.as_deref(),
+            Ok("policy")
+        );
+        assert_eq!(got(format!("{ok}\r\npolicy\n")).await.as_deref(), Ok("policy\n"));
         for (response, why) in [
             (
                 "HTTP/1.1 301 Moved\r\nLocation: /other\r\n\r\n".to_owned(),
                 "answers 301",
             ),
             (ok.replace("Plain", "html") + "\r\npolicy", "not text/plain"),
-            (format!("{ok}\r\n{}", "x".repeat(POLICY_BYTES_MAX + 1)), "limit"),
-            (format!("{ok}Content-Length: 99\r\n\r\npolicy"), "body"),
+            (format!("{ok}\r\n{}", "x".repeat(POLICY_BYTES_MAX + 1)), "more than"),
+            (format!("{ok}\r\nmax_age: 8"), "body"),
+            (format!("{ok}Content-Length: 99\r\n\r\npolicy\n"), "body"),
         ] {
             let error = got(response).await.unwrap_err();
             assert!(error.contains(why), "{error}");
