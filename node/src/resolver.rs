@@ -129,7 +129,17 @@ impl Resolver {
         let Some(query) = query(name, kind) else {
             return Ok(Answer::none(false, None));
         };
-        match self.exchange(&query, false).await {
+        let mut response = self.exchange(&query, false).await;
+        if self.0.is_recursive && is_server_failure(&response) && self.answers_unchecked(&query).await {
+            // The failure may just have passed.
+            response = self.exchange(&query, false).await;
+            if is_server_failure(&response) {
+                metrics::counter!("holdfast_dns_bogus_total").increment(1);
+                let name = name.to_owned();
+                return Err(NoAnswer::Bogus { name, kind });
+            }
+        }
+        match response {
             Ok(response) => self.answer(&query, &response).map_err(failed),
             Err(NetError::Dns(DnsError::NoRecordsFound(none))) if none.ns.is_some() && none.soa.is_none() => {
                 Err(failed("the server only refers to other servers".to_owned()))
@@ -138,11 +148,6 @@ impl Resolver {
                 none.response_code != ResponseCode::NXDomain,
                 none.negative_ttl,
             )),
-            Err(NetError::Dns(DnsError::ResponseCode(ResponseCode::ServFail))) if self.is_bogus(&query).await => {
-                metrics::counter!("holdfast_dns_bogus_total").increment(1);
-                let name = name.to_owned();
-                Err(NoAnswer::Bogus { name, kind })
-            }
             Err(NetError::Dns(DnsError::ResponseCode(code))) => Err(failed(format!("the answer is \"{code}\""))),
             Err(NetError::Timeout) => Err(failed("there is no answer".to_owned())),
             Err(error) => Err(failed(error.to_string())),
@@ -162,12 +167,9 @@ impl Resolver {
     }
 
     /// A resolver that validates fails for bogus records, and answers once it is told not to check. That answer is thrown away.
-    async fn is_bogus(&self, query: &Query) -> bool {
-        self.0.is_recursive
-            && matches!(
-                self.exchange(query, true).await,
-                Ok(_) | Err(NetError::Dns(DnsError::NoRecordsFound(_)))
-            )
+    async fn answers_unchecked(&self, query: &Query) -> bool {
+        let response = self.exchange(query, true).await;
+        matches!(response, Ok(_) | Err(NetError::Dns(DnsError::NoRecordsFound(_))))
     }
 
     async fn exchange(&self, query: &Query, is_unchecked: bool) -> Result<DnsResponse, NetError> {
@@ -249,6 +251,13 @@ impl Answer {
 /// A name in lower case, without its final dot. The root is empty.
 pub(crate) fn text_of(name: &Name) -> String {
     name.to_lowercase().to_ascii().trim_end_matches('.').to_owned()
+}
+
+fn is_server_failure(response: &Result<DnsResponse, NetError>) -> bool {
+    matches!(
+        response,
+        Err(NetError::Dns(DnsError::ResponseCode(ResponseCode::ServFail)))
+    )
 }
 
 fn query(name: &str, kind: RecordType) -> Option<Query> {
