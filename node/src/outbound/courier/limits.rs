@@ -35,8 +35,8 @@ pub(super) const PUT_OFF_MIN: Duration = Duration::from_secs(1);
 pub(super) const PUT_OFF_MAX: Duration = Duration::from_mins(5);
 /// Time for which a host is left alone after a failure. Each further failure doubles it.
 pub(super) const REST_MIN: Duration = Duration::from_secs(5);
-/// The most that this time may be.
-pub(super) const REST_MAX: Duration = Duration::from_mins(5);
+/// The most that this time may be. It is short, so that `holdfast queue retry` soon reaches a host that has been mended.
+pub(super) const REST_MAX: Duration = Duration::from_mins(1);
 /// Time for which a node remembers a host that it has no mail for.
 pub(super) const HOST_KEPT: Duration = Duration::from_mins(30);
 /// Hosts that it remembers. Beyond that it forgets all that it is not using.

@@ -152,7 +152,11 @@ impl<C> Scheduler<C> {
         };
         let mut trial = Vec::new();
         if is_dead {
-            trial.push(permit(&self.retrials).await);
+            match timeout(SILENT_AFTER, permit(&self.retrials)).await {
+                Ok(permit) => trial.push(permit),
+                // Other dead hosts have them all. Its parcels must not pile up here.
+                Err(_) => lock(&host.state).rest_on()?,
+            }
         }
         if !is_proven {
             trial.push(permit(&self.trials).await);
@@ -271,6 +275,13 @@ impl<C> HostState<C> {
             Some(rest) => Err(Denied::Resting(rest.trouble.clone())),
             None => Ok(()),
         }
+    }
+
+    /// Lets a host rest a little longer, unless it has come back.
+    fn rest_on(&mut self) -> Result<(), Denied> {
+        let Some(rest) = &mut self.rest else { return Ok(()) };
+        rest.until = Instant::now() + REST_MIN;
+        Err(Denied::Resting(rest.trouble.clone()))
     }
 
     /// Spreads the parcels of a backlog out at the pace of their host, so that the queue claims each of them only a few times.
@@ -512,6 +523,16 @@ mod tests {
             known.send(&scheduler).await
         });
         assert_eq!(sent, (true, ROUND_TRIP));
+    }
+
+    #[tokio::test(start_paused = true)]
+    async fn dead_hosts_beyond_their_part_of_the_connections_keep_no_parcel_waiting() {
+        let scheduler = Scheduler::new();
+        let dead = Vec::from_iter((0..RETRIALS_MAX as u32 + 100).map(|number| far(number, 0)));
+        join_all(dead.iter().map(|host| host.send(&scheduler))).await;
+        sleep(REST_MIN).await;
+        let again = join_all(dead.iter().map(|host| host.send(&scheduler))).await;
+        assert_eq!(again.iter().filter(|(_, took)| *took == SILENT_AFTER).count(), 100);
     }
 
     #[tokio::test(start_paused = true)]
