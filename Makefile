@@ -34,6 +34,7 @@ help:
 	@echo "make bench-micro  count instructions of the hot paths; fails when one got a tenth dearer; ARGS=--update takes the new counts"
 	@echo "make profile      where the CPU of the nodes goes: ARGS=\"delivery --servers three-nodes\""
 	@echo "make chaos        strike real clusters while mail comes in: SEED=1 RUNS=1 ROUNDS=20 HARM=\"kill power-cut\"; needs /dev/fuse and root"
+	@echo "make routes       send mail by every route to Postfix, with DNSSEC, DANE and MTA-STS; needs root, and installs Postfix"
 	@echo "make simulate     simulate clusters under faults: SEED=1 RUNS=20"
 	@echo "make outages      measure how long groups take no writes when what leads them fails: HARM=link-cut TIMES=20; or kill, hang"
 	@echo "make upgrade-test upgrade a real cluster while mail comes in, and go back: FROM=66f3db8 starts from the programs of that commit"
@@ -148,6 +149,11 @@ chaos: RUNS ?= 1
 chaos: build-all
 	$(CARGO_TARGET_DIR)/debug/chaos campaign --seed $(SEED) --runs $(RUNS) --rounds $(ROUNDS) \
 		$(addprefix --harm ,$(HARM))
+
+.PHONY: routes
+routes: build-all
+	@.ci/packages routes
+	$(CARGO_TARGET_DIR)/debug/chaos routes
 
 simulate: RUNS ?= 20
 simulate: build-all

@@ -47,6 +47,8 @@ enum Command {
         #[arg(long = "harm", value_enum)]
         harms: Vec<Harm>,
     },
+    /// Send mail by every route to Postfix, with DNSSEC, DANE and MTA-STS, on machines of namespaces
+    Routes,
     /// Measure how long groups take no writes when the shelf or node fails that leads them
     #[command(after_help = "Example: chaos outages --harm link-cut --times 20")]
     Outages {
@@ -94,6 +96,7 @@ const CLOCKS_EVERY: u64 = 5;
 
 fn main() -> ExitCode {
     match Args::parse().command {
+        Command::Routes => routes(),
         Command::Simulate { seed, runs } => simulate(seed, runs),
         Command::Campaign {
             seed,
@@ -147,6 +150,17 @@ fn sending(harms: &[sending::Harm], times: usize) -> ExitCode {
             ExitCode::FAILURE
         }
     }
+}
+
+fn routes() -> ExitCode {
+    let far = chaos_tests::machines::Shape {
+        name: "far",
+        address: "192.0.2.21",
+        disks: 0,
+    };
+    let shapes = [&chaos_tests::machines::THREE[..], &[far]].concat();
+    print!("{}", chaos_tests::machines::play("routes.sh", &shapes, "every_route"));
+    ExitCode::SUCCESS
 }
 
 fn outages(harm: outage::Harm, times: usize) -> ExitCode {
