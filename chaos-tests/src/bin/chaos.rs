@@ -153,13 +153,13 @@ fn sending(harms: &[sending::Harm], times: usize) -> ExitCode {
 }
 
 fn routes() -> ExitCode {
-    let far = chaos_tests::machines::Shape {
+    let far = machines::Shape {
         name: "far",
         address: "192.0.2.21",
         disks: 0,
     };
-    let shapes = [&chaos_tests::machines::THREE[..], &[far]].concat();
-    print!("{}", chaos_tests::machines::play("routes.sh", &shapes, "every_route"));
+    let shapes = [&machines::THREE[..], &[far]].concat();
+    print!("{}", machines::play("routes.sh", &shapes, "every_route"));
     ExitCode::SUCCESS
 }
 
