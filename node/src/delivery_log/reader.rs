@@ -12,7 +12,7 @@ use mail_model::{AccountId, Address};
 
 use super::files::days_in;
 use super::limits::{LINE_BYTES_MAX, READ_BYTES, RECORDS_FOUND_MAX, SEARCH_TIME_MAX};
-use super::record::DeliveryRecord;
+use super::record::{DeliveryRecord, LoggedOutcome};
 
 /// What is looked for.
 #[derive(Clone, Debug, PartialEq, Eq)]
@@ -63,6 +63,7 @@ impl Query {
             || record.message_id.as_ref() == Some(&self.text)
             || contains(&record.recipient, &self.text)
             || contains(&record.sender, &self.text)
+            || matches!(&record.outcome, LoggedOutcome::Queued { to, .. } if contains(to, &self.text))
             || self.account.is_some_and(|account| record.is_for(account))
     }
 }

@@ -64,7 +64,7 @@ pub(super) fn forward(global: &Global, client: &AdminClient, command: &Forward) 
         targets: command.targets.clone(),
         keeps_copy: !command.no_copy,
     };
-    ask(global, client, &call)?;
+    global.block_on(client.anywhere(&call))??;
     match command.stop {
         true => changed(global, address, "forwarding ended", "forwards nothing"),
         false => {

@@ -4,9 +4,10 @@ use std::collections::BTreeSet;
 use std::process::ExitCode;
 
 use anyhow::ensure;
-use cluster_config::admin::{ChangeQueue, QueueAction, QueueChanged, QueueFilter};
+use cluster_config::admin::{ChangeQueue, QueueAction, QueueChanged, QueueFilter, QueueReason};
 
 use super::NO_SUCH_MAIL;
+use super::list::fetch;
 use crate::admin_client::AdminClient;
 use crate::command::{Global, note, parts};
 use crate::exit::FOUND;
@@ -18,11 +19,16 @@ pub(super) fn run(
     action: QueueAction,
     filter: &QueueFilter,
 ) -> anyhow::Result<ExitCode> {
-    let (all, failed) = global.block_on(ask(client, action, filter))??;
-    ensure!(
-        failed.is_some() || all != QueueChanged::default() || *filter == QueueFilter::default(),
-        "{NO_SUCH_MAIL}"
-    );
+    let (rows, listed_in_part) = global.block_on(fetch(client, filter, false))??;
+    // A group without a majority would fail, although it has nothing to do.
+    let groups = rows.iter().map(|row| row.group).chain(listed_in_part).collect();
+    let (all, failed) = global.block_on(ask(client, groups, action, filter))??;
+    let is_unchanged = failed.is_none() && all == QueueChanged::default();
+    if let Some(row) = rows.iter().find(|row| is_unchanged && !applies(action, row.reason())) {
+        let text = format!("nothing is changed: {} waits for the reason {}", row.id, row.reason());
+        return global.done(&text, &all).map(|()| ExitCode::SUCCESS);
+    }
+    ensure!(!is_unchanged || *filter == QueueFilter::default(), "{NO_SUCH_MAIL}");
     for trouble in BTreeSet::from_iter(&all.troubles) {
         note(&output::escaped(trouble));
     }
@@ -34,14 +40,23 @@ pub(super) fn run(
     }))
 }
 
-/// Asks only the groups that may hold such mail: a group without a majority would fail, although it has nothing to do.
+/// Whether an action does anything to mail that waits for this reason.
+fn applies(action: QueueAction, reason: QueueReason) -> bool {
+    let is_held = matches!(reason, QueueReason::Allowance | QueueReason::Held);
+    match action {
+        QueueAction::Retry => !is_held,
+        QueueAction::Hold => matches!(reason, QueueReason::New | QueueReason::Deferred),
+        QueueAction::Release => is_held,
+        QueueAction::Bounce | QueueAction::Remove => true,
+    }
+}
+
 async fn ask(
     client: &AdminClient,
+    groups: BTreeSet<u32>,
     action: QueueAction,
     filter: &QueueFilter,
 ) -> anyhow::Result<(QueueChanged, Option<ExitCode>)> {
-    let (rows, listed_in_part) = super::list::fetch(client, filter, false).await?;
-    let groups: BTreeSet<u32> = rows.iter().map(|row| row.group).chain(listed_in_part).collect();
     let mut answers = Vec::new();
     for group in groups {
         let filter = filter.clone();

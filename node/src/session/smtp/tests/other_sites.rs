@@ -229,6 +229,7 @@ async fn forwarded_mail_gets_a_sender_of_ours_to_which_only_bounces_go_back() {
     assert!(matches!(envelope.notices_to, NoticesTo::Unproven(_)));
     assert!(prefix(&rows).starts_with("Delivered-To: user1@demo.test\r\nReceived: from laptop.example"));
     assert_eq!(inbox(&node.services, "user1").await.len(), 1);
+    assert_eq!(logged(&node.services, "one@far.example").await.len(), 1);
     let rewritten = envelope.sender.to_string().to_lowercase();
     assert!(rewritten.starts_with("<srs0=") && rewritten.ends_with("=a.example=ann@demo.test>"));
 
