@@ -149,6 +149,7 @@ async fn no_local_part_leads_a_stranger_elsewhere() {
             NOT_RELAYED
         );
     }
+    client.run("C: RSET\nS: 250 …").await;
     let (domain, target) = (
         Domain::new("demo.test").unwrap(),
         Some(Target::Address(address("team@demo.test"))),
