@@ -148,17 +148,21 @@ async fn a_holder_counts_from_before_it_asked_and_stops_when_it_is_cut_off() {
 
 #[tokio::test(start_paused = true)]
 async fn what_was_sent_during_an_outage_of_its_group_is_not_sent_again() {
-    let mut world = World::new().await;
-    let _nodes = (world.sender(N1), world.sender(N2));
-    world.send(mail()).await;
-    let call = world.call().await;
-    world.cluster.groups.set(TWO, Fault::NoLeader);
-    tokio::time::sleep(Duration::from_millis(400)).await;
-    call.reply("250 ok");
-    world.pass(600).await;
-    world.cluster.groups.heal();
-    world.pass(10).await;
-    assert!(world.calls().await.is_empty() && world.queued().await.is_empty());
+    // Both nodes ask again and again. Either may be the first to find the group back.
+    for phase_ms in [100, 300] {
+        let mut world = World::new().await;
+        let _nodes = (world.sender(N1), world.sender(N2));
+        world.send(mail()).await;
+        let call = world.call().await;
+        world.cluster.groups.set(TWO, Fault::NoLeader);
+        tokio::time::sleep(Duration::from_millis(phase_ms)).await;
+        call.reply("250 ok");
+        world.pass(100).await;
+        assert!(world.calls().await.is_empty());
+        world.cluster.groups.heal();
+        world.pass(10).await;
+        assert!(world.calls().await.is_empty() && world.queued().await.is_empty());
+    }
 }
 
 #[tokio::test(start_paused = true)]
