@@ -76,10 +76,9 @@ impl<P: Post> Errand<P> {
     }
 
     fn parcel(&self, host: &Host, held: &Held) -> Parcel {
-        let OutboundEntry { name, message, row } = &self.entry;
+        let OutboundEntry { message, row, .. } = &self.entry;
         let envelope = &message.envelope;
         Parcel {
-            id: name.delivery,
             host: host.clone(),
             sender: envelope.sender.clone(),
             dsn: envelope.dsn.clone(),

@@ -10,14 +10,12 @@ use std::{fmt, io};
 use bytes::Bytes;
 use futures::stream::BoxStream;
 use mail_model::{Host, Mailbox, MessageDsn, RecipientDsn, ReversePath, StatusCode};
-use mailstore::DeliveryId;
 pub(crate) use mailstore::command::Verdict;
 use tokio::sync::watch;
 use tokio::time::Instant;
 
 /// One row under a claim: one message for one domain.
 pub(crate) struct Parcel {
-    pub(crate) id: DeliveryId,
     /// What all its recipients have after the `@`.
     pub(crate) host: Host,
     pub(crate) sender: ReversePath,

@@ -3,7 +3,6 @@
 use std::collections::BTreeSet;
 use std::sync::Arc;
 
-use cluster_config::OutboundConfig;
 use directory::{Directory, Read, Topology};
 use mail_model::{GroupId, Host, NodeId};
 use replication::{GroupClient, Token};
@@ -73,16 +72,14 @@ impl Post for NodePost {
     }
 
     async fn roster(&self) -> Option<Roster> {
-        let NodeView { replicator, config, .. } = &*self.view;
+        let replicator = &self.view.replicator;
         let (as_of, undrained) = &mut *self.undrained.lock().await;
         let applied = replicator.applied_here(GroupId::SYSTEM);
         if applied.is_none() || applied != *as_of {
             let topology = self.directory.topology(Read::Local).await.ok()??;
             (*as_of, *undrained) = (applied, undrained_in(&topology));
         }
-        let relays_all =
-            |config: &OutboundConfig| config.smarthosts.iter().any(|smarthost| smarthost.domains.is_empty());
-        let relays_all = config.outbound.as_ref().is_some_and(relays_all);
+        let relays_all = !self.courier.has_mx_routes();
         (relays_all || !self.awaits_check()).then(|| Roster {
             own: self.view.id,
             well: &*undrained - &replicator.health().dead,

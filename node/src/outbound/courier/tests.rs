@@ -14,7 +14,6 @@ use hickory_proto::op::{Message, ResponseCode};
 use hickory_proto::rr::rdata::{CNAME, MX, TLSA, TXT};
 use hickory_proto::rr::{Name, RData, Record, RecordType};
 use mail_model::{Mailbox, MessageDsn, RecipientDsn, ReversePath};
-use mailstore::DeliveryId;
 use rcgen::{BasicConstraints, CertificateParams, CertifiedIssuer, IsCa, KeyPair};
 use rustls::ServerConfig;
 use rustls::crypto::aws_lc_rs::default_provider;
@@ -253,7 +252,6 @@ fn parcel(host: &str, locals: &[&str]) -> Parcel {
         )
     };
     Parcel {
-        id: DeliveryId([0; 16]),
         sender: ReversePath::Null,
         dsn: MessageDsn::default(),
         recipients: locals.iter().map(recipient).collect(),
