@@ -140,7 +140,12 @@ impl Run {
         }
         let sent = self.sent;
         self.receiver.wait_until(|state| state.arrivals.len() as u64 == sent);
-        self.cluster.wait_until_delivered();
+        // One look is enough, since nothing joins the queue. Each waits long for a frozen node.
+        let look = || match self.cluster.queued().len() {
+            0 => Ok(()),
+            left => Err(format!("{left} messages stay in the queue")),
+        };
+        patiently(|_| true, look)?;
         self.receiver.with(|state| state.suspect_below = 0);
         match harm {
             Harm::Freeze => kill(pid, Signal::SIGCONT).expect("it is there"),
