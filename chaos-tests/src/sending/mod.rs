@@ -71,7 +71,7 @@ impl fmt::Display for Report {
 /// When the cluster does not start, or takes no mail.
 pub fn run(harms: &[Harm]) -> Result<Report, String> {
     let receiver = Receiver::start().expect("a port is free");
-    let cluster = relaying_to(receiver.port);
+    let cluster = relaying_to(SHAPE, receiver.port);
     let mut run = Run {
         cluster,
         receiver,
@@ -92,8 +92,13 @@ pub fn run(harms: &[Harm]) -> Result<Report, String> {
     }))
 }
 
-fn relaying_to(port: u16) -> Cluster {
-    let mut cluster = Cluster::start(SHAPE);
+/// A cluster whose mail for other sites goes to this port of loopback.
+///
+/// # Panics
+/// When it does not start.
+#[must_use]
+pub fn relaying_to(shape: Shape, port: u16) -> Cluster {
+    let mut cluster = Cluster::start(shape);
     cluster.stop();
     let outbound = format!(
         "\n[outbound]\nrelay_from = [\"127.0.0.1/32\"]\nrecipients_per_hour = 100000\nrecipients_per_day = 100000\n\

@@ -10,6 +10,7 @@ use std::time::Instant;
 use chaos_tests::process::client::{Dialect, Smtp, Trouble, patiently};
 use chaos_tests::process::limits::{LOOK_EVERY, PATIENCE};
 use chaos_tests::process::{Cluster, Shape};
+use chaos_tests::sending::relaying_to;
 use serde_json::Value;
 
 /// How metrics of ours begin.
@@ -112,7 +113,8 @@ fn every_metric_that_the_dashboard_or_an_alert_asks_for_is_one_that_nodes_show()
     let wanted: BTreeSet<String> = queries.iter().flat_map(|query| metrics_in(query)).collect();
     assert!(queries.len() > 30 && wanted.len() > 20, "{wanted:?} in {queries:?}");
 
-    let cluster = Cluster::start(Shape::SMALL);
+    // Only a cluster that may send shows the metrics of sending. No mail goes to this port.
+    let cluster = relaying_to(Shape::SMALL, 9);
     let taken = patiently(Trouble::is_temporary, || {
         let mut session = Smtp::connect(cluster.port(1, 25), Dialect::Smtp)?;
         let to = ["user1@demo.test".to_owned()];
