@@ -62,6 +62,10 @@ const LEVELS: &[LevelInfo] = &[
         program: "0.8.0",
         brings: "mail to other sites, with its queue, notices and DKIM keys, and aliases that lead elsewhere",
     },
+    LevelInfo {
+        program: "0.9.0",
+        brings: "checks and filters for mail that comes in, allow and deny lists, and delivery to Junk",
+    },
 ];
 
 impl Level {
@@ -93,6 +97,9 @@ impl Level {
 
     /// From this level on mail groups queue mail for other sites. The directory keeps DKIM keys, and aliases may lead elsewhere.
     pub const MAIL_OUT: Self = Self(7);
+
+    /// From this level on a delivery may go to Junk, and the directory keeps allow and deny lists.
+    pub const SCREENING: Self = Self(8);
 
     /// The highest level that this program knows.
     #[expect(clippy::cast_possible_truncation, reason = "a short list")]
