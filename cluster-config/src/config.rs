@@ -15,6 +15,7 @@ use placement::Labels;
 
 use crate::certificate::{certificate_end, check_service_certificate};
 use crate::error::{ConfigError, Problem};
+use crate::inbound::InboundConfig;
 use crate::listener::{ListenAt, Listener, https_origin};
 use crate::mail_role::MailRole;
 use crate::name::Name;
@@ -60,6 +61,8 @@ pub struct ClusterConfig {
     pub acme: Option<AcmeConfig>,
     /// How mail leaves for other sites, if any does.
     pub outbound: Option<OutboundConfig>,
+    /// How mail from strangers is checked, if it is.
+    pub inbound: Option<InboundConfig>,
     /// Bounds that the operator sets.
     pub limits: Limits,
     /// At least one, in the order of the file.
@@ -303,12 +306,13 @@ impl ClusterConfig {
         })
     }
 
-    /// Looks at the machine: the files that smarthosts name must be usable.
+    /// Looks at the machine: the files that smarthosts, filters and subscriptions name must be usable.
     ///
     /// # Errors
     /// Everything that is wrong with them.
-    pub fn check_smarthost_files(&self) -> Result<(), ConfigError> {
-        let problems = Vec::from_iter(self.outbound.iter().flat_map(OutboundConfig::problems_of_files));
+    pub fn check_named_files(&self) -> Result<(), ConfigError> {
+        let mut problems = Vec::from_iter(self.outbound.iter().flat_map(OutboundConfig::problems_of_files));
+        problems.extend(self.inbound.iter().flat_map(InboundConfig::problems_of_files));
         let file = self.file.clone();
         match problems.is_empty() {
             true => Ok(()),

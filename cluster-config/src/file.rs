@@ -9,6 +9,7 @@ use placement::Labels;
 use serde::Deserialize;
 use toml::Spanned;
 
+use crate::inbound::{AtMost, BlockAction, FilterKind, ListKind, WhenAbsent};
 use crate::mail_role::MailRole;
 use crate::outbound::SmarthostTls;
 
@@ -19,6 +20,7 @@ pub(crate) struct ClusterFile {
     pub(crate) service: ServiceTable,
     pub(crate) acme: Option<AcmeTable>,
     pub(crate) outbound: Option<OutboundTable>,
+    pub(crate) inbound: Option<InboundTable>,
     #[serde(default)]
     pub(crate) limits: LimitsTable,
     #[serde(default, rename = "node")]
@@ -101,6 +103,56 @@ pub(crate) struct SmarthostTable {
 pub(crate) struct SenderTable {
     pub(crate) addresses: Spanned<Vec<Spanned<String>>>,
     pub(crate) helo: Spanned<String>,
+}
+
+#[derive(Deserialize)]
+#[serde(deny_unknown_fields)]
+pub(crate) struct InboundTable {
+    pub(crate) resolvers: Option<Spanned<Vec<Spanned<String>>>>,
+    pub(crate) trusted_relays: Option<Spanned<Vec<Spanned<String>>>>,
+    pub(crate) arc_forwarders: Option<Spanned<Vec<Spanned<String>>>>,
+    #[serde(default, rename = "block_list")]
+    pub(crate) block_lists: Vec<BlockListTable>,
+    #[serde(default, rename = "subscription")]
+    pub(crate) subscriptions: Vec<SubscriptionTable>,
+    #[serde(default, rename = "filter")]
+    pub(crate) filters: Vec<FilterTable>,
+}
+
+#[derive(Deserialize)]
+#[serde(deny_unknown_fields)]
+pub(crate) struct BlockListTable {
+    pub(crate) name: Spanned<String>,
+    pub(crate) zone: Spanned<String>,
+    pub(crate) hits: Option<Spanned<Vec<Spanned<String>>>>,
+    pub(crate) action: Option<Spanned<BlockAction>>,
+}
+
+#[derive(Deserialize)]
+#[serde(deny_unknown_fields)]
+pub(crate) struct SubscriptionTable {
+    pub(crate) name: Spanned<String>,
+    pub(crate) kind: Spanned<ListKind>,
+    pub(crate) url: Option<Spanned<String>>,
+    pub(crate) root: Option<Spanned<PathBuf>>,
+    pub(crate) file: Option<Spanned<PathBuf>>,
+    pub(crate) max_age_hours: Option<Spanned<u32>>,
+}
+
+#[derive(Deserialize)]
+#[serde(deny_unknown_fields)]
+pub(crate) struct FilterTable {
+    pub(crate) kind: Spanned<FilterKind>,
+    pub(crate) name: Option<Spanned<String>>,
+    pub(crate) hosts: Spanned<Vec<Spanned<String>>>,
+    pub(crate) timeout_s: Option<Spanned<u32>>,
+    pub(crate) when_absent: Option<Spanned<WhenAbsent>>,
+    pub(crate) at_most: Option<Spanned<AtMost>>,
+    pub(crate) refuse_score: Option<Spanned<u32>>,
+    pub(crate) message_bytes_max: Option<Spanned<u64>>,
+    pub(crate) domains: Option<Spanned<Vec<Spanned<String>>>>,
+    pub(crate) learn_hosts: Option<Spanned<Vec<Spanned<String>>>>,
+    pub(crate) password_file: Option<Spanned<PathBuf>>,
 }
 
 #[derive(Default, Deserialize)]

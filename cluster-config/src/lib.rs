@@ -15,6 +15,7 @@ mod error;
 mod file;
 mod founding;
 mod id_text;
+mod inbound;
 mod inventory;
 pub mod keys;
 pub mod limits;
@@ -40,6 +41,10 @@ pub use config::{
 pub use error::{ConfigError, Problem};
 pub use founding::{
     FoundedGroup, FoundingPlan, NodePlan, PLAN_FILE, PlanError, PolicyPlan, ReplicaPlan, Role, ShelfPlan,
+};
+pub use inbound::{
+    AtMost, BlockAction, BlockList, FilterConfig, FilterHost, FilterKind, InboundConfig, ListKind, ListSource,
+    Subscription, WhenAbsent,
 };
 pub use inventory::{FormerNode, INVENTORY_FILE, Inventory, InventoryError, NodeEntry, Reach, ShelfEntry};
 pub use listener::{ListenAt, Listener, Transport, https_origin};

@@ -77,6 +77,23 @@ pub const RECIPIENTS_PER_DAY_DEFAULT: u32 = 5_000;
 /// The most that either may be.
 pub const RECIPIENTS_HIGH: u32 = 1_000_000_000;
 
+/// Most block lists, most subscriptions, most filters, and most hosts of one filter.
+pub const INBOUND_TABLES_MAX: usize = 8;
+/// Seconds for the verdict of a filter when the file names no number. Rspamd gives up on its own look-ups after 8.
+pub const FILTER_TIMEOUT_S_DEFAULT: u32 = 20;
+/// The most that it may be. Senders wait ten minutes for the reply to a message (RFC 5321 4.5.3.2.6).
+pub const FILTER_TIMEOUT_S_MAX: u32 = 120;
+/// Bytes of the largest message for rspamd when the file names no number: its own `max_message`.
+pub const RSPAMD_BYTES_DEFAULT: u64 = 50 << 20;
+/// The same for spamd, which is slow with large messages.
+pub const SPAMD_BYTES_DEFAULT: u64 = 2 << 20;
+/// The same for clamd: Debian's `StreamMaxLength`.
+pub const CLAMD_BYTES_DEFAULT: u64 = 25 << 20;
+/// Hours after which a subscribed list is stale when the file names no number.
+pub const LIST_AGE_HOURS_DEFAULT: u32 = 48;
+/// The most that it may be: a year.
+pub const LIST_AGE_HOURS_MAX: u32 = 365 * 24;
+
 /// Most bytes of a unix socket's path, its ending NUL aside (`sun_path`).
 pub const SOCKET_PATH_BYTES_MAX: usize = 107;
 /// Name of a group of the system, in bytes (`LOGIN_NAME_MAX` of Linux).
@@ -133,4 +150,6 @@ mail_model::limits_table!("cluster-config":
     DEMO_SHELVES_MAX, WRONG_KEYS_MAX, SHELF_WEIGHT_DEFAULT, SHELF_WEIGHT_MAX, KEY_RENEWALS_MAX,
     PUBLIC_ADDRESSES_MAX, ZONE_BYTES_MAX, ZONE_TTL_S,
     RECIPIENTS_PER_HOUR_DEFAULT, RECIPIENTS_PER_DAY_DEFAULT, RECIPIENTS_HIGH,
+    INBOUND_TABLES_MAX, FILTER_TIMEOUT_S_DEFAULT, FILTER_TIMEOUT_S_MAX, RSPAMD_BYTES_DEFAULT, SPAMD_BYTES_DEFAULT,
+    CLAMD_BYTES_DEFAULT, LIST_AGE_HOURS_DEFAULT, LIST_AGE_HOURS_MAX,
 );

@@ -2,10 +2,9 @@
 //!
 //! Invariant: every domain has a route. Either a smarthost takes all mail, or a node is a sender.
 
-use std::io::{self, BufReader};
 use std::net::{IpAddr, SocketAddr};
 use std::path::PathBuf;
-use std::{fmt, fs};
+use std::{fmt, io};
 
 use mail_model::{Domain, Host, Secret};
 use serde::Deserialize;
@@ -135,12 +134,7 @@ impl SmarthostLogin {
     /// # Errors
     /// When the file cannot be read, or its first line is empty. The error names the file.
     pub fn password(&self) -> io::Result<Secret> {
-        let line = fs::File::open(&self.password_file).and_then(|file| text::read_line(BufReader::new(file)));
-        let filled = line.and_then(|line| match line.is_empty() {
-            true => Err(text::invalid("its first line is empty")),
-            false => Ok(Secret::new(line)),
-        });
-        filled.map_err(|error| io::Error::new(error.kind(), format!("read {}: {error}", self.password_file.display())))
+        text::read_password(&self.password_file)
     }
 }
 

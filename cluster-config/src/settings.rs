@@ -2,8 +2,8 @@
 //! each with where it is from. Pure.
 //!
 //! Invariants
-//! - There is a setting for every key that a cluster file may have, for every node and shelf in it. The keys for sending
-//!   have one only if the file has their table.
+//! - There is a setting for every key that a cluster file may have, for every node and shelf in it. The keys of `[outbound]`
+//!   and `[inbound]` have one only if the file has their table.
 //! - Keys are written as in the errors about them (`node n1: listeners: imap: port`).
 
 use std::fmt::Display;
@@ -13,7 +13,8 @@ use serde::{Deserialize, Serialize};
 use toml::Spanned;
 
 use crate::config::{ClusterConfig, NodeConfig, ShelfDir};
-use crate::file::{ClusterFile, NodeTable, ShelfTable};
+use crate::file::{ClusterFile, FilterTable, NodeTable, ShelfTable, SubscriptionTable};
+use crate::inbound::{FilterConfig, ListSource, Subscription};
 use crate::listener::Listener;
 
 /// One value.
@@ -28,6 +29,7 @@ pub struct Setting {
 }
 
 const DEFAULT: &str = "default";
+const NONE: &str = "default: none";
 const MADE: &str = "made by holdfast init";
 
 /// All settings of `config`, which was read from `text`, whose tables are `file`.
@@ -37,6 +39,7 @@ pub(crate) fn settings(config: &ClusterConfig, file: &ClusterFile, text: &str) -
     service(&mut rows, config, file);
     acme(&mut rows, config, file);
     outbound(&mut rows, config, file);
+    inbound(&mut rows, config, file);
     limits(&mut rows, config, file);
     for (node, given) in config.nodes.iter().zip(&file.nodes) {
         self::node(&mut rows, node, given);
@@ -99,7 +102,7 @@ fn cluster(rows: &mut Rows<'_>, config: &ClusterConfig, file: &ClusterFile) {
         "cluster: refused_admins",
         listed(&config.refused_admins),
         span(&given.refused_admins),
-        "default: none",
+        NONE,
     );
     rows.add(
         "cluster: refuse_weak_passwords",
@@ -119,16 +122,16 @@ fn service(rows: &mut Rows<'_>, config: &ClusterConfig, file: &ClusterFile) {
     );
     for (role, names) in &service.role_names {
         let key = format!("service: {}", role.key());
-        rows.add(key, listed(names), span(given.names_of(*role)), "default: none");
+        rows.add(key, listed(names), span(given.names_of(*role)), NONE);
     }
     rows.add(
         "service: zone",
         or_empty(service.zone.as_ref()),
         span(&given.zone),
-        "default: none",
+        NONE,
     );
     let (floating, from) = (listed(&service.floating_addresses), span(&given.floating_addresses));
-    rows.add("service: floating_addresses", floating, from, "default: none");
+    rows.add("service: floating_addresses", floating, from, NONE);
     let files = service.certificate.as_ref();
     let certificate = or_empty(files.map(|files| files.chain.display()));
     rows.add("service: certificate", certificate, span(&given.certificate), MADE);
@@ -153,13 +156,13 @@ fn service(rows: &mut Rows<'_>, config: &ClusterConfig, file: &ClusterFile) {
         "service: proxy_from",
         &service.proxy_from,
         span(&given.proxy_from),
-        "default: none",
+        NONE,
     );
     rows.add(
         "service: trusted_from",
         &service.trusted_from,
         span(&given.trusted_from),
-        "default: none",
+        NONE,
     );
 }
 
@@ -173,7 +176,7 @@ fn acme(rows: &mut Rows<'_>, config: &ClusterConfig, file: &ClusterFile) {
     rows.add("acme: root", root, line, "default: those of the machine");
     let contact = or_empty(acme.and_then(|acme| acme.contact.as_ref()));
     let line = given.and_then(|given| span(&given.contact));
-    rows.add("acme: contact", contact, line, "default: none");
+    rows.add("acme: contact", contact, line, NONE);
 }
 
 /// Nothing without the table: nodes of older releases then show the same settings.
@@ -185,7 +188,7 @@ fn outbound(rows: &mut Rows<'_>, config: &ClusterConfig, file: &ClusterFile) {
         "outbound: relay_from",
         &outbound.relay_from,
         span(&given.relay_from),
-        "default: none",
+        NONE,
     );
     let (resolvers, line) = (listed(&outbound.resolvers), span(&given.resolvers));
     rows.add("outbound: resolvers", resolvers, line, "default: those of the machine");
@@ -227,6 +230,78 @@ fn outbound(rows: &mut Rows<'_>, config: &ClusterConfig, file: &ClusterFile) {
             "default: all",
         );
     }
+}
+
+fn inbound(rows: &mut Rows<'_>, config: &ClusterConfig, file: &ClusterFile) {
+    let (Some(inbound), Some(given)) = (&config.inbound, &file.inbound) else {
+        return;
+    };
+    let without = "default: those of outbound, else of the machine";
+    rows.add(
+        "inbound: resolvers",
+        listed(&inbound.resolvers),
+        span(&given.resolvers),
+        without,
+    );
+    let line = span(&given.trusted_relays);
+    rows.add("inbound: trusted_relays", &inbound.trusted_relays, line, NONE);
+    let line = span(&given.arc_forwarders);
+    rows.add("inbound: arc_forwarders", listed(&inbound.arc_forwarders), line, NONE);
+    for (list, given) in inbound.block_lists.iter().zip(&given.block_lists) {
+        let key = |rest: &str| format!("inbound: block_list {}: {rest}", list.name);
+        rows.add(key("name"), &list.name, Some(given.name.span()), DEFAULT);
+        rows.add(key("zone"), &list.zone, Some(given.zone.span()), DEFAULT);
+        rows.add(key("hits"), &list.hits, span(&given.hits), DEFAULT);
+        rows.add(key("action"), list.action, span(&given.action), DEFAULT);
+    }
+    for (list, given) in inbound.subscriptions.iter().zip(&given.subscriptions) {
+        subscription(rows, list, given);
+    }
+    for (one, given) in inbound.filters.iter().zip(&given.filters) {
+        filter(rows, one, given);
+    }
+}
+
+fn subscription(rows: &mut Rows<'_>, list: &Subscription, given: &SubscriptionTable) {
+    let key = |rest: &str| format!("inbound: subscription {}: {rest}", list.name);
+    rows.add(key("name"), &list.name, Some(given.name.span()), DEFAULT);
+    rows.add(key("kind"), list.kind, Some(given.kind.span()), DEFAULT);
+    let (url, root, file) = match &list.source {
+        ListSource::Url { url, root } => (Some(url), root.as_ref().map(|root| root.display()), None),
+        ListSource::File(file) => (None, None, Some(file.display())),
+    };
+    rows.add(key("url"), or_empty(url), span(&given.url), NONE);
+    rows.add(
+        key("root"),
+        or_empty(root),
+        span(&given.root),
+        "default: those of the machine",
+    );
+    rows.add(key("file"), or_empty(file), span(&given.file), NONE);
+    let hours = list.max_age.as_secs() / 3_600;
+    rows.add(key("max_age_hours"), hours, span(&given.max_age_hours), DEFAULT);
+}
+
+fn filter(rows: &mut Rows<'_>, filter: &FilterConfig, given: &FilterTable) {
+    let key = |rest: &str| format!("inbound: filter {}: {rest}", filter.name);
+    rows.add(key("name"), &filter.name, span(&given.name), "default: its kind");
+    rows.add(key("kind"), filter.kind, Some(given.kind.span()), DEFAULT);
+    rows.add(key("hosts"), listed(&filter.hosts), Some(given.hosts.span()), DEFAULT);
+    let seconds = filter.timeout.as_secs();
+    rows.add(key("timeout_s"), seconds, span(&given.timeout_s), DEFAULT);
+    let line = span(&given.when_absent);
+    rows.add(key("when_absent"), filter.when_absent, line, DEFAULT);
+    rows.add(key("at_most"), filter.at_most, span(&given.at_most), DEFAULT);
+    let score = or_empty(filter.refuse_score);
+    rows.add(key("refuse_score"), score, span(&given.refuse_score), NONE);
+    let line = span(&given.message_bytes_max);
+    rows.add(key("message_bytes_max"), filter.message_bytes_max, line, DEFAULT);
+    let domains = listed(&filter.domains);
+    rows.add(key("domains"), domains, span(&given.domains), "default: all");
+    let hosts = listed(&filter.learn_hosts);
+    rows.add(key("learn_hosts"), hosts, span(&given.learn_hosts), NONE);
+    let file = or_empty(filter.password_file.as_ref().map(|file| file.display()));
+    rows.add(key("password_file"), file, span(&given.password_file), NONE);
 }
 
 fn limits(rows: &mut Rows<'_>, config: &ClusterConfig, file: &ClusterFile) {
@@ -435,7 +510,10 @@ mod tests {
     #[test]
     fn every_key_of_the_documentation_is_shown() {
         let sending = "[node.sender]\naddresses = ['192.0.2.7']\nhelo = 'out.example.org'\n\
-                       [[outbound.smarthost]]\nhost = 'relay.example.net'\n";
+                       [[outbound.smarthost]]\nhost = 'relay.example.net'\n\
+                       [[inbound.block_list]]\nname = 'b'\nzone = 'bl.example.net'\n\
+                       [[inbound.subscription]]\nname = 's'\nkind = 'deny'\nfile = 'f'\n\
+                       [[inbound.filter]]\nkind = 'rspamd'\nhosts = ['::1']\n";
         let config = ClusterConfig::parse(Path::new("/d/cluster.toml"), &format!("{FILE}{sending}")).unwrap();
         let page = include_str!("../../docs/admin/cluster-file.md");
         let (_, tables) = page.split_once("## `[cluster]`").unwrap();

@@ -163,6 +163,19 @@ pub fn lookalike(text: &str) -> Option<String> {
     })
 }
 
+/// Reads the password in the first line of a file. Blocks.
+///
+/// # Errors
+/// When the file cannot be read, or its first line is empty. The error names the file.
+pub fn read_password(path: &Path) -> io::Result<mail_model::Secret> {
+    let line = File::open(path).and_then(|file| read_line(io::BufReader::new(file)));
+    let filled = line.and_then(|line| match line.is_empty() {
+        true => Err(invalid("its first line is empty")),
+        false => Ok(mail_model::Secret::new(line)),
+    });
+    filled.map_err(|error| io::Error::new(error.kind(), format!("read {}: {error}", path.display())))
+}
+
 #[cfg(test)]
 mod tests {
     use super::*;

@@ -5,6 +5,7 @@
 //! - Nothing is returned when anything was reported.
 
 mod acme;
+mod inbound;
 mod machine;
 mod node;
 mod outbound;
@@ -132,6 +133,16 @@ impl<'a> Report<'a> {
         whole
     }
 
+    fn https_url(&mut self, key: &str, text: &Spanned<String>, advice: &str) -> String {
+        let url = text.get_ref();
+        let rest = url.strip_prefix("https://").unwrap_or_default();
+        if rest.is_empty() || rest.starts_with('/') || !rest.bytes().all(|byte| byte.is_ascii_graphic()) {
+            let what = format!("{url:?} is no URL that begins with https://");
+            self.add(Some(text.span()), key, what, advice);
+        }
+        url.clone()
+    }
+
     /// A list of networks; `default` when there is none.
     fn networks(&mut self, key: &str, list: Option<&Spanned<Vec<Spanned<String>>>>, default: Networks) -> Networks {
         let Some(list) = list else { return default };
@@ -155,6 +166,7 @@ fn cluster(report: &mut Report<'_>, path: &Path, file: &ClusterFile) -> Option<C
         service,
         acme,
         outbound,
+        inbound,
         limits,
         nodes: tables,
     } = file;
@@ -183,6 +195,9 @@ fn cluster(report: &mut Report<'_>, path: &Path, file: &ClusterFile) -> Option<C
     }
     let acme = acme.as_ref().map(|table| acme::check(report, table, &service, &nodes));
     let outbound = outbound::check(report, outbound.as_ref(), tables);
+    let inbound = inbound
+        .as_ref()
+        .map(|table| inbound::check(report, table, outbound.as_ref()));
     machine::check(report, tables, &nodes);
     let admin_dir = admin_dir(report, cluster.admin_dir.as_ref(), &nodes);
     let refused = cluster.refused_admins.as_ref().map_or(&[][..], |list| list.get_ref());
@@ -206,6 +221,7 @@ fn cluster(report: &mut Report<'_>, path: &Path, file: &ClusterFile) -> Option<C
         service,
         acme,
         outbound,
+        inbound,
         limits,
         nodes,
         settings: Vec::new(),

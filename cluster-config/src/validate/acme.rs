@@ -14,15 +14,8 @@ pub(super) fn check(
     service: &ServiceConfig,
     nodes: &[NodeConfig],
 ) -> AcmeConfig {
-    let url = table.directory.get_ref();
-    let rest = url.strip_prefix("https://").unwrap_or_default();
-    if rest.is_empty() || rest.starts_with('/') || !rest.bytes().all(|byte| byte.is_ascii_graphic()) {
-        let (what, advice) = (
-            format!("{url:?} is no URL that begins with https://"),
-            "write the URL of the ACME directory, as your CA names it",
-        );
-        report.add(Some(table.directory.span()), "acme: directory", what, advice);
-    }
+    let advice = "write the URL of the ACME directory, as your CA names it";
+    let directory = report.https_url("acme: directory", &table.directory, advice);
     let has_http = nodes.iter().any(|node| node.listeners.contains_key(&Listener::Http));
     if let Some(name) = service
         .all_names()
@@ -38,7 +31,7 @@ pub(super) fn check(
         );
     }
     AcmeConfig {
-        directory: url.clone(),
+        directory,
         root: table.root.as_ref().map(|root| report.path(root.get_ref())),
         contact: table.contact.as_ref().and_then(|text| contact(report, text)),
     }

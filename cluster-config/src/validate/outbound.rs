@@ -13,7 +13,7 @@ use crate::listener::Listener;
 use crate::network::Networks;
 use crate::outbound::{OutboundConfig, SenderConfig, Smarthost, SmarthostLogin, SmarthostTls};
 
-type List = Spanned<Vec<Spanned<String>>>;
+pub(super) type List = Spanned<Vec<Spanned<String>>>;
 
 pub(super) fn check(
     report: &mut Report<'_>,
@@ -55,18 +55,18 @@ pub(super) fn check(
         smarthosts: smarthosts.collect(),
         relay_from: report.networks("outbound: relay_from", table.relay_from.as_ref(), Networks::default()),
         resolvers: items(&table.resolvers)
-            .filter_map(|text| resolver(report, text))
+            .filter_map(|text| resolver(report, "outbound: resolvers", text))
             .collect(),
         recipients_per_hour: per_hour,
         recipients_per_day: per_day,
     })
 }
 
-fn items(list: &Option<List>) -> impl Iterator<Item = &Spanned<String>> {
+pub(super) fn items(list: &Option<List>) -> impl Iterator<Item = &Spanned<String>> {
     list.iter().flat_map(Spanned::get_ref)
 }
 
-fn resolver(report: &mut Report<'_>, text: &Spanned<String>) -> Option<SocketAddr> {
+pub(super) fn resolver(report: &mut Report<'_>, key: &str, text: &Spanned<String>) -> Option<SocketAddr> {
     let written = text.get_ref();
     let without_port = || Some(SocketAddr::new(written.parse().ok()?, Listener::Dns.standard_port()));
     let resolver = written.parse().ok().or_else(without_port);
@@ -74,7 +74,7 @@ fn resolver(report: &mut Report<'_>, text: &Spanned<String>) -> Option<SocketAdd
     if resolver.is_none() {
         let what = format!("{written:?} is not the address of a resolver");
         let advice = "write it as 127.0.0.1, 127.0.0.1:5353 or [::1]:5353";
-        report.add(Some(text.span()), "outbound: resolvers", what, advice);
+        report.add(Some(text.span()), key, what, advice);
     }
     resolver
 }

@@ -101,6 +101,47 @@ fn mail_for_a_domain_goes_to_the_smarthosts_that_name_it_then_to_those_for_all_t
 }
 
 #[test]
+fn a_filter_has_the_port_and_the_policy_of_its_kind() {
+    let tables = "[outbound]\nresolvers = ['127.0.0.1']\n[[inbound.filter]]\nkind = 'clamd'\n\
+                  hosts = ['/run/clamd', '::1', 'Scan.example.org.', 'scan.example.org:7']";
+    let inbound = parse(&sending(SENDER, tables)).unwrap().inbound.unwrap();
+    assert_eq!(inbound.resolvers, ["127.0.0.1:53".parse().unwrap()]);
+    let filter = &inbound.filters[0];
+    assert_eq!(format!("{} {}", filter.name, filter.when_absent), "clamd defer");
+    assert_eq!(
+        Vec::from_iter(filter.hosts.iter().map(ToString::to_string)),
+        [
+            "/run/clamd",
+            "[::1]:3310",
+            "scan.example.org:3310",
+            "scan.example.org:7"
+        ]
+    );
+}
+
+#[test]
+fn each_mistake_in_the_keys_for_screening_is_named() {
+    let filter = |lines: &str| format!("[[inbound.filter]]\nkind = 'rspamd'\n{lines}\n");
+    let list = |lines: &str| format!("[[inbound.subscription]]\nname = 's'\nkind = 'allow'\n{lines}");
+    let zone = |lines: &str| format!("[[inbound.block_list]]\nname = 'b'\nzone = 'bl.example.net'\n{lines}");
+    for (tables, said) in [
+        ("[inbound]\ntrusted_relays = ['::/0']".to_owned(), "match everyone"),
+        (filter("hosts = []"), "there are 0"),
+        (filter("hosts = ['http://a']"), "is not a host"),
+        (filter("hosts = ['::1', '[::1]:11333']"), "listed twice"),
+        (filter("hosts = ['::1']").repeat(2), "rspamd is there twice"),
+        (filter("hosts = ['::1']\nrefuse_score = 9"), "has no use for it"),
+        (filter("hosts = ['::1']\ndomains = []"), "there is none"),
+        (list(""), "its source is unclear"),
+        (list("url = 'http://a.example/'"), "begins with https://"),
+        (zone("hits = ['10.0.0.2']"), "within 127.0.0.0/8"),
+    ] {
+        let found = parse(&sending("", &tables)).unwrap_err().to_string();
+        assert!(found.contains(said), "{found}");
+    }
+}
+
+#[test]
 fn each_mistake_in_the_keys_for_sending_is_named() {
     let sender = |addresses: &str, helo: &str| format!("sender = {{ addresses = [{addresses}], helo = '{helo}' }}");
     let of_smarthost = |lines: &str| sending("", &format!("{SMARTHOST}{lines}"));
@@ -146,7 +187,7 @@ fn the_password_of_a_smarthost_is_read_from_its_file_and_never_shown() {
     let dir = tempfile::tempdir().unwrap();
     let text = sending("", &format!("{SMARTHOST}user = 'site'\npassword_file = 'password'"));
     let load = || ClusterConfig::parse(&dir.path().join("cluster.toml"), &text).unwrap();
-    let missing = load().check_smarthost_files().unwrap_err().to_string();
+    let missing = load().check_named_files().unwrap_err().to_string();
     assert!(
         missing.contains("smarthost relay.example.net: password_file: read /"),
         "{missing}"
@@ -154,7 +195,7 @@ fn the_password_of_a_smarthost_is_read_from_its_file_and_never_shown() {
 
     std::fs::write(dir.path().join("password"), "tr0ub4dor \r\n").unwrap();
     let config = load();
-    config.check_smarthost_files().unwrap();
+    config.check_named_files().unwrap();
     assert!(!format!("{config:?}").contains("tr0ub4dor"));
     let login = config.outbound.unwrap().smarthosts.remove(0).login.unwrap();
     assert_eq!(login.password().unwrap().expose(), "tr0ub4dor ");

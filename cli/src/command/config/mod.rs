@@ -45,7 +45,7 @@ pub(super) fn run(global: &Global, config: &Config) -> anyhow::Result<ExitCode> 
 
 fn check(global: &Global) -> anyhow::Result<()> {
     let config = global.cluster()?;
-    config.check_smarthost_files()?;
+    config.check_named_files()?;
     let left = config.check_certificate(SystemTime::now())?;
     let shelves: usize = config.nodes.iter().map(|node| node.shelves.len()).sum();
     let (differences, has_changed) = differences(&config)?;

@@ -1,0 +1,220 @@
+//! Checks `[inbound]`: its block lists, subscriptions and filters.
+
+use std::collections::BTreeSet;
+use std::net::{IpAddr, SocketAddr};
+use std::time::Duration;
+
+use mail_model::Domain;
+use mail_model::limits::MESSAGE_BYTES_MAX;
+use toml::Spanned;
+
+use super::outbound::{List, items, resolver};
+use super::{Report, service_name};
+use crate::file::{BlockListTable, FilterTable, InboundTable, SubscriptionTable};
+use crate::inbound::{
+    AtMost, BlockAction, BlockList, FilterConfig, FilterHost, FilterKind, InboundConfig, ListSource, Subscription,
+    WhenAbsent,
+};
+use crate::limits::{
+    CLAMD_BYTES_DEFAULT, FILTER_TIMEOUT_S_DEFAULT, FILTER_TIMEOUT_S_MAX, INBOUND_TABLES_MAX, LIST_AGE_HOURS_DEFAULT,
+    LIST_AGE_HOURS_MAX, RSPAMD_BYTES_DEFAULT, SOCKET_PATH_BYTES_MAX, SPAMD_BYTES_DEFAULT,
+};
+use crate::name::Name;
+use crate::network::Networks;
+use crate::outbound::OutboundConfig;
+
+pub(super) fn check(report: &mut Report<'_>, table: &InboundTable, outbound: Option<&OutboundConfig>) -> InboundConfig {
+    let counts = [
+        ("block_list", table.block_lists.len()),
+        ("subscription", table.subscriptions.len()),
+        ("filter", table.filters.len()),
+    ];
+    for (key, count) in counts.into_iter().filter(|(_, count)| *count > INBOUND_TABLES_MAX) {
+        let advice = format!("keep {INBOUND_TABLES_MAX} at most");
+        report.add(None, &format!("inbound: {key}"), format!("there are {count}"), advice);
+    }
+    let resolvers = match (&table.resolvers, outbound) {
+        (None, Some(outbound)) => outbound.resolvers.clone(),
+        (own, _) => Vec::from_iter(items(own).filter_map(|text| resolver(report, "inbound: resolvers", text))),
+    };
+    let (mut zones, mut lists, mut filters) = (BTreeSet::new(), BTreeSet::new(), BTreeSet::new());
+    let relays = table.trusted_relays.as_ref();
+    InboundConfig {
+        resolvers,
+        trusted_relays: report.networks("inbound: trusted_relays", relays, Networks::default()),
+        arc_forwarders: domains(report, "inbound: arc_forwarders", &table.arc_forwarders),
+        block_lists: (table.block_lists.iter())
+            .filter_map(|table| block_list(report, table, &mut zones))
+            .collect(),
+        subscriptions: (table.subscriptions.iter())
+            .filter_map(|table| subscription(report, table, &mut lists))
+            .collect(),
+        filters: (table.filters.iter())
+            .filter_map(|table| filter(report, table, &mut filters))
+            .collect(),
+    }
+}
+
+fn domains(report: &mut Report<'_>, key: &str, list: &Option<List>) -> Vec<Domain> {
+    items(list).filter_map(|text| service_name(report, key, text)).collect()
+}
+
+/// A name that `taken` does not have yet.
+fn new_name(report: &mut Report<'_>, key: &str, text: &Spanned<String>, taken: &mut BTreeSet<Name>) -> Option<Name> {
+    let name = report.name(key, text)?;
+    if !taken.insert(name.clone()) {
+        let what = format!("{name} is there twice");
+        report.add(Some(text.span()), key, what, "give each a name of its own");
+    }
+    Some(name)
+}
+
+/// Reports a list that is written and empty.
+fn filled(report: &mut Report<'_>, key: &str, list: &Option<List>) {
+    if let Some(list) = list.as_ref().filter(|list| list.get_ref().is_empty()) {
+        report.add(Some(list.span()), key, "there is none", "list some, or leave this out");
+    }
+}
+
+fn block_list(report: &mut Report<'_>, table: &BlockListTable, taken: &mut BTreeSet<Name>) -> Option<BlockList> {
+    let key = |rest: &str| format!("inbound: block_list {}: {rest}", table.name.get_ref());
+    filled(report, &key("hits"), &table.hits);
+    for text in items(&table.hits).filter(|text| !text.get_ref().starts_with("127.")) {
+        let advice = "write answers of the list, as 127.0.0.2 or 127.0.0.4/30";
+        report.add(
+            Some(text.span()),
+            &key("hits"),
+            "a block list answers within 127.0.0.0/8",
+            advice,
+        );
+    }
+    let usual = Networks::new(Vec::from_iter("127.0.0.0/24".parse().ok())).unwrap_or_default();
+    let name = new_name(report, &key("name"), &table.name, taken);
+    Some(BlockList {
+        hits: report.networks(&key("hits"), table.hits.as_ref(), usual),
+        action: given(&table.action).unwrap_or(BlockAction::Signal),
+        zone: service_name(report, &key("zone"), &table.zone)?,
+        name: name?,
+    })
+}
+
+fn given<T: Copy>(value: &Option<Spanned<T>>) -> Option<T> {
+    value.as_ref().map(|value| *value.get_ref())
+}
+
+fn subscription(
+    report: &mut Report<'_>,
+    table: &SubscriptionTable,
+    taken: &mut BTreeSet<Name>,
+) -> Option<Subscription> {
+    let key = |rest: &str| format!("inbound: subscription {}: {rest}", table.name.get_ref());
+    let name = new_name(report, &key("name"), &table.name, taken);
+    let (hours, range) = (table.max_age_hours.as_ref(), 1..=LIST_AGE_HOURS_MAX);
+    let hours = report.number(&key("max_age_hours"), hours, range, LIST_AGE_HOURS_DEFAULT);
+    let source = match (&table.url, &table.file, &table.root) {
+        (Some(url), None, root) => ListSource::Url {
+            url: report.https_url(&key("url"), url, "write the URL of the list"),
+            root: root.as_ref().map(|root| report.path(root.get_ref())),
+        },
+        (None, Some(file), None) => ListSource::File(report.path(file.get_ref())),
+        _ => {
+            let advice = "write either url, with root if you need it, or file";
+            report.add(Some(table.name.span()), &key("url"), "its source is unclear", advice);
+            return None;
+        }
+    };
+    Some(Subscription {
+        name: name?,
+        kind: *table.kind.get_ref(),
+        source,
+        max_age: Duration::from_hours(hours.into()),
+    })
+}
+
+fn filter(report: &mut Report<'_>, table: &FilterTable, taken: &mut BTreeSet<Name>) -> Option<FilterConfig> {
+    let kind = *table.kind.get_ref();
+    let by_kind = Spanned::new(table.kind.span(), kind.to_string());
+    let name = table.name.as_ref().unwrap_or(&by_kind);
+    let key = |rest: &str| format!("inbound: filter {}: {rest}", name.get_ref());
+    let (port, learn_port, bytes, when_absent) = match kind {
+        FilterKind::Rspamd => (11_333, 11_334, RSPAMD_BYTES_DEFAULT, WhenAbsent::Deliver),
+        FilterKind::Spamd => (783, 783, SPAMD_BYTES_DEFAULT, WhenAbsent::Deliver),
+        FilterKind::Clamd => (3_310, 3_310, CLAMD_BYTES_DEFAULT, WhenAbsent::Defer),
+    };
+    for (rest, span) in foreign_keys(table) {
+        let what = format!("a filter of the kind {kind} has no use for it");
+        report.add(Some(span), &key(rest), what, "leave this out");
+    }
+    filled(report, &key("domains"), &table.domains);
+    let (timeout, range) = (table.timeout_s.as_ref(), 1..=FILTER_TIMEOUT_S_MAX);
+    let timeout_s = report.number(&key("timeout_s"), timeout, range, FILTER_TIMEOUT_S_DEFAULT);
+    let (score, largest) = (table.refuse_score.as_ref(), table.message_bytes_max.as_ref());
+    let learn_hosts = table.learn_hosts.as_ref();
+    Some(FilterConfig {
+        kind,
+        hosts: hosts(report, &key("hosts"), &table.hosts, port),
+        timeout: Duration::from_secs(timeout_s.into()),
+        when_absent: given(&table.when_absent).unwrap_or(when_absent),
+        at_most: given(&table.at_most).unwrap_or(AtMost::Refuse),
+        refuse_score: score.map(|_| report.number(&key("refuse_score"), score, 1..=u32::from(u16::MAX), 1)),
+        message_bytes_max: report.number(&key("message_bytes_max"), largest, 1..=MESSAGE_BYTES_MAX, bytes),
+        domains: domains(report, &key("domains"), &table.domains),
+        learn_hosts: learn_hosts.map_or_else(Vec::new, |list| hosts(report, &key("learn_hosts"), list, learn_port)),
+        password_file: table.password_file.as_ref().map(|file| report.path(file.get_ref())),
+        name: new_name(report, &key("name"), name, taken)?,
+    })
+}
+
+/// The keys of a filter that only other kinds have, and where they stand.
+fn foreign_keys(table: &FilterTable) -> impl Iterator<Item = (&'static str, std::ops::Range<usize>)> {
+    let kind = *table.kind.get_ref();
+    let score = table.refuse_score.as_ref().filter(|_| kind != FilterKind::Spamd);
+    let learn = table.learn_hosts.as_ref().filter(|_| kind == FilterKind::Clamd);
+    let password = table.password_file.as_ref().filter(|_| kind != FilterKind::Rspamd);
+    let all = [
+        score.map(|given| ("refuse_score", given.span())),
+        learn.map(|given| ("learn_hosts", given.span())),
+        password.map(|given| ("password_file", given.span())),
+    ];
+    all.into_iter().flatten()
+}
+
+fn hosts(report: &mut Report<'_>, key: &str, list: &List, port: u16) -> Vec<FilterHost> {
+    let advice =
+        format!("write hosts as 127.0.0.1, filter.example.org:{port} or [::1]:{port}, or the path of a socket");
+    let written = list.get_ref();
+    if !(1..=INBOUND_TABLES_MAX).contains(&written.len()) {
+        let what = format!("there are {}, and not 1 to {INBOUND_TABLES_MAX}", written.len());
+        report.add(Some(list.span()), key, what, &advice);
+    }
+    let mut hosts = Vec::new();
+    for text in written {
+        let what = match host(text.get_ref(), port) {
+            None => format!("{:?} is not a host", text.get_ref()),
+            Some(host) if hosts.contains(&host) => format!("{host} is listed twice"),
+            Some(host) => {
+                hosts.push(host);
+                continue;
+            }
+        };
+        report.add(Some(text.span()), key, what, &advice);
+    }
+    hosts
+}
+
+fn host(text: &str, standard_port: u16) -> Option<FilterHost> {
+    if text.starts_with('/') {
+        let is_path = text.len() <= SOCKET_PATH_BYTES_MAX && !text.contains(char::is_control);
+        return is_path.then(|| FilterHost::Unix(text.into()));
+    }
+    let without_port = || Some(SocketAddr::new(text.parse::<IpAddr>().ok()?, standard_port));
+    if let Some(address) = text.parse().ok().or_else(without_port) {
+        let is_usable = address.port() != 0 && !address.ip().is_unspecified();
+        return is_usable.then(|| FilterHost::Tcp(address.to_string()));
+    }
+    let (name, port) = match text.split_once(':') {
+        Some((name, port)) => (name, port.parse().ok().filter(|port| *port != 0)?),
+        None => (text, standard_port),
+    };
+    Some(FilterHost::Tcp(format!("{}:{port}", Domain::new(name).ok()?)))
+}
