@@ -172,6 +172,19 @@ groups:
         labels: { severity: ticket }
         annotations:
           summary: "Somebody guesses the password of an account: `holdfast events` names it"
+      # A filter takes up to a minute to start again.
+      - alert: HoldfastFilterAbsent
+        expr: holdfast_filter_absent > 0
+        for: 1m
+        labels: { severity: page }
+        annotations:
+          summary: "A filter gives {{ $labels.instance }} no verdicts: mail is deferred or unchecked"
+      - alert: HoldfastFilterHostFailing
+        expr: holdfast_filter_hosts_failing > 0
+        for: 5m
+        labels: { severity: ticket }
+        annotations:
+          summary: "{{ $value }} hosts of filters fail {{ $labels.instance }}: `holdfast status` names them"
       - alert: HoldfastGroupsCrowded
         expr: max(holdfast_groups_crowded) > 0
         for: 15m

@@ -332,6 +332,8 @@ mod tests {
             weakened: Vec::new(),
             certificates: Vec::new(),
             sending: Default::default(),
+            filters: Vec::new(),
+            screening: Default::default(),
             held: Vec::new(),
             nodes: names.zip(running).map(|(name, running)| node(name, running)).collect(),
             groups: Vec::new(),

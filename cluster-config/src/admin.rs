@@ -47,6 +47,7 @@ mod certificates;
 mod check;
 mod dkim;
 mod dns;
+mod filters;
 mod machines;
 mod outward;
 mod plan;
@@ -68,6 +69,7 @@ pub use certificates::{CertificateRow, CertificateState, ListCertificates, Renew
 pub use check::{CheckAccount, CheckGroup, CheckRow, CompareGroup, CopiesRow, GroupCheckRow, GroupLeft, RecoverGroup};
 pub use dkim::{DkimDomainRow, DkimKeyRow, DkimReport, GetDkim, RotateDkim};
 pub use dns::{FloatingConnection, GetPublic, ListFloating, PublicReport};
+pub use filters::FilterRow;
 pub use machines::{AddNode, AddShelf, CheckNewNode, DrainNode, GetInventory, Removal, RemoveNode, RemoveShelf};
 pub use outward::{Allowance, ListOutward, OutwardRow, SetAllowance, SetForwarding};
 pub use plan::{GetPlan, MoveRow, PlanReport, ShareRow, SteerPlan, StuckRow};
@@ -192,6 +194,12 @@ pub struct NodeReport {
     /// Why mail does not leave from one of its addresses, or without a trustworthy signature.
     #[serde(default, skip_serializing_if = "Vec::is_empty")]
     pub sending: Vec<String>,
+    /// The hosts of the filters, as it reaches them.
+    #[serde(default, skip_serializing_if = "Vec::is_empty")]
+    pub filters: Vec<FilterRow>,
+    /// What else is wrong with the screening of mail, a sentence each.
+    #[serde(default, skip_serializing_if = "Vec::is_empty")]
+    pub screening: Vec<String>,
     /// Mail that allowances hold in the groups that it leads.
     #[serde(default, skip_serializing_if = "Vec::is_empty")]
     pub held: Vec<HeldRow>,
@@ -609,6 +617,9 @@ pub struct TraceRow {
     /// The same with names for the numbers of account and mailbox; absent from an older node.
     #[serde(default)]
     pub detail_by_name: Option<String>,
+    /// The verdict of screening, and what each step has found; absent if the message was not screened.
+    #[serde(default, skip_serializing_if = "Option::is_none")]
+    pub screened: Option<String>,
 }
 
 /// A page of the journal of the cluster.

@@ -9,8 +9,8 @@
 use std::collections::{BTreeMap, BTreeSet};
 
 use cluster_config::admin::{
-    CertificateRow, HeldRow, MemberRow, NodeReport, ReplicaRow, ShelfRow, ShelfState, WorkerRow, WorkerState,
-    group_list,
+    CertificateRow, FilterRow, HeldRow, MemberRow, NodeReport, ReplicaRow, ShelfRow, ShelfState, WorkerRow,
+    WorkerState, group_list,
 };
 use mail_model::{Votes, is_majority};
 use placement::crowded_nodes;
@@ -65,6 +65,10 @@ pub struct ClusterStatus {
     pub certificates: Vec<CertificateRow>,
     /// What is wrong with sender addresses and DKIM keys. It holds up no restart either.
     pub sending: BTreeSet<String>,
+    /// The hosts of the filters, as each node reaches them. Their trouble holds up no restart either.
+    pub filters: Vec<FilterRow>,
+    /// What else is wrong with the screening of mail. It holds up no restart either.
+    pub screening: BTreeSet<String>,
     /// Mail that allowances hold. It holds up no restart either.
     pub held: Vec<HeldRow>,
 }
@@ -170,6 +174,8 @@ impl ClusterStatus {
         certificates.sort_by(|one, other| one.name.cmp(&other.name));
         certificates.dedup_by(|one, other| one.name == other.name);
         let sending = reports().flat_map(|report| report.sending.clone()).collect();
+        let filters = reports().flat_map(|report| report.filters.clone()).collect();
+        let screening = reports().flat_map(|report| report.screening.clone()).collect();
         let held = Vec::from_iter(reports().flat_map(|report| report.held.clone()));
         let nodes = answers
             .into_iter()
@@ -196,6 +202,8 @@ impl ClusterStatus {
             resizing,
             certificates,
             sending,
+            filters,
+            screening,
             held,
         }
     }
@@ -218,10 +226,15 @@ impl ClusterStatus {
             && !self.groups.iter().any(GroupStatus::lacks_copies)
     }
 
-    /// Whether it is in order, and nobody has to look at certificates or at sending.
+    /// Whether it is in order, and nobody has to look at certificates, sending or screening.
     #[must_use]
     pub fn is_well(&self) -> bool {
-        self.is_in_order() && self.certificates.is_empty() && self.sending.is_empty() && self.held.is_empty()
+        let is_screened = self.screening.is_empty() && self.filters.iter().all(|row| row.trouble.is_none());
+        self.is_in_order()
+            && is_screened
+            && self.certificates.is_empty()
+            && self.sending.is_empty()
+            && self.held.is_empty()
     }
 
     /// Whether a node may stop now without anybody having to wait: all is in order, and every group goes on without it. Where
@@ -488,6 +501,8 @@ mod tests {
             crowding: Vec::new(),
             certificates: Vec::new(),
             sending: Vec::new(),
+            filters: Vec::new(),
+            screening: Vec::new(),
             held: Vec::new(),
             knows: None,
             allowed: None,

@@ -10,6 +10,7 @@ pub fn every_limit() -> Vec<mail_model::Limit> {
         crate::budget::limits::table(),
         crate::session::limits::table(),
         crate::delivery::limits::table(),
+        crate::screening::limits::table(),
         crate::outbound::limits::table(),
         crate::session::imap::limits::table(),
         crate::delivery_log::limits::table(),

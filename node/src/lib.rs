@@ -34,6 +34,8 @@ mod outbound;
 mod refusals;
 mod replicator;
 mod resolver;
+#[expect(dead_code, reason = "the checks of senders, the lists and learning use the rest")]
+mod screening;
 pub mod services;
 pub mod session;
 mod shelves;

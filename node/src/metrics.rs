@@ -188,6 +188,7 @@ impl Metrics {
             "time between two answers of another node; a tenth of a second while all is well"
         );
         describe_limits();
+        describe_screening();
         Ok(Self { handle })
     }
 
@@ -214,6 +215,22 @@ impl Metrics {
             });
         }
     }
+}
+
+fn describe_screening() {
+    describe_counter!(
+        "holdfast_screened_total",
+        "recipients of mail that was screened, by verdict"
+    );
+    describe_counter!("holdfast_filtered_total", "messages for each filter, by what it said");
+    describe_gauge!(
+        "holdfast_filter_hosts_failing",
+        "hosts of filters that give this node no verdicts"
+    );
+    describe_gauge!(
+        "holdfast_filter_absent",
+        "1 while none of the hosts of some filter does, else 0"
+    );
 }
 
 fn describe_limits() {
@@ -292,6 +309,9 @@ fn show(view: &NodeView) {
     }
     gauge!("holdfast_certificate_ordered", "certificate" => "service").set(u8::from(view.certificate.is_ordered()));
     gauge!("holdfast_certificates_failing").set(report.certificates.len() as f64);
+    let failing = Vec::from_iter(report.filters.iter().filter(|row| row.trouble.is_some()));
+    gauge!("holdfast_filter_hosts_failing").set(failing.len() as f64);
+    gauge!("holdfast_filter_absent").set(u8::from(failing.iter().any(|row| row.is_absent(&report.filters))));
     let replicas = &report.replicas;
     let behind = replicas
         .iter()

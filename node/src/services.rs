@@ -14,6 +14,7 @@ use crate::delivery::WayOut;
 use crate::delivery_log::DeliveryLog;
 use crate::dkim::Dkim;
 use crate::refusals::Refusals;
+use crate::screening::Screening;
 use crate::time_zone::ClusterZone;
 
 /// Shared by all sessions of a node.
@@ -28,6 +29,8 @@ pub struct Services {
     pub(crate) dkim: Dkim,
     /// Who may send to other sites.
     pub(crate) way_out: WayOut,
+    /// Checks and filters mail from strangers.
+    pub(crate) screening: Screening,
     /// Checks passwords.
     pub auth: Authenticator,
     /// Ends sessions of who is locked out.

@@ -3,7 +3,7 @@
 use std::sync::Arc;
 use std::time::Duration;
 
-use cluster_config::{Networks, OutboundConfig};
+use cluster_config::{InboundConfig, Networks, OutboundConfig};
 use directory::{AddDomain, Directory, DirectoryMachine, Found, NewNode, NewReplica, NewShelf};
 use mail_model::{Address, ClusterId, Domain, GroupId, Level, LevelMark, NodeId, ReplicaId, Secret, ShelfId};
 use mailstore::{MailMachine, Mailstore};
@@ -22,6 +22,7 @@ use crate::delivery::WayOut;
 use crate::delivery_log::DeliveryLog;
 use crate::dkim::Dkim;
 use crate::refusals::Refusals;
+use crate::screening::Screening;
 use crate::services::{Services, Settings, SharedServices};
 use crate::time_zone::ClusterZone;
 use crate::worker::Worker;
@@ -84,7 +85,13 @@ pub(crate) fn settings() -> Settings {
 
 /// A node with the domain `demo.test` and the accounts `user1@demo.test` to `userN@demo.test`.
 pub(crate) async fn node_with_accounts(accounts: usize) -> TestNode {
-    node_at(LevelMark::default(), WayOut::default(), Dkim::default(), accounts).await
+    node_at(LevelMark::default(), WayOut::default(), Dkim::default(), None, accounts).await
+}
+
+/// The same with `[inbound]`, at its level.
+pub(crate) async fn node_that_screens(inbound: InboundConfig, accounts: usize) -> TestNode {
+    let level = directory::testing::mark(Level::SCREENING.0);
+    node_at(level, WayOut::default(), Dkim::default(), Some(inbound), accounts).await
 }
 
 /// The same with `[outbound]`, at its level. `10.1.0.0/16` may relay, `10.1.0.9` is a balancer, and an hour has 5 recipients.
@@ -105,10 +112,23 @@ pub(crate) async fn node_that_signs(dkim: Dkim, accounts: usize) -> TestNode {
     };
     let way_out = WayOut::new(Some(config), networks("10.1.0.9"), NODE, true);
     way_out.set_srs_keys(&[7; 32], 0);
-    node_at(directory::testing::mark(Level::MAIL_OUT.0), way_out, dkim, accounts).await
+    node_at(
+        directory::testing::mark(Level::MAIL_OUT.0),
+        way_out,
+        dkim,
+        None,
+        accounts,
+    )
+    .await
 }
 
-async fn node_at(level: LevelMark, way_out: WayOut, dkim: Dkim, accounts: usize) -> TestNode {
+async fn node_at(
+    level: LevelMark,
+    way_out: WayOut,
+    dkim: Dkim,
+    inbound: Option<InboundConfig>,
+    accounts: usize,
+) -> TestNode {
     let groups = || groups(level.level);
     let replicator = Replicator::<TokioTypes>::new(ReplicatorConfig {
         node: NODE,
@@ -191,6 +211,7 @@ async fn node_at(level: LevelMark, way_out: WayOut, dkim: Dkim, accounts: usize)
         zone: ClusterZone::default(),
         dkim,
         way_out,
+        screening: Screening::new(inbound, dir.path().to_owned()),
         store,
         directory,
         auth,
@@ -234,6 +255,7 @@ impl OtherNode {
             zone: node.services.zone.clone(),
             dkim: node.services.dkim.clone(),
             way_out: node.services.way_out.clone(),
+            screening: node.services.screening.clone(),
             store: Mailstore::new(client),
             auth: Authenticator::new(directory.clone()).expect("random bytes"),
             directory,

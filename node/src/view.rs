@@ -23,6 +23,7 @@ use crate::machines::Machines;
 use crate::names::Names;
 use crate::outbound::Fitness;
 use crate::replicator::NodeReplicator;
+use crate::screening::Screening;
 use crate::shelves::{KeptShelf, Shelves};
 use crate::upkeep::Known;
 use crate::worker::Supervisor;
@@ -47,6 +48,8 @@ pub(crate) struct NodeView {
     pub(crate) acme: Acme,
     /// What outgoing mail is signed with.
     pub(crate) dkim: Dkim,
+    /// What checks mail from strangers.
+    pub(crate) screening: Screening,
     /// Which of its addresses may send by MX.
     pub(crate) fitness: Fitness,
     /// When the certificate ends that other nodes and administrators see.
@@ -109,6 +112,8 @@ impl NodeView {
             crowding: self.crowding(),
             certificates: acme::troubles(self),
             sending: [self.fitness.troubles(&self.node), Vec::from_iter(self.dkim.trouble())].concat(),
+            filters: self.screening.filters().rows(&self.node),
+            screening: self.screening.troubles(self.allowed.heard().map(|mark| mark.level)),
             held: self.held.rows(),
             knows: Some(self.knows.0),
             allowed: self.allowed.heard().map(Into::into),

@@ -5,7 +5,7 @@ use std::process::ExitCode;
 use anyhow::bail;
 use cluster_config::NodeConfig;
 use cluster_config::admin::{
-    CertificateRow, FailureKind, GetInventory, GetNode, HeldRow, NodeReport, ShelfRow, ShelfState,
+    CertificateRow, FailureKind, FilterRow, GetInventory, GetNode, HeldRow, NodeReport, ShelfRow, ShelfState,
 };
 use inspect::cluster_status::{ClusterStatus, GroupStatus, NodeState, NodeStatus, ReplicaState};
 use tokio::time::{Instant, sleep};
@@ -21,7 +21,7 @@ use crate::output::{self, Cell, Rows, Tone};
 #[command(after_help = "Examples:\n  holdfast status\n  holdfast --dir DIR status --json\n\n\
     The last lines say which losses would be survived now: without a break in service, for which every group needs a \
     majority that runs, and without losing mail, for which every group needs a majority that is not destroyed.\n\n\
-    Exit status, fit for monitoring: 0 all in order; 3 something is down or being resized, the order of a certificate fails, an allowance holds mail, or the cluster survives less than it could (a \
+    Exit status, fit for monitoring: 0 all in order; 3 something is down or being resized, the order of a certificate or a filter fails, an allowance holds mail, or the cluster survives less than it could (a \
     warning); 4 a group takes no changes (critical); 1 the question could not be asked; 2 wrong usage")]
 pub(super) struct Status {}
 
@@ -148,10 +148,12 @@ fn show(status: &ClusterStatus) -> std::io::Result<()> {
         none: "",
     })?;
     output::gap()?;
+    filter_table(&status.filters)?;
     let certificates = status.certificates.iter().map(certificate_line);
     let sending = status
         .sending
         .iter()
+        .chain(&status.screening)
         .map(|trouble| output::escaped(trouble).to_string());
     let mut lines = survival_lines(status)
         .into_iter()
@@ -159,6 +161,33 @@ fn show(status: &ClusterStatus) -> std::io::Result<()> {
         .chain(sending)
         .chain(status.held.iter().map(held_line));
     lines.try_for_each(|line| output::line(&line))
+}
+
+fn filter_table(rows: &[FilterRow]) -> std::io::Result<()> {
+    if rows.is_empty() {
+        return Ok(());
+    }
+    let cells = |row: &FilterRow| {
+        let state = match row.trouble {
+            None => Tone::Good.cell("up"),
+            Some(_) => Tone::Bad.cell("failing"),
+        };
+        let note = row.note(rows).unwrap_or_default();
+        vec![
+            row.filter.as_str().into(),
+            row.node.as_str().into(),
+            row.host.as_str().into(),
+            state,
+            note.into(),
+        ]
+    };
+    output::rows(&Rows {
+        kind: Some("filter"),
+        header: &["FILTER", "NODE", "HOST", "STATE", "NOTE"],
+        rows: &rows.iter().map(cells).collect::<Vec<_>>(),
+        none: "",
+    })?;
+    output::gap()
 }
 
 fn held_line(HeldRow { charged_to, deliveries }: &HeldRow) -> String {

@@ -103,7 +103,11 @@ fn row(record: &TraceRow) -> Vec<Cell> {
 }
 
 fn detail(record: &TraceRow) -> Cell {
-    record.detail_by_name.as_deref().unwrap_or(&record.detail).into()
+    let detail = record.detail_by_name.as_deref().unwrap_or(&record.detail);
+    match &record.screened {
+        Some(screened) => format!("{detail} ({screened})").into(),
+        None => detail.into(),
+    }
 }
 
 fn outcome(record: &TraceRow) -> Cell {
@@ -180,6 +184,7 @@ mod tests {
             outcome: "accepted".to_owned(),
             detail: "account 4 mailbox 1 uid 7".to_owned(),
             detail_by_name: Some(format!("{name}@example.org INBOX uid 7")),
+            screened: None,
         };
         let shown = by_message(&[record("ann"), record("bob")], 100);
         let lines = [

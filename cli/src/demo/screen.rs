@@ -267,6 +267,8 @@ mod tests {
             crowding: Vec::new(),
             certificates: Vec::new(),
             sending: Vec::new(),
+            filters: Vec::new(),
+            screening: Vec::new(),
             held: Vec::new(),
             knows: None,
             allowed: None,

@@ -334,6 +334,7 @@ fn the_fields_of_lists_are_documented() {
         "`trace`",
         &TraceRow {
             detail_by_name: None,
+            screened: Some(text("s")),
             time_ms: 1,
             id: text("i"),
             node: text("n"),
@@ -497,6 +498,8 @@ fn node_report() -> NodeReport {
         crowding: Vec::new(),
         certificates: Vec::new(),
         sending: Vec::new(),
+        filters: Vec::new(),
+        screening: Vec::new(),
         held: Vec::new(),
         knows: Some(2),
         allowed: None,

@@ -118,6 +118,8 @@ impl Played {
             crowding: Vec::new(),
             certificates: Vec::new(),
             sending: Vec::new(),
+            filters: Vec::new(),
+            screening: Vec::new(),
             held: Vec::new(),
             knows: Some(self.knows[number]),
             allowed: None,

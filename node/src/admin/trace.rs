@@ -79,6 +79,7 @@ fn row(record: DeliveryRecord, names: &Names) -> TraceRow {
         outcome: outcome.to_owned(),
         detail,
         detail_by_name: Some(by_name),
+        screened: record.screened,
     }
 }
 

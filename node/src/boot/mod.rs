@@ -60,6 +60,7 @@ use crate::node_calls::NodeCalls;
 use crate::outbound::Fitness;
 use crate::refusals::Refusals;
 use crate::replicator::NodeReplicator;
+use crate::screening::Screening;
 use crate::services::{Services, Settings, SharedServices};
 use crate::shelves::{self, Shelves};
 use crate::systemd;
@@ -209,6 +210,7 @@ pub async fn run(file: &Path, name: &str, knows: Level, key_ahead: Duration) -> 
         certificate,
         acme: Acme::default(),
         dkim: services.dkim.clone(),
+        screening: services.screening.clone(),
         fitness: Fitness::default(),
         node_certificate_end,
         key: setup.key.clone(),
@@ -390,6 +392,7 @@ fn services(
             setup.id(),
             setup.node.sender.is_some(),
         ),
+        screening: Screening::new(setup.config.inbound.clone(), setup.node.state_dir.clone()),
         store: Mailstore::with_views_in(setup.node.state_dir.join(VIEWS_DIR), client),
         auth: Authenticator::new(directory.clone())?,
         access: Access::new(directory.clone()),

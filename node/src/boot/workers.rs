@@ -28,6 +28,7 @@ use crate::metrics::Metrics;
 use crate::outbound::courier::Courier;
 use crate::outbound::{SenderCheck, dispatcher};
 use crate::resolver::Resolver;
+use crate::screening::filters::FilterWatch;
 use crate::services::{Services, SharedServices};
 use crate::time_zone::ZoneFollower;
 use crate::upkeep::Upkeep;
@@ -104,6 +105,14 @@ pub(super) fn start(
             limits.removed_mail_kept(),
         )),
     ];
+    if view.config.inbound.iter().any(|inbound| !inbound.filters.is_empty()) {
+        started.push(workers.start(FilterWatch {
+            screening: services.screening.clone(),
+            journal: view.journal.clone(),
+            node: view.id,
+            name: view.node.clone(),
+        }));
+    }
     if let Some(config) = view.config.acme.clone() {
         let (view, directory) = (view.clone(), directory.clone());
         let follower = CertificateFollower::new(view.clone(), directory.clone(), state_dir.to_owned());

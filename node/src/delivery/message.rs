@@ -13,6 +13,7 @@ use super::Refusal;
 use super::limits::FIELDS_READ_BYTES;
 use super::submission::Submission;
 use crate::dkim::Signing;
+use crate::screening::ContentWriter;
 
 const MESSAGE_ID: &str = "Message-ID";
 const FIELDS: &[&str] = &[MESSAGE_ID, "Delivered-To"];
@@ -29,6 +30,8 @@ pub(crate) struct Message {
     pub(super) beginning: Option<Vec<u8>>,
     /// Of a message that may get a DKIM signature.
     pub(super) signing: Option<Box<Signing>>,
+    /// Of a stranger's message that is screened: the octets as they came.
+    pub(super) content: Option<Box<ContentWriter>>,
     /// Of a submitted message, until it is whole.
     submission: Option<Box<Submission>>,
 }
@@ -42,12 +45,16 @@ impl Message {
             delivered_to: Vec::new(),
             beginning: keeps_beginning.then(Vec::new),
             signing: None,
+            content: None,
             submission,
         }
     }
 
     /// Takes the next bytes. After a fault it takes the rest, too, and drops it.
     pub(crate) async fn push(&mut self, bytes: &[u8]) {
+        if let Some(content) = &mut self.content {
+            content.push(bytes).await;
+        }
         let completed = self.submission.as_mut().map(|submission| submission.push(bytes));
         self.store(completed.as_deref().unwrap_or(bytes)).await;
     }
@@ -111,6 +118,13 @@ impl Message {
         let mut footprint = self.body.as_ref().map(BodyWriter::footprint).unwrap_or_default();
         footprint.memory_bytes += self.submission.as_deref().map_or(0, Submission::held_bytes);
         footprint.memory_bytes += self.signing.as_deref().map_or(0, Signing::held_bytes);
+        let content = self
+            .content
+            .as_deref()
+            .map(ContentWriter::footprint)
+            .unwrap_or_default();
+        footprint.memory_bytes += content.memory_bytes;
+        footprint.disk_bytes += content.disk_bytes;
         footprint
     }
 

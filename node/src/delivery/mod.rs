@@ -12,6 +12,7 @@
 //! | the message comes in | a submitted one is completed | `submission` |
 //! | | its bytes go to the groups of these accounts | `message` |
 //! | it is whole | whether the account that submits it may use its From field | `sender` |
+//! | | a stranger's message is screened: who is refused, and who gets it in Junk | `screen` |
 //! | | what leaves gets DKIM signatures | `outgoing` |
 //! | | each account gets trace headers of its own | `trace` |
 //! | | what leaves gets its sender, group and allowance | `outgoing` |
@@ -42,6 +43,7 @@ mod place;
 mod queue;
 mod record;
 mod resolve;
+mod screen;
 mod sender;
 mod srs;
 mod submission;

@@ -4,6 +4,8 @@ use mailstore::command::Enqueued;
 use mailstore::front::{Accepted, ErrorClass};
 use mailstore::{DeliveryId, LimitKind, Rejection, StoreError};
 
+use crate::screening::Ground;
+
 /// Why a sender, a recipient or a message is refused.
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
 pub(crate) enum Refusal {
@@ -23,6 +25,10 @@ pub(crate) enum Refusal {
     NoSuchSite,
     /// The message was forwarded from here before. For good.
     Loop,
+    /// Screening keeps the message out, on this ground. For good.
+    Screened(Ground),
+    /// Screening has no verdict yet.
+    Unscreened,
     /// The allowance for mail to other sites is used up, and holds all the mail that it may.
     TooMuchHeld,
     /// The account takes no mail. For good.

@@ -44,7 +44,7 @@ impl Transaction {
     }
 
     /// Whether the site answers for the message. What a host of `relay_from` only hands in for addresses here may be a stranger's.
-    fn is_own(&self) -> bool {
+    pub(super) fn is_own(&self) -> bool {
         self.origin.submitter.is_some() || self.relayer().is_some()
     }
 

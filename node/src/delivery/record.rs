@@ -12,6 +12,7 @@ use super::resolve::Destination;
 use crate::clock::now_ms;
 use crate::connection::Peer;
 use crate::delivery_log::{DeliveryRecord, LoggedOutcome};
+use crate::screening::Verdict;
 
 /// The enhanced code of a recipient whose quota is used up (RFC 3463).
 const MAILBOX_FULL: &str = "4.2.2";
@@ -27,12 +28,12 @@ pub(super) struct Facts {
 impl Transaction {
     /// What became of the addressees of a message that was whole, in their order.
     pub(super) fn record_settled(&self, facts: &Facts, outcomes: &[Outcome]) {
-        for ((taken, destination), outcome) in self.addressees().zip(outcomes) {
+        for ((taken, destination, verdict), outcome) in self.screened().zip(outcomes) {
             let outcome = match outcome {
                 Ok(kept) => accepted_as(destination, kept, self.id),
                 Err(failure) => (self.origin.words)(failure.refusal()),
             };
-            self.record(facts, &taken.given, std::slice::from_ref(destination), outcome);
+            self.record(facts, &taken.given, std::slice::from_ref(destination), outcome, verdict);
         }
     }
 
@@ -43,6 +44,7 @@ impl Transaction {
         given: &ForwardPath,
         destinations: &[Destination],
         outcome: LoggedOutcome,
+        verdict: Option<&Verdict>,
     ) {
         metrics::counter!(
             "holdfast_recipients_total",
@@ -79,6 +81,7 @@ impl Transaction {
             },
             message_id: facts.message_id.clone(),
             bytes: facts.bytes,
+            screened: verdict.map(|verdict| verdict.summary.clone()),
             outcome,
         });
     }

@@ -6,6 +6,7 @@ use mail_model::{Address, InternalDate};
 
 use super::Transaction;
 use crate::connection::Peer;
+use crate::screening::Verdict;
 
 impl Transaction {
     /// The Received field, which all recipients have in common.
@@ -28,9 +29,10 @@ impl Transaction {
     }
 
     /// Everything for one account, whole lines; `received` is the field of [`Self::received`].
-    pub(super) fn prefix(&self, received: &str, account: &directory::Recipient) -> Vec<u8> {
+    pub(super) fn prefix(&self, received: &str, account: &directory::Recipient, verdict: Option<&Verdict>) -> Vec<u8> {
         let mut prefix = return_path_field(&self.sender);
         prefix.push_str(&delivered_to_field(&delivered_to(account)));
+        prefix.extend(verdict.map(|verdict| verdict.fields.as_str()));
         prefix.push_str(received);
         prefix.into_bytes()
     }

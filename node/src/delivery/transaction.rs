@@ -14,12 +14,14 @@ use super::outcome::{Failure, Outcome};
 use super::place::place;
 use super::record::{Facts, text_of};
 use super::resolve::Destination;
+use super::screen::with_refusals;
 use super::sender::check_authors;
 use super::submission::Submission;
 use super::{Answer, Message, OpenDeliveries, Refusal, Relayer};
 use crate::clock::now_ms;
 use crate::connection::Peer;
 use crate::delivery_log;
+use crate::screening::Verdict;
 use crate::services::SharedServices;
 
 /// How a message comes in.
@@ -81,6 +83,8 @@ pub(super) struct Taken {
     pub(super) dsn: RecipientDsn,
     /// Where its mail goes; never empty.
     pub(super) destinations: Vec<Destination>,
+    /// One for each of them once the message is screened, else none.
+    pub(super) verdicts: Vec<Verdict>,
 }
 
 /// What became of a message.
@@ -91,6 +95,16 @@ pub(crate) struct Delivered {
     pub(crate) open: Option<OpenDeliveries>,
     /// Without a Message-ID of the client's own, the answer counts as heard as soon as it is sent.
     pub(crate) has_message_id: bool,
+}
+
+impl Delivered {
+    fn refused(answers: Vec<Answer>) -> Self {
+        Self {
+            answers,
+            open: None,
+            has_message_id: true,
+        }
+    }
 }
 
 impl Transaction {
@@ -133,8 +147,15 @@ impl Transaction {
                 given,
                 dsn,
                 destinations,
+                verdicts: Vec::new(),
             }),
-            Err(refusal) => self.record(&Facts::default(), &given, &destinations, (self.origin.words)(refusal)),
+            Err(refusal) => self.record(
+                &Facts::default(),
+                &given,
+                &destinations,
+                (self.origin.words)(refusal),
+                None,
+            ),
         }
         admitted
     }
@@ -166,6 +187,14 @@ impl Transaction {
         taken.flat_map(|taken| taken.destinations.iter().map(move |destination| (taken, destination)))
     }
 
+    /// The same, each with the verdict of screening if there is one.
+    pub(super) fn screened(&self) -> impl Iterator<Item = (&Taken, &Destination, Option<&Verdict>)> {
+        self.recipients.iter().flat_map(|taken| {
+            let destinations = taken.destinations.iter().enumerate();
+            destinations.map(move |(at, destination)| (taken, destination, taken.verdicts.get(at)))
+        })
+    }
+
     /// Those of them who are here.
     pub(super) fn accounts(&self) -> impl Iterator<Item = (&Taken, &directory::Recipient)> {
         self.addressees()
@@ -181,6 +210,7 @@ impl Transaction {
         let wants_success = self.recipients.iter().any(|taken| taken.dsn.wanted().success);
         let mut message = Message::new(writer, submission, wants_success);
         message.signing = self.begin_signing();
+        message.content = self.content_writer();
         message
     }
 
@@ -189,7 +219,7 @@ impl Transaction {
         let message_id = message.as_mut().and_then(Message::message_id);
         let facts = Facts { message_id, bytes: 0 };
         for taken in &self.recipients {
-            self.record(&facts, &taken.given, &taken.destinations, words.clone());
+            self.record(&facts, &taken.given, &taken.destinations, words.clone(), None);
         }
         if let Some(message) = message {
             message.abort();
@@ -198,6 +228,23 @@ impl Transaction {
 
     /// The message is whole: it has so many bytes.
     pub(crate) async fn deliver(mut self, mut message: Message, bytes: u64) -> Delivered {
+        let Some(content) = message.content.take().filter(|_| message.body.is_ok()) else {
+            return self.accept(message, bytes).await;
+        };
+        let message_id = message.message_id();
+        let refusals = Box::pin(self.screen(*content, &Facts { message_id, bytes })).await;
+        let mut delivered = if self.recipients.is_empty() {
+            message.abort();
+            Delivered::refused(Vec::new())
+        } else {
+            Box::pin(self.accept(message, bytes)).await
+        };
+        delivered.answers = with_refusals(delivered.answers, &refusals);
+        delivered
+    }
+
+    /// Takes a message for all recipients that screening has left.
+    async fn accept(mut self, mut message: Message, bytes: u64) -> Delivered {
         let deadline = Instant::now() + STORED_WITHIN;
         if let Some(account) = self.origin.submitter {
             let checked = Box::pin(timeout_at(deadline, self.end_submission(account, &mut message)));
@@ -255,11 +302,7 @@ impl Transaction {
             1
         };
         self.refuse(Some(message), &words);
-        Delivered {
-            answers: vec![Answer::Refused(refusal); count],
-            open: None,
-            has_message_id: true,
-        }
+        Delivered::refused(vec![Answer::Refused(refusal); count])
     }
 
     /// What becomes of a message that is whole, and in no mailbox yet. The outcomes are those of the addressees, in their order.
@@ -330,12 +373,13 @@ impl Transaction {
         };
         let received = self.received(date).field();
         let recipients = self
-            .accounts()
+            .screened()
+            .filter_map(|(taken, destination, verdict)| Some((taken, destination.account()?, verdict)))
             .zip(rooms)
-            .map(|((taken, account), room)| DeliverRecipient {
+            .map(|((taken, account, verdict), room)| DeliverRecipient {
                 account: account.account,
                 group: account.group,
-                prefix: self.prefix(&received, account),
+                prefix: self.prefix(&received, account, verdict),
                 path: taken.given.to_string(),
                 has_room: *room == Room::Left,
                 asked: self.asked(taken),

@@ -57,10 +57,10 @@ const _: () = assert!(RECORDS_PER_WRITE < RECORDS_QUEUED_MAX);
 const _: () = assert!(GATHER.as_millis() < FLUSH_WITHIN.as_millis());
 const _: () = assert!(NAME_BYTES_MAX > mail_model::LOCAL_BYTES_MAX + mail_model::DOMAIN_BYTES_MAX + 3);
 const _: () = assert!(NAME_BYTES_MAX > smtp_wire::limits::HELLO_BYTES_MAX);
-// Ten names, one Message-ID and one text, each byte escaped as six, the accounts, and the names of the fields.
+// Ten names, one Message-ID and two texts, each byte escaped as six, the accounts, and the names of the fields.
 const _: () = assert!(
     LINE_BYTES_MAX
-        > 6 * (10 * NAME_BYTES_MAX + MESSAGE_ID_BYTES_MAX + TEXT_BYTES_MAX) + 21 * ACCOUNTS_PER_RECORD_MAX + 1_024
+        > 6 * (10 * NAME_BYTES_MAX + MESSAGE_ID_BYTES_MAX + 2 * TEXT_BYTES_MAX) + 21 * ACCOUNTS_PER_RECORD_MAX + 1_024
 );
 const _: () = assert!(FLUSH_WITHIN.as_secs() < SEARCH_TIME_MAX.as_secs());
 

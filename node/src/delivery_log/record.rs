@@ -38,6 +38,9 @@ pub struct DeliveryRecord {
     pub message_id: Option<String>,
     /// Bytes of the message as received; zero where it never came whole.
     pub bytes: u64,
+    /// The verdict of screening, and what each step has found; absent if the message was not screened.
+    #[serde(default, skip_serializing_if = "Option::is_none")]
+    pub screened: Option<String>,
     /// What became of it.
     #[serde(flatten)]
     pub outcome: LoggedOutcome,
@@ -188,6 +191,7 @@ impl DeliveryRecord {
         self.accounts.truncate(ACCOUNTS_PER_RECORD_MAX);
         clip_some(&mut self.helo, NAME_BYTES_MAX);
         clip_some(&mut self.message_id, MESSAGE_ID_BYTES_MAX);
+        clip_some(&mut self.screened, TEXT_BYTES_MAX);
         match &mut self.outcome {
             LoggedOutcome::Accepted { email, first, .. } => {
                 clip_some(email, NAME_BYTES_MAX);

@@ -29,6 +29,7 @@ fn record(number: u64, recipient: &str) -> DeliveryRecord {
         accounts: Vec::new(),
         message_id: Some(format!("message-{number}@example.org")),
         bytes: 4_096,
+        screened: None,
         outcome: LoggedOutcome::Accepted {
             account: 7,
             mailbox: Some(1),

@@ -39,6 +39,10 @@ pub(crate) enum EventKind {
     DkimChanged,
     /// A node does not use one of its sender addresses.
     SenderUnfit,
+    /// A host of a filter gives a node no verdicts.
+    FilterFailed,
+    /// It does again.
+    FilterBack,
     /// The directory has a later key for a node.
     KeyRenewed,
     /// A node cannot renew its key, or has one that no longer counts.
@@ -112,6 +116,8 @@ impl EventKind {
         Self::CertificateFailed,
         Self::DkimChanged,
         Self::SenderUnfit,
+        Self::FilterFailed,
+        Self::FilterBack,
         Self::KeyRenewed,
         Self::KeyFailed,
         Self::AdminChange,
@@ -160,6 +166,8 @@ impl EventKind {
             Self::CertificateFailed => "certificate-failed",
             Self::DkimChanged => "dkim-changed",
             Self::SenderUnfit => "sender-unfit",
+            Self::FilterFailed => "filter-failed",
+            Self::FilterBack => "filter-back",
             Self::KeyRenewed => "key-renewed",
             Self::KeyFailed => "key-failed",
             Self::AdminChange => "admin-change",
@@ -202,6 +210,7 @@ impl EventKind {
                 | Self::ReloadFailed
                 | Self::CertificateFailed
                 | Self::SenderUnfit
+                | Self::FilterFailed
                 | Self::KeyFailed
                 | Self::ShelfFailed
                 | Self::ShelfStalled

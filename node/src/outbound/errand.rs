@@ -124,6 +124,7 @@ impl<P: Post> Errand<P> {
             accounts: Vec::new(),
             message_id: message.message_id.clone(),
             bytes: message.bytes,
+            screened: None,
             outcome: LoggedOutcome::Attempted {
                 result,
                 attempt: row.attempts.saturating_add(1),

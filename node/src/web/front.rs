@@ -3,12 +3,15 @@
 //! Invariant: it needs no majority. What cannot be read is said to be missing, and the rest is shown.
 
 use std::cmp::Reverse;
+use std::collections::BTreeSet;
 use std::sync::Arc;
 
 use askama::Template;
 use axum::extract::State;
 use axum::http::StatusCode;
 use axum::response::Html;
+use cluster_config::ClusterConfig;
+use cluster_config::admin::FilterRow;
 use directory::{Announcement, Event, Read, Unavailable};
 use futures::{StreamExt, stream};
 use inspect::selftest::{self, Mode, Report, Verdict};
@@ -28,6 +31,8 @@ pub(super) struct Measured {
     time_ms: u64,
     report: Report,
     mailboxes: Mailboxes,
+    /// As the other nodes reach them.
+    filters: Vec<FilterRow>,
     history: Result<Vec<Happening>, Unavailable>,
 }
 
@@ -53,6 +58,7 @@ struct Page<'a> {
     node: &'a str,
     measured: &'a Measured,
     measured_at: Time,
+    absent_filters: BTreeSet<&'static str>,
     on_top: Option<Item<'a>>,
     servers: &'a [Server],
     authority: Option<&'a Authority>,
@@ -86,6 +92,13 @@ pub(super) async fn page(State(site): State<Arc<Site>>) -> Result<Html<String>, 
         node: &site.view.node,
         measured: &measured,
         measured_at: site.time(measured.time_ms),
+        absent_filters: absent(
+            &[
+                site.view.screening.filters().rows(&site.view.node),
+                measured.filters.clone(),
+            ]
+            .concat(),
+        ),
         on_top: announced
             .clone()
             .next_back()
@@ -107,12 +120,18 @@ async fn announcements(site: &Site) -> Result<Vec<Announcement>, Unavailable> {
 
 async fn measure(site: Arc<Site>) -> Measured {
     let (time_ms, cluster) = (now_ms(), site.view.cluster());
-    let (report, mailboxes, events) = tokio::join!(site.selftest.run(&cluster), mailboxes(&site), events(&site));
+    let (report, mailboxes, filters, events) = tokio::join!(
+        site.selftest.run(&cluster),
+        mailboxes(&site),
+        filters(&site, &cluster),
+        events(&site)
+    );
     let name_of = |node| site.view.names.node(node);
     Measured {
         time_ms,
         report,
         mailboxes,
+        filters,
         history: events.map(|events| history::of(events, cluster.nodes.len(), name_of)),
     }
 }
@@ -132,6 +151,26 @@ async fn mailboxes(site: &Site) -> Mailboxes {
         open if open == all => Mailboxes::All,
         _ => Mailboxes::Some,
     }
+}
+
+/// The filters as the other nodes reach them.
+async fn filters(site: &Site, cluster: &ClusterConfig) -> Vec<FilterRow> {
+    if cluster.inbound.iter().all(|inbound| inbound.filters.is_empty()) {
+        return Vec::new();
+    }
+    let mut rows = site.reports.status(cluster).await.filters;
+    rows.retain(|row| row.node != site.view.node);
+    rows
+}
+
+/// What the filters that some node lacks mean for users. It names no host and no cause.
+fn absent(rows: &[FilterRow]) -> BTreeSet<&'static str> {
+    let sentence = |row: &FilterRow| match (row.defers, row.is_scanner) {
+        (true, _) => "A mail filter does not work. Mail from other sites may arrive late.",
+        (false, true) => "The virus scanner does not work. Take care with attachments.",
+        (false, false) => "The spam filter does not work. You may get more spam.",
+    };
+    rows.iter().filter(|row| row.is_absent(rows)).map(sentence).collect()
 }
 
 /// The newest events, also those that the journal has not taken yet.
@@ -158,15 +197,15 @@ impl Site {
     }
 }
 
-impl Measured {
+impl Page<'_> {
     /// The first thing that a visitor reads, with its class in the style sheet.
     fn headline(&self) -> (&'static str, &'static str) {
-        match (self.mailboxes, self.report.verdict) {
+        match (self.measured.mailboxes, self.measured.report.verdict) {
             (Mailboxes::None, _) => ("bad", "Mailboxes cannot be opened at the moment"),
             (Mailboxes::Some, _) => ("bad", "Some mailboxes cannot be opened at the moment"),
             (Mailboxes::All, Verdict::Down) => ("bad", "A service does not work at the moment"),
-            (Mailboxes::All, Verdict::Impaired) => ("warning", "Mail works, with some faults"),
-            (Mailboxes::All, Verdict::Ok) => ("good", "Everything works"),
+            (Mailboxes::All, Verdict::Ok) if self.absent_filters.is_empty() => ("good", "Everything works"),
+            (Mailboxes::All, Verdict::Ok | Verdict::Impaired) => ("warning", "Mail works, with some faults"),
         }
     }
 }

@@ -351,6 +351,46 @@ pub fn header_too_large() -> Reply {
     Reply::new(552, Detail(3, 4), "the header of the message is too large")
 }
 
+/// The domain of the author disowns the message (RFC 7372).
+#[must_use]
+pub fn forged() -> Reply {
+    Reply::new(
+        550,
+        Detail(7, 26),
+        "the domain in the From field does not confirm this message",
+    )
+}
+
+/// A DNS block list has the client.
+#[must_use]
+pub fn client_listed() -> Reply {
+    Reply::new(550, Detail(7, 1), "your address is on a block list")
+}
+
+/// A rule of the site or of the recipient denies the message.
+#[must_use]
+pub fn not_wanted() -> Reply {
+    Reply::new(550, Detail(7, 1), "the recipient does not take this message")
+}
+
+/// A spam filter refuses the message.
+#[must_use]
+pub fn spam() -> Reply {
+    Reply::new(550, Detail(7, 1), "the message looks like spam")
+}
+
+/// A scanner has found a virus.
+#[must_use]
+pub fn virus() -> Reply {
+    Reply::new(550, Detail(7, 1), "the message has a virus")
+}
+
+/// A filter has no verdict yet; the client keeps the message.
+#[must_use]
+pub fn not_checked() -> Reply {
+    Reply::new(451, Detail(7, 1), "not checked for now, try later")
+}
+
 /// Nothing was committed, or it is not known in time whether it was; the client keeps the message.
 #[must_use]
 pub fn try_later() -> Reply {

@@ -129,6 +129,7 @@ fn record(services: &Services, row: QueueRow, text: &str) -> DeliveryRecord {
         accounts: Vec::new(),
         message_id: row.message_id,
         bytes: 0,
+        screened: None,
         outcome: LoggedOutcome::Refused {
             code: 550,
             enhanced: Some("5.0.0".to_owned()),

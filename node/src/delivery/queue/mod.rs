@@ -182,6 +182,7 @@ impl QueueWorker {
             },
             message_id: row.message_id.clone(),
             bytes: 0,
+            screened: None,
             outcome,
         });
     }

@@ -4,6 +4,7 @@ use smtp_wire::{Reply, replies};
 
 use crate::delivery::{Answer, Refusal};
 use crate::delivery_log::LoggedOutcome;
+use crate::screening::Ground;
 
 /// The reply to a sender or a recipient who is refused, and to a message that is.
 pub(super) fn refusal(refusal: Refusal) -> Reply {
@@ -16,6 +17,12 @@ pub(super) fn refusal(refusal: Refusal) -> Reply {
         Refusal::NoWayOut => replies::no_way_out(),
         Refusal::NoSuchSite => replies::no_such_destination(),
         Refusal::Loop => replies::forwarding_loop(),
+        Refusal::Screened(Ground::Forgery) => replies::forged(),
+        Refusal::Screened(Ground::BlockList) => replies::client_listed(),
+        Refusal::Screened(Ground::Rule) => replies::not_wanted(),
+        Refusal::Screened(Ground::Spam) => replies::spam(),
+        Refusal::Screened(Ground::Virus) => replies::virus(),
+        Refusal::Unscreened => replies::not_checked(),
         Refusal::TooMuchHeld => replies::too_much_mail(),
         Refusal::RecipientDisabled => replies::recipient_disabled(),
         Refusal::TooManyRecipients => replies::too_many_recipients(),

@@ -7,6 +7,7 @@ mod lmtp;
 mod other_sites;
 mod recipients;
 mod repetition;
+mod screening;
 mod stream;
 mod submission;
 mod transport;

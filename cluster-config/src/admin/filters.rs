@@ -1,0 +1,43 @@
+//! How the filters are, as each node reaches them.
+
+use serde::{Deserialize, Serialize};
+
+/// One host of one filter, seen from one node.
+#[derive(Clone, Debug, PartialEq, Eq, Serialize, Deserialize)]
+pub struct FilterRow {
+    /// Name of the node.
+    pub node: String,
+    /// Name of the filter.
+    pub filter: String,
+    /// Whether it looks for viruses, and not for spam.
+    pub is_scanner: bool,
+    /// Whether mail is deferred while none of its hosts answers. If not, mail is delivered unchecked.
+    pub defers: bool,
+    /// Address and port, or the path of a socket.
+    pub host: String,
+    /// Why the host gives no verdicts; absent while it does.
+    #[serde(default, skip_serializing_if = "Option::is_none")]
+    pub trouble: Option<String>,
+}
+
+impl FilterRow {
+    /// Whether none of the hosts among `rows` answers for this filter and node.
+    #[must_use]
+    pub fn is_absent(&self, rows: &[Self]) -> bool {
+        let mut hosts = rows
+            .iter()
+            .filter(|row| row.node == self.node && row.filter == self.filter);
+        hosts.all(|row| row.trouble.is_some())
+    }
+
+    /// The trouble of this host, and what that does to mail. `rows` has the other hosts.
+    #[must_use]
+    pub fn note(&self, rows: &[Self]) -> Option<String> {
+        let then = match (self.is_absent(rows), self.defers) {
+            (false, _) => "another host is asked",
+            (true, false) => "mail is delivered unchecked",
+            (true, true) => "mail is deferred",
+        };
+        Some(format!("{}; {then}", self.trouble.as_ref()?))
+    }
+}

@@ -1,0 +1,126 @@
+//! Screens mail from strangers: each step says what it finds, and a verdict for each recipient follows from that (DESIGN D29).
+//!
+//! | step | what it asks |
+//! |---|---|
+//! | `filters` | rspamd, spamd and clamd |
+//!
+//! Invariants
+//! - Nothing is screened before [`Level::SCREENING`]. Without `[inbound]` no step asks another machine.
+//! - Each step ends within its own time. A step that cannot answer says so in a finding, whose action is its policy.
+//! - No verdict drops a message: it is refused while its sender is connected, or stored.
+//!
+//! Must not know: protocols of mail, transactions, and how a message is stored.
+
+mod content;
+pub(crate) mod filters;
+mod finding;
+pub(crate) mod limits;
+mod verdict;
+
+use std::net::IpAddr;
+use std::path::PathBuf;
+use std::sync::Arc;
+use std::sync::atomic::{AtomicBool, Ordering};
+
+use cluster_config::InboundConfig;
+use directory::{Directory, Read, Unavailable};
+use mail_model::{AccountId, Address, Level, ReversePath};
+
+pub(crate) use self::content::{Content, ContentWriter};
+use self::filters::Filters;
+pub(crate) use self::finding::{Action, Finding, Ground, Scope, field};
+pub(crate) use self::verdict::{Fate, Verdict, verdicts};
+
+/// What is known of a message besides its octets.
+#[derive(Clone, Debug)]
+pub(crate) struct Envelope {
+    /// The id of the transaction.
+    pub(crate) id: String,
+    /// Who hands it over; `None` over a unix socket.
+    pub(crate) client: Option<IpAddr>,
+    /// Whether the client is the sender's own host: no relay or host of the site, and not over LMTP.
+    pub(crate) is_direct: bool,
+    /// What the client calls itself.
+    pub(crate) hello: Option<String>,
+    pub(crate) sender: ReversePath,
+    /// One for each account and each address elsewhere that gets the message. Empty until the message is whole.
+    pub(crate) recipients: Vec<Recipient>,
+    /// Our Received field. Empty until the message is whole.
+    pub(crate) received: String,
+    /// Whether an administrator only asks what would happen. Nothing is counted then.
+    pub(crate) is_trial: bool,
+}
+
+/// Somebody who gets a message.
+#[derive(Clone, Debug)]
+pub(crate) struct Recipient {
+    /// The address of the site that leads there.
+    pub(crate) address: Address,
+    /// `None` if the message is forwarded to another site.
+    pub(crate) account: Option<AccountId>,
+}
+
+/// All steps of one node. Cheap to clone.
+#[derive(Clone, Default)]
+pub(crate) struct Screening(Arc<Steps>);
+
+#[derive(Default)]
+struct Steps {
+    config: Option<InboundConfig>,
+    /// Where large messages wait while they are screened.
+    spool_dir: PathBuf,
+    /// The directory has said that the level is reached. A level never falls.
+    has_level: AtomicBool,
+    filters: Filters,
+}
+
+impl Screening {
+    pub(crate) fn new(config: Option<InboundConfig>, spool_dir: PathBuf) -> Self {
+        Self(Arc::new(Steps {
+            filters: Filters::new(config.iter().flat_map(|config| &config.filters)),
+            config,
+            spool_dir,
+            has_level: AtomicBool::new(false),
+        }))
+    }
+
+    pub(crate) fn filters(&self) -> &Filters {
+        &self.0.filters
+    }
+
+    /// Whether any step wants to see messages.
+    pub(crate) fn has_steps(&self) -> bool {
+        self.0.config.is_some()
+    }
+
+    /// What an administrator has to look at, besides the hosts of filters. `level` is the one that the cluster may use.
+    pub(crate) fn troubles(&self, level: Option<Level>) -> Vec<String> {
+        let is_early = self.0.config.is_some() && level.is_some_and(|level| level < Level::SCREENING);
+        Vec::from_iter(is_early.then(|| "no mail is screened until holdfast upgrade finish".to_owned()))
+    }
+
+    /// Whether the level is reached.
+    pub(crate) async fn has_level(&self, directory: &Directory) -> Result<bool, Unavailable> {
+        let has_level = &self.0.has_level;
+        if !has_level.load(Ordering::Relaxed) && directory.level(Read::Local).await? >= Level::SCREENING {
+            has_level.store(true, Ordering::Relaxed);
+        }
+        Ok(has_level.load(Ordering::Relaxed))
+    }
+
+    /// Whether `client` is one of `trusted_relays`.
+    pub(crate) fn is_trusted_relay(&self, client: IpAddr) -> bool {
+        let config = self.0.config.as_ref();
+        config.is_some_and(|config| config.trusted_relays.contains(client))
+    }
+
+    /// Takes what the steps read of a message. Without `[inbound]` that is its header.
+    pub(crate) fn content_writer(&self) -> ContentWriter {
+        ContentWriter::new(self.0.config.as_ref().map(|_| self.0.spool_dir.clone()))
+    }
+
+    /// What all steps find in a message that is whole.
+    pub(crate) async fn judge(&self, envelope: &Envelope, content: &Content) -> Vec<Finding> {
+        self.0.filters.judge(envelope, content).await
+    }
+}
