@@ -16,6 +16,7 @@ use crate::server::Build;
 const ROWS: &[&str] = &[
     "shelf --rounds 3",
     "delivery --size 4096 --connections 64 --rounds 5",
+    "screening",
     "append --servers dovecot,one-node --seconds 1 --rounds 5",
     "mixed --servers dovecot,one-node,three-nodes --rounds 5",
     "mailbox --servers dovecot,one-node --commands select,flags,envelope,body,date --seconds 1",

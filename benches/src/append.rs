@@ -38,11 +38,11 @@ pub(crate) fn run(dir: &Path, options: &Options) -> anyhow::Result<()> {
         unit: "msg",
         shown: Shown::Rate,
         turns: Vec::new(),
-        rounds: options.turns.rounds,
+        rounds: options.turns.each.rounds,
     };
     let stock = Stock::new(MESSAGE_BYTES[0]);
     let mut acknowledged = vec![0; bench.servers.len()];
-    bench.all_turns(&mut findings, options.turns.wanted(), |which, wanted| {
+    bench.all_turns(&mut findings, options.turns.each.wanted(), |which, wanted| {
         let way = WAYS[which.cell];
         if way == Way::Multi && !bench.runtime.block_on(offers_multi(&bench.servers[which.server]))? {
             return Ok(None);

@@ -34,10 +34,10 @@ pub(crate) fn run(dir: &Path, options: &Options) -> anyhow::Result<()> {
         unit: "msg",
         shown: Shown::Rate,
         turns: Vec::new(),
-        rounds: options.turns.rounds,
+        rounds: options.turns.each.rounds,
     };
     let (numbers, mut acknowledged) = (Arc::default(), vec![0; bench.servers.len()]);
-    bench.all_turns(&mut findings, options.turns.wanted(), |which, wanted| {
+    bench.all_turns(&mut findings, options.turns.each.wanted(), |which, wanted| {
         let work = Work {
             wanted,
             ..works[which.cell].clone()
@@ -72,7 +72,7 @@ fn cells(options: &Options) -> (Vec<Cell>, Vec<Work>) {
                     connections,
                     recipients: Recipients::Accounts(1),
                     stock: stock.clone(),
-                    wanted: options.turns.wanted(),
+                    wanted: options.turns.each.wanted(),
                     messages_max: u64::MAX,
                 });
             }

@@ -17,6 +17,8 @@ pub(crate) const MESSAGE_BYTES: [usize; 2] = [4 << 10, 64 << 10];
 pub(crate) const ACCOUNTS: usize = 100;
 /// Bodies of one size that differ; every message has a header of its own.
 pub(crate) const BODIES: usize = 64;
+/// Time that the filter of `screening` takes for a message.
+pub(crate) const FILTER_TAKES: Duration = Duration::from_millis(20);
 /// Longest line of a reply.
 pub(crate) const REPLY_LINE_BYTES_MAX: u64 = 4 << 10;
 

@@ -1,5 +1,5 @@
 //! The load: LMTP clients (RFC 2033) that deliver one message after the other, each as fast as its server answers. With one
-//! recipient at another site they speak SMTP, which then differs in the greeting alone.
+//! recipient they can also speak SMTP, which then differs in the greeting alone.
 //!
 //! Invariants
 //! - A message counts once its recipient was answered with 250.
@@ -37,6 +37,8 @@ pub(crate) struct Work {
 pub(crate) enum Recipients {
     /// So many accounts, the first of them another for each message.
     Accounts(usize),
+    /// One account, another for each message, as other sites send.
+    AccountOverSmtp,
     /// One address in the next of so many domains. Its local part is a [`Stamp`], whose time counts from this instant.
     Elsewhere(u64, Instant),
 }
@@ -45,13 +47,15 @@ impl Recipients {
     fn count(self) -> usize {
         match self {
             Self::Accounts(count) => count,
-            Self::Elsewhere(..) => 1,
+            Self::AccountOverSmtp | Self::Elsewhere(..) => 1,
         }
     }
 
     fn address(self, number: u64, at: u64) -> String {
         match self {
-            Self::Accounts(_) => format!("user{}@demo.test", (number + at) % ACCOUNTS as u64 + 1),
+            Self::Accounts(_) | Self::AccountOverSmtp => {
+                format!("user{}@demo.test", (number + at) % ACCOUNTS as u64 + 1)
+            }
             Self::Elsewhere(domains, began) => {
                 format!("{number}.{}@d{}.test", began.elapsed().as_millis(), number % domains)
             }
@@ -121,7 +125,7 @@ impl Client {
         client.expect("220").await?;
         let hello = match recipients {
             Recipients::Accounts(_) => b"LHLO bench.sender.test\r\n",
-            Recipients::Elsewhere(..) => b"EHLO bench.sender.test\r\n",
+            Recipients::AccountOverSmtp | Recipients::Elsewhere(..) => b"EHLO bench.sender.test\r\n",
         };
         client.send(hello).await?;
         let offered = client.expect("250").await?;

@@ -34,13 +34,13 @@ pub(crate) fn run(dir: &Path, options: &Options) -> anyhow::Result<()> {
         unit: "log-in",
         shown: Shown::Rate,
         turns: Vec::new(),
-        rounds: options.turns.rounds,
+        rounds: options.turns.each.rounds,
     };
     for server in &bench.servers {
         bench.runtime.block_on(log_in_everywhere(server))?;
     }
     let next = Arc::default();
-    bench.all_turns(&mut findings, options.turns.wanted(), |which, wanted| {
+    bench.all_turns(&mut findings, options.turns.each.wanted(), |which, wanted| {
         let clients = LOGIN_CLIENTS[which.cell];
         let turn = bench.turn(which, async |server| log_in_for(server, clients, &next, wanted).await);
         turn.map(Some)

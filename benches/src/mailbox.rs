@@ -144,7 +144,7 @@ pub(crate) fn run(dir: &Path, options: &Options) -> anyhow::Result<()> {
         bench: Bench::start(dir, &options.turns)?,
         mailboxes: [large, small],
         commands: options.commands.clone(),
-        seconds: options.turns.wanted(),
+        seconds: options.turns.each.wanted(),
     };
     let mut findings = Findings {
         title: "Large mailboxes",
@@ -153,14 +153,14 @@ pub(crate) fn run(dir: &Path, options: &Options) -> anyhow::Result<()> {
         unit: "command",
         shown: Shown::Time,
         turns: Vec::new(),
-        rounds: options.turns.rounds,
+        rounds: options.turns.each.rounds,
     };
     reading.fill()?;
     // The first start writes what the write-ahead log holds to new files, and those are in memory afterwards.
     for server in &mut reading.bench.servers {
         server.restart(false)?;
     }
-    for round in 1..=options.turns.rounds {
+    for round in 1..=options.turns.each.rounds {
         for server in reading.bench.order(round) {
             for start in STARTS {
                 reading.commands.clone_from(&options.commands);

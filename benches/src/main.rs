@@ -31,7 +31,9 @@ mod process_io;
 mod queue;
 mod rebuild;
 mod report;
+mod resolver;
 mod restart;
+mod screening;
 mod senders;
 mod server;
 mod shelf_rates;
@@ -64,6 +66,8 @@ enum What {
     Shelf(shelf_rates::Options),
     /// Durable delivery over LMTP, with 1, 16 and 64 connections
     Delivery(delivery::Options),
+    /// Signed mail over SMTP: unscreened, with all checks, and with a filter
+    Screening(turns::Rounds),
     /// APPEND and MULTIAPPEND by one client
     Append(append::Options),
     /// What mail programs do, by 20 clients at once
@@ -96,6 +100,7 @@ fn main() -> ExitCode {
         What::All(second) => all::run(&arguments.dir, second.beside.as_ref()),
         What::Shelf(options) => shelf_rates::run(&arguments.dir, options),
         What::Delivery(options) => delivery::run(&arguments.dir, options),
+        What::Screening(options) => screening::run(&arguments.dir, options),
         What::Append(options) => append::run(&arguments.dir, options),
         What::Mixed(options) => mixed::run(&arguments.dir, options),
         What::Idle(options) => idle::run(&arguments.dir, options),

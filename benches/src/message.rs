@@ -30,6 +30,8 @@ pub(crate) struct Stock {
     size: usize,
     kind: Kind,
     bodies: Vec<Vec<u8>>,
+    /// For each body, or none.
+    signatures: Vec<String>,
 }
 
 impl Stock {
@@ -41,7 +43,24 @@ impl Stock {
     pub(crate) fn of(kind: Kind, size: usize) -> Self {
         let mut rng = SmallRng::seed_from_u64(size as u64);
         let bodies = (0..BODIES).map(|_| body(&mut rng, kind, size)).collect();
-        Self { size, kind, bodies }
+        Self {
+            size,
+            kind,
+            bodies,
+            signatures: Vec::new(),
+        }
+    }
+
+    /// The same with the field that `sign` makes of each message. It may cover only fields that all messages share. `size` is then that
+    /// of the body.
+    pub(crate) fn signed(mut self, sign: impl Fn(&[u8]) -> anyhow::Result<String>) -> anyhow::Result<Self> {
+        self.signatures = vec![String::new(); self.bodies.len()];
+        let mut message = Vec::new();
+        for at in 0..self.bodies.len() {
+            self.write(at as u64, &mut message);
+            self.signatures[at] = sign(&message)?;
+        }
+        Ok(self)
     }
 
     /// Whether a client has to say so, since it has octets above 127.
@@ -52,7 +71,8 @@ impl Stock {
     /// Writes message `number` into `out`, which it clears. No line of it starts with a dot.
     pub(crate) fn write(&self, number: u64, out: &mut Vec<u8>) {
         out.clear();
-        let body = &self.bodies[usize::try_from(number).unwrap_or(usize::MAX) % self.bodies.len()];
+        let at = usize::try_from(number).unwrap_or(usize::MAX) % self.bodies.len();
+        let body = &self.bodies[at];
         let (charset, encoding) = match self.kind {
             Kind::Mail => ("us-ascii", "7bit"),
             Kind::Incompressible => ("iso-8859-1", "8bit"),
@@ -66,6 +86,10 @@ impl Stock {
              Content-Type: text/plain; charset={charset}\r\nContent-Transfer-Encoding: {encoding}\r\n\r\n"
         );
         assert!(out.len() <= message_head_bytes_max(), "a header of {} bytes", out.len());
+        if let Some(signature) = self.signatures.get(at) {
+            out.splice(..0, signature.bytes());
+            return out.extend_from_slice(body);
+        }
         out.extend_from_slice(&body[..self.size - out.len() - 2]);
         out.extend_from_slice(b"\r\n");
     }

@@ -36,7 +36,7 @@ pub(crate) fn run(dir: &Path, options: &Options) -> anyhow::Result<()> {
         unit: "command",
         shown: Shown::Rate,
         turns: Vec::new(),
-        rounds: options.turns.rounds,
+        rounds: options.turns.each.rounds,
     };
     for server in &bench.servers {
         for account in 1..=MIXED_CLIENTS {
@@ -51,7 +51,7 @@ pub(crate) fn run(dir: &Path, options: &Options) -> anyhow::Result<()> {
     }
     let stock = Arc::new(Stock::new(MESSAGE_BYTES[0]));
     let mut kinds = vec![Did::default(); bench.servers.len()];
-    bench.all_turns(&mut findings, options.turns.wanted(), |which, wanted| {
+    bench.all_turns(&mut findings, options.turns.each.wanted(), |which, wanted| {
         let mut did = Did::default();
         let turn = bench.turn(which, async |server| {
             mix(server, which.round, &stock, wanted, &mut did).await

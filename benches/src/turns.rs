@@ -20,9 +20,9 @@ use crate::server::{Build, Server, Shape};
 use crate::statistics::{quantile, ratio};
 use crate::{cpu, disk, imap};
 
-/// Which servers, and how long.
+/// How long, and at which ports.
 #[derive(clap::Args, Clone)]
-pub(crate) struct TurnOptions {
+pub(crate) struct Rounds {
     /// Seconds of each turn of a server
     #[arg(long, default_value_t = 2, value_parser = RangedU64ValueParser::<u64>::new().range(1..=SECONDS_MAX))]
     seconds: u64,
@@ -32,7 +32,14 @@ pub(crate) struct TurnOptions {
     pub(crate) rounds: usize,
     /// Where the ports of the clusters start; 7,000 above it are used
     #[arg(long, default_value_t = 23_000, value_parser = RangedU64ValueParser::<u16>::new().range(1..=55_000))]
-    base_port: u16,
+    pub(crate) base_port: u16,
+}
+
+/// The same, and which servers.
+#[derive(clap::Args, Clone)]
+pub(crate) struct TurnOptions {
+    #[command(flatten)]
+    pub(crate) each: Rounds,
     /// The servers, separated by commas; the others are compared with the first of them
     #[arg(long, value_enum, value_delimiter = ',', value_name = "SERVERS",
           default_values_t = [Kind::Dovecot, Kind::OneNode, Kind::ThreeShelves, Kind::ThreeNodes])]
@@ -163,10 +170,10 @@ pub(crate) struct Bench {
     pub(crate) runtime: Runtime,
     place: TempDir,
     /// Of the clusters that `--floor` adds.
-    _memory: Option<TempDir>,
+    memory: Option<TempDir>,
 }
 
-impl TurnOptions {
+impl Rounds {
     /// How long a turn takes.
     pub(crate) fn wanted(&self) -> Duration {
         Duration::from_secs(self.seconds)
@@ -190,12 +197,12 @@ impl Bench {
             .floor
             .then(|| TempDir::with_prefix_in("holdfast-bench-", "/dev/shm"));
         let memory = memory.transpose().context("make a directory in /dev/shm")?;
-        let (disk, other_port) = (place.path(), options.base_port + SECOND_BUILD_PORT_OFFSET);
+        let (disk, other_port) = (place.path(), options.each.base_port + SECOND_BUILD_PORT_OFFSET);
         // A cluster that starts waits much, so all start together.
         let servers = thread::scope(|scope| {
             let mut starts = Vec::new();
             for kind in kinds {
-                starts.push(scope.spawn(move || kind.start(disk, options.base_port)));
+                starts.push(scope.spawn(move || kind.start(disk, options.each.base_port)));
                 if let Some(build) = second.filter(|_| kind != Kind::Dovecot) {
                     starts.push(scope.spawn(move || kind.start_build(build, GROUPS, &disk.join("second"), other_port)));
                 }
@@ -210,12 +217,18 @@ impl Bench {
                 .map(|start| start.join().unwrap_or_else(|panic| resume_unwind(panic)));
             started.collect::<Vec<_>>()
         });
-        let servers = servers.into_iter().collect::<anyhow::Result<_>>()?;
+        let mut bench = Self::of(servers.into_iter().collect::<anyhow::Result<_>>()?, place)?;
+        bench.memory = memory;
+        Ok(bench)
+    }
+
+    /// Of servers that run below `place` already.
+    pub(crate) fn of(servers: Vec<Server>, place: TempDir) -> anyhow::Result<Self> {
         Ok(Self {
             servers,
             runtime: runtime()?,
             place,
-            _memory: memory,
+            memory: None,
         })
     }
 

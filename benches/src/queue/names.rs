@@ -1,16 +1,15 @@
 //! The resolver of the world. It knows the domains, and the sender's name.
 
 use anyhow::Context;
-use hickory_proto::op::Message;
 use hickory_proto::rr::rdata::{A, MX, PTR};
-use hickory_proto::rr::{Name, RData, Record, RecordType};
+use hickory_proto::rr::{Name, RData, RecordType};
 use nix::sys::socket::setsockopt;
 use nix::sys::socket::sockopt::RcvBufForce;
 use tokio::net::UdpSocket;
 
 use super::world::{SENDER_ADDRESS, SENDER_NAME, World};
+use crate::resolver;
 
-const TTL_S: u32 = 3_600;
 /// A lost query would cost a server seconds.
 const QUEUE_BYTES: usize = 16 << 20;
 
@@ -18,27 +17,8 @@ const QUEUE_BYTES: usize = 16 << 20;
 pub(super) async fn serve(world: World) -> anyhow::Result<()> {
     let socket = UdpSocket::bind("127.0.0.1:53").await.context("take port 53")?;
     setsockopt(&socket, RcvBufForce, &QUEUE_BYTES)?;
-    tokio::spawn(async move {
-        let mut query = [0; 1_500];
-        while let Ok((length, from)) = socket.recv_from(&mut query).await {
-            if let Some(answer) = answer(world, &query[..length]) {
-                // Whoever has asked may be gone.
-                let _ = socket.send_to(&answer, from).await;
-            }
-        }
-    });
+    tokio::spawn(resolver::serve(socket, move |name, kind| data(world, name, kind)));
     Ok(())
-}
-
-fn answer(world: World, query: &[u8]) -> Option<Vec<u8>> {
-    let query = Message::from_vec(query).ok()?;
-    let question = query.queries.first()?;
-    let mut answer = Message::response(query.metadata.id, query.metadata.op_code);
-    (answer.metadata.recursion_desired, answer.metadata.recursion_available) = (true, true);
-    let data = data(world, &question.name().to_lowercase().to_ascii(), question.query_type());
-    answer.add_answers(data.map(|data| Record::from_rdata(question.name().clone(), TTL_S, data)));
-    answer.add_query(question.clone());
-    answer.to_vec().ok()
 }
 
 fn data(world: World, name: &str, kind: RecordType) -> Option<RData> {

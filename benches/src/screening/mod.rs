@@ -1,0 +1,87 @@
+//! `bench screening`: what the checks of incoming mail cost, and whether those of many messages overlap.
+//!
+//! One node takes signed mail over SMTP: without `[inbound]`, with all its own checks, and with a filter on top. The filter only waits,
+//! so the table has the node's share of the cost. Without overlap, no rate with the filter could pass one message in [`FILTER_TAKES`].
+
+mod world;
+
+use std::path::Path;
+use std::sync::Arc;
+
+use anyhow::ensure;
+
+use self::world::World;
+use crate::limits::{CONNECTIONS, FILTER_TAKES, MESSAGE_BYTES, PORTS_PER_CLUSTER};
+use crate::lmtp::{self, Recipients, Work};
+use crate::report::{Findings, Shown};
+use crate::server::Server;
+use crate::turns::{self, Bench, Cell, Kind, Rounds};
+
+pub(crate) fn run(dir: &Path, options: &Rounds) -> anyhow::Result<()> {
+    // The world has a thread of its own: nodes probe their filter between turns, too.
+    let outside = tokio::runtime::Builder::new_multi_thread()
+        .worker_threads(1)
+        .enable_all()
+        .build()?;
+    let (world, place) = (outside.block_on(World::start())?, turns::place(dir)?);
+    let bench = Bench::of(servers(&world, place.path(), options.base_port)?, place)?;
+    let (mut cells, mut works) = (Vec::new(), Vec::new());
+    for (size, connections) in [(0, 0), (0, 2), (1, 2)].map(|(size, at)| (MESSAGE_BYTES[size], CONNECTIONS[at])) {
+        cells.push(Cell::new([&format!("{} kB", size >> 10), &connections.to_string()], ""));
+        works.push(Work {
+            connections,
+            recipients: Recipients::AccountOverSmtp,
+            stock: Arc::new(world.stock(size)?),
+            wanted: options.wanted(),
+            messages_max: u64::MAX,
+        });
+    }
+    let mut findings = Findings {
+        title: "Screening of signed mail over SMTP",
+        heads: vec!["size", "connections"],
+        cells,
+        unit: "msg",
+        shown: Shown::Rate,
+        turns: Vec::new(),
+        rounds: options.rounds,
+    };
+    let (numbers, mut acknowledged) = (Arc::default(), vec![0; bench.servers.len()]);
+    bench.all_turns(&mut findings, options.wanted(), |which, wanted| {
+        let work = Work {
+            wanted,
+            ..works[which.cell].clone()
+        };
+        let turn = bench.turn(which, async |server| lmtp::deliver(&server.smtp, &work, &numbers).await)?;
+        acknowledged[which.server] += turn.operations;
+        Ok(Some(turn))
+    })?;
+    findings.print(&bench.servers)?;
+    bench.ensure_inboxes_hold(&acknowledged)?;
+    bench.servers[1..].iter().try_for_each(ensure_screened)?;
+    bench.stop()
+}
+
+fn servers(world: &World, place: &Path, base_port: u16) -> anyhow::Result<Vec<Server>> {
+    let World { resolver, filter, .. } = world;
+    let checks =
+        format!("[inbound]\nresolvers = ['{resolver}']\n[[inbound.block_list]]\nname = 'list'\nzone = 'list.test'\n");
+    let filtered = format!("{checks}[[inbound.filter]]\nkind = 'spamd'\nhosts = ['{filter}']\nwhen_absent = 'defer'\n");
+    let with_filter = format!("with a filter of {} ms", FILTER_TAKES.as_millis());
+    let all = [("unscreened", ""), ("checks", &*checks), (&*with_filter, &*filtered)];
+    let start = |((name, tables), at): ((&str, &str), u16)| {
+        let mut server = Kind::OneNode.start(&place.join(at.to_string()), base_port + at * PORTS_PER_CLUSTER)?;
+        server.add_to_cluster_file(tables)?;
+        name.clone_into(&mut server.name);
+        Ok(server)
+    };
+    all.into_iter().zip(0..).map(start).collect()
+}
+
+/// A check that gives up early is cheap, and its rate says nothing.
+fn ensure_screened(server: &Server) -> anyhow::Result<()> {
+    let last = server.ask(&["trace", "ann@sender.test", "--limit", "1"])?;
+    let screened = last[0]["screened"].as_str().unwrap_or_default();
+    ensure!(screened.starts_with("inbox"), "{} says {screened:?}", server.name);
+    println!("The last message, {}: {screened}\n", server.name);
+    Ok(())
+}
