@@ -6,6 +6,7 @@
 pub mod campaign;
 pub mod clients;
 pub mod fault_fs;
+pub mod filters;
 pub mod machines;
 pub mod mail;
 pub mod outage;

@@ -69,6 +69,8 @@ enum Command {
         #[arg(long, default_value_t = 1)]
         times: usize,
     },
+    /// Kill, hang and replace real rspamd, spamd and clamd in the path of mail. Needs root and `.ci/packages filters`
+    Filters,
     /// Spoil each DNS record for sending in turn, before a receiver that demands what large providers do
     StrictReceiver,
     /// Take a real cluster from an older release to the programs beside this one, back, and forward again, while mail comes in
@@ -106,6 +108,10 @@ fn main() -> ExitCode {
         } => campaign(seed, runs, rounds, &harms),
         Command::Outages { harm, times } => outages(harm, times),
         Command::Sending { harms, times } => sending(&harms, times),
+        Command::Filters => {
+            chaos_tests::filters::run();
+            ExitCode::SUCCESS
+        }
         Command::StrictReceiver => {
             print!(
                 "{}",

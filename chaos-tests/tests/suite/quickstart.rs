@@ -6,6 +6,7 @@
 //! - What the page marks as not in the test: packages, the compiler and the clock.
 //! - The CA is `pebble`, outside. The cluster file gets its URL and its root in place of the public CA's URL.
 //! - The programs are those that cargo built for the tests: `make tarball` finds them by its variable `BUILT`.
+//! - Rspamd is played by `clients/rspamd.py`, and for Unbound no name exists. `chaos filters` runs the real one with the settings of the page.
 //! - DNS is `/etc/hosts`. `outside` is the other end of the wire, which no node's firewall knows.
 //! - `systemctl`, `journalctl`, `ssh` and `scp` are played by `chaos-tests/machines/bin`. The first of them runs the unit's
 //!   `ExecStart` as its user with its capabilities, limits and writable paths, waits for it to say that it is ready, and starts
@@ -52,6 +53,12 @@ const PAGES: [&str; 3] = [
 ];
 /// A clone of the repository, as far as installing needs it.
 const CLONE: &str = "mkdir holdfast && cd /source && cp -r Makefile packaging docs *.md LICENSE ~/holdfast/";
+/// In place of the packages that filter.
+const FILTERING: &str = r#"
+printf '%s\n' server: 'chroot: ""' 'pidfile: ""' 'local-zone: "." static' >/etc/unbound/alone.conf
+/usr/sbin/unbound -c /etc/unbound/alone.conf </dev/null
+setsid -w python3 -B /source/chaos-tests/clients/rspamd.py </dev/null >/dev/null 2>&1
+"#;
 /// How the page names the public CA.
 const PUBLIC_CA: &str = "directory = \"https://acme-v02.api.letsencrypt.org/directory\"";
 /// Where the machines have the certificate that vouches for the URL of `pebble`.
@@ -107,7 +114,12 @@ fn the_quickstart_leads_from_bare_disks_to_mail_that_outlives_a_machine() {
             seen.push_str(&evening.walk(block));
         }
     }
-    for wanted in ["Recovery key", "survives now", "Subject: first light"] {
+    for wanted in [
+        "Recovery key",
+        "survives now",
+        "Subject: first light",
+        "X-Holdfast-Filter: rspamd; pass",
+    ] {
         assert!(seen.contains(wanted), "nothing showed {wanted:?}:\n{seen}");
     }
     evening.look_at_confinement();
@@ -133,6 +145,7 @@ impl Evening {
         );
         let root = std::fs::read_to_string(pebble.root()).expect("it was written");
         for machine in &MACHINES {
+            world.must(machine.name, FILTERING, "", &[]);
             world.must(
                 machine.name,
                 &format!("install -m 644 /dev/stdin {PEBBLE_ROOT} <<END\n{root}END"),

@@ -1,0 +1,213 @@
+//! Real filters stand in the path of a real cluster, and each is killed, hung, and replaced by one that answers nonsense (incident i18).
+//!
+//! Policy has to decide what becomes of mail meanwhile. The status, the service page and the metrics have to say so within seconds. In
+//! the end each message that got its `250` has to be in its mailbox, once.
+//!
+//! Invariant: all of it happens in a network namespace without a link, so no filter reaches an outside service.
+
+mod programs;
+
+use std::collections::BTreeMap;
+use std::fs;
+use std::path::Path;
+use std::process::Command;
+use std::time::{Duration, Instant};
+
+use nix::sys::signal::Signal;
+
+use self::programs::{FILTERS, Program, REDIS, Running, UNBOUND};
+use crate::process::client::{Dialect, Imap, Smtp, Taken, patiently};
+use crate::process::{Cluster, OwnNetwork, Shape};
+
+const SHAPE: Shape = Shape {
+    nodes: 3,
+    shelves: 1,
+    groups: 1,
+    accounts: 1,
+};
+const ACCOUNT: &str = "user1@demo.test";
+/// A probe begins within three seconds, and gets five.
+const SHOWN_WITHIN: Duration = Duration::from_secs(12);
+
+#[derive(Clone, Copy, Debug)]
+enum Harm {
+    Killed,
+    Hung,
+    Raving,
+}
+
+/// Runs it, and prints a line for each harm.
+///
+/// # Panics
+/// When something does not hold, or without the rights of root.
+pub fn run() {
+    let network = OwnNetwork::enter();
+    network.resolve_by("127.0.0.1 localhost\n", "nameserver 127.0.0.1\n");
+    let dir = programs::set_up();
+    let _beside = [UNBOUND, REDIS].map(|program| program.start(dir.path()));
+    let running = FILTERS.map(|program| program.start(dir.path()));
+    let mut run = Run {
+        cluster: cluster(dir.path()),
+        sent: 0,
+        taken: BTreeMap::new(),
+    };
+    run.verdicts();
+    let _running = Vec::from_iter(FILTERS.into_iter().zip(running).map(|(program, running)| {
+        let strike = |running, harm| run.strike(program, running, harm, dir.path());
+        [Harm::Killed, Harm::Hung, Harm::Raving]
+            .into_iter()
+            .fold(running, strike)
+    }));
+    run.ensure_all_there();
+    println!(
+        "all holds: {} messages sent, {} taken, 0 lost",
+        run.sent,
+        run.taken.len()
+    );
+}
+
+fn cluster(dir: &Path) -> Cluster {
+    let mut cluster = Cluster::start(SHAPE);
+    cluster.stop();
+    let filter = |kind: &str, lines: &str| format!("\n[[inbound.filter]]\nkind = '{kind}'\ntimeout_s = 10\n{lines}\n");
+    let tables = [
+        filter("rspamd", "hosts = ['127.0.0.1']\nlearn_hosts = ['127.0.0.1']"),
+        filter(
+            "spamd",
+            "hosts = ['localhost']\nlearn_hosts = ['localhost']\nrefuse_score = 50",
+        ),
+        filter(
+            "clamd",
+            &format!("hosts = ['{}/clamd.ctl', '127.0.0.1']", dir.display()),
+        ),
+    ];
+    let text = fs::read_to_string(cluster.file()).expect("the demo wrote it");
+    fs::write(cluster.file(), text + &tables.concat()).expect("it can be written");
+    cluster.start_demo();
+    cluster.wait_for_status(0);
+    cluster
+}
+
+struct Run {
+    cluster: Cluster,
+    sent: u32,
+    /// For each message that got its `250`: its mailbox, and what its header has to say.
+    taken: BTreeMap<u32, (&'static str, String)>,
+}
+
+impl Run {
+    fn send(&mut self, text: &str) -> Taken {
+        self.sent += 1;
+        let number = self.sent;
+        let message = format!(
+            "From: Ann <ann@example.org>\r\nTo: <{ACCOUNT}>\r\nSubject: Letter {number}\r\nMessage-ID: <{number}@example.org>\r\n\
+             Date: Wed, 25 Nov 2026 09:00:00 +0000\r\nMIME-Version: 1.0\r\nContent-Type: text/plain\r\n\r\n\
+             Nobody counted the lamps between the harbour and the garden, because winter came before the seventh letter.\r\n{text}\r\n"
+        );
+        let mut smtp = Smtp::connect(self.cluster.port(1, 25), Dialect::Smtp)?;
+        smtp.deliver("ann@example.org", &[ACCOUNT.to_owned()], message.as_bytes())
+            .remove(0)
+    }
+
+    fn take(&mut self, text: &str, mailbox: &'static str, field: &str) {
+        self.send(text).unwrap_or_else(|trouble| panic!("{field}: {trouble}"));
+        self.taken
+            .insert(self.sent, (mailbox, format!("X-Holdfast-Filter: {field}")));
+    }
+
+    fn refuse(&mut self, text: &str, reply: &str) {
+        let trouble = self.send(text).expect_err(reply).to_string();
+        assert!(trouble.contains(reply), "{trouble}, and not {reply}");
+    }
+
+    fn verdicts(&mut self) {
+        let large = "The shelf was quiet, and we were reading.\r\n".repeat(70_000);
+        self.take("", "INBOX", "clamd; pass");
+        self.take(&large, "INBOX", "spamd; too-large");
+        self.take("rspamd-junk", "Junk", "rspamd; junk");
+        self.take("spamd-junk", "Junk", "spamd; junk");
+        self.refuse("rspamd-refuse", "550 5.7.1 the message looks like spam");
+        self.refuse("spamd-refuse", "550 5.7.1 the message looks like spam");
+        self.refuse(&(large + "clamd-refuse"), "550 5.7.1 the message has a virus");
+        self.ensure_all_there();
+    }
+
+    /// Returns the filter when it is well again.
+    fn strike(&mut self, program: Program, running: Running, harm: Harm, dir: &Path) -> Running {
+        let (name, began) = (program.0, Instant::now());
+        let hung = Some(running).filter(|_| matches!(harm, Harm::Hung));
+        hung.iter()
+            .for_each(|running| running.signal(Signal::SIGSTOP).expect("it runs"));
+        let impostor = matches!(harm, Harm::Raving).then(|| program.impostor());
+        self.wait_for_page(match name {
+            "clamd" => "Mail from other sites may arrive late",
+            _ => "The spam filter does not work",
+        });
+        let shown_after = began.elapsed();
+        assert!(
+            shown_after < SHOWN_WITHIN,
+            "{name} {harm:?} shows after {shown_after:?}"
+        );
+        let status = self.cluster.wait_for_status(3);
+        let rows = status["filters"].as_array().into_iter().flatten();
+        let mut own = rows.filter(|row| row["node"] == "n1" && row["filter"] == name);
+        let trouble = own.next_back().and_then(|row| row["trouble"].as_str());
+        println!(
+            "{name} {harm:?}: on the page after {shown_after:.1?}; {}",
+            trouble.expect("the status names it")
+        );
+        assert!(self.get("http", 91, "metrics").contains("\nholdfast_filter_absent 1\n"));
+        match name {
+            "clamd" => self.refuse("", "451 4.7.1"),
+            _ => self.take(&format!("{name}-refuse"), "INBOX", &format!("{name}; absent")),
+        }
+        drop(impostor);
+        hung.iter()
+            .for_each(|running| running.signal(Signal::SIGCONT).expect("it is there"));
+        let running = hung.unwrap_or_else(|| program.start(dir));
+        self.cluster.wait_for_status(0);
+        self.wait_for_page("Everything works");
+        self.take("", "INBOX", &format!("{name}; pass"));
+        running
+    }
+
+    fn get(&self, scheme: &str, port: u16, path: &str) -> String {
+        let url = format!("{scheme}://localhost:{}/{path}", self.cluster.port(1, port));
+        let mut curl = Command::new("curl");
+        curl.args(["-s", "--noproxy", "*", "--cacert", "admin/ca.pem", &url]);
+        let output = curl.current_dir(self.cluster.dir()).output().expect("curl is there");
+        String::from_utf8_lossy(&output.stdout).into_owned()
+    }
+
+    fn wait_for_page(&self, words: &str) {
+        let look = || match self.get("https", 443, "") {
+            page if page.contains(words) => Ok(()),
+            page => Err(page),
+        };
+        patiently(|_| true, look).unwrap_or_else(|page| panic!("no {words:?} on {page}"));
+    }
+
+    fn imap(&self) -> Imap {
+        Imap::log_in(self.cluster.port(2, 143), ACCOUNT, "demo").expect("logs in")
+    }
+
+    fn ensure_all_there(&self) {
+        let (mut imap, mut headers) = (self.imap(), Vec::new());
+        for mailbox in ["INBOX", "Junk"] {
+            imap.select(mailbox).expect("it is there");
+            let fetched = imap.fetch("1:*", "HEADER").expect("fetches");
+            headers.extend(
+                fetched
+                    .iter()
+                    .map(|one| (mailbox, String::from_utf8_lossy(&one.octets).into_owned())),
+            );
+        }
+        assert_eq!(headers.len(), self.taken.len(), "{headers:#?}");
+        for (number, (mailbox, field)) in &self.taken {
+            let id = format!("<{number}@example.org>");
+            let found = headers.iter().find(|(_, header)| header.contains(&id));
+            let is_right = found.is_some_and(|(within, header)| within == mailbox && header.contains(field));
+            assert!(is_right, "{id} belongs into {mailbox} with {field:?}: {found:?}");
+        }
+    }
+}

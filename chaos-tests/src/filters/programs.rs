@@ -1,0 +1,156 @@
+//! Debian's rspamd, spamd and clamd with signatures of our own, and what rspamd needs beside it. They use their standard ports, so they
+//! need a network of their own.
+
+use std::fs::{self, File};
+use std::io::{self, Read, Write};
+use std::net::{TcpListener, TcpStream};
+use std::os::unix::fs::PermissionsExt;
+use std::os::unix::process::CommandExt;
+use std::path::Path;
+use std::process::{Child, Command, Stdio};
+use std::thread::{self, JoinHandle};
+
+use nix::sys::signal::{Signal, killpg};
+use nix::unistd::Pid;
+use tempfile::TempDir;
+
+use crate::machines::blocks;
+use crate::process::client::patiently;
+
+/// Where the quickstart writes its settings of rspamd.
+const RSPAMD_DIR: &str = "/etc/rspamd";
+
+/// What the filters know, and where they keep their files. Runs in their directory, after the settings of the quickstart.
+const SET_UP: &str = r#"
+mkdir rspamd/override.d spamd clamd
+echo 'disable_hyperscan = true;' >rspamd/override.d/options.inc
+cat >rspamd/rspamd.local.lua <<'END'
+config.regexp.OUR_JUNK = { re = '/rspamd-junk/{body}', score = 8 }
+config.regexp.OUR_WORST = { re = '/rspamd-refuse/{body}', score = 100 }
+END
+cp /etc/spamassassin/*.pre spamd/
+cat >spamd/local.cf <<END
+bayes_path $PWD/spamd/bayes
+bayes_auto_learn 0
+body OUR_JUNK /spamd-junk/
+score OUR_JUNK 8
+body OUR_WORST /spamd-refuse/
+score OUR_WORST 100
+END
+chmod 777 spamd
+echo "Our.Virus:0:*:$(printf clamd-refuse | od -An -tx1 | tr -d ' \n')" >clamd/ours.ndb
+printf '%s\n' 'Foreground yes' "DatabaseDirectory $PWD/clamd" "LocalSocket $PWD/clamd.ctl" 'TCPSocket 3310' 'TCPAddr 127.0.0.1' \
+    'StreamMaxLength 25M' >clamd.conf
+printf '%s\n' server: 'username: ""' 'chroot: ""' 'pidfile: ""' 'local-zone: "." static' >unbound.conf
+"#;
+
+/// A program: its name, its TCP port on loopback, and its command.
+#[derive(Clone, Copy)]
+pub(super) struct Program(pub(super) &'static str, u16, &'static str);
+
+/// A resolver for which no name exists.
+pub(super) const UNBOUND: Program = Program("unbound", 53, "unbound -d -c unbound.conf");
+pub(super) const REDIS: Program = Program("redis", 6_379, "redis-server --bind 127.0.0.1 --save ''");
+pub(super) const FILTERS: [Program; 3] = [
+    Program(
+        "rspamd",
+        11_333,
+        "rspamd --no-fork --insecure --var=LOCAL_CONFDIR=$PWD/rspamd --var=DBDIR=$PWD/rspamd --var=RUNDIR=$PWD --var=LOGDIR=$PWD",
+    ),
+    Program(
+        "spamd",
+        783,
+        "spamd --local --listen 127.0.0.1 --siteconfigpath $PWD/spamd --nouser-config --username nobody --allow-tell --syslog stderr",
+    ),
+    Program("clamd", 3_310, "clamd --config-file clamd.conf"),
+];
+
+/// Makes the directory of the programs.
+pub(super) fn set_up() -> TempDir {
+    let dir = TempDir::with_prefix("holdfast-filters-").expect("a directory");
+    // spamd gives up the rights of root.
+    fs::set_permissions(&dir, fs::Permissions::from_mode(0o755)).expect("it is ours");
+    let quickstart = blocks(include_str!("../../../docs/admin/quickstart.md")).expect("its blocks are in order");
+    let settings = quickstart.iter().find(|block| block.text.contains(RSPAMD_DIR));
+    let settings = settings.expect("it sets rspamd up").text.replace(RSPAMD_DIR, "rspamd");
+    let ended = shell(dir.path(), &(settings + SET_UP))
+        .status()
+        .expect("there is a shell");
+    assert!(
+        ended.success(),
+        "the filters cannot be set up: run .ci/packages filters"
+    );
+    dir
+}
+
+fn shell(dir: &Path, script: &str) -> Command {
+    let mut command = Command::new("sh");
+    command.args(["-ec", &format!("PATH=$PATH:/usr/sbin\n{script}")]);
+    command.current_dir(dir).stdin(Stdio::null());
+    command
+}
+
+/// A program with all its processes. They are killed when it is dropped.
+pub(super) struct Running(Child);
+
+impl Program {
+    /// Returns once it listens.
+    pub(super) fn start(self, dir: &Path) -> Running {
+        let Self(name, port, command) = self;
+        let path = dir.join(format!("{name}.out"));
+        let log = File::create(&path).expect("a file");
+        let mut command = shell(dir, &format!("exec {command} 2>&1"));
+        let mut running = Running(command.stdout(log).process_group(0).spawn().expect("there is a shell"));
+        let look = || match running.0.try_wait() {
+            Ok(None) => TcpStream::connect(("127.0.0.1", port)).map_err(|_| true),
+            _ => Err(false),
+        };
+        let listens = patiently(|is_running| *is_running, look).is_ok();
+        assert!(
+            listens,
+            "{name} does not start: {}",
+            fs::read_to_string(path).unwrap_or_default()
+        );
+        running
+    }
+
+    /// Answers nonsense at its port, once that is free.
+    pub(super) fn impostor(self) -> Impostor {
+        let listener = patiently(|_| true, || TcpListener::bind(("127.0.0.1", self.1))).expect("its port is free");
+        let serve = move || {
+            // A connection without a question is the sign to end.
+            for mut stream in listener.incoming().flatten() {
+                if matches!(stream.read(&mut [0; 1 << 16]), Ok(0)) {
+                    return;
+                }
+                // The node may have heard enough.
+                let _ = stream.write_all(b"HTTP/1.1 200 OK\r\nContent-Length: 12\r\n\r\n<b>\x1b[31m\xff OK\0");
+            }
+        };
+        Impostor(self.1, Some(thread::spawn(serve)))
+    }
+}
+
+impl Running {
+    pub(super) fn signal(&self, signal: Signal) -> io::Result<()> {
+        Ok(killpg(Pid::from_raw(self.0.id().cast_signed()), signal)?)
+    }
+}
+
+impl Drop for Running {
+    fn drop(&mut self) {
+        // It may have ended by itself.
+        let _ = self.signal(Signal::SIGKILL).and(self.0.wait());
+    }
+}
+
+/// See [`Program::impostor`]. It gives up the port when it is dropped.
+pub(super) struct Impostor(u16, Option<JoinHandle<()>>);
+
+impl Drop for Impostor {
+    fn drop(&mut self) {
+        // Without a listener it has ended already.
+        drop(TcpStream::connect(("127.0.0.1", self.0)));
+        let _ = self.1.take().map(JoinHandle::join);
+    }
+}
