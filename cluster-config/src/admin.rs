@@ -47,6 +47,7 @@ mod certificates;
 mod check;
 mod dkim;
 mod dns;
+mod lists;
 mod machines;
 mod outward;
 mod plan;
@@ -68,6 +69,7 @@ pub use certificates::{CertificateRow, CertificateState, ListCertificates, Renew
 pub use check::{CheckAccount, CheckGroup, CheckRow, CompareGroup, CopiesRow, GroupCheckRow, GroupLeft, RecoverGroup};
 pub use dkim::{DkimDomainRow, DkimKeyRow, DkimReport, GetDkim, RotateDkim};
 pub use dns::{FloatingConnection, GetPublic, ListFloating, PublicReport};
+pub use lists::{Effect, ListRules, ListSubscriptions, RemoveRule, RuleRow, SetRule, SubscriptionRow};
 pub use machines::{AddNode, AddShelf, CheckNewNode, DrainNode, GetInventory, Removal, RemoveNode, RemoveShelf};
 pub use outward::{Allowance, ListOutward, OutwardRow, SetAllowance, SetForwarding};
 pub use plan::{GetPlan, MoveRow, PlanReport, ShareRow, SteerPlan, StuckRow};

@@ -30,16 +30,33 @@ pub enum InvalidNetwork {
 
 impl Network {
     fn new(text: &str, address: IpAddr, prefix: u8) -> Result<Self, InvalidNetwork> {
-        let first = match address {
-            IpAddr::V4(v4) => IpAddr::V4(Ipv4Addr::from(u32::from(v4) & mask_v4(prefix))),
-            IpAddr::V6(v6) => IpAddr::V6(Ipv6Addr::from(u128::from(v6) & mask_v6(prefix))),
-        };
-        let network = Self { first, prefix };
-        if first == address {
+        let network = Self::masked(address, prefix);
+        if network.first == address {
             Ok(network)
         } else {
             Err(InvalidNetwork::HostBits(text.to_owned(), network))
         }
+    }
+
+    fn masked(address: IpAddr, prefix: u8) -> Self {
+        let first = match address {
+            IpAddr::V4(v4) => IpAddr::V4(Ipv4Addr::from(u32::from(v4) & mask_v4(prefix))),
+            IpAddr::V6(v6) => IpAddr::V6(Ipv6Addr::from(u128::from(v6) & mask_v6(prefix))),
+        };
+        Self { first, prefix }
+    }
+
+    /// Every network that contains `address`.
+    pub fn all_around(address: IpAddr) -> impl Iterator<Item = Self> {
+        let address = address.to_canonical();
+        let bits = if address.is_ipv4() { 32 } else { 128 };
+        (0..=bits).map(move |prefix| Self::masked(address, prefix))
+    }
+
+    /// Its first address, and the length of its prefix in bits.
+    #[must_use]
+    pub fn parts(&self) -> (IpAddr, u8) {
+        (self.first, self.prefix)
     }
 
     /// Whether `address` is in it.

@@ -120,6 +120,7 @@ async fn deliver_to_one(store: &Mailstore, messages: usize) -> anyhow::Result<()
             path: "user1@demo.test".to_owned(),
             has_room: true,
             asked: None,
+            is_junk: false,
         };
         let delivered = store.deliver(body, &delivery(number), &[recipient]).await;
         let answer = delivered.answers.into_iter().next().context("no answer")?;

@@ -339,6 +339,7 @@ impl Transaction {
                 path: taken.given.to_string(),
                 has_room: *room == Room::Left,
                 asked: self.asked(taken),
+                is_junk: false,
             });
         Ok((delivery, recipients.collect()))
     }

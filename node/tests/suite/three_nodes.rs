@@ -246,6 +246,7 @@ async fn deliver(node: &Node, account: &Account, number: usize) {
         path: String::new(),
         has_room: true,
         asked: None,
+        is_junk: false,
     };
     let answers = node.store.deliver(body, &delivery, &[recipient]).await.answers;
     answers.into_iter().next().expect("one answer").expect("delivered");

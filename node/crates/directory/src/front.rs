@@ -15,8 +15,8 @@ use replication::{Command, GroupClient, ProposeError, Token};
 use super::command::{AddAccount, AddAnnouncement, Announce, ChangeReply, DirectoryCommand, GroupAtLevel, RaiseLevel};
 use super::limits::{CHANGE_WITHIN, LOCAL_READ_WITHIN, PAGE_ROWS_MAX, READ_INDEX_WITHIN};
 use super::query::{
-    AccountSummary, AliasSummary, CertifiedNames, DomainSummary, JournalEntry, Keyring, LoginRecord, LoginReply, Page,
-    RemovedSummary, Reply, Request, Resolution, Route, Topology,
+    AccountSummary, AliasSummary, CertifiedNames, DomainSummary, JournalEntry, Keyring, ListRules, LoginRecord,
+    LoginReply, Page, RemovedSummary, Reply, Request, Resolution, Route, Topology, WhichLists,
 };
 use super::record::{self, Account, Announcement, DkimDomain, DkimKeys, Orders, Outward, Policy, SecretName, Sending};
 use super::rejection::Rejection;
@@ -497,6 +497,40 @@ impl Directory {
                 other => return Err(unexpected(&other)),
             };
             all.extend(page.rows);
+            if !page.more {
+                return Ok(all);
+            }
+        }
+    }
+
+    /// How often a rule of the allow and deny lists was set or removed. Ask only from [`Level::SCREENING`] on.
+    ///
+    /// # Errors
+    /// When the directory cannot answer.
+    pub async fn list_changes(&self, read: Read) -> Result<u64, Unavailable> {
+        match self.ask(&Request::ListChanges, read).await? {
+            Reply::ListChanges(changes) => Ok(changes),
+            other => Err(unexpected(&other)),
+        }
+    }
+
+    /// The rules of these lists, read page by page. Ask only from [`Level::SCREENING`] on.
+    ///
+    /// # Errors
+    /// When the directory cannot answer.
+    pub async fn list_rules(&self, which: WhichLists, read: Read) -> Result<ListRules, Unavailable> {
+        let mut all = ListRules {
+            changes: u64::MAX,
+            rules: Vec::new(),
+        };
+        loop {
+            let after = all.rules.last().map(|(name, _)| name.clone());
+            let (changes, page) = match self.ask(&Request::ListRules(which, after), read).await? {
+                Reply::ListRules(part) => part,
+                other => return Err(unexpected(&other)),
+            };
+            all.changes = all.changes.min(changes);
+            all.rules.extend(page.rows);
             if !page.more {
                 return Ok(all);
             }

@@ -8,7 +8,7 @@
 
 use mail_model::{AccountId, Address, Domain, GroupId, NodeId, ReplicaId, ShelfId};
 
-use super::record::{SecretName, Target};
+use super::record::{RuleName, SecretName, Target};
 
 pub(super) const CLUSTER: &[u8] = &[0x01];
 pub(super) const POLICY: &[u8] = &[0x02];
@@ -56,6 +56,10 @@ pub(super) const DKIM_DOMAINS: &[u8] = &[0x49];
 pub(super) const TURN: &[u8] = &[0x40];
 /// Forwarding and allowance of an account.
 pub(super) const OUTWARD: &[u8] = &[0x44];
+/// How many rules the allow and deny lists have, and how often they have changed.
+pub(super) const LISTS_HEAD: &[u8] = &[0x4C];
+/// Their rules.
+pub(super) const LIST_RULES: &[u8] = &[0x4D];
 
 /// What the service page tells users.
 pub(super) const ANNOUNCEMENTS: &[u8] = &[0x38];
@@ -131,6 +135,24 @@ pub(super) fn sending(id: AccountId) -> Vec<u8> {
 
 pub(super) fn outward(id: AccountId) -> Vec<u8> {
     [OUTWARD, &id.0.to_be_bytes()].concat()
+}
+
+/// What the rules of one list start with. No account has the id 0, which stands for the site.
+pub(super) fn list(owner: Option<AccountId>) -> Vec<u8> {
+    [LIST_RULES, &owner.map_or(0, |account| account.0).to_be_bytes()].concat()
+}
+
+pub(super) fn list_rule(name: &RuleName) -> Vec<u8> {
+    [&list(name.owner), name.pattern.as_bytes()].concat()
+}
+
+/// The rule that stands in a key of [`LIST_RULES`].
+pub(super) fn rule_of(key: &[u8]) -> Option<RuleName> {
+    let (owner, pattern) = key.strip_prefix(LIST_RULES)?.split_first_chunk()?;
+    Some(RuleName {
+        owner: Some(AccountId(u64::from_be_bytes(*owner))).filter(|account| account.0 != 0),
+        pattern: String::from_utf8(pattern.to_vec()).ok()?,
+    })
 }
 
 fn of_address(table: &[u8], address: &Address) -> Vec<u8> {

@@ -45,6 +45,7 @@ pub use command::{AddNode, AddShelf, AddedShelf, DrainNode, RemoveNode, RemoveSh
 pub use command::{AdvanceDkim, DkimStep, RotateDkim};
 pub use command::{AdvanceOrder, HoldChallenges, OrderStep, RenewCertificates};
 pub use command::{ChangeSeats, SetNodeKey, SetSeats, SetSecret};
+pub use command::{CountListHits, RemoveListRule, SetListRule};
 pub use command::{PassTurn, SetPublic};
 pub use command::{SetAllowance, SetForwarding};
 pub use front::{ChangeError, Directory, NewAccount, Read, Unavailable, Unresolved};
@@ -55,6 +56,7 @@ pub use query::{
     Recipient, RemovedSummary, ReplicaInfo, ShelfInfo, Topology,
 };
 pub use query::{Forward, Route};
+pub use query::{ListRules, WhichLists};
 pub use record::{
     Account, AccountState, Announcement, Cluster, Credential, DomainKind, Event, ForeignFrom, Group, Node, Policy,
     RemovedAccount, Replica, SendAs, Sending, Shelf, Subject, Target,
@@ -63,5 +65,6 @@ pub use record::{AcmeAccount, Certificate, Challenge, NameRecord, Order, OrderFa
 pub use record::{Allowance, Outward};
 pub use record::{DkimDomain, DkimKey, DkimKeys, DkimPair};
 pub use record::{Envelope, NodeAddress, NodeKey, RemovedNode, RemovedShelf, SealedSecret, SecretName, ShelfTraits};
+pub use record::{ListRule, RuleEffect, RuleName, RuleTerms};
 pub use record::{Public, Turn};
 pub use rejection::Rejection;

@@ -133,6 +133,18 @@ pub const ANNOUNCEMENT_BYTES_MAX: usize = 2_000;
 /// Announcements that the directory keeps. One more pushes the oldest out.
 pub const ANNOUNCEMENTS_KEPT: usize = 50;
 
+/// Rules of all allow and deny lists together. Every node keeps them in memory.
+pub const LIST_RULES_MAX: usize = 100_000;
+
+/// Bytes of the pattern of a rule, of its comment, and of its author.
+pub const LIST_TEXT_BYTES_MAX: usize = 512;
+
+/// Rules whose hits one command counts.
+pub const LIST_HITS_AT_ONCE_MAX: usize = 1_000;
+
+const _: () = assert!(LOCAL_BYTES_MAX + DOMAIN_BYTES_MAX < LIST_TEXT_BYTES_MAX);
+const _: () = assert!(LIST_HITS_AT_ONCE_MAX * (LIST_TEXT_BYTES_MAX + 32) < PAYLOAD_BYTES_MAX);
+
 /// Time for one read of the local replica.
 pub const LOCAL_READ_WITHIN: Duration = Duration::from_secs(2);
 
@@ -172,4 +184,5 @@ mail_model::limits_table!("mailstore: directory":
     DKIM_STEP_BYTES_MAX, DKIM_KEPT_MS, EVENTS_KEPT, EVENTS_LOOKED_BACK, LOCAL_READ_WITHIN, READ_INDEX_WITHIN, CHANGE_WITHIN,
     SEND_AS_RIGHTS_MAX, SEND_AS_HOSTS_MAX, POLICY_TEXT_BYTES_MAX, FOREIGN_FROMS_MAX, FOREIGN_FROM_BYTES_MAX,
     FOREIGN_FROM_RENEWED_MS, ENVELOPE_BYTES_MAX, ORDER_NAMES_MAX, ORDER_STEP_BYTES_MAX,
+    LIST_RULES_MAX, LIST_TEXT_BYTES_MAX, LIST_HITS_AT_ONCE_MAX,
 );

@@ -398,6 +398,18 @@ pub enum Rejection {
     #[n(112)]
     #[error("the cluster has made no DKIM keys yet")]
     NoDkimKeys,
+    /// The sender has read lists that have changed since.
+    #[n(120)]
+    #[error("the allow and deny lists have changed meanwhile")]
+    ListsChanged,
+    /// The list has no rule with this pattern.
+    #[n(121)]
+    #[error("the list has no rule for {pattern}")]
+    NoSuchListRule {
+        /// The pattern.
+        #[n(0)]
+        pattern: String,
+    },
     /// Another node has begun the next turn of the floating addresses.
     #[n(90)]
     #[error("the floating addresses have changed their holder meanwhile")]

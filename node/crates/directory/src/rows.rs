@@ -11,7 +11,7 @@ use replication::{KeyRange, RowVisitor, ShelfError, StateTxn, StateView};
 use super::key;
 use super::record::{
     self, Account, AddressOwner, Alias, Announcements, AuthorityKey, Cluster, DomainKind, DomainRecord, Event, Group,
-    Node, Outward, Policy, RemovedAccount, Replica, Sending, Shelf, Target,
+    ListsHead, Node, Outward, Policy, RemovedAccount, Replica, Sending, Shelf, Target,
 };
 
 /// Rows that can be read: so that a command and a query answer the same question by the same code.
@@ -124,6 +124,10 @@ pub(super) fn policy(rows: &dyn Rows) -> Result<Policy, ShelfError> {
 
 pub(super) fn announcements(rows: &dyn Rows) -> Result<Announcements, ShelfError> {
     Ok(read(rows, key::ANNOUNCEMENTS)?.unwrap_or_default())
+}
+
+pub(super) fn lists_head(rows: &dyn Rows) -> Result<ListsHead, ShelfError> {
+    Ok(read(rows, key::LISTS_HEAD)?.unwrap_or_default())
 }
 
 pub(super) fn seats(rows: &dyn Rows) -> Result<Seats, ShelfError> {

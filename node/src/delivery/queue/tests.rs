@@ -38,6 +38,7 @@ fn to(account: AccountId, group: GroupId) -> DeliverRecipient {
         path: format!("{account}@test.example"),
         has_room: true,
         asked: None,
+        is_junk: false,
     }
 }
 
@@ -432,6 +433,7 @@ fn enqueue_with(world: &World, sender: &str, account: AccountId, prefix: &str, a
         recipient: "gone@a.org".to_owned(),
         heeds_quota: false,
         asked,
+        is_junk: false,
     };
     world.cluster.enqueue(THREE, &message(7), sender, to);
 }
@@ -539,6 +541,25 @@ async fn m13_after_five_days_the_sender_is_told() {
     }
     let text = String::from_utf8(bytes_of(&world.accounts[0], 1).await).unwrap();
     assert!(text.contains("Status: 4.4.7\r\n"), "{text}");
+}
+
+#[tokio::test]
+async fn i19_a_queued_delivery_goes_to_a_junk_that_is_made_for_it() {
+    let (world, _) = &with_names().await;
+    let (first, bob) = (&world.accounts[0], &world.accounts[1]);
+    bob.delete(name("Junk")).await.unwrap();
+    let body = world.cluster.body(&[ONE, TWO, THREE], &message(1)).await;
+    let waiting = DeliverRecipient {
+        has_room: false,
+        is_junk: true,
+        ..to(bob.id(), bob.group())
+    };
+    let (delivery, both) = (transaction(world.now_ms()), [to(first.id(), first.group()), waiting]);
+    let delivered = world.cluster.mailstore().deliver(body, &delivery, &both).await;
+    assert!(is_queued(&delivered.answers[1]));
+    world.work_off().await;
+    let junk = bob.mailbox(name("Junk"), Freshness::Latest).await.unwrap().info;
+    assert_eq!((junk.messages, world.count(1).await), (1, 0));
 }
 
 #[tokio::test]

@@ -7,7 +7,7 @@ use mail_model::AccountId;
 use minicbor::{Decode, Encode};
 use replication::{AppliedAt, StateTxn};
 
-use super::{ChangeReply, restorable};
+use super::{ChangeReply, lists, restorable};
 use crate::key;
 use crate::rejection::{Refused, Rejection};
 use crate::rows;
@@ -56,6 +56,7 @@ impl EndErasure {
         match restorable(txn, account) {
             Ok(_) => Err(Rejection::MailKept { account }.into()),
             Err(Refused::Rejection(Rejection::MailErased { .. })) => {
+                lists::forget(txn, account)?;
                 txn.delete(key::removed(account));
                 txn.put(key::erased(account), VALUE);
                 Ok(ChangeReply::Done)

@@ -23,6 +23,7 @@ mod erasure;
 mod found;
 mod go_on_from;
 mod group_at_level;
+mod lists;
 mod machines;
 mod note_events;
 mod note_foreign_from;
@@ -68,6 +69,7 @@ pub use erasure::{BeginErasure, EndErasure};
 pub use found::{FirstPolicy, Found, NewNode, NewReplica, NewShelf};
 pub use go_on_from::GoOnFrom;
 pub use group_at_level::GroupAtLevel;
+pub use lists::{CountListHits, RemoveListRule, SetListRule};
 pub use machines::{
     AddNode, AddShelf, AddedShelf, DrainNode, PassTurn, RemoveNode, RemoveShelf, SetAddress, SetNodeKey, SetPublic,
 };
@@ -213,6 +215,12 @@ pub enum DirectoryCommand {
     SetNodeKey(#[n(0)] SetNodeKey),
     #[n(40)]
     SetSecret(#[n(0)] SetSecret),
+    #[n(70)]
+    SetListRule(#[n(0)] SetListRule),
+    #[n(71)]
+    RemoveListRule(#[n(0)] RemoveListRule),
+    #[n(72)]
+    CountListHits(#[n(0)] CountListHits),
 }
 
 /// What a command answers.
@@ -282,6 +290,7 @@ impl DirectoryCommand {
             Self::SetPolicy(command) if command.needs_account_rules() => Level::ACCOUNT_RULES,
             Self::AddAnnouncement(_) | Self::WithdrawAnnouncement(_) => Level::ONE_NAME,
             Self::SetSendAs(_) | Self::NoteForeignFrom(_) => Level::ACCOUNT_RULES,
+            Self::SetListRule(_) | Self::RemoveListRule(_) | Self::CountListHits(_) => Level::SCREENING,
             _ => Level::FIRST,
         }
     }
@@ -342,6 +351,9 @@ impl DirectoryCommand {
             Self::WithdrawAnnouncement(command) => command.apply(txn, at),
             Self::SetSendAs(command) => command.apply(txn, at),
             Self::NoteForeignFrom(command) => command.apply(txn, at),
+            Self::SetListRule(command) => command.apply(txn, at),
+            Self::RemoveListRule(command) => command.apply(txn, at),
+            Self::CountListHits(command) => command.apply(txn, at),
         }
     }
 }
@@ -410,7 +422,10 @@ into_command!(
     AddAnnouncement,
     WithdrawAnnouncement,
     SetSendAs,
-    NoteForeignFrom
+    NoteForeignFrom,
+    SetListRule,
+    RemoveListRule,
+    CountListHits
 );
 
 /// The cluster, which every command but the first needs.

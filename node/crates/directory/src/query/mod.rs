@@ -6,6 +6,7 @@ mod events;
 mod identities;
 mod keys;
 mod listing;
+mod lists;
 mod login;
 mod resolve;
 mod topology;
@@ -18,6 +19,7 @@ pub use certificates::CertifiedNames;
 pub use events::JournalEntry;
 pub use keys::Keyring;
 pub use listing::{AccountSummary, AliasSummary, DomainSummary, Page, RemovedSummary};
+pub use lists::{ListRules, WhichLists};
 pub use login::LoginRecord;
 pub(super) use login::LoginReply;
 pub use resolve::{Forward, Recipient, Route};
@@ -25,7 +27,9 @@ pub(super) use resolve::{Reach, Resolution, reach};
 pub(crate) use topology::topology;
 pub use topology::{GroupInfo, NodeInfo, ReplicaInfo, ShelfInfo, Topology};
 
-use super::record::{self, Account, Announcement, DkimDomain, DkimKeys, Orders, Outward, Policy, SecretName, Sending};
+use super::record::{
+    self, Account, Announcement, DkimDomain, DkimKeys, Orders, Outward, Policy, RuleName, SecretName, Sending,
+};
 use super::rows;
 
 /// A question, as it travels to the replica that answers it.
@@ -134,6 +138,12 @@ pub(super) enum Request {
     /// The names after this one. From level 6 on.
     #[n(32)]
     CertifiedNames(#[n(0)] Option<Domain>),
+    /// From level 8 on.
+    #[n(70)]
+    ListChanges,
+    /// The rules after this one. From level 8 on.
+    #[n(71)]
+    ListRules(#[n(0)] WhichLists, #[n(1)] Option<RuleName>),
 }
 
 /// An answer, one variant per kind of question.
@@ -189,6 +199,10 @@ pub(super) enum Reply {
     Orders(#[n(0)] Orders),
     #[n(32)]
     CertifiedNames(#[n(0)] certificates::NamesPage),
+    #[n(70)]
+    ListChanges(#[n(0)] u64),
+    #[n(71)]
+    ListRules(#[n(0)] lists::RulesPage),
 }
 
 /// Answers an encoded request by an encoded reply.
@@ -222,6 +236,8 @@ fn reply(view: &StateView, request: &Request) -> Result<Reply, ShelfError> {
         Request::DkimDomains(after) => Reply::DkimDomains(dkim::domains(view, after.as_ref())?),
         Request::Orders => Reply::Orders(certificates::orders(view)?),
         Request::CertifiedNames(after) => Reply::CertifiedNames(certificates::names(view, after.as_ref())?),
+        Request::ListChanges => Reply::ListChanges(rows::lists_head(view)?.changes),
+        Request::ListRules(which, after) => Reply::ListRules(lists::rules(view, *which, after.as_ref())?),
         Request::Topology => Reply::Topology(topology(view)?),
         Request::AuthorityKey => Reply::AuthorityKey(rows::authority_key(view)?),
         Request::Announcements => Reply::Announcements(rows::announcements(view)?.list),

@@ -1,5 +1,5 @@
-//! Deliver: one message for one or more accounts of the group, into INBOX. The recipients share the body, each has its
-//! own prefix, and each gets its own answer.
+//! Deliver: one message for one or more accounts of the group, into INBOX or Junk. The recipients share the body,
+//! each has its own prefix, and each gets its own answer.
 //!
 //! A recipient's quota may be overrun by this one message (DESIGN M13). The detail of `user+detail` is part of the
 //! envelope only: without rules, mail goes to INBOX, where its owner looks.
@@ -87,6 +87,9 @@ pub struct DeliverTo {
     /// From level 3: the message has a downgraded form, of which POP3 sends so many bytes.
     #[n(3)]
     pub downgraded_size: Option<u32>,
+    /// From level 8: it goes to Junk, if the account has such a mailbox or can get one.
+    #[cbor(n(4), skip_if = "std::ops::Not::not")]
+    pub is_junk: bool,
 }
 
 /// What became of the recipients, in their order.
@@ -131,10 +134,15 @@ impl GroupCommand for Deliver {
     type Reply = Delivered;
 
     fn level(&self) -> Level {
-        match self.recipients.iter().any(|to| to.downgraded_size.is_some()) {
-            true => Level::ACCOUNT_RULES,
-            false => Level::FIRST,
-        }
+        let level = |to: &DeliverTo| match to {
+            DeliverTo { is_junk: true, .. } => Level::SCREENING,
+            DeliverTo {
+                downgraded_size: Some(_),
+                ..
+            } => Level::ACCOUNT_RULES,
+            _ => Level::FIRST,
+        };
+        self.recipients.iter().map(level).max().unwrap_or(Level::FIRST)
     }
 
     fn apply(&self, work: &mut Work<'_, '_>) -> Result<Delivered, Failure> {
@@ -264,13 +272,15 @@ impl Deliver {
             downgraded_size: to.downgraded_size,
             body,
         };
-        let uid = account.add(INBOX, new)?;
-        let uid_validity = account.mailbox(INBOX)?.uid_validity;
+        let junk = if to.is_junk { account.junk()? } else { None };
+        let mailbox = junk.unwrap_or(INBOX);
+        let uid = account.add(mailbox, new)?;
+        let uid_validity = account.mailbox(mailbox)?.uid_validity;
         account.finish();
         if let Some(mut redelivery) = redelivery {
             let placed = Placement {
                 delivery: self.delivery,
-                mailbox: INBOX,
+                mailbox,
                 uid_validity,
                 uid,
                 email,
@@ -280,7 +290,7 @@ impl Deliver {
             redelivery.write(work);
         }
         Ok(RecipientOutcome::Stored {
-            mailbox: INBOX,
+            mailbox,
             uid_validity,
             uid,
             email,

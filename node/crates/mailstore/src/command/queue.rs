@@ -67,6 +67,9 @@ pub struct EnqueueFor {
     /// The notices that the sender has asked for.
     #[n(6)]
     pub asked: Option<AskedNotices>,
+    /// From level 8: it goes to Junk.
+    #[cbor(n(7), skip_if = "std::ops::Not::not")]
+    pub is_junk: bool,
 }
 
 impl GroupCommand for Enqueue {
@@ -74,10 +77,12 @@ impl GroupCommand for Enqueue {
     type Reply = Option<LogIndex>;
 
     fn level(&self) -> Level {
-        match self.recipients.iter().any(|to| to.asked.is_some()) {
-            true => Level::MAIL_OUT,
-            false => Level::FIRST,
-        }
+        let level = |to: &EnqueueFor| match to {
+            EnqueueFor { is_junk: true, .. } => Level::SCREENING,
+            EnqueueFor { asked: Some(_), .. } => Level::MAIL_OUT,
+            _ => Level::FIRST,
+        };
+        self.recipients.iter().map(level).max().unwrap_or(Level::FIRST)
     }
 
     fn apply(&self, work: &mut Work<'_, '_>) -> Result<Option<LogIndex>, Failure> {
@@ -135,6 +140,7 @@ impl Enqueue {
             received_ms: self.received_ms,
             heeds_quota: to.heeds_quota,
             asked: to.asked.clone(),
+            is_junk: to.is_junk,
         };
         reference(work, body.id)?;
         work.put(key::queued(to.key, self.delivery), &row);

@@ -29,6 +29,8 @@ pub struct DeliverRecipient {
     pub has_room: bool,
     /// The notices that the sender has asked for. They stay with a delivery that is queued.
     pub asked: Option<AskedNotices>,
+    /// It goes to Junk, and to INBOX only if that fails. Needs [`mail_model::Level::SCREENING`].
+    pub is_junk: bool,
 }
 
 /// Where a recipient has the message, durable on a majority of its group.
@@ -154,7 +156,7 @@ pub(super) struct GroupAttempt<'r> {
 }
 
 impl Mailstore {
-    /// Delivers into the INBOXes of the recipients and answers for each, in their order. An account that is named twice
+    /// Delivers to the recipients and answers for each, in their order. An account that is named twice
     /// gets the message once and both names get its answer. Recipients at other sites are queued last. Where one reply stands
     /// for all, they are queued only if everybody here has the message or will have it.
     pub async fn deliver(&self, body: Body, delivery: &Delivery, recipients: &[DeliverRecipient]) -> Deliveries {
@@ -296,6 +298,7 @@ impl Mailstore {
             prefix: keyed.to.prefix.clone(),
             key: keyed.key,
             downgraded_size: body.downgraded_size(&keyed.to.prefix),
+            is_junk: keyed.to.is_junk,
         };
         let command = Deliver {
             seed: IdSeed::random(),

@@ -76,6 +76,7 @@ impl Mailstore {
                     recipient: keyed.to.path.clone(),
                     heeds_quota: *heeds_quota,
                     asked: keyed.to.asked.clone(),
+                    is_junk: keyed.to.is_junk,
                 })
             };
             let command = Enqueue {

@@ -193,6 +193,7 @@ impl GroupQueue {
             prefix: delivery.row.prefix.clone(),
             key: Some(delivery.name.key),
             downgraded_size: body.downgraded_size(&delivery.row.prefix),
+            is_junk: delivery.row.is_junk,
         };
         let recipients: Vec<_> = batch.deliveries.iter().map(to).collect();
         let from = FromQueue {
@@ -340,6 +341,7 @@ impl Mailstore {
                 prefix,
                 key,
                 downgraded_size: None,
+                is_junk: false,
             });
         }
         for (group, recipients) in groups {
@@ -364,7 +366,7 @@ impl Mailstore {
         Ok(())
     }
 
-    /// Delivers into INBOXes of `group`, at most [`RECIPIENTS_PER_COMMAND`] of them; an answer each, in their order.
+    /// Delivers to accounts of `group`, at most [`RECIPIENTS_PER_COMMAND`] of them; an answer each, in their order.
     async fn deliver_from_queue(
         &self,
         group: GroupId,

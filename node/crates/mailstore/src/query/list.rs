@@ -2,7 +2,7 @@
 
 use std::collections::{BTreeMap, BTreeSet};
 
-use mail_model::{AccountId, Level, MailboxId, ModSeq, SpecialUse, UidValidity};
+use mail_model::{AccountId, Level, MailboxId, ModSeq, SEPARATOR, SpecialUse, UidValidity};
 use minicbor::{Decode, Encode};
 
 use crate::key;
@@ -10,7 +10,7 @@ use crate::limits::SUBSCRIPTIONS_MAX;
 use crate::query::GroupQuery;
 use crate::record::MailboxRow;
 use crate::rows::{Failure, Rows, missing};
-use crate::state::{TOP, account_row, all_mailboxes, full_names, holders};
+use crate::state::{TOP, account_row, all_mailboxes, full_names, holders, use_of};
 
 /// See the module.
 #[derive(Clone, Debug, PartialEq, Eq, Encode, Decode)]
@@ -43,6 +43,22 @@ impl MailboxList {
         SpecialUse::ALL.into_iter().filter(move |special| match &self.holders {
             Some(holders) => holders.get(special) == Some(&info.id),
             None => info.special_use == Some(*special),
+        })
+    }
+
+    /// Whether people take a mailbox for one of this use: it has the use or a usual name for it, or lies below such a mailbox.
+    #[must_use]
+    pub fn is_taken_for(&self, mailbox: &MailboxInfo, special: SpecialUse) -> bool {
+        let is_at_or_above = |other: &&MailboxInfo| {
+            let rest = mailbox.name.strip_prefix(&other.name);
+            rest.is_some_and(|rest| rest.is_empty() || rest.starts_with(SEPARATOR))
+        };
+        self.mailboxes.iter().filter(is_at_or_above).any(|other| {
+            let in_inbox = other
+                .name
+                .strip_prefix("INBOX")
+                .and_then(|rest| rest.strip_prefix(SEPARATOR));
+            use_of(in_inbox.unwrap_or(&other.name)) == Some(special) || self.uses_of(other).any(|has| has == special)
         })
     }
 }

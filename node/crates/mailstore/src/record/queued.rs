@@ -57,6 +57,9 @@ pub struct QueuedRow {
     /// The notices that its sender has asked for.
     #[n(14)]
     pub asked: Option<AskedNotices>,
+    /// From level 8: it goes to Junk.
+    #[cbor(n(15), skip_if = "std::ops::Not::not")]
+    pub is_junk: bool,
 }
 
 /// The DSN parameters of one delivery, from a client that has logged in or may relay. From [`mail_model::Level::MAIL_OUT`] on.

@@ -3,6 +3,7 @@
 mod account_work;
 mod allowance;
 mod bodies;
+mod junk;
 mod kept;
 mod keywords;
 mod messages;
@@ -38,6 +39,7 @@ pub(crate) use threads::thread_of;
 pub(crate) use tombstones::{drop_kept_body, drop_tombstone, remains_row};
 pub(crate) use uidl::{check_own, default_uidl};
 pub(crate) use unswept::{leave_to_sweeps, sweep_mailbox};
+pub(crate) use usual_names::use_of;
 
 use mail_model::MailboxId;
 

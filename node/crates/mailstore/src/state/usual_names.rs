@@ -56,7 +56,7 @@ static USES: LazyLock<BTreeMap<&str, SpecialUse>> = LazyLock::new(|| {
 });
 
 /// The use that a name stands for, in any case.
-pub(super) fn use_of(leaf: &str) -> Option<SpecialUse> {
+pub(crate) fn use_of(leaf: &str) -> Option<SpecialUse> {
     USES.get(leaf.to_lowercase().as_str()).copied()
 }
 

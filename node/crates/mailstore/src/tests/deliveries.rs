@@ -19,6 +19,7 @@ pub(super) fn to(account: mail_model::AccountId, group: mail_model::GroupId) -> 
         path,
         has_room: true,
         asked: None,
+        is_junk: false,
     }
 }
 

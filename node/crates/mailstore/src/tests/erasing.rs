@@ -32,6 +32,7 @@ async fn send(cluster: &Cluster) -> Vec<Result<Accepted, StoreError>> {
         path: String::new(),
         has_room: true,
         asked: None,
+        is_junk: false,
     });
     let body = cluster.body(&[ONE], &noise(600_000)).await;
     cluster.mailstore().deliver(body, &delivery, &recipients).await.answers

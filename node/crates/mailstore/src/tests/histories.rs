@@ -203,6 +203,7 @@ impl Run {
                     prefix: b"P: 1\r\n".to_vec(),
                     key: Some(DeliveryKey([self.seed; 16])),
                     downgraded_size: None,
+                    is_junk: false,
                 };
                 let recipients = vec![to(ANN), to(BOB)];
                 let (thread_keys, date) = (Vec::new(), DATE);

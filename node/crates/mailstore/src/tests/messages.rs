@@ -291,6 +291,7 @@ async fn m02_apply_takes_structure_and_sizes_as_the_command_gives_them() {
                 prefix: Vec::new(),
                 key: None,
                 downgraded_size: None,
+                is_junk: false,
             }],
         };
         replica.apply(command, Some(record)).unwrap();
@@ -362,6 +363,7 @@ async fn m04_ids_do_not_depend_on_group_or_log_position() {
                 prefix: Vec::new(),
                 key: None,
                 downgraded_size: None,
+                is_junk: false,
             }],
         };
         let outcomes = replica.apply(command, Some(record)).unwrap().outcomes;

@@ -172,6 +172,7 @@ async fn deliver(node: &TestNode, prefix: &str, message: &str) {
         path: String::new(),
         has_room: true,
         asked: None,
+        is_junk: false,
     };
     let delivered = store.deliver(body, &delivery, &[to]).await;
     assert!(delivered.answers[0].is_ok(), "{:?}", delivered.answers[0]);

@@ -38,6 +38,7 @@ fn asked_notices(log: &mut Recorder) {
             recipient: "ann@a.org".to_owned(),
             heeds_quota: false,
             asked: Some(asked),
+            is_junk: false,
         };
         Enqueue {
             source: inline("to wait"),
@@ -53,7 +54,7 @@ fn asked_notices(log: &mut Recorder) {
     log.done_with_blob(enqueue(PATH_BYTES_MAX));
 }
 
-fn account(log: &mut Recorder, name: &str) -> AccountId {
+pub(super) fn account(log: &mut Recorder, name: &str) -> AccountId {
     let added = log.outcome(AddAccount {
         address: address(name),
         credentials: Vec::new(),

@@ -44,6 +44,7 @@ fn to(account: AccountId, key: u64) -> EnqueueFor {
         recipient: format!("{account}@test.example"),
         heeds_quota: false,
         asked: None,
+        is_junk: false,
     }
 }
 

@@ -240,6 +240,7 @@ fn of_queue(log: &Recorder, dice: &mut Dice) -> Sealed {
                 recipient: "x@y.example".to_owned(),
                 heeds_quota: dice.once_in(2),
                 asked: None,
+                is_junk: false,
             };
             let command = Enqueue {
                 source: source(log, dice),

@@ -110,6 +110,7 @@ pub(crate) fn to(account: AccountId, key: Option<u64>) -> DeliverTo {
         prefix: b"Delivered-To: ann@test.example\r\n".to_vec(),
         key: key.map(|key| DeliveryKey(id(key))),
         downgraded_size: None,
+        is_junk: false,
     }
 }
 

@@ -1,0 +1,143 @@
+//! SetListRule, RemoveListRule and CountListHits: the allow and deny lists of the site and of each account.
+//!
+//! Invariants
+//! - Their rows exist only from [`Level::SCREENING`] on.
+//! - The head counts the rules and every change to them, so a node knows from one row whether its copy is old.
+//! - A rule is set only on the lists that its sender has read. So no two senders can each add one half of everybody.
+//! - The rules of a removed account stay until its mail is erased, since it may be restored.
+
+use mail_model::{AccountId, Level};
+use minicbor::{Decode, Encode};
+use replication::{AppliedAt, KeyRange, StateTxn};
+
+use super::{ChangeReply, existing, founded};
+use crate::limits::{LIST_HITS_AT_ONCE_MAX, LIST_RULES_MAX, LIST_TEXT_BYTES_MAX};
+use crate::record::{ListRule, ListsHead, RuleName, RuleTerms};
+use crate::rejection::{Refused, Rejection};
+use crate::{key, rows};
+
+/// Adds a rule, or replaces the one of that name. Its hits stay if its effect does.
+#[derive(Clone, Debug, PartialEq, Eq, Encode, Decode)]
+pub struct SetListRule {
+    /// Which one.
+    #[n(0)]
+    pub name: RuleName,
+    /// What it says.
+    #[n(1)]
+    pub terms: RuleTerms,
+    /// The number of changes that the sender has read.
+    #[n(2)]
+    pub seen_changes: u64,
+}
+
+/// Takes a rule away.
+#[derive(Clone, Debug, PartialEq, Eq, Encode, Decode)]
+pub struct RemoveListRule {
+    /// Which one.
+    #[n(0)]
+    pub name: RuleName,
+}
+
+/// Adds the hits that a node has gathered.
+#[derive(Clone, Debug, PartialEq, Eq, Encode, Decode)]
+pub struct CountListHits {
+    /// Rules with their new hits. One that is gone is passed over.
+    #[n(0)]
+    pub hits: Vec<(RuleName, u64)>,
+}
+
+impl SetListRule {
+    pub(super) fn apply(&self, txn: &mut StateTxn<'_>, at: &AppliedAt) -> Result<ChangeReply, Refused> {
+        let mut head = head(txn, at)?;
+        let texts = [&self.name.pattern, &self.terms.comment, &self.terms.author];
+        if texts.iter().any(|text| text.len() > LIST_TEXT_BYTES_MAX) {
+            return Err(Rejection::too_many("octets of a pattern, a comment or an author", LIST_TEXT_BYTES_MAX).into());
+        }
+        if let Some(account) = self.name.owner {
+            existing(txn, account)?;
+        }
+        if head.changes != self.seen_changes {
+            return Err(Rejection::ListsChanged.into());
+        }
+        let key = key::list_rule(&self.name);
+        let old: Option<ListRule> = rows::read(txn, &key)?;
+        head.rules += u64::from(old.is_none());
+        if head.rules > LIST_RULES_MAX as u64 {
+            return Err(Rejection::too_many("rules of all lists", LIST_RULES_MAX).into());
+        }
+        let terms = self.terms.clone();
+        let rule = match old {
+            Some(old) if old.terms.effect == terms.effect => ListRule { terms, ..old },
+            _ => ListRule {
+                terms,
+                made_ms: at.log_time_ms,
+                hits: 0,
+                last_hit_ms: None,
+            },
+        };
+        rows::write(txn, key, &rule);
+        note_change(txn, head);
+        Ok(ChangeReply::Done)
+    }
+}
+
+impl RemoveListRule {
+    pub(super) fn apply(&self, txn: &mut StateTxn<'_>, at: &AppliedAt) -> Result<ChangeReply, Refused> {
+        let (mut head, key) = (head(txn, at)?, key::list_rule(&self.name));
+        if txn.get(&key)?.is_none() {
+            let pattern = self.name.pattern.clone();
+            return Err(Rejection::NoSuchListRule { pattern }.into());
+        }
+        txn.delete(key);
+        head.rules = head.rules.saturating_sub(1);
+        note_change(txn, head);
+        Ok(ChangeReply::Done)
+    }
+}
+
+impl CountListHits {
+    pub(super) fn apply(&self, txn: &mut StateTxn<'_>, at: &AppliedAt) -> Result<ChangeReply, Refused> {
+        head(txn, at)?;
+        if self.hits.len() > LIST_HITS_AT_ONCE_MAX {
+            return Err(Rejection::too_many("rules with new hits", LIST_HITS_AT_ONCE_MAX).into());
+        }
+        for (name, hits) in &self.hits {
+            let key = key::list_rule(name);
+            if let Some(mut rule) = rows::read::<ListRule>(txn, &key)? {
+                rule.hits = rule.hits.saturating_add(*hits);
+                rule.last_hit_ms = Some(at.log_time_ms);
+                rows::write(txn, key, &rule);
+            }
+        }
+        Ok(ChangeReply::Done)
+    }
+}
+
+/// Takes away the list of an account that is gone for good.
+pub(super) fn forget(txn: &mut StateTxn<'_>, account: AccountId) -> Result<(), Refused> {
+    let rules = rows::list::<ListRule>(txn, &KeyRange::prefix(&key::list(Some(account))), usize::MAX)?;
+    if rules.is_empty() {
+        return Ok(());
+    }
+    let mut head = rows::lists_head(txn)?;
+    head.rules = head.rules.saturating_sub(rules.len() as u64);
+    for (key, _) in rules {
+        txn.delete(key);
+    }
+    note_change(txn, head);
+    Ok(())
+}
+
+fn head(txn: &StateTxn<'_>, at: &AppliedAt) -> Result<ListsHead, Refused> {
+    if at.level < Level::SCREENING {
+        let reason = format!("it needs level {}", Level::SCREENING);
+        return Err(Rejection::Unreadable { reason }.into());
+    }
+    founded(txn)?;
+    Ok(rows::lists_head(txn)?)
+}
+
+fn note_change(txn: &mut StateTxn<'_>, mut head: ListsHead) {
+    head.changes += 1;
+    rows::write(txn, key::LISTS_HEAD.to_vec(), &head);
+}

@@ -1,0 +1,47 @@
+//! The mailbox that a delivery to Junk goes to, from level 8 on.
+//!
+//! Invariants
+//! - An account without such a mailbox gets one, and is subscribed to it (incident i19).
+//! - Nothing here refuses a delivery: whatever stands in the way means INBOX (incident i24).
+
+use mail_model::{MailboxId, SpecialUse};
+
+use super::special::holders;
+use super::{AccountWork, TOP, all_mailboxes, check_counts, child};
+use crate::limits::SUBSCRIPTIONS_MAX;
+use crate::rows::Failure;
+
+impl AccountWork<'_, '_, '_> {
+    /// The account's Junk, if it can take one more message.
+    pub(crate) fn junk(&mut self) -> Result<Option<MailboxId>, Failure> {
+        let all = all_mailboxes(self.work, self.account)?;
+        let Some(junk) = holders(&all).get(&SpecialUse::Junk).and_then(|id| all.get(id)) else {
+            return self.make_junk();
+        };
+        let has_room = check_counts(self.work.level(), 0, u64::from(junk.messages) + 1).is_ok();
+        Ok((has_room && junk.uid_next <= u64::from(u32::MAX)).then_some(junk.id))
+    }
+
+    fn make_junk(&mut self) -> Result<Option<MailboxId>, Failure> {
+        let (name, special) = (SpecialUse::Junk.mailbox(), Some(SpecialUse::Junk));
+        let id = match child(self.work, self.account, TOP, name)? {
+            None => match self.create(TOP, name, special) {
+                Err(Failure::Rejected(_)) => return Ok(None),
+                created => created?,
+            },
+            // It was deleted while mailboxes lay below it.
+            Some(id) if self.mailbox(id)?.no_select => {
+                let row = self.touch(id)?;
+                (row.no_select, row.special_use) = (false, special);
+                id
+            }
+            // Its owner has made it Trash.
+            Some(_) => return Ok(None),
+        };
+        // Some mail programs show only what is subscribed.
+        if !self.is_subscribed(name)? && (self.row.subscriptions as usize) < SUBSCRIPTIONS_MAX {
+            self.subscribe(name);
+        }
+        Ok(Some(id))
+    }
+}
