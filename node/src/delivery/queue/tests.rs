@@ -559,7 +559,7 @@ async fn i19_a_queued_delivery_goes_to_a_junk_that_is_made_for_it() {
     assert!(is_queued(&delivered.answers[1]));
     world.work_off().await;
     let junk = bob.mailbox(name("Junk"), Freshness::Latest).await.unwrap().info;
-    assert_eq!((junk.messages, world.count(1).await), (1, 0));
+    assert_eq!((junk.messages, world.count(1).await), (1, 1));
 }
 
 #[tokio::test]
