@@ -48,6 +48,7 @@ mod check;
 mod dkim;
 mod dns;
 mod filters;
+mod lists;
 mod machines;
 mod outward;
 mod plan;
@@ -70,6 +71,7 @@ pub use check::{CheckAccount, CheckGroup, CheckRow, CompareGroup, CopiesRow, Gro
 pub use dkim::{DkimDomainRow, DkimKeyRow, DkimReport, GetDkim, RotateDkim};
 pub use dns::{FloatingConnection, GetPublic, ListFloating, PublicReport};
 pub use filters::FilterRow;
+pub use lists::{Effect, ListRules, ListSubscriptions, RemoveRule, RuleRow, SetRule, SubscriptionRow};
 pub use machines::{AddNode, AddShelf, CheckNewNode, DrainNode, GetInventory, Removal, RemoveNode, RemoveShelf};
 pub use outward::{Allowance, ListOutward, OutwardRow, SetAllowance, SetForwarding};
 pub use plan::{GetPlan, MoveRow, PlanReport, ShareRow, SteerPlan, StuckRow};

@@ -21,7 +21,7 @@ use super::{Answer, Message, OpenDeliveries, Refusal, Relayer};
 use crate::clock::now_ms;
 use crate::connection::Peer;
 use crate::delivery_log;
-use crate::screening::Verdict;
+use crate::screening::{Fate, Verdict};
 use crate::services::SharedServices;
 
 /// How a message comes in.
@@ -383,6 +383,7 @@ impl Transaction {
                 path: taken.given.to_string(),
                 has_room: *room == Room::Left,
                 asked: self.asked(taken),
+                is_junk: verdict.is_some_and(|verdict| verdict.fate == Fate::Junk),
             });
         Ok((delivery, recipients.collect()))
     }
