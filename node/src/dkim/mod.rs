@@ -6,11 +6,10 @@
 //! Invariants
 //! - A key signs for a domain only after each authoritative server of that domain has shown its record.
 //! - A private key leaves a node only wrapped.
-//! - Only this module knows `mail_auth`.
 //!
 //! Must not know: who sent a message. Callers pass only mail for whose From field the site answers.
 
-mod canonical;
+pub(crate) mod canonical;
 mod follower;
 mod keeper;
 mod key;

@@ -7,7 +7,7 @@ use std::mem::replace;
 use mail_message::{Author, HeaderFilter, authors};
 use mail_model::Domain;
 
-use super::canonical::{self, Body, CRLF, is_blank};
+use super::canonical::{Body, CRLF, Form, fields};
 use super::limits::{SIGNED_FIELDS_BYTES_MAX, SIGNED_FIELDS_MAX};
 
 /// Fields that a signature names once more than the message has them, so that nobody can add one (RFC 6376 section 8.15).
@@ -60,22 +60,26 @@ impl Signing {
         Self {
             filter: Some(HeaderFilter::new(&[&OVERSIGNED[..], &SIGNED].concat(), false)),
             header: Some(Vec::new()),
-            body: Body::new(),
+            body: Body::new(Form::Relaxed),
             is_line_empty: true,
         }
     }
 
     /// Takes the next bytes of the message as it is stored and leaves, with CR and LF only as a pair.
     pub(crate) fn push(&mut self, bytes: &[u8]) {
-        for piece in bytes.split_inclusive(|byte| matches!(byte, b'\r' | b'\n')) {
-            match piece {
-                [text @ .., b'\n'] => {
-                    self.text(text);
-                    self.end_line();
-                }
-                [text @ .., b'\r'] | text => self.text(text),
+        let mut rest = bytes;
+        while self.filter.is_some() {
+            let end = rest.iter().position(|byte| CRLF.contains(byte));
+            let (text, later) = rest.split_at(end.unwrap_or(rest.len()));
+            self.is_line_empty &= text.is_empty();
+            self.filter_header(text);
+            let Some((end, later)) = later.split_first() else { return };
+            if *end == b'\n' {
+                self.end_line();
             }
+            rest = later;
         }
+        self.body.push(rest);
     }
 
     /// The memory that grows with the message, in bytes.
@@ -83,19 +87,10 @@ impl Signing {
         self.header.as_ref().map_or(0, Vec::capacity) as u64
     }
 
-    fn text(&mut self, text: &[u8]) {
-        self.is_line_empty &= text.is_empty();
-        match self.filter {
-            Some(_) => self.filter_header(text),
-            None => self.body.text(text),
-        }
-    }
-
     fn end_line(&mut self) {
-        match (replace(&mut self.is_line_empty, true), &self.filter) {
-            (_, None) => self.body.end_line(),
-            (true, Some(_)) => self.filter = None,
-            (false, Some(_)) => self.filter_header(CRLF),
+        match replace(&mut self.is_line_empty, true) {
+            true => self.filter = None,
+            false => self.filter_header(CRLF),
         }
     }
 
@@ -111,21 +106,16 @@ impl Signing {
     pub(super) fn finish(self) -> Option<Digest> {
         let header = self.header?;
         let found = fields(&header);
-        let values_of = |name: &'static str| {
-            let named = found
-                .iter()
-                .filter(move |(its, _)| its.eq_ignore_ascii_case(name.as_bytes()));
-            named.map(|(_, value)| *value)
-        };
-        if found.len() > SIGNED_FIELDS_MAX || values_of("From").count() != 1 {
+        let called = |name: &'static str| found.iter().filter(move |field| field.is(name));
+        if found.len() > SIGNED_FIELDS_MAX || called("From").count() != 1 {
             return None;
         }
         let (mut names, mut fields) = (Vec::new(), Vec::new());
         for name in OVERSIGNED.into_iter().chain(SIGNED) {
             // A verifier takes fields of one name from the bottom up (RFC 6376 section 5.4.2).
-            for value in values_of(name).rev() {
+            for field in called(name).rev() {
                 names.push(name);
-                fields.extend(canonical::field(name, value));
+                fields.extend(field.canonical(Form::Relaxed));
             }
         }
         names.extend(OVERSIGNED);
@@ -136,22 +126,6 @@ impl Signing {
             body_hash: self.body.finish(),
         })
     }
-}
-
-/// Name and value of each field.
-fn fields(mut header: &[u8]) -> Vec<(&[u8], &[u8])> {
-    let mut fields = Vec::new();
-    while let Some(colon) = header.iter().position(|byte| *byte == b':') {
-        let end = header.windows(2).position(|two| two[0] == b'\n' && !is_blank(&two[1]));
-        let (field, rest) = header.split_at(end.map_or(header.len(), |end| end + 1));
-        fields.extend(
-            field
-                .split_at_checked(colon + 1)
-                .map(|(name, value)| (name[..colon].trim_ascii_end(), value)),
-        );
-        header = rest;
-    }
-    fields
 }
 
 fn author(header: &[u8]) -> Option<Domain> {

@@ -70,16 +70,21 @@ fn decoded(text: &str) -> Vec<u8> {
 
 /// What a verifier hashes, given the signed fields and the value of the signature's field without that of `b=`.
 fn signed_bytes(fields: &[u8], signature: &str) -> Vec<u8> {
-    let own = canonical::field("DKIM-Signature", signature.as_bytes());
+    let own = relaxed("DKIM-Signature", signature.as_bytes());
     [fields, own.trim_ascii_end()].concat()
+}
+
+fn relaxed(name: &str, value: &[u8]) -> Vec<u8> {
+    let name = name.as_bytes();
+    canonical::Field { name, value }.canonical(canonical::Form::Relaxed)
 }
 
 #[test]
 fn the_examples_of_rfc_6376_have_their_published_forms() {
     // Section 3.4.5.
     let fields = [
-        canonical::field("A", b" X\r\n"),
-        canonical::field("B", b" Y\t\r\n\tZ  \r\n"),
+        relaxed("A", b" X\r\n"),
+        relaxed("B", b" Y\t\r\n\tZ  \r\n"),
     ];
     assert_eq!(fields.concat(), b"a:X\r\nb:Y Z\r\n");
     assert_eq!(body_hash(" C \r\nD \t E\r\n\r\n\r\n"), sha256(b" C\r\nD E\r\n"));
