@@ -60,6 +60,7 @@ mod send_as;
 mod sessions;
 mod shelves;
 mod sizes;
+mod trial;
 mod upgrade;
 mod words;
 mod workers;
@@ -88,6 +89,7 @@ pub use shelves::{
     DrainShelf, Drained, GetShelf, LookAtShelf, ProbeRow, ProbeShelf, Probed, ReplaceShelf, ScrubShelf, ShelfReport,
 };
 pub use sizes::{ChooseUse, FindAccount, GetUsage, ListMailboxes, MailboxRow, UsageRow};
+pub use trial::{FindingRow, Trial, TryMessage, VerdictRow};
 pub use upgrade::{
     AnnouncedRow, GetUpgrade, GroupLevelRow, LevelRow, NextLevelRow, RaiseLevel, RestartNode, UpgradeReport,
 };

@@ -11,6 +11,7 @@ pub fn every_limit() -> Vec<mail_model::Limit> {
         crate::session::limits::table(),
         crate::delivery::limits::table(),
         crate::screening::limits::table(),
+        crate::screening::senders::limits::table(),
         crate::outbound::limits::table(),
         crate::session::imap::limits::table(),
         crate::delivery_log::limits::table(),

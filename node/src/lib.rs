@@ -34,7 +34,7 @@ mod outbound;
 mod refusals;
 mod replicator;
 mod resolver;
-#[expect(dead_code, reason = "the checks of senders, the lists and learning use the rest")]
+#[cfg_attr(not(test), expect(dead_code, reason = "the lists and learning use the rest"))]
 mod screening;
 pub mod services;
 pub mod session;

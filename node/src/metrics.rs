@@ -218,6 +218,11 @@ impl Metrics {
 }
 
 fn describe_screening() {
+    describe_counter!("holdfast_sender_checks_total", "checks of senders, by check and result");
+    describe_counter!(
+        "holdfast_block_list_answers_total",
+        "answers of DNS block lists: hit, miss or error"
+    );
     describe_counter!(
         "holdfast_screened_total",
         "recipients of mail that was screened, by verdict"

@@ -23,6 +23,7 @@ use crate::delivery_log::DeliveryLog;
 use crate::dkim::Dkim;
 use crate::refusals::Refusals;
 use crate::screening::Screening;
+use crate::screening::senders::Senders;
 use crate::services::{Services, Settings, SharedServices};
 use crate::time_zone::ClusterZone;
 use crate::worker::Worker;
@@ -91,7 +92,14 @@ pub(crate) async fn node_with_accounts(accounts: usize) -> TestNode {
 /// The same with `[inbound]`, at its level.
 pub(crate) async fn node_that_screens(inbound: InboundConfig, accounts: usize) -> TestNode {
     let level = directory::testing::mark(Level::SCREENING.0);
-    node_at(level, WayOut::default(), Dkim::default(), Some(inbound), accounts).await
+    node_at(level, WayOut::default(), Dkim::default(), Some((inbound, "")), accounts).await
+}
+
+/// The same with `[inbound]` and `[outbound]`. `zone` has all records of the DNS.
+pub(crate) async fn node_that_checks_senders(zone: &str, accounts: usize) -> TestNode {
+    let level = directory::testing::mark(Level::SCREENING.0);
+    let inbound = Some((InboundConfig::default(), zone));
+    node_at(level, way_out(), Dkim::default(), inbound, accounts).await
 }
 
 /// The same with `[outbound]`, at its level. `10.1.0.0/16` may relay, `10.1.0.9` is a balancer, and an hour has 5 recipients.
@@ -102,6 +110,11 @@ pub(crate) async fn node_with_way_out(accounts: usize) -> TestNode {
 
 /// The same with DKIM keys.
 pub(crate) async fn node_that_signs(dkim: Dkim, accounts: usize) -> TestNode {
+    let level = directory::testing::mark(Level::MAIL_OUT.0);
+    node_at(level, way_out(), dkim, None, accounts).await
+}
+
+fn way_out() -> WayOut {
     let networks = |text: &str| Networks::new(vec![text.parse().expect("a network")]).expect("leaves others out");
     let config = OutboundConfig {
         relay_from: networks("10.1.0.0/16"),
@@ -112,23 +125,19 @@ pub(crate) async fn node_that_signs(dkim: Dkim, accounts: usize) -> TestNode {
     };
     let way_out = WayOut::new(Some(config), networks("10.1.0.9"), NODE, true);
     way_out.set_srs_keys(&[7; 32], 0);
-    node_at(
-        directory::testing::mark(Level::MAIL_OUT.0),
-        way_out,
-        dkim,
-        None,
-        accounts,
-    )
-    .await
+    way_out
 }
 
 async fn node_at(
     level: LevelMark,
     way_out: WayOut,
     dkim: Dkim,
-    inbound: Option<InboundConfig>,
+    inbound: Option<(InboundConfig, &str)>,
     accounts: usize,
 ) -> TestNode {
+    let senders = inbound
+        .as_ref()
+        .map(|(config, zone)| Senders::in_zone(zone, config, settings().host));
     let groups = || groups(level.level);
     let replicator = Replicator::<TokioTypes>::new(ReplicatorConfig {
         node: NODE,
@@ -211,7 +220,7 @@ async fn node_at(
         zone: ClusterZone::default(),
         dkim,
         way_out,
-        screening: Screening::new(inbound, dir.path().to_owned()),
+        screening: Screening::new(inbound.map(|(config, _)| config), senders, dir.path().to_owned()),
         store,
         directory,
         auth,

@@ -15,6 +15,7 @@ mod pebble;
 mod queue;
 mod quickstart;
 mod released;
+mod senders;
 mod sending;
 mod service_page;
 mod signatures;

@@ -13,6 +13,7 @@ mod dkim;
 mod dns;
 pub(crate) mod domain;
 mod events;
+mod filter;
 mod group;
 mod init;
 mod machines;
@@ -129,6 +130,8 @@ enum Command {
     #[command(subcommand)]
     Policy(policy::Policy),
     Trace(trace::Trace),
+    #[command(subcommand)]
+    Filter(filter::Filter),
     Queue(queue::Queue),
     Events(events::Events),
     #[command(subcommand)]
@@ -288,6 +291,7 @@ pub fn run(cli: &Cli) -> anyhow::Result<ExitCode> {
         Command::Ca(ca) => ca::run(global, ca).map(|()| ExitCode::SUCCESS),
         Command::Certificate(certificate) => certificate::run(global, certificate),
         Command::Check(check) => check::run(global, check),
+        Command::Filter(filter) => filter::run(global, filter).map(|()| ExitCode::SUCCESS),
         Command::Queue(queue) => queue::run(global, queue),
         Command::Events(events) => events::run(global, events).map(|()| ExitCode::SUCCESS),
         Command::Shelf(shelf) => shelf::run(global, shelf),

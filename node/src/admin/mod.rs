@@ -38,6 +38,7 @@ mod shelves;
 mod shrink;
 mod special_use;
 mod trace;
+mod trial;
 mod upgrade;
 mod usage;
 
@@ -49,7 +50,7 @@ use axum::response::{IntoResponse, Response};
 use axum::routing::post;
 use axum::{Extension, Json, Router};
 use cluster_config::admin::{Call, GetConfig, GetNode, NodeReport, NodeSettings};
-use cluster_config::limits::CALL_BYTES_MAX;
+use cluster_config::limits::{CALL_BYTES_MAX, TRIED_BYTES_MAX};
 use cluster_config::tls;
 use rustls::ServerConfig;
 use tokio::net::TcpStream;
@@ -132,7 +133,10 @@ impl AdminApi {
             on(on(router, announcements::add), announcements::list),
             announcements::withdraw,
         );
-        let router = router.layer(DefaultBodyLimit::max(CALL_BYTES_MAX)).with_state(Node {
+        let trials = on(Router::new(), trial::try_message)
+            .layer(DefaultBodyLimit::max(CALL_BYTES_MAX + TRIED_BYTES_MAX / 3 * 4));
+        let router = router.layer(DefaultBodyLimit::max(CALL_BYTES_MAX)).merge(trials);
+        let router = router.with_state(Node {
             services,
             view: view.clone(),
         });

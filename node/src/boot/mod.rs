@@ -61,6 +61,7 @@ use crate::outbound::Fitness;
 use crate::refusals::Refusals;
 use crate::replicator::NodeReplicator;
 use crate::screening::Screening;
+use crate::screening::senders::Senders;
 use crate::services::{Services, Settings, SharedServices};
 use crate::shelves::{self, Shelves};
 use crate::systemd;
@@ -378,6 +379,8 @@ fn services(
         proxy_from: service.proxy_from.clone(),
         trusted_from: service.trusted_from.clone(),
     };
+    let inbound = &setup.config.inbound;
+    let senders = inbound.as_ref().map(|it| Senders::new(it, settings.host.clone()));
     let delivery_log = DeliveryLog::open(&setup.node.state_dir, limits.delivery_log_days);
     Ok(Arc::new(Services {
         zone: ClusterZone::default(),
@@ -392,7 +395,7 @@ fn services(
             setup.id(),
             setup.node.sender.is_some(),
         ),
-        screening: Screening::new(setup.config.inbound.clone(), setup.node.state_dir.clone()),
+        screening: Screening::new(inbound.clone(), senders, setup.node.state_dir.clone()),
         store: Mailstore::with_views_in(setup.node.state_dir.join(VIEWS_DIR), client),
         auth: Authenticator::new(directory.clone())?,
         access: Access::new(directory.clone()),

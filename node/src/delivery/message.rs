@@ -13,7 +13,7 @@ use super::Refusal;
 use super::limits::FIELDS_READ_BYTES;
 use super::submission::Submission;
 use crate::dkim::Signing;
-use crate::screening::ContentWriter;
+use crate::screening::{ContentWriter, Forgeries};
 
 const MESSAGE_ID: &str = "Message-ID";
 const FIELDS: &[&str] = &[MESSAGE_ID, "Delivered-To"];
@@ -32,6 +32,8 @@ pub(crate) struct Message {
     pub(super) signing: Option<Box<Signing>>,
     /// Of a stranger's message that is screened: the octets as they came.
     pub(super) content: Option<Box<ContentWriter>>,
+    /// Until the message is whole, if the site writes Authentication-Results.
+    pub(super) forgeries: Option<Box<Forgeries>>,
     /// Of a submitted message, until it is whole.
     submission: Option<Box<Submission>>,
 }
@@ -46,6 +48,7 @@ impl Message {
             beginning: keeps_beginning.then(Vec::new),
             signing: None,
             content: None,
+            forgeries: None,
             submission,
         }
     }
@@ -66,13 +69,26 @@ impl Message {
         };
         let submitted = submission.finish()?;
         self.store(&submitted.rest).await;
+        self.flush().await;
         if let Ok(writer) = &mut self.body {
             writer.set_sent_hash(submitted.sent_hash);
         }
         Ok(submitted.authors)
     }
 
+    /// The message is whole: stores what was held back of its header. For a submitted one, [`Self::end_submission`] does.
+    pub(super) async fn flush(&mut self) {
+        if let Some(forgeries) = self.forgeries.take_if(|_| self.submission.is_none()) {
+            self.keep(&forgeries.finish()).await;
+        }
+    }
+
     async fn store(&mut self, bytes: &[u8]) {
+        let kept = self.forgeries.as_mut().map(|forgeries| forgeries.push(bytes));
+        self.keep(kept.as_deref().unwrap_or(bytes)).await;
+    }
+
+    async fn keep(&mut self, bytes: &[u8]) {
         if let Some(beginning) = &mut self.beginning {
             beginning.extend(bytes.iter().take(NOTICE_HEADER_BYTES_MAX - beginning.len()));
         }

@@ -2,7 +2,7 @@
 //!
 //! Invariants
 //! - A notice comes from `<>`, so that nothing answers it.
-//! - No notice goes to another site on the word of a stranger: that would be backscatter.
+//! - No notice goes to another site on the word of a stranger, unless SPF or DKIM confirms the domain: that would be backscatter.
 //! - Sent again under its key, and by way of the same group, a notice arrives once (DESIGN D17).
 //!
 //! Must not know: what a notice says, and when one is owed.

@@ -23,10 +23,12 @@ use tokio::time::timeout;
 
 use super::limits::QUOTA_WITHIN;
 use super::resolve::{Destination, Way};
+use super::screen::is_junk;
 use super::transaction::Taken;
 use super::{Refusal, Relayer, Transaction};
 use crate::clock::now_ms;
 use crate::dkim::Signing;
+use crate::screening::JUNK_FIELD;
 
 impl Transaction {
     /// The recipients elsewhere, once for each recipient that leads there.
@@ -107,7 +109,9 @@ impl Transaction {
             sender: self.outgoing_sender()?,
             dsn: self.dsn.clone(),
             is_utf8: self.origin.is_utf8(),
-            prefix: [signatures, &self.outgoing_prefix(date)].concat().into_bytes(),
+            prefix: [signatures, self.junk_mark(), &self.outgoing_prefix(date)]
+                .concat()
+                .into_bytes(),
             originator,
             notices_to: self.notices_to(),
         };
@@ -120,10 +124,10 @@ impl Transaction {
     }
 
     pub(super) fn notices_to(&self) -> NoticesTo {
-        match (&self.sender, self.origin.relayer) {
+        match (&self.sender, self.origin.relayer.is_some() || self.is_sender_confirmed) {
             (ReversePath::Null, _) => NoticesTo::Nobody,
-            (ReversePath::Mailbox(sender), Some(_)) => NoticesTo::Known(sender.clone()),
-            (ReversePath::Mailbox(sender), None) => NoticesTo::Unproven(sender.clone()),
+            (ReversePath::Mailbox(sender), true) => NoticesTo::Known(sender.clone()),
+            (ReversePath::Mailbox(sender), false) => NoticesTo::Unproven(sender.clone()),
         }
     }
 
@@ -137,6 +141,15 @@ impl Transaction {
         let keys = self.services.way_out.srs_keys().ok_or(Refusal::Later)?;
         let rewritten = keys.rewrite(sender, by.domain(), now_ms());
         Ok(rewritten.map_or(ReversePath::Null, ReversePath::Mailbox))
+    }
+
+    /// Tells the next site that we take the message for Junk.
+    fn junk_mark(&self) -> &'static str {
+        let mut leaving = self.screened().filter(|(_, to, _)| to.account().is_none());
+        match leaving.all(|(.., verdict)| verdict.is_some_and(is_junk)) {
+            true => JUNK_FIELD,
+            false => "",
+        }
     }
 
     /// Delivered-To shows a loop. All recipients elsewhere get the same prefix, and none may learn of another recipient. So the

@@ -1,20 +1,27 @@
 //! Has a stranger's message [screened](crate::screening), and takes those recipients out of the transaction who do not get it.
 //!
-//! Invariant: a recipient is refused or deferred before anything is placed, so nothing bounces afterwards.
+//! Invariants
+//! - A recipient is refused or deferred before anything is placed, so nothing bounces afterwards.
+//! - Junk leaves for another site only if it can be neither kept here nor refused.
 
 use std::ops::Range;
 
 use super::record::Facts;
 use super::resolve::Destination;
+use super::transaction::Taken;
 use super::{Answer, Refusal, Transaction};
 use crate::connection::Peer;
 use crate::screening::{ContentWriter, Envelope, Fate, Finding, Recipient, Verdict, verdicts};
 
 impl Transaction {
     /// `None` if the message is not screened.
-    pub(super) fn content_writer(&self) -> Option<Box<ContentWriter>> {
+    pub(super) fn begin_screening(&mut self) -> Option<Box<ContentWriter>> {
         let screening = &self.services.screening;
-        (screening.has_steps() && !self.is_own()).then(|| Box::new(screening.content_writer()))
+        if !screening.has_steps() || self.is_own() {
+            return None;
+        }
+        self.checks = screening.begin(&self.envelope());
+        Some(Box::new(screening.content_writer()))
     }
 
     fn envelope(&self) -> Envelope {
@@ -68,6 +75,8 @@ impl Transaction {
             let refusal = taken.verdicts.first().and_then(refusal);
             refusals.push(refusal);
             let Some(refusal) = refusal else {
+                self.is_sender_confirmed &= !taken.verdicts.iter().any(is_junk);
+                taken.keep_junk_here();
                 self.recipients.push(taken);
                 continue;
             };
@@ -75,15 +84,19 @@ impl Transaction {
             self.record(facts, &taken.given, &taken.destinations, words, taken.verdicts.first());
         }
         refusals.truncate(shares.len());
+        self.queueing = self.queueing.filter(|_| self.elsewhere().next().is_some());
         refusals
     }
 
-    async fn findings(&self, content: ContentWriter) -> anyhow::Result<Vec<Finding>> {
+    async fn findings(&mut self, content: ContentWriter) -> anyhow::Result<Vec<Finding>> {
         let screening = &self.services.screening;
         if !screening.has_level(&self.services.directory).await? {
             return Ok(Vec::new());
         }
-        Ok(screening.judge(&self.envelope(), &content.finish().await?).await)
+        let (pending, content) = (std::mem::take(&mut self.checks), content.finish().await?);
+        let judged = screening.judge(pending, &self.envelope(), &content).await;
+        self.is_sender_confirmed = judged.is_sender_confirmed;
+        Ok(judged.findings)
     }
 
     /// For each answer, the places of the addressees that it stands for.
@@ -99,6 +112,22 @@ impl Transaction {
         };
         counts.into_iter().scan(0, share).collect()
     }
+}
+
+impl Taken {
+    /// Ends the forwarding of a message that is Junk for all of this address, if an account has it then.
+    fn keep_junk_here(&mut self) {
+        let is_here = |destination: &Destination| destination.account().is_some();
+        if !self.verdicts.iter().all(is_junk) || !self.destinations.iter().any(is_here) {
+            return;
+        }
+        let all = self.destinations.drain(..).zip(self.verdicts.drain(..));
+        (self.destinations, self.verdicts) = all.filter(|(destination, _)| is_here(destination)).unzip();
+    }
+}
+
+pub(super) fn is_junk(verdict: &Verdict) -> bool {
+    verdict.fate == Fate::Junk
 }
 
 fn refusal(verdict: &Verdict) -> Option<Refusal> {

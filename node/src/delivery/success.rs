@@ -47,10 +47,10 @@ impl Taken {
 }
 
 impl Transaction {
-    /// What a queued delivery to an account of `taken` has to remember, if anything.
+    /// What a queued delivery to an account of `taken` has to remember, if anything. The queue believes the sender of one that has it.
     pub(super) fn asked(&self, taken: &Taken) -> Option<AskedNotices> {
         let has_any = self.dsn != MessageDsn::default() || taken.dsn != RecipientDsn::default();
-        has_any.then(|| AskedNotices {
+        (has_any || self.is_sender_confirmed).then(|| AskedNotices {
             message: self.dsn.clone(),
             recipient: taken.passed_on(),
         })

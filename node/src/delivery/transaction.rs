@@ -21,7 +21,7 @@ use super::{Answer, Message, OpenDeliveries, Refusal, Relayer};
 use crate::clock::now_ms;
 use crate::connection::Peer;
 use crate::delivery_log;
-use crate::screening::{Fate, Verdict};
+use crate::screening::{Fate, Pending, Verdict};
 use crate::services::SharedServices;
 
 /// How a message comes in.
@@ -69,6 +69,10 @@ pub(crate) struct Transaction {
     pub(super) recipients: Vec<Taken>,
     /// The group that queues the message for other sites, once that has begun.
     pub(super) queueing: Option<GroupId>,
+    /// The checks of a stranger's host, from the start of the message to its end.
+    pub(super) checks: Pending,
+    /// Whether a stranger may get notices: SPF or DKIM confirms the sender's domain, and the message is not Junk.
+    pub(super) is_sender_confirmed: bool,
     /// Some of its accounts are members of an alias, and have no room.
     has_full_members: bool,
     /// Groups that could not say in time how full their accounts are.
@@ -128,6 +132,8 @@ impl Transaction {
             declared_bytes,
             recipients: Vec::new(),
             queueing: None,
+            checks: Pending::default(),
+            is_sender_confirmed: false,
             has_full_members: false,
             mute: BTreeSet::new(),
         }
@@ -210,7 +216,8 @@ impl Transaction {
         let wants_success = self.recipients.iter().any(|taken| taken.dsn.wanted().success);
         let mut message = Message::new(writer, submission, wants_success);
         message.signing = self.begin_signing();
-        message.content = self.content_writer();
+        message.content = self.begin_screening();
+        message.forgeries = self.services.screening.forgeries().map(Box::new);
         message
     }
 
@@ -228,6 +235,7 @@ impl Transaction {
 
     /// The message is whole: it has so many bytes.
     pub(crate) async fn deliver(mut self, mut message: Message, bytes: u64) -> Delivered {
+        Box::pin(message.flush()).await;
         let Some(content) = message.content.take().filter(|_| message.body.is_ok()) else {
             return self.accept(message, bytes).await;
         };

@@ -73,7 +73,9 @@ impl Signing {
             let (text, later) = rest.split_at(end.unwrap_or(rest.len()));
             self.is_line_empty &= text.is_empty();
             self.filter_header(text);
-            let Some((end, later)) = later.split_first() else { return };
+            let Some((end, later)) = later.split_first() else {
+                return;
+            };
             if *end == b'\n' {
                 self.end_line();
             }

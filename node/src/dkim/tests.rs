@@ -82,10 +82,7 @@ fn relaxed(name: &str, value: &[u8]) -> Vec<u8> {
 #[test]
 fn the_examples_of_rfc_6376_have_their_published_forms() {
     // Section 3.4.5.
-    let fields = [
-        relaxed("A", b" X\r\n"),
-        relaxed("B", b" Y\t\r\n\tZ  \r\n"),
-    ];
+    let fields = [relaxed("A", b" X\r\n"), relaxed("B", b" Y\t\r\n\tZ  \r\n")];
     assert_eq!(fields.concat(), b"a:X\r\nb:Y Z\r\n");
     assert_eq!(body_hash(" C \r\nD \t E\r\n\r\n\r\n"), sha256(b" C\r\nD E\r\n"));
     // Section 3.4.4, and appendix A.2.

@@ -2,8 +2,8 @@
 //!
 //! | the sender | hears of | else |
 //! |---|---|---|
-//! | has logged in, or may relay | all that was asked for | the postmaster hears of failures, one a day |
-//! | is a stranger, and may be forged | failures, one a day, and only in an account here | the same |
+//! | has logged in, may relay, or is of a domain that SPF or DKIM confirms | all that was asked for | the postmaster hears of failures, one a day |
+//! | is any other stranger, and may be forged | failures, one a day, and only in an account here | the same |
 //! | is `<>` | nothing | |
 //!
 //! Without a postmaster, the delivery log is the only record.

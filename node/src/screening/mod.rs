@@ -2,6 +2,7 @@
 //!
 //! | step | what it asks |
 //! |---|---|
+//! | `senders` | SPF, DKIM, DMARC, ARC, PTR, HELO and DNS block lists |
 //! | `filters` | rspamd, spamd and clamd |
 //!
 //! Invariants
@@ -14,7 +15,9 @@
 mod content;
 pub(crate) mod filters;
 mod finding;
+mod forwarding;
 pub(crate) mod limits;
+pub(crate) mod senders;
 mod verdict;
 
 use std::net::IpAddr;
@@ -24,12 +27,15 @@ use std::sync::atomic::{AtomicBool, Ordering};
 
 use cluster_config::InboundConfig;
 use directory::{Directory, Read, Unavailable};
+use futures::future::join;
 use mail_model::{AccountId, Address, Level, ReversePath};
 
 pub(crate) use self::content::{Content, ContentWriter};
 use self::filters::Filters;
 pub(crate) use self::finding::{Action, Finding, Ground, Scope, field};
-pub(crate) use self::verdict::{Fate, Verdict, verdicts};
+use self::senders::Senders;
+pub(crate) use self::senders::{Forgeries, Pending};
+pub(crate) use self::verdict::{Fate, JUNK_FIELD, Verdict, verdicts};
 
 /// What is known of a message besides its octets.
 #[derive(Clone, Debug)]
@@ -60,6 +66,14 @@ pub(crate) struct Recipient {
     pub(crate) account: Option<AccountId>,
 }
 
+/// What all steps have found in a message.
+#[derive(Default)]
+pub(crate) struct Judged {
+    pub(crate) findings: Vec<Finding>,
+    /// Whether SPF or DKIM confirms the domain of the reverse path.
+    pub(crate) is_sender_confirmed: bool,
+}
+
 /// All steps of one node. Cheap to clone.
 #[derive(Clone, Default)]
 pub(crate) struct Screening(Arc<Steps>);
@@ -71,13 +85,16 @@ struct Steps {
     spool_dir: PathBuf,
     /// The directory has said that the level is reached. A level never falls.
     has_level: AtomicBool,
+    /// `None` without `[inbound]`.
+    senders: Option<Senders>,
     filters: Filters,
 }
 
 impl Screening {
-    pub(crate) fn new(config: Option<InboundConfig>, spool_dir: PathBuf) -> Self {
+    pub(crate) fn new(config: Option<InboundConfig>, senders: Option<Senders>, spool_dir: PathBuf) -> Self {
         Self(Arc::new(Steps {
             filters: Filters::new(config.iter().flat_map(|config| &config.filters)),
+            senders,
             config,
             spool_dir,
             has_level: AtomicBool::new(false),
@@ -96,7 +113,10 @@ impl Screening {
     /// What an administrator has to look at, besides the hosts of filters. `level` is the one that the cluster may use.
     pub(crate) fn troubles(&self, level: Option<Level>) -> Vec<String> {
         let is_early = self.0.config.is_some() && level.is_some_and(|level| level < Level::SCREENING);
-        Vec::from_iter(is_early.then(|| "no mail is screened until holdfast upgrade finish".to_owned()))
+        let mut troubles =
+            Vec::from_iter(is_early.then(|| "no mail is screened until holdfast upgrade finish".to_owned()));
+        troubles.extend(self.0.senders.iter().flat_map(Senders::troubles));
+        troubles
     }
 
     /// Whether the level is reached.
@@ -119,8 +139,28 @@ impl Screening {
         ContentWriter::new(self.0.config.as_ref().map(|_| self.0.spool_dir.clone()))
     }
 
-    /// What all steps find in a message that is whole.
-    pub(crate) async fn judge(&self, envelope: &Envelope, content: &Content) -> Vec<Finding> {
-        self.0.filters.judge(envelope, content).await
+    /// What removes foreign results that bear our name from a message. `None` if we write no results.
+    pub(crate) fn forgeries(&self) -> Option<Forgeries> {
+        self.0.senders.as_ref().map(Senders::forgeries)
+    }
+
+    /// Begins the checks that need only the client and the sender.
+    pub(crate) fn begin(&self, envelope: &Envelope) -> Pending {
+        let senders = self.0.senders.as_ref();
+        senders.map(|senders| senders.begin(envelope)).unwrap_or_default()
+    }
+
+    /// What all steps find in a message that is whole. `pending` is what [`Self::begin`] gave for it.
+    pub(crate) async fn judge(&self, pending: Pending, envelope: &Envelope, content: &Content) -> Judged {
+        let senders = async { Some(self.0.senders.as_ref()?.judge(pending, envelope, content).await) };
+        let (checked, filtered) = join(senders, self.0.filters.judge(envelope, content)).await;
+        let (identity, findings) = checked.unzip();
+        let mut findings = findings.unwrap_or_default();
+        findings.extend(filtered);
+        findings.extend(forwarding::refusals(&findings, &envelope.recipients));
+        Judged {
+            findings,
+            is_sender_confirmed: identity.is_some_and(|identity| identity.is_sender_confirmed),
+        }
     }
 }

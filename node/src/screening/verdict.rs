@@ -10,6 +10,9 @@ use std::ops::Range;
 use super::limits::FIELDS_BYTES_MAX;
 use super::{Action, Finding, Ground, field};
 
+/// Marks Junk for mail programs, and for other sites.
+pub(crate) const JUNK_FIELD: &str = "X-Spam-Flag: YES\r\n";
+
 /// What becomes of a message for one recipient.
 #[derive(Clone, Debug, PartialEq, Eq)]
 pub(crate) struct Verdict {
@@ -83,7 +86,7 @@ fn verdict(findings: &[Finding], recipient: usize, may_refuse: bool) -> Verdict 
     let reason = decisive.map(said);
     let mut fields = String::new();
     if fate == Fate::Junk {
-        fields += "X-Spam-Flag: YES\r\n";
+        fields += JUNK_FIELD;
     }
     if let Some(reason) = &reason {
         fields += &field("X-Holdfast-Verdict", &format!("{}; {reason}", fate.name()));

@@ -8,6 +8,7 @@ mod other_sites;
 mod recipients;
 mod repetition;
 mod screening;
+mod senders;
 mod stream;
 mod submission;
 mod transport;

@@ -29,11 +29,11 @@ async fn client(node: &TestNode, profile: Profile, from: &str) -> (Client, Strin
     (client, offered)
 }
 
-async fn person(node: &TestNode) -> Client {
+pub(super) async fn person(node: &TestNode) -> Client {
     client(node, Profile::Submission, "127.0.0.1").await.0
 }
 
-async fn stranger(node: &TestNode) -> Client {
+pub(super) async fn stranger(node: &TestNode) -> Client {
     client(node, Profile::Smtp, STRANGER).await.0
 }
 
@@ -45,7 +45,7 @@ async fn reply_to_rcpt(client: &mut Client, sender: &str, recipient: &str) -> St
 }
 
 /// The reply to a message. Each path has its brackets and parameters.
-async fn send(client: &mut Client, sender: &str, recipients: &[&str], header: &str) -> String {
+pub(super) async fn send(client: &mut Client, sender: &str, recipients: &[&str], header: &str) -> String {
     client.run(&format!("C: MAIL FROM:{sender}\nS: 250 …")).await;
     for recipient in recipients {
         client.run(&format!("C: RCPT TO:{recipient}\nS: 250 …")).await;
@@ -55,14 +55,14 @@ async fn send(client: &mut Client, sender: &str, recipients: &[&str], header: &s
 }
 
 /// The rows of the message that a reply names.
-async fn queued(node: &TestNode, reply: &str) -> Vec<OutboundEntry> {
+pub(super) async fn queued(node: &TestNode, reply: &str) -> Vec<OutboundEntry> {
     assert!(reply.starts_with("250 2.0.0 queued as "), "{reply}");
     let mut rows = all_queued(node).await;
     rows.retain(|entry| entry.name.delivery.to_string() == id_of(reply));
     rows
 }
 
-async fn all_queued(node: &TestNode) -> Vec<OutboundEntry> {
+pub(super) async fn all_queued(node: &TestNode) -> Vec<OutboundEntry> {
     let (store, mut rows) = (&node.services.store, Vec::new());
     for group in store.outbound_groups() {
         let queue = store.outbound(group);
@@ -72,12 +72,12 @@ async fn all_queued(node: &TestNode) -> Vec<OutboundEntry> {
     rows
 }
 
-fn recipients(rows: &[OutboundEntry]) -> Vec<String> {
+pub(super) fn recipients(rows: &[OutboundEntry]) -> Vec<String> {
     let all = rows.iter().flat_map(|entry| &entry.row.recipients);
     all.map(|to| to.mailbox.to_string()).collect()
 }
 
-fn prefix(rows: &[OutboundEntry]) -> &str {
+pub(super) fn prefix(rows: &[OutboundEntry]) -> &str {
     str::from_utf8(&rows[0].message.envelope.prefix).unwrap()
 }
 
@@ -86,9 +86,12 @@ async fn id(node: &TestNode, name: &str) -> AccountId {
     found.unwrap().unwrap()
 }
 
-/// `user1` is forwarded to `one@far.example` with a copy, and `team` leads to `two@far.example`.
 async fn node_that_forwards() -> TestNode {
-    let node = node_with_way_out(2).await;
+    with_forwards(node_with_way_out(2).await).await
+}
+
+/// `user1` is forwarded to `one@far.example` with a copy, and `team` leads to `two@far.example`.
+pub(super) async fn with_forwards(node: TestNode) -> TestNode {
     let far = |text| vec![Target::Elsewhere(address(text))];
     let forwarding = SetForwarding {
         account: id(&node, "user1@demo.test").await,

@@ -1,0 +1,10 @@
+//! Strangers write to a site that checks senders. OpenDKIM and dkimpy sign and seal their messages, and unbound serves their records.
+
+use chaos_tests::machines::{are_left_out, play};
+
+#[test]
+fn signed_mail_arrives_and_broken_or_forged_mail_does_not_reach_the_inbox() {
+    if !are_left_out() {
+        print!("{}", play("senders.sh", &[], "a_site_checks_senders"));
+    }
+}

@@ -1,0 +1,159 @@
+//! `holdfast filter`: what screening would do with a message.
+
+use std::fs::File;
+use std::io::Read;
+use std::net::IpAddr;
+use std::path::{Path, PathBuf};
+
+use anyhow::{Context, ensure};
+use base64::Engine;
+use base64::engine::general_purpose::STANDARD;
+use clap::Subcommand;
+use cluster_config::admin::{FindingRow, Trial, TryMessage, VerdictRow};
+use cluster_config::limits::TRIED_BYTES_MAX;
+
+use super::Global;
+use crate::admin_client::AdminClient;
+use crate::output::{self, Cell, Rows, Tone};
+
+/// Try what screens incoming mail
+#[derive(Subcommand)]
+#[command(after_help = "Example:\n  holdfast filter test message.eml")]
+pub(super) enum Filter {
+    /// Show what each step would do with a message, and its verdict for each recipient
+    ///
+    /// A node asks the DNS, the lists and the filters as it does for a stranger's mail. It delivers nothing.
+    #[command(after_help = "Examples:\n  holdfast filter test message.eml\n  \
+        holdfast filter test message.eml --client 192.0.2.7 --helo out.example.net --to ann@example.org")]
+    Test {
+        /// The message with its header; - is standard input
+        file: PathBuf,
+        /// The host that hands it over. Without it SPF, PTR, HELO and block lists are not checked, as behind a relay
+        #[arg(long, value_name = "ADDRESS")]
+        client: Option<IpAddr>,
+        /// What that host calls itself
+        #[arg(long, value_name = "NAME", requires = "client")]
+        helo: Option<String>,
+        /// The sender in MAIL FROM; '' is that of a bounce [default: Return-Path, else From]
+        #[arg(long, value_name = "ADDRESS")]
+        from: Option<String>,
+        /// A recipient; may be repeated [default: the postmaster]
+        #[arg(long, value_name = "ADDRESS")]
+        to: Vec<String>,
+    },
+}
+
+pub(super) fn run(global: &Global, filter: &Filter) -> anyhow::Result<()> {
+    let Filter::Test {
+        file,
+        client,
+        helo,
+        from,
+        to,
+    } = filter;
+    let message = read(file).with_context(|| format!("read the message in {}", file.display()))?;
+    let call = TryMessage {
+        message: STANDARD.encode(message),
+        client: *client,
+        hello: helo.clone(),
+        sender: from.clone(),
+        recipients: to.clone(),
+    };
+    let trial = global.block_on(AdminClient::new(global.cluster()?)?.anywhere(&call))??;
+    match global.json {
+        true => output::json(&trial),
+        false => show(&trial),
+    }
+}
+
+fn read(file: &Path) -> anyhow::Result<Vec<u8>> {
+    let input: Box<dyn Read> = match file == Path::new("-") {
+        true => Box::new(std::io::stdin()),
+        false => Box::new(File::open(file)?),
+    };
+    let mut bytes = Vec::new();
+    input.take(TRIED_BYTES_MAX as u64 + 1).read_to_end(&mut bytes)?;
+    let message = as_sent(&bytes);
+    ensure!(!message.is_empty(), "it is empty");
+    let mebibytes = TRIED_BYTES_MAX >> 20;
+    ensure!(
+        bytes.len().max(message.len()) <= TRIED_BYTES_MAX,
+        "it is larger than {mebibytes} MiB"
+    );
+    Ok(message)
+}
+
+/// With the line ends of SMTP, and without the first line of an mbox.
+fn as_sent(saved: &[u8]) -> Vec<u8> {
+    let lines = saved.split_inclusive(|byte| *byte == b'\n');
+    let mut sent = Vec::with_capacity(saved.len());
+    for line in lines.skip(usize::from(saved.starts_with(b"From "))) {
+        let line = line.strip_suffix(b"\n").unwrap_or(line);
+        sent.extend_from_slice(line.strip_suffix(b"\r").unwrap_or(line));
+        sent.extend_from_slice(b"\r\n");
+    }
+    sent
+}
+
+fn show(trial: &Trial) -> anyhow::Result<()> {
+    output::rows(&Rows {
+        kind: Some("step"),
+        header: &["STEP", "ACTION", "FOR", "REASON"],
+        rows: &Vec::from_iter(trial.findings.iter().map(finding_cells)),
+        none: "no step has anything to say",
+    })?;
+    output::gap()?;
+    output::rows(&Rows {
+        kind: Some("recipient"),
+        header: &["RECIPIENT", "VERDICT"],
+        rows: &Vec::from_iter(trial.verdicts.iter().map(verdict_cells)),
+        none: "",
+    })?;
+    let fields = String::from_iter(trial.findings.iter().map(|finding| finding.fields.as_str()));
+    if output::is_terminal() && !fields.is_empty() {
+        output::gap()?;
+        output::line(fields.replace('\r', "").trim_end())?;
+    }
+    Ok(())
+}
+
+fn finding_cells(finding: &FindingRow) -> Vec<Cell> {
+    let recipients = match finding.recipients.is_empty() {
+        true => "all".to_owned(),
+        false => finding.recipients.join(","),
+    };
+    let (step, reason) = (finding.step.as_str(), finding.reason.as_str());
+    vec![step.into(), toned(&finding.action), recipients.into(), reason.into()]
+}
+
+fn verdict_cells(row: &VerdictRow) -> Vec<Cell> {
+    let recipient = match row.is_forwarded {
+        true => format!("{} (forwarding)", row.recipient),
+        false => row.recipient.clone(),
+    };
+    vec![recipient.into(), toned(&row.verdict)]
+}
+
+fn toned(word: &str) -> Cell {
+    match word {
+        "allow" | "pass" | "inbox" => Tone::Good.cell(word),
+        "refuse" | "refused" => Tone::Bad.cell(word),
+        _ => Tone::Warning.cell(word),
+    }
+}
+
+#[cfg(test)]
+mod tests {
+    use super::*;
+
+    #[test]
+    fn a_saved_message_becomes_what_was_sent() {
+        for saved in [
+            "From: a\r\n\r\nb \r\n",
+            "From: a\n\nb ",
+            "From a Thu Jan  1\nFrom: a\n\nb \n",
+        ] {
+            assert_eq!(as_sent(saved.as_bytes()), b"From: a\r\n\r\nb \r\n");
+        }
+    }
+}

@@ -1,0 +1,25 @@
+//! Junk for an address that only forwards. It has no Junk mailbox here, and other sites would blame us for the message. Pure.
+
+use std::collections::BTreeSet;
+
+use super::{Action, Finding, Recipient, Scope};
+
+/// For each finding that wants Junk, one that refuses the message for the addresses without an account.
+pub(super) fn refusals(findings: &[Finding], recipients: &[Recipient]) -> Vec<Finding> {
+    let kept = recipients.iter().filter(|recipient| recipient.account.is_some());
+    let kept = BTreeSet::from_iter(kept.map(|recipient| &recipient.address));
+    let refusal = |finding: &Finding| {
+        let is_meant = |at: &usize| finding.scope.has(*at) && !kept.contains(&recipients[*at].address);
+        let places = BTreeSet::from_iter((0..recipients.len()).filter(is_meant));
+        (!places.is_empty()).then(|| Finding {
+            step: "forwarding".to_owned(),
+            action: Action::Refuse,
+            ground: finding.ground,
+            reason: format!("{} calls it Junk, and the address only forwards", finding.step),
+            fields: String::new(),
+            scope: Scope::Only(places),
+        })
+    };
+    let junk = findings.iter().filter(|finding| finding.action == Action::Junk);
+    junk.filter_map(refusal).collect()
+}

@@ -1,0 +1,230 @@
+//! DMARC (RFC 9989): whether SPF or DKIM has confirmed the domain in From, and what that domain asks for if not. The tree walk
+//! takes the place of the public suffix list. No reports are sent.
+//!
+//! Invariant: only names at or above the author's domain, and names within its organization, are looked up. A forger's own
+//! name servers have no say in the result.
+
+use std::collections::BTreeMap;
+use std::iter::successors;
+
+use cluster_config::sending::tag;
+use hickory_proto::rr::RecordType;
+use mail_model::Domain;
+
+use super::limits::DMARC_LABELS_MAX;
+use super::lookups::{Lookups, Unknown, is_within};
+use super::outcome::{Checked, Outcome};
+
+/// What a domain asks for mail that fails.
+#[derive(Clone, Copy, Debug, Default, PartialEq, Eq)]
+pub(super) enum Policy {
+    #[default]
+    None,
+    Quarantine,
+    Reject,
+}
+
+/// The result for a message.
+#[derive(Clone, Copy, Debug)]
+pub(super) struct Dmarc {
+    pub(super) checked: Checked,
+    /// [`Policy::None`] also if it is not known.
+    pub(super) policy: Policy,
+}
+
+/// A domain that SPF or DKIM has confirmed, or could not check for now.
+#[derive(Clone, Copy)]
+pub(super) struct Identifier<'a> {
+    pub(super) domain: &'a Domain,
+    pub(super) method: Method,
+    pub(super) is_confirmed: bool,
+}
+
+#[derive(Clone, Copy)]
+pub(super) enum Method {
+    Spf,
+    Dkim,
+}
+
+pub(super) async fn check(lookups: Lookups<'_>, author: &Domain, identifiers: &[Identifier<'_>]) -> Dmarc {
+    let known = BTreeMap::new();
+    let mut tree = Tree { lookups, known };
+    let (checked, policy) = match tree.policy_for(author.as_str()).await {
+        Ok(Some((record, policy))) => (tree.alignment(author, record, identifiers).await, policy),
+        Ok(None) => (Outcome::None.into(), Policy::None),
+        Err(unknown) => (unknown.into(), Policy::None),
+    };
+    Dmarc { checked, policy }
+}
+
+impl Policy {
+    pub(super) fn name(self) -> &'static str {
+        match self {
+            Self::None => "none",
+            Self::Quarantine => "quarantine",
+            Self::Reject => "reject",
+        }
+    }
+
+    fn named(name: &str) -> Option<Self> {
+        let all = [Self::None, Self::Quarantine, Self::Reject];
+        all.into_iter().find(|policy| policy.name() == name)
+    }
+
+    /// What applies while a domain tests this policy.
+    fn milder(self) -> Self {
+        match self {
+            Self::Reject => Self::Quarantine,
+            Self::Quarantine | Self::None => Self::None,
+        }
+    }
+}
+
+/// What counts of a record (section 4.7).
+#[derive(Clone, Copy, Debug)]
+struct Record {
+    /// For the domain, for names below it, and for names below it that do not exist. `None` if DMARC does not apply.
+    policies: Option<[Policy; 3]>,
+    /// `None` unless it has `psd=y` or `psd=n`.
+    is_public_suffix: Option<bool>,
+    is_spf_strict: bool,
+    is_dkim_strict: bool,
+}
+
+impl Record {
+    /// `None` unless exactly one of the texts is a DMARC record.
+    fn among(texts: &[String]) -> Option<Self> {
+        let is_record =
+            |text: &&String| text.split(';').next().and_then(|it| tag(it, "v")).as_deref() == Some("DMARC1");
+        let [text] = Vec::from_iter(texts.iter().filter(is_record))[..] else {
+            return None;
+        };
+        let text = text.to_ascii_lowercase();
+        let is = |name, value: &str| tag(&text, name).is_some_and(|found| found == value);
+        let policy = |name, default| tag(&text, name).map_or(default, |value| Policy::named(&value));
+        let own = policy("p", None);
+        let below = policy("sp", own);
+        let stated = own.zip(below).zip(policy("np", below));
+        let has_reports = tag(&text, "rua").is_some_and(|uris| uris.contains("mailto:"));
+        // Under RFC 7489, `pct=0` was the way to test a policy.
+        let is_test = is("t", "y") || is("pct", "0");
+        Some(Self {
+            policies: match stated {
+                Some(((own, below), absent)) if is_test => Some([own, below, absent].map(Policy::milder)),
+                Some(((own, below), absent)) => Some([own, below, absent]),
+                None => has_reports.then_some([Policy::None; 3]),
+            },
+            is_public_suffix: (is("psd", "y") || is("psd", "n")).then(|| is("psd", "y")),
+            is_spf_strict: is("aspf", "s"),
+            is_dkim_strict: is("adkim", "s"),
+        })
+    }
+}
+
+/// The records of the DNS, as far as one message has needed them.
+struct Tree<'a> {
+    lookups: Lookups<'a>,
+    known: BTreeMap<&'a str, Option<Record>>,
+}
+
+impl<'a> Tree<'a> {
+    async fn record(&mut self, name: &'a str) -> Result<Option<Record>, Unknown> {
+        if let Some(known) = self.known.get(name) {
+            return Ok(*known);
+        }
+        let record = Record::among(&self.lookups.texts(&format!("_dmarc.{name}")).await?);
+        self.known.insert(name, record);
+        Ok(record)
+    }
+
+    /// The last record that the walk from `domain` finds, with its name (section 4.10).
+    async fn top(&mut self, domain: &'a str) -> Result<Option<(&'a str, Record)>, Unknown> {
+        let mut top = None;
+        for name in walk(domain) {
+            let Some(record) = self.record(name).await? else {
+                continue;
+            };
+            top = Some((name, record));
+            if record.is_public_suffix.is_some() {
+                break;
+            }
+        }
+        Ok(top)
+    }
+
+    /// Section 4.10.2.
+    async fn organization(&mut self, domain: &'a str) -> Result<&'a str, Unknown> {
+        Ok(match self.top(domain).await? {
+            Some((suffix, record)) if record.is_public_suffix == Some(true) => {
+                let below = upwards(domain).take_while(|name| *name != suffix);
+                below.last().unwrap_or(domain)
+            }
+            Some((name, _)) => name,
+            None => domain,
+        })
+    }
+
+    /// The record of the author's domain, else that of its organization, else that of its public suffix (section 4.10.1).
+    async fn policy_for(&mut self, author: &'a str) -> Result<Option<(Record, Policy)>, Unknown> {
+        if let Some(record) = self.record(author).await? {
+            return Ok(record.policies.map(|[own, ..]| (record, own)));
+        }
+        let Some((_, top)) = self.top(author).await? else {
+            return Ok(None);
+        };
+        let organization = self.organization(author).await?;
+        let record = self.record(organization).await?.unwrap_or(top);
+        let Some([_, below, absent]) = record.policies else {
+            return Ok(None);
+        };
+        let is_absent = below != absent
+            && self
+                .lookups
+                .ask(author, RecordType::A)
+                .await
+                .is_ok_and(|it| !it.name_exists);
+        Ok(Some((record, if is_absent { absent } else { below })))
+    }
+
+    async fn alignment(&mut self, author: &'a Domain, record: Record, identifiers: &[Identifier<'a>]) -> Checked {
+        // The usual case needs no walk.
+        if identifiers.iter().any(|it| it.is_confirmed && it.domain == author) {
+            return Outcome::Pass.into();
+        }
+        let mut checked = Outcome::Fail.into();
+        for identifier in identifiers {
+            let is_strict = match identifier.method {
+                Method::Spf => record.is_spf_strict,
+                Method::Dkim => record.is_dkim_strict,
+            };
+            match self
+                .is_aligned(identifier.domain.as_str(), author.as_str(), is_strict)
+                .await
+            {
+                Ok(true) if identifier.is_confirmed => return Outcome::Pass.into(),
+                Ok(true) | Err(Unknown) => checked = Unknown.into(),
+                Ok(false) => {}
+            }
+        }
+        checked
+    }
+
+    async fn is_aligned(&mut self, domain: &'a str, author: &'a str, is_strict: bool) -> Result<bool, Unknown> {
+        if is_strict || domain == author {
+            return Ok(domain == author);
+        }
+        let organization = self.organization(author).await?;
+        Ok(is_within(domain, organization) && self.organization(domain).await? == organization)
+    }
+}
+
+/// `domain` and every name above it.
+fn upwards(domain: &str) -> impl Iterator<Item = &str> {
+    successors(Some(domain), |name| Some(name.split_once('.')?.1))
+}
+
+/// The names at which a walk looks: eight at most.
+fn walk(domain: &str) -> Vec<&str> {
+    let is_visited = |name: &&str| *name == domain || name.split('.').count() <= DMARC_LABELS_MAX;
+    upwards(domain).filter(is_visited).collect()
+}

@@ -1,0 +1,47 @@
+//! Every bound of the checks of senders: what one message of a stranger can cost.
+
+use std::time::Duration;
+
+use mail_model::limits::DOMAIN_BYTES_MAX;
+
+/// Time for the look-ups of SPF, PTR, HELO and block lists, which run side by side.
+pub(crate) const CLIENT_CHECKED_WITHIN: Duration = Duration::from_secs(15);
+/// Time for the look-ups of the keys of one message, and again for those of DMARC.
+pub(crate) const RECORDS_FOUND_WITHIN: Duration = Duration::from_secs(5);
+
+/// Terms of SPF records that may ask the DNS (RFC 7208 section 4.6.4).
+pub(crate) const SPF_TERMS_MAX: usize = 10;
+/// Those of them that may find nothing.
+pub(crate) const SPF_VOID_TERMS_MAX: usize = 2;
+/// Hosts that an MX or PTR answer may name for one term.
+pub(crate) const SPF_HOSTS_MAX: usize = 10;
+/// Bytes of an SPF record. Its macros can expand to a hundred times as many.
+pub(crate) const SPF_RECORD_BYTES_MAX: usize = 8 << 10;
+/// Names in the PTR answer for a client whose addresses are looked up.
+pub(crate) const PTR_NAMES_MAX: usize = 3;
+
+/// DKIM signatures of a message that are verified, from the top.
+pub(crate) const SIGNATURES_MAX: usize = 8;
+/// Keys of one message that are looked up at once, for DKIM and again for ARC.
+pub(crate) const KEYS_AT_ONCE: usize = 4;
+/// Sets of an ARC chain. A longer chain fails.
+pub(crate) const ARC_SETS_MAX: usize = 10;
+/// Labels of the longest name above a domain at which DMARC looks for a record (RFC 9989 section 4.10).
+pub(crate) const DMARC_LABELS_MAX: usize = 7;
+
+/// Bytes of our Authentication-Results field. It leaves out the signatures that do not fit.
+pub(crate) const RESULTS_BYTES_MAX: usize = 2_560;
+/// Bytes of a foreign Authentication-Results field within which it has to say whose it is. Otherwise it is removed.
+pub(crate) const RESULTS_NAMED_WITHIN_BYTES: usize = 2_048;
+
+/// Messages in a row for which the resolver or a block list fails, until `holdfast status` says so.
+pub(crate) const ERRORS_IN_A_ROW_MAX: u32 = 5;
+
+// Our name, and the results of DMARC, SPF, PTR and ARC, always fit.
+const _: () = assert!(5 * (DOMAIN_BYTES_MAX + 192) < RESULTS_BYTES_MAX);
+
+mail_model::limits_table!("node: senders":
+    CLIENT_CHECKED_WITHIN, RECORDS_FOUND_WITHIN, SPF_TERMS_MAX, SPF_VOID_TERMS_MAX, SPF_HOSTS_MAX, SPF_RECORD_BYTES_MAX,
+    PTR_NAMES_MAX, SIGNATURES_MAX, KEYS_AT_ONCE, ARC_SETS_MAX, DMARC_LABELS_MAX, RESULTS_BYTES_MAX,
+    RESULTS_NAMED_WITHIN_BYTES, ERRORS_IN_A_ROW_MAX,
+);

@@ -1,0 +1,56 @@
+//! What one check says, in the words of RFC 8601 section 2.7.
+
+use super::lookups::Unknown;
+
+/// The result of a check.
+#[derive(Clone, Copy, Debug, PartialEq, Eq)]
+pub(super) enum Outcome {
+    /// There is nothing to check.
+    None,
+    Pass,
+    Fail,
+    SoftFail,
+    Neutral,
+    /// The DNS gave no answer. Another attempt may have another result.
+    TempError,
+    /// A record or a field is malformed, or beyond a limit.
+    PermError,
+}
+
+/// A result, and its reason where the result does not say all.
+#[derive(Clone, Copy, Debug, PartialEq, Eq)]
+pub(super) struct Checked {
+    pub(super) outcome: Outcome,
+    /// Our own words, without quotes. May be empty.
+    pub(super) reason: &'static str,
+}
+
+impl Outcome {
+    pub(super) fn name(self) -> &'static str {
+        match self {
+            Self::None => "none",
+            Self::Pass => "pass",
+            Self::Fail => "fail",
+            Self::SoftFail => "softfail",
+            Self::Neutral => "neutral",
+            Self::TempError => "temperror",
+            Self::PermError => "permerror",
+        }
+    }
+
+    pub(super) fn because(self, reason: &'static str) -> Checked {
+        Checked { outcome: self, reason }
+    }
+}
+
+impl From<Outcome> for Checked {
+    fn from(outcome: Outcome) -> Self {
+        outcome.because("")
+    }
+}
+
+impl From<Unknown> for Checked {
+    fn from(Unknown: Unknown) -> Self {
+        Outcome::TempError.because("the DNS gave no answer")
+    }
+}

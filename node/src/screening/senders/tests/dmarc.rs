@@ -1,0 +1,151 @@
+//! DMARC: the tree walk, and what becomes of mail that fails.
+
+use super::super::limits::{CLIENT_CHECKED_WITHIN, RECORDS_FOUND_WITHIN};
+use super::*;
+
+const REJECT: &str = "_dmarc.bank.test TXT v=DMARC1; p=reject\n";
+
+/// A message of `author` from a client that SPF confirms for `sender`. Each record is a domain and tags.
+async fn judged(records: &str, author: &str, sender: &str) -> Judged {
+    let record = |line: &str| format!("_dmarc.{}\n", line.replacen(' ', " TXT v=DMARC1; ", 1));
+    let records = String::from_iter(records.split('|').map(record));
+    let zone = format!("{NAMED}{records}{sender} TXT v=spf1 +all\nwww.bank.test MX a.test");
+    Judged::of(&zone, &format!("a@{sender}"), &format!("From: a@{author}\r\n\r\n")).await
+}
+
+#[tokio::test]
+async fn the_walk_finds_the_policy() {
+    let three = "bank.test p=none; sp=quarantine; np=reject";
+    for (records, author, expected) in [
+        (three, "BANK.test", "none"),
+        (three, "www.bank.test", "quarantine"),
+        (three, "none.bank.test", "reject"),
+        ("bank.test p=reject|a.bank.test p=none", "a.bank.test", "none"),
+        ("bank.test p=reject|a.bank.test p=none", "b.a.bank.test", "reject"),
+        ("bank.test p=reject|a.bank.test p=none; psd=n", "b.a.bank.test", "none"),
+        ("test p=reject; psd=y", "a.bank.test", "reject"),
+        ("test p=reject; psd=y|bank.test p=none", "a.bank.test", "none"),
+        ("bank.test P = Reject; t=y", "bank.test", "quarantine"),
+        ("bank.test p=quarantine; pct=0", "bank.test", "none"),
+        ("bank.test p=reject; fo=what; adkim=?", "bank.test", "reject"),
+        ("bank.test p=rejet; rua=mailto:a@bank.test", "bank.test", "none"),
+        ("bank.test p=rejet", "bank.test", ""),
+        ("bank.test p=reject|bank.test p=reject", "bank.test", ""),
+        ("c.d.e.f.g.h.bank.test p=reject", "a.b.c.d.e.f.g.h.bank.test", ""),
+        ("d.e.f.g.h.bank.test p=reject", "a.b.c.d.e.f.g.h.bank.test", "reject"),
+    ] {
+        let judged = judged(records, author, "other.example").await;
+        let (_, policy) = judged.result("dmarc").split_once("policy.dmarc=").unwrap_or_default();
+        assert_eq!(policy, expected, "{records} for {author}");
+        let is_junk = ["quarantine", "reject"].contains(&expected);
+        assert_eq!(judged.action(), if is_junk { Action::Junk } else { Action::Pass });
+    }
+}
+
+#[tokio::test]
+async fn domains_are_aligned_within_one_organization() {
+    for (records, author, sender, expected) in [
+        ("bank.test p=reject; aspf=s", "bank.test", "bank.test", "pass"),
+        ("bank.test p=reject; aspf=s", "bank.test", "a.bank.test", "fail"),
+        ("bank.test p=reject; adkim=s", "a.bank.test", "b.bank.test", "pass"),
+        ("bank.test p=reject", "a.bank.test", "bank.test", "pass"),
+        ("bank.test p=reject", "bank.test", "mybank.test", "fail"),
+        (
+            "bank.test p=reject|a.bank.test p=none; psd=n",
+            "bank.test",
+            "a.bank.test",
+            "fail",
+        ),
+        ("test p=reject; psd=y", "bank.test", "thief.test", "fail"),
+        ("test p=reject; psd=y", "a.bank.test", "b.bank.test", "pass"),
+    ] {
+        let judged = judged(records, author, sender).await;
+        assert_eq!(judged.outcome("dmarc"), expected, "{records}: {author} by {sender}");
+        assert_eq!(judged.identity.is_author_confirmed, expected == "pass");
+    }
+}
+
+#[tokio::test]
+async fn reject_alone_means_junk_and_a_refusal_needs_more() {
+    for (zone, expected) in [
+        (format!("{REJECT}{NAMED}"), Action::Junk),
+        (format!("{REJECT}out.far.test A 192.0.2.1"), Action::Junk),
+        (format!("{REJECT}1.2.0.192.in-addr.arpa FAIL"), Action::Junk),
+        (format!("{REJECT}out.far.test FAIL"), Action::Junk),
+        (
+            format!("{REJECT}1.2.0.192.in-addr.arpa PTR www.bank.test"),
+            Action::Refuse,
+        ),
+        (REJECT.to_owned(), Action::Refuse),
+        (REJECT.replace("reject", "quarantine"), Action::Junk),
+        (String::new(), Action::Pass),
+    ] {
+        let judged = Judged::of(&zone, "ann@bank.test", MESSAGE).await;
+        assert_eq!(judged.action(), expected, "{zone}");
+    }
+}
+
+#[tokio::test]
+async fn no_form_of_from_gets_past_the_policy() {
+    for (from, expected) in [
+        ("From: a@thief.test\r\nFrom: ann@bank.test", Action::Junk),
+        ("From: nobody\r\nfrom : ann@bank.test", Action::Junk),
+        ("From: a@thief.test, ann@bank.test", Action::Junk),
+        ("From: <ann@bank.test> <a@thief.test>", Action::Junk),
+        ("From: ann@bank.test.", Action::Junk),
+        ("From: ann@bank..test", Action::Junk),
+        ("From:\r\n ann@ｂank.test", Action::Junk),
+        ("From: a@thief.test, b@thief.test", Action::Pass),
+        ("From: Mail Delivery System <>", Action::Pass),
+        ("Subject: no From", Action::Pass),
+    ] {
+        let zone = format!("{NAMED}{REJECT}thief.test TXT v=spf1 +all");
+        let judged = Judged::of(&zone, "a@thief.test", &format!("{from}\r\n\r\n")).await;
+        assert_eq!(judged.action(), expected, "{from}");
+        assert!(
+            expected == Action::Pass || !judged.identity.is_author_confirmed,
+            "{from}"
+        );
+    }
+}
+
+#[tokio::test(start_paused = true)]
+async fn a_silent_dns_harms_no_sender_and_helps_no_forger() {
+    let slow = "DKIM-Signature: v=1; a=rsa-sha256; d=thief.test; s=s; h=from; bh=; b=\r\n".repeat(100) + MESSAGE;
+    for (silent, sender, outcome, action) in [
+        ("_dmarc.bank.test HANG", "ann@bank.test", "temperror", Action::Pass),
+        ("bank.test HANG", "ann@bank.test", "temperror", Action::Defer),
+        (
+            "thief.test HANG\ns._domainkey.thief.test HANG",
+            "a@thief.test",
+            "fail",
+            Action::Junk,
+        ),
+        (
+            "_dmarc.thief.test HANG\nthief.test TXT v=spf1 +all",
+            "a@thief.test",
+            "fail",
+            Action::Junk,
+        ),
+    ] {
+        let began = tokio::time::Instant::now();
+        let judged = Judged::of(&format!("{NAMED}{REJECT}{silent}"), sender, &slow).await;
+        assert_eq!(
+            (judged.outcome("dmarc"), judged.action()),
+            (outcome, action),
+            "{silent}"
+        );
+        assert!(began.elapsed() <= CLIENT_CHECKED_WITHIN + RECORDS_FOUND_WITHIN);
+    }
+}
+
+#[tokio::test]
+async fn the_address_of_a_relay_says_nothing_of_the_sender() {
+    let zone = Zone::new(&format!("{REJECT}bank.test TXT v=spf1 +all"));
+    let mut envelope = envelope("ann@bank.test");
+    envelope.is_direct = false;
+    let judged = Judged::by(&senders(&zone, &InboundConfig::default()), &envelope, MESSAGE).await;
+    assert_eq!((judged.outcome("dmarc"), judged.outcome("spf")), ("none", ""));
+    assert_eq!((judged.action(), zone.questions()), (Action::Pass, 1));
+    assert!(!judged.identity.is_sender_confirmed && !judged.identity.is_author_confirmed);
+}
