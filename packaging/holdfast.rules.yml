@@ -185,6 +185,12 @@ groups:
         labels: { severity: ticket }
         annotations:
           summary: "{{ $value }} hosts of filters fail {{ $labels.instance }}: `holdfast status` names them"
+      - alert: HoldfastListFailing
+        expr: holdfast_lists_failing > 0
+        for: 30m
+        labels: { severity: ticket }
+        annotations:
+          summary: "A subscribed list is missing, empty or stale at {{ $labels.instance }}: `holdfast status` names it"
       - alert: HoldfastGroupsCrowded
         expr: max(holdfast_groups_crowded) > 0
         for: 15m

@@ -11,6 +11,8 @@ pub fn every_limit() -> Vec<mail_model::Limit> {
         crate::session::limits::table(),
         crate::delivery::limits::table(),
         crate::screening::limits::table(),
+        crate::screening::lists::limits::table(),
+        crate::screening::learning::limits::table(),
         crate::screening::senders::limits::table(),
         crate::outbound::limits::table(),
         crate::session::imap::limits::table(),

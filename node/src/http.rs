@@ -1,9 +1,19 @@
-//! One HTTP/1.1 connection with one request, for the admin API and the metrics.
+//! HTTP/1.1: one connection with one request, for the admin API and the metrics; and the client for URLs of the cluster file.
 
+use std::path::Path;
+use std::sync::Arc;
+
+use anyhow::Context;
 use axum::Router;
+use hyper::body::Body;
 use hyper::server::conn::http1;
-use hyper_util::rt::{TokioIo, TokioTimer};
+use hyper_rustls::{HttpsConnector, HttpsConnectorBuilder};
+use hyper_util::client::legacy::Client;
+use hyper_util::client::legacy::connect::HttpConnector;
+use hyper_util::rt::{TokioExecutor, TokioIo, TokioTimer};
 use hyper_util::service::TowerToHyperService;
+use rustls::ClientConfig;
+use rustls::crypto::aws_lc_rs::default_provider;
 use tokio::io::{AsyncRead, AsyncWrite};
 use tokio::time::timeout;
 
@@ -24,4 +34,24 @@ where
         Ok(Err(error)) => tracing::debug!(%error, "an HTTP connection broke off"),
         Err(_) => tracing::debug!("an HTTP connection took too long and was cut off"),
     }
+}
+
+/// Sends requests with bodies of the type `B`, by HTTPS only.
+pub(crate) type HttpsClient<B> = Client<HttpsConnector<HttpConnector>, B>;
+
+/// Trusts the certificates in `root` and no others. Without that file it trusts those of the machine. Blocks.
+pub(crate) fn https_client<B: Body<Data: Send> + Send>(root: Option<&Path>) -> anyhow::Result<HttpsClient<B>> {
+    let (builder, provider) = (HttpsConnectorBuilder::new(), Arc::new(default_provider()));
+    let builder = match root {
+        Some(root) => builder.with_tls_config(
+            ClientConfig::builder_with_provider(provider)
+                .with_safe_default_protocol_versions()?
+                .with_root_certificates(cluster_config::tls::roots(root)?)
+                .with_no_client_auth(),
+        ),
+        None => builder
+            .with_provider_and_native_roots(provider)
+            .context("read the CA certificates of this machine (package ca-certificates)")?,
+    };
+    Ok(Client::builder(TokioExecutor::new()).build(builder.https_only().enable_http1().build()))
 }

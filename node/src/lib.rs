@@ -34,7 +34,6 @@ mod outbound;
 mod refusals;
 mod replicator;
 mod resolver;
-#[cfg_attr(not(test), expect(dead_code, reason = "the lists and learning use the rest"))]
 mod screening;
 pub mod services;
 pub mod session;

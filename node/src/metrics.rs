@@ -227,6 +227,18 @@ fn describe_screening() {
         "holdfast_screened_total",
         "recipients of mail that was screened, by verdict"
     );
+    describe_counter!(
+        "holdfast_list_hits_total",
+        "messages that a rule or a subscribed list has decided, by effect"
+    );
+    describe_gauge!(
+        "holdfast_lists_failing",
+        "subscribed lists that are missing, empty, stale or unreadable"
+    );
+    describe_counter!(
+        "holdfast_lessons_total",
+        "what the filters learn from moves: spam, ham, failed or dropped"
+    );
     describe_counter!("holdfast_filtered_total", "messages for each filter, by what it said");
     describe_gauge!(
         "holdfast_filter_hosts_failing",
@@ -313,6 +325,8 @@ fn show(view: &NodeView) {
         gauge!("holdfast_certificate_end_seconds", "certificate" => name).set(end.as_secs_f64());
     }
     gauge!("holdfast_certificate_ordered", "certificate" => "service").set(u8::from(view.certificate.is_ordered()));
+    let lists = view.screening.lists().subscriptions(&view.node);
+    gauge!("holdfast_lists_failing").set(lists.iter().filter(|list| list.warning.is_some()).count() as f64);
     gauge!("holdfast_certificates_failing").set(report.certificates.len() as f64);
     let failing = Vec::from_iter(report.filters.iter().filter(|row| row.trouble.is_some()));
     gauge!("holdfast_filter_hosts_failing").set(failing.len() as f64);

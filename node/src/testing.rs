@@ -89,6 +89,12 @@ pub(crate) async fn node_with_accounts(accounts: usize) -> TestNode {
     node_at(LevelMark::default(), WayOut::default(), Dkim::default(), None, accounts).await
 }
 
+/// The same at the level of the allow and deny lists.
+pub(crate) async fn node_with_lists(accounts: usize) -> TestNode {
+    let level = directory::testing::mark(Level::SCREENING.0);
+    node_at(level, WayOut::default(), Dkim::default(), None, accounts).await
+}
+
 /// The same with `[inbound]`, at its level.
 pub(crate) async fn node_that_screens(inbound: InboundConfig, accounts: usize) -> TestNode {
     let level = directory::testing::mark(Level::SCREENING.0);

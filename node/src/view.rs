@@ -113,7 +113,9 @@ impl NodeView {
             certificates: acme::troubles(self),
             sending: [self.fitness.troubles(&self.node), Vec::from_iter(self.dkim.trouble())].concat(),
             filters: self.screening.filters().rows(&self.node),
-            screening: self.screening.troubles(self.allowed.heard().map(|mark| mark.level)),
+            screening: self
+                .screening
+                .troubles(&self.node, self.allowed.heard().map(|mark| mark.level)),
             held: self.held.rows(),
             knows: Some(self.knows.0),
             allowed: self.allowed.heard().map(Into::into),

@@ -16,6 +16,7 @@ mod events;
 mod filter;
 mod group;
 mod init;
+mod list;
 mod machines;
 mod mailbox;
 mod man;
@@ -132,6 +133,8 @@ enum Command {
     Trace(trace::Trace),
     #[command(subcommand)]
     Filter(filter::Filter),
+    #[command(subcommand)]
+    List(list::List),
     Queue(queue::Queue),
     Events(events::Events),
     #[command(subcommand)]
@@ -291,6 +294,7 @@ pub fn run(cli: &Cli) -> anyhow::Result<ExitCode> {
         Command::Ca(ca) => ca::run(global, ca).map(|()| ExitCode::SUCCESS),
         Command::Certificate(certificate) => certificate::run(global, certificate),
         Command::Check(check) => check::run(global, check),
+        Command::List(list) => list::run(global, list),
         Command::Filter(filter) => filter::run(global, filter).map(|()| ExitCode::SUCCESS),
         Command::Queue(queue) => queue::run(global, queue),
         Command::Events(events) => events::run(global, events).map(|()| ExitCode::SUCCESS),

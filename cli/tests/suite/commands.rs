@@ -245,6 +245,35 @@ fn text(text: &str) -> String {
 }
 
 #[test]
+fn the_fields_of_rules_and_subscriptions_are_documented() {
+    use cluster_config::admin::{Effect, RuleRow, SubscriptionRow};
+    let rule = RuleRow {
+        account: None,
+        pattern: text("p"),
+        effect: Effect::Deny,
+        comment: text("c"),
+        author: text("a"),
+        made_ms: 1,
+        expires_ms: None,
+        is_expired: false,
+        hits: 1,
+        last_hit_ms: None,
+    };
+    assert_documented("`list show`", &rule);
+    let list = SubscriptionRow {
+        node: text("n1"),
+        name: text("l"),
+        effect: Effect::Deny,
+        entries: 1,
+        age_s: None,
+        hits: 1,
+        skipped: None,
+        warning: None,
+    };
+    assert_documented("`list subscriptions`", &list);
+}
+
+#[test]
 fn the_fields_of_lists_are_documented() {
     assert_documented(
         "`account list`",

@@ -5,47 +5,30 @@ use std::pin::Pin;
 use std::sync::{Arc, Mutex, PoisonError};
 use std::time::{Duration, SystemTime};
 
-use anyhow::{Context, anyhow};
+use anyhow::anyhow;
 use bytes::Bytes;
 use http_body_util::{BodyExt, Full, Limited};
 use hyper::header::RETRY_AFTER;
 use hyper::{Request, Response};
-use hyper_rustls::{HttpsConnector, HttpsConnectorBuilder};
-use hyper_util::client::legacy::Client;
-use hyper_util::client::legacy::connect::HttpConnector;
-use hyper_util::rt::TokioExecutor;
 use instant_acme::{BodyWrapper, BytesResponse, Error, HttpClient};
 use jiff::fmt::rfc2822::DateTimeParser;
-use rustls::ClientConfig;
-use rustls::crypto::aws_lc_rs::default_provider;
 use tokio::time::timeout;
 
 use super::limits::{CA_ANSWER_BYTES_MAX, CA_ANSWERS_WITHIN};
+use crate::http::{HttpsClient, https_client};
 
 /// See the module. Cheap to clone.
 #[derive(Clone)]
 pub(super) struct Transport {
-    client: Client<HttpsConnector<HttpConnector>, BodyWrapper<Bytes>>,
+    client: HttpsClient<BodyWrapper<Bytes>>,
     retry_after: Arc<Mutex<Option<Duration>>>,
 }
 
 impl Transport {
     /// Trusts the certificates in `root` and no others. Without that file it trusts those of the machine. Blocks.
     pub(super) fn new(root: Option<&Path>) -> anyhow::Result<Self> {
-        let (builder, provider) = (HttpsConnectorBuilder::new(), Arc::new(default_provider()));
-        let builder = match root {
-            Some(root) => builder.with_tls_config(
-                ClientConfig::builder_with_provider(provider)
-                    .with_safe_default_protocol_versions()?
-                    .with_root_certificates(cluster_config::tls::roots(root)?)
-                    .with_no_client_auth(),
-            ),
-            None => builder
-                .with_provider_and_native_roots(provider)
-                .context("read the CA certificates of this machine (package ca-certificates)")?,
-        };
         Ok(Self {
-            client: Client::builder(TokioExecutor::new()).build(builder.https_only().enable_http1().build()),
+            client: https_client(root)?,
             retry_after: Arc::default(),
         })
     }

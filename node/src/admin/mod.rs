@@ -26,6 +26,7 @@ mod from_nodes;
 mod groups;
 mod grow;
 mod inventory;
+mod lists;
 mod outward;
 mod plan;
 mod policy;
@@ -59,6 +60,7 @@ use tokio_rustls::TlsAcceptor;
 
 use self::audit::Audit;
 use self::failure::{Fail, from_json};
+pub(crate) use self::lists::rule_rows;
 pub(crate) use self::queue::{Held, HeldWatch, depth as queue_depth};
 use crate::http;
 use crate::limits::HANDSHAKE_WITHIN;
@@ -71,6 +73,8 @@ use crate::view::NodeView;
 struct Node {
     services: SharedServices,
     view: Arc<NodeView>,
+    /// The name of the administrator.
+    caller: String,
 }
 
 impl Node {
@@ -126,6 +130,10 @@ impl AdminApi {
         let router = on(on(on(router, grow::add_node), grow::check_node), grow::add_shelf);
         let router = on(on(on(router, shrink::remove_node), shrink::remove_shelf), queue::sum);
         let router = on(on(router, dkim::get), dkim::rotate);
+        let router = on(
+            on(on(on(router, lists::set), lists::remove), lists::rules),
+            lists::subscriptions,
+        );
         let router = on(on(router, certificates::list), certificates::renew);
         let router = on(on(on(router, inventory::get), drain::drain_node), dns::public);
         let router = on(on(on(router, sessions::list), sessions::end), queue::change);
@@ -139,6 +147,7 @@ impl AdminApi {
         let router = router.with_state(Node {
             services,
             view: view.clone(),
+            caller: String::new(),
         });
         Self { router, view }
     }
@@ -193,7 +202,14 @@ where
                 node.admit(&who)?;
                 let call: C = from_json(&body)?;
                 let audit = Audit::begin(&node.view.journal, &who.0, &call);
-                let outcome = answer(node, call).await;
+                let outcome = answer(
+                    Node {
+                        caller: who.0.clone(),
+                        ..node
+                    },
+                    call,
+                )
+                .await;
                 if let Some(audit) = audit {
                     audit.end(outcome.as_ref().err().map(Fail::kind));
                 }

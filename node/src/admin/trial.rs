@@ -51,7 +51,9 @@ pub(super) async fn try_message(node: Node, call: TryMessage) -> Result<Trial, F
         recipients: recipients(&services.directory, &call.recipients).await?,
         is_trial: true,
     };
-    let judged = screening.judge(screening.begin(&envelope), &envelope, &content).await;
+    let judged = screening
+        .judge(&services.directory, screening.begin(&envelope), &envelope, &content)
+        .await;
     let (findings, recipients) = (judged.findings, &envelope.recipients);
     let verdicts = verdicts(&findings, 0..recipients.len());
     Ok(Trial {

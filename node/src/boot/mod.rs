@@ -345,7 +345,12 @@ async fn shut_down(
     }
     // What sessions have said at last: an open delivery would swallow the next message that is like it.
     let closer = DeliveryCloser::new(services.store.clone());
-    if timeout(DELIVERIES_END_WITHIN, closer.turn()).await.is_err() {
+    let hits = timeout(
+        DELIVERIES_END_WITHIN,
+        services.screening.lists().rules.report_hits(&services.directory),
+    );
+    let (closed, _) = tokio::join!(timeout(DELIVERIES_END_WITHIN, closer.turn()), hits);
+    if closed.is_err() {
         tracing::warn!("some deliveries stay open");
     }
     services.delivery_log.flush().await;

@@ -29,6 +29,8 @@ use crate::outbound::courier::Courier;
 use crate::outbound::{SenderCheck, dispatcher};
 use crate::resolver::Resolver;
 use crate::screening::filters::FilterWatch;
+use crate::screening::learning::Teacher;
+use crate::screening::lists::{RuleFollower, Subscriber};
 use crate::services::{Services, SharedServices};
 use crate::time_zone::ZoneFollower;
 use crate::upkeep::Upkeep;
@@ -98,6 +100,7 @@ pub(super) fn start(
             journal: view.journal.clone(),
             node: view.id,
         }),
+        workers.start(RuleFollower(services.clone(), view.clone())),
         workers.start(Sweeper::new(store.clone())),
         workers.start(Eraser::new(
             store.clone(),
@@ -112,6 +115,17 @@ pub(super) fn start(
             node: view.id,
             name: view.node.clone(),
         }));
+    }
+    if view
+        .config
+        .inbound
+        .iter()
+        .any(|inbound| !inbound.subscriptions.is_empty())
+    {
+        started.push(workers.start(Subscriber(services.clone())));
+    }
+    if services.screening.filters().can_learn() {
+        started.push(workers.start(Teacher(services.clone())));
     }
     if let Some(config) = view.config.acme.clone() {
         let (view, directory) = (view.clone(), directory.clone());

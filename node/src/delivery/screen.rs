@@ -94,7 +94,9 @@ impl Transaction {
             return Ok(Vec::new());
         }
         let (pending, content) = (std::mem::take(&mut self.checks), content.finish().await?);
-        let judged = screening.judge(pending, &self.envelope(), &content).await;
+        let judged = screening
+            .judge(&self.services.directory, pending, &self.envelope(), &content)
+            .await;
         self.is_sender_confirmed = judged.is_sender_confirmed;
         Ok(judged.findings)
     }

@@ -3,7 +3,10 @@
 //! | step | what it asks |
 //! |---|---|
 //! | `senders` | SPF, DKIM, DMARC, ARC, PTR, HELO and DNS block lists |
+//! | `lists` | the allow and deny rules of the recipient and of the site, and subscribed lists |
 //! | `filters` | rspamd, spamd and clamd |
+//!
+//! `learning` tells the filters what people move into Junk and out of it.
 //!
 //! Invariants
 //! - Nothing is screened before [`Level::SCREENING`]. Without `[inbound]` no step asks another machine.
@@ -16,7 +19,9 @@ mod content;
 pub(crate) mod filters;
 mod finding;
 mod forwarding;
+pub(crate) mod learning;
 pub(crate) mod limits;
+pub(crate) mod lists;
 pub(crate) mod senders;
 mod verdict;
 
@@ -33,6 +38,8 @@ use mail_model::{AccountId, Address, Level, ReversePath};
 pub(crate) use self::content::{Content, ContentWriter};
 use self::filters::Filters;
 pub(crate) use self::finding::{Action, Finding, Ground, Scope, field};
+use self::learning::Moves;
+use self::lists::Lists;
 use self::senders::Senders;
 pub(crate) use self::senders::{Forgeries, Pending};
 pub(crate) use self::verdict::{Fate, JUNK_FIELD, Verdict, verdicts};
@@ -87,16 +94,21 @@ struct Steps {
     has_level: AtomicBool,
     /// `None` without `[inbound]`.
     senders: Option<Senders>,
+    lists: Lists,
     filters: Filters,
+    moves: Moves,
 }
 
 impl Screening {
-    pub(crate) fn new(config: Option<InboundConfig>, senders: Option<Senders>, spool_dir: PathBuf) -> Self {
+    /// Blocks while it reads the subscribed lists.
+    pub(crate) fn new(config: Option<InboundConfig>, senders: Option<Senders>, state_dir: PathBuf) -> Self {
         Self(Arc::new(Steps {
             filters: Filters::new(config.iter().flat_map(|config| &config.filters)),
+            lists: Lists::open(config.iter().flat_map(|config| &config.subscriptions), &state_dir),
+            moves: Moves::default(),
             senders,
             config,
-            spool_dir,
+            spool_dir: state_dir,
             has_level: AtomicBool::new(false),
         }))
     }
@@ -105,17 +117,22 @@ impl Screening {
         &self.0.filters
     }
 
+    pub(crate) fn lists(&self) -> &Lists {
+        &self.0.lists
+    }
+
     /// Whether any step wants to see messages.
     pub(crate) fn has_steps(&self) -> bool {
-        self.0.config.is_some()
+        self.0.config.is_some() || !self.0.lists.is_idle()
     }
 
     /// What an administrator has to look at, besides the hosts of filters. `level` is the one that the cluster may use.
-    pub(crate) fn troubles(&self, level: Option<Level>) -> Vec<String> {
+    pub(crate) fn troubles(&self, node: &str, level: Option<Level>) -> Vec<String> {
         let is_early = self.0.config.is_some() && level.is_some_and(|level| level < Level::SCREENING);
         let mut troubles =
             Vec::from_iter(is_early.then(|| "no mail is screened until holdfast upgrade finish".to_owned()));
         troubles.extend(self.0.senders.iter().flat_map(Senders::troubles));
+        troubles.extend(self.0.lists.troubles(node));
         troubles
     }
 
@@ -151,11 +168,23 @@ impl Screening {
     }
 
     /// What all steps find in a message that is whole. `pending` is what [`Self::begin`] gave for it.
-    pub(crate) async fn judge(&self, pending: Pending, envelope: &Envelope, content: &Content) -> Judged {
+    pub(crate) async fn judge(
+        &self,
+        directory: &Directory,
+        pending: Pending,
+        envelope: &Envelope,
+        content: &Content,
+    ) -> Judged {
         let senders = async { Some(self.0.senders.as_ref()?.judge(pending, envelope, content).await) };
         let (checked, filtered) = join(senders, self.0.filters.judge(envelope, content)).await;
         let (identity, findings) = checked.unzip();
         let mut findings = findings.unwrap_or_default();
+        findings.extend(
+            self.0
+                .lists
+                .judge(directory, envelope, content.header(), identity.as_ref())
+                .await,
+        );
         findings.extend(filtered);
         findings.extend(forwarding::refusals(&findings, &envelope.recipients));
         Judged {

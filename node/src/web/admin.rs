@@ -1,9 +1,10 @@
-//! The administrator's part of the service page: nodes, shelves, groups, what would be survived, and queues.
+//! The administrator's part of the service page: nodes, shelves, groups, what would be survived, queues, and lists.
 //!
 //! The link of `holdfast sign-in` carries a pass. The browser keeps that as a cookie, which every node accepts.
 //!
 //! Invariant: these pages change nothing in the cluster.
 
+use std::cmp::Reverse;
 use std::sync::Arc;
 
 use askama::Template;
@@ -12,20 +13,22 @@ use axum::extract::{Query, State};
 use axum::http::{HeaderMap, StatusCode, header};
 use axum::response::{Html, IntoResponse, Redirect};
 use axum::routing::{get, post};
-use cluster_config::admin::ShelfState;
+use cluster_config::admin::{RuleRow, ShelfState, SubscriptionRow};
 use cluster_config::tls::Pass;
+use directory::{Read, WhichLists};
 use futures::{StreamExt, stream};
 use inspect::amounts;
 use inspect::cluster_status::{ClusterStatus, NodeState, ReplicaState};
-use mail_model::{Domain, GroupId};
+use mail_model::{Domain, GroupId, Level};
 use serde::Deserialize;
 use tokio::time::{Instant, timeout_at};
 
 use super::limits::{GROUPS_ANSWER_WITHIN, GROUPS_ASKED_AT_ONCE};
 use super::{Refusal, Site, Time, rendered};
-use crate::admin::queue_depth;
+use crate::admin::{queue_depth, rule_rows};
 use crate::clock::now_ms;
 use crate::limits::QUEUE_ROWS_MAX;
+use crate::screening::lists::limits::RULES_SHOWN_MAX;
 
 /// With this prefix, browsers take the cookie from no other host of the domain.
 const COOKIE: &str = "__Host-pass=";
@@ -86,6 +89,9 @@ struct Page<'a> {
     now: Time,
     status: ClusterStatus,
     queues: Vec<Queue>,
+    /// `None` if the directory does not answer.
+    rules: Option<Vec<RuleRow>>,
+    subscriptions: Vec<SubscriptionRow>,
 }
 
 async fn page(State(site): State<Arc<Site>>, headers: HeaderMap) -> Result<Html<String>, Refusal> {
@@ -94,7 +100,7 @@ async fn page(State(site): State<Arc<Site>>, headers: HeaderMap) -> Result<Html<
     let (cluster, end) = (site.view.cluster(), Instant::now() + GROUPS_ANSWER_WITHIN);
     let queues = stream::iter(site.mail_groups()).map(|group| queue(&site, group, end));
     let queues = queues.buffered(GROUPS_ASKED_AT_ONCE).collect::<Vec<_>>();
-    let (status, queues) = tokio::join!(site.reports.status(&cluster), queues);
+    let (status, queues, rules) = tokio::join!(site.reports.status(&cluster), queues, rules(&site, end));
     Ok(Html(rendered(&Page {
         name: site.name(),
         node: &site.view.node,
@@ -102,7 +108,21 @@ async fn page(State(site): State<Arc<Site>>, headers: HeaderMap) -> Result<Html<
         now: site.time(now_ms()),
         status,
         queues: queues.into_iter().flatten().collect(),
+        rules,
+        subscriptions: site.services.screening.lists().subscriptions(&site.view.node),
     })))
+}
+
+/// The rules with the most hits.
+async fn rules(site: &Site, end: Instant) -> Option<Vec<RuleRow>> {
+    if !site.view.machines.has_reached(Level::SCREENING) {
+        return Some(Vec::new());
+    }
+    let rules = rule_rows(&site.services.directory, WhichLists::All, Read::Local);
+    let mut rules = timeout_at(end, rules).await.ok()?.ok()?;
+    rules.sort_by_key(|rule| Reverse(rule.hits));
+    rules.truncate(RULES_SHOWN_MAX);
+    Some(rules)
 }
 
 /// `None` if nothing waits.

@@ -24,6 +24,9 @@ impl Session {
         match account.copy(selected.view.mailbox(), &uids, target).await {
             Ok(copied) => {
                 selected.changed(target);
+                self.services
+                    .screening
+                    .note_move(&account, selected.view.mailbox(), target, &copied);
                 let code = CopyUid::new(&copied).map_or(DoneCode::None, DoneCode::CopyUid);
                 Ok(Done::with(code, "copied"))
             }

@@ -30,6 +30,9 @@ impl Session {
             Ok(moved) => (moved, None),
             Err((moved, error)) => (moved, Some(error)),
         };
+        self.services
+            .screening
+            .note_move(&account, selected.view.mailbox(), target, &moved);
         if let Some(copy) = CopyUid::new(&moved) {
             let text = "they are there now";
             write_untagged(&mut channel.out, Status::Ok, Some(&copy.code()), text);

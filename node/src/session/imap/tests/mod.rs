@@ -9,6 +9,7 @@ mod entries;
 mod faults;
 pub(super) mod harness;
 mod kept_fields;
+mod learning;
 mod limits;
 mod log_in;
 mod mailboxes;

@@ -3,6 +3,7 @@
 mod budgets;
 mod deliveries;
 mod faults;
+mod lists;
 mod lmtp;
 mod other_sites;
 mod recipients;

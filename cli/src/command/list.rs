@@ -1,0 +1,212 @@
+//! `holdfast list`: the allow and deny lists.
+
+use std::process::ExitCode;
+
+use clap::{Args, Subcommand};
+use cluster_config::admin::{Effect, ListRules, ListSubscriptions, RemoveRule, RuleRow, SetRule, SubscriptionRow};
+use inspect::amounts;
+use jiff::{Span, Timestamp, tz::TimeZone};
+use serde_json::json;
+
+use super::{Global, note};
+use crate::admin_client::AdminClient;
+use crate::exit::FOUND;
+use crate::limits::STATUS_WITHIN;
+use crate::output::{self, Cell, Rows, Tone};
+
+/// Allow or deny mail by its sender, its network or its header
+///
+/// A person's list decides before the site's, and that before subscribed lists. In one list an address decides before a domain,
+/// a domain before a network, and a network before a header field. A rule that matches everybody is refused.
+#[derive(Subcommand)]
+#[command(after_help = "Examples:\n  holdfast list deny spam.example\n  holdfast list show")]
+pub(super) enum List {
+    /// Let such mail pass as no spam; a virus stays a virus
+    ///
+    /// With [inbound] in the cluster file, an address or a domain matches only if SPF or DKIM confirms it.
+    #[command(after_help = "Example:\n  holdfast list allow news@example.net --for ann@example.org")]
+    Allow(Rule),
+    /// Put such mail into Junk
+    #[command(after_help = "Example:\n  holdfast list junk 'Subject: you have won'")]
+    Junk(Rule),
+    /// Refuse such mail; it goes to Junk if the same SMTP transaction has recipients who take it
+    #[command(after_help = "Example:\n  holdfast list deny 192.0.2.0/24 --expires 7d --comment 'ticket 1234'")]
+    Deny(Rule),
+    /// Take a rule away
+    #[command(after_help = "Example:\n  holdfast list remove 192.0.2.0/24")]
+    Remove(Which),
+    /// Show the rules of the site, with the messages that each has decided
+    #[command(after_help = "Examples:\n  holdfast list show\n  holdfast list show --for ann@example.org")]
+    Show {
+        /// Show the rules of this account instead
+        #[arg(long = "for", value_name = "ACCOUNT")]
+        account: Option<String>,
+        /// Show those of all accounts, too
+        #[arg(long, conflicts_with = "account")]
+        all: bool,
+    },
+    /// Show size and age of the subscribed lists at each node
+    #[command(after_help = "Example:\n  holdfast list subscriptions\n\n\
+        Exit status: 0 all are in order; 3 one is missing, empty or stale, or a node does not answer")]
+    Subscriptions,
+}
+
+#[derive(Args)]
+pub(super) struct Which {
+    /// An address, a domain with all below it, a network, or 'Field: text' for a header field that contains the text
+    pattern: String,
+    /// The account whose list it is [default: the list of the site]
+    #[arg(long = "for", value_name = "ACCOUNT")]
+    account: Option<String>,
+}
+
+#[derive(Args)]
+pub(super) struct Rule {
+    #[command(flatten)]
+    which: Which,
+    /// Why the rule is there
+    #[arg(long, value_name = "TEXT")]
+    comment: Option<String>,
+    /// After this time it stops matching, such as 12h, 7d or 6mo [default: never]
+    #[arg(long, value_name = "TIME", value_parser = seconds)]
+    expires: Option<u64>,
+}
+
+fn seconds(text: &str) -> Result<u64, &'static str> {
+    let now = Timestamp::now().to_zoned_datetime(TimeZone::UTC);
+    let span = text.parse::<Span>().and_then(|span| span.to_duration(&now));
+    let seconds = span.ok().and_then(|span| u64::try_from(span.as_secs()).ok());
+    seconds
+        .filter(|seconds| *seconds > 0)
+        .ok_or("write a time from now, such as 12h, 7d or 6mo")
+}
+
+pub(super) fn run(global: &Global, list: &List) -> anyhow::Result<ExitCode> {
+    let client = AdminClient::new(global.cluster()?)?;
+    match list {
+        List::Allow(rule) => set(global, &client, rule, Effect::Allow)?,
+        List::Junk(rule) => set(global, &client, rule, Effect::Junk)?,
+        List::Deny(rule) => set(global, &client, rule, Effect::Deny)?,
+        List::Remove(which) => remove(global, &client, which)?,
+        List::Show { all: true, .. } => show(global, &client, &ListRules::All)?,
+        List::Show { account, .. } => {
+            let call = account.clone().map_or(ListRules::OfSite, ListRules::OfAccount);
+            show(global, &client, &call)?;
+        }
+        List::Subscriptions => return subscriptions(global, &client),
+    }
+    Ok(ExitCode::SUCCESS)
+}
+
+fn set(global: &Global, client: &AdminClient, rule: &Rule, effect: Effect) -> anyhow::Result<()> {
+    let call = SetRule {
+        account: rule.which.account.clone(),
+        pattern: rule.which.pattern.clone(),
+        effect,
+        comment: rule.comment.clone().unwrap_or_default(),
+        lasts_s: rule.expires,
+    };
+    let pattern = global.block_on(client.anywhere(&call))??;
+    done(global, &rule.which, &pattern, &format!("set to {effect}"))
+}
+
+fn remove(global: &Global, client: &AdminClient, which: &Which) -> anyhow::Result<()> {
+    let call = RemoveRule {
+        account: which.account.clone(),
+        pattern: which.pattern.clone(),
+    };
+    let removed = global.block_on(client.anywhere(&call))?;
+    let pattern = removed.map_err(|error| error.advised("holdfast list show --all shows all rules"))?;
+    done(global, which, &pattern, "removed")
+}
+
+fn done(global: &Global, which: &Which, pattern: &str, done: &str) -> anyhow::Result<()> {
+    let text = format!(
+        "{pattern} {done} for {}",
+        which.account.as_deref().unwrap_or("the site")
+    );
+    global.done(&output::escaped(&text), &json!({ "what": pattern, "done": done }))
+}
+
+fn show(global: &Global, client: &AdminClient, call: &ListRules) -> anyhow::Result<()> {
+    let rules = global.block_on(client.anywhere(call))??;
+    if global.json {
+        return output::json(&rules);
+    }
+    let time = |ms: Option<u64>| ms.map_or_else(|| "never".to_owned(), output::time);
+    let cells = |rule: RuleRow| {
+        vec![
+            rule.account.as_deref().unwrap_or("site").into(),
+            rule.effect.to_string().into(),
+            rule.pattern.into(),
+            rule.hits.to_string().into(),
+            time(rule.last_hit_ms).into(),
+            match rule.is_expired {
+                true => Tone::Faint.cell("expired"),
+                false => time(rule.expires_ms).into(),
+            },
+            rule.author.into(),
+            rule.comment.into(),
+        ]
+    };
+    Ok(output::rows(&Rows {
+        kind: None,
+        header: &["FOR", "RULE", "PATTERN", "HITS", "LAST HIT", "EXPIRES", "BY", "COMMENT"],
+        rows: &Vec::from_iter(rules.into_iter().map(cells)),
+        none: "there is no rule",
+    })?)
+}
+
+fn subscriptions(global: &Global, client: &AdminClient) -> anyhow::Result<ExitCode> {
+    let (mut rows, mut is_whole) = (Vec::new(), true);
+    for (_, answer) in global.block_on(client.everywhere(&ListSubscriptions {}, STATUS_WITHIN))? {
+        is_whole &= answer.is_ok();
+        rows.extend(answer.inspect_err(|error| note(&error.to_string())).unwrap_or_default());
+    }
+    rows.sort_by(|one, other| one.name.cmp(&other.name));
+    if global.json {
+        output::json(&rows)?;
+    } else {
+        output::rows(&Rows {
+            kind: None,
+            header: &["LIST", "NODE", "RULE", "ENTRIES", "AGE", "HITS", "NOTE"],
+            rows: &Vec::from_iter(rows.iter().map(subscription_cells)),
+            none: "no node has a subscribed list",
+        })?;
+    }
+    let is_well = is_whole && rows.iter().all(|row| row.warning.is_none());
+    Ok(if is_well { ExitCode::SUCCESS } else { FOUND.into() })
+}
+
+fn subscription_cells(row: &SubscriptionRow) -> Vec<Cell> {
+    vec![
+        row.name.as_str().into(),
+        row.node.as_str().into(),
+        row.effect.to_string().into(),
+        row.entries.to_string().into(),
+        row.age_s.map(amounts::duration).unwrap_or_default().into(),
+        row.hits.to_string().into(),
+        match &row.warning {
+            Some(warning) => Tone::Warning.cell(warning),
+            None => row.skipped.as_deref().unwrap_or_default().into(),
+        },
+    ]
+}
+
+#[cfg(test)]
+mod tests {
+    use super::*;
+
+    #[test]
+    fn an_expiry_is_a_time_ahead_with_its_unit() {
+        assert_eq!(
+            ["12h", "7 days", "1w"].map(seconds),
+            [Ok(43_200), Ok(604_800), Ok(604_800)]
+        );
+        assert!(
+            ["7", "0d", "-1d", "2027-01-01"]
+                .iter()
+                .all(|text| seconds(text).is_err())
+        );
+    }
+}

@@ -1,0 +1,218 @@
+//! Reads a subscribed list as people and programs save it: one address, domain or network in each line, among comments and columns.
+//!
+//! Invariant: a line that can be read in two ways is left out and counted, never guessed.
+
+use std::io;
+
+use cluster_config::text::{self, trimmed};
+use directory::RuleEffect;
+
+use super::Pattern;
+use super::breadth::{TooBroad, check_one, check_together};
+use super::limits::LIST_QUOTED_MAX;
+use super::pattern::InvalidPattern;
+use super::table::{Entry, Table};
+
+/// What a file has.
+#[derive(Debug, Default)]
+pub(super) struct Entries {
+    pub(super) table: Table,
+    /// How many lines were left out, and why the first one was.
+    pub(super) skipped: Option<String>,
+}
+
+/// Why no entry of a file is used.
+#[derive(Debug, thiserror::Error)]
+pub(super) enum Unusable {
+    #[error(transparent)]
+    NoText(#[from] io::Error),
+    #[error("it is no list: {0}")]
+    NoList(String),
+    #[error(transparent)]
+    TooBroad(#[from] TooBroad),
+}
+
+/// Blocks for a moment: a list may have some hundred thousand lines.
+pub(super) fn read(bytes: &[u8], effect: RuleEffect) -> Result<Entries, Unusable> {
+    // Only UTF-16 has zeros. A comment in an old charset spoils nothing else, and no pattern has the replacement character.
+    let text = match bytes.contains(&0) {
+        true => text::read(bytes)?,
+        false => text::read(String::from_utf8_lossy(bytes).as_bytes())?,
+    };
+    let (mut patterns, mut wrong, mut first_wrong) = (Vec::new(), 0, None);
+    for (line, number) in text.lines().zip(1..) {
+        match entry(line, effect) {
+            Ok(pattern) => patterns.extend(pattern),
+            // A title, or the names of the columns.
+            Err(_) if patterns.is_empty() && !line.contains(['.', '@', ':', '<', '*']) => {}
+            Err(why) => {
+                wrong += 1;
+                first_wrong.get_or_insert_with(|| (number, String::from_iter(why.chars().take(LIST_QUOTED_MAX))));
+            }
+        }
+    }
+    let skipped = first_wrong.map(|(number, why)| match wrong {
+        1 => format!("line {number} is left out: {why}"),
+        _ => format!("{wrong} lines are left out, first line {number}: {why}"),
+    });
+    if wrong > patterns.len() {
+        return Err(Unusable::NoList(skipped.unwrap_or_default()));
+    }
+    check_together(patterns.iter())?;
+    let (mut table, expires_ms) = (Table::default(), None);
+    for pattern in patterns {
+        check_one(&pattern, effect, &[])?;
+        table.insert(pattern, Entry { effect, expires_ms });
+    }
+    Ok(Entries { table, skipped })
+}
+
+/// The pattern in a line; `None` if the line says nothing.
+fn entry(line: &str, effect: RuleEffect) -> Result<Option<Pattern>, String> {
+    // That is how a name ends in JSON.
+    let line = without_comment(trimmed(line)).replace("\":", ",");
+    // Each with whether an entry may stand there: first in its column, or in angle brackets.
+    let mut words = Vec::new();
+    for column in line.split([',', ';', '\t', '|']) {
+        let all = column
+            .split_whitespace()
+            .map(|word| trimmed(word).trim_matches(is_quote));
+        let all = all.filter(|word| !matches!(*word, "" | "-" | "•"));
+        words.extend(
+            all.enumerate()
+                .map(|(place, word)| (place == 0 || word.starts_with('<'), word)),
+        );
+    }
+    // A hosts file maps each name to one of these.
+    if let [(_, "0.0.0.0" | "127.0.0.1"), (_, name), ..] = words[..]
+        && !line.contains([',', ';', '|'])
+        && matches!(Pattern::of_word(name), Ok(Pattern::Domain(_)))
+    {
+        words.remove(0);
+        words[0].0 = true;
+    }
+    // Free text may have such a word, too.
+    let is_verdict = |is_first: bool, word: &str| is_first || words.len() == 2 || !word.contains(char::is_lowercase);
+    let mut verdicts = words.iter().filter(|(is_first, word)| is_verdict(*is_first, word));
+    if let Some((_, word)) = verdicts.find(|(_, word)| contradicts(word, effect)) {
+        return Err(format!("it says {word}, which is not what this list does"));
+    }
+    let read = |(is_first, word): &(bool, &str)| Some((*is_first, Pattern::of_word(word).ok()?));
+    let mut found = words.iter().filter_map(read);
+    match (found.next(), found.next(), words.first()) {
+        (_, _, None) => Ok(None),
+        (Some((true, pattern)), None, _) => Ok(Some(pattern)),
+        (Some(_), Some(_), _) => Err("it names more than one sender: give each a line".to_owned()),
+        (_, _, Some((_, first))) => {
+            let error = Pattern::of_word(first).err();
+            Err(error.unwrap_or_else(|| InvalidPattern::Other(line.clone())).to_string())
+        }
+    }
+}
+
+/// A comment begins a line, or follows a blank.
+fn without_comment(line: &str) -> &str {
+    let begins_comment = |at: &usize| {
+        let (before, rest) = line.split_at(*at);
+        // A row of a spreadsheet may begin with an empty cell.
+        let is_row = before.is_empty() && rest.starts_with(';') && rest[1..].contains(';') && !rest.starts_with("; ");
+        let is_apart = before.is_empty() || before.ends_with(char::is_whitespace);
+        is_apart && !is_row && (rest.starts_with(['#', ';', '!']) || rest.starts_with("//"))
+    };
+    let start = line.char_indices().map(|(at, _)| at).find(begins_comment);
+    &line[..start.unwrap_or(line.len())]
+}
+
+fn is_quote(letter: char) -> bool {
+    matches!(
+        letter,
+        '"' | '\'' | '`' | '\u{2018}'..='\u{201f}' | '{' | '}' | '[' | ']'
+    )
+}
+
+/// Whether a word is the opposite of the effect, as in an access table of Postfix that has both.
+fn contradicts(word: &str, effect: RuleEffect) -> bool {
+    let opposites: &[&str] = match effect {
+        RuleEffect::Allow => &["reject", "deny", "block", "discard", "defer", "dunno"],
+        RuleEffect::Junk | RuleEffect::Deny => &["ok", "permit", "allow", "accept", "dunno"],
+    };
+    opposites.iter().any(|opposite| word.eq_ignore_ascii_case(opposite))
+}
+
+#[cfg(test)]
+mod tests {
+    use super::*;
+
+    fn denied(line: &str) -> Result<String, String> {
+        entry(line, RuleEffect::Deny).map(|found| found.map(|pattern| pattern.to_string()).unwrap_or_default())
+    }
+
+    #[test]
+    fn an_entry_is_found_among_comments_and_columns() {
+        for line in [
+            "\u{a0} Spam.Example. ",
+            "spam.example # as other.example",
+            "spam.example ; SBL1",
+            "spam.example;01.02.2026;\"no, thanks\"",
+            "7,\"spam.example\",1.5",
+            ";spam.example;",
+            "- “spam.example”",
+            "0.0.0.0\tspam.example",
+            "spam.example REJECT we accept no spam",
+            r#"{"name":"spam.example","id":"SBL1"}"#,
+        ] {
+            assert_eq!(denied(line).as_deref(), Ok("spam.example"), "{line}");
+        }
+        assert_eq!(denied("Eve Doe <eve@spam.example>").as_deref(), Ok("eve@spam.example"));
+        for line in [
+            "",
+            ";;",
+            "# a.example",
+            "; (c) a.example; all rights",
+            "// a.example",
+            "! a.example",
+        ] {
+            assert_eq!(denied(line).as_deref(), Ok(""), "{line}");
+        }
+    }
+
+    #[test]
+    fn a_line_with_two_readings_is_left_out() {
+        for line in [
+            "good.example OK",
+            "a.example, b.example",
+            "192.0.2.1 - 192.0.2.9",
+            "List of example.org",
+            "*",
+        ] {
+            assert!(denied(line).is_err(), "{line}");
+        }
+    }
+
+    #[test]
+    fn a_file_is_read_in_any_encoding_or_not_at_all() {
+        let text = "\u{feff}Sender;Note\r\na.example;x\r\n192.0.2.7/24\r\nA.example\r\nb.example";
+        let utf16 = Vec::from_iter(text.encode_utf16().flat_map(u16::to_le_bytes));
+        for bytes in [
+            text.as_bytes(),
+            &utf16,
+            b"# f\xfcr uns\ra.example\rb\xfc.example\rb.example\r\x1a",
+        ] {
+            let Entries { table, skipped } = read(bytes, RuleEffect::Deny).unwrap();
+            assert!(table.len() == 2 && skipped.unwrap().starts_with("line 3 is left out"));
+        }
+        for (text, why) in [
+            ("<html>\n<title>Moved</title>\nexample.org\n</html>", "no list"),
+            ("a.example\n0.0.0.0/1\n128.0.0.0/1", "too much of IPv4"),
+            ("a.example\n.com", "nearly everybody"),
+        ] {
+            assert!(
+                read(text.as_bytes(), RuleEffect::Allow)
+                    .unwrap_err()
+                    .to_string()
+                    .contains(why),
+                "{text}"
+            );
+        }
+    }
+}

@@ -1,0 +1,169 @@
+//! One list in memory, and the rule of it that decides a message.
+//!
+//! Invariants
+//! - The rule that says most decides: an address before a domain, before a network, before a field; the longer before the shorter.
+//!   Among equals the stricter one decides.
+//! - An address or a domain that may be forged matches no allow rule.
+
+use std::collections::HashMap;
+use std::iter::successors;
+use std::net::IpAddr;
+
+use cluster_config::Network;
+use directory::RuleEffect;
+use mail_message::{FieldReader, fold};
+use mail_model::{Address, Domain};
+
+use super::Pattern;
+use super::limits::RULE_FIELDS_BYTES_MAX;
+
+/// What a pattern of a list does, and for how long.
+#[derive(Clone, Copy, Debug)]
+pub(super) struct Entry {
+    pub(super) effect: RuleEffect,
+    /// In milliseconds since 1970.
+    pub(super) expires_ms: Option<u64>,
+}
+
+/// See the module.
+#[derive(Debug, Default)]
+pub(super) struct Table {
+    senders: HashMap<Pattern, Entry>,
+    fields: Vec<(Pattern, Entry)>,
+}
+
+/// What rules can match in one message.
+#[derive(Default)]
+pub(super) struct Traits {
+    /// Every pattern that matches its senders and its client, and whether that is certain.
+    senders: Vec<(Pattern, bool)>,
+    /// Names and texts, in lower case.
+    fields: Vec<(String, String)>,
+}
+
+impl Traits {
+    pub(super) fn add_sender(&mut self, address: &Address, is_confirmed: bool) {
+        let without_detail = address.split_detail().map(|(base, _)| base);
+        let addresses = without_detail
+            .into_iter()
+            .chain([address.clone()])
+            .map(Pattern::Address);
+        let names = successors(Some(address.domain().as_str()), |name| Some(name.split_once('.')?.1));
+        let domains = names.filter_map(|name| Domain::new(name).ok()).map(Pattern::Domain);
+        self.senders
+            .extend(addresses.chain(domains).map(|pattern| (pattern, is_confirmed)));
+    }
+
+    pub(super) fn add_client(&mut self, client: IpAddr) {
+        let networks = Network::all_around(client);
+        self.senders
+            .extend(networks.map(|network| (Pattern::Network(network), true)));
+    }
+
+    /// Adds the fields of these names.
+    pub(super) fn add_fields(&mut self, header: &[u8], names: &[&str]) {
+        let mut reader = FieldReader::new(names, RULE_FIELDS_BYTES_MAX);
+        reader.push(header);
+        for field in reader.finish() {
+            let name = String::from_utf8_lossy(&field.name).to_ascii_lowercase();
+            self.fields.push((name, fold(&field.text())));
+        }
+    }
+
+    fn has_field(&self, pattern: &Pattern) -> bool {
+        let Pattern::Field { name, text } = pattern else {
+            return false;
+        };
+        self.fields
+            .iter()
+            .any(|(field, value)| field == name && value.contains(text))
+    }
+}
+
+impl Table {
+    pub(super) fn insert(&mut self, pattern: Pattern, entry: Entry) {
+        match pattern {
+            Pattern::Field { .. } => self.fields.push((pattern, entry)),
+            _ => drop(self.senders.insert(pattern, entry)),
+        }
+    }
+
+    pub(super) fn len(&self) -> usize {
+        self.senders.len() + self.fields.len()
+    }
+
+    /// The names of the header fields that it looks into.
+    pub(super) fn field_names(&self) -> impl Iterator<Item = &str> {
+        self.fields.iter().filter_map(|(pattern, _)| match pattern {
+            Pattern::Field { name, .. } => Some(name.as_str()),
+            _ => None,
+        })
+    }
+
+    /// The rule that decides a message at this time, in milliseconds since 1970.
+    pub(super) fn decide(&self, traits: &Traits, now_ms: u64) -> Option<(&Pattern, RuleEffect)> {
+        let by_sender = traits.senders.iter().filter_map(|(pattern, is_certain)| {
+            let found = self.senders.get_key_value(pattern);
+            found.filter(|(_, entry)| *is_certain || entry.effect != RuleEffect::Allow)
+        });
+        let by_field = self.fields.iter().filter(|(pattern, _)| traits.has_field(pattern));
+        by_sender
+            .chain(by_field.map(|(pattern, entry)| (pattern, entry)))
+            .filter(|(_, entry)| entry.expires_ms.is_none_or(|end_ms| now_ms < end_ms))
+            .map(|(pattern, entry)| (pattern, entry.effect))
+            .max_by_key(|(pattern, effect)| (pattern.rank(), *effect))
+    }
+}
+
+#[cfg(test)]
+mod tests {
+    use super::*;
+
+    /// Rules that begin with `+` allow. All expire at 10.
+    fn decided(rules: &str, is_confirmed: bool, now_ms: u64) -> String {
+        let (mut table, mut traits) = (Table::default(), Traits::default());
+        for rule in rules.split('|') {
+            let effect = if rule.starts_with('+') {
+                RuleEffect::Allow
+            } else {
+                RuleEffect::Deny
+            };
+            let expires_ms = Some(10);
+            table.insert(
+                rule.trim_start_matches('+').parse().unwrap(),
+                Entry { effect, expires_ms },
+            );
+        }
+        traits.add_sender(&Address::new("Ann+news@mail.example.org").unwrap(), is_confirmed);
+        traits.add_client("::ffff:192.0.2.7".parse().unwrap());
+        let header = b"SUBJECT: =?utf-8?q?Gr=C3=BC=C3=9Fe?=\r\n  aus Bonn\r\n\r\nX-Body: yes\r\n";
+        traits.add_fields(header, &Vec::from_iter(table.field_names()));
+        let found = table.decide(&traits, now_ms);
+        found.map(|(pattern, _)| pattern.to_string()).unwrap_or_default()
+    }
+
+    #[test]
+    fn the_rule_that_says_most_decides() {
+        for (rules, decisive) in [
+            (
+                "ample.org|bob@mail.example.org|ann@example.org|192.0.3.0/24|X-Body:|Subject: Berlin",
+                "",
+            ),
+            ("example.org|+ann@mail.example.org", "ann@mail.example.org"),
+            (".org|+example.org|192.0.2.7", "example.org"),
+            ("192.0.0.0/16|+192.0.2.0/24|Subject: bonn", "192.0.2.0/24"),
+            ("Subject: E AUS|+Subject: aus bonn", "subject: e aus"),
+        ] {
+            assert_eq!(decided(rules, true, 9), decisive, "{rules}");
+            assert_eq!(decided(rules, true, 10), "", "{rules}");
+        }
+    }
+
+    #[test]
+    fn a_sender_who_may_be_forged_opens_no_allow_rule() {
+        assert_eq!(
+            decided("+ann@mail.example.org|+mail.example.org|example.org", false, 0),
+            "example.org"
+        );
+    }
+}
