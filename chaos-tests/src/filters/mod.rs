@@ -59,6 +59,7 @@ pub fn run() {
             .fold(running, strike)
     }));
     run.ensure_all_there();
+    run.teach(dir.path());
     println!(
         "all holds: {} messages sent, {} taken, 0 lost",
         run.sent,
@@ -171,6 +172,19 @@ impl Run {
         running
     }
 
+    /// A move into Junk teaches both spam filters.
+    fn teach(&self, dir: &Path) {
+        let mut imap = self.imap();
+        imap.select("INBOX").expect("it is there");
+        imap.move_to(1, "Junk").expect("moves");
+        let look = || match self.get("http", 91, "metrics") {
+            metrics if metrics.contains("holdfast_lessons_total{outcome=\"spam\"} 1") => Ok(()),
+            _ => Err(()),
+        };
+        patiently(|()| true, look).expect("the node teaches its filters");
+        programs::ensure_one_lesson(dir);
+    }
+
     fn get(&self, scheme: &str, port: u16, path: &str) -> String {
         let url = format!("{scheme}://localhost:{}/{path}", self.cluster.port(1, port));
         let mut curl = Command::new("curl");
@@ -188,14 +202,14 @@ impl Run {
     }
 
     fn imap(&self) -> Imap {
-        Imap::log_in(self.cluster.port(2, 143), ACCOUNT, "demo").expect("logs in")
+        Imap::log_in(self.cluster.port(1, 143), ACCOUNT, "demo").expect("logs in")
     }
 
     fn ensure_all_there(&self) {
         let (mut imap, mut headers) = (self.imap(), Vec::new());
         for mailbox in ["INBOX", "Junk"] {
             imap.select(mailbox).expect("it is there");
-            let fetched = imap.fetch("1:*", "HEADER").expect("fetches");
+            let fetched = imap.fetch("1:*", "BODY.PEEK[HEADER]").expect("fetches");
             headers.extend(
                 fetched
                     .iter()

@@ -23,7 +23,9 @@ const RSPAMD_DIR: &str = "/etc/rspamd";
 /// What the filters know, and where they keep their files. Runs in their directory, after the settings of the quickstart.
 const SET_UP: &str = r#"
 mkdir rspamd/override.d spamd clamd
-echo 'disable_hyperscan = true;' >rspamd/override.d/options.inc
+# Compiling all rules and public suffixes would take most of the trial's time.
+printf '%s\n' org test >rspamd/suffixes
+echo "disable_hyperscan = true; url_tld = '$PWD/rspamd/suffixes';" >rspamd/override.d/options.inc
 cat >rspamd/rspamd.local.lua <<'END'
 config.regexp.OUR_JUNK = { re = '/rspamd-junk/{body}', score = 8 }
 config.regexp.OUR_WORST = { re = '/rspamd-refuse/{body}', score = 100 }
@@ -81,6 +83,14 @@ pub(super) fn set_up() -> TempDir {
         "the filters cannot be set up: run .ci/packages filters"
     );
     dir
+}
+
+/// Rspamd and spamd each know one message as spam.
+pub(super) fn ensure_one_lesson(dir: &Path) {
+    let script = "rspamc -h 127.0.0.1 stat | grep 'BAYES_SPAM.* learned: 1;'\n\
+                  sa-learn --dbpath spamd/bayes --dump magic | grep ' 1  *0  *non-token data: nspam'";
+    let ended = shell(dir, script).status().expect("there is a shell");
+    assert!(ended.success(), "a filter has not learned the message");
 }
 
 fn shell(dir: &Path, script: &str) -> Command {
