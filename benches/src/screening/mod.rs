@@ -81,7 +81,7 @@ fn servers(world: &World, place: &Path, base_port: u16) -> anyhow::Result<Vec<Se
 fn ensure_screened(server: &Server) -> anyhow::Result<()> {
     let last = server.ask(&["trace", "ann@sender.test", "--limit", "1"])?;
     let screened = last[0]["screened"].as_str().unwrap_or_default();
-    ensure!(screened.starts_with("inbox"), "{} says {screened:?}", server.name);
+    ensure!(screened.contains("dmarc=pass"), "{} says {screened:?}", server.name);
     println!("The last message, {}: {screened}\n", server.name);
     Ok(())
 }

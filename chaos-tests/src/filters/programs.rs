@@ -34,9 +34,9 @@ cp /etc/spamassassin/*.pre spamd/
 cat >spamd/local.cf <<END
 bayes_path $PWD/spamd/bayes
 bayes_auto_learn 0
-body OUR_JUNK /spamd-junk/
+body OUR_JUNK /\bspamd-junk/
 score OUR_JUNK 8
-body OUR_WORST /spamd-refuse/
+body OUR_WORST /\bspamd-refuse/
 score OUR_WORST 100
 END
 chmod 777 spamd
