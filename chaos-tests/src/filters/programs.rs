@@ -87,8 +87,8 @@ pub(super) fn set_up() -> TempDir {
 
 /// Rspamd and spamd each know one message as spam.
 pub(super) fn ensure_one_lesson(dir: &Path) {
-    let script = "rspamc -h 127.0.0.1 stat | grep 'BAYES_SPAM.* learned: 1;'\n\
-                  sa-learn --dbpath spamd/bayes --dump magic | grep ' 1  *0  *non-token data: nspam'";
+    let script = "redis-cli hget RS learns_spam | grep -qx 1\n\
+                  sa-learn --dbpath spamd/bayes --dump magic | grep -q ' 1  *0  *non-token data: nspam'";
     let ended = shell(dir, script).status().expect("there is a shell");
     assert!(ended.success(), "a filter has not learned the message");
 }
