@@ -9,9 +9,9 @@ trap '((BASH_SUBSHELL)) || { tail -n 10 ./*.log; echo "failed: $BASH_COMMAND"; }
 on() { nsenter -t "$(cat "$1.pid")" -m -n -u -- "${@:2}"; }
 holdfast() { "$BUILT/holdfast" --config "$SHARED/cluster.toml" "$@"; }
 address_of() { echo "192.0.2.1${1#n}"; }
-# Runs a command until it succeeds.
+# Runs a command until it succeeds, for PATIENCE seconds at most.
 await() {
-    local end=$((SECONDS + 60))
+    local end=$((SECONDS + ${PATIENCE:-60}))
     until "$@"; do
         ((SECONDS < end)) || { echo "waited in vain: $*" >&2 && return 1; }
         sleep 0.2

@@ -36,10 +36,14 @@ out1.example.org A 192.0.2.11
 out1.example.org AAAA 2001:db8::11
 out2.example.org A 192.0.2.12
 out2.example.org AAAA 2001:db8::12
+out3.example.org A 192.0.2.13
+out3.example.org AAAA 2001:db8::13
 11.2.0.192.in-addr.arpa PTR out1.example.org.
 12.2.0.192.in-addr.arpa PTR out2.example.org.
+13.2.0.192.in-addr.arpa PTR out3.example.org.
 1.1.0.0.0.0.0.0.0.0.0.0.0.0.0.0.0.0.0.0.0.0.0.0.8.b.d.0.1.0.0.2.ip6.arpa PTR out1.example.org.
 2.1.0.0.0.0.0.0.0.0.0.0.0.0.0.0.0.0.0.0.0.0.0.0.8.b.d.0.1.0.0.2.ip6.arpa PTR out2.example.org.
+3.1.0.0.0.0.0.0.0.0.0.0.0.0.0.0.0.0.0.0.0.0.0.0.8.b.d.0.1.0.0.2.ip6.arpa PTR out3.example.org.
 valid.example A $VALID
 relay.example A $VALID
 misnamed.example A $VALID
@@ -131,13 +135,17 @@ start_postfix() {
     for address in $SELF_SIGNED $CLEAR $DOWN; do on far ip address add "$address/24" dev eth0; done
     on far ip address add $VALID6/64 dev eth0 nodad
     install -d -m 777 mail seen
-    # It takes a recipient once it has been asked for it before, by the same address.
+    # It takes a recipient once it has been asked for it before, by the same address. It keeps an address waiting that is in `seen`
+    # as slow.
     install /dev/stdin greylist <<'END'
 #!/bin/bash
 while IFS== read -r key value; do
     case $key in
-    client_address | recipient) seen+=$value ;;
+    client_address) seen+=$value client=$value ;;
+    recipient) seen+=$value ;;
     '')
+        [ ! -e "/run/machines/seen/slow-$client" ] || touch "/run/machines/seen/waiting-$client"
+        while [ -e "/run/machines/seen/slow-$client" ]; do sleep 0.2; done
         if [[ $seen == *@greylisting* ]] && mkdir "/run/machines/seen/$seen"; then action='450 4.2.0 greylisted'; else action=DUNNO; fi 2>/dev/null
         printf 'action=%s\n\n' "$action"
         seen=
@@ -187,10 +195,11 @@ start() {
     on "$1" env SSL_CERT_FILE=/run/machines/ca.pem /built/holdfast-node --config /run/machines/cluster.toml --node "$1" >>"$1.log" 2>&1 &
 }
 
+# The arguments are the senders.
 start_cluster() {
     echo 'not yet the right one' >password
     cat >cluster.toml <<END
-cluster = { name = "routes", groups = 2 }
+cluster = { name = "routes", groups = 1 }
 limits = { shelf_full_percent = 99 }
 service = { names = ["mail.example.org"] }
 [outbound]
@@ -206,7 +215,7 @@ END
         on $node ip address add "2001:db8::1${node#n}/64" dev eth0 nodad
         printf '%s\n' '[[node]]' "name = '$node'" "host = '$(address_of $node)'" "state_dir = '$node'" \
             "shelf = [{ name = 'a', path = '$node/a' }]"
-        [ $node = n3 ] ||
+        [[ $* != *$node* ]] ||
             echo "sender = { addresses = ['$(address_of $node)', '2001:db8::1${node#n}'], helo = 'out${node#n}.example.org' }"
     done >>cluster.toml
     holdfast init --node n1 --node n2 --node n3 >init.out
@@ -223,7 +232,7 @@ set_up() {
     serve_dns
     serve_policies
     start_postfix
-    start_cluster
+    start_cluster "$@"
 }
 
 # Writes to LOCAL@DOMAIN for each further argument, through the node that is no sender.
@@ -312,7 +321,7 @@ knows_the_policy() { sender=$(grep -ls sts-clear n?/mta-sts.json) && sender=${se
 is_gone() { flock -n "$1/lock" true; }
 
 every_route() {
-    set_up
+    set_up n1 n2
     mail_goes_by_mx
     policies_are_obeyed
     what_is_put_off_arrives_later

@@ -1,6 +1,7 @@
 //! Faults at length: many simulated runs, or many rounds of faults on real clusters. Says which seed failed and how to run it
 //! again. And upgrades from the programs of other commits.
 
+use std::fmt::Display;
 use std::path::PathBuf;
 use std::process::ExitCode;
 
@@ -47,7 +48,7 @@ enum Command {
         #[arg(long = "harm", value_enum)]
         harms: Vec<Harm>,
     },
-    /// Send mail by every route to Postfix, with DNSSEC, DANE and MTA-STS, on machines of namespaces
+    /// Send mail by every route to Postfix, with DNSSEC, DANE and MTA-STS, on machines of namespaces; then cut a sender off
     Routes,
     /// Measure how long groups take no writes when the shelf or node fails that leads them
     #[command(after_help = "Example: chaos outages --harm link-cut --times 20")]
@@ -128,6 +129,10 @@ fn upgrade(older: Option<PathBuf>) -> ExitCode {
         Some(dir) => upgrade::run(&dir),
         None => upgrade::run(upgrade::play_older().path()),
     };
+    verdict(outcome)
+}
+
+fn verdict(outcome: Result<impl Display, impl Display>) -> ExitCode {
     match outcome {
         Ok(report) => {
             println!("all holds: {report}");
@@ -146,16 +151,7 @@ fn sending(harms: &[sending::Harm], times: usize) -> ExitCode {
     } else {
         harms
     };
-    match sending::run(&harms.repeat(times)) {
-        Ok(report) => {
-            println!("all holds: {report}");
-            ExitCode::SUCCESS
-        }
-        Err(violation) => {
-            println!("{violation}");
-            ExitCode::FAILURE
-        }
-    }
+    verdict(sending::run(&harms.repeat(times)))
 }
 
 fn routes() -> ExitCode {
@@ -166,6 +162,7 @@ fn routes() -> ExitCode {
     };
     let shapes = [&machines::THREE[..], &[far]].concat();
     print!("{}", machines::play("routes.sh", &shapes, "every_route"));
+    print!("{}", machines::play("takeover.sh", &shapes, "every_takeover"));
     ExitCode::SUCCESS
 }
 

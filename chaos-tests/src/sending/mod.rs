@@ -6,6 +6,7 @@
 //!
 //! Must not know: what is inside a node.
 
+mod commits;
 mod receiver;
 
 use std::{fmt, fs};
@@ -22,6 +23,7 @@ const SHAPE: Shape = Shape {
     groups: 3,
     accounts: 1,
 };
+const AUTHOR: &str = "user1@demo.test";
 /// Messages of a round: more than a node has connections to one host.
 const BURST: u64 = 40;
 
@@ -38,6 +40,8 @@ pub enum Harm {
     Freeze,
     /// It is told to stop, and stays away. Nothing may arrive twice.
     Stop,
+    /// It is killed in each commit that a message and its notice take, and started again. This needs strace.
+    EachCommit,
 }
 
 /// What a run has seen.
@@ -45,7 +49,9 @@ pub enum Harm {
 pub struct Report {
     /// Messages that were accepted. All have arrived.
     pub sent: u64,
-    /// Those that were in flight at a strike.
+    /// Strikes.
+    pub strikes: usize,
+    /// Messages that were in flight at a strike.
     pub in_flight: usize,
     /// Those of them that arrived twice.
     pub doubled: usize,
@@ -55,10 +61,14 @@ impl fmt::Display for Report {
     fn fmt(&self, f: &mut fmt::Formatter<'_>) -> fmt::Result {
         let Self {
             sent,
+            strikes,
             in_flight,
             doubled,
         } = self;
-        write!(f, "{sent} sent, 0 lost, {doubled} doubled of {in_flight} in flight")
+        write!(
+            f,
+            "{strikes} strikes, {sent} sent, 0 lost, {doubled} doubled of {in_flight} in flight"
+        )
     }
 }
 
@@ -76,6 +86,7 @@ pub fn run(harms: &[Harm]) -> Result<Report, String> {
         cluster,
         receiver,
         sent: 0,
+        strikes: 0,
     };
     for (harm, node) in harms.iter().zip((1..=SHAPE.nodes).cycle()) {
         if let Err(violation) = run.round(*harm, node) {
@@ -87,6 +98,7 @@ pub fn run(harms: &[Harm]) -> Result<Report, String> {
     }
     Ok(run.receiver.with(|state| Report {
         sent: run.sent,
+        strikes: run.strikes,
         in_flight: state.in_flight.len(),
         doubled: state.arrivals.values().filter(|count| **count > 1).count(),
     }))
@@ -110,14 +122,23 @@ pub fn relaying_to(shape: Shape, port: u16) -> Cluster {
     cluster
 }
 
+fn message(number: u64) -> String {
+    format!("Message-ID: <{number}@demo.test>\r\nFrom: {AUTHOR}\r\n{NUMBER_FIELD}{number}\r\n\r\nhello\r\n")
+}
+
 struct Run {
     cluster: Cluster,
     receiver: Receiver,
     sent: u64,
+    strikes: usize,
 }
 
 impl Run {
     fn round(&mut self, harm: Harm, node: u16) -> Result<(), String> {
+        if harm == Harm::EachCommit {
+            return self.kill_in_each_commit(node);
+        }
+        self.strikes += 1;
         self.receiver
             .with(|state| (state.is_holding, state.suspect_below) = (true, u64::MAX));
         self.send_burst(node);
@@ -126,7 +147,7 @@ impl Run {
         }
         let pid = self.cluster.pid(node);
         match harm {
-            Harm::KillBefore | Harm::Loss => self.cluster.kill(node),
+            Harm::KillBefore | Harm::Loss | Harm::EachCommit => self.cluster.kill(node),
             Harm::KillAfter => {
                 self.receiver.with(|state| state.is_holding = false);
                 self.receiver.wait_until(|state| state.held == 0);
@@ -155,22 +176,19 @@ impl Run {
         match harm {
             Harm::Freeze => kill(pid, Signal::SIGCONT).expect("it is there"),
             Harm::Loss | Harm::Stop => self.cluster.start_node(node),
-            Harm::KillBefore | Harm::KillAfter => {}
+            Harm::KillBefore | Harm::KillAfter | Harm::EachCommit => {}
         }
         self.cluster.wait_until_up(node);
         self.cluster.wait_until_whole();
-        self.check(harm)
+        self.check(if harm == Harm::Stop { BURST } else { 0 })
     }
 
     fn send_burst(&mut self, node: u16) {
         for number in self.sent..self.sent + BURST {
             let to = [format!("x@far{}.example", number % 7)];
-            let message = format!(
-                "Message-ID: <{number}@demo.test>\r\nFrom: user1@demo.test\r\n{NUMBER_FIELD}{number}\r\n\r\nhello\r\n"
-            );
             let send = || {
                 let mut smtp = Smtp::connect(self.cluster.port(node, 25), Dialect::Smtp)?;
-                smtp.deliver("user1@demo.test", &to, message.as_bytes()).remove(0)?;
+                smtp.deliver(AUTHOR, &to, message(number).as_bytes()).remove(0)?;
                 smtp.quit()
             };
             patiently(Trouble::is_temporary, send).expect("it is taken");
@@ -178,12 +196,11 @@ impl Run {
         self.sent += BURST;
     }
 
-    /// All rounds so far: a late double shows in the next one.
-    fn check(&self, harm: Harm) -> Result<(), String> {
+    /// All rounds so far: a late double shows in the next one. The last `single` messages must not come twice at all.
+    fn check(&self, single: u64) -> Result<(), String> {
         self.receiver.with(|state| {
             for number in 0..self.sent {
-                let was_stopped = harm == Harm::Stop && number >= self.sent - BURST;
-                let most = 1 + u32::from(state.in_flight.contains(&number) && !was_stopped);
+                let most = 1 + u32::from(state.in_flight.contains(&number) && number < self.sent - single);
                 match state.arrivals.get(&number) {
                     None => return Err(format!("message {number} is lost")),
                     Some(count) if *count > most => return Err(format!("message {number} has come {count} times")),

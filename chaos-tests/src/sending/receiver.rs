@@ -10,6 +10,8 @@ use crate::process::limits::PATIENCE;
 
 /// The field that has the number of a message.
 pub(super) const NUMBER_FIELD: &str = "Subject: number ";
+/// How the address of a recipient begins that is refused.
+pub(super) const UNKNOWN: &str = "nobody@";
 
 /// It listens until the process ends.
 pub(super) struct Receiver {
@@ -103,6 +105,7 @@ impl Shared {
                     self.with(|state| state.held -= 1);
                     replied?;
                 }
+                _ if command.contains(UNKNOWN) => stream.write_all(b"550 5.1.1 no such person\r\n")?,
                 _ => stream.write_all(b"250 ok\r\n")?,
             }
         }

@@ -1,0 +1,120 @@
+//! Kills a node in each commit that one message takes: when it is queued, claimed and settled, and when its notice is placed.
+//!
+//! The message has two recipients, and the far side refuses one. strace kills the node as its shelf begins the first sync, for the
+//! next message the second one, and so on, until a message needs fewer syncs than that.
+
+use std::fs;
+use std::io::{BufRead, BufReader, Read};
+use std::process::{Child, ChildStderr, Command, Stdio};
+
+use nix::sys::signal::{Signal, kill};
+use nix::unistd::Pid;
+
+use super::receiver::UNKNOWN;
+use super::{AUTHOR, Run, SHAPE, message};
+use crate::process::client::{Dialect, Imap, Smtp, Trouble, patiently};
+
+/// AUTH PLAIN for [`AUTHOR`].
+const PLAIN: &str = "AHVzZXIxQGRlbW8udGVzdABkZW1v";
+
+/// strace, which kills a node at one sync of its shelf.
+struct Trap {
+    strace: Child,
+    calls: BufReader<ChildStderr>,
+    sync: usize,
+}
+
+impl Trap {
+    fn set(node: Pid, sync: usize) -> Self {
+        let threads = fs::read_dir(format!("/proc/{node}/task")).expect("it runs");
+        let is_committer = |thread: &fs::DirEntry| {
+            fs::read_to_string(thread.path().join("comm")).is_ok_and(|name| name.contains("-commi"))
+        };
+        let committer = threads.flatten().find(is_committer).expect("its shelf is open");
+        let mut strace = Command::new("strace")
+            .args(["-e", "trace=fdatasync", "-e"])
+            .arg(format!("inject=fdatasync:signal=KILL:when={sync}"))
+            .arg("-p")
+            .arg(committer.file_name())
+            .stderr(Stdio::piped())
+            .spawn()
+            .expect("strace is installed");
+        let (mut calls, mut first) = (BufReader::new(strace.stderr.take().expect("a pipe")), String::new());
+        calls.read_line(&mut first).expect("it speaks UTF-8");
+        assert!(first.contains("attached"), "{first}");
+        Self { strace, calls, sync }
+    }
+
+    /// Ends strace, and returns whether it has killed the node.
+    fn has_sprung(mut self) -> bool {
+        let pid = Pid::from_raw(self.strace.id().try_into().expect("a pid"));
+        kill(pid, Signal::SIGTERM).expect("nobody has waited for it");
+        let mut calls = String::new();
+        self.calls.read_to_string(&mut calls).expect("it speaks UTF-8");
+        self.strace.wait().expect("it is a child");
+        calls.matches("fdatasync(").count() >= self.sync
+    }
+}
+
+impl Run {
+    /// See the module.
+    pub(super) fn kill_in_each_commit(&mut self, node: u16) -> Result<(), String> {
+        let other = node % SHAPE.nodes + 1;
+        let mut inbox = Imap::log_in(self.cluster.port(other, 143), AUTHOR, "demo").expect("it logs in");
+        let mut notices = || inbox.select("INBOX").map(|selected| selected.exists).ok();
+        let before = notices().expect("all is well");
+        for sync in 1.. {
+            let is_done = |run: &Self, notices: Option<u32>| notices >= Some(before + sync) && run.is_queue_empty();
+            let trap = Trap::set(self.cluster.pid(node), sync as usize);
+            self.receiver.with(|state| state.suspect_below = u64::MAX);
+            self.submit(node, other);
+            await_that(|| !self.cluster.is_running(node) || is_done(self, notices()));
+            let was_killed = trap.has_sprung();
+            if was_killed {
+                await_that(|| !self.cluster.is_running(node));
+                self.receiver.with(|state| state.suspect_below = state.connections);
+                self.cluster.start_node(node);
+                self.cluster.wait_until_up(node);
+                self.cluster.wait_until_whole();
+                self.strikes += 1;
+            }
+            self.receiver.with(|state| state.suspect_below = 0);
+            await_that(|| is_done(self, notices()));
+            let told = notices().map(|count| count - before);
+            if told != Some(sync) {
+                return Err(format!("at sync {sync}: {told:?} notices for as many messages"));
+            }
+            self.check(0).map_err(|what| format!("at sync {sync}: {what}"))?;
+            if !was_killed {
+                break;
+            }
+        }
+        Ok(())
+    }
+
+    /// As a mail program does: without a `250` it sends again, and comes to another node.
+    fn submit(&mut self, node: u16, other: u16) {
+        let to = ["x@far.example".to_owned(), format!("{UNKNOWN}far.example")];
+        let send = |node| {
+            let mut smtp = Smtp::connect(self.cluster.port(node, 587), Dialect::Smtp)?;
+            smtp.log_in(PLAIN)?;
+            smtp.deliver(AUTHOR, &to, message(self.sent).as_bytes()).remove(0)?;
+            // The message is taken, whatever becomes of this.
+            drop(smtp.quit());
+            Ok::<_, Trouble>(())
+        };
+        let taken = send(node).or_else(|_| patiently(|_| true, || send(other)));
+        taken.expect("it is taken");
+        self.sent += 1;
+    }
+
+    fn is_queue_empty(&self) -> bool {
+        let listed = self.cluster.tool(&["queue", "--json"]);
+        listed.status.success() && listed.stdout.trim_ascii() == b"[]"
+    }
+}
+
+/// Waits until something holds, or patience ends. The checks that follow tell which.
+fn await_that(mut holds: impl FnMut() -> bool) {
+    let _ = patiently(|()| true, || holds().then_some(()).ok_or(()));
+}
