@@ -30,8 +30,10 @@ pub(super) const CURATORS: u64 = 2;
 pub(super) const MESSAGES_OF_A_VISIT: u32 = 12;
 /// Messages that a client works on before it connects anew.
 pub(super) const ACTS_OF_A_VISIT: u32 = 8;
-/// Pause between two messages of one client, in milliseconds: the tests beside this one need the machine, too.
+/// Pause between two messages of one client, in milliseconds.
 pub(super) const PACE_MS_MAX: u64 = 60;
+/// The same in the suite, once a strike has been weathered: the tests beside this one need the machine, too.
+pub(super) const CALM_PACE_MS_MAX: u64 = 400;
 /// Accounts that one message goes to at most.
 pub(super) const RECIPIENTS_MAX: usize = 3;
 /// Messages that one POP3 session deletes at most.

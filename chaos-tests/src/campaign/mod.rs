@@ -29,7 +29,7 @@ use std::time::Duration;
 
 pub use self::harm::Harm;
 use self::limits::{ACCOUNTS, GROUPS, NODES, SHELVES};
-use self::strike::Rounds;
+use self::strike::{Load, Rounds};
 pub use self::world::Counts;
 use self::world::Visit;
 pub(crate) use self::world::World;
@@ -114,14 +114,14 @@ impl fmt::Display for Report {
     }
 }
 
-/// [`run`] as a part of the suite: what the rounds were and what came of them is printed.
+/// [`run`] as a part of the suite: clients send less between the strikes, and the report is printed.
 ///
 /// # Panics
 /// When something was that must never be, or the cluster cannot be run at all.
 #[must_use]
 pub fn run_in_suite(seed: u64, rounds: u32, harms: &[Harm]) -> Report {
     println!("seed {seed}, {rounds} rounds of {harms:?}");
-    let report = run(seed, rounds, harms).unwrap_or_else(|violation| panic!("{violation}"));
+    let report = run_under(Load::AroundStrikes, seed, rounds, harms).unwrap_or_else(|violation| panic!("{violation}"));
     println!("{report}");
     report
 }
@@ -134,15 +134,25 @@ pub fn run_in_suite(seed: u64, rounds: u32, harms: &[Harm]) -> Report {
 /// # Panics
 /// When the cluster cannot be run at all, or there are no harms.
 pub fn run(seed: u64, rounds: u32, harms: &[Harm]) -> Result<Report, Violation> {
+    run_under(Load::Always, seed, rounds, harms)
+}
+
+fn run_under(load: Load, seed: u64, rounds: u32, harms: &[Harm]) -> Result<Report, Violation> {
     if !harms.contains(&Harm::Partition) {
-        return run_here(seed, rounds, harms, None);
+        return run_here(load, seed, rounds, harms, None);
     }
     // On a thread of its own, since there is no way back from such a network.
-    let run = || run_here(seed, rounds, harms, Some(&OwnNetwork::enter()));
+    let run = || run_here(load, seed, rounds, harms, Some(&OwnNetwork::enter()));
     thread::scope(|scope| scope.spawn(run).join()).unwrap_or_else(|panic| std::panic::resume_unwind(panic))
 }
 
-fn run_here(seed: u64, rounds: u32, harms: &[Harm], network: Option<&OwnNetwork>) -> Result<Report, Violation> {
+fn run_here(
+    load: Load,
+    seed: u64,
+    rounds: u32,
+    harms: &[Harm],
+    network: Option<&OwnNetwork>,
+) -> Result<Report, Violation> {
     let mut cluster = match harms.iter().any(|harm| harm.needs_mounts()) {
         false => Cluster::start(SHAPE),
         true => Cluster::start_on_mounts(SHAPE, seed),
@@ -150,7 +160,7 @@ fn run_here(seed: u64, rounds: u32, harms: &[Harm], network: Option<&OwnNetwork>
     let mut report = Report::default();
     let may_rebuild = harms.contains(&Harm::Rot);
     report.counts = work_during(&mut cluster, seed, may_rebuild, |world, cluster| {
-        Rounds::new(world, cluster, network, &mut report).run(rounds, harms)
+        Rounds::new(world, cluster, network, &mut report, load).run(rounds, harms)
     })?;
     Ok(report)
 }

@@ -6,14 +6,13 @@
 //! - A message that was appended without a reply is never sent again.
 
 use std::thread::{self, Scope, ScopedJoinHandle};
-use std::time::Duration;
 
 use rand::RngExt;
 use rand::rngs::StdRng;
 
 use super::Violation;
 use super::ledger::{Form, Place, is_answered};
-use super::limits::{ACCOUNTS, MESSAGES_OF_A_VISIT, PACE_MS_MAX, RECIPIENTS_MAX, SENDERS};
+use super::limits::{ACCOUNTS, MESSAGES_OF_A_VISIT, RECIPIENTS_MAX, SENDERS};
 use super::message;
 use super::world::{Client, Fault, Visit, World, user};
 use crate::process::client::{Dialect, Trouble};
@@ -126,7 +125,7 @@ fn deliver_some(
             *outgoing = Some(Outgoing { number, accounts: left });
             return Err(trouble);
         }
-        pace(&mut client.rng);
+        world.pace(&mut client.rng);
     }
     session.quit()
 }
@@ -182,11 +181,7 @@ fn append_some(world: &World, visit: Visit, client: &mut Client) -> Result<(), F
             .saw(account, Place::Inbox, put.uid_validity, put.uid, number)?;
         client.reset_wait();
         world.count(|counts| counts.appended += 1);
-        pace(&mut client.rng);
+        world.pace(&mut client.rng);
     }
     Ok(session.log_out()?)
-}
-
-fn pace(rng: &mut StdRng) {
-    thread::sleep(Duration::from_millis(rng.random_range(0..PACE_MS_MAX)));
 }

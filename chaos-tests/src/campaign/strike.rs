@@ -21,6 +21,14 @@ use crate::process::{Cluster, OwnNetwork};
 /// While what is written goes bad on its way, it does so in one write of so many.
 const WRITES_PER_FLIP: u32 = 10;
 
+/// When clients send at their full pace.
+#[derive(Clone, Copy, PartialEq, Eq)]
+pub(super) enum Load {
+    Always,
+    /// From the beginning of a round until the other nodes have served after its strike.
+    AroundStrikes,
+}
+
 /// See the module.
 pub(super) struct Rounds<'r> {
     world: &'r World,
@@ -28,6 +36,7 @@ pub(super) struct Rounds<'r> {
     /// There when nodes are to be cut off.
     network: Option<&'r OwnNetwork>,
     report: &'r mut Report,
+    load: Load,
     rng: StdRng,
     witnesses: Vec<Witness>,
     /// Of this round.
@@ -40,6 +49,7 @@ impl<'r> Rounds<'r> {
         cluster: &'r mut Cluster,
         network: Option<&'r OwnNetwork>,
         report: &'r mut Report,
+        load: Load,
     ) -> Self {
         Self {
             rng: StdRng::seed_from_u64(world.seed),
@@ -49,6 +59,7 @@ impl<'r> Rounds<'r> {
             cluster,
             network,
             report,
+            load,
         }
     }
 
@@ -239,6 +250,9 @@ impl<'r> Rounds<'r> {
         for witness in &mut self.witnesses {
             let waited = witness.look(self.world, &mut self.rng)?;
             self.longest_pause = self.longest_pause.max(waited);
+        }
+        if self.load == Load::AroundStrikes {
+            self.world.calm_down();
         }
         Ok(())
     }

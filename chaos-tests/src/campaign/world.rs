@@ -7,7 +7,8 @@ use std::fmt;
 use std::ops::AddAssign;
 use std::sync::Mutex;
 use std::sync::atomic::{AtomicBool, AtomicU32, Ordering};
-use std::time::Instant;
+use std::thread;
+use std::time::{Duration, Instant};
 
 use rand::rngs::StdRng;
 use rand::seq::IndexedRandom;
@@ -15,7 +16,7 @@ use rand::{RngExt, SeedableRng};
 
 use super::Violation;
 use super::ledger::Ledger;
-use super::limits::{ACCOUNTS, DRAIN_WITHIN, PUT_OFF_WITHIN};
+use super::limits::{ACCOUNTS, CALM_PACE_MS_MAX, DRAIN_WITHIN, PACE_MS_MAX, PUT_OFF_WITHIN};
 use crate::process::Cluster;
 use crate::process::client::{Dialect, Imap, Pop3, Smtp, Trouble};
 
@@ -153,6 +154,7 @@ pub(crate) struct World {
     pub(super) ledger: Ledger,
     nodes: Vec<Node>,
     round: AtomicU32,
+    is_calm: AtomicBool,
     last_number: AtomicU32,
     stopped_at: Mutex<Option<Instant>>,
     violation: Mutex<Option<Violation>>,
@@ -189,6 +191,7 @@ impl World {
             ledger: Ledger::new(ACCOUNTS),
             nodes,
             round: AtomicU32::new(0),
+            is_calm: AtomicBool::new(false),
             last_number: AtomicU32::new(0),
             stopped_at: Mutex::default(),
             violation: Mutex::default(),
@@ -202,6 +205,21 @@ impl World {
 
     pub(super) fn begin_round(&self, round: u32) {
         self.round.store(round, Ordering::SeqCst);
+        self.is_calm.store(false, Ordering::SeqCst);
+    }
+
+    /// Clients send less until the next round begins.
+    pub(super) fn calm_down(&self) {
+        self.is_calm.store(true, Ordering::SeqCst);
+    }
+
+    /// Pauses between two messages of a client.
+    pub(super) fn pace(&self, rng: &mut StdRng) {
+        let ms_max = match self.is_calm.load(Ordering::SeqCst) {
+            true => CALM_PACE_MS_MAX,
+            false => PACE_MS_MAX,
+        };
+        thread::sleep(Duration::from_millis(rng.random_range(0..ms_max)));
     }
 
     pub(super) fn round(&self) -> u32 {
