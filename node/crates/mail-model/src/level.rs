@@ -64,7 +64,8 @@ const LEVELS: &[LevelInfo] = &[
     },
     LevelInfo {
         program: "0.9.0",
-        brings: "checks and filters for mail that comes in, allow and deny lists, and delivery to Junk",
+        brings: "checks and filters for mail that comes in, allow and deny lists, delivery to Junk, \
+                 and CONDSTORE and QRESYNC for IMAP",
     },
 ];
 
@@ -98,7 +99,7 @@ impl Level {
     /// From this level on mail groups queue mail for other sites. The directory keeps DKIM keys, and aliases may lead elsewhere.
     pub const MAIL_OUT: Self = Self(7);
 
-    /// From this level on a delivery may go to Junk, and the directory keeps allow and deny lists.
+    /// From this level on a delivery may go to Junk, and a STORE may have a condition. The directory keeps allow and deny lists.
     pub const SCREENING: Self = Self(8);
 
     /// The highest level that this program knows.
