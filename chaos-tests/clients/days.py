@@ -121,6 +121,16 @@ def last(demo):
         demo.tool(f"account quota {EVE} 4K")
         replies.append(smtp.data(LETTERS["noise"]))
         assert all(code == 250 for code, _ in replies), replies
+    if demo.knows("account forward"):
+        # Nothing listens at the demo's relay. Mail that is held never expires.
+        with smtplib.SMTP("127.0.0.1", demo.port(2, 587), "client.example") as submission:
+            patiently(lambda: submission.login(ANN, PASSWORD))
+            submission.sendmail(ANN, ["fay@far.example", "gus@farther.example"], LETTERS["plain"])
+        demo.tool(f"queue hold --from {ANN}")
+        demo.tool("alias add abroad@demo.test fay@far.example")
+    if demo.knows("list show"):
+        demo.tool("list deny 198.51.100.0/24 --comment flood")
+        demo.tool(f"list junk offers.example --for {ANN}")
     demo.tool(f"account disable {LOCKED}")
     demo.tool(f"account remove {LEAVER}")
 

@@ -37,6 +37,7 @@ ADMINISTRATOR = {
     "events --after 0": [],
     "trace @ --limit 1000": ["detail"],
     "queue": ["attempts", "next_ms"],
+    "list show --all": [],
 }
 # Logs tell of the machine; the others are of a running process.
 LEFT_OUT = ["log", "LOG*", "pid", "demo.lock"]
@@ -53,6 +54,8 @@ class Demo:
     def running(self):
         """It runs, and all its nodes are up."""
         command = [self.tool_path, "--dir", self.directory, "demo", *SHAPE, "--base-port", str(self.base_port)]
+        if self.knows("account forward"):
+            command += ["--relay", f"127.0.0.1:{self.base_port}"]
         process = subprocess.Popen(command, stdout=subprocess.PIPE, text=True)
         try:
             for line in process.stdout:
@@ -76,6 +79,10 @@ class Demo:
         command = [self.tool_path, "--dir", self.directory, *command.split()]
         return subprocess.run(command, input=line, check=True, stdout=subprocess.PIPE, text=True).stdout
 
+    def knows(self, command):
+        """Whether the release has a command."""
+        return subprocess.run([self.tool_path, *command.split(), "--help"], capture_output=True).returncode == 0
+
     def told(self, command):
         """The rows that a command tells."""
         rows = json.loads(self.tool(f"{command} --json"))
@@ -92,7 +99,7 @@ def facts(demo):
     """What the administrator can remember, one row a line."""
     yield f"recovery key {demo.recovery_key}"
     for command, changing in ADMINISTRATOR.items():
-        for row in demo.told(command):
+        for row in demo.told(command) if demo.knows(command) else []:
             # An event without a number is not stored yet.
             if row.get("number", 0) is not None:
                 row = {key: value for key, value in row.items() if key not in changing}
