@@ -47,6 +47,12 @@ impl UidSet {
         &self.0
     }
 
+    /// Its members, ascending.
+    pub fn iter(&self) -> impl Iterator<Item = Uid> + '_ {
+        let numbers = self.0.iter().flat_map(|range| range.first.get()..=range.last.get());
+        numbers.filter_map(Uid::new)
+    }
+
     /// Whether there is none.
     #[must_use]
     pub fn is_empty(&self) -> bool {

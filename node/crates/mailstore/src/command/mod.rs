@@ -29,6 +29,7 @@ mod rename_mailbox;
 mod set_quota;
 mod settle_outbound;
 mod store_flags;
+mod store_unchanged;
 mod subscribe;
 mod sweep;
 mod upload;
@@ -60,6 +61,7 @@ pub use rename_mailbox::RenameMailbox;
 pub use set_quota::SetQuota;
 pub use settle_outbound::{RecipientResult, SettleOutbound, Settlement, Verdict};
 pub use store_flags::{StoreFlags, StoreMode, Stored};
+pub use store_unchanged::StoreUnchanged;
 pub use subscribe::SetSubscription;
 pub use sweep::{Sweep, Swept};
 pub use upload::{AbortUpload, UploadPiece};
@@ -147,6 +149,7 @@ impl AnyCommand {
             | Self::AbortUpload(_)
             | Self::MoveMessages(_)
             | Self::StoreFlags(_)
+            | Self::StoreUnchanged(_)
             | Self::Expunge(_)
             | Self::Pop3Quit(_)
             | Self::DeleteMailbox(_)
@@ -207,4 +210,5 @@ commands! {
     32 GiveClaimsBack
     33 SettleOutbound
     34 ChangeOutbound
+    40 StoreUnchanged
 }

@@ -1,6 +1,6 @@
 //! StoreFlags: STORE (RFC 3501, section 6.4.6), and the `\Seen` of one FETCH (DESIGN M8). All messages or none.
 
-use mail_model::{AccountId, FlagSet, MailboxId, ModSeq, SystemFlags};
+use mail_model::{AccountId, FlagSet, MailboxId, ModSeq, SystemFlags, Uid};
 use minicbor::{Decode, Encode};
 
 use crate::command::GroupCommand;
@@ -61,7 +61,18 @@ impl GroupCommand for StoreFlags {
     type Reply = Stored;
 
     fn apply(&self, work: &mut Work<'_, '_>) -> Result<Stored, Failure> {
-        let found = hot_rows(work, self.account, self.mailbox, &self.uids, MESSAGES_PER_COMMAND)?;
+        let found = self.find(work)?;
+        self.apply_to(work, &found)
+    }
+}
+
+impl StoreFlags {
+    /// The named messages that are there.
+    pub(super) fn find(&self, work: &Work<'_, '_>) -> Result<Vec<(Uid, HotRow)>, Failure> {
+        hot_rows(work, self.account, self.mailbox, &self.uids, MESSAGES_PER_COMMAND)
+    }
+
+    pub(super) fn apply_to(&self, work: &mut Work<'_, '_>, found: &[(Uid, HotRow)]) -> Result<Stored, Failure> {
         let mut account = AccountWork::begin(work, self.account)?;
         account.selectable(self.mailbox)?;
         let keywords = &self.flags.keywords;
@@ -71,7 +82,7 @@ impl GroupCommand for StoreFlags {
             _ => keyword_bits(account.work, self.account, self.mailbox, keywords)?,
         };
         let mut changed = Vec::new();
-        for (uid, hot) in &found {
+        for (uid, hot) in found {
             let (flags, keywords) = self.after(hot, &named);
             if keywords.len() > KEYWORDS_PER_MESSAGE {
                 return Err(Rejection::Limit(LimitKind::KeywordsOfMessage).into());
@@ -89,9 +100,7 @@ impl GroupCommand for StoreFlags {
             modseq,
         })
     }
-}
 
-impl StoreFlags {
     fn after(&self, hot: &HotRow, named: &KeywordBits) -> (SystemFlags, KeywordBits) {
         let mut keywords = hot.keywords.clone();
         let system = self.flags.system;

@@ -1,6 +1,9 @@
 //! What a sync has to tell a client. A message takes a few bits here, since a change to all of them reaches every session at once.
 
-use mail_model::SeqNum;
+use mail_model::{ModSeq, SeqNum, Uid};
+
+use super::MessageList;
+use super::resync::modseq_in;
 
 /// What a client is to be told, in this order.
 #[derive(Clone, Debug, PartialEq, Eq)]
@@ -27,9 +30,25 @@ pub struct Updates {
     pub(super) recent: Option<u32>,
     /// Positions after the sync.
     pub(super) flags: Positions,
+    /// The list before the sync, if messages have left it.
+    pub(super) before: Option<MessageList>,
+    /// Of the messages at `flags`, if the view tells modseqs.
+    pub(super) modseqs: Vec<(Uid, ModSeq)>,
 }
 
 impl Updates {
+    /// The UIDs of the expunged messages, ascending.
+    pub fn vanished(&self) -> impl Iterator<Item = Uid> + Send {
+        let uid = |seq: SeqNum| Some(self.before.as_ref()?.get(seq.get() as usize - 1)?.uid);
+        self.expunged.numbers().filter_map(uid)
+    }
+
+    /// The MODSEQ of a message that has an [`Update::Flags`], after [`super::MailboxView::tell_modseqs`].
+    #[must_use]
+    pub fn modseq_of(&self, uid: Uid) -> Option<ModSeq> {
+        modseq_in(&self.modseqs, uid)
+    }
+
     /// In the order of telling. Expunges go from the highest number to the lowest, so that none changes the number of the next.
     pub fn iter(&self) -> impl Iterator<Item = Update> + Send {
         let expunged = self.expunged.numbers().rev().map(Update::Expunged);

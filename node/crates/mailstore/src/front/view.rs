@@ -54,6 +54,11 @@ pub struct MailboxView {
     entries: MessageList,
     /// UIDs that are recent here, ascending; some may not be shown yet.
     recent: Vec<Range<u64>>,
+    /// Every change up to here is in `entries`.
+    shown: ModSeq,
+    /// One above the highest UID that was given before the opening, or was in `entries` since.
+    uid_next: u64,
+    tells_modseqs: bool,
 }
 
 impl Account {
@@ -77,6 +82,9 @@ impl Account {
             selected,
             list,
             entries: synced.entries.clone(),
+            shown: synced.known.modseq,
+            uid_next: uid_next.max(uid_end(&synced.entries)),
+            tells_modseqs: false,
             synced,
             recent: Vec::new(),
         };
@@ -85,7 +93,7 @@ impl Account {
             // The mailbox has changed meanwhile, and may have new keywords and messages.
             view.selected = self.mailbox(mailbox, Freshness::Seen).await?;
             // The row may be newer than the list by now, and UIDNEXT must pass no message that the view lacks.
-            view.selected.info.uid_next = uid_next.max(uid_end(&view.entries));
+            view.selected.info.uid_next = view.uid_next;
             let uids = view.selected.info.first_recent.max(uid_next)..uid_end(&view.entries);
             view.mark_recent(self.claim_recent(mailbox, mode, uids).await);
         }
@@ -219,6 +227,23 @@ impl MailboxView {
         self.synced.known.modseq
     }
 
+    /// HIGHESTMODSEQ: every change up to here is in the view. It is below every expunge that is held back.
+    #[must_use]
+    pub fn highest_modseq(&self) -> ModSeq {
+        self.shown
+    }
+
+    /// UIDNEXT; 2^32 when all are given. It passes no message that the view has yet to show.
+    #[must_use]
+    pub fn uid_next(&self) -> u64 {
+        self.uid_next
+    }
+
+    /// From now on a sync also reads the modseqs of messages with other flags.
+    pub fn tell_modseqs(&mut self) {
+        self.tells_modseqs = true;
+    }
+
     /// Brings the view up to date and says what to tell the client.
     ///
     /// # Errors
@@ -226,6 +251,12 @@ impl MailboxView {
     pub async fn sync(&mut self, freshness: Freshness, expunges: Expunges) -> Result<Updates, StoreError> {
         let (account, mailbox) = (&self.account, self.mailbox());
         let news = self.list.refresh(account, freshness).await?;
+        // Boxed, so that an idle session does not hold the room for it.
+        let modseqs = if self.tells_modseqs {
+            Box::pin(self.modseqs_in(&news.version)).await?
+        } else {
+            Vec::new()
+        };
         let keywords_before = self.selected.keywords.len();
         if news.keywords.is_none_or(|keywords| keywords > keywords_before) {
             self.selected.keywords = account.mailbox(mailbox, Freshness::Seen).await?.keywords;
@@ -239,7 +270,32 @@ impl MailboxView {
         self.synced = news.version;
         let mut updates = self.show_synced(claimed, expunges);
         updates.keywords = self.selected.keywords.len() > keywords_before;
+        updates.modseqs = modseqs;
+        if expunges == Expunges::Tell || self.entries.is_clone_of(&self.synced.entries) {
+            self.shown = self.known();
+        }
+        self.uid_next = self.uid_next.max(end);
         Ok(updates)
+    }
+
+    /// The modseqs of the messages that have other flags in `newer`.
+    async fn modseqs_in(&self, newer: &Version) -> Result<Vec<(Uid, ModSeq)>, StoreError> {
+        let known = newer.known.modseq;
+        let changed = self
+            .entries
+            .differences(&newer.entries)
+            .filter_map(|difference| match difference {
+                Difference::Changed(_, entry) => Some((entry.uid, known)),
+                Difference::Added(_) | Difference::Removed(..) => None,
+            });
+        let mut changed: Vec<_> = changed.collect();
+        if !changed.is_empty() {
+            let history = self.account.history(self.mailbox(), self.known(), |_| false).await?;
+            for (uid, modseq) in &mut changed {
+                *modseq = history.modseq_of(*uid).map_or(known, |stored| stored.min(known));
+            }
+        }
+        Ok(changed)
     }
 
     pub(super) fn mark_recent(&mut self, claimed: Option<ClaimedRecent>) {
@@ -282,6 +338,7 @@ impl MailboxView {
                 }
             }
         }
+        updates.before = (removed > 0).then(|| shown.clone());
         self.entries = if tells_all {
             live.clone()
         } else {

@@ -149,15 +149,23 @@ impl Cluster {
         enqueued.expect("queued");
     }
 
+    /// Does what is due in a group by its log time.
+    ///
+    /// # Panics
+    /// When the group does not take that.
+    pub async fn sweep(&self, group: GroupId) {
+        let sweeper = Sweeper::new(self.store.clone());
+        sweeper.sweep(group, self.now_ms(group)).await.expect("sweeps");
+    }
+
     /// Uploads that nobody goes on with are given up.
     ///
     /// # Panics
     /// When one is left.
     pub async fn assert_uploads_end(&self) {
-        let sweeper = Sweeper::new(self.store.clone());
         for group in self.groups.mail_groups() {
             self.pass(group, Duration::from_millis(2 * UPLOAD_IDLE_MS));
-            sweeper.sweep(group, self.now_ms(group)).await.expect("sweeps");
+            self.sweep(group).await;
             assert_eq!(self.replica(group, |replica| replica.count_rows(0x0D)), 0);
         }
     }

@@ -29,6 +29,7 @@ mod level_6_public;
 mod level_7_dkim;
 mod level_7_forwarding;
 mod level_7_outbound;
+mod level_8_conditions;
 mod level_8_screening;
 mod limits;
 mod log;
@@ -109,6 +110,7 @@ const LOGS: &[(&str, &str)] = &[
     ("level-7/directory-forwarding", "e65e32fd1be041bd"),
     ("level-8/mail-junk", "5a74b0dcc99e5a0f"),
     ("level-8/directory-lists", "639e37aefd26c761"),
+    ("level-8/mail-conditions", "497ed7419d61f1fe"),
     ("every-level/directory-levels", "99379bca0944d4ac"),
     ("every-level/directory-founded-at-a-level", "a8bfe4dfdccc9cfd"),
     ("every-level/directory-founded-with-a-policy", "47f31d0c08af43b3"),
@@ -241,6 +243,7 @@ fn every_script_has_its_log() {
         .chain(level_7_forwarding::SCRIPTS)
         .chain(level_8_screening::SCRIPTS)
         .chain(level_5::SCRIPTS)
+        .chain(level_8_conditions::SCRIPTS)
         .chain(level_7_dkim::SCRIPTS)
         .chain(level_6_orders::SCRIPTS)
     {

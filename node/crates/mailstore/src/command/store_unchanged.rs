@@ -1,0 +1,37 @@
+//! StoreUnchanged: STORE with UNCHANGEDSINCE (RFC 7162, section 3.1.3).
+//!
+//! Invariant: one entry compares and stores. So of all sessions that change a message on the same condition, one succeeds.
+
+use mail_model::{Level, ModSeq};
+use minicbor::{Decode, Encode};
+
+use crate::command::{GroupCommand, StoreFlags};
+use crate::rows::{Failure, Work};
+use crate::uid_set::UidSet;
+
+/// See the module.
+#[derive(Clone, Debug, PartialEq, Eq, Encode, Decode)]
+pub struct StoreUnchanged {
+    /// What to store.
+    #[n(0)]
+    pub store: StoreFlags,
+    /// A message with a higher modseq stays as it is.
+    #[n(1)]
+    pub since: ModSeq,
+}
+
+impl GroupCommand for StoreUnchanged {
+    /// The messages with a higher modseq.
+    type Reply = UidSet;
+
+    fn level(&self) -> Level {
+        Level::SCREENING
+    }
+
+    fn apply(&self, work: &mut Work<'_, '_>) -> Result<UidSet, Failure> {
+        let found = self.store.find(work)?.into_iter();
+        let (unchanged, modified): (Vec<_>, Vec<_>) = found.partition(|(_, hot)| hot.modseq <= self.since);
+        self.store.apply_to(work, &unchanged)?;
+        Ok(modified.into_iter().map(|(uid, _)| uid).collect())
+    }
+}

@@ -1,0 +1,169 @@
+//! What clients need that keep a copy of a mailbox (RFC 7162): changes since a modseq, and stores on a condition.
+//!
+//! A view has no modseqs. They are read from rows, which may be newer than the view.
+//!
+//! | a client knows modseq `since` | it is told as changed | and as vanished |
+//! |---|---|---|
+//! | at or above the view's | nothing | nothing |
+//! | at or above the mailbox's `tombstone_floor` | messages with a higher modseq | tombstones with a higher modseq |
+//! | below the floor | every message: a recovered group has lost flags, too | every UID that was given and is not there |
+//!
+//! Invariants
+//! - No modseq above [`MailboxView::known`] is shown. So a modseq is never newer than the flags beside it.
+//! - The group's log gives modseqs, and a view opens with all that any node acknowledged. So they hold at every node.
+
+use std::ops::RangeInclusive;
+
+use mail_model::{FlagSet, Level, MailboxId, ModSeq, Uid};
+
+use super::{Account, Freshness, MailboxView, StoreError};
+use crate::command::{StoreFlags, StoreMode, StoreUnchanged};
+use crate::limits::MESSAGES_PER_COMMAND;
+use crate::query::{GetChanges, Position};
+use crate::uid_set::UidSet;
+
+/// What has happened in a mailbox after a modseq.
+#[derive(Debug, Default)]
+pub(super) struct History {
+    /// Messages that are new or have other flags, ascending, with their last modseq.
+    changed: Vec<(Uid, ModSeq)>,
+    vanished: Vec<Uid>,
+    /// The group has forgotten a part of it.
+    has_gap: bool,
+}
+
+impl History {
+    pub(super) fn modseq_of(&self, uid: Uid) -> Option<ModSeq> {
+        modseq_in(&self.changed, uid)
+    }
+}
+
+pub(super) fn modseq_in(ascending: &[(Uid, ModSeq)], uid: Uid) -> Option<ModSeq> {
+    let at = ascending.binary_search_by_key(&uid, |(uid, _)| *uid).ok()?;
+    Some(ascending[at].1)
+}
+
+/// How a view differs from a client's copy. See the module.
+#[derive(Debug, Default)]
+pub struct Resync {
+    /// Messages that are new or have other flags. It may have UIDs that the view lacks.
+    pub changed: UidSet,
+    /// UIDs that are gone. The view has none of them.
+    pub vanished: UidSet,
+}
+
+impl Account {
+    /// Whether its group is known to take [`Account::store_unchanged`].
+    #[must_use]
+    pub fn has_conditional_store(&self) -> bool {
+        self.store().client().level(self.group()) >= Level::SCREENING
+    }
+
+    /// [`Account::store_flags`] for those of `uids` whose modseq is at most `since`. Returns the others.
+    ///
+    /// # Errors
+    /// See [`StoreError`].
+    pub async fn store_unchanged(
+        &self,
+        mailbox: MailboxId,
+        uids: &[Uid],
+        mode: StoreMode,
+        flags: &FlagSet,
+        since: ModSeq,
+    ) -> Result<UidSet, StoreError> {
+        let mut modified = Vec::new();
+        for uids in uids.chunks(MESSAGES_PER_COMMAND) {
+            let store = StoreFlags {
+                account: self.id(),
+                mailbox,
+                uids: uids.iter().copied().collect(),
+                mode,
+                flags: flags.clone(),
+            };
+            let left = self.run(StoreUnchanged { store, since }, None).await?;
+            modified.extend(left.ranges().iter().map(|range| (range.first, range.last)));
+        }
+        Ok(UidSet::of_ranges(modified))
+    }
+
+    /// Reads pages of changes until `enough` says so, or until there are no more.
+    pub(super) async fn history(
+        &self,
+        mailbox: MailboxId,
+        since: ModSeq,
+        enough: fn(&History) -> bool,
+    ) -> Result<History, StoreError> {
+        let (account, mut since) = (self.id(), Position::after(since));
+        let mut history = History::default();
+        loop {
+            let page = self
+                .ask(
+                    Freshness::Seen,
+                    GetChanges {
+                        account,
+                        mailbox,
+                        since,
+                    },
+                )
+                .await?;
+            history.has_gap |= page.has_gap_after(since);
+            let changed = page.changed()?.into_iter();
+            history.changed.extend(changed.map(|(uid, hot)| (uid, hot.modseq)));
+            history.vanished.extend(page.vanished);
+            since = page.through;
+            if !page.more || enough(&history) {
+                break;
+            }
+        }
+        // A message that changed between two pages is on both.
+        history
+            .changed
+            .sort_unstable_by(|a, b| a.0.cmp(&b.0).then(b.1.cmp(&a.1)));
+        history.changed.dedup_by_key(|(uid, _)| *uid);
+        Ok(history)
+    }
+}
+
+impl MailboxView {
+    /// The MODSEQ to show of a message whose row has `stored`.
+    #[must_use]
+    pub fn modseq(&self, stored: ModSeq) -> ModSeq {
+        stored.min(self.known())
+    }
+
+    /// What a client has to be told that knows the mailbox up to `since`.
+    ///
+    /// # Errors
+    /// See [`StoreError`].
+    pub async fn resync(&self, since: ModSeq) -> Result<Resync, StoreError> {
+        if since >= self.known() {
+            return Ok(Resync::default());
+        }
+        let history = self.account().history(self.mailbox(), since, |history| history.has_gap);
+        let history = history.await?;
+        if history.has_gap {
+            let ends = |gap: RangeInclusive<u32>| Uid::new(*gap.start()).zip(Uid::new(*gap.end()));
+            return Ok(Resync {
+                changed: UidSet::of_ranges([(Uid::MIN, Uid::MAX)]),
+                vanished: UidSet::of_ranges(self.gaps().filter_map(ends)),
+            });
+        }
+        // The client hears of the others when they leave the view.
+        let vanished = history.vanished.into_iter().filter(|uid| self.seq_of(*uid).is_none());
+        Ok(Resync {
+            changed: history.changed.into_iter().map(|(uid, _)| uid).collect(),
+            vanished: vanished.collect(),
+        })
+    }
+
+    /// The UIDs that were given before the last sync and are not in the view.
+    fn gaps(&self) -> impl Iterator<Item = RangeInclusive<u32>> {
+        let there = self.entries().iter().map(|entry| u64::from(entry.uid.get()));
+        let mut next = 1;
+        there.chain([self.uid_next()]).filter_map(move |uid| {
+            let first = std::mem::replace(&mut next, uid + 1);
+            let gap = u32::try_from(first).ok()?..=u32::try_from(uid - 1).ok()?;
+            (!gap.is_empty()).then_some(gap)
+        })
+    }
+}

@@ -1,0 +1,34 @@
+//! The script of level 8 for STORE with UNCHANGEDSINCE.
+
+use mail_model::{MailboxId, ModSeq, SystemFlags};
+
+use super::Script;
+use super::log::Machine::Mail;
+use super::recorder::Recorder;
+use super::words::{INBOX, ensure, store};
+use crate::command::{StoreMode, StoreUnchanged};
+use crate::rejection::Rejection;
+use crate::testing::{ANN, uids};
+
+pub(super) const SCRIPTS: &[Script] = &[("level-8/mail-conditions", Mail, conditions)];
+
+fn conditions(log: &mut Recorder) {
+    let claim = |mailbox, since, word| StoreUnchanged {
+        store: store(mailbox, &[1, 2, 3], StoreMode::Add, SystemFlags::NONE, &[word]),
+        since,
+    };
+    log.done(ensure(ANN, None));
+    log.message(INBOX, "one");
+    log.message(INBOX, "two");
+    let seen = log
+        .done(store(INBOX, &[2], StoreMode::Add, SystemFlags::SEEN, &[]))
+        .modseq;
+    log.about("a message with a higher modseq stays, and one that is not there is passed over");
+    let modified = log.done(claim(INBOX, ModSeq(seen.0 - 1), "first"));
+    assert!(modified.iter().eq(uids(&[2])));
+    log.about("an equal modseq meets the condition");
+    assert!(log.done(claim(INBOX, seen, "second")).iter().eq(uids(&[1])));
+    log.about("a store that changes no message makes no keyword");
+    assert!(log.done(claim(INBOX, ModSeq(0), "third")).iter().eq(uids(&[1, 2])));
+    log.refused(Rejection::NoSuchMailbox, claim(MailboxId(99), seen, "fourth"));
+}
