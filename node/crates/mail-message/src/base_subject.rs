@@ -5,6 +5,18 @@ use crate::limits::BASE_SUBJECT_BYTES_MAX;
 
 /// The base subject of a raw Subject value.
 pub(crate) fn base_subject(value: &[u8]) -> String {
+    without_marks(value).0
+}
+
+/// Whether a raw Subject value has the mark of a reply or a forward (RFC 5256 3).
+#[must_use]
+pub fn is_reply_or_forward(value: &[u8]) -> bool {
+    without_marks(value).1
+}
+
+/// The base subject, and whether there was such a mark.
+fn without_marks(value: &[u8]) -> (String, bool) {
+    let mut is_marked = false;
     let text = decode_text(value);
     let text = text.split_whitespace().collect::<Vec<_>>().join(" ");
     // Marks are looked for in so much only, since a row of blobs is gone through once for each of them.
@@ -12,12 +24,12 @@ pub(crate) fn base_subject(value: &[u8]) -> String {
     loop {
         // Step 2: trailers.
         while let Some(before) = strip_end(rest, "(fwd)") {
-            rest = before;
+            (rest, is_marked) = (before, true);
         }
         // Steps 3 to 5: leaders, then a blob that leaves something behind.
         loop {
             if let Some(after) = strip_leader(rest) {
-                rest = after;
+                (rest, is_marked) = (after, true);
             } else if let Some(after) = strip_blob(rest).filter(|after| !after.is_empty()) {
                 rest = after;
             } else {
@@ -28,12 +40,12 @@ pub(crate) fn base_subject(value: &[u8]) -> String {
         let inside = strip_start(rest, "[fwd:").and_then(|inside| inside.strip_suffix(']'));
         match inside {
             Some(inside) => {
-                rest = inside.trim();
+                (rest, is_marked) = (inside.trim(), true);
             }
             None => break,
         }
     }
-    cut(rest, BASE_SUBJECT_BYTES_MAX).to_owned()
+    (cut(rest, BASE_SUBJECT_BYTES_MAX).to_owned(), is_marked)
 }
 
 /// `text` cut to `bytes_max` between characters.

@@ -25,13 +25,7 @@ fn fold_into(text: &str, is_after_blank: &mut bool, out: &mut String) {
             _ if is_blank && *is_after_blank => {}
             _ if is_blank => out.push(' '),
             '\0'..='\x7f' => out.push(letter.to_ascii_lowercase()),
-            // The soft hyphen, joiners, spaces without width, and marks of direction.
-            '\u{ad}'
-            | '\u{34f}'
-            | '\u{200b}'..='\u{200f}'
-            | '\u{202a}'..='\u{202e}'
-            | '\u{2060}'..='\u{2069}'
-            | '\u{feff}' => continue,
+            _ if is_invisible(letter) => continue,
             '\u{2010}' | '\u{2011}' => out.push('-'),
             '\u{2018}'..='\u{201b}' => out.push('\''),
             '\u{201c}'..='\u{201f}' => out.push('"'),
@@ -43,6 +37,11 @@ fn fold_into(text: &str, is_after_blank: &mut bool, out: &mut String) {
         }
         *is_after_blank = is_blank;
     }
+}
+
+/// The soft hyphen, joiners, spaces without width, and marks of direction.
+pub(crate) fn is_invisible(letter: char) -> bool {
+    matches!(letter, '\u{ad}' | '\u{34f}' | '\u{200b}'..='\u{200f}' | '\u{202a}'..='\u{202e}' | '\u{2060}'..='\u{2069}' | '\u{feff}')
 }
 
 /// Looks for one key.

@@ -1,0 +1,32 @@
+//! The order of texts in SORT and THREAD: i;unicode-casemap (RFC 5051).
+
+use unicode_normalization::char::decompose_compatible;
+
+/// `text` in a form whose bytes compare as the collation says. Upper case stands for title case, from which it differs in a few
+/// digraphs and in Georgian.
+#[must_use]
+pub fn collation_key(text: &str) -> String {
+    if text.is_ascii() {
+        return text.to_ascii_uppercase();
+    }
+    let mut key = String::with_capacity(text.len());
+    for letter in text.chars() {
+        let mut upper = letter.to_uppercase();
+        // The simple mapping leaves a letter alone that would become several.
+        let upper = if upper.len() == 1 { upper.next() } else { None };
+        decompose_compatible(upper.unwrap_or(letter), |part| key.push(part));
+    }
+    key
+}
+
+#[cfg(test)]
+mod tests {
+    use super::*;
+
+    #[test]
+    fn case_and_composition_do_not_count() {
+        assert_eq!(collation_key("\u{e4}rger"), collation_key("A\u{308}RGER"));
+        let ascending = ["a", "Az", "\u{e4}", "B", "_", "\u{df}"].map(collation_key);
+        assert!(ascending.is_sorted(), "{ascending:?}");
+    }
+}

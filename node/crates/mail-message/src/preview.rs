@@ -1,0 +1,91 @@
+//! The first words of a message, as lists of messages show them (RFC 8970 3.3).
+
+use std::ops::Range;
+
+use crate::body_text::{BodyText, Markup};
+use crate::limits::{PREVIEW_CHARACTERS_MAX, PREVIEW_SOURCE_BYTES_MAX, SEARCHED_BYTES};
+use crate::params::param_value;
+use crate::part::{Part, PartKind, Structure};
+use crate::text_match::is_invisible;
+use crate::transfer::TransferEncoding;
+
+/// Makes the preview of a text that streams by.
+pub struct Preview {
+    body: BodyText,
+    words: Words,
+}
+
+/// Text on one line.
+#[derive(Default)]
+struct Words {
+    text: String,
+    characters: usize,
+    owes_blank: bool,
+}
+
+impl Preview {
+    /// A reader, and the bytes of prefix and body that it is to be given. `None` if the message has no text of its own.
+    #[must_use]
+    pub fn new(structure: &Structure, prefix_len: u64) -> Option<(Self, Range<u64>)> {
+        let mut parts = structure.parts.iter().enumerate();
+        let (index, Part { mime, .. }) = parts.find(|(_, part)| is_own_text(structure, part))?;
+        let Range { start, end } = structure.body_range(index, prefix_len)?;
+        let charset = param_value(&mime.params, "charset").unwrap_or_default();
+        let encoding = TransferEncoding::of(mime.encoding.as_deref());
+        let preview = Self {
+            body: BodyText::new(encoding, charset.as_bytes(), Markup::of(mime)),
+            words: Words::default(),
+        };
+        Some((preview, start..end.min(start + PREVIEW_SOURCE_BYTES_MAX)))
+    }
+
+    /// Takes the next bytes. Returns whether it has enough.
+    pub fn push(&mut self, bytes: &[u8]) -> bool {
+        bytes.chunks(SEARCHED_BYTES).any(|piece| {
+            let mut text = String::new();
+            self.body.push(piece, &mut text);
+            self.words.push(&text)
+        })
+    }
+
+    /// The preview: at most [`PREVIEW_CHARACTERS_MAX`] characters, with one blank between words.
+    #[must_use]
+    pub fn finish(mut self) -> String {
+        let mut text = String::new();
+        self.body.finish(&mut text);
+        self.words.push(&text);
+        self.words.text
+    }
+}
+
+impl Words {
+    /// Returns whether it is full.
+    fn push(&mut self, text: &str) -> bool {
+        for letter in text.chars().filter(|letter| !is_invisible(*letter)) {
+            if letter.is_whitespace() || letter.is_control() {
+                self.owes_blank = !self.text.is_empty();
+                continue;
+            }
+            self.characters += 1 + usize::from(self.owes_blank);
+            if self.characters > PREVIEW_CHARACTERS_MAX {
+                return true;
+            }
+            self.text.extend(std::mem::take(&mut self.owes_blank).then_some(' '));
+            self.text.push(letter);
+        }
+        false
+    }
+}
+
+/// Whether a part is plain text or HTML that is neither attached nor inside another message.
+fn is_own_text(structure: &Structure, part: &Part) -> bool {
+    let is_text = part.kind == PartKind::Text
+        && (part.mime.subtype.eq_ignore_ascii_case(b"plain") || part.mime.subtype.eq_ignore_ascii_case(b"html"));
+    let mut upwards = std::iter::successors(Some(part), |part| structure.parts.get(part.parent? as usize));
+    is_text
+        && !upwards.any(|part| {
+            let disposition = part.mime.disposition.as_ref();
+            part.kind == PartKind::Message
+                || disposition.is_some_and(|said| said.kind.eq_ignore_ascii_case(b"attachment"))
+        })
+}
