@@ -33,10 +33,12 @@ impl ClusterZone {
 
     /// A time in milliseconds since 1970, in this zone.
     pub(crate) fn at(&self, time_ms: u64) -> ZonedDateTime {
-        let instant = i64::try_from(time_ms)
-            .ok()
-            .and_then(|ms| Timestamp::from_millisecond(ms).ok());
-        instant.unwrap_or_default().to_zoned_datetime(self.0.borrow().clone())
+        instant_of(time_ms).to_zoned_datetime(self.0.borrow().clone())
+    }
+
+    /// The same as a date of IMAP.
+    pub(crate) fn date_of(&self, time_ms: u64) -> InternalDate {
+        self.date_at(instant_of(time_ms))
     }
 
     fn date_at(&self, instant: Timestamp) -> InternalDate {
@@ -46,6 +48,13 @@ impl ClusterZone {
             offset_minutes: i16::try_from(offset.seconds() / 60).unwrap_or_default(),
         }
     }
+}
+
+fn instant_of(time_ms: u64) -> Timestamp {
+    let instant = i64::try_from(time_ms)
+        .ok()
+        .and_then(|ms| Timestamp::from_millisecond(ms).ok());
+    instant.unwrap_or_default()
 }
 
 /// Finds a zone in the zone data of this machine.

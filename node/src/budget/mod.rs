@@ -7,6 +7,7 @@
 //!
 //! Must not know: protocols, and their words for a refusal.
 
+mod compressed;
 mod disk_watch;
 pub mod limits;
 mod payer;
@@ -27,6 +28,7 @@ pub(crate) struct Budgets {
     pub(crate) uploads: uploads::Uploads,
     pub(crate) senders: senders::Senders,
     pub(crate) turns: turns::Turns,
+    pub(crate) compressed: compressed::Compressed,
 }
 
 /// A limit that a client has reached.
@@ -40,10 +42,11 @@ pub(crate) enum Reached {
     RefusedRecipients,
     AccountConnections,
     HeavyCommands,
+    CompressedConnections,
 }
 
 impl Reached {
-    pub(crate) const ALL: [Self; 8] = [
+    pub(crate) const ALL: [Self; 9] = [
         Self::UploadMemory,
         Self::UploadDisk,
         Self::UploadTime,
@@ -52,6 +55,7 @@ impl Reached {
         Self::RefusedRecipients,
         Self::AccountConnections,
         Self::HeavyCommands,
+        Self::CompressedConnections,
     ];
 
     /// Its name in metrics and traces.
@@ -65,6 +69,7 @@ impl Reached {
             Self::RefusedRecipients => "refused-recipients",
             Self::AccountConnections => "account-connections",
             Self::HeavyCommands => "heavy-commands",
+            Self::CompressedConnections => "compressed-connections",
         }
     }
 }

@@ -15,6 +15,7 @@ use bytes::BytesMut;
 use tokio::sync::watch;
 use tokio::time::timeout;
 
+use super::deflate::Deflate;
 use super::limits::{OUTPUT_BYTES, READ_BYTES_BUSY, START_TLS_WITHIN, WRITE_BYTES, WRITE_WITHIN};
 use crate::auth::Pass;
 use crate::connection::Connection;
@@ -63,6 +64,8 @@ pub(super) fn now() -> Instant {
 /// See the module.
 pub(super) struct Channel {
     pub(super) connection: Connection,
+    /// What lies on top of it, after COMPRESS.
+    pub(super) deflate: Option<Box<Deflate>>,
     /// Replies that were not sent yet.
     pub(super) out: BytesMut,
     /// Bytes that were sent.
@@ -82,6 +85,7 @@ impl Channel {
     pub(super) fn new(connection: Connection, pace: &'static Pace, stopping: watch::Receiver<bool>) -> Self {
         Self {
             connection,
+            deflate: None,
             out: BytesMut::new(),
             sent: 0,
             read_bytes: pace.read_bytes_quiet,
@@ -110,6 +114,13 @@ impl Channel {
                 None => pending().await,
             }
         };
+        let read = async {
+            match &mut self.deflate {
+                // Boxed, so that other sessions do not hold the room for it.
+                Some(deflate) => Box::pin(deflate.read(&mut self.connection, &mut input, bytes_max)).await,
+                None => self.connection.read(&mut input, bytes_max).await,
+            }
+        };
         tokio::select! {
             // A client that talks without pause does not hold up the end.
             biased;
@@ -122,7 +133,7 @@ impl Channel {
                 self.pass = None;
                 Ok(Heard::Halt(Halt::LockedOut))
             }
-            read = self.connection.read(&mut input, bytes_max) => {
+            read = read => {
                 let len = read.map_err(|_| Gone)?;
                 if len == 0 {
                     return Err(Gone);
@@ -192,7 +203,13 @@ impl Channel {
             if self.ends_at.is_some_and(|ends_at| now() >= ends_at + WRITE_WITHIN) {
                 return Err(Gone);
             }
-            let written = timeout(WRITE_WITHIN, self.connection.write_all(piece)).await;
+            let packed = self.deflate.as_mut().map(|deflate| deflate.pack(piece));
+            let packed = packed.transpose().map_err(|_| Gone)?;
+            let written = timeout(
+                WRITE_WITHIN,
+                self.connection.write_all(packed.as_deref().unwrap_or(piece)),
+            )
+            .await;
             written.map_err(|_| Gone)?.map_err(|_| Gone)?;
             self.sent += piece.len() as u64;
         }

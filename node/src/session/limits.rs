@@ -29,10 +29,16 @@ pub const TOP_BYTES: u64 = 64 << 10;
 /// How long a POP3 session waits to give its maildrop's lock back; without an answer it runs out.
 pub const RELEASE_WITHIN: Duration = Duration::from_secs(5);
 
+/// How hard a compressed connection tries, from 1 to 9. Higher levels take much more time and save little.
+pub const DEFLATE_LEVEL: u32 = 2;
+/// It sends up to so many bytes as they are, rather than set up a compressor of 300 KiB for them.
+pub const DEFLATE_PLAIN_BYTES_MAX: usize = 256;
+
 const _: () = assert!(READ_BYTES_QUIET < READ_BYTES_BUSY && OUTPUT_KEEP_BYTES < OUTPUT_BYTES);
 const _: () = assert!(WRITE_WITHIN.as_secs() < CONNECTION_WITHIN.as_secs());
 
 mail_model::limits_table!("node: smtp and pop3":
     OUTPUT_BYTES, OUTPUT_KEEP_BYTES, WRITE_BYTES, WRITE_WITHIN, READ_BYTES_QUIET, READ_BYTES_BUSY, START_TLS_WITHIN,
     CLOSE_WITHIN, CONNECTION_WITHIN, TOP_BYTES, RELEASE_WITHIN,
+    DEFLATE_LEVEL, DEFLATE_PLAIN_BYTES_MAX,
 );

@@ -1,6 +1,7 @@
 //! Sessions: each joins a sans-io wire machine to the mail store, one task per connection.
 
 mod channel;
+mod deflate;
 #[cfg(test)]
 mod faults;
 pub mod imap;

@@ -2,7 +2,8 @@
 //!
 //! Served besides: LITERAL+ (RFC 7888), SASL-IR (RFC 4959), IDLE (RFC 2177), UIDPLUS (RFC 4315), NAMESPACE (RFC 2342),
 //! UNSELECT (RFC 3691), MOVE (RFC 6851), ID (RFC 2971), CHILDREN (RFC 3348), SPECIAL-USE (RFC 6154).
-//! ENABLE (RFC 5161) turns on UTF8=ACCEPT (RFC 6855, RFC 9755).
+//! ENABLE (RFC 5161) turns on UTF8=ACCEPT (RFC 6855, RFC 9755), CONDSTORE and QRESYNC (RFC 7162). `response/capability.rs` has
+//! the whole list.
 //!
 //! - [`ImapServer`] takes what the client sends and gives one [`Event`] at a time, when asked.
 //! - [`Command`] and what it is made of are legal values; text from the wire ends here.

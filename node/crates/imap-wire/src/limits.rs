@@ -70,6 +70,9 @@ pub const ID_VALUE_BYTES_MAX: usize = 1_024;
 /// wildcards.
 pub const PATTERN_BYTES_MAX: usize = 2 * NAME_BYTES_MAX;
 
+/// Patterns of one LIST (RFC 5258 3); each is held against every name.
+pub const PATTERNS_MAX: usize = 32;
+
 /// Without a command for so long, an authenticated session ends (RFC 3501 5.4 asks for at least 30 minutes).
 pub const AUTOLOGOUT: Duration = Duration::from_secs(30 * 60);
 /// The same before log-in: clients connect, and then ask their users for the password.
@@ -79,6 +82,9 @@ pub const IDLE_KEEPALIVE: Duration = Duration::from_secs(2 * 60);
 
 /// Longest string that is quoted; RFC 2683 3.4.2 advises against long ones.
 pub const QUOTED_BYTES_MAX: usize = 1_000;
+
+/// Ranges of UIDs in one VANISHED; more take further lines.
+pub const VANISHED_RANGES_MAX: usize = 300;
 
 const _: () = assert!(INPUT_BYTES_MAX > LINE_BYTES_MAX, "a line that is allowed must fit");
 const _: () = assert!(
@@ -113,5 +119,5 @@ mail_model::limits_table!("imap-wire":
     INPUT_BYTES_MAX, INPUT_KEEP_BYTES, TAG_BYTES_MAX, MECHANISM_BYTES_MAX, ERRORS_MAX, ERRORS_MAX_BEFORE_LOGIN,
     SEQUENCE_MEMBERS_MAX, SEARCH_DEPTH_MAX, SEARCH_KEYS_MAX, FETCH_ITEMS_MAX, SECTION_DEPTH_MAX, FIELD_NAMES_MAX,
     KEYWORDS_MAX, APPEND_MESSAGES_MAX, ID_PAIRS_MAX, ID_FIELD_BYTES_MAX, ID_VALUE_BYTES_MAX, PATTERN_BYTES_MAX,
-    AUTOLOGOUT, AUTOLOGOUT_BEFORE_LOGIN, IDLE_KEEPALIVE, QUOTED_BYTES_MAX,
+    AUTOLOGOUT, AUTOLOGOUT_BEFORE_LOGIN, IDLE_KEEPALIVE, QUOTED_BYTES_MAX, PATTERNS_MAX, VANISHED_RANGES_MAX,
 );

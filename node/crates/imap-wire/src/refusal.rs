@@ -26,6 +26,8 @@ pub struct Refusal {
     pub code: Option<Code<'static>>,
     /// What a human may read.
     pub text: Cow<'static, str>,
+    /// The command was to save its result, so the saved one is empty now (RFC 5182 2.1).
+    pub empties_saved: bool,
 }
 
 impl Refusal {
@@ -34,6 +36,7 @@ impl Refusal {
         Self {
             kind: RefusalKind::Bad,
             code: None,
+            empties_saved: false,
             text: text.into(),
         }
     }
@@ -43,6 +46,7 @@ impl Refusal {
         Self {
             kind: RefusalKind::No,
             code: Some(code),
+            empties_saved: false,
             text: text.into(),
         }
     }

@@ -47,6 +47,8 @@ impl Command {
             | Self::Status(_)
             | Self::Idle
             | Self::Enable(_)
+            | Self::Quota(_)
+            | Self::Compress
             | Self::Namespace => state.is_authenticated(),
             Self::Check
             | Self::Close
@@ -54,6 +56,8 @@ impl Command {
             | Self::Expunge
             | Self::UidExpunge(_)
             | Self::Search(_)
+            | Self::Sort(_)
+            | Self::Thread(_)
             | Self::Fetch(_)
             | Self::Store(_)
             | Self::Copy(_)

@@ -1,6 +1,7 @@
 //! CAPABILITY (RFC 3501, section 6.1.1), and what decides over the capabilities: a password may be sent over TLS, and in
 //! clear from the networks that the operator named (DESIGN D22); what cannot succeed is not offered.
 
+use imap_wire::limits::AppendLimit;
 use imap_wire::response::{Capabilities, write_capability};
 
 use super::outcome::{CommandResult, Done};
@@ -15,6 +16,8 @@ impl Session {
             starttls: self.channel.connection.can_start_tls(),
             passwords: self.takes_passwords(),
             create_uses: self.account().is_ok_and(mailstore::Account::has_account_rules),
+            condstore: self.offers_condstore(),
+            append_limit: AppendLimit(self.services.settings.message_bytes_max),
         }
     }
 

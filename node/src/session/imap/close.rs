@@ -13,7 +13,7 @@ impl Session {
             // Nobody wants to hear of a mailbox that is being left, unless it cannot be left.
             let updates = selected.sync(Freshness::Latest, Expunges::HoldBack).await?;
             let view = &selected.view;
-            let uids = deleted(view, None);
+            let uids = deleted(selected, None);
             if let Err(error) = view.account().expunge(view.mailbox(), &uids).await {
                 selected.send(&mut self.channel, &updates, false).await?;
                 return Err(Failure::of_selected(error));

@@ -50,7 +50,7 @@ pub(super) async fn named(
         selected.tell_soon(channel, Telling::NO_EXPUNGES).await?;
     }
     let view = &selected.view;
-    let uids = uids(view, &positions(view, command.numbering, &command.set)?);
+    let uids = uids(view, &positions(selected, command.numbering, &command.set)?);
     if command.numbering == Numbering::Sequence && uids.iter().any(|uid| view.is_held_back(*uid)) {
         return Err(Failure::no(Code::ExpungeIssued, "some of the messages were expunged"));
     }

@@ -1,17 +1,27 @@
-//! ENABLE (RFC 5161). UTF8=ACCEPT changes how mailbox names are written, and FETCH downgrades no message any more.
+//! ENABLE (RFC 5161). UTF8=ACCEPT changes how mailbox names are written, and FETCH downgrades no message any more. CONDSTORE and
+//! QRESYNC change how a client hears of changes.
 
 use imap_wire::command::Enable;
 use imap_wire::response::write_enabled;
 
+use super::condstore::Tracking;
 use super::outcome::{CommandResult, Done};
 use super::session::Session;
 
 impl Session {
-    pub(super) fn enable(&mut self, command: Enable) -> CommandResult {
+    pub(super) fn enable(&mut self, mut command: Enable) -> CommandResult {
+        if !self.offers_condstore() {
+            (command.condstore, command.qresync) = (false, false);
+        }
+        write_enabled(&mut self.channel.out, command);
         if command.utf8 {
             self.machine.enable_utf8();
         }
-        write_enabled(&mut self.channel.out, command);
+        if command.qresync {
+            self.track(Tracking::Qresync);
+        } else if command.condstore {
+            self.track(Tracking::Condstore);
+        }
         Ok(Done::new("that is all"))
     }
 }

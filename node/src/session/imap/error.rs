@@ -78,6 +78,15 @@ impl Failure {
         }
     }
 
+    /// The failure of a look at what has changed, where the command itself is done: only the end of the session counts.
+    pub(super) fn put_off(self) -> Result<(), End> {
+        if let Self::End(end) = self {
+            return Err(end);
+        }
+        tracing::debug!(failure = ?self, "changes are told later");
+        Ok(())
+    }
+
     /// The tagged reply, or how the session ends without one.
     pub(super) fn into_reply(self) -> Result<(Status, Option<Code<'static>>, Cow<'static, str>), End> {
         match self {

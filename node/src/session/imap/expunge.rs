@@ -2,11 +2,11 @@
 
 use imap_wire::{Numbering, SequenceSet};
 use mail_model::{SystemFlags, Uid};
-use mailstore::front::{Freshness, MailboxView};
+use mailstore::front::Freshness;
 
 use super::error::Failure;
-use super::outcome::{CommandResult, Done};
-use super::selected::Telling;
+use super::outcome::CommandResult;
+use super::selected::{Selected, Telling};
 use super::selection::ranges;
 use super::session::Session;
 
@@ -24,18 +24,18 @@ impl Session {
         let channel = &mut self.channel;
         selected.tell(channel, Freshness::Latest, telling).await?;
         let view = &selected.view;
-        let uids = deleted(view, set);
+        let uids = deleted(selected, set);
         let expunged = view.account().expunge(view.mailbox(), &uids).await;
         expunged.map_err(Failure::of_selected)?;
         selected.tell_soon(channel, telling).await?;
-        Ok(Done::new("expunged"))
+        Ok(selected.expunged("expunged"))
     }
 }
 
 /// What of the view has `\Deleted`.
-pub(super) fn deleted(view: &MailboxView, set: Option<&SequenceSet>) -> Vec<Uid> {
-    let wanted = set.map(|set| ranges(view, Numbering::Uid, set));
-    let entries = view.entries().iter().filter(|entry| {
+pub(super) fn deleted(selected: &Selected, set: Option<&SequenceSet>) -> Vec<Uid> {
+    let wanted = set.map(|set| ranges(selected, Numbering::Uid, set));
+    let entries = selected.view.entries().iter().filter(|entry| {
         let is_wanted = wanted.as_ref().is_none_or(|wanted| wanted.contains(entry.uid.get()));
         is_wanted && entry.flags.contains(SystemFlags::DELETED)
     });

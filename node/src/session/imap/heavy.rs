@@ -1,4 +1,4 @@
-//! Heavy commands wait for a turn: a SEARCH that reads messages, and COPY or MOVE of many.
+//! Heavy commands wait for a turn: a SEARCH that reads messages, and SORT, THREAD, COPY or MOVE of many.
 //!
 //! FETCH and STORE take no turn. They go at the pace at which the client reads, so a slow line would hold the turn.
 
@@ -20,7 +20,7 @@ impl Session {
         let (Command::Copy(copy) | Command::Move(copy), Some(selected)) = (command, &self.selected) else {
             return false;
         };
-        positions(&selected.view, copy.numbering, &copy.set).is_ok_and(|named| named.len() > LIGHT_MESSAGES_MAX)
+        positions(selected, copy.numbering, &copy.set).is_ok_and(|named| named.len() > LIGHT_MESSAGES_MAX)
     }
 
     /// Waits for a turn if the command is heavy. The client gets a line now and then, so that it does not hang up.

@@ -76,13 +76,24 @@ pub const SEARCH_FIELD_BYTES_MAX: usize = 256 << 10;
 /// Octets that SEARCH looks at before others have their turn: less than a millisecond.
 pub const SEARCH_BYTES_PER_TURN: usize = 64 << 10;
 
+/// Bytes of a subject or name that SORT compares.
+pub const SORT_TEXT_BYTES_MAX: usize = 256;
+/// Bytes that one SORT may hold; then `NO [LIMIT]`. That is enough for the dates of a full mailbox, or 500,000 usual subjects.
+pub const SORT_BYTES_MAX: usize = 64 << 20;
+/// Messages of one THREAD; then `NO [LIMIT]`. Each takes about 150 bytes.
+pub const THREAD_MESSAGES_MAX: usize = 500_000;
+/// Messages that THREAD knows only from references; references to further ones are passed over.
+pub const THREAD_MISSING_MAX: usize = 250_000;
+/// Steps that one THREAD takes to see that links make no loop; a link that needs more is not made. Only forged references need many.
+pub const THREAD_STEPS_MAX: usize = 20_000_000;
+
 /// How long a client may take for the message of one APPEND: as long as over SMTP.
 pub const APPEND_WITHIN: Duration = smtp_wire::limits::MESSAGE_TIMEOUT;
 /// How long it may take for further messages of the same command, all together: an idle upload of the first one is swept
 /// later.
 pub const MULTIAPPEND_WITHIN: Duration = Duration::from_mins(45);
 
-/// COPY and MOVE of more messages than this are heavy commands.
+/// SORT, THREAD, COPY and MOVE of more messages than this are heavy commands.
 pub const LIGHT_MESSAGES_MAX: usize = 1_000;
 /// How long a heavy command waits for its turn; then `NO [UNAVAILABLE]`.
 pub const TURN_WITHIN: Duration = Duration::from_mins(5);
@@ -110,4 +121,5 @@ mail_model::limits_table!("node: imap":
     MESSAGES_READ_AHEAD, FILTERED_BYTES_KEPT, SENT_IN_PLACE_BYTES, ROWS_READ_PER_WANTED, MESSAGES_PER_TURN, NAMES_PER_TURN,
     SEARCH_WITHIN, SEARCH_PROGRESS, SEARCH_STRINGS_MAX, SEARCH_FIELD_BYTES_MAX, SEARCH_BYTES_PER_TURN, APPEND_WITHIN,
     MULTIAPPEND_WITHIN, LIGHT_MESSAGES_MAX, TURN_WITHIN, TURN_CHECKED_EVERY, FIELDS_READ_MESSAGES_MIN,
+    SORT_TEXT_BYTES_MAX, SORT_BYTES_MAX, THREAD_MESSAGES_MAX, THREAD_MISSING_MAX, THREAD_STEPS_MAX,
 );

@@ -1,42 +1,156 @@
-//! LIST (RFC 3501, section 6.3.8; CHILDREN, RFC 3348; SPECIAL-USE, RFC 6154). Levels of the hierarchy that hold no
-//! messages are mailboxes here too, with `\Noselect`, so that each name that `%` can match is in the list.
+//! LIST (RFC 3501, section 6.3.8; CHILDREN, RFC 3348; SPECIAL-USE, RFC 6154; LIST-EXTENDED, RFC 5258; LIST-STATUS, RFC 5819).
+//! Levels of the hierarchy that hold no messages are mailboxes here too, with `\Noselect`, so that each name that `%` can match
+//! is in the list.
 
-use imap_wire::command::{ListCommand, ListTarget};
-use imap_wire::response::{ListAttribute, write_list, write_separator};
+use std::collections::{BTreeMap, HashMap, HashSet};
+
+use imap_wire::ListPattern;
+use imap_wire::command::{ListCommand, ListOptions, ListTarget};
+use imap_wire::response::{ListAttribute, write_list, write_list_with_childinfo, write_separator};
 use mail_model::MailboxName;
+use mailstore::Rejection;
 use mailstore::front::Freshness;
 use mailstore::query::{MailboxInfo, MailboxList};
 use tokio::task::yield_now;
 
+use super::error::Failure;
 use super::limits::NAMES_PER_TURN;
 use super::outcome::{CommandResult, Done};
 use super::session::Session;
 
+/// A name of the answer.
+#[derive(Default)]
+struct Listed<'a> {
+    /// A subscription outlives its mailbox.
+    info: Option<&'a MailboxInfo>,
+    /// The name itself meets the selection options.
+    is_chosen: bool,
+    /// A name below it does.
+    has_childinfo: bool,
+}
+
 impl Session {
-    pub(super) async fn list(&mut self, command: ListCommand) -> CommandResult {
-        let ListTarget::Matching(pattern) = command.target else {
+    pub(super) async fn list(&mut self, ListCommand { target, options }: ListCommand) -> CommandResult {
+        let ListTarget::Matching(patterns) = target else {
             write_separator(&mut self.channel.out, "LIST");
             return Ok(Done::new("that is all"));
         };
         let all = self.account()?.list(Freshness::Latest).await?;
-        let is_wanted = |info: &&MailboxInfo| !command.only_special || all.uses_of(info).next().is_some();
-        for (at, info) in all.mailboxes.iter().filter(is_wanted).enumerate() {
-            if at.is_multiple_of(NAMES_PER_TURN) {
-                yield_now().await;
+        let listed = if options.only_subscribed {
+            subscriptions(&all, &patterns, &options).await
+        } else {
+            mailboxes(&all, &patterns, &options).await
+        };
+        let subscriptions = all.subscriptions.iter().filter(|_| options.tells_subscribed);
+        let subscribed: HashSet<&str> = subscriptions.map(String::as_str).collect();
+        for (name, listed) in listed {
+            let mut attributes = listed
+                .info
+                .map_or_else(|| vec![ListAttribute::NonExistent], |info| attributes(&all, info));
+            attributes.extend(subscribed.contains(name.as_str()).then_some(ListAttribute::Subscribed));
+            let write = if listed.has_childinfo {
+                write_list_with_childinfo
+            } else {
+                write_list
+            };
+            write(&mut self.channel.out, &attributes, &name, self.machine.encoding());
+            let has_status = |info: &&MailboxInfo| !options.status.is_empty() && listed.is_chosen && !info.no_select;
+            if let Some(info) = listed.info.filter(has_status) {
+                self.channel.check()?;
+                match self.tell_status(&name, info, &options.status).await {
+                    // It was deleted meanwhile (RFC 5819, section 2).
+                    Err(Failure::Store(error)) if error.rejection() == Some(Rejection::NoSuchMailbox) => {}
+                    told => told?,
+                }
             }
-            if pattern.matches(&info.name)
-                && let Ok(name) = MailboxName::new(&info.name)
-            {
-                write_list(
-                    &mut self.channel.out,
-                    &attributes(&all, info),
-                    &name,
-                    self.machine.encoding(),
-                );
-                self.channel.relieve().await?;
-            }
+            self.channel.relieve().await?;
         }
         Ok(Done::new("that is all"))
+    }
+}
+
+async fn mailboxes<'a>(
+    all: &'a MailboxList,
+    patterns: &[ListPattern],
+    options: &ListOptions,
+) -> Vec<(MailboxName, Listed<'a>)> {
+    let mut matcher = Matcher { patterns, tries: 0 };
+    let mut listed = Vec::new();
+    for info in &all.mailboxes {
+        if has_wanted_use(all, Some(info), options)
+            && matcher.matches(&info.name).await
+            && let Ok(name) = MailboxName::new(&info.name)
+        {
+            let (info, is_chosen, has_childinfo) = (Some(info), true, false);
+            listed.push((
+                name,
+                Listed {
+                    info,
+                    is_chosen,
+                    has_childinfo,
+                },
+            ));
+        }
+    }
+    listed
+}
+
+/// With RECURSIVEMATCH a name stands in for the subscribed names below it that no pattern matches (RFC 5258, section 3.5).
+async fn subscriptions<'a>(
+    all: &'a MailboxList,
+    patterns: &[ListPattern],
+    options: &ListOptions,
+) -> Vec<(MailboxName, Listed<'a>)> {
+    let known: HashMap<&str, &MailboxInfo> = all.mailboxes.iter().map(|info| (info.name.as_str(), info)).collect();
+    let info_of = |name: &MailboxName| known.get(name.as_str()).copied();
+    let names = all.subscriptions.iter().filter_map(|name| MailboxName::new(name).ok());
+    let chosen: Vec<_> = names
+        .filter(|name| has_wanted_use(all, info_of(name), options))
+        .collect();
+    let above =
+        |name: &MailboxName| std::iter::successors(name.parent().filter(|_| options.recursive), MailboxName::parent);
+    let mut matcher = Matcher { patterns, tries: 0 };
+    let mut listed: BTreeMap<MailboxName, Listed<'_>> = BTreeMap::new();
+    for name in &chosen {
+        if matcher.matches(name.as_str()).await {
+            listed.entry(name.clone()).or_default().is_chosen = true;
+            continue;
+        }
+        for parent in above(name) {
+            if matcher.matches(parent.as_str()).await {
+                listed.entry(parent).or_default();
+            }
+        }
+    }
+    for parent in chosen.iter().flat_map(above) {
+        listed.entry(parent).and_modify(|listed| listed.has_childinfo = true);
+    }
+    listed.iter_mut().for_each(|(name, listed)| listed.info = info_of(name));
+    listed.into_iter().collect()
+}
+
+fn has_wanted_use(all: &MailboxList, info: Option<&MailboxInfo>, options: &ListOptions) -> bool {
+    !options.only_special || info.is_some_and(|info| all.uses_of(info).next().is_some())
+}
+
+/// Holds names against patterns, and lets others have their turn.
+struct Matcher<'a> {
+    patterns: &'a [ListPattern],
+    tries: usize,
+}
+
+impl Matcher<'_> {
+    async fn matches(&mut self, name: &str) -> bool {
+        for pattern in self.patterns {
+            self.tries += 1;
+            if self.tries.is_multiple_of(NAMES_PER_TURN) {
+                yield_now().await;
+            }
+            if pattern.matches(name) {
+                return true;
+            }
+        }
+        false
     }
 }
 

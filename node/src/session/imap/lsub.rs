@@ -3,7 +3,7 @@
 use std::collections::{BTreeMap, HashMap};
 
 use imap_wire::ListPattern;
-use imap_wire::command::{ListCommand, ListTarget};
+use imap_wire::command::ListTarget;
 use imap_wire::response::{ListAttribute, write_lsub, write_separator};
 use mail_model::MailboxName;
 use mailstore::front::Freshness;
@@ -16,13 +16,13 @@ use super::outcome::{CommandResult, Done};
 use super::session::Session;
 
 impl Session {
-    pub(super) async fn lsub(&mut self, command: ListCommand) -> CommandResult {
-        let ListTarget::Matching(pattern) = command.target else {
+    pub(super) async fn lsub(&mut self, target: ListTarget) -> CommandResult {
+        let ListTarget::Matching(patterns) = target else {
             write_separator(&mut self.channel.out, "LSUB");
             return Ok(Done::new("that is all"));
         };
         let all = self.account()?.list(Freshness::Latest).await?;
-        for (name, attributes) in matching(&all, &pattern).await {
+        for (name, attributes) in matching(&all, &patterns[0]).await {
             write_lsub(&mut self.channel.out, &attributes, &name, self.machine.encoding());
             self.channel.relieve().await?;
         }

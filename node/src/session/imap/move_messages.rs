@@ -7,7 +7,7 @@ use imap_wire::response::{Status, write_untagged};
 
 use super::copy::{named, target};
 use super::error::Failure;
-use super::outcome::{CommandResult, CopyUid, Done};
+use super::outcome::{CommandResult, CopyUid};
 use super::selected::Telling;
 use super::session::Session;
 
@@ -42,6 +42,6 @@ impl Session {
         if let Some(error) = error {
             return Err(Failure::of_target(error));
         }
-        Ok(Done::new("moved"))
+        Ok(selected.expunged("moved"))
     }
 }

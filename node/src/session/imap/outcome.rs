@@ -1,7 +1,7 @@
 //! How a command ends well: what its tagged OK says.
 
-use imap_wire::response::{Capabilities, Code};
-use mail_model::{Uid, UidValidity};
+use imap_wire::response::{Capabilities, Code, MailboxObjectId};
+use mail_model::{ModSeq, Uid, UidValidity};
 use mailstore::UidSet;
 use mailstore::command::Copied;
 
@@ -28,6 +28,9 @@ pub(super) enum DoneCode {
     AppendUid(UidValidity, Vec<Uid>),
     CopyUid(CopyUid),
     Downgraded(Vec<Uid>),
+    HighestModSeq(ModSeq),
+    Modified(Vec<u32>),
+    MailboxId(MailboxObjectId),
 }
 
 /// COPYUID (RFC 4315, section 3): messages and their copies, in the same order.
@@ -63,6 +66,9 @@ impl DoneCode {
             Self::AppendUid(validity, uids) => Code::AppendUid(*validity, uids),
             Self::CopyUid(copy) => copy.code(),
             Self::Downgraded(uids) => Code::Downgraded(uids),
+            Self::HighestModSeq(modseq) => Code::HighestModSeq(*modseq),
+            Self::Modified(numbers) => Code::Modified(numbers),
+            Self::MailboxId(id) => Code::MailboxId(*id),
         })
     }
 }
@@ -71,9 +77,10 @@ impl CopyUid {
     /// Of the entries of one command. `None` when no message was copied.
     pub(super) fn new(steps: &[Copied]) -> Option<Self> {
         let validity = steps.first()?.uid_validity;
-        let source: Vec<_> = steps.iter().flat_map(|step| members(&step.source)).collect();
+        let source: Vec<_> = steps.iter().flat_map(|step| step.source.iter()).collect();
         let ranges = steps.iter().filter_map(|step| step.target);
-        let target = members(&UidSet::of_ranges(ranges.map(|range| (range.first, range.last))));
+        let target = UidSet::of_ranges(ranges.map(|range| (range.first, range.last)));
+        let target: Vec<_> = target.iter().collect();
         (!target.is_empty()).then_some(Self {
             validity,
             source,
@@ -85,14 +92,6 @@ impl CopyUid {
     pub(super) fn code(&self) -> Code<'_> {
         Code::CopyUid(self.validity, &self.source, &self.target)
     }
-}
-
-fn members(set: &UidSet) -> Vec<Uid> {
-    let numbers = set
-        .ranges()
-        .iter()
-        .flat_map(|range| range.first.get()..=range.last.get());
-    numbers.filter_map(Uid::new).collect()
 }
 
 #[cfg(test)]

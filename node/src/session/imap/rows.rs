@@ -3,7 +3,7 @@
 //! Messages that another session expunged are there as long as the mail store keeps them (DESIGN M11); for one that is
 //! gone for good there is `None`.
 
-use mail_model::Uid;
+use mail_model::{ModSeq, Uid};
 use mailstore::StoreError;
 use mailstore::front::MailboxView;
 use mailstore::limits::{DETAILS_PER_QUERY, PAGE_ROWS};
@@ -137,6 +137,16 @@ impl<'a> Pages<'a> {
         }
         Ok(())
     }
+}
+
+/// The MODSEQ of each message at `positions`, which ascend. Those that are gone for good are left out.
+pub(super) async fn modseqs(view: &MailboxView, positions: &[usize]) -> Result<Vec<(usize, ModSeq)>, Failure> {
+    let (mut pages, mut found) = (Pages::new(view, positions), Vec::new());
+    while !pages.is_over() {
+        let page = pages.summaries(false).await?.into_iter();
+        found.extend(page.filter_map(|(at, summary)| Some((at, view.modseq(summary?.hot.modseq)))));
+    }
+    Ok(found)
 }
 
 /// Puts what was found, in the order of UIDs, to its position.

@@ -1,29 +1,42 @@
-//! SELECT and EXAMINE (RFC 3501, sections 6.3.1 and 6.3.2).
+//! SELECT and EXAMINE (RFC 3501, sections 6.3.1 and 6.3.2; MAILBOXID, RFC 8474; RFC 7162).
 
 use imap_wire::SessionState;
-use imap_wire::response::{self, Code, Status};
-use mail_model::{MailboxName, Uid};
-use mailstore::front::{MailboxView, SelectMode};
+use imap_wire::command::Select;
+use imap_wire::response::{self, Code, MailboxObjectId, Status};
+use mail_model::Uid;
+use mailstore::front::SelectMode;
 
+use super::condstore::Tracking;
+use super::error::Failure;
 use super::outcome::{CommandResult, Done, DoneCode};
 use super::selected::Selected;
 use super::session::Session;
 
 impl Session {
-    pub(super) async fn select(&mut self, name: MailboxName) -> CommandResult {
-        self.open(name, SelectMode::ReadWrite).await?;
+    pub(super) async fn select(&mut self, command: Select) -> CommandResult {
+        self.open(command, SelectMode::ReadWrite).await?;
         Ok(Done::with(DoneCode::ReadWrite, "selected"))
     }
 
-    pub(super) async fn examine(&mut self, name: MailboxName) -> CommandResult {
-        self.open(name, SelectMode::ReadOnly).await?;
+    pub(super) async fn examine(&mut self, command: Select) -> CommandResult {
+        self.open(command, SelectMode::ReadOnly).await?;
         Ok(Done::with(DoneCode::ReadOnly, "open for reading"))
     }
 
     /// The mailbox selected before is left in any case.
-    async fn open(&mut self, name: MailboxName, mode: SelectMode) -> Result<(), super::error::Failure> {
+    async fn open(&mut self, command: Select, mode: SelectMode) -> Result<(), Failure> {
+        if self.selected.is_some() && self.tracking != Tracking::Off {
+            response::write_untagged(
+                &mut self.channel.out,
+                Status::Ok,
+                Some(&Code::Closed),
+                "the last mailbox is closed",
+            );
+        }
         self.leave();
-        let selected = Selected::open(self.account()?, name, mode).await?;
+        let zone = self.services.zone.clone();
+        let mut selected = Selected::open(self.account()?, command.mailbox, mode, zone).await?;
+        selected.track(self.tracking);
         let out = &mut self.channel.out;
         let view = &selected.view;
         selected.write_flags(out);
@@ -34,18 +47,19 @@ impl Session {
         }
         let validity = Code::UidValidity(view.selected().info.uid_validity);
         response::write_untagged(out, Status::Ok, Some(&validity), "UIDs hold as long as this");
-        if let Some(next) = uid_next(view) {
+        // There is none once all UIDs are given.
+        if let Some(next) = u32::try_from(view.uid_next()).ok().and_then(Uid::new) {
             response::write_untagged(out, Status::Ok, Some(&Code::UidNext(next)), "the next UID");
         }
-        self.selected = Some(selected);
+        let id = Code::MailboxId(MailboxObjectId(view.account().id(), view.mailbox()));
+        response::write_untagged(out, Status::Ok, Some(&id), "it stays through RENAME");
+        self.selected = Some(Box::new(selected));
         self.machine.set_state(SessionState::Selected);
+        if let Some(known) = &command.qresync {
+            Box::pin(self.resync(known)).await.inspect_err(|_| self.leave())?;
+        }
+        // It comes last, so that a client that loses its connection before has nothing wrong to keep.
+        self.write_highest_modseq();
         Ok(())
     }
-}
-
-/// UIDNEXT; `None` once all UIDs are given. Messages that came while the view was opened are below it.
-fn uid_next(view: &MailboxView) -> Option<Uid> {
-    let last = view.entries().last().map_or(0, |last| u64::from(last.uid.get()));
-    let next = view.selected().info.uid_next.max(last + 1);
-    u32::try_from(next).ok().and_then(Uid::new)
 }

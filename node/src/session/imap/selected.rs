@@ -5,21 +5,30 @@
 //! - A look that failed is made up for: `stale` stays set until one succeeds.
 
 use bytes::BytesMut;
-use imap_wire::Numbering;
 use imap_wire::response::{self, Code, FetchReply, Status};
-use mail_model::{FlagSet, MailboxId, MailboxName, SeqNum, SystemFlags};
+use imap_wire::{NumberRanges, Numbering};
+use mail_model::{FlagSet, MailboxId, MailboxName, ModSeq, SeqNum, SystemFlags, Uid};
 use mailstore::Account;
 use mailstore::front::{
     AccountFeed, Expunges, FeedNews, Freshness, MailboxView, SelectMode, Update, Updates, ViewEntry,
 };
 use mailstore::limits::KEYWORDS_PER_MAILBOX;
 
+use super::condstore::Tracking;
 use super::error::{End, Failure};
+use super::selection::ranges_of;
 use crate::session::channel::Channel;
+use crate::time_zone::ClusterZone;
 
 /// See the module.
 pub(super) struct Selected {
     pub(super) view: MailboxView,
+    /// How the client hears of changes.
+    pub(super) tracking: Tracking,
+    /// The UIDs of `$`. Those that have left the view do not count.
+    pub(super) saved: NumberRanges,
+    /// For SAVEDATE and WITHIN.
+    pub(super) zone: ClusterZone,
     feed: AccountFeed,
     /// Something happened that the view may not have.
     stale: bool,
@@ -63,15 +72,30 @@ impl Telling {
 
 impl Selected {
     /// Opens a mailbox.
-    pub(super) async fn open(account: &Account, name: MailboxName, mode: SelectMode) -> Result<Self, Failure> {
+    pub(super) async fn open(
+        account: &Account,
+        name: MailboxName,
+        mode: SelectMode,
+        zone: ClusterZone,
+    ) -> Result<Self, Failure> {
         let feed = account.follow();
         let view = account.select(name, mode).await?;
         Ok(Self {
             view,
+            tracking: Tracking::Off,
+            saved: NumberRanges::default(),
+            zone,
             feed,
             stale: false,
             owes_expunges: false,
         })
+    }
+
+    pub(super) fn track(&mut self, tracking: Tracking) {
+        self.tracking = tracking;
+        if tracking != Tracking::Off {
+            self.view.tell_modseqs();
+        }
     }
 
     /// Whether flags and messages may be changed.
@@ -140,8 +164,18 @@ impl Selected {
 
     /// Writes updates, and sends them whenever the buffer is full.
     pub(super) async fn send(&self, channel: &mut Channel, updates: &Updates, uids: bool) -> Result<(), Failure> {
+        if self.tracking == Tracking::Qresync {
+            send_vanished(channel, false, &ranges_of(updates.vanished().map(Uid::get))).await?;
+        }
         for update in updates.iter() {
-            self.write(&mut channel.out, &update, uids);
+            match update {
+                Update::Expunged(_) if self.tracking == Tracking::Qresync => {}
+                Update::Flags(seq) if self.tracking != Tracking::Off => {
+                    let modseq = self.view.entry(seq).and_then(|entry| updates.modseq_of(entry.uid));
+                    self.write_flags_of(&mut channel.out, seq, true, modseq);
+                }
+                _ => self.write(&mut channel.out, &update, uids),
+            }
             channel.relieve().await?;
         }
         Ok(())
@@ -149,35 +183,33 @@ impl Selected {
 
     /// The same where a failure must not take back what is done: what cannot be read now is told later.
     pub(super) async fn tell_soon(&mut self, channel: &mut Channel, telling: Telling) -> Result<(), End> {
-        match self.tell(channel, Freshness::Seen, telling).await {
-            Ok(()) => Ok(()),
-            Err(Failure::End(end)) => Err(end),
-            Err(failure) => {
-                tracing::debug!(?failure, "changes are told later");
-                Ok(())
-            }
-        }
+        self.tell(channel, Freshness::Seen, telling)
+            .await
+            .or_else(Failure::put_off)
     }
 
-    /// Writes one update.
+    /// Writes one update as RFC 3501 has it.
     pub(super) fn write(&self, out: &mut BytesMut, update: &Update, uids: bool) {
         match update {
             Update::Expunged(seq) => response::write_expunge(out, *seq),
             Update::Exists(messages) => response::write_exists(out, *messages),
             Update::Recent(messages) => response::write_recent(out, *messages),
             Update::Keywords => self.write_flags(out),
-            Update::Flags(seq) => self.write_flags_of(out, *seq, uids),
+            Update::Flags(seq) => self.write_flags_of(out, *seq, uids, None),
         }
     }
 
     /// FETCH of the flags of one message.
-    pub(super) fn write_flags_of(&self, out: &mut BytesMut, seq: SeqNum, uids: bool) {
+    pub(super) fn write_flags_of(&self, out: &mut BytesMut, seq: SeqNum, uids: bool, modseq: Option<ModSeq>) {
         let Some(entry) = self.view.entry(seq) else { return };
         let mut reply = FetchReply::begin(out, seq);
         if uids {
             reply.uid(out, entry.uid);
         }
         reply.flags(out, &self.flags_of(entry), self.view.is_recent(entry.uid));
+        if let Some(modseq) = modseq {
+            reply.modseq(out, modseq);
+        }
         reply.finish(out);
     }
 
@@ -212,4 +244,13 @@ impl Selected {
                 .collect(),
         }
     }
+}
+
+/// Sends VANISHED, in as many lines as it takes.
+pub(super) async fn send_vanished(channel: &mut Channel, earlier: bool, uids: &NumberRanges) -> Result<(), Failure> {
+    let mut ranges = uids.iter();
+    while response::write_vanished(&mut channel.out, earlier, &mut ranges) {
+        channel.relieve().await?;
+    }
+    Ok(())
 }

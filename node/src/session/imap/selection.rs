@@ -10,26 +10,56 @@ use mail_model::{SeqNum, Uid};
 use mailstore::front::{MailboxView, MessageList};
 
 use super::error::Failure;
+use super::selected::Selected;
 
 /// The positions in `view.entries()` of the messages that `set` names. In an empty mailbox `1:*`, which many clients
 /// send without looking, names nothing.
-pub(super) fn positions(view: &MailboxView, numbering: Numbering, set: &SequenceSet) -> Result<Vec<usize>, Failure> {
-    let exists = view.exists();
-    if numbering == Numbering::Sequence && !set.is_within(exists.max(1)) {
+pub(super) fn positions(selected: &Selected, numbering: Numbering, set: &SequenceSet) -> Result<Vec<usize>, Failure> {
+    let view = &selected.view;
+    if numbering == Numbering::Sequence && !set.is_within(view.exists().max(1)) {
         return Err(Failure::Bad("there is no message of such a number"));
     }
-    Ok(positions_in(view.entries(), numbering, &ranges(view, numbering, set)))
+    Ok(positions_in(
+        view.entries(),
+        numbering,
+        &ranges(selected, numbering, set),
+    ))
 }
 
-/// The numbers that `set` names, with `*` put in.
-pub(super) fn ranges(view: &MailboxView, numbering: Numbering, set: &SequenceSet) -> NumberRanges {
-    set.resolve(match numbering {
-        Numbering::Sequence => view.exists(),
-        Numbering::Uid => view.entries().last().map_or(0, |last| last.uid.get()),
-    })
+/// The numbers that `set` names, with `*` put in. `$` names the same messages in either numbering (RFC 5182, section 2.1).
+pub(super) fn ranges(Selected { view, saved, .. }: &Selected, numbering: Numbering, set: &SequenceSet) -> NumberRanges {
+    match numbering {
+        Numbering::Uid if set.is_saved() => saved.clone(),
+        Numbering::Sequence if set.is_saved() => {
+            let positions = positions_in(view.entries(), Numbering::Uid, saved);
+            ranges_of(numbers(view, numbering, &positions))
+        }
+        Numbering::Sequence => set.resolve(view.exists()),
+        Numbering::Uid => set.resolve(view.entries().last().map_or(0, |last| last.uid.get())),
+    }
 }
 
-fn positions_in(entries: &MessageList, numbering: Numbering, ranges: &NumberRanges) -> Vec<usize> {
+/// Single numbers as ranges.
+pub(super) fn ranges_of(numbers: impl IntoIterator<Item = u32>) -> NumberRanges {
+    numbers.into_iter().map(|number| number..=number).collect()
+}
+
+/// What a client calls the messages at some positions.
+pub(super) fn numbers(view: &MailboxView, numbering: Numbering, positions: &[usize]) -> Vec<u32> {
+    let numbers = positions.iter().filter_map(|at| number_at(view, numbering, *at));
+    numbers.collect()
+}
+
+/// The same of one message.
+pub(super) fn number_at(view: &MailboxView, numbering: Numbering, position: usize) -> Option<u32> {
+    match numbering {
+        Numbering::Sequence => Some(seq_at(position).get()),
+        Numbering::Uid => view.entries().get(position).map(|entry| entry.uid.get()),
+    }
+}
+
+/// The positions of the messages that have these numbers.
+pub(super) fn positions_in(entries: &MessageList, numbering: Numbering, ranges: &NumberRanges) -> Vec<usize> {
     let of_range = |range: RangeInclusive<u32>| match numbering {
         Numbering::Sequence => {
             let first = (*range.start() as usize).saturating_sub(1);

@@ -11,12 +11,13 @@ use bytes::BytesMut;
 use imap_wire::command::Tagged;
 use imap_wire::limits::{AUTOLOGOUT, AUTOLOGOUT_BEFORE_LOGIN, AppendLimit};
 use imap_wire::response::{self, Code, Status};
-use imap_wire::{Command, Event, ImapServer, Numbering, Rejected, SessionState, Tag};
+use imap_wire::{Command, Event, ImapServer, NumberRanges, Numbering, Rejected, SessionState, Tag};
 use line_wire::Exchange;
 use mailstore::Account;
 use tokio::time::{Instant, sleep_until};
 
 use super::append::Incoming;
+use super::condstore::Tracking;
 use super::error::{End, Failure};
 use super::limits::{
     LOGIN_WITHIN, OUTPUT_KEEP_BYTES, READ_BYTES_IDLE, READ_BYTES_QUIET, SENT_IN_PLACE_BYTES, TLS_HANDSHAKE_WITHIN,
@@ -44,8 +45,10 @@ pub(super) struct Session {
     pub(super) services: SharedServices,
     /// Whose session it is, after log-in.
     pub(super) account: Option<Account>,
-    pub(super) selected: Option<Selected>,
+    /// Boxed, since the future of a session has room for the session twice.
+    pub(super) selected: Option<Box<Selected>>,
     pub(super) doing: Doing,
+    pub(super) tracking: Tracking,
     /// Wrong passwords so far.
     pub(super) login_failures: u32,
     /// When the session ends unless the client says something.
@@ -88,6 +91,7 @@ impl Session {
             account: None,
             selected: None,
             doing: Doing::Nothing,
+            tracking: Tracking::Off,
             login_failures: 0,
             deadline: Instant::now() + AUTOLOGOUT_BEFORE_LOGIN,
             login_by: Instant::now() + LOGIN_WITHIN,
@@ -230,6 +234,9 @@ impl Session {
     /// A command that the machine refuses; with it goes what was under way under its tag.
     async fn on_rejected(&mut self, rejected: &Rejected) {
         response::write_rejected(&mut self.channel.out, rejected);
+        if let Some(selected) = self.selected.as_mut().filter(|_| rejected.refusal.empties_saved) {
+            selected.saved = NumberRanges::default();
+        }
         self.abandon().await;
     }
 
@@ -241,7 +248,7 @@ impl Session {
     }
 
     async fn on_command(&mut self, Tagged { tag, command }: Tagged) -> Result<(), End> {
-        let telling = telling_after(&command);
+        let telling = telling_after(&command, self.tracking);
         match self.execute(&tag, command).await.transpose() {
             Some(outcome) => self.end_command(&tag, outcome, telling).await,
             // IDLE and AUTHENTICATE go on with the next line.
@@ -251,30 +258,35 @@ impl Session {
 
     /// Runs a command; `None` when its answer comes with a later event.
     async fn execute(&mut self, tag: &Tag, command: Command) -> Result<Option<Done>, Failure> {
+        self.track_for(&command)?;
         let _turn = self.turn_if(self.is_bulk(&command)).await?;
         let done = match command {
             Command::Authenticate(command) => return self.authenticate(tag, command).await,
             Command::Idle => return self.idle(tag).await.map(|()| None),
             Command::Logout => return self.logout(tag).await,
             Command::StartTls => return self.start_tls(tag).await.map(|()| None),
+            Command::Compress => return self.compress(tag).await.map(|()| None),
             Command::Capability => self.capability(),
             Command::Noop | Command::Check => self.noop().await,
             Command::Login(command) => self.login(command).await,
-            Command::Select(name) => self.select(name).await,
-            Command::Examine(name) => self.examine(name).await,
+            Command::Select(command) => self.select(command).await,
+            Command::Examine(command) => self.examine(command).await,
             Command::Create(name, uses) => self.create(name, uses).await,
             Command::Delete(name) => self.delete(name).await,
             Command::Rename(command) => self.rename(command).await,
             Command::Subscribe(name) => self.subscribe(name).await,
             Command::Unsubscribe(name) => self.unsubscribe(name).await,
             Command::List(command) => self.list(command).await,
-            Command::Lsub(command) => self.lsub(command).await,
+            Command::Lsub(target) => self.lsub(target).await,
             Command::Status(command) => self.status(command).await,
             Command::Close => self.close().await,
             Command::Unselect => self.unselect(),
             Command::Expunge => self.expunge(None).await,
             Command::UidExpunge(set) => self.expunge(Some(&set)).await,
-            Command::Search(command) => self.search(command).await,
+            Command::Search(command) => self.search(tag, command).await,
+            Command::Sort(command) => Box::pin(self.sort(tag, command)).await,
+            Command::Thread(command) => Box::pin(self.thread(command)).await,
+            Command::Quota(command) => self.quota(command).await,
             Command::Fetch(command) => self.fetch(command).await,
             Command::Store(command) => self.store(command).await,
             Command::Copy(command) => self.copy(command).await,
@@ -290,13 +302,14 @@ impl Session {
     pub(super) async fn end_command(
         &mut self,
         tag: &Tag,
-        outcome: CommandResult,
+        mut outcome: CommandResult,
         telling: Option<Telling>,
     ) -> Result<(), End> {
         let told = match (&outcome, telling) {
             (Err(Failure::End(_)), _) | (_, None) => Ok(()),
             (_, Some(telling)) => self.tell_news(telling).await,
         };
+        self.lower_highest_modseq(&mut outcome);
         self.complete(tag, outcome)?;
         told
     }
@@ -331,6 +344,11 @@ impl Session {
         self.account.as_ref().ok_or(Failure::Bad("log in first"))
     }
 
+    /// The mailbox; commands that need it come after SELECT only.
+    pub(super) fn selected(&self) -> Result<&Selected, Failure> {
+        self.selected.as_deref().ok_or(Failure::Bad("no mailbox is selected"))
+    }
+
     /// Leaves the selected mailbox, if there is one.
     pub(super) fn leave(&mut self) {
         if self.selected.take().is_some() {
@@ -341,15 +359,24 @@ impl Session {
 
 /// What may be told before the answer to a command (RFC 3501, section 7.4.1); `None` before those that change the state
 /// of the connection, and where it would be lost.
-fn telling_after(command: &Command) -> Option<Telling> {
+fn telling_after(command: &Command, tracking: Tracking) -> Option<Telling> {
+    if let Some(search) = command.search() {
+        // RFC 7162, section 3.2.10.2.
+        let keeps_numbers = tracking == Tracking::Qresync && search.key.has_sequence_numbers();
+        return Some(if keeps_numbers {
+            Telling::NO_EXPUNGES
+        } else {
+            Telling::during(search.numbering)
+        });
+    }
     match command {
         Command::Fetch(fetch) => Some(Telling::during(fetch.numbering)),
         Command::Store(store) => Some(Telling::during(store.numbering)),
-        Command::Search(search) => Some(Telling::during(search.numbering)),
         Command::Copy(copy) | Command::Move(copy) if copy.numbering == Numbering::Uid => Some(Telling::ALL_BY_UID),
         Command::UidExpunge(_) => Some(Telling::ALL_BY_UID),
         // Programs that look at one mailbox while another is selected pass over what they are told of that one then, for good.
         Command::Status(_) => None,
+        Command::List(list) if !list.options.status.is_empty() => None,
         Command::StartTls | Command::Authenticate(_) | Command::Login(_) | Command::Logout => None,
         _ => Some(Telling::ALL),
     }

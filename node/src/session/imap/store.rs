@@ -1,19 +1,24 @@
 //! STORE (RFC 3501, section 6.4.6). With `.SILENT` the client is not told what it did itself; where the flags came out
 //! otherwise, because somebody else changed them too, it is.
+//!
+//! A client of CONDSTORE is told every change, since it needs the new MODSEQ (RFC 7162, section 3.1.3).
 
 use imap_wire::Numbering;
 use imap_wire::command::{Store, StoreAction};
-use mail_model::{Keyword, SystemFlags, Uid};
+use mail_model::{Keyword, ModSeq, SystemFlags, Uid};
 use mailstore::command::StoreMode;
 use mailstore::front::{Freshness, MailboxView, MessageList, Update, Updates, ViewEntry};
 use mailstore::record::KeywordBits;
 
-use super::error::Failure;
+use super::condstore::Tracking;
+use super::error::{End, Failure};
 use super::limits::MESSAGES_PER_TURN;
 use super::outcome::{CommandResult, Done, DoneCode};
+use super::rows::modseqs;
 use super::selected::{Selected, Telling};
-use super::selection::{positions, uids};
+use super::selection::{numbers, positions, seq_at, uids};
 use super::session::Session;
+use crate::session::channel::Channel;
 
 impl Session {
     pub(super) async fn store(&mut self, mut command: Store) -> CommandResult {
@@ -22,8 +27,11 @@ impl Session {
             return Err(Failure::read_only());
         }
         let view = &selected.view;
-        let uids = uids(view, &positions(view, command.numbering, &command.set)?);
+        let uids = uids(view, &positions(selected, command.numbering, &command.set)?);
         let telling = Telling::during(command.numbering);
+        if let Some(since) = command.unchanged_since {
+            return Box::pin(self.store_unchanged(command, &uids, since)).await;
+        }
         // Mail programs often store what is there already. Confirming that is much cheaper than an entry in the log.
         if changes_nothing(&command, view, &uids) {
             selected.tell(&mut self.channel, Freshness::Latest, telling).await?;
@@ -43,13 +51,43 @@ impl Session {
             .store_flags(view.mailbox(), &uids, mode, &command.flags)
             .await;
         stored.map_err(Failure::of_selected)?;
-        match selected.sync(Freshness::Seen, telling.expunges).await {
-            Ok(updates) => self.tell_stored(&command, &updates, &uids, &before).await?,
-            Err(Failure::End(end)) => return Err(end.into()),
-            // The flags are stored; what came of them is told later.
-            Err(failure) => tracing::debug!(?failure, "changes are told later"),
-        }
+        self.tell_result(&command, &uids, &before).await?;
         Ok(self.stored(&command, &uids))
+    }
+
+    /// The group decides, since the view may be behind. Every named message is told, with `.SILENT` too.
+    async fn store_unchanged(&mut self, mut command: Store, uids: &[Uid], since: ModSeq) -> CommandResult {
+        let (view, mode) = (&self.selected()?.view, mode_of(command.action));
+        let stored = view
+            .account()
+            .store_unchanged(view.mailbox(), uids, mode, &command.flags, since);
+        let modified = stored.await.map_err(Failure::of_selected)?;
+        let positions: Vec<_> = modified.iter().filter_map(|uid| view.entries().position(uid)).collect();
+        let modified = numbers(view, command.numbering, &positions);
+        command.silent = false;
+        self.tell_result(&command, uids, &MessageList::default()).await?;
+        if modified.is_empty() {
+            return Ok(self.stored(&command, uids));
+        }
+        Ok(Done::with(
+            DoneCode::Modified(modified),
+            "some of the messages have changed",
+        ))
+    }
+
+    /// The flags are stored. What cannot be read of them now is told later.
+    async fn tell_result(&mut self, command: &Store, uids: &[Uid], before: &MessageList) -> Result<(), End> {
+        let Some(selected) = &mut self.selected else {
+            return Ok(());
+        };
+        let told = match selected
+            .sync(Freshness::Seen, Telling::during(command.numbering).expunges)
+            .await
+        {
+            Ok(updates) => self.tell_stored(command, &updates, uids, before).await,
+            Err(failure) => Err(failure),
+        };
+        told.or_else(Failure::put_off)
     }
 
     async fn tell_stored(
@@ -60,6 +98,10 @@ impl Session {
         before: &MessageList,
     ) -> Result<(), Failure> {
         let Some(selected) = &self.selected else { return Ok(()) };
+        if selected.tracking != Tracking::Off {
+            let asked = if command.silent { &[] } else { uids };
+            return Box::pin(tell_with_modseqs(selected, &mut self.channel, updates, asked)).await;
+        }
         let by_uid = command.numbering == Numbering::Uid;
         for update in updates.iter() {
             let is_told_otherwise = match update {
@@ -81,7 +123,7 @@ impl Session {
             let view = &selected.view;
             let there = uids.iter().filter(|uid| !view.is_held_back(**uid));
             for seq in there.filter_map(|uid| view.seq_of(*uid)) {
-                selected.write_flags_of(&mut self.channel.out, seq, by_uid);
+                selected.write_flags_of(&mut self.channel.out, seq, by_uid, None);
                 self.channel.relieve().await?;
             }
         }
@@ -92,12 +134,32 @@ impl Session {
     /// but the other messages have their flags, and mail programs show a NO as a failure.
     fn stored(&self, command: &Store, uids: &[Uid]) -> Done {
         let is_gone = |selected: &Selected| uids.iter().any(|uid| selected.view.is_held_back(*uid));
-        if command.numbering == Numbering::Sequence && self.selected.as_ref().is_some_and(is_gone) {
+        if command.numbering == Numbering::Sequence && self.selected.as_deref().is_some_and(is_gone) {
             Done::with(DoneCode::ExpungeIssued, "stored")
         } else {
             Done::new("stored")
         }
     }
+}
+
+/// Sends the updates, and then those of `asked` that have none.
+async fn tell_with_modseqs(
+    selected: &Selected,
+    channel: &mut Channel,
+    updates: &Updates,
+    asked: &[Uid],
+) -> Result<(), Failure> {
+    selected.send(channel, updates, true).await?;
+    let view = &selected.view;
+    let untold = asked
+        .iter()
+        .filter(|uid| updates.modseq_of(**uid).is_none() && !view.is_held_back(**uid));
+    let positions: Vec<_> = untold.filter_map(|uid| view.entries().position(*uid)).collect();
+    for (at, modseq) in modseqs(view, &positions).await? {
+        selected.write_flags_of(&mut channel.out, seq_at(at), true, Some(modseq));
+        channel.relieve().await?;
+    }
+    Ok(())
 }
 
 fn mode_of(action: StoreAction) -> StoreMode {

@@ -31,6 +31,8 @@ pub struct AppendMessage {
     pub size: u64,
     /// The client says that its header may have UTF-8 (RFC 6855 4).
     pub is_utf8: bool,
+    /// It comes as `literal8` (RFC 3516 4.4).
+    pub is_binary: bool,
 }
 
 /// What the arguments before a literal announce.
@@ -72,8 +74,8 @@ pub(crate) fn read_message(cursor: &mut Cursor<'_>, marker: LiteralMarker) -> Pa
     if is_utf8 {
         cursor.space()?;
         cursor.open()?;
-        cursor.eat(b'~');
     }
+    let is_binary = cursor.eat(b'~');
     if cursor.position() != marker.start {
         return Err(cursor.unexpected("the literal of the message"));
     }
@@ -83,5 +85,6 @@ pub(crate) fn read_message(cursor: &mut Cursor<'_>, marker: LiteralMarker) -> Pa
         date,
         size,
         is_utf8,
+        is_binary,
     })
 }

@@ -8,12 +8,19 @@ use crate::syntax::Cursor;
 pub struct Enable {
     /// UTF8=ACCEPT (RFC 6855).
     pub utf8: bool,
+    /// CONDSTORE (RFC 7162 3.1).
+    pub condstore: bool,
+    /// QRESYNC (RFC 7162 3.2), which includes CONDSTORE.
+    pub qresync: bool,
 }
 
 pub(super) fn read(cursor: &mut Cursor<'_>) -> Parse<Enable> {
     let mut enable = Enable::default();
     loop {
-        enable.utf8 |= cursor.atom("a capability")?.eq_ignore_ascii_case("UTF8=ACCEPT");
+        let name = cursor.atom("a capability")?;
+        enable.utf8 |= name.eq_ignore_ascii_case("UTF8=ACCEPT");
+        enable.condstore |= name.eq_ignore_ascii_case("CONDSTORE");
+        enable.qresync |= name.eq_ignore_ascii_case("QRESYNC");
         if !cursor.has_more() {
             return Ok(enable);
         }

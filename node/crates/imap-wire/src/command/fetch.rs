@@ -1,7 +1,9 @@
-//! FETCH (RFC 3501 6.4.5), its macros and the forms that older clients use.
+//! FETCH (RFC 3501 6.4.5), its macros, the forms that older clients use, and the items and modifiers of extensions.
 
-use super::Numbering;
+use mail_model::ModSeq;
+
 use super::section::{Partial, Section, SectionText, read_partial, read_section};
+use super::{Numbering, Window};
 use crate::limits::FETCH_ITEMS_MAX;
 use crate::refusal::{Parse, Refusal};
 use crate::syntax::{Cursor, SequenceSet, read_sequence_set};
@@ -15,6 +17,12 @@ pub struct Fetch {
     pub set: SequenceSet,
     /// What of them, each once, at least one; macros are resolved.
     pub items: Vec<FetchItem>,
+    /// CHANGEDSINCE (RFC 7162 3.1.4.1): only messages with a higher MODSEQ. `items` has MODSEQ then.
+    pub changed_since: Option<ModSeq>,
+    /// VANISHED (RFC 7162 3.2.6); only with UIDs and `changed_since`.
+    pub vanished: bool,
+    /// PARTIAL (RFC 9394 3.3); only with UIDs.
+    pub window: Option<Window>,
 }
 
 /// One thing about a message.
@@ -36,6 +44,18 @@ pub enum FetchItem {
     BodyStructure,
     /// Octets of the message.
     Section(SectionItem),
+    /// MODSEQ (RFC 7162)
+    ModSeq,
+    /// EMAILID (RFC 8474)
+    EmailId,
+    /// THREADID (RFC 8474)
+    ThreadId,
+    /// SAVEDATE (RFC 8514)
+    SaveDate,
+    /// PREVIEW (RFC 8970), also with LAZY.
+    Preview,
+    /// BINARY.SIZE (RFC 3516) of a whole part.
+    BinarySize(Section),
 }
 
 /// Octets of a message: `BODY[…]`, `BODY.PEEK[…]` and the RFC822 forms.
@@ -56,6 +76,8 @@ pub struct SectionItem {
 pub enum SectionForm {
     /// `BODY[…]`
     Body,
+    /// `BINARY[…]` (RFC 3516): a whole part, without its transfer encoding.
+    Binary,
     /// `RFC822`
     Rfc822,
     /// `RFC822.HEADER`
@@ -82,7 +104,39 @@ pub(super) fn read(cursor: &mut Cursor<'_>, numbering: Numbering) -> Parse<Fetch
     } else {
         read_macro_or_item(cursor)?
     };
-    Ok(Fetch { numbering, set, items })
+    let mut fetch = Fetch {
+        numbering,
+        set,
+        items,
+        changed_since: None,
+        vanished: false,
+        window: None,
+    };
+    if cursor.has_more() {
+        cursor.filled_list(|cursor| read_modifier(cursor, &mut fetch))?;
+    }
+    if fetch.vanished && fetch.changed_since.is_none() {
+        return Err(Refusal::bad("VANISHED needs CHANGEDSINCE"));
+    }
+    if fetch.changed_since.is_some() && !fetch.items.contains(&FetchItem::ModSeq) {
+        fetch.items.push(FetchItem::ModSeq);
+    }
+    Ok(fetch)
+}
+
+fn read_modifier(cursor: &mut Cursor<'_>, fetch: &mut Fetch) -> Parse<()> {
+    let start = cursor.clone();
+    let by_uid = fetch.numbering == Numbering::Uid;
+    match cursor.atom("a modifier")?.to_ascii_uppercase().as_str() {
+        "CHANGEDSINCE" if fetch.changed_since.is_none() => {
+            cursor.space()?;
+            fetch.changed_since = Some(cursor.modseq()?);
+        }
+        "VANISHED" if by_uid && !fetch.vanished => fetch.vanished = true,
+        "PARTIAL" if by_uid && fetch.window.is_none() => fetch.window = Some(Window::read(cursor)?),
+        _ => return Err(start.unexpected("CHANGEDSINCE, or with UID also VANISHED and PARTIAL, each once")),
+    }
+    Ok(())
 }
 
 fn read_list(cursor: &mut Cursor<'_>) -> Parse<Vec<FetchItem>> {
@@ -131,8 +185,16 @@ fn read_item(cursor: &mut Cursor<'_>) -> Parse<FetchItem> {
         b"ENVELOPE" => FetchItem::Envelope,
         b"BODYSTRUCTURE" => FetchItem::BodyStructure,
         b"BODY" if cursor.peek() != Some(b'[') => FetchItem::Body,
-        b"BODY" => read_body(cursor, false)?,
-        b"BODY.PEEK" => read_body(cursor, true)?,
+        b"BODY" => read_body(cursor, SectionForm::Body, false)?,
+        b"BODY.PEEK" => read_body(cursor, SectionForm::Body, true)?,
+        b"BINARY" => read_body(cursor, SectionForm::Binary, false)?,
+        b"BINARY.PEEK" => read_body(cursor, SectionForm::Binary, true)?,
+        b"BINARY.SIZE" => FetchItem::BinarySize(read_part(cursor)?),
+        b"MODSEQ" => FetchItem::ModSeq,
+        b"EMAILID" => FetchItem::EmailId,
+        b"THREADID" => FetchItem::ThreadId,
+        b"SAVEDATE" => FetchItem::SaveDate,
+        b"PREVIEW" => read_preview(cursor),
         b"RFC822" => older(SectionForm::Rfc822, false),
         b"RFC822.PEEK" => older(SectionForm::Rfc822, true),
         b"RFC822.HEADER" => older(SectionForm::Rfc822Header, true),
@@ -143,19 +205,39 @@ fn read_item(cursor: &mut Cursor<'_>) -> Parse<FetchItem> {
     Ok(item)
 }
 
-fn read_body(cursor: &mut Cursor<'_>, peek: bool) -> Parse<FetchItem> {
+/// A list behind PREVIEW may also be the modifiers of the command.
+fn read_preview(cursor: &mut Cursor<'_>) -> FetchItem {
+    let mut ahead = cursor.clone();
+    if ahead.has_more() && ahead.filled_list(|cursor| cursor.one_of(&[("LAZY", ())])).is_ok() {
+        *cursor = ahead;
+    }
+    FetchItem::Preview
+}
+
+/// `section-binary` (RFC 3516 7).
+fn read_part(cursor: &mut Cursor<'_>) -> Parse<Section> {
+    let start = cursor.clone();
+    let section = Some(read_section(cursor)?).filter(|section| section.text == SectionText::Whole);
+    section.ok_or_else(|| start.unexpected("part numbers alone"))
+}
+
+fn read_body(cursor: &mut Cursor<'_>, form: SectionForm, peek: bool) -> Parse<FetchItem> {
     Ok(FetchItem::Section(SectionItem {
-        section: read_section(cursor)?,
+        section: if form == SectionForm::Binary {
+            read_part(cursor)?
+        } else {
+            read_section(cursor)?
+        },
         partial: read_partial(cursor)?,
         peek,
-        form: SectionForm::Body,
+        form,
     }))
 }
 
 /// The RFC822 items of RFC 3501 and the peeking ones of RFC 1730 (RFC 2062).
 fn older(form: SectionForm, peek: bool) -> FetchItem {
     let text = match form {
-        SectionForm::Body | SectionForm::Rfc822 => SectionText::Whole,
+        SectionForm::Body | SectionForm::Binary | SectionForm::Rfc822 => SectionText::Whole,
         SectionForm::Rfc822Header => SectionText::Header,
         SectionForm::Rfc822Text => SectionText::Text,
     };

@@ -1,81 +1,135 @@
-//! LIST and LSUB (RFC 3501 6.3.8, 6.3.9), and what some clients want LIST to return wherever SPECIAL-USE is offered (RFC 6154 2).
+//! LIST and LSUB (RFC 3501 6.3.8, 6.3.9), and the options of LIST (RFC 5258 3, RFC 5819, RFC 6154 2).
 //!
 //! The reference is simply put before the pattern: with one hierarchy there is no other meaning that a user could
 //! want.
 
-use crate::limits::PATTERN_BYTES_MAX;
+use super::status::{StatusItem, read_items};
+use crate::limits::{PATTERN_BYTES_MAX, PATTERNS_MAX};
 use crate::refusal::{Parse, Refusal};
 use crate::response::Code;
 use crate::syntax::{Cursor, Encoding, ListPattern, is_list_char};
 
-/// The arguments of LIST or LSUB.
+/// The arguments of LIST.
 #[derive(Clone, Debug, PartialEq, Eq)]
 pub struct ListCommand {
     /// What is asked for.
     pub target: ListTarget,
-    /// Only mailboxes with a special use (RFC 6154 2).
-    pub only_special: bool,
+    /// Which of those names, and what about them.
+    pub options: ListOptions,
 }
 
-/// What LIST asks for.
+/// What LIST or LSUB asks for.
 #[derive(Clone, Debug, PartialEq, Eq)]
 pub enum ListTarget {
-    /// An empty pattern: the separator, and the root of the reference.
+    /// An empty pattern without options: the separator, and the root of the reference.
     Separator,
-    /// The mailboxes whose names match.
-    Matching(ListPattern),
+    /// The names that match one of these. LSUB has exactly one.
+    Matching(Vec<ListPattern>),
 }
 
-/// LIST, maybe with a selection, and with return options: those are known that every reply heeds anyway.
+/// The options of LIST that make a difference: children and special uses are always returned, and nothing is remote.
+#[derive(Clone, Debug, Default, PartialEq, Eq)]
+pub struct ListOptions {
+    /// Only mailboxes with a special use.
+    pub only_special: bool,
+    /// Subscribed names in place of mailboxes.
+    pub only_subscribed: bool,
+    /// RECURSIVEMATCH: also the names above those. Only with `only_subscribed`.
+    pub recursive: bool,
+    /// Subscribed names get `\Subscribed`.
+    pub tells_subscribed: bool,
+    /// Each mailbox gets a STATUS with these items, if there are any.
+    pub status: Vec<StatusItem>,
+}
+
 pub(super) fn read_list(cursor: &mut Cursor<'_>) -> Parse<ListCommand> {
-    let mut only_special = false;
-    if cursor.eat(b'(') {
-        only_special = read_options(cursor, &["SPECIAL-USE"])?;
+    let mut options = ListOptions::default();
+    let mut is_extended = cursor.peek() == Some(b'(');
+    if is_extended {
+        cursor.list(|cursor| read_selection(cursor, &mut options))?;
         cursor.space()?;
     }
-    let command = read(cursor)?;
-    if cursor.has_more() && cursor.eat_word("RETURN") {
+    if options.recursive && !options.only_subscribed {
+        return Err(Refusal::bad("RECURSIVEMATCH needs SUBSCRIBED"));
+    }
+    let reference = read_reference(cursor)?;
+    let mut patterns = Vec::new();
+    if cursor.peek() == Some(b'(') {
+        is_extended = true;
+        cursor.filled_list(|cursor| read_pattern(cursor, &reference, &mut patterns))?;
+    } else {
+        read_pattern(cursor, &reference, &mut patterns)?;
+    }
+    if cursor.has_more() {
+        is_extended = true;
+        cursor.one_of(&[("RETURN", ())])?;
         cursor.space()?;
-        cursor.open()?;
-        read_options(cursor, &["SPECIAL-USE", "CHILDREN"])?;
+        cursor.list(|cursor| read_return(cursor, &mut options))?;
     }
-    Ok(ListCommand {
-        only_special,
-        ..command
-    })
+    let target = if is_extended {
+        ListTarget::Matching(patterns)
+    } else {
+        plain_target(patterns)
+    };
+    Ok(ListCommand { target, options })
 }
 
-/// The options behind an opening parenthesis. Returns whether there are any.
-fn read_options(cursor: &mut Cursor<'_>, known: &[&str]) -> Parse<bool> {
-    let mut any = false;
-    cursor.skip_blanks();
-    while !cursor.eat(b')') {
-        let option = cursor.atom("an option")?;
-        if !known.iter().any(|known| known.eq_ignore_ascii_case(option)) {
-            return Err(Refusal::bad(format!(
-                "the options of LIST here are {}",
-                known.join(" and ")
-            )));
-        }
-        cursor.skip_blanks();
-        any = true;
-    }
-    Ok(any)
+pub(super) fn read_lsub(cursor: &mut Cursor<'_>) -> Parse<ListTarget> {
+    let (reference, mut patterns) = (read_reference(cursor)?, Vec::new());
+    read_pattern(cursor, &reference, &mut patterns)?;
+    Ok(plain_target(patterns))
 }
 
-pub(super) fn read(cursor: &mut Cursor<'_>) -> Parse<ListCommand> {
-    let reference = decode(&cursor.astring("a reference")?, cursor.encoding);
-    cursor.space()?;
-    let pattern = decode(&cursor.string_or("a pattern", is_list_char)?, cursor.encoding);
-    let target = if pattern.is_empty() {
+fn plain_target(patterns: Vec<ListPattern>) -> ListTarget {
+    if patterns.is_empty() {
         ListTarget::Separator
     } else {
-        let pattern = ListPattern::new(&format!("{reference}{pattern}"));
+        ListTarget::Matching(patterns)
+    }
+}
+
+fn read_selection(cursor: &mut Cursor<'_>, options: &mut ListOptions) -> Parse<()> {
+    let start = cursor.clone();
+    match cursor.atom("an option")?.to_ascii_uppercase().as_str() {
+        "SUBSCRIBED" => (options.only_subscribed, options.tells_subscribed) = (true, true),
+        "RECURSIVEMATCH" => options.recursive = true,
+        "SPECIAL-USE" => options.only_special = true,
+        "REMOTE" => {}
+        _ => return Err(start.unexpected("SUBSCRIBED, RECURSIVEMATCH, SPECIAL-USE or REMOTE")),
+    }
+    Ok(())
+}
+
+fn read_return(cursor: &mut Cursor<'_>, options: &mut ListOptions) -> Parse<()> {
+    let start = cursor.clone();
+    match cursor.atom("an option")?.to_ascii_uppercase().as_str() {
+        "SUBSCRIBED" => options.tells_subscribed = true,
+        "STATUS" => options.status = cursor.space().and_then(|()| read_items(cursor))?,
+        "CHILDREN" | "SPECIAL-USE" => {}
+        _ => return Err(start.unexpected("SUBSCRIBED, STATUS, CHILDREN or SPECIAL-USE")),
+    }
+    Ok(())
+}
+
+fn read_reference(cursor: &mut Cursor<'_>) -> Parse<String> {
+    let reference = decode(&cursor.astring("a reference")?, cursor.encoding);
+    cursor.space().map(|()| reference)
+}
+
+/// Adds a pattern unless it is empty.
+fn read_pattern(cursor: &mut Cursor<'_>, reference: &str, patterns: &mut Vec<ListPattern>) -> Parse<()> {
+    let pattern = decode(&cursor.string_or("a pattern", is_list_char)?, cursor.encoding);
+    if patterns.len() == PATTERNS_MAX {
+        return Err(Refusal::no(
+            Code::Limit,
+            format!("LIST has at most {PATTERNS_MAX} patterns"),
+        ));
+    }
+    if !pattern.is_empty() {
         let too_long = || Refusal::no(Code::Limit, format!("a pattern has at most {PATTERN_BYTES_MAX} octets"));
-        ListTarget::Matching(pattern.ok_or_else(too_long)?)
-    };
-    let only_special = false;
-    Ok(ListCommand { target, only_special })
+        patterns.push(ListPattern::new(&format!("{reference}{pattern}")).ok_or_else(too_long)?);
+    }
+    Ok(())
 }
 
 /// A pattern makes no mailbox. So one that is not encoded, such as `R&D*`, can stand for what it says.
@@ -97,12 +151,12 @@ mod tests {
         };
         assert_eq!(
             list.target,
-            ListTarget::Matching(ListPattern::new("Entw\u{fc}rfe/%]*").unwrap())
+            ListTarget::Matching(vec![ListPattern::new("Entw\u{fc}rfe/%]*").unwrap()])
         );
-        let Ok(Command::Lsub(list)) = read_for_test("LSUB \"\" \"*\"") else {
+        let Ok(Command::Lsub(target)) = read_for_test("LSUB \"\" \"*\"") else {
             panic!("an lsub")
         };
-        assert_eq!(list.target, ListTarget::Matching(ListPattern::new("*").unwrap()));
+        assert_eq!(target, ListTarget::Matching(vec![ListPattern::new("*").unwrap()]));
     }
 
     #[test]
@@ -121,7 +175,7 @@ mod tests {
         }
         for text in [
             "LIST \"\" % RETURN",
-            "LIST \"\" % RETURN (SUBSCRIBED)",
+            "LIST \"\" % RETURN (REMOTE)",
             "LSUB \"\" % RETURN (CHILDREN)",
         ] {
             assert!(read_for_test(text).is_err(), "{text}");

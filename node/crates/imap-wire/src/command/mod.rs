@@ -15,12 +15,17 @@ mod fetch;
 mod id;
 mod list;
 mod login;
+mod quota;
 mod rename;
 mod search;
 mod search_key;
 mod section;
+mod select;
+mod sort;
 mod status;
 mod store;
+mod thread;
+mod window;
 
 use std::collections::BTreeSet;
 
@@ -33,14 +38,19 @@ pub use copy::CopyCommand;
 pub use enable::Enable;
 pub use fetch::{Fetch, FetchItem, SectionForm, SectionItem};
 pub use id::IdPairs;
-pub use list::{ListCommand, ListTarget};
+pub use list::{ListCommand, ListOptions, ListTarget};
 pub use login::Login;
+pub use quota::QuotaCommand;
 pub use rename::Rename;
-pub use search::Search;
+pub use search::{Returns, Search};
 pub use search_key::{FieldName, SearchKey};
 pub use section::{Partial, Section, SectionText};
+pub use select::{Qresync, Select};
+pub use sort::{Sort, SortCriterion, SortKey};
 pub use status::{StatusCommand, StatusItem};
 pub use store::{Store, StoreAction};
+pub use thread::{Thread, Threading};
+pub use window::Window;
 
 use crate::refusal::{Parse, Refusal};
 use crate::syntax::{Cursor, Encoding, Naming, SequenceSet, read_mailbox};
@@ -80,9 +90,9 @@ pub enum Command {
     /// LOGIN
     Login(Login),
     /// SELECT
-    Select(MailboxName),
+    Select(Select),
     /// EXAMINE
-    Examine(MailboxName),
+    Examine(Select),
     /// CREATE, with the special uses of the new mailbox
     Create(MailboxName, BTreeSet<SpecialUse>),
     /// DELETE
@@ -96,7 +106,7 @@ pub enum Command {
     /// LIST
     List(ListCommand),
     /// LSUB
-    Lsub(ListCommand),
+    Lsub(ListTarget),
     /// STATUS
     Status(StatusCommand),
     /// CHECK
@@ -127,6 +137,50 @@ pub enum Command {
     Id(IdPairs),
     /// ENABLE (RFC 5161)
     Enable(Enable),
+    /// SORT, UID SORT (RFC 5256)
+    Sort(Sort),
+    /// THREAD, UID THREAD (RFC 5256)
+    Thread(Thread),
+    /// GETQUOTA, GETQUOTAROOT, SETQUOTA (RFC 9208)
+    Quota(QuotaCommand),
+    /// COMPRESS DEFLATE (RFC 4978)
+    Compress,
+}
+
+impl Command {
+    /// Which messages SEARCH, SORT or THREAD is about.
+    #[must_use]
+    pub fn search(&self) -> Option<&Search> {
+        match self {
+            Self::Search(search) | Self::Sort(Sort { search, .. }) | Self::Thread(Thread { search, .. }) => {
+                Some(search)
+            }
+            _ => None,
+        }
+    }
+
+    /// Whether it uses CONDSTORE, and so turns it on (RFC 7162 3.1).
+    #[must_use]
+    pub fn uses_condstore(&self) -> bool {
+        match self {
+            Self::Select(select) | Self::Examine(select) => select.condstore,
+            Self::Status(status) => status.items.contains(&StatusItem::HighestModSeq),
+            Self::List(list) => list.options.status.contains(&StatusItem::HighestModSeq),
+            Self::Fetch(fetch) => fetch.items.contains(&FetchItem::ModSeq),
+            Self::Store(store) => store.unchanged_since.is_some(),
+            _ => self.search().is_some_and(|search| search.key.has_modseq()),
+        }
+    }
+
+    /// Whether it needs `ENABLE QRESYNC` before it (RFC 7162 3.2.3).
+    #[must_use]
+    pub fn uses_qresync(&self) -> bool {
+        match self {
+            Self::Select(select) | Self::Examine(select) => select.qresync.is_some(),
+            Self::Fetch(fetch) => fetch.vanished,
+            _ => false,
+        }
+    }
 }
 
 /// Tag and verb of a command, and where its arguments begin.
@@ -183,15 +237,15 @@ fn read_with_arguments(verb: &str, cursor: &mut Cursor<'_>) -> Parse<Command> {
     let read: fn(&mut Cursor<'_>) -> Parse<Command> = match verb {
         "AUTHENTICATE" => |cursor| authenticate::read(cursor).map(Command::Authenticate),
         "LOGIN" => |cursor| login::read(cursor).map(Command::Login),
-        "SELECT" => |cursor| read_mailbox(cursor, Naming::Existing).map(Command::Select),
-        "EXAMINE" => |cursor| read_mailbox(cursor, Naming::Existing).map(Command::Examine),
+        "SELECT" => |cursor| select::read(cursor).map(Command::Select),
+        "EXAMINE" => |cursor| select::read(cursor).map(Command::Examine),
         "CREATE" => |cursor| create::read(cursor).map(|(name, uses)| Command::Create(name, uses)),
         "DELETE" => |cursor| read_mailbox(cursor, Naming::Existing).map(Command::Delete),
         "RENAME" => |cursor| rename::read(cursor).map(Command::Rename),
         "SUBSCRIBE" => |cursor| read_mailbox(cursor, Naming::New).map(Command::Subscribe),
         "UNSUBSCRIBE" => |cursor| read_mailbox(cursor, Naming::Existing).map(Command::Unsubscribe),
         "LIST" => |cursor| list::read_list(cursor).map(Command::List),
-        "LSUB" => |cursor| list::read(cursor).map(Command::Lsub),
+        "LSUB" => |cursor| list::read_lsub(cursor).map(Command::Lsub),
         "STATUS" => |cursor| status::read(cursor).map(Command::Status),
         "SEARCH" => |cursor| search::read(cursor, Numbering::Sequence).map(Command::Search),
         "FETCH" => |cursor| fetch::read(cursor, Numbering::Sequence).map(Command::Fetch),
@@ -200,6 +254,16 @@ fn read_with_arguments(verb: &str, cursor: &mut Cursor<'_>) -> Parse<Command> {
         "MOVE" => |cursor| copy::read(cursor, Numbering::Sequence).map(Command::Move),
         "ID" => |cursor| id::read(cursor).map(Command::Id),
         "ENABLE" => |cursor| enable::read(cursor).map(Command::Enable),
+        "SORT" => |cursor| sort::read(cursor, Numbering::Sequence).map(Command::Sort),
+        "THREAD" => |cursor| thread::read(cursor, Numbering::Sequence).map(Command::Thread),
+        "GETQUOTA" => |cursor| quota::read_get(cursor).map(Command::Quota),
+        "GETQUOTAROOT" => |cursor| {
+            read_mailbox(cursor, Naming::Existing)
+                .map(QuotaCommand::GetRoot)
+                .map(Command::Quota)
+        },
+        "SETQUOTA" => |cursor| quota::read_set(cursor).map(Command::Quota),
+        "COMPRESS" => |cursor| cursor.one_of(&[("DEFLATE", ())]).map(|()| Command::Compress),
         "UID" => read_uid,
         _ => return Err(Refusal::bad("unknown command")),
     };
@@ -216,6 +280,8 @@ fn read_uid(cursor: &mut Cursor<'_>) -> Parse<Command> {
         "STORE" => |cursor| store::read(cursor, Numbering::Uid).map(Command::Store),
         "COPY" => |cursor| copy::read(cursor, Numbering::Uid).map(Command::Copy),
         "MOVE" => |cursor| copy::read(cursor, Numbering::Uid).map(Command::Move),
+        "SORT" => |cursor| sort::read(cursor, Numbering::Uid).map(Command::Sort),
+        "THREAD" => |cursor| thread::read(cursor, Numbering::Uid).map(Command::Thread),
         "EXPUNGE" => |cursor| expunge::read_uid(cursor).map(Command::UidExpunge),
         _ => return Err(Refusal::bad("unknown command after UID")),
     };
@@ -248,6 +314,12 @@ mod tests {
             "UID FETCH 1 (UID BODY[HEADER.FIELDS (a b)])",
             "STORE 1 +FLAGS a b",
             "STORE 1 FLAGS (a b)",
+            "STORE 1 (UNCHANGEDSINCE 5) FLAGS (a)",
+            "SELECT a (CONDSTORE QRESYNC (1 2 3:4 (1 3)))",
+            "UID FETCH 1 (PREVIEW (LAZY) UID) (CHANGEDSINCE 1 VANISHED PARTIAL -1:-2)",
+            "SORT RETURN (MIN PARTIAL 1:2) (REVERSE DATE SIZE) UTF-8 MODSEQ \"/flags/a\" all 1",
+            "THREAD REFS UTF-8 ALL",
+            "LIST (SUBSCRIBED REMOTE) \"\" (a b) RETURN (STATUS (SIZE) CHILDREN)",
             "SEARCH CHARSET UTF-8 OR (SEEN) (NEW TO a) ALL",
         ] {
             let wide = plain.replace(' ', "   ").replace('(', "( ").replace(')', " )") + " ";

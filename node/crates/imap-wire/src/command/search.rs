@@ -1,7 +1,7 @@
-//! SEARCH (RFC 3501 6.4.4): charset and the keys, all of which have to hold.
+//! SEARCH (RFC 3501 6.4.4): what to return (RFC 4731, RFC 5182, RFC 9394), charset, and the keys, all of which have to hold.
 
-use super::Numbering;
 use super::search_key::{KeyReader, SearchKey};
+use super::{Numbering, Window};
 use crate::refusal::{Parse, Refusal};
 use crate::response::Code;
 use crate::syntax::Cursor;
@@ -11,27 +11,112 @@ use crate::syntax::Cursor;
 pub struct Search {
     /// What the answer counts in.
     pub numbering: Numbering,
+    /// With RETURN the answer is ESEARCH.
+    pub returns: Option<Returns>,
     /// What has to hold.
     pub key: SearchKey,
 }
 
-pub(super) fn read(cursor: &mut Cursor<'_>, numbering: Numbering) -> Parse<Search> {
-    if cursor.eat_word("CHARSET ") {
-        cursor.skip_blanks();
-        read_charset(cursor)?;
-        cursor.space()?;
-    }
-    let key = KeyReader::default().read_all(cursor, 0)?;
-    Ok(Search { numbering, key })
+/// The options of RETURN: at least one, and not both ALL and PARTIAL.
+#[derive(Clone, Copy, Debug, Default, PartialEq, Eq)]
+pub struct Returns {
+    /// MIN: the first result.
+    pub min: bool,
+    /// MAX: the last result.
+    pub max: bool,
+    /// ALL
+    pub all: bool,
+    /// COUNT
+    pub count: bool,
+    /// PARTIAL
+    pub partial: Option<Window>,
+    /// SAVE: the result becomes `$`.
+    pub save: bool,
 }
 
-/// Search strings are taken as UTF-8 in any case, of which US-ASCII is a part.
-fn read_charset(cursor: &mut Cursor<'_>) -> Parse<()> {
+impl Returns {
+    /// Whether the client gets no ESEARCH, since it asks for SAVE alone.
+    #[must_use]
+    pub fn is_silent(self) -> bool {
+        Self { save: false, ..self } == Self::default()
+    }
+
+    /// The results that SAVE keeps and that MODSEQ is about (RFC 4731 3.2, RFC 5182 2.4, RFC 9394 3.2).
+    #[must_use]
+    pub fn chosen<T: Copy>(self, results: &[T]) -> Vec<T> {
+        if self.all || self.count || self.is_silent() {
+            return results.to_vec();
+        }
+        let first = results.first().filter(|_| self.min);
+        let last = results.last().filter(|_| self.max);
+        let window = self.partial.map_or(&[][..], |window| window.of(results));
+        first.into_iter().chain(window).chain(last).copied().collect()
+    }
+}
+
+pub(super) fn read(cursor: &mut Cursor<'_>, numbering: Numbering) -> Parse<Search> {
+    let returns = read_returns(cursor)?;
+    if cursor.eat_word("CHARSET ") {
+        cursor.skip_blanks();
+        read_charset(cursor, returns)?;
+    }
+    let key = KeyReader::default().read_all(cursor, 0)?;
+    Ok(Search {
+        numbering,
+        returns,
+        key,
+    })
+}
+
+/// `charset SP search-key *(SP search-key)`, as SORT and THREAD end.
+pub(super) fn read_criteria(cursor: &mut Cursor<'_>, numbering: Numbering, returns: Option<Returns>) -> Parse<Search> {
+    read_charset(cursor, returns)?;
+    let key = KeyReader::default().read_all(cursor, 0)?;
+    Ok(Search {
+        numbering,
+        returns,
+        key,
+    })
+}
+
+/// `RETURN (…) SP`, if it is there.
+pub(super) fn read_returns(cursor: &mut Cursor<'_>) -> Parse<Option<Returns>> {
+    if !cursor.eat_word("RETURN ") {
+        return Ok(None);
+    }
+    cursor.skip_blanks();
+    let mut returns = Returns::default();
+    let options = cursor.list(|cursor| {
+        let start = cursor.clone();
+        match cursor.atom("an option")?.to_ascii_uppercase().as_str() {
+            "MIN" => returns.min = true,
+            "MAX" => returns.max = true,
+            "ALL" => returns.all = true,
+            "COUNT" => returns.count = true,
+            "SAVE" => returns.save = true,
+            "PARTIAL" if returns.partial.is_none() => returns.partial = Some(Window::read(cursor)?),
+            _ => return Err(start.unexpected("MIN, MAX, ALL, COUNT, SAVE or one PARTIAL")),
+        }
+        Ok(())
+    })?;
+    returns.all |= options == 0;
+    if returns.all && returns.partial.is_some() {
+        return Err(Refusal::bad("a search returns ALL or PARTIAL, not both"));
+    }
+    cursor.space()?;
+    Ok(Some(returns))
+}
+
+/// `charset SP`. Search strings are taken as UTF-8 in any case, of which US-ASCII is a part.
+fn read_charset(cursor: &mut Cursor<'_>, returns: Option<Returns>) -> Parse<()> {
     let charset = cursor.astring("a charset")?;
     if charset.eq_ignore_ascii_case(b"US-ASCII") || charset.eq_ignore_ascii_case(b"UTF-8") {
-        return Ok(());
+        return cursor.space();
     }
-    Err(Refusal::no(Code::BadCharset, "search strings are US-ASCII or UTF-8"))
+    Err(Refusal {
+        empties_saved: returns.is_some_and(|returns| returns.save),
+        ..Refusal::no(Code::BadCharset, "search strings are US-ASCII or UTF-8")
+    })
 }
 
 #[cfg(test)]

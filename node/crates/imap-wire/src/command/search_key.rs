@@ -3,7 +3,7 @@
 //! Invariants: a key is nested at most [`SEARCH_DEPTH_MAX`] deep and has at most [`SEARCH_KEYS_MAX`] members, so that
 //! reading, evaluating and dropping it may recurse.
 
-use mail_model::{Keyword, SystemFlags};
+use mail_model::{Keyword, ModSeq, SystemFlags};
 
 use crate::limits::{SEARCH_DEPTH_MAX, SEARCH_KEYS_MAX};
 use crate::refusal::{Parse, Refusal};
@@ -70,6 +70,45 @@ pub enum SearchKey {
     Sequence(SequenceSet),
     /// Its UID is in the set.
     Uid(SequenceSet),
+    /// Its MODSEQ is at least this (RFC 7162 3.1.5).
+    ModSeq(ModSeq),
+    /// Received at least so many seconds ago (RFC 5032).
+    Older(u32),
+    /// Received at most so many seconds ago.
+    Younger(u32),
+    /// It came into this mailbox before that day (RFC 8514 4.3).
+    SavedBefore(CalendarDate),
+    /// It came into this mailbox on that day.
+    SavedOn(CalendarDate),
+    /// It came into this mailbox on that day or later.
+    SavedSince(CalendarDate),
+    /// It has this EMAILID (RFC 8474 6).
+    EmailId(String),
+    /// It has this THREADID.
+    ThreadId(String),
+}
+
+impl SearchKey {
+    /// Whether MODSEQ is among the keys.
+    #[must_use]
+    pub fn has_modseq(&self) -> bool {
+        self.any(|key| matches!(key, Self::ModSeq(_)))
+    }
+
+    /// Whether sequence numbers are among the keys.
+    #[must_use]
+    pub fn has_sequence_numbers(&self) -> bool {
+        self.any(|key| matches!(key, Self::Sequence(set) if !set.is_saved()))
+    }
+
+    fn any(&self, is: fn(&Self) -> bool) -> bool {
+        match self {
+            Self::And(keys) => keys.iter().any(|key| key.any(is)),
+            Self::Or(one, other) => one.any(is) || other.any(is),
+            Self::Not(key) => key.any(is),
+            key => is(key),
+        }
+    }
 }
 
 /// The name of a header field: printable ASCII without colon (RFC 5322 2.2). Compares without regard to case.
@@ -141,7 +180,10 @@ impl KeyReader {
             cursor.close()?;
             return Ok(keys);
         }
-        if cursor.peek().is_some_and(|byte| byte.is_ascii_digit() || byte == b'*') {
+        if cursor
+            .peek()
+            .is_some_and(|byte| byte.is_ascii_digit() || matches!(byte, b'*' | b'$'))
+        {
             return read_sequence_set(cursor).map(SearchKey::Sequence);
         }
         let start = cursor.clone();
@@ -169,7 +211,7 @@ impl KeyReader {
 /// Keys without an argument.
 fn plain_key(name: &str) -> Option<SearchKey> {
     Some(match name {
-        "ALL" => SearchKey::All,
+        "ALL" | "SAVEDATESUPPORTED" => SearchKey::All,
         "ANSWERED" => SearchKey::Has(SystemFlags::ANSWERED),
         "DELETED" => SearchKey::Has(SystemFlags::DELETED),
         "DRAFT" => SearchKey::Has(SystemFlags::DRAFT),
@@ -208,6 +250,14 @@ fn read_key_with_argument(name: &str, cursor: &mut Cursor<'_>, start: &Cursor<'_
         "BODY" => |cursor| read_text(cursor).map(SearchKey::Body),
         "TEXT" => |cursor| read_text(cursor).map(SearchKey::Text),
         "UID" => |cursor| read_sequence_set(cursor).map(SearchKey::Uid),
+        "MODSEQ" => read_modseq,
+        "OLDER" => |cursor| Ok(SearchKey::Older(cursor.nz_number("seconds")?.get())),
+        "YOUNGER" => |cursor| Ok(SearchKey::Younger(cursor.nz_number("seconds")?.get())),
+        "SAVEDBEFORE" => |cursor| read_date(cursor).map(SearchKey::SavedBefore),
+        "SAVEDON" => |cursor| read_date(cursor).map(SearchKey::SavedOn),
+        "SAVEDSINCE" => |cursor| read_date(cursor).map(SearchKey::SavedSince),
+        "EMAILID" => |cursor| read_object_id(cursor).map(SearchKey::EmailId),
+        "THREADID" => |cursor| read_object_id(cursor).map(SearchKey::ThreadId),
         _ => return Err(start.unexpected("a search key")),
     };
     cursor.space()?;
@@ -218,6 +268,24 @@ fn read_key_with_argument(name: &str, cursor: &mut Cursor<'_>, start: &Cursor<'_
 fn read_text(cursor: &mut Cursor<'_>) -> Parse<String> {
     let text = cursor.string_or("a search string", |byte| is_astring_char(byte) || !byte.is_ascii())?;
     String::from_utf8(text.into_owned()).map_err(|_| Refusal::bad("a search string is not UTF-8"))
+}
+
+/// A message has one MODSEQ for all its flags, so the name of a flag does not count (RFC 7162 3.1.5).
+fn read_modseq(cursor: &mut Cursor<'_>) -> Parse<SearchKey> {
+    if cursor.peek() == Some(b'"') {
+        cursor.string("the entry of a flag")?;
+        cursor.space()?;
+        cursor.one_of(&[("priv", ()), ("shared", ()), ("all", ())])?;
+        cursor.space()?;
+    }
+    cursor.modseq().map(SearchKey::ModSeq)
+}
+
+fn read_object_id(cursor: &mut Cursor<'_>) -> Parse<String> {
+    let id = cursor.take_while("an object id", |byte| {
+        byte.is_ascii_alphanumeric() || matches!(byte, b'_' | b'-')
+    })?;
+    Ok(String::from_utf8_lossy(id).into_owned())
 }
 
 fn read_header(cursor: &mut Cursor<'_>) -> Parse<SearchKey> {

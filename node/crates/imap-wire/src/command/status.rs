@@ -14,7 +14,7 @@ pub struct StatusCommand {
     pub items: Vec<StatusItem>,
 }
 
-/// One number of a mailbox.
+/// One fact of a mailbox.
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
 pub enum StatusItem {
     /// MESSAGES
@@ -27,16 +27,34 @@ pub enum StatusItem {
     UidValidity,
     /// UNSEEN
     Unseen,
+    /// HIGHESTMODSEQ (RFC 7162)
+    HighestModSeq,
+    /// SIZE (RFC 8438), in octets.
+    Size,
+    /// DELETED (RFC 9208): messages with `\Deleted`.
+    Deleted,
+    /// DELETED-STORAGE (RFC 9208): their octets.
+    DeletedStorage,
+    /// MAILBOXID (RFC 8474)
+    MailboxId,
+    /// APPENDLIMIT (RFC 7889), in octets.
+    AppendLimit,
 }
 
 impl StatusItem {
     /// Every item.
-    pub const ALL: [Self; 5] = [
+    pub const ALL: [Self; 11] = [
         Self::Messages,
         Self::Recent,
         Self::UidNext,
         Self::UidValidity,
         Self::Unseen,
+        Self::HighestModSeq,
+        Self::Size,
+        Self::Deleted,
+        Self::DeletedStorage,
+        Self::MailboxId,
+        Self::AppendLimit,
     ];
 
     /// The name on the wire.
@@ -48,6 +66,12 @@ impl StatusItem {
             Self::UidNext => "UIDNEXT",
             Self::UidValidity => "UIDVALIDITY",
             Self::Unseen => "UNSEEN",
+            Self::HighestModSeq => "HIGHESTMODSEQ",
+            Self::Size => "SIZE",
+            Self::Deleted => "DELETED",
+            Self::DeletedStorage => "DELETED-STORAGE",
+            Self::MailboxId => "MAILBOXID",
+            Self::AppendLimit => "APPENDLIMIT",
         }
     }
 }
@@ -55,24 +79,22 @@ impl StatusItem {
 pub(super) fn read(cursor: &mut Cursor<'_>) -> Parse<StatusCommand> {
     let mailbox = read_mailbox(cursor, Naming::Existing)?;
     cursor.space()?;
-    cursor.open()?;
+    let items = read_items(cursor)?;
+    Ok(StatusCommand { mailbox, items })
+}
+
+/// The list of items.
+pub(super) fn read_items(cursor: &mut Cursor<'_>) -> Parse<Vec<StatusItem>> {
+    let known = StatusItem::ALL.map(|item| (item.name(), item));
     let mut items = Vec::new();
-    loop {
-        let start = cursor.clone();
-        let name = cursor.atom("a status item")?;
-        let item = StatusItem::ALL
-            .into_iter()
-            .find(|item| item.name().eq_ignore_ascii_case(name));
-        let item = item.ok_or_else(|| start.unexpected("MESSAGES, RECENT, UIDNEXT, UIDVALIDITY or UNSEEN"))?;
+    cursor.filled_list(|cursor| {
+        let item = cursor.one_of(&known)?;
         if !items.contains(&item) {
             items.push(item);
         }
-        if !cursor.has_more() {
-            break;
-        }
-    }
-    cursor.close()?;
-    Ok(StatusCommand { mailbox, items })
+        Ok(())
+    })?;
+    Ok(items)
 }
 
 #[cfg(test)]
@@ -95,7 +117,7 @@ mod tests {
             "STATUS a",
             "STATUS a ()",
             "STATUS a MESSAGES",
-            "STATUS a (SIZE)",
+            "STATUS a (WEIGHT)",
             "STATUS a (MESSAGES",
         ] {
             assert!(read_for_test(text).is_err(), "{text}");

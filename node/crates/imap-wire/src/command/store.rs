@@ -1,6 +1,6 @@
-//! STORE (RFC 3501 6.4.6).
+//! STORE (RFC 3501 6.4.6), with the modifier UNCHANGEDSINCE (RFC 7162 3.1.3).
 
-use mail_model::FlagSet;
+use mail_model::{FlagSet, ModSeq};
 
 use super::Numbering;
 use crate::refusal::Parse;
@@ -13,6 +13,8 @@ pub struct Store {
     pub numbering: Numbering,
     /// Which messages.
     pub set: SequenceSet,
+    /// Messages with a higher MODSEQ stay as they are.
+    pub unchanged_since: Option<ModSeq>,
     /// What is done with `flags`.
     pub action: StoreAction,
     /// Whether the untagged FETCH is left out.
@@ -35,6 +37,15 @@ pub enum StoreAction {
 pub(super) fn read(cursor: &mut Cursor<'_>, numbering: Numbering) -> Parse<Store> {
     let set = read_sequence_set(cursor)?;
     cursor.space()?;
+    let mut unchanged_since = None;
+    if cursor.peek() == Some(b'(') {
+        cursor.open()?;
+        cursor.one_of(&[("UNCHANGEDSINCE", ())])?;
+        cursor.space()?;
+        unchanged_since = Some(cursor.modseq()?);
+        cursor.close()?;
+        cursor.space()?;
+    }
     let action = if cursor.eat(b'+') {
         StoreAction::Add
     } else if cursor.eat(b'-') {
@@ -54,6 +65,7 @@ pub(super) fn read(cursor: &mut Cursor<'_>, numbering: Numbering) -> Parse<Store
     Ok(Store {
         numbering,
         set,
+        unchanged_since,
         action,
         silent,
         flags,

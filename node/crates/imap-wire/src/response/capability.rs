@@ -4,7 +4,9 @@
 
 use bytes::{BufMut as _, BytesMut};
 
+use super::put;
 use crate::command::Enable;
+use crate::limits::AppendLimit;
 
 /// What decides over the capabilities.
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
@@ -17,21 +19,31 @@ pub struct Capabilities {
     pub passwords: bool,
     /// Whether CREATE takes special uses for this account.
     pub create_uses: bool,
+    /// Whether STORE takes a condition for this account: CONDSTORE and QRESYNC.
+    pub condstore: bool,
+    /// The largest message of APPEND.
+    pub append_limit: AppendLimit,
 }
 
 /// Some clients read the capabilities once, before they log in, and look for IDLE and ENABLE there.
 const ALWAYS: &str = " IMAP4rev1 LITERAL+ SASL-IR ENABLE UTF8=ACCEPT ID IDLE";
 const PASSWORDS: &str = " AUTH=PLAIN AUTH=LOGIN";
 const NO_PASSWORDS: &str = " LOGINDISABLED";
-const AUTHENTICATED: &str = " NAMESPACE UIDPLUS MULTIAPPEND UNSELECT MOVE CHILDREN SPECIAL-USE";
+const AUTHENTICATED: &str = " NAMESPACE UIDPLUS MULTIAPPEND UNSELECT MOVE CHILDREN SPECIAL-USE \
+    LIST-EXTENDED LIST-STATUS STATUS=SIZE QUOTA QUOTA=RES-STORAGE ESEARCH SEARCHRES PARTIAL WITHIN SORT SORT=DISPLAY ESORT \
+    THREAD=ORDEREDSUBJECT THREAD=REFERENCES THREAD=REFS OBJECTID SAVEDATE PREVIEW BINARY COMPRESS=DEFLATE";
 
 /// Appends the names, each after a space.
 pub(super) fn put_capabilities(out: &mut BytesMut, capabilities: &Capabilities) {
     out.put_slice(ALWAYS.as_bytes());
     if capabilities.authenticated {
         out.put_slice(AUTHENTICATED.as_bytes());
+        put(out, format_args!(" APPENDLIMIT={}", capabilities.append_limit.0));
         if capabilities.create_uses {
             out.put_slice(b" CREATE-SPECIAL-USE");
+        }
+        if capabilities.condstore {
+            out.put_slice(b" CONDSTORE QRESYNC");
         }
         return;
     }
@@ -59,6 +71,12 @@ pub fn write_enabled(out: &mut BytesMut, enabled: Enable) {
     if enabled.utf8 {
         out.put_slice(b" UTF8=ACCEPT");
     }
+    if enabled.condstore {
+        out.put_slice(b" CONDSTORE");
+    }
+    if enabled.qresync {
+        out.put_slice(b" QRESYNC");
+    }
     out.put_slice(b"\r\n");
 }
 
@@ -75,6 +93,8 @@ mod tests {
                 starttls,
                 passwords,
                 create_uses: false,
+                condstore: false,
+                append_limit: AppendLimit(1),
             };
             written(|out| write_capability(out, &capabilities))
         };

@@ -1,10 +1,10 @@
 //! Response codes, which programs read (RFC 3501 7.1, RFC 4315, RFC 4469, RFC 5530, RFC 7162).
 
 use bytes::{BufMut as _, BytesMut};
-use mail_model::{FlagSet, SeqNum, Uid, UidValidity};
+use mail_model::{FlagSet, ModSeq, SeqNum, Uid, UidValidity};
 
 use super::capability::{Capabilities, put_capabilities};
-use super::{put, put_flag_list, put_number};
+use super::{MailboxObjectId, put, put_flag_list, put_set};
 
 /// What stands in brackets before the text of a status reply.
 #[derive(Clone, Debug, PartialEq, Eq)]
@@ -84,6 +84,16 @@ pub enum Code<'a> {
     Closed,
     /// A mailbox with children cannot be deleted (RFC 5530 leaves that to CANNOT; RFC 9051 7.1 names it).
     HasChildren,
+    /// The client has been told every change up to here (RFC 7162).
+    HighestModSeq(ModSeq),
+    /// The sequence numbers or UIDs that failed the condition of a STORE; at least one (RFC 7162).
+    Modified(&'a [u32]),
+    /// What names the mailbox through every RENAME (RFC 8474).
+    MailboxId(MailboxObjectId),
+    /// A transfer encoding that cannot be decoded or stored (RFC 3516).
+    UnknownCte,
+    /// The connection is compressed already (RFC 4978).
+    CompressionActive,
 }
 
 impl Code<'_> {
@@ -125,6 +135,11 @@ impl Code<'_> {
             Self::NonExistent => "NONEXISTENT",
             Self::Closed => "CLOSED",
             Self::HasChildren => "HASCHILDREN",
+            Self::HighestModSeq(_) => "HIGHESTMODSEQ",
+            Self::Modified(_) => "MODIFIED",
+            Self::MailboxId(_) => "MAILBOXID",
+            Self::UnknownCte => "UNKNOWN-CTE",
+            Self::CompressionActive => "COMPRESSIONACTIVE",
         }
     }
 
@@ -151,6 +166,12 @@ impl Code<'_> {
                 out.put_u8(b' ');
                 write_uid_set(out, to);
             }
+            Self::HighestModSeq(modseq) => put(out, format_args!(" {modseq}")),
+            Self::MailboxId(id) => put(out, format_args!(" ({id})")),
+            Self::Modified(numbers) => {
+                out.put_u8(b' ');
+                put_set(out, numbers, u32::from);
+            }
             Self::Downgraded(uids) => {
                 out.put_u8(b' ');
                 write_uid_set(out, uids);
@@ -164,17 +185,7 @@ impl Code<'_> {
 /// Appends `uid-set` (RFC 4315): in the order given, runs of ascending neighbors as ranges. An empty set has no form;
 /// nothing is written for it, so callers leave the code out.
 pub fn write_uid_set(out: &mut BytesMut, uids: &[Uid]) {
-    let runs = uids.chunk_by(|one, other| one.next() == Some(*other));
-    for (at, run) in runs.enumerate() {
-        if at > 0 {
-            out.put_u8(b',');
-        }
-        match run {
-            [] => {}
-            [one] => put_number(out, one.get()),
-            [first, .., last] => put(out, format_args!("{first}:{last}")),
-        }
-    }
+    put_set(out, uids, Uid::get);
 }
 
 #[cfg(test)]

@@ -11,9 +11,9 @@
 //! sees to that, and closes the connection when it cannot, since nothing else would put the client right.
 
 use bytes::{BufMut as _, BytesMut};
-use mail_model::{FlagSet, InternalDate, SeqNum, Uid};
+use mail_model::{EmailId, FlagSet, InternalDate, ModSeq, SeqNum, ThreadId, Uid};
 
-use super::string::write_astring;
+use super::string::{write_astring, write_string};
 use super::{put, put_flag_list};
 use crate::command::{FieldName, Section, SectionForm, SectionItem, SectionText};
 use crate::syntax::write_date_time;
@@ -82,6 +82,49 @@ impl FetchReply {
         out.put_slice(structure);
     }
 
+    /// MODSEQ
+    pub fn modseq(&mut self, out: &mut BytesMut, modseq: ModSeq) {
+        self.name(out, "MODSEQ ");
+        put(out, format_args!("({modseq})"));
+    }
+
+    /// EMAILID
+    pub fn email_id(&mut self, out: &mut BytesMut, id: EmailId) {
+        self.name(out, "EMAILID ");
+        put(out, format_args!("({id})"));
+    }
+
+    /// THREADID
+    pub fn thread_id(&mut self, out: &mut BytesMut, id: ThreadId) {
+        self.name(out, "THREADID ");
+        put(out, format_args!("({id})"));
+    }
+
+    /// SAVEDATE
+    pub fn save_date(&mut self, out: &mut BytesMut, date: InternalDate) {
+        self.name(out, "SAVEDATE ");
+        write_date_time(out, date);
+    }
+
+    /// PREVIEW
+    pub fn preview(&mut self, out: &mut BytesMut, text: &str) {
+        self.name(out, "PREVIEW ");
+        write_string(out, text.as_bytes());
+    }
+
+    /// BINARY.SIZE, in octets.
+    pub fn binary_size(&mut self, out: &mut BytesMut, section: &Section, octets: u64) {
+        self.name(out, "BINARY.SIZE[");
+        put_section(out, section);
+        put(out, format_args!("] {octets}"));
+    }
+
+    /// As [`FetchReply::section`], for a part of BINARY that has NUL among its octets (RFC 3516 4.3).
+    pub fn section_with_nul(&mut self, out: &mut BytesMut, item: &SectionItem, octets: u64) {
+        self.section_name(out, item);
+        put(out, format_args!(" ~{{{octets}}}\r\n"));
+    }
+
     /// The name of a section and the head of its literal; `octets` octets have to follow.
     pub fn section(&mut self, out: &mut BytesMut, item: &SectionItem, octets: u64) {
         self.section_name(out, item);
@@ -100,6 +143,7 @@ impl FetchReply {
             SectionForm::Rfc822Header => return self.name(out, "RFC822.HEADER"),
             SectionForm::Rfc822Text => return self.name(out, "RFC822.TEXT"),
             SectionForm::Body => self.name(out, "BODY["),
+            SectionForm::Binary => self.name(out, "BINARY["),
         }
         put_section(out, &item.section);
         out.put_u8(b']');

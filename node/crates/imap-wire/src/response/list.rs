@@ -24,6 +24,10 @@ pub enum ListAttribute {
     HasNoChildren,
     /// What it is for.
     SpecialUse(SpecialUse),
+    /// It is subscribed (RFC 5258).
+    Subscribed,
+    /// No mailbox has this name (RFC 5258).
+    NonExistent,
 }
 
 impl ListAttribute {
@@ -35,6 +39,8 @@ impl ListAttribute {
             Self::Unmarked => "\\Unmarked",
             Self::HasChildren => "\\HasChildren",
             Self::HasNoChildren => "\\HasNoChildren",
+            Self::Subscribed => "\\Subscribed",
+            Self::NonExistent => "\\NonExistent",
             Self::SpecialUse(special) => special.attribute(),
         }
     }
@@ -45,6 +51,18 @@ pub fn write_list(out: &mut BytesMut, attributes: &[ListAttribute], name: &Mailb
     put_head(out, "LIST", attributes);
     write_mailbox(out, name, encoding);
     out.put_slice(b"\r\n");
+}
+
+/// Appends the LIST of a name that has subscribed names below it (RFC 5258 3.5).
+pub fn write_list_with_childinfo(
+    out: &mut BytesMut,
+    attributes: &[ListAttribute],
+    name: &MailboxName,
+    encoding: Encoding,
+) {
+    put_head(out, "LIST", attributes);
+    write_mailbox(out, name, encoding);
+    out.put_slice(b" (\"CHILDINFO\" (\"SUBSCRIBED\"))\r\n");
 }
 
 /// Appends an LSUB.

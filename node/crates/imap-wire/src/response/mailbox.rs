@@ -1,11 +1,14 @@
 //! Untagged data about a mailbox (RFC 3501 7.2.4 to 7.3.2, 7.4.1).
 
+use std::ops::RangeInclusive;
+
 use bytes::{BufMut as _, BytesMut};
 use mail_model::{FlagSet, MailboxName, SeqNum};
 
 use super::string::write_mailbox;
-use super::{put, put_flag_list, put_number};
+use super::{MailboxObjectId, put, put_flag_list, put_ranges};
 use crate::command::StatusItem;
+use crate::limits::VANISHED_RANGES_MAX;
 use crate::syntax::Encoding;
 
 /// Appends FLAGS: the flags that messages of the mailbox can have.
@@ -30,26 +33,42 @@ pub fn write_expunge(out: &mut BytesMut, number: SeqNum) {
     put(out, format_args!("* {number} EXPUNGE\r\n"));
 }
 
-/// Appends SEARCH with what was found.
-pub fn write_search(out: &mut BytesMut, numbers: impl IntoIterator<Item = u32>) {
-    out.put_slice(b"* SEARCH");
-    for number in numbers {
-        out.put_u8(b' ');
-        put_number(out, number);
-    }
+/// Appends one VANISHED (RFC 7162 3.2.10) with the next of `uids`. Returns whether there were any. `earlier` says that the client
+/// does not count these messages in this session.
+pub fn write_vanished(out: &mut BytesMut, earlier: bool, uids: &mut impl Iterator<Item = RangeInclusive<u32>>) -> bool {
+    let Some(first) = uids.next() else { return false };
+    out.put_slice(if earlier {
+        b"* VANISHED (EARLIER) "
+    } else {
+        b"* VANISHED "
+    });
+    put_ranges(out, std::iter::once(first).chain(uids).take(VANISHED_RANGES_MAX));
     out.put_slice(b"\r\n");
+    true
 }
 
-/// Appends STATUS with its items and their numbers.
-pub fn write_status(out: &mut BytesMut, name: &MailboxName, items: &[(StatusItem, u64)], encoding: Encoding) {
+/// What STATUS says for an item.
+#[derive(Clone, Copy, Debug, PartialEq, Eq)]
+pub enum StatusValue {
+    /// For all but one.
+    Number(u64),
+    /// For MAILBOXID.
+    Id(MailboxObjectId),
+}
+
+/// Appends STATUS with its items and their values.
+pub fn write_status(out: &mut BytesMut, name: &MailboxName, items: &[(StatusItem, StatusValue)], encoding: Encoding) {
     out.put_slice(b"* STATUS ");
     write_mailbox(out, name, encoding);
     out.put_slice(b" (");
-    for (at, (item, number)) in items.iter().enumerate() {
+    for (at, (item, value)) in items.iter().enumerate() {
         if at > 0 {
             out.put_u8(b' ');
         }
-        put(out, format_args!("{} {number}", item.name()));
+        match value {
+            StatusValue::Number(number) => put(out, format_args!("{} {number}", item.name())),
+            StatusValue::Id(id) => put(out, format_args!("{} ({id})", item.name())),
+        }
     }
     out.put_slice(b")\r\n");
 }
@@ -63,7 +82,8 @@ mod tests {
     #[test]
     fn data_of_a_mailbox_has_its_form() {
         let name = MailboxName::new("a b").unwrap();
-        let items = [(StatusItem::Messages, 231), (StatusItem::UidNext, 44_292)];
+        let items = [(StatusItem::Messages, 231), (StatusItem::UidNext, 44_292)]
+            .map(|(item, number)| (item, StatusValue::Number(number)));
         let cases = [
             (
                 written(|out| write_flags(out, &SystemFlags::SEEN.into())),
@@ -72,8 +92,6 @@ mod tests {
             (written(|out| write_exists(out, 23)), "* 23 EXISTS\r\n"),
             (written(|out| write_recent(out, 0)), "* 0 RECENT\r\n"),
             (written(|out| write_expunge(out, SeqNum::MIN)), "* 1 EXPUNGE\r\n"),
-            (written(|out| write_search(out, [2, 84, 882])), "* SEARCH 2 84 882\r\n"),
-            (written(|out| write_search(out, [])), "* SEARCH\r\n"),
             (
                 written(|out| write_status(out, &name, &items, Encoding::Ascii)),
                 "* STATUS \"a b\" (MESSAGES 231 UIDNEXT 44292)\r\n",

@@ -14,10 +14,14 @@ mod id;
 mod list;
 mod mailbox;
 mod namespace;
+mod object_id;
+mod quota;
+mod search;
 mod status;
 mod string;
 
 use std::fmt::Write as _;
+use std::ops::RangeInclusive;
 
 use bytes::{BufMut as _, BytesMut};
 
@@ -25,9 +29,12 @@ pub use capability::{Capabilities, write_capability, write_enabled};
 pub use code::{Code, write_uid_set};
 pub use fetch::FetchReply;
 pub use id::write_id;
-pub use list::{ListAttribute, write_list, write_lsub, write_separator};
-pub use mailbox::{write_exists, write_expunge, write_flags, write_recent, write_search, write_status};
+pub use list::{ListAttribute, write_list, write_list_with_childinfo, write_lsub, write_separator};
+pub use mailbox::{StatusValue, write_exists, write_expunge, write_flags, write_recent, write_status, write_vanished};
 pub use namespace::write_namespace;
+pub use object_id::MailboxObjectId;
+pub use quota::{QUOTA_ROOT, Storage, write_quota, write_quota_root};
+pub use search::{Found, ThreadToken, write_esearch, write_search, write_sort, write_thread};
 pub use status::{
     Status, write_bye, write_challenge, write_continuation, write_greeting, write_rejected, write_tagged,
     write_untagged,
@@ -37,6 +44,25 @@ pub use string::{write_astring, write_mailbox, write_nstring, write_string};
 /// Appends a number.
 fn put_number(out: &mut BytesMut, number: impl Into<u64>) {
     put(out, format_args!("{}", number.into()));
+}
+
+/// Appends a `sequence-set` of `numbers` in the order given, runs of ascending neighbors as ranges.
+fn put_set<T: Copy>(out: &mut BytesMut, numbers: &[T], get: fn(T) -> u32) {
+    let runs = numbers.chunk_by(|one, other| get(*one).checked_add(1) == Some(get(*other)));
+    put_ranges(out, runs.map(|run| get(run[0])..=get(run[run.len() - 1])));
+}
+
+/// Appends a `sequence-set` of `ranges`.
+fn put_ranges(out: &mut BytesMut, ranges: impl Iterator<Item = RangeInclusive<u32>>) {
+    for (at, range) in ranges.enumerate() {
+        if at > 0 {
+            out.put_u8(b',');
+        }
+        match range.into_inner() {
+            (first, last) if first == last => put_number(out, first),
+            (first, last) => put(out, format_args!("{first}:{last}")),
+        }
+    }
 }
 
 /// Appends formatted ASCII.

@@ -39,6 +39,7 @@ impl ImapServer {
                     tag: tag.clone(),
                     messages: 1,
                     is_utf8: message.is_utf8,
+                    is_binary: message.is_binary,
                 };
                 self.step_offer(command, marker, Event::Append(Append { tag, mailbox, message }))
             }
@@ -156,10 +157,15 @@ impl ImapServer {
         };
         *remaining = remaining.saturating_sub(octets.len() as u64);
         if octets.contains(&0) {
-            // RFC 3501 4.3.1: only literal8 of BINARY could carry it.
+            // Only literal8 may carry it (RFC 3501 4.3.1), and POP3 and BODY[] could not give it back (RFC 3516 4.4).
+            let refusal = if command.is_binary && !command.is_utf8 {
+                Refusal::no(Code::UnknownCte, "a message with NUL is not stored, encode its parts")
+            } else {
+                Refusal::bad("a message has no NUL")
+            };
             let (tag, remaining) = (command.tag.clone(), *remaining);
             self.mode = Mode::Skip { remaining };
-            return self.reject(Some(tag), Refusal::bad("a message has no NUL"));
+            return self.reject(Some(tag), refusal);
         }
         Step::Event(Event::AppendChunk(octets))
     }
@@ -187,6 +193,7 @@ impl ImapServer {
             Ok(message) => {
                 command.messages += 1;
                 command.is_utf8 = message.is_utf8;
+                command.is_binary = message.is_binary;
                 self.step_offer(command, marker, Event::AppendNext { tag, message })
             }
             Err(refusal) => self.refuse_literal(marker, Some(tag), refusal),

@@ -84,6 +84,8 @@ struct AppendUnderWay {
     messages: usize,
     /// The last one stands in `UTF8 (`: a parenthesis follows it.
     is_utf8: bool,
+    /// The last one is a `literal8`.
+    is_binary: bool,
 }
 
 /// What one step of the machine gives.
@@ -209,6 +211,11 @@ impl ImapServer {
         if !matches!(self.mode, Mode::Ended) {
             *self = Self::new(self.append_limit);
         }
+    }
+
+    /// To be called after the OK to COMPRESS: what came behind that command is compressed already (RFC 4978 3).
+    pub fn take_input(&mut self) -> bytes::Bytes {
+        self.input.take(u64::MAX).unwrap_or_default()
     }
 
     fn step(&mut self) -> Step {

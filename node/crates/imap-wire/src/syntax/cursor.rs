@@ -10,6 +10,8 @@
 use std::borrow::Cow;
 use std::num::NonZeroU32;
 
+use mail_model::ModSeq;
+
 use super::{Encoding, is_astring_char, is_atom_char};
 use crate::refusal::{Parse, Refusal};
 
@@ -193,6 +195,49 @@ impl<'a> Cursor<'a> {
         }
         let start = self.clone();
         NonZeroU32::new(self.number(wanted)?).ok_or_else(|| start.unexpected(wanted))
+    }
+
+    /// `mod-sequence-valzer` (RFC 7162 7).
+    pub(crate) fn modseq(&mut self) -> Parse<ModSeq> {
+        let start = self.clone();
+        let modseq = Some(ModSeq(self.number64("a mod-sequence")?)).filter(|modseq| *modseq <= ModSeq::MAX);
+        modseq.ok_or_else(|| start.unexpected("a mod-sequence that fits into 63 bits"))
+    }
+
+    /// One of the `known` words, in any case. Returns what it stands for.
+    pub(crate) fn one_of<T: Copy>(&mut self, known: &[(&str, T)]) -> Parse<T> {
+        let start = self.clone();
+        let word = self.atom("a word").unwrap_or_default();
+        let found = known.iter().find(|(name, _)| name.eq_ignore_ascii_case(word));
+        found.map(|(_, value)| *value).ok_or_else(|| {
+            let names: Vec<&str> = known.iter().map(|(name, _)| *name).collect();
+            match names[..] {
+                [only] => start.unexpected(only),
+                _ => start.unexpected(&format!("one of {}", names.join(", "))),
+            }
+        })
+    }
+
+    /// A list in parentheses, which may be empty. `member` reads each member. Returns how many there are.
+    pub(crate) fn list(&mut self, mut member: impl FnMut(&mut Self) -> Parse<()>) -> Parse<usize> {
+        self.open()?;
+        let mut count = 0;
+        let mut has_more = self.peek() != Some(b')');
+        while has_more {
+            member(self)?;
+            count += 1;
+            has_more = self.has_more();
+        }
+        self.close().map(|()| count)
+    }
+
+    /// The same with at least one member.
+    pub(crate) fn filled_list(&mut self, member: impl FnMut(&mut Self) -> Parse<()>) -> Parse<()> {
+        let start = self.clone();
+        match self.list(member)? {
+            0 => Err(start.unexpected("a list that is not empty")),
+            _ => Ok(()),
+        }
     }
 
     /// Exactly `count` digits as a number.

@@ -19,8 +19,8 @@ pub use list_pattern::ListPattern;
 pub use mailbox::Encoding;
 pub(crate) use mailbox::{Naming, read_mailbox};
 pub use mutf7::{InvalidMutf7, decode_mutf7, encode_mutf7};
-pub(crate) use sequence_set::read_sequence_set;
 pub use sequence_set::{NumberRanges, SequenceSet};
+pub(crate) use sequence_set::{read_numbers, read_sequence_set};
 
 /// `ATOM-CHAR`
 pub(crate) const fn is_atom_char(byte: u8) -> bool {

@@ -1,6 +1,6 @@
 //! Sets of sequence numbers and UIDs (RFC 3501 `sequence-set`), and what they mean in a mailbox.
 //!
-//! Invariants: a [`SequenceSet`] has 1 to [`SEQUENCE_MEMBERS_MAX`] members; [`NumberRanges`] ascend, do not touch, and
+//! Invariants: a [`SequenceSet`] is `$` or has 1 to [`SEQUENCE_MEMBERS_MAX`] members; [`NumberRanges`] ascend, do not touch, and
 //! hold no zero.
 
 use std::num::NonZeroU32;
@@ -18,29 +18,25 @@ type Bound = Option<NonZeroU32>;
 pub struct SequenceSet(Vec<(Bound, Bound)>);
 
 impl SequenceSet {
+    /// Whether it is `$`, the saved result of a search (RFC 5182). The session knows what that is: here it has no members.
+    #[must_use]
+    pub fn is_saved(&self) -> bool {
+        self.0.is_empty()
+    }
+
     /// What the set means where the largest number in use is `largest`: EXISTS for sequence numbers, the highest UID
     /// of the mailbox for UIDs, zero when it is empty. Ends of a range may come in either order; `*` is `largest`, so
     /// `559:*` always has the last message in it (RFC 3501 6.4.8).
     #[must_use]
     pub fn resolve(&self, largest: u32) -> NumberRanges {
         let number = |bound: Bound| bound.map_or(largest, NonZeroU32::get);
-        let mut ranges: Vec<(u32, u32)> = self
-            .0
+        self.0
             .iter()
             .map(|(one, other)| (number(*one), number(*other)))
             .map(|(one, other)| (one.min(other), one.max(other)))
             .filter(|(_, last)| *last != 0)
-            .map(|(first, last)| (first.max(1), last))
-            .collect();
-        ranges.sort_unstable();
-        let mut merged: Vec<(u32, u32)> = Vec::with_capacity(ranges.len());
-        for (first, last) in ranges {
-            match merged.last_mut() {
-                Some(before) if first <= before.1.saturating_add(1) => before.1 = before.1.max(last),
-                _ => merged.push((first, last)),
-            }
-        }
-        NumberRanges(merged)
+            .map(|(first, last)| first.max(1)..=last)
+            .collect()
     }
 
     /// Whether no member lies above `largest`. A sequence number that does is an error of the client; a UID is not.
@@ -68,6 +64,17 @@ impl NumberRanges {
         self.0.iter().map(|(first, last)| *first..=*last)
     }
 
+    /// The numbers that are in both.
+    #[must_use]
+    pub fn intersection(&self, other: &Self) -> Self {
+        let cut = |&(first, last): &(u32, u32)| {
+            let reaching = &other.0[other.0.partition_point(|theirs| theirs.1 < first)..];
+            let overlapping = reaching.iter().take_while(move |theirs| theirs.0 <= last);
+            overlapping.map(move |theirs| (first.max(theirs.0), last.min(theirs.1)))
+        };
+        Self(self.0.iter().flat_map(cut).collect())
+    }
+
     /// Whether nothing is in it.
     #[must_use]
     pub fn is_empty(&self) -> bool {
@@ -75,8 +82,34 @@ impl NumberRanges {
     }
 }
 
-/// `sequence-set`
+/// Of ranges in any order, without zero. Empty ones do not count.
+impl FromIterator<RangeInclusive<u32>> for NumberRanges {
+    fn from_iter<I: IntoIterator<Item = RangeInclusive<u32>>>(ranges: I) -> Self {
+        let ranges = ranges.into_iter().filter(|range| !range.is_empty());
+        let mut ranges: Vec<(u32, u32)> = ranges.map(RangeInclusive::into_inner).collect();
+        ranges.sort_unstable();
+        ranges.dedup_by(|(first, last), before| {
+            let touches = *first <= before.1.saturating_add(1);
+            if touches {
+                before.1 = before.1.max(*last);
+            }
+            touches
+        });
+        ranges.shrink_to_fit();
+        Self(ranges)
+    }
+}
+
+/// `sequence-set`, or `$`.
 pub(crate) fn read_sequence_set(cursor: &mut Cursor<'_>) -> Parse<SequenceSet> {
+    if cursor.eat(b'$') {
+        return Ok(SequenceSet(Vec::new()));
+    }
+    read_numbers(cursor)
+}
+
+/// `sequence-set` without `$`.
+pub(crate) fn read_numbers(cursor: &mut Cursor<'_>) -> Parse<SequenceSet> {
     let mut members = Vec::new();
     loop {
         let first = read_bound(cursor)?;
@@ -103,6 +136,17 @@ fn read_bound(cursor: &mut Cursor<'_>) -> Parse<Bound> {
 #[cfg(test)]
 mod tests {
     use super::*;
+
+    #[test]
+    fn an_intersection_has_what_is_in_both() {
+        let one = NumberRanges::from_iter([20..=u32::MAX, 1..=3, 5..=9]);
+        let other = NumberRanges::from_iter([3..=5, 7..=7, 9..=19, 30..=31]);
+        let both = NumberRanges::from_iter([3..=3, 5..=5, 7..=7, 9..=9, 30..=31]);
+        assert_eq!(
+            (one.intersection(&other), other.intersection(&one)),
+            (both.clone(), both)
+        );
+    }
 
     fn read(text: &str) -> Parse<SequenceSet> {
         let mut cursor = Cursor::new(text.as_bytes());

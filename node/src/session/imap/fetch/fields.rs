@@ -21,6 +21,10 @@ pub(super) fn list(view: &MailboxView, items: &[FetchItem], downgrades: bool) ->
     if !section.part.is_empty() || sections.next().is_some() {
         return None;
     }
+    let others = needs_beside_sections(items);
+    if others.octets || others.cold_row {
+        return None;
+    }
     let (names, negated) = match &section.text {
         SectionText::HeaderFields(names) => (names, false),
         SectionText::HeaderFieldsNot(names) => (names, true),
@@ -35,12 +39,16 @@ pub(super) fn list(view: &MailboxView, items: &[FetchItem], downgrades: bool) ->
     Some(view.account().field_list(view.mailbox(), &choice))
 }
 
+fn needs_beside_sections(items: &[FetchItem]) -> Needs {
+    let mut others = items.to_vec();
+    others.retain(|item| !matches!(item, FetchItem::Section(_)));
+    Needs::of(&others)
+}
+
 impl Answers<'_> {
     /// Answers runs of messages: from `list` where it has them, else from their bodies, which fills it.
     pub(super) async fn write_fields(&mut self, mut positions: &[usize], list: &FieldList) -> Result<(), Failure> {
-        let mut others = self.command.items.clone();
-        others.retain(|item| !matches!(item, FetchItem::Section(_)));
-        let needs = Needs::of(&others);
+        let needs = needs_beside_sections(self.items);
         let view = &self.selected.view;
         let uid = |at: &usize| view.entries().get(*at).map(|entry| entry.uid);
         while !positions.is_empty() {

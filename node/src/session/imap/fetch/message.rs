@@ -4,12 +4,12 @@
 //! right about a literal that is cut short.
 
 use bytes::BytesMut;
-use imap_wire::command::{FetchItem, SectionText};
+use imap_wire::command::{FetchItem, SectionForm, SectionText};
 use imap_wire::response::FetchReply;
 use mail_message::{Structure, StructureRow, append_body, append_body_structure};
 use mailstore::front::FieldList;
 use mailstore::query::Summary;
-use mailstore::record::HotRow;
+use mailstore::record::{ColdRow, HotRow};
 use mailstore::{Account, StoreError};
 
 use super::super::error::{End, Failure};
@@ -17,13 +17,16 @@ use super::super::selected::Selected;
 use super::super::selection::seq_at;
 use super::octets::Octets;
 use super::section::{self, Cut};
+use super::{binary, preview};
 use crate::session::channel::Channel;
 
 /// What has to be read of a message; the view has the rest.
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
 pub(super) struct Needs {
-    /// Date and size.
+    /// Date, size and modseq.
     pub(super) row: bool,
+    /// Ids, and when it came into the mailbox.
+    pub(super) cold_row: bool,
     /// What its header says.
     pub(super) envelope: bool,
     /// Of which parts it is made.
@@ -39,15 +42,23 @@ impl Needs {
     pub(super) fn of(items: &[FetchItem]) -> Self {
         let any = |is: fn(&FetchItem) -> bool| items.iter().any(is);
         Self {
-            row: any(|item| matches!(item, FetchItem::InternalDate | FetchItem::Size)),
+            row: any(|item| matches!(item, FetchItem::InternalDate | FetchItem::Size | FetchItem::ModSeq)),
+            cold_row: any(|item| matches!(item, FetchItem::EmailId | FetchItem::ThreadId | FetchItem::SaveDate)),
             envelope: any(|item| matches!(item, FetchItem::Envelope)),
             parts: any(|item| match item {
-                FetchItem::Body | FetchItem::BodyStructure => true,
+                FetchItem::Body | FetchItem::BodyStructure | FetchItem::Preview | FetchItem::BinarySize(_) => true,
                 FetchItem::Section(item) => !item.section.part.is_empty() || item.section.text != SectionText::Whole,
                 _ => false,
             }),
-            encodings: any(|item| matches!(item, FetchItem::Body | FetchItem::BodyStructure)),
-            octets: any(|item| matches!(item, FetchItem::Section(_))),
+            encodings: any(|item| {
+                matches!(item, FetchItem::Body | FetchItem::BodyStructure) || binary::section_of(item).is_some()
+            }),
+            octets: any(|item| {
+                matches!(
+                    item,
+                    FetchItem::Section(_) | FetchItem::Preview | FetchItem::BinarySize(_)
+                )
+            }),
         }
     }
 
@@ -60,6 +71,8 @@ impl Needs {
 /// What was read of a message, but for its body.
 pub(super) struct Known<'a> {
     hot: &'a HotRow,
+    /// If it is needed.
+    pub(super) cold: Option<&'a ColdRow>,
     /// Ready to send, if it is needed.
     envelope: Vec<u8>,
     /// If its parts are needed.
@@ -73,6 +86,7 @@ impl<'a> Known<'a> {
     pub(super) async fn read(account: &Account, summary: &'a Summary, needs: Needs) -> Result<Self, StoreError> {
         let mut known = Self {
             hot: &summary.hot,
+            cold: None,
             envelope: Vec::new(),
             structure: None,
             fields: None,
@@ -128,6 +142,12 @@ fn write_small_item(
         (FetchItem::Uid, ..) => reply.uid(out, entry.uid),
         (FetchItem::InternalDate, Some(known), _) => reply.internal_date(out, known.hot.date),
         (FetchItem::Size, Some(known), _) => reply.size(out, known.hot.size.into()),
+        (FetchItem::ModSeq, Some(known), _) => reply.modseq(out, selected.view.modseq(known.hot.modseq)),
+        (FetchItem::EmailId, Some(Known { cold: Some(cold), .. }), _) => reply.email_id(out, cold.email),
+        (FetchItem::ThreadId, Some(Known { cold: Some(cold), .. }), _) => reply.thread_id(out, cold.thread),
+        (FetchItem::SaveDate, Some(Known { cold: Some(cold), .. }), _) => {
+            reply.save_date(out, selected.zone.date_of(cold.saved_ms))
+        }
         (FetchItem::Envelope, Some(known), _) => reply.envelope(out, &known.envelope),
         (FetchItem::Body, _, Some(structure)) => {
             let mut text = Vec::new();
@@ -160,7 +180,9 @@ pub(super) async fn write(
     octets: &Octets,
     list: Option<&FieldList>,
 ) -> Result<(), Failure> {
-    let known = Known::read(selected.view.account(), octets.summary(), needs).await?;
+    let mut known = Known::read(selected.view.account(), octets.summary(), needs).await?;
+    known.cold = Some(octets.cold_row());
+    binary::check_encodings(items, known.structure.as_ref())?;
     let (mark, sent) = (channel.out.len(), channel.sent());
     match write_items(channel, selected, position, items, &known, octets, list).await {
         Ok(()) => Ok(()),
@@ -186,10 +208,21 @@ async fn write_items(
     list: Option<&FieldList>,
 ) -> Result<(), Cut> {
     let mut reply = FetchReply::begin(&mut channel.out, seq_at(position));
+    let structure = known.structure.as_ref();
     for item in items {
+        // Boxed, so that the usual FETCH needs no room for the decoders.
         match item {
-            FetchItem::Section(item) => {
-                section::write(channel, &mut reply, item, known.structure.as_ref(), octets, list).await?;
+            FetchItem::Section(item) if item.form == SectionForm::Binary => {
+                Box::pin(binary::write(channel, &mut reply, item, structure, octets)).await?;
+            }
+            FetchItem::Section(item) => section::write(channel, &mut reply, item, structure, octets, list).await?,
+            FetchItem::BinarySize(section) => {
+                let size = Box::pin(binary::size(section, structure, octets)).await;
+                reply.binary_size(&mut channel.out, section, size.map_err(Cut::Before)?);
+            }
+            FetchItem::Preview => {
+                let text = Box::pin(preview::read(structure, octets)).await;
+                reply.preview(&mut channel.out, &text.map_err(Cut::Before)?);
             }
             _ => write_small_item(&mut reply, selected, &mut channel.out, position, item, Some(known)),
         }

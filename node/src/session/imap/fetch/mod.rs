@@ -3,10 +3,11 @@
 //! | what is asked for | what is read |
 //! |---|---|
 //! | FLAGS, UID | the view |
-//! | INTERNALDATE, RFC822.SIZE | hot rows |
+//! | INTERNALDATE, RFC822.SIZE, MODSEQ | hot rows |
+//! | EMAILID, THREADID, SAVEDATE | cold rows |
 //! | ENVELOPE, BODY, BODYSTRUCTURE | structure rows |
 //! | header fields that this node has kept | hot rows |
-//! | other octets | structure rows where a part is named, and the message |
+//! | other octets, BINARY.SIZE, PREVIEW | structure rows where a part is named, and the message |
 //!
 //! `\Seen` is set when everything was sent, of all messages by one command, and committed before OK (DESIGN M8); a client
 //! that breaks off in between has not seen them.
@@ -16,9 +17,11 @@
 //! Messages that another session expunged are sent as long as they are kept; for those that are not there is `NO
 //! [EXPUNGEISSUED]` when all others were sent (DESIGN M11).
 
+mod binary;
 mod fields;
 mod message;
 mod octets;
+mod preview;
 mod section;
 
 use std::collections::VecDeque;
@@ -35,6 +38,7 @@ use mailstore::StoreError;
 use mailstore::command::StoreMode;
 use mailstore::front::{FieldList, Fields, MailboxView};
 use mailstore::query::{Details, Summary};
+use mailstore::record::ColdRow;
 
 use super::error::Failure;
 use super::limits::{BATCH_BYTES, BATCH_MESSAGES, BATCHES_AT_ONCE, MESSAGES_PER_TURN, MESSAGES_READ_AHEAD};
@@ -47,48 +51,77 @@ use crate::session::channel::Channel;
 use message::{Known, Needs};
 use octets::Octets;
 
+/// What became of the messages of one FETCH.
+#[derive(Default)]
+pub(super) struct Sent {
+    /// What was sent and is not `\Seen`.
+    unseen: Vec<Uid>,
+    /// What was sent in its downgraded form.
+    downgraded: Vec<Uid>,
+    /// Some messages are gone for good.
+    gone: bool,
+    /// Some are there, and no copy is whole. The others are sent all the same.
+    damaged: bool,
+}
+
 impl Session {
     pub(super) async fn fetch(&mut self, mut command: Fetch) -> CommandResult {
         require_uid(&mut command);
-        let selected = self.selected.as_ref().ok_or(Failure::Bad("no mailbox is selected"))?;
-        let positions = positions(&selected.view, command.numbering, &command.set)?;
-        let sets_seen = command.sets_seen() && selected.is_writable();
-        let downgrades = self.machine.encoding() == Encoding::Ascii;
-        let field_list = fields::list(&selected.view, &command.items, downgrades);
-        let mut answers = Answers {
-            channel: &mut self.channel,
-            selected,
-            command: &command,
-            needs: Needs::of(&command.items),
-            field_list: field_list.as_ref(),
-            unseen: Vec::new(),
-            downgrades,
-            downgraded: Vec::new(),
-            gone: false,
-            damaged: false,
-        };
-        answers.write(&positions).await?;
-        let Answers {
-            unseen,
-            downgraded,
-            gone,
-            damaged,
-            ..
-        } = answers;
-        if sets_seen {
-            self.set_seen(&unseen, Telling::during(command.numbering)).await?;
+        let positions = self.asked_for(&command).await?;
+        let sent = self.send_answers(&command.items, &positions).await?;
+        if command.sets_seen() && self.selected()?.is_writable() {
+            self.set_seen(&sent.unseen, Telling::during(command.numbering)).await?;
         }
-        if damaged {
+        if sent.damaged {
             let text = "some of the messages are damaged, the administrator has been told";
             return Err(Failure::no(Code::Corruption, text));
         }
-        if gone {
+        if sent.gone {
             return Err(Failure::no(Code::ExpungeIssued, "some of the messages were expunged"));
         }
-        if !downgraded.is_empty() {
-            return Ok(Done::with(DoneCode::Downgraded(downgraded), "that is all"));
+        if !sent.downgraded.is_empty() {
+            return Ok(Done::with(DoneCode::Downgraded(sent.downgraded), "that is all"));
         }
         Ok(Done::new("that is all"))
+    }
+
+    /// The positions that the set and the modifiers leave. PARTIAL counts before CHANGEDSINCE does (RFC 9394, section 3.4).
+    async fn asked_for(&mut self, command: &Fetch) -> Result<Vec<usize>, Failure> {
+        let selected = self.selected()?;
+        let mut positions = positions(selected, command.numbering, &command.set)?;
+        if let Some(window) = command.window {
+            positions = window.of(&positions).to_vec();
+        }
+        if let Some(since) = command.changed_since {
+            // For VANISHED, `*` also reaches what is gone from the end of the mailbox.
+            let asked = if command.set.is_saved() {
+                selected.saved.clone()
+            } else {
+                command.set.resolve(u32::MAX)
+            };
+            let changed = Box::pin(self.changed_since(since, command.vanished.then_some(&asked))).await?;
+            let entries = self.selected()?.view.entries();
+            positions.retain(|at| entries.get(*at).is_some_and(|entry| changed.contains(entry.uid.get())));
+        }
+        Ok(positions)
+    }
+
+    /// Sends `items` of the messages at `positions`, which ascend.
+    pub(super) async fn send_answers(&mut self, items: &[FetchItem], positions: &[usize]) -> Result<Sent, Failure> {
+        let selected = self.selected.as_ref().ok_or(Failure::Bad("no mailbox is selected"))?;
+        let downgrades = self.machine.encoding() == Encoding::Ascii;
+        let field_list = fields::list(&selected.view, items, downgrades);
+        let mut answers = Answers {
+            channel: &mut self.channel,
+            selected,
+            items,
+            needs: Needs::of(items),
+            field_list: field_list.as_ref(),
+            downgrades,
+            sent: Sent::default(),
+        };
+        answers.write(positions).await?;
+        Ok(answers.sent)
     }
 
     async fn set_seen(&mut self, uids: &[Uid], telling: Telling) -> Result<(), Failure> {
@@ -111,20 +144,13 @@ impl Session {
 struct Answers<'a> {
     channel: &'a mut Channel,
     selected: &'a Selected,
-    command: &'a Fetch,
+    items: &'a [FetchItem],
     needs: Needs,
     /// Where the only section is kept, if it is a choice of header fields.
     field_list: Option<&'a FieldList>,
-    /// What was sent and is not `\Seen`.
-    unseen: Vec<Uid>,
     /// The client expects ASCII in headers.
     downgrades: bool,
-    /// What was sent in its downgraded form.
-    downgraded: Vec<Uid>,
-    /// Some messages are gone for good.
-    gone: bool,
-    /// Some are there, and no copy is whole. The others are sent all the same.
-    damaged: bool,
+    sent: Sent,
 }
 
 impl Answers<'_> {
@@ -133,6 +159,8 @@ impl Answers<'_> {
             Box::pin(self.write_fields(positions, list)).await
         } else if self.needs.octets {
             self.write_messages(positions).await
+        } else if self.needs.cold_row {
+            Box::pin(self.write_cold_rows(positions)).await
         } else if self.needs.row || self.needs.structure() {
             self.write_rows(positions, self.needs, &[]).await
         } else {
@@ -144,7 +172,7 @@ impl Answers<'_> {
         for turn in positions.chunks(MESSAGES_PER_TURN) {
             self.channel.check()?;
             for at in turn {
-                message::write_small(self.selected, &mut self.channel.out, *at, &self.command.items, None);
+                message::write_small(self.selected, &mut self.channel.out, *at, self.items, None);
                 self.channel.relieve().await?;
             }
             if turn.len() == MESSAGES_PER_TURN {
@@ -161,25 +189,42 @@ impl Answers<'_> {
         let mut page = pages.summaries(structure).await?;
         while !page.is_empty() {
             // The next page is read while this one is sent; it comes first, so that it is asked for before a write waits.
-            let (next, written) = join!(pages.summaries(structure), self.write_page(page, needs, &mut kept));
+            let (next, written) = join!(pages.summaries(structure), self.write_page(page, needs, &mut kept, &[]));
             written?;
             page = next?;
         }
         Ok(())
     }
 
+    async fn write_cold_rows(&mut self, positions: &[usize]) -> Result<(), Failure> {
+        let mut pages = Pages::new(&self.selected.view, positions);
+        while !pages.is_over() {
+            let page = pages.details(self.needs.structure()).await?.into_iter();
+            let (page, cold): (Vec<_>, Vec<_>) = page
+                .map(|(at, details)| {
+                    let (summary, cold) = details.map(|details| (details.summary, details.cold)).unzip();
+                    ((at, summary), cold)
+                })
+                .unzip();
+            self.write_page(page, self.needs, &mut [].iter(), &cold).await?;
+        }
+        Ok(())
+    }
+
+    /// `cold` has a row for each message of the page, or is empty if the command needs none.
     async fn write_page(
         &mut self,
         page: Page<Summary>,
         needs: Needs,
         kept: &mut slice::Iter<'_, Fields>,
+        cold: &[Option<ColdRow>],
     ) -> Result<(), Failure> {
-        for (at, summary) in page {
+        for (nth, (at, summary)) in page.into_iter().enumerate() {
             // A page is long for a client that reads slowly.
             self.channel.check()?;
             let kept = kept.next();
             let Some(mut summary) = summary else {
-                self.gone = true;
+                self.sent.gone = true;
                 continue;
             };
             let fields = kept.and_then(|kept| kept.checked(&summary));
@@ -196,12 +241,13 @@ impl Answers<'_> {
                         continue;
                     }
                 }
-                self.downgraded.push(summary.uid);
+                self.sent.downgraded.push(summary.uid);
             }
             match Known::read(self.selected.view.account(), &summary, needs).await {
                 Ok(mut known) => {
                     known.fields = fields;
-                    let items = &self.command.items;
+                    known.cold = cold.get(nth).and_then(Option::as_ref);
+                    let items = self.items;
                     message::write_small(self.selected, &mut self.channel.out, at, items, Some(&known));
                     if fields.is_some() {
                         self.note_sent(at);
@@ -238,9 +284,9 @@ impl Answers<'_> {
             let written = match octets {
                 Ok(octets) => {
                     if self.downgrades && octets.summary().hot.has_downgrade {
-                        self.downgraded.push(octets.summary().uid);
+                        self.sent.downgraded.push(octets.summary().uid);
                     }
-                    let items = &self.command.items;
+                    let items = self.items;
                     message::write(
                         self.channel,
                         self.selected,
@@ -270,19 +316,19 @@ impl Answers<'_> {
     fn note_sent(&mut self, at: usize) {
         let entry = self.selected.view.entries().get(at);
         let unseen = entry.filter(|entry| !entry.flags.contains(SystemFlags::SEEN));
-        self.unseen.extend(unseen.map(|entry| entry.uid));
+        self.sent.unseen.extend(unseen.map(|entry| entry.uid));
     }
 
     /// Goes on without a message, if only that is the matter.
     fn pass_over(&mut self, at: usize, error: StoreError) -> Result<(), Failure> {
         match error {
-            StoreError::Expunged => self.gone = true,
+            StoreError::Expunged => self.sent.gone = true,
             StoreError::Damaged(error) => {
                 let view = &self.selected.view;
                 let uid = view.entries().get(at).map_or(0, |entry| entry.uid.get());
                 let account = view.account().id();
                 tracing::error!(%account, mailbox = %view.mailbox(), uid, error, "a message cannot be sent");
-                self.damaged = true;
+                self.sent.damaged = true;
             }
             error => return Err(error.into()),
         }

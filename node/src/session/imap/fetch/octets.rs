@@ -7,6 +7,7 @@ use std::ops::Range;
 use bytes::{Bytes, BytesMut};
 use mailstore::front::BodyReader;
 use mailstore::query::{Details, Summary};
+use mailstore::record::ColdRow;
 use mailstore::{Account, StoreError};
 
 use super::super::limits::SMALL_MESSAGE_BYTES;
@@ -56,6 +57,11 @@ impl Octets {
     /// What else is known of the message.
     pub(super) fn summary(&self) -> &Summary {
         &self.details.summary
+    }
+
+    /// Its ids, and when it came into the mailbox.
+    pub(super) fn cold_row(&self) -> &ColdRow {
+        &self.details.cold
     }
 
     /// How many bytes a delivery put before the body.

@@ -101,7 +101,7 @@ fn locate(item: &SectionItem, structure: Option<&Structure>, octets: &Octets) ->
 }
 
 /// The part of `range` that a client asks for; beyond its end there is nothing.
-fn cut(range: &Range<u64>, partial: Option<Partial>) -> Range<u64> {
+pub(super) fn cut(range: &Range<u64>, partial: Option<Partial>) -> Range<u64> {
     let Some(partial) = partial else { return range.clone() };
     let from = range.start.saturating_add(partial.first.into()).min(range.end);
     let to = from.saturating_add(partial.len.get().into()).min(range.end);
@@ -173,7 +173,12 @@ async fn send_filtered(
 }
 
 /// Sends of `passed`, which stands at `at`, what lies in `part`.
-async fn send_part(channel: &mut Channel, passed: &[u8], at: &mut u64, part: &Range<u64>) -> Result<u64, Gone> {
+pub(super) async fn send_part(
+    channel: &mut Channel,
+    passed: &[u8],
+    at: &mut u64,
+    part: &Range<u64>,
+) -> Result<u64, Gone> {
     let octets = slice(passed, *at, part);
     *at += passed.len() as u64;
     channel.send(octets).await?;

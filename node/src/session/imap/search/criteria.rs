@@ -3,17 +3,19 @@
 //! Invariant: recursion is bounded, since the wire bounds the depth of keys.
 
 use std::cmp::Ordering;
+use std::sync::Arc;
 
 use imap_wire::command::SearchKey;
 use imap_wire::response::Code;
 use imap_wire::{CalendarDate, NumberRanges, Numbering};
 use mail_message::limits::SEARCH_KEY_BYTES_MAX;
 use mail_message::{SearchScope, TextMatch, day_number};
-use mail_model::SystemFlags;
+use mail_model::{ModSeq, SystemFlags};
 use mailstore::front::MailboxView;
 
 use super::super::error::Failure;
 use super::super::limits::SEARCH_STRINGS_MAX;
+use super::super::selected::Selected;
 use super::super::selection::ranges;
 use super::facts::Facts;
 
@@ -27,6 +29,8 @@ pub(super) struct Criteria {
     pub(super) fields: Vec<(String, TextMatch)>,
     /// How many of these are read only where the envelope does not tell.
     lists: usize,
+    /// The UIDs of `$`, once for all keys that name it.
+    saved: Option<Arc<NumberRanges>>,
 }
 
 /// One thing to ask of a message.
@@ -41,10 +45,17 @@ pub(super) enum Test {
     /// By its number in the mailbox.
     Keyword(usize),
     Sequence(NumberRanges),
-    Uid(NumberRanges),
+    Uid(Arc<NumberRanges>),
     Received(Ordering, CalendarDate),
     /// How the day that the Date field names may compare with one, in days since 1970.
     Sent(&'static [Ordering], i64),
+    /// At this second since 1970, or before.
+    ReceivedBy(i64),
+    /// The modseq of its row is at least this.
+    ModSeq(ModSeq),
+    Saved(Ordering, CalendarDate),
+    EmailId(String),
+    ThreadId(String),
     Larger(u64),
     Smaller(u64),
     Subject(TextMatch),
@@ -77,16 +88,17 @@ impl AddressField {
 }
 
 impl Criteria {
-    /// Of the keys of one SEARCH in `view`.
-    pub(super) fn new(key: &SearchKey, view: &MailboxView) -> Result<Self, Failure> {
+    /// Of the keys of one SEARCH.
+    pub(super) fn new(key: &SearchKey, selected: &Selected) -> Result<Self, Failure> {
         let mut criteria = Self {
             root: Test::All,
             needs_rows: false,
             strings: Vec::new(),
             fields: Vec::new(),
             lists: 0,
+            saved: None,
         };
-        criteria.root = criteria.test(key, view)?;
+        criteria.root = criteria.test(key, selected)?;
         Ok(criteria)
     }
 
@@ -100,27 +112,44 @@ impl Criteria {
         facts.hold(&self.root)
     }
 
-    fn test(&mut self, key: &SearchKey, view: &MailboxView) -> Result<Test, Failure> {
+    fn test(&mut self, key: &SearchKey, selected: &Selected) -> Result<Test, Failure> {
+        let ago = |seconds: &u32| selected.zone.now().utc_seconds - i64::from(*seconds);
         Ok(match key {
             SearchKey::All => Test::All,
             SearchKey::And(keys) => {
-                let tests = keys.iter().map(|key| self.test(key, view));
+                let tests = keys.iter().map(|key| self.test(key, selected));
                 Test::And(tests.collect::<Result<_, _>>()?)
             }
-            SearchKey::Or(one, other) => Test::Or(Box::new(self.test(one, view)?), Box::new(self.test(other, view)?)),
-            SearchKey::Not(key) => not(self.test(key, view)?),
+            SearchKey::Or(one, other) => Test::Or(
+                Box::new(self.test(one, selected)?),
+                Box::new(self.test(other, selected)?),
+            ),
+            SearchKey::Not(key) => not(self.test(key, selected)?),
             SearchKey::Has(flag) => Test::Has(*flag),
             SearchKey::Lacks(flag) => not(Test::Has(*flag)),
             SearchKey::Recent => Test::Recent,
             SearchKey::Old => not(Test::Recent),
             SearchKey::New => Test::And(vec![Test::Recent, not(Test::Has(SystemFlags::SEEN))]),
-            SearchKey::HasKeyword(keyword) => keyword_test(view, keyword),
-            SearchKey::LacksKeyword(keyword) => not(keyword_test(view, keyword)),
-            SearchKey::Sequence(set) => Test::Sequence(ranges(view, Numbering::Sequence, set)),
-            SearchKey::Uid(set) => Test::Uid(ranges(view, Numbering::Uid, set)),
+            SearchKey::HasKeyword(keyword) => keyword_test(&selected.view, keyword),
+            SearchKey::LacksKeyword(keyword) => not(keyword_test(&selected.view, keyword)),
+            SearchKey::Sequence(set) | SearchKey::Uid(set) if set.is_saved() => {
+                Test::Uid(self.saved.get_or_insert_with(|| selected.saved.clone().into()).clone())
+            }
+            SearchKey::Sequence(set) => Test::Sequence(ranges(selected, Numbering::Sequence, set)),
+            SearchKey::Uid(set) => Test::Uid(ranges(selected, Numbering::Uid, set).into()),
             SearchKey::Before(date) => self.received(Ordering::Less, *date),
             SearchKey::On(date) => self.received(Ordering::Equal, *date),
             SearchKey::Since(date) => not(self.received(Ordering::Less, *date)),
+            SearchKey::Older(seconds) => self.of_row(Test::ReceivedBy(ago(seconds))),
+            SearchKey::Younger(seconds) => not(self.of_row(Test::ReceivedBy(ago(seconds) - 1))),
+            // A row may be newer than the view, but no such MODSEQ is shown.
+            SearchKey::ModSeq(modseq) if *modseq > selected.view.known() => Test::Nothing,
+            SearchKey::ModSeq(modseq) => self.of_row(Test::ModSeq(*modseq)),
+            SearchKey::SavedBefore(date) => Test::Saved(Ordering::Less, *date),
+            SearchKey::SavedOn(date) => Test::Saved(Ordering::Equal, *date),
+            SearchKey::SavedSince(date) => not(Test::Saved(Ordering::Less, *date)),
+            SearchKey::EmailId(id) => Test::EmailId(id.clone()),
+            SearchKey::ThreadId(id) => Test::ThreadId(id.clone()),
             SearchKey::SentBefore(date) => sent(&[Ordering::Less], *date),
             SearchKey::SentOn(date) => sent(&[Ordering::Equal], *date),
             SearchKey::SentSince(date) => sent(&[Ordering::Equal, Ordering::Greater], *date),

@@ -4,9 +4,10 @@ use imap_wire::CalendarDate;
 use mail_message::{EnvelopeAddress, Structure, TextMatch, decode_text};
 use mail_model::SeqNum;
 use mailstore::front::ViewEntry;
-use mailstore::record::HotRow;
+use mailstore::record::{ColdRow, HotRow};
 
 use super::criteria::{AddressField, Test};
+use crate::time_zone::ClusterZone;
 
 /// See the module.
 #[derive(Clone, Copy)]
@@ -15,6 +16,8 @@ pub(super) struct Facts<'a> {
     entry: ViewEntry<'a>,
     recent: bool,
     hot: Option<&'a HotRow>,
+    /// With the zone in which SAVEDATE has its day.
+    cold: Option<(&'a ColdRow, &'a ClusterZone)>,
     structure: Option<&'a Structure>,
     strings: Option<&'a Strings>,
 }
@@ -34,6 +37,7 @@ impl<'a> Facts<'a> {
             entry,
             recent,
             hot: None,
+            cold: None,
             structure: None,
             strings: None,
         }
@@ -42,6 +46,11 @@ impl<'a> Facts<'a> {
     pub(super) fn with_row(self, hot: &'a HotRow) -> Self {
         let hot = Some(hot);
         Self { hot, ..self }
+    }
+
+    pub(super) fn with_cold_row(self, cold: &'a ColdRow, zone: &'a ClusterZone) -> Self {
+        let cold = Some((cold, zone));
+        Self { cold, ..self }
     }
 
     pub(super) fn with_structure(self, structure: &'a Structure) -> Self {
@@ -72,6 +81,13 @@ impl<'a> Facts<'a> {
             Test::Sequence(numbers) => Some(numbers.contains(self.seq.get())),
             Test::Uid(numbers) => Some(numbers.contains(self.entry.uid.get())),
             Test::Received(order, date) => self.hot.map(|hot| CalendarDate::of(hot.date).cmp(date) == *order),
+            Test::ReceivedBy(second) => self.hot.map(|hot| hot.date.utc_seconds <= *second),
+            Test::ModSeq(modseq) => self.hot.map(|hot| hot.modseq >= *modseq),
+            Test::Saved(order, date) => self
+                .cold
+                .map(|(cold, zone)| CalendarDate::of(zone.date_of(cold.saved_ms)).cmp(date) == *order),
+            Test::EmailId(id) => self.cold.map(|(cold, _)| cold.email.to_string() == *id),
+            Test::ThreadId(id) => self.cold.map(|(cold, _)| cold.thread.to_string() == *id),
             Test::Larger(size) => self.hot.map(|hot| u64::from(hot.size) > *size),
             Test::Smaller(size) => self.hot.map(|hot| u64::from(hot.size) < *size),
             Test::Sent(orders, day) => self.structure.map(|structure| {

@@ -1,14 +1,20 @@
 //! SEARCH (RFC 3501, section 6.4.4), in passes that each read more than the one before, of fewer messages: the view, hot
 //! rows, structure rows, and at last the messages themselves, piece by piece.
 //!
+//! SORT and THREAD find their messages in the same way, and then put them in order.
+//!
 //! Work is bounded: by time, by what one pass holds, and by turns for others; the client hears of a long search.
 
+mod answer;
 mod criteria;
 mod facts;
+mod found;
+mod sort;
 mod text;
+mod thread;
 
-use imap_wire::Numbering;
-use imap_wire::command::Search;
+use imap_wire::Tag;
+use imap_wire::command::{Search, SearchKey};
 use imap_wire::response::{Code, Status, write_search, write_untagged};
 use mail_message::StructureRow;
 use mailstore::StoreError;
@@ -16,7 +22,7 @@ use tokio::time::Instant;
 
 use super::error::Failure;
 use super::limits::{MESSAGES_PER_TURN, SEARCH_PROGRESS, SEARCH_WITHIN};
-use super::outcome::{CommandResult, Done};
+use super::outcome::CommandResult;
 use super::rows::Pages;
 use super::selected::Selected;
 use super::selection::seq_at;
@@ -32,32 +38,25 @@ struct Clock {
 }
 
 impl Session {
-    pub(super) async fn search(&mut self, command: Search) -> CommandResult {
-        let selected = self.selected.as_ref().ok_or(Failure::Bad("no mailbox is selected"))?;
-        let criteria = Criteria::new(&command.key, &selected.view)?;
-        let mut clock = Clock::new();
+    pub(super) async fn search(&mut self, tag: &Tag, command: Search) -> CommandResult {
+        let found = self.find(&command.key, &mut Clock::new()).await;
+        self.tell_found(tag, &command, found, write_search).await
+    }
+
+    /// The positions of the messages that are looked for, ascending.
+    async fn find(&mut self, key: &SearchKey, clock: &mut Clock) -> Result<Vec<usize>, Failure> {
+        let criteria = Criteria::new(key, self.selected()?)?;
         let mut found = Vec::new();
-        let open = self.search_view(&criteria, &mut found, &mut clock).await?;
+        let open = self.search_view(&criteria, &mut found, clock).await?;
         let open = if criteria.needs_rows() {
-            self.search_rows(&criteria, open, &mut found, &mut clock).await?
+            self.search_rows(&criteria, open, &mut found, clock).await?
         } else {
             open
         };
         let _turn = self.turn_if(!open.is_empty()).await?;
-        self.search_messages(&criteria, &open, &mut found, &mut clock).await?;
+        self.search_messages(&criteria, &open, &mut found, clock).await?;
         found.sort_unstable();
-        self.tell_found(command.numbering, &found)
-    }
-
-    fn tell_found(&mut self, numbering: Numbering, found: &[usize]) -> CommandResult {
-        let selected = self.selected.as_ref().ok_or(Failure::Bad("no mailbox is selected"))?;
-        let entries = selected.view.entries();
-        let number = |at: &usize| match numbering {
-            Numbering::Sequence => Some(seq_at(*at).get()),
-            Numbering::Uid => entries.get(*at).map(|entry| entry.uid.get()),
-        };
-        write_search(&mut self.channel.out, found.iter().filter_map(number));
-        Ok(Done::new("that is all"))
+        Ok(found)
     }
 
     /// What the view decides goes to `found`; returns what is left to decide.
@@ -183,6 +182,7 @@ async fn holds(
     let structure = StructureRow::decode(&row).map_err(StoreError::from)?.structure;
     let facts = Facts::of_view(seq_at(position), entry, selected.view.is_recent(entry.uid))
         .with_row(&details.summary.hot)
+        .with_cold_row(&details.cold, &selected.zone)
         .with_structure(&structure);
     if let Some(holds) = criteria.holds(&facts) {
         return Ok(holds);

@@ -1,23 +1,9 @@
 //! What a client sees from level 3 on: special uses, and changes to many messages that fail in the middle.
 
 use mail_model::{Level, MailboxId};
-use mailstore::Account;
-use mailstore::testing::{Cluster, Fault};
+use mailstore::testing::Fault;
 
-use super::harness::{Client, account};
-use crate::testing::{OtherNode, TestNode, node_with_accounts};
-
-/// A client whose account is in a mail group at the highest level. The nodes have to outlive it.
-async fn at_the_highest_level() -> ((TestNode, OtherNode), Cluster, Account, Client) {
-    let node = node_with_accounts(1).await;
-    let known = account(&node).await;
-    let cluster = Cluster::new(&[known.group()]);
-    let account = cluster.mailstore().account(known.id(), known.group());
-    account.ensure(None).await.unwrap();
-    let front = OtherNode::over(&node, cluster.groups.clone());
-    let client = Client::logged_in(&front.services).await;
-    ((node, front), cluster, account, client)
-}
+use super::harness::at_the_highest_level;
 
 #[tokio::test]
 async fn create_takes_special_uses_once_the_group_has_the_level() {
@@ -34,11 +20,11 @@ async fn create_takes_special_uses_once_the_group_has_the_level() {
                C: b CREATE Mine (USE (\Sent)
                S: b BAD …
                C: c CREATE Mine (use (\sent \Drafts))
-               S: c OK created
+               S: c OK [MAILBOXID (…)] created
                C: d CREATE Trash/new (USE (\Junk))
                S: d NO [USEATTR] …
                C: e CREATE Trash/new (USE ())
-               S: e OK created
+               S: e OK [MAILBOXID (…)] created
                C: f RENAME Archive Trash/Archive
                S: f OK renamed
                C: g LIST (SPECIAL-USE) "" *

@@ -116,19 +116,19 @@ async fn m8_a_message_is_recent_in_one_session() {
            1S# 2
            1S: * 1 EXISTS
            1S: * 1 RECENT
-           1S# 3
+           1S# 4
            1S: a OK [READ-ONLY] …
            2C: a SELECT INBOX
            2S# 2
            2S: * 1 EXISTS
            2S: * 1 RECENT
-           2S# 3
+           2S# 4
            2S: a OK [READ-WRITE] …
            1C: b SELECT INBOX
            1S# 2
            1S: * 1 EXISTS
            1S: * 0 RECENT
-           1S# 3
+           1S# 4
            1S: b OK [READ-WRITE] …
            2C: b FETCH 1 FLAGS
            2S: * 1 FETCH (FLAGS (\Recent))

@@ -12,6 +12,7 @@ use std::time::Duration;
 
 use mail_model::Secret;
 use mailstore::Account;
+use mailstore::testing::Cluster;
 use tokio::io::{AsyncBufReadExt, AsyncReadExt, AsyncWriteExt, BufReader, DuplexStream, ReadHalf, WriteHalf};
 use tokio::time::timeout;
 
@@ -19,7 +20,7 @@ use super::super::serve;
 use crate::connection::{Connection, Peer};
 use crate::services::SharedServices;
 use crate::session::transcript::Stream;
-use crate::testing::{PASSWORD, TestNode, node_with_accounts};
+use crate::testing::{OtherNode, PASSWORD, TestNode, node_with_accounts};
 
 /// Bytes that a stream holds between the two ends.
 const STREAM_BYTES: usize = 8 << 10;
@@ -257,6 +258,18 @@ pub(crate) async fn account(node: &TestNode) -> Account {
         .await;
     let user = user.expect("logs in");
     services.store.account(user.account, user.group)
+}
+
+/// A client whose account is in a mail group at the highest level. The nodes have to outlive it.
+pub(super) async fn at_the_highest_level() -> ((TestNode, OtherNode), Cluster, Account, Client) {
+    let node = node_with_accounts(1).await;
+    let known = account(&node).await;
+    let cluster = Cluster::new(&[known.group()]);
+    let account = cluster.mailstore().account(known.id(), known.group());
+    account.ensure(None).await.unwrap();
+    let front = OtherNode::over(&node, cluster.groups.clone());
+    let client = Client::logged_in(&front.services).await;
+    ((node, front), cluster, account, client)
 }
 
 /// What holds after everything: the store's own check finds nothing.

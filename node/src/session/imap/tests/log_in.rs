@@ -21,7 +21,7 @@ async fn capabilities_follow_the_log_in() {
              C: c SELECT INBOX
              S: c BAD …
              C: d LOGIN user1@demo.test demo
-             S: d OK [CAPABILITY IMAP4rev1 LITERAL+ SASL-IR ENABLE UTF8=ACCEPT ID IDLE NAMESPACE UIDPLUS MULTIAPPEND UNSELECT MOVE CHILDREN SPECIAL-USE] logged in
+             S: d OK [CAPABILITY IMAP4rev1 LITERAL+ SASL-IR ENABLE UTF8=ACCEPT ID IDLE NAMESPACE UIDPLUS MULTIAPPEND UNSELECT MOVE CHILDREN SPECIAL-USE … APPENDLIMIT=…] logged in
              C: e LOGIN user1@demo.test demo
              S: e BAD …
              C: f ID (\"name\" \"transcript\")
@@ -72,7 +72,7 @@ async fn authenticate_takes_plain_and_login_with_and_without_initial_response() 
         client.run("S# 1").await;
         client.run(&script).await;
         client
-            .run("C: z SELECT INBOX\nS# 6\nS: z OK [READ-WRITE] selected")
+            .run("C: z SELECT INBOX\nS# 7\nS: z OK [READ-WRITE] selected")
             .await;
     }
 }

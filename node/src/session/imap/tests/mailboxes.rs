@@ -43,7 +43,7 @@ async fn mailboxes_are_made_renamed_and_deleted() {
     client
         .run(
             r#"C: a CREATE Work/2026/May
-               S: a OK created
+               S: a OK [MAILBOXID (…)] created
                C: b LIST "" Work*
                S: * LIST (\HasChildren) "/" Work
                S: * LIST (\HasChildren) "/" Work/2026
@@ -89,7 +89,7 @@ async fn mailboxes_are_made_renamed_and_deleted() {
                C: s DELETE Nowhere
                S: s NO [NONEXISTENT] …
                C: t CREATE "Entw&APw-rfe"
-               S: t OK created
+               S: t OK [MAILBOXID (…)] created
                C: u LIST "" Entw*
                S: * LIST (\HasNoChildren) "/" Entw&APw-rfe
                S: u OK that is all"#,
@@ -123,7 +123,7 @@ async fn subscriptions_are_names() {
                C: b UNSUBSCRIBE Trash
                S: b OK no longer subscribed
                C: c CREATE foo/bar
-               S: c OK created
+               S: c OK [MAILBOXID (…)] created
                C: c SUBSCRIBE foo/bar
                S: c OK subscribed
                C: c SUBSCRIBE Sent
@@ -171,6 +171,7 @@ async fn select_shows_what_rfc_3501_asks_for() {
                S: * OK [UNSEEN 2] …
                S: * OK [UIDVALIDITY …] …
                S: * OK [UIDNEXT 3] …
+               S: * OK [MAILBOXID (…)] …
                S: a OK [READ-WRITE] selected
                C: b EXAMINE inbox
                S: * FLAGS (\Answered \Flagged \Deleted \Seen \Draft $Work)
@@ -180,6 +181,7 @@ async fn select_shows_what_rfc_3501_asks_for() {
                S: * OK [UNSEEN 2] …
                S: * OK [UIDVALIDITY …] …
                S: * OK [UIDNEXT 3] …
+               S: * OK [MAILBOXID (…)] …
                S: b OK [READ-ONLY] open for reading
                C: c STORE 1 FLAGS (\Deleted)
                S: c NO [READ-ONLY] …
@@ -205,6 +207,7 @@ async fn select_shows_what_rfc_3501_asks_for() {
                S: * 0 RECENT
                S: * OK [UIDVALIDITY …] …
                S: * OK [UIDNEXT 1] …
+               S: * OK [MAILBOXID (…)] …
                S: j OK [READ-WRITE] selected
                C: k UNSELECT
                S: k OK no longer selected
@@ -229,7 +232,7 @@ async fn status_counts_without_selecting() {
                S: * STATUS INBOX (MESSAGES 2 RECENT 2 UIDNEXT 3 UIDVALIDITY … UNSEEN 1)
                S: c OK that is all
                C: d SELECT INBOX
-               S# 7
+               S# 8
                S: d OK [READ-WRITE] selected
                C: e STATUS INBOX (RECENT)
                S: * STATUS INBOX (RECENT 2)
@@ -273,9 +276,9 @@ async fn whoever_deletes_the_selected_mailbox_has_none_selected() {
     client
         .run(
             r#"C: a CREATE here
-               S: a OK created
+               S: a OK [MAILBOXID (…)] created
                C: b SELECT here
-               S# 6
+               S# 7
                S: b OK [READ-WRITE] selected
                C: c RENAME here there
                S: c OK renamed
@@ -286,7 +289,7 @@ async fn whoever_deletes_the_selected_mailbox_has_none_selected() {
                C: f FETCH 1 FLAGS
                S: f BAD …
                C: g SELECT INBOX
-               S# 6
+               S# 7
                S: g OK [READ-WRITE] selected"#,
         )
         .await;

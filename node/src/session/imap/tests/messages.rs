@@ -235,12 +235,12 @@ async fn expunge_takes_what_is_deleted_and_uid_expunge_what_is_named() {
                S: * STATUS INBOX (MESSAGES 1)
                S: g OK that is all
                C: h EXAMINE INBOX
-               S# 7
+               S# 8
                S: h OK [READ-ONLY] …
                C: i CLOSE
                S: i OK closed
                C: j SELECT INBOX
-               S# 7
+               S# 8
                S: j OK [READ-WRITE] selected
                C: k CLOSE
                S: k OK closed

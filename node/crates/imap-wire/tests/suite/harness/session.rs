@@ -2,11 +2,10 @@
 
 use bytes::{BufMut as _, BytesMut};
 use imap_wire::command::{
-    CopyCommand, Fetch, FetchItem, ListCommand, ListTarget, Search, SearchKey, SectionItem, SectionText, Store,
-    StoreAction,
+    CopyCommand, Fetch, FetchItem, ListTarget, Search, SearchKey, SectionItem, SectionText, Store, StoreAction,
 };
 use imap_wire::limits::AppendLimit;
-use imap_wire::response::{self, Capabilities, Code, FetchReply, ListAttribute, Status};
+use imap_wire::response::{self, Capabilities, Code, FetchReply, Found, ListAttribute, Status, StatusValue};
 use imap_wire::{AppendMessage, Command, Event, ImapServer, Numbering, SequenceSet, SessionState, Tag, Tagged};
 use mail_model::{
     FlagSet, InternalDate, LoginExchange, LoginStep, MailboxName, SeqNum, SpecialUse, SystemFlags, Uid, UidValidity,
@@ -196,17 +195,19 @@ impl Session {
                     starttls: true,
                     passwords: true,
                     create_uses: false,
+                    condstore: false,
+                    append_limit: AppendLimit(APPEND_MAX),
                 };
                 response::write_capability(&mut self.out, &capabilities);
             }
-            Command::List(list) => self.on_list(&list, response::write_list),
+            Command::List(list) => self.on_list(&list.target, response::write_list),
             Command::Lsub(list) => self.on_list(&list, response::write_lsub),
             Command::Status(status) => {
                 let items: Vec<_> = status
                     .items
                     .iter()
                     .zip(1..)
-                    .map(|(item, number)| (*item, number))
+                    .map(|(item, number)| (*item, StatusValue::Number(number)))
                     .collect();
                 response::write_status(&mut self.out, &status.mailbox, &items, self.machine.encoding());
             }
@@ -232,6 +233,7 @@ impl Session {
                 return self.end(&tag, Status::Ok, None, &format!("{} is {}", rename.from, rename.to));
             }
             Command::Noop | Command::Check => {}
+            other => panic!("not in the transcripts: {other:?}"),
         }
         self.end(&tag, Status::Ok, None, "done");
     }
@@ -284,13 +286,13 @@ impl Session {
 
     fn on_list(
         &mut self,
-        list: &ListCommand,
+        target: &ListTarget,
         write: fn(&mut BytesMut, &[ListAttribute], &MailboxName, imap_wire::Encoding),
     ) {
-        let ListTarget::Matching(pattern) = &list.target else {
+        let ListTarget::Matching(patterns) = target else {
             return response::write_separator(&mut self.out, "LIST");
         };
-        for name in NAMES.into_iter().filter(|name| pattern.matches(name)) {
+        for name in NAMES.into_iter().filter(|name| patterns[0].matches(name)) {
             let has_children = NAMES.iter().any(|other| other.starts_with(&format!("{name}/")));
             let mut attributes = vec![if has_children {
                 ListAttribute::HasChildren
@@ -336,7 +338,8 @@ impl Session {
     fn on_search(&mut self, search: &Search) {
         let found: Vec<u32> = (1..=3).filter(|number| self.holds(&search.key, *number)).collect();
         let shift = if search.numbering == Numbering::Uid { 10 } else { 0 };
-        response::write_search(&mut self.out, found.into_iter().map(|number| number + shift));
+        let numbers: &Vec<u32> = &found.into_iter().map(|number| number + shift).collect();
+        response::write_search(&mut self.out, Found { numbers, modseq: None });
     }
 
     fn on_fetch(&mut self, fetch: &Fetch) {
@@ -356,6 +359,7 @@ impl Session {
                     FetchItem::Body => reply.body(out, b"(1)"),
                     FetchItem::BodyStructure => reply.body_structure(out, b"(2)"),
                     FetchItem::Section(section) => put_section(out, &mut reply, section),
+                    other => panic!("not in the transcripts: {other:?}"),
                 }
             }
             reply.finish(out);

@@ -1,0 +1,75 @@
+//! SELECT and EXAMINE (RFC 3501 6.3.1, 6.3.2), with the parameters CONDSTORE and QRESYNC (RFC 7162 3.1.8, 3.2.5).
+
+use mail_model::{MailboxName, ModSeq, UidValidity};
+
+use crate::refusal::Parse;
+use crate::syntax::{Cursor, Naming, SequenceSet, read_mailbox, read_numbers};
+
+/// The arguments of SELECT or EXAMINE.
+#[derive(Clone, Debug, PartialEq, Eq)]
+pub struct Select {
+    /// Which mailbox.
+    pub mailbox: MailboxName,
+    /// The parameter CONDSTORE.
+    pub condstore: bool,
+    /// The parameter QRESYNC.
+    pub qresync: Option<Qresync>,
+}
+
+/// What a client remembers of a mailbox.
+#[derive(Clone, Debug, PartialEq, Eq)]
+pub struct Qresync {
+    /// The life of the mailbox.
+    pub uid_validity: UidValidity,
+    /// The client has every change up to here.
+    pub modseq: ModSeq,
+    /// The UIDs that it asks about; else all.
+    pub uids: Option<SequenceSet>,
+}
+
+pub(super) fn read(cursor: &mut Cursor<'_>) -> Parse<Select> {
+    let mut select = Select {
+        mailbox: read_mailbox(cursor, Naming::Existing)?,
+        condstore: false,
+        qresync: None,
+    };
+    if cursor.has_more() {
+        cursor.filled_list(|cursor| {
+            if cursor.one_of(&[("CONDSTORE", false), ("QRESYNC", true)])? {
+                select.qresync = Some(read_qresync(cursor)?);
+            } else {
+                select.condstore = true;
+            }
+            Ok(())
+        })?;
+    }
+    Ok(select)
+}
+
+fn read_qresync(cursor: &mut Cursor<'_>) -> Parse<Qresync> {
+    cursor.space()?;
+    cursor.open()?;
+    let uid_validity = UidValidity(cursor.nz_number("a UIDVALIDITY")?);
+    cursor.space()?;
+    let modseq = cursor.modseq()?;
+    let mut uids = None;
+    let mut has_more = cursor.has_more();
+    if has_more && cursor.peek() != Some(b'(') {
+        uids = Some(read_numbers(cursor)?);
+        has_more = cursor.has_more();
+    }
+    if has_more {
+        // Pairs of sequence numbers and UIDs. A server may use them to say less (RFC 7162 3.2.5.2).
+        cursor.open()?;
+        read_numbers(cursor)?;
+        cursor.space()?;
+        read_numbers(cursor)?;
+        cursor.close()?;
+    }
+    cursor.close()?;
+    Ok(Qresync {
+        uid_validity,
+        modseq,
+        uids,
+    })
+}

@@ -1,0 +1,37 @@
+//! THREAD (RFC 5256 3).
+
+use super::Numbering;
+use super::search::{Search, read_criteria};
+use crate::refusal::Parse;
+use crate::syntax::Cursor;
+
+/// The arguments of THREAD.
+#[derive(Clone, Debug, PartialEq)]
+pub struct Thread {
+    /// What makes a thread.
+    pub algorithm: Threading,
+    /// Which messages. It has no RETURN.
+    pub search: Search,
+}
+
+/// What makes a thread.
+#[derive(Clone, Copy, Debug, PartialEq, Eq)]
+pub enum Threading {
+    /// The base subject.
+    OrderedSubject,
+    /// References, and then the base subject.
+    References,
+    /// References alone. The thread with the newest message comes last (draft-ietf-morg-inthread).
+    Refs,
+}
+
+pub(super) fn read(cursor: &mut Cursor<'_>, numbering: Numbering) -> Parse<Thread> {
+    let algorithm = cursor.one_of(&[
+        ("ORDEREDSUBJECT", Threading::OrderedSubject),
+        ("REFERENCES", Threading::References),
+        ("REFS", Threading::Refs),
+    ])?;
+    cursor.space()?;
+    let search = read_criteria(cursor, numbering, None)?;
+    Ok(Thread { algorithm, search })
+}

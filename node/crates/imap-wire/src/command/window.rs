@@ -1,0 +1,50 @@
+//! PARTIAL (RFC 9394 3.1): a range of the results of a command.
+
+use std::fmt;
+use std::num::NonZeroU32;
+
+use crate::refusal::Parse;
+use crate::syntax::Cursor;
+
+/// `partial-range`: places that count from 1, both included, in either order.
+#[derive(Clone, Copy, Debug, PartialEq, Eq)]
+pub struct Window {
+    ends: [NonZeroU32; 2],
+    /// Place 1 is the last result.
+    from_end: bool,
+}
+
+impl Window {
+    /// Those of `results` that lie in it.
+    #[must_use]
+    pub fn of<T>(self, results: &[T]) -> &[T] {
+        let [one, other] = self.ends.map(|end| end.get() as usize);
+        let len = results.len();
+        let (near, far) = ((one.min(other) - 1).min(len), one.max(other).min(len));
+        if self.from_end {
+            &results[len - far..len - near]
+        } else {
+            &results[near..far]
+        }
+    }
+
+    /// `SP partial-range`
+    pub(super) fn read(cursor: &mut Cursor<'_>) -> Parse<Self> {
+        cursor.space()?;
+        let from_end = cursor.eat(b'-');
+        let one = cursor.nz_number("the place of a result")?;
+        cursor.expect(b':')?;
+        if from_end {
+            cursor.expect(b'-')?;
+        }
+        let ends = [one, cursor.nz_number("the place of a result")?];
+        Ok(Self { ends, from_end })
+    }
+}
+
+impl fmt::Display for Window {
+    fn fmt(&self, f: &mut fmt::Formatter<'_>) -> fmt::Result {
+        let (sign, [one, other]) = (if self.from_end { "-" } else { "" }, self.ends);
+        write!(f, "{sign}{one}:{sign}{other}")
+    }
+}

@@ -1,0 +1,41 @@
+//! QUOTA and QUOTAROOT (RFC 9208 4.2). An account has one root, with one resource.
+
+use bytes::{BufMut as _, BytesMut};
+use mail_model::MailboxName;
+
+use super::put;
+use super::string::write_mailbox;
+use crate::syntax::Encoding;
+
+/// The name of the root.
+pub const QUOTA_ROOT: &str = "";
+
+/// The resource STORAGE.
+#[derive(Clone, Copy, Debug, PartialEq, Eq)]
+pub struct Storage {
+    /// What the account holds.
+    pub used_bytes: u64,
+    /// What it may hold.
+    pub limit_bytes: u64,
+}
+
+/// Appends QUOTA, which counts in units of 1,024 octets. `None` says that there is no limit.
+pub fn write_quota(out: &mut BytesMut, storage: Option<Storage>) {
+    put(out, format_args!("* QUOTA \"{QUOTA_ROOT}\" ("));
+    if let Some(storage) = storage {
+        let [used, limit] = [storage.used_bytes, storage.limit_bytes].map(|bytes| bytes.div_ceil(1_024));
+        put(out, format_args!("STORAGE {used} {limit}"));
+    }
+    out.put_slice(b")\r\n");
+}
+
+/// Appends QUOTAROOT, and the QUOTA of the root. Without a limit a mailbox has no root.
+pub fn write_quota_root(out: &mut BytesMut, name: &MailboxName, storage: Option<Storage>, encoding: Encoding) {
+    out.put_slice(b"* QUOTAROOT ");
+    write_mailbox(out, name, encoding);
+    if storage.is_none() {
+        return out.put_slice(b"\r\n");
+    }
+    put(out, format_args!(" \"{QUOTA_ROOT}\"\r\n"));
+    write_quota(out, storage);
+}

@@ -1,0 +1,105 @@
+//! SEARCH (RFC 3501 7.2.5), ESEARCH (RFC 4731 3.1, RFC 9394 3.1), SORT and THREAD (RFC 5256 4).
+
+use bytes::{BufMut as _, BytesMut};
+use mail_model::ModSeq;
+
+use super::string::write_string;
+use super::{put, put_number, put_set};
+use crate::command::{Numbering, Returns};
+use crate::tag::Tag;
+
+/// The result of SEARCH or SORT.
+#[derive(Clone, Copy, Debug, Default)]
+pub struct Found<'a> {
+    /// Sequence numbers or UIDs, in the order of the answer.
+    pub numbers: &'a [u32],
+    /// The highest MODSEQ of the messages in the answer, if the keys name MODSEQ (RFC 7162 3.1.6).
+    pub modseq: Option<ModSeq>,
+}
+
+/// A piece of the answer to THREAD.
+#[derive(Clone, Copy, Debug, PartialEq, Eq)]
+pub enum ThreadToken {
+    /// A thread begins, or one of several branches.
+    Open,
+    /// A sequence number or UID.
+    Message(u32),
+    /// The thread or branch ends.
+    Close,
+}
+
+/// Appends SEARCH.
+pub fn write_search(out: &mut BytesMut, found: Found<'_>) {
+    put_plain(out, "SEARCH", found);
+}
+
+/// Appends SORT.
+pub fn write_sort(out: &mut BytesMut, found: Found<'_>) {
+    put_plain(out, "SORT", found);
+}
+
+fn put_plain(out: &mut BytesMut, verb: &str, found: Found<'_>) {
+    put(out, format_args!("* {verb}"));
+    for number in found.numbers {
+        out.put_u8(b' ');
+        put_number(out, *number);
+    }
+    if let Some(modseq) = found.modseq {
+        put(out, format_args!(" (MODSEQ {modseq})"));
+    }
+    out.put_slice(b"\r\n");
+}
+
+/// Appends ESEARCH with what `returns` asks for.
+pub fn write_esearch(out: &mut BytesMut, tag: &Tag, numbering: Numbering, returns: Returns, found: Found<'_>) {
+    let Found { numbers, modseq } = found;
+    out.put_slice(b"* ESEARCH (TAG ");
+    write_string(out, tag.to_string().as_bytes());
+    out.put_u8(b')');
+    if numbering == Numbering::Uid {
+        out.put_slice(b" UID");
+    }
+    if let Some(first) = numbers.first().filter(|_| returns.min) {
+        put(out, format_args!(" MIN {first}"));
+    }
+    if let Some(last) = numbers.last().filter(|_| returns.max) {
+        put(out, format_args!(" MAX {last}"));
+    }
+    if returns.all && !numbers.is_empty() {
+        out.put_slice(b" ALL ");
+        put_set(out, numbers, u32::from);
+    }
+    if let Some(window) = returns.partial {
+        put(out, format_args!(" PARTIAL ({window} "));
+        match window.of(numbers) {
+            [] => out.put_slice(b"NIL"),
+            numbers => put_set(out, numbers, u32::from),
+        }
+        out.put_u8(b')');
+    }
+    if returns.count {
+        put(out, format_args!(" COUNT {}", numbers.len()));
+    }
+    if let Some(modseq) = modseq {
+        put(out, format_args!(" MODSEQ {modseq}"));
+    }
+    out.put_slice(b"\r\n");
+}
+
+/// Appends THREAD. The parentheses among `tokens` have to match.
+pub fn write_thread(out: &mut BytesMut, tokens: impl IntoIterator<Item = ThreadToken>) {
+    out.put_slice(b"* THREAD");
+    let mut is_after_word = true;
+    for token in tokens {
+        if is_after_word && token != ThreadToken::Close {
+            out.put_u8(b' ');
+        }
+        match token {
+            ThreadToken::Open => out.put_u8(b'('),
+            ThreadToken::Message(number) => put_number(out, number),
+            ThreadToken::Close => out.put_u8(b')'),
+        }
+        is_after_word = matches!(token, ThreadToken::Message(_));
+    }
+    out.put_slice(b"\r\n");
+}

@@ -1,0 +1,153 @@
+//! CONDSTORE and QRESYNC (RFC 7162): how they are turned on, and what a client with a copy of the mailbox is told.
+//!
+//! Invariant: a client may keep the highest MODSEQ of a command's answer, unless the answer has a HIGHESTMODSEQ. Every change up to
+//! what it keeps has been told, so it can go on from there at any node.
+
+use imap_wire::command::{FetchItem, Qresync};
+use imap_wire::response::{Code, Status, write_untagged};
+use imap_wire::{Command, NumberRanges, Numbering};
+use mail_model::ModSeq;
+use mailstore::{Account, UidSet};
+
+use super::error::Failure;
+use super::outcome::{CommandResult, Done, DoneCode};
+use super::selected::{Selected, send_vanished};
+use super::selection::positions_in;
+use super::session::Session;
+
+/// What a client has turned on. It never goes down.
+#[derive(Clone, Copy, Debug, PartialEq, Eq, PartialOrd, Ord)]
+pub(super) enum Tracking {
+    /// Nothing.
+    Off,
+    /// CONDSTORE: new flags come with UID and MODSEQ.
+    Condstore,
+    /// QRESYNC: besides, VANISHED takes the place of EXPUNGE.
+    Qresync,
+}
+
+impl Session {
+    pub(super) fn offers_condstore(&self) -> bool {
+        self.account().is_ok_and(Account::has_conditional_store)
+    }
+
+    /// Turns CONDSTORE on for a command that uses it, and refuses one that uses what is not on.
+    pub(super) fn track_for(&mut self, command: &Command) -> Result<(), Failure> {
+        if self.tracking < Tracking::Qresync && command.uses_qresync() {
+            return Err(Failure::Bad("this needs ENABLE QRESYNC first"));
+        }
+        if self.tracking == Tracking::Off && command.uses_condstore() {
+            if !self.offers_condstore() {
+                return Err(Failure::Bad("CONDSTORE needs an upgrade of the server"));
+            }
+            if matches!(command, Command::Select(_) | Command::Examine(_)) {
+                // The client would take the HIGHESTMODSEQ of the old mailbox for that of the new one.
+                self.tracking = Tracking::Condstore;
+            } else {
+                self.track(Tracking::Condstore);
+            }
+        }
+        Ok(())
+    }
+
+    /// Turns it on, also for the mailbox that is selected (section 3.1).
+    pub(super) fn track(&mut self, tracking: Tracking) {
+        let was_off = self.tracking == Tracking::Off;
+        self.tracking = self.tracking.max(tracking);
+        if let Some(selected) = &mut self.selected {
+            selected.track(self.tracking);
+        }
+        if was_off {
+            self.write_highest_modseq();
+        }
+    }
+
+    pub(super) fn write_highest_modseq(&mut self) {
+        if let Some(selected) = self
+            .selected
+            .as_deref()
+            .filter(|selected| selected.tracking != Tracking::Off)
+        {
+            let code = Code::HighestModSeq(selected.view.highest_modseq());
+            write_untagged(&mut self.channel.out, Status::Ok, Some(&code), "the last change");
+        }
+    }
+
+    /// While an expunge is held back, a MODSEQ above it may have gone out. The client must not keep that one (section 3.2).
+    pub(super) fn lower_highest_modseq(&mut self, outcome: &mut CommandResult) {
+        let tracked = self
+            .selected
+            .as_deref()
+            .filter(|selected| selected.tracking != Tracking::Off);
+        let Some(Selected { view, .. }) = tracked.filter(|it| it.view.highest_modseq() < it.view.known()) else {
+            return;
+        };
+        match outcome {
+            Ok(Done {
+                code: code @ DoneCode::None,
+                ..
+            }) => *code = DoneCode::HighestModSeq(view.highest_modseq()),
+            // The session may end in the middle of a reply.
+            Err(Failure::End(_)) => {}
+            _ => self.write_highest_modseq(),
+        }
+    }
+
+    /// The part of SELECT that brings a client's copy up to date (section 3.2.5).
+    pub(super) async fn resync(&mut self, known: &Qresync) -> Result<(), Failure> {
+        if self.selected()?.view.selected().info.uid_validity != known.uid_validity {
+            return Ok(());
+        }
+        let asked = match &known.uids {
+            Some(uids) => uids.resolve(u32::MAX),
+            None => NumberRanges::from_iter([1..=u32::MAX]),
+        };
+        let changed = self.changed_since(known.modseq, Some(&asked)).await?;
+        let positions = positions_in(
+            self.selected()?.view.entries(),
+            Numbering::Uid,
+            &changed.intersection(&asked),
+        );
+        let items = [FetchItem::Uid, FetchItem::Flags, FetchItem::ModSeq];
+        // Of a message that has gone meanwhile the client hears at its next command.
+        self.send_answers(&items, &positions).await.map(drop)
+    }
+
+    /// Returns the UIDs that have changed, and sends those of `vanished_among` that are gone (section 3.2.6).
+    pub(super) async fn changed_since(
+        &mut self,
+        since: ModSeq,
+        vanished_among: Option<&NumberRanges>,
+    ) -> Result<NumberRanges, Failure> {
+        let resync = self
+            .selected()?
+            .view
+            .resync(since)
+            .await
+            .map_err(Failure::of_selected)?;
+        if let Some(asked) = vanished_among {
+            send_vanished(
+                &mut self.channel,
+                true,
+                &numbers_of(&resync.vanished).intersection(asked),
+            )
+            .await?;
+        }
+        Ok(numbers_of(&resync.changed))
+    }
+}
+
+fn numbers_of(uids: &UidSet) -> NumberRanges {
+    let ranges = uids.ranges().iter();
+    ranges.map(|range| range.first.get()..=range.last.get()).collect()
+}
+
+impl Selected {
+    /// The end of EXPUNGE and MOVE. VANISHED has no MODSEQ, so the client gets it here (section 3.2.7; RFC 6851, section 4.4).
+    pub(super) fn expunged(&self, text: &'static str) -> Done {
+        match self.tracking {
+            Tracking::Qresync => Done::with(DoneCode::HighestModSeq(self.view.highest_modseq()), text),
+            Tracking::Off | Tracking::Condstore => Done::new(text),
+        }
+    }
+}

@@ -1,0 +1,121 @@
+//! SORT (RFC 5256; SORT=DISPLAY, RFC 5957; ESORT, RFC 5267).
+//!
+//! Each message gets one key of bytes that compares as all criteria together do. Messages with equal keys stay in the order of the
+//! mailbox, also with REVERSE.
+
+use std::ops::Range;
+
+use imap_wire::Tag;
+use imap_wire::command::{Sort, SortCriterion, SortKey};
+use imap_wire::response::{Code, write_sort};
+use mail_message::{Envelope, EnvelopeAddress, RawText, collation_key, decode_text};
+
+use super::super::error::Failure;
+use super::super::limits::{LIGHT_MESSAGES_MAX, SORT_BYTES_MAX, SORT_TEXT_BYTES_MAX};
+use super::super::outcome::CommandResult;
+use super::super::session::Session;
+use super::Clock;
+use super::found::{Message, aside};
+
+impl Session {
+    pub(in super::super) async fn sort(&mut self, tag: &Tag, command: Sort) -> CommandResult {
+        let sorted = self.sorted(&command).await;
+        self.tell_found(tag, &command.search, sorted, write_sort).await
+    }
+
+    async fn sorted(&mut self, Sort { order, search }: &Sort) -> Result<Vec<usize>, Failure> {
+        let mut clock = Clock::new();
+        let found = self.find(&search.key, &mut clock).await?;
+        let _turn = self.turn_if(found.len() > LIGHT_MESSAGES_MAX).await?;
+        let needs_structure = order
+            .iter()
+            .any(|by| !matches!(by.key, SortKey::Arrival | SortKey::Size));
+        let mut keys = Keys::default();
+        self.visit_found(&found, needs_structure, &mut clock, |message| keys.add(message, order))
+            .await?;
+        aside(|| keys.into_order()).await
+    }
+}
+
+#[derive(Default)]
+struct Keys {
+    /// All keys, one after the other.
+    bytes: Vec<u8>,
+    /// The position of each message, and where its key stands.
+    messages: Vec<(usize, Range<usize>)>,
+}
+
+impl Keys {
+    fn add(&mut self, message: &Message<'_>, order: &[SortCriterion]) -> Result<(), Failure> {
+        let start = self.bytes.len();
+        for criterion in order {
+            let field = self.bytes.len();
+            self.push_field(message, criterion.key);
+            if criterion.reverse {
+                self.bytes[field..].iter_mut().for_each(|byte| *byte = !*byte);
+            }
+        }
+        self.messages.push((message.position, start..self.bytes.len()));
+        if self.bytes.len() + size_of_val(&self.messages[..]) > SORT_BYTES_MAX {
+            return Err(Failure::no(
+                Code::Limit,
+                "these are too many messages to sort, look for fewer",
+            ));
+        }
+        Ok(())
+    }
+
+    fn push_field(&mut self, message: &Message<'_>, key: SortKey) {
+        let first = |list: fn(&Envelope) -> &[EnvelopeAddress], show: fn(&EnvelopeAddress) -> String| {
+            let address = message.envelope().and_then(|envelope| list(envelope).first());
+            address.map(show).unwrap_or_default()
+        };
+        match key {
+            SortKey::Arrival => self.push_number(message.hot.date.utc_seconds),
+            SortKey::Date => self.push_number(message.sent()),
+            SortKey::Size => self.push_number(message.hot.size.into()),
+            SortKey::Subject => self.push_text(message.base_subject()),
+            SortKey::From => self.push_text(&first(|envelope| &envelope.from, local_part)),
+            SortKey::To => self.push_text(&first(|envelope| &envelope.to, local_part)),
+            SortKey::Cc => self.push_text(&first(|envelope| &envelope.cc, local_part)),
+            SortKey::DisplayFrom => self.push_text(&first(|envelope| &envelope.from, displayed)),
+            SortKey::DisplayTo => self.push_text(&first(|envelope| &envelope.to, displayed)),
+        }
+    }
+
+    /// With the sign bit turned, negative numbers come first.
+    fn push_number(&mut self, number: i64) {
+        self.bytes.extend((number ^ i64::MIN).to_be_bytes());
+    }
+
+    /// A zero ends the text, so that it comes before every longer one.
+    fn push_text(&mut self, text: &str) {
+        let key = collation_key(text);
+        self.bytes
+            .extend(key.bytes().filter(|byte| *byte != 0).take(SORT_TEXT_BYTES_MAX));
+        self.bytes.push(0);
+    }
+
+    fn into_order(mut self) -> Vec<usize> {
+        self.messages
+            .sort_unstable_by_key(|(position, key)| (&self.bytes[key.clone()], *position));
+        self.messages.into_iter().map(|(position, _)| position).collect()
+    }
+}
+
+fn text(part: Option<&RawText>) -> String {
+    part.map(|raw| decode_text(raw)).unwrap_or_default()
+}
+
+fn local_part(address: &EnvelopeAddress) -> String {
+    text(address.mailbox.as_ref())
+}
+
+/// RFC 5957, section 3.
+fn displayed(address: &EnvelopeAddress) -> String {
+    match (text(address.name.as_ref()), text(address.host.as_ref())) {
+        (name, _) if !name.is_empty() => name,
+        (_, host) if !host.is_empty() => format!("{}@{host}", local_part(address)),
+        _ => local_part(address),
+    }
+}

@@ -1,0 +1,168 @@
+//! Threads as trees, and their order: steps 2 to 6 of REFERENCES, and what the other algorithms do instead (RFC 5256, section 3).
+//!
+//! Invariants
+//! - A node without a message is a root, and has at least two children.
+//! - Between calls, the children of each node ascend by date.
+
+use std::collections::HashMap;
+
+use imap_wire::response::ThreadToken;
+use mailstore::ThreadKey;
+
+/// What threads need of a message.
+#[derive(Clone, Copy, Debug, Default)]
+pub(super) struct Mail {
+    /// When it was sent, in seconds since 1970.
+    pub(super) date: i64,
+    /// Its INTERNALDATE.
+    pub(super) received: i64,
+    /// In the view. It decides between equal dates.
+    pub(super) position: u32,
+    /// The hash of its base subject, unless that is empty.
+    pub(super) subject: Option<ThreadKey>,
+    /// The subject has the mark of a reply or a forward.
+    pub(super) is_reply: bool,
+}
+
+/// See the module. A node is an index into `mails` and `children`.
+pub(super) struct Forest {
+    mails: Vec<Option<Mail>>,
+    children: Vec<Vec<usize>>,
+    roots: Vec<usize>,
+}
+
+impl Forest {
+    /// Of what [`super::links::Links::into_parents`] gives. The threads ascend by date.
+    pub(super) fn new(nodes: Vec<(Option<Mail>, Option<usize>)>) -> Self {
+        let mut children = vec![Vec::new(); nodes.len()];
+        for (node, (_, parent)) in nodes.iter().enumerate() {
+            if let Some(parent) = parent {
+                children[*parent].push(node);
+            }
+        }
+        let tops = nodes.iter().enumerate().filter(|(_, (_, parent))| parent.is_none());
+        let roots = tops.filter_map(|(node, (mail, _))| match (mail, &children[node][..]) {
+            (None, []) => None,
+            (None, [only]) => Some(*only),
+            _ => Some(node),
+        });
+        let roots = roots.collect();
+        let mails = nodes.into_iter().map(|(mail, _)| mail).collect();
+        let mut forest = Self { mails, children, roots };
+        forest.sort();
+        forest
+    }
+
+    /// The message of a node, or else that of its first child.
+    fn first_mail(&self, node: usize) -> Mail {
+        let of_child = || self.mails[*self.children[node].first()?];
+        self.mails[node].or_else(of_child).unwrap_or_default()
+    }
+
+    fn rank(&self, node: usize) -> (i64, u32) {
+        let mail = self.first_mail(node);
+        (mail.date, mail.position)
+    }
+
+    fn sorted(&self, mut nodes: Vec<usize>) -> Vec<usize> {
+        nodes.sort_unstable_by_key(|node| self.rank(*node));
+        nodes
+    }
+
+    fn sort(&mut self) {
+        for node in 0..self.children.len() {
+            let children = std::mem::take(&mut self.children[node]);
+            self.children[node] = self.sorted(children);
+        }
+        let roots = std::mem::take(&mut self.roots);
+        self.roots = self.sorted(roots);
+    }
+
+    /// ORDEREDSUBJECT, for messages without links: the first message of a subject gets all others as its children.
+    pub(super) fn gather_under_the_first(&mut self) {
+        let mut firsts = HashMap::new();
+        for node in std::mem::take(&mut self.roots) {
+            match *firsts.entry(self.first_mail(node).subject).or_insert(node) {
+                first if first == node => self.roots.push(node),
+                first => self.children[first].push(node),
+            }
+        }
+    }
+
+    /// Step 5: threads with the same subject become one.
+    pub(super) fn gather_by_subject(&mut self) {
+        let subjects: Vec<_> = self.roots.iter().map(|root| self.first_mail(*root).subject).collect();
+        // A missing message is the best to take the others in, and a reply the worst.
+        let unfitness = |at: usize| self.mails[self.roots[at]].map(|mail| mail.is_reply);
+        let mut takers = HashMap::new();
+        for (at, subject) in subjects.iter().enumerate() {
+            if let Some(subject) = subject {
+                let taker = takers.entry(*subject).or_insert(at);
+                if unfitness(at) < unfitness(*taker) {
+                    *taker = at;
+                }
+            }
+        }
+        let mut staying = Vec::new();
+        for (at, subject) in subjects.iter().enumerate() {
+            match subject.map(|subject| takers[&subject]) {
+                Some(taker) if taker != at => self.roots[taker] = self.merge(self.roots[taker], self.roots[at]),
+                _ => staying.push(at),
+            }
+        }
+        self.roots = staying.into_iter().map(|at| self.roots[at]).collect();
+        self.sort();
+    }
+
+    /// Returns the root of both.
+    fn merge(&mut self, taker: usize, other: usize) -> usize {
+        let taken = match (self.mails[taker], self.mails[other]) {
+            (_, None) => std::mem::take(&mut self.children[other]),
+            (None, Some(_)) => vec![other],
+            (Some(first), Some(second)) if second.is_reply && !first.is_reply => vec![other],
+            (Some(_), Some(_)) => {
+                self.mails.push(None);
+                self.children.push(vec![taker, other]);
+                return self.mails.len() - 1;
+            }
+        };
+        self.children[taker].extend(taken);
+        taker
+    }
+
+    /// REFS: threads ascend by the INTERNALDATE of their newest message.
+    pub(super) fn sort_by_newest(&mut self) {
+        let mut roots = std::mem::take(&mut self.roots);
+        roots.sort_by_cached_key(|root| {
+            let (mut newest, mut left) = (i64::MIN, vec![*root]);
+            while let Some(node) = left.pop() {
+                newest = newest.max(self.first_mail(node).received);
+                left.extend(&self.children[node]);
+            }
+            (newest, self.first_mail(*root).position)
+        });
+        self.roots = roots;
+    }
+
+    /// The threads as THREAD writes them, with positions in place of numbers.
+    pub(super) fn tokens(&self) -> Vec<ThreadToken> {
+        let mut tokens = Vec::new();
+        // For each parenthesis that is open, the branches that are still to come in it.
+        let mut open = vec![self.roots.iter()];
+        while let Some(branches) = open.last_mut() {
+            let Some(mut node) = branches.next().copied() else {
+                open.pop();
+                tokens.extend((!open.is_empty()).then_some(ThreadToken::Close));
+                continue;
+            };
+            tokens.push(ThreadToken::Open);
+            loop {
+                tokens.extend(self.mails[node].map(|mail| ThreadToken::Message(mail.position)));
+                let [only] = self.children[node][..] else { break };
+                node = only;
+            }
+            open.push(self.children[node].iter());
+        }
+        tokens
+    }
+}

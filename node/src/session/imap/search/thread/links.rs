@@ -1,0 +1,126 @@
+//! Which message answers which: step 1 of REFERENCES (RFC 5256, section 3), and the first half of step 3.
+//!
+//! Invariant: parents make no loop.
+
+use std::collections::HashMap;
+
+use mailstore::ThreadKey;
+
+use super::super::super::limits::{THREAD_MISSING_MAX, THREAD_STEPS_MAX};
+use super::forest::Mail;
+
+/// See the module.
+#[derive(Default)]
+pub(super) struct Links {
+    nodes: Vec<Node>,
+    by_id: HashMap<ThreadKey, usize>,
+    /// Nodes without a message.
+    missing: usize,
+    /// Steps that were taken to look for loops.
+    steps: usize,
+}
+
+#[derive(Default)]
+struct Node {
+    /// `None` as long as only references name it.
+    mail: Option<Mail>,
+    parent: Option<usize>,
+    has_had_children: bool,
+}
+
+impl Links {
+    /// Adds the next message of the mailbox. `references` has the oldest first.
+    pub(super) fn add(&mut self, mail: Mail, id: Option<ThreadKey>, references: impl IntoIterator<Item = ThreadKey>) {
+        let named = id.and_then(|id| self.by_id.get(&id).copied());
+        let own = match named {
+            Some(node) if self.nodes[node].mail.is_none() => {
+                self.missing -= 1;
+                node
+            }
+            // The first message with an id keeps it.
+            Some(_) => self.new_node(None),
+            None => self.new_node(id),
+        };
+        self.nodes[own].mail = Some(mail);
+        let mut last = None;
+        for id in references {
+            let Some(node) = self.node_of(id) else { continue };
+            if let Some(parent) = last.filter(|_| self.nodes[node].parent.is_none()) {
+                self.link(parent, node);
+            }
+            last = Some(node);
+        }
+        // What a message says of its own parent counts more than what others have said.
+        self.nodes[own].parent = None;
+        if let Some(parent) = last {
+            self.link(parent, own);
+        }
+    }
+
+    fn new_node(&mut self, id: Option<ThreadKey>) -> usize {
+        let node = self.nodes.len();
+        self.nodes.push(Node::default());
+        self.by_id.extend(id.map(|id| (id, node)));
+        node
+    }
+
+    fn node_of(&mut self, id: ThreadKey) -> Option<usize> {
+        self.by_id.get(&id).copied().or_else(|| {
+            (self.missing < THREAD_MISSING_MAX).then(|| {
+                self.missing += 1;
+                self.new_node(Some(id))
+            })
+        })
+    }
+
+    fn link(&mut self, parent: usize, child: usize) {
+        if !self.may_be_above(child, parent) {
+            self.nodes[child].parent = Some(parent);
+            self.nodes[parent].has_had_children = true;
+        }
+    }
+
+    fn may_be_above(&mut self, upper: usize, mut node: usize) -> bool {
+        while node != upper {
+            // Most messages come before their answers. So the usual link takes no step, however deep its thread is.
+            let Some(parent) = self.nodes[node].parent.filter(|_| self.nodes[upper].has_had_children) else {
+                return false;
+            };
+            if self.steps == THREAD_STEPS_MAX {
+                break;
+            }
+            self.steps += 1;
+            node = parent;
+        }
+        true
+    }
+
+    /// Each node with the index of its parent. A missing message is a parent only at the top of a thread, and has none itself.
+    pub(super) fn into_parents(mut self) -> Vec<(Option<Mail>, Option<usize>)> {
+        let all = 0..self.nodes.len();
+        let parent_of = |node: usize| {
+            let Node { mail, parent, .. } = self.nodes[node];
+            (mail, mail.and(parent).map(|parent| self.shown_for(parent)))
+        };
+        all.map(parent_of).collect()
+    }
+
+    /// `node`, or what takes its children if its message is missing.
+    fn shown_for(&mut self, node: usize) -> usize {
+        let mut shown = node;
+        while let Node {
+            mail: None,
+            parent: Some(parent),
+            ..
+        } = self.nodes[shown]
+        {
+            shown = parent;
+        }
+        // The next walk along these nodes takes one step.
+        let mut passed = node;
+        while passed != shown {
+            passed = self.nodes[passed].parent.replace(shown).unwrap_or(shown);
+        }
+        shown
+    }
+}

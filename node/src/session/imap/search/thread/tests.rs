@@ -1,0 +1,92 @@
+//! Threads that are too large for a transcript, and references that no mail program writes.
+
+use std::ops::Range;
+
+use proptest::prelude::*;
+
+use super::*;
+
+fn id(number: u32) -> ThreadKey {
+    ThreadKey(u128::from(number).to_be_bytes())
+}
+
+/// Each message is its id and its references.
+fn threads(messages: impl IntoIterator<Item = (u32, Vec<u32>)>, algorithm: Threading) -> Vec<ThreadToken> {
+    let mut links = Links::default();
+    for (position, (own, references)) in (0..).zip(messages) {
+        let mail = Mail {
+            position,
+            subject: own.is_multiple_of(2).then(|| id(own % 3)),
+            is_reply: own.is_multiple_of(5),
+            ..Mail::default()
+        };
+        links.add(mail, Some(id(own)), references.into_iter().map(id));
+    }
+    arrange(links, algorithm)
+}
+
+fn has_each_once(tokens: &[ThreadToken], positions: Range<u32>) -> bool {
+    let mut shown = Vec::new();
+    let mut depth = 0_usize;
+    for token in tokens {
+        match token {
+            ThreadToken::Open => depth += 1,
+            ThreadToken::Message(position) => shown.push(*position),
+            ThreadToken::Close => depth -= 1,
+        }
+    }
+    shown.sort_unstable();
+    depth == 0 && shown.into_iter().eq(positions)
+}
+
+#[test]
+fn a_thread_of_100_000_answers_is_one_chain_in_either_order() {
+    let chain = || (0..100_000).map(|at| (at + 1, vec![at]));
+    let forwards = threads(chain(), Threading::References);
+    assert!(
+        forwards[1..=100_000]
+            .iter()
+            .copied()
+            .eq((0..100_000).map(ThreadToken::Message))
+    );
+    let backwards = threads(chain().rev(), Threading::Refs);
+    assert!(
+        backwards[1..=100_000]
+            .iter()
+            .copied()
+            .eq((0..100_000).rev().map(ThreadToken::Message))
+    );
+}
+
+#[test]
+fn a_thread_that_branches_at_every_answer_needs_no_stack() {
+    let comb = (0..100_000).map(|at| (at + 2, vec![at & !1]));
+    assert!(has_each_once(&threads(comb, Threading::References), 0..100_000));
+}
+
+#[test]
+fn references_that_are_made_to_cost_time_are_given_up() {
+    // Each of the later messages has a child already, so its link walks up the whole chain.
+    let chain = (0..10_000).map(|at| (at + 1, vec![at]));
+    let costly = (0..10_000).flat_map(|at| [(20_000 + at, vec![30_000 + at]), (30_000 + at, vec![10_000])]);
+    let tokens = threads(chain.chain(costly), Threading::Refs);
+    assert!(has_each_once(&tokens, 0..30_000));
+    let unlinked = [
+        ThreadToken::Open,
+        ThreadToken::Message(29_999),
+        ThreadToken::Message(29_998),
+        ThreadToken::Close,
+    ];
+    assert!(tokens.ends_with(&unlinked));
+}
+
+proptest! {
+    #[test]
+    fn loops_and_repeated_ids_lose_no_message(
+        messages in prop::collection::vec((0..12_u32, prop::collection::vec(0..16_u32, 0..4)), 0..20),
+    ) {
+        for algorithm in [Threading::References, Threading::Refs] {
+            prop_assert!(has_each_once(&threads(messages.clone(), algorithm), 0..messages.len() as u32));
+        }
+    }
+}

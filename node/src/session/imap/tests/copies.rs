@@ -1,0 +1,85 @@
+//! A client keeps a copy of a mailbox as RFC 7162, section 6, says. It leaves at any point and comes back at the other node.
+
+use std::collections::BTreeMap;
+
+use mail_model::MailboxId;
+use mailstore::front::Freshness;
+use mailstore::testing::noise;
+
+use super::condstore::Scene;
+
+#[derive(Default)]
+struct LocalCopy {
+    flags: BTreeMap<u32, String>,
+    modseq: u64,
+}
+
+fn between<'a>(line: &'a str, before: &str, after: char) -> Option<&'a str> {
+    line.split_once(before)?.1.split(after).next()
+}
+
+impl LocalCopy {
+    fn take(&mut self, answer: &[String]) {
+        let number = |text: &str| text.parse::<u32>().unwrap();
+        let mut said = None;
+        for line in answer {
+            if line.starts_with("* VANISHED") {
+                for range in line.rsplit(' ').next().unwrap().split(',') {
+                    let (first, last) = range.split_once(':').unwrap_or((range, range));
+                    self.flags
+                        .retain(|uid, _| !(number(first)..=number(last)).contains(uid));
+                }
+            }
+            if let (Some(uid), Some(flags)) = (between(line, "(UID ", ' '), between(line, "FLAGS (", ')')) {
+                self.flags.insert(number(uid), flags.to_owned());
+            }
+            self.modseq = self
+                .modseq
+                .max(between(line, " MODSEQ (", ')').map_or(0, number).into());
+            said = between(line, "[HIGHESTMODSEQ ", ']').map(number).or(said);
+        }
+        self.modseq = said.map_or(self.modseq, u64::from);
+    }
+}
+
+/// A command about the message with this sequence number, which the mailbox may lack.
+fn command(kind: u8, message: u8, modseq: u64) -> String {
+    match kind % 9 {
+        0 | 1 => format!(r"STORE {message} +FLAGS.SILENT (\Seen)"),
+        2 => format!(r"STORE {message} FLAGS (\Deleted word{kind})"),
+        3 => format!(r"UID STORE {message} (UNCHANGEDSINCE {modseq}) FLAGS (\Flagged)"),
+        4 | 5 => format!("FETCH {message} (UID FLAGS MODSEQ)"),
+        6 => format!("MOVE {message} Trash"),
+        7 => "EXPUNGE".to_owned(),
+        _ => "NOOP".to_owned(),
+    }
+}
+
+#[tokio::test]
+async fn a_copy_is_right_after_every_return() {
+    let mut scene = Scene::new().await;
+    scene.cluster.fill(&scene.account, MailboxId(1), 200, 1);
+    scene.two.command("SELECT INBOX").await;
+    for client in [&mut scene.one, &mut scene.two] {
+        client.command("ENABLE QRESYNC").await;
+    }
+    let inbox = scene.account.mailbox(MailboxId(1), Freshness::Latest).await.unwrap();
+    let (mut ours, mut theirs) = (scene.one, scene.two);
+    let mut copy = LocalCopy::default();
+    for (visit, dice) in noise(100 * 15).chunks(15).enumerate() {
+        let select = format!("SELECT INBOX (QRESYNC ({} {}))", inbox.info.uid_validity, copy.modseq);
+        copy.take(&ours.command(&select).await);
+        let mut truth = LocalCopy::default();
+        truth.take(&ours.command("UID FETCH 1:* FLAGS").await);
+        assert_eq!(copy.flags, truth.flags, "visit {visit}");
+        for &[who, kind, message] in dice.as_chunks::<3>().0 {
+            let command = command(kind, 1 + message % 6, copy.modseq);
+            if who.is_multiple_of(2) {
+                copy.take(&ours.answer(&command).await);
+            } else {
+                theirs.answer(&command).await;
+            }
+        }
+        std::mem::swap(&mut ours, &mut theirs);
+    }
+}

@@ -1,0 +1,156 @@
+//! QRESYNC (RFC 7162, section 3.2): a client leaves, others change the mailbox at another node, and the client comes back.
+
+use std::time::Duration;
+
+use mail_model::MailboxId;
+use mailstore::front::Freshness;
+use mailstore::limits::TOMBSTONE_MS;
+
+use super::condstore::Scene;
+
+impl Scene {
+    /// The other client flags UID 1 (MODSEQ 6) and expunges 2 and 4 (MODSEQ 8).
+    async fn after_changes() -> Self {
+        let mut scene = Self::new().await;
+        for command in [r"STORE 1 FLAGS (\Seen)", r"STORE 2,4 FLAGS (\Deleted)", "EXPUNGE"] {
+            scene.two.command(command).await;
+        }
+        scene.one.command("ENABLE QRESYNC").await;
+        scene
+    }
+
+    /// What SELECT says of messages to a client that knows `known`.
+    async fn resync(&mut self, known: &str) -> Vec<String> {
+        let inbox = self.account.mailbox(MailboxId(1), Freshness::Latest).await.unwrap();
+        let select = format!("SELECT INBOX (QRESYNC ({} {known}))", inbox.info.uid_validity);
+        let mut lines = self.one.command(&select).await;
+        lines.retain(|line| line.contains("VANISHED") || line.contains("FETCH"));
+        lines
+    }
+
+    async fn pass(&self, time: Duration) {
+        let group = self.account.group();
+        self.cluster.pass(group, time);
+        // A tombstone gives up its body first.
+        for _ in 0..2 {
+            self.cluster.sweep(group).await;
+        }
+    }
+}
+
+const FIRST: &str = r"* 1 FETCH (UID 1 FLAGS (\Seen) MODSEQ (6))";
+
+#[tokio::test]
+async fn rfc7162_3_2_3_it_has_to_be_enabled() {
+    let script = "C: a SELECT INBOX (QRESYNC (1 1))
+        S: a BAD this needs ENABLE QRESYNC first
+        C: b UID FETCH 1 FLAGS (CHANGEDSINCE 1 VANISHED)
+        S: b BAD this needs ENABLE QRESYNC first
+        C: c ENABLE qresync
+        S: * ENABLED QRESYNC
+        S: * OK [HIGHESTMODSEQ 5] …
+        S: c OK …";
+    Scene::new().await.run(&["SELECT INBOX"], script).await;
+}
+
+#[tokio::test]
+async fn rfc7162_3_2_5_select_tells_what_has_changed_in_a_month() {
+    let mut scene = Scene::after_changes().await;
+    scene.pass(Duration::from_hours(31 * 24)).await;
+    assert_eq!(scene.resync("5").await, ["* VANISHED (EARLIER) 2,4", FIRST]);
+    assert_eq!(scene.resync("6").await, ["* VANISHED (EARLIER) 2,4"]);
+    assert_eq!(scene.resync("5 3:* (1,3 1,3)").await, ["* VANISHED (EARLIER) 4"]);
+    assert_eq!(scene.resync("5 (1 1)").await.len(), 2);
+    assert_eq!(scene.resync("8").await, [""; 0]);
+    let other_life = scene.one.command("SELECT INBOX (QRESYNC (1 5))").await;
+    assert!(!other_life.concat().contains("VANISHED"), "{other_life:?}");
+    for wrong in ["", "1", "0 5", "1 5 $", "1 5 1 (1)"] {
+        let answer = scene.one.answer(&format!("SELECT INBOX (QRESYNC ({wrong}))")).await;
+        assert!(answer[0].starts_with("tag BAD"), "{wrong}: {answer:?}");
+    }
+}
+
+#[tokio::test]
+async fn rfc7162_3_2_5_a_client_that_is_older_than_the_tombstones_is_told_everything() {
+    let mut scene = Scene::after_changes().await;
+    scene.pass(Duration::from_millis(TOMBSTONE_MS + 1)).await;
+    let third = "* 2 FETCH (UID 3 FLAGS () MODSEQ (4))";
+    assert_eq!(scene.resync("7").await, ["* VANISHED (EARLIER) 2,4", FIRST, third]);
+    assert_eq!(scene.resync("7 3:9").await, ["* VANISHED (EARLIER) 4", third]);
+    assert_eq!(scene.resync("8").await, [""; 0]);
+}
+
+#[tokio::test]
+async fn rfc7162_3_2_5_changes_of_several_pages_are_all_told() {
+    let mut scene = Scene::after_changes().await;
+    scene.cluster.fill(&scene.account, MailboxId(1), 5_000, 1);
+    let every_other: Vec<_> = (0..400).map(|at| (10 + 2 * at).to_string()).collect();
+    scene.two.command("NOOP").await;
+    scene
+        .two
+        .command(&format!("UID MOVE {} Trash", every_other.join(",")))
+        .await;
+    let lines = scene.resync("8").await;
+    let vanished: Vec<_> = lines
+        .iter()
+        .map_while(|line| line.strip_prefix("* VANISHED (EARLIER) "))
+        .collect();
+    assert_eq!(vanished.join(","), every_other.join(","));
+    assert_eq!((vanished.len(), lines.len()), (2, 2 + 4_600));
+}
+
+#[tokio::test]
+async fn rfc7162_3_2_6_fetch_tells_what_has_vanished_also_at_the_end() {
+    let script = format!(
+        "C: a UID FETCH 1:* FLAGS (CHANGEDSINCE 5 VANISHED)
+        S: * VANISHED (EARLIER) 2,4
+        S: {FIRST}
+        S: a OK …
+        C: b UID FETCH 2:3 FLAGS (VANISHED CHANGEDSINCE 5)
+        S: * VANISHED (EARLIER) 2
+        S: b OK …
+        C: c FETCH 1 FLAGS (CHANGEDSINCE 5 VANISHED)
+        S: c BAD …
+        C: d UID FETCH 1 FLAGS (VANISHED)
+        S: d BAD VANISHED needs CHANGEDSINCE"
+    );
+    Scene::after_changes().await.run(&["SELECT INBOX"], &script).await;
+}
+
+#[tokio::test]
+async fn rfc7162_3_2_7_to_3_2_9_vanished_takes_the_place_of_expunge() {
+    let script = r"C: a UID EXPUNGE 1:2
+        S: * VANISHED 1:2
+        S: a OK [HIGHESTMODSEQ 7] expunged
+        C: b MOVE 2 Trash
+        S: * OK [COPYUID …
+        S: * VANISHED 4
+        S: b OK [HIGHESTMODSEQ 8] moved
+        C: c CLOSE
+        S: c OK closed";
+    let before = ["ENABLE QRESYNC", "SELECT INBOX", r"STORE 1:3 FLAGS (\Deleted)"];
+    Scene::new().await.run(&before, script).await;
+}
+
+#[tokio::test]
+async fn rfc7162_3_2_10_a_client_keeps_no_modseq_above_an_expunge_that_is_held_back() {
+    let script = r"2C: a UID MOVE 1 Trash
+        2S# 3
+        C: b STORE 2 FLAGS (\Seen)
+        S: * 2 FETCH (UID 2 FLAGS (\Seen) MODSEQ (7))
+        S: b OK [HIGHESTMODSEQ 5] stored
+        C: c STORE 2 (UNCHANGEDSINCE 1) FLAGS ()
+        S# 1
+        S: * OK [HIGHESTMODSEQ 5] …
+        S: c OK [MODIFIED 2] …
+        C: d UID SEARCH 2
+        S: * SEARCH 2
+        S: d OK [HIGHESTMODSEQ 5] …
+        C: e UID FETCH 1 FLAGS (CHANGEDSINCE 5 VANISHED)
+        S: * VANISHED 1
+        S: e OK that is all";
+    Scene::new()
+        .await
+        .run(&["ENABLE QRESYNC", "SELECT INBOX"], script)
+        .await;
+}
