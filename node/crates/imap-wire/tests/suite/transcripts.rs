@@ -318,8 +318,8 @@ fn a_message_that_is_refused_after_others_gets_no_instead_of_a_continuation() {
          C: f APPEND Sent {3}
          S: * OK to Sent {} 0
          S: + go on
-         C: abc ~{3}
-         S: f BAD expected the literal of the message at octet 2, not '~'
+         C: abc !{3}
+         S: f BAD expected the literal of the message at octet 2, not '!'
          C: g NOOP
          S: g OK done",
     );
