@@ -206,7 +206,8 @@ fn raise(cluster: &Cluster) {
         let known = Inventory::load(&cluster.node_dir(1)).expect("it is whole");
         known.map_or(0, |known| known.keys.len())
     };
-    assert_eq!(keys(), 0);
+    let level = cluster.told(&["upgrade", "status"])["level"].as_u64();
+    assert_eq!(keys() == 0, level < Some(Level::NODE_KEYS.0.into()));
     assert_eq!(cluster.finish_upgrade(), u64::from(Level::KNOWN.0));
     let is_entered = || (keys() == cluster.nodes().count()).then_some(()).ok_or(());
     patiently(|()| true, is_entered).expect("each node enters its key");
