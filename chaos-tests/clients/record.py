@@ -35,7 +35,7 @@ ADMINISTRATOR = {
     "account list": [],
     "account list --removed": [],
     "events --after 0": [],
-    "trace @ --limit 1000": ["detail"],
+    "trace @ --limit 1000": ["detail", "detail_by_name"],
     "queue": ["attempts", "next_ms"],
     "list show --all": [],
 }
