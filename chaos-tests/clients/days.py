@@ -127,7 +127,6 @@ def last(demo):
             patiently(lambda: submission.login(ANN, PASSWORD))
             submission.sendmail(ANN, ["fay@far.example", "gus@farther.example"], LETTERS["plain"])
         demo.tool(f"queue hold --from {ANN}")
-        demo.tool("alias add abroad@demo.test fay@far.example")
     if demo.knows("list show"):
         demo.tool("list deny 198.51.100.0/24 --comment flood")
         demo.tool(f"list junk offers.example --for {ANN}")
