@@ -1,0 +1,351 @@
+//! The state of a cluster from made-up answers of its nodes.
+
+use cluster_config::admin::{LevelRow, SeatGoalRow, SeatsReport};
+
+use super::*;
+
+/// Two replicas say who the three members are; `leads` is the one that leads, in that term.
+fn report(node: &str, replica: u64, leads: bool, term: u64, applied_index: u64) -> NodeReport {
+    let member = |replica: u64, node: &str| MemberRow {
+        replica,
+        node: node.to_owned(),
+        shelf: "a".to_owned(),
+        votes: true,
+        voted: true,
+        given_up: false,
+    };
+    NodeReport {
+        cluster: "c".to_owned(),
+        node: node.to_owned(),
+        version: "1".to_owned(),
+        pid: 1,
+        uptime_s: 1,
+        shelves: vec![ShelfRow {
+            name: "a".to_owned(),
+            state: ShelfState::Healthy,
+            reason: None,
+            free_bytes: Some(1),
+            total_bytes: Some(2),
+            scrubbed_ms: None,
+        }],
+        replicas: vec![ReplicaRow {
+            replica,
+            group: 0,
+            leads,
+            term,
+            committed_index: applied_index,
+            applied_index,
+            members: vec![member(1, "n1"), member(2, "n2"), member(3, "n3")],
+            stopped: None,
+        }],
+        dead_nodes: Vec::new(),
+        last_group: None,
+        seats: None,
+        clock: None,
+        key: None,
+        inventory: None,
+        workers: Vec::new(),
+        crowding: Vec::new(),
+        certificates: Vec::new(),
+        sending: Vec::new(),
+        filters: Vec::new(),
+        screening: Vec::new(),
+        held: Vec::new(),
+        knows: None,
+        allowed: None,
+    }
+}
+
+fn status(third: Result<NodeReport, String>) -> ClusterStatus {
+    let answers = vec![
+        ("n1".to_owned(), Ok(report("n1", 1, true, 4, 9))),
+        ("n2".to_owned(), Ok(report("n2", 2, false, 4, 7))),
+        ("n3".to_owned(), third),
+    ];
+    ClusterStatus::of(answers, 0)
+}
+
+#[test]
+fn the_latest_goal_counts_until_it_is_reached_and_an_added_group_is_missed() {
+    let told = |latest, groups: &[u32]| {
+        let answers = [("n1", 1, 1), ("n2", 3, latest), ("n3", 2, 1)].into_iter().zip(1..);
+        let answers = answers.map(|((node, as_of, voters), replica)| {
+            let goal = SeatGoalRow {
+                directory: Some(voters),
+                ..SeatGoalRow::default()
+            };
+            let seats = Some(SeatsReport {
+                goal,
+                groups: groups.to_vec(),
+                as_of,
+            });
+            (
+                node.to_owned(),
+                Ok(NodeReport {
+                    seats,
+                    ..report(node, replica, replica == 1, 4, 9)
+                }),
+            )
+        });
+        ClusterStatus::of(answers.collect(), 0)
+    };
+    assert!(told(3, &[0]).is_in_order() && !told(5, &[0]).is_in_order());
+    assert_eq!(
+        told(5, &[0]).resizing.unwrap().pending,
+        ["the voters of the directory go from 3 to 5"]
+    );
+    assert_eq!(told(3, &[0, 7]).survival.service.without_majority, [7]);
+}
+
+#[test]
+fn all_up_is_in_order_and_lag_is_told() {
+    let status = status(Ok(report("n3", 3, false, 4, 9)));
+    assert!(status.is_in_order() && status.is_led());
+    assert_eq!(status.groups[0].leader.as_deref(), Some("n1/a"));
+    let lags: Vec<_> = status.groups[0].replicas.iter().map(|replica| replica.lag).collect();
+    assert_eq!(lags, [Some(0), Some(2), Some(0)]);
+    assert_eq!(status.survives_now, "the loss of any one node with all its shelves");
+}
+
+#[test]
+fn a_node_that_does_not_answer_takes_its_replicas_down() {
+    let status = status(Err("refused".to_owned()));
+    assert!(status.is_led() && !status.is_in_order());
+    assert_eq!(status.groups[0].replicas[2].state, ReplicaState::Down);
+    assert_eq!(status.survives_now, "no loss of a node or shelf");
+}
+
+#[test]
+fn a_group_that_changes_its_members_needs_the_old_and_the_new_voters() {
+    let changing = |node: &str, replica, leads, votes: [(bool, bool); 3]| {
+        let mut report = report(node, replica, leads, 4, 9);
+        let members = report.replicas[0].members.iter_mut();
+        members
+            .zip(votes)
+            .for_each(|(member, votes)| (member.voted, member.votes) = votes);
+        report
+    };
+    let of = |votes: [(bool, bool); 3], third_is_up: bool| {
+        let third = changing("n3", 3, false, votes);
+        let answers = vec![
+            ("n1".to_owned(), Ok(changing("n1", 1, true, votes))),
+            ("n2".to_owned(), Ok(changing("n2", 2, false, votes))),
+            (
+                "n3".to_owned(),
+                third_is_up.then_some(third).ok_or("refused".to_owned()),
+            ),
+        ];
+        ClusterStatus::of(answers, 0)
+    };
+    let stays = (true, true);
+    let joins = of([stays, stays, (false, true)], true);
+    assert!(joins.groups[0].is_changing && joins.is_led());
+    assert_eq!(
+        joins.survives_now,
+        "the loss of one node of n3 (not n1, n2), or of one shelf of n3/a (not n1/a, n2/a)"
+    );
+    // Two of the new ones run, and one of the old ones.
+    let stuck = of([stays, (false, true), stays], false);
+    assert!(!stuck.is_led());
+    assert_eq!(stuck.survives_now, "nothing; without a majority already: group 0");
+    // One that is still learning is nobody's loss.
+    let learns = of([stays, stays, (false, false)], false);
+    assert!(!learns.groups[0].is_changing && learns.is_led());
+    assert_eq!(learns.survives_now, "no loss of a node or shelf");
+    // Of the directory it is there to stay. Another group lacks a replica until it has learned all, though nothing is down.
+    let mut learns = of([stays, stays, (false, false)], true);
+    assert!(learns.is_in_order());
+    learns.groups[0].group = 1;
+    assert!(!learns.is_in_order());
+}
+
+#[test]
+fn a_node_that_the_others_do_not_hear_is_no_use_to_its_groups() {
+    let deaf = |node: &str, replica, dead: &[&str]| NodeReport {
+        dead_nodes: dead.iter().map(|node| (*node).to_owned()).collect(),
+        ..report(node, replica, false, 4, 9)
+    };
+    let leader = NodeReport {
+        dead_nodes: vec!["n3".to_owned()],
+        ..report("n1", 1, true, 4, 9)
+    };
+    let of = |reports: Vec<NodeReport>| {
+        let answers = reports.into_iter().map(|report| (report.node.clone(), Ok(report)));
+        ClusterStatus::of(answers.collect(), 0)
+    };
+    let one = of(vec![
+        leader.clone(),
+        deaf("n2", 2, &["n3"]),
+        deaf("n3", 3, &["n1", "n2"]),
+    ]);
+    assert!(one.is_led() && !one.is_in_order());
+    assert_eq!(one.nodes[2].state, NodeState::Isolated);
+    assert!(
+        one.nodes[2]
+            .reason
+            .as_ref()
+            .unwrap()
+            .starts_with("n1, n2 do not hear it")
+    );
+    assert_eq!(one.groups[0].replicas[2].state, ReplicaState::Down);
+    assert_eq!(one.survives_now, "no loss of a node or shelf");
+    // One bad path between two of three stops nobody.
+    let path = of(vec![leader, deaf("n2", 2, &[]), deaf("n3", 3, &["n1"])]);
+    assert!(path.nodes.iter().all(|node| node.state == NodeState::Up));
+    // Nobody hears anybody: every group is told with its places, and without a leader.
+    let nobody = of(vec![
+        deaf("n1", 1, &["n2", "n3"]),
+        deaf("n2", 2, &["n1", "n3"]),
+        deaf("n3", 3, &["n1", "n2"]),
+    ]);
+    assert!(!nobody.is_led());
+    assert_eq!(nobody.groups[0].replicas.len(), 3);
+    assert_eq!(nobody.survives_now, "nothing; without a majority already: group 0");
+}
+
+#[test]
+fn a_failing_worker_is_told_and_is_not_in_order() {
+    let with = |state| {
+        let mut third = report("n3", 3, false, 4, 9);
+        third.workers.push(WorkerRow {
+            name: "queue".to_owned(),
+            state,
+            panics: 1,
+            last_panic: Some("no row".to_owned()),
+        });
+        status(Ok(third))
+    };
+    assert!(with(WorkerState::Running).is_in_order());
+    let failing = with(WorkerState::Failing);
+    assert!(!failing.is_in_order());
+    assert_eq!(
+        failing.nodes[2].reason.as_deref(),
+        Some("worker queue is failing: no row")
+    );
+}
+
+#[test]
+fn a_leader_without_a_majority_does_not_lead() {
+    let alone = ClusterStatus::of(vec![("n1".to_owned(), Ok(report("n1", 1, true, 4, 9)))], 0);
+    assert_eq!((alone.is_led(), alone.nodes[0].leads), (false, 0));
+}
+
+#[test]
+fn a_move_that_will_weaken_a_group_is_not_in_order() {
+    let mut third = report("n3", 3, false, 4, 9);
+    third.crowding.push((0, "n2".to_owned()));
+    let status = status(Ok(third));
+    assert!(!status.is_in_order() && status.weakened[0].node == "n2");
+}
+
+#[test]
+fn a_wrong_clock_is_told_and_is_not_in_order() {
+    let wrong = NodeReport {
+        clock: Some("its clock is 9 s ahead".to_owned()),
+        ..report("n3", 3, false, 4, 9)
+    };
+    let status = status(Ok(wrong));
+    assert!(status.is_led() && !status.is_in_order());
+    assert_eq!(status.nodes[2].reason.as_deref(), Some("its clock is 9 s ahead"));
+}
+
+#[test]
+fn a_node_that_is_down_is_told_with_the_release_that_it_needs() {
+    let at = |level, program: Option<&str>| LevelRow {
+        level,
+        program: program.map(str::to_owned),
+    };
+    let of = |levels: [LevelRow; 2]| {
+        let [first, second] = levels.map(|allowed| NodeReport {
+            allowed: Some(allowed),
+            ..report("n1", 1, true, 4, 9)
+        });
+        let second = NodeReport {
+            node: "n2".to_owned(),
+            ..second
+        };
+        let answers = [Ok(first), Ok(second), Err("no answer".to_owned())];
+        let names = ["n1", "n2", "n3"].map(str::to_owned).into_iter();
+        ClusterStatus::of(names.zip(answers).collect(), 0).nodes[2]
+            .reason
+            .clone()
+    };
+    assert_eq!(of([at(0, None), at(0, None)]).as_deref(), Some("no answer"));
+    // One of them has not heard of it yet.
+    let told = of([at(2, Some("0.3.0")), at(1, Some("0.2.0"))]);
+    assert_eq!(
+        told.as_deref(),
+        Some("no answer; if its holdfast is older than 0.3.0, it cannot start")
+    );
+}
+
+#[test]
+fn a_node_can_be_spared_when_all_is_in_order_and_its_groups_go_on() {
+    let spared = |status: &ClusterStatus| ["n1", "n2", "n3"].map(|node| status.can_spare(node));
+    assert_eq!(spared(&status(Ok(report("n3", 3, false, 4, 9)))), [true; 3]);
+    assert_eq!(spared(&status(Err("refused".to_owned()))), [false; 3]);
+    // Two of three replicas are on one node.
+    let crowded = |node: &str, replica, leads| {
+        let mut report = report(node, replica, leads, 4, 9);
+        let members = report.replicas[0].members.iter_mut();
+        members
+            .zip(["n1", "n2", "n1"])
+            .for_each(|(member, node)| member.node = node.to_owned());
+        report
+    };
+    let mut first = crowded("n1", 1, true);
+    let third = crowded("n1", 3, false).replicas.remove(0);
+    first.replicas.push(third);
+    let answers = vec![
+        ("n1".to_owned(), Ok(first)),
+        ("n2".to_owned(), Ok(crowded("n2", 2, false))),
+    ];
+    // A third node could hold one of them.
+    let mut idle = report("n3", 3, false, 4, 9);
+    idle.replicas.clear();
+    let of_three = ClusterStatus::of([answers.clone(), vec![("n3".to_owned(), Ok(idle))]].concat(), 0);
+    assert!(of_three.is_led() && !of_three.is_in_order());
+    assert_eq!(
+        of_three.weakened[0].reason,
+        "n1 has or gets several replicas of group 0, and another node has none"
+    );
+    let crowded = ClusterStatus::of(answers, 0);
+    assert!(crowded.is_in_order());
+    assert_eq!(["n1", "n2"].map(|node| crowded.can_spare(node)), [false, true]);
+}
+
+#[test]
+fn the_only_node_can_be_spared_while_it_is_in_order() {
+    let alone = |stopped: Option<&str>| {
+        let mut report = report("n1", 1, true, 4, 9);
+        report.replicas[0].members.truncate(1);
+        report.replicas[0].stopped = stopped.map(str::to_owned);
+        ClusterStatus::of(vec![("n1".to_owned(), Ok(report))], 0)
+    };
+    assert!(alone(None).can_spare("n1"));
+    assert!(!alone(Some("its disk is gone")).can_spare("n1"));
+}
+
+#[test]
+fn of_two_that_claim_to_lead_the_later_term_counts() {
+    let status = status(Ok(report("n3", 3, true, 5, 9)));
+    assert_eq!(status.groups[0].leader.as_deref(), Some("n3/a"));
+}
+
+#[test]
+fn a_group_that_nobody_tells_of_has_no_leader() {
+    let answers = vec![("n1".to_owned(), Ok(report("n1", 1, true, 4, 9)))];
+    let status = ClusterStatus::of(answers, 1);
+    assert_eq!((status.groups[1].group, &status.groups[1].leader), (1, &None));
+    assert!(!status.is_led());
+}
+
+#[test]
+fn groups_are_counted_as_the_nodes_were_founded_and_not_as_the_file_says() {
+    let founded = NodeReport {
+        last_group: Some(0),
+        ..report("n1", 1, true, 4, 9)
+    };
+    let status = ClusterStatus::of(vec![("n1".to_owned(), Ok(founded))], 32);
+    assert_eq!(status.groups.len(), 1);
+}
