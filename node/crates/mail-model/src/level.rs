@@ -67,6 +67,10 @@ const LEVELS: &[LevelInfo] = &[
         brings: "checks and filters for mail that comes in, allow and deny lists, delivery to Junk, \
                  and CONDSTORE and QRESYNC for IMAP",
     },
+    LevelInfo {
+        program: "0.10.0",
+        brings: "holdfast mailbox undelete, app passwords, and METADATA for IMAP",
+    },
 ];
 
 impl Level {
@@ -101,6 +105,15 @@ impl Level {
 
     /// From this level on a delivery may go to Junk, and a STORE may have a condition. The directory keeps allow and deny lists.
     pub const SCREENING: Self = Self(8);
+
+    /// From this level on mail groups keep what mail programs store with an account or a mailbox (RFC 5464).
+    pub const METADATA: Self = Self(9);
+
+    /// From this level on the directory keeps app passwords.
+    pub const APP_PASSWORDS: Self = Self(9);
+
+    /// From this level on mail groups keep expunged messages and removed folders, so that they can be brought back.
+    pub const UNDELETE: Self = Self(9);
 
     /// The highest level that this program knows.
     #[expect(clippy::cast_possible_truncation, reason = "a short list")]
