@@ -19,7 +19,8 @@ const ROWS: &[&str] = &[
     "screening",
     "append --servers dovecot,one-node --seconds 1 --rounds 5",
     "mixed --servers dovecot,one-node,three-nodes --rounds 5",
-    "mailbox --servers dovecot,one-node --commands select,flags,envelope,body,date --seconds 1",
+    "mailbox --servers dovecot,one-node --seconds 1",
+    "comeback --servers dovecot,one-node",
     "login --servers dovecot,one-node --seconds 1",
     "idle --servers one-node",
     "written",
@@ -29,7 +30,7 @@ const ROWS: &[&str] = &[
 ];
 
 /// Parts that have no goal, and so need no floor.
-const WITHOUT_GOAL: [&str; 2] = ["shelf", "login"];
+const WITHOUT_GOAL: [&str; 3] = ["shelf", "comeback", "login"];
 
 /// Whether a part takes an option.
 fn takes(part: &str, option: &str) -> bool {
@@ -94,7 +95,10 @@ mod tests {
     fn measurements_in_turns_compare_builds() {
         let second = Some(Path::new("older"));
         let compared = parts_with(second, "--beside");
-        assert_eq!(compared, ["delivery", "append", "mixed", "mailbox", "login"]);
+        assert_eq!(
+            compared,
+            ["delivery", "append", "mixed", "mailbox", "comeback", "login"]
+        );
         assert_eq!(parts(second).count(), compared.len());
         assert!(parts_with(second, "--floor").is_empty());
     }

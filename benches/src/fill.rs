@@ -8,7 +8,7 @@ use tokio::task::JoinSet;
 
 use crate::imap::{Client, How};
 use crate::limits::{FILL_BATCH, FILL_CLIENTS};
-use crate::message::Stock;
+use crate::message::{Kind, Stock};
 use crate::server::Server;
 
 /// What a mailbox is to hold: messages of one size, every other one with `\Seen`.
@@ -17,6 +17,7 @@ pub(crate) struct Mailbox {
     pub(crate) account: usize,
     pub(crate) messages: usize,
     pub(crate) size: usize,
+    pub(crate) kind: Kind,
 }
 
 /// Puts the messages into the INBOX of the account, and sees that all are there.
@@ -38,7 +39,10 @@ async fn try_fill(server: &Server, mailbox: Mailbox) -> anyhow::Result<()> {
     } else {
         mailbox.messages.div_ceil(FILL_BATCH).min(FILL_CLIENTS)
     };
-    let (stock, done) = (Arc::new(Stock::new(mailbox.size)), Arc::new(AtomicUsize::new(0)));
+    let (stock, done) = (
+        Arc::new(Stock::of(mailbox.kind, mailbox.size)),
+        Arc::new(AtomicUsize::new(0)),
+    );
     let mut tasks = JoinSet::new();
     for client in 0..clients {
         let address = server.imap[client % server.imap.len()];

@@ -25,7 +25,7 @@ use crate::limits::{
 };
 use crate::lmtp::{self, Recipients, Work};
 use crate::memory::{self, Memory};
-use crate::message::Stock;
+use crate::message::{self, Stock};
 use crate::report::{short, table};
 use crate::server::Server;
 use crate::turns::{self, Kind};
@@ -77,6 +77,7 @@ pub(crate) fn run(dir: &Path, options: &Options) -> anyhow::Result<()> {
                 account,
                 messages: IDLE_MESSAGES,
                 size: MESSAGE_BYTES[0],
+                kind: message::Kind::Mail,
             };
             runtime.block_on(fill::fill(&server, mailbox))?;
         }

@@ -41,6 +41,8 @@ pub(crate) const FILL_BATCH: usize = 100;
 pub(crate) const SHORT_MESSAGE_BYTES: usize = 1 << 10;
 /// Most messages of a mailbox.
 pub(crate) const MAILBOX_MESSAGES_MAX: u64 = 1_000_000;
+/// Days for which a client stays away.
+pub(crate) const AWAY_DAYS: u64 = 31;
 
 /// Messages that one client sends at once, and those of one MULTIAPPEND.
 pub(crate) const APPEND_BATCH: usize = 50;

@@ -1,8 +1,8 @@
-//! `bench mailbox`: how long it takes to open large mailboxes and to read them, cold and warm.
+//! `bench mailbox`: how long it takes to open large mailboxes, to read, sort and thread them, cold and warm.
 //!
 //! Cold is a server that was started a moment ago, with nothing of its files in memory; warm is the same command again in
-//! the same session. The first time is the first FETCH of envelopes or header fields ever: a server may store them
-//! from then on, or since the message came.
+//! the same session. The first time is the first command ever that needs envelopes or header fields: a server may store
+//! them from then on, or since the message came.
 
 use std::path::Path;
 use std::time::{Duration, Instant};
@@ -12,8 +12,9 @@ use clap::ValueEnum;
 use clap::builder::RangedU64ValueParser;
 
 use crate::fill::{self, Mailbox};
-use crate::imap::{Client, How};
+use crate::imap::{Answer, Client, How};
 use crate::limits::{MAILBOX_MESSAGES_MAX, MESSAGE_BYTES, SHORT_MESSAGE_BYTES};
+use crate::message::Kind;
 use crate::report::{Findings, Shown};
 use crate::server::Server;
 use crate::turns::{self, Bench, Cell, Load, Which};
@@ -28,7 +29,7 @@ pub(crate) struct Options {
     messages: usize,
     /// The commands, separated by commas
     #[arg(long, value_enum, value_delimiter = ',', value_name = "COMMANDS",
-          default_values_t = [Asked::Select, Asked::Flags, Asked::Envelope, Asked::Body, Asked::Date, Asked::Fields])]
+          default_values_t = WORKS.map(|work| work.asked))]
     commands: Vec<Asked>,
 }
 
@@ -46,13 +47,22 @@ enum Asked {
     Date,
     /// FETCH of the header fields that a mail program lists, of the same
     Fields,
+    /// SORT of the larger mailbox by date
+    SortDate,
+    /// The same by subject
+    SortSubject,
+    /// THREAD REFERENCES of the same
+    Thread,
 }
 
 /// The commands that share one start of a server. Each command that reads bodies has to find them cold.
-const STARTS: [&[Asked]; 3] = [
+const STARTS: [&[Asked]; 6] = [
     &[Asked::Select, Asked::Flags, Asked::Envelope, Asked::Body],
     &[Asked::Date],
     &[Asked::Fields],
+    &[Asked::SortDate],
+    &[Asked::SortSubject],
+    &[Asked::Thread],
 ];
 
 /// A command that is measured.
@@ -67,7 +77,7 @@ struct Work {
     has_first: bool,
 }
 
-const WORKS: [Work; 6] = [
+const WORKS: [Work; 9] = [
     Work {
         asked: Asked::Select,
         what: "SELECT",
@@ -117,6 +127,30 @@ const WORKS: [Work; 6] = [
         in_small: true,
         has_first: true,
     },
+    Work {
+        asked: Asked::SortDate,
+        what: "SORT (DATE)",
+        command: "SORT (DATE) UTF-8 ALL",
+        goals: ["", "", ""],
+        in_small: false,
+        has_first: true,
+    },
+    Work {
+        asked: Asked::SortSubject,
+        what: "SORT (SUBJECT)",
+        command: "SORT (SUBJECT) UTF-8 ALL",
+        goals: ["", "", ""],
+        in_small: false,
+        has_first: true,
+    },
+    Work {
+        asked: Asked::Thread,
+        what: "THREAD REFERENCES",
+        command: "THREAD REFERENCES UTF-8 ALL",
+        goals: ["", "", ""],
+        in_small: false,
+        has_first: true,
+    },
 ];
 
 /// How often it was done before.
@@ -134,11 +168,13 @@ pub(crate) fn run(dir: &Path, options: &Options) -> anyhow::Result<()> {
         account: 1,
         messages: options.messages,
         size: SHORT_MESSAGE_BYTES,
+        kind: Kind::Conversations,
     };
     let small = Mailbox {
         account: 2,
         messages: options.messages / 10,
         size: MESSAGE_BYTES[0],
+        kind: Kind::Mail,
     };
     let mut reading = Reading {
         bench: Bench::start(dir, &options.turns)?,
@@ -282,18 +318,22 @@ async fn repeat(client: &mut Client, command: &str, expected: usize, wanted: Dur
     while waits.is_empty() || started.elapsed() < wanted {
         let given = Instant::now();
         let answer = client.run(command).await.context("read a mailbox")?;
-        ensure!(
-            answer.fetched == expected,
-            "{} of {expected} messages came",
-            answer.fetched
-        );
         waits.push(given.elapsed().as_secs_f64());
+        let came = answer.fetched + numbers(&answer);
+        ensure!(came == expected, "{came} of {expected} messages came");
     }
     Ok(Load {
-        took: started.elapsed(),
+        took: Duration::from_secs_f64(waits.iter().sum()),
         operations: waits.len(),
         waits,
     })
+}
+
+/// How many messages SORT or THREAD has named.
+fn numbers(answer: &Answer) -> usize {
+    let named = answer.after("SORT").or_else(|| answer.after("THREAD"));
+    let words = named.unwrap_or_default().split([' ', '(', ')']);
+    words.filter(|word| !word.is_empty()).count()
 }
 
 #[cfg(test)]
@@ -306,6 +346,7 @@ mod tests {
             account: 1,
             messages: 10,
             size: 4_096,
+            kind: Kind::Mail,
         };
         let cells = cells(&[mailbox, mailbox]);
         let keys = |work, state| cells[place(work, state)].keys.join(" ");
@@ -313,7 +354,7 @@ mod tests {
         assert_eq!(keys(2, State::First), "FETCH 1:* ENVELOPE 10 first time");
         assert_eq!(keys(2, State::Warm), "FETCH 1:* ENVELOPE 10 warm");
         assert_eq!(keys(3, State::Cold), "FETCH 1:* BODY.PEEK[] 10 cold");
-        assert_eq!(place(5, State::Warm), cells.len() - 1);
+        assert_eq!(place(8, State::Warm), cells.len() - 1);
         assert_eq!(STARTS.concat(), WORKS.map(|work| work.asked));
     }
 }

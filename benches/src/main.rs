@@ -11,6 +11,7 @@
 
 mod all;
 mod append;
+mod comeback;
 mod cpu;
 mod delivery;
 mod disk;
@@ -72,8 +73,10 @@ enum What {
     Append(append::Options),
     /// What mail programs do, by 20 clients at once
     Mixed(mixed::Options),
-    /// SELECT and FETCH of large mailboxes, cold and warm
+    /// SELECT, FETCH, SORT and THREAD of large mailboxes, cold and warm
     Mailbox(mailbox::Options),
+    /// Clients that catch up with a large mailbox after a month
+    Comeback(comeback::Options),
     /// Log-ins over TLS
     Login(login::Options),
     /// Memory of sessions that wait for news, over TLS
@@ -111,6 +114,7 @@ fn main() -> ExitCode {
         What::Queue(options) => queue::run(&arguments.dir, options),
         What::IdleGroups(options) => idle_groups::run(&arguments.dir, options),
         What::Micro(options) => micro::run(options),
+        What::Comeback(options) => comeback::run(&arguments.dir, options),
         What::Login(options) => login::run(&arguments.dir, options),
         What::Mailbox(options) => mailbox::run(&arguments.dir, options),
     };

@@ -18,10 +18,17 @@ const WORDS: &[&str] = &[
 const BASE64: &[u8; 64] = b"ABCDEFGHIJKLMNOPQRSTUVWXYZabcdefghijklmnopqrstuvwxyz0123456789+/";
 const LINE_BYTES: usize = 76;
 
-/// What bodies are made of.
+/// Messages of one conversation.
+const THREAD_MESSAGES: u64 = 5;
+/// Conversations that go on at the same time.
+const THREADS_AT_ONCE: u64 = 20;
+
+/// What messages are made of.
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
 pub(crate) enum Kind {
     Mail,
+    /// Mail that answers other mail, with senders, subjects and dates that are worth sorting.
+    Conversations,
     Incompressible,
 }
 
@@ -74,15 +81,22 @@ impl Stock {
         let at = usize::try_from(number).unwrap_or(usize::MAX) % self.bodies.len();
         let body = &self.bodies[at];
         let (charset, encoding) = match self.kind {
-            Kind::Mail => ("us-ascii", "7bit"),
+            Kind::Mail | Kind::Conversations => ("us-ascii", "7bit"),
             Kind::Incompressible => ("iso-8859-1", "8bit"),
         };
         // Writing to memory cannot fail.
+        let _ = if self.kind == Kind::Conversations {
+            write_conversation_fields(number, out)
+        } else {
+            write!(
+                out,
+                "From: Ann Example <ann@sender.test>\r\nTo: undisclosed-recipients:;\r\n\
+                 Subject: letter {number} about the garden\r\nDate: Wed, 25 Nov 2026 09:00:00 +0000\r\n"
+            )
+        };
         let _ = write!(
             out,
-            "From: Ann Example <ann@sender.test>\r\nTo: undisclosed-recipients:;\r\n\
-             Subject: letter {number} about the garden\r\nDate: Wed, 25 Nov 2026 09:00:00 +0000\r\n\
-             Message-ID: <{number}.bench@sender.test>\r\nMIME-Version: 1.0\r\n\
+            "Message-ID: <{number}.bench@sender.test>\r\nMIME-Version: 1.0\r\n\
              Content-Type: text/plain; charset={charset}\r\nContent-Transfer-Encoding: {encoding}\r\n\r\n"
         );
         assert!(out.len() <= message_head_bytes_max(), "a header of {} bytes", out.len());
@@ -95,6 +109,29 @@ impl Stock {
     }
 }
 
+/// A message names all earlier ones of its conversation. Dates rise by ten minutes, give or take an hour.
+fn write_conversation_fields(number: u64, out: &mut Vec<u8>) -> std::io::Result<()> {
+    let earlier = number / THREADS_AT_ONCE % THREAD_MESSAGES;
+    let first = number - earlier * THREADS_AT_ONCE;
+    let word = |seed| WORDS[SmallRng::seed_from_u64(seed).random_range(0..WORDS.len())];
+    let (sender, topic, mark) = (word(number), word(!first), if earlier > 0 { "Re: " } else { "" });
+    let seconds = 1_600_000_000 + number * 600 + number * 1_009 % 3_600;
+    let date = jiff::Timestamp::from_second(seconds.cast_signed()).map_err(std::io::Error::other)?;
+    write!(
+        out,
+        "From: {sender} <{sender}@sender.test>\r\nTo: list@sender.test\r\nSubject: {mark}{topic} {first}\r\nDate: {}\r\n",
+        date.strftime("%a, %d %b %Y %H:%M:%S +0000")
+    )?;
+    if earlier > 0 {
+        out.write_all(b"References:")?;
+        for step in 0..earlier {
+            write!(out, " <{}.bench@sender.test>", first + step * THREADS_AT_ONCE)?;
+        }
+        out.write_all(b"\r\n")?;
+    }
+    Ok(())
+}
+
 /// Lines that together have at least `size` bytes, with no dot at the start of one.
 fn body(rng: &mut SmallRng, kind: Kind, size: usize) -> Vec<u8> {
     let mut body = Vec::with_capacity(size + LINE_BYTES);
@@ -103,11 +140,11 @@ fn body(rng: &mut SmallRng, kind: Kind, size: usize) -> Vec<u8> {
         let is_text = body.len() < size / 2;
         while body.len() - start < LINE_BYTES {
             match kind {
-                Kind::Mail if is_text => {
+                Kind::Mail | Kind::Conversations if is_text => {
                     body.extend_from_slice(WORDS[rng.random_range(0..WORDS.len())].as_bytes());
                     body.push(b' ');
                 }
-                Kind::Mail => body.push(BASE64[rng.random_range(0..BASE64.len())]),
+                Kind::Mail | Kind::Conversations => body.push(BASE64[rng.random_range(0..BASE64.len())]),
                 // All octets but the few that mean something to SMTP.
                 Kind::Incompressible => {
                     let octet = rng.random_range(1..=u8::MAX);
@@ -124,6 +161,16 @@ fn body(rng: &mut SmallRng, kind: Kind, size: usize) -> Vec<u8> {
 #[cfg(test)]
 mod tests {
     use super::*;
+
+    #[test]
+    fn the_last_message_of_a_conversation_names_the_others_and_fits() {
+        let (stock, mut message) = (Stock::of(Kind::Conversations, 1 << 10), Vec::new());
+        stock.write(999_983, &mut message);
+        let ids = [999_903, 999_923, 999_943, 999_963].map(|number| format!(" <{number}.bench@sender.test>"));
+        let text = String::from_utf8(message).unwrap();
+        assert!(text.contains(&format!("\r\nReferences:{}\r\n", ids.concat())), "{text}");
+        assert!(text.contains("Subject: Re: ") && text.len() == 1 << 10);
+    }
 
     #[test]
     fn a_message_has_the_size_that_was_asked_for_and_lines_that_smtp_may_carry() {

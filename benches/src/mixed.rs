@@ -15,7 +15,7 @@ use tokio::task::JoinSet;
 use self::client::{Did, KINDS, Mixer};
 use crate::fill::{self, Mailbox};
 use crate::limits::{MESSAGE_BYTES, MIXED_CLIENTS, MIXED_MESSAGES};
-use crate::message::Stock;
+use crate::message::{Kind, Stock};
 use crate::report::{Findings, Shown, short, table};
 use crate::server::Server;
 use crate::statistics::ratio;
@@ -44,6 +44,7 @@ pub(crate) fn run(dir: &Path, options: &Options) -> anyhow::Result<()> {
                 account,
                 messages: MIXED_MESSAGES,
                 size: MESSAGE_BYTES[0],
+                kind: Kind::Mail,
             };
             bench.runtime.block_on(fill::fill(server, mailbox))?;
         }

@@ -1,8 +1,14 @@
 //! Which programs a cluster of Holdfast runs.
 
 use std::path::PathBuf;
+use std::process::Command;
 
 use anyhow::{Context, ensure};
+
+use super::Clock;
+
+const TOOL: &str = "holdfast";
+const NODE: &str = "holdfast-node";
 
 /// A directory with `holdfast` and `holdfast-node`.
 #[derive(Clone, Debug)]
@@ -10,6 +16,8 @@ pub(crate) struct Build {
     pub(crate) dir: PathBuf,
     /// Whether `--beside` has named it.
     pub(crate) is_second: bool,
+    /// What the programs go by.
+    pub(super) clock: Clock,
 }
 
 impl Build {
@@ -17,7 +25,11 @@ impl Build {
     pub(crate) fn own() -> anyhow::Result<Self> {
         let mut dir = std::env::current_exe().context("find this program")?;
         dir.pop();
-        Ok(Self { dir, is_second: false })
+        Ok(Self {
+            dir,
+            is_second: false,
+            clock: Clock::default(),
+        })
     }
 
     /// Reads the value of `--beside`. Both programs have to be there.
@@ -25,19 +37,20 @@ impl Build {
         let build = Self {
             dir: std::path::absolute(dir)?,
             is_second: true,
+            clock: Clock::default(),
         };
-        for program in [build.tool(), build.node()] {
+        for program in [build.dir.join(TOOL), build.dir.join(NODE)] {
             ensure!(program.is_file(), "there is no program {}", program.display());
         }
         Ok(build)
     }
 
-    pub(super) fn tool(&self) -> PathBuf {
-        self.dir.join("holdfast")
+    pub(super) fn tool(&self) -> Command {
+        self.clock.command(self.dir.join(TOOL))
     }
 
-    pub(super) fn node(&self) -> PathBuf {
-        self.dir.join("holdfast-node")
+    pub(super) fn node(&self) -> Command {
+        self.clock.command(self.dir.join(NODE))
     }
 }
 

@@ -11,7 +11,7 @@ use anyhow::{Context, ensure};
 use nix::unistd::{Group, Uid, User, getgid, getuid};
 
 use super::process::{Process, wait_listening};
-use super::{Again, Server, loopback};
+use super::{Again, Clock, Server, loopback};
 use crate::limits::{CONNECTIONS, IDLE_SESSIONS, MIXED_CLIENTS};
 
 /// The user that the packages make for Dovecot; owns the mail when this program runs as root, which Dovecot does not let
@@ -51,6 +51,7 @@ pub(super) fn start(dir: &Path) -> anyhow::Result<Server> {
         program,
         dir: dir.to_owned(),
         ports,
+        clock: Clock::default(),
     };
     let mut processes = again.launch().context("start Dovecot")?;
     again.wait_ready(&mut processes).context("start Dovecot")?;
@@ -99,11 +100,12 @@ struct Master {
     program: PathBuf,
     dir: PathBuf,
     ports: Ports,
+    clock: Clock,
 }
 
 impl Again for Master {
     fn launch(&self) -> anyhow::Result<Vec<Process>> {
-        let mut command = Command::new(&self.program);
+        let mut command = self.clock.command(&self.program);
         let file = self.dir.join("dovecot.conf");
         command.arg("-F").arg("-c").arg(file).stdin(Stdio::null());
         Ok(vec![Process::start(command)?])
@@ -114,6 +116,11 @@ impl Again for Master {
         for address in [self.ports.lmtp, self.ports.imap, self.ports.imaps] {
             wait_listening(master, address, &self.dir.join("log"))?;
         }
+        Ok(())
+    }
+
+    fn set_clock(&mut self, clock: Clock) -> anyhow::Result<()> {
+        self.clock = clock;
         Ok(())
     }
 }
@@ -177,6 +184,7 @@ listen = 127.0.0.1
 base_dir = {dir}/run
 state_dir = {dir}/state
 log_path = {dir}/log
+import_environment = $import_environment LD_PRELOAD
 ssl = yes
 ssl_cert = <{dir}/certificate.pem
 ssl_key = <{dir}/key.pem

@@ -13,7 +13,7 @@ use anyhow::{Context, bail, ensure};
 use serde_json::Value;
 
 use super::process::{Process, stop_all, succeed, wait_listening};
-use super::{Again, Build, Halt, Server, loopback};
+use super::{Again, Build, Clock, Halt, Server, loopback};
 use crate::limits::{ACCOUNTS, LOOK_EVERY, START_WITHIN};
 
 const SMTP: u16 = 25;
@@ -55,7 +55,7 @@ pub(super) fn start(dir: &Path, shape: Shape, build: &Build) -> anyhow::Result<S
     let name = shape.name() + if build.is_second { " (second build)" } else { "" };
     fs::create_dir_all(dir).with_context(|| format!("make {}", dir.display()))?;
     let log = dir.with_extension("log");
-    let mut command = Command::new(build.tool());
+    let mut command = build.tool();
     let numbers = [
         ("--nodes", u32::from(shape.nodes)),
         ("--shelves", u32::from(shape.shelves)),
@@ -160,6 +160,11 @@ impl Again for Nodes {
         Ok(())
     }
 
+    fn set_clock(&mut self, clock: Clock) -> anyhow::Result<()> {
+        self.build.clock = clock;
+        Ok(())
+    }
+
     fn lose_a_shelf(&self, processes: &mut [Process]) -> anyhow::Result<()> {
         let (node, last) = (self.shape.nodes, processes.last_mut().context("it does not run")?);
         stop_all(std::slice::from_mut(last), Halt::Killed)?;
@@ -229,7 +234,7 @@ fn start_node(build: &Build, dir: &Path, node: u16) -> anyhow::Result<Process> {
 }
 
 fn node_command(build: &Build, dir: &Path, node: u16) -> Command {
-    let mut command = Command::new(build.node());
+    let mut command = build.node();
     command.arg("--config").arg(dir.join("cluster.toml"));
     command.args(["--node", &format!("n{node}")]).stdin(Stdio::null());
     command
@@ -240,7 +245,7 @@ fn tool(build: &Build, dir: &Path, arguments: &[&str]) -> anyhow::Result<Output>
 }
 
 fn tool_command(build: &Build, dir: &Path, arguments: &[&str]) -> Command {
-    let mut command = Command::new(build.tool());
+    let mut command = build.tool();
     command.arg("--dir").arg(dir).args(arguments).stdin(Stdio::null());
     command
 }

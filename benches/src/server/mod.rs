@@ -3,6 +3,7 @@
 //! Invariant: no process outlives the run, whatever way it ends, unless this program itself is killed.
 
 mod build;
+mod clock;
 mod dovecot;
 mod holdfast;
 mod postfix;
@@ -17,6 +18,7 @@ use anyhow::{Context, bail};
 use serde_json::Value;
 
 pub(crate) use self::build::Build;
+pub(crate) use self::clock::Clock;
 pub(crate) use self::holdfast::Shape;
 use self::process::Process;
 use crate::limits::{LOOK_EVERY, SETTLE_WITHIN, SETTLED_CORES};
@@ -54,6 +56,11 @@ trait Again: Send {
 
     /// Returns once they serve.
     fn wait_ready(&self, processes: &mut [Process]) -> anyhow::Result<()>;
+
+    /// Has it go by this clock from its next start on.
+    fn set_clock(&mut self, _: Clock) -> anyhow::Result<()> {
+        bail!("its clock cannot be set")
+    }
 
     /// Loses the last of its disks, and has a new one take its place.
     fn lose_a_shelf(&self, _: &mut [Process]) -> anyhow::Result<()> {
@@ -156,6 +163,15 @@ impl Server {
         self.launch()?;
         let ready = self.again.wait_ready(&mut self.processes);
         ready.with_context(|| format!("start {} again", self.name))
+    }
+
+    /// Starts it anew with another clock, which it keeps.
+    ///
+    /// # Errors
+    /// When it does not stop or start.
+    pub(crate) fn restart_with(&mut self, clock: Clock) -> anyhow::Result<()> {
+        self.again.set_clock(clock)?;
+        self.restart(false)
     }
 
     /// Stops it. It has to be launched again before it is of any use.

@@ -1,0 +1,74 @@
+//! What happens to a mailbox while its clients are away. One message in twenty changes, all over the mailbox: two fifths of the
+//! changes are new messages, two fifths are messages that were read, and one fifth are expunged ones.
+//!
+//! Invariant: the changes go by UID, and UIDs begin at 1 without gaps. Messages with odd UIDs are unseen (`fill`).
+
+use crate::imap::Client;
+use crate::limits::FILL_BATCH;
+use crate::message::Stock;
+
+/// Of so many messages, one is expunged, two are read, and two come.
+pub(super) const STRIDE: usize = 100;
+
+/// What a mailbox holds, or a client's copy of it.
+#[derive(Clone, Copy, Debug, PartialEq, Eq)]
+pub(super) struct Counts {
+    pub(super) messages: usize,
+    pub(super) unseen: usize,
+}
+
+/// The changes to a mailbox with `messages`, a multiple of [`STRIDE`].
+#[derive(Clone, Copy)]
+pub(super) struct Changes {
+    pub(super) messages: usize,
+}
+
+impl Changes {
+    pub(super) fn expunged(self) -> usize {
+        self.messages / STRIDE
+    }
+
+    pub(super) fn read(self) -> usize {
+        2 * self.expunged()
+    }
+
+    pub(super) fn new_messages(self) -> usize {
+        2 * self.expunged()
+    }
+
+    pub(super) fn count(self) -> usize {
+        self.expunged() + self.read() + self.new_messages()
+    }
+
+    /// The mailbox after all changes. The expunged messages were seen, and so is every other new one.
+    pub(super) fn result(self) -> Counts {
+        Counts {
+            messages: self.messages - self.expunged() + self.new_messages(),
+            unseen: (self.messages + self.new_messages()) / 2 - self.read(),
+        }
+    }
+
+    /// Reads and expunges, a few messages with each command, as another client of the same person would.
+    pub(super) async fn read_and_expunge(self, client: &mut Client) -> anyhow::Result<()> {
+        client.run("SELECT INBOX").await?;
+        for start in (0..self.messages).step_by(STRIDE) {
+            let (first, second, gone) = (start + 11, start + 61, start + 40);
+            for command in [
+                format!("UID STORE {first},{second} +FLAGS.SILENT (\\Seen)"),
+                format!("UID STORE {gone} +FLAGS.SILENT (\\Deleted)"),
+                format!("UID EXPUNGE {gone}"),
+            ] {
+                client.run(&command).await?;
+            }
+        }
+        Ok(())
+    }
+
+    pub(super) async fn append(self, client: &mut Client, stock: &Stock) -> anyhow::Result<()> {
+        let end = self.messages + self.new_messages();
+        for from in (self.messages..end).step_by(FILL_BATCH) {
+            client.append(stock, from..end.min(from + FILL_BATCH), true).await?;
+        }
+        Ok(())
+    }
+}

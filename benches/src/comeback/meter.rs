@@ -1,0 +1,57 @@
+//! A relay on loopback that counts the octets between a client and a server.
+
+use std::cell::Cell;
+use std::io;
+use std::net::{Ipv4Addr, SocketAddr};
+
+use anyhow::Context;
+use futures::StreamExt;
+use futures::stream::FuturesUnordered;
+use tokio::io::{AsyncRead, AsyncReadExt, AsyncWrite, AsyncWriteExt};
+use tokio::net::{TcpListener, TcpStream};
+
+use crate::limits::CLIENT_READ_BYTES;
+
+/// Runs `client`, which connects to the address that it is given. Also returns the octets that have passed in both directions.
+pub(super) async fn metered<T>(
+    server: SocketAddr,
+    client: impl AsyncFnOnce(SocketAddr) -> anyhow::Result<T>,
+) -> anyhow::Result<(T, usize)> {
+    let listener = TcpListener::bind((Ipv4Addr::LOCALHOST, 0)).await;
+    let listener = listener.context("find a free port")?;
+    let octets = Cell::new(0);
+    let mut client = std::pin::pin!(client(listener.local_addr()?));
+    let mut relays = FuturesUnordered::new();
+    loop {
+        tokio::select! {
+            done = &mut client => return Ok((done?, octets.get())),
+            accepted = listener.accept() => relays.push(relay(accepted?.0, server, &octets)),
+            // The client tells if a connection has failed.
+            Some(_) = relays.next() => {}
+        }
+    }
+}
+
+async fn relay(mut near: TcpStream, server: SocketAddr, octets: &Cell<usize>) -> io::Result<()> {
+    let mut far = TcpStream::connect(server).await?;
+    near.set_nodelay(true)?;
+    far.set_nodelay(true)?;
+    let ((from_near, to_near), (from_far, to_far)) = (near.split(), far.split());
+    tokio::try_join!(pass(from_near, to_far, octets), pass(from_far, to_near, octets)).map(drop)
+}
+
+async fn pass(
+    mut from: impl AsyncRead + Unpin,
+    mut to: impl AsyncWrite + Unpin,
+    octets: &Cell<usize>,
+) -> io::Result<()> {
+    let mut buffer = vec![0; CLIENT_READ_BYTES];
+    loop {
+        let read = from.read(&mut buffer).await?;
+        if read == 0 {
+            return to.shutdown().await;
+        }
+        octets.set(octets.get() + read);
+        to.write_all(&buffer[..read]).await?;
+    }
+}

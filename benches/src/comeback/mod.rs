@@ -1,0 +1,186 @@
+//! `bench comeback`: what it costs a client to catch up with a large mailbox after a month, in time and in octets.
+//!
+//! Each client first makes its copy of the mailbox. Then messages are read and expunged, the servers start anew with their clocks a
+//! month ahead, and new mail comes. So the servers have to remember the expunges for the whole month. Before each turn the server
+//! starts anew, with nothing of its files in memory. A client that ends up with a wrong copy ends the run.
+
+mod changes;
+mod meter;
+mod programs;
+
+use std::fs;
+use std::net::SocketAddr;
+use std::path::{Path, PathBuf};
+use std::thread::sleep;
+use std::time::Instant;
+
+use anyhow::Context;
+use clap::builder::RangedU64ValueParser;
+
+use self::changes::{Changes, STRIDE};
+use self::meter::metered;
+use self::programs::Program;
+use crate::fill::{self, Mailbox};
+use crate::imap::{Client, How};
+use crate::limits::{AWAY_DAYS, MAILBOX_MESSAGES_MAX, SHORT_MESSAGE_BYTES};
+use crate::message::{Kind, Stock};
+use crate::report::{Findings, Shown, short, table};
+use crate::server::Clock;
+use crate::turns::{self, Bench, Cell, Load, Which};
+
+const ACCOUNT: usize = 1;
+
+#[derive(clap::Args)]
+pub(crate) struct Options {
+    #[command(flatten)]
+    turns: turns::TurnOptions,
+    /// Messages of the mailbox, in whole hundreds; one in twenty changes
+    #[arg(long, default_value_t = 100_000,
+          value_parser = RangedU64ValueParser::<usize>::new().range(STRIDE as u64..=MAILBOX_MESSAGES_MAX))]
+    messages: usize,
+    /// The clients, separated by commas
+    #[arg(long, value_enum, value_delimiter = ',', value_name = "CLIENTS",
+          default_values_t = [Program::Qresync, Program::Mbsync, Program::Evolution])]
+    clients: Vec<Program>,
+}
+
+pub(crate) fn run(dir: &Path, options: &Options) -> anyhow::Result<()> {
+    let copies = turns::place(dir)?;
+    let later = Clock::ahead(AWAY_DAYS, copies.path())?;
+    let mut comeback = Comeback {
+        bench: Bench::start(dir, &options.turns)?,
+        changes: Changes {
+            messages: options.messages / STRIDE * STRIDE,
+        },
+        programs: &options.clients,
+        copies: copies.path(),
+    };
+    comeback.prepare(&later)?;
+    let sizes = [comeback.changes.messages, comeback.changes.count()].map(|number| number.to_string());
+    let cell = |program: &Program| Cell::new([program.name(), &sizes[0], &sizes[1]], "");
+    let mut findings = Findings {
+        title: "Clients that come back after a month",
+        heads: vec!["client", "messages", "changes"],
+        cells: options.clients.iter().map(cell).collect(),
+        unit: "visit",
+        shown: Shown::Time,
+        turns: Vec::new(),
+        rounds: options.turns.each.rounds,
+    };
+    let mut octets = vec![vec![0; comeback.bench.servers.len()]; options.clients.len()];
+    for round in 1..=findings.rounds {
+        for (cell, octets) in octets.iter_mut().enumerate() {
+            for server in comeback.bench.order(round) {
+                octets[server] = comeback.turn(Which { cell, server, round }, &mut findings)?;
+            }
+        }
+    }
+    findings.print(&comeback.bench.servers)?;
+    comeback.print_octets(&octets);
+    comeback.bench.stop()
+}
+
+struct Comeback<'a> {
+    bench: Bench,
+    changes: Changes,
+    programs: &'a [Program],
+    /// Below it are the directories of the clients.
+    copies: &'a Path,
+}
+
+impl Comeback<'_> {
+    /// Where a client has what it knew of a server when it went away.
+    fn copy_of(&self, program: Program, server: usize) -> PathBuf {
+        self.copies.join(format!("{}-{server}", program.name()))
+    }
+
+    fn prepare(&mut self, later: &Clock) -> anyhow::Result<()> {
+        for server in 0..self.bench.servers.len() {
+            self.bench.runtime.block_on(self.first_day(server))?;
+        }
+        for server in &mut self.bench.servers {
+            server.restart_with(later.clone())?;
+        }
+        // The nodes drop what has become too old meanwhile.
+        sleep(mailstore::limits::SWEEP_EVERY);
+        let stock = Stock::of(Kind::Conversations, SHORT_MESSAGE_BYTES);
+        for server in &mut self.bench.servers {
+            self.bench.runtime.block_on(async {
+                let mut client = log_in(server.imap[0]).await?;
+                self.changes.append(&mut client, &stock).await?;
+                client.log_out().await
+            })?;
+            server.settle()?;
+            // The first start writes what the write-ahead log holds to new files, and those are in memory afterwards.
+            server.restart(false)?;
+        }
+        Ok(())
+    }
+
+    async fn first_day(&self, at: usize) -> anyhow::Result<()> {
+        let server = &self.bench.servers[at];
+        let mailbox = Mailbox {
+            account: ACCOUNT,
+            messages: self.changes.messages,
+            size: SHORT_MESSAGE_BYTES,
+            kind: Kind::Conversations,
+        };
+        fill::fill(server, mailbox).await?;
+        for program in self.programs {
+            let (dir, started) = (self.copy_of(*program, at), Instant::now());
+            fs::create_dir(&dir).with_context(|| format!("make {}", dir.display()))?;
+            program.visit(server.imap[0], &dir).await?;
+            let seconds = started.elapsed().as_secs_f64();
+            eprintln!("first visit: {}, {}: {seconds:.1} s", program.name(), server.name);
+        }
+        let mut client = log_in(server.imap[0]).await?;
+        self.changes.read_and_expunge(&mut client).await?;
+        client.log_out().await
+    }
+
+    /// Returns the octets that it took.
+    fn turn(&mut self, which: Which, findings: &mut Findings) -> anyhow::Result<usize> {
+        let program = self.programs[which.cell];
+        let (before, dir) = (self.copy_of(program, which.server), self.copies.join("turn"));
+        self.bench.runtime.block_on(program.copy(&before, &dir))?;
+        self.bench.servers[which.server].restart(true)?;
+        // Dovecot is still starting the processes that wait for clients.
+        self.bench.servers[which.server].settle()?;
+        let mut octets = 0;
+        let turn = self.bench.turn(which, async |server| {
+            let started = Instant::now();
+            // With several nodes it is another one than at the first visit.
+            let address = server.imap[server.imap.len() - 1];
+            ((), octets) = metered(address, async |relay| program.visit(relay, &dir).await).await?;
+            let took = started.elapsed();
+            Ok(Load {
+                took,
+                operations: 1,
+                waits: vec![took.as_secs_f64()],
+            })
+        })?;
+        findings.add(turn, &self.bench.servers);
+        let checked = program.check(&dir, self.changes);
+        checked.with_context(|| format!("come back to {}", self.bench.servers[which.server].name))?;
+        fs::remove_dir_all(&dir).with_context(|| format!("remove {}", dir.display()))?;
+        Ok(octets)
+    }
+
+    /// `octets` has a row for each client, and a column for each server.
+    fn print_octets(&self, octets: &[Vec<usize>]) {
+        let servers = self.bench.servers.iter().map(|server| format!("{} kB", server.name));
+        let row = |(program, octets): (&Program, &Vec<usize>)| {
+            #[expect(clippy::cast_precision_loss, reason = "shown with three places")]
+            let figures = octets.iter().map(|octets| short(*octets as f64 / 1e3));
+            [program.name().to_owned()].into_iter().chain(figures).collect()
+        };
+        let header = ["client".to_owned()].into_iter().chain(servers).collect();
+        println!("{}\n", table(header, self.programs.iter().zip(octets).map(row)));
+    }
+}
+
+async fn log_in(server: SocketAddr) -> anyhow::Result<Client> {
+    let mut client = Client::connect(server, &How::Plain).await?;
+    client.log_in(ACCOUNT).await?;
+    Ok(client)
+}

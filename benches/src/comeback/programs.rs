@@ -1,0 +1,147 @@
+//! The clients that come back. Each keeps what it knows of INBOX in a directory, so that a copy of the directory can come back
+//! again in each round.
+
+use std::fs;
+use std::net::SocketAddr;
+use std::path::Path;
+use std::process::Stdio;
+
+use anyhow::{Context, ensure};
+use clap::ValueEnum;
+use tokio::process::Command;
+
+use super::changes::{Changes, Counts};
+use super::{ACCOUNT, log_in};
+use crate::imap::Answer;
+
+/// Files in the directory of a client: what it has to remember, and what it found at its last visit.
+const MEMORY: &str = "memory";
+const FOUND: &str = "found";
+
+#[derive(Clone, Copy, Debug, PartialEq, Eq, ValueEnum)]
+pub(super) enum Program {
+    /// One SELECT with QRESYNC, then the envelopes of the new messages
+    Qresync,
+    /// mbsync, which keeps whole messages in a Maildir
+    Mbsync,
+    /// The IMAP library of Evolution, which keeps headers
+    Evolution,
+}
+
+impl Program {
+    pub(super) fn name(self) -> &'static str {
+        match self {
+            Self::Qresync => "QRESYNC",
+            Self::Mbsync => "mbsync",
+            Self::Evolution => "Evolution",
+        }
+    }
+
+    /// Brings the copy in `dir` up to date. The directory is empty at the first visit.
+    pub(super) async fn visit(self, server: SocketAddr, dir: &Path) -> anyhow::Result<()> {
+        let visited = match self {
+            Self::Qresync => qresync(server, dir).await,
+            Self::Mbsync => mbsync(server, dir).await,
+            Self::Evolution => evolution(server, dir).await,
+        };
+        visited.with_context(|| format!("run {}", self.name()))
+    }
+
+    /// Copies the directory of a client.
+    pub(super) async fn copy(self, from: &Path, to: &Path) -> anyhow::Result<()> {
+        // mbsync renames messages and replaces its state, so hard links do.
+        let how = if self == Self::Mbsync { "-al" } else { "-a" };
+        succeed(Command::new("cp").arg(how).arg(from).arg(to)).await.map(drop)
+    }
+
+    /// Fails unless the client has learnt all changes at its last visit.
+    pub(super) fn check(self, dir: &Path, changes: Changes) -> anyhow::Result<()> {
+        let Counts { messages, unseen } = changes.result();
+        let (what, wanted) = match self {
+            Self::Qresync => (
+                "changed and vanished messages",
+                format!("{} {}", changes.read() + changes.new_messages(), changes.expunged()),
+            ),
+            Self::Mbsync | Self::Evolution => ("messages and unseen ones", format!("{messages} {unseen}")),
+        };
+        let found = match self {
+            Self::Mbsync => count_maildir(&dir.join("INBOX"))?,
+            Self::Qresync | Self::Evolution => fs::read_to_string(dir.join(FOUND))?,
+        };
+        let found = found.trim();
+        ensure!(found == wanted, "{} knows of {found} {what}, not {wanted}", self.name());
+        Ok(())
+    }
+}
+
+async fn qresync(server: SocketAddr, dir: &Path) -> anyhow::Result<()> {
+    let mut client = log_in(server).await?;
+    client.run("ENABLE QRESYNC").await?;
+    let memory = fs::read_to_string(dir.join(MEMORY)).unwrap_or_default();
+    let selected = if let Some((next, state)) = memory.split_once(' ') {
+        let selected = client.run(&format!("SELECT INBOX (QRESYNC ({state}))")).await?;
+        client.run(&format!("UID FETCH {next}:* (ENVELOPE)")).await?;
+        selected
+    } else {
+        client.run("SELECT INBOX").await?
+    };
+    let code = |name: &str| {
+        let rest = selected.after(&format!("OK [{name} "));
+        let value = rest.and_then(|rest| Some(rest.split_once(']')?.0));
+        value.with_context(|| format!("SELECT does not tell {name}"))
+    };
+    let memory = [code("UIDNEXT")?, code("UIDVALIDITY")?, code("HIGHESTMODSEQ")?];
+    fs::write(dir.join(MEMORY), memory.join(" "))?;
+    fs::write(dir.join(FOUND), format!("{} {}", selected.fetched, vanished(&selected)))?;
+    client.log_out().await
+}
+
+/// No two expunged messages are neighbours, so the sets have no ranges.
+fn vanished(answer: &Answer) -> usize {
+    let lines = answer.lines.iter();
+    let sets = lines.filter_map(|line| line.strip_prefix("* VANISHED (EARLIER) "));
+    sets.flat_map(|set| set.split(',')).count()
+}
+
+/// Without compression, which Dovecot does not offer as it comes.
+async fn mbsync(server: SocketAddr, dir: &Path) -> anyhow::Result<()> {
+    let (host, port, inbox) = (server.ip(), server.port(), dir.join("INBOX"));
+    let text = format!(
+        "FSync no\n\n\
+         IMAPStore far\nHost {host}\nPort {port}\nUser user{ACCOUNT}@demo.test\nPass demo\nSSLType None\nAuthMechs LOGIN\n\
+         DisableExtensions COMPRESS=DEFLATE\nTimeout 600\n\n\
+         MaildirStore near\nInbox {}\n\n\
+         Channel inbox\nFar :far:\nNear :near:\nCreate Near\nSync Pull\nExpunge Near\nSyncState *\n",
+        inbox.display()
+    );
+    let file = dir.with_extension("mbsyncrc");
+    fs::write(&file, text)?;
+    let mut command = Command::new("mbsync");
+    succeed(command.arg("--config").arg(file).arg("inbox")).await.map(drop)
+}
+
+/// The number of messages, and that of unseen ones.
+fn count_maildir(maildir: &Path) -> anyhow::Result<String> {
+    let (mut messages, mut unseen) = (0, 0);
+    for entry in fs::read_dir(maildir.join("cur"))?.chain(fs::read_dir(maildir.join("new"))?) {
+        messages += 1;
+        unseen += usize::from(!entry?.file_name().as_encoded_bytes().ends_with(b":2,S"));
+    }
+    Ok(format!("{messages} {unseen}"))
+}
+
+async fn evolution(server: SocketAddr, dir: &Path) -> anyhow::Result<()> {
+    // Only the system's Python has the system's libraries.
+    let mut command = Command::new("/usr/bin/python3");
+    command.args(["-c", include_str!("evolution.py")]).arg(dir);
+    command.args([&server.port().to_string(), &format!("user{ACCOUNT}@demo.test"), "demo"]);
+    Ok(fs::write(dir.join(FOUND), succeed(&mut command).await?)?)
+}
+
+/// The standard output of a command that has to end with 0.
+async fn succeed(command: &mut Command) -> anyhow::Result<Vec<u8>> {
+    let output = command.stdin(Stdio::null()).kill_on_drop(true).output().await?;
+    let said = String::from_utf8_lossy(&output.stderr);
+    ensure!(output.status.success(), "{}: {said}", output.status);
+    Ok(output.stdout)
+}

@@ -1,0 +1,55 @@
+//! A server's clock that is days ahead of the machine's, by the library of `clock.c`. Timers and the times of files stay as they are.
+
+use std::ffi::OsStr;
+use std::fs;
+use std::path::{Path, PathBuf};
+use std::process::Command;
+
+use anyhow::{Context, ensure};
+
+use super::process::succeed;
+
+const DAY_SECONDS: u64 = 86_400;
+
+/// The default is the clock of the machine.
+#[derive(Clone, Debug, Default)]
+pub(crate) struct Clock {
+    library: Option<PathBuf>,
+}
+
+impl Clock {
+    /// Compiles the library in `dir`, where it has to stay.
+    ///
+    /// # Errors
+    /// When it cannot be compiled, or has no effect: the loader only warns of a library that it cannot load.
+    pub(crate) fn ahead(days: u64, dir: &Path) -> anyhow::Result<Self> {
+        let (source, library) = (dir.join("clock.c"), std::path::absolute(dir.join("clock.so"))?);
+        fs::write(&source, include_str!("clock.c")).with_context(|| format!("write {}", source.display()))?;
+        let mut compiler = Command::new("cc");
+        compiler.args([
+            "-O2",
+            "-shared",
+            "-fPIC",
+            &format!("-DAHEAD={}", days * DAY_SECONDS),
+            "-o",
+        ]);
+        succeed(compiler.arg(&library).arg(source))?;
+        let clock = Self { library: Some(library) };
+        let now = Self::default().seconds()?;
+        ensure!(clock.seconds()? >= now + days * DAY_SECONDS, "the clock cannot be set");
+        Ok(clock)
+    }
+
+    /// Since 1970.
+    fn seconds(&self) -> anyhow::Result<u64> {
+        let said = succeed(self.command("date").arg("+%s"))?;
+        String::from_utf8_lossy(&said).trim().parse().context("read the time")
+    }
+
+    /// A program that goes by this clock.
+    pub(super) fn command(&self, program: impl AsRef<OsStr>) -> Command {
+        let mut command = Command::new(program);
+        command.envs(self.library.iter().map(|library| ("LD_PRELOAD", library)));
+        command
+    }
+}
