@@ -51,7 +51,7 @@ pub const BATCHES_AT_ONCE: usize = 2;
 pub const MESSAGES_READ_AHEAD: usize = 4;
 /// Of chosen header fields so much is kept between counting and sending; longer ones are read twice.
 pub const FILTERED_BYTES_KEPT: usize = 64 << 10;
-/// Where the kept header fields have a gap, FETCH reads at least so many bodies: small gaps then share their queries.
+/// Where the kept header fields have a gap, a command reads at least so many messages: small gaps then share their queries.
 pub const FIELDS_READ_MESSAGES_MIN: usize = 16;
 /// Literals from this size on are sent from where they are, without being copied into the output buffer.
 pub const SENT_IN_PLACE_BYTES: usize = 8 << 10;

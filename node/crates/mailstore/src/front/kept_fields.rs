@@ -1,7 +1,7 @@
 //! Header fields that clients have fetched, in the memory of this node. Webmail asks for the same fields of a whole mailbox at
 //! every view, and reading them from the bodies would decompress and hash each body every time.
 //!
-//! A *list* has one choice of fields for the messages of one mailbox.
+//! A *list* has one choice of fields for the messages of one mailbox. The keys of a SORT or a THREAD are such a choice, too.
 //!
 //! Invariants
 //! - Fields come from checked pieces, and get a checksum of their own. It covers the identity of their message, too. A reader needs

@@ -1,18 +1,23 @@
 //! The messages that SORT or THREAD has found, one after the other. Only rows are read, and one page of them is held.
+//!
+//! An *excerpt* is what the command needs of one message, as bytes. Webmail sorts a whole mailbox at every view, so the node keeps
+//! excerpts as it keeps header fields. The next command then reads no structure rows.
 
 use mail_message::{Envelope, Structure, StructureRow};
 use mailstore::StoreError;
+use mailstore::front::{FieldList, MailboxView};
+use mailstore::query::Summary;
 use mailstore::record::HotRow;
 use tokio::task::{spawn_blocking, yield_now};
 
 use super::super::error::Failure;
+use super::super::limits::FIELDS_READ_MESSAGES_MIN;
 use super::super::rows::Pages;
 use super::super::session::Session;
 use super::Clock;
 
 /// What is known of one message.
 pub(super) struct Message<'a> {
-    pub(super) position: usize,
     pub(super) hot: &'a HotRow,
     /// If it was asked for, and is not damaged.
     pub(super) structure: Option<&'a Structure>,
@@ -34,42 +39,81 @@ impl Message<'_> {
     }
 }
 
+/// How excerpts are made.
+pub(super) trait Excerpt: Sync {
+    /// Everything that decides which bytes a message gives. `None` if they need no structure.
+    fn choice(&self) -> Option<Vec<u8>>;
+
+    /// Appends the excerpt of `message`. It depends on nothing that can change, such as flags.
+    fn write(&self, message: &Message<'_>, out: &mut Vec<u8>);
+}
+
 impl Session {
-    /// Calls `visit` for each message at `positions`, which ascend. Those that are gone for good are left out.
+    /// Calls `visit` with each of `positions`, which ascend, and the excerpt of its message. Those that are gone for good are left out.
     pub(super) async fn visit_found(
         &mut self,
-        positions: &[usize],
-        with_structure: bool,
+        mut positions: &[usize],
+        excerpt: &impl Excerpt,
         clock: &mut Clock,
-        mut visit: impl FnMut(&Message<'_>) -> Result<(), Failure>,
+        mut visit: impl FnMut(usize, &[u8]) -> Result<(), Failure>,
     ) -> Result<(), Failure> {
         let Some(selected) = &self.selected else { return Ok(()) };
-        let mut pages = Pages::new(&selected.view, positions);
-        while !pages.is_over() {
-            self.channel.check()?;
-            clock.check(&mut self.channel).await?;
-            for (position, summary) in pages.summaries(with_structure).await? {
-                let Some(summary) = summary else { continue };
-                let mut structure = None;
-                if with_structure {
-                    match selected.view.account().structure(&summary).await {
-                        Ok(row) => structure = Some(StructureRow::decode(&row).map_err(StoreError::from)?.structure),
-                        // It still has its place in the answer. FETCH says what is wrong with it.
-                        Err(StoreError::Expunged | StoreError::Damaged(_)) => {}
-                        Err(error) => return Err(error.into()),
+        let view = &selected.view;
+        let list = excerpt
+            .choice()
+            .map(|choice| view.account().field_list(view.mailbox(), &choice));
+        let uid = |at: &usize| view.entries().get(*at).map(|entry| entry.uid);
+        while !positions.is_empty() {
+            let uids = || positions.iter().map_while(uid);
+            let kept = list.as_ref().map(|list| list.leading(uids())).unwrap_or_default();
+            let (count, with_structure) = match &list {
+                None => (positions.len(), false),
+                Some(list) if kept.is_empty() => (list.missing(uids()).max(FIELDS_READ_MESSAGES_MIN), true),
+                Some(_) => (kept.len(), false),
+            };
+            let (run, rest) = positions.split_at(count.min(positions.len()));
+            positions = rest;
+            let (mut pages, mut kept) = (Pages::new(view, run), kept.iter());
+            while !pages.is_over() {
+                self.channel.check()?;
+                clock.check(&mut self.channel).await?;
+                for (position, summary) in pages.summaries(with_structure).await? {
+                    let kept = kept.next();
+                    let Some(summary) = summary else { continue };
+                    match kept.and_then(|kept| kept.checked(&summary)) {
+                        Some(bytes) => visit(position, bytes)?,
+                        None => visit(position, &make(excerpt, view, &summary, list.as_ref()).await?)?,
                     }
                 }
-                let (hot, structure) = (&summary.hot, structure.as_ref());
-                visit(&Message {
-                    position,
-                    hot,
-                    structure,
-                })?;
+                yield_now().await;
             }
-            yield_now().await;
         }
         Ok(())
     }
+}
+
+/// Makes the excerpt of a message. With a `list` it reads the structure, and keeps the result.
+async fn make(
+    excerpt: &impl Excerpt,
+    view: &MailboxView,
+    summary: &Summary,
+    list: Option<&FieldList>,
+) -> Result<Vec<u8>, StoreError> {
+    let mut structure = None;
+    if list.is_some() {
+        match view.account().structure(summary).await {
+            Ok(row) => structure = Some(StructureRow::decode(&row)?.structure),
+            // It still has its place in the answer. FETCH says what is wrong with it.
+            Err(StoreError::Expunged | StoreError::Damaged(_)) => {}
+            Err(error) => return Err(error),
+        }
+    }
+    let (hot, structure, mut bytes) = (&summary.hot, structure.as_ref(), Vec::new());
+    excerpt.write(&Message { hot, structure }, &mut bytes);
+    if let Some(list) = list.filter(|_| structure.is_some()) {
+        list.keep(summary, &bytes);
+    }
+    Ok(bytes)
 }
 
 /// Runs `work` where it holds up no other session.

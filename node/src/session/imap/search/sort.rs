@@ -15,7 +15,7 @@ use super::super::limits::{LIGHT_MESSAGES_MAX, SORT_BYTES_MAX, SORT_TEXT_BYTES_M
 use super::super::outcome::CommandResult;
 use super::super::session::Session;
 use super::Clock;
-use super::found::{Message, aside};
+use super::found::{Excerpt, Message, aside};
 
 impl Session {
     pub(in super::super) async fn sort(&mut self, tag: &Tag, command: Sort) -> CommandResult {
@@ -27,11 +27,8 @@ impl Session {
         let mut clock = Clock::new();
         let found = self.find(&search.key, &mut clock).await?;
         let _turn = self.turn_if(found.len() > LIGHT_MESSAGES_MAX).await?;
-        let needs_structure = order
-            .iter()
-            .any(|by| !matches!(by.key, SortKey::Arrival | SortKey::Size));
         let mut keys = Keys::default();
-        self.visit_found(&found, needs_structure, &mut clock, |message| keys.add(message, order))
+        self.visit_found(&found, order, &mut clock, |position, key| keys.add(position, key))
             .await?;
         aside(|| keys.into_order()).await
     }
@@ -46,16 +43,10 @@ struct Keys {
 }
 
 impl Keys {
-    fn add(&mut self, message: &Message<'_>, order: &[SortCriterion]) -> Result<(), Failure> {
+    fn add(&mut self, position: usize, key: &[u8]) -> Result<(), Failure> {
         let start = self.bytes.len();
-        for criterion in order {
-            let field = self.bytes.len();
-            self.push_field(message, criterion.key);
-            if criterion.reverse {
-                self.bytes[field..].iter_mut().for_each(|byte| *byte = !*byte);
-            }
-        }
-        self.messages.push((message.position, start..self.bytes.len()));
+        self.bytes.extend_from_slice(key);
+        self.messages.push((position, start..self.bytes.len()));
         if self.bytes.len() + size_of_val(&self.messages[..]) > SORT_BYTES_MAX {
             return Err(Failure::no(
                 Code::Limit,
@@ -65,42 +56,61 @@ impl Keys {
         Ok(())
     }
 
-    fn push_field(&mut self, message: &Message<'_>, key: SortKey) {
-        let first = |list: fn(&Envelope) -> &[EnvelopeAddress], show: fn(&EnvelopeAddress) -> String| {
-            let address = message.envelope().and_then(|envelope| list(envelope).first());
-            address.map(show).unwrap_or_default()
-        };
-        match key {
-            SortKey::Arrival => self.push_number(message.hot.date.utc_seconds),
-            SortKey::Date => self.push_number(message.sent()),
-            SortKey::Size => self.push_number(message.hot.size.into()),
-            SortKey::Subject => self.push_text(message.base_subject()),
-            SortKey::From => self.push_text(&first(|envelope| &envelope.from, local_part)),
-            SortKey::To => self.push_text(&first(|envelope| &envelope.to, local_part)),
-            SortKey::Cc => self.push_text(&first(|envelope| &envelope.cc, local_part)),
-            SortKey::DisplayFrom => self.push_text(&first(|envelope| &envelope.from, displayed)),
-            SortKey::DisplayTo => self.push_text(&first(|envelope| &envelope.to, displayed)),
-        }
-    }
-
-    /// With the sign bit turned, negative numbers come first.
-    fn push_number(&mut self, number: i64) {
-        self.bytes.extend((number ^ i64::MIN).to_be_bytes());
-    }
-
-    /// A zero ends the text, so that it comes before every longer one.
-    fn push_text(&mut self, text: &str) {
-        let key = collation_key(text);
-        self.bytes
-            .extend(key.bytes().filter(|byte| *byte != 0).take(SORT_TEXT_BYTES_MAX));
-        self.bytes.push(0);
-    }
-
     fn into_order(mut self) -> Vec<usize> {
         self.messages
             .sort_unstable_by_key(|(position, key)| (&self.bytes[key.clone()], *position));
         self.messages.into_iter().map(|(position, _)| position).collect()
     }
+}
+
+/// The excerpt of a message is its key.
+impl Excerpt for Vec<SortCriterion> {
+    fn choice(&self) -> Option<Vec<u8>> {
+        let needs_structure = |by: &SortCriterion| !matches!(by.key, SortKey::Arrival | SortKey::Size);
+        self.iter()
+            .any(needs_structure)
+            .then(|| format!("SORT {self:?}").into_bytes())
+    }
+
+    fn write(&self, message: &Message<'_>, out: &mut Vec<u8>) {
+        for criterion in self {
+            let field = out.len();
+            push_field(out, message, criterion.key);
+            if criterion.reverse {
+                out[field..].iter_mut().for_each(|byte| *byte = !*byte);
+            }
+        }
+    }
+}
+
+fn push_field(out: &mut Vec<u8>, message: &Message<'_>, key: SortKey) {
+    let first = |list: fn(&Envelope) -> &[EnvelopeAddress], show: fn(&EnvelopeAddress) -> String| {
+        let address = message.envelope().and_then(|envelope| list(envelope).first());
+        address.map(show).unwrap_or_default()
+    };
+    match key {
+        SortKey::Arrival => push_number(out, message.hot.date.utc_seconds),
+        SortKey::Date => push_number(out, message.sent()),
+        SortKey::Size => push_number(out, message.hot.size.into()),
+        SortKey::Subject => push_text(out, message.base_subject()),
+        SortKey::From => push_text(out, &first(|envelope| &envelope.from, local_part)),
+        SortKey::To => push_text(out, &first(|envelope| &envelope.to, local_part)),
+        SortKey::Cc => push_text(out, &first(|envelope| &envelope.cc, local_part)),
+        SortKey::DisplayFrom => push_text(out, &first(|envelope| &envelope.from, displayed)),
+        SortKey::DisplayTo => push_text(out, &first(|envelope| &envelope.to, displayed)),
+    }
+}
+
+/// With the sign bit turned, negative numbers come first.
+fn push_number(out: &mut Vec<u8>, number: i64) {
+    out.extend((number ^ i64::MIN).to_be_bytes());
+}
+
+/// A zero ends the text, so that it comes before every longer one.
+fn push_text(out: &mut Vec<u8>, text: &str) {
+    let key = collation_key(text);
+    out.extend(key.bytes().filter(|byte| *byte != 0).take(SORT_TEXT_BYTES_MAX));
+    out.push(0);
 }
 
 fn text(part: Option<&RawText>) -> String {

@@ -122,3 +122,71 @@ async fn p3_fields_that_fail_their_check_are_read_again_and_replaced() {
         Some(&b"To: b\r\n\r\n"[..])
     );
 }
+
+#[tokio::test]
+async fn sort_and_thread_give_the_same_from_kept_keys_with_gaps_and_after_changes() {
+    let (_node, mut client) = node_and_client().await;
+    let message = |number: u32| {
+        let (day, topic, parent) = (number * 11 % 28 + 1, number % 7, number / 3);
+        format!(
+            "Date: {day} Jan 2020 00:00 +0000\r\nSubject: {topic}\r\nMessage-ID: <{number}@a>\r\nReferences: <{parent}@a>\r\n\r\n"
+        )
+    };
+    for number in 1..=60 {
+        client.append("INBOX", message(number).as_bytes()).await;
+    }
+    client.command("NOOP").await;
+    let commands = [
+        "SORT (DATE)",
+        "SORT (REVERSE DATE)",
+        "SORT (SUBJECT)",
+        "THREAD REFERENCES",
+        "THREAD ORDEREDSUBJECT",
+    ];
+    for command in commands {
+        client.command(&format!("{command} UTF-8 1,3,20:45")).await;
+    }
+    for change in [
+        "STORE 30 +FLAGS (\\Deleted)",
+        "EXPUNGE",
+        "CREATE Fresh",
+        "COPY 1:* Fresh",
+    ] {
+        client.command(change).await;
+    }
+    let mut answers = Vec::new();
+    for mailbox in ["Fresh", "INBOX", "INBOX"] {
+        client.command(&format!("SELECT {mailbox}")).await;
+        for command in commands {
+            answers.push(client.command(&format!("{command} UTF-8 ALL")).await.remove(0));
+        }
+    }
+    let (fresh, kept) = answers.split_at(commands.len());
+    assert_eq!(kept, [fresh, fresh].concat());
+    assert!(fresh.windows(2).all(|pair| pair[0] != pair[1]), "{fresh:?}");
+}
+
+#[tokio::test]
+async fn p3_sort_takes_a_kept_key_only_for_its_own_message() {
+    let (node, mut client) = node_and_client().await;
+    for subject in ["a", "b"] {
+        client
+            .append("INBOX", format!("Subject: {subject}\r\n\r\n").as_bytes())
+            .await;
+    }
+    client.command("NOOP").await;
+    assert_eq!(client.command("SORT (SUBJECT) UTF-8 ALL").await[0], "* SORT 1 2");
+
+    let account = account(&node).await;
+    let inbox = account.mailbox(MailboxName::inbox(), Freshness::Latest).await.unwrap();
+    let found = account
+        .summaries(inbox.info.id, &[mailstore::testing::uid(1)], false)
+        .await;
+    let mut first = found.unwrap().0.remove(0);
+    let list = account.field_list(inbox.info.id, b"SORT [SortCriterion { key: Subject, reverse: false }]");
+    for answer in ["* SORT 2 1", "* SORT 1 2"] {
+        list.keep(&first, b"Z\0");
+        assert_eq!(client.command("SORT (SUBJECT) UTF-8 ALL").await[0], answer);
+        first.hot.body.0 += 1;
+    }
+}

@@ -4,6 +4,7 @@
 //! - Nothing recurses: a thread may be as deep as the mailbox is long.
 //! - A message takes the same memory whatever its header says: ids and subjects are held as hashes.
 
+mod excerpt;
 mod forest;
 mod links;
 #[cfg(test)]
@@ -11,8 +12,6 @@ mod tests;
 
 use imap_wire::command::{Thread, Threading};
 use imap_wire::response::{Code, ThreadToken, write_thread};
-use mail_message::{collation_key, is_reply_or_forward};
-use mailstore::ThreadKey;
 
 use super::super::error::Failure;
 use super::super::limits::{LIGHT_MESSAGES_MAX, THREAD_MESSAGES_MAX};
@@ -20,8 +19,8 @@ use super::super::outcome::{CommandResult, Done};
 use super::super::selection::number_at;
 use super::super::session::Session;
 use super::Clock;
-use super::found::{Message, aside};
-use forest::{Forest, Mail};
+use super::found::aside;
+use forest::Forest;
 use links::Links;
 
 impl Session {
@@ -36,11 +35,8 @@ impl Session {
         }
         let _turn = self.turn_if(found.len() > LIGHT_MESSAGES_MAX).await?;
         let mut links = Links::default();
-        let add = |message: &Message<'_>| {
-            add(&mut links, message, algorithm);
-            Ok(())
-        };
-        self.visit_found(&found, true, &mut clock, add).await?;
+        let add = |position, excerpt: &[u8]| excerpt::add(&mut links, position, excerpt);
+        self.visit_found(&found, &algorithm, &mut clock, add).await?;
         let tokens = aside(move || arrange(links, algorithm)).await?;
         let view = &self
             .selected
@@ -54,28 +50,6 @@ impl Session {
         write_thread(&mut self.channel.out, numbered);
         Ok(Done::new("that is all"))
     }
-}
-
-fn add(links: &mut Links, message: &Message<'_>, algorithm: Threading) {
-    let subject = Some(message.base_subject()).filter(|subject| !subject.is_empty() && algorithm != Threading::Refs);
-    let written = message.envelope().and_then(|envelope| envelope.subject.as_deref());
-    let mail = Mail {
-        date: message.sent(),
-        received: message.hot.date.utc_seconds,
-        position: u32::try_from(message.position).unwrap_or(u32::MAX),
-        subject: subject.map(|subject| ThreadKey::of_message_id(collation_key(subject).as_bytes())),
-        is_reply: algorithm == Threading::References && written.is_some_and(is_reply_or_forward),
-    };
-    let Some(structure) = message.structure.filter(|_| algorithm != Threading::OrderedSubject) else {
-        return links.add(mail, None, []);
-    };
-    let ids = &structure.thread;
-    let references = match &ids.references[..] {
-        [] => ids.in_reply_to.get(..1).unwrap_or_default(),
-        references => references,
-    };
-    let own = ids.message_id.as_deref().map(ThreadKey::of_message_id);
-    links.add(mail, own, references.iter().map(|id| ThreadKey::of_message_id(id)));
 }
 
 /// The answer, with positions in place of numbers.

@@ -2,8 +2,10 @@
 
 use std::ops::Range;
 
+use mailstore::ThreadKey;
 use proptest::prelude::*;
 
+use super::forest::Mail;
 use super::*;
 
 fn id(number: u32) -> ThreadKey {

@@ -1,0 +1,63 @@
+//! What THREAD needs of a message, as bytes: two dates, a byte of marks, then the keys of its subject, its id and its references.
+
+use imap_wire::command::Threading;
+use mail_message::{collation_key, is_reply_or_forward};
+use mailstore::{StoreError, ThreadKey};
+
+use super::super::super::error::Failure;
+use super::super::found::{Excerpt, Message};
+use super::forest::Mail;
+use super::links::Links;
+
+const IS_REPLY: u8 = 1;
+const HAS_SUBJECT: u8 = 2;
+const HAS_ID: u8 = 4;
+
+impl Excerpt for Threading {
+    fn choice(&self) -> Option<Vec<u8>> {
+        Some(format!("THREAD {self:?}").into_bytes())
+    }
+
+    fn write(&self, message: &Message<'_>, out: &mut Vec<u8>) {
+        let subject = Some(message.base_subject()).filter(|subject| !subject.is_empty() && *self != Self::Refs);
+        let written = message.envelope().and_then(|envelope| envelope.subject.as_deref());
+        let is_reply = *self == Self::References && written.is_some_and(is_reply_or_forward);
+        let ids = message.structure.filter(|_| *self != Self::OrderedSubject);
+        let ids = ids.map(|structure| &structure.thread);
+        let own = ids.and_then(|ids| ids.message_id.as_ref());
+        let references = ids.into_iter().flat_map(|ids| match &ids.references[..] {
+            [] => ids.in_reply_to.get(..1).unwrap_or_default(),
+            references => references,
+        });
+        let mark = |bit, is_set| if is_set { bit } else { 0 };
+        out.extend(message.sent().to_le_bytes());
+        out.extend(message.hot.date.utc_seconds.to_le_bytes());
+        out.push(mark(IS_REPLY, is_reply) | mark(HAS_SUBJECT, subject.is_some()) | mark(HAS_ID, own.is_some()));
+        if let Some(subject) = subject {
+            out.extend(ThreadKey::of_message_id(collation_key(subject).as_bytes()).0);
+        }
+        for id in own.into_iter().chain(references) {
+            out.extend(ThreadKey::of_message_id(id).0);
+        }
+    }
+}
+
+/// Adds the message at `position` of the view, by its excerpt.
+pub(super) fn add(links: &mut Links, position: usize, excerpt: &[u8]) -> Result<(), Failure> {
+    let short = || StoreError::Broken("the excerpt of a message is too short".to_owned());
+    let (date, rest) = excerpt.split_first_chunk().ok_or_else(short)?;
+    let (received, rest) = rest.split_first_chunk().ok_or_else(short)?;
+    let (marks, rest) = rest.split_first().ok_or_else(short)?;
+    let mut keys = rest.as_chunks().0.iter().copied().map(ThreadKey);
+    let mut key_if = |bit: u8| if marks & bit == 0 { None } else { keys.next() };
+    let (subject, own) = (key_if(HAS_SUBJECT), key_if(HAS_ID));
+    let mail = Mail {
+        date: i64::from_le_bytes(*date),
+        received: i64::from_le_bytes(*received),
+        position: u32::try_from(position).unwrap_or(u32::MAX),
+        subject,
+        is_reply: marks & IS_REPLY != 0,
+    };
+    links.add(mail, own, keys);
+    Ok(())
+}
