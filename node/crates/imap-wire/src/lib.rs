@@ -1,9 +1,10 @@
-//! The wire of IMAP4rev1 (RFC 3501): octets become commands, replies become octets. No I/O, no clock, no threads.
+//! The wire of IMAP4rev1 (RFC 3501) and IMAP4rev2 (RFC 9051): octets become commands, replies become octets. No I/O, no clock,
+//! no threads.
 //!
 //! Served besides: LITERAL+ (RFC 7888), SASL-IR (RFC 4959), IDLE (RFC 2177), UIDPLUS (RFC 4315), NAMESPACE (RFC 2342),
 //! UNSELECT (RFC 3691), MOVE (RFC 6851), ID (RFC 2971), CHILDREN (RFC 3348), SPECIAL-USE (RFC 6154).
-//! ENABLE (RFC 5161) turns on UTF8=ACCEPT (RFC 6855, RFC 9755), CONDSTORE and QRESYNC (RFC 7162). `response/capability.rs` has
-//! the whole list.
+//! ENABLE (RFC 5161) turns on IMAP4rev2, UTF8=ACCEPT (RFC 6855, RFC 9755), CONDSTORE and QRESYNC (RFC 7162).
+//! `response/capability.rs` has the whole list.
 //!
 //! - [`ImapServer`] takes what the client sends and gives one [`Event`] at a time, when asked.
 //! - [`Command`] and what it is made of are legal values; text from the wire ends here.
@@ -26,6 +27,6 @@ pub use refusal::{Refusal, RefusalKind, Rejected};
 pub use server::{Event, ImapServer};
 pub use state::SessionState;
 pub use syntax::{
-    CalendarDate, Encoding, InvalidMutf7, ListPattern, NumberRanges, SequenceSet, decode_mutf7, encode_mutf7,
+    CalendarDate, Encoding, GivenName, InvalidMutf7, ListPattern, NumberRanges, SequenceSet, decode_mutf7, encode_mutf7,
 };
 pub use tag::Tag;

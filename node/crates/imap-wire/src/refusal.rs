@@ -28,6 +28,8 @@ pub struct Refusal {
     pub text: Cow<'static, str>,
     /// The command was to save its result, so the saved one is empty now (RFC 5182 2.1).
     pub empties_saved: bool,
+    /// The command was a SELECT or EXAMINE that failed, so no mailbox is selected now (RFC 3501 6.3.1).
+    pub closes_mailbox: bool,
 }
 
 impl Refusal {
@@ -37,6 +39,7 @@ impl Refusal {
             kind: RefusalKind::Bad,
             code: None,
             empties_saved: false,
+            closes_mailbox: false,
             text: text.into(),
         }
     }
@@ -47,6 +50,7 @@ impl Refusal {
             kind: RefusalKind::No,
             code: Some(code),
             empties_saved: false,
+            closes_mailbox: false,
             text: text.into(),
         }
     }

@@ -127,7 +127,7 @@ impl HeaderDraft {
 
     /// What the part becomes. In a digest a part without Content-Type is a message (RFC 2046 5.1.5). Where there is no
     /// `room` for parts inside, or a multipart names no boundary that can be read, it is text.
-    pub(crate) fn settle(self, in_digest: bool, room: bool) -> Settled {
+    pub(crate) fn settle(self, in_digest: bool, room: bool, opens_global: bool) -> Settled {
         let Self {
             mut mime,
             has_content_type,
@@ -139,7 +139,11 @@ impl HeaderDraft {
         let mut boundary = None;
         if let Some(read) = content_type {
             (mime.media_type, mime.subtype, mime.params) = (read.media_type, read.subtype, read.params);
-            kind = kind_of(&mime);
+            kind = if opens_global && mime.is_global_message() {
+                PartKind::Message
+            } else {
+                kind_of(&mime)
+            };
             boundary = read.boundary.map(|boundary| boundary.trim_ascii_end().to_vec());
         } else if in_digest && !has_content_type {
             mime.media_type = RawText::from(&b"message"[..]);

@@ -1,6 +1,6 @@
 //! Fields of the form `value; name=value; ...` (RFC 2045 5.1, RFC 2183), read leniently, and RFC 2231 over them.
 //!
-//! Values are kept as written, without their quoting: BODYSTRUCTURE shows `name*0*=` as it stands. [`param_value`]
+//! Values are kept as written, without their quoting: IMAP4rev1 shows `name*0*=` as it stands. [`param_value`]
 //! puts pieces together, decodes charset and percent signs, and falls back to encoded words, which RFC 2047 forbids
 //! there and which are common.
 
@@ -302,6 +302,35 @@ pub fn param_value(params: &[Param], name: &str) -> Option<String> {
         }
     }
     Some(decode_charset(charset, &bytes))
+}
+
+/// Replaces the pieces of each value by one parameter in UTF-8. It is called `name*` if a piece was encoded, and else `name`.
+/// Pieces that give no value stay as they are.
+pub(crate) fn join_pieces(params: &mut Vec<Param>) {
+    let base_of = |param: &Param| {
+        let base = std::str::from_utf8(&param.name[..memchr::memchr(b'*', &param.name)?]).ok()?;
+        extended_name(&param.name, base).map(|_| base.to_owned())
+    };
+    let mut bases: Vec<String> = params.iter().filter_map(base_of).collect();
+    bases.sort_by_key(|base| base.to_ascii_lowercase());
+    bases.dedup_by(|one, other| one.eq_ignore_ascii_case(other));
+    for base in bases {
+        let Some(value) = param_value(params, &base).filter(|value| !value.is_empty()) else {
+            continue;
+        };
+        let coding = |param: &Param| extended_name(&param.name, &base).map(|(_, is_coded)| is_coded);
+        let star = if params.iter().any(|param| coding(param) == Some(true)) {
+            "*"
+        } else {
+            ""
+        };
+        let name = RawText(format!("{base}{star}").into_bytes());
+        let is_replaced = |param: &Param| coding(param).is_some() || param.name.eq_ignore_ascii_case(&name);
+        let at = params.iter().position(is_replaced).unwrap_or(params.len());
+        params.retain(|param| !is_replaced(param));
+        let value = RawText(value.into_bytes());
+        params.insert(at, Param { name, value });
+    }
 }
 
 /// Number and coding of a piece of `base` in the form of RFC 2231; `None` for other names and for the plain one.

@@ -16,7 +16,7 @@ use minicbor::{Decode, Encode};
 
 use crate::date::SentDate;
 use crate::limits::{ADDRESSES_KEPT, NEST_MAX, PARTS_MAX};
-use crate::params::Param;
+use crate::params::{Param, join_pieces};
 
 /// Bytes of a header as they stand in the message: unfolded, but not decoded; of any charset.
 #[derive(Clone, Default, PartialEq, Eq, Encode, Decode)]
@@ -112,6 +112,14 @@ pub struct MimeFields {
     /// Content-MD5 (RFC 1864).
     #[n(9)]
     pub md5: Option<RawText>,
+}
+
+impl MimeFields {
+    /// Whether the type is message/global (RFC 6532 3.7).
+    #[must_use]
+    pub fn is_global_message(&self) -> bool {
+        self.media_type.eq_ignore_ascii_case(b"message") && self.subtype.eq_ignore_ascii_case(b"global")
+    }
 }
 
 /// One row of an address list as RFC 3501 7.4.2 shows it. A group starts with a row that has a mailbox (its name) and
@@ -252,6 +260,16 @@ impl Structure {
     pub fn sent_date(&self) -> Option<SentDate> {
         let written = self.envelope().and_then(|envelope| envelope.date.as_deref());
         written.and_then(SentDate::parse).or(self.sent)
+    }
+
+    /// Joins and decodes the parameters of RFC 2231, as BODYSTRUCTURE shows them in IMAP4rev2 (RFC 9051 7.5.2).
+    pub fn decode_params(&mut self) {
+        for Part { mime, .. } in &mut self.parts {
+            join_pieces(&mut mime.params);
+            if let Some(disposition) = &mut mime.disposition {
+                join_pieces(&mut disposition.params);
+            }
+        }
     }
 
     /// RFC822.SIZE in bytes, with `prefix_len` bytes before the body.

@@ -36,6 +36,7 @@ pub struct StructureReader {
     last_had_text: bool,
     in_header: bool,
     frozen: bool,
+    opens_global: bool,
     scan: FieldScan,
     draft: HeaderDraft,
     open: Vec<Open>,
@@ -108,6 +109,7 @@ impl StructureReader {
             last_had_text: false,
             in_header: true,
             frozen: false,
+            opens_global: false,
             scan: FieldScan::default(),
             draft: HeaderDraft::default(),
             open: Vec::new(),
@@ -117,6 +119,16 @@ impl StructureReader {
         };
         reader.begin_part(None, 0, true, false);
         reader
+    }
+
+    /// A reader that treats message/global as it treats message/rfc822 (RFC 9051 6.4.5.1). Its result is never stored: older
+    /// programs would show it to IMAP4rev1, where that type has no parts.
+    #[must_use]
+    pub fn opening_global() -> Self {
+        Self {
+            opens_global: true,
+            ..Self::new()
+        }
     }
 
     /// Takes the next bytes of the message.
@@ -325,7 +337,7 @@ impl StructureReader {
         let Some(part) = self.parts.get_mut(open.part) else {
             return;
         };
-        let settled = draft.settle(open.in_digest, room);
+        let settled = draft.settle(open.in_digest, room, self.opens_global);
         part.body_start = cut.at.max(part.header_start);
         open.lines_before = if part.body_start > cut.at {
             cut.lines_before_line

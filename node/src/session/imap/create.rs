@@ -2,26 +2,30 @@
 
 use std::collections::BTreeSet;
 
+use imap_wire::GivenName;
 use imap_wire::response::{Code, MailboxObjectId};
-use mail_model::{MailboxName, SpecialUse};
+use mail_model::SpecialUse;
 
 use super::error::Failure;
 use super::outcome::{CommandResult, Done, DoneCode};
 use super::session::Session;
 
 impl Session {
-    pub(super) async fn create(&mut self, name: MailboxName, uses: BTreeSet<SpecialUse>) -> CommandResult {
+    pub(super) async fn create(
+        &mut self,
+        GivenName { name, spelling }: GivenName,
+        uses: BTreeSet<SpecialUse>,
+    ) -> CommandResult {
         let account = self.account()?;
         let id = if uses.is_empty() {
-            account.create(name).await?
+            account.create(name.clone()).await?
         } else if account.has_account_rules() {
-            account.create_with_uses(name, uses).await?
+            account.create_with_uses(name.clone(), uses).await?
         } else {
             return Err(Failure::no(Code::UseAttr, "this needs an upgrade of the server"));
         };
-        Ok(Done::with(
-            DoneCode::MailboxId(MailboxObjectId(account.id(), id)),
-            "created",
-        ))
+        let id = MailboxObjectId(account.id(), id);
+        self.tell_normal_name(&name, spelling.as_deref()).await;
+        Ok(Done::with(DoneCode::MailboxId(id), "created"))
     }
 }

@@ -1,13 +1,13 @@
 //! DELETE (RFC 3501, section 6.3.4). Whoever deletes the mailbox that is selected has none selected then.
 
-use mail_model::MailboxName;
+use imap_wire::GivenName;
 use mailstore::front::Freshness;
 
 use super::outcome::{CommandResult, Done};
 use super::session::Session;
 
 impl Session {
-    pub(super) async fn delete(&mut self, name: MailboxName) -> CommandResult {
+    pub(super) async fn delete(&mut self, GivenName { name, spelling }: GivenName) -> CommandResult {
         let account = self.account()?;
         let is_selected = match &self.selected {
             // By id, since a rename elsewhere may have changed the name.
@@ -17,10 +17,11 @@ impl Session {
             }
             None => false,
         };
-        account.delete(name).await?;
+        account.delete(name.clone()).await?;
         if is_selected {
             self.leave();
         }
+        self.tell_normal_name(&name, spelling.as_deref()).await;
         Ok(Done::new("deleted"))
     }
 }

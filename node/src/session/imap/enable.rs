@@ -1,5 +1,5 @@
 //! ENABLE (RFC 5161). UTF8=ACCEPT changes how mailbox names are written, and FETCH downgrades no message any more. CONDSTORE and
-//! QRESYNC change how a client hears of changes.
+//! QRESYNC change how a client hears of changes. `rev2.rs` lists what IMAP4rev2 changes.
 
 use imap_wire::command::Enable;
 use imap_wire::response::write_enabled;
@@ -14,6 +14,9 @@ impl Session {
             (command.condstore, command.qresync) = (false, false);
         }
         write_enabled(&mut self.channel.out, command);
+        if command.rev2 {
+            self.enable_rev2();
+        }
         if command.utf8 {
             self.machine.enable_utf8();
         }

@@ -4,13 +4,16 @@
 
 use std::collections::{BTreeMap, HashMap, HashSet};
 
-use imap_wire::ListPattern;
+use bytes::BytesMut;
 use imap_wire::command::{ListCommand, ListOptions, ListTarget};
-use imap_wire::response::{ListAttribute, write_list, write_list_with_childinfo, write_separator};
+use imap_wire::response::{
+    ListAttribute, write_list, write_list_with_childinfo, write_list_with_old_name, write_separator,
+};
+use imap_wire::{Encoding, ListPattern};
 use mail_model::MailboxName;
 use mailstore::Rejection;
 use mailstore::front::Freshness;
-use mailstore::query::{MailboxInfo, MailboxList};
+use mailstore::query::{Listing, MailboxInfo, MailboxList};
 use tokio::task::yield_now;
 
 use super::error::Failure;
@@ -156,12 +159,33 @@ impl Matcher<'_> {
 
 /// What LIST and LSUB say of a mailbox among `all`.
 pub(super) fn attributes(all: &MailboxList, info: &MailboxInfo) -> Vec<ListAttribute> {
-    let no_select = info.no_select.then_some(ListAttribute::NoSelect);
-    let children = if all.parents.contains(&info.id) {
+    attributes_of(&all.listing(&info.name))
+}
+
+/// Without `\Subscribed`, which LIST has only on request.
+fn attributes_of(listing: &Listing) -> Vec<ListAttribute> {
+    if !listing.exists {
+        return vec![ListAttribute::NonExistent];
+    }
+    let no_select = listing.no_select.then_some(ListAttribute::NoSelect);
+    let children = if listing.has_children {
         ListAttribute::HasChildren
     } else {
         ListAttribute::HasNoChildren
     };
-    let special = all.uses_of(info).map(ListAttribute::SpecialUse);
+    let special = listing.uses.iter().copied().map(ListAttribute::SpecialUse);
     no_select.into_iter().chain([children]).chain(special).collect()
+}
+
+/// Writes a LIST that no LIST command has asked for. It has every attribute.
+pub(super) fn write_listing(
+    out: &mut BytesMut,
+    listing: &Listing,
+    name: &MailboxName,
+    old_name: Option<&str>,
+    encoding: Encoding,
+) {
+    let mut attributes = attributes_of(listing);
+    attributes.extend(listing.is_subscribed.then_some(ListAttribute::Subscribed));
+    write_list_with_old_name(out, &attributes, name, old_name, encoding);
 }

@@ -1,5 +1,5 @@
-//! IMAP4rev1 sessions (RFC 3501, and what `imap-wire` lists besides): one task per connection joins the wire machine to
-//! the mail store. One file per command.
+//! IMAP sessions (RFC 3501, RFC 9051, and what `imap-wire` lists besides): one task per connection joins the wire machine
+//! to the mail store. One file per command.
 //!
 //! Invariants
 //! - One function acknowledges: [`Session::complete`] sends every tagged reply, after the group has committed and
@@ -38,6 +38,7 @@ mod noop;
 mod outcome;
 mod quota;
 mod rename;
+mod rev2;
 mod rows;
 mod search;
 mod select;

@@ -6,11 +6,15 @@ use super::outcome::{CommandResult, Done};
 use super::session::Session;
 
 impl Session {
-    pub(super) async fn rename(&mut self, command: Rename) -> CommandResult {
-        self.account()?.rename(command.from, command.to).await?;
+    pub(super) async fn rename(&mut self, Rename { from, to }: Rename) -> CommandResult {
+        self.account()?.rename(from.name.clone(), to.name.clone()).await?;
         if let Some(selected) = &mut self.selected {
             // INBOX has given its messages away.
             selected.changed(selected.view.mailbox());
+        }
+        if from.spelling.is_some() || to.spelling.is_some() {
+            let old_name = from.spelling.as_deref().unwrap_or(from.name.as_str());
+            self.tell_normal_name(&to.name, Some(old_name)).await;
         }
         Ok(Done::new("renamed"))
     }

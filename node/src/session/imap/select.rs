@@ -1,13 +1,14 @@
-//! SELECT and EXAMINE (RFC 3501, sections 6.3.1 and 6.3.2; MAILBOXID, RFC 8474; RFC 7162).
+//! SELECT and EXAMINE (RFC 3501, sections 6.3.1 and 6.3.2; MAILBOXID, RFC 8474; RFC 7162; RFC 9051, section 6.3.2).
 
-use imap_wire::SessionState;
 use imap_wire::command::Select;
 use imap_wire::response::{self, Code, MailboxObjectId, Status};
+use imap_wire::{GivenName, SessionState};
 use mail_model::Uid;
 use mailstore::front::SelectMode;
 
 use super::condstore::Tracking;
 use super::error::Failure;
+use super::list::write_listing;
 use super::outcome::{CommandResult, Done, DoneCode};
 use super::selected::Selected;
 use super::session::Session;
@@ -23,9 +24,9 @@ impl Session {
         Ok(Done::with(DoneCode::ReadOnly, "open for reading"))
     }
 
-    /// The mailbox selected before is left in any case.
-    async fn open(&mut self, command: Select, mode: SelectMode) -> Result<(), Failure> {
-        if self.selected.is_some() && self.tracking != Tracking::Off {
+    /// Leaves the mailbox that was selected before, also if the next one cannot be opened.
+    pub(super) fn leave_for_next(&mut self) {
+        if self.selected.is_some() && (self.is_rev2 || self.tracking != Tracking::Off) {
             response::write_untagged(
                 &mut self.channel.out,
                 Status::Ok,
@@ -34,16 +35,29 @@ impl Session {
             );
         }
         self.leave();
-        let zone = self.services.zone.clone();
-        let mut selected = Selected::open(self.account()?, command.mailbox, mode, zone).await?;
+    }
+
+    async fn open(&mut self, command: Select, mode: SelectMode) -> Result<(), Failure> {
+        self.leave_for_next();
+        let GivenName { name, spelling } = command.mailbox;
+        let (account, zone) = (self.account()?, self.services.zone.clone());
+        let mut selected = Selected::open(account, name.clone(), mode, zone, self.is_rev2).await?;
+        let listing = match self.is_rev2 {
+            true => Some(account.listing(&name).await?),
+            false => None,
+        };
         selected.track(self.tracking);
         let out = &mut self.channel.out;
         let view = &selected.view;
         selected.write_flags(out);
         response::write_exists(out, view.exists());
-        response::write_recent(out, view.recent());
-        if let Some(first) = view.first_unseen() {
-            response::write_untagged(out, Status::Ok, Some(&Code::Unseen(first)), "the first one not seen");
+        if let Some(listing) = listing {
+            write_listing(out, &listing, &name, spelling.as_deref(), self.machine.encoding());
+        } else {
+            response::write_recent(out, view.recent());
+            if let Some(first) = view.first_unseen() {
+                response::write_untagged(out, Status::Ok, Some(&Code::Unseen(first)), "the first one not seen");
+            }
         }
         let validity = Code::UidValidity(view.selected().info.uid_validity);
         response::write_untagged(out, Status::Ok, Some(&validity), "UIDs hold as long as this");

@@ -25,6 +25,10 @@ pub(super) struct Selected {
     pub(super) view: MailboxView,
     /// How the client hears of changes.
     pub(super) tracking: Tracking,
+    /// Whether the client has enabled IMAP4rev2.
+    pub(super) is_rev2: bool,
+    /// Whether every FETCH of changed flags has the UID.
+    pub(super) names_uids: bool,
     /// The UIDs of `$`. Those that have left the view do not count.
     pub(super) saved: NumberRanges,
     /// For SAVEDATE and WITHIN.
@@ -77,18 +81,30 @@ impl Selected {
         name: MailboxName,
         mode: SelectMode,
         zone: ClusterZone,
+        is_rev2: bool,
     ) -> Result<Self, Failure> {
         let feed = account.follow();
-        let view = account.select(name, mode).await?;
+        let view = if is_rev2 {
+            account.select_without_recent(name, mode).await?
+        } else {
+            account.select(name, mode).await?
+        };
         Ok(Self {
             view,
             tracking: Tracking::Off,
+            is_rev2,
+            names_uids: is_rev2,
             saved: NumberRanges::default(),
             zone,
             feed,
             stale: false,
             owes_expunges: false,
         })
+    }
+
+    pub(super) fn enable_rev2(&mut self) {
+        (self.is_rev2, self.names_uids) = (true, true);
+        self.view.forget_recent();
     }
 
     pub(super) fn track(&mut self, tracking: Tracking) {
@@ -203,7 +219,7 @@ impl Selected {
     pub(super) fn write_flags_of(&self, out: &mut BytesMut, seq: SeqNum, uids: bool, modseq: Option<ModSeq>) {
         let Some(entry) = self.view.entry(seq) else { return };
         let mut reply = FetchReply::begin(out, seq);
-        if uids {
+        if uids || self.names_uids {
             reply.uid(out, entry.uid);
         }
         reply.flags(out, &self.flags_of(entry), self.view.is_recent(entry.uid));

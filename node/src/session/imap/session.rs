@@ -49,6 +49,8 @@ pub(super) struct Session {
     pub(super) selected: Option<Box<Selected>>,
     pub(super) doing: Doing,
     pub(super) tracking: Tracking,
+    /// Whether the client has enabled IMAP4rev2.
+    pub(super) is_rev2: bool,
     /// Wrong passwords so far.
     pub(super) login_failures: u32,
     /// When the session ends unless the client says something.
@@ -92,6 +94,7 @@ impl Session {
             selected: None,
             doing: Doing::Nothing,
             tracking: Tracking::Off,
+            is_rev2: false,
             login_failures: 0,
             deadline: Instant::now() + AUTOLOGOUT_BEFORE_LOGIN,
             login_by: Instant::now() + LOGIN_WITHIN,
@@ -233,6 +236,9 @@ impl Session {
 
     /// A command that the machine refuses; with it goes what was under way under its tag.
     async fn on_rejected(&mut self, rejected: &Rejected) {
+        if rejected.refusal.closes_mailbox {
+            self.leave_for_next();
+        }
         response::write_rejected(&mut self.channel.out, rejected);
         if let Some(selected) = self.selected.as_mut().filter(|_| rejected.refusal.empties_saved) {
             selected.saved = NumberRanges::default();

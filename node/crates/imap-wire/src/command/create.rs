@@ -2,15 +2,15 @@
 
 use std::collections::BTreeSet;
 
-use mail_model::{MailboxName, SpecialUse};
+use mail_model::SpecialUse;
 
 use crate::refusal::{Parse, Refusal};
 use crate::response::Code;
-use crate::syntax::{Cursor, Naming, read_mailbox};
+use crate::syntax::{Cursor, GivenName, Naming, read_given_name};
 
 /// The name of the new mailbox, and its special uses.
-pub(super) fn read(cursor: &mut Cursor<'_>) -> Parse<(MailboxName, BTreeSet<SpecialUse>)> {
-    let name = read_mailbox(cursor, Naming::New)?;
+pub(super) fn read(cursor: &mut Cursor<'_>) -> Parse<(GivenName, BTreeSet<SpecialUse>)> {
+    let name = read_given_name(cursor, Naming::New)?;
     let mut uses = BTreeSet::new();
     if cursor.has_more() {
         cursor.open()?;

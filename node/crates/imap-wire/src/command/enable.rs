@@ -6,6 +6,8 @@ use crate::syntax::Cursor;
 /// The extensions that ENABLE names.
 #[derive(Clone, Copy, Debug, Default, PartialEq, Eq)]
 pub struct Enable {
+    /// IMAP4rev2 (RFC 9051, appendix A).
+    pub rev2: bool,
     /// UTF8=ACCEPT (RFC 6855).
     pub utf8: bool,
     /// CONDSTORE (RFC 7162 3.1).
@@ -18,6 +20,7 @@ pub(super) fn read(cursor: &mut Cursor<'_>) -> Parse<Enable> {
     let mut enable = Enable::default();
     loop {
         let name = cursor.atom("a capability")?;
+        enable.rev2 |= name.eq_ignore_ascii_case("IMAP4rev2");
         enable.utf8 |= name.eq_ignore_ascii_case("UTF8=ACCEPT");
         enable.condstore |= name.eq_ignore_ascii_case("CONDSTORE");
         enable.qresync |= name.eq_ignore_ascii_case("QRESYNC");

@@ -53,7 +53,7 @@ pub use thread::{Thread, Threading};
 pub use window::Window;
 
 use crate::refusal::{Parse, Refusal};
-use crate::syntax::{Cursor, Encoding, Naming, SequenceSet, read_mailbox};
+use crate::syntax::{Cursor, Encoding, GivenName, Naming, SequenceSet, read_given_name, read_mailbox};
 use crate::tag::Tag;
 
 /// A command with its tag.
@@ -94,9 +94,9 @@ pub enum Command {
     /// EXAMINE
     Examine(Select),
     /// CREATE, with the special uses of the new mailbox
-    Create(MailboxName, BTreeSet<SpecialUse>),
+    Create(GivenName, BTreeSet<SpecialUse>),
     /// DELETE
-    Delete(MailboxName),
+    Delete(GivenName),
     /// RENAME
     Rename(Rename),
     /// SUBSCRIBE
@@ -240,7 +240,7 @@ fn read_with_arguments(verb: &str, cursor: &mut Cursor<'_>) -> Parse<Command> {
         "SELECT" => |cursor| select::read(cursor).map(Command::Select),
         "EXAMINE" => |cursor| select::read(cursor).map(Command::Examine),
         "CREATE" => |cursor| create::read(cursor).map(|(name, uses)| Command::Create(name, uses)),
-        "DELETE" => |cursor| read_mailbox(cursor, Naming::Existing).map(Command::Delete),
+        "DELETE" => |cursor| read_given_name(cursor, Naming::Existing).map(Command::Delete),
         "RENAME" => |cursor| rename::read(cursor).map(Command::Rename),
         "SUBSCRIBE" => |cursor| read_mailbox(cursor, Naming::New).map(Command::Subscribe),
         "UNSUBSCRIBE" => |cursor| read_mailbox(cursor, Naming::Existing).map(Command::Unsubscribe),

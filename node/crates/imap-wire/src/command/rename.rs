@@ -1,23 +1,21 @@
 //! RENAME (RFC 3501 6.3.5).
 
-use mail_model::MailboxName;
-
 use crate::refusal::Parse;
-use crate::syntax::{Cursor, Naming, read_mailbox};
+use crate::syntax::{Cursor, GivenName, Naming, read_given_name};
 
 /// The arguments of RENAME.
 #[derive(Clone, Debug, PartialEq, Eq)]
 pub struct Rename {
     /// The name it has.
-    pub from: MailboxName,
+    pub from: GivenName,
     /// The name it gets.
-    pub to: MailboxName,
+    pub to: GivenName,
 }
 
 pub(super) fn read(cursor: &mut Cursor<'_>) -> Parse<Rename> {
-    let from = read_mailbox(cursor, Naming::Existing)?;
+    let from = read_given_name(cursor, Naming::Existing)?;
     cursor.space()?;
-    let to = read_mailbox(cursor, Naming::New)?;
+    let to = read_given_name(cursor, Naming::New)?;
     Ok(Rename { from, to })
 }
 

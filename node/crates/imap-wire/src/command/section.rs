@@ -1,6 +1,6 @@
 //! Section specifications (RFC 3501 `section`) and partial ranges.
 
-use std::num::NonZeroU32;
+use std::num::{NonZeroU32, NonZeroU64};
 
 use super::FieldName;
 use crate::limits::{FIELD_NAMES_MAX, SECTION_DEPTH_MAX};
@@ -41,13 +41,13 @@ impl Section {
     };
 }
 
-/// A range of octets: `<first.len>`.
+/// A range of octets: `<first.len>`. IMAP4rev2 allows numbers above 32 bits here.
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
 pub struct Partial {
     /// The first octet, from 0; the answer names it.
-    pub first: u32,
+    pub first: u64,
     /// How many octets at most.
-    pub len: NonZeroU32,
+    pub len: NonZeroU64,
 }
 
 /// `section`, brackets included.
@@ -120,9 +120,11 @@ pub(super) fn read_partial(cursor: &mut Cursor<'_>) -> Parse<Option<Partial>> {
     if !cursor.eat(b'<') {
         return Ok(None);
     }
-    let first = cursor.number("the first octet")?;
+    let first = cursor.number64("the first octet")?;
     cursor.expect(b'.')?;
-    let len = cursor.nz_number("a number of octets")?;
+    let start = cursor.clone();
+    let len = NonZeroU64::new(cursor.number64("a number of octets")?).filter(|_| start.peek() != Some(b'0'));
+    let len = len.ok_or_else(|| start.unexpected("a number of octets"))?;
     cursor.expect(b'>')?;
     Ok(Some(Partial { first, len }))
 }
@@ -190,7 +192,7 @@ mod tests {
     fn a_range_has_a_length_that_is_not_zero() {
         let partial = read_partial(&mut Cursor::new(b"<0.2048>")).unwrap().unwrap();
         assert_eq!((partial.first, partial.len.get()), (0, 2_048));
-        for text in ["<0>", "<0.0>", "<.1>", "<0.1", "<-1.1>", "<4294967296.1>"] {
+        for text in ["<0>", "<0.0>", "<.1>", "<0.1", "<-1.1>", "<18446744073709551616.1>"] {
             assert!(read_partial(&mut Cursor::new(text.as_bytes())).is_err(), "{text}");
         }
     }

@@ -1,15 +1,15 @@
 //! SELECT and EXAMINE (RFC 3501 6.3.1, 6.3.2), with the parameters CONDSTORE and QRESYNC (RFC 7162 3.1.8, 3.2.5).
 
-use mail_model::{MailboxName, ModSeq, UidValidity};
+use mail_model::{ModSeq, UidValidity};
 
-use crate::refusal::Parse;
-use crate::syntax::{Cursor, Naming, SequenceSet, read_mailbox, read_numbers};
+use crate::refusal::{Parse, Refusal, RefusalKind};
+use crate::syntax::{Cursor, GivenName, Naming, SequenceSet, read_given_name, read_numbers};
 
 /// The arguments of SELECT or EXAMINE.
 #[derive(Clone, Debug, PartialEq, Eq)]
 pub struct Select {
     /// Which mailbox.
-    pub mailbox: MailboxName,
+    pub mailbox: GivenName,
     /// The parameter CONDSTORE.
     pub condstore: bool,
     /// The parameter QRESYNC.
@@ -28,8 +28,12 @@ pub struct Qresync {
 }
 
 pub(super) fn read(cursor: &mut Cursor<'_>) -> Parse<Select> {
+    let mailbox = read_given_name(cursor, Naming::Existing).map_err(|refusal| Refusal {
+        closes_mailbox: refusal.kind == RefusalKind::No,
+        ..refusal
+    })?;
     let mut select = Select {
-        mailbox: read_mailbox(cursor, Naming::Existing)?,
+        mailbox,
         condstore: false,
         qresync: None,
     };

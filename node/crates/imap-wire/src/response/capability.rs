@@ -26,7 +26,7 @@ pub struct Capabilities {
 }
 
 /// Some clients read the capabilities once, before they log in, and look for IDLE and ENABLE there.
-const ALWAYS: &str = " IMAP4rev1 LITERAL+ SASL-IR ENABLE UTF8=ACCEPT ID IDLE";
+const ALWAYS: &str = " IMAP4rev1 IMAP4rev2 LITERAL+ SASL-IR ENABLE UTF8=ACCEPT ID IDLE";
 const PASSWORDS: &str = " AUTH=PLAIN AUTH=LOGIN";
 const NO_PASSWORDS: &str = " LOGINDISABLED";
 const AUTHENTICATED: &str = " NAMESPACE UIDPLUS MULTIAPPEND UNSELECT MOVE CHILDREN SPECIAL-USE \
@@ -68,6 +68,9 @@ pub fn write_capability(out: &mut BytesMut, capabilities: &Capabilities) {
 /// Appends ENABLED (RFC 5161 3.2).
 pub fn write_enabled(out: &mut BytesMut, enabled: Enable) {
     out.put_slice(b"* ENABLED");
+    if enabled.rev2 {
+        out.put_slice(b" IMAP4rev2");
+    }
     if enabled.utf8 {
         out.put_slice(b" UTF8=ACCEPT");
     }
@@ -100,11 +103,11 @@ mod tests {
         };
         assert_eq!(
             line(false, true, false),
-            "* CAPABILITY IMAP4rev1 LITERAL+ SASL-IR ENABLE UTF8=ACCEPT ID IDLE STARTTLS LOGINDISABLED\r\n"
+            "* CAPABILITY IMAP4rev1 IMAP4rev2 LITERAL+ SASL-IR ENABLE UTF8=ACCEPT ID IDLE STARTTLS LOGINDISABLED\r\n"
         );
         assert_eq!(
             line(false, false, true),
-            "* CAPABILITY IMAP4rev1 LITERAL+ SASL-IR ENABLE UTF8=ACCEPT ID IDLE AUTH=PLAIN AUTH=LOGIN\r\n"
+            "* CAPABILITY IMAP4rev1 IMAP4rev2 LITERAL+ SASL-IR ENABLE UTF8=ACCEPT ID IDLE AUTH=PLAIN AUTH=LOGIN\r\n"
         );
         let after = line(true, true, true);
         assert!(

@@ -4,7 +4,7 @@ use bytes::{BufMut as _, BytesMut};
 use mail_model::{MailboxName, SEPARATOR, SpecialUse};
 
 use super::put;
-use super::string::write_mailbox;
+use super::string::{put_name, write_mailbox};
 use crate::syntax::Encoding;
 
 /// An attribute of a name.
@@ -48,9 +48,7 @@ impl ListAttribute {
 
 /// Appends a LIST.
 pub fn write_list(out: &mut BytesMut, attributes: &[ListAttribute], name: &MailboxName, encoding: Encoding) {
-    put_head(out, "LIST", attributes);
-    write_mailbox(out, name, encoding);
-    out.put_slice(b"\r\n");
+    write_list_with_old_name(out, attributes, name, None, encoding);
 }
 
 /// Appends the LIST of a name that has subscribed names below it (RFC 5258 3.5).
@@ -63,6 +61,24 @@ pub fn write_list_with_childinfo(
     put_head(out, "LIST", attributes);
     write_mailbox(out, name, encoding);
     out.put_slice(b" (\"CHILDINFO\" (\"SUBSCRIBED\"))\r\n");
+}
+
+/// Appends a LIST, with OLDNAME if the client knows the mailbox by another name (RFC 9051 6.3.9.7, RFC 5465 5.4).
+pub fn write_list_with_old_name(
+    out: &mut BytesMut,
+    attributes: &[ListAttribute],
+    name: &MailboxName,
+    old_name: Option<&str>,
+    encoding: Encoding,
+) {
+    put_head(out, "LIST", attributes);
+    write_mailbox(out, name, encoding);
+    if let Some(old_name) = old_name {
+        out.put_slice(b" (\"OLDNAME\" (");
+        put_name(out, old_name, encoding);
+        out.put_slice(b"))");
+    }
+    out.put_slice(b"\r\n");
 }
 
 /// Appends an LSUB.

@@ -29,7 +29,9 @@ pub use capability::{Capabilities, write_capability, write_enabled};
 pub use code::{Code, write_uid_set};
 pub use fetch::FetchReply;
 pub use id::write_id;
-pub use list::{ListAttribute, write_list, write_list_with_childinfo, write_lsub, write_separator};
+pub use list::{
+    ListAttribute, write_list, write_list_with_childinfo, write_list_with_old_name, write_lsub, write_separator,
+};
 pub use mailbox::{StatusValue, write_exists, write_expunge, write_flags, write_recent, write_status, write_vanished};
 pub use namespace::write_namespace;
 pub use object_id::MailboxObjectId;

@@ -49,7 +49,11 @@ pub fn write_astring(out: &mut BytesMut, octets: &[u8]) {
 
 /// Appends `mailbox`.
 pub fn write_mailbox(out: &mut BytesMut, name: &MailboxName, encoding: Encoding) {
-    let name = name.as_str();
+    put_name(out, name.as_str(), encoding);
+}
+
+/// The same for a name in any spelling.
+pub(super) fn put_name(out: &mut BytesMut, name: &str, encoding: Encoding) {
     match encoding {
         Encoding::Ascii => write_astring(out, encode_mutf7(name).as_bytes()),
         Encoding::Utf8 if name.is_ascii() => write_astring(out, name.as_bytes()),

@@ -155,7 +155,7 @@ impl ImapServer {
         self.encoding
     }
 
-    /// The client has enabled UTF8=ACCEPT, for the rest of the connection.
+    /// The client has enabled UTF8=ACCEPT or IMAP4rev2, for the rest of the connection.
     pub fn enable_utf8(&mut self) {
         self.encoding = Encoding::Utf8;
     }

@@ -1,6 +1,6 @@
 //! Mailbox names as arguments (RFC 3501 5.1, DESIGN M6).
 
-use mail_model::{InvalidName, MailboxName};
+use mail_model::{InvalidName, MailboxName, SEPARATOR};
 
 use super::cursor::Cursor;
 use super::mutf7::decode_mutf7;
@@ -12,7 +12,7 @@ use crate::response::Code;
 pub enum Encoding {
     /// Mailbox names are in modified UTF-7.
     Ascii,
-    /// After `ENABLE UTF8=ACCEPT`, names and header fields are in UTF-8 (RFC 6855 3).
+    /// After `ENABLE UTF8=ACCEPT` or `ENABLE IMAP4rev2`, names and header fields are in UTF-8 (RFC 6855 3).
     Utf8,
 }
 
@@ -35,8 +35,22 @@ pub(crate) enum Naming {
     New,
 }
 
+/// A name, and how the client has written it.
+#[derive(Clone, Debug, PartialEq, Eq)]
+pub struct GivenName {
+    /// Its normal form.
+    pub name: MailboxName,
+    /// The client's text, if that is not the normal form: OLDNAME (RFC 9051 6.3.9.7). It has no control characters.
+    pub spelling: Option<String>,
+}
+
 /// `mailbox`
 pub(crate) fn read_mailbox(cursor: &mut Cursor<'_>, naming: Naming) -> Parse<MailboxName> {
+    read_given_name(cursor, naming).map(|given| given.name)
+}
+
+/// The same with its spelling.
+pub(crate) fn read_given_name(cursor: &mut Cursor<'_>, naming: Naming) -> Parse<GivenName> {
     let wire = cursor.astring("a mailbox name")?;
     let code = match naming {
         Naming::Existing => Code::NonExistent,
@@ -46,7 +60,10 @@ pub(crate) fn read_mailbox(cursor: &mut Cursor<'_>, naming: Naming) -> Parse<Mai
         .encoding
         .decode(&wire)
         .map_err(|error| Refusal::no(code.clone(), error))?;
-    MailboxName::new(&text).map_err(|error: InvalidName| Refusal::no(code, error.to_string()))
+    let name = MailboxName::new(&text).map_err(|error: InvalidName| Refusal::no(code, error.to_string()))?;
+    let is_normal = text.strip_suffix(SEPARATOR).unwrap_or(&text) == name.as_str();
+    let spelling = (!is_normal).then_some(text);
+    Ok(GivenName { name, spelling })
 }
 
 #[cfg(test)]

@@ -16,8 +16,8 @@ use crate::command::{
 };
 use crate::limits::{COMMAND_WITHIN, DETAILS_PER_QUERY, MESSAGES_PER_COMMAND, READ_WITHIN};
 use crate::query::{
-    CheckAccount, CheckReport, DetailRows, Details, GetAccount, GetDetails, GetHotPage, GetMailbox, GroupQuery,
-    HotPage, ListMailboxes, MailboxList, MailboxRef, Quota, Selected, Summary,
+    CheckAccount, CheckReport, DetailRows, Details, GetAccount, GetDetails, GetHotPage, GetListing, GetMailbox,
+    GroupQuery, HotPage, ListMailboxes, Listing, MailboxList, MailboxRef, Quota, Selected, Summary,
 };
 use crate::uid_set::UidSet;
 
@@ -117,6 +117,18 @@ impl Account {
     pub async fn list(&self, freshness: Freshness) -> Result<MailboxList, StoreError> {
         let account = self.id();
         self.ask(freshness, ListMailboxes { account }).await
+    }
+
+    /// What LIST says of one name, as far as this node has seen the account.
+    ///
+    /// # Errors
+    /// See [`StoreError`].
+    pub async fn listing(&self, name: &MailboxName) -> Result<Listing, StoreError> {
+        if self.store.client().level(self.group()) < Level::METADATA {
+            return Ok(self.list(Freshness::Seen).await?.listing(name.as_str()));
+        }
+        let (account, name) = (self.id(), name.clone());
+        self.ask(Freshness::Seen, GetListing { account, name }).await
     }
 
     /// One mailbox (STATUS, and the first half of SELECT).

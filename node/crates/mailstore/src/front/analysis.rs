@@ -19,6 +19,10 @@ impl Default for Analysis {
 }
 
 impl Analysis {
+    pub(super) fn by(reader: StructureReader) -> Self {
+        Self { reader }
+    }
+
     pub(super) fn push(&mut self, bytes: &[u8]) {
         self.reader.push(bytes);
     }

@@ -168,7 +168,9 @@ impl Appending {
     /// See [`Appending::finish`].
     pub async fn finish_in(self, view: &mut MailboxView, last: NewMessage) -> Result<Appended, StoreError> {
         let level = self.account.store().client().level(self.account.group());
-        if (view.mailbox(), view.mode()) != (self.mailbox, SelectMode::ReadWrite) || level < Level::SHARED_FRAMES {
+        if (view.mailbox(), view.claiming()) != (self.mailbox, Some(SelectMode::ReadWrite))
+            || level < Level::SHARED_FRAMES
+        {
             return self.finish(last).await;
         }
         let (appended, claimed) = self.finish_as(last, AppendToSelected).await?;

@@ -11,7 +11,7 @@ use std::sync::Arc;
 use bytes::Bytes;
 use futures::stream::{self, BoxStream};
 use futures::{StreamExt, TryStreamExt};
-use mail_message::Edits;
+use mail_message::{Edits, StructureReader};
 use mail_model::{BlobId, GroupId, LogIndex};
 use replication::CheckedPiece;
 use replication::piece::{PiecePlace, PieceSummary};
@@ -65,15 +65,17 @@ impl Account {
         match &summary.structure {
             Some(row) if !row.bytes.is_empty() => Ok(Cow::Borrowed(&row.bytes)),
             // Boxed, so that the others need no room for what hardly any message needs.
-            _ => Box::pin(self.read_structure(summary.hot.body)).await.map(Cow::Owned),
+            _ => Box::pin(self.read_structure(summary.hot.body, StructureReader::new()))
+                .await
+                .map(Cow::Owned),
         }
     }
 
-    /// The same, read again in any case.
+    /// The same, read again by `parser` in any case.
     ///
     /// # Errors
     /// See [`StoreError`].
-    pub async fn read_structure(&self, body: LogIndex) -> Result<Vec<u8>, StoreError> {
+    pub async fn read_structure(&self, body: LogIndex, parser: StructureReader) -> Result<Vec<u8>, StoreError> {
         let body = match self.ask(Freshness::Seen, GetBody { body }).await {
             // It was there a moment ago: its message was expunged and its time is over.
             Err(StoreError::Rejected(Rejection::BodyGone)) => return Err(StoreError::Expunged),
@@ -82,7 +84,7 @@ impl Account {
         let mut reader = self
             .store()
             .read_body(self.group(), Bytes::new(), &body, None, 0..u64::MAX);
-        let mut analysis = Analysis::default();
+        let mut analysis = Analysis::by(parser);
         while let Some(bytes) = reader.next().await? {
             analysis.push(&bytes);
         }

@@ -52,6 +52,8 @@ pub struct MailboxView {
     synced: Version,
     /// What the client knows.
     entries: MessageList,
+    /// Whether the client knows `\Recent`. If not, the view leaves it to others.
+    knows_recent: bool,
     /// UIDs that are recent here, ascending; some may not be shown yet.
     recent: Vec<Range<u64>>,
     /// Every change up to here is in `entries`.
@@ -67,13 +69,35 @@ impl Account {
     /// # Errors
     /// See [`StoreError`].
     pub async fn select(&self, mailbox: impl Into<MailboxRef>, mode: SelectMode) -> Result<MailboxView, StoreError> {
+        self.open_view(mailbox.into(), mode, true).await
+    }
+
+    /// The same for a client of IMAP4rev2: no message is recent in the view, and it takes `\Recent` from nobody.
+    ///
+    /// # Errors
+    /// See [`StoreError`].
+    pub async fn select_without_recent(
+        &self,
+        mailbox: impl Into<MailboxRef>,
+        mode: SelectMode,
+    ) -> Result<MailboxView, StoreError> {
+        self.open_view(mailbox.into(), mode, false).await
+    }
+
+    async fn open_view(
+        &self,
+        mailbox: MailboxRef,
+        mode: SelectMode,
+        knows_recent: bool,
+    ) -> Result<MailboxView, StoreError> {
         let selected = self.mailbox(mailbox, Freshness::Latest).await?;
         if selected.info.no_select {
             return Err(Rejection::NotSelectable.into());
         }
         let (mailbox, uid_next) = (selected.info.id, selected.info.uid_next);
         let list = self.store().shared_list(self.id(), mailbox);
-        let claim = self.claim_recent(mailbox, mode, selected.info.first_recent..uid_next);
+        let claiming = knows_recent.then_some(mode);
+        let claim = self.claim_recent(mailbox, claiming, selected.info.first_recent..uid_next);
         let (synced, claimed) = tokio::join!(list.open(self, &selected), claim);
         let synced = synced?;
         let mut view = MailboxView {
@@ -86,6 +110,7 @@ impl Account {
             uid_next: uid_next.max(uid_end(&synced.entries)),
             tells_modseqs: false,
             synced,
+            knows_recent,
             recent: Vec::new(),
         };
         view.mark_recent(claimed);
@@ -95,19 +120,24 @@ impl Account {
             // The row may be newer than the list by now, and UIDNEXT must pass no message that the view lacks.
             view.selected.info.uid_next = view.uid_next;
             let uids = view.selected.info.first_recent.max(uid_next)..uid_end(&view.entries);
-            view.mark_recent(self.claim_recent(mailbox, mode, uids).await);
+            view.mark_recent(self.claim_recent(mailbox, claiming, uids).await);
         }
         view.keep();
         Ok(view)
     }
 
     /// Which of some UIDs are recent in a session. Without an answer in time none is: they stay recent for another
-    /// session.
-    async fn claim_recent(&self, mailbox: MailboxId, mode: SelectMode, uids: Range<u64>) -> Option<ClaimedRecent> {
+    /// session. The same holds without a `mode`.
+    async fn claim_recent(
+        &self,
+        mailbox: MailboxId,
+        mode: Option<SelectMode>,
+        uids: Range<u64>,
+    ) -> Option<ClaimedRecent> {
         if uids.is_empty() {
             return None;
         }
-        if mode == SelectMode::ReadOnly {
+        if mode? == SelectMode::ReadOnly {
             return Some(ClaimedRecent {
                 from: uids.start,
                 to: uids.end,
@@ -239,6 +269,16 @@ impl MailboxView {
         self.uid_next
     }
 
+    /// From now on the view is like one of [`Account::select_without_recent`].
+    pub fn forget_recent(&mut self) {
+        (self.knows_recent, self.recent) = (false, Vec::new());
+    }
+
+    /// How the view comes by `\Recent`; `None` if it never does.
+    pub(super) fn claiming(&self) -> Option<SelectMode> {
+        self.knows_recent.then_some(self.mode)
+    }
+
     /// From now on a sync also reads the modseqs of messages with other flags.
     pub fn tell_modseqs(&mut self) {
         self.tells_modseqs = true;
@@ -263,7 +303,9 @@ impl MailboxView {
         }
         let end = uid_end(&news.version.entries);
         let claimed = if end > uid_end(&self.entries) {
-            account.claim_recent(mailbox, self.mode, news.first_recent..end).await
+            account
+                .claim_recent(mailbox, self.claiming(), news.first_recent..end)
+                .await
         } else {
             None
         };

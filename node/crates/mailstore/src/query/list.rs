@@ -7,7 +7,7 @@ use minicbor::{Decode, Encode};
 
 use crate::key;
 use crate::limits::SUBSCRIPTIONS_MAX;
-use crate::query::GroupQuery;
+use crate::query::{GroupQuery, Listing};
 use crate::record::MailboxRow;
 use crate::rows::{Failure, Rows, missing};
 use crate::state::{TOP, account_row, all_mailboxes, full_names, holders, use_of};
@@ -38,6 +38,36 @@ pub struct MailboxList {
 }
 
 impl MailboxList {
+    /// The mailbox of a name.
+    #[must_use]
+    pub fn named(&self, name: &str) -> Option<&MailboxInfo> {
+        let at = self
+            .mailboxes
+            .binary_search_by(|info| rank(&info.name).cmp(&rank(name)));
+        self.mailboxes.get(at.ok()?)
+    }
+
+    /// Whether a name is subscribed.
+    #[must_use]
+    pub fn is_subscribed(&self, name: &str) -> bool {
+        self.subscriptions
+            .binary_search_by(|known| known.as_str().cmp(name))
+            .is_ok()
+    }
+
+    /// The attributes of a name.
+    #[must_use]
+    pub fn listing(&self, name: &str) -> Listing {
+        let info = self.named(name);
+        Listing {
+            exists: info.is_some(),
+            no_select: info.is_some_and(|info| info.no_select),
+            has_children: info.is_some_and(|info| self.parents.contains(&info.id)),
+            uses: info.into_iter().flat_map(|info| self.uses_of(info)).collect(),
+            is_subscribed: self.is_subscribed(name),
+        }
+    }
+
     /// The special uses of one of the mailboxes.
     pub fn uses_of(&self, info: &MailboxInfo) -> impl Iterator<Item = SpecialUse> {
         SpecialUse::ALL.into_iter().filter(move |special| match &self.holders {
@@ -61,6 +91,11 @@ impl MailboxList {
             use_of(in_inbox.unwrap_or(&other.name)) == Some(special) || self.uses_of(other).any(|has| has == special)
         })
     }
+}
+
+/// The place of a name in the list.
+fn rank(name: &str) -> (bool, &str) {
+    (name != "INBOX", name)
 }
 
 /// What LIST, SELECT and STATUS say of a mailbox.
@@ -133,7 +168,7 @@ impl GroupQuery for ListMailboxes {
             .into_iter()
             .filter_map(|(id, name)| Some(MailboxInfo::new(all.get(&id)?, name)))
             .collect();
-        mailboxes.sort_by(|a, b| (a.name != "INBOX", &a.name).cmp(&(b.name != "INBOX", &b.name)));
+        mailboxes.sort_by(|a, b| rank(&a.name).cmp(&rank(&b.name)));
         let rows = rows.rows(&key::subscriptions(self.account), SUBSCRIPTIONS_MAX)?;
         let subscriptions = rows.iter().map(|(key, _)| {
             let name = std::str::from_utf8(key::after_account(key)).map_err(|_| missing("name of a subscription"));

@@ -8,6 +8,7 @@ mod details;
 mod due;
 mod hot_page;
 mod list;
+mod listing;
 mod maildrop;
 mod outbound;
 mod queue;
@@ -25,6 +26,7 @@ pub use details::{DetailRows, Details, GetDetails, Summary};
 pub use due::GetDue;
 pub use hot_page::{GetHotPage, HotPage};
 pub use list::{ListMailboxes, MailboxInfo, MailboxList};
+pub use listing::{GetListing, Listing};
 pub use maildrop::{GetMaildrop, MaildropItem, MaildropPage};
 pub use outbound::{GetOutbound, GetOutboundSummary, ListOutbound, OutboundEntry};
 pub use queue::{CountQueue, GetBody, GetQueue, QueuePage};
@@ -87,4 +89,5 @@ queries! {
     24 ListOutbound
     25 GetOutbound
     30 CheckBodies
+    31 GetListing
 }

@@ -34,7 +34,7 @@ pub(crate) use redelivery::{Attempt, Redelivery};
 pub(crate) use removal::{due_row, erase_some};
 pub(crate) use room::check_counts;
 pub(crate) use sent::sent_allowance;
-pub(crate) use special::{holders, is_for_deleted};
+pub(crate) use special::{holders, is_for_deleted, uses_of};
 pub(crate) use threads::thread_of;
 pub(crate) use tombstones::{drop_kept_body, drop_tombstone, remains_row};
 pub(crate) use uidl::{check_own, default_uidl};

@@ -7,11 +7,12 @@
 
 use std::collections::BTreeMap;
 
-use mail_model::{DEPTH_MAX, MailboxId, SpecialUse};
+use mail_model::{AccountId, DEPTH_MAX, MailboxId, SpecialUse};
 
 use super::usual_names::use_of;
 use crate::record::MailboxRow;
-use crate::state::{INBOX, TOP};
+use crate::rows::{Failure, Rows};
+use crate::state::{INBOX, TOP, all_mailboxes};
 
 type Mailboxes = BTreeMap<MailboxId, MailboxRow>;
 
@@ -42,6 +43,16 @@ pub(crate) fn holders(all: &Mailboxes) -> BTreeMap<SpecialUse, MailboxId> {
         }
     }
     holders
+}
+
+/// The uses of one mailbox, ascending. Most mailboxes claim none, and then no other row is read.
+pub(crate) fn uses_of(rows: &impl Rows, account: AccountId, row: &MailboxRow) -> Result<Vec<SpecialUse>, Failure> {
+    if claims(row).next().is_none() {
+        return Ok(Vec::new());
+    }
+    let mut held = holders(&all_mailboxes(rows, account)?);
+    held.retain(|_, holder| *holder == row.id);
+    Ok(held.into_keys().collect())
 }
 
 /// Whether mail in this mailbox counts as deleted: it is Trash, or below it.

@@ -51,7 +51,7 @@ fn encoding_of(structure: &Structure, index: usize) -> Option<&[u8]> {
     part.mime
         .encoding
         .as_deref()
-        .filter(|_| matches!(part.kind, PartKind::Text | PartKind::Basic))
+        .filter(|_| matches!(part.kind, PartKind::Text | PartKind::Basic) || part.mime.is_global_message())
 }
 
 /// The decoded size in octets; zero where the message has no such part.

@@ -6,7 +6,7 @@
 use bytes::BytesMut;
 use imap_wire::command::{FetchItem, SectionForm, SectionText};
 use imap_wire::response::FetchReply;
-use mail_message::{Structure, StructureRow, append_body, append_body_structure};
+use mail_message::{Structure, StructureReader, StructureRow, append_body, append_body_structure};
 use mailstore::front::FieldList;
 use mailstore::query::Summary;
 use mailstore::record::{ColdRow, HotRow};
@@ -17,7 +17,7 @@ use super::super::selected::Selected;
 use super::super::selection::seq_at;
 use super::octets::Octets;
 use super::section::{self, Cut};
-use super::{binary, preview};
+use super::{binary, preview, rev2};
 use crate::session::channel::Channel;
 
 /// What has to be read of a message; the view has the rest.
@@ -82,8 +82,22 @@ pub(super) struct Known<'a> {
 }
 
 impl<'a> Known<'a> {
-    /// Reads what is needed out of `summary`.
-    pub(super) async fn read(account: &Account, summary: &'a Summary, needs: Needs) -> Result<Self, StoreError> {
+    /// Reads what is needed out of `summary`, in the form that the client of `selected` expects.
+    pub(super) async fn read_for(
+        selected: &Selected,
+        items: &[FetchItem],
+        summary: &'a Summary,
+        needs: Needs,
+    ) -> Result<Self, StoreError> {
+        let account = selected.view.account();
+        let mut known = Self::read(account, summary, needs).await?;
+        if let Some(structure) = known.structure.as_mut().filter(|_| selected.is_rev2) {
+            rev2::adapt(structure, account, summary.hot.body, items).await?;
+        }
+        Ok(known)
+    }
+
+    async fn read(account: &Account, summary: &'a Summary, needs: Needs) -> Result<Self, StoreError> {
         let mut known = Self {
             hot: &summary.hot,
             cold: None,
@@ -101,7 +115,8 @@ impl<'a> Known<'a> {
             if needs.parts {
                 let mut row = StructureRow::decode(&row)?;
                 if needs.encodings && row.may_lack_encoding() {
-                    row = StructureRow::decode(&Box::pin(account.read_structure(summary.hot.body)).await?)?;
+                    let again = Box::pin(account.read_structure(summary.hot.body, StructureReader::new()));
+                    row = StructureRow::decode(&again.await?)?;
                 }
                 known.structure = Some(row.structure);
             }
@@ -180,7 +195,7 @@ pub(super) async fn write(
     octets: &Octets,
     list: Option<&FieldList>,
 ) -> Result<(), Failure> {
-    let mut known = Known::read(selected.view.account(), octets.summary(), needs).await?;
+    let mut known = Known::read_for(selected, items, octets.summary(), needs).await?;
     known.cold = Some(octets.cold_row());
     binary::check_encodings(items, known.structure.as_ref())?;
     let (mark, sent) = (channel.out.len(), channel.sent());

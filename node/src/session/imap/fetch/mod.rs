@@ -12,7 +12,7 @@
 //! `\Seen` is set when everything was sent, of all messages by one command, and committed before OK (DESIGN M8); a client
 //! that breaks off in between has not seen them.
 //!
-//! A client without UTF8=ACCEPT gets the downgraded form of a message that has one, in every item (RFC 6858).
+//! A client without UTF8=ACCEPT or IMAP4rev2 gets the downgraded form of a message that has one, in every item (RFC 6858).
 //!
 //! Messages that another session expunged are sent as long as they are kept; for those that are not there is `NO
 //! [EXPUNGEISSUED]` when all others were sent (DESIGN M11).
@@ -22,6 +22,7 @@ mod fields;
 mod message;
 mod octets;
 mod preview;
+mod rev2;
 mod section;
 
 use std::collections::VecDeque;
@@ -243,7 +244,7 @@ impl Answers<'_> {
                 }
                 self.sent.downgraded.push(summary.uid);
             }
-            match Known::read(self.selected.view.account(), &summary, needs).await {
+            match Known::read_for(self.selected, self.items, &summary, needs).await {
                 Ok(mut known) => {
                     known.fields = fields;
                     known.cold = cold.get(nth).and_then(Option::as_ref);

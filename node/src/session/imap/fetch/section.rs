@@ -103,8 +103,8 @@ fn locate(item: &SectionItem, structure: Option<&Structure>, octets: &Octets) ->
 /// The part of `range` that a client asks for; beyond its end there is nothing.
 pub(super) fn cut(range: &Range<u64>, partial: Option<Partial>) -> Range<u64> {
     let Some(partial) = partial else { return range.clone() };
-    let from = range.start.saturating_add(partial.first.into()).min(range.end);
-    let to = from.saturating_add(partial.len.get().into()).min(range.end);
+    let from = range.start.saturating_add(partial.first).min(range.end);
+    let to = from.saturating_add(partial.len.get()).min(range.end);
     from..to
 }
 
@@ -188,10 +188,10 @@ pub(super) async fn send_part(
 #[cfg(test)]
 mod tests {
     use super::*;
-    use std::num::NonZeroU32;
+    use std::num::NonZeroU64;
 
-    fn partial(first: u32, len: u32) -> Option<Partial> {
-        let len = NonZeroU32::new(len).unwrap();
+    fn partial(first: u64, len: u64) -> Option<Partial> {
+        let len = NonZeroU64::new(len).unwrap();
         Some(Partial { first, len })
     }
 
@@ -201,6 +201,6 @@ mod tests {
         assert_eq!(cut(&(10..20), partial(0, 4)), 10..14);
         assert_eq!(cut(&(10..20), partial(8, 100)), 18..20);
         assert_eq!(cut(&(10..20), partial(10, 1)), 20..20);
-        assert_eq!(cut(&(10..20), partial(u32::MAX, u32::MAX)), 20..20);
+        assert_eq!(cut(&(10..20), partial(u64::MAX, u64::MAX)), 20..20);
     }
 }

@@ -14,7 +14,7 @@ mod text;
 mod thread;
 
 use imap_wire::Tag;
-use imap_wire::command::{Search, SearchKey};
+use imap_wire::command::{Returns, Search, SearchKey};
 use imap_wire::response::{Code, Status, write_search, write_untagged};
 use mail_message::StructureRow;
 use mailstore::StoreError;
@@ -38,7 +38,14 @@ struct Clock {
 }
 
 impl Session {
-    pub(super) async fn search(&mut self, tag: &Tag, command: Search) -> CommandResult {
+    pub(super) async fn search(&mut self, tag: &Tag, mut command: Search) -> CommandResult {
+        if self.is_rev2 {
+            // RFC 9051, section 6.4.4.
+            command.returns.get_or_insert(Returns {
+                all: true,
+                ..Returns::default()
+            });
+        }
         let found = self.find(&command.key, &mut Clock::new()).await;
         self.tell_found(tag, &command, found, write_search).await
     }

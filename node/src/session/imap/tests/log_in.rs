@@ -12,16 +12,16 @@ async fn capabilities_follow_the_log_in() {
     let mut client = Client::connect(&node.services);
     client
         .run(
-            "S: * OK [CAPABILITY IMAP4rev1 LITERAL+ SASL-IR ENABLE UTF8=ACCEPT ID IDLE AUTH=PLAIN AUTH=LOGIN] mail.demo.test Holdfast is ready
+            "S: * OK [CAPABILITY IMAP4rev1 IMAP4rev2 LITERAL+ SASL-IR ENABLE UTF8=ACCEPT ID IDLE AUTH=PLAIN AUTH=LOGIN] mail.demo.test Holdfast is ready
              C: a CAPABILITY
-             S: * CAPABILITY IMAP4rev1 LITERAL+ SASL-IR ENABLE UTF8=ACCEPT ID IDLE AUTH=PLAIN AUTH=LOGIN
+             S: * CAPABILITY IMAP4rev1 IMAP4rev2 LITERAL+ SASL-IR ENABLE UTF8=ACCEPT ID IDLE AUTH=PLAIN AUTH=LOGIN
              S: a OK that is all
              C: b NOOP
              S: b OK done
              C: c SELECT INBOX
              S: c BAD …
              C: d LOGIN user1@demo.test demo
-             S: d OK [CAPABILITY IMAP4rev1 LITERAL+ SASL-IR ENABLE UTF8=ACCEPT ID IDLE NAMESPACE UIDPLUS MULTIAPPEND UNSELECT MOVE CHILDREN SPECIAL-USE … APPENDLIMIT=…] logged in
+             S: d OK [CAPABILITY IMAP4rev1 IMAP4rev2 LITERAL+ SASL-IR ENABLE UTF8=ACCEPT ID IDLE NAMESPACE UIDPLUS MULTIAPPEND UNSELECT MOVE CHILDREN SPECIAL-USE … APPENDLIMIT=…] logged in
              C: e LOGIN user1@demo.test demo
              S: e BAD …
              C: f ID (\"name\" \"transcript\")
@@ -131,7 +131,7 @@ async fn i32_no_password_is_taken_in_clear_from_a_foreign_network() {
     let mut client = Client::connect_from(&node.services, [192, 0, 2, 7].into());
     client
         .run(
-            "S: * OK [CAPABILITY IMAP4rev1 LITERAL+ SASL-IR ENABLE UTF8=ACCEPT ID IDLE LOGINDISABLED] …
+            "S: * OK [CAPABILITY IMAP4rev1 IMAP4rev2 LITERAL+ SASL-IR ENABLE UTF8=ACCEPT ID IDLE LOGINDISABLED] …
              C: a LOGIN user1@demo.test demo
              S: a NO [PRIVACYREQUIRED] …
              C: b AUTHENTICATE PLAIN

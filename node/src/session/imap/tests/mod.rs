@@ -24,6 +24,7 @@ mod object_ids;
 mod preview;
 mod qresync;
 mod quota;
+mod rev2;
 mod search;
 mod sort;
 mod structure;

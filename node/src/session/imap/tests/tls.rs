@@ -23,7 +23,7 @@ async fn i20_auth_is_offered_only_where_it_can_succeed() {
     let mut client = connect(&node.services, &tls);
     client
         .run(
-            "S: * OK [CAPABILITY IMAP4rev1 LITERAL+ SASL-IR ENABLE UTF8=ACCEPT ID IDLE STARTTLS LOGINDISABLED] …
+            "S: * OK [CAPABILITY IMAP4rev1 IMAP4rev2 LITERAL+ SASL-IR ENABLE UTF8=ACCEPT ID IDLE STARTTLS LOGINDISABLED] …
              C: a LOGIN user1@demo.test demo
              S: a NO [PRIVACYREQUIRED] …
              C: b STARTTLS
@@ -34,7 +34,7 @@ async fn i20_auth_is_offered_only_where_it_can_succeed() {
     client
         .run(
             "C: c CAPABILITY
-             S: * CAPABILITY IMAP4rev1 LITERAL+ SASL-IR ENABLE UTF8=ACCEPT ID IDLE AUTH=PLAIN AUTH=LOGIN
+             S: * CAPABILITY IMAP4rev1 IMAP4rev2 LITERAL+ SASL-IR ENABLE UTF8=ACCEPT ID IDLE AUTH=PLAIN AUTH=LOGIN
              S: c OK …
              C: d STARTTLS
              S: d BAD …

@@ -223,14 +223,19 @@ impl Session {
                     response::write_expunge(&mut self.out, seq(number));
                 }
             }
-            Command::Create(name, _)
-            | Command::Delete(name)
+            Command::Create(imap_wire::GivenName { name, .. }, _)
+            | Command::Delete(imap_wire::GivenName { name, .. })
             | Command::Subscribe(name)
             | Command::Unsubscribe(name) => {
                 return self.end(&tag, Status::Ok, None, &format!("done to {:?}", name.as_str()));
             }
             Command::Rename(rename) => {
-                return self.end(&tag, Status::Ok, None, &format!("{} is {}", rename.from, rename.to));
+                return self.end(
+                    &tag,
+                    Status::Ok,
+                    None,
+                    &format!("{} is {}", rename.from.name, rename.to.name),
+                );
             }
             Command::Noop | Command::Check => {}
             other => panic!("not in the transcripts: {other:?}"),

@@ -1,0 +1,48 @@
+//! The structure of a message as IMAP4rev2 shows it (RFC 9051, sections 6.4.5.1 and 7.5.2).
+//!
+//! The stored structure is that of IMAP4rev1, in which message/global has no parts. So a FETCH that looks into such a part reads
+//! the message again. No other FETCH does.
+
+use imap_wire::command::{FetchItem, Section, SectionText};
+use mail_message::{Structure, StructureReader, StructureRow};
+use mail_model::LogIndex;
+use mailstore::{Account, StoreError};
+
+/// Changes the stored `structure` of `body`, as far as `items` show it.
+pub(super) async fn adapt(
+    structure: &mut Structure,
+    account: &Account,
+    body: LogIndex,
+    items: &[FetchItem],
+) -> Result<(), StoreError> {
+    let shows_all = items.contains(&FetchItem::Body) || items.contains(&FetchItem::BodyStructure);
+    let has_global = structure.parts.iter().any(|part| part.mime.is_global_message());
+    let mut sections = items.iter().filter_map(section_of);
+    if has_global && (shows_all || sections.any(|section| may_be_inside_global(structure, section))) {
+        // Boxed, so that other messages need no room for it.
+        let row = Box::pin(account.read_structure(body, StructureReader::opening_global())).await?;
+        *structure = StructureRow::decode(&row)?.structure;
+    }
+    if shows_all {
+        structure.decode_params();
+    }
+    Ok(())
+}
+
+fn section_of(item: &FetchItem) -> Option<&Section> {
+    match item {
+        FetchItem::Section(item) => Some(&item.section),
+        FetchItem::BinarySize(section) => Some(section),
+        _ => None,
+    }
+}
+
+fn may_be_inside_global(stored: &Structure, section: &Section) -> bool {
+    let path: Vec<u32> = section.part.iter().map(|number| number.get()).collect();
+    let names_inside = !matches!(section.text, SectionText::Whole | SectionText::Mime);
+    match stored.part_at(&path) {
+        None => true,
+        Some(None) => false,
+        Some(Some(at)) => names_inside && stored.parts.get(at).is_some_and(|part| part.mime.is_global_message()),
+    }
+}

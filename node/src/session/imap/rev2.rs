@@ -1,0 +1,39 @@
+//! What `ENABLE IMAP4rev2` changes (RFC 9051, appendix E). Everything else of that revision is served to every client.
+//!
+//! | | where |
+//! |---|---|
+//! | names and headers are UTF-8 | as after `ENABLE UTF8=ACCEPT` |
+//! | no RECENT and no `\Recent`; an unsolicited FETCH has the UID | `selected.rs` |
+//! | SELECT answers with CLOSED and LIST, and without UNSEEN | `select.rs` |
+//! | a name that was not in its normal form gets OLDNAME | here |
+//! | SEARCH answers with ESEARCH | `search/mod.rs` |
+//! | message/global has parts; parameters are decoded | `fetch/rev2.rs` |
+//!
+//! CHECK, LSUB and the other commands that the revision has dropped still work.
+
+use mail_model::MailboxName;
+
+use super::list::write_listing;
+use super::session::Session;
+
+impl Session {
+    pub(super) fn enable_rev2(&mut self) {
+        self.is_rev2 = true;
+        self.machine.enable_utf8();
+        if let Some(selected) = &mut self.selected {
+            selected.enable_rev2();
+        }
+    }
+
+    /// Tells the client under which name the mailbox of its command is known (section 6.3.9.7). The command is done already, so
+    /// nothing here fails it.
+    pub(super) async fn tell_normal_name(&mut self, name: &MailboxName, spelling: Option<&str>) {
+        let Some(account) = self.account.as_ref().filter(|_| self.is_rev2 && spelling.is_some()) else {
+            return;
+        };
+        match account.listing(name).await {
+            Ok(listing) => write_listing(&mut self.channel.out, &listing, name, spelling, self.machine.encoding()),
+            Err(error) => tracing::debug!(%error, "a client is not told the normal form of a name"),
+        }
+    }
+}
