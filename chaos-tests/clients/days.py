@@ -67,6 +67,10 @@ def first(demo):
         append(server, "Trips/Rome/Photos", "large", r"(\Seen)", "29-Feb-2024 12:00:00 +1400")
         append(server, "Gone", "plain", r"(\Seen)", None)
         append(server, "Again", "plain", "()", None)
+        if b"METADATA" in ok(server.capability())[0].split():
+            ok(server.xatom("SETMETADATA", '"" (/private/devicetoken "0123")'))
+            for name in ("INBOX", "Work/2026", "Gone"):
+                ok(server.xatom("SETMETADATA", f'{name} (/private/comment "of {name}" /shared/vendor/kolab/color "A0B1C2")'))
         ok(server.select("INBOX"))
         ok(server.copy("1:4", "Archive"))
         ok(server.store("2:5", "+FLAGS", r"(\Seen $MDNSent)"))

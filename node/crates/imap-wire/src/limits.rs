@@ -4,6 +4,7 @@
 
 use std::time::Duration;
 
+use mail_model::limits::ENTRY_VALUE_BYTES_MAX;
 use mail_model::{KEYWORD_BYTES_MAX, NAME_BYTES_MAX, SASL_TEXT_BYTES_MAX};
 
 /// Longest line without its literals. RFC 2683 3.2.1.5 asks for 8,000 octets; clients with long UID sets send more.
@@ -19,6 +20,8 @@ pub const LITERAL_BYTES_MAX_BEFORE_LOGIN: usize = 2 << 10;
 
 /// Largest command, all its lines and collected literals together.
 pub const COMMAND_BYTES_MAX: usize = 128 << 10;
+/// The same for SETMETADATA, whose literals are the values of entries.
+pub const SETMETADATA_BYTES_MAX: usize = 512 << 10;
 
 /// Bytes that wait for [`crate::ImapServer::poll`]; at more than that the caller stops reading from the socket, and
 /// TCP makes the client wait.
@@ -91,6 +94,11 @@ const _: () = assert!(
     COMMAND_BYTES_MAX >= LINE_BYTES_MAX + LITERAL_BYTES_MAX,
     "a full line may have a literal"
 );
+const _: () = assert!(
+    LINE_BYTES_MAX <= ENTRY_VALUE_BYTES_MAX,
+    "a quoted value is never too large"
+);
+const _: () = assert!(SETMETADATA_BYTES_MAX >= LINE_BYTES_MAX + ENTRY_VALUE_BYTES_MAX);
 const _: () = assert!(LINE_BYTES_MAX_BEFORE_LOGIN <= LINE_BYTES_MAX);
 const _: () = assert!(LITERAL_BYTES_MAX_BEFORE_LOGIN <= LITERAL_BYTES_MAX);
 const _: () = assert!(
@@ -120,4 +128,5 @@ mail_model::limits_table!("imap-wire":
     SEQUENCE_MEMBERS_MAX, SEARCH_DEPTH_MAX, SEARCH_KEYS_MAX, FETCH_ITEMS_MAX, SECTION_DEPTH_MAX, FIELD_NAMES_MAX,
     KEYWORDS_MAX, APPEND_MESSAGES_MAX, ID_PAIRS_MAX, ID_FIELD_BYTES_MAX, ID_VALUE_BYTES_MAX, PATTERN_BYTES_MAX,
     AUTOLOGOUT, AUTOLOGOUT_BEFORE_LOGIN, IDLE_KEEPALIVE, QUOTED_BYTES_MAX, PATTERNS_MAX, VANISHED_RANGES_MAX,
+    SETMETADATA_BYTES_MAX,
 );

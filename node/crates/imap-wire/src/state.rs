@@ -49,6 +49,8 @@ impl Command {
             | Self::Enable(_)
             | Self::Quota(_)
             | Self::Compress
+            | Self::GetMetadata(_)
+            | Self::SetMetadata(_)
             | Self::Namespace => state.is_authenticated(),
             Self::Check
             | Self::Close

@@ -3,6 +3,7 @@
 
 mod address;
 mod dsn;
+mod entry_name;
 mod envelope;
 mod flag;
 mod ids;
@@ -16,6 +17,7 @@ mod sasl;
 
 pub use address::{Address, Domain, InvalidAddress};
 pub use dsn::{MessageDsn, Notify, RecipientDsn, Returned, StatusCode};
+pub use entry_name::{EntryName, InvalidEntryName};
 pub use envelope::{ForwardPath, Host, Mailbox, ReversePath, is_atom_byte};
 pub use flag::{FlagSet, InvalidKeyword, Keyword, SystemFlags};
 pub use ids::{AccountId, BlobId, ClusterId, GroupId, InvalidId, LogIndex, MailboxId, NodeId, ReplicaId, ShelfId};

@@ -22,6 +22,13 @@ pub const DEPTH_MAX: usize = 32;
 /// Longest keyword in octets.
 pub const KEYWORD_BYTES_MAX: usize = 128;
 
+/// Longest name of a metadata entry in octets.
+pub const ENTRY_NAME_BYTES_MAX: usize = 256;
+/// Largest value of a metadata entry in octets.
+pub const ENTRY_VALUE_BYTES_MAX: usize = 128 << 10;
+/// Metadata entries of one mailbox, and those that an account has for the server. One command may name as many.
+pub const ENTRIES_PER_MAILBOX: usize = 1_000;
+
 /// Longest name or password of a log-in, in octets; RFC 4616 asks for at least 255.
 pub const SASL_TEXT_BYTES_MAX: usize = 1_024;
 
@@ -158,6 +165,7 @@ macro_rules! limits_table {
 
 limits_table!("mail-model":
     LOCAL_BYTES_MAX, DOMAIN_BYTES_MAX, NAME_BYTES_MAX, DEPTH_MAX, KEYWORD_BYTES_MAX, SASL_TEXT_BYTES_MAX, MESSAGE_BYTES_MAX,
+    ENTRY_NAME_BYTES_MAX, ENTRY_VALUE_BYTES_MAX, ENTRIES_PER_MAILBOX,
 );
 
 #[cfg(test)]

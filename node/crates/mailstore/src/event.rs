@@ -22,6 +22,9 @@ pub struct AccountEvent {
     /// Mailboxes whose messages, counts or names changed.
     #[n(2)]
     pub mailboxes: Vec<MailboxId>,
+    /// The mailbox of a SETMETADATA; 0 for the server. From level 9 on.
+    #[n(3)]
+    pub metadata: Option<MailboxId>,
 }
 
 impl AccountEvent {

@@ -11,9 +11,10 @@ use crate::event::AccountEvent;
 use crate::key;
 use crate::query::AnyQuery;
 use crate::record::{
-    AccountRow, AllowanceRow, BareRow, BodyRow, ColdRow, DeliveryRow, Due, ErasedRow, HotRow, KeptRow, KeptRows,
-    KeywordsRow, MailboxRow, MaildropRow, OutboundMessage, OutboundRow, OutboundSummary, QueuedRow, RemainsRow,
-    ReplyRow, StructureRow, TakenRow, TombstoneRow, UnsweptRow, UploadPieceRow, UploadRow,
+    AccountRow, AllowanceRow, BareRow, BodyRow, ColdRow, DeliveryRow, Due, EntryRow, EntryValue, ErasedRow, HotRow,
+    KeptRow, KeptRows, KeywordsRow, MailboxRow, MaildropRow, MetadataRow, OutboundMessage, OutboundRow,
+    OutboundSummary, QueuedRow, RemainsRow, ReplyRow, StructureRow, TakenRow, TombstoneRow, UnsweptRow, UploadPieceRow,
+    UploadRow,
 };
 use crate::rejection::Rejection;
 use crate::uid_set::UidSet;
@@ -28,7 +29,7 @@ kinds! {
     AccountRow, BodyRow, ColdRow, DeliveryRow, Due, KeptRows, KeywordsRow, MailboxRow, MaildropRow, QueuedRow,
     StructureRow, TombstoneRow, UploadPieceRow, UploadRow, AnyCommand, AnyQuery, AccountEvent, Rejection, UidSet,
     Appended, Copied, Delivered, Expunged, Stored, Swept, ErasedRow, KeptRow, BareRow, RemainsRow, ReplyRow, UnsweptRow,
-    OutboundMessage, OutboundRow, OutboundSummary, TakenRow, AllowanceRow,
+    OutboundMessage, OutboundRow, OutboundSummary, TakenRow, AllowanceRow, EntryRow, EntryValue, MetadataRow,
 }
 
 /// Reads `bytes` as the record that `kind` says, of the kinds there are.
@@ -57,6 +58,10 @@ fn hot(bytes: &[u8]) {
 fn keys(bytes: &[u8]) {
     let _ = (key::uid_of(bytes), key::change_of(bytes), key::index_of(bytes));
     let _ = (key::queued_of(bytes), key::queue_due_of(bytes));
-    let _ = (key::outbound_name_of(bytes), key::lane_entry_of(bytes));
+    let _ = (
+        key::outbound_name_of(bytes),
+        key::lane_entry_of(bytes),
+        key::entry_of(bytes),
+    );
     let _ = (key::due_of(bytes), key::after_account(bytes), key::kept_of(bytes));
 }

@@ -7,7 +7,7 @@
 
 use std::ops::Range;
 
-use mail_model::{AccountId, LogIndex, MailboxId, ModSeq, Uid};
+use mail_model::{AccountId, EntryName, LogIndex, MailboxId, ModSeq, Uid};
 use replication::KeyRange;
 
 use crate::id::{DeliveryId, DeliveryKey, ThreadKey, UploadId};
@@ -45,9 +45,12 @@ const OUTBOUND_ROW: u8 = 0x1D;
 const LANE: u8 = 0x1E;
 const TAKEN: u8 = 0x1F;
 const ALLOWANCE: u8 = 0x20;
+const ENTRY: u8 = 0x21;
+const ENTRY_VALUE: u8 = 0x22;
+const METADATA: u8 = 0x23;
 
 /// The tables whose keys begin with an account: all that is stored of one.
-const OF_ACCOUNT: [u8; 17] = [
+const OF_ACCOUNT: [u8; 20] = [
     ACCOUNT,
     MAILBOX,
     NAME,
@@ -65,6 +68,9 @@ const OF_ACCOUNT: [u8; 17] = [
     REPLY,
     REMAINS,
     BARE,
+    ENTRY,
+    ENTRY_VALUE,
+    METADATA,
 ];
 
 /// Builds a key from its table and parts.
@@ -492,6 +498,37 @@ pub(crate) fn taken(key: DeliveryKey) -> Vec<u8> {
 /// `originator` is a [`crate::record::Originator`], sealed.
 pub(crate) fn allowance(originator: &[u8]) -> Vec<u8> {
     Key::table(ALLOWANCE).bytes(originator).0
+}
+
+/// A metadata entry. Mailbox 0 stands for the server.
+pub(crate) fn entry(account: AccountId, mailbox: MailboxId, name: &EntryName) -> Vec<u8> {
+    Key::mailbox(ENTRY, account, mailbox).bytes(name.as_str().as_bytes()).0
+}
+
+/// The entries of one mailbox, or of all.
+pub(crate) fn entries(account: AccountId, mailbox: Option<MailboxId>) -> KeyRange {
+    match mailbox {
+        Some(mailbox) => Key::mailbox(ENTRY, account, mailbox).range(),
+        None => Key::account(ENTRY, account).range(),
+    }
+}
+
+pub(crate) fn entry_of(key: &[u8]) -> Option<(MailboxId, EntryName)> {
+    Some((mailbox_of(key)?, EntryName::new(key.get(17..)?).ok()?))
+}
+
+pub(crate) fn entry_value(account: AccountId, mailbox: MailboxId, name: &EntryName) -> Vec<u8> {
+    Key::mailbox(ENTRY_VALUE, account, mailbox)
+        .bytes(name.as_str().as_bytes())
+        .0
+}
+
+pub(crate) fn entry_values(account: AccountId) -> KeyRange {
+    Key::account(ENTRY_VALUE, account).range()
+}
+
+pub(crate) fn metadata(account: AccountId) -> Vec<u8> {
+    Key::account(METADATA, account).0
 }
 
 pub(crate) fn maildrop(account: AccountId) -> Vec<u8> {

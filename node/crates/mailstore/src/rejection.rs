@@ -123,4 +123,16 @@ pub enum Rejection {
     #[n(16)]
     #[error("a mailbox below Trash has no special use, and INBOX cannot be Trash or Junk")]
     UnfitForUse,
+    /// A mailbox was to lose a special use that its name gives it.
+    #[n(60)]
+    #[error("the mailbox has a special use by its name: give that use to another mailbox, or rename this one")]
+    UseByName,
+    /// [`mail_model::limits::ENTRIES_PER_MAILBOX`] or [`crate::limits::ENTRIES_PER_ACCOUNT`]
+    #[n(61)]
+    #[error("too many metadata entries")]
+    TooManyEntries,
+    /// [`crate::limits::METADATA_BYTES_MAX`]
+    #[n(62)]
+    #[error("the account has no room for more metadata")]
+    MetadataFull,
 }

@@ -17,6 +17,7 @@ impl Session {
             passwords: self.takes_passwords(),
             create_uses: self.account().is_ok_and(mailstore::Account::has_account_rules),
             condstore: self.offers_condstore(),
+            metadata: self.offers_metadata(),
             append_limit: AppendLimit(self.services.settings.message_bytes_max),
         }
     }

@@ -134,8 +134,9 @@ fn user_code(error: &StoreError) -> Code<'static> {
         Rejection::MailboxExists => Code::AlreadyExists,
         Rejection::HasChildren => Code::HasChildren,
         Rejection::OverQuota => Code::OverQuota,
-        Rejection::UnfitForUse => Code::UseAttr,
-        Rejection::Limit(_) => Code::Limit,
+        Rejection::UnfitForUse | Rejection::UseByName => Code::UseAttr,
+        Rejection::TooManyEntries => Code::MetadataTooMany,
+        Rejection::Limit(_) | Rejection::MetadataFull => Code::Limit,
         _ => Code::Cannot,
     }
 }

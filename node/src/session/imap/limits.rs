@@ -3,7 +3,8 @@
 use std::time::Duration;
 
 use imap_wire::limits::{
-    APPEND_MESSAGES_MAX, AUTOLOGOUT, AUTOLOGOUT_BEFORE_LOGIN, IDLE_KEEPALIVE, INPUT_KEEP_BYTES, LITERAL_BYTES_MAX,
+    APPEND_MESSAGES_MAX, AUTOLOGOUT, AUTOLOGOUT_BEFORE_LOGIN, IDLE_KEEPALIVE, INPUT_KEEP_BYTES, LINE_BYTES_MAX,
+    LITERAL_BYTES_MAX, SETMETADATA_BYTES_MAX,
 };
 use mail_message::limits::SEARCH_KEY_BYTES_MAX;
 use mailstore::limits::{MESSAGES_PER_APPEND, UPLOAD_IDLE_MS};
@@ -113,6 +114,8 @@ const _: () = assert!(SEARCH_WITHIN.as_secs() < AUTOLOGOUT.as_secs());
 const _: () = assert!(SEARCH_KEY_BYTES_MAX <= LITERAL_BYTES_MAX);
 const _: () = assert!(APPEND_WITHIN.as_secs() > AUTOLOGOUT.as_secs());
 const _: () = assert!(MULTIAPPEND_WITHIN.as_millis() < UPLOAD_IDLE_MS as u128);
+// A SETMETADATA is one entry of a log.
+const _: () = assert!(SETMETADATA_BYTES_MAX + 2 * LINE_BYTES_MAX <= replication::limits::PAYLOAD_BYTES_MAX);
 const _: () = assert!(APPEND_MESSAGES_MAX <= MESSAGES_PER_APPEND);
 
 mail_model::limits_table!("node: imap":

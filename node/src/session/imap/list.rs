@@ -1,11 +1,12 @@
-//! LIST (RFC 3501, section 6.3.8; CHILDREN, RFC 3348; SPECIAL-USE, RFC 6154; LIST-EXTENDED, RFC 5258; LIST-STATUS, RFC 5819).
+//! LIST (RFC 3501, section 6.3.8; CHILDREN, RFC 3348; SPECIAL-USE, RFC 6154; LIST-EXTENDED, RFC 5258; LIST-STATUS, RFC 5819;
+//! LIST-METADATA, RFC 9590).
 //! Levels of the hierarchy that hold no messages are mailboxes here too, with `\Noselect`, so that each name that `%` can match
 //! is in the list.
 
 use std::collections::{BTreeMap, HashMap, HashSet};
 
 use bytes::BytesMut;
-use imap_wire::command::{ListCommand, ListOptions, ListTarget};
+use imap_wire::command::{EntryRequest, ListCommand, ListOptions, ListTarget};
 use imap_wire::response::{
     ListAttribute, write_list, write_list_with_childinfo, write_list_with_old_name, write_separator,
 };
@@ -38,6 +39,13 @@ impl Session {
             write_separator(&mut self.channel.out, "LIST");
             return Ok(Done::new("that is all"));
         };
+        let entries = EntryRequest {
+            names: options.metadata.clone(),
+            ..EntryRequest::default()
+        };
+        if !entries.names.is_empty() {
+            self.check_metadata()?;
+        }
         let all = self.account()?.list(Freshness::Latest).await?;
         let listed = if options.only_subscribed {
             subscriptions(&all, &patterns, &options).await
@@ -65,6 +73,10 @@ impl Session {
                     Err(Failure::Store(error)) if error.rejection() == Some(Rejection::NoSuchMailbox) => {}
                     told => told?,
                 }
+            }
+            if let Some(info) = listed.info.filter(|_| listed.is_chosen && !entries.names.is_empty()) {
+                self.channel.check()?;
+                self.tell_entries(Some((&name, info.id)), &entries, &[]).await?;
             }
             self.channel.relieve().await?;
         }

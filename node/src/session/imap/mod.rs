@@ -32,6 +32,7 @@ mod list;
 mod login;
 mod logout;
 mod lsub;
+mod metadata;
 mod move_messages;
 mod namespace;
 mod noop;

@@ -31,6 +31,7 @@ pub(super) enum DoneCode {
     HighestModSeq(ModSeq),
     Modified(Vec<u32>),
     MailboxId(MailboxObjectId),
+    LongEntries(usize),
 }
 
 /// COPYUID (RFC 4315, section 3): messages and their copies, in the same order.
@@ -68,6 +69,7 @@ impl DoneCode {
             Self::Downgraded(uids) => Code::Downgraded(uids),
             Self::HighestModSeq(modseq) => Code::HighestModSeq(*modseq),
             Self::Modified(numbers) => Code::Modified(numbers),
+            Self::LongEntries(octets) => Code::MetadataLongEntries(*octets),
             Self::MailboxId(id) => Code::MailboxId(*id),
         })
     }

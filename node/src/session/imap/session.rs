@@ -293,6 +293,8 @@ impl Session {
             Command::Sort(command) => Box::pin(self.sort(tag, command)).await,
             Command::Thread(command) => Box::pin(self.thread(command)).await,
             Command::Quota(command) => self.quota(command).await,
+            Command::GetMetadata(command) => self.get_metadata(command).await,
+            Command::SetMetadata(command) => self.set_metadata(command).await,
             Command::Fetch(command) => self.fetch(command).await,
             Command::Store(command) => self.store(command).await,
             Command::Copy(command) => self.copy(command).await,

@@ -1,8 +1,11 @@
-//! LIST and LSUB (RFC 3501 6.3.8, 6.3.9), and the options of LIST (RFC 5258 3, RFC 5819, RFC 6154 2).
+//! LIST and LSUB (RFC 3501 6.3.8, 6.3.9), and the options of LIST (RFC 5258 3, RFC 5819, RFC 6154 2, RFC 9590).
 //!
 //! The reference is simply put before the pattern: with one hierarchy there is no other meaning that a user could
 //! want.
 
+use mail_model::EntryName;
+
+use super::metadata::read_names;
 use super::status::{StatusItem, read_items};
 use crate::limits::{PATTERN_BYTES_MAX, PATTERNS_MAX};
 use crate::refusal::{Parse, Refusal};
@@ -40,6 +43,8 @@ pub struct ListOptions {
     pub tells_subscribed: bool,
     /// Each mailbox gets a STATUS with these items, if there are any.
     pub status: Vec<StatusItem>,
+    /// Each mailbox gets a METADATA with these entries, if there are any.
+    pub metadata: Vec<EntryName>,
 }
 
 pub(super) fn read_list(cursor: &mut Cursor<'_>) -> Parse<ListCommand> {
@@ -105,8 +110,9 @@ fn read_return(cursor: &mut Cursor<'_>, options: &mut ListOptions) -> Parse<()> 
     match cursor.atom("an option")?.to_ascii_uppercase().as_str() {
         "SUBSCRIBED" => options.tells_subscribed = true,
         "STATUS" => options.status = cursor.space().and_then(|()| read_items(cursor))?,
+        "METADATA" => options.metadata = cursor.space().and_then(|()| read_names(cursor))?,
         "CHILDREN" | "SPECIAL-USE" => {}
-        _ => return Err(start.unexpected("SUBSCRIBED, STATUS, CHILDREN or SPECIAL-USE")),
+        _ => return Err(start.unexpected("SUBSCRIBED, STATUS, METADATA, CHILDREN or SPECIAL-USE")),
     }
     Ok(())
 }

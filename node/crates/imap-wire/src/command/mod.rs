@@ -15,6 +15,7 @@ mod fetch;
 mod id;
 mod list;
 mod login;
+pub(crate) mod metadata;
 mod quota;
 mod rename;
 mod search;
@@ -40,6 +41,7 @@ pub use fetch::{Fetch, FetchItem, SectionForm, SectionItem};
 pub use id::IdPairs;
 pub use list::{ListCommand, ListOptions, ListTarget};
 pub use login::Login;
+pub use metadata::{EntryRequest, GetMetadata, SetMetadata};
 pub use quota::QuotaCommand;
 pub use rename::Rename;
 pub use search::{Returns, Search};
@@ -145,6 +147,10 @@ pub enum Command {
     Quota(QuotaCommand),
     /// COMPRESS DEFLATE (RFC 4978)
     Compress,
+    /// GETMETADATA (RFC 5464)
+    GetMetadata(GetMetadata),
+    /// SETMETADATA (RFC 5464)
+    SetMetadata(SetMetadata),
 }
 
 impl Command {
@@ -264,6 +270,8 @@ fn read_with_arguments(verb: &str, cursor: &mut Cursor<'_>) -> Parse<Command> {
         },
         "SETQUOTA" => |cursor| quota::read_set(cursor).map(Command::Quota),
         "COMPRESS" => |cursor| cursor.one_of(&[("DEFLATE", ())]).map(|()| Command::Compress),
+        "GETMETADATA" => |cursor| metadata::read_get(cursor).map(Command::GetMetadata),
+        metadata::SET_VERB => |cursor| metadata::read_set(cursor).map(Command::SetMetadata),
         "UID" => read_uid,
         _ => return Err(Refusal::bad("unknown command")),
     };
@@ -319,6 +327,8 @@ mod tests {
             "UID FETCH 1 (PREVIEW (LAZY) UID) (CHANGEDSINCE 1 VANISHED PARTIAL -1:-2)",
             "SORT RETURN (MIN PARTIAL 1:2) (REVERSE DATE SIZE) UTF-8 MODSEQ \"/flags/a\" all 1",
             "THREAD REFS UTF-8 ALL",
+            "GETMETADATA (DEPTH 1 MAXSIZE 2) a (/shared /private/b)",
+            "SETMETADATA \"\" (/shared/a NIL /shared/b \"c\")",
             "LIST (SUBSCRIBED REMOTE) \"\" (a b) RETURN (STATUS (SIZE) CHILDREN)",
             "SEARCH CHARSET UTF-8 OR (SEEN) (NEW TO a) ALL",
         ] {

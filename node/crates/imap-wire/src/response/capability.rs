@@ -21,6 +21,8 @@ pub struct Capabilities {
     pub create_uses: bool,
     /// Whether STORE takes a condition for this account: CONDSTORE and QRESYNC.
     pub condstore: bool,
+    /// Whether the account has METADATA.
+    pub metadata: bool,
     /// The largest message of APPEND.
     pub append_limit: AppendLimit,
 }
@@ -44,6 +46,9 @@ pub(super) fn put_capabilities(out: &mut BytesMut, capabilities: &Capabilities) 
         }
         if capabilities.condstore {
             out.put_slice(b" CONDSTORE QRESYNC");
+        }
+        if capabilities.metadata {
+            out.put_slice(b" METADATA LIST-METADATA");
         }
         return;
     }
@@ -97,6 +102,7 @@ mod tests {
                 passwords,
                 create_uses: false,
                 condstore: false,
+                metadata: false,
                 append_limit: AppendLimit(1),
             };
             written(|out| write_capability(out, &capabilities))

@@ -1,6 +1,7 @@
 //! Response codes, which programs read (RFC 3501 7.1, RFC 4315, RFC 4469, RFC 5530, RFC 7162).
 
 use bytes::{BufMut as _, BytesMut};
+use mail_model::limits::ENTRY_VALUE_BYTES_MAX;
 use mail_model::{FlagSet, ModSeq, SeqNum, Uid, UidValidity};
 
 use super::capability::{Capabilities, put_capabilities};
@@ -94,6 +95,12 @@ pub enum Code<'a> {
     UnknownCte,
     /// The connection is compressed already (RFC 4978).
     CompressionActive,
+    /// Values were left out for MAXSIZE; the largest has so many octets (RFC 5464).
+    MetadataLongEntries(usize),
+    /// A value is too large; the limit is named (RFC 5464).
+    MetadataMaxSize,
+    /// There is no room for another entry (RFC 5464).
+    MetadataTooMany,
 }
 
 impl Code<'_> {
@@ -140,6 +147,9 @@ impl Code<'_> {
             Self::MailboxId(_) => "MAILBOXID",
             Self::UnknownCte => "UNKNOWN-CTE",
             Self::CompressionActive => "COMPRESSIONACTIVE",
+            Self::MetadataLongEntries(_) => "METADATA LONGENTRIES",
+            Self::MetadataMaxSize => "METADATA MAXSIZE",
+            Self::MetadataTooMany => "METADATA TOOMANY",
         }
     }
 
@@ -168,6 +178,8 @@ impl Code<'_> {
             }
             Self::HighestModSeq(modseq) => put(out, format_args!(" {modseq}")),
             Self::MailboxId(id) => put(out, format_args!(" ({id})")),
+            Self::MetadataLongEntries(octets) => put(out, format_args!(" {octets}")),
+            Self::MetadataMaxSize => put(out, format_args!(" {ENTRY_VALUE_BYTES_MAX}")),
             Self::Modified(numbers) => {
                 out.put_u8(b' ');
                 put_set(out, numbers, u32::from);

@@ -4,10 +4,14 @@
 //! that is refused never comes; a non-synchronizing one is dropped, or, when it is larger than what could be accepted,
 //! ends the connection.
 
+use mail_model::limits::ENTRY_VALUE_BYTES_MAX;
+
 use super::{AppendUnderWay, Event, ImapServer, Mode, Step, not_now};
 use crate::command::append::{self, Announced};
 use crate::command::{Append, read_head};
-use crate::limits::{APPEND_MESSAGES_MAX, COMMAND_BYTES_MAX, LITERAL_BYTES_MAX, LITERAL_BYTES_MAX_BEFORE_LOGIN};
+use crate::limits::{
+    APPEND_MESSAGES_MAX, COMMAND_BYTES_MAX, LITERAL_BYTES_MAX, LITERAL_BYTES_MAX_BEFORE_LOGIN, SETMETADATA_BYTES_MAX,
+};
 use crate::refusal::Refusal;
 use crate::response::Code;
 use crate::syntax::{Cursor, LiteralMarker, literal_marker};
@@ -49,6 +53,9 @@ impl ImapServer {
 
     /// A literal that becomes part of the command.
     fn step_collect(&mut self, marker: LiteralMarker, tag: Option<Tag>) -> Step {
+        if self.sets_metadata() {
+            return self.step_value(marker, tag);
+        }
         let is_authenticated = self.state.is_authenticated();
         let size_max = if is_authenticated {
             LITERAL_BYTES_MAX
@@ -63,6 +70,23 @@ impl ImapServer {
                 self.fatal(TOO_LARGE)
             };
         };
+        self.begin_literal(marker, size)
+    }
+
+    /// A literal of SETMETADATA. One that is too large ends only its command (RFC 5464 4.3).
+    fn step_value(&mut self, marker: LiteralMarker, tag: Option<Tag>) -> Step {
+        let size = usize::try_from(marker.size).unwrap_or(usize::MAX);
+        let refusal = if size > ENTRY_VALUE_BYTES_MAX {
+            Refusal::no(Code::MetadataMaxSize, "the value is too large")
+        } else if self.command.len() + 2 + size > SETMETADATA_BYTES_MAX {
+            Refusal::no(Code::Limit, "the values are too large for one command")
+        } else {
+            return self.begin_literal(marker, size);
+        };
+        self.refuse_literal(marker, tag, refusal)
+    }
+
+    fn begin_literal(&mut self, marker: LiteralMarker, size: usize) -> Step {
         self.command.extend_from_slice(b"\r\n");
         self.mode = Mode::Literal { remaining: size };
         if marker.synchronizing {

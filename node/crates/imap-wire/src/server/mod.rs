@@ -4,7 +4,7 @@
 //! - One event at a time, and only when asked: pipelined commands stay octets until [`ImapServer::poll`], so that a
 //!   command is read in the state that the one before it has left.
 //! - Events do not depend on how the octets were cut into packets, but for the cut of [`Event::AppendChunk`].
-//! - Memory is bounded by [`INPUT_BYTES_MAX`], one read of the caller, and [`COMMAND_BYTES_MAX`], if the caller heeds
+//! - Memory is bounded by [`INPUT_BYTES_MAX`], one read of the caller, and [`SETMETADATA_BYTES_MAX`], if the caller heeds
 //!   [`ImapServer::wants_input`]. Messages are handed on as they come.
 //! - The octets of a literal are never read as a command: what follows a refused one is dropped, or the connection
 //!   ends.
@@ -25,7 +25,7 @@ use input::{Input, Line};
 use crate::command::{self, Tagged, read_auth_line, read_head};
 use crate::limits::{
     AppendLimit, COMMAND_BYTES_MAX, ERRORS_MAX, ERRORS_MAX_BEFORE_LOGIN, INPUT_BYTES_MAX, LINE_BYTES_MAX,
-    LINE_BYTES_MAX_BEFORE_LOGIN,
+    LINE_BYTES_MAX_BEFORE_LOGIN, SETMETADATA_BYTES_MAX,
 };
 use crate::refusal::{Refusal, RefusalKind};
 use crate::state::SessionState;
@@ -252,7 +252,8 @@ impl ImapServer {
             Err(step) => return step,
         };
         let line_start = self.command.len();
-        if line_start + line.len() > COMMAND_BYTES_MAX {
+        let bytes = line_start + line.len();
+        if bytes > COMMAND_BYTES_MAX && (bytes > SETMETADATA_BYTES_MAX + LINE_BYTES_MAX || !self.sets_metadata()) {
             return self.fatal("the command is too long");
         }
         self.command.extend_from_slice(&line);
@@ -263,6 +264,12 @@ impl ImapServer {
             }
             None => self.step_command_end(),
         }
+    }
+
+    /// Whether the command that is being collected is a SETMETADATA that may be given now.
+    fn sets_metadata(&self) -> bool {
+        let head = read_head(&self.command, self.encoding);
+        self.state.is_authenticated() && head.is_ok_and(|head| head.verb == command::metadata::SET_VERB)
     }
 
     fn step_command_end(&mut self) -> Step {

@@ -292,6 +292,15 @@ impl<'a> Cursor<'a> {
 
     /// `literal`, with its octets.
     fn literal(&mut self) -> Parse<&'a [u8]> {
+        let octets = self.literal8()?;
+        if octets.contains(&0) {
+            return Err(Refusal::bad("a literal has no NUL"));
+        }
+        Ok(octets)
+    }
+
+    /// What follows the `~` of `literal8`, with its octets.
+    pub(crate) fn literal8(&mut self) -> Parse<&'a [u8]> {
         let start = self.clone();
         let rest = self.rest();
         let line = rest.iter().position(|byte| *byte == b'\n').map(|end| &rest[..end]);
@@ -310,9 +319,6 @@ impl<'a> Cursor<'a> {
         let Some(octets) = octets else {
             return Err(start.unexpected("a whole literal"));
         };
-        if octets.contains(&0) {
-            return Err(Refusal::bad("a literal has no NUL"));
-        }
         self.at += from + octets.len();
         Ok(octets)
     }

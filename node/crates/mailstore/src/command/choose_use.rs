@@ -42,7 +42,12 @@ impl GroupCommand for ChooseUse {
     fn apply(&self, work: &mut Work<'_, '_>) -> Result<(), Failure> {
         let mut account = AccountWork::begin(work, self.account)?;
         let chosen = self.mailbox.as_ref().map(|name| find(account.work, self.account, name));
-        choose(&mut account, &BTreeSet::from([self.special]), chosen.transpose()?)?;
+        choose(
+            &mut account,
+            &BTreeSet::from([self.special]),
+            chosen.transpose()?,
+            OtherUses::Stay,
+        )?;
         account.finish();
         Ok(())
     }
@@ -58,7 +63,7 @@ impl GroupCommand for CreateWithUses {
     fn apply(&self, work: &mut Work<'_, '_>) -> Result<MailboxId, Failure> {
         let id = self.create.apply(work)?;
         let mut account = AccountWork::begin(work, self.create.account)?;
-        choose(&mut account, &self.uses, Some(id))?;
+        choose(&mut account, &self.uses, Some(id), OtherUses::Stay)?;
         // Making the mailbox was the one step of this command (DESIGN M3).
         account.finish_quietly();
         Ok(id)
@@ -69,21 +74,35 @@ impl GroupCommand for CreateWithUses {
     }
 }
 
+/// What becomes of the uses that the chosen mailbox has already.
+#[derive(Clone, Copy, PartialEq, Eq)]
+pub(super) enum OtherUses {
+    Stay,
+    End,
+}
+
 /// Takes `uses` from all other mailboxes, and gives them to `chosen`.
-fn choose(
+pub(super) fn choose(
     account: &mut AccountWork<'_, '_, '_>,
     uses: &BTreeSet<SpecialUse>,
     chosen: Option<MailboxId>,
+    others: OtherUses,
 ) -> Result<(), Failure> {
     let mut all = all_mailboxes(account.work, account.account)?;
     for row in all.values_mut() {
         let before = row.chosen_uses.take().unwrap_or_default();
-        let after = if Some(row.id) == chosen {
+        let loses_others = Some(row.id) == chosen && others == OtherUses::End;
+        let after = if loses_others {
+            uses.clone()
+        } else if Some(row.id) == chosen {
             &before | uses
         } else {
             &before - uses
         };
-        let was_inherited = row.special_use.take_if(|special| uses.contains(special)).is_some();
+        let was_inherited = row
+            .special_use
+            .take_if(|special| loses_others || uses.contains(special))
+            .is_some();
         let is_changed = was_inherited || after != before;
         row.chosen_uses = (!after.is_empty()).then_some(after);
         if is_changed {
@@ -99,6 +118,12 @@ fn choose(
         if empties_inbox || holders.get(special) != Some(&id) {
             return Err(Rejection::UnfitForUse.into());
         }
+    }
+    let keeps_other = holders
+        .iter()
+        .any(|(special, holder)| *holder == id && !uses.contains(special));
+    if keeps_other && others == OtherUses::End {
+        return Err(Rejection::UseByName.into());
     }
     Ok(())
 }

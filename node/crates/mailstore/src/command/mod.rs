@@ -26,6 +26,7 @@ mod move_messages;
 mod pop3_quit;
 mod queue;
 mod rename_mailbox;
+mod set_metadata;
 mod set_quota;
 mod settle_outbound;
 mod store_flags;
@@ -58,6 +59,7 @@ pub use move_messages::MoveMessages;
 pub use pop3_quit::Pop3Quit;
 pub use queue::{CompleteQueued, Enqueue, EnqueueFor, QueueName, Retry, RetryQueued};
 pub use rename_mailbox::RenameMailbox;
+pub use set_metadata::SetMetadata;
 pub use set_quota::SetQuota;
 pub use settle_outbound::{RecipientResult, SettleOutbound, Settlement, Verdict};
 pub use store_flags::{StoreFlags, StoreMode, Stored};
@@ -144,6 +146,7 @@ impl AnyCommand {
             // A notice takes the place of the message that it is about.
             Self::EnqueueOutbound(command) => command.envelope.originator != Originator::Cluster,
             Self::CopyStep(step) => !step.only_to_delete,
+            Self::SetMetadata(command) => command.entries.values().any(Option::is_some),
             Self::SetSubscription(command) => command.subscribed,
             Self::EnsureAccount(_)
             | Self::AbortUpload(_)
@@ -211,4 +214,5 @@ commands! {
     33 SettleOutbound
     34 ChangeOutbound
     40 StoreUnchanged
+    41 SetMetadata
 }

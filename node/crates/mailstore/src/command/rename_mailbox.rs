@@ -1,6 +1,6 @@
 //! RenameMailbox: RENAME (RFC 3501, section 6.3.5; DESIGN M5, M6). A mailbox keeps its id, UIDVALIDITY and UIDs, and what
 //! lies below it comes along, by one row. RENAME of INBOX moves its messages to a new mailbox. From level 3 on subscriptions
-//! follow.
+//! follow. From level 9 on the new mailbox gets copies of the metadata of INBOX (RFC 5464, section 4.1).
 
 use mail_model::{AccountId, Level, MailboxName};
 use minicbor::{Decode, Encode};
@@ -94,6 +94,7 @@ impl RenameMailbox {
         };
         super::copy::copy_all(&mut account, INBOX, &found, to)?;
         account.expunge(INBOX, &found, Leaving::Moved)?;
+        account.copy_entries(INBOX, to)?;
         if account.work.level() >= Level::ACCOUNT_RULES
             && account.is_subscribed(self.from.as_str())?
             && !account.is_subscribed(self.to.as_str())?

@@ -67,6 +67,9 @@ impl StoreError {
                 | Rejection::Limit(_)
                 | Rejection::UidValidityChanged
                 | Rejection::UnfitForUse
+                | Rejection::UseByName
+                | Rejection::TooManyEntries
+                | Rejection::MetadataFull
                 | Rejection::BadUidl => ErrorClass::User,
             },
             Self::Expunged => ErrorClass::User,

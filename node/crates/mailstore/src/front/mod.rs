@@ -25,6 +25,7 @@ mod led_queues;
 mod maildrop;
 mod message_bytes;
 mod message_list;
+mod metadata;
 mod outbound;
 mod outgoing;
 mod queue;

@@ -25,6 +25,9 @@ impl Account {
     }
 
     async fn move_inbox(&self, name: MailboxName, to: MailboxId) -> Result<(), StoreError> {
+        if self.has_metadata() {
+            self.copy_entries(INBOX, &name).await?;
+        }
         let subscribed = self.list(Freshness::Seen).await?.subscriptions;
         if subscribed.contains(&MailboxName::inbox().to_string()) {
             match self.set_subscription(name, true).await {

@@ -1,5 +1,5 @@
 //! CheckAccount: the consistency check of one account: counts, references, UID order, UIDNEXT, quota, modseq index,
-//! tombstones, kept bodies, names. Reads all its rows in one view; for operators and tests, not for sessions.
+//! tombstones, kept bodies, names, metadata. Reads all its rows in one view; for operators and tests, not for sessions.
 
 use std::collections::{BTreeMap, BTreeSet};
 
@@ -10,9 +10,12 @@ use crate::codec;
 use crate::key;
 use crate::limits::FINDINGS_MAX;
 use crate::query::GroupQuery;
-use crate::record::{AccountRow, BareRow, BodyRow, ColdRow, HotRow, KeptRow, MailboxRow, TombstoneRow};
+use crate::record::{AccountRow, BareRow, BodyRow, ColdRow, HotRow, KeptRow, MailboxRow, MetadataRow, TombstoneRow};
 use crate::rows::{Failure, Rows, missing};
-use crate::state::{EXPUNGED, INBOX, TOP, account_row, all_mailboxes, full_names, keywords_row, remains_row};
+use crate::state::{
+    EXPUNGED, INBOX, TOP, account_row, all_mailboxes, entries, entry_value, full_names, keywords_row, metadata_row,
+    remains_row,
+};
 
 /// See the module.
 #[derive(Clone, Debug, PartialEq, Eq, Encode, Decode)]
@@ -84,6 +87,7 @@ impl GroupQuery for CheckAccount {
                 format!("two mailboxes are chosen for {}", special.attribute())
             });
         }
+        check.metadata(&all)?;
         check.kept(&account)?;
         check.bare()?;
         check.bodies()?;
@@ -140,6 +144,28 @@ impl<R: Rows> Check<'_, R> {
                 "account counts {} subscriptions, there are {subscriptions}",
                 account.subscriptions
             )
+        });
+        Ok(())
+    }
+
+    fn metadata(&mut self, all: &BTreeMap<MailboxId, MailboxRow>) -> Result<(), Failure> {
+        let mut sums = MetadataRow::default();
+        for (mailbox, name, row) in entries(self.rows, self.account, None)? {
+            let value = entry_value(self.rows, self.account, mailbox, &name)?;
+            let bytes = value.map(|value| (name.as_str().len() + value.0.len()) as u64);
+            self.report.expect(bytes == Some(row.bytes), || {
+                format!("an entry of mailbox {mailbox} has no value, or a wrong size")
+            });
+            self.report.expect(mailbox == TOP || all.contains_key(&mailbox), || {
+                format!("mailbox {mailbox} is gone and has an entry")
+            });
+            sums.entries += 1;
+            sums.bytes += row.bytes;
+        }
+        let counted = metadata_row(self.rows, self.account)?;
+        let values = self.rows.rows(&key::entry_values(self.account), usize::MAX)?.len() as u64;
+        self.report.expect(counted == sums && values == sums.entries, || {
+            format!("account counts {counted:?}, there are {sums:?} and {values} values")
         });
         Ok(())
     }

@@ -10,6 +10,7 @@ mod hot_page;
 mod list;
 mod listing;
 mod maildrop;
+mod metadata;
 mod outbound;
 mod queue;
 mod select;
@@ -28,6 +29,7 @@ pub use hot_page::{GetHotPage, HotPage};
 pub use list::{ListMailboxes, MailboxInfo, MailboxList};
 pub use listing::{GetListing, Listing};
 pub use maildrop::{GetMaildrop, MaildropItem, MaildropPage};
+pub use metadata::{GetEntries, ListEntries};
 pub use outbound::{GetOutbound, GetOutboundSummary, ListOutbound, OutboundEntry};
 pub use queue::{CountQueue, GetBody, GetQueue, QueuePage};
 pub use select::{GetMailbox, MailboxRef, Selected};
@@ -90,4 +92,6 @@ queries! {
     25 GetOutbound
     30 CheckBodies
     31 GetListing
+    32 ListEntries
+    33 GetEntries
 }

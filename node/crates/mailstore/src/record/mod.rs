@@ -13,6 +13,7 @@ mod kept;
 mod mailbox;
 mod maildrop;
 mod message;
+mod metadata;
 mod outbound;
 mod outbound_summary;
 pub(crate) mod path;
@@ -35,6 +36,7 @@ pub use mailbox::{KeywordsRow, MailboxRow};
 pub use maildrop::MaildropRow;
 pub use message::{ColdRow, HotRow, KeywordBits, Pop3Identity};
 pub(crate) use message::{HOT_ROW_BYTES_MAX, HOT_ROW_BYTES_MIN};
+pub use metadata::{EntryRow, EntryValue, MetadataRow};
 pub use outbound::{
     Claim, Hold, LastWords, NoticesTo, Originator, OutboundEnvelope, OutboundMessage, OutboundName, OutboundRecipient,
     OutboundRow, Progress, Purpose,

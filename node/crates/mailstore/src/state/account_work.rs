@@ -37,6 +37,8 @@ pub(crate) struct AccountWork<'w, 't, 'v> {
     pub(crate) modseq: ModSeq,
     mailboxes: BTreeMap<MailboxId, MailboxRow>,
     touched: Vec<MailboxId>,
+    /// See [`AccountEvent::metadata`].
+    pub(crate) metadata: Option<MailboxId>,
 }
 
 impl<'w, 't, 'v> AccountWork<'w, 't, 'v> {
@@ -55,6 +57,7 @@ impl<'w, 't, 'v> AccountWork<'w, 't, 'v> {
             modseq,
             mailboxes: BTreeMap::new(),
             touched: Vec::new(),
+            metadata: None,
         }
     }
 
@@ -157,14 +160,14 @@ impl<'w, 't, 'v> AccountWork<'w, 't, 'v> {
         Ok(self.work.bytes(&key::subscription(self.account, name))?.is_some())
     }
 
-    /// Takes a mailbox out of the account; its messages are the caller's business.
+    /// Takes a mailbox out of the account, with its metadata; its messages are the caller's business.
     pub(crate) fn forget(&mut self, id: MailboxId) -> Result<(), Failure> {
         let row = self.touch(id)?.clone();
         self.work.delete(key::name(self.account, row.parent, &row.leaf));
         self.work.delete(key::mailbox(self.account, id));
         self.mailboxes.remove(&id);
         self.row.mailboxes = self.row.mailboxes.saturating_sub(1);
-        Ok(())
+        self.drop_entries(id)
     }
 
     /// Takes away what only held mailboxes below it and holds none any more, from `parent` upwards.
@@ -199,6 +202,7 @@ impl<'w, 't, 'v> AccountWork<'w, 't, 'v> {
             account: self.account,
             modseq: self.modseq,
             mailboxes: self.touched,
+            metadata: self.metadata,
         };
         self.work.emit(self.account.0, event.to_bytes());
     }

@@ -2,14 +2,14 @@
 
 use std::collections::BTreeSet;
 
-use mail_model::{AccountId, SystemFlags};
+use mail_model::{AccountId, EntryName, SystemFlags};
 
 use crate::command::{CloseDeliveries, ClosedDelivery, EraseAccount, LockMaildrop, Reach, Sweep};
 use crate::front::{Accepted, Account, DeliverRecipient, Delivery, Freshness, NewMessage, SelectMode, StoreError};
 use crate::key;
 use crate::limits::TOMBSTONE_MS;
 use crate::query::CheckBodies;
-use crate::record::Pop3Identity;
+use crate::record::{EntryValue, Pop3Identity};
 use crate::rejection::Rejection;
 use crate::testing::{ANN, BOB, Cluster, DATE, MailReplica, ONE, Replica, flags, message, name, noise, uid};
 use crate::{DeliveryId, DeliveryKey, LockId};
@@ -66,6 +66,8 @@ async fn with_everything() -> (Cluster, Account, Account) {
     let inbox = ann.mailbox(name("INBOX"), Freshness::Latest).await.unwrap().info.id;
     ann.expunge(inbox, &[uid(2)]).await.unwrap();
     ann.set_subscription(name("INBOX"), true).await.unwrap();
+    let entries = [(EntryName::admin(), Some(EntryValue(vec![1])))].into();
+    ann.set_metadata(None, entries, None).await.unwrap();
     let (account, holder, renew) = (ANN, LockId([1; 16]), false);
     let lock = LockMaildrop { account, holder, renew };
     cluster.replica(ONE, |replica| replica.apply(lock, None)).unwrap();
@@ -86,7 +88,7 @@ async fn an_erased_account_leaves_its_mark_and_nothing_else() {
         let rows = replica.rows().into_iter();
         let of_ann = rows.filter(|(key, _)| key::account_of(key) == Some(ANN));
         let tables: BTreeSet<u8> = of_ann.map(|(key, _)| key[0]).collect();
-        let every = (0x01..=0x08).chain(0x0F..=0x13).collect();
+        let every = (0x01..=0x08).chain(0x0F..=0x13).chain(0x21..=0x23).collect();
         assert!(tables.is_superset(&every), "{tables:?}");
         while !erase_some(replica, ANN, 3) {}
         assert!(erase_some(replica, ANN, 3), "a step repeated");

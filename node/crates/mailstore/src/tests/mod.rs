@@ -11,6 +11,7 @@ mod kept_views;
 mod mailboxes;
 mod maildrops;
 mod messages;
+mod metadata;
 mod outbound;
 mod remains;
 mod room;

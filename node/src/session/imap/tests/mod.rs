@@ -20,6 +20,7 @@ mod list_extended;
 mod log_in;
 mod mailboxes;
 mod messages;
+mod metadata;
 mod object_ids;
 mod preview;
 mod qresync;

@@ -196,6 +196,7 @@ impl Session {
                     passwords: true,
                     create_uses: false,
                     condstore: false,
+                    metadata: false,
                     append_limit: AppendLimit(APPEND_MAX),
                 };
                 response::write_capability(&mut self.out, &capabilities);

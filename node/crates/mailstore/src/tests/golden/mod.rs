@@ -31,6 +31,7 @@ mod level_7_forwarding;
 mod level_7_outbound;
 mod level_8_conditions;
 mod level_8_screening;
+mod level_9_metadata;
 mod limits;
 mod log;
 mod recorder;
@@ -111,6 +112,7 @@ const LOGS: &[(&str, &str)] = &[
     ("level-8/mail-junk", "5a74b0dcc99e5a0f"),
     ("level-8/directory-lists", "639e37aefd26c761"),
     ("level-8/mail-conditions", "497ed7419d61f1fe"),
+    ("level-9/mail-metadata", "2a4edad16602e2de"),
     ("every-level/directory-levels", "99379bca0944d4ac"),
     ("every-level/directory-founded-at-a-level", "a8bfe4dfdccc9cfd"),
     ("every-level/directory-founded-with-a-policy", "47f31d0c08af43b3"),
@@ -244,6 +246,7 @@ fn every_script_has_its_log() {
         .chain(level_8_screening::SCRIPTS)
         .chain(level_5::SCRIPTS)
         .chain(level_8_conditions::SCRIPTS)
+        .chain(level_9_metadata::SCRIPTS)
         .chain(level_7_dkim::SCRIPTS)
         .chain(level_6_orders::SCRIPTS)
     {

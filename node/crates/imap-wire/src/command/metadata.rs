@@ -1,0 +1,142 @@
+//! GETMETADATA and SETMETADATA (RFC 5464 4.2, 4.3).
+//!
+//! The examples of the RFC differ from its grammar: they have the options behind the mailbox, and entries without parentheses.
+//! Clients follow either, so both are taken.
+
+use std::borrow::Cow;
+use std::collections::BTreeMap;
+
+use mail_model::limits::ENTRIES_PER_MAILBOX;
+use mail_model::{EntryName, InvalidEntryName, MailboxName};
+
+use crate::refusal::{Parse, Refusal};
+use crate::response::Code;
+use crate::syntax::{Cursor, Naming, read_mailbox};
+
+/// The verb whose literals may be large, in upper case.
+pub(crate) const SET_VERB: &str = "SETMETADATA";
+
+/// The arguments of GETMETADATA.
+#[derive(Clone, Debug, PartialEq, Eq)]
+pub struct GetMetadata {
+    /// Of which mailbox; `None` for the server.
+    pub mailbox: Option<MailboxName>,
+    /// Which entries.
+    pub request: EntryRequest,
+}
+
+/// Which entries a client wants.
+#[derive(Clone, Debug, Default, PartialEq, Eq)]
+pub struct EntryRequest {
+    /// Each once.
+    pub names: Vec<EntryName>,
+    /// DEPTH: how many levels below these names; `usize::MAX` for all.
+    pub depth: usize,
+    /// MAXSIZE: values of more octets are left out.
+    pub value_bytes_max: Option<u32>,
+}
+
+/// The arguments of SETMETADATA.
+#[derive(Clone, Debug, PartialEq, Eq)]
+pub struct SetMetadata {
+    /// Of which mailbox; `None` for the server.
+    pub mailbox: Option<MailboxName>,
+    /// At least one. `None` removes an entry. Of two values for one name the last one counts.
+    pub entries: BTreeMap<EntryName, Option<Vec<u8>>>,
+}
+
+pub(super) fn read_get(cursor: &mut Cursor<'_>) -> Parse<GetMetadata> {
+    let mut request = EntryRequest::default();
+    read_options(cursor, &mut request)?;
+    let mailbox = read_owner(cursor)?;
+    read_options(cursor, &mut request)?;
+    if cursor.peek() == Some(b'(') {
+        request.names = read_names(cursor)?;
+    } else {
+        add_name(cursor, &mut request.names)?;
+        while cursor.has_more() {
+            add_name(cursor, &mut request.names)?;
+        }
+    }
+    Ok(GetMetadata { mailbox, request })
+}
+
+pub(super) fn read_set(cursor: &mut Cursor<'_>) -> Parse<SetMetadata> {
+    let mailbox = read_owner(cursor)?;
+    let mut entries = BTreeMap::new();
+    cursor.filled_list(|cursor| {
+        let name = read_name(cursor)?;
+        if name.is_scope() {
+            return Err(Refusal::bad("only entries below /private and /shared have values"));
+        }
+        cursor.space()?;
+        let value = if cursor.eat(b'~') {
+            Some(cursor.literal8()?.to_vec())
+        } else {
+            cursor.nstring("a value")?.map(Cow::into_owned)
+        };
+        entries.insert(name, value);
+        if entries.len() > ENTRIES_PER_MAILBOX {
+            return Err(Refusal::no(Code::MetadataTooMany, "too many metadata entries"));
+        }
+        Ok(())
+    })?;
+    Ok(SetMetadata { mailbox, entries })
+}
+
+/// `mailbox SP`, where the empty string is the server.
+fn read_owner(cursor: &mut Cursor<'_>) -> Parse<Option<MailboxName>> {
+    let mut ahead = cursor.clone();
+    let mailbox = if ahead.astring("a mailbox name")?.is_empty() {
+        *cursor = ahead;
+        None
+    } else {
+        Some(read_mailbox(cursor, Naming::Existing)?)
+    };
+    cursor.space().map(|()| mailbox)
+}
+
+/// `getmetadata-options SP`, if they are there. An option begins with a letter, and no entry does.
+fn read_options(cursor: &mut Cursor<'_>, request: &mut EntryRequest) -> Parse<()> {
+    let mut ahead = cursor.clone();
+    if ahead.open().is_err() || !ahead.peek().is_some_and(|byte| byte.is_ascii_alphabetic()) {
+        return Ok(());
+    }
+    cursor.filled_list(|cursor| {
+        let is_depth = cursor.one_of(&[("DEPTH", true), ("MAXSIZE", false)])?;
+        cursor.space()?;
+        if is_depth {
+            request.depth = cursor.one_of(&[("0", 0), ("1", 1), ("infinity", usize::MAX)])?;
+        } else {
+            request.value_bytes_max = Some(cursor.number("a size")?);
+        }
+        Ok(())
+    })?;
+    cursor.space()
+}
+
+/// Entries in parentheses.
+pub(super) fn read_names(cursor: &mut Cursor<'_>) -> Parse<Vec<EntryName>> {
+    let mut names = Vec::new();
+    cursor.filled_list(|cursor| add_name(cursor, &mut names))?;
+    Ok(names)
+}
+
+fn add_name(cursor: &mut Cursor<'_>, names: &mut Vec<EntryName>) -> Parse<()> {
+    let name = read_name(cursor)?;
+    if !names.contains(&name) {
+        names.push(name);
+    }
+    if names.len() > ENTRIES_PER_MAILBOX {
+        let text = format!("a command names at most {ENTRIES_PER_MAILBOX} entries");
+        return Err(Refusal::no(Code::Limit, text));
+    }
+    Ok(())
+}
+
+fn read_name(cursor: &mut Cursor<'_>) -> Parse<EntryName> {
+    EntryName::new(&cursor.astring("an entry name")?).map_err(|error| match error {
+        InvalidEntryName::TooLong => Refusal::no(Code::Limit, error.to_string()),
+        _ => Refusal::bad(error.to_string()),
+    })
+}

@@ -1,0 +1,86 @@
+//! Names of metadata entries (RFC 5464 3.2), such as `/private/comment`.
+//!
+//! Invariant: a name is printable ASCII in lower case, begins with `/private` or `/shared`, and has no empty part, `%` or `*`.
+
+use minicbor::{Decode, Encode};
+
+use crate::limits::ENTRY_NAME_BYTES_MAX;
+
+/// Why a text cannot name an entry.
+#[derive(Clone, Copy, Debug, PartialEq, Eq, thiserror::Error)]
+pub enum InvalidEntryName {
+    /// It has another first part.
+    #[error("an entry name begins with /private or /shared")]
+    Scope,
+    /// Two slashes in a row, or one at the end.
+    #[error("an entry name has no empty part")]
+    Empty,
+    /// A character that no name has.
+    #[error("an entry name is printable ASCII without % and *")]
+    Character,
+    /// Over [`ENTRY_NAME_BYTES_MAX`].
+    #[error("an entry name has at most {ENTRY_NAME_BYTES_MAX} octets")]
+    TooLong,
+}
+
+/// A legal name of an entry, or one of the two scopes.
+#[derive(Clone, Debug, PartialEq, Eq, PartialOrd, Ord, Hash, Encode, Decode)]
+#[cbor(transparent)]
+pub struct EntryName(#[n(0)] String);
+
+impl EntryName {
+    /// Reads a name in any case.
+    ///
+    /// # Errors
+    /// When it cannot name an entry.
+    pub fn new(text: &[u8]) -> Result<Self, InvalidEntryName> {
+        if text.len() > ENTRY_NAME_BYTES_MAX {
+            return Err(InvalidEntryName::TooLong);
+        }
+        if text
+            .iter()
+            .any(|byte| !matches!(byte, b' '..=b'~') || matches!(byte, b'%' | b'*'))
+        {
+            return Err(InvalidEntryName::Character);
+        }
+        let name = String::from_utf8_lossy(text).to_ascii_lowercase();
+        let mut parts = name.split('/');
+        if !matches!((parts.next(), parts.next()), (Some(""), Some("private" | "shared"))) {
+            return Err(InvalidEntryName::Scope);
+        }
+        if parts.any(str::is_empty) {
+            return Err(InvalidEntryName::Empty);
+        }
+        Ok(Self(name))
+    }
+
+    /// The entry that shows the special uses of a mailbox (RFC 6154 4).
+    #[must_use]
+    pub fn special_use() -> Self {
+        Self("/private/specialuse".to_owned())
+    }
+
+    /// The entry of the server that says how to reach its administrator (RFC 5464 3.2.1.1).
+    #[must_use]
+    pub fn admin() -> Self {
+        Self("/shared/admin".to_owned())
+    }
+
+    /// The whole name.
+    #[must_use]
+    pub fn as_str(&self) -> &str {
+        &self.0
+    }
+
+    /// Whether it is `/private` or `/shared` alone, which has entries below it and no value.
+    #[must_use]
+    pub fn is_scope(&self) -> bool {
+        self.0.rfind('/') == Some(0)
+    }
+
+    /// The names above it, the nearest first.
+    pub fn above(&self) -> impl Iterator<Item = &str> {
+        let ends = self.0.rmatch_indices('/').filter(|(at, _)| *at > 0);
+        ends.map(|(at, _)| &self.0[..at])
+    }
+}

@@ -1,0 +1,83 @@
+//! SetMetadata: SETMETADATA (RFC 5464, section 4.3). All its entries are set, or none.
+
+use std::collections::{BTreeMap, BTreeSet};
+
+use mail_model::limits::{ENTRIES_PER_MAILBOX, ENTRY_VALUE_BYTES_MAX};
+use mail_model::{AccountId, EntryName, Level, MailboxName, SpecialUse};
+use minicbor::{Decode, Encode};
+
+use super::choose_use::{OtherUses, choose};
+use crate::command::GroupCommand;
+use crate::key;
+use crate::record::EntryValue;
+use crate::rejection::Rejection;
+use crate::rows::{Failure, Rows, Work};
+use crate::state::{AccountWork, TOP, find, metadata_row};
+
+/// See the module.
+#[derive(Clone, Debug, PartialEq, Eq, Encode, Decode)]
+pub struct SetMetadata {
+    /// Whose.
+    #[n(0)]
+    pub account: AccountId,
+    /// Of which mailbox; `None` for the server.
+    #[n(1)]
+    pub mailbox: Option<MailboxName>,
+    /// The new values; `None` removes an entry.
+    #[n(2)]
+    pub entries: BTreeMap<EntryName, Option<EntryValue>>,
+    /// All special uses that the mailbox is to have, if they change (RFC 6154, section 4).
+    #[n(3)]
+    pub uses: Option<BTreeSet<SpecialUse>>,
+}
+
+impl GroupCommand for SetMetadata {
+    type Reply = ();
+
+    fn level(&self) -> Level {
+        Level::METADATA
+    }
+
+    fn apply(&self, work: &mut Work<'_, '_>) -> Result<(), Failure> {
+        self.check()?;
+        let mut account = AccountWork::begin(work, self.account)?;
+        let mailbox = match &self.mailbox {
+            Some(name) => find(account.work, self.account, name)?,
+            None => TOP,
+        };
+        for (name, value) in &self.entries {
+            account.set_entry(mailbox, name, value.as_ref())?;
+        }
+        let range = key::entries(self.account, Some(mailbox));
+        if account.work.rows(&range, ENTRIES_PER_MAILBOX + 1)?.len() > ENTRIES_PER_MAILBOX {
+            return Err(Rejection::TooManyEntries.into());
+        }
+        metadata_row(account.work, self.account)?.check()?;
+        if let Some(uses) = &self.uses {
+            choose(&mut account, uses, Some(mailbox), OtherUses::End)?;
+        }
+        account.metadata = Some(mailbox);
+        account.finish();
+        Ok(())
+    }
+}
+
+impl SetMetadata {
+    /// Decoding has checked neither names nor sizes.
+    fn check(&self) -> Result<(), Rejection> {
+        let is_legal = |(name, value): (&EntryName, &Option<EntryValue>)| {
+            EntryName::new(name.as_str().as_bytes()).is_ok_and(|checked| checked == *name)
+                && !name.is_scope()
+                && value
+                    .as_ref()
+                    .is_none_or(|value| value.0.len() <= ENTRY_VALUE_BYTES_MAX)
+        };
+        if self.entries.len() > ENTRIES_PER_MAILBOX {
+            return Err(Rejection::TooManyEntries);
+        }
+        if !self.entries.iter().all(is_legal) || (self.uses.is_some() && self.mailbox.is_none()) {
+            return Err(Rejection::Malformed);
+        }
+        Ok(())
+    }
+}

@@ -1,0 +1,87 @@
+//! What mail programs store with a mailbox or with the server (RFC 5464). `None` in place of a mailbox is the server.
+
+use std::collections::{BTreeMap, BTreeSet};
+
+use mail_model::limits::ENTRIES_PER_MAILBOX;
+use mail_model::{EntryName, Level, MailboxId, MailboxName, SpecialUse};
+
+use super::{Account, Freshness, StoreError};
+use crate::command::SetMetadata;
+use crate::query::{GetEntries, ListEntries};
+use crate::record::EntryValue;
+use crate::rejection::Rejection;
+use crate::state::TOP;
+
+impl Account {
+    /// Whether its group is known to keep metadata. The other functions of this file need that.
+    #[must_use]
+    pub fn has_metadata(&self) -> bool {
+        self.store().client().level(self.group()) >= Level::METADATA
+    }
+
+    /// Sets and removes entries, all or none. With `uses` the mailbox has exactly these special uses afterwards.
+    ///
+    /// # Errors
+    /// See [`StoreError`].
+    pub async fn set_metadata(
+        &self,
+        mailbox: Option<MailboxName>,
+        entries: BTreeMap<EntryName, Option<EntryValue>>,
+        uses: Option<BTreeSet<SpecialUse>>,
+    ) -> Result<(), StoreError> {
+        let command = SetMetadata {
+            account: self.id(),
+            mailbox,
+            entries,
+            uses,
+        };
+        self.run(command, None).await
+    }
+
+    /// The names of the entries of a mailbox, ascending.
+    ///
+    /// # Errors
+    /// See [`StoreError`].
+    pub async fn entry_names(
+        &self,
+        mailbox: Option<MailboxId>,
+        freshness: Freshness,
+    ) -> Result<Vec<EntryName>, StoreError> {
+        let (account, mailbox) = (self.id(), Some(mailbox.unwrap_or(TOP)));
+        let found = self.ask(freshness, ListEntries { account, mailbox }).await?;
+        Ok(found.into_iter().map(|(_, name, _)| name).collect())
+    }
+
+    /// The values of the first of `names`, at least of one. The others have to be asked for again.
+    ///
+    /// # Errors
+    /// See [`StoreError`].
+    pub async fn entry_values(
+        &self,
+        mailbox: Option<MailboxId>,
+        names: &[EntryName],
+    ) -> Result<Vec<Option<EntryValue>>, StoreError> {
+        let query = GetEntries {
+            account: self.id(),
+            mailbox: mailbox.unwrap_or(TOP),
+            names: names.iter().take(ENTRIES_PER_MAILBOX).cloned().collect(),
+        };
+        self.ask(Freshness::Seen, query).await
+    }
+
+    /// Copies each entry for which the account has room, one command for each.
+    pub(super) async fn copy_entries(&self, from: MailboxId, to: &MailboxName) -> Result<(), StoreError> {
+        for name in self.entry_names(Some(from), Freshness::Seen).await? {
+            let value = self
+                .entry_values(Some(from), std::slice::from_ref(&name))
+                .await?
+                .pop()
+                .flatten();
+            match self.set_metadata(Some(to.clone()), [(name, value)].into(), None).await {
+                Err(StoreError::Rejected(Rejection::TooManyEntries | Rejection::MetadataFull)) => {}
+                outcome => outcome?,
+            }
+        }
+        Ok(())
+    }
+}

@@ -1,0 +1,129 @@
+//! Metadata entries and their sums. Entries hang on the id of a mailbox, so a RENAME moves none.
+
+use mail_model::{AccountId, EntryName, Level, MailboxId};
+
+use super::AccountWork;
+use crate::codec;
+use crate::key;
+use crate::limits::{ENTRIES_PER_ACCOUNT, METADATA_BYTES_MAX};
+use crate::record::{EntryRow, EntryValue, MetadataRow};
+use crate::rejection::Rejection;
+use crate::rows::{Failure, Rows, missing};
+
+pub(crate) fn metadata_row(rows: &impl Rows, account: AccountId) -> Result<MetadataRow, Failure> {
+    Ok(rows.row("metadata row", &key::metadata(account))?.unwrap_or_default())
+}
+
+/// The entries of one mailbox or of all, by mailbox and name.
+pub(crate) fn entries(
+    rows: &impl Rows,
+    account: AccountId,
+    mailbox: Option<MailboxId>,
+) -> Result<Vec<(MailboxId, EntryName, EntryRow)>, Failure> {
+    let mut found = Vec::new();
+    for (key, bytes) in rows.rows(&key::entries(account, mailbox), ENTRIES_PER_ACCOUNT)? {
+        let (mailbox, name) = key::entry_of(&key).ok_or_else(|| missing("name of an entry"))?;
+        found.push((mailbox, name, codec::open("entry row", &bytes)?));
+    }
+    Ok(found)
+}
+
+pub(crate) fn entry_value(
+    rows: &impl Rows,
+    account: AccountId,
+    mailbox: MailboxId,
+    name: &EntryName,
+) -> Result<Option<EntryValue>, Failure> {
+    rows.row("value of an entry", &key::entry_value(account, mailbox, name))
+}
+
+impl MetadataRow {
+    /// Checks the bounds of an account.
+    pub(crate) fn check(self) -> Result<(), Rejection> {
+        if self.entries > ENTRIES_PER_ACCOUNT as u64 {
+            return Err(Rejection::TooManyEntries);
+        }
+        if self.bytes > METADATA_BYTES_MAX {
+            return Err(Rejection::MetadataFull);
+        }
+        Ok(())
+    }
+
+    fn with(self, entry: EntryRow) -> Self {
+        Self {
+            entries: self.entries + 1,
+            bytes: self.bytes + entry.bytes,
+        }
+    }
+
+    fn without(self, entry: EntryRow) -> Self {
+        Self {
+            entries: self.entries.saturating_sub(1),
+            bytes: self.bytes.saturating_sub(entry.bytes),
+        }
+    }
+}
+
+impl AccountWork<'_, '_, '_> {
+    /// Sets an entry, or removes it. The caller checks the bounds.
+    pub(crate) fn set_entry(
+        &mut self,
+        mailbox: MailboxId,
+        name: &EntryName,
+        value: Option<&EntryValue>,
+    ) -> Result<(), Failure> {
+        let account = self.account;
+        let (entry_key, value_key) = (
+            key::entry(account, mailbox, name),
+            key::entry_value(account, mailbox, name),
+        );
+        let mut sums = metadata_row(self.work, account)?;
+        if let Some(old) = self.work.row("entry row", &entry_key)? {
+            sums = sums.without(old);
+        }
+        if let Some(value) = value {
+            let entry = EntryRow {
+                modseq: self.modseq,
+                bytes: (name.as_str().len() + value.0.len()) as u64,
+            };
+            sums = sums.with(entry);
+            self.work.put(entry_key, &entry);
+            self.work.put(value_key, value);
+        } else {
+            self.work.delete(entry_key);
+            self.work.delete(value_key);
+        }
+        if sums.entries == 0 {
+            self.work.delete(key::metadata(account));
+        } else {
+            self.work.put(key::metadata(account), &sums);
+        }
+        Ok(())
+    }
+
+    /// Removes the entries of a mailbox.
+    pub(super) fn drop_entries(&mut self, mailbox: MailboxId) -> Result<(), Failure> {
+        for (_, name, _) in self.entries_of(mailbox)? {
+            self.set_entry(mailbox, &name, None)?;
+        }
+        Ok(())
+    }
+
+    /// Gives a new mailbox each entry of another one for which the account has room.
+    pub(crate) fn copy_entries(&mut self, from: MailboxId, to: MailboxId) -> Result<(), Failure> {
+        for (_, name, entry) in self.entries_of(from)? {
+            if metadata_row(self.work, self.account)?.with(entry).check().is_ok() {
+                let value = entry_value(self.work, self.account, from, &name)?;
+                self.set_entry(to, &name, value.as_ref())?;
+            }
+        }
+        Ok(())
+    }
+
+    fn entries_of(&self, mailbox: MailboxId) -> Result<Vec<(MailboxId, EntryName, EntryRow)>, Failure> {
+        if self.work.level() < Level::METADATA {
+            return Ok(Vec::new());
+        }
+        entries(self.work, self.account, Some(mailbox))
+    }
+}

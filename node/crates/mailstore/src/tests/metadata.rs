@@ -1,0 +1,68 @@
+//! Metadata at its bounds, and its check. The sessions of IMAP have the transcripts.
+
+use mail_model::limits::ENTRIES_PER_MAILBOX;
+use mail_model::{EntryName, MailboxId};
+
+use crate::front::{Account, Freshness, StoreError};
+use crate::key;
+use crate::limits::{ENTRIES_PER_ACCOUNT, MESSAGES_PER_APPEND, MESSAGES_PER_COPY};
+use crate::record::EntryValue;
+use crate::rejection::Rejection;
+use crate::state::INBOX;
+use crate::testing::{ANN, Cluster, ONE, name};
+
+fn entry(number: usize) -> EntryName {
+    EntryName::new(format!("/shared/{number}").as_bytes()).unwrap()
+}
+
+async fn set(account: &Account, mailbox: &str, count: usize) -> Result<(), StoreError> {
+    let entries = (0..count).map(|number| (entry(number), Some(EntryValue(vec![1]))));
+    account.set_metadata(Some(name(mailbox)), entries.collect(), None).await
+}
+
+#[tokio::test]
+async fn an_account_with_all_its_entries_replaces_them_and_gets_room_by_a_delete() {
+    let (cluster, ann) = Cluster::with_account(ANN).await;
+    for number in 0..ENTRIES_PER_ACCOUNT / ENTRIES_PER_MAILBOX {
+        ann.create(name(&number.to_string())).await.unwrap();
+        set(&ann, &number.to_string(), ENTRIES_PER_MAILBOX).await.unwrap();
+    }
+    let refused = set(&ann, "INBOX", 1).await.unwrap_err();
+    assert_eq!(refused.rejection(), Some(Rejection::TooManyEntries));
+    set(&ann, "0", 1).await.unwrap();
+    ann.delete(name("0")).await.unwrap();
+    set(&ann, "INBOX", 1).await.unwrap();
+    cluster.check(ONE, &[ANN]);
+}
+
+#[tokio::test]
+async fn an_inbox_that_is_renamed_in_steps_gives_copies_too() {
+    let (cluster, ann) = Cluster::with_account(ANN).await;
+    for _ in 0..=MESSAGES_PER_COPY / MESSAGES_PER_APPEND {
+        cluster.fill(&ann, INBOX, MESSAGES_PER_APPEND, 1);
+    }
+    set(&ann, "INBOX", 2).await.unwrap();
+    ann.rename(name("INBOX"), name("old")).await.unwrap();
+    let old = ann.mailbox(name("old"), Freshness::Seen).await.unwrap().info.id;
+    for mailbox in [INBOX, old] {
+        let names = ann.entry_names(Some(mailbox), Freshness::Seen).await.unwrap();
+        assert_eq!(names, [entry(0), entry(1)]);
+    }
+}
+
+#[tokio::test]
+async fn the_check_finds_each_missing_row() {
+    let sent = MailboxId(3);
+    for (lost, finding) in [
+        (key::entry(ANN, sent, &entry(0)), "account counts MetadataRow"),
+        (key::entry_value(ANN, sent, &entry(0)), "has no value"),
+        (key::metadata(ANN), "account counts MetadataRow"),
+        (key::mailbox(ANN, sent), "is gone and has an entry"),
+    ] {
+        let (cluster, ann) = Cluster::with_account(ANN).await;
+        set(&ann, "Sent", 1).await.unwrap();
+        cluster.replica(ONE, |replica| replica.damage(lost, None));
+        let findings = ann.check().await.unwrap().findings;
+        assert!(findings.iter().any(|found| found.contains(finding)), "{findings:?}");
+    }
+}
