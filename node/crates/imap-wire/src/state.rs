@@ -49,6 +49,7 @@ impl Command {
             | Self::Enable(_)
             | Self::Quota(_)
             | Self::Compress
+            | Self::Notify(_)
             | Self::GetMetadata(_)
             | Self::SetMetadata(_)
             | Self::Namespace => state.is_authenticated(),

@@ -5,6 +5,7 @@ use mailstore::front::{Expunges, Freshness};
 use super::error::Failure;
 use super::expunge::deleted;
 use super::outcome::{CommandResult, Done};
+use super::selected::Telling;
 use super::session::Session;
 
 impl Session {
@@ -15,7 +16,7 @@ impl Session {
             let view = &selected.view;
             let uids = deleted(selected, None);
             if let Err(error) = view.account().expunge(view.mailbox(), &uids).await {
-                selected.send(&mut self.channel, &updates, false).await?;
+                selected.send(&mut self.channel, &updates, Telling::NO_EXPUNGES).await?;
                 return Err(Failure::of_selected(error));
             }
         }

@@ -28,8 +28,11 @@ pub const READ_BYTES_IDLE: usize = 128;
 /// The same from a client that has filled that.
 pub const READ_BYTES_BUSY: usize = common::READ_BYTES_BUSY;
 
-/// When a session in IDLE looks again for changes that it could not read: a failover is over by then.
+/// When a session in IDLE, or with NOTIFY, looks again for changes that it could not read: a failover is over by then.
 pub const IDLE_RETRY: Duration = Duration::from_secs(2);
+
+/// New messages of which NOTIFY sends FETCH items at once; with more the client gets NOTIFICATIONOVERFLOW.
+pub const NOTIFIED_MESSAGES_MAX: usize = 10_000;
 
 /// How long a TLS handshake may take.
 pub const TLS_HANDSHAKE_WITHIN: Duration = common::START_TLS_WITHIN;
@@ -124,5 +127,5 @@ mail_model::limits_table!("node: imap":
     MESSAGES_READ_AHEAD, FILTERED_BYTES_KEPT, SENT_IN_PLACE_BYTES, ROWS_READ_PER_WANTED, MESSAGES_PER_TURN, NAMES_PER_TURN,
     SEARCH_WITHIN, SEARCH_PROGRESS, SEARCH_STRINGS_MAX, SEARCH_FIELD_BYTES_MAX, SEARCH_BYTES_PER_TURN, APPEND_WITHIN,
     MULTIAPPEND_WITHIN, LIGHT_MESSAGES_MAX, TURN_WITHIN, TURN_CHECKED_EVERY, FIELDS_READ_MESSAGES_MIN,
-    SORT_TEXT_BYTES_MAX, SORT_BYTES_MAX, THREAD_MESSAGES_MAX, THREAD_MISSING_MAX, THREAD_STEPS_MAX,
+    SORT_TEXT_BYTES_MAX, SORT_BYTES_MAX, THREAD_MESSAGES_MAX, THREAD_MISSING_MAX, THREAD_STEPS_MAX, NOTIFIED_MESSAGES_MAX,
 );

@@ -5,7 +5,7 @@
 //! - One function acknowledges: [`Session::complete`] sends every tagged reply, after the group has committed and
 //!   applied what it acknowledges (DESIGN P1). What is uncertain ends in BYE without a tagged reply (DESIGN P6).
 //! - Sequence numbers change for the client exactly when it is told: EXPUNGE never goes out during FETCH, STORE and
-//!   SEARCH, nor without a command (RFC 3501, section 7.4.1).
+//!   SEARCH, nor without a command (RFC 3501, section 7.4.1) unless NOTIFY asks for that.
 //! - Of a message that goes in or out a few pieces are in memory, whatever its size.
 //! - Nobody waits for this client but this task, and it waits for a silent or slow one for a bounded time.
 //!
@@ -35,7 +35,9 @@ mod lsub;
 mod metadata;
 mod move_messages;
 mod namespace;
+mod news;
 mod noop;
+mod notify;
 mod outcome;
 mod quota;
 mod rename;

@@ -9,10 +9,7 @@ use super::session::Session;
 
 impl Session {
     pub(super) async fn noop(&mut self) -> CommandResult {
-        if let Some(selected) = &mut self.selected {
-            let channel = &mut self.channel;
-            selected.tell(channel, Freshness::Latest, Telling::ALL).await?;
-        }
+        self.tell_all(Freshness::Latest, Telling::ALL).await?;
         Ok(Done::new("done"))
     }
 }

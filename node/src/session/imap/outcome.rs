@@ -56,6 +56,16 @@ impl Done {
 }
 
 impl DoneCode {
+    /// The messages that the command has put into the mailbox with this UIDVALIDITY, ascending. No two mailboxes of an account
+    /// have the same.
+    pub(super) fn added_to(&self, mailbox: UidValidity) -> &[Uid] {
+        match self {
+            Self::AppendUid(validity, uids) if *validity == mailbox => uids,
+            Self::CopyUid(copy) if copy.validity == mailbox => &copy.target,
+            _ => &[],
+        }
+    }
+
     /// As the wire has it.
     pub(super) fn code(&self) -> Option<Code<'_>> {
         Some(match self {

@@ -47,6 +47,7 @@ impl Session {
             false => None,
         };
         selected.track(self.tracking);
+        selected.names_uids |= self.notifying.is_some();
         let out = &mut self.channel.out;
         let view = &selected.view;
         selected.write_flags(out);

@@ -29,6 +29,8 @@ pub(super) struct Selected {
     pub(super) is_rev2: bool,
     /// Whether every FETCH of changed flags has the UID.
     pub(super) names_uids: bool,
+    /// Messages from this UID on are new for NOTIFY.
+    pub(super) unfetched_from: u64,
     /// The UIDs of `$`. Those that have left the view do not count.
     pub(super) saved: NumberRanges,
     /// For SAVEDATE and WITHIN.
@@ -46,6 +48,8 @@ pub(super) struct Telling {
     pub(super) expunges: Expunges,
     /// Whether FETCH has the UID, as in answers to UID commands (RFC 3501, section 6.4.8).
     pub(super) uids: bool,
+    /// Whether changes of flags are told at all.
+    pub(super) flags: bool,
 }
 
 impl Telling {
@@ -53,16 +57,19 @@ impl Telling {
     pub(super) const ALL: Self = Self {
         expunges: Expunges::Tell,
         uids: false,
+        flags: true,
     };
     /// Everything but expunges.
     pub(super) const NO_EXPUNGES: Self = Self {
         expunges: Expunges::HoldBack,
         uids: false,
+        flags: true,
     };
     /// Everything, under UIDs.
     pub(super) const ALL_BY_UID: Self = Self {
         expunges: Expunges::Tell,
         uids: true,
+        flags: true,
     };
 
     /// During FETCH, STORE and SEARCH, or their forms with UID (RFC 3501, section 7.4.1).
@@ -90,6 +97,7 @@ impl Selected {
             account.select(name, mode).await?
         };
         Ok(Self {
+            unfetched_from: view.uid_next(),
             view,
             tracking: Tracking::Off,
             is_rev2,
@@ -134,8 +142,8 @@ impl Selected {
     }
 
     /// Waits until there may be something to tell. Cancel safe.
-    pub(super) async fn news(&mut self) {
-        while !self.stale {
+    pub(super) async fn news(&mut self, telling: Telling) {
+        while !self.has_news(telling) {
             match self.feed.next().await {
                 Some(news) => self.stale |= self.concerns(&news),
                 // The node shuts down, and says so in another way.
@@ -175,22 +183,23 @@ impl Selected {
     ) -> Result<(), Failure> {
         let updates = self.sync(freshness, telling.expunges).await?;
         // Boxed, so that an idle session does not hold the room for it.
-        Box::pin(self.send(channel, &updates, telling.uids)).await
+        Box::pin(self.send(channel, &updates, telling)).await
     }
 
     /// Writes updates, and sends them whenever the buffer is full.
-    pub(super) async fn send(&self, channel: &mut Channel, updates: &Updates, uids: bool) -> Result<(), Failure> {
+    pub(super) async fn send(&self, channel: &mut Channel, updates: &Updates, telling: Telling) -> Result<(), Failure> {
         if self.tracking == Tracking::Qresync {
             send_vanished(channel, false, &ranges_of(updates.vanished().map(Uid::get))).await?;
         }
         for update in updates.iter() {
             match update {
                 Update::Expunged(_) if self.tracking == Tracking::Qresync => {}
+                Update::Flags(_) if !telling.flags => {}
                 Update::Flags(seq) if self.tracking != Tracking::Off => {
                     let modseq = self.view.entry(seq).and_then(|entry| updates.modseq_of(entry.uid));
                     self.write_flags_of(&mut channel.out, seq, true, modseq);
                 }
-                _ => self.write(&mut channel.out, &update, uids),
+                _ => self.write(&mut channel.out, &update, telling.uids),
             }
             channel.relieve().await?;
         }

@@ -14,6 +14,7 @@ use imap_wire::response::{self, Code, Status};
 use imap_wire::{Command, Event, ImapServer, NumberRanges, Numbering, Rejected, SessionState, Tag};
 use line_wire::Exchange;
 use mailstore::Account;
+use mailstore::front::Freshness;
 use tokio::time::{Instant, sleep_until};
 
 use super::append::Incoming;
@@ -22,6 +23,7 @@ use super::error::{End, Failure};
 use super::limits::{
     LOGIN_WITHIN, OUTPUT_KEEP_BYTES, READ_BYTES_IDLE, READ_BYTES_QUIET, SENT_IN_PLACE_BYTES, TLS_HANDSHAKE_WITHIN,
 };
+use super::notify::Notifying;
 use super::outcome::{CommandResult, Done};
 use super::selected::{Selected, Telling};
 use crate::budget::Reached;
@@ -51,6 +53,10 @@ pub(super) struct Session {
     pub(super) tracking: Tracking,
     /// Whether the client has enabled IMAP4rev2.
     pub(super) is_rev2: bool,
+    /// `None` until the first NOTIFY.
+    pub(super) notifying: Option<Box<Notifying>>,
+    /// When to look again for news that could not be read.
+    pub(super) retry: Option<Instant>,
     /// Wrong passwords so far.
     pub(super) login_failures: u32,
     /// When the session ends unless the client says something.
@@ -69,8 +75,6 @@ pub(super) enum Doing {
     Idle {
         /// When the client is to be sent something.
         keep_alive: Instant,
-        /// When to look again for what could not be read.
-        retry: Option<Instant>,
     },
 }
 
@@ -95,6 +99,8 @@ impl Session {
             doing: Doing::Nothing,
             tracking: Tracking::Off,
             is_rev2: false,
+            notifying: None,
+            retry: None,
             login_failures: 0,
             deadline: Instant::now() + AUTOLOGOUT_BEFORE_LOGIN,
             login_by: Instant::now() + LOGIN_WITHIN,
@@ -139,8 +145,10 @@ impl Session {
             Action::Heard(Heard::Halt(halt)) => Err(halt.into()),
             // Who idles may do so for ever, as some clients do; one that is gone takes nothing of what it is sent.
             Action::News => {
-                self.renew_deadline();
-                self.idle_news().await
+                if matches!(self.doing, Doing::Idle { .. }) {
+                    self.renew_deadline();
+                }
+                Box::pin(self.on_news()).await
             }
             Action::KeepAlive => {
                 self.renew_deadline();
@@ -158,27 +166,22 @@ impl Session {
 
     /// Everything has to be sent before. Cancel safe in all its parts.
     async fn wait(&mut self) -> Result<Action, End> {
-        let idle = match self.doing {
-            Doing::Idle { keep_alive, retry } => Some((keep_alive, retry)),
+        let keep_alive_at = match self.doing {
+            Doing::Idle { keep_alive } => Some(keep_alive),
             _ => None,
         };
         // Most sessions idle for hours, so they hold no buffers meanwhile.
         let mut bytes_max = usize::MAX;
-        if idle.is_some() {
+        if keep_alive_at.is_some() {
             self.channel.out = BytesMut::new();
             bytes_max = READ_BYTES_IDLE;
         }
-        let selected = self.selected.as_mut();
-        let news = async {
-            match (idle, selected) {
-                (Some((_, Some(retry))), Some(_)) => sleep_until(retry).await,
-                (Some((_, None)), Some(selected)) => selected.news().await,
-                _ => pending().await,
-            }
-        };
+        let wake = self.wake();
+        let watch = self.notifying.as_deref_mut().and_then(Notifying::watch);
+        let selected = self.selected.as_deref_mut();
         let keep_alive = async {
-            match idle {
-                Some((at, _)) => sleep_until(at).await,
+            match keep_alive_at {
+                Some(at) => sleep_until(at).await,
                 None => pending().await,
             }
         };
@@ -186,7 +189,7 @@ impl Session {
             // A client that talks without pause does not hold up the end.
             biased;
             heard = self.channel.hear(bytes_max) => Ok(Action::Heard(heard?)),
-            () = news => Ok(Action::News),
+            () = wake.wait(selected, watch) => Ok(Action::News),
             () = sleep_until(self.deadline) => Ok(Action::Timeout),
             () = keep_alive => Ok(Action::KeepAlive),
         }
@@ -219,7 +222,7 @@ impl Session {
             }
             Event::AppendEnd { tag } => {
                 let outcome = Box::pin(self.append_end()).await;
-                self.end_command(&tag, outcome, Some(Telling::ALL)).await
+                Box::pin(self.end_command(&tag, outcome, Some(Telling::ALL))).await
             }
             Event::Rejected(rejected) => {
                 self.on_rejected(&rejected).await;
@@ -255,7 +258,12 @@ impl Session {
 
     async fn on_command(&mut self, Tagged { tag, command }: Tagged) -> Result<(), End> {
         let telling = telling_after(&command, self.tracking);
-        match self.execute(&tag, command).await.transpose() {
+        let own = self.foresee(&command);
+        let outcome = self.execute(&tag, command).await;
+        if let (Some(own), Ok(_)) = (own, &outcome) {
+            self.note_own(own);
+        }
+        match outcome.transpose() {
             Some(outcome) => self.end_command(&tag, outcome, telling).await,
             // IDLE and AUTHENTICATE go on with the next line.
             None => Ok(()),
@@ -295,6 +303,7 @@ impl Session {
             Command::Quota(command) => self.quota(command).await,
             Command::GetMetadata(command) => self.get_metadata(command).await,
             Command::SetMetadata(command) => self.set_metadata(command).await,
+            Command::Notify(command) => Box::pin(self.notify(*command)).await,
             Command::Fetch(command) => self.fetch(command).await,
             Command::Store(command) => self.store(command).await,
             Command::Copy(command) => self.copy(command).await,
@@ -315,22 +324,22 @@ impl Session {
     ) -> Result<(), End> {
         let told = match (&outcome, telling) {
             (Err(Failure::End(_)), _) | (_, None) => Ok(()),
-            (_, Some(telling)) => self.tell_news(telling).await,
+            (_, Some(telling)) => self.tell_news(telling, outcome.as_ref().ok()).await,
         };
         self.lower_highest_modseq(&mut outcome);
         self.complete(tag, outcome)?;
         told
     }
 
-    /// Tells the client what others did to the selected mailbox.
-    async fn tell_news(&mut self, telling: Telling) -> Result<(), End> {
-        let Some(selected) = &mut self.selected else {
+    /// Tells the client what others did to the selected mailbox. What cannot be read now is told later.
+    async fn tell_news(&mut self, telling: Telling, done: Option<&Done>) -> Result<(), End> {
+        let Some(selected) = &self.selected else {
             return Ok(());
         };
-        if selected.has_news(telling) {
-            selected.tell_soon(&mut self.channel, telling).await?;
-        }
-        Ok(())
+        let validity = selected.view.selected().info.uid_validity;
+        let own = done.map_or(&[][..], |done| done.code.added_to(validity));
+        let told = self.tell_selected(Freshness::Seen, telling, own).await;
+        told.or_else(Failure::put_off)
     }
 
     /// The one function that answers a command (DESIGN P1): OK for what is committed and applied, NO or BAD for what has

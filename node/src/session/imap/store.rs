@@ -149,7 +149,7 @@ async fn tell_with_modseqs(
     updates: &Updates,
     asked: &[Uid],
 ) -> Result<(), Failure> {
-    selected.send(channel, updates, true).await?;
+    selected.send(channel, updates, Telling::ALL_BY_UID).await?;
     let view = &selected.view;
     let untold = asked
         .iter()

@@ -139,7 +139,8 @@ fn read_modifier(cursor: &mut Cursor<'_>, fetch: &mut Fetch) -> Parse<()> {
     Ok(())
 }
 
-fn read_list(cursor: &mut Cursor<'_>) -> Parse<Vec<FetchItem>> {
+/// What follows the opening parenthesis of a list of items.
+pub(super) fn read_list(cursor: &mut Cursor<'_>) -> Parse<Vec<FetchItem>> {
     let mut items = Vec::new();
     loop {
         let item = read_item(cursor)?;

@@ -16,6 +16,7 @@ mod id;
 mod list;
 mod login;
 pub(crate) mod metadata;
+mod notify;
 mod quota;
 mod rename;
 mod search;
@@ -42,6 +43,7 @@ pub use id::IdPairs;
 pub use list::{ListCommand, ListOptions, ListTarget};
 pub use login::Login;
 pub use metadata::{EntryRequest, GetMetadata, SetMetadata};
+pub use notify::{Events, Notify, SelectedEvents};
 pub use quota::QuotaCommand;
 pub use rename::Rename;
 pub use search::{Returns, Search};
@@ -151,6 +153,8 @@ pub enum Command {
     GetMetadata(GetMetadata),
     /// SETMETADATA (RFC 5464)
     SetMetadata(SetMetadata),
+    /// NOTIFY (RFC 5465)
+    Notify(Box<Notify>),
 }
 
 impl Command {
@@ -173,6 +177,10 @@ impl Command {
             Self::Status(status) => status.items.contains(&StatusItem::HighestModSeq),
             Self::List(list) => list.options.status.contains(&StatusItem::HighestModSeq),
             Self::Fetch(fetch) => fetch.items.contains(&FetchItem::ModSeq),
+            Self::Notify(notify) => notify
+                .selected
+                .as_ref()
+                .is_some_and(|it| it.items.contains(&FetchItem::ModSeq)),
             Self::Store(store) => store.unchanged_since.is_some(),
             _ => self.search().is_some_and(|search| search.key.has_modseq()),
         }
@@ -272,6 +280,7 @@ fn read_with_arguments(verb: &str, cursor: &mut Cursor<'_>) -> Parse<Command> {
         "COMPRESS" => |cursor| cursor.one_of(&[("DEFLATE", ())]).map(|()| Command::Compress),
         "GETMETADATA" => |cursor| metadata::read_get(cursor).map(Command::GetMetadata),
         metadata::SET_VERB => |cursor| metadata::read_set(cursor).map(Command::SetMetadata),
+        "NOTIFY" => |cursor| notify::read(cursor).map(Box::new).map(Command::Notify),
         "UID" => read_uid,
         _ => return Err(Refusal::bad("unknown command")),
     };
@@ -327,6 +336,7 @@ mod tests {
             "UID FETCH 1 (PREVIEW (LAZY) UID) (CHANGEDSINCE 1 VANISHED PARTIAL -1:-2)",
             "SORT RETURN (MIN PARTIAL 1:2) (REVERSE DATE SIZE) UTF-8 MODSEQ \"/flags/a\" all 1",
             "THREAD REFS UTF-8 ALL",
+            "NOTIFY SET STATUS (selected (MessageNew (UID) MessageExpunge)) (subtree (a b) NONE)",
             "GETMETADATA (DEPTH 1 MAXSIZE 2) a (/shared /private/b)",
             "SETMETADATA \"\" (/shared/a NIL /shared/b \"c\")",
             "LIST (SUBSCRIBED REMOTE) \"\" (a b) RETURN (STATUS (SIZE) CHILDREN)",

@@ -101,6 +101,13 @@ pub enum Code<'a> {
     MetadataMaxSize,
     /// There is no room for another entry (RFC 5464).
     MetadataTooMany,
+    /// NOTIFY names an event that is not served; those that are served are named (RFC 5465).
+    BadEvent {
+        /// Whether those of METADATA are among them.
+        metadata: bool,
+    },
+    /// The client gets no notifications any more (RFC 5465).
+    NotificationOverflow,
 }
 
 impl Code<'_> {
@@ -150,6 +157,8 @@ impl Code<'_> {
             Self::MetadataLongEntries(_) => "METADATA LONGENTRIES",
             Self::MetadataMaxSize => "METADATA MAXSIZE",
             Self::MetadataTooMany => "METADATA TOOMANY",
+            Self::BadEvent { .. } => "BADEVENT",
+            Self::NotificationOverflow => "NOTIFICATIONOVERFLOW",
         }
     }
 
@@ -180,6 +189,13 @@ impl Code<'_> {
             Self::MailboxId(id) => put(out, format_args!(" ({id})")),
             Self::MetadataLongEntries(octets) => put(out, format_args!(" {octets}")),
             Self::MetadataMaxSize => put(out, format_args!(" {ENTRY_VALUE_BYTES_MAX}")),
+            Self::BadEvent { metadata } => {
+                out.put_slice(b" (MessageNew MessageExpunge FlagChange MailboxName SubscriptionChange");
+                if *metadata {
+                    out.put_slice(b" MailboxMetadataChange ServerMetadataChange");
+                }
+                out.put_u8(b')');
+            }
             Self::Modified(numbers) => {
                 out.put_u8(b' ');
                 put_set(out, numbers, u32::from);

@@ -33,6 +33,21 @@ pub fn write_metadata(
     out.put_slice(b")\r\n");
 }
 
+/// Appends the names of entries that have changed, at least one.
+pub fn write_changed_entries(
+    out: &mut BytesMut,
+    mailbox: Option<&MailboxName>,
+    names: &[EntryName],
+    encoding: Encoding,
+) {
+    put_head(out, mailbox, encoding);
+    for name in names {
+        out.put_u8(b' ');
+        write_astring(out, name.as_str().as_bytes());
+    }
+    out.put_slice(b"\r\n");
+}
+
 fn put_head(out: &mut BytesMut, mailbox: Option<&MailboxName>, encoding: Encoding) {
     out.put_slice(b"* METADATA ");
     put_name(out, mailbox.map_or("", MailboxName::as_str), encoding);

@@ -34,7 +34,7 @@ pub use list::{
     ListAttribute, write_list, write_list_with_childinfo, write_list_with_old_name, write_lsub, write_separator,
 };
 pub use mailbox::{StatusValue, write_exists, write_expunge, write_flags, write_recent, write_status, write_vanished};
-pub use metadata::write_metadata;
+pub use metadata::{write_changed_entries, write_metadata};
 pub use namespace::write_namespace;
 pub use object_id::MailboxObjectId;
 pub use quota::{QUOTA_ROOT, Storage, write_quota, write_quota_root};

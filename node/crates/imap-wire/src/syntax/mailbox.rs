@@ -41,7 +41,7 @@ pub struct GivenName {
     /// Its normal form.
     pub name: MailboxName,
     /// The client's text, if that is not the normal form: OLDNAME (RFC 9051 6.3.9.7). It has no control characters.
-    pub spelling: Option<String>,
+    pub spelling: Option<Box<str>>,
 }
 
 /// `mailbox`
@@ -62,7 +62,7 @@ pub(crate) fn read_given_name(cursor: &mut Cursor<'_>, naming: Naming) -> Parse<
         .map_err(|error| Refusal::no(code.clone(), error))?;
     let name = MailboxName::new(&text).map_err(|error: InvalidName| Refusal::no(code, error.to_string()))?;
     let is_normal = text.strip_suffix(SEPARATOR).unwrap_or(&text) == name.as_str();
-    let spelling = (!is_normal).then_some(text);
+    let spelling = (!is_normal).then(|| text.into());
     Ok(GivenName { name, spelling })
 }
 

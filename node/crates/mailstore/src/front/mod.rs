@@ -38,6 +38,7 @@ mod sweeper;
 mod updates;
 mod usage;
 mod view;
+mod watch;
 
 use std::collections::HashMap;
 use std::path::PathBuf;
@@ -69,6 +70,7 @@ pub use resync::Resync;
 pub use sweeper::Sweeper;
 pub use updates::{Update, Updates};
 pub use view::{Expunges, MailboxView, SelectMode};
+pub use watch::{AccountWatch, Change};
 
 use self::shared_list::{SharedList, Version};
 use crate::codec;

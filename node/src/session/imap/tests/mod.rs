@@ -21,6 +21,7 @@ mod log_in;
 mod mailboxes;
 mod messages;
 mod metadata;
+mod notify;
 mod object_ids;
 mod preview;
 mod qresync;

@@ -1,0 +1,251 @@
+//! NOTIFY (RFC 5465 3.1, 5, 6): of which events a client wants to hear, and for which mailboxes.
+
+use std::collections::BTreeMap;
+
+use mail_model::MailboxName;
+
+use super::fetch::{self, FetchItem};
+use crate::refusal::{Parse, Refusal, RefusalKind};
+use crate::syntax::{Cursor, Naming, read_mailbox};
+
+/// The arguments of NOTIFY SET. The default is NOTIFY NONE.
+#[derive(Clone, Debug, Default, PartialEq, Eq)]
+pub struct Notify {
+    /// It is NOTIFY SET, which includes a NOOP even if it names no event.
+    pub is_set: bool,
+    /// The answer is to have a STATUS of each watched mailbox.
+    pub status: bool,
+    /// `None` if the client wants to hear nothing of the selected mailbox.
+    pub selected: Option<SelectedEvents>,
+    /// All events that it wants for any other mailbox.
+    pub others: Events,
+    /// ServerMetadataChange
+    pub server_metadata: bool,
+    /// It names an event that is unknown here, so it has to be refused with BADEVENT.
+    pub has_unknown_event: bool,
+    mailboxes: BTreeMap<MailboxName, Events>,
+    subtrees: BTreeMap<MailboxName, Events>,
+    inboxes: Events,
+    subscribed: Events,
+    personal: Events,
+}
+
+/// What a client hears of the selected mailbox beside new and expunged messages.
+#[derive(Clone, Debug, PartialEq, Eq)]
+pub struct SelectedEvents {
+    /// SELECTED-DELAYED: expunges wait for a command that allows them.
+    pub is_delayed: bool,
+    /// FlagChange
+    pub flags: bool,
+    /// What it gets of each new message; may be empty.
+    pub items: Vec<FetchItem>,
+}
+
+/// Events of mailboxes.
+#[derive(Clone, Copy, Debug, Default, PartialEq, Eq)]
+pub struct Events {
+    /// MessageNew and MessageExpunge, which come together.
+    pub messages: bool,
+    /// FlagChange; only with `messages`.
+    pub flags: bool,
+    /// MailboxName
+    pub names: bool,
+    /// SubscriptionChange
+    pub subscriptions: bool,
+    /// MailboxMetadataChange
+    pub metadata: bool,
+    /// A group has NONE in place of events.
+    has_none: bool,
+}
+
+impl Events {
+    fn add(&mut self, more: Self) {
+        self.messages |= more.messages;
+        self.flags |= more.flags;
+        self.names |= more.names;
+        self.subscriptions |= more.subscriptions;
+        self.metadata |= more.metadata;
+        self.has_none |= more.has_none;
+    }
+}
+
+impl Notify {
+    /// The events of all groups that cover a name. NONE in a group takes the name out of all wider groups.
+    #[must_use]
+    pub fn events_of(&self, name: &MailboxName, is_inbox: bool, is_subscribed: bool) -> Events {
+        let upwards = std::iter::successors(Some(name.clone()), MailboxName::parent);
+        let narrowest_first = (self.mailboxes.get(name).into_iter())
+            .chain(upwards.filter_map(|top| self.subtrees.get(&top)))
+            .chain(is_inbox.then_some(&self.inboxes))
+            .chain(is_subscribed.then_some(&self.subscribed))
+            .chain([&self.personal]);
+        let mut events = Events::default();
+        for group in narrowest_first {
+            events.add(*group);
+            if events.has_none {
+                break;
+            }
+        }
+        events
+    }
+
+    /// Whether it asks for changes of metadata.
+    #[must_use]
+    pub fn wants_metadata(&self) -> bool {
+        self.server_metadata || self.others.metadata
+    }
+
+    /// Whether it asks for anything beside the messages of the selected mailbox.
+    #[must_use]
+    pub fn wants_others(&self) -> bool {
+        self.others.messages || self.others.names || self.others.subscriptions || self.wants_metadata()
+    }
+}
+
+#[derive(Clone, Copy, PartialEq, Eq)]
+enum Filter {
+    Selected,
+    SelectedDelayed,
+    Inboxes,
+    Personal,
+    Subscribed,
+    Subtree,
+    Mailboxes,
+}
+
+const FILTERS: [(&str, Filter); 7] = [
+    ("selected", Filter::Selected),
+    ("selected-delayed", Filter::SelectedDelayed),
+    ("inboxes", Filter::Inboxes),
+    ("personal", Filter::Personal),
+    ("subscribed", Filter::Subscribed),
+    ("subtree", Filter::Subtree),
+    ("mailboxes", Filter::Mailboxes),
+];
+
+/// The events of one group as they were written.
+#[derive(Default)]
+struct Written {
+    /// `messages` stands for MessageNew alone here.
+    events: Events,
+    expunges: bool,
+    items: Vec<FetchItem>,
+    server_metadata: bool,
+    has_unknown: bool,
+}
+
+pub(super) fn read(cursor: &mut Cursor<'_>) -> Parse<Notify> {
+    let mut notify = Notify {
+        is_set: cursor.one_of(&[("SET", true), ("NONE", false)])?,
+        ..Notify::default()
+    };
+    if !notify.is_set {
+        return Ok(notify);
+    }
+    cursor.space()?;
+    notify.status = cursor.eat_word("STATUS ");
+    cursor.skip_blanks();
+    let mut selected_groups = 0;
+    loop {
+        let filter = read_group(cursor, &mut notify)?;
+        selected_groups += usize::from(matches!(filter, Filter::Selected | Filter::SelectedDelayed));
+        if selected_groups > 1 {
+            return Err(Refusal::bad("only one group is about the selected mailbox"));
+        }
+        if !cursor.has_more() {
+            return Ok(notify);
+        }
+    }
+}
+
+fn read_group(cursor: &mut Cursor<'_>, notify: &mut Notify) -> Parse<Filter> {
+    cursor.open()?;
+    let filter = cursor.one_of(&FILTERS)?;
+    cursor.space()?;
+    let mut names = Vec::new();
+    if matches!(filter, Filter::Subtree | Filter::Mailboxes) {
+        match cursor.peek() {
+            Some(b'(') => cursor.filled_list(|cursor| add_name(cursor, &mut names))?,
+            _ => add_name(cursor, &mut names)?,
+        }
+        cursor.space()?;
+    }
+    let mut written = Written::default();
+    if cursor.eat_word("NONE") {
+        written.events.has_none = true;
+    } else {
+        cursor.filled_list(|cursor| read_event(cursor, &mut written))?;
+    }
+    cursor.close()?;
+    notify.has_unknown_event |= written.has_unknown;
+    if !written.has_unknown {
+        add_group(notify, filter, names, written)?;
+    }
+    Ok(filter)
+}
+
+fn add_group(notify: &mut Notify, filter: Filter, names: Vec<MailboxName>, written: Written) -> Parse<()> {
+    let Written { events, items, .. } = written;
+    if events.messages != written.expunges || (events.flags && !events.messages) {
+        return Err(Refusal::bad(
+            "MessageNew and MessageExpunge come together, and FlagChange needs both",
+        ));
+    }
+    let add_to = |named: &mut BTreeMap<MailboxName, Events>| {
+        names
+            .into_iter()
+            .for_each(|name| named.entry(name).or_default().add(events));
+    };
+    match filter {
+        Filter::Selected | Filter::SelectedDelayed => {
+            if events.names || events.subscriptions || events.metadata || written.server_metadata {
+                return Err(Refusal::bad("the selected mailbox has events of messages only"));
+            }
+            notify.selected = events.messages.then_some(SelectedEvents {
+                is_delayed: filter == Filter::SelectedDelayed,
+                flags: events.flags,
+                items,
+            });
+            return Ok(());
+        }
+        _ if !items.is_empty() => return Err(Refusal::bad("only the selected mailbox has FETCH items")),
+        Filter::Inboxes => notify.inboxes.add(events),
+        Filter::Personal => notify.personal.add(events),
+        Filter::Subscribed => notify.subscribed.add(events),
+        Filter::Subtree => add_to(&mut notify.subtrees),
+        Filter::Mailboxes => add_to(&mut notify.mailboxes),
+    }
+    notify.others.add(events);
+    notify.server_metadata |= written.server_metadata;
+    Ok(())
+}
+
+/// Passes over a text that no mailbox can have as its name, such as `*`.
+fn add_name(cursor: &mut Cursor<'_>, names: &mut Vec<MailboxName>) -> Parse<()> {
+    match read_mailbox(cursor, Naming::Existing) {
+        Err(refusal) if refusal.kind == RefusalKind::No => {}
+        read => names.push(read?),
+    }
+    Ok(())
+}
+
+fn read_event(cursor: &mut Cursor<'_>, written: &mut Written) -> Parse<()> {
+    match cursor.atom("an event")?.to_ascii_uppercase().as_str() {
+        "MESSAGENEW" => {
+            written.events.messages = true;
+            let mut ahead = cursor.clone();
+            if ahead.has_more() && ahead.open().is_ok() {
+                written.items = fetch::read_list(&mut ahead)?;
+                *cursor = ahead;
+            }
+        }
+        "MESSAGEEXPUNGE" => written.expunges = true,
+        "FLAGCHANGE" => written.events.flags = true,
+        "MAILBOXNAME" => written.events.names = true,
+        "SUBSCRIPTIONCHANGE" => written.events.subscriptions = true,
+        "MAILBOXMETADATACHANGE" => written.events.metadata = true,
+        "SERVERMETADATACHANGE" => written.server_metadata = true,
+        _ => written.has_unknown = true,
+    }
+    Ok(())
+}

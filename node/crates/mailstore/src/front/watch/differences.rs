@@ -1,0 +1,105 @@
+//! What differs between two things that a watch has seen. Pure.
+
+use std::collections::{BTreeMap, BTreeSet};
+
+use mail_model::{EntryName, MailboxId, MailboxName, ModSeq, SpecialUse};
+
+use super::{Change, Seen};
+use crate::query::MailboxInfo;
+use crate::state::TOP;
+
+/// All changes. Names come first, so a client knows a mailbox before it hears of its messages.
+pub(super) fn between(old: &Seen, new: &Seen) -> Vec<Change> {
+    let mut changes = in_names(old, new);
+    let [before, after] = [old, new].map(|seen| seen.list.subscriptions.iter().collect::<BTreeSet<_>>());
+    let subscriptions = before.symmetric_difference(&after);
+    changes.extend(subscriptions.filter_map(|name| MailboxName::new(name).ok().map(Change::Subscription)));
+    for info in &new.list.mailboxes {
+        let before = old
+            .mailbox(info.id)
+            .filter(|before| before.name == info.name && !before.no_select);
+        changes.extend(in_messages(before, info));
+    }
+    if let (Some(before), Some(after)) = (&old.entries, &new.entries) {
+        for id in new.list.mailboxes.iter().map(|info| info.id).chain([TOP]) {
+            let mut names = in_entries(before.get(&id), after.get(&id));
+            names.extend((uses(old, id) != uses(new, id)).then(EntryName::special_use));
+            changes.extend(of_entries(new, id, names));
+        }
+    }
+    changes
+}
+
+/// Deleted names, renamed ones, and then new ones with the parents of all: a name is free before another mailbox takes it.
+fn in_names(old: &Seen, new: &Seen) -> Vec<Change> {
+    let is_gone = |info: &&MailboxInfo| new.mailbox(info.id).is_none();
+    let deleted: BTreeSet<_> = old.list.mailboxes.iter().filter(is_gone).filter_map(name_of).collect();
+    let is_new = |info: &&MailboxInfo| {
+        old.mailbox(info.id)
+            .is_none_or(|before| before.no_select != info.no_select)
+    };
+    let mut others: BTreeSet<_> = new.list.mailboxes.iter().filter(is_new).filter_map(name_of).collect();
+    let parents: Vec<_> = deleted.iter().chain(&others).filter_map(MailboxName::parent).collect();
+    others.extend(parents);
+    others.retain(|name| !deleted.contains(name));
+    let renamed = new.list.mailboxes.iter().filter_map(|info| {
+        let before = old.mailbox(info.id).filter(|before| before.name != info.name)?;
+        let (from, to) = (name_of(before)?, name_of(info)?);
+        let follows_parent = from.leaf() == to.leaf() && parent_id(old, &from) == parent_id(new, &to);
+        Some(Change::Renamed {
+            from,
+            to,
+            follows_parent,
+        })
+    });
+    let deleted = deleted.into_iter().rev().map(Change::Name);
+    deleted
+        .chain(renamed)
+        .chain(others.into_iter().map(Change::Name))
+        .collect()
+}
+
+pub(super) fn in_messages(before: Option<&MailboxInfo>, now: &MailboxInfo) -> Option<Change> {
+    let has_changed = before.is_none_or(|before| before.highest_modseq != now.highest_modseq);
+    (has_changed && !now.no_select).then(|| Change::Messages {
+        mailbox: now.id,
+        before: before.cloned(),
+    })
+}
+
+/// The entries of one mailbox that were set or removed.
+pub(super) fn in_entries(
+    old: Option<&BTreeMap<EntryName, ModSeq>>,
+    new: Option<&BTreeMap<EntryName, ModSeq>>,
+) -> BTreeSet<EntryName> {
+    let [old, new] = [old, new].map(|entries| entries.into_iter().flatten().collect::<BTreeSet<_>>());
+    old.symmetric_difference(&new)
+        .map(|(name, _)| (*name).clone())
+        .collect()
+}
+
+/// `None` without names, and for a mailbox that is gone.
+pub(super) fn of_entries(seen: &Seen, id: MailboxId, names: BTreeSet<EntryName>) -> Option<Change> {
+    if names.is_empty() {
+        return None;
+    }
+    let mailbox = match id {
+        TOP => None,
+        _ => Some(name_of(seen.mailbox(id)?)?),
+    };
+    let names = names.into_iter().collect();
+    Some(Change::Entries { mailbox, names })
+}
+
+fn name_of(info: &MailboxInfo) -> Option<MailboxName> {
+    MailboxName::new(&info.name).ok()
+}
+
+fn parent_id(seen: &Seen, name: &MailboxName) -> Option<MailboxId> {
+    Some(seen.list.named(name.parent()?.as_str())?.id)
+}
+
+fn uses(seen: &Seen, id: MailboxId) -> Vec<SpecialUse> {
+    let info = seen.mailbox(id).into_iter();
+    info.flat_map(|info| seen.list.uses_of(info)).collect()
+}

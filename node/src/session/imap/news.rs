@@ -1,0 +1,130 @@
+//! What a client is told without having asked: at the end of a command, during IDLE, and after NOTIFY at any time.
+//!
+//! Invariant: news that could not be read stays news. The session tries again at `retry`, and until then nothing else wakes it.
+
+use std::future::pending;
+
+use mail_model::Uid;
+use mailstore::front::{AccountWatch, Freshness};
+use tokio::time::{Instant, sleep_until};
+
+use super::error::{End, Failure};
+use super::limits::IDLE_RETRY;
+use super::selected::{Selected, Telling};
+use super::session::{Doing, Session};
+
+/// What wakes a session that listens.
+pub(super) enum Wake {
+    Never,
+    Now,
+    At(Instant),
+    /// News of the account, or of the selected mailbox if that may be told.
+    ByFeeds(Option<Telling>),
+}
+
+impl Wake {
+    /// Cancel safe.
+    pub(super) async fn wait(self, selected: Option<&mut Selected>, watch: Option<&mut AccountWatch>) {
+        let telling = match self {
+            Self::Never => return pending().await,
+            Self::Now => return,
+            // Boxed, so that a session does not hold the room for it.
+            Self::At(retry) => return Box::pin(sleep_until(retry)).await,
+            Self::ByFeeds(telling) => telling,
+        };
+        match (selected.zip(telling), watch) {
+            (None, None) => pending().await,
+            (Some((selected, telling)), None) => selected.news(telling).await,
+            (None, Some(watch)) => watch.news().await,
+            (Some((selected, telling)), Some(watch)) => {
+                tokio::select! {
+                    () = selected.news(telling) => {}
+                    () = watch.news() => {}
+                }
+            }
+        }
+    }
+}
+
+impl Session {
+    /// What may be told while the session waits; `None` if the client does not listen now.
+    fn listening(&self) -> Option<Telling> {
+        match self.doing {
+            Doing::Idle { .. } => Some(Telling::ALL),
+            Doing::Nothing => self.notifying.as_ref().map(|notifying| notifying.between_commands()),
+            _ => None,
+        }
+    }
+
+    /// As much of `telling` as the client wants to hear of the selected mailbox.
+    fn wanted(&self, telling: Telling) -> Option<Telling> {
+        match &self.notifying {
+            Some(notifying) => notifying.narrow(telling),
+            None => Some(telling),
+        }
+    }
+
+    pub(super) fn wake(&self) -> Wake {
+        match (self.listening(), self.retry) {
+            (None, _) => Wake::Never,
+            (_, Some(retry)) => Wake::At(retry),
+            _ if self.owes_notifications() => Wake::Now,
+            (Some(telling), None) => Wake::ByFeeds(self.wanted(telling)),
+        }
+    }
+
+    /// Others did something, or it is time to look again for what could not be read.
+    pub(super) async fn on_news(&mut self) -> Result<(), End> {
+        let freshness = self.retry.map_or(Freshness::Seen, |_| Freshness::Latest);
+        self.tell_listener(freshness).await
+    }
+
+    pub(super) async fn tell_listener(&mut self, freshness: Freshness) -> Result<(), End> {
+        let Some(telling) = self.listening() else {
+            return Ok(());
+        };
+        let written = |session: &Self| session.channel.sent() + session.channel.out.len() as u64;
+        let before = written(self);
+        self.retry = match self.tell_all(freshness, telling).await {
+            Ok(()) => None,
+            Err(failure) => failure.put_off().map(|()| Some(Instant::now() + IDLE_RETRY))?,
+        };
+        if written(self) > before {
+            self.put_off_keep_alive();
+            if self
+                .selected
+                .as_ref()
+                .is_some_and(|it| it.view.highest_modseq() < it.view.known())
+            {
+                // An expunge is held back, and a MODSEQ above it may have gone out.
+                self.write_highest_modseq();
+            }
+        }
+        Ok(())
+    }
+
+    /// Tells what has happened in the selected mailbox, and in those that NOTIFY names.
+    pub(super) async fn tell_all(&mut self, freshness: Freshness, telling: Telling) -> Result<(), Failure> {
+        self.tell_selected(freshness, telling, &[]).await?;
+        self.tell_watched(freshness).await
+    }
+
+    /// Tells what has happened in the selected mailbox. `own` has the messages that the client has just put there, ascending.
+    pub(super) async fn tell_selected(
+        &mut self,
+        freshness: Freshness,
+        telling: Telling,
+        own: &[Uid],
+    ) -> Result<(), Failure> {
+        let (Some(telling), Some(selected)) = (self.wanted(telling), &mut self.selected) else {
+            return Ok(());
+        };
+        if freshness == Freshness::Latest || selected.has_news(telling) {
+            selected.tell(&mut self.channel, freshness, telling).await?;
+        }
+        if self.has_unfetched() {
+            Box::pin(self.fetch_new(own)).await?;
+        }
+        Ok(())
+    }
+}

@@ -1,0 +1,251 @@
+//! Events beside the messages of the selected mailbox, as STATUS, LIST and METADATA (RFC 5465, section 5).
+//!
+//! A client does not hear what it has done itself to names, subscriptions and metadata. In doubt it does.
+
+use imap_wire::Command;
+use imap_wire::command::{Events, Notify, StatusItem};
+use imap_wire::response::write_changed_entries;
+use mail_model::{MailboxId, MailboxName, ModSeq, SpecialUse};
+use mailstore::front::{AccountWatch, Change, Freshness};
+use mailstore::query::{MailboxInfo, MailboxList};
+
+use super::super::condstore::Tracking;
+use super::super::error::Failure;
+use super::super::list::write_listing;
+use super::super::session::Session;
+
+/// See the module.
+pub(super) struct Watched {
+    pub(super) watch: AccountWatch,
+    /// What the last command has done, and the step of the account before it.
+    own: Option<(Own, ModSeq)>,
+    /// The selected mailbox before it changed. The client gets its STATUS when it leaves it, since it may have missed something.
+    passed_over: Option<(MailboxId, Option<MailboxInfo>)>,
+}
+
+/// A change that the client makes itself.
+pub(in super::super) enum Own {
+    Names,
+    Subscription(MailboxName, bool),
+    Entries(Option<MailboxName>),
+}
+
+impl Own {
+    fn of(command: &Command) -> Option<Self> {
+        Some(match command {
+            Command::Create(..) | Command::Delete(_) | Command::Rename(_) => Self::Names,
+            Command::Subscribe(name) => Self::Subscription(name.clone(), true),
+            Command::Unsubscribe(name) => Self::Subscription(name.clone(), false),
+            Command::SetMetadata(command) => Self::Entries(command.mailbox.clone()),
+            _ => return None,
+        })
+    }
+
+    fn explains(&self, change: &Change, list: &MailboxList) -> bool {
+        match (self, change) {
+            (Self::Names, Change::Name(_) | Change::Renamed { .. } | Change::Messages { before: None, .. }) => true,
+            (Self::Subscription(own, is_subscribed), Change::Subscription(name)) => {
+                own == name && list.is_subscribed(name.as_str()) == *is_subscribed
+            }
+            (Self::Entries(own), Change::Entries { mailbox, .. }) => own == mailbox,
+            _ => false,
+        }
+    }
+}
+
+impl Watched {
+    pub(super) fn new(watch: AccountWatch) -> Self {
+        Self {
+            watch,
+            own: None,
+            passed_over: None,
+        }
+    }
+
+    pub(super) fn owes(&self, selected: Option<MailboxId>) -> bool {
+        self.own.is_some() || self.has_left(selected)
+    }
+
+    fn has_left(&self, selected: Option<MailboxId>) -> bool {
+        self.passed_over.as_ref().is_some_and(|(id, _)| Some(*id) != selected)
+    }
+}
+
+impl Session {
+    pub(super) fn selected_id(&self) -> Option<MailboxId> {
+        self.selected.as_ref().map(|selected| selected.view.mailbox())
+    }
+
+    /// What a command is about to do that the watch will notice.
+    pub(in super::super) fn foresee(&mut self, command: &Command) -> Option<(Own, ModSeq)> {
+        let watch = self.notifying.as_mut()?.watch()?;
+        Own::of(command).zip(watch.rests_at())
+    }
+
+    /// The command has done it.
+    pub(in super::super) fn note_own(&mut self, own: (Own, ModSeq)) {
+        if let Some(watched) = self.notifying.as_mut().and_then(|it| it.watched.as_mut()) {
+            watched.own = Some(own);
+        }
+    }
+
+    /// The answer to NOTIFY SET STATUS (section 3.1).
+    pub(super) async fn tell_first_status(&mut self, wishes: &Notify, watch: &AccountWatch) -> Result<(), Failure> {
+        let selected = self.selected_id();
+        let others = watch.list().mailboxes.iter();
+        for info in others.filter(|info| !info.no_select && Some(info.id) != selected) {
+            let Ok(name) = MailboxName::new(&info.name) else {
+                continue;
+            };
+            let events = events_of(wishes, watch.list(), &name);
+            if events.messages {
+                let mut items = vec![StatusItem::Messages, StatusItem::UidNext, StatusItem::UidValidity];
+                items.extend(events.flags.then_some(StatusItem::Unseen));
+                let has_modseq = (events.flags && self.offers_condstore()) || self.tracking != Tracking::Off;
+                items.extend(has_modseq.then_some(StatusItem::HighestModSeq));
+                self.tell_status(&name, info, &items).await?;
+                self.channel.relieve().await?;
+            }
+        }
+        Ok(())
+    }
+
+    /// Tells what the watch finds, if there is one.
+    pub(in super::super) async fn tell_watched(&mut self, freshness: Freshness) -> Result<(), Failure> {
+        let Some(mut notifying) = self.notifying.take() else {
+            return Ok(());
+        };
+        let told = match &mut notifying.watched {
+            // Boxed, so that other sessions need no room for it.
+            Some(watched) => Box::pin(self.tell_changes(&notifying.wishes, watched, freshness)).await,
+            None => Ok(()),
+        };
+        self.notifying = Some(notifying);
+        told
+    }
+
+    async fn tell_changes(
+        &mut self,
+        wishes: &Notify,
+        watched: &mut Watched,
+        freshness: Freshness,
+    ) -> Result<(), Failure> {
+        let own = watched.own.take();
+        // The event of an own command may still be on its way.
+        let freshness = if own.is_some() { Freshness::Latest } else { freshness };
+        let mut changes = watched.watch.look(freshness).await?;
+        if let Some((own, before)) = own {
+            let after = self.account()?.quota(Freshness::Seen).await;
+            // With a second step, somebody else may have changed the same thing.
+            if after.is_ok_and(|after| after.modseq.0 == before.0 + 1) {
+                changes.retain(|change| !own.explains(change, watched.watch.list()));
+            }
+        }
+        let selected = self.selected_id();
+        if watched.has_left(selected)
+            && let Some((mailbox, before)) = watched.passed_over.take()
+        {
+            changes.retain(
+                |change| !matches!(change, Change::Messages { mailbox: other, before: Some(_) } if *other == mailbox),
+            );
+            changes.push(Change::Messages { mailbox, before });
+        }
+        for change in changes {
+            match change {
+                Change::Messages { mailbox, before } if Some(mailbox) == selected => {
+                    watched.passed_over.get_or_insert((mailbox, before));
+                }
+                change => self.tell_change(wishes, &watched.watch, change).await?,
+            }
+            self.channel.relieve().await?;
+        }
+        Ok(())
+    }
+
+    async fn tell_change(&mut self, wishes: &Notify, watch: &AccountWatch, change: Change) -> Result<(), Failure> {
+        let (list, encoding) = (watch.list(), self.machine.encoding());
+        let wants_name = |name: &MailboxName| events_of(wishes, list, name).names;
+        let mut tell_name = |name: &MailboxName, old_name: Option<&str>| {
+            write_listing(
+                &mut self.channel.out,
+                &list.listing(name.as_str()),
+                name,
+                old_name,
+                encoding,
+            );
+        };
+        match change {
+            Change::Name(name) if wants_name(&name) => tell_name(&name, None),
+            Change::Renamed {
+                from,
+                to,
+                follows_parent,
+            } if wants_name(&from) || wants_name(&to) => {
+                let mut parents = from.parent().into_iter().chain(to.parent());
+                if !(follows_parent && parents.any(|parent| wants_name(&parent))) {
+                    tell_name(&to, Some(from.as_str()));
+                }
+            }
+            // A group for subscribed names covers the name before or after the change.
+            Change::Subscription(name) if wishes.events_of(&name, is_inbox(list, &name), true).subscriptions => {
+                tell_name(&name, None);
+            }
+            Change::Entries { mailbox, names } => {
+                let wants_entries = |name: &MailboxName| events_of(wishes, list, name).metadata;
+                if mailbox.as_ref().map_or(wishes.server_metadata, wants_entries) {
+                    write_changed_entries(&mut self.channel.out, mailbox.as_ref(), &names, encoding);
+                }
+            }
+            Change::Messages { mailbox, before } => {
+                let Some(info) = watch.mailbox(mailbox) else {
+                    return Ok(());
+                };
+                let Ok(name) = MailboxName::new(&info.name) else {
+                    return Ok(());
+                };
+                let items = changed_items(events_of(wishes, list, &name), self.tracking, before.as_ref(), info);
+                if !items.is_empty() {
+                    self.tell_status(&name, info, &items).await?;
+                }
+            }
+            Change::Name(_) | Change::Renamed { .. } | Change::Subscription(_) => {}
+        }
+        Ok(())
+    }
+}
+
+fn events_of(wishes: &Notify, list: &MailboxList, name: &MailboxName) -> Events {
+    wishes.events_of(name, is_inbox(list, name), list.is_subscribed(name.as_str()))
+}
+
+/// Whether mail is delivered there (section 6.3).
+fn is_inbox(list: &MailboxList, name: &MailboxName) -> bool {
+    name.is_inbox() || list.listing(name.as_str()).uses.contains(&SpecialUse::Junk)
+}
+
+/// What a STATUS says of a change (sections 5.1 to 5.3); nothing if the client has not asked for such a change.
+fn changed_items(
+    events: Events,
+    tracking: Tracking,
+    before: Option<&MailboxInfo>,
+    now: &MailboxInfo,
+) -> Vec<StatusItem> {
+    let is_tracked = tracking != Tracking::Off;
+    let (messages, uid_next, unseen) =
+        before.map_or((0, 1, 0), |before| (before.messages, before.uid_next, before.unseen));
+    let tells_counts = events.messages && (messages, uid_next) != (now.messages, now.uid_next);
+    let tells_unseen = events.flags && unseen != now.unseen;
+    // Another mailbox may have had the name.
+    let tells_validity = (events.flags && (is_tracked || before.is_none())) || (tells_counts && before.is_none());
+    let items = [
+        (StatusItem::Messages, tells_counts),
+        (StatusItem::UidNext, tells_counts),
+        (StatusItem::UidValidity, tells_validity),
+        (StatusItem::Unseen, tells_unseen),
+        (StatusItem::HighestModSeq, is_tracked && (tells_counts || events.flags)),
+    ];
+    items
+        .into_iter()
+        .filter_map(|(item, is_told)| is_told.then_some(item))
+        .collect()
+}
