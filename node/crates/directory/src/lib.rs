@@ -41,6 +41,7 @@ pub use command::{
     RestoreAccount, RetireReplicas, SetCatchAll, SetCredentials, SetPolicy, SetQuota, SetSendAs, SteerRebalance,
 };
 pub use command::{AddAnnouncement, WithdrawAnnouncement};
+pub use command::{AddAppPassword, ChangePassword, NoteAppPasswordUse, RemoveAppPasswords, RenewCredentials};
 pub use command::{AddNode, AddShelf, AddedShelf, DrainNode, RemoveNode, RemoveShelf, SetAddress};
 pub use command::{AdvanceDkim, DkimStep, RotateDkim};
 pub use command::{AdvanceOrder, HoldChallenges, OrderStep, RenewCertificates};
@@ -58,8 +59,8 @@ pub use query::{
 pub use query::{Forward, Route};
 pub use query::{ListRules, WhichLists};
 pub use record::{
-    Account, AccountState, Announcement, Cluster, Credential, DomainKind, Event, ForeignFrom, Group, Node, Policy,
-    RemovedAccount, Replica, SendAs, Sending, Shelf, Subject, Target,
+    Account, AccountState, Announcement, AppPassword, Cluster, Credential, DomainKind, Event, ForeignFrom, Group, Node,
+    Policy, RemovedAccount, Replica, SendAs, Sending, Shelf, Subject, Target,
 };
 pub use record::{AcmeAccount, Certificate, Challenge, NameRecord, Order, OrderFailure, Orders};
 pub use record::{Allowance, Outward};

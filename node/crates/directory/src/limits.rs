@@ -8,8 +8,14 @@ use replication::limits::PAYLOAD_BYTES_MAX;
 /// Addresses of one account. Real accounts have a handful; the account's record is read at every log-in.
 pub const ACCOUNT_ADDRESSES_MAX: usize = 100;
 
-/// Credentials of one account: one password in two schemes, and room for old hashes and application passwords.
+/// Credentials of one account: one password in two schemes, and room for old hashes.
 pub const CREDENTIALS_MAX: usize = 16;
+
+/// App passwords of one account: one for each program on each device.
+pub const APP_PASSWORDS_MAX: usize = 50;
+
+/// Bytes of the name of an app password.
+pub const APP_PASSWORD_NAME_BYTES_MAX: usize = 100;
 
 /// Bytes of the name of a scheme.
 pub const SCHEME_BYTES_MAX: usize = 32;
@@ -178,6 +184,7 @@ const _: () = assert!(READ_INDEX_WITHIN.as_millis() < CHANGE_WITHIN.as_millis())
 mail_model::limits_table!("mailstore: directory":
     ACCOUNT_ADDRESSES_MAX, CREDENTIALS_MAX, SCHEME_BYTES_MAX, CREDENTIAL_BYTES_MAX, ALIAS_TARGETS_MAX, FORWARDING_TARGETS_MAX,
     EXPANSION_DEPTH_MAX, EXPANSION_ROWS_MAX, EXPANSION_RECIPIENTS_MAX, IDENTITIES_MAX, NAME_BYTES_MAX,
+    APP_PASSWORDS_MAX, APP_PASSWORD_NAME_BYTES_MAX,
     ANNOUNCEMENT_BYTES_MAX, ANNOUNCEMENTS_KEPT, MACHINE_TEXT_BYTES_MAX, NODES_EVER_MAX, SHELVES_EVER_MAX, PUBLIC_ENTRIES_MAX,
     SEALED_KEY_BYTES_MAX, PROGRAM_BYTES_MAX, FOUND_ROWS_MAX, FOUND_REPLICAS_MAX, REPLICAS_MAX, NUMBERS_SKIPPED,
     PAGE_ROWS_MAX, PAGE_BYTES_MAX, EVENTS_AT_ONCE_MAX, EVENT_KIND_BYTES_MAX, EVENT_LINE_BYTES_MAX, EVENT_EVIDENCE_MAX,

@@ -410,6 +410,18 @@ pub enum Rejection {
         #[n(0)]
         pattern: String,
     },
+    /// The sender has checked a password that the account no longer has.
+    #[n(130)]
+    #[error("the password has changed meanwhile")]
+    PasswordChanged,
+    /// Each app password of an account has a name of its own.
+    #[n(131)]
+    #[error("the account has an app password of this name already")]
+    AppPasswordExists,
+    /// The app password was removed, or never made.
+    #[n(132)]
+    #[error("the account has no such app password")]
+    NoSuchAppPassword,
     /// Another node has begun the next turn of the floating addresses.
     #[n(90)]
     #[error("the floating addresses have changed their holder meanwhile")]

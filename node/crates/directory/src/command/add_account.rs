@@ -67,6 +67,7 @@ impl AddAccount {
             credentials: self.credentials.clone(),
             credential_version: at.index.0,
             created_ms: at.log_time_ms,
+            app_passwords: Vec::new(),
         }
     }
 

@@ -29,6 +29,7 @@ mod note_events;
 mod note_foreign_from;
 mod orders;
 mod outward;
+mod passwords;
 mod raise_level;
 mod remove_account;
 mod remove_address;
@@ -77,6 +78,7 @@ pub use note_events::NoteEvents;
 pub use note_foreign_from::NoteForeignFrom;
 pub use orders::{AdvanceOrder, HoldChallenges, OrderStep, RenewCertificates};
 pub use outward::{SetAllowance, SetForwarding};
+pub use passwords::{AddAppPassword, ChangePassword, NoteAppPasswordUse, RemoveAppPasswords, RenewCredentials};
 pub use raise_level::RaiseLevel;
 pub use remove_account::RemoveAccount;
 pub use remove_address::RemoveAddress;
@@ -199,6 +201,16 @@ pub enum DirectoryCommand {
     SetForwarding(#[n(0)] SetForwarding),
     #[n(61)]
     SetAllowance(#[n(0)] SetAllowance),
+    #[n(80)]
+    ChangePassword(#[n(0)] ChangePassword),
+    #[n(81)]
+    RenewCredentials(#[n(0)] RenewCredentials),
+    #[n(82)]
+    AddAppPassword(#[n(0)] AddAppPassword),
+    #[n(83)]
+    RemoveAppPasswords(#[n(0)] RemoveAppPasswords),
+    #[n(84)]
+    NoteAppPasswordUse(#[n(0)] NoteAppPasswordUse),
     #[n(33)]
     AddNode(#[n(0)] AddNode),
     #[n(34)]
@@ -279,6 +291,11 @@ impl DirectoryCommand {
             | Self::ChangeSeats(_)
             | Self::SteerRebalance(_) => Level::GROWTH,
             Self::AdvanceOrder(_) | Self::HoldChallenges(_) | Self::RenewCertificates(_) => Level::ONE_NAME,
+            Self::ChangePassword(_)
+            | Self::RenewCredentials(_)
+            | Self::AddAppPassword(_)
+            | Self::RemoveAppPasswords(_)
+            | Self::NoteAppPasswordUse(_) => Level::APP_PASSWORDS,
             Self::AdvanceDkim(_) | Self::RotateDkim(_) => Level::MAIL_OUT,
             Self::SetSecret(command) if command.name == SecretName::CertificateKeys => Level::ONE_NAME,
             Self::SetSecret(command) if command.name == SecretName::SrsKeys => Level::MAIL_OUT,
@@ -308,6 +325,11 @@ impl DirectoryCommand {
             Self::EnableAccount(command) => command.apply(txn),
             Self::RemoveAccount(command) => command.apply(txn, at),
             Self::SetCredentials(command) => command.apply(txn, at),
+            Self::ChangePassword(command) => command.apply(txn, at),
+            Self::RenewCredentials(command) => command.apply(txn, at),
+            Self::AddAppPassword(command) => command.apply(txn, at),
+            Self::RemoveAppPasswords(command) => command.apply(txn, at),
+            Self::NoteAppPasswordUse(command) => command.apply(txn, at),
             Self::SetQuota(command) => command.apply(txn),
             Self::AddAddress(command) => command.apply(txn),
             Self::RemoveAddress(command) => command.apply(txn),
@@ -380,6 +402,11 @@ into_command!(
     EnableAccount,
     RemoveAccount,
     SetCredentials,
+    ChangePassword,
+    RenewCredentials,
+    AddAppPassword,
+    RemoveAppPasswords,
+    NoteAppPasswordUse,
     SetQuota,
     AddAddress,
     RemoveAddress,

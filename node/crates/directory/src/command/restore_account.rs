@@ -38,6 +38,7 @@ impl RestoreAccount {
             credentials: self.credentials.clone(),
             credential_version: at.index.0,
             created_ms: removed.created_ms.unwrap_or(removed.removed_ms),
+            app_passwords: Vec::new(),
         };
         if let Some(mut group) = rows::group(txn, record.group)? {
             group.accounts = group.accounts.saturating_add(1);

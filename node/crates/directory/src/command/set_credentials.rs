@@ -11,7 +11,7 @@ use crate::record::Credential;
 use crate::rejection::Refused;
 use crate::rows;
 
-/// Sets all credentials of an account.
+/// Sets all credentials of an account, and removes its app passwords: a thief may have made them.
 #[derive(Clone, Debug, PartialEq, Eq, Encode, Decode)]
 pub struct SetCredentials {
     /// Which one.
@@ -28,6 +28,7 @@ impl SetCredentials {
         ensure_credentials(&self.credentials)?;
         record.credentials.clone_from(&self.credentials);
         record.credential_version = at.index.0;
+        record.app_passwords.clear();
         rows::write(txn, key::account(self.account), &record);
         access::announce(txn, self.account);
         Ok(ChangeReply::Done)

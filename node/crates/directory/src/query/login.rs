@@ -4,7 +4,7 @@ use mail_model::{AccountId, Address, GroupId};
 use minicbor::{Decode, Encode};
 use replication::ShelfError;
 
-use crate::record::{AccountState, Credential};
+use crate::record::{AccountState, AppPassword, Credential};
 use crate::rows::{self, Rows};
 
 /// What is needed to let somebody in.
@@ -31,6 +31,9 @@ pub struct LoginRecord {
     /// What the account may hold, in bytes; `None` is no limit.
     #[n(6)]
     pub quota_bytes: Option<u64>,
+    /// Each of them will do for mail programs.
+    #[cbor(n(7), skip_if = "Vec::is_empty")]
+    pub app_passwords: Vec<AppPassword>,
 }
 
 /// Who logs in by a name.
@@ -70,6 +73,7 @@ pub(super) fn login(rows: &dyn Rows, name: &str) -> Result<LoginReply, ShelfErro
         quota_bytes: account.effective_quota(policy.default_quota_bytes),
         credentials: account.credentials,
         credential_version: account.credential_version,
+        app_passwords: account.app_passwords,
     }))
 }
 

@@ -47,6 +47,26 @@ impl fmt::Debug for Credential {
     }
 }
 
+/// A password for one mail program or device. From level 9 on.
+#[derive(Clone, Debug, PartialEq, Eq, Encode, Decode)]
+pub struct AppPassword {
+    /// Log index of the command that made it: no other one has it.
+    #[n(0)]
+    pub id: u64,
+    /// What its owner calls it. No other one of the account has this name.
+    #[n(1)]
+    pub name: String,
+    /// What is kept of it.
+    #[n(2)]
+    pub credentials: Vec<Credential>,
+    /// Log time of its making, in milliseconds since 1970.
+    #[n(3)]
+    pub made_ms: u64,
+    /// Log time of the last log-in that a node has noted, in milliseconds since 1970.
+    #[n(4)]
+    pub used_ms: Option<u64>,
+}
+
 /// An account that exists.
 #[derive(Clone, Debug, PartialEq, Eq, Encode, Decode)]
 pub struct Account {
@@ -71,6 +91,9 @@ pub struct Account {
     /// Log time of its making, in milliseconds since 1970.
     #[n(6)]
     pub created_ms: u64,
+    /// Its app passwords, the oldest first. A new password removes them.
+    #[cbor(n(7), skip_if = "Vec::is_empty")]
+    pub app_passwords: Vec<AppPassword>,
 }
 
 impl Account {
@@ -150,6 +173,7 @@ mod tests {
             }],
             credential_version: 9,
             created_ms: 7,
+            app_passwords: Vec::new(),
         };
         golden::check(&account, "01870302818263616e6e63622e63058182615361760907");
         let removed = RemovedAccount {

@@ -24,7 +24,7 @@ use minicbor::{Decode, Encode};
 use replication::{ShelfError, ShelfLabel};
 
 pub(super) use account::AddressOwner;
-pub use account::{Account, AccountState, Credential, RemovedAccount};
+pub use account::{Account, AccountState, AppPassword, Credential, RemovedAccount};
 pub(super) use alias::Alias;
 pub use alias::Target;
 pub use announcement::Announcement;

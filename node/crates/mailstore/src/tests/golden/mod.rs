@@ -32,6 +32,7 @@ mod level_7_outbound;
 mod level_8_conditions;
 mod level_8_screening;
 mod level_9_metadata;
+mod level_9_passwords;
 mod limits;
 mod log;
 mod recorder;
@@ -105,6 +106,7 @@ const LOGS: &[(&str, &str)] = &[
     ("level-7/mail-outbound", "a94fde165864f93e"),
     ("level-6/directory-orders", "9ab06acf747eebe6"),
     ("level-6/directory-public", "3ff1f2caa7134d32"),
+    ("level-9/directory-passwords", "083466868a53a9b0"),
     ("level-6/directory-announcements", "d26d5179788c4f19"),
     ("level-7/mail-asked-notices", "bb111ca684ffae4d"),
     ("level-7/directory-dkim", "455cf30d6fd08cfd"),
@@ -245,6 +247,7 @@ fn every_script_has_its_log() {
         .chain(level_7_forwarding::SCRIPTS)
         .chain(level_8_screening::SCRIPTS)
         .chain(level_5::SCRIPTS)
+        .chain(level_9_passwords::SCRIPTS)
         .chain(level_8_conditions::SCRIPTS)
         .chain(level_9_metadata::SCRIPTS)
         .chain(level_7_dkim::SCRIPTS)

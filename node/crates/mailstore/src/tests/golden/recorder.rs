@@ -111,6 +111,11 @@ impl Recorder {
         what.clone_into(&mut self.about);
     }
 
+    /// The log index of the last entry.
+    pub(super) fn last_index(&self) -> u64 {
+        self.index
+    }
+
     pub(super) fn wait(&mut self, ms: u64) {
         self.now_ms += ms;
     }

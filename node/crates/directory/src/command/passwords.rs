@@ -1,0 +1,229 @@
+//! What owners do with their passwords, from [`Level::APP_PASSWORDS`] on.
+//!
+//! Invariant: a command that gives access names the version of the password that its sender has checked. So nobody who knew the old
+//! password gets past an administrator's reset.
+
+use mail_model::{AccountId, Level};
+use minicbor::{Decode, Encode};
+use replication::{AppliedAt, StateTxn};
+
+use super::{ChangeReply, SetCredentials, ensure_credentials, existing};
+use crate::limits::{APP_PASSWORD_NAME_BYTES_MAX, APP_PASSWORDS_MAX};
+use crate::record::{Account, AccountState, AppPassword, Credential};
+use crate::rejection::{Refused, Rejection};
+use crate::{access, key, rows};
+
+/// [`SetCredentials`] by the owner of an active account.
+#[derive(Clone, Debug, PartialEq, Eq, Encode, Decode)]
+pub struct ChangePassword {
+    /// Which account.
+    #[n(0)]
+    pub account: AccountId,
+    /// The [`Account::credential_version`] of the password that the sender has checked.
+    #[n(1)]
+    pub version: u64,
+    /// Those of the new password.
+    #[n(2)]
+    pub credentials: Vec<Credential>,
+}
+
+/// Keeps the same password in other schemes. Its version, sessions and app passwords stay.
+#[derive(Clone, Debug, PartialEq, Eq, Encode, Decode)]
+pub struct RenewCredentials {
+    /// Which account.
+    #[n(0)]
+    pub account: AccountId,
+    /// As [`ChangePassword::version`].
+    #[n(1)]
+    pub version: u64,
+    /// All that is kept of the password from now on.
+    #[n(2)]
+    pub credentials: Vec<Credential>,
+}
+
+/// Gives an active account an app password.
+#[derive(Clone, Debug, PartialEq, Eq, Encode, Decode)]
+pub struct AddAppPassword {
+    /// Which account.
+    #[n(0)]
+    pub account: AccountId,
+    /// As [`ChangePassword::version`].
+    #[n(1)]
+    pub version: u64,
+    /// What its owner calls it.
+    #[n(2)]
+    pub name: String,
+    /// What is kept of it.
+    #[n(3)]
+    pub credentials: Vec<Credential>,
+}
+
+/// Removes app passwords, which ends their sessions.
+#[derive(Clone, Debug, PartialEq, Eq, Encode, Decode)]
+pub struct RemoveAppPasswords {
+    /// Of which account.
+    #[n(0)]
+    pub account: AccountId,
+    /// Which one; `None` is all of them, however few.
+    #[n(1)]
+    pub id: Option<u64>,
+}
+
+/// Notes that somebody has just logged in with an app password.
+#[derive(Clone, Debug, PartialEq, Eq, Encode, Decode)]
+pub struct NoteAppPasswordUse {
+    /// Of which account.
+    #[n(0)]
+    pub account: AccountId,
+    /// Which one.
+    #[n(1)]
+    pub id: u64,
+}
+
+impl ChangePassword {
+    pub(super) fn apply(&self, txn: &mut StateTxn<'_>, at: &AppliedAt) -> Result<ChangeReply, Refused> {
+        let (account, credentials) = (self.account, self.credentials.clone());
+        proved(txn, at, account, self.version)?;
+        SetCredentials { account, credentials }.apply(txn, at)
+    }
+}
+
+impl RenewCredentials {
+    pub(super) fn apply(&self, txn: &mut StateTxn<'_>, at: &AppliedAt) -> Result<ChangeReply, Refused> {
+        let mut record = proved(txn, at, self.account, self.version)?;
+        ensure_credentials(&self.credentials)?;
+        record.credentials.clone_from(&self.credentials);
+        rows::write(txn, key::account(self.account), &record);
+        Ok(ChangeReply::Done)
+    }
+}
+
+impl AddAppPassword {
+    pub(super) fn apply(&self, txn: &mut StateTxn<'_>, at: &AppliedAt) -> Result<ChangeReply, Refused> {
+        let mut record = proved(txn, at, self.account, self.version)?;
+        ensure_credentials(&self.credentials)?;
+        if self.name.len() > APP_PASSWORD_NAME_BYTES_MAX {
+            let what = "octets of the name of an app password";
+            return Err(Rejection::too_many(what, APP_PASSWORD_NAME_BYTES_MAX).into());
+        }
+        if record.app_passwords.iter().any(|other| other.name == self.name) {
+            return Err(Rejection::AppPasswordExists.into());
+        }
+        if record.app_passwords.len() >= APP_PASSWORDS_MAX {
+            return Err(Rejection::too_many("app passwords of an account", APP_PASSWORDS_MAX).into());
+        }
+        record.app_passwords.push(AppPassword {
+            id: at.index.0,
+            name: self.name.clone(),
+            credentials: self.credentials.clone(),
+            made_ms: at.log_time_ms,
+            used_ms: None,
+        });
+        rows::write(txn, key::account(self.account), &record);
+        Ok(ChangeReply::Done)
+    }
+}
+
+impl RemoveAppPasswords {
+    pub(super) fn apply(&self, txn: &mut StateTxn<'_>, at: &AppliedAt) -> Result<ChangeReply, Refused> {
+        let mut record = at_level(txn, at, self.account)?;
+        match self.id {
+            Some(id) => {
+                let position = position(&record, id)?;
+                record.app_passwords.remove(position);
+            }
+            None => record.app_passwords.clear(),
+        }
+        rows::write(txn, key::account(self.account), &record);
+        access::announce(txn, self.account);
+        Ok(ChangeReply::Done)
+    }
+}
+
+impl NoteAppPasswordUse {
+    pub(super) fn apply(&self, txn: &mut StateTxn<'_>, at: &AppliedAt) -> Result<ChangeReply, Refused> {
+        let mut record = at_level(txn, at, self.account)?;
+        let position = position(&record, self.id)?;
+        record.app_passwords[position].used_ms = Some(at.log_time_ms);
+        rows::write(txn, key::account(self.account), &record);
+        Ok(ChangeReply::Done)
+    }
+}
+
+/// The account, if the level allows these commands.
+fn at_level(txn: &StateTxn<'_>, at: &AppliedAt, account: AccountId) -> Result<Account, Refused> {
+    if at.level < Level::APP_PASSWORDS {
+        let reason = format!("it needs level {}", Level::APP_PASSWORDS);
+        return Err(Rejection::Unreadable { reason }.into());
+    }
+    existing(txn, account)
+}
+
+/// The same if it is active and still has the password of this version.
+fn proved(txn: &StateTxn<'_>, at: &AppliedAt, account: AccountId, version: u64) -> Result<Account, Refused> {
+    let record = at_level(txn, at, account)?;
+    if record.credential_version != version {
+        return Err(Rejection::PasswordChanged.into());
+    }
+    match record.state {
+        AccountState::Active => Ok(record),
+        state => Err(Rejection::WrongState { account, state }.into()),
+    }
+}
+
+fn position(record: &Account, id: u64) -> Result<usize, Rejection> {
+    let position = record.app_passwords.iter().position(|app| app.id == id);
+    position.ok_or(Rejection::NoSuchAppPassword)
+}
+
+#[cfg(test)]
+mod tests {
+    use super::*;
+    use crate::command::{RemoveAccount, RestoreAccount};
+    use crate::testing::{Replica, credential};
+
+    fn ann_with_phone() -> (Replica, AddAppPassword) {
+        let mut replica = Replica::with_domain("a.org").at_level(Level::APP_PASSWORDS);
+        let account = replica.active("ann@a.org");
+        let add = AddAppPassword {
+            account,
+            version: replica.account(account).credential_version,
+            name: "phone".to_owned(),
+            credentials: vec![credential("app")],
+        };
+        replica.done(add.clone());
+        assert_eq!(replica.login("ann").unwrap().app_passwords.len(), 1);
+        (replica, add)
+    }
+
+    #[test]
+    fn a_thief_keeps_nothing_after_a_reset_and_gets_nothing_by_the_old_password() {
+        let (mut replica, add) = ann_with_phone();
+        let (account, version, credentials) = (add.account, add.version, vec![credential("new")]);
+        replica.done(SetCredentials { account, credentials });
+        assert_eq!(replica.account(account).app_passwords, []);
+        let change = ChangePassword {
+            account,
+            version,
+            credentials: vec![credential("thief")],
+        };
+        assert_eq!(replica.refusal(change), Rejection::PasswordChanged);
+        assert_eq!(replica.refusal(add), Rejection::PasswordChanged);
+    }
+
+    #[test]
+    fn a_restored_account_has_no_app_passwords() {
+        let (mut replica, AddAppPassword { account, .. }) = ann_with_phone();
+        replica.done(RemoveAccount { account });
+        let credentials = Vec::new();
+        replica.done(RestoreAccount { account, credentials });
+        assert_eq!(replica.account(account).app_passwords, []);
+    }
+
+    #[test]
+    fn older_levels_refuse_app_passwords() {
+        let (replica, add) = ann_with_phone();
+        let refusal = replica.at_level(Level::SCREENING).refusal(add);
+        assert!(matches!(refusal, Rejection::Unreadable { .. }));
+    }
+}
