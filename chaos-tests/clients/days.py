@@ -7,6 +7,8 @@ import imaplib
 import poplib
 import re
 import smtplib
+import ssl
+import urllib.request
 
 from letters import LETTERS
 from patience import patiently
@@ -134,6 +136,9 @@ def last(demo):
     if demo.knows("list show"):
         demo.tool("list deny 198.51.100.0/24 --comment flood")
         demo.tool(f"list junk offers.example --for {ANN}")
+    if demo.knows("account app-password"):
+        with imaplib.IMAP4("127.0.0.1", demo.port(2, 143), timeout=60) as server:
+            server.login(ANN, app_password(demo, ANN, "phone"))
     demo.tool(f"account disable {LOCKED}")
     demo.tool(f"account remove {LEAVER}")
 
@@ -141,6 +146,15 @@ def last(demo):
 def deliver(server, to, name):
     refused = server.sendmail("ann@sender.example", to, LETTERS[name])
     assert not refused, refused
+
+
+def app_password(demo, user, name):
+    """Makes one on the page, as its owner does."""
+    tls = urllib.request.HTTPSHandler(context=ssl.create_default_context(cafile=demo.directory / "admin/ca.pem"))
+    browser = urllib.request.build_opener(urllib.request.ProxyHandler({}), tls)
+    form = f"address={user}&password={PASSWORD}&action=make&name={name}"
+    with browser.open(f"https://localhost:{demo.port(1, 443)}/account", form.encode(), timeout=60) as page:
+        return re.search('"secret">([^<]+)', page.read().decode())[1]
 
 
 def imap(demo, node, user):

@@ -51,6 +51,7 @@ mod filters;
 mod lists;
 mod machines;
 mod outward;
+mod passwords;
 mod plan;
 mod policy;
 mod queue;
@@ -75,6 +76,7 @@ pub use filters::FilterRow;
 pub use lists::{Effect, ListRules, ListSubscriptions, RemoveRule, RuleRow, SetRule, SubscriptionRow};
 pub use machines::{AddNode, AddShelf, CheckNewNode, DrainNode, GetInventory, Removal, RemoveNode, RemoveShelf};
 pub use outward::{Allowance, ListOutward, OutwardRow, SetAllowance, SetForwarding};
+pub use passwords::{AppPasswordRow, ListAppPasswords, ListWithoutScram, RevokeAppPasswords, WithoutScram};
 pub use plan::{GetPlan, MoveRow, PlanReport, ShareRow, SteerPlan, StuckRow};
 pub use policy::{ForeignFromRule, GetPolicy, PolicyChange, PolicyRow, SetDetail, SetPolicy};
 pub use queue::{
@@ -458,7 +460,7 @@ pub struct SetAccountEnabled {
 }
 call!(change SetAccountEnabled, "account/enable", Done);
 
-/// Sets the password of an account.
+/// Sets the password of an account, and removes its app passwords.
 #[derive(Clone, Debug, PartialEq, Eq, Serialize, Deserialize)]
 pub struct SetPassword {
     /// An address of it.

@@ -20,6 +20,7 @@ use crate::listener::{ListenAt, Listener, https_origin};
 use crate::mail_role::MailRole;
 use crate::name::Name;
 use crate::network::Networks;
+use crate::oauth::OauthConfig;
 use crate::outbound::{OutboundConfig, SenderConfig};
 use crate::settings::Setting;
 use crate::tls::CertificateFiles;
@@ -53,12 +54,14 @@ pub struct ClusterConfig {
     pub admin_dir: PathBuf,
     /// Administrators whose certificates are not taken any more.
     pub refused_admins: Vec<Name>,
-    /// Whether the tool refuses a weak password. Otherwise it warns.
+    /// Whether the tool and the page for owners refuse a weak password. Otherwise they warn.
     pub refuse_weak_passwords: bool,
     /// What mail clients see.
     pub service: ServiceConfig,
     /// The CA from which the cluster orders its certificates, if it orders any.
     pub acme: Option<AcmeConfig>,
+    /// Whose bearer tokens let people in, if anybody's do.
+    pub oauth: Option<OauthConfig>,
     /// How mail leaves for other sites, if any does.
     pub outbound: Option<OutboundConfig>,
     /// How mail from strangers is checked, if it is.
@@ -306,13 +309,14 @@ impl ClusterConfig {
         })
     }
 
-    /// Looks at the machine: the files that smarthosts, filters and subscriptions name must be usable.
+    /// Looks at the machine: the files that smarthosts, filters, subscriptions and `[oauth]` name must be usable.
     ///
     /// # Errors
     /// Everything that is wrong with them.
     pub fn check_named_files(&self) -> Result<(), ConfigError> {
         let mut problems = Vec::from_iter(self.outbound.iter().flat_map(OutboundConfig::problems_of_files));
         problems.extend(self.inbound.iter().flat_map(InboundConfig::problems_of_files));
+        problems.extend(self.oauth.iter().flat_map(OauthConfig::problems_of_files));
         let file = self.file.clone();
         match problems.is_empty() {
             true => Ok(()),

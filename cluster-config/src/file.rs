@@ -19,6 +19,7 @@ pub(crate) struct ClusterFile {
     pub(crate) cluster: ClusterTable,
     pub(crate) service: ServiceTable,
     pub(crate) acme: Option<AcmeTable>,
+    pub(crate) oauth: Option<OauthTable>,
     pub(crate) outbound: Option<OutboundTable>,
     pub(crate) inbound: Option<InboundTable>,
     #[serde(default)]
@@ -73,6 +74,17 @@ pub(crate) struct AcmeTable {
     pub(crate) directory: Spanned<String>,
     pub(crate) root: Option<Spanned<PathBuf>>,
     pub(crate) contact: Option<Spanned<String>>,
+}
+
+#[derive(Deserialize)]
+#[serde(deny_unknown_fields)]
+pub(crate) struct OauthTable {
+    pub(crate) issuer: Spanned<String>,
+    pub(crate) audience: Spanned<String>,
+    pub(crate) account_claim: Option<Spanned<String>>,
+    pub(crate) keys_url: Option<Spanned<String>>,
+    pub(crate) keys_file: Option<Spanned<PathBuf>>,
+    pub(crate) root: Option<Spanned<PathBuf>>,
 }
 
 #[derive(Deserialize)]

@@ -24,6 +24,7 @@ mod mail_role;
 mod name;
 mod network;
 mod new_address;
+mod oauth;
 mod outbound;
 mod page;
 mod pem;
@@ -32,6 +33,7 @@ mod settings;
 pub mod text;
 pub mod tls;
 mod validate;
+mod weakness;
 
 pub use certificate::{CertificateError, certificate_end, check_service_certificate, end_of};
 pub use config::{
@@ -52,6 +54,8 @@ pub use mail_role::MailRole;
 pub use name::{InvalidName, Name};
 pub use network::{InvalidNetwork, Network, Networks};
 pub use new_address::{UnusableAddress, new_address};
+pub use oauth::{KeySource, OauthConfig};
 pub use outbound::{OutboundConfig, SenderConfig, Smarthost, SmarthostLogin, SmarthostTls};
 pub use page::page;
 pub use settings::Setting;
+pub use weakness::weakness;

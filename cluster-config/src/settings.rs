@@ -2,8 +2,8 @@
 //! each with where it is from. Pure.
 //!
 //! Invariants
-//! - There is a setting for every key that a cluster file may have, for every node and shelf in it. The keys of `[outbound]`
-//!   and `[inbound]` have one only if the file has their table.
+//! - There is a setting for every key that a cluster file may have, for every node and shelf in it. The keys of `[oauth]`,
+//!   `[outbound]` and `[inbound]` have one only if the file has their table.
 //! - Keys are written as in the errors about them (`node n1: listeners: imap: port`).
 
 use std::fmt::Display;
@@ -16,6 +16,7 @@ use crate::config::{ClusterConfig, NodeConfig, ShelfDir};
 use crate::file::{ClusterFile, FilterTable, NodeTable, ShelfTable, SubscriptionTable};
 use crate::inbound::{FilterConfig, ListSource, Subscription};
 use crate::listener::Listener;
+use crate::oauth::KeySource;
 
 /// One value.
 #[derive(Clone, Debug, PartialEq, Eq, Serialize, Deserialize)]
@@ -38,6 +39,7 @@ pub(crate) fn settings(config: &ClusterConfig, file: &ClusterFile, text: &str) -
     cluster(&mut rows, config, file);
     service(&mut rows, config, file);
     acme(&mut rows, config, file);
+    oauth(&mut rows, config, file);
     outbound(&mut rows, config, file);
     inbound(&mut rows, config, file);
     limits(&mut rows, config, file);
@@ -177,6 +179,25 @@ fn acme(rows: &mut Rows<'_>, config: &ClusterConfig, file: &ClusterFile) {
     let contact = or_empty(acme.and_then(|acme| acme.contact.as_ref()));
     let line = given.and_then(|given| span(&given.contact));
     rows.add("acme: contact", contact, line, NONE);
+}
+
+fn oauth(rows: &mut Rows<'_>, config: &ClusterConfig, file: &ClusterFile) {
+    let (Some(oauth), Some(given)) = (&config.oauth, &file.oauth) else {
+        return;
+    };
+    rows.add("oauth: issuer", &oauth.issuer, Some(given.issuer.span()), NONE);
+    rows.add("oauth: audience", &oauth.audience, Some(given.audience.span()), NONE);
+    let line = span(&given.account_claim);
+    rows.add("oauth: account_claim", &oauth.account_claim, line, DEFAULT);
+    let (url, path, without) = match &oauth.keys {
+        KeySource::Discovery => (None, None, "default: as the issuer says"),
+        KeySource::Url(url) => (Some(url), None, NONE),
+        KeySource::File(path) => (None, Some(path.display()), NONE),
+    };
+    rows.add("oauth: keys_url", or_empty(url), span(&given.keys_url), without);
+    rows.add("oauth: keys_file", or_empty(path), span(&given.keys_file), NONE);
+    let root = or_empty(oauth.root.as_ref().map(|root| root.display()));
+    rows.add("oauth: root", root, span(&given.root), "default: those of the machine");
 }
 
 /// Nothing without the table: nodes of older releases then show the same settings.
@@ -511,6 +532,7 @@ mod tests {
     fn every_key_of_the_documentation_is_shown() {
         let sending = "[node.sender]\naddresses = ['192.0.2.7']\nhelo = 'out.example.org'\n\
                        [[outbound.smarthost]]\nhost = 'relay.example.net'\n\
+                       [oauth]\nissuer = 'https://id.example.org'\naudience = 'mail'\n\
                        [[inbound.block_list]]\nname = 'b'\nzone = 'bl.example.net'\n\
                        [[inbound.subscription]]\nname = 's'\nkind = 'deny'\nfile = 'f'\n\
                        [[inbound.filter]]\nkind = 'rspamd'\nhosts = ['::1']\n";

@@ -8,6 +8,7 @@ mod acme;
 mod inbound;
 mod machine;
 mod node;
+mod oauth;
 mod outbound;
 mod public;
 mod tables;
@@ -165,6 +166,7 @@ fn cluster(report: &mut Report<'_>, path: &Path, file: &ClusterFile) -> Option<C
         cluster,
         service,
         acme,
+        oauth,
         outbound,
         inbound,
         limits,
@@ -194,6 +196,7 @@ fn cluster(report: &mut Report<'_>, path: &Path, file: &ClusterFile) -> Option<C
         );
     }
     let acme = acme.as_ref().map(|table| acme::check(report, table, &service, &nodes));
+    let oauth = oauth.as_ref().map(|table| oauth::check(report, table));
     let outbound = outbound::check(report, outbound.as_ref(), tables);
     let inbound = inbound
         .as_ref()
@@ -220,6 +223,7 @@ fn cluster(report: &mut Report<'_>, path: &Path, file: &ClusterFile) -> Option<C
             .is_some_and(|given| *given.get_ref()),
         service,
         acme,
+        oauth,
         outbound,
         inbound,
         limits,

@@ -4,8 +4,10 @@
 //!
 //! Must not know: what is said on it.
 
+mod binding;
 mod ending;
 
+pub(crate) use binding::Bindings;
 pub use ending::{OnSocket, Socket};
 
 use std::io;
@@ -15,8 +17,9 @@ use std::sync::Arc;
 use bytes::BytesMut;
 use mail_model::AccountId;
 use rustls::ServerConfig;
+use rustls::server::Acceptor;
 use tokio::io::{AsyncRead, AsyncReadExt, AsyncWrite, AsyncWriteExt};
-use tokio_rustls::TlsAcceptor;
+use tokio_rustls::LazyConfigAcceptor;
 
 use crate::limits::SOCKET_READ_BYTES;
 use crate::listener::Ticket;
@@ -55,6 +58,7 @@ pub struct Connection {
     peer: Peer,
     tls: Option<Arc<ServerConfig>>,
     is_secure: bool,
+    bindings: Option<Box<Bindings>>,
     /// A read or write has failed. The system reports a reset only once, and later reads look like an orderly end.
     is_broken: bool,
 }
@@ -72,6 +76,7 @@ impl Connection {
             peer,
             tls,
             is_secure: false,
+            bindings: None,
             is_broken: false,
         }
     }
@@ -99,6 +104,11 @@ impl Connection {
     #[must_use]
     pub fn is_secure(&self) -> bool {
         self.is_secure
+    }
+
+    /// The channel bindings of its TLS session, if that has any.
+    pub(crate) fn bindings(&self) -> Option<&Bindings> {
+        self.bindings.as_deref()
     }
 
     /// Holds a place for as long as the connection lives.
@@ -129,9 +139,18 @@ impl Connection {
             .filter(|_| !self.is_secure)
             .ok_or(io::ErrorKind::Unsupported)?;
         let stream = self.stream.take().ok_or(io::ErrorKind::NotConnected)?;
+        let handshake = async {
+            let begun = LazyConfigAcceptor::new(Acceptor::default(), stream).await?;
+            // A finished session does not tell which certificate it has shown.
+            let certificate = tls.cert_resolver.resolve(begun.client_hello());
+            let stream = begun.into_stream(tls).await?;
+            let bindings = Bindings::of(stream.get_ref().1, certificate);
+            io::Result::Ok((Box::new(stream), bindings))
+        };
         // Boxed, so that the task does not keep the room of the handshake for as long as it lives.
-        let stream = Box::pin(TlsAcceptor::from(tls).accept(stream)).await?;
-        self.stream = Some(Box::new(stream));
+        let (stream, bindings) = Box::pin(handshake).await?;
+        self.stream = Some(stream);
+        self.bindings = bindings.map(Box::new);
         self.is_secure = true;
         Ok(())
     }

@@ -1,12 +1,16 @@
 //! HTTP/1.1: one connection with one request, for the admin API and the metrics; and the client for URLs of the cluster file.
 
-use std::path::Path;
+use std::path::{Path, PathBuf};
 use std::sync::Arc;
 
-use anyhow::Context;
+use anyhow::{Context, ensure};
 use axum::Router;
+use bytes::Bytes;
+use http_body_util::{BodyExt, Empty, Limited};
 use hyper::body::Body;
+use hyper::header::USER_AGENT;
 use hyper::server::conn::http1;
+use hyper::{HeaderMap, Request, StatusCode};
 use hyper_rustls::{HttpsConnector, HttpsConnectorBuilder};
 use hyper_util::client::legacy::Client;
 use hyper_util::client::legacy::connect::HttpConnector;
@@ -15,6 +19,7 @@ use hyper_util::service::TowerToHyperService;
 use rustls::ClientConfig;
 use rustls::crypto::aws_lc_rs::default_provider;
 use tokio::io::{AsyncRead, AsyncWrite};
+use tokio::task::spawn_blocking;
 use tokio::time::timeout;
 
 use crate::limits::{ADMIN_CALL_WITHIN, ADMIN_HEAD_WITHIN};
@@ -54,4 +59,16 @@ pub(crate) fn https_client<B: Body<Data: Send> + Send>(root: Option<&Path>) -> a
             .context("read the CA certificates of this machine (package ca-certificates)")?,
     };
     Ok(Client::builder(TokioExecutor::new()).build(builder.https_only().enable_http1().build()))
+}
+
+/// Header fields and body of the document at `url`, by [`https_client`]. It follows no redirect. Whoever calls bounds the time.
+pub(crate) async fn download(url: &str, root: Option<PathBuf>, bytes_max: usize) -> anyhow::Result<(HeaderMap, Bytes)> {
+    let client = spawn_blocking(move || https_client(root.as_deref())).await??;
+    let request = Request::get(url).header(USER_AGENT, concat!("holdfast/", env!("CARGO_PKG_VERSION")));
+    let response = client.request(request.body(Empty::<Bytes>::new())?).await;
+    let (head, body) = response.context("ask its server")?.into_parts();
+    ensure!(head.status == StatusCode::OK, "its server answers {}", head.status);
+    let body = Limited::new(body, bytes_max).collect().await;
+    let body = body.map_err(anyhow::Error::from_boxed).context("download it")?;
+    Ok((head.headers, body.to_bytes()))
 }

@@ -95,6 +95,15 @@ pub(crate) async fn node_with_lists(accounts: usize) -> TestNode {
     node_at(level, WayOut::default(), Dkim::default(), None, accounts).await
 }
 
+/// The same at the level of app passwords. It offers SCRAM.
+pub(crate) async fn node_with_scram(accounts: usize) -> TestNode {
+    let level = directory::testing::mark(Level::APP_PASSWORDS.0);
+    let node = node_at(level, WayOut::default(), Dkim::default(), None, accounts).await;
+    let Services { auth, directory, .. } = &*node.services;
+    auth.look_for_scram(directory, &mut None).await;
+    node
+}
+
 /// The same with `[inbound]`, at its level.
 pub(crate) async fn node_that_screens(inbound: InboundConfig, accounts: usize) -> TestNode {
     let level = directory::testing::mark(Level::SCREENING.0);

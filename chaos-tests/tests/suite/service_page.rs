@@ -196,6 +196,22 @@ fn users_and_a_signed_in_administrator_see_a_node_that_is_away(cluster: &mut Clu
     assert_has(&left, &["set-cookie: __Host-pass=; Max-Age=0;"]);
 }
 
+fn an_owner_makes_an_app_password_that_the_administrator_revokes(cluster: &Cluster) {
+    let form = "address=user2@demo.test&password=demo&action=make&name=phone";
+    let page = curl(cluster, &["-d", form, &url(cluster, 1, "/account")]);
+    let (_, rest) = page.split_once("\"secret\">").expect("the page shows it");
+    let user = format!("user2@demo.test:{}", rest.split_once('<').expect("its end").0);
+    let imaps = format!("imaps://localhost:{}/", cluster.port(2, 993));
+    assert_has(&curl(cluster, &["-u", &user, &imaps]), &["INBOX"]);
+    let list = ["account", "app-password", "list", "user2@demo.test", "--json"];
+    assert_has(&tool(cluster, &list, 0), &["\"phone\"", "made_ms"]);
+    let revoke = ["account", "app-password", "revoke", "user2@demo.test", "phone"];
+    tool(cluster, &revoke, 0);
+    assert_has(&tool(cluster, &revoke, 1), &["has no app password"]);
+    let lacking = tool(cluster, &["account", "list", "--without-scram", "--json"], 0);
+    assert_eq!(lacking.trim(), "[]");
+}
+
 #[test]
 fn i33_the_page_and_the_tool_show_what_a_client_would_find() {
     if std::env::var_os("HOLDFAST_WITHOUT_NAMESPACES").is_some() {
@@ -205,6 +221,7 @@ fn i33_the_page_and_the_tool_show_what_a_client_would_find() {
     let network = OwnNetwork::enter();
     let mut cluster = Cluster::start(Shape::SMALL);
     programs_find_their_settings_and_learn_nothing_about_accounts(&cluster);
+    an_owner_makes_an_app_password_that_the_administrator_revokes(&cluster);
     the_page_shows_a_blocked_port_and_an_announcement_as_text(&cluster, &network);
     a_port_that_is_switched_off_is_proved_closed(&cluster, &network);
     a_node_may_ask_another_for_its_report_and_for_nothing_else(&cluster);

@@ -1,6 +1,7 @@
 //! `holdfast account`: accounts and their passwords.
 
 mod address;
+mod app_password;
 mod outward;
 mod password;
 pub(super) mod removed;
@@ -11,8 +12,8 @@ use std::process::ExitCode;
 
 use clap::Subcommand;
 use cluster_config::admin::{
-    AccountMade, AccountRow, AddAccount, Call, FindAccount, ListAccounts, RemoveAccount, SetAccountEnabled,
-    SetPassword, SetQuota,
+    AccountMade, AccountRow, AddAccount, Call, FindAccount, ListAccounts, ListWithoutScram, RemoveAccount,
+    SetAccountEnabled, SetPassword, SetQuota,
 };
 use serde::Serialize;
 
@@ -52,6 +53,10 @@ pub(super) enum Account {
         /// Show how much each account holds, the largest first; ends with status 3 if some groups do not answer
         #[arg(long, conflicts_with = "removed")]
         by_size: bool,
+        /// List only accounts without keys for SCRAM, which is not offered while one of them is active; each gets keys at its
+        /// next log-in with its password
+        #[arg(long, conflicts_with_all = ["removed", "by_size"])]
+        without_scram: bool,
     },
     /// Show one account: its addresses, its quota, and how much it holds
     #[command(after_help = "Example:\n  holdfast account show ann@example.org\n\n\
@@ -102,9 +107,11 @@ pub(super) enum Account {
     Address(address::Address),
     #[command(subcommand)]
     SendAs(send_as::SendAs),
+    #[command(subcommand)]
+    AppPassword(app_password::AppPassword),
     Forward(outward::Forward),
     Allowance(outward::Allow),
-    /// Set the password of an account
+    /// Set the password of an account; that ends its sessions and revokes its app passwords
     #[command(after_help = "Example:\n  holdfast account passwd ann@example.org")]
     Passwd {
         /// An address of it
@@ -134,6 +141,9 @@ pub(super) fn run(global: &Global, account: &Account) -> anyhow::Result<ExitCode
         } => add(global, &client, address, *quota, password),
         Account::Show { address } => return usage::show(global, &client, address),
         Account::List { by_size: true, .. } => return usage::list(global, &client),
+        Account::List {
+            without_scram: true, ..
+        } => list_without_scram(global, &client),
         Account::List { removed: false, .. } => list(global, &client),
         Account::List { removed: true, .. } => removed::list(global, &client),
         Account::Disable { address } => set_enabled(global, &client, address, false),
@@ -150,6 +160,7 @@ pub(super) fn run(global: &Global, account: &Account) -> anyhow::Result<ExitCode
         Account::Erase { account, yes } => removed::erase(global, &client, account, *yes),
         Account::Address(change) => address::run(global, &client, change),
         Account::SendAs(command) => send_as::run(global, &client, command),
+        Account::AppPassword(command) => app_password::run(global, &client, command),
         Account::Forward(command) => outward::forward(global, &client, command),
         Account::Allowance(command) => outward::allow(global, &client, command),
         Account::Passwd { address, password } => {
@@ -258,6 +269,28 @@ fn name_of(account: &AccountRow) -> Option<(&str, &str)> {
 
 fn list(global: &Global, client: &AdminClient) -> anyhow::Result<()> {
     let all = global.block_on(all(client))??;
+    show(
+        global,
+        &all,
+        "there is no account yet: holdfast account add ADDRESS makes one",
+    )
+}
+
+fn list_without_scram(global: &Global, client: &AdminClient) -> anyhow::Result<()> {
+    let (mut all, mut after) = (Vec::new(), None);
+    loop {
+        let page = global.block_on(client.anywhere(&ListWithoutScram { after }))??;
+        all.extend(page.rows);
+        after = page.next;
+        if after.is_none() {
+            break;
+        }
+    }
+    all.sort_by(|one, other| name_of(one).cmp(&name_of(other)));
+    show(global, &all, "every account has keys for SCRAM")
+}
+
+fn show(global: &Global, all: &[AccountRow], none: &str) -> anyhow::Result<()> {
     if global.json {
         return output::json(&all);
     }
@@ -274,7 +307,7 @@ fn list(global: &Global, client: &AdminClient) -> anyhow::Result<()> {
         kind: None,
         header: &["ADDRESS", "STATE", "QUOTA", "ACCOUNT", "GROUP", "MORE ADDRESSES"],
         rows: &all.iter().map(row).collect::<Vec<_>>(),
-        none: "there is no account yet: holdfast account add ADDRESS makes one",
+        none,
     })?;
     Ok(())
 }

@@ -326,6 +326,14 @@ fn the_fields_of_lists_are_documented() {
         },
     );
     assert_documented(
+        "`account app-password list`",
+        &cluster_config::admin::AppPasswordRow {
+            name: text("n"),
+            made_ms: 1,
+            used_ms: Some(1),
+        },
+    );
+    assert_documented(
         "`alias list`",
         &AliasRow {
             address: text("a"),

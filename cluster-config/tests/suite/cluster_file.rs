@@ -73,6 +73,36 @@ fn certificates_are_ordered_only_from_a_ca_that_the_file_names_and_that_can_chec
     assert_eq!(keys, ["acme: directory", "acme", "acme: contact"]);
 }
 
+#[test]
+fn an_issuer_of_tokens_needs_an_audience_and_one_safe_source_of_keys() {
+    let with = |lines: &str| format!("{TWO_NODES}[oauth]\n{lines}");
+    let right = parse(&with("issuer = 'https://id.test/a/'\naudience = 'mail'")).unwrap();
+    let oauth = right.oauth.unwrap();
+    assert_eq!(
+        oauth.discovery_url(),
+        "https://id.test/a/.well-known/openid-configuration"
+    );
+    assert_eq!(oauth.account_claim, "email");
+    let missing = parse(&with("issuer = 'id'\naudience = 'mail'\nkeys_file = 'no.json'")).unwrap();
+    let missing = missing.check_named_files().unwrap_err().to_string();
+    assert!(missing.contains("/etc/holdfast/no.json"), "{missing}");
+    for (lines, key) in [
+        ("issuer = 'http://id.test'\naudience = 'a'", "oauth: issuer"),
+        ("issuer = 'https://id.test'\naudience = ''", "oauth: audience"),
+        (
+            "issuer = 'i'\naudience = 'a'\nkeys_url = 'http://id.test'",
+            "oauth: keys_url",
+        ),
+        (
+            "issuer = 'i'\naudience = 'a'\nkeys_url = 'https://id.test'\nkeys_file = 'f'",
+            "oauth: keys_url",
+        ),
+    ] {
+        let keys = Vec::from_iter(problems(&with(lines)).into_iter().map(|problem| problem.key));
+        assert_eq!(keys, [key], "{lines}");
+    }
+}
+
 /// [`TWO_NODES`] with `tables` at its end, and `line` in the table of n1.
 fn sending(line: &str, tables: &str) -> String {
     TWO_NODES.replacen("name = \"n1\"\n", &format!("name = \"n1\"\n{line}\n"), 1) + tables

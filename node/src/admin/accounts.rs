@@ -27,7 +27,7 @@ pub(super) async fn list(node: Node, call: ListAccounts) -> Result<Page<AccountR
     })
 }
 
-fn row(summary: &AccountSummary) -> AccountRow {
+pub(super) fn row(summary: &AccountSummary) -> AccountRow {
     AccountRow {
         account: summary.account.0,
         group: summary.group.0,

@@ -28,6 +28,7 @@ mod grow;
 mod inventory;
 mod lists;
 mod outward;
+mod passwords;
 mod plan;
 mod policy;
 mod queue;
@@ -110,6 +111,10 @@ impl AdminApi {
             accounts::set_quota,
         );
         let router = on(on(router, accounts::add_address), accounts::remove_address);
+        let router = on(
+            on(on(router, passwords::list), passwords::revoke),
+            passwords::without_scram,
+        );
         let router = on(on(on(router, policy::get), policy::set), policy::set_detail);
         let router = on(on(on(router, send_as::set), send_as::list), send_as::missing);
         let router = on(on(on(router, outward::forward), outward::allow), outward::list);

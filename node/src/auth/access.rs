@@ -1,7 +1,7 @@
-//! Ends the sessions of whom an administrator has locked out: at every node, by the directory's change feed.
+//! Ends the sessions of whoever is locked out: at every node, by the directory's change feed.
 //!
 //! A session that has logged in holds a [`Pass`]. One task per node follows the directory; when an account is closed or
-//! removed, or its credentials change, it looks who holds a pass for it and ends those that are no longer good.
+//! removed, or loses a password, it looks who holds a pass for it and ends those that are no longer good.
 //!
 //! Invariants
 //! - A pass is looked at once after it was given: what changed between the log-in and the pass is not missed.
@@ -15,6 +15,7 @@ mod holders;
 
 use std::collections::BTreeMap;
 use std::net::IpAddr;
+use std::ops::Range;
 use std::sync::{Arc, Mutex, MutexGuard, PoisonError};
 
 use directory::{AccessFeed, AccessNews, Account, AccountState, Directory, Read};
@@ -25,7 +26,7 @@ use tokio::time::sleep;
 use tokio_util::sync::CancellationToken;
 
 use self::holders::Holder;
-use super::authenticator::LoggedIn;
+use super::authenticator::{LoggedIn, still_has};
 use super::limits::{ACCESS_CHECKS_MAX, ACCESS_RETRY};
 use crate::worker::Worker;
 
@@ -55,6 +56,7 @@ struct Registry {
 struct Given {
     holder: Holder,
     credential_version: u64,
+    app_password: Option<u64>,
     end: CancellationToken,
 }
 
@@ -105,6 +107,7 @@ impl Access {
                 since_ms: crate::clock::now_ms(),
             },
             credential_version: user.credential_version,
+            app_password: user.app_password,
             end: end.clone(),
         };
         let mut registry = self.shared.registry();
@@ -147,20 +150,22 @@ impl Access {
 
     async fn look(&self, account: AccountId, read: Read) {
         let directory = &self.shared.directory;
+        // A later pass may rest on a later read than those below. It brings a doubt of its own.
+        let passes = (account, 0)..(account, self.shared.registry().next);
         if read == Read::Local
             && let Ok(record) = directory.account(account, Read::Local).await
-            && self.shared.registry().lost(account, record.as_ref()).next().is_none()
+            && self.shared.registry().lost(&passes, record.as_ref()).next().is_none()
         {
             return;
         }
-        if self.shared.registry().of(account).next().is_none() {
+        if self.shared.registry().of(&passes).next().is_none() {
             return;
         }
         match directory.account(account, Read::Fresh).await {
             Ok(record) => {
                 let registry = self.shared.registry();
                 registry
-                    .lost(account, record.as_ref())
+                    .lost(&passes, record.as_ref())
                     .for_each(|given| given.end.cancel());
             }
             Err(error) => {
@@ -189,20 +194,17 @@ impl Registry {
         }
     }
 
-    /// The passes of an account.
-    fn of(&self, account: AccountId) -> impl Iterator<Item = &Given> {
-        let range = (account, 0)..=(account, u64::MAX);
-        self.passes.range(range).map(|(_, given)| given)
+    /// Some passes of one account.
+    fn of(&self, passes: &Range<(AccountId, u64)>) -> impl Iterator<Item = &Given> {
+        self.passes.range(passes.clone()).map(|(_, given)| given)
     }
 
     /// Those that are no longer good where the directory says this of the account.
-    fn lost(&self, account: AccountId, record: Option<&Account>) -> impl Iterator<Item = &Given> {
-        let good_from = record
-            .filter(|record| record.state == AccountState::Active)
-            .map(|record| record.credential_version);
-        // One that is newer than the record was given on a later read than this.
-        self.of(account)
-            .filter(move |given| good_from.is_none_or(|version| given.credential_version < version))
+    fn lost(&self, passes: &Range<(AccountId, u64)>, record: Option<&Account>) -> impl Iterator<Item = &Given> {
+        let record = record.filter(|record| record.state == AccountState::Active);
+        self.of(passes).filter(move |given| {
+            record.is_none_or(|record| !still_has(record, given.credential_version, given.app_password))
+        })
     }
 }
 

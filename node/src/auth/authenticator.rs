@@ -1,8 +1,8 @@
-//! Log-in by name and password, over the directory.
+//! Log-in over the directory: by name and password, by SCRAM, or by a token.
 //!
 //! The order of one attempt: look at the local replica, wait for its turn and then for what the throttle asks, check; when
 //! that says no, read fresh and, where something newer is known, check again. Every way to "wrong" takes the same steps, so
-//! that time does not tell whether a name exists.
+//! that time does not tell whether a name exists. Nobody can guess a token, so the throttle does not count those.
 
 use std::collections::BTreeMap;
 use std::hash::{BuildHasher, RandomState};
@@ -10,17 +10,23 @@ use std::net::IpAddr;
 use std::sync::{Arc, Mutex, MutexGuard, PoisonError};
 use std::time::Instant;
 
-use directory::{AccountState, Credential, Directory, LoginRecord, Read, Unavailable};
+use cluster_config::OauthConfig;
+use directory::{Account, AccountState, Credential, Directory, LoginRecord, Read, Unavailable};
 use mail_model::{AccountId, Address, GroupId, Secret};
 
-use super::credential;
+use super::errands::Errands;
+use super::issuer::Issuer;
 use super::known::{Day, KnownClients};
 use super::limits::{ATTEMPT_WAIT, DELAY_FIRST};
 use super::password::{self, UnfitPassword};
 use super::pool::{Busy, HashPool};
+use super::proof::{Proof, Proved};
+use super::scram::{Salt, ScramProof, ServerSignature, lacks_keys};
+use super::scram_offer::ScramOffer;
 use super::success_cache::SuccessCache;
 use super::throttle::{Aim, Attempt, Standing, Throttle};
 use super::turns::{Turn, Turns};
+use super::{app_password, credential};
 use crate::client_network::ClientNetwork;
 use crate::clock::now_ms;
 
@@ -35,6 +41,15 @@ pub struct LoggedIn {
     pub address: Address,
     /// Of the credentials that were proved: others are newer or older.
     pub credential_version: u64,
+    /// The id of the app password that was proved, if it was one.
+    pub app_password: Option<u64>,
+}
+
+/// Whether `account` still has the password of this version, and this app password if there is one.
+pub(super) fn still_has(account: &Account, credential_version: u64, app_password: Option<u64>) -> bool {
+    // A version that is newer than the record was proved on a later read than this.
+    credential_version >= account.credential_version
+        && app_password.is_none_or(|id| account.app_passwords.iter().any(|app| app.id == id))
 }
 
 /// Why somebody is not let in.
@@ -43,6 +58,15 @@ pub enum LoginError {
     /// Permanent: no such name, or not its password; nobody is told which.
     #[error("name or password is wrong")]
     Denied,
+    /// Permanent, with the reason for the log.
+    #[error("the token is not valid")]
+    BadToken(String),
+    /// Permanent: the client sees another TLS session than the node does, or was kept from checking that.
+    #[error("the channel binding does not fit this connection")]
+    BadBinding,
+    /// Temporary: the node lacks the key of the token, and cannot ask the issuer.
+    #[error("the keys of the token's issuer cannot be fetched at the moment")]
+    NoIssuerKeys,
     /// Permanent, until an administrator changes it. Said to those only who know the password.
     #[error("the account is disabled")]
     Disabled,
@@ -67,20 +91,26 @@ impl LoginError {
     /// Whether the same attempt would fail again: `AUTHENTICATIONFAILED` rather than `UNAVAILABLE`.
     #[must_use]
     pub fn is_permanent(&self) -> bool {
-        matches!(self, Self::Denied | Self::Disabled)
+        matches!(
+            self,
+            Self::Denied | Self::Disabled | Self::BadToken(_) | Self::BadBinding
+        )
     }
 }
 
 /// What metrics call the ways in which a log-in may end.
 pub(crate) const LOGIN_OUTCOMES: [&str; 3] = ["accepted", "denied", "unavailable"];
 
-fn label(outcome: &Result<LoggedIn, LoginError>) -> &'static str {
+/// Counts a log-in in the metrics.
+pub(crate) fn counted<T>(outcome: Result<T, LoginError>) -> Result<T, LoginError> {
     let [accepted, denied, unavailable] = LOGIN_OUTCOMES;
-    match outcome {
+    let label = match &outcome {
         Ok(_) => accepted,
-        Err(LoginError::Denied | LoginError::Disabled | LoginError::Stopped) => denied,
+        Err(error) if error.is_permanent() || *error == LoginError::Stopped => denied,
         Err(_) => unavailable,
-    }
+    };
+    metrics::counter!("holdfast_logins_total", "outcome" => label).increment(1);
+    outcome
 }
 
 impl From<Busy> for LoginError {
@@ -106,7 +136,10 @@ pub enum MakeError {
 /// Checks log-ins of one node. One per process, shared by all listeners.
 pub struct Authenticator {
     directory: Directory,
-    pool: HashPool,
+    pool: Arc<HashPool>,
+    pub(super) errands: Errands,
+    pub(super) scram: ScramOffer,
+    issuer: Option<Issuer>,
     at_account: Turns<(ClientNetwork, Aim)>,
     from_site: Turns<ClientNetwork>,
     hasher: RandomState,
@@ -133,14 +166,32 @@ impl Authenticator {
             known: KnownClients::default(),
             guessed: BTreeMap::new(),
         };
+        let pool = Arc::new(HashPool::for_this_machine());
         Ok(Self {
+            errands: Errands::new(directory.clone(), pool.clone()),
+            scram: ScramOffer::default(),
+            issuer: None,
             directory,
-            pool: HashPool::for_this_machine(),
+            pool,
             at_account: Turns::new(),
             from_site: Turns::new(),
             hasher: RandomState::new(),
             memory: Arc::new(Mutex::new(memory)),
         })
+    }
+
+    /// Takes the tokens of this issuer from now on, or of none.
+    pub(crate) fn trust(&mut self, issuer: Option<OauthConfig>) {
+        self.issuer = issuer.map(Issuer::new);
+    }
+
+    pub(crate) fn issuer(&self) -> Option<&Issuer> {
+        self.issuer.as_ref()
+    }
+
+    /// Whether every active account can log in by SCRAM.
+    pub(crate) fn offers_scram(&self) -> bool {
+        self.scram.is_open()
     }
 
     fn memory(&self) -> MutexGuard<'_, Memory> {
@@ -161,22 +212,109 @@ impl Authenticator {
             .ok_or(MakeError::NoRandomness)
     }
 
-    /// Lets in whoever knows the password of the account called `name`: a full address, or a bare name in the default
-    /// domain. `peer` is where the connection comes from. Cancel safe.
+    /// Draws an app password for an account, and makes its credentials.
+    pub(crate) async fn make_app_password(&self, account: &Account) -> Result<(Secret, Vec<Credential>), MakeError> {
+        let beside = account.credentials.clone();
+        let made = self.pool.run(Standing::Known, move || app_password::make(&beside));
+        made.await.map_err(|Busy| MakeError::Busy)
+    }
+
+    /// Lets in whoever knows the password or an app password of the account called `name`: a full address, or a bare name in the
+    /// default domain. `peer` is where the connection comes from. Cancel safe.
     ///
     /// # Errors
     /// When the name or the password is wrong, the account is not in use, or nobody can say for now.
     pub async fn log_in(&self, name: &str, password: &Secret, peer: IpAddr) -> Result<LoggedIn, LoginError> {
-        // The keyboards of phones put a blank behind a name that they complete.
-        let outcome = self.attempt(name.trim(), password, peer).await;
-        metrics::counter!("holdfast_logins_total", "outcome" => label(&outcome)).increment(1);
-        outcome
+        Ok(counted(self.attempt(name, &Proof::any(password), peer).await)?.0)
     }
 
-    async fn attempt(&self, name: &str, password: &Secret, peer: IpAddr) -> Result<LoggedIn, LoginError> {
-        let password = Arc::new(password::prepare(password));
+    /// The same where no app password will do.
+    pub(crate) async fn log_in_owner(
+        &self,
+        name: &str,
+        password: &Secret,
+        peer: IpAddr,
+    ) -> Result<LoggedIn, LoginError> {
+        Ok(counted(self.attempt(name, &Proof::own(password), peer).await)?.0)
+    }
+
+    /// The salt that a client of SCRAM is told. Every name has one.
+    pub(crate) async fn salt(&self, name: &str) -> Result<Salt, Unavailable> {
+        let name = name.trim();
+        let record = self.directory.login_record(name, Read::Local).await?;
+        // An account has the same salt under its bare name and its address, in any case of letters. An invented one must, too.
+        let domain = self.directory.policy(Read::Local).await?.default_domain;
+        let address = Address::new(name).ok().or_else(|| Address::of(name, domain?).ok());
+        let spelled = address.map_or_else(|| name.to_owned(), |address| address.to_string());
+        let invented = self.scram.invented_salt(&spelled.to_lowercase());
+        Ok(record
+            .and_then(|record| Salt::of(&record.credentials))
+            .unwrap_or(invented))
+    }
+
+    /// [`Self::log_in`] by SCRAM. Returns the server's signature, too.
+    pub(crate) async fn log_in_by_scram(
+        &self,
+        name: &str,
+        proof: ScramProof,
+        peer: IpAddr,
+    ) -> Result<(LoggedIn, ServerSignature), LoginError> {
+        let (user, proved) = counted(self.attempt(name, &Proof::Scram(proof), peer).await)?;
+        Ok((user, proved.signature))
+    }
+
+    /// Lets in whom a bearer token names. `claimed` is the name that the client has sent with it; it may be empty. Cancel safe.
+    pub(crate) async fn log_in_by_token(
+        &self,
+        claimed: &str,
+        token: &Secret,
+        peer: IpAddr,
+    ) -> Result<LoggedIn, LoginError> {
+        let attempt = async {
+            let name = self.issuer().ok_or(LoginError::NoIssuerKeys)?.name_in(token).await?;
+            let record = match self.named_by_token(&name, claimed.trim(), Read::Local).await {
+                Ok(record) => record,
+                Err(_) => self.named_by_token(&name, claimed.trim(), Read::Fresh).await?,
+            };
+            self.memory().known.note(record.account, peer, today());
+            Ok(let_in(&record, None))
+        };
+        counted(attempt.await)
+    }
+
+    async fn named_by_token(&self, name: &str, claimed: &str, read: Read) -> Result<LoginRecord, LoginError> {
+        let record = self.directory.login_record(name, read).await?;
+        let record = record.ok_or_else(|| LoginError::BadToken(format!("no account is called {name}")))?;
+        if !claimed.is_empty() && claimed != name {
+            let other = self.directory.login_record(claimed, read).await?;
+            if other.is_none_or(|other| other.account != record.account) {
+                return Err(LoginError::BadToken(format!("it is for {name}")));
+            }
+        }
+        ensure_active(record.state)?;
+        Ok(record)
+    }
+
+    /// The account of `user`, if the same proof would let them in now. With [`Read::Local`] only a no is read fresh.
+    pub(crate) async fn confirm(&self, user: &LoggedIn, read: Read) -> Result<Account, LoginError> {
+        match self.account_of(user, read).await {
+            Err(_) if read == Read::Local => self.account_of(user, Read::Fresh).await,
+            outcome => outcome,
+        }
+    }
+
+    async fn account_of(&self, user: &LoggedIn, read: Read) -> Result<Account, LoginError> {
+        let account = self.directory.account(user.account, read).await?;
+        let account = account.filter(|account| still_has(account, user.credential_version, user.app_password));
+        let account = account.ok_or(LoginError::Denied)?;
+        ensure_active(account.state).map(|()| account)
+    }
+
+    async fn attempt(&self, name: &str, proof: &Proof, peer: IpAddr) -> Result<(LoggedIn, Proved), LoginError> {
+        // The keyboards of phones put a blank behind a name that they complete.
+        let name = name.trim();
         let local = self.directory.login_record(name, Read::Local).await?;
-        let attempt = self.describe(name, &password, peer, local.as_ref());
+        let attempt = self.describe(name, proof, peer, local.as_ref());
         let is_repetition = self.memory().throttle.is_repetition(&attempt, now());
         let turns = tokio::time::timeout(ATTEMPT_WAIT, self.wait(&attempt, is_repetition));
         // Held to the end: the next one in line sees what came of this one.
@@ -185,28 +323,45 @@ impl Authenticator {
             return Err(LoginError::Stopped);
         }
         let standing = self.memory().throttle.standing(&attempt, now());
-        let proved = !is_repetition && self.proves(local.as_ref(), &password, standing).await?;
-        let outcome = self.decide(name, &password, local.as_ref(), proved, standing).await;
-        let mut memory = self.memory();
-        if let Ok(user) = &outcome {
-            memory.known.note(user.account, peer, today());
-        } else if outcome == Err(LoginError::Denied)
-            && memory.throttle.failed(&attempt, now())
+        let proved = match is_repetition {
+            true => None,
+            false => self.proves(local.as_ref(), proof, standing).await?,
+        };
+        let outcome = self.decide(name, proof, local.as_ref(), proved, standing).await;
+        if matches!(outcome, Err(LoginError::Denied))
+            && self.memory().throttle.failed(&attempt, now())
             && let Some(record) = local
         {
             tracing::warn!(account = %record.address, client = %peer, "somebody guesses the password of an account");
-            memory.guessed.insert(record.address, peer);
+            self.memory().guessed.insert(record.address, peer);
         }
-        outcome
+        let (record, proved) = outcome?;
+        self.memory().known.note(record.account, peer, today());
+        self.leave_errands(&record, proof, proved);
+        Ok((let_in(&record, proved.app_password), proved))
     }
 
-    fn describe(&self, name: &str, password: &Secret, peer: IpAddr, record: Option<&LoginRecord>) -> Attempt {
+    fn leave_errands(&self, record: &LoginRecord, proof: &Proof, proved: Proved) {
+        let mut apps = record.app_passwords.iter();
+        if let Some(app) = apps.find(|app| Some(app.id) == proved.app_password) {
+            if app.used_ms.is_none_or(|used_ms| day_of(used_ms) < today()) {
+                self.errands.note_use(record.account, app.id);
+            }
+        } else if let Some(password) = proof.password()
+            && self.scram.is_at_level()
+            && lacks_keys(&record.credentials)
+        {
+            self.errands.make_keys(record, password.clone());
+        }
+    }
+
+    fn describe(&self, name: &str, proof: &Proof, peer: IpAddr, record: Option<&LoginRecord>) -> Attempt {
         let name = self.hasher.hash_one(name.to_ascii_lowercase());
         let aim = version(record).map_or(Aim::Unknown(name), |(account, version)| Aim::Account(account, version));
         Attempt {
             networks: ClientNetwork::all_of(peer),
             aim,
-            guess: self.hasher.hash_one((aim, name, password.expose())),
+            guess: self.hasher.hash_one((aim, name, proof)),
             is_known: record.is_some_and(|record| self.memory().known.knows(record.account, peer, today())),
         }
     }
@@ -254,33 +409,51 @@ impl Authenticator {
     async fn decide(
         &self,
         name: &str,
-        password: &Arc<Secret>,
+        proof: &Proof,
         local: Option<&LoginRecord>,
-        proved: bool,
+        proved: Option<Proved>,
         standing: Standing,
-    ) -> Result<LoggedIn, LoginError> {
-        if let Some(record) = local.filter(|record| proved && record.state == AccountState::Active) {
-            return Ok(let_in(record));
+    ) -> Result<(LoginRecord, Proved), LoginError> {
+        if let Some((record, proved)) = local.filter(|record| record.state == AccountState::Active).zip(proved) {
+            return Ok((record.clone(), proved));
         }
         // The local replica says no. It may lag behind; only what ReadIndex covers is permanent.
         let fresh = self.directory.login_record(name, Read::Fresh).await?;
-        let same = version(local) == version(fresh.as_ref());
-        let proved = if same {
-            proved
-        } else {
-            self.proves(fresh.as_ref(), password, standing).await?
+        if let Proof::Scram(proof) = proof
+            && let Some(salt) = fresh.as_ref().and_then(|record| Salt::of(&record.credentials))
+            && salt != proof.salt
+        {
+            let reason = "a client of SCRAM was told the salt of an earlier password".to_owned();
+            return Err(Unavailable { reason }.into());
+        }
+        let proved = match has_same_secrets(local, fresh.as_ref()) {
+            true => proved,
+            false => self.proves(fresh.as_ref(), proof, standing).await?,
         };
-        let record = fresh.filter(|_| proved).ok_or(LoginError::Denied)?;
-        match record.state {
-            AccountState::Active => Ok(let_in(&record)),
-            AccountState::Disabled => Err(LoginError::Disabled),
-            AccountState::Creating => Err(LoginError::NotReady),
+        let (record, proved) = fresh.zip(proved).ok_or(LoginError::Denied)?;
+        ensure_active(record.state)?;
+        Ok((record, proved))
+    }
+
+    async fn proves(
+        &self,
+        record: Option<&LoginRecord>,
+        proof: &Proof,
+        standing: Standing,
+    ) -> Result<Option<Proved>, Busy> {
+        let proved = record.and_then(|record| proof.check_quickly(record));
+        match proof.password() {
+            Some(password) if proved.is_none() => Ok(self
+                .is_own_password(record, password, standing)
+                .await?
+                .then(Proved::default)),
+            _ => Ok(proved),
         }
     }
 
-    /// Whether `password` is one of the record's. Costs a hash also without a record, but one only for those that ask the same at
+    /// Whether `password` is the record's own one. Costs a hash also without a record, but one only for those that ask the same at
     /// the same time, as the connections of a phone do after a restart.
-    async fn proves(
+    async fn is_own_password(
         &self,
         record: Option<&LoginRecord>,
         password: &Arc<Secret>,
@@ -323,7 +496,11 @@ fn now() -> Instant {
 }
 
 fn today() -> Day {
-    now_ms() / 86_400_000
+    day_of(now_ms())
+}
+
+fn day_of(time_ms: u64) -> Day {
+    time_ms / 86_400_000
 }
 
 /// What a password was checked against.
@@ -331,12 +508,29 @@ fn version(record: Option<&LoginRecord>) -> Option<(AccountId, u64)> {
     record.map(|record| (record.account, record.credential_version))
 }
 
-fn let_in(record: &LoginRecord) -> LoggedIn {
+/// Whether every proof fares the same against both records.
+fn has_same_secrets(one: Option<&LoginRecord>, other: Option<&LoginRecord>) -> bool {
+    let apps = |record: &LoginRecord| Vec::from_iter(record.app_passwords.iter().map(|app| app.id));
+    let are_same =
+        |(one, other): (&LoginRecord, &LoginRecord)| one.credentials == other.credentials && apps(one) == apps(other);
+    version(one) == version(other) && one.zip(other).is_none_or(are_same)
+}
+
+fn ensure_active(state: AccountState) -> Result<(), LoginError> {
+    match state {
+        AccountState::Active => Ok(()),
+        AccountState::Disabled => Err(LoginError::Disabled),
+        AccountState::Creating => Err(LoginError::NotReady),
+    }
+}
+
+fn let_in(record: &LoginRecord, app_password: Option<u64>) -> LoggedIn {
     LoggedIn {
         account: record.account,
         group: record.group,
         address: record.address.clone(),
         credential_version: record.credential_version,
+        app_password,
     }
 }
 

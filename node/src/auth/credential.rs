@@ -10,30 +10,34 @@ use super::{argon2id, scram};
 /// Everything that is kept of a prepared password; `None` when the system has no randomness to give. Takes a core for
 /// some 50 ms.
 pub(super) fn make(password: &Secret) -> Option<Vec<Credential>> {
-    let credential = |scheme: &str, value| Credential {
-        scheme: scheme.to_owned(),
-        value,
+    let hash = Credential {
+        scheme: argon2id::SCHEME.to_owned(),
+        value: argon2id::make(password.expose().as_bytes())?,
     };
-    let hash = argon2id::make(password.expose().as_bytes())?;
-    let keys = scram::Keys::make(password.expose());
-    let keys = keys.map(|keys| credential(scram::SCHEME, keys.to_value()));
-    Some([credential(argon2id::SCHEME, hash)].into_iter().chain(keys).collect())
+    Some(with_keys(vec![hash], password))
+}
+
+/// The `credentials` of the prepared `password`, with keys for SCRAM that clients can use.
+pub(super) fn with_keys(mut credentials: Vec<Credential>, password: &Secret) -> Vec<Credential> {
+    let salt = scram::Salt::for_keys_beside(&credentials);
+    credentials.retain(|credential| credential.scheme != scram::SCHEME);
+    credentials.extend(scram::make(password.expose(), &salt));
+    credentials
 }
 
 /// Whether one of `credentials` is of the prepared `password`. Schemes that are not known do not count; without one that
 /// does, a decoy is hashed. Takes a core for some 20 ms.
 pub(super) fn check(credentials: &[Credential], password: &Secret) -> bool {
     let password = password.expose().as_bytes();
-    let of = |scheme: &'static str| credentials.iter().filter(move |credential| credential.scheme == scheme);
-    let hashes: Vec<_> = of(argon2id::SCHEME)
+    let hashes: Vec<_> = credentials
+        .iter()
+        .filter(|credential| credential.scheme == argon2id::SCHEME)
         .filter_map(|found| argon2id::Hash::read(&found.value))
         .collect();
     if !hashes.is_empty() {
         return hashes.iter().any(|hash| hash.is_of(password));
     }
-    let keys: Vec<_> = of(scram::SCHEME)
-        .filter_map(|found| scram::Keys::read(&found.value))
-        .collect();
+    let keys: Vec<_> = scram::Keys::among(credentials).collect();
     if !keys.is_empty() {
         return keys.iter().any(|keys| keys.are_of(password));
     }
@@ -60,8 +64,8 @@ mod tests {
             assert!(check(some, &secret("pencil")));
             assert!(!check(some, &secret("Pencil")));
         }
-        let schemes = make(&secret("gr\u{fc}n")).expect("made").len();
-        assert_eq!(schemes, 1, "SASLprep is not guessed at");
+        let again = make(&secret("pencil")).expect("made");
+        assert_ne!(scram::Salt::of(&made), scram::Salt::of(&again));
     }
 
     #[test]

@@ -17,9 +17,10 @@ pub const ARGON2_PASSES_MAX: u32 = 8;
 /// Most lanes that a hash from elsewhere may ask for.
 pub const ARGON2_LANES_MAX: u32 = 8;
 
-/// PBKDF2 rounds of SCRAM keys made here. The *client* does them at each log-in, telephones among them, which rules out
-/// the 600,000 that OWASP asks for where a server does them; RFC 7677 section 4 asks for 4,096 at least.
-pub const SCRAM_ITERATIONS: u32 = 100_000;
+/// PBKDF2 rounds of SCRAM keys made here. The client does them at each log-in. RFC 7677 section 4 asks for 4,096 at least.
+pub const SCRAM_ITERATIONS: u32 = 60_000;
+/// Most rounds that a client is asked for. Cyrus SASL, the library of mbsync and mutt, refuses more.
+pub const SCRAM_ITERATIONS_ASKED_MAX: u32 = 65_536;
 /// Fewest rounds of SCRAM keys from elsewhere that count (RFC 7677 section 4).
 pub const SCRAM_ITERATIONS_MIN: u32 = 4_096;
 /// Most rounds of SCRAM keys from elsewhere that count: bounds the time of one check.
@@ -28,6 +29,33 @@ pub const SCRAM_ITERATIONS_MAX: u32 = 1_000_000;
 pub const SALT_BYTES: usize = 16;
 /// Bytes of a salt from elsewhere.
 pub const SALT_BYTES_MAX: usize = 64;
+
+/// Longest message of a client in a SCRAM exchange, in bytes.
+pub const SCRAM_MESSAGE_BYTES_MAX: usize = 8 << 10;
+/// Random bytes that the server adds to a client's nonce.
+pub const SCRAM_NONCE_BYTES: usize = 18;
+/// How often a node looks again at the accounts that lack keys for SCRAM.
+pub const SCRAM_LOOK_EVERY: Duration = Duration::from_secs(5);
+/// The same at its start, until the directory answers.
+pub const SCRAM_FIRST_LOOK_EVERY: Duration = Duration::from_millis(100);
+
+/// Groups of four random letters in an app password: 92 bits, so that a fast hash protects it.
+pub const APP_PASSWORD_GROUPS: usize = 5;
+/// Accounts for which a node stores new keys, or the use of an app password, at once. Others wait for their next log-in.
+pub const ERRANDS_AT_ONCE_MAX: usize = 16;
+
+/// Seconds by which the clock of an issuer of tokens may differ.
+pub const TOKEN_CLOCK_SLACK_S: u64 = 60;
+/// How often a node fetches the issuer's keys. A key that the issuer withdraws counts for so long.
+pub const ISSUER_KEYS_EVERY: Duration = Duration::from_secs(900);
+/// The least time between two fetches, however many tokens name an unknown key.
+pub const ISSUER_KEYS_AGAIN_AFTER: Duration = Duration::from_secs(10);
+/// Time for one fetch, discovery included.
+pub const ISSUER_KEYS_WITHIN: Duration = Duration::from_secs(8);
+/// Largest discovery document or key set, in bytes.
+pub const ISSUER_DOCUMENT_BYTES_MAX: usize = 512 << 10;
+/// Keys of the issuer that a node tries for one token. Only tokens that name no key need more than one.
+pub const ISSUER_KEYS_TRIED_MAX: usize = 8;
 
 /// Hashes that are under way or wait, for people of each standing. Full means that a log-in is told to come again: with one
 /// hash at a time the last of them would wait for some seven seconds.
@@ -99,7 +127,10 @@ pub const ACCESS_RETRY: Duration = Duration::from_secs(1);
 
 const _: () = assert!(ARGON2_MEMORY_KIB <= ARGON2_MEMORY_KIB_MAX);
 const _: () = assert!(ARGON2_PASSES <= ARGON2_PASSES_MAX && ARGON2_LANES <= ARGON2_LANES_MAX);
-const _: () = assert!(SCRAM_ITERATIONS_MIN <= SCRAM_ITERATIONS && SCRAM_ITERATIONS <= SCRAM_ITERATIONS_MAX);
+const _: () = assert!(SCRAM_ITERATIONS_MIN <= SCRAM_ITERATIONS && SCRAM_ITERATIONS <= SCRAM_ITERATIONS_ASKED_MAX);
+const _: () = assert!(SCRAM_ITERATIONS_ASKED_MAX <= SCRAM_ITERATIONS_MAX);
+// Who has waited for another one's fetch makes none of their own.
+const _: () = assert!(ISSUER_KEYS_WITHIN.as_secs() < ISSUER_KEYS_AGAIN_AFTER.as_secs());
 const _: () = assert!(SALT_BYTES <= SALT_BYTES_MAX);
 const _: () =
     assert!(ACCOUNT_FAILURES_FREE < FAILURES_MAX && WIDER_FACTOR.pow(2) * NETWORK_FAILURES_FREE < FAILURES_MAX);
@@ -119,5 +150,8 @@ mail_model::limits_table!("node: auth":
     NETWORK_FAILURES_FREE, DELAY_FIRST, NETWORK_DELAY_MAX, ACCOUNT_DELAY_MAX, KNOWN_DELAY_MAX,
     KNOWN_PER_ACCOUNT_MAX, KNOWN_DAYS, LOGINS_NOTED_EVERY, GUESSING_TOLD_EVERY, GUESSES_MAX, SUSPECT_GUESSES_MAX, KNOWN_GUESSES_MAX,
     NETWORK_DAILY_FAILURES, ACCOUNT_DAILY_FAILURES, WIDER_FACTOR, TALLY_AGE, TALLIES_MAX,
+    SCRAM_ITERATIONS_ASKED_MAX, SCRAM_MESSAGE_BYTES_MAX, SCRAM_NONCE_BYTES, SCRAM_LOOK_EVERY, SCRAM_FIRST_LOOK_EVERY,
+    APP_PASSWORD_GROUPS, ERRANDS_AT_ONCE_MAX, TOKEN_CLOCK_SLACK_S, ISSUER_KEYS_EVERY, ISSUER_KEYS_AGAIN_AFTER, ISSUER_KEYS_WITHIN,
+    ISSUER_DOCUMENT_BYTES_MAX, ISSUER_KEYS_TRIED_MAX,
     ACCESS_CHECKS_MAX, SESSIONS_LISTED_MAX, ACCESS_RETRY,
 );

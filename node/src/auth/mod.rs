@@ -1,7 +1,7 @@
-//! Who somebody is: making and checking passwords, and log-in over the directory (DESIGN D16, D22).
+//! Who somebody is: making and checking passwords, checking tokens, and log-in over the directory (DESIGN D16, D22).
 //!
-//! [`Authenticator::log_in`] is what every protocol calls; [`Authenticator::make_credentials`] is what sets a password;
-//! [`Access`] ends the sessions of whom an administrator has locked out.
+//! [`Authenticator`] checks every log-in, and makes the credentials of new passwords. [`Access`] ends the sessions of whoever is
+//! locked out.
 //!
 //! Invariants
 //! - A password exists in clear only between the wire and the check; it is neither stored nor printed.
@@ -13,15 +13,20 @@
 //! Must not know: protocols, and how they word a refusal.
 
 mod access;
+mod app_password;
 mod argon2id;
 mod authenticator;
 mod credential;
+mod errands;
+mod issuer;
 mod known;
 pub mod limits;
 mod notes;
 mod password;
 mod pool;
+mod proof;
 mod scram;
+mod scram_offer;
 mod success_cache;
 mod tally;
 mod throttle;
@@ -31,7 +36,10 @@ mod turns;
 pub(crate) mod testing;
 
 pub use access::{Access, Pass};
-pub(crate) use authenticator::LOGIN_OUTCOMES;
 pub use authenticator::{Authenticator, LoggedIn, LoginError, MakeError};
+pub(crate) use authenticator::{LOGIN_OUTCOMES, counted};
+pub(crate) use issuer::IssuerWatch;
 pub(crate) use notes::LoginNotes;
 pub use password::UnfitPassword;
+pub(crate) use scram::{Salt, ScramProof};
+pub(crate) use scram_offer::{ScramWatch, without_scram};

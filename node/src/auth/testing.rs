@@ -8,7 +8,10 @@ use directory::{
     ActivateAccount, AddAccount, AddDomain, Credential, Directory, DirectoryCommand, Found, NewNode, NewReplica,
     NewShelf, SetCredentials,
 };
+use jsonwebtoken::jwk::Jwk;
+use jsonwebtoken::{Algorithm, EncodingKey, Header};
 use mail_model::{AccountId, ClusterId, Domain, GroupId, LevelMark, NodeId, ReplicaId, Secret, ShelfId};
+use serde_json::{Value, json};
 
 use super::authenticator::{Authenticator, LoggedIn, LoginError};
 
@@ -25,16 +28,60 @@ pub(super) fn another_guess() -> Secret {
     Secret::new(NEXT.fetch_add(1, Ordering::Relaxed).to_string())
 }
 
+/// A private key of an issuer of tokens.
+pub(crate) struct Signer {
+    id: &'static str,
+    key: EncodingKey,
+}
+
+impl Signer {
+    pub(crate) fn new(id: &'static str) -> Self {
+        let key = EncodingKey::from_ec_der(&rcgen::KeyPair::generate().expect("a key").serialize_der());
+        Self { id, key }
+    }
+
+    /// The claims of a valid token for the audience `mail`.
+    pub(crate) fn claims(issuer: &str, email: &str) -> Value {
+        let exp = jsonwebtoken::get_current_timestamp() + 3_600;
+        json!({ "iss": issuer, "aud": "mail", "exp": exp, "email": email })
+    }
+
+    pub(crate) fn jwk(&self) -> Value {
+        let mut jwk = Jwk::from_encoding_key(&self.key, Algorithm::ES256).expect("a public key");
+        jwk.common.key_id = Some(self.id.to_owned());
+        json!(jwk)
+    }
+
+    pub(crate) fn sign(&self, claims: &Value) -> String {
+        let mut header = Header::new(Algorithm::ES256);
+        header.kid = Some(self.id.to_owned());
+        jsonwebtoken::encode(&header, claims, &self.key).expect("signs")
+    }
+}
+
+impl Authenticator {
+    /// Does what the worker for SCRAM does, once. `lacking` is what that keeps between its looks.
+    pub(crate) async fn look_for_scram(&self, directory: &Directory, lacking: &mut Option<Vec<AccountId>>) {
+        assert_eq!(self.scram.look(directory, lacking).await, Ok(true));
+    }
+
+    /// Waits until what log-ins have left to be stored is stored.
+    pub(crate) async fn errands_done(&self) {
+        let mut running = self.errands.running.subscribe();
+        running.wait_for(|running| running.is_empty()).await.expect("it lives");
+    }
+}
+
 /// A cluster of one node whose one account is Ann's.
-pub(super) struct Cluster {
+pub(crate) struct Cluster {
     pub(super) client: SystemGroup,
     pub(super) directory: Directory,
-    pub(super) authenticator: Authenticator,
+    pub(crate) authenticator: Authenticator,
     pub(super) ann: AccountId,
 }
 
 impl Cluster {
-    pub(super) async fn with_ann(password: &str) -> Self {
+    pub(crate) async fn with_ann(password: &str) -> Self {
         let client = empty_group();
         let directory = Directory::new(client.clone());
         let authenticator = Authenticator::new(directory.clone()).expect("random");
@@ -71,7 +118,7 @@ impl Cluster {
         self.directory.add_account(command).await.expect("added").account
     }
 
-    pub(super) async fn set_password(&self, password: &str) {
+    pub(crate) async fn set_password(&self, password: &str) {
         let (account, credentials) = (self.ann, self.make(password).await);
         self.change(SetCredentials { account, credentials }).await;
     }

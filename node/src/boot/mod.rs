@@ -387,6 +387,8 @@ fn services(
     let inbound = &setup.config.inbound;
     let senders = inbound.as_ref().map(|it| Senders::new(it, settings.host.clone()));
     let delivery_log = DeliveryLog::open(&setup.node.state_dir, limits.delivery_log_days);
+    let mut auth = Authenticator::new(directory.clone())?;
+    auth.trust(setup.config.oauth.clone());
     Ok(Arc::new(Services {
         zone: ClusterZone::default(),
         dkim: setup
@@ -402,7 +404,7 @@ fn services(
         ),
         screening: Screening::new(inbound.clone(), senders, setup.node.state_dir.clone()),
         store: Mailstore::with_views_in(setup.node.state_dir.join(VIEWS_DIR), client),
-        auth: Authenticator::new(directory.clone())?,
+        auth,
         access: Access::new(directory.clone()),
         directory,
         delivery_log: delivery_log.context("open the delivery log")?,

@@ -16,7 +16,7 @@ use super::reload::Reload;
 use crate::accounts::Eraser;
 use crate::acme::{CertificateFollower, Orderer};
 use crate::admin::HeldWatch;
-use crate::auth::LoginNotes;
+use crate::auth::{IssuerWatch, LoginNotes, ScramWatch};
 use crate::budget::DiskWatch;
 use crate::delivery::QueueWorker;
 use crate::dkim::{DkimFollower, DkimKeeper};
@@ -87,6 +87,7 @@ pub(super) fn start(
         )),
         workers.start(DiskWatch(services.budgets.uploads.clone(), view.clone())),
         workers.start(services.access.clone()),
+        workers.start(ScramWatch(services.clone())),
         workers.start(QueueWorker::new(services)),
         workers.start(HeldWatch {
             services: services.clone(),
@@ -123,6 +124,9 @@ pub(super) fn start(
         .any(|inbound| !inbound.subscriptions.is_empty())
     {
         started.push(workers.start(Subscriber(services.clone())));
+    }
+    if view.config.oauth.is_some() {
+        started.push(workers.start(IssuerWatch(services.clone())));
     }
     if services.screening.filters().can_learn() {
         started.push(workers.start(Teacher(services.clone())));

@@ -52,7 +52,7 @@ pub(super) enum Heard {
 pub(super) enum Halt {
     /// The node stops.
     Stopping,
-    /// An administrator closed the account or changed its password.
+    /// The account is closed, or has lost the password that the session proved.
     LockedOut,
 }
 

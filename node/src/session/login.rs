@@ -2,6 +2,8 @@
 //!
 //! Invariant: nobody logs in to act for somebody else.
 
+use std::net::IpAddr;
+
 use line_wire::{AuthPolicy, Tls};
 use mail_model::{Address, PlainCredentials};
 
@@ -38,54 +40,77 @@ pub(super) fn auth_policy(connection: &Connection, services: &Services) -> AuthP
     }
 }
 
-/// Checks what a client sent by `protocol`. The session goes on as long as its pass is good.
-///
-/// # Errors
-/// See [`LoginError`].
-pub(super) async fn log_in(
-    services: &Services,
-    protocol: &'static str,
-    connection: &Connection,
-    credentials: &PlainCredentials,
-) -> Result<(LoggedIn, Pass), LoginError> {
-    let PlainCredentials {
-        authzid,
-        authcid,
-        password,
-    } = credentials;
-    let peer = connection.peer().ip();
-    let outcome = services.auth.log_in(authcid, password, peer).await;
-    if let Err(LoginError::Unavailable(error)) = &outcome {
-        tracing::warn!(%error, "nobody can log in with a password that the local replica does not know");
+/// A client that wants to log in.
+#[derive(Clone, Copy)]
+pub(super) struct Applicant<'a> {
+    pub(super) services: &'a Services,
+    /// What the log and the list of sessions call it.
+    pub(super) protocol: &'static str,
+    pub(super) connection: &'a Connection,
+}
+
+/// Who has logged in. The session goes on as long as the pass is good.
+pub(super) type Admitted = (LoggedIn, Pass);
+
+impl Applicant<'_> {
+    pub(super) fn peer(self) -> IpAddr {
+        self.connection.peer().ip()
     }
-    let outcome = outcome.and_then(|user| {
-        if is_same(authzid, authcid, &user.address) {
-            if !connection.count_for(user.account) {
-                services.refusals.report(Reached::AccountConnections, peer);
-                return Err(LoginError::TooManyConnections);
-            }
-            let pass = services.access.admit(&user, protocol, peer);
-            Ok((user, pass))
-        } else {
-            Err(LoginError::Denied)
+
+    /// Checks a name and a password.
+    pub(super) async fn log_in(self, credentials: &PlainCredentials) -> Result<Admitted, LoginError> {
+        let PlainCredentials {
+            authzid,
+            authcid,
+            password,
+        } = credentials;
+        let user = self.services.auth.log_in(authcid, password, self.peer()).await;
+        self.admit(authcid, user.and_then(|user| acting_as(authzid, authcid, user)))
+    }
+
+    /// Ends every log-in: gives the pass if the account may have another connection, and logs a refusal. `name` is what the client
+    /// has called itself.
+    pub(super) fn admit(self, name: &str, user: Result<LoggedIn, LoginError>) -> Result<Admitted, LoginError> {
+        let (services, peer) = (self.services, self.peer());
+        let user = user.inspect_err(|error| report(services, self.protocol, peer, name, error))?;
+        if !self.connection.count_for(user.account) {
+            services.refusals.report(Reached::AccountConnections, peer);
+            return Err(LoginError::TooManyConnections);
         }
-    });
-    let user = authcid.as_str();
-    match &outcome {
-        Err(LoginError::Denied | LoginError::Stopped) => {
-            if let Some(untold) = services.refusals.count(Refused::LogIn, peer) {
-                // docs/admin/monitoring.md has a filter for this line. What the client chose comes last, and quoted.
-                tracing::info!(client = %peer, protocol, untold, user, "log-in denied");
-            }
-        }
-        Err(LoginError::Disabled) => {
+        let pass = services.access.admit(&user, self.protocol, peer);
+        Ok((user, pass))
+    }
+}
+
+/// Logs that `user` was not let in, if that is due.
+pub(crate) fn report(services: &Services, protocol: &'static str, peer: IpAddr, user: &str, error: &LoginError) {
+    let reason = match error {
+        LoginError::Denied | LoginError::Stopped => None,
+        LoginError::BadToken(reason) => Some(format!("{error}: {reason}")),
+        LoginError::BadBinding => Some(error.to_string()),
+        LoginError::Disabled => {
             if let Some(untold) = services.refusals.count(Refused::Disabled, peer) {
                 tracing::info!(client = %peer, protocol, untold, user, "log-in to a disabled account");
             }
+            return;
         }
-        _ => {}
+        LoginError::Unavailable(error) => {
+            return tracing::warn!(%error, "nobody can log in with a password that the local replica does not know");
+        }
+        LoginError::NotReady | LoginError::Busy | LoginError::TooManyConnections | LoginError::NoIssuerKeys => return,
+    };
+    if let Some(untold) = services.refusals.count(Refused::LogIn, peer) {
+        // docs/admin/monitoring.md has a filter for this line. What the client chose comes last, and quoted.
+        tracing::info!(client = %peer, protocol, untold, user, reason = reason.as_deref(), "log-in denied");
     }
-    outcome
+}
+
+/// `user`, who has proved the password of `authcid`, unless they want to act as somebody else.
+pub(super) fn acting_as(authzid: &str, authcid: &str, user: LoggedIn) -> Result<LoggedIn, LoginError> {
+    match is_same(authzid, authcid, &user.address) {
+        true => Ok(user),
+        false => Err(LoginError::Denied),
+    }
 }
 
 /// Whether `authzid` (RFC 4616) means the one who logs in.

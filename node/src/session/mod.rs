@@ -6,9 +6,10 @@ mod deflate;
 mod faults;
 pub mod imap;
 pub mod limits;
-mod login;
+pub(crate) mod login;
 pub mod pop3;
 mod pump;
+mod sasl;
 pub mod smtp;
 #[cfg(test)]
 mod transcript;

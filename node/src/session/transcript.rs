@@ -9,10 +9,11 @@ use std::sync::Arc;
 use std::time::Duration;
 
 use rustls::pki_types::{CertificateDer, PrivateKeyDer, PrivatePkcs8KeyDer, ServerName};
-use rustls::{ClientConfig, RootCertStore, ServerConfig};
+use rustls::{ClientConfig, RootCertStore, ServerConfig, SupportedProtocolVersion};
 use tokio::io::{AsyncBufReadExt, AsyncRead, AsyncWrite, AsyncWriteExt, BufReader};
 use tokio::time::timeout;
 use tokio_rustls::TlsConnector;
+use tokio_rustls::client::TlsStream;
 
 use crate::connection::{Connection, Peer};
 
@@ -41,6 +42,10 @@ pub(super) struct TestTls {
 
 impl TestTls {
     pub(super) fn new() -> Self {
+        Self::for_clients_of(rustls::DEFAULT_VERSIONS)
+    }
+
+    pub(super) fn for_clients_of(versions: &[&'static SupportedProtocolVersion]) -> Self {
         let made = rcgen::generate_simple_self_signed([HOST.to_owned()]).expect("makes a certificate");
         let certificate: CertificateDer<'static> = made.cert.der().clone();
         let key = PrivateKeyDer::from(PrivatePkcs8KeyDer::from(made.signing_key.serialize_der()));
@@ -54,7 +59,7 @@ impl TestTls {
         let mut roots = RootCertStore::empty();
         roots.add(certificate).expect("a root");
         let client = ClientConfig::builder_with_provider(provider)
-            .with_safe_default_protocol_versions()
+            .with_protocol_versions(versions)
             .expect("versions")
             .with_root_certificates(roots)
             .with_no_client_auth();
@@ -64,10 +69,14 @@ impl TestTls {
 
     /// Takes TLS up at the client's end.
     pub(super) async fn shake(&self, stream: Box<dyn Stream>) -> Box<dyn Stream> {
+        Box::new(self.connect(stream).await)
+    }
+
+    async fn connect(&self, stream: Box<dyn Stream>) -> TlsStream<Box<dyn Stream>> {
         let name = ServerName::try_from(HOST).expect("a name");
         let connector = TlsConnector::from(self.client.clone());
         let stream = timeout(PATIENCE, connector.connect(name, stream)).await;
-        Box::new(stream.expect("in time").expect("a handshake"))
+        stream.expect("in time").expect("a handshake")
     }
 }
 
@@ -90,6 +99,15 @@ impl Client {
         assert!(self.stream.buffer().is_empty(), "nothing is said before TLS");
         let stream = BufReader::new(tls.shake(self.stream.into_inner()).await);
         Self { stream }
+    }
+
+    /// The same. Returns what the client binds to, too: `tls-exporter` and the server's certificate.
+    pub(super) async fn start_bound_tls(self, tls: &TestTls) -> (Self, [u8; 32], Vec<u8>) {
+        let stream = tls.connect(self.stream.into_inner()).await;
+        let (_, session) = stream.get_ref();
+        let exporter = session.export_keying_material([0; 32], b"EXPORTER-Channel-Binding", Some(&[]));
+        let certificate = session.peer_certificates().expect("a chain")[0].to_vec();
+        (Self::over(stream), exporter.expect("keys"), certificate)
     }
 
     pub(super) async fn try_send(&mut self, octets: &[u8]) -> io::Result<()> {

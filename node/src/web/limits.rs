@@ -45,7 +45,12 @@ pub(crate) const HISTORY_ITEMS_MAX: usize = 20;
 pub(crate) const TROUBLES_JOINED_WITHIN: Duration = Duration::from_secs(60);
 /// The newest announcement stands at the top of the page for so long.
 pub(crate) const ANNOUNCEMENT_ON_TOP_FOR: Duration = Duration::from_secs(7 * 86_400);
+/// Time for the directory to take what an owner changes on the page. After it the page says that the outcome is unknown.
+pub(crate) const OWNERS_CHANGE_WITHIN: Duration = Duration::from_secs(8);
+/// Time to read the app passwords again after that. A new one is shown even without the list.
+pub(crate) const OWNERS_LIST_WITHIN: Duration = Duration::from_secs(2);
 
+const _: () = assert!(OWNERS_CHANGE_WITHIN.as_secs() + OWNERS_LIST_WITHIN.as_secs() < WEB_ANSWER_WITHIN.as_secs());
 const _: () = assert!(PROBE_ACCEPTED_WITHIN.as_millis() + PROBE_TALK_WITHIN.as_millis() < MEASURED_EVERY.as_millis());
 const _: () = assert!(MEASURED_EVERY.as_millis() < WEB_ANSWER_WITHIN.as_millis());
 const _: () = assert!(WEB_CONNECTIONS_PER_CLIENT_MAX < WEB_CONNECTIONS_MAX);
@@ -55,5 +60,5 @@ mail_model::limits_table!("node: web":
     WEB_CONNECTIONS_MAX, WEB_CONNECTIONS_PER_CLIENT_MAX, WEB_CONNECTION_EVERY, WEB_REQUESTS_AT_ONCE,
     WEB_REQUESTS_REFILLED_AFTER, WEB_STREAMS_MAX, WEB_HEAD_BYTES_MAX, WEB_BODY_BYTES_MAX, WEB_WINDOW_BYTES, WEB_HEAD_WITHIN,
     WEB_ANSWER_WITHIN, WEB_CONNECTION_KEPT, MEASURED_EVERY, GROUPS_ANSWER_WITHIN, GROUPS_ASKED_AT_ONCE, REPORT_WITHIN,
-    HISTORY_EVENTS_MAX, HISTORY_ITEMS_MAX, TROUBLES_JOINED_WITHIN, ANNOUNCEMENT_ON_TOP_FOR,
+    HISTORY_EVENTS_MAX, HISTORY_ITEMS_MAX, TROUBLES_JOINED_WITHIN, ANNOUNCEMENT_ON_TOP_FOR, OWNERS_CHANGE_WITHIN, OWNERS_LIST_WITHIN,
 );

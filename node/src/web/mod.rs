@@ -1,14 +1,15 @@
 //! The HTTP server of a node (DESIGN D34): all that browsers and mail programs fetch from it.
 //!
-//! `server` speaks HTTP. `front` is the service page, `admin` its part for administrators, `settings` what mail programs look up.
-//! Their templates are in `node/templates`.
+//! `server` speaks HTTP. `front` is the service page, `admin` its part for administrators, `account` that for owners of
+//! passwords, `settings` what mail programs look up. Their templates are in `node/templates`.
 //!
 //! Invariants
 //! - The port for HTTP serves no page and no settings. It leads to HTTPS, even while that is down (incident i27).
-//! - No answer depends on whether an account exists.
+//! - Without an account's password, no answer depends on whether it exists.
 //!
 //! Must not know: how ports are taken, what a mailbox holds.
 
+mod account;
 mod admin;
 mod authority;
 mod front;
@@ -113,6 +114,10 @@ impl Site {
             .route("/style.css", get(style))
             .route("/ca.crt", get(authority::download))
             .merge(admin::routes())
+            .merge(account::routes(
+                self.services.clone(),
+                self.view.config.refuse_weak_passwords,
+            ))
             .merge(settings::routes())
             .fallback(async || Refusal::new(StatusCode::NOT_FOUND, "There is no such page."))
             .with_state(Arc::new(self));

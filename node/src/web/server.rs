@@ -43,6 +43,10 @@ const EVERY_ANSWER: [(HeaderName, &str); 4] = [
     (header::X_CONTENT_TYPE_OPTIONS, "nosniff"),
 ];
 
+/// The address of the client, as an extension of its requests.
+#[derive(Clone, Copy)]
+pub(super) struct Visitor(pub(super) IpAddr);
+
 /// See the module. Cheap to clone.
 #[derive(Clone)]
 pub(crate) struct WebServer {
@@ -73,7 +77,6 @@ impl WebServer {
     where
         S: AsyncRead + AsyncWrite + Unpin + Send + 'static,
     {
-        let client = Client::at(client, &self.trusted);
         if !is_secure {
             return self.speak(builder().http1_only(), stream, &self.plain, client).await;
         }
@@ -89,11 +92,15 @@ impl WebServer {
         Box::pin(self.speak(builder, stream, &self.secure, client)).await;
     }
 
-    async fn speak<S>(&self, builder: Builder<TokioExecutor>, stream: S, routes: &Router, client: Client)
+    async fn speak<S>(&self, builder: Builder<TokioExecutor>, stream: S, routes: &Router, address: IpAddr)
     where
         S: AsyncRead + AsyncWrite + Unpin + Send + 'static,
     {
-        let service = service_fn(|request| answer(routes.clone(), request, self.admit_request(client)));
+        let client = Client::at(address, &self.trusted);
+        let service = service_fn(|mut request: Request<Incoming>| {
+            request.extensions_mut().insert(Visitor(address.to_canonical()));
+            answer(routes.clone(), request, self.admit_request(client))
+        });
         let mut connection = pin!(builder.serve_connection(TokioIo::new(stream), service));
         if timeout(WEB_CONNECTION_KEPT, connection.as_mut()).await.is_err() {
             connection.as_mut().graceful_shutdown();

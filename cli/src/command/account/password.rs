@@ -4,11 +4,10 @@ use std::io::{Read, stdin};
 
 use anyhow::{Context, bail};
 use cluster_config::admin::Password;
-use cluster_config::{ClusterConfig, text};
-use zxcvbn::{Score, zxcvbn};
+use cluster_config::{ClusterConfig, text, weakness};
 
 use crate::command::note;
-use crate::limits::{PASSWORD_BYTES_MAX, PASSWORD_LENGTH_MIN};
+use crate::limits::PASSWORD_BYTES_MAX;
 
 /// Where a password comes from.
 #[derive(clap::Args)]
@@ -55,31 +54,5 @@ impl PasswordFrom {
             None => {}
         }
         Ok(Password(password))
-    }
-}
-
-/// Why a guesser who is allowed a million tries would find it.
-fn weakness(password: &str, address: &str) -> Option<String> {
-    if password.chars().count() < PASSWORD_LENGTH_MIN {
-        return Some(format!("has fewer than {PASSWORD_LENGTH_MIN} characters"));
-    }
-    let mut names = vec![address];
-    names.extend(address.split('@').chain(address.split(['@', '.'])));
-    (zxcvbn(password, &names).score() < Score::Two).then(|| "is common, or easy to guess".to_owned())
-}
-
-#[cfg(test)]
-mod tests {
-    use super::*;
-
-    #[test]
-    fn short_common_and_obvious_passwords_are_weak() {
-        let is_weak = |password| weakness(password, "ann.kowalczyk@a.org").is_some();
-        for weak in ["x", "ä7#kö!ü", "P@ssw0rd", "qwertyuiop", "123456789", "Ann.Kowalczyk1"] {
-            assert!(is_weak(weak), "{weak}");
-        }
-        for good in ["all along the watchtower", "k7Qz-p2x", "Schlüssel§ 1£€"] {
-            assert!(!is_weak(good), "{good}");
-        }
     }
 }

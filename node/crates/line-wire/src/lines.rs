@@ -18,12 +18,13 @@ mod tests;
 use std::collections::VecDeque;
 use std::time::{Duration, Instant};
 
+use base64::Engine;
+use base64::engine::general_purpose::STANDARD;
 use bytes::{Buf, Bytes, BytesMut};
-use mail_model::{PlainCredentials, SaslError};
 use memchr::{memchr, memmem};
 
 use crate::machine::WrongAnswer;
-use crate::sasl::{Answer, Exchange, Mechanism};
+use crate::sasl::Response;
 
 /// What differs between protocols: bounds, which stand in the `limits.rs` of each, and habits.
 #[derive(Debug)]
@@ -63,6 +64,8 @@ pub struct Lines<E, Q, B> {
     pub input: BytesMut,
     /// What is to be sent.
     pub output: BytesMut,
+    /// The names of the SASL mechanisms that the session offers.
+    pub mechanisms: &'static [&'static str],
     /// When the line or the body that is being read began.
     begun: Instant,
     /// When the client last sent something.
@@ -82,7 +85,7 @@ pub enum Mode<B> {
     /// A command.
     Command,
     /// A response of an AUTH exchange.
-    Response(Exchange),
+    Response,
     /// The rest of a line that cannot be read, which is thrown away.
     Skip {
         /// What is reported at its end, unless that was done before.
@@ -101,10 +104,8 @@ pub enum Mode<B> {
 pub enum Read {
     /// A command line without its CR LF.
     Command(BytesMut),
-    /// An AUTH exchange goes on: this challenge, in base64, is to be sent.
-    Challenge(String),
-    /// The exchange is over: the client has said who it is.
-    Credentials(Mechanism, PlainCredentials),
+    /// The answer to a challenge.
+    Response(Response),
     /// A line that cannot be read: an error of the client.
     Fault(Fault),
     /// So many bytes of a line that cannot be read were thrown away.
@@ -129,8 +130,6 @@ pub enum Fault {
     Cancelled,
     /// A response that is not in base64.
     NotBase64,
-    /// A response that does not have the form of its mechanism.
-    Response(SaslError),
 }
 
 /// Why a connection is to be closed, whatever the protocol.
@@ -161,6 +160,7 @@ impl<E, Q, B> Lines<E, Q, B> {
             events: VecDeque::new(),
             input: BytesMut::new(),
             output: BytesMut::new(),
+            mechanisms: &[],
             begun: now,
             heard: now,
             errors: 0,
@@ -247,7 +247,7 @@ impl<E, Q, B> Lines<E, Q, B> {
             return None;
         }
         match self.mode {
-            Mode::Command | Mode::Response(_) => self.read_line(),
+            Mode::Command | Mode::Response => self.read_line(),
             Mode::Skip { fault } => self.skip(fault),
             Mode::Body(_) => Some(Read::Body),
             Mode::Handshake | Mode::Closed => None,
@@ -292,7 +292,7 @@ impl<E, Q, B> Lines<E, Q, B> {
         }
         line.truncate(end - 1);
         Some(match mode {
-            Mode::Response(exchange) => self.go_on(exchange.answer_line(&line)),
+            Mode::Response => Response::of_line(&line).map_or_else(Read::Fault, Read::Response),
             _ => Read::Command(line),
         })
     }
@@ -300,7 +300,7 @@ impl<E, Q, B> Lines<E, Q, B> {
     fn is_auth_line(&self) -> bool {
         let verb = self.rules.auth_verb.as_bytes();
         let begins_so = |input: &[u8]| input.eq_ignore_ascii_case(verb);
-        matches!(self.mode, Mode::Response(_)) || self.input.get(..verb.len()).is_some_and(begins_so)
+        matches!(self.mode, Mode::Response) || self.input.get(..verb.len()).is_some_and(begins_so)
     }
 
     fn skip(&mut self, fault: Option<Fault>) -> Option<Read> {
@@ -321,26 +321,18 @@ impl<E, Q, B> Lines<E, Q, B> {
         (skipped > 0).then_some(Read::Skipped(skipped))
     }
 
-    /// The client begins an AUTH exchange, perhaps with an `initial` response.
-    pub fn begin_exchange(&mut self, mechanism: Mechanism, initial: Option<&[u8]>) {
-        let exchange = Exchange::new(mechanism);
-        let answer = match initial {
-            Some(response) => exchange.answer(response).map_err(Fault::Response),
-            None => Ok(Answer::Challenge(exchange)),
-        };
-        self.urgent = Some(self.go_on(answer));
+    /// The offered mechanism of this name, which a client may write in any case.
+    #[must_use]
+    pub fn mechanism(&self, name: &str) -> Option<&'static str> {
+        let mut offered = self.mechanisms.iter().copied();
+        offered.find(|offered| offered.eq_ignore_ascii_case(name))
     }
 
-    fn go_on(&mut self, answer: Result<Answer, Fault>) -> Read {
-        match answer {
-            Ok(Answer::Challenge(exchange)) => {
-                let challenge = exchange.challenge_in_base64();
-                self.mode = Mode::Response(exchange);
-                Read::Challenge(challenge)
-            }
-            Ok(Answer::Credentials(mechanism, credentials)) => Read::Credentials(mechanism, credentials),
-            Err(fault) => Read::Fault(fault),
-        }
+    /// Sends a challenge, which follows `prefix` in base64. The next line is the client's response.
+    pub fn challenge(&mut self, prefix: &str, challenge: &[u8]) {
+        let line = format!("{prefix}{}\r\n", STANDARD.encode(challenge));
+        self.output.extend_from_slice(line.as_bytes());
+        self.mode = Mode::Response;
     }
 
     /// Asks the session. `event` is what it is told.

@@ -43,6 +43,22 @@ pub trait Machine {
     /// When the machine was not told before that TLS can be started.
     fn tls_started(&mut self, now: Instant) -> Result<(), WrongAnswer>;
 
+    /// Offers the SASL mechanisms of these names from now on, wherever passwords are taken. At first there are none.
+    fn offer_mechanisms(&mut self, mechanisms: &'static [&'static str]);
+
+    /// Answers a [`SaslStep`](crate::SaslStep): the exchange goes on with this challenge.
+    ///
+    /// # Errors
+    /// When that question is not open.
+    fn challenge(&mut self, challenge: &[u8]) -> Result<(), WrongAnswer>;
+
+    /// Answers the same: the response does not have the form of its mechanism. That is an error of the client, and ends the
+    /// exchange.
+    ///
+    /// # Errors
+    /// When that question is not open.
+    fn reject_response(&mut self) -> Result<(), WrongAnswer>;
+
     /// By when the client must have sent something more, if the session has waited for it since `waiting_since`.
     /// Not asked while a question is open or something is sent: then the client waits for us.
     fn deadline(&self, waiting_since: Instant) -> Instant;

@@ -69,7 +69,7 @@ const LEVELS: &[LevelInfo] = &[
     },
     LevelInfo {
         program: "0.10.0",
-        brings: "holdfast mailbox undelete, app passwords, and METADATA for IMAP",
+        brings: "holdfast mailbox undelete, app passwords, log-in by SCRAM, and METADATA for IMAP",
     },
 ];
 

@@ -2,7 +2,7 @@
 //!
 //! Must not know: whether a command is allowed now.
 
-use line_wire::decode_base64;
+use line_wire::Response;
 use mail_model::Secret;
 
 /// One command. Message numbers and line counts as the client wrote them.
@@ -11,28 +11,21 @@ pub(crate) enum Command {
     Capabilities,
     User(String),
     Pass(Secret),
-    AuthPlain(Option<InitialResponse>),
+    /// With the mechanism as the client wrote it.
+    Auth(String, Option<Response>),
     StartTls,
     Stat,
     List(Option<u64>),
     UniqueIds(Option<u64>),
     Retrieve(u64),
-    Top { number: u64, lines: u64 },
+    Top {
+        number: u64,
+        lines: u64,
+    },
     Delete(u64),
     Reset,
     Noop,
     Quit,
-}
-
-/// The response that came with AUTH, freed of base64.
-#[derive(Clone, PartialEq, Eq)]
-pub(crate) struct InitialResponse(pub(crate) Vec<u8>);
-
-/// It holds a password.
-impl std::fmt::Debug for InitialResponse {
-    fn fmt(&self, f: &mut std::fmt::Formatter<'_>) -> std::fmt::Result {
-        f.write_str("InitialResponse(..)")
-    }
 }
 
 /// Why a line is no command.
@@ -42,7 +35,6 @@ pub(crate) enum BadCommand {
     ControlCharacter,
     /// Shown with how it should look.
     Usage(&'static str),
-    Mechanism,
     Base64,
 }
 
@@ -120,19 +112,15 @@ fn read_top(words: &[&str]) -> Result<Command, BadCommand> {
 }
 
 fn read_auth(words: &[&str]) -> Result<Command, BadCommand> {
-    let (mechanism, initial) = match words {
+    let (mechanism, initial) = match *words {
         [mechanism] => (mechanism, None),
-        [mechanism, "="] => (mechanism, Some(Vec::new())),
-        [mechanism, response] => {
-            let response = decode_base64(response.as_bytes()).ok_or(BadCommand::Base64)?;
-            (mechanism, Some(response))
+        [mechanism, word] => {
+            let initial = Response::initial(word.as_bytes()).ok_or(BadCommand::Base64)?;
+            (mechanism, Some(initial))
         }
         _ => return Err(BadCommand::Usage("AUTH mechanism [initial-response]")),
     };
-    if !mechanism.eq_ignore_ascii_case("PLAIN") {
-        return Err(BadCommand::Mechanism);
-    }
-    Ok(Command::AuthPlain(initial.map(InitialResponse)))
+    Ok(Command::Auth(mechanism.to_owned(), initial))
 }
 
 #[cfg(test)]
@@ -150,11 +138,14 @@ mod tests {
             ("UIDL  3 ", Command::UniqueIds(Some(3))),
             ("TOP 1 0", Command::Top { number: 1, lines: 0 }),
             ("RETR 99999999999999999999", Command::Retrieve(u64::MAX)),
-            ("AUTH plain", Command::AuthPlain(None)),
-            ("AUTH PLAIN =", Command::AuthPlain(Some(InitialResponse(Vec::new())))),
+            ("AUTH plain", Command::Auth("plain".to_owned(), None)),
+            (
+                "AUTH PLAIN =",
+                Command::Auth("PLAIN".to_owned(), Some(Response(Vec::new()))),
+            ),
             (
                 "AUTH PLAIN YWI=",
-                Command::AuthPlain(Some(InitialResponse(b"ab".to_vec()))),
+                Command::Auth("PLAIN".to_owned(), Some(Response(b"ab".to_vec()))),
             ),
         ] {
             assert_eq!(Command::read(line.as_bytes()), Ok(command), "{line}");
@@ -175,7 +166,6 @@ mod tests {
             (b"RETR -1", BadCommand::Usage("RETR message")),
             (b"TOP 1", BadCommand::Usage("TOP message lines")),
             (b"AUTH", BadCommand::Usage("AUTH mechanism [initial-response]")),
-            (b"AUTH CRAM-MD5", BadCommand::Mechanism),
             (b"AUTH PLAIN %", BadCommand::Base64),
             (b"NOOP\0", BadCommand::ControlCharacter),
         ] {

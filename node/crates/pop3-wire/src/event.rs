@@ -1,5 +1,6 @@
 //! What the machine tells and asks the session.
 
+use line_wire::SaslStep;
 use mail_model::PlainCredentials;
 
 /// One step of a connection, in the order of the client's commands.
@@ -9,9 +10,12 @@ use mail_model::PlainCredentials;
 /// does not know whether something has happened answers with [`hang_up`](crate::Server::hang_up) (DESIGN P6).
 #[derive(Clone, Debug, PartialEq, Eq)]
 pub enum Event {
-    /// *Question*: do these credentials hold, and can the maildrop be locked?
+    /// *Question*: do USER and PASS hold, and can the maildrop be locked?
     /// [`log_in`](crate::Server::log_in) says yes.
     Auth(PlainCredentials),
+    /// *Question*: the same for a step of AUTH. [`challenge`](crate::Machine::challenge) and
+    /// [`reject_response`](crate::Machine::reject_response) answer it, too.
+    Sasl(SaslStep),
     /// *Question*: the message at `index` of the maildrop, from 0, is to be sent, for TOP its first `lines` lines.
     /// [`begin_message`](crate::Server::begin_message) says yes.
     Retrieve {

@@ -1,7 +1,7 @@
 //! POP3 (RFC 1939) as a server speaks it: bytes in, events and replies out. It owns grammar, states and limits, does
 //! no I/O, reads no clock, and never holds a whole message.
 //!
-//! Extensions: CAPA, RESP-CODES, PIPELINING and EXPIRE NEVER (RFC 2449), STLS (RFC 2595), AUTH PLAIN (RFC 5034),
+//! Extensions: CAPA, RESP-CODES, PIPELINING and EXPIRE NEVER (RFC 2449), STLS (RFC 2595), AUTH (RFC 5034),
 //! AUTH-RESP-CODE (RFC 3206). APOP and UTF8 are not offered.
 //!
 //! A session drives a [`Server`] as any [`Machine`], and answers its questions.
@@ -21,7 +21,7 @@ mod status;
 pub use config::{AuthPolicy, Config, Tls};
 pub use crlf::CrlfSize;
 pub use event::{CloseReason, Event};
-pub use line_wire::{Machine, WrongAnswer};
+pub use line_wire::{Machine, SaslStep, WrongAnswer};
 pub use maildrop::{InvalidUidl, Maildrop, check_uidl};
 pub use server::{Flow, Server};
 pub use status::Refusal;

@@ -6,11 +6,11 @@ use std::time::Duration;
 pub const COMMAND_BYTES_MAX: usize = 255;
 
 /// Longest line of an AUTH exchange in octets, CR LF included: the command too, which may carry a response longer than
-/// other commands (RFC 5034 4).
-pub const AUTH_LINE_BYTES_MAX: usize = 12_288;
+/// other commands (RFC 5034 4), such as a token that lists groups.
+pub const AUTH_LINE_BYTES_MAX: usize = 32 << 10;
 
 /// Most bytes of input that wait in the machine, behind an unanswered command or for the end of a line.
-pub const INPUT_BYTES_MAX: usize = 16 << 10;
+pub const INPUT_BYTES_MAX: usize = 36 << 10;
 
 /// Longest status line in octets, CR LF included (RFC 2449 4).
 pub const STATUS_BYTES_MAX: usize = 512;

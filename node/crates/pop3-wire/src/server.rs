@@ -16,7 +16,7 @@ mod transaction;
 use std::time::Instant;
 
 use bytes::{BufMut, Bytes};
-use line_wire::{Cause, Lines, Machine, Mode, Read, Rules, WrongAnswer};
+use line_wire::{Cause, Lines, Machine, Mode, Read, Rules, SaslStep, WrongAnswer};
 
 use crate::command::{BadCommand, Command};
 use crate::config::{Config, Tls};
@@ -100,8 +100,9 @@ impl Machine for Server {
         while self.lines.events.is_empty() {
             match self.lines.read()? {
                 Read::Command(line) => self.take_command(&line),
-                Read::Challenge(challenge) => self.say(&status::challenge(&challenge)),
-                Read::Credentials(_, credentials) => self.lines.ask(Question::Auth, Event::Auth(credentials)),
+                Read::Response(response) => self
+                    .lines
+                    .ask(Question::Auth, Event::Sasl(SaslStep::Response(response))),
                 Read::Fault(fault) => self.fail(status::bad_line(fault)),
                 Read::Skipped(_) => {}
                 Read::Body => {
@@ -123,6 +124,22 @@ impl Machine for Server {
         self.lines.tls_started(now)?;
         self.config.tls = Tls::Active;
         self.state = State::Authorization(None);
+        Ok(())
+    }
+
+    fn offer_mechanisms(&mut self, mechanisms: &'static [&'static str]) {
+        self.lines.mechanisms = mechanisms;
+    }
+
+    fn challenge(&mut self, challenge: &[u8]) -> Result<(), WrongAnswer> {
+        self.take_auth_question()?;
+        self.lines.challenge("+ ", challenge);
+        Ok(())
+    }
+
+    fn reject_response(&mut self) -> Result<(), WrongAnswer> {
+        self.take_auth_question()?;
+        self.fail(status::BAD_RESPONSE);
         Ok(())
     }
 
@@ -160,15 +177,12 @@ impl Server {
         server
     }
 
-    /// Answers [`Event::Auth`] with yes: the maildrop is locked, and this is in it.
+    /// Answers [`Event::Auth`] or [`Event::Sasl`] with yes: the maildrop is locked, and this is in it.
     ///
     /// # Errors
     /// When that question is not open.
     pub fn log_in(&mut self, maildrop: Maildrop) -> Result<(), WrongAnswer> {
-        let Some(Question::Auth) = self.lines.question else {
-            return Err(WrongAnswer);
-        };
-        self.lines.question = None;
+        self.take_auth_question()?;
         self.say(&status::maildrop(&maildrop));
         self.state = State::Transaction(maildrop);
         Ok(())
@@ -258,7 +272,7 @@ impl Server {
     pub fn refuse(&mut self, refusal: Refusal) -> Result<(), WrongAnswer> {
         match self.lines.question.take().ok_or(WrongAnswer)? {
             Question::Commit(_) => self.quit(status::NOT_COMMITTED),
-            Question::Auth if refusal == Refusal::Credentials => self.refuse_credentials(),
+            Question::Auth if refusal.is_failed_log_in() => self.refuse_log_in(refusal),
             Question::Auth | Question::Retrieve { .. } | Question::StartTls => self.say(refusal.status()),
         }
         Ok(())
@@ -279,7 +293,7 @@ impl Server {
             Command::Capabilities => self.take_capa(),
             Command::User(name) => self.take_user(name),
             Command::Pass(password) => self.take_pass(password),
-            Command::AuthPlain(initial) => self.take_auth(initial),
+            Command::Auth(mechanism, initial) => self.take_auth(&mechanism, initial),
             Command::StartTls => self.take_stls(),
             Command::Quit => self.take_quit(),
             Command::Stat
@@ -311,8 +325,8 @@ impl Server {
         self.lines.count_error();
     }
 
-    fn refuse_credentials(&mut self) {
-        self.say(Refusal::Credentials.status());
+    fn refuse_log_in(&mut self, refusal: Refusal) {
+        self.say(refusal.status());
         self.lines.count_auth_failure();
     }
 

@@ -10,6 +10,10 @@ use crate::maildrop::{BadNumber, Maildrop};
 pub enum Refusal {
     /// Name or password is wrong.
     Credentials,
+    /// The bearer token is not valid.
+    Token,
+    /// The channel binding of SCRAM does not fit the connection.
+    Binding,
     /// Name and password are right, but the account is disabled.
     AccountDisabled,
     /// The maildrop is locked by another session.
@@ -25,9 +29,16 @@ pub enum Refusal {
 }
 
 impl Refusal {
+    /// Whether it counts against the log-ins that one connection may try.
+    pub(crate) fn is_failed_log_in(self) -> bool {
+        matches!(self, Self::Credentials | Self::Token | Self::Binding)
+    }
+
     pub(crate) fn status(self) -> &'static str {
         match self {
             Self::Credentials => "-ERR [AUTH] name or password is wrong",
+            Self::Token => "-ERR [AUTH] the token is not valid",
+            Self::Binding => "-ERR [AUTH] the channel binding does not fit this connection",
             Self::AccountDisabled => "-ERR [AUTH] the account is disabled",
             Self::InUse => "-ERR [IN-USE] the maildrop is open in another session",
             Self::TooManyConnections => "-ERR [SYS/TEMP] this account has too many connections, close some of them",
@@ -55,11 +66,12 @@ pub(crate) const TLS_ACTIVE: &str = "-ERR TLS is already in use";
 pub(crate) const TLS_FIRST: &str = "-ERR passwords are taken over TLS only, send STLS first";
 pub(crate) const PASSWORDS_ABSENT: &str = "-ERR passwords are not taken on this connection";
 pub(crate) const BAD_BASE64: &str = "-ERR the response is not base64";
-pub(crate) const LOCKED_OUT: &str = "-ERR [AUTH] an administrator ended this session, log in again";
+pub(crate) const BAD_RESPONSE: &str = "-ERR the response does not have the form of its mechanism";
+pub(crate) const LOCKED_OUT: &str = "-ERR [AUTH] the owner or an administrator ended this session, log in again";
 pub(crate) const TOO_MANY_ERRORS: &str = "-ERR too many errors";
 
-pub(crate) fn challenge(base64: &str) -> String {
-    format!("+ {base64}")
+pub(crate) fn unknown_mechanism(offered: &[&str]) -> String {
+    format!("-ERR the mechanisms are {}", offered.join(", "))
 }
 
 pub(crate) fn greeting(host: &str) -> String {
@@ -104,7 +116,6 @@ pub(crate) fn bad_line(fault: Fault) -> &'static str {
         Fault::TooLong { .. } => "-ERR the line is too long",
         Fault::Cancelled => "-ERR authentication cancelled",
         Fault::NotBase64 => BAD_BASE64,
-        Fault::Response(_) => "-ERR the response does not have the form of its mechanism",
     }
 }
 
@@ -113,7 +124,6 @@ pub(crate) fn bad_command(fault: BadCommand) -> String {
         BadCommand::Unknown => "unknown command",
         BadCommand::ControlCharacter => "a command holds no control characters",
         BadCommand::Usage(usage) => return format!("-ERR expected {usage}"),
-        BadCommand::Mechanism => "the mechanism is PLAIN",
         BadCommand::Base64 => return BAD_BASE64.to_owned(),
     };
     format!("-ERR {text}")

@@ -63,7 +63,6 @@ pub(crate) enum BadCommand {
     ParameterValue,
     UnknownParameter,
     BinaryBody,
-    Mechanism,
     Base64,
 }
 
@@ -83,7 +82,6 @@ impl BadCommand {
             Self::ParameterValue => replies::bad_parameter(),
             Self::UnknownParameter => replies::unknown_parameter(),
             Self::BinaryBody => replies::no_binarymime(),
-            Self::Mechanism => replies::unknown_mechanism(),
             Self::Base64 => replies::bad_base64(),
         }
     }

@@ -1,8 +1,8 @@
 //! What the machine tells and asks the session.
 
 use bytes::Bytes;
-use line_wire::Mechanism;
-use mail_model::{ForwardPath, PlainCredentials, RecipientDsn};
+use line_wire::SaslStep;
+use mail_model::{ForwardPath, RecipientDsn};
 
 use crate::command::{Hello, MailRequest};
 use crate::intake::{Fault, MessageFacts};
@@ -33,13 +33,9 @@ pub enum Event {
     DataEnd(MessageFacts),
     /// The transaction is given up, with whatever came of its message. Already answered.
     Reset,
-    /// *Question*: do these credentials hold?
-    Auth {
-        /// The mechanism they came by.
-        mechanism: Mechanism,
-        /// What the client sent.
-        credentials: PlainCredentials,
-    },
+    /// *Question*: does this step of AUTH log the client in? [`challenge`](crate::Machine::challenge) and
+    /// [`reject_response`](crate::Machine::reject_response) answer it, too.
+    Auth(SaslStep),
     /// *Question*: can TLS be started? After [`accept`](crate::Server::accept) the output is sent, whatever the session
     /// itself has read ahead in clear text is thrown away, TLS is negotiated, and
     /// [`tls_started`](crate::Machine::tls_started) is called; if it fails, the connection is closed.

@@ -2,7 +2,7 @@
 //! out. It owns grammar, states and limits, does no I/O, reads no clock, and never holds a whole message.
 //!
 //! Extensions: PIPELINING (RFC 2920), SIZE (RFC 1870), 8BITMIME (RFC 6152), CHUNKING (RFC 3030, without BINARYMIME),
-//! ENHANCEDSTATUSCODES (RFC 2034), SMTPUTF8 (RFC 6531), STARTTLS (RFC 3207), AUTH with PLAIN and LOGIN (RFC 4954),
+//! ENHANCEDSTATUSCODES (RFC 2034), SMTPUTF8 (RFC 6531), STARTTLS (RFC 3207), AUTH (RFC 4954),
 //! DSN (RFC 3461).
 //!
 //! A session drives a [`Server`] as any [`Machine`], and answers its questions. The other side, which sends mail, is [`client`].
@@ -29,7 +29,7 @@ pub use command::{BodyType, Hello, HelloVerb, MailRequest};
 pub use config::{AuthPolicy, Config, Profile, Tls};
 pub use event::{CloseReason, Event};
 pub use intake::{Fault, MessageFacts};
-pub use line_wire::{Machine, Mechanism, WrongAnswer};
+pub use line_wire::{Machine, SaslStep, WrongAnswer};
 pub use protocol::Protocol;
 pub use reply::Reply;
 pub use server::Server;

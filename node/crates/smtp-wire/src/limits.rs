@@ -7,8 +7,8 @@ use mail_model::{DOMAIN_BYTES_MAX, LOCAL_BYTES_MAX};
 /// Longest command line in octets, CR LF included. RFC 5321 4.5.3.1.4 asks for 512 and leaves room for extensions.
 pub const COMMAND_BYTES_MAX: usize = 2_048;
 
-/// Longest line of an AUTH exchange in octets, CR LF included (RFC 4954 4).
-pub const AUTH_LINE_BYTES_MAX: usize = 12_288;
+/// Longest line of an AUTH exchange in octets, CR LF included. RFC 4954 4 asks for 12,288; tokens that list groups need more.
+pub const AUTH_LINE_BYTES_MAX: usize = 32 << 10;
 
 /// Most bytes of input that wait in the machine, behind an unanswered command or for the end of a line. When full, the
 /// machine takes nothing more and the client feels it through TCP.

@@ -46,10 +46,6 @@ pub(crate) fn ready_for_tls() -> Reply {
     Reply::new(220, Detail(0, 0), "ready for TLS")
 }
 
-pub(crate) fn challenge(base64: &str) -> Reply {
-    Reply::plain(334, base64)
-}
-
 pub(crate) fn authenticated() -> Reply {
     Reply::new(235, Detail(7, 0), "authenticated")
 }
@@ -81,12 +77,15 @@ pub(crate) fn bad_line(fault: Fault) -> Reply {
         Fault::TooLong { is_auth: true } => Reply::new(500, Detail(5, 6), "the line is too long"),
         Fault::Cancelled => Reply::new(501, Detail(0, 0), "authentication cancelled"),
         Fault::NotBase64 => bad_base64(),
-        Fault::Response(_) => Reply::new(
-            501,
-            Detail(5, 2),
-            "the response does not have the form of its mechanism",
-        ),
     }
+}
+
+pub(crate) fn bad_response() -> Reply {
+    Reply::new(
+        501,
+        Detail(5, 2),
+        "the response does not have the form of its mechanism",
+    )
 }
 
 pub(crate) fn control_character() -> Reply {
@@ -183,8 +182,8 @@ pub(crate) fn auth_first() -> Reply {
     Reply::new(530, Detail(7, 0), "authentication is required")
 }
 
-pub(crate) fn unknown_mechanism() -> Reply {
-    Reply::new(504, Detail(5, 4), "the mechanisms are PLAIN and LOGIN")
+pub(crate) fn unknown_mechanism(offered: &[&str]) -> Reply {
+    Reply::new(504, Detail(5, 4), &format!("the mechanisms are {}", offered.join(", ")))
 }
 
 pub(crate) fn bad_base64() -> Reply {
@@ -236,7 +235,11 @@ pub(crate) fn shutting_down() -> Reply {
 }
 
 pub(crate) fn locked_out() -> Reply {
-    Reply::new(421, Detail(7, 0), "an administrator ended this session, log in again")
+    Reply::new(
+        421,
+        Detail(7, 0),
+        "the owner or an administrator ended this session, log in again",
+    )
 }
 
 /// Instead of a greeting: this client, or the node, has too many connections.
@@ -433,6 +436,18 @@ pub fn too_many_account_connections() -> Reply {
 #[must_use]
 pub fn bad_credentials() -> Reply {
     Reply::new(535, Detail(7, 8), "name or password is wrong")
+}
+
+/// The bearer token is not valid.
+#[must_use]
+pub fn bad_token() -> Reply {
+    Reply::new(535, Detail(7, 8), "the token is not valid")
+}
+
+/// The channel binding of SCRAM does not fit the connection.
+#[must_use]
+pub fn bad_binding() -> Reply {
+    Reply::new(535, Detail(7, 8), "the channel binding does not fit this connection")
 }
 
 /// Name and password are right, but the account is disabled (RFC 5248 2.4).

@@ -11,7 +11,7 @@ mod message;
 use std::time::Instant;
 
 use bytes::Bytes;
-use line_wire::{Cause, Lines, Machine, Read, Rules, WrongAnswer};
+use line_wire::{Cause, Lines, Machine, Read, Rules, SaslStep, WrongAnswer};
 
 use crate::command::{Hello, HelloVerb};
 use crate::config::{Config, Profile, Tls};
@@ -125,10 +125,9 @@ impl Machine for Server {
         while self.lines.events.is_empty() {
             match self.lines.read()? {
                 Read::Command(line) => self.take_command(&line),
-                Read::Challenge(challenge) => self.say(&replies::challenge(&challenge)),
-                Read::Credentials(mechanism, credentials) => {
-                    self.lines.ask(Question::Auth, Event::Auth { mechanism, credentials });
-                }
+                Read::Response(response) => self
+                    .lines
+                    .ask(Question::Auth, Event::Auth(SaslStep::Response(response))),
                 Read::Fault(fault) => self.fail(&replies::bad_line(fault)),
                 Read::Skipped(bytes) => self.discard(bytes),
                 Read::Body => {
@@ -151,6 +150,22 @@ impl Machine for Server {
         self.config.tls = Tls::Active;
         self.hello = None;
         self.is_authenticated = false;
+        Ok(())
+    }
+
+    fn offer_mechanisms(&mut self, mechanisms: &'static [&'static str]) {
+        self.lines.mechanisms = mechanisms;
+    }
+
+    fn challenge(&mut self, challenge: &[u8]) -> Result<(), WrongAnswer> {
+        self.take_auth_question()?;
+        self.lines.challenge("334 ", challenge);
+        Ok(())
+    }
+
+    fn reject_response(&mut self) -> Result<(), WrongAnswer> {
+        self.take_auth_question()?;
+        self.fail(&replies::bad_response());
         Ok(())
     }
 

@@ -18,9 +18,7 @@ use cluster_config::admin::SubscriptionRow;
 use cluster_config::limits::FILE_BYTES_MAX;
 use cluster_config::{ListKind, ListSource, Subscription};
 use directory::RuleEffect;
-use http_body_util::{BodyExt, Empty, Limited};
-use hyper::header::{LAST_MODIFIED, USER_AGENT};
-use hyper::{Request, StatusCode};
+use hyper::header::LAST_MODIFIED;
 use inspect::amounts;
 use jiff::fmt::rfc2822::DateTimeParser;
 use tokio::sync::watch;
@@ -30,7 +28,7 @@ use tokio::time::{sleep, timeout};
 use super::limits::{LIST_DOWNLOAD_EVERY, LIST_DOWNLOAD_RETRY, LIST_DOWNLOAD_WITHIN, LIST_FILE_EVERY};
 use super::reading::{self, Entries};
 use super::shown_effect;
-use crate::http::https_client;
+use crate::http;
 
 /// See the module.
 pub(super) struct Subscribed {
@@ -191,22 +189,16 @@ impl Subscribed {
     }
 }
 
-/// The list at `url`, and when it changed: now, unless its server says otherwise. It follows no redirect.
+/// The list at `url`, and when it changed: now, unless its server says otherwise.
 async fn download(url: &str, root: Option<PathBuf>) -> anyhow::Result<(Bytes, SystemTime)> {
-    let client = spawn_blocking(move || https_client(root.as_deref())).await??;
-    let request = Request::get(url).header(USER_AGENT, concat!("holdfast/", env!("CARGO_PKG_VERSION")));
-    let response = client.request(request.body(Empty::<Bytes>::new())?).await;
-    let (head, body) = response.context("ask its server")?.into_parts();
-    ensure!(head.status == StatusCode::OK, "its server answers {}", head.status);
-    let body = Limited::new(body, FILE_BYTES_MAX as usize).collect().await;
-    let body = body.map_err(anyhow::Error::from_boxed).context("download it")?;
-    let changed = head.headers.get(LAST_MODIFIED);
+    let (fields, body) = http::download(url, root, FILE_BYTES_MAX as usize).await?;
+    let changed = fields.get(LAST_MODIFIED);
     let changed = changed.and_then(|date| DateTimeParser::new().parse_timestamp(date.as_bytes()).ok());
     let (changed, now) = (
         changed.and_then(|date| SystemTime::try_from(date).ok()),
         SystemTime::now(),
     );
-    Ok((body.to_bytes(), changed.unwrap_or(now).min(now)))
+    Ok((body, changed.unwrap_or(now).min(now)))
 }
 
 #[cfg(test)]

@@ -1,36 +1,32 @@
-//! AUTHENTICATE (RFC 3501, section 6.2.2; SASL-IR, RFC 4959) with PLAIN (RFC 4616) and LOGIN.
+//! AUTHENTICATE (RFC 3501, section 6.2.2; SASL-IR, RFC 4959).
 
 use imap_wire::Tag;
 use imap_wire::command::{AuthResponse, Authenticate};
 use imap_wire::response::{Code, write_challenge};
-use line_wire::{Answer, Exchange, Mechanism};
+use line_wire::{Response, SaslStep};
 
 use super::error::{End, Failure};
 use super::outcome::Done;
 use super::session::{Doing, Session};
+use crate::session::sasl::{Exchange, Outcome};
 
 impl Session {
     /// `None` when the exchange goes on.
     pub(super) async fn authenticate(&mut self, tag: &Tag, command: Authenticate) -> Result<Option<Done>, Failure> {
-        let mechanism = Mechanism::named(command.mechanism.as_bytes());
-        let mechanism = mechanism.ok_or_else(|| Failure::no(Code::Cannot, "this mechanism is not known here"))?;
+        let mut offered = self.applicant().mechanisms().iter().copied();
+        let mechanism = offered.find(|name| *name == command.mechanism);
+        let mechanism = mechanism.ok_or_else(|| Failure::no(Code::Cannot, "this mechanism is not offered here"))?;
         self.check_privacy()?;
-        let exchange = Exchange::new(mechanism);
-        match command.initial {
-            Some(initial) => self.answer(tag, exchange, &initial).await,
-            None => {
-                self.challenge(tag, exchange);
-                Ok(None)
-            }
-        }
+        let initial = command.initial.map(|initial| Response(initial.expose().to_vec()));
+        self.sasl_step(tag, None, SaslStep::Begin(mechanism, initial)).await
     }
 
     /// The client's answer to a challenge.
     pub(super) async fn auth_line(&mut self, line: AuthResponse) -> Result<(), End> {
         match std::mem::replace(&mut self.doing, Doing::Nothing) {
             Doing::Exchange(tag, exchange) => {
-                let outcome = self.answer(&tag, exchange, &line).await;
-                match outcome.transpose() {
+                let step = SaslStep::Response(Response(line.expose().to_vec()));
+                match self.sasl_step(&tag, Some(exchange), step).await.transpose() {
                     Some(outcome) => self.complete(&tag, outcome),
                     None => Ok(()),
                 }
@@ -42,20 +38,21 @@ impl Session {
         }
     }
 
-    async fn answer(&mut self, tag: &Tag, exchange: Exchange, line: &AuthResponse) -> Result<Option<Done>, Failure> {
-        match exchange.answer(line.expose()) {
-            Ok(Answer::Credentials(_, credentials)) => self.log_in(&credentials).await.map(Some),
-            Ok(Answer::Challenge(exchange)) => {
-                self.challenge(tag, exchange);
+    async fn sasl_step(
+        &mut self,
+        tag: &Tag,
+        exchange: Option<Exchange>,
+        step: SaslStep,
+    ) -> Result<Option<Done>, Failure> {
+        match self.applicant().step(exchange, step).await {
+            Outcome::Challenge(challenge, exchange) => {
+                write_challenge(&mut self.channel.out, &challenge);
+                self.machine.expect_auth_line(tag.clone());
+                self.doing = Doing::Exchange(tag.clone(), exchange);
                 Ok(None)
             }
-            Err(error) => Err(Failure::no(Code::AuthenticationFailed, error.to_string())),
+            Outcome::Ended(checked) => self.end_log_in(checked).map(Some),
+            Outcome::Malformed(error) => Err(Failure::no(Code::AuthenticationFailed, error.to_string())),
         }
-    }
-
-    fn challenge(&mut self, tag: &Tag, exchange: Exchange) {
-        write_challenge(&mut self.channel.out, exchange.challenge().as_bytes());
-        self.machine.expect_auth_line(tag.clone());
-        self.doing = Doing::Exchange(tag.clone(), exchange);
     }
 }

@@ -14,7 +14,11 @@ impl Session {
         Capabilities {
             authenticated: self.account.is_some(),
             starttls: self.channel.connection.can_start_tls(),
-            passwords: self.takes_passwords(),
+            mechanisms: if self.takes_passwords() {
+                self.applicant().mechanisms()
+            } else {
+                &[]
+            },
             create_uses: self.account().is_ok_and(mailstore::Account::has_account_rules),
             condstore: self.offers_condstore(),
             metadata: self.offers_metadata(),

@@ -43,8 +43,10 @@ impl End {
     /// The node stops.
     pub(super) const STOPPING: Self = Self::Bye(Some(Code::Unavailable), Cow::Borrowed("the server shuts down"));
     /// An administrator ended the session, closed the account or changed its password.
-    pub(super) const LOCKED_OUT: Self =
-        Self::Bye(None, Cow::Borrowed("an administrator ended this session, log in again"));
+    pub(super) const LOCKED_OUT: Self = Self::Bye(
+        None,
+        Cow::Borrowed("the owner or an administrator ended this session, log in again"),
+    );
     /// RFC 2180, section 3.3.
     pub(super) const DELETED: Self = Self::Bye(None, Cow::Borrowed("the selected mailbox was deleted"));
 }

@@ -11,7 +11,7 @@ use super::limits::LOGIN_FAILURES_MAX;
 use super::outcome::{CommandResult, Done, DoneCode};
 use super::session::Session;
 use crate::auth::LoginError;
-use crate::session::login;
+use crate::session::login::{Admitted, Applicant};
 
 impl Session {
     pub(super) async fn login(&mut self, command: Login) -> CommandResult {
@@ -21,7 +21,16 @@ impl Session {
             authcid: command.name,
             password: command.password,
         };
-        self.log_in(&credentials).await
+        let checked = self.applicant().log_in(&credentials).await;
+        self.end_log_in(checked)
+    }
+
+    pub(super) fn applicant(&self) -> Applicant<'_> {
+        Applicant {
+            services: &self.services,
+            protocol: "imap",
+            connection: &self.channel.connection,
+        }
     }
 
     /// Refuses passwords where anybody could read along.
@@ -33,9 +42,8 @@ impl Session {
         Err(Failure::no(Code::PrivacyRequired, text))
     }
 
-    /// Checks a password and takes the account up.
-    pub(super) async fn log_in(&mut self, credentials: &PlainCredentials) -> CommandResult {
-        let checked = login::log_in(&self.services, "imap", &self.channel.connection, credentials).await;
+    /// Takes the account up, or says why not.
+    pub(super) fn end_log_in(&mut self, checked: Result<Admitted, LoginError>) -> CommandResult {
         let (user, pass) = checked.map_err(|error| self.login_failed(&error))?;
         self.channel.admit(pass);
         self.account = Some(self.services.store.account(user.account, user.group));
@@ -45,8 +53,8 @@ impl Session {
 
     fn login_failed(&mut self, error: &LoginError) -> Failure {
         let code = match error {
-            LoginError::TooManyConnections => Code::Unavailable,
-            LoginError::Denied => Code::AuthenticationFailed,
+            LoginError::TooManyConnections | LoginError::NoIssuerKeys => Code::Unavailable,
+            LoginError::Denied | LoginError::BadToken(_) | LoginError::BadBinding => Code::AuthenticationFailed,
             // Said to those only who know the password.
             LoginError::Disabled => Code::ContactAdmin,
             LoginError::NotReady | LoginError::Busy | LoginError::Stopped | LoginError::Unavailable(_) => {

@@ -12,7 +12,6 @@ use imap_wire::command::Tagged;
 use imap_wire::limits::{AUTOLOGOUT, AUTOLOGOUT_BEFORE_LOGIN, AppendLimit};
 use imap_wire::response::{self, Code, Status};
 use imap_wire::{Command, Event, ImapServer, NumberRanges, Numbering, Rejected, SessionState, Tag};
-use line_wire::Exchange;
 use mailstore::Account;
 use mailstore::front::Freshness;
 use tokio::time::{Instant, sleep_until};
@@ -30,6 +29,7 @@ use crate::budget::Reached;
 use crate::connection::Connection;
 use crate::services::SharedServices;
 use crate::session::channel::{Channel, Heard, Pace};
+use crate::session::sasl::Exchange;
 
 static PACE: Pace = Pace {
     output_keep_bytes: OUTPUT_KEEP_BYTES,

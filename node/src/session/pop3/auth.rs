@@ -1,17 +1,49 @@
-//! USER and PASS, AUTH PLAIN (RFC 1939 7, RFC 5034): who proves a password gets the maildrop, if nobody else has it.
+//! USER and PASS, AUTH (RFC 1939 7, RFC 5034): who logs in gets the maildrop, if nobody else has it.
 
 use mail_model::PlainCredentials;
 use mailstore::{Rejection, StoreError};
-use pop3_wire::{Maildrop, Refusal};
+use pop3_wire::{Machine, Maildrop, Refusal, SaslStep};
 
 use super::lock::LockedMaildrop;
 use super::session::{End, Session};
 use crate::auth::{LoginError, Pass};
-use crate::session::login::log_in;
+use crate::session::login::{Admitted, Applicant};
+use crate::session::sasl::Outcome;
 
 impl Session {
+    fn applicant(&self) -> Applicant<'_> {
+        Applicant {
+            services: &self.services,
+            protocol: "pop3",
+            connection: &self.pump.channel.connection,
+        }
+    }
+
+    /// Tells the machine which mechanisms the connection has now.
+    pub(super) fn offer_mechanisms(&mut self) {
+        let mechanisms = self.applicant().mechanisms();
+        self.pump.machine.offer_mechanisms(mechanisms);
+    }
+
+    pub(super) async fn sasl_step(&mut self, step: SaslStep) -> Result<(), End> {
+        let exchange = self.exchange.take();
+        match self.applicant().step(exchange, step).await {
+            Outcome::Challenge(challenge, exchange) => {
+                self.exchange = Some(exchange);
+                Ok(self.pump.machine.challenge(&challenge)?)
+            }
+            Outcome::Ended(checked) => self.end_log_in(checked).await,
+            Outcome::Malformed(_) => Ok(self.pump.machine.reject_response()?),
+        }
+    }
+
     pub(super) async fn auth(&mut self, credentials: &PlainCredentials) -> Result<(), End> {
-        match self.open(credentials).await {
+        let checked = self.applicant().log_in(credentials).await;
+        self.end_log_in(checked).await
+    }
+
+    async fn end_log_in(&mut self, checked: Result<Admitted, LoginError>) -> Result<(), End> {
+        match self.open(checked).await {
             Ok((locked, listed, pass)) => {
                 self.maildrop = Some(locked);
                 self.pump.channel.admit(pass);
@@ -21,15 +53,18 @@ impl Session {
         }
     }
 
-    async fn open(&self, credentials: &PlainCredentials) -> Result<(LockedMaildrop, Maildrop, Pass), Refusal> {
-        let user = log_in(&self.services, "pop3", &self.pump.channel.connection, credentials).await;
-        let (user, pass) = user.map_err(|error| match error {
+    async fn open(&self, checked: Result<Admitted, LoginError>) -> Result<(LockedMaildrop, Maildrop, Pass), Refusal> {
+        let (user, pass) = checked.map_err(|error| match error {
             LoginError::TooManyConnections => Refusal::TooManyConnections,
             LoginError::Denied => Refusal::Credentials,
+            LoginError::BadToken(_) => Refusal::Token,
+            LoginError::BadBinding => Refusal::Binding,
             LoginError::Disabled => Refusal::AccountDisabled,
-            LoginError::NotReady | LoginError::Busy | LoginError::Stopped | LoginError::Unavailable(_) => {
-                Refusal::Temporary
-            }
+            LoginError::NotReady
+            | LoginError::Busy
+            | LoginError::Stopped
+            | LoginError::NoIssuerKeys
+            | LoginError::Unavailable(_) => Refusal::Temporary,
         })?;
         let account = self.services.store.account(user.account, user.group);
         let locked = LockedMaildrop::open(account).await.map_err(|error| refusal(&error))?;

@@ -9,11 +9,14 @@ use crate::session::channel::now;
 use crate::session::login::{auth_policy, tls_of};
 pub(super) use crate::session::pump::End;
 use crate::session::pump::Pump;
+use crate::session::sasl::Exchange;
 
 /// See the module.
 pub(super) struct Session {
     pub(super) pump: Pump<Server>,
     pub(super) services: SharedServices,
+    /// AUTH, between its lines.
+    pub(super) exchange: Option<Exchange>,
     /// From log-in until QUIT.
     pub(super) maildrop: Option<LockedMaildrop>,
 }
@@ -29,12 +32,14 @@ impl Session {
         Self {
             pump: Pump::new(connection, Server::new(config, now()), stopping),
             services,
+            exchange: None,
             maildrop: None,
         }
     }
 
     /// Goes on until somebody ends it.
     pub(super) async fn run(mut self) {
+        self.offer_mechanisms();
         while let Ok(event) = self.pump.next().await {
             if self.take(event).await.is_err() {
                 break;
@@ -50,6 +55,7 @@ impl Session {
     async fn take(&mut self, event: Event) -> Result<(), End> {
         match event {
             Event::Auth(credentials) => self.auth(&credentials).await,
+            Event::Sasl(step) => self.sasl_step(step).await,
             Event::Retrieve { .. } | Event::Commit(_) if self.has_lost_lock() => {
                 self.pump.machine.hang_up();
                 Ok(())
@@ -75,6 +81,8 @@ impl Session {
             return Ok(self.pump.machine.refuse(Refusal::TlsUnavailable)?);
         }
         self.pump.machine.accept_tls()?;
-        self.pump.start_tls().await
+        self.pump.start_tls().await?;
+        self.offer_mechanisms();
+        Ok(())
     }
 }

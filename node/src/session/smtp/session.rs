@@ -14,6 +14,7 @@ use crate::session::channel::now;
 use crate::session::login::{auth_policy, tls_of};
 pub(super) use crate::session::pump::End;
 use crate::session::pump::Pump;
+use crate::session::sasl::Exchange;
 
 const _: () = assert!(CHUNK_BYTES_MAX <= 256 << 10, "a chunk is less than a piece of a body");
 const _: () = assert!(
@@ -28,6 +29,8 @@ pub(super) struct Session {
     pub(super) pump: Pump<Server>,
     pub(super) services: SharedServices,
     pub(super) profile: Profile,
+    /// AUTH, between its lines.
+    pub(super) exchange: Option<Exchange>,
     /// Who has logged in.
     pub(super) user: Option<LoggedIn>,
     /// From an accepted MAIL to the end of its message.
@@ -61,6 +64,7 @@ impl Session {
             pump: Pump::new(connection, Server::new(config, now()), stopping),
             services,
             profile,
+            exchange: None,
             user: None,
             transaction: None,
             charge: Charge::None,
@@ -72,6 +76,7 @@ impl Session {
 
     /// Goes on until somebody ends it.
     pub(super) async fn run(mut self) {
+        self.offer_mechanisms();
         self.offer_dsn().await;
         while let Ok(event) = self.pump.next().await {
             self.close_heard();
@@ -124,7 +129,7 @@ impl Session {
                 self.reset();
                 Ok(())
             }
-            Event::Auth { credentials, .. } => self.auth(&credentials).await,
+            Event::Auth(step) => self.sasl_step(step).await,
             Event::StartTls => self.start_tls().await,
             Event::Quit => Err(End),
             Event::Closed(reason) => {
@@ -144,6 +149,7 @@ impl Session {
         self.pump.machine.accept()?;
         self.pump.start_tls().await?;
         self.user = None;
+        self.offer_mechanisms();
         Ok(())
     }
 

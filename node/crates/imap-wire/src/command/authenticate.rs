@@ -1,6 +1,6 @@
 //! AUTHENTICATE (RFC 3501 6.2.2) with initial response (RFC 4959), and the lines of its exchange.
 //!
-//! Must not know: mechanisms; the session picks one, and `mail_model` reads what PLAIN and LOGIN say.
+//! Must not know: what a mechanism says. The session reads responses and makes challenges.
 
 use std::fmt;
 

@@ -15,8 +15,8 @@ pub struct Capabilities {
     pub authenticated: bool,
     /// Whether STARTTLS can be given now.
     pub starttls: bool,
-    /// Whether passwords are accepted on this connection.
-    pub passwords: bool,
+    /// The names of the SASL mechanisms. None where no password is accepted on this connection.
+    pub mechanisms: &'static [&'static str],
     /// Whether CREATE takes special uses for this account.
     pub create_uses: bool,
     /// Whether STORE takes a condition for this account: CONDSTORE and QRESYNC.
@@ -29,7 +29,6 @@ pub struct Capabilities {
 
 /// Some clients read the capabilities once, before they log in, and look for IDLE and ENABLE there.
 const ALWAYS: &str = " IMAP4rev1 IMAP4rev2 LITERAL+ SASL-IR ENABLE UTF8=ACCEPT ID IDLE";
-const PASSWORDS: &str = " AUTH=PLAIN AUTH=LOGIN";
 const NO_PASSWORDS: &str = " LOGINDISABLED";
 const AUTHENTICATED: &str = " NAMESPACE UIDPLUS MULTIAPPEND UNSELECT MOVE CHILDREN SPECIAL-USE \
     LIST-EXTENDED LIST-STATUS STATUS=SIZE QUOTA QUOTA=RES-STORAGE ESEARCH SEARCHRES PARTIAL WITHIN SORT SORT=DISPLAY ESORT \
@@ -55,12 +54,12 @@ pub(super) fn put_capabilities(out: &mut BytesMut, capabilities: &Capabilities) 
     if capabilities.starttls {
         out.put_slice(b" STARTTLS");
     }
-    let log_in = if capabilities.passwords {
-        PASSWORDS
-    } else {
-        NO_PASSWORDS
-    };
-    out.put_slice(log_in.as_bytes());
+    if capabilities.mechanisms.is_empty() {
+        out.put_slice(NO_PASSWORDS.as_bytes());
+    }
+    for mechanism in capabilities.mechanisms {
+        put(out, format_args!(" AUTH={mechanism}"));
+    }
 }
 
 /// Appends the untagged CAPABILITY.
@@ -99,7 +98,7 @@ mod tests {
             let capabilities = Capabilities {
                 authenticated,
                 starttls,
-                passwords,
+                mechanisms: if passwords { &["PLAIN", "LOGIN"] } else { &[] },
                 create_uses: false,
                 condstore: false,
                 metadata: false,

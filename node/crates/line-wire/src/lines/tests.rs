@@ -56,28 +56,21 @@ fn an_overlong_line_is_one_fault_and_the_next_line_is_read() {
 }
 
 #[test]
-fn an_exchange_goes_on_until_it_has_credentials_or_a_fault() {
+fn the_one_line_behind_a_challenge_is_a_response_or_a_fault() {
     let (mut lines, now) = open();
-    lines.begin_exchange(Mechanism::Login, None);
-    assert_eq!(read(&mut lines, b"", now), ["Challenge(\"VXNlcm5hbWU6\")"]);
-    assert_eq!(read(&mut lines, b"YW5u\r\n", now), ["Challenge(\"UGFzc3dvcmQ6\")"]);
-    let end = read(&mut lines, b"ZGVtbw==\r\nNOOP\r\n", now);
-    assert!(
-        end[0].starts_with("Credentials(Login, ") && !end[0].contains("demo"),
-        "{end:?}"
-    );
-    assert_eq!(end[1], "NOOP");
+    lines.challenge("+ ", b"Username:");
+    assert_eq!(&lines.take_output()[..], b"+ VXNlcm5hbWU6\r\n");
+    let longer_than_a_command = read(&mut lines, b"ZGVtbyBkZW1v\r\nNOOP\r\n", now);
+    assert_eq!(longer_than_a_command, ["Response(Response(..))", "NOOP"]);
     for (line, fault) in [
         (&b"*\r\n"[..], "Fault(Cancelled)"),
         (b"%\r\n", "Fault(NotBase64)"),
         (b"\n", "Fault(BareLineFeed)"),
     ] {
-        lines.begin_exchange(Mechanism::Plain, None);
-        assert_eq!(read(&mut lines, line, now), ["Challenge(\"\")", fault]);
+        lines.challenge("+ ", b"");
+        assert_eq!(read(&mut lines, line, now), [fault]);
     }
-    assert_eq!(read(&mut lines, b"\r\n", now), ["Skipped(2)"]);
-    lines.begin_exchange(Mechanism::Plain, Some(b"ann"));
-    assert_eq!(read(&mut lines, b"NOOP\r\n", now), ["Fault(Response(Form))", "NOOP"]);
+    assert_eq!(read(&mut lines, b"\r\nNOOP\r\n", now), ["Skipped(2)", "NOOP"]);
 }
 
 #[test]

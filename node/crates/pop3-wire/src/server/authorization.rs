@@ -1,16 +1,16 @@
 //! CAPA, and what a client may do before it has logged in (RFC 1939 4, RFC 2595 4, RFC 5034).
 
-use line_wire::Mechanism;
+use line_wire::{Response, SaslStep, WrongAnswer};
 use mail_model::{PlainCredentials, Secret};
 
 use super::{Question, Server, State};
-use crate::command::InitialResponse;
 use crate::config::{AuthPolicy, Tls};
 use crate::event::Event;
 use crate::status;
 
 impl Server {
     pub(super) fn take_capa(&mut self) {
+        let sasl = format!("SASL {}", self.lines.mechanisms.join(" "));
         let mut lines = vec![
             status::CAPABILITIES,
             "TOP",
@@ -21,7 +21,8 @@ impl Server {
             "EXPIRE NEVER",
         ];
         if self.config.passwords.is_offered(self.config.tls) {
-            lines.extend(["USER", "SASL PLAIN"]);
+            lines.push("USER");
+            lines.extend((!self.lines.mechanisms.is_empty()).then_some(sasl.as_str()));
         }
         if self.config.tls == Tls::Offered && matches!(self.state, State::Authorization(_)) {
             lines.push("STLS");
@@ -61,13 +62,21 @@ impl Server {
         }
     }
 
-    pub(super) fn take_auth(&mut self, initial: Option<InitialResponse>) {
+    pub(super) fn take_auth(&mut self, mechanism: &str, initial: Option<Response>) {
         if self.refuses_log_in() {
             return;
         }
         self.state = State::Authorization(None);
-        let initial = initial.as_ref().map(|initial| initial.0.as_slice());
-        self.lines.begin_exchange(Mechanism::Plain, initial);
+        let Some(mechanism) = self.lines.mechanism(mechanism) else {
+            return self.fail(&status::unknown_mechanism(self.lines.mechanisms));
+        };
+        let step = SaslStep::Begin(mechanism, initial);
+        self.lines.ask(Question::Auth, Event::Sasl(step));
+    }
+
+    pub(super) fn take_auth_question(&mut self) -> Result<(), WrongAnswer> {
+        let question = self.lines.question.take_if(|open| matches!(open, Question::Auth));
+        question.map(drop).ok_or(WrongAnswer)
     }
 
     /// Answers, when no password is taken now.

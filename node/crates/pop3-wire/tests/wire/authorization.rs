@@ -66,7 +66,7 @@ fn an_exchange_can_be_cancelled_and_can_be_malformed() {
          C: AUTH PLAIN =
          S: -ERR the response does not have the form of its mechanism
          C: AUTH LOGIN
-         S: -ERR the mechanism is PLAIN
+         S: -ERR the mechanisms are PLAIN
          C: NOOP
          S: -ERR log in first",
     );

@@ -6,7 +6,10 @@
 
 use std::time::Instant;
 
-use pop3_wire::{AuthPolicy, CloseReason, Config, CrlfSize, Event, Flow, Machine, Maildrop, Refusal, Server, Tls};
+use mail_model::read_plain;
+use pop3_wire::{
+    AuthPolicy, CloseReason, Config, CrlfSize, Event, Flow, Machine, Maildrop, Refusal, SaslStep, Server, Tls,
+};
 
 pub(crate) fn config() -> Config {
     Config {
@@ -55,6 +58,7 @@ impl Session {
             has_quit: false,
             pieces_read: 0,
         };
+        session.server.offer_mechanisms(&["PLAIN"]);
         let greeting = session.server.take_output();
         assert_eq!(&greeting[..], b"+OK n1.demo.test POP3 ready\r\n");
         session
@@ -98,6 +102,13 @@ impl Session {
 
     fn answer(&mut self, event: Event, said: &mut Vec<u8>) {
         match event {
+            Event::Sasl(SaslStep::Begin(_, None)) => self.server.challenge(b"").unwrap(),
+            Event::Sasl(SaslStep::Begin(_, Some(response)) | SaslStep::Response(response)) => {
+                match read_plain(&response.0) {
+                    Ok(credentials) => self.answer(Event::Auth(credentials), said),
+                    Err(_) => self.server.reject_response().unwrap(),
+                }
+            }
             Event::Auth(credentials) if credentials.password.expose() != "demo" => {
                 self.server.refuse(Refusal::Credentials).unwrap();
             }

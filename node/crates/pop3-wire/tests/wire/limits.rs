@@ -169,7 +169,7 @@ fn a_client_that_is_locked_out_hears_so_at_its_next_command_and_deletes_nothing(
     assert_eq!(session.closed, None);
     assert_eq!(
         session.send(b"QUIT\r\n"),
-        b"-ERR [AUTH] an administrator ended this session, log in again\r\n"
+        b"-ERR [AUTH] the owner or an administrator ended this session, log in again\r\n"
     );
     assert_eq!(session.closed, Some(CloseReason::LockedOut));
     assert_eq!(session.committed, None);

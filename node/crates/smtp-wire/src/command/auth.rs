@@ -1,34 +1,25 @@
 //! AUTH (RFC 4954 4).
 
-use std::fmt;
-
-use line_wire::{Mechanism, decode_base64};
+use line_wire::Response;
 
 use super::{BadCommand, Command};
 
-/// The command with its initial response, freed of base64.
-#[derive(Clone, PartialEq, Eq)]
+/// The arguments of the command.
+#[derive(Clone, Debug, PartialEq, Eq)]
 pub(crate) struct AuthCommand {
-    pub(crate) mechanism: Mechanism,
-    pub(crate) initial: Option<Vec<u8>>,
-}
-
-/// Without the response, which holds a password.
-impl fmt::Debug for AuthCommand {
-    fn fmt(&self, f: &mut fmt::Formatter<'_>) -> fmt::Result {
-        f.debug_tuple("AuthCommand").field(&self.mechanism).finish()
-    }
+    /// As the client wrote it.
+    pub(crate) mechanism: String,
+    pub(crate) initial: Option<Response>,
 }
 
 pub(super) fn read(argument: &[u8]) -> Result<Command, BadCommand> {
     let mut words = argument.split(|byte| *byte == b' ').filter(|word| !word.is_empty());
     let usage = BadCommand::Usage("AUTH mechanism [initial-response]");
-    let mechanism = Mechanism::named(words.next().ok_or(usage)?).ok_or(BadCommand::Mechanism)?;
-    let initial = match words.next() {
-        None => None,
-        Some(b"=") => Some(Vec::new()),
-        Some(word) => Some(decode_base64(word).ok_or(BadCommand::Base64)?),
-    };
+    let mechanism = String::from_utf8_lossy(words.next().ok_or(usage)?).into_owned();
+    let initial = words
+        .next()
+        .map(|word| Response::initial(word).ok_or(BadCommand::Base64));
+    let initial = initial.transpose()?;
     if words.next().is_some() {
         return Err(usage);
     }
@@ -42,28 +33,20 @@ mod tests {
     #[test]
     fn an_initial_response_may_be_missing_or_empty() {
         let read = |text: &str| match Command::read(text.as_bytes()) {
-            Ok(Command::Auth(auth)) => Ok((auth.mechanism, auth.initial)),
+            Ok(Command::Auth(auth)) => Ok(auth.initial.map(|initial| initial.0)),
             Ok(other) => panic!("{other:?} is no AUTH"),
             Err(fault) => Err(fault),
         };
-        assert_eq!(read("AUTH plain"), Ok((Mechanism::Plain, None)));
-        assert_eq!(read("AUTH LOGIN ="), Ok((Mechanism::Login, Some(Vec::new()))));
-        assert_eq!(
-            read("auth PLAIN AGEAYg=="),
-            Ok((Mechanism::Plain, Some(b"\0a\0b".to_vec())))
-        );
+        assert_eq!(read("AUTH plain"), Ok(None));
+        assert_eq!(read("AUTH LOGIN ="), Ok(Some(Vec::new())));
+        assert_eq!(read("auth PLAIN AGEAYg=="), Ok(Some(b"\0a\0b".to_vec())));
         assert_eq!(read("AUTH PLAIN %"), Err(BadCommand::Base64));
-        assert_eq!(read("AUTH CRAM-MD5"), Err(BadCommand::Mechanism));
         assert!(read("AUTH").is_err() && read("AUTH PLAIN = =").is_err());
     }
 
     #[test]
     fn a_trace_of_the_command_shows_no_password() {
-        let initial = Some(b"\0ann\0hunter2".to_vec());
-        let mechanism = Mechanism::Plain;
-        assert_eq!(
-            format!("{:?}", AuthCommand { mechanism, initial }),
-            "AuthCommand(Plain)"
-        );
+        let shown = format!("{:?}", Command::read(b"AUTH PLAIN AGFubgBodW50ZXIy"));
+        assert!(shown.contains("Some(Response(..))"), "{shown}");
     }
 }

@@ -92,8 +92,9 @@ impl Server {
         if self.config.tls == Tls::Offered {
             capabilities.push("STARTTLS".to_owned());
         }
-        if self.config.auth.is_offered(self.config.tls) && !self.is_authenticated {
-            capabilities.push("AUTH PLAIN LOGIN".to_owned());
+        let mechanisms = self.lines.mechanisms;
+        if self.config.auth.is_offered(self.config.tls) && !self.is_authenticated && !mechanisms.is_empty() {
+            capabilities.push(format!("AUTH {}", mechanisms.join(" ")));
         }
         capabilities
     }

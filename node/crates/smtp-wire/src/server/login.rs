@@ -1,8 +1,11 @@
 //! The AUTH exchange (RFC 4954 4).
 
-use super::Server;
+use line_wire::{SaslStep, WrongAnswer};
+
+use super::{Question, Server};
 use crate::command::AuthCommand;
 use crate::config::AuthPolicy;
+use crate::event::Event;
 use crate::replies;
 use crate::reply::Reply;
 
@@ -21,7 +24,16 @@ impl Server {
         if self.is_authenticated || self.transaction.is_some() {
             return self.fail(&replies::auth_misplaced());
         }
-        self.lines.begin_exchange(auth.mechanism, auth.initial.as_deref());
+        let Some(mechanism) = self.lines.mechanism(&auth.mechanism) else {
+            return self.fail(&replies::unknown_mechanism(self.lines.mechanisms));
+        };
+        let step = SaslStep::Begin(mechanism, auth.initial);
+        self.lines.ask(Question::Auth, Event::Auth(step));
+    }
+
+    pub(super) fn take_auth_question(&mut self) -> Result<(), WrongAnswer> {
+        let question = self.lines.question.take_if(|open| matches!(open, Question::Auth));
+        question.map(drop).ok_or(WrongAnswer)
     }
 
     pub(super) fn log_in(&mut self) {

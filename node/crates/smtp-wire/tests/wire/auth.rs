@@ -115,7 +115,7 @@ fn an_exchange_can_be_cancelled_and_can_be_malformed() {
          C: AUTH PLAIN =
          S: 501 5.5.2 ...
          C: AUTH CRAM-MD5
-         S: 504 5.5.4 the mechanisms are PLAIN and LOGIN",
+         S: 504 5.5.4 the mechanisms are PLAIN, LOGIN",
     );
     assert!(session.log_ins.is_empty() && !session.has_quit);
 }

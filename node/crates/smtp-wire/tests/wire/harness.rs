@@ -7,10 +7,10 @@
 use std::time::Instant;
 
 use bytes::BytesMut;
-use mail_model::ForwardPath;
+use mail_model::{ForwardPath, LoginExchange, LoginStep, read_plain};
 use smtp_wire::{
-    AuthPolicy, CloseReason, Config, Event, Fault, Machine, MailRequest, MessageFacts, Profile, Reply, Server, Tls,
-    replies,
+    AuthPolicy, CloseReason, Config, Event, Fault, Machine, MailRequest, MessageFacts, Profile, Reply, SaslStep,
+    Server, Tls, replies,
 };
 
 pub(crate) fn config(profile: Profile) -> Config {
@@ -46,6 +46,8 @@ pub(crate) struct Session {
     pub(crate) has_quit: bool,
     pub(crate) can_store: bool,
     open: Delivered,
+    /// LOGIN, if that is the mechanism.
+    login: Option<LoginExchange>,
 }
 
 impl Session {
@@ -63,7 +65,9 @@ impl Session {
             has_quit: false,
             can_store: true,
             open: Delivered::default(),
+            login: None,
         };
+        session.server.offer_mechanisms(&["PLAIN", "LOGIN"]);
         let greeting = session.output();
         assert!(greeting.starts_with("220 n1.demo.test "), "{greeting}");
         session
@@ -115,18 +119,39 @@ impl Session {
                 self.resets += 1;
                 self.open = Delivered::default();
             }
-            Event::Auth { credentials, .. } => {
-                if credentials.password.expose() == "demo" {
-                    self.log_ins.push(credentials.authcid);
-                    self.server.accept().unwrap();
-                } else {
-                    self.server.refuse(replies::bad_credentials()).unwrap();
-                }
-            }
+            Event::Auth(step) => self.answer_auth(step),
             Event::StartTls => self.server.accept().unwrap(),
             Event::Quit => self.has_quit = true,
             Event::Closed(reason) => self.closed = Some(reason),
         }
+    }
+
+    fn answer_auth(&mut self, step: SaslStep) {
+        let response = match step {
+            SaslStep::Begin(mechanism, initial) => {
+                self.login = (mechanism == "LOGIN").then(LoginExchange::new);
+                initial
+            }
+            SaslStep::Response(response) => Some(response),
+        };
+        let step = match (response, &mut self.login) {
+            (None, _) => Ok(LoginStep::Challenge),
+            (Some(response), Some(login)) => login.answer(&response.0),
+            (Some(response), None) => read_plain(&response.0).map(LoginStep::Done),
+        };
+        let answered = match step {
+            Ok(LoginStep::Challenge) => {
+                let challenge = self.login.as_ref().map_or("", LoginExchange::challenge);
+                self.server.challenge(challenge.as_bytes())
+            }
+            Ok(LoginStep::Done(credentials)) if credentials.password.expose() == "demo" => {
+                self.log_ins.push(credentials.authcid);
+                self.server.accept()
+            }
+            Ok(LoginStep::Done(_)) => self.server.refuse(replies::bad_credentials()),
+            Err(_) => self.server.reject_response(),
+        };
+        answered.unwrap();
     }
 
     fn answer_mail(&mut self, request: &MailRequest) {

@@ -66,6 +66,7 @@ fn any_input() -> impl Strategy<Value = Vec<u8>> {
 fn run(config: &Config, input: &[u8], cuts: &[usize]) -> (Vec<Event>, Vec<u8>) {
     let now = Instant::now();
     let mut server = Server::new(config.clone(), now);
+    server.offer_mechanisms(&["PLAIN", "LOGIN"]);
     let mut events: Vec<Event> = Vec::new();
     let mut output = BytesMut::new();
     let mut rest = input;
@@ -88,7 +89,7 @@ fn run(config: &Config, input: &[u8], cuts: &[usize]) -> (Vec<Event>, Vec<u8>) {
 
 fn answer(server: &mut Server, event: &Event) {
     match event {
-        Event::Mail(_) | Event::Rcpt(..) | Event::DataStart | Event::Auth { .. } => server.accept().unwrap(),
+        Event::Mail(_) | Event::Rcpt(..) | Event::DataStart | Event::Auth(_) => server.accept().unwrap(),
         // A negotiation would have to be cut out of the input; refusing keeps what follows comparable.
         Event::StartTls => server.refuse(replies::tls_unavailable()).unwrap(),
         Event::DataEnd(_) => while server.conclude(&replies::delivered("x")).unwrap() > 0 {},

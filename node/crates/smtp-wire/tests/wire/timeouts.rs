@@ -70,7 +70,7 @@ fn a_client_that_is_locked_out_finishes_the_message_under_way() {
     assert_eq!(session.send(b"x\r\n"), "");
     assert_eq!(
         session.send(b".\r\nNOOP\r\n"),
-        "250 2.0.0 delivered as 4f2a\r\n421 4.7.0 an administrator ended this session, log in again\r\n"
+        "250 2.0.0 delivered as 4f2a\r\n421 4.7.0 the owner or an administrator ended this session, log in again\r\n"
     );
     assert_eq!(session.closed, Some(CloseReason::LockedOut));
 }

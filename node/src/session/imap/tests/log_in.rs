@@ -179,7 +179,7 @@ async fn a_closed_account_says_good_bye_to_its_sessions_and_a_new_password_to_th
         .change(DisableAccount { account })
         .await
         .expect("disables");
-    let good_bye = "S: * BYE an administrator ended this session, log in again\nS! closed";
+    let good_bye = "S: * BYE the owner or an administrator ended this session, log in again\nS! closed";
     waiting.run(good_bye).await;
     idling.run(good_bye).await;
     services

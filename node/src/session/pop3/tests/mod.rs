@@ -341,7 +341,7 @@ async fn i32_no_password_is_taken_in_clear_from_elsewhere() {
         "C: CAPA
          S# 7
          S: USER
-         S: SASL PLAIN
+         S: SASL PLAIN LOGIN
          S: .
          C: USER user1
          S: +OK send the password
@@ -409,7 +409,7 @@ async fn a_client_that_is_locked_out_deletes_nothing() {
         .await
         .expect("disables");
     // How long it takes until this node has looked is not said; QUIT comes after.
-    let refusal = "-ERR [AUTH] an administrator ended this session, log in again";
+    let refusal = "-ERR [AUTH] the owner or an administrator ended this session, log in again";
     let answer = loop {
         let answer = client.ask("NOOP").await;
         if answer != "+OK" {

@@ -164,7 +164,7 @@ async fn a_removed_account_submits_no_more_over_an_open_connection() {
     let removed = node.services.directory.change(RemoveAccount { account }).await;
     removed.expect("removes");
     client
-        .run("S: 421 4.7.0 an administrator ended this session, log in again\nS!")
+        .run("S: 421 4.7.0 the owner or an administrator ended this session, log in again\nS!")
         .await;
 }
 

@@ -193,7 +193,7 @@ impl Session {
                 let capabilities = Capabilities {
                     authenticated,
                     starttls: true,
-                    passwords: true,
+                    mechanisms: &["PLAIN", "LOGIN"],
                     create_uses: false,
                     condstore: false,
                     metadata: false,

@@ -1,0 +1,75 @@
+//! `holdfast account app-password`: the passwords that owners have made for their devices.
+
+use clap::Subcommand;
+use cluster_config::admin::{ListAppPasswords, RevokeAppPasswords};
+
+use super::changed;
+use crate::admin_client::AdminClient;
+use crate::command::Global;
+use crate::output::{self, Rows};
+
+/// List and revoke app passwords, which owners make on the service page
+#[derive(Subcommand)]
+#[command(after_help = "Example:\n  holdfast account app-password list ann@example.org")]
+pub(in crate::command) enum AppPassword {
+    /// List the app passwords of an account
+    #[command(after_help = "Example:\n  holdfast account app-password list ann@example.org\n\n\
+        The time of the last use is renewed once a day.")]
+    List {
+        /// An address of the account
+        address: String,
+    },
+    /// Take an app password back, and end the sessions that used it
+    #[command(
+        after_help = "Example:\n  holdfast account app-password revoke ann@example.org phone\n\n\
+        If the account's own password is stolen, run account passwd: it revokes all app passwords, too."
+    )]
+    Revoke {
+        /// An address of the account
+        address: String,
+        /// The name of the app password
+        #[arg(required_unless_present = "all")]
+        name: Option<String>,
+        /// Revoke all app passwords of the account
+        #[arg(long, conflicts_with = "name")]
+        all: bool,
+    },
+}
+
+pub(super) fn run(global: &Global, client: &AdminClient, command: &AppPassword) -> anyhow::Result<()> {
+    match command {
+        AppPassword::List { address } => list(global, client, address),
+        AppPassword::Revoke { address, name, .. } => {
+            let call = RevokeAppPasswords {
+                address: address.clone(),
+                name: name.clone(),
+            };
+            global.block_on(client.anywhere(&call))??;
+            match name {
+                Some(name) => {
+                    let text = format!("no longer has the app password {name:?}");
+                    changed(global, address, "app password revoked", &text)
+                }
+                None => changed(global, address, "app passwords revoked", "has no app password now"),
+            }
+        }
+    }
+}
+
+fn list(global: &Global, client: &AdminClient, address: &str) -> anyhow::Result<()> {
+    let address = address.to_owned();
+    let all = global.block_on(client.anywhere(&ListAppPasswords { address }))??;
+    if global.json {
+        return output::json(&all);
+    }
+    let rows = all.into_iter().map(|row| {
+        let used = row.used_ms.map_or_else(|| "never".to_owned(), output::time);
+        vec![row.name.into(), output::time(row.made_ms).into(), used.into()]
+    });
+    Ok(output::rows(&Rows {
+        kind: None,
+        header: &["NAME", "MADE (UTC)", "LAST USED (UTC)"],
+        rows: &rows.collect::<Vec<_>>(),
+        none: "the account has no app password",
+    })?)
+}

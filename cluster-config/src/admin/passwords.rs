@@ -1,0 +1,51 @@
+//! App passwords, and the accounts that lack keys for SCRAM.
+
+use serde::{Deserialize, Serialize};
+
+use super::{AccountRow, Call, Done};
+
+/// The app passwords of an account, the oldest first.
+#[derive(Clone, Debug, PartialEq, Eq, Serialize, Deserialize)]
+pub struct ListAppPasswords {
+    /// An address of the account.
+    pub address: String,
+}
+call!(ListAppPasswords, "app-password/list", Vec<AppPasswordRow>);
+
+/// One app password.
+#[derive(Clone, Debug, PartialEq, Eq, Serialize, Deserialize)]
+pub struct AppPasswordRow {
+    /// What its owner calls it.
+    pub name: String,
+    /// When it was made, in milliseconds since 1970.
+    pub made_ms: u64,
+    /// The first log-in on the last day on which it was used, in milliseconds since 1970; absent if there was none.
+    pub used_ms: Option<u64>,
+}
+
+/// Takes back app passwords, which ends their sessions.
+#[derive(Clone, Debug, PartialEq, Eq, Serialize, Deserialize)]
+pub struct RevokeAppPasswords {
+    /// An address of the account.
+    pub address: String,
+    /// The name of one; absent for all.
+    pub name: Option<String>,
+}
+call!(change RevokeAppPasswords, "app-password/revoke", Done);
+
+/// Looks at one page of accounts for passwords without keys for SCRAM.
+#[derive(Clone, Copy, Debug, PartialEq, Eq, Serialize, Deserialize)]
+pub struct ListWithoutScram {
+    /// [`WithoutScram::next`] of the page before.
+    pub after: Option<u64>,
+}
+call!(ListWithoutScram, "account/without-scram", WithoutScram);
+
+/// See [`ListWithoutScram`].
+#[derive(Clone, Debug, PartialEq, Eq, Serialize, Deserialize)]
+pub struct WithoutScram {
+    /// The accounts of this page that lack keys, maybe none.
+    pub rows: Vec<AccountRow>,
+    /// The id of the account after which the next page begins; absent after the last page.
+    pub next: Option<u64>,
+}

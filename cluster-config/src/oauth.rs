@@ -1,0 +1,66 @@
+//! `[oauth]`: whose bearer tokens let people in.
+
+use std::path::PathBuf;
+
+use crate::error::Problem;
+use crate::{text, tls};
+
+/// An issuer of signed tokens (RFC 7519).
+#[derive(Clone, Debug, PartialEq, Eq)]
+pub struct OauthConfig {
+    /// What its tokens have in `iss`.
+    pub issuer: String,
+    /// What tokens for this cluster have in `aud`.
+    pub audience: String,
+    /// The claim that has the name to log in by.
+    pub account_claim: String,
+    /// Where its public keys are.
+    pub keys: KeySource,
+    /// A file with the certificates that vouch for its URLs; without it, those that the machine trusts.
+    pub root: Option<PathBuf>,
+}
+
+/// Where a node gets a JWK set (RFC 7517).
+#[derive(Clone, Debug, PartialEq, Eq)]
+pub enum KeySource {
+    /// From the URL that the issuer's discovery document names.
+    Discovery,
+    /// From this URL.
+    Url(String),
+    /// From this file.
+    File(PathBuf),
+}
+
+impl OauthConfig {
+    /// The URL of the issuer's discovery document (OpenID Connect Discovery 1.0, section 4).
+    #[must_use]
+    pub fn discovery_url(&self) -> String {
+        format!("{}/.well-known/openid-configuration", self.issuer.trim_end_matches('/'))
+    }
+
+    /// What is wrong with the files that it names, on this machine.
+    pub(crate) fn problems_of_files(&self) -> Vec<Problem> {
+        let problem = |key: &str, what: String, advice: &str| Problem {
+            line: None,
+            key: format!("oauth: {key}"),
+            what,
+            advice: advice.to_owned(),
+        };
+        let mut problems = Vec::new();
+        if let KeySource::File(file) = &self.keys
+            && let Err(error) = text::read_file(file)
+        {
+            let what = format!("read {}: {error}", file.display());
+            problems.push(problem(
+                "keys_file",
+                what,
+                "put the issuer's JWK set there on every node",
+            ));
+        }
+        if let Some(Err(error)) = self.root.as_deref().map(tls::roots) {
+            let advice = "name a PEM file with the certificate of the issuer's CA";
+            problems.push(problem("root", error.to_string(), advice));
+        }
+        problems
+    }
+}

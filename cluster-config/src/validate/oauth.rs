@@ -1,0 +1,46 @@
+//! Checks `[oauth]`: whose bearer tokens let people in.
+
+use toml::Spanned;
+
+use super::Report;
+use crate::file::OauthTable;
+use crate::oauth::{KeySource, OauthConfig};
+
+pub(super) fn check(report: &mut Report<'_>, table: &OauthTable) -> OauthConfig {
+    let keys = match (&table.keys_url, &table.keys_file) {
+        (None, None) => {
+            let advice = "write the issuer's URL, or name its keys by keys_url or keys_file";
+            report.https_url("oauth: issuer", &table.issuer, advice);
+            KeySource::Discovery
+        }
+        (Some(url), None) => KeySource::Url(report.https_url("oauth: keys_url", url, "write the URL of the JWK set")),
+        (url, Some(file)) => {
+            if let Some(url) = url {
+                let (what, advice) = ("the keys have two sources", "write either keys_url or keys_file");
+                report.add(Some(url.span()), "oauth: keys_url", what, advice);
+            }
+            KeySource::File(report.path(file.get_ref()))
+        }
+    };
+    let claim = table.account_claim.as_ref();
+    OauthConfig {
+        issuer: word(report, "oauth: issuer", &table.issuer),
+        audience: word(report, "oauth: audience", &table.audience),
+        account_claim: claim.map_or_else(
+            || "email".to_owned(),
+            |claim| word(report, "oauth: account_claim", claim),
+        ),
+        keys,
+        root: table.root.as_ref().map(|root| report.path(root.get_ref())),
+    }
+}
+
+/// Tokens are compared with it letter by letter.
+fn word(report: &mut Report<'_>, key: &str, text: &Spanned<String>) -> String {
+    let word = text.get_ref();
+    if word.is_empty() || word.trim() != word {
+        let what = format!("{word:?} is empty, or has a blank at an end");
+        report.add(Some(text.span()), key, what, "write it as it stands in the tokens");
+    }
+    word.clone()
+}

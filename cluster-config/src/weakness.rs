@@ -1,0 +1,32 @@
+//! Which new passwords are weak. The tool and the page for owners judge alike.
+
+use zxcvbn::{Score, zxcvbn};
+
+use crate::limits::PASSWORD_LENGTH_MIN;
+
+/// Why a guesser who is allowed a million tries would find this password of `address`: the rest of a sentence about it.
+#[must_use]
+pub fn weakness(password: &str, address: &str) -> Option<String> {
+    if password.chars().count() < PASSWORD_LENGTH_MIN {
+        return Some(format!("has fewer than {PASSWORD_LENGTH_MIN} characters"));
+    }
+    let mut names = vec![address];
+    names.extend(address.split('@').chain(address.split(['@', '.'])));
+    (zxcvbn(password, &names).score() < Score::Two).then(|| "is common, or easy to guess".to_owned())
+}
+
+#[cfg(test)]
+mod tests {
+    use super::*;
+
+    #[test]
+    fn short_common_and_obvious_passwords_are_weak() {
+        let is_weak = |password| weakness(password, "ann.kowalczyk@a.org").is_some();
+        for weak in ["x", "ä7#kö!ü", "P@ssw0rd", "qwertyuiop", "123456789", "Ann.Kowalczyk1"] {
+            assert!(is_weak(weak), "{weak}");
+        }
+        for good in ["all along the watchtower", "k7Qz-p2x", "Schlüssel§ 1£€"] {
+            assert!(!is_weak(good), "{good}");
+        }
+    }
+}

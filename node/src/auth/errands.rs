@@ -1,0 +1,85 @@
+//! What a log-in leaves to be stored: keys for SCRAM that the account lacked, and the day on which an app password was used.
+//!
+//! Invariants
+//! - No log-in waits for an errand. One that fails or finds no room is made up for at a later log-in.
+//! - An account has one errand at a time, and at most [`ERRANDS_AT_ONCE_MAX`] accounts have one.
+
+use std::collections::BTreeSet;
+use std::sync::Arc;
+
+use directory::{Directory, LoginRecord, NoteAppPasswordUse, RenewCredentials};
+use mail_model::{AccountId, Secret};
+use tokio::sync::watch;
+
+use super::credential;
+use super::limits::ERRANDS_AT_ONCE_MAX;
+use super::pool::HashPool;
+use super::throttle::Standing;
+
+/// See the module.
+pub(super) struct Errands {
+    directory: Directory,
+    pool: Arc<HashPool>,
+    /// The accounts that have one.
+    pub(super) running: watch::Sender<BTreeSet<AccountId>>,
+}
+
+/// An errand's place, until it is dropped.
+struct Place(watch::Sender<BTreeSet<AccountId>>, AccountId);
+
+impl Drop for Place {
+    fn drop(&mut self) {
+        self.0.send_if_modified(|running| running.remove(&self.1));
+    }
+}
+
+impl Errands {
+    pub(super) fn new(directory: Directory, pool: Arc<HashPool>) -> Self {
+        let running = watch::Sender::default();
+        Self {
+            directory,
+            pool,
+            running,
+        }
+    }
+
+    /// Gives the account keys for its own `password`, which is prepared and right.
+    pub(super) fn make_keys(&self, record: &LoginRecord, password: Arc<Secret>) {
+        let (directory, pool) = (self.directory.clone(), self.pool.clone());
+        let (account, version, old) = (record.account, record.credential_version, record.credentials.clone());
+        self.spawn(account, async move {
+            let made = pool.run(Standing::Known, move || credential::with_keys(old, &password));
+            let credentials = made.await?;
+            directory
+                .change(RenewCredentials {
+                    account,
+                    version,
+                    credentials,
+                })
+                .await?;
+            Ok(())
+        });
+    }
+
+    pub(super) fn note_use(&self, account: AccountId, id: u64) {
+        let directory = self.directory.clone();
+        self.spawn(account, async move {
+            directory.change(NoteAppPasswordUse { account, id }).await?;
+            Ok(())
+        });
+    }
+
+    fn spawn(&self, account: AccountId, errand: impl Future<Output = anyhow::Result<()>> + Send + 'static) {
+        let enter = |running: &mut BTreeSet<AccountId>| running.len() < ERRANDS_AT_ONCE_MAX && running.insert(account);
+        if !self.running.send_if_modified(enter) {
+            return;
+        }
+        let place = Place(self.running.clone(), account);
+        tokio::spawn(async move {
+            if let Err(error) = errand.await {
+                tracing::debug!(%account, %error, "what a log-in left to be stored waits for the next one");
+            }
+            drop(place);
+        });
+    }
+}

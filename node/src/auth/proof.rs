@@ -1,0 +1,79 @@
+//! The ways in which a client shows that it knows a password.
+
+use std::hash::{Hash, Hasher};
+use std::sync::Arc;
+
+use directory::LoginRecord;
+use mail_model::Secret;
+
+use super::scram::{ScramProof, ServerSignature};
+use super::{app_password, password};
+
+/// What a client has sent.
+pub(super) enum Proof {
+    /// A prepared password, where an app password will do.
+    AnyPassword(Arc<Secret>),
+    /// The same where only the account's own one will.
+    OwnPassword(Arc<Secret>),
+    Scram(ScramProof),
+}
+
+/// What a right proof has shown.
+#[derive(Clone, Copy, Default)]
+pub(super) struct Proved {
+    /// The id of the app password; `None` for the account's own password.
+    pub(super) app_password: Option<u64>,
+    /// The answer to a proof by SCRAM.
+    pub(super) signature: ServerSignature,
+}
+
+impl Proof {
+    pub(super) fn any(password: &Secret) -> Self {
+        Self::AnyPassword(Arc::new(password::prepare(password)))
+    }
+
+    pub(super) fn own(password: &Secret) -> Self {
+        Self::OwnPassword(Arc::new(password::prepare(password)))
+    }
+
+    /// The password itself, if the client has sent it.
+    pub(super) fn password(&self) -> Option<&Arc<Secret>> {
+        match self {
+            Self::AnyPassword(password) | Self::OwnPassword(password) => Some(password),
+            Self::Scram(_) => None,
+        }
+    }
+
+    /// Tries everything that costs no slow hash.
+    pub(super) fn check_quickly(&self, record: &LoginRecord) -> Option<Proved> {
+        match self {
+            Self::OwnPassword(_) => None,
+            Self::AnyPassword(password) => Some(Proved {
+                app_password: Some(app_password::find(&record.app_passwords, password)?),
+                ..Proved::default()
+            }),
+            Self::Scram(proof) => {
+                let apps = record.app_passwords.iter().map(|app| (Some(app.id), &app.credentials));
+                let mut all = [(None, &record.credentials)].into_iter().chain(apps);
+                all.find_map(|(app_password, credentials)| {
+                    let signature = proof.check(credentials)?;
+                    Some(Proved {
+                        app_password,
+                        signature,
+                    })
+                })
+            }
+        }
+    }
+}
+
+/// The throttle knows a wrong proof again by this. An app password that is wrong on the page is another proof in a mail program.
+impl Hash for Proof {
+    fn hash<H: Hasher>(&self, state: &mut H) {
+        std::mem::discriminant(self).hash(state);
+        match self {
+            Self::AnyPassword(password) | Self::OwnPassword(password) => password.expose().hash(state),
+            Self::Scram(proof) => proof.hash(state),
+        }
+    }
+}

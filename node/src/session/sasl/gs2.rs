@@ -1,0 +1,69 @@
+//! The header that SCRAM and OAUTHBEARER begin with, and the names in it (RFC 5801 section 4).
+
+use mail_model::{SASL_TEXT_BYTES_MAX, SaslError};
+
+/// What a client says of channel binding.
+#[derive(Debug, PartialEq, Eq)]
+pub(super) enum Binding {
+    /// `n`: it cannot bind.
+    Unsupported,
+    /// `y`: it could, and thinks that the server cannot.
+    NotOffered,
+    /// `p`: it binds by this type.
+    Used(String),
+}
+
+#[derive(Debug, PartialEq, Eq)]
+pub(super) struct Header {
+    /// As it came.
+    pub(super) text: String,
+    pub(super) binding: Binding,
+    /// Whom the client wants to act as; may be empty.
+    pub(super) authzid: String,
+}
+
+impl Header {
+    /// The header of a message, and the rest.
+    pub(super) fn read(message: &str) -> Result<(Self, &str), SaslError> {
+        let (flag, rest) = message.split_once(',').ok_or(SaslError::Form)?;
+        let (authzid, rest) = rest.split_once(',').ok_or(SaslError::Form)?;
+        let header = Self {
+            text: format!("{flag},{authzid},"),
+            binding: match flag {
+                "n" => Binding::Unsupported,
+                "y" => Binding::NotOffered,
+                _ => Binding::Used(flag.strip_prefix("p=").ok_or(SaslError::Form)?.to_owned()),
+            },
+            authzid: match authzid {
+                "" => String::new(),
+                _ => name(authzid.strip_prefix("a=").ok_or(SaslError::Form)?)?,
+            },
+        };
+        Ok((header, rest))
+    }
+}
+
+/// Reads a name in which `=2C` stands for a comma and `=3D` for `=`.
+pub(super) fn name(text: &str) -> Result<String, SaslError> {
+    if text.len() > SASL_TEXT_BYTES_MAX {
+        return Err(SaslError::TooLong);
+    }
+    let is_escape = |rest: &str| rest.starts_with("2C") || rest.starts_with("3D");
+    if text.contains('\0') || !text.split('=').skip(1).all(is_escape) {
+        return Err(SaslError::Form);
+    }
+    Ok(text.replace("=2C", ",").replace("=3D", "="))
+}
+
+#[cfg(test)]
+mod tests {
+    use super::*;
+
+    #[test]
+    fn rfc_5801_4_names_have_two_escapes() {
+        assert_eq!(name("a=2Cb=3D2C").as_deref(), Ok("a,b=2C"));
+        for wrong in ["a=", "a=2D", "a\0"] {
+            assert_eq!(name(wrong), Err(SaslError::Form), "{wrong}");
+        }
+    }
+}
