@@ -24,7 +24,7 @@ use super::{Account, Freshness, MessageList, StoreError, ViewEntry};
 use crate::limits::{CATCH_UP_PAGES, CATCH_UP_PART, LOADS_AT_ONCE, PAGE_ROWS};
 use crate::query::{Changes, GetChanges, Position, Selected};
 
-/// The messages of a mailbox with every change up to `known`. A first version may lack messages that were expunged later.
+/// The messages of a mailbox with every change up to `known`, and no later one.
 #[derive(Clone, Default)]
 pub(super) struct Version {
     pub(super) entries: MessageList,
@@ -213,9 +213,9 @@ impl SharedList {
             let (entries, newest) = self.load_parts(account, info.uid_next).await?;
             let known = Position::after(info.highest_modseq);
             let version = Version { entries, known };
-            // A newer row may have a keyword that the mailbox did not have at `known`. And if other sessions use the list, a page
-            // that is on its way to one of them must not bring back a message that was expunged during the load.
-            if newest <= known.modseq && self.latest().is_none() {
+            // A newer row may have a keyword that the mailbox did not have at `known`. And a message that was expunged during the
+            // load is missing already, so no later sync would tell a client of QRESYNC that it is gone.
+            if newest <= known.modseq && version.entries.len() == info.messages as usize && self.latest().is_none() {
                 return Ok(version);
             }
             if let Some(version) = self.catch_up(account, version, usize::MAX).await? {

@@ -318,3 +318,19 @@ async fn sessions_that_wait_for_a_load_share_its_failure_but_not_its_cancellatio
     cluster.groups.heal();
     assert_eq!(Client::select(&ann).await.messages.len(), 3);
 }
+
+#[tokio::test]
+async fn a_client_with_a_copy_hears_of_an_expunge_during_the_load() {
+    let (cluster, ann) = inbox(3, 0).await;
+    let elsewhere = cluster.other_node().account(ANN, ONE);
+    let second = [Uid::new(2).unwrap()];
+    mark(&elsewhere, &second, SystemFlags::DELETED).await;
+    let kept = elsewhere.select(INBOX, SelectMode::ReadOnly).await.unwrap().known();
+    // SELECT has read the mailbox's row, and not yet its messages.
+    let mut select = Box::pin(ann.select(INBOX, SelectMode::ReadOnly));
+    assert!(select.as_mut().now_or_never().is_none());
+    elsewhere.expunge(INBOX, &second).await.unwrap();
+    let view = select.await.unwrap();
+    assert_eq!(view.exists(), 2);
+    assert!(view.resync(kept).await.unwrap().vanished.iter().eq(second));
+}
