@@ -19,8 +19,8 @@ impl Session {
         let account = self.account()?.clone();
         let selected = self.selected.as_mut().ok_or(Failure::Bad("no mailbox is selected"))?;
         let channel = &mut self.channel;
-        let uids = named(selected, channel, &command).await?;
-        let target = target(&account, command.mailbox).await?;
+        let telling = Telling::during(command.numbering);
+        let (uids, target) = named(selected, channel, command).await?;
         match account.copy(selected.view.mailbox(), &uids, target).await {
             Ok(copied) => {
                 selected.changed(target);
@@ -32,33 +32,35 @@ impl Session {
             }
             Err(error) => {
                 // The mailbox that is missing may be the selected one.
-                selected.tell_soon(channel, Telling::NO_EXPUNGES).await?;
+                selected.tell_soon(channel, telling).await?;
                 Err(Failure::of_target(error))
             }
         }
     }
 }
 
-/// The UIDs of the messages that COPY or MOVE names. With sequence numbers none of them may be gone, since a copy is
+/// The messages that COPY or MOVE names, and its target. With sequence numbers none of them may be gone, since a copy is
 /// whole or not at all; UIDs that are gone are passed over, as those that never were.
 pub(super) async fn named(
     selected: &mut Selected,
     channel: &mut Channel,
-    command: &CopyCommand,
-) -> Result<Vec<Uid>, Failure> {
-    if command.numbering == Numbering::Sequence && selected.has_news(Telling::NO_EXPUNGES) {
-        selected.tell_soon(channel, Telling::NO_EXPUNGES).await?;
+    command: CopyCommand,
+) -> Result<(Vec<Uid>, MailboxId), Failure> {
+    let target = target(selected.view.account(), command.mailbox).await?;
+    if command.numbering == Numbering::Sequence {
+        // The look at the target has fetched the group's latest position. The feed may be behind that.
+        selected.tell(channel, Freshness::Seen, Telling::NO_EXPUNGES).await?;
     }
     let view = &selected.view;
     let uids = uids(view, &positions(selected, command.numbering, &command.set)?);
     if command.numbering == Numbering::Sequence && uids.iter().any(|uid| view.is_held_back(*uid)) {
         return Err(Failure::no(Code::ExpungeIssued, "some of the messages were expunged"));
     }
-    Ok(uids)
+    Ok((uids, target))
 }
 
 /// The mailbox that messages are to go to.
-pub(super) async fn target(account: &Account, name: MailboxName) -> Result<MailboxId, Failure> {
+async fn target(account: &Account, name: MailboxName) -> Result<MailboxId, Failure> {
     let found = account.mailbox(name, Freshness::Latest).await;
     let info = found.map_err(Failure::of_target)?.info;
     if info.no_select {

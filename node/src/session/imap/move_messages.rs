@@ -5,7 +5,7 @@ use imap_wire::Numbering;
 use imap_wire::command::CopyCommand;
 use imap_wire::response::{Status, write_untagged};
 
-use super::copy::{named, target};
+use super::copy::named;
 use super::error::Failure;
 use super::outcome::{CommandResult, CopyUid};
 use super::selected::Telling;
@@ -23,8 +23,7 @@ impl Session {
             Numbering::Uid => Telling::ALL_BY_UID,
         };
         let channel = &mut self.channel;
-        let uids = named(selected, channel, &command).await?;
-        let target = target(&account, command.mailbox).await?;
+        let (uids, target) = named(selected, channel, command).await?;
         // Entries before one that failed have moved their messages: that is told too.
         let (moved, error) = match account.move_messages(selected.view.mailbox(), &uids, target).await {
             Ok(moved) => (moved, None),

@@ -16,7 +16,8 @@ use mailstore::limits::KEYWORDS_PER_MAILBOX;
 
 use super::condstore::Tracking;
 use super::error::{End, Failure};
-use super::selection::ranges_of;
+use super::rows::modseqs;
+use super::selection::{positions_in, ranges_of, seq_at};
 use crate::session::channel::Channel;
 use crate::time_zone::ClusterZone;
 
@@ -40,6 +41,8 @@ pub(super) struct Selected {
     stale: bool,
     /// Expunges may be held back.
     owes_expunges: bool,
+    /// UIDs of which the client may assume other flags than they have, since its STORE.
+    owed_flags: NumberRanges,
 }
 
 /// What may be told, and how.
@@ -107,6 +110,7 @@ impl Selected {
             feed,
             stale: false,
             owes_expunges: false,
+            owed_flags: NumberRanges::default(),
         })
     }
 
@@ -132,13 +136,19 @@ impl Selected {
         while let Some(news) = self.feed.try_next() {
             self.stale |= self.concerns(&news);
         }
-        self.stale || (self.owes_expunges && telling.expunges == Expunges::Tell)
+        self.stale || !self.owed_flags.is_empty() || (self.owes_expunges && telling.expunges == Expunges::Tell)
     }
 
     /// This session itself changed a mailbox: if it is this one, there is something to tell, whether or not the feed has
     /// it already.
     pub(super) fn changed(&mut self, mailbox: MailboxId) {
         self.stale |= mailbox == self.view.mailbox();
+    }
+
+    /// The flags of these messages go out with the next news, even if the view finds no change in them.
+    pub(super) fn owe_flags(&mut self, uids: impl Iterator<Item = Uid>) {
+        let more = uids.map(|uid| uid.get()..=uid.get());
+        self.owed_flags = self.owed_flags.iter().chain(more).collect();
     }
 
     /// Waits until there may be something to tell. Cancel safe.
@@ -183,7 +193,38 @@ impl Selected {
     ) -> Result<(), Failure> {
         let updates = self.sync(freshness, telling.expunges).await?;
         // Boxed, so that an idle session does not hold the room for it.
-        Box::pin(self.send(channel, &updates, telling)).await
+        Box::pin(self.send(channel, &updates, telling)).await?;
+        if !self.owed_flags.is_empty() {
+            Box::pin(self.send_owed_flags(channel, telling.uids)).await?;
+        }
+        Ok(())
+    }
+
+    async fn send_owed_flags(&mut self, channel: &mut Channel, uids: bool) -> Result<(), Failure> {
+        let positions = positions_in(self.view.entries(), Numbering::Uid, &self.owed_flags);
+        if self.tracking == Tracking::Off {
+            for at in positions {
+                self.write_flags_of(&mut channel.out, seq_at(at), uids, None);
+                channel.relieve().await?;
+            }
+        } else {
+            self.send_flags_with_modseqs(channel, &positions).await?;
+        }
+        self.owed_flags = NumberRanges::default();
+        Ok(())
+    }
+
+    /// FETCH of the flags at `positions`, which ascend, for a client of CONDSTORE.
+    pub(super) async fn send_flags_with_modseqs(
+        &self,
+        channel: &mut Channel,
+        positions: &[usize],
+    ) -> Result<(), Failure> {
+        for (at, modseq) in modseqs(&self.view, positions).await? {
+            self.write_flags_of(&mut channel.out, seq_at(at), true, Some(modseq));
+            channel.relieve().await?;
+        }
+        Ok(())
     }
 
     /// Writes updates, and sends them whenever the buffer is full.

@@ -14,9 +14,8 @@ use super::condstore::Tracking;
 use super::error::{End, Failure};
 use super::limits::MESSAGES_PER_TURN;
 use super::outcome::{CommandResult, Done, DoneCode};
-use super::rows::modseqs;
 use super::selected::{Selected, Telling};
-use super::selection::{numbers, positions, seq_at, uids};
+use super::selection::{numbers, positions, uids};
 use super::session::Session;
 use crate::session::channel::Channel;
 
@@ -87,6 +86,14 @@ impl Session {
             Ok(updates) => self.tell_stored(command, &updates, uids, before).await,
             Err(failure) => Err(failure),
         };
+        if let Some(selected) = &mut self.selected {
+            if told.is_err() {
+                selected.owe_flags(uids.iter().copied());
+            } else if command.silent {
+                let undone = undone(command, &selected.view, uids, before);
+                selected.owe_flags(undone.into_iter());
+            }
+        }
         told.or_else(Failure::put_off)
     }
 
@@ -155,11 +162,21 @@ async fn tell_with_modseqs(
         .iter()
         .filter(|uid| updates.modseq_of(**uid).is_none() && !view.is_held_back(**uid));
     let positions: Vec<_> = untold.filter_map(|uid| view.entries().position(*uid)).collect();
-    for (at, modseq) in modseqs(view, &positions).await? {
-        selected.write_flags_of(&mut channel.out, seq_at(at), true, Some(modseq));
-        channel.relieve().await?;
-    }
-    Ok(())
+    selected.send_flags_with_modseqs(channel, &positions).await
+}
+
+/// The messages whose flags somebody has changed back since the STORE. The view finds no change in them, but the client of a silent
+/// STORE assumes one (RFC 3501, section 6.4.6).
+fn undone(command: &Store, view: &MailboxView, uids: &[Uid], before: &MessageList) -> Vec<Uid> {
+    let is_undone = |uid: &Uid| {
+        let (before, after) = (before.get(before.position(*uid)?)?, view.entry(view.seq_of(*uid)?)?);
+        let is_same = (before.flags, before.keywords) == (after.flags, after.keywords);
+        Some(is_same && !view.is_held_back(*uid) && !is_expected(command, before, after, view.keywords()))
+    };
+    uids.iter()
+        .copied()
+        .filter(|uid| is_undone(uid) == Some(true))
+        .collect()
 }
 
 fn mode_of(action: StoreAction) -> StoreMode {

@@ -2,7 +2,10 @@
 
 use std::time::Duration;
 
-use super::harness::{Client, check};
+use mail_model::{MailboxName, Uid};
+use mailstore::front::Freshness;
+
+use super::harness::{Client, at_the_highest_level, check};
 use crate::session::faults::{Fault, FaultyNode, faulty_node};
 
 /// A client at a node that may get into trouble, with two messages in its INBOX.
@@ -261,4 +264,56 @@ async fn a_literal_that_cannot_be_finished_ends_the_session() {
         "{} octets",
         text.len()
     );
+}
+
+#[tokio::test]
+async fn a_silent_store_that_another_client_takes_back_is_told() {
+    let (faulty, mut client) = trouble().await;
+    let mut other = Client::selected(&faulty.node.services).await;
+    // The session cannot read the result, so its view never has the flag.
+    faulty.groups.set_all(Fault::Unreadable);
+    client.run("C: a STORE 1 +FLAGS.SILENT (\\Seen)\nS: a OK stored").await;
+    other.command(r"STORE 1 -FLAGS (\Seen)").await;
+    faulty.groups.heal();
+    client
+        .run("C: b NOOP\nS: * 1 FETCH (FLAGS (\\Recent))\nS: b OK done\nC: c NOOP\nS: c OK done")
+        .await;
+}
+
+#[tokio::test]
+async fn copy_by_number_refuses_an_expunged_message_before_the_feed_tells_of_it() {
+    let (_nodes, cluster, account, mut client) = at_the_highest_level().await;
+    client.append("INBOX", b"Subject: 1\r\n\r\n").await;
+    client.append("INBOX", b"Subject: 2\r\n\r\n").await;
+    client.command("SELECT INBOX").await;
+    let inbox = account.mailbox(MailboxName::inbox(), Freshness::Latest).await.unwrap();
+    // Without `\Deleted` this entry does nothing yet.
+    account.expunge(inbox.info.id, &[Uid::MIN]).await.unwrap();
+    let (groups, group) = (cluster.groups.inner(), account.group());
+    let expunge = groups.replica(group, |replica| replica.log.last().cloned());
+    client.command(r"STORE 1 +FLAGS (\Deleted)").await;
+    // What is applied straight to the replica reaches no feed.
+    groups.replica(group, |replica| replica.apply_entries(expunge));
+    let answer = client.answer("COPY 1:2 Archive").await;
+    assert!(
+        answer.last().unwrap().starts_with("tag NO [EXPUNGEISSUED]"),
+        "{answer:?}"
+    );
+    let status = client.command("STATUS Archive (MESSAGES)").await;
+    assert_eq!(status[0], "* STATUS Archive (MESSAGES 0)");
+}
+
+#[tokio::test]
+async fn news_during_a_uid_copy_that_fails_have_the_uid() {
+    let (faulty, mut client) = trouble().await;
+    let mut other = Client::selected(&faulty.node.services).await;
+    other.command(r"STORE 2 +FLAGS (\Seen)").await;
+    faulty.groups.set_all(Fault::NotDone);
+    client
+        .run(
+            r"C: a UID COPY 1 Archive
+              S: * 2 FETCH (UID 2 FLAGS (\Seen \Recent))
+              S: a NO [UNAVAILABLE] …",
+        )
+        .await;
 }
