@@ -24,7 +24,7 @@ TMPFILESDIR ?= $(PREFIX)/lib/tmpfiles.d
 TARBALL ?= holdfast.tar.gz
 DEB ?= holdfast.deb
 
-.PHONY: help deps deps-test deps-micro deps-bench build install tarball deb demo test bench bench-micro profile chaos simulate outages strict-receiver upgrade-test fuzz
+.PHONY: help deps deps-test deps-micro deps-bench build install tarball deb demo test bench bench-micro profile chaos simulate imap-model outages strict-receiver upgrade-test fuzz
 
 help:
 	@echo "make demo         build, and run a three-node cluster on this machine with accounts ready to use"
@@ -36,6 +36,7 @@ help:
 	@echo "make chaos        strike real clusters while mail comes in: SEED=1 RUNS=1 ROUNDS=20 HARM=\"kill power-cut\"; needs /dev/fuse and root"
 	@echo "make routes       send mail by every route to Postfix, with DNSSEC, DANE and MTA-STS; needs root, and installs Postfix"
 	@echo "make simulate     simulate clusters under faults: SEED=1 RUNS=20"
+	@echo "make imap-model   judge IMAP sessions by a model, in the simulator: SEED=1 RUNS=1000; ARGS=--real kills real nodes instead"
 	@echo "make outages      measure how long groups take no writes when what leads them fails: HARM=link-cut TIMES=20; or kill, hang"
 	@echo "make upgrade-test upgrade a real cluster while mail comes in, and go back: FROM=66f3db8 starts from the programs of that commit"
 	@echo "make strict-receiver  spoil each DNS record for sending, before a receiver that demands what large providers do; needs root"
@@ -158,6 +159,10 @@ routes: build-all
 simulate: RUNS ?= 20
 simulate: build-all
 	$(CARGO_TARGET_DIR)/debug/chaos simulate --seed $(SEED) --runs $(RUNS)
+
+imap-model: RUNS ?= 1000
+imap-model: build-all
+	$(CARGO_TARGET_DIR)/debug/chaos imap-model --seed $(SEED) --runs $(RUNS) $(ARGS)
 
 outages: HARM ?= link-cut
 outages: build-all

@@ -1,5 +1,6 @@
 //! What every session uses: the mail store, the directory, log-in, and how this node presents itself.
 
+use std::path::PathBuf;
 use std::sync::Arc;
 
 use cluster_config::Networks;
@@ -8,7 +9,7 @@ use mail_model::Domain;
 use mailstore::Mailstore;
 use tokio::sync::watch;
 
-use crate::auth::{Access, Authenticator};
+use crate::auth::{Access, Authenticator, MakeError};
 use crate::budget::Budgets;
 use crate::delivery::WayOut;
 use crate::delivery_log::DeliveryLog;
@@ -45,6 +46,38 @@ pub struct Services {
     pub settings: Settings,
     /// Turns true when the node stops: sessions say good-bye then.
     pub stopping: watch::Receiver<bool>,
+}
+
+impl Services {
+    /// The services of a node that neither screens, signs nor sends mail, for sessions that run without a booted node. The caller
+    /// starts no worker, so no session is ever locked out.
+    ///
+    /// # Errors
+    /// When the system has no randomness to give.
+    pub fn plain(
+        store: Mailstore,
+        directory: Directory,
+        delivery_log: DeliveryLog,
+        state_dir: PathBuf,
+        settings: Settings,
+        stopping: watch::Receiver<bool>,
+    ) -> Result<Self, MakeError> {
+        Ok(Self {
+            store,
+            zone: ClusterZone::default(),
+            dkim: Dkim::default(),
+            way_out: WayOut::default(),
+            screening: Screening::new(None, None, state_dir),
+            auth: Authenticator::new(directory.clone())?,
+            access: Access::new(directory.clone()),
+            directory,
+            delivery_log,
+            budgets: Budgets::default(),
+            refusals: Refusals::default(),
+            settings,
+            stopping,
+        })
+    }
 }
 
 /// What the operator set, as far as sessions care.

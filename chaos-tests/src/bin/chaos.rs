@@ -6,6 +6,7 @@ use std::path::PathBuf;
 use std::process::ExitCode;
 
 use chaos_tests::campaign::{self, Harm};
+use chaos_tests::imap_model::{self, Groups, Simulator};
 use chaos_tests::machines;
 use chaos_tests::outage;
 use chaos_tests::sending;
@@ -47,6 +48,22 @@ enum Command {
         /// What may strike; may be given again [default: everything]
         #[arg(long = "harm", value_enum)]
         harms: Vec<Harm>,
+    },
+    /// Judge every IMAP response by a model, while clients at different nodes overlap and faults strike
+    #[command(after_help = "Example: chaos imap-model --runs 10000")]
+    ImapModel {
+        /// First seed
+        #[arg(long, default_value_t = 1)]
+        seed: u64,
+        /// How many seeds
+        #[arg(long, default_value_t = 1000)]
+        runs: u64,
+        /// Run real processes and kill them, instead of the simulator
+        #[arg(long)]
+        real: bool,
+        /// In the simulator, multiples of N have real replication, and other seeds have replicas that only lag
+        #[arg(long, value_name = "N", default_value_t = RAFT_EVERY, conflicts_with = "real")]
+        raft_every: u64,
     },
     /// Send mail by every route to Postfix, with DNSSEC, DANE and MTA-STS, on machines of namespaces; then cut a sender off
     Routes,
@@ -96,6 +113,8 @@ fn release(dir: &str) -> Result<PathBuf, String> {
 
 /// One seed in so many is also run with wrong clocks alone, with groups that are resized, and with machines that come and go.
 const CLOCKS_EVERY: u64 = 5;
+/// Real replication makes a run of the IMAP model several times as dear. An odd number leaves the others half with faults, half without.
+const RAFT_EVERY: u64 = 11;
 
 fn main() -> ExitCode {
     match Args::parse().command {
@@ -107,6 +126,12 @@ fn main() -> ExitCode {
             rounds,
             harms,
         } => campaign(seed, runs, rounds, &harms),
+        Command::ImapModel {
+            seed,
+            runs,
+            real,
+            raft_every,
+        } => imap_model(seed, runs, real, raft_every),
         Command::Outages { harm, times } => outages(harm, times),
         Command::Sending { harms, times } => sending(&harms, times),
         Command::Filters => {
@@ -197,6 +222,43 @@ fn campaign(first_seed: u64, runs: u64, rounds: u32, harms: &[Harm]) -> ExitCode
                     harms.join(" ")
                 );
             }
+        }
+    }
+    println!("{runs} runs, {failed} failed: {total}");
+    if failed == 0 {
+        ExitCode::SUCCESS
+    } else {
+        ExitCode::FAILURE
+    }
+}
+
+fn imap_model(first_seed: u64, runs: u64, is_real: bool, raft_every: u64) -> ExitCode {
+    let seeds = first_seed..first_seed.saturating_add(runs);
+    let (mut total, mut failed) = (imap_model::Report::default(), 0);
+    let mut note = |seed, outcome: Result<imap_model::Report, imap_model::Violation>| match outcome {
+        Ok(report) => total += report,
+        Err(violation) => {
+            failed += 1;
+            let how = if is_real {
+                "--real".to_owned()
+            } else {
+                format!("--raft-every {raft_every}")
+            };
+            println!("seed {seed}:\n{violation}");
+            println!("run it again: make imap-model SEED={seed} RUNS=1 ARGS=\"{how}\"");
+        }
+    };
+    if is_real {
+        imap_model::real::run(seeds, note);
+    } else {
+        let simulator = Simulator::default();
+        for seed in seeds {
+            let groups = if seed.is_multiple_of(raft_every) {
+                Groups::Replicated
+            } else {
+                Groups::Lagging
+            };
+            note(seed, simulator.run(seed, groups, None));
         }
     }
     println!("{runs} runs, {failed} failed: {total}");

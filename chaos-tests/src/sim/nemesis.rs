@@ -45,7 +45,7 @@ pub(super) fn set_on_all(world: &World, change: impl Fn(&mut MemFaults)) {
     }
 }
 
-pub(super) fn some_crash(world: &World) -> Crash {
+pub(crate) fn some_crash(world: &World) -> Crash {
     match world.random(3) {
         0 => Crash::LoseUnsynced,
         1 => Crash::KeepPrefix {
@@ -107,7 +107,7 @@ async fn strike(world: &Arc<World>) -> Result<&'static str, Violation> {
 }
 
 /// Cuts a machine off: wholly, or in one direction, or from one other alone.
-pub(super) fn part(world: &World, machine: &Machine) {
+pub(crate) fn part(world: &World, machine: &Machine) {
     let others: Vec<_> = world.machines.iter().filter(|other| other.id != machine.id).collect();
     if others.is_empty() {
         return;
@@ -125,7 +125,7 @@ pub(super) fn part(world: &World, machine: &Machine) {
     }
 }
 
-pub(super) async fn restart_all(world: &Arc<World>) -> Result<(), Violation> {
+pub(crate) async fn restart_all(world: &Arc<World>) -> Result<(), Violation> {
     for machine in &world.machines {
         disks::end_failed(world, machine);
         if !machine.is_up() {

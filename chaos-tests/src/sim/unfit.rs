@@ -56,7 +56,7 @@ pub async fn each_and_all(world: &Arc<World>) -> Result<BTreeMap<&'static str, u
     }
 }
 
-pub(super) fn set_unfit(machine: &Machine, shelves: Vec<ShelfId>) {
+pub(crate) fn set_unfit(machine: &Machine, shelves: Vec<ShelfId>) {
     if let Some((_, replicator)) = machine.replicator() {
         replicator.set_unfit_shelves(shelves);
     }

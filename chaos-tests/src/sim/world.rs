@@ -10,6 +10,7 @@ use rand::{RngExt, SeedableRng, rngs::StdRng};
 use replication::simulation::{self, SimTypes};
 use replication::{
     Clock, GroupPlan, Incarnation, ReplicaPlace, ReplicaStatus, Replicator, ReplicatorConfig, StartError, Starting,
+    StateMachine,
 };
 use shelf::{Column, Crash, ErrorClass, MemDisk, ReplicaState, Shelf};
 
@@ -153,7 +154,7 @@ impl Machine {
     }
 }
 
-pub(super) fn lock<T>(mutex: &Mutex<T>) -> MutexGuard<'_, T> {
+pub(crate) fn lock<T>(mutex: &Mutex<T>) -> MutexGuard<'_, T> {
     mutex.lock().unwrap_or_else(PoisonError::into_inner)
 }
 
@@ -202,6 +203,8 @@ pub struct World {
     pub(super) old_ones_stay: AtomicBool,
     /// A rule that what is around the product breaks.
     without: OnceLock<LevelRule>,
+    /// What the groups run instead of the journal.
+    app: Option<Arc<dyn StateMachine>>,
     rng: Mutex<StdRng>,
 }
 
@@ -266,8 +269,17 @@ impl World {
             compares: AtomicBool::new(true),
             old_ones_stay: AtomicBool::new(false),
             without: OnceLock::new(),
+            app: None,
             rng: Mutex::new(StdRng::seed_from_u64(seed)),
         }
+    }
+
+    /// The same world with another state machine than the journal, for [`Self::start_machines`]. The caller brings its groups to
+    /// the highest level.
+    pub(crate) fn running(mut self, app: Arc<dyn StateMachine>) -> Self {
+        self.groups.iter_mut().for_each(|plan| plan.level = Level::KNOWN);
+        self.app = Some(app);
+        self
     }
 
     /// A random number below `bound`.
@@ -351,6 +363,16 @@ impl World {
     /// # Errors
     /// When a replica does not start.
     pub async fn start_all(self: &Arc<Self>) -> Result<(), Violation> {
+        self.start_machines().await?;
+        simulation::spawn(placement::plan(Arc::downgrade(self)));
+        for number in 0..self.machines.len() {
+            simulation::spawn(placement::tend(Arc::downgrade(self), number));
+        }
+        Ok(())
+    }
+
+    /// The same without planners: replicas stay where they are.
+    pub(crate) async fn start_machines(self: &Arc<Self>) -> Result<(), Violation> {
         for machine in &self.machines {
             for (shelf_id, disk) in &machine.disks {
                 self.make_replicas(*shelf_id, disk)?;
@@ -358,10 +380,6 @@ impl World {
         }
         for machine in &self.machines {
             self.start(machine).await?;
-        }
-        simulation::spawn(placement::plan(Arc::downgrade(self)));
-        for number in 0..self.machines.len() {
-            simulation::spawn(placement::tend(Arc::downgrade(self), number));
         }
         Ok(())
     }
@@ -415,7 +433,7 @@ impl World {
                 starting.push(Starting {
                     store: shelf.replica(replica.id).map_err(Violation::from_shelf)?,
                     place,
-                    app: Arc::new(self.journal(machine)),
+                    app: self.app.clone().unwrap_or_else(|| Arc::new(self.journal(machine))),
                 });
             }
             shelves.insert(*shelf_id, shelf);

@@ -5,6 +5,7 @@ mod campaign;
 mod demo;
 mod faults;
 mod foreign_clients;
+mod imap_model;
 mod large_message;
 mod local_copies;
 mod lying_links;

@@ -1,0 +1,520 @@
+//! The state of an account, and claims about it: what a response says that it was, or that a command did to it, at one instant.
+//!
+//! Must not know: connections, and in which order claims come.
+
+use std::collections::{BTreeMap, BTreeSet};
+use std::fmt;
+use std::rc::Rc;
+
+use super::command::{Change, Content, Flags};
+
+/// A line of the transcript, as a point in time.
+pub(super) type Line = usize;
+/// The end of a command that never got its answer.
+pub(super) const NEVER: Line = Line::MAX;
+
+/// From the line of a command to that of its answer.
+#[derive(Clone, Copy, Debug, PartialEq, Eq, PartialOrd, Ord, Hash)]
+pub(super) struct Span {
+    pub(super) begin: Line,
+    pub(super) end: Line,
+}
+
+/// A message as a session knows it. EXISTS announces messages without their UIDs.
+#[derive(Clone, Copy, Debug)]
+pub(super) enum Which {
+    Uid(u32),
+    /// The key under which the history notes the UID, if the session ever learns it.
+    Slot(usize),
+}
+
+/// What a name can be.
+#[derive(Clone, Copy, Debug, PartialEq, Eq)]
+pub(super) enum Kind {
+    Nothing,
+    /// It only has others below it: `\Noselect`.
+    Level,
+    Mailbox,
+}
+
+/// What is said of one message.
+#[derive(Clone, Copy, Debug)]
+pub(super) enum Fact {
+    Exists,
+    Flags(Flags),
+    /// One flag, and whether it is set.
+    Flag(Flags, bool),
+    Is(Content),
+    /// It is another message, or gone.
+    IsNot(Content),
+}
+
+/// Where messages go.
+#[derive(Clone, Debug)]
+pub(super) enum Target {
+    /// The UIDVALIDITY and the new UIDs, as the answer gives them.
+    Told(u32, Vec<u32>),
+    /// No answer came. A RENAME may have come between the look at the name and the change.
+    Named(String),
+}
+
+/// What must be true of a message for a STORE to take effect on it.
+#[derive(Clone, Copy, Debug)]
+pub(super) enum Before {
+    Anything,
+    Flags(Flags),
+    Gone,
+}
+
+/// A mailbox is given by its UIDVALIDITY wherever a RENAME must not matter.
+#[derive(Clone, Debug)]
+pub(super) enum Claim {
+    /// A name is one of these kinds, or else the given mailbox is deleted.
+    Name(String, &'static [Kind], Option<u32>),
+    /// A name leads to a mailbox. `values` are as in STATUS. Its UIDNEXT is at most `uid_next_max`.
+    Mailbox {
+        name: String,
+        validity: u32,
+        values: BTreeMap<String, u64>,
+        uid_next_max: u32,
+    },
+    /// All names that begin with `m`, each with its kind and whether it has children.
+    List(BTreeMap<String, (Kind, bool)>),
+    Deleted(u32),
+    /// One of these messages is gone.
+    Gone(u32, Vec<u32>),
+    Message(u32, Which, Fact),
+    /// All messages of a mailbox, with the flags that the client knows.
+    Snapshot {
+        validity: u32,
+        messages: Vec<(Which, Option<Flags>)>,
+        /// Expunged messages may be among them.
+        holds_back: bool,
+        uid_next_min: u32,
+    },
+    /// A read that need not be true if this mailbox is deleted.
+    UnlessDeleted(u32, Box<Claim>),
+    Append(Target, Vec<(Content, Flags)>),
+    Copy {
+        validity: u32,
+        named: Vec<u32>,
+        /// Those of them that were there, if an answer says so.
+        copied: Option<Vec<u32>>,
+        target: Target,
+        moves: bool,
+    },
+    Store(u32, Vec<(u32, Before)>, Change),
+    /// A STORE that picks its messages by a condition, and whose answer never came.
+    StoreSome(u32, Vec<u32>, Change),
+    /// Among these UIDs, or all.
+    Expunge(u32, Option<Vec<u32>>),
+    Create(String),
+    Delete(String),
+    Rename(String, String),
+}
+
+impl Claim {
+    /// Whether it only looks. Such a claim may still teach the model a UIDVALIDITY.
+    pub(super) fn is_read(&self) -> bool {
+        matches!(
+            self,
+            Self::Name(..)
+                | Self::Mailbox { .. }
+                | Self::List(_)
+                | Self::Deleted(_)
+                | Self::Gone(..)
+                | Self::Message(..)
+                | Self::Snapshot { .. }
+                | Self::UnlessDeleted(..)
+        )
+    }
+
+    /// Puts in the UIDs that sessions have learned since.
+    pub(super) fn resolve(&mut self, uids: &[Option<u32>]) {
+        let resolve = |which: &mut Which| {
+            if let Which::Slot(slot) = *which {
+                *which = uids[slot].map_or(*which, Which::Uid);
+            }
+        };
+        match self {
+            Self::Message(_, which, _) => resolve(which),
+            Self::Snapshot { messages, .. } => messages.iter_mut().for_each(|(which, _)| resolve(which)),
+            Self::UnlessDeleted(_, claim) => claim.resolve(uids),
+            _ => {}
+        }
+    }
+}
+
+#[derive(Clone, Copy, Hash)]
+struct Message {
+    uid: u32,
+    content: Content,
+    flags: Flags,
+    /// The command that gave it `\Deleted`.
+    marked_by: Option<Span>,
+}
+
+impl Message {
+    fn set_flags(&mut self, flags: Flags, by: Span) {
+        self.flags = flags;
+        self.marked_by = flags.has(Flags::DELETED).then_some(self.marked_by.unwrap_or(by));
+    }
+}
+
+#[derive(Clone, Default, Hash)]
+struct Mailbox {
+    is_level: bool,
+    former_names: BTreeSet<String>,
+    /// Unknown until a response shows it.
+    validity: Option<u32>,
+    /// The highest UIDVALIDITY that was known when it was made (DESIGN M5).
+    validity_above: u32,
+    last_uid: u32,
+    messages: Vec<Message>,
+}
+
+impl Mailbox {
+    fn get(&self, uid: u32) -> Option<&Message> {
+        self.messages.iter().find(|message| message.uid == uid)
+    }
+
+    fn add(&mut self, messages: &[(Content, Flags)], by: Span) {
+        for (content, flags) in messages.iter().copied() {
+            self.last_uid += 1;
+            self.messages.push(Message {
+                uid: self.last_uid,
+                content,
+                flags,
+                marked_by: flags.has(Flags::DELETED).then_some(by),
+            });
+        }
+    }
+
+    fn has_value(&self, item: &str, value: u64) -> bool {
+        let with = |flag| self.messages.iter().filter(|message| message.flags.has(flag)).count();
+        let count = match item {
+            "MESSAGES" => self.messages.len(),
+            "UNSEEN" => self.messages.len() - with(Flags::SEEN),
+            "DELETED" => with(Flags::DELETED),
+            "UIDNEXT" => self.last_uid as usize + 1,
+            _ => return false,
+        };
+        count as u64 == value
+    }
+
+    fn has_fact(&self, uid: u32, fact: Fact) -> bool {
+        self.get(uid).is_some_and(|message| match fact {
+            Fact::Exists => true,
+            Fact::Flags(flags) => message.flags == flags,
+            Fact::Flag(flag, is_set) => message.flags.has(flag) == is_set,
+            Fact::Is(content) => message.content == content,
+            Fact::IsNot(content) => message.content != content,
+        })
+    }
+
+    fn matches(&self, shown: &[(Which, Option<Flags>)], holds_back: bool) -> bool {
+        let (mut found, mut nameless) = (0, 0);
+        for (which, flags) in shown {
+            let Which::Uid(uid) = which else {
+                nameless += 1;
+                continue;
+            };
+            match self.get(*uid) {
+                Some(message) if flags.is_none_or(|flags| flags == message.flags) => found += 1,
+                None if holds_back => {}
+                _ => return false,
+            }
+        }
+        let others = self.messages.len().saturating_sub(found);
+        others == nameless || holds_back && others < nameless
+    }
+}
+
+/// See the module. Clones share the mailboxes that they do not change.
+#[derive(Clone, Hash)]
+pub(super) struct Account {
+    mailboxes: BTreeMap<Rc<str>, Rc<Mailbox>>,
+    /// Every UIDVALIDITY that was shown, also of deleted mailboxes.
+    validities: Rc<BTreeSet<u32>>,
+}
+
+fn is_below(name: &str, parent: &str) -> bool {
+    name.strip_prefix(parent).is_some_and(|rest| rest.starts_with('/'))
+}
+
+/// Every choice of some of `all`.
+fn subsets<T: Copy>(all: &[T]) -> Vec<Vec<T>> {
+    all.iter().fold(vec![Vec::new()], |without, item| {
+        let with = without.iter().map(|some| [some.as_slice(), &[*item]].concat());
+        with.chain(without.iter().cloned()).collect()
+    })
+}
+
+impl Account {
+    /// A new account: its INBOX is empty.
+    pub(super) fn new() -> Self {
+        Self {
+            mailboxes: BTreeMap::from([("INBOX".into(), Rc::default())]),
+            validities: Rc::default(),
+        }
+    }
+
+    fn kind(&self, name: &str) -> Kind {
+        match self.mailboxes.get(name) {
+            None => Kind::Nothing,
+            Some(mailbox) if mailbox.is_level => Kind::Level,
+            Some(_) => Kind::Mailbox,
+        }
+    }
+
+    fn has_children(&self, name: &str) -> bool {
+        self.mailboxes.keys().any(|other| is_below(other, name))
+    }
+
+    fn get(&self, validity: u32) -> Option<&Mailbox> {
+        let found = self.mailboxes.values().find(|it| it.validity == Some(validity));
+        found.map(Rc::as_ref)
+    }
+
+    fn get_mut(&mut self, validity: u32) -> Option<&mut Mailbox> {
+        let found = self.mailboxes.values_mut().find(|it| it.validity == Some(validity));
+        found.map(Rc::make_mut)
+    }
+
+    fn is_deleted(&self, validity: u32) -> bool {
+        self.validities.contains(&validity) && self.get(validity).is_none()
+    }
+
+    fn is_gone(&self, validity: u32, uid: u32) -> bool {
+        let is_expunged = |mailbox: &Mailbox| uid <= mailbox.last_uid && mailbox.get(uid).is_none();
+        self.get(validity).is_some_and(is_expunged) || self.is_deleted(validity)
+    }
+
+    /// Whether a read is true as the account stands.
+    pub(super) fn shows(&self, claim: &Claim) -> bool {
+        match claim {
+            Claim::Name(name, kinds, or_deleted) => {
+                kinds.contains(&self.kind(name)) || or_deleted.is_some_and(|validity| self.is_deleted(validity))
+            }
+            Claim::Mailbox {
+                name,
+                validity,
+                values,
+                uid_next_max,
+            } => self.mailboxes.get(name.as_str()).is_some_and(|mailbox| {
+                mailbox.validity == Some(*validity)
+                    && mailbox.last_uid < *uid_next_max
+                    && values.iter().all(|(item, value)| mailbox.has_value(item, *value))
+            }),
+            Claim::List(listed) => {
+                let names = self.mailboxes.keys().filter(|name| name.starts_with('m'));
+                let all = names.map(|name| (&**name, (self.kind(name), self.has_children(name))));
+                all.eq(listed.iter().map(|(name, said)| (name.as_str(), *said)))
+            }
+            Claim::Deleted(validity) => self.is_deleted(*validity),
+            Claim::UnlessDeleted(validity, claim) => self.is_deleted(*validity) || self.shows(claim),
+            Claim::Gone(validity, uids) => uids.iter().any(|uid| self.is_gone(*validity, *uid)),
+            Claim::Message(_, Which::Slot(_), _) => true,
+            Claim::Message(validity, Which::Uid(uid), fact) => {
+                self.get(*validity).is_some_and(|mailbox| mailbox.has_fact(*uid, *fact))
+                    || matches!(fact, Fact::IsNot(_)) && self.is_gone(*validity, *uid)
+            }
+            Claim::Snapshot {
+                validity,
+                messages,
+                holds_back,
+                uid_next_min,
+            } => self
+                .get(*validity)
+                .is_some_and(|mailbox| mailbox.last_uid + 1 >= *uid_next_min && mailbox.matches(messages, *holds_back)),
+            _ => false,
+        }
+    }
+
+    /// The states that a claim may lead to, which is made by the command at `by`. None if the claim is not possible now.
+    pub(super) fn after(&self, claim: &Claim, by: Span) -> Vec<Self> {
+        let one = |state: Option<Self>| Vec::from_iter(state);
+        match claim {
+            Claim::Mailbox { name, validity, .. } => one(self.learn(name, *validity).filter(|next| next.shows(claim))),
+            Claim::Append(target, messages) => self.add(target, messages, by),
+            Claim::Copy {
+                validity,
+                named,
+                copied,
+                target,
+                moves,
+            } => {
+                let Some(from) = self.get(*validity) else {
+                    return Vec::new();
+                };
+                let found = named.iter().filter_map(|uid| from.get(*uid));
+                let (uids, messages): (Vec<_>, Vec<_>) = found.map(|it| (it.uid, (it.content, it.flags))).unzip();
+                if copied.as_ref().is_some_and(|copied| *copied != uids) {
+                    return Vec::new();
+                }
+                let mut states = self.add(target, &messages, by);
+                for from in states
+                    .iter_mut()
+                    .filter(|_| *moves)
+                    .filter_map(|it| it.get_mut(*validity))
+                {
+                    from.messages.retain(|message| !uids.contains(&message.uid));
+                }
+                states
+            }
+            Claim::Store(validity, uids, change) => one(self.store(*validity, uids, *change, by)),
+            Claim::StoreSome(validity, uids, change) => {
+                let uids: Vec<_> = uids.iter().map(|uid| (*uid, Before::Anything)).collect();
+                let store = |some: Vec<_>| self.store(*validity, &some, *change, by);
+                subsets(&uids).into_iter().filter_map(store).collect()
+            }
+            Claim::Expunge(validity, among) => self.expunge(*validity, among.as_deref(), by),
+            Claim::Create(name) => one(self.create(name)),
+            Claim::Delete(name) => one(self.delete(name)),
+            Claim::Rename(from, to) => one(self.rename(from, to, by)),
+            _ => Vec::new(),
+        }
+    }
+
+    /// A response shows the UIDVALIDITY of a mailbox for the first time. No other mailbox has ever had it.
+    fn learn(&self, name: &str, validity: u32) -> Option<Self> {
+        let mailbox = self.mailboxes.get(name)?;
+        let is_new = validity > mailbox.validity_above && !self.validities.contains(&validity);
+        let mut next = (is_new && mailbox.validity.is_none() && !mailbox.is_level).then(|| self.clone())?;
+        let mailbox = Rc::make_mut(next.mailboxes.get_mut(name)?);
+        (mailbox.validity, mailbox.validity_above) = (Some(validity), 0);
+        Rc::make_mut(&mut next.validities).insert(validity);
+        Some(next)
+    }
+
+    fn add(&self, target: &Target, messages: &[(Content, Flags)], by: Span) -> Vec<Self> {
+        let is_target = |name: &str, mailbox: &Mailbox| match target {
+            Target::Told(validity, uids) => {
+                let next = (mailbox.last_uid + 1..).take(messages.len());
+                mailbox.validity == Some(*validity) && next.eq(uids.iter().copied())
+            }
+            Target::Named(named) => !mailbox.is_level && (name == named || mailbox.former_names.contains(named)),
+        };
+        let targets = self.mailboxes.iter().filter(|(name, mailbox)| is_target(name, mailbox));
+        let add = |(name, mailbox): (&Rc<str>, &Rc<Mailbox>)| {
+            let (mut next, mut mailbox) = (self.clone(), mailbox.clone());
+            Rc::make_mut(&mut mailbox).add(messages, by);
+            next.mailboxes.insert(name.clone(), mailbox);
+            next
+        };
+        targets.map(add).collect()
+    }
+
+    /// Messages that are gone are passed over (RFC 2180, section 4.2).
+    fn store(&self, validity: u32, uids: &[(u32, Before)], change: Change, by: Span) -> Option<Self> {
+        let mut next = self.clone();
+        for message in &mut next.get_mut(validity)?.messages {
+            match uids.iter().find(|(uid, _)| *uid == message.uid) {
+                None => {}
+                Some((_, Before::Gone)) => return None,
+                Some((_, Before::Flags(flags))) if *flags != message.flags => return None,
+                Some(_) => message.set_flags(change.apply(message.flags), by),
+            }
+        }
+        Some(next)
+    }
+
+    /// Only messages with `\Deleted` go. They may stay if the command that marked them had not ended when this one began.
+    fn expunge(&self, validity: u32, among: Option<&[u32]>, by: Span) -> Vec<Self> {
+        let Some(mailbox) = self.get(validity) else {
+            return Vec::new();
+        };
+        let is_named = |message: &Message| among.is_none_or(|uids| uids.contains(&message.uid));
+        let mark = |message: &Message| message.marked_by.filter(|_| is_named(message));
+        let marks = mailbox.messages.iter().filter_map(mark);
+        let overlapping: BTreeSet<Span> = marks.filter(|mark| mark.end > by.begin).collect();
+        let expunge = |spared: Vec<Span>| {
+            let mut next = self.clone();
+            let stays = |message: &Message| mark(message).is_none_or(|mark| spared.contains(&mark));
+            next.get_mut(validity)?.messages.retain(stays);
+            Some(next)
+        };
+        let choices = subsets(&Vec::from_iter(overlapping));
+        choices.into_iter().filter_map(expunge).collect()
+    }
+
+    fn new_mailbox(&self) -> Mailbox {
+        Mailbox {
+            validity_above: self.validities.last().copied().unwrap_or(0),
+            ..Mailbox::default()
+        }
+    }
+
+    /// Makes what is missing of a name and the levels above it (RFC 3501, section 6.3.3).
+    fn make(&mut self, name: &str) {
+        let new = Rc::new(self.new_mailbox());
+        for end in name.match_indices('/').map(|(at, _)| at).chain([name.len()]) {
+            self.mailboxes.entry(name[..end].into()).or_insert_with(|| new.clone());
+        }
+    }
+
+    /// A `\Noselect` name goes with the last name below it.
+    fn prune(&mut self) {
+        let names: Vec<_> = self.mailboxes.keys().rev().cloned().collect();
+        for name in names {
+            if self.kind(&name) == Kind::Level && !self.has_children(&name) {
+                self.mailboxes.remove(&name);
+            }
+        }
+    }
+
+    fn create(&self, name: &str) -> Option<Self> {
+        let mut next = (self.kind(name) != Kind::Mailbox).then(|| self.clone())?;
+        next.make(name);
+        Rc::make_mut(next.mailboxes.get_mut(name)?).is_level = false;
+        Some(next)
+    }
+
+    fn delete(&self, name: &str) -> Option<Self> {
+        let mut next = (self.kind(name) == Kind::Mailbox).then(|| self.clone())?;
+        let level = Mailbox {
+            is_level: true,
+            ..self.new_mailbox()
+        };
+        next.mailboxes.insert(name.into(), Rc::new(level));
+        next.prune();
+        Some(next)
+    }
+
+    /// RFC 3501, section 6.3.5: names below come along; INBOX gives its messages and stays.
+    fn rename(&self, from: &str, to: &str, by: Span) -> Option<Self> {
+        let is_possible = self.kind(from) != Kind::Nothing && self.kind(to) == Kind::Nothing;
+        let mut next = is_possible.then(|| self.clone())?;
+        next.make(to);
+        if from == "INBOX" {
+            let taken = std::mem::take(&mut Rc::make_mut(next.mailboxes.get_mut(from)?).messages);
+            let messages: Vec<_> = taken.iter().map(|message| (message.content, message.flags)).collect();
+            Rc::make_mut(next.mailboxes.get_mut(to)?).add(&messages, by);
+            return Some(next);
+        }
+        for name in self
+            .mailboxes
+            .keys()
+            .filter(|name| &***name == from || is_below(name, from))
+        {
+            let mut mailbox = next.mailboxes.remove(name)?;
+            Rc::make_mut(&mut mailbox).former_names.insert(name.to_string());
+            next.mailboxes.insert(name.replacen(from, to, 1).into(), mailbox);
+        }
+        next.prune();
+        Some(next)
+    }
+}
+
+impl fmt::Display for Account {
+    fn fmt(&self, f: &mut fmt::Formatter<'_>) -> fmt::Result {
+        for (name, mailbox) in &self.mailboxes {
+            let (kind, validity, next) = (self.kind(name), mailbox.validity, mailbox.last_uid + 1);
+            write!(f, "\n  {name}: {kind:?}, UIDVALIDITY {validity:?}, UIDNEXT {next}")?;
+            for message in &mailbox.messages {
+                write!(f, "\n    UID {} {:?} {:?}", message.uid, message.content, message.flags)?;
+            }
+        }
+        Ok(())
+    }
+}

@@ -1,0 +1,225 @@
+//! Which command a client sends next. Clients share few mailboxes and few messages, so that their commands collide.
+
+use std::cell::Cell;
+use std::collections::BTreeMap;
+
+use rand::RngExt;
+use rand::rngs::StdRng;
+
+use super::command::{Cache, Change, Command, Content, Dialect, Flags, Items, Key, Set};
+use super::connection::Connection;
+use super::view::View;
+
+/// The mailboxes that clients make, rename and delete.
+const NAMES: [&str; 4] = ["m1", "m2", "m1/x", "m2/x"];
+/// From so many messages on a client moves messages instead of copying them.
+const CROWDED: u32 = 10;
+
+/// What clients do in half of their turns. Races need many commands of one kind.
+#[derive(Clone, Copy, PartialEq, Eq)]
+pub(super) enum Habit {
+    None,
+    Store,
+    /// COPY and MOVE.
+    Copy,
+    /// Clients of QRESYNC leave and come back, while messages move.
+    Leave,
+}
+
+/// What all clients of a run have in common.
+pub(super) struct Taste {
+    /// The mailbox that they use most.
+    pub(super) favourite: &'static str,
+    /// One command in so many is CREATE, DELETE or RENAME.
+    pub(super) names_one_in: u32,
+    /// They use so many of [`Flags::NAMES`].
+    pub(super) flag_kinds: usize,
+    pub(super) habit: Habit,
+    /// The messages so far.
+    pub(super) contents: Cell<u32>,
+}
+
+/// The dice of one client.
+pub(super) struct Choice<'a> {
+    pub(super) rng: StdRng,
+    pub(super) taste: &'a Taste,
+}
+
+impl Choice<'_> {
+    pub(super) fn below(&mut self, bound: u32) -> u32 {
+        self.rng.random_range(0..bound)
+    }
+
+    pub(super) fn one_in(&mut self, bound: u32) -> bool {
+        self.below(bound) == 0
+    }
+
+    pub(super) fn dialect(&mut self) -> Dialect {
+        let tracking = self.below(4);
+        Dialect {
+            rev2: self.one_in(3),
+            condstore: tracking >= 2 || self.one_in(4),
+            qresync: tracking >= 2,
+        }
+    }
+
+    fn own_name(&mut self) -> String {
+        let choices = if self.one_in(2) { 2 } else { NAMES.len() };
+        NAMES[self.rng.random_range(0..choices)].to_owned()
+    }
+
+    fn name(&mut self) -> String {
+        match self.below(8) {
+            0..5 => self.taste.favourite.to_owned(),
+            5 => "INBOX".to_owned(),
+            _ => self.own_name(),
+        }
+    }
+
+    fn flag(&mut self) -> Flags {
+        match self.one_in(4) {
+            true => Flags::DELETED,
+            false => Flags(1 << self.rng.random_range(0..self.taste.flag_kinds)),
+        }
+    }
+
+    fn flags(&mut self) -> Flags {
+        Flags(self.flag().0 | if self.one_in(3) { self.flag().0 } else { 0 })
+    }
+
+    pub(super) fn append(&mut self, name: String, count: u32) -> Command {
+        let message = |_| {
+            let content = Content(self.taste.contents.replace(self.taste.contents.get() + 1));
+            (content, if self.one_in(2) { self.flags() } else { Flags::default() })
+        };
+        Command::Append(name, (0..count).map(message).collect())
+    }
+
+    fn select(&mut self, caches: &BTreeMap<String, Cache>) -> Command {
+        let name = self.name();
+        Command::Select {
+            cache: caches.get(&name).cloned(),
+            name,
+            is_read_only: self.one_in(8),
+        }
+    }
+
+    /// Up to three messages of a view that is not empty.
+    fn few(&mut self, view: &View) -> Set {
+        let by_uid = self.one_in(2);
+        let number = |at: u32| match by_uid {
+            true => view.entries[at as usize].uid.unwrap_or(1),
+            false => at + 1,
+        };
+        let first = self.below(view.len());
+        let last = (first + self.below(2)).min(view.len() - 1);
+        let mut ranges = vec![(number(first), Some(number(last)))];
+        if self.one_in(4) {
+            // Such a UID may be gone.
+            let other = 1 + self.below(number(view.len() - 1));
+            ranges.push((other, Some(other)));
+        }
+        Set { by_uid, ranges }
+    }
+
+    fn some(&mut self, view: &View) -> Set {
+        let mut set = self.few(view);
+        if self.one_in(3) {
+            set.ranges = vec![(if self.one_in(2) { 1 } else { set.ranges[0].0 }, None)];
+        }
+        set
+    }
+
+    pub(super) fn next(&mut self, connection: &Connection, caches: &BTreeMap<String, Cache>) -> Command {
+        if self.one_in(self.taste.names_one_in) {
+            return self.change_names();
+        }
+        if let Some(view) = connection.view.as_ref().filter(|view| !view.entries.is_empty())
+            && self.one_in(2)
+        {
+            match self.taste.habit {
+                Habit::None => {}
+                Habit::Store => return self.store(view, connection.dialect),
+                Habit::Copy | Habit::Leave => return self.copy(view),
+            }
+        }
+        match (self.below(40), &connection.view) {
+            (0..2, _) => Command::Status(self.name()),
+            (2, _) => Command::List,
+            (3..8, _) => {
+                let (name, count) = (self.name(), if self.one_in(4) { 2 } else { 1 });
+                self.append(name, count)
+            }
+            (8..10, _) | (_, None) => self.select(caches),
+            (10, _) if self.one_in(3) => Command::Unselect,
+            (10, _) => Command::Close,
+            (11..15, _) => Command::Noop,
+            (15, _) => Command::Idle,
+            (16..18, _) => Command::Expunge(None),
+            (_, Some(view)) if view.entries.is_empty() => self.append(view.name.clone(), 2),
+            (_, Some(view)) => self.on_messages(view, connection.dialect),
+        }
+    }
+
+    fn change_names(&mut self) -> Command {
+        let (from, to) = (self.own_name(), self.own_name());
+        match self.below(10) {
+            0..2 => Command::Delete(from),
+            2 => Command::Rename("INBOX".to_owned(), to),
+            3..6 if !to.starts_with(&from) => Command::Rename(from, to),
+            _ => Command::Create(to),
+        }
+    }
+
+    fn on_messages(&mut self, view: &View, dialect: Dialect) -> Command {
+        match self.below(22) {
+            0 if dialect.condstore => {
+                let (by_uid, ranges) = (true, vec![(1, None)]);
+                Command::Fetch(Set { by_uid, ranges }, Items::ChangedSince(view.first_modseq))
+            }
+            0..3 => Command::Fetch(self.some(view), Items::Flags),
+            3 => Command::Fetch(self.some(view), Items::Peek),
+            4 => Command::Fetch(self.few(view), Items::Body),
+            5..8 => Command::Search {
+                by_uid: self.one_in(2),
+                key: match self.below(5) {
+                    0 => Key::Within(self.some(view)),
+                    1 => Key::Subject(Content(self.below(self.taste.contents.get().max(1)))),
+                    _ => Key::Flag(self.flag(), self.one_in(2)),
+                },
+                is_extended: self.one_in(3),
+            },
+            8..12 => self.copy(view),
+            12 => Command::Expunge(Some(self.few(view)).filter(|set| set.by_uid)),
+            _ => self.store(view, dialect),
+        }
+    }
+
+    fn copy(&mut self, view: &View) -> Command {
+        Command::Copy {
+            set: self.few(view),
+            to: if self.one_in(3) { self.own_name() } else { self.name() },
+            moves: view.len() >= CROWDED || self.one_in(2),
+        }
+    }
+
+    fn store(&mut self, view: &View, dialect: Dialect) -> Command {
+        let is_conditional = dialect.condstore && self.one_in(3);
+        let set = if is_conditional {
+            self.few(view)
+        } else {
+            self.some(view)
+        };
+        let known = view.named(&set).first().and_then(|entry| entry.version);
+        Command::Store {
+            set,
+            change: match self.below(5) {
+                0 => Change::Replace(self.flags()),
+                1 | 2 => Change::Remove(self.flags()),
+                _ => Change::Add(self.flags()),
+            },
+            is_silent: self.one_in(2),
+            unchanged_since: is_conditional.then(|| known.map_or(view.modseq, |(modseq, _)| modseq)),
+        }
+    }
+}

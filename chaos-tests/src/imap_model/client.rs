@@ -1,0 +1,383 @@
+//! The clients of one run, against any servers. Each has one command in flight, and all run at the same time on one account.
+//!
+//! A run has three parts. One client prepares the account. All clients play, while faults strike. Then one client reads everything.
+
+use std::cell::{Cell, RefCell};
+use std::collections::BTreeMap;
+use std::pin::pin;
+use std::time::Duration;
+
+use futures::future::{Either, join_all, select};
+use rand::rngs::StdRng;
+use rand::{RngExt, SeedableRng};
+use tokio::io::{AsyncRead, AsyncReadExt, AsyncWrite, AsyncWriteExt};
+
+use super::choice::{Choice, Habit, Taste};
+use super::command::{Cache, Command, Dialect, Flags, Items, Set};
+use super::completion::PUSHED_WITHIN;
+use super::connection::{Connection, needed};
+use super::history::History;
+use super::response::{self, Response};
+use super::{Lie, Report, Rule, Violation};
+
+/// Nodes of a cluster.
+pub(super) const NODES: usize = 3;
+const CLIENTS: usize = 4;
+/// The commands that each client chooses. It sends more, to log in and to learn UIDs.
+const TURNS: usize = 16;
+/// The turns of all clients of a run.
+pub(super) const TURNS_OF_RUN: usize = CLIENTS * TURNS;
+/// Longer than all time limits that one command can meet in a server.
+const ANSWER_WITHIN: Duration = Duration::from_secs(120);
+/// For so long a client tries to log in, or to read the account in the end.
+const SERVED_WITHIN: Duration = Duration::from_secs(120);
+const RETRY_AFTER: Duration = Duration::from_millis(50);
+/// A client cuts its connection during one command in so many.
+const CUT_ONE_IN: u32 = 30;
+
+/// The servers of a run, and its clock.
+pub(super) trait Servers {
+    type Stream: AsyncRead + AsyncWrite + Unpin;
+
+    /// `None` if the node is down. Nodes count from 0.
+    async fn connect(&self, node: usize) -> Option<Self::Stream>;
+    async fn sleep(&self, time: Duration);
+    /// The time since some beginning.
+    fn now(&self) -> Duration;
+    /// A client has had its turn.
+    fn count_turn(&self) {}
+}
+
+/// See the module.
+pub(super) struct Run<'a, S> {
+    servers: &'a S,
+    seed: u64,
+    user: String,
+    lie: Option<Lie>,
+    taste: Taste,
+    history: RefCell<History>,
+}
+
+impl<'a, S: Servers> Run<'a, S> {
+    /// `user` has a new account, and the password `demo`. In a calm run no fault reaches the servers.
+    pub(super) fn new(servers: &'a S, seed: u64, user: String, is_calm: bool, lie: Option<Lie>) -> Self {
+        let mut rng = StdRng::seed_from_u64(seed);
+        Self {
+            servers,
+            seed,
+            user,
+            lie,
+            taste: Taste {
+                favourite: if rng.random_ratio(2, 3) { "INBOX" } else { "m1" },
+                names_one_in: [5, 15, 50][rng.random_range(0..3)],
+                flag_kinds: [2, 2, Flags::NAMES.len()][rng.random_range(0..3)],
+                habit: [Habit::None, Habit::Store, Habit::Copy, Habit::Leave][rng.random_range(0..4)],
+                contents: Cell::new(0),
+            },
+            history: RefCell::new(History::new(is_calm)),
+        }
+    }
+
+    fn client(&self, number: usize) -> Client<'_, S> {
+        let mut choice = Choice {
+            rng: StdRng::seed_from_u64(self.seed ^ ((number as u64 + 1) << 48)),
+            taste: &self.taste,
+        };
+        Client {
+            run: self,
+            number,
+            dialect: choice.dialect(),
+            choice,
+            node: number,
+            link: None,
+            caches: BTreeMap::new(),
+        }
+    }
+
+    pub(super) async fn prepare(&self) {
+        let mut client = self.client(CLIENTS);
+        client.log_in().await;
+        client.ask(Command::Create("m1".to_owned())).await;
+        let append = client.choice.append(self.taste.favourite.to_owned(), 4);
+        client.ask(append).await;
+        client.hang_up("leaves");
+    }
+
+    pub(super) async fn play(&self) {
+        join_all((0..CLIENTS).map(|number| self.client(number).play())).await;
+    }
+
+    /// Reads all mailboxes, so that every change meets a witness. The faults have to be over.
+    pub(super) async fn audit(&self) {
+        let (mut client, end) = (self.client(CLIENTS + 1), self.servers.now() + SERVED_WITHIN);
+        while client.log_in().await && client.read_all().await.is_none() && self.is_in_time(end) {
+            client.hang_up("begins anew");
+            self.servers.sleep(RETRY_AFTER).await;
+        }
+    }
+
+    /// Counts a fault, and notes it in the transcript.
+    pub(super) fn note_fault(&self, kind: &'static str, details: &str) {
+        let history = &mut *self.history.borrow_mut();
+        history.report.count(kind);
+        history.note(self.servers.now(), format!("-- {kind} {details}"));
+    }
+
+    fn is_in_time(&self, end: Duration) -> bool {
+        let history = &mut *self.history.borrow_mut();
+        history.judge(needed(
+            (self.servers.now() < end).then_some(()),
+            Rule::Answer,
+            "service in time",
+        ));
+        !history.has_failed()
+    }
+
+    pub(super) fn verdict(self) -> Result<Report, Violation> {
+        self.history.into_inner().verdict()
+    }
+}
+
+struct Link<S> {
+    stream: S,
+    input: Vec<u8>,
+    model: Connection,
+    /// The names of all LIST responses.
+    listed: Vec<String>,
+}
+
+struct Client<'a, S: Servers> {
+    run: &'a Run<'a, S>,
+    number: usize,
+    dialect: Dialect,
+    choice: Choice<'a>,
+    node: usize,
+    link: Option<Link<S::Stream>>,
+    /// By the name of the mailbox.
+    caches: BTreeMap<String, Cache>,
+}
+
+impl<S: Servers> Client<'_, S> {
+    fn millis(&mut self, bound: u32) -> Duration {
+        Duration::from_micros(self.choice.below(bound * 1_000).into())
+    }
+
+    async fn play(mut self) {
+        for _ in 0..TURNS {
+            if self.log_in().await {
+                self.take_turn().await;
+            }
+            self.run.servers.count_turn();
+        }
+        // The last look shows whether the client's copy has stayed true.
+        self.ask(Command::Noop).await;
+        self.hang_up("leaves");
+    }
+
+    async fn take_turn(&mut self) {
+        let pause = self.millis(6);
+        self.listen(pause, |_| false).await;
+        let Some(link) = &self.link else { return };
+        let command = self.choice.next(&link.model, &self.caches);
+        if self.choice.one_in(CUT_ONE_IN) {
+            return self.cut_during(command).await;
+        }
+        self.ask(command).await;
+        self.follow_up().await;
+        // A client of QRESYNC comes and goes, as a phone does.
+        let leaves_one_in = if self.run.taste.habit == Habit::Leave { 2 } else { 12 };
+        if self.dialect.qresync && self.choice.one_in(leaves_one_in) {
+            self.hang_up("leaves");
+        }
+    }
+
+    /// As mail programs do, the client asks for the UIDs of new messages before it does anything else.
+    async fn follow_up(&mut self) {
+        while let Some(Link { model, .. }) = &self.link
+            && let Some(view) = &model.view
+        {
+            let command = match view.first_nameless() {
+                _ if model.may_have_left => Command::Unselect,
+                Some(first) => {
+                    let (by_uid, ranges) = (false, vec![(first, Some(view.len()))]);
+                    Command::Fetch(Set { by_uid, ranges }, Items::Uid)
+                }
+                None => {
+                    let cache = view.cache().filter(|_| self.dialect.qresync);
+                    self.caches.extend(cache.map(|cache| (view.name.clone(), cache)));
+                    return;
+                }
+            };
+            self.ask(command).await;
+        }
+    }
+
+    /// Connects to another node unless it is connected. Returns `false` if the run has failed.
+    async fn log_in(&mut self) -> bool {
+        let run = self.run;
+        let end = run.servers.now() + SERVED_WITHIN;
+        while run.is_in_time(end) {
+            if self.link.is_some() {
+                return true;
+            }
+            self.node = (self.node + 1 + usize::from(self.choice.one_in(2))) % NODES;
+            self.link = run.servers.connect(self.node).await.map(|stream| Link {
+                stream,
+                input: Vec::new(),
+                model: Connection::new(format!("c{}@n{}", self.number + 1, self.node + 1)),
+                listed: Vec::new(),
+            });
+            self.await_answer(|model| model.is_greeted).await;
+            let is_in = self.ask(Command::Login(run.user.clone())).await;
+            if !is_in || self.dialect != Dialect::default() && !self.ask(Command::Enable(self.dialect)).await {
+                self.hang_up("tries another node");
+                run.servers.sleep(RETRY_AFTER).await;
+            }
+        }
+        false
+    }
+
+    /// `None` if a command has failed.
+    async fn read_all(&mut self) -> Option<()> {
+        self.ask(Command::List).await.then_some(())?;
+        let names = std::mem::take(&mut self.link.as_mut()?.listed);
+        for name in names.into_iter().chain(["INBOX".to_owned()]) {
+            let (is_read_only, cache) = (true, None);
+            let (by_uid, ranges) = (true, vec![(1, None)]);
+            let examine = Command::Select {
+                name,
+                is_read_only,
+                cache,
+            };
+            self.ask(examine).await.then_some(())?;
+            self.follow_up().await;
+            self.ask(Command::Fetch(Set { by_uid, ranges }, Items::Peek))
+                .await
+                .then_some(())?;
+        }
+        Some(())
+    }
+
+    /// Returns whether the answer is OK.
+    async fn ask(&mut self, command: Command) -> bool {
+        let is_idle = matches!(command, Command::Idle);
+        let Some(line) = self.begin(command) else { return false };
+        self.send(&format!("{line}\r\n")).await;
+        if is_idle {
+            self.await_answer(|model| model.is_idling() || model.pending.is_none())
+                .await;
+            let is_long = self.run.history.borrow().is_calm && self.choice.one_in(4);
+            let time = self.millis(50) + if is_long { PUSHED_WITHIN * 2 } else { Duration::ZERO };
+            self.listen(time, |model| model.pending.is_none()).await;
+            if let Some(link) = self.link.as_ref().filter(|link| link.model.is_idling()) {
+                link.model
+                    .note(self.run.servers.now(), "C: DONE", &mut self.run.history.borrow_mut());
+                self.send("DONE\r\n").await;
+            }
+        }
+        self.await_answer(|model| model.pending.is_none()).await;
+        self.link.as_ref().is_some_and(|link| link.model.is_ok)
+    }
+
+    /// Cuts the connection in the middle of a command, or soon after it.
+    async fn cut_during(&mut self, command: Command) {
+        let Some(line) = self.begin(command) else { return };
+        if self.choice.one_in(4) {
+            let sent = self.choice.rng.random_range(0..line.len());
+            if let Some(link) = &mut self.link {
+                link.model.withdraw(&mut self.run.history.borrow_mut());
+            }
+            self.send(&line[..sent]).await;
+            return self.hang_up(&format!("cuts the connection after {sent} octets"));
+        }
+        self.send(&format!("{line}\r\n")).await;
+        let time = self.millis(4);
+        self.listen(time, |model| model.pending.is_none()).await;
+        self.hang_up("cuts the connection");
+    }
+
+    fn begin(&mut self, command: Command) -> Option<String> {
+        let history = &mut *self.run.history.borrow_mut();
+        Some(
+            self.link
+                .as_mut()?
+                .model
+                .begin(self.run.servers.now(), command, history),
+        )
+    }
+
+    async fn send(&mut self, text: &str) {
+        if let Some(link) = &mut self.link {
+            // A connection that is broken shows at the next read, after what the server has said before.
+            let _ = link.stream.write_all(text.as_bytes()).await;
+        }
+    }
+
+    async fn await_answer(&mut self, is_enough: fn(&Connection) -> bool) {
+        self.listen(ANSWER_WITHIN, is_enough).await;
+        if self.link.as_ref().is_some_and(|link| !is_enough(&link.model)) {
+            self.hang_up("waits no longer");
+            self.run
+                .history
+                .borrow_mut()
+                .judge(needed(None, Rule::Answer, "an answer in time"));
+        }
+    }
+
+    /// Passes responses to the model until it is enough, the time is over, or the connection ends.
+    async fn listen(&mut self, time: Duration, is_enough: fn(&Connection) -> bool) {
+        let run = self.run;
+        let mut over = pin!(run.servers.sleep(time));
+        while let Some(link) = &mut self.link {
+            if link.model.has_said_bye || run.history.borrow().has_failed() {
+                return self.hang_up("leaves");
+            }
+            if is_enough(&link.model) {
+                return;
+            }
+            if let Some(length) = response::length(&link.input) {
+                let line = String::from_utf8_lossy(&link.input[..length - 2]).into_owned();
+                link.input.drain(..length);
+                link.hear(line, run.lie, run.servers.now(), &mut run.history.borrow_mut());
+                continue;
+            }
+            link.input.reserve(4_096);
+            let is_open = match select(pin!(link.stream.read_buf(&mut link.input)), over.as_mut()).await {
+                Either::Left((read, _)) => matches!(read, Ok(1..)),
+                Either::Right(_) => return,
+            };
+            if !is_open {
+                self.hang_up("loses the connection");
+                let history = &mut *run.history.borrow_mut();
+                history.judge(needed((!history.is_calm).then_some(()), Rule::Answer, "BYE"));
+            }
+        }
+    }
+
+    fn hang_up(&mut self, why: &str) {
+        if let Some(mut link) = self.link.take() {
+            let history = &mut *self.run.history.borrow_mut();
+            link.model.note(self.run.servers.now(), why, history);
+            link.model.end(history);
+        }
+    }
+}
+
+impl<S> Link<S> {
+    fn hear(&mut self, line: String, lie: Option<Lie>, time: Duration, history: &mut History) {
+        let command = self.model.pending.as_ref().map(|pending| &pending.command);
+        if matches!(command, Some(Command::List))
+            && let Some(Response::List(name, attributes)) = response::parse(&line)
+            && !attributes.iter().any(|it| it == "\\NOSELECT" || it == "\\NONEXISTENT")
+        {
+            self.listed.push(name);
+        }
+        let lines = match lie {
+            Some(lie) => lie.falsify(line, command),
+            None => vec![line],
+        };
+        for line in lines {
+            self.model.hear(time, &line, history);
+        }
+    }
+}

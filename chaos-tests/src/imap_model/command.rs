@@ -1,0 +1,324 @@
+//! The commands that clients send, and their text.
+
+use std::collections::BTreeMap;
+use std::fmt;
+
+/// What a client has enabled.
+#[derive(Clone, Copy, Debug, Default, PartialEq, Eq)]
+pub(super) struct Dialect {
+    pub(super) rev2: bool,
+    pub(super) condstore: bool,
+    /// Only together with `condstore`.
+    pub(super) qresync: bool,
+}
+
+impl Dialect {
+    /// The arguments of its ENABLE.
+    pub(super) fn names(self) -> Vec<&'static str> {
+        let all = [
+            (self.rev2, "IMAP4rev2"),
+            (self.condstore && !self.qresync, "CONDSTORE"),
+            (self.qresync, "QRESYNC"),
+        ];
+        all.into_iter().filter(|(is, _)| *is).map(|(_, name)| name).collect()
+    }
+}
+
+/// A set of flags, one bit for each of [`Flags::NAMES`]. `\Recent` is not among them.
+#[derive(Clone, Copy, Default, PartialEq, Eq, Hash)]
+pub(super) struct Flags(pub(super) u8);
+
+impl Flags {
+    pub(super) const NAMES: [&str; 6] = ["\\Seen", "\\Deleted", "\\Flagged", "\\Draft", "$One", "$Two"];
+    pub(super) const SEEN: Self = Self(1);
+    pub(super) const DELETED: Self = Self(2);
+
+    pub(super) fn has(self, flag: Self) -> bool {
+        self.0 & flag.0 != 0
+    }
+
+    fn names(self) -> impl Iterator<Item = &'static str> {
+        let named = Self::NAMES.into_iter().enumerate();
+        named.filter_map(move |(bit, name)| self.has(Self(1 << bit)).then_some(name))
+    }
+}
+
+impl fmt::Debug for Flags {
+    fn fmt(&self, f: &mut fmt::Formatter<'_>) -> fmt::Result {
+        write!(f, "({})", self.names().collect::<Vec<_>>().join(" "))
+    }
+}
+
+/// What STORE does.
+#[derive(Clone, Copy, Debug)]
+pub(super) enum Change {
+    Add(Flags),
+    Remove(Flags),
+    Replace(Flags),
+}
+
+impl Change {
+    pub(super) fn apply(self, old: Flags) -> Flags {
+        match self {
+            Self::Add(flags) => Flags(old.0 | flags.0),
+            Self::Remove(flags) => Flags(old.0 & !flags.0),
+            Self::Replace(flags) => flags,
+        }
+    }
+}
+
+/// Stands for the octets of a message. Each APPEND has new ones.
+#[derive(Clone, Copy, Debug, PartialEq, Eq, Hash)]
+pub(super) struct Content(pub(super) u32);
+
+impl Content {
+    fn subject(self) -> String {
+        format!("m{:03}x", self.0)
+    }
+
+    pub(super) fn text(self) -> String {
+        format!("Subject: {0}\r\n\r\n{0}\r\n", self.subject())
+    }
+
+    /// `None` if no client has sent such a text.
+    pub(super) fn of(text: &str) -> Option<Self> {
+        let (number, _) = text.strip_prefix("Subject: m")?.split_once('x')?;
+        Some(Self(number.parse().ok()?)).filter(|content| content.text() == text)
+    }
+}
+
+/// A sequence set.
+#[derive(Clone, Debug)]
+pub(super) struct Set {
+    pub(super) by_uid: bool,
+    /// The ends of a range come in any order. `None` is `*`.
+    pub(super) ranges: Vec<(u32, Option<u32>)>,
+}
+
+impl Set {
+    /// `last` is the highest number in use.
+    pub(super) fn has(&self, number: u32, last: u32) -> bool {
+        self.ranges.iter().any(|(from, to)| {
+            let to = to.unwrap_or(last);
+            (to.min(*from)..=to.max(*from)).contains(&number)
+        })
+    }
+}
+
+impl fmt::Display for Set {
+    fn fmt(&self, f: &mut fmt::Formatter<'_>) -> fmt::Result {
+        let ranges = self.ranges.iter().map(|range| match *range {
+            (from, None) => format!("{from}:*"),
+            (from, Some(to)) if from == to => from.to_string(),
+            (from, Some(to)) => format!("{from}:{to}"),
+        });
+        f.write_str(&ranges.collect::<Vec<_>>().join(","))
+    }
+}
+
+/// What FETCH asks for.
+#[derive(Clone, Copy, Debug, PartialEq, Eq)]
+pub(super) enum Items {
+    Uid,
+    Flags,
+    /// Flags and the whole message.
+    Peek,
+    /// The same, and it sets `\Seen`.
+    Body,
+    /// Flags, with CHANGEDSINCE.
+    ChangedSince(u64),
+}
+
+/// What SEARCH looks for.
+#[derive(Clone, Debug)]
+pub(super) enum Key {
+    Within(Set),
+    /// One flag, and whether a message has to have it.
+    Flag(Flags, bool),
+    Subject(Content),
+}
+
+/// What a client of QRESYNC keeps of a mailbox between sessions.
+#[derive(Clone, Debug)]
+pub(super) struct Cache {
+    pub(super) validity: u32,
+    pub(super) modseq: u64,
+    /// By UID, with the flags that the client knows.
+    pub(super) messages: BTreeMap<u32, Option<Flags>>,
+}
+
+#[derive(Clone, Debug)]
+pub(super) enum Command {
+    Login(String),
+    Enable(Dialect),
+    Select {
+        name: String,
+        is_read_only: bool,
+        cache: Option<Cache>,
+    },
+    Close,
+    Unselect,
+    Noop,
+    Idle,
+    Append(String, Vec<(Content, Flags)>),
+    Fetch(Set, Items),
+    Store {
+        set: Set,
+        change: Change,
+        is_silent: bool,
+        unchanged_since: Option<u64>,
+    },
+    Search {
+        by_uid: bool,
+        key: Key,
+        is_extended: bool,
+    },
+    Copy {
+        set: Set,
+        to: String,
+        moves: bool,
+    },
+    Expunge(Option<Set>),
+    Status(String),
+    /// Lists the mailboxes that clients have made. Their names begin with `m`.
+    List,
+    Create(String),
+    Delete(String),
+    Rename(String, String),
+}
+
+impl Command {
+    /// Its name, without UID.
+    pub(super) fn name(&self) -> &'static str {
+        match self {
+            Self::Login(_) => "LOGIN",
+            Self::Enable(_) => "ENABLE",
+            Self::Select { is_read_only: true, .. } => "EXAMINE",
+            Self::Select { .. } => "SELECT",
+            Self::Close => "CLOSE",
+            Self::Unselect => "UNSELECT",
+            Self::Noop => "NOOP",
+            Self::Idle => "IDLE",
+            Self::Append(..) => "APPEND",
+            Self::Fetch(..) => "FETCH",
+            Self::Store { .. } => "STORE",
+            Self::Search { .. } => "SEARCH",
+            Self::Copy { moves: true, .. } => "MOVE",
+            Self::Copy { .. } => "COPY",
+            Self::Expunge(_) => "EXPUNGE",
+            Self::Status(_) => "STATUS",
+            Self::List => "LIST",
+            Self::Create(_) => "CREATE",
+            Self::Delete(_) => "DELETE",
+            Self::Rename(..) => "RENAME",
+        }
+    }
+
+    /// The messages that it works on.
+    pub(super) fn set(&self) -> Option<&Set> {
+        match self {
+            Self::Fetch(set, _) | Self::Store { set, .. } | Self::Copy { set, .. } => Some(set),
+            Self::Expunge(set) => set.as_ref(),
+            _ => None,
+        }
+    }
+
+    pub(super) fn is_by_uid(&self) -> bool {
+        matches!(self, Self::Search { by_uid: true, .. }) || self.set().is_some_and(|set| set.by_uid)
+    }
+
+    /// Whether sequence numbers have to stay as they are while it runs (RFC 3501, section 7.4.1; RFC 7162, section 3.2.10.2).
+    pub(super) fn keeps_numbers(&self, dialect: Dialect) -> bool {
+        match self {
+            Self::Search {
+                key: Key::Within(set), ..
+            } if dialect.qresync && !set.by_uid => true,
+            Self::Fetch(..) | Self::Store { .. } | Self::Search { .. } => !self.is_by_uid(),
+            _ => false,
+        }
+    }
+
+    /// Without the tag and the end of the line.
+    pub(super) fn text(&self, dialect: Dialect) -> String {
+        let uid = if self.is_by_uid() { "UID " } else { "" };
+        let text = format!("{uid}{} {}", self.name(), self.arguments(dialect));
+        text.trim_end_matches(' ').to_owned()
+    }
+
+    fn arguments(&self, dialect: Dialect) -> String {
+        let when = |is: bool, text: &'static str| if is { text } else { "" };
+        match self {
+            Self::Close | Self::Unselect | Self::Noop | Self::Idle | Self::Expunge(None) => String::new(),
+            Self::Login(user) => format!("{user} demo"),
+            Self::Enable(dialect) => dialect.names().join(" "),
+            Self::Select { name, cache: None, .. } | Self::Create(name) | Self::Delete(name) => name.clone(),
+            Self::Select {
+                name,
+                cache: Some(cache),
+                ..
+            } => format!("{name} (QRESYNC ({} {}))", cache.validity, cache.modseq),
+            Self::Append(name, messages) => messages.iter().fold(name.clone(), |line, (content, flags)| {
+                let text = content.text();
+                format!("{line} {flags:?} {{{}+}}\r\n{text}", text.len())
+            }),
+            Self::Fetch(set, items) => {
+                let modseq = when(dialect.condstore, " MODSEQ");
+                match items {
+                    Items::Uid => format!("{set} (UID)"),
+                    Items::Flags => format!("{set} (FLAGS{modseq})"),
+                    Items::Peek => format!("{set} (FLAGS{modseq} BODY.PEEK[])"),
+                    Items::Body => format!("{set} (FLAGS{modseq} BODY[])"),
+                    Items::ChangedSince(since) => {
+                        let vanished = when(dialect.qresync, " VANISHED");
+                        format!("{set} (FLAGS) (CHANGEDSINCE {since}{vanished})")
+                    }
+                }
+            }
+            Self::Store {
+                set,
+                change,
+                is_silent,
+                unchanged_since,
+            } => {
+                let condition = unchanged_since.map_or(String::new(), |since| format!(" (UNCHANGEDSINCE {since})"));
+                let (sign, flags) = match change {
+                    Change::Add(flags) => ("+", flags),
+                    Change::Remove(flags) => ("-", flags),
+                    Change::Replace(flags) => ("", flags),
+                };
+                format!("{set}{condition} {sign}FLAGS{} {flags:?}", when(*is_silent, ".SILENT"))
+            }
+            Self::Search { key, is_extended, .. } => {
+                format!("{}{}", when(*is_extended, "RETURN (MIN MAX COUNT ALL) "), key.text())
+            }
+            Self::Copy { set, to, .. } => format!("{set} {to}"),
+            Self::Expunge(Some(set)) => set.to_string(),
+            Self::Status(name) => {
+                let (deleted, modseq) = (
+                    when(dialect.rev2, " DELETED"),
+                    when(dialect.condstore, " HIGHESTMODSEQ"),
+                );
+                format!("{name} (MESSAGES UIDNEXT UIDVALIDITY UNSEEN{deleted}{modseq})")
+            }
+            Self::List => "\"\" m*".to_owned(),
+            Self::Rename(from, to) => format!("{from} {to}"),
+        }
+    }
+}
+
+impl Key {
+    fn text(&self) -> String {
+        match self {
+            Self::Within(set) if set.by_uid => format!("UID {set}"),
+            Self::Within(set) => set.to_string(),
+            Self::Flag(flag, is_wanted) => {
+                let (name, not) = (flag.names().collect::<String>(), if *is_wanted { "" } else { "UN" });
+                match name.strip_prefix('\\') {
+                    Some(system) => format!("{not}{}", system.to_ascii_uppercase()),
+                    None => format!("{not}KEYWORD {name}"),
+                }
+            }
+            Self::Subject(content) => format!("SUBJECT {}", content.subject()),
+        }
+    }
+}

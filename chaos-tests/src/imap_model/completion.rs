@@ -1,0 +1,481 @@
+//! What a tagged response means: which responses had to come before it, and what it claims about the account.
+//!
+//! Invariant: NO claims no change. So whatever a refused command leaves behind has no explanation.
+
+use std::collections::BTreeMap;
+use std::time::Duration;
+
+use super::account::{Before, Claim, Fact, Kind, Target, Which};
+use super::command::{Cache, Change, Command, Dialect, Flags, Items};
+use super::connection::{Connection, NO_MAILBOX, Pending, needed};
+use super::history::History;
+use super::response::{Code, Response, Status};
+use super::view::{Entry, Resync, View};
+use super::{Breach, Rule, require};
+
+/// Without faults, a client that idles hears of a change within this time.
+pub(super) const PUSHED_WITHIN: Duration = Duration::from_secs(2);
+
+impl Connection {
+    pub(super) fn complete(
+        &mut self,
+        mut pending: Pending,
+        status: Status,
+        code: &Code,
+        history: &mut History,
+    ) -> Result<(), Breach> {
+        self.is_ok = status == Status::Ok;
+        match status {
+            Status::Ok => {
+                history.report.count(pending.command.name());
+                self.accepted(&mut pending, code, history)?;
+            }
+            Status::No => self.refused(&pending, code, history)?,
+            Status::Bad if self.may_have_left => (self.view, self.may_have_left) = (None, false),
+            Status::Bad | Status::Bye => return needed(None, Rule::Answer, "OK or NO"),
+        }
+        let Some(view) = &mut self.view else { return Ok(()) };
+        // RFC 7162, section 3.2: HIGHESTMODSEQ goes before the MODSEQ of messages.
+        let mut codes = pending
+            .codes("HIGHESTMODSEQ")
+            .chain((code.name == "HIGHESTMODSEQ").then_some(code));
+        let highest = codes.next_back().and_then(|code| code.number(0));
+        let before = view.modseq;
+        require!(
+            highest.is_none_or(|it| it >= before),
+            ModSeq,
+            "HIGHESTMODSEQ falls from {before}"
+        );
+        let fetched = pending.fetched.iter().filter_map(|(_, fetched)| fetched.modseq);
+        view.modseq = highest.unwrap_or_else(|| fetched.fold(before, u64::max));
+        view.end_resync()
+    }
+
+    /// Each refusal has a reason, which was true while the command ran (RFC 5530).
+    fn refused(&self, pending: &Pending, code: &Code, history: &mut History) -> Result<(), Breach> {
+        let validity = self.view.as_ref().map(|view| view.validity);
+        let is_read_only = self.view.as_ref().is_some_and(|view| view.is_read_only);
+        let name = |name: &String, kinds| Claim::Name(name.clone(), kinds, None);
+        let reason = match (code.name.as_str(), &pending.command, validity) {
+            ("UNAVAILABLE", ..) if !history.is_calm => {
+                history.report.count("NO for a fault");
+                return Ok(());
+            }
+            (_, command, _) if is_read_only && changes_selected(command) => return Ok(()),
+            ("NONEXISTENT", Command::Select { name: it, .. } | Command::Status(it), _)
+            | ("TRYCREATE", Command::Append(it, _), _) => name(it, NO_MAILBOX),
+            ("TRYCREATE", Command::Copy { to, .. }, _) => Claim::Name(to.clone(), NO_MAILBOX, validity),
+            ("NONEXISTENT", Command::Delete(it) | Command::Rename(it, _), _) => name(it, &[Kind::Nothing]),
+            ("HASCHILDREN", Command::Delete(it), _) => name(it, &[Kind::Level]),
+            ("ALREADYEXISTS", Command::Create(it), _) => name(it, &[Kind::Mailbox]),
+            ("ALREADYEXISTS", Command::Rename(_, it), _) => name(it, &[Kind::Level, Kind::Mailbox]),
+            ("EXPUNGEISSUED", Command::Copy { set, .. }, Some(validity)) if !set.by_uid => {
+                Claim::Gone(validity, pending.uids())
+            }
+            // An expunged message can still be read (DESIGN M11), unless its mailbox is gone, too.
+            ("EXPUNGEISSUED", Command::Fetch(..), Some(validity)) => Claim::Deleted(validity),
+            _ => return needed(None, Rule::Answer, "OK, or another reason"),
+        };
+        history.report.count("NO for a reason");
+        history.claim(Rule::Answer, pending.begin, None, reason);
+        Ok(())
+    }
+
+    fn accepted(&mut self, pending: &mut Pending, code: &Code, history: &mut History) -> Result<(), Breach> {
+        let begin = pending.begin;
+        let mut change_names = |claim| {
+            history.claim(Rule::Names, begin, None, claim);
+        };
+        match pending.command.clone() {
+            Command::Login(_) => self.capabilities = code.arguments.clone(),
+            Command::Enable(dialect) => {
+                for name in dialect.names() {
+                    let has_name = |names: &[String]| names.iter().any(|it| it.eq_ignore_ascii_case(name));
+                    let mut heard = pending.heard.iter();
+                    let is_enabled = heard.any(|it| matches!(it, Response::Enabled(names) if has_name(names)));
+                    require!(is_enabled && has_name(&self.capabilities), Answer, "{name} is missing");
+                    history.report.count(name);
+                }
+                self.dialect = dialect;
+            }
+            Command::Select {
+                name,
+                is_read_only,
+                cache,
+            } => {
+                let expected = if is_read_only { "READ-ONLY" } else { "READ-WRITE" };
+                require!(code.name == expected, Answer, "{expected} is missing");
+                self.select(pending, name, is_read_only, cache, history)?;
+            }
+            Command::Unselect => (self.view, self.may_have_left) = (None, false),
+            Command::Close => {
+                if let Some(view) = self.view.take().filter(|view| !view.is_read_only) {
+                    history.claim(Rule::Change, begin, None, Claim::Expunge(view.validity, None));
+                }
+            }
+            Command::Create(name) => change_names(Claim::Create(name)),
+            Command::Rename(from, to) => change_names(Claim::Rename(from, to)),
+            Command::Delete(name) => {
+                change_names(Claim::Delete(name));
+                self.may_have_left = self.view.is_some();
+            }
+            Command::List => list(pending, history)?,
+            Command::Status(name) => self.status(pending, name, history)?,
+            Command::Append(name, messages) => {
+                let told = code.number(0).zip(code.set(1)).filter(|_| code.name == "APPENDUID");
+                let (validity, uids) = needed(told, Rule::Answer, "APPENDUID")?;
+                let named = history.claim(Rule::Names, begin, None, mailbox(name, validity, u32::MAX));
+                let append = Claim::Append(Target::Told(validity, uids), messages);
+                let step = history.claim(Rule::Change, begin, Some(named), append);
+                if let Some(view) = self.view.as_ref().filter(|view| view.validity == validity) {
+                    shows_own_change(view, pending, step, self.dialect, history);
+                }
+            }
+            _ if self.view.is_some() => self.accepted_in_mailbox(pending, code, history)?,
+            _ => {}
+        }
+        Ok(())
+    }
+
+    fn accepted_in_mailbox(&mut self, pending: &Pending, code: &Code, history: &mut History) -> Result<(), Breach> {
+        let (begin, dialect) = (pending.begin, self.dialect);
+        let view = needed(self.view.as_mut(), Rule::Answer, "a selected mailbox")?;
+        let is_allowed = !(view.is_read_only && changes_selected(&pending.command));
+        require!(is_allowed, Answer, "EXAMINE allows no change");
+        let mut fresh_since = None;
+        let change = match &pending.command {
+            Command::Noop => {
+                fresh_since = Some(begin);
+                if history.is_calm && !dialect.rev2 {
+                    view.check_recent()?;
+                }
+                None
+            }
+            Command::Idle => {
+                fresh_since = history.is_calm.then(|| history.ago(PUSHED_WITHIN).max(begin));
+                None
+            }
+            Command::Expunge(set) => {
+                fresh_since = Some(begin);
+                let expunge = Claim::Expunge(view.validity, set.as_ref().map(|_| pending.uids()));
+                Some(history.claim(Rule::Change, begin, None, expunge))
+            }
+            Command::Search { .. } => {
+                let results = pending.heard.iter().filter(|it| matches!(it, Response::Found(..)));
+                require!(results.count() == 1, Answer, "SEARCH has one result");
+                None
+            }
+            Command::Fetch(_, items) => fetch(view, pending, *items, dialect.qresync, history)?,
+            Command::Store { .. } => store(view, pending, code, history)?,
+            Command::Copy { to, moves, .. } => copy(view, pending, to, *moves, code, history)?,
+            _ => None,
+        };
+        if let Some(step) = change {
+            shows_own_change(view, pending, step, dialect, history);
+        }
+        if let Some(since) = fresh_since {
+            history.claim(Rule::Fresh, since, None, view.snapshot(false, 0));
+            view.fresh_since = since;
+        }
+        Ok(())
+    }
+
+    /// RFC 3501, section 6.3.1; RFC 9051, section 6.3.2; RFC 7162, sections 3.1.2, 3.2.5 and 3.2.11.
+    fn select(
+        &mut self,
+        pending: &mut Pending,
+        name: String,
+        is_read_only: bool,
+        cache: Option<Cache>,
+        history: &mut History,
+    ) -> Result<(), Breach> {
+        let (begin, dialect) = (pending.begin, self.dialect);
+        let code = |name| needed(pending.codes(name).next(), Rule::Answer, name);
+        let number = |name| needed(code(name)?.number::<u32>(0), Rule::Form, "a number");
+        let (validity, uid_next) = (number("UIDVALIDITY")?, number("UIDNEXT")?);
+        let mut first_modseq = 0;
+        if dialect.condstore {
+            first_modseq = needed(code("HIGHESTMODSEQ")?.number(0), Rule::Form, "a number")?;
+            note_highest_modseq(pending, validity, first_modseq, history)?;
+        }
+        if pending.closed.is_some() && (dialect.rev2 || dialect.qresync) {
+            code("CLOSED")?;
+        }
+        let has = |is: fn(&Response) -> bool| pending.heard.iter().any(is);
+        require!(has(|it| matches!(it, Response::Flags)), Answer, "FLAGS is missing");
+        require!(
+            dialect.rev2 || has(|it| matches!(it, Response::Recent(_))),
+            Answer,
+            "RECENT is missing"
+        );
+        require!(
+            !dialect.rev2 || has(|it| matches!(it, Response::List(..))),
+            Answer,
+            "LIST is missing"
+        );
+        let exists = pending.heard.iter().find_map(|response| match response {
+            Response::Exists(count) => Some(*count as usize),
+            _ => None,
+        });
+        let slots_end = history.slots.len() + needed(exists, Rule::Answer, "EXISTS")?;
+        let expected = cache
+            .filter(|cache| cache.validity == validity)
+            .map(|cache| cache.messages);
+        if expected.is_some() {
+            history.report.count("SELECT with a cache");
+        }
+        self.view = Some(View {
+            name: name.clone(),
+            validity,
+            is_read_only,
+            opened: begin,
+            fresh_since: begin,
+            first_modseq,
+            resync: expected.map(|expected| Resync { expected, slots_end }),
+            ..View::default()
+        });
+        let named = history.claim(Rule::Fresh, begin, None, mailbox(name, validity, uid_next));
+        for response in std::mem::take(&mut pending.heard) {
+            self.untagged(response, Some(pending), history)?;
+        }
+        if let Some(view) = &self.view {
+            history.claim(Rule::Fresh, begin, Some(named), view.snapshot(false, uid_next));
+        }
+        Ok(())
+    }
+
+    fn status(&self, pending: &Pending, name: String, history: &mut History) -> Result<(), Breach> {
+        let values = pending.heard.iter().find_map(|response| match response {
+            Response::Status(of, values) if *of == name => Some(values.clone()),
+            _ => None,
+        });
+        let mut values = needed(values, Rule::Answer, "STATUS")?;
+        let validity = values.remove("UIDVALIDITY").and_then(|it| u32::try_from(it).ok());
+        let validity = needed(validity, Rule::Answer, "UIDVALIDITY")?;
+        if self.dialect.condstore {
+            let highest = needed(values.remove("HIGHESTMODSEQ"), Rule::Answer, "HIGHESTMODSEQ")?;
+            note_highest_modseq(pending, validity, highest, history)?;
+        }
+        require!(
+            values.len() == 3 + usize::from(self.dialect.rev2),
+            Answer,
+            "the items are not those of the command"
+        );
+        let status = Claim::Mailbox {
+            name,
+            validity,
+            values,
+            uid_next_max: u32::MAX,
+        };
+        history.claim(Rule::Status, pending.begin, None, status);
+        Ok(())
+    }
+}
+
+fn changes_selected(command: &Command) -> bool {
+    matches!(
+        command,
+        Command::Store { .. } | Command::Expunge(_) | Command::Copy { moves: true, .. }
+    )
+}
+
+fn mailbox(name: String, validity: u32, uid_next_max: u32) -> Claim {
+    Claim::Mailbox {
+        name,
+        validity,
+        values: BTreeMap::new(),
+        uid_next_max,
+    }
+}
+
+/// Without faults a session shows its own change before it answers. If the mailbox is deleted meanwhile, BYE follows the answer.
+fn shows_own_change(view: &View, pending: &Pending, step: usize, dialect: Dialect, history: &mut History) {
+    if history.is_calm {
+        let snapshot = view.snapshot(pending.command.keeps_numbers(dialect), 0);
+        let claim = Claim::UnlessDeleted(view.validity, Box::new(snapshot));
+        history.claim(Rule::Fresh, pending.begin, Some(step), claim);
+    }
+}
+
+fn note_highest_modseq(pending: &Pending, validity: u32, highest: u64, history: &mut History) -> Result<(), Breach> {
+    let before = pending.modseqs_before.get(&validity).copied().unwrap_or(0);
+    require!(
+        highest >= before,
+        ModSeq,
+        "a client had seen MODSEQ {before} before this command began"
+    );
+    let seen = history.modseqs.entry(validity).or_default();
+    *seen = highest.max(*seen);
+    Ok(())
+}
+
+fn list(pending: &Pending, history: &mut History) -> Result<(), Breach> {
+    let mut listed = BTreeMap::new();
+    for response in &pending.heard {
+        let Response::List(name, attributes) = response else {
+            continue;
+        };
+        let has = |attribute: &str| attributes.iter().any(|it| it == attribute);
+        let kind = if has("\\NOSELECT") || has("\\NONEXISTENT") {
+            Kind::Level
+        } else {
+            Kind::Mailbox
+        };
+        let is_new = listed.insert(name.clone(), (kind, has("\\HASCHILDREN"))).is_none();
+        require!(is_new, Names, "{name} is listed twice");
+    }
+    history.claim(Rule::Names, pending.begin, None, Claim::List(listed));
+    Ok(())
+}
+
+/// Returns the step that sets `\Seen`.
+fn fetch(
+    view: &View,
+    pending: &Pending,
+    items: Items,
+    qresync: bool,
+    history: &mut History,
+) -> Result<Option<usize>, Breach> {
+    let mut unseen = Vec::new();
+    for entry in &pending.named {
+        let answer = pending.fetched(entry).find(|fetched| match items {
+            Items::Uid => fetched.uid.is_some(),
+            Items::Flags | Items::ChangedSince(_) => fetched.flags.is_some(),
+            Items::Peek | Items::Body => fetched.flags.is_some() && fetched.content.is_some(),
+        });
+        match (items, answer, entry.uid) {
+            (Items::ChangedSince(since), None, Some(uid)) => {
+                let has_changed = entry.version.is_some_and(|(modseq, _)| modseq > since);
+                if has_changed {
+                    view.claim_gone(Rule::Resync, uid, history);
+                }
+            }
+            (_, None, _) => return needed(None, Rule::Answer, "these items of every named message"),
+            (Items::Body, Some(answer), Some(uid)) if answer.flags.is_some_and(|flags| !flags.has(Flags::SEEN)) => {
+                unseen.push((uid, Before::Anything));
+            }
+            _ => {}
+        }
+    }
+    if qresync && matches!(items, Items::ChangedSince(_)) {
+        for uid in &view.left[..pending.left_before] {
+            let mut heard = pending.heard.iter();
+            let is_told = heard.any(|it| matches!(it, Response::VanishedEarlier(uids) if uids.contains(uid)));
+            require!(is_told, Resync, "UID {uid} has vanished since");
+        }
+    }
+    let seen = (!unseen.is_empty() && !view.is_read_only).then_some(unseen);
+    let claim = seen.map(|uids| Claim::Store(view.validity, uids, Change::Add(Flags::SEEN)));
+    Ok(claim.map(|claim| history.claim(Rule::Change, pending.begin, None, claim)))
+}
+
+/// RFC 3501, section 6.4.6; RFC 7162, section 3.1.3.
+fn store(view: &mut View, pending: &Pending, code: &Code, history: &mut History) -> Result<Option<usize>, Breach> {
+    let Command::Store {
+        ref set,
+        change,
+        is_silent,
+        unchanged_since,
+    } = pending.command
+    else {
+        return Ok(None);
+    };
+    let mut modified = Vec::new();
+    if code.name == "MODIFIED" {
+        history.report.count("MODIFIED");
+        for number in needed(
+            code.set(0).filter(|_| unchanged_since.is_some()),
+            Rule::Form,
+            "no MODIFIED",
+        )? {
+            let by_number = || view.entries.get(number as usize - 1)?.uid;
+            let uid = if set.by_uid { Some(number) } else { by_number() };
+            modified.push(needed(
+                uid.filter(|uid| pending.uids().contains(uid)),
+                Rule::Conditional,
+                "only named messages",
+            )?);
+        }
+    } else if code.name == "EXPUNGEISSUED" {
+        history.claim_by_now(Rule::Answer, Claim::Gone(view.validity, pending.uids()));
+    }
+    let mut stored = Vec::new();
+    for entry in &pending.named {
+        let Some(uid) = entry.uid else { continue };
+        let told = pending.fetched(entry).rfind(|fetched| fetched.flags.is_some());
+        if told.is_none() && history.is_calm && (!is_silent || unchanged_since.is_some()) {
+            view.claim_gone(Rule::Answer, uid, history);
+        }
+        if modified.contains(&uid) {
+            if told.is_some_and(|told| told.modseq <= unchanged_since) {
+                view.claim_gone(Rule::Conditional, uid, history);
+            }
+            continue;
+        }
+        stored.push((uid, before(entry, unchanged_since)));
+        if let Some(at) = view.position(uid).filter(|_| is_silent && told.is_none()) {
+            let entry = &mut view.entries[at];
+            (entry.flags, entry.is_assumed) = (entry.flags.map(|flags| change.apply(flags)), true);
+        }
+    }
+    let rule = unchanged_since.map_or(Rule::Change, |_| Rule::Conditional);
+    let claim = (!stored.is_empty()).then_some(Claim::Store(view.validity, stored, change));
+    Ok(claim.map(|claim| history.claim(rule, pending.begin, None, claim)))
+}
+
+/// What follows from a STORE that has changed a message.
+fn before(entry: &Entry, unchanged_since: Option<u64>) -> Before {
+    match entry.version.zip(unchanged_since) {
+        Some(((modseq, _), since)) if modseq > since => Before::Gone,
+        Some(((modseq, flags), since)) if modseq == since => Before::Flags(flags),
+        _ => Before::Anything,
+    }
+}
+
+/// RFC 4315, section 3; RFC 6851. Returns the step if it has changed the selected mailbox.
+fn copy(
+    view: &View,
+    pending: &Pending,
+    to: &str,
+    moves: bool,
+    code: &Code,
+    history: &mut History,
+) -> Result<Option<usize>, Breach> {
+    let begin = pending.begin;
+    let told = match moves {
+        true => pending.codes("COPYUID").next(),
+        false => Some(code).filter(|code| code.name == "COPYUID"),
+    };
+    let read = |code: &Code| Some((code.number::<u32>(0)?, code.set(1)?, code.set(2)?));
+    let told = told
+        .map(|code| needed(read(code), Rule::Form, "three parts of COPYUID"))
+        .transpose()?;
+    let is_copied = |uid: &u32| told.as_ref().is_some_and(|(_, copied, _)| copied.contains(uid));
+    for uid in pending.uids().into_iter().filter(|uid| !is_copied(uid)) {
+        view.claim_gone(Rule::Change, uid, history);
+        // A deviation of rfc-index.md (RFC 2180, section 4.4.1): only an expunge that overlaps the COPY may be passed over.
+        if !pending.command.is_by_uid() {
+            let exists = Claim::Message(view.validity, Which::Uid(uid), Fact::Exists);
+            history.claim(Rule::Change, begin, None, exists);
+        }
+    }
+    let Some((validity, copied, uids)) = told else {
+        history.claim(
+            Rule::Names,
+            begin,
+            None,
+            Claim::Name(to.to_owned(), &[Kind::Mailbox], None),
+        );
+        return Ok(None);
+    };
+    let named = history.claim(Rule::Names, begin, None, mailbox(to.to_owned(), validity, u32::MAX));
+    let copy = Claim::Copy {
+        validity: view.validity,
+        named: pending.uids(),
+        copied: Some(copied),
+        target: Target::Told(validity, uids),
+        moves,
+    };
+    let step = history.claim(Rule::Change, begin, Some(named), copy);
+    Ok((moves || validity == view.validity).then_some(step))
+}

@@ -1,0 +1,137 @@
+//! What all connections of a run have in common: the transcript, the steps, and what holds across sessions.
+//!
+//! Invariant: a command is noted before it is sent, and a response after it has come. So whatever the server does for a command
+//! lies between the two lines.
+
+use std::collections::BTreeMap;
+use std::hash::{DefaultHasher, Hash, Hasher};
+use std::time::Duration;
+
+use super::account::{Claim, Line, NEVER, Span};
+use super::command::Flags;
+use super::order::{self, Step};
+use super::{Breach, Report, Rule, Violation};
+
+/// See the module.
+#[derive(Default)]
+pub(super) struct History {
+    /// No fault reaches the servers. They have no excuse then for a refusal, or for telling something late.
+    pub(super) is_calm: bool,
+    pub(super) report: Report,
+    /// Commands that wait for their answer, IDLE not counted.
+    pub(super) in_flight: usize,
+    /// The UID of each message that an EXISTS has announced, once its session knows it.
+    pub(super) slots: Vec<Option<u32>>,
+    /// By UIDVALIDITY and UID: the line of the SELECT whose session saw `\Recent`.
+    pub(super) recent: BTreeMap<(u32, u32), Line>,
+    /// By UIDVALIDITY, UID and MODSEQ: the flags that came with them.
+    pub(super) versions: BTreeMap<(u32, u32, u64), Flags>,
+    /// By UIDVALIDITY: the highest MODSEQ that anybody has seen.
+    pub(super) modseqs: BTreeMap<u32, u64>,
+    lines: Vec<(Duration, String)>,
+    steps: Vec<Step>,
+    breach: Option<(Line, Breach)>,
+}
+
+impl History {
+    pub(super) fn new(is_calm: bool) -> Self {
+        Self {
+            is_calm,
+            ..Self::default()
+        }
+    }
+
+    pub(super) fn note(&mut self, time: Duration, text: String) {
+        self.lines.push((time, text));
+    }
+
+    /// The last line.
+    pub(super) fn now(&self) -> Line {
+        self.lines.len().saturating_sub(1)
+    }
+
+    /// The first line that is at most `time` old.
+    pub(super) fn ago(&self, time: Duration) -> Line {
+        let then = self.lines[self.now()].0.saturating_sub(time);
+        self.lines.partition_point(|(at, _)| *at < then)
+    }
+
+    /// Claims that something was true, or took effect, between `begin` and now. Returns the number of the step.
+    pub(super) fn claim(&mut self, rule: Rule, begin: Line, after: Option<usize>, claim: Claim) -> usize {
+        let end = self.now();
+        self.steps.push(Step {
+            claim,
+            span: Span { begin, end },
+            after,
+            rule,
+        });
+        self.steps.len() - 1
+    }
+
+    /// Claims what stays true once it is true.
+    pub(super) fn claim_by_now(&mut self, rule: Rule, claim: Claim) {
+        self.claim(rule, self.now(), None, claim);
+    }
+
+    /// A change may take effect at any time after `begin`, or never.
+    pub(super) fn allow(&mut self, begin: Line, claim: Claim) {
+        self.report.count("unanswered changes");
+        self.steps.push(Step {
+            claim,
+            span: Span { begin, end: NEVER },
+            after: None,
+            rule: Rule::Change,
+        });
+    }
+
+    /// Keeps the first breach.
+    pub(super) fn judge(&mut self, outcome: Result<(), Breach>) {
+        if let (None, Err(breach)) = (&self.breach, outcome) {
+            self.breach = Some((self.now(), breach));
+        }
+    }
+
+    pub(super) fn has_failed(&self) -> bool {
+        self.breach.is_some()
+    }
+
+    pub(super) fn verdict(mut self) -> Result<Report, Violation> {
+        if let Some((line, breach)) = self.breach.take() {
+            return Err(self.violation(breach, Span { begin: line, end: line }));
+        }
+        self.steps.iter_mut().for_each(|step| step.claim.resolve(&self.slots));
+        if let Err(stuck) = order::find(&self.steps) {
+            let Step { claim, span, rule, .. } = &self.steps[stuck.step];
+            let doubt = if stuck.is_certain { "" } else { " (the search gave up)" };
+            let what = format!(
+                "no order of the commands explains this between lines {} and {}{doubt}:\n  {claim:?}\none of the best orders ends in:{}",
+                span.begin, span.end, stuck.account
+            );
+            return Err(self.violation(Breach { rule: *rule, what }, *span));
+        }
+        let mut hasher = DefaultHasher::new();
+        self.lines.hash(&mut hasher);
+        self.report.digest = hasher.finish();
+        Ok(self.report)
+    }
+
+    fn violation(&self, Breach { rule, what }: Breach, span: Span) -> Violation {
+        /// Answers to overlapping commands often explain the matter.
+        const LINES_AFTER: usize = 20;
+        let shown = self.lines.iter().enumerate().take(span.end + LINES_AFTER);
+        let lines = shown.map(|(line, (time, text))| {
+            let mark = if line == span.begin || line == span.end {
+                '>'
+            } else {
+                ' '
+            };
+            format!(
+                "{mark}{line:5} {:8.3} {}\n",
+                time.as_secs_f64(),
+                text.replace("\r\n", "\\r\\n")
+            )
+        });
+        let transcript = lines.collect();
+        Violation { rule, what, transcript }
+    }
+}

@@ -1,0 +1,231 @@
+//! A mail group without Raft, for many quick runs: one log, and on each node a replica that applies it with the real state machine,
+//! some time later. It does everything that the contract of [`GroupClient`] allows. Calls are late, replicas lag, and any replica
+//! may be the one that answers a proposal. With faults, calls fail and answers are lost.
+
+use std::sync::atomic::{AtomicBool, Ordering};
+use std::sync::{Arc, Mutex};
+use std::time::Duration;
+
+use bytes::Bytes;
+use futures::FutureExt;
+use mail_model::{BlobId, GroupId, Level};
+use mailstore::MailMachine;
+use rand::rngs::StdRng;
+use rand::{RngExt, SeedableRng};
+use replication::testing::{MemoryGroups, MemoryReplica};
+use replication::{
+    Applied, BoxFuture, CheckedPiece, Command, Feed, GroupClient, ProposeError, QueryReply, ReadError, Token,
+    simulation,
+};
+use tokio::sync::oneshot;
+
+use super::Lie;
+use super::client::NODES;
+use crate::sim::world::lock;
+
+/// With faults, one call in so many fails.
+const FAILS_ONE_IN: u32 = 30;
+const REASON: &str = "the simulator injects a fault";
+
+/// See the module.
+pub(super) struct LaggingGroup {
+    id: GroupId,
+    log: Mutex<Vec<Command>>,
+    replicas: [MemoryGroups<MailMachine>; NODES],
+    rng: Mutex<StdRng>,
+    pub(super) has_faults: AtomicBool,
+    lie: Option<Lie>,
+}
+
+impl LaggingGroup {
+    pub(super) fn new(id: GroupId, seed: u64, lie: Option<Lie>) -> Self {
+        let replica = |_| {
+            let mut replica = MemoryReplica::new(id);
+            replica.level = Level::KNOWN;
+            MemoryGroups::new([replica])
+        };
+        Self {
+            id,
+            log: Mutex::default(),
+            replicas: std::array::from_fn(replica),
+            rng: Mutex::new(StdRng::seed_from_u64(seed ^ 0x5A5A)),
+            has_faults: AtomicBool::new(false),
+            lie,
+        }
+    }
+
+    /// The way of one node to the group.
+    pub(super) fn client(self: &Arc<Self>, node: usize) -> Arc<dyn GroupClient> {
+        let group = self.clone();
+        Arc::new(Front { group, node })
+    }
+
+    fn below(&self, bound: u32) -> u32 {
+        lock(&self.rng).random_range(0..bound)
+    }
+
+    fn fails(&self) -> bool {
+        self.has_faults.load(Ordering::Relaxed) && self.below(FAILS_ONE_IN) == 0
+    }
+
+    /// Mostly a moment, and sometimes up to `long_ms`.
+    async fn delay(&self, long_ms: u32) {
+        let bound_ms = if self.below(12) == 0 { long_ms } else { 2 };
+        simulation::sleep(Duration::from_micros(self.below(bound_ms * 1_000).into())).await;
+    }
+
+    fn applied(&self, node: usize) -> Token {
+        self.replicas[node].applied_here(self.id).unwrap_or_default()
+    }
+
+    /// Has a replica apply the log up to `through`. Returns what the last entry answered, if the replica lacked it.
+    fn catch_up(&self, node: usize, through: Token) -> Option<Applied> {
+        let log = lock(&self.log);
+        let missing = (1..=through.0)
+            .zip(log.iter())
+            .filter(|(index, _)| *index > self.applied(node).0);
+        missing.fold(None, |_, (_, command)| {
+            let applied = self.replicas[node].propose(self.id, command.clone(), Duration::ZERO);
+            applied.now_or_never().and_then(Result::ok)
+        })
+    }
+
+    fn latest(&self) -> Token {
+        Token(lock(&self.log).len() as u64)
+    }
+
+    fn commit(self: &Arc<Self>, command: Command) -> Applied {
+        lock(&self.log).push(command);
+        let latest = self.latest();
+        for node in 0..NODES {
+            let group = self.clone();
+            simulation::spawn(async move {
+                group.delay(150).await;
+                group.catch_up(node, latest);
+            });
+        }
+        let leader = lock(&self.rng).random_range(0..NODES);
+        self.catch_up(leader, latest).expect("the entry is new")
+    }
+
+    async fn propose(self: Arc<Self>, command: Command) -> Result<Applied, ProposeError> {
+        let (group, reason) = (self.id, REASON.to_owned());
+        self.delay(30).await;
+        if self.lie == Some(Lie::RefusedButDone) && self.has_faults.load(Ordering::Relaxed) && self.below(4) == 0 {
+            self.commit(command);
+            return Err(ProposeError::NotDone { group, reason });
+        }
+        if self.fails() {
+            let is_refused = self.below(2) == 0;
+            if !is_refused && self.below(3) > 0 {
+                simulation::spawn(async move {
+                    self.delay(100).await;
+                    self.commit(command);
+                });
+            }
+            return Err(match is_refused {
+                true => ProposeError::NotDone { group, reason },
+                false => ProposeError::Uncertain { group, reason },
+            });
+        }
+        let again = (self.lie == Some(Lie::Twice) && self.below(10) == 0).then(|| command.clone());
+        let applied = self.commit(command);
+        if let Some(command) = again {
+            self.commit(command);
+        }
+        self.delay(30).await;
+        Ok(applied)
+    }
+
+    async fn begin_read(&self) -> Result<(), ReadError> {
+        self.delay(30).await;
+        let (group, reason) = (self.id, REASON);
+        match self.fails() {
+            true => Err(ReadError::Unavailable {
+                group,
+                reason: reason.to_owned(),
+            }),
+            false => Ok(()),
+        }
+    }
+}
+
+struct Front {
+    group: Arc<LaggingGroup>,
+    node: usize,
+}
+
+impl Front {
+    fn replica(&self) -> &MemoryGroups<MailMachine> {
+        &self.group.replicas[self.node]
+    }
+}
+
+impl GroupClient for Front {
+    fn propose(&self, _: GroupId, command: Command, _: Duration) -> BoxFuture<'_, Result<Applied, ProposeError>> {
+        let (group, (answer, answered)) = (self.group.clone(), oneshot::channel());
+        // The proposal goes on when its node crashes.
+        simulation::spawn(async move { drop(answer.send(group.propose(command).await)) });
+        Box::pin(async move { answered.await.expect("the group outlives its nodes") })
+    }
+
+    fn read_index(&self, _: GroupId, _: Duration) -> BoxFuture<'_, Result<Token, ReadError>> {
+        Box::pin(async move {
+            self.group.begin_read().await?;
+            let token = match self.group.lie {
+                Some(Lie::StaleReads) => self.group.applied(self.node),
+                _ => self.group.latest(),
+            };
+            self.group.delay(30).await;
+            Ok(token)
+        })
+    }
+
+    fn query(
+        &self,
+        group: GroupId,
+        at_least: Token,
+        request: Bytes,
+        within: Duration,
+    ) -> BoxFuture<'_, Result<QueryReply, ReadError>> {
+        Box::pin(async move {
+            self.group.begin_read().await?;
+            self.group.catch_up(self.node, at_least);
+            let reply = self.replica().query(group, at_least, request, within).await;
+            self.group.delay(10).await;
+            reply
+        })
+    }
+
+    fn read_blob(&self, id: BlobId, within: Duration) -> BoxFuture<'_, Result<CheckedPiece, ReadError>> {
+        Box::pin(async move {
+            self.group.begin_read().await?;
+            self.replica().read_blob(id, within).await
+        })
+    }
+
+    fn subscribe(&self, group: GroupId, topic: u64) -> Feed {
+        let topic = if self.group.lie == Some(Lie::NoNews) {
+            u64::MAX
+        } else {
+            topic
+        };
+        self.replica().subscribe(group, topic)
+    }
+
+    fn mail_groups(&self) -> Vec<GroupId> {
+        vec![self.group.id]
+    }
+
+    fn leads(&self, _: GroupId) -> bool {
+        false
+    }
+
+    fn level(&self, _: GroupId) -> Level {
+        Level::KNOWN
+    }
+
+    fn applied_here(&self, _: GroupId) -> Option<Token> {
+        Some(self.group.applied(self.node))
+    }
+}

@@ -1,0 +1,107 @@
+//! Rules that are broken on purpose, so that the model proves itself. The product has no switch for that: the groups below the
+//! sessions misbehave, or responses are falsified on their way.
+
+use super::Rule;
+use super::command::Command;
+
+/// One way to break a rule.
+#[derive(Clone, Copy, Debug, PartialEq, Eq)]
+pub enum Lie {
+    /// A node takes its own replica for the latest state.
+    StaleReads,
+    /// The group applies a change twice.
+    Twice,
+    /// The group refuses a change and applies it.
+    RefusedButDone,
+    /// Sessions hear of no change unless they ask.
+    NoNews,
+    /// An EXPUNGE comes during a FETCH.
+    ExpungeInFetch,
+    /// An EXISTS takes the place of an EXPUNGE.
+    ExistsShrinks,
+    /// A message that is still there is expunged.
+    WrongExpunge,
+    /// One message has the octets of another.
+    OtherBody,
+    /// FETCH shows a flag that no client has set.
+    OtherFlags,
+    /// Every message is `\Recent` for everybody.
+    AllRecent,
+    /// APPENDUID has a wrong UID.
+    WrongAppendUid,
+    /// COPYUID has a wrong UID.
+    WrongCopyUid,
+    /// SEARCH finds nothing.
+    FindsNothing,
+    /// STATUS counts too many messages.
+    WrongCount,
+    /// LIST leaves names out.
+    ShortList,
+    /// A MODSEQ never changes.
+    FixedModSeq,
+    /// A conditional STORE does not say that it has left messages out.
+    NoModified,
+    /// A client with a cache is not told what has vanished.
+    NoVanished,
+}
+
+impl Lie {
+    /// Each lie, with the rule that the model has to name for it.
+    pub const ALL: &[(Self, Rule)] = &[
+        (Self::StaleReads, Rule::Fresh),
+        (Self::Twice, Rule::Change),
+        (Self::RefusedButDone, Rule::Existence),
+        (Self::NoNews, Rule::Fresh),
+        (Self::ExpungeInFetch, Rule::ExpungeTime),
+        (Self::ExistsShrinks, Rule::Numbers),
+        (Self::WrongExpunge, Rule::Existence),
+        (Self::OtherBody, Rule::Content),
+        (Self::OtherFlags, Rule::Flags),
+        (Self::AllRecent, Rule::Recent),
+        (Self::WrongAppendUid, Rule::Change),
+        (Self::WrongCopyUid, Rule::Change),
+        (Self::FindsNothing, Rule::Search),
+        (Self::WrongCount, Rule::Status),
+        (Self::ShortList, Rule::Names),
+        (Self::FixedModSeq, Rule::ModSeq),
+        (Self::NoModified, Rule::Conditional),
+        (Self::NoVanished, Rule::Resync),
+    ];
+
+    /// The responses that a client gets in the place of `line`, during `command`.
+    pub(super) fn falsify(self, line: String, command: Option<&Command>) -> Vec<String> {
+        let is_fetch = line.contains(" FETCH (");
+        let is_ok = line.starts_with('t') && line.contains(" OK ");
+        let is_plain_fetch = matches!(command, Some(Command::Fetch(set, _)) if !set.by_uid);
+        vec![match self {
+            Self::ExpungeInFetch if is_ok && is_plain_fetch => return vec!["* 1 EXPUNGE".to_owned(), line],
+            Self::ShortList if line.starts_with("* LIST") && matches!(command, Some(Command::List)) => {
+                return Vec::new();
+            }
+            Self::NoVanished if line.starts_with("* VANISHED (") => return Vec::new(),
+            // After CLOSE no sequence number can give the lie away.
+            Self::WrongExpunge if is_ok && matches!(command, Some(Command::Close)) => {
+                return vec!["* 1 EXPUNGE".to_owned(), line];
+            }
+            Self::ExistsShrinks if line.ends_with(" EXPUNGE") => "* 0 EXISTS".to_owned(),
+            Self::OtherBody if is_fetch => line.replace("m001x", "m002x"),
+            Self::OtherFlags if is_fetch => line.replace("FLAGS ()", "FLAGS (\\Draft \\Flagged $One)"),
+            Self::AllRecent if is_fetch => line.replace("FLAGS ()", "FLAGS (\\Recent)"),
+            Self::WrongAppendUid if line.contains("[APPENDUID ") => line.replace("] ", "0] "),
+            Self::WrongCopyUid if line.contains("[COPYUID ") => line.replace("] ", "0] "),
+            Self::FindsNothing if line.starts_with("* SEARCH") => "* SEARCH".to_owned(),
+            Self::WrongCount => line.replace("(MESSAGES ", "(MESSAGES 1"),
+            Self::FixedModSeq => replace_between(line, " MODSEQ (", ")", " MODSEQ (1)"),
+            Self::NoModified => replace_between(line, "[MODIFIED ", "] ", ""),
+            _ => line,
+        }]
+    }
+}
+
+/// Replaces `from`, `to`, and the text between them.
+fn replace_between(line: String, from: &str, to: &str, with: &str) -> String {
+    let parts = line
+        .split_once(from)
+        .and_then(|(head, rest)| Some((head, rest.split_once(to)?.1)));
+    parts.map(|(head, tail)| format!("{head}{with}{tail}")).unwrap_or(line)
+}

@@ -1,0 +1,139 @@
+//! A model of IMAP (RFC 3501, 9051, 4315, 6851 and 7162) that judges every response, while clients at different nodes overlap.
+//!
+//! | part | its job |
+//! |---|---|
+//! | `client`, `choice` | send random commands, cut connections, and come back at other nodes |
+//! | `command`, `response` | write commands and read responses |
+//! | `connection`, `view`, `completion` | judge what one connection hears, and derive claims about the account from it |
+//! | `account`, `order` | look for one order of all claims that fits the times at which commands began and ended |
+//! | `simulated`, `lagging`, `real` | provide the servers |
+//! | `lie` | breaks rules on purpose, to show that the model notices |
+//!
+//! The model takes some choices from `docs/reference/rfc-index.md` where the RFCs leave them open. It also expects UIDs without gaps.
+//!
+//! Must not know: code of the server. Only `simulated` and `lagging` name it, to run it.
+
+mod account;
+mod choice;
+mod client;
+mod command;
+mod completion;
+mod connection;
+mod history;
+mod lagging;
+mod lie;
+mod order;
+pub mod real;
+mod response;
+mod simulated;
+#[cfg(test)]
+mod tests;
+mod view;
+
+use std::collections::BTreeMap;
+use std::fmt;
+use std::ops::AddAssign;
+
+pub use lie::Lie;
+pub use simulated::{Groups, Simulator};
+
+/// What a server has to keep to.
+#[derive(Clone, Copy, Debug, PartialEq, Eq)]
+pub enum Rule {
+    /// Responses follow the grammar, and belong to what the client has enabled.
+    Form,
+    /// A command gets the responses that it asks for. It is refused only for a reason.
+    Answer,
+    /// No EXPUNGE comes during FETCH, STORE or SEARCH, nor without a command.
+    ExpungeTime,
+    /// EXISTS never shrinks, sequence numbers keep their UIDs, and UIDs ascend.
+    Numbers,
+    /// A message is there only after its command began, and gone only after an expunge began.
+    Existence,
+    /// A UID always means the same octets.
+    Content,
+    /// Flags have a value that the order of the commands gives, and never go back to an older one.
+    Flags,
+    /// SELECT, NOOP, IDLE and EXPUNGE show all that any node has acknowledged before (DESIGN D6).
+    Fresh,
+    /// A change takes effect once and wholly. APPENDUID and COPYUID are true.
+    Change,
+    /// Names and UIDVALIDITY follow CREATE, DELETE and RENAME.
+    Names,
+    /// At most one session sees a message as `\Recent` (DESIGN M8).
+    Recent,
+    /// SEARCH finds the messages that match.
+    Search,
+    /// STATUS has the numbers of the mailbox.
+    Status,
+    /// MODSEQ rises with each change, and never falls.
+    ModSeq,
+    /// UNCHANGEDSINCE changes only what has not changed since.
+    Conditional,
+    /// A client that keeps a copy is told of every difference.
+    Resync,
+}
+
+/// A rule that did not hold.
+#[derive(Clone, Debug)]
+struct Breach {
+    rule: Rule,
+    what: String,
+}
+
+/// Returns a [`Breach`] unless the condition holds.
+macro_rules! require {
+    ($holds:expr, $rule:ident, $($what:tt)+) => {{
+        let holds: bool = $holds;
+        if !holds {
+            return Err($crate::imap_model::Breach {
+                rule: $crate::imap_model::Rule::$rule,
+                what: format!($($what)+),
+            });
+        }
+    }};
+}
+use require;
+
+/// A run that failed.
+#[derive(Clone, Debug, thiserror::Error)]
+#[error("{transcript}\nthe rule {rule:?} does not hold: {what}")]
+pub struct Violation {
+    /// The first rule that did not hold.
+    pub rule: Rule,
+    /// What was wrong.
+    pub what: String,
+    /// All lines of all connections up to there. `>` marks those that are concerned.
+    pub transcript: String,
+}
+
+/// What runs did, to be sure that they did something.
+#[derive(Clone, Debug, Default, PartialEq, Eq)]
+pub struct Report {
+    /// How often each command was acknowledged, and how often other things happened.
+    pub counts: BTreeMap<&'static str, usize>,
+    /// A hash over the transcripts; equal for equal runs.
+    pub digest: u64,
+}
+
+impl Report {
+    fn count(&mut self, what: &'static str) {
+        *self.counts.entry(what).or_default() += 1;
+    }
+}
+
+impl AddAssign for Report {
+    fn add_assign(&mut self, other: Self) {
+        for (what, count) in other.counts {
+            *self.counts.entry(what).or_default() += count;
+        }
+        self.digest ^= other.digest;
+    }
+}
+
+impl fmt::Display for Report {
+    fn fmt(&self, f: &mut fmt::Formatter<'_>) -> fmt::Result {
+        let counts = self.counts.iter().map(|(what, count)| format!("{what}: {count}"));
+        f.write_str(&counts.collect::<Vec<_>>().join(", "))
+    }
+}

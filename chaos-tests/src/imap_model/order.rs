@@ -1,0 +1,138 @@
+//! Looks for one order of all steps in which every claim is true (linearizability).
+//!
+//! - A step comes after all steps that ended before it began, and after those that it names.
+//! - A step without an end may be left out: its command took effect wholly or not at all, at any later time.
+//! - A read that is true is taken at once, since it changes nothing. So the search branches only at changes.
+
+use std::cmp::Reverse;
+use std::collections::{BinaryHeap, HashSet};
+use std::hash::{DefaultHasher, Hash, Hasher};
+
+use super::Rule;
+use super::account::{Account, Claim, Line, NEVER, Span};
+
+/// The search gives up after so many states.
+const STATES_MAX: usize = 200_000;
+/// The search goes back by so many steps before it assumes that one more unanswered command took effect.
+const DOUBT: usize = 60;
+
+/// A claim that is true at some instant of its span.
+pub(super) struct Step {
+    pub(super) claim: Claim,
+    pub(super) span: Span,
+    /// An earlier step that it has to follow.
+    pub(super) after: Option<usize>,
+    /// What is broken if it is never true.
+    pub(super) rule: Rule,
+}
+
+/// How far the best order came.
+pub(super) struct Stuck {
+    /// The first step that no order explains.
+    pub(super) step: usize,
+    /// The account at the end of one of these orders.
+    pub(super) account: Account,
+    /// Whether all orders were tried.
+    pub(super) is_certain: bool,
+}
+
+/// The beginning of an order.
+struct State {
+    account: Account,
+    is_taken: Vec<bool>,
+    /// The first step that has an end and is not taken.
+    first_open: usize,
+    /// Steps without an end that are taken.
+    assumed: usize,
+}
+
+impl State {
+    fn may_take(&self, step: &Step, horizon: Line) -> bool {
+        step.span.begin <= horizon && step.after.is_none_or(|before| self.is_taken[before])
+    }
+
+    /// Takes all reads that are true. Returns the steps that could change the account next.
+    fn advance(&mut self, steps: &[Step]) -> Vec<usize> {
+        let (mut horizon, mut next) = (NEVER, Vec::new());
+        self.first_open = steps.len();
+        for (at, step) in steps.iter().enumerate() {
+            if self.is_taken[at] {
+                continue;
+            }
+            if self.may_take(step, horizon) {
+                if self.account.shows(&step.claim) {
+                    self.is_taken[at] = true;
+                    continue;
+                }
+                if !step.claim.is_read() || matches!(step.claim, Claim::Mailbox { .. }) {
+                    next.push(at);
+                }
+            }
+            if step.span.end < horizon {
+                (horizon, self.first_open) = (step.span.end, at);
+            }
+        }
+        next
+    }
+
+    fn digest(&self) -> u64 {
+        let mut hasher = DefaultHasher::new();
+        self.account.hash(&mut hasher);
+        hasher.write(&self.is_taken.iter().map(|is| u8::from(*is)).collect::<Vec<_>>());
+        hasher.finish()
+    }
+}
+
+/// The steps that have an end are sorted by it.
+pub(super) fn find(steps: &[Step]) -> Result<(), Stuck> {
+    let mut states: Vec<State> = Vec::new();
+    let mut seen = HashSet::new();
+    // The most promising choice comes first: a state, and the step to take from it.
+    let mut choices = BinaryHeap::new();
+    let mut reached = vec![State {
+        account: Account::new(),
+        is_taken: vec![false; steps.len()],
+        first_open: 0,
+        assumed: 0,
+    }];
+    while states.len() < STATES_MAX {
+        for mut state in reached.drain(..) {
+            let next = state.advance(steps);
+            if state.first_open == steps.len() {
+                return Ok(());
+            }
+            if seen.insert(state.digest()) {
+                for step in next {
+                    let assumed = state.assumed + usize::from(steps[step].span.end == NEVER);
+                    let promise = state.first_open + (steps.len() - assumed) * DOUBT;
+                    choices.push((promise, states.len(), Reverse(step), assumed));
+                }
+                states.push(state);
+            }
+        }
+        let Some((_, from, Reverse(step), assumed)) = choices.pop() else {
+            break;
+        };
+        let from = &states[from];
+        for account in from.account.after(&steps[step].claim, steps[step].span) {
+            let mut is_taken = from.is_taken.clone();
+            is_taken[step] = true;
+            reached.push(State {
+                account,
+                is_taken,
+                first_open: 0,
+                assumed,
+            });
+        }
+    }
+    let is_certain = states.len() < STATES_MAX;
+    let best = states
+        .into_iter()
+        .max_by_key(|state| (state.first_open, Reverse(state.assumed)));
+    let best = best.expect("the first state is there");
+    Err(Stuck {
+        step: best.first_open,
+        account: best.account,
+        is_certain,
+    })
+}

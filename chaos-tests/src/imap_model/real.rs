@@ -1,0 +1,130 @@
+//! Runs against real processes. Several runs go on at once, each with an account of its own. In the middle of them a node is killed,
+//! or two. A seed fixes what the clients choose, but not the timing.
+
+use std::ops::Range;
+use std::sync::atomic::{AtomicBool, AtomicUsize, Ordering};
+use std::thread;
+use std::time::{Duration, Instant};
+
+use futures::future::join_all;
+use rand::rngs::StdRng;
+use rand::{RngExt, SeedableRng};
+use tokio::net::TcpStream;
+use tokio::runtime::{Builder, Runtime};
+use tokio::sync::mpsc;
+
+use super::client::{NODES, Run, Servers, TURNS_OF_RUN};
+use super::{Report, Violation};
+use crate::process::{Cluster, Shape};
+
+const RUNS_AT_ONCE: usize = 4;
+const RUNS_PER_CLUSTER: usize = 100;
+
+/// Runs these seeds, and reports each outcome as soon as it is known. After a failure the cluster's directory stays.
+///
+/// # Panics
+/// When a cluster or a node does not start.
+pub fn run(seeds: Range<u64>, mut report: impl FnMut(u64, Result<Report, Violation>)) {
+    let runtime = Builder::new_current_thread().enable_all().build().expect("a runtime");
+    for first in seeds.clone().step_by(RUNS_PER_CLUSTER) {
+        let runs: Vec<(u64, u32)> = (first..seeds.end).zip(1..).take(RUNS_PER_CLUSTER).collect();
+        let mut cluster = Cluster::start(Shape {
+            shelves: 1,
+            accounts: runs.last().map_or(0, |(_, user)| *user),
+            ..Shape::SMALL
+        });
+        let mut has_failed = false;
+        for runs in runs.chunks(RUNS_AT_ONCE) {
+            for ((seed, _), outcome) in runs.iter().zip(run_at_once(&runtime, &mut cluster, runs)) {
+                has_failed |= outcome.is_err();
+                report(*seed, outcome);
+            }
+        }
+        if has_failed {
+            eprintln!("the cluster is kept in {}", cluster.keep().display());
+        }
+    }
+}
+
+/// Each run has a seed and the number of its user.
+fn run_at_once(runtime: &Runtime, cluster: &mut Cluster, runs: &[(u64, u32)]) -> Vec<Result<Report, Violation>> {
+    let servers = Processes {
+        ports: cluster.nodes().map(|node| cluster.port(node, 143)).collect(),
+        started: Instant::now(),
+        turns: AtomicUsize::new(0),
+        is_over: AtomicBool::new(false),
+    };
+    let mut rng = StdRng::seed_from_u64(runs[0].0);
+    let turns = runs.len() * TURNS_OF_RUN;
+    let after_turns = rng.random_range(turns / 10..turns / 2);
+    let mut victims: Vec<u16> = cluster.nodes().collect();
+    victims.rotate_left(rng.random_range(0..NODES));
+    victims.truncate(if rng.random_ratio(1, 5) { 2 } else { 1 });
+    let down = Duration::from_millis(rng.random_range(0..1_200));
+    let run = |(seed, user): &(u64, u32)| Run::new(&servers, *seed, format!("user{user}@demo.test"), false, None);
+    let runs: Vec<_> = runs.iter().map(run).collect();
+    runtime.block_on(join_all(runs.iter().map(Run::prepare)));
+    let (killed, mut kills) = mpsc::unbounded_channel();
+    thread::scope(|scope| {
+        let servers = &servers;
+        scope.spawn(move || {
+            while servers.turns.load(Ordering::Relaxed) < after_turns && !servers.is_over.load(Ordering::Relaxed) {
+                thread::sleep(Duration::from_millis(1));
+            }
+            cluster.kill_all(&victims);
+            // Nobody listens after a panic.
+            let _ = killed.send(format!("of nodes {victims:?}"));
+            thread::sleep(down);
+            victims.iter().for_each(|node| cluster.start_node(*node));
+            victims.iter().for_each(|node| cluster.wait_until_up(*node));
+        });
+        let note_kills = async {
+            while let Some(details) = kills.recv().await {
+                runs.iter().for_each(|run| run.note_fault("kill", &details));
+            }
+        };
+        let _over = Over(&servers.is_over);
+        runtime.block_on(async { tokio::join!(join_all(runs.iter().map(Run::play)), note_kills) });
+    });
+    runtime.block_on(join_all(runs.iter().map(Run::audit)));
+    runs.into_iter().map(Run::verdict).collect()
+}
+
+/// Lets the killer go on if the clients panic.
+struct Over<'a>(&'a AtomicBool);
+
+impl Drop for Over<'_> {
+    fn drop(&mut self) {
+        self.0.store(true, Ordering::Relaxed);
+    }
+}
+
+struct Processes {
+    ports: Vec<u16>,
+    started: Instant,
+    /// Of all clients of all runs.
+    turns: AtomicUsize,
+    is_over: AtomicBool,
+}
+
+impl Servers for Processes {
+    type Stream = TcpStream;
+
+    async fn connect(&self, node: usize) -> Option<TcpStream> {
+        let stream = TcpStream::connect(("127.0.0.1", self.ports[node])).await.ok()?;
+        stream.set_nodelay(true).ok()?;
+        Some(stream)
+    }
+
+    async fn sleep(&self, time: Duration) {
+        tokio::time::sleep(time).await;
+    }
+
+    fn now(&self) -> Duration {
+        self.started.elapsed()
+    }
+
+    fn count_turn(&self) {
+        self.turns.fetch_add(1, Ordering::Relaxed);
+    }
+}

@@ -1,0 +1,315 @@
+//! Runs in virtual time: the real IMAP sessions and the real mail store of three nodes, over streams in memory. The same seed gives
+//! the same transcript. The directory is one replica in memory that no fault reaches.
+//!
+//! Sessions run on the executor of the simulator. They take their timers from a tokio runtime whose clock stands still; the run
+//! moves that clock along in steps.
+
+use std::cell::RefCell;
+use std::net::{IpAddr, Ipv4Addr};
+use std::sync::Arc;
+use std::sync::atomic::Ordering;
+use std::time::Duration;
+
+use cluster_config::Networks;
+use directory::testing::{Replica, address, domain};
+use directory::{ActivateAccount, AddAccount, Credential, Directory, NewAccount};
+use futures::executor::block_on;
+use futures::future::{AbortHandle, abortable, join};
+use mail_model::{Level, Secret};
+use mailstore::{MailMachine, Mailstore};
+use node::connection::{Connection, Peer};
+use node::delivery_log::DeliveryLog;
+use node::services::{Services, Settings, SharedServices};
+use rand::rngs::StdRng;
+use rand::{RngExt, SeedableRng};
+use replication::{GroupClient, simulation};
+use tempfile::TempDir;
+use tokio::io::DuplexStream;
+use tokio::runtime::{Builder, Runtime};
+use tokio::sync::watch;
+
+use super::client::{NODES, Run, Servers};
+use super::lagging::LaggingGroup;
+use super::{Lie, Report, Violation};
+use crate::sim::world::World;
+use crate::sim::{Shape, nemesis, unfit};
+
+const USER: &str = "user1@demo.test";
+/// The password `demo` at the lowest cost that Argon2 has.
+const CHEAP_HASH: &str = "$argon2id$v=19$m=8,t=1,p=1$c29tZXNhbHQ$UTKVI/0/fQgApNLlBjLGMwfYuhodW/DsYIABsDmWOls";
+const CLIENT: IpAddr = IpAddr::V4(Ipv4Addr::LOCALHOST);
+const STREAM_BYTES: usize = 64 << 10;
+/// The step in which the clock of the sessions moves.
+const TICK: Duration = Duration::from_millis(20);
+/// Faults of a run that strike a whole node.
+const STRIKES: usize = 2;
+
+/// What is below the mail stores.
+#[derive(Clone, Copy, Debug, PartialEq, Eq)]
+pub enum Groups {
+    /// One log and replicas that lag, without Raft. Every second seed has faults: failed calls, lost answers, crashes.
+    Lagging,
+    /// Real replication on the shelves and the network of [`crate::sim`]: crashes, power cuts, partitions, lost frames, new leaders.
+    Replicated,
+}
+
+/// What all runs share. No run changes it.
+pub struct Simulator {
+    directory: Directory,
+    account: NewAccount,
+    delivery_log: DeliveryLog,
+    dir: TempDir,
+    never_stops: watch::Sender<bool>,
+}
+
+impl Default for Simulator {
+    fn default() -> Self {
+        let directory = Directory::new(Replica::with_domain("demo.test").into_group());
+        let added = block_on(directory.add_account(AddAccount {
+            address: address(USER),
+            credentials: vec![Credential {
+                scheme: "ARGON2ID".to_owned(),
+                value: CHEAP_HASH.to_owned(),
+            }],
+            quota_bytes: None,
+        }));
+        let account = added.expect("the directory is new");
+        let activated = block_on(directory.change(ActivateAccount {
+            account: account.account,
+        }));
+        activated.expect("the account is there");
+        let dir = tempfile::tempdir().expect("a directory can be made");
+        Self {
+            directory,
+            account,
+            delivery_log: DeliveryLog::open(dir.path(), 1).expect("the directory is new"),
+            dir,
+            never_stops: watch::Sender::new(false),
+        }
+    }
+}
+
+impl Simulator {
+    /// Runs one seed. Lies of the groups need [`Groups::Lagging`].
+    ///
+    /// # Errors
+    /// The first rule that did not hold.
+    ///
+    /// # Panics
+    /// When the simulated cluster does not start.
+    pub fn run(&self, seed: u64, groups: Groups, lie: Option<Lie>) -> Result<Report, Violation> {
+        let runtime = Builder::new_current_thread().enable_time().start_paused(true).build();
+        let runtime = Arc::new(runtime.expect("a runtime without I/O"));
+        let _timers = runtime.enter();
+        let is_calm = groups == Groups::Lagging && seed.is_multiple_of(2);
+        simulation::run(seed, async {
+            simulation::spawn(tick(runtime.clone()));
+            let below = match groups {
+                Groups::Lagging => Below::Lagging(Arc::new(LaggingGroup::new(self.account.group, seed, lie))),
+                Groups::Replicated => Below::Replicated(self.found(seed).await),
+            };
+            let cluster = Cluster {
+                simulator: self,
+                runtime: &runtime,
+                below,
+                nodes: RefCell::default(),
+            };
+            cluster.start_missing().await;
+            let store = Mailstore::new(cluster.client(0));
+            let made = store.account(self.account.account, self.account.group);
+            made.ensure(None).await.expect("there is no fault yet");
+            let run = Run::new(&cluster, seed, USER.to_owned(), is_calm, lie);
+            run.prepare().await;
+            match is_calm {
+                true => run.play().await,
+                false => drop(join(run.play(), cluster.rage(&run, seed)).await),
+            }
+            cluster.set_failing_calls(false);
+            run.audit().await;
+            run.verdict()
+        })
+    }
+
+    async fn found(&self, seed: u64) -> Arc<World> {
+        let group = self.account.group;
+        let shape = Shape {
+            groups: group.0,
+            ..Shape::THREE_NODES
+        };
+        let world = Arc::new(World::new(seed, shape).running(Arc::new(MailMachine)));
+        world.start_machines().await.expect("empty disks start");
+        let running: Vec<_> = world.machines.iter().filter_map(|it| it.replicator()).collect();
+        loop {
+            for (_, replicator) in &running {
+                if replicator.take_up_level(group, Level::KNOWN).await == Ok(Some(Level::KNOWN)) {
+                    return world;
+                }
+            }
+            simulation::sleep(Duration::from_millis(1)).await;
+        }
+    }
+}
+
+/// Moves the clock of the sessions along, and runs the tasks that they have spawned.
+async fn tick(runtime: Arc<Runtime>) {
+    loop {
+        simulation::sleep(TICK).await;
+        runtime.block_on(tokio::time::advance(TICK));
+    }
+}
+
+enum Below {
+    Lagging(Arc<LaggingGroup>),
+    Replicated(Arc<World>),
+}
+
+/// A node that runs.
+struct Node {
+    services: SharedServices,
+    sessions: Vec<AbortHandle>,
+}
+
+struct Cluster<'a> {
+    simulator: &'a Simulator,
+    runtime: &'a Runtime,
+    below: Below,
+    nodes: RefCell<[Option<Node>; NODES]>,
+}
+
+impl Cluster<'_> {
+    fn client(&self, node: usize) -> Arc<dyn GroupClient> {
+        match &self.below {
+            Below::Lagging(group) => group.client(node),
+            Below::Replicated(world) => Arc::new(world.machines[node].replicator().expect("it runs").1),
+        }
+    }
+
+    async fn start_missing(&self) {
+        if let Below::Replicated(world) = &self.below {
+            nemesis::restart_all(world)
+                .await
+                .expect("nodes start on what their disks hold");
+        }
+        for (number, node) in self.nodes.borrow_mut().iter_mut().enumerate() {
+            node.get_or_insert_with(|| Node {
+                services: self.services(number),
+                sessions: Vec::new(),
+            });
+        }
+    }
+
+    fn services(&self, node: usize) -> SharedServices {
+        let settings = Settings {
+            node: format!("n{}", node + 1),
+            host: domain("mail.demo.test"),
+            message_bytes_max: 1 << 20,
+            plaintext_passwords_from: Networks::loopback(),
+            lmtp_from: Networks::default(),
+            proxy_from: Networks::default(),
+            trusted_from: Networks::default(),
+        };
+        let shared = self.simulator;
+        let services = Services::plain(
+            Mailstore::new(self.client(node)),
+            shared.directory.clone(),
+            shared.delivery_log.clone(),
+            shared.dir.path().to_owned(),
+            settings,
+            shared.never_stops.subscribe(),
+        );
+        let services = services.expect("the system has random bytes");
+        // The first log-in hashes on another thread, which no seed controls. Later ones find the password in memory.
+        let password = Secret::new("demo".to_owned());
+        let first = self.runtime.block_on(services.auth.log_in(USER, &password, CLIENT));
+        first.expect("the password is right");
+        Arc::new(services)
+    }
+
+    fn crash(&self, node: usize) {
+        let sessions = self.nodes.borrow_mut()[node].take().map(|node| node.sessions);
+        sessions.iter().flatten().for_each(AbortHandle::abort);
+        if let Below::Replicated(world) = &self.below {
+            world.crash(&world.machines[node], nemesis::some_crash(world));
+        }
+    }
+
+    fn set_failing_calls(&self, fail: bool) {
+        if let Below::Lagging(group) = &self.below {
+            group.has_faults.store(fail, Ordering::Relaxed);
+        }
+    }
+
+    /// Strikes while the clients play, and mends everything after each strike.
+    async fn rage(&self, run: &Run<'_, Self>, seed: u64) {
+        let mut rng = StdRng::seed_from_u64(!seed);
+        self.set_failing_calls(true);
+        for _ in 0..STRIKES {
+            self.sleep(Duration::from_millis(rng.random_range(10..200))).await;
+            let node = rng.random_range(0..NODES);
+            let (kind, lasting_ms) = self.strike(node, rng.random_range(0..6));
+            run.note_fault(kind, &format!("at n{}", node + 1));
+            self.sleep(Duration::from_millis(rng.random_range(0..lasting_ms))).await;
+            if let Below::Replicated(world) = &self.below {
+                world.network.mend();
+                unfit::set_unfit(&world.machines[node], Vec::new());
+            }
+            self.start_missing().await;
+        }
+    }
+
+    /// Returns the name of the fault, and for how many milliseconds it may last.
+    fn strike(&self, node: usize, choice: u32) -> (&'static str, u64) {
+        let Below::Replicated(world) = &self.below else {
+            self.crash(node);
+            return ("crash", 50);
+        };
+        let machine = &world.machines[node];
+        match choice {
+            0 => {
+                (0..NODES).for_each(|node| self.crash(node));
+                ("power cut", 100)
+            }
+            1 => {
+                nemesis::part(world, machine);
+                ("partition", 2_000)
+            }
+            2 => {
+                world.network.disturb(10, Duration::from_millis(30));
+                ("bad network", 500)
+            }
+            3 => {
+                unfit::set_unfit(machine, machine.disks.iter().map(|(shelf, _)| *shelf).collect());
+                ("must not lead", 500)
+            }
+            _ => {
+                self.crash(node);
+                ("crash", 1_500)
+            }
+        }
+    }
+}
+
+impl Servers for Cluster<'_> {
+    type Stream = DuplexStream;
+
+    async fn connect(&self, node: usize) -> Option<DuplexStream> {
+        let mut nodes = self.nodes.borrow_mut();
+        let node = nodes[node].as_mut()?;
+        let (ours, theirs) = tokio::io::duplex(STREAM_BYTES);
+        let connection = Connection::plain(theirs, Peer::Ip(CLIENT), None);
+        let (session, handle) = abortable(node::session::imap::serve(connection, node.services.clone()));
+        node.sessions.push(handle);
+        simulation::spawn(async move {
+            let _crashed = session.await;
+        });
+        Some(ours)
+    }
+
+    async fn sleep(&self, time: Duration) {
+        simulation::sleep(time).await;
+    }
+
+    fn now(&self) -> Duration {
+        simulation::elapsed()
+    }
+}

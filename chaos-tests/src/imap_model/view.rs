@@ -1,0 +1,317 @@
+//! A selected mailbox as its client knows it from the responses alone (RFC 3501, sections 2.3.1 and 7.3 to 7.4).
+//!
+//! A session may show an old state (DESIGN D6). But it shows nothing older than at its last fresh look, and the flags of a message
+//! never go back.
+
+use std::collections::BTreeMap;
+
+use super::account::{Claim, Fact, Line, Which};
+use super::command::{Cache, Flags, Key, Set};
+use super::history::History;
+use super::response::Fetched;
+use super::{Breach, Rule, require};
+
+/// One message of a view.
+#[derive(Clone, Copy, Debug, Default)]
+pub(super) struct Entry {
+    pub(super) slot: usize,
+    pub(super) uid: Option<u32>,
+    pub(super) flags: Option<Flags>,
+    /// The server has not said `flags`: the client has them from its silent STORE, or from its cache.
+    pub(super) is_assumed: bool,
+    /// The last MODSEQ, and the flags that came with it.
+    pub(super) version: Option<(u64, Flags)>,
+    is_recent: bool,
+    /// The last step that saw its flags.
+    seen_by: Option<usize>,
+}
+
+/// A cache that SELECT has brought up to date, until the client knows the UIDs of the view.
+pub(super) struct Resync {
+    /// The messages that have to be in the view, and were not met there yet.
+    pub(super) expected: BTreeMap<u32, Option<Flags>>,
+    /// The slots below this one were there when the mailbox was opened.
+    pub(super) slots_end: usize,
+}
+
+/// See the module.
+#[derive(Default)]
+pub(super) struct View {
+    pub(super) name: String,
+    pub(super) validity: u32,
+    pub(super) is_read_only: bool,
+    /// The line of its SELECT.
+    pub(super) opened: Line,
+    /// The beginning of the last command that had to show everything.
+    pub(super) fresh_since: Line,
+    pub(super) entries: Vec<Entry>,
+    /// The last RECENT.
+    pub(super) recent: u32,
+    /// The UIDs that have left the view, in that order.
+    pub(super) left: Vec<u32>,
+    /// The HIGHESTMODSEQ of its SELECT.
+    pub(super) first_modseq: u64,
+    /// The client has been told every change up to here (RFC 7162, section 3.2).
+    pub(super) modseq: u64,
+    pub(super) resync: Option<Resync>,
+}
+
+impl View {
+    pub(super) fn len(&self) -> u32 {
+        u32::try_from(self.entries.len()).expect("a few messages")
+    }
+
+    /// The number of the first message whose UID the client does not know.
+    pub(super) fn first_nameless(&self) -> Option<u32> {
+        let mut numbered = (1..).zip(&self.entries);
+        numbered.find_map(|(number, entry)| entry.uid.is_none().then_some(number))
+    }
+
+    pub(super) fn position(&self, uid: u32) -> Option<usize> {
+        self.entries.iter().position(|entry| entry.uid == Some(uid))
+    }
+
+    /// The messages that a set names.
+    pub(super) fn named(&self, set: &Set) -> Vec<Entry> {
+        let number = |seq: u32, entry: &Entry| if set.by_uid { entry.uid.unwrap_or(0) } else { seq };
+        let last = self.entries.last().map_or(0, |entry| number(self.len(), entry));
+        let numbered = (1..).zip(&self.entries);
+        let named = numbered.filter(|(seq, entry)| set.has(number(*seq, entry), last));
+        named.map(|(_, entry)| *entry).collect()
+    }
+
+    /// What a client of QRESYNC may keep after the answer to a command.
+    pub(super) fn cache(&self) -> Option<Cache> {
+        let messages = self.entries.iter().map(|entry| Some((entry.uid?, entry.flags)));
+        Some(Cache {
+            validity: self.validity,
+            modseq: self.modseq,
+            messages: messages.collect::<Option<_>>()?,
+        })
+    }
+
+    pub(super) fn claim_gone(&self, rule: Rule, uid: u32, history: &mut History) {
+        history.claim_by_now(rule, Claim::Gone(self.validity, vec![uid]));
+    }
+
+    /// Claims that the view is the whole mailbox.
+    pub(super) fn snapshot(&self, holds_back: bool, uid_next_min: u32) -> Claim {
+        let messages = self.entries.iter().map(|entry| (Which::Slot(entry.slot), entry.flags));
+        Claim::Snapshot {
+            validity: self.validity,
+            messages: messages.collect(),
+            holds_back,
+            uid_next_min,
+        }
+    }
+
+    fn claim(&mut self, rule: Rule, at: usize, fact: Fact, history: &mut History) {
+        let entry = &mut self.entries[at];
+        let claim = Claim::Message(self.validity, Which::Slot(entry.slot), fact);
+        if matches!(fact, Fact::Flags(_) | Fact::Flag(..)) {
+            entry.seen_by = Some(history.claim(rule, self.fresh_since, entry.seen_by, claim));
+        } else {
+            history.claim(rule, self.fresh_since, None, claim);
+        }
+    }
+
+    fn at(&self, number: u32) -> Result<usize, Breach> {
+        require!(number <= self.len(), Numbers, "the session has {} messages", self.len());
+        Ok(number as usize - 1)
+    }
+
+    pub(super) fn exists(&mut self, count: u32, history: &mut History) -> Result<(), Breach> {
+        require!(count >= self.len(), Numbers, "EXISTS shrinks from {}", self.len());
+        while self.len() < count {
+            self.entries.push(Entry {
+                slot: history.slots.len(),
+                ..Entry::default()
+            });
+            history.slots.push(None);
+            self.claim(Rule::Existence, self.entries.len() - 1, Fact::Exists, history);
+        }
+        Ok(())
+    }
+
+    pub(super) fn expunge(&mut self, number: u32, history: &mut History) -> Result<(), Breach> {
+        let at = self.at(number)?;
+        if let Some(uid) = self.entries.remove(at).uid {
+            self.note_left(uid, history);
+        }
+        Ok(())
+    }
+
+    /// VANISHED may name a message that the client knows only from EXISTS. Which of the nameless ones in that place goes does not
+    /// matter for the numbers. If the first one goes, the others get no UID that came later than they did.
+    pub(super) fn vanish(&mut self, uid: u32, history: &mut History) -> Result<(), Breach> {
+        let below = self
+            .entries
+            .iter()
+            .rposition(|entry| entry.uid.is_some_and(|it| it < uid));
+        let at = self.position(uid).unwrap_or(below.map_or(0, |below| below + 1));
+        let fits = self
+            .entries
+            .get(at)
+            .is_some_and(|entry| entry.uid.is_none_or(|it| it == uid));
+        require!(
+            fits && !self.left.contains(&uid),
+            Numbers,
+            "the session has no UID {uid}"
+        );
+        self.entries.remove(at);
+        self.note_left(uid, history);
+        Ok(())
+    }
+
+    fn note_left(&mut self, uid: u32, history: &mut History) {
+        self.left.push(uid);
+        self.forget(uid);
+        self.claim_gone(Rule::Existence, uid, history);
+    }
+
+    /// The client takes a message out of its cache.
+    pub(super) fn forget(&mut self, uid: u32) {
+        if let Some(resync) = &mut self.resync {
+            resync.expected.remove(&uid);
+        }
+    }
+
+    /// Returns the slot of the message.
+    pub(super) fn fetch(&mut self, number: u32, fetched: Fetched, history: &mut History) -> Result<usize, Breach> {
+        let at = self.at(number)?;
+        if let Some(uid) = fetched.uid {
+            self.learn_uid(at, uid, fetched.flags.is_some(), history)?;
+        }
+        if let Some(content) = fetched.content {
+            self.claim(Rule::Content, at, Fact::Is(content), history);
+        }
+        let Some(flags) = fetched.flags else {
+            return Ok(self.entries[at].slot);
+        };
+        self.claim(Rule::Flags, at, Fact::Flags(flags), history);
+        let entry = &mut self.entries[at];
+        (entry.flags, entry.is_assumed, entry.is_recent) = (Some(flags), false, fetched.is_recent);
+        let Entry { slot, uid, .. } = *entry;
+        if let Some(uid) = uid {
+            // EXAMINE shows `\Recent` without taking it (RFC 3501, section 6.3.2).
+            if fetched.is_recent && !self.is_read_only {
+                let first = *history.recent.entry((self.validity, uid)).or_insert(self.opened);
+                require!(
+                    first == self.opened,
+                    Recent,
+                    "UID {uid} is recent since line {first}, too"
+                );
+            }
+            if let Some(modseq) = fetched.modseq {
+                self.note_version(at, uid, (modseq, flags), history);
+            }
+        }
+        Ok(slot)
+    }
+
+    fn learn_uid(&mut self, at: usize, uid: u32, has_flags: bool, history: &mut History) -> Result<(), Breach> {
+        if let Some(known) = self.entries[at].uid {
+            require!(known == uid, Numbers, "this number had UID {known}");
+            return Ok(());
+        }
+        let (before, after) = self.entries.split_at(at);
+        let ascends = before.iter().filter_map(|entry| entry.uid).all(|other| other < uid)
+            && after.iter().filter_map(|entry| entry.uid).all(|other| other > uid);
+        require!(ascends, Numbers, "UIDs do not ascend with the sequence numbers");
+        require!(!self.left.contains(&uid), Numbers, "UID {uid} was expunged");
+        let entry = &mut self.entries[at];
+        (entry.uid, history.slots[entry.slot]) = (Some(uid), Some(uid));
+        let Some(resync) = &mut self.resync else { return Ok(()) };
+        match resync.expected.remove(&uid) {
+            Some(cached) => (entry.flags, entry.is_assumed) = (cached, true),
+            // SELECT has not told of this new message. Only an expunge at that moment excuses it.
+            None if !has_flags && entry.slot < resync.slots_end => self.claim_gone(Rule::Resync, uid, history),
+            None => {}
+        }
+        Ok(())
+    }
+
+    /// RFC 7162, section 3.1. It says nothing about the MODSEQ of a message that is expunged.
+    fn note_version(&mut self, at: usize, uid: u32, (modseq, flags): (u64, Flags), history: &mut History) {
+        let before = self.entries[at].version.replace((modseq, flags));
+        let falls = before.is_some_and(|(before, _)| modseq < before);
+        let is_ambiguous = *history.versions.entry((self.validity, uid, modseq)).or_insert(flags) != flags;
+        if falls || is_ambiguous {
+            self.claim_gone(Rule::ModSeq, uid, history);
+        }
+        let highest = history.modseqs.entry(self.validity).or_default();
+        *highest = modseq.max(*highest);
+    }
+
+    /// Once the client knows all UIDs, its cache must have no message that the view lacks.
+    pub(super) fn end_resync(&mut self) -> Result<(), Breach> {
+        if self.first_nameless().is_none()
+            && let Some(Resync { expected, .. }) = self.resync.take()
+        {
+            let uids = expected.keys();
+            require!(
+                expected.is_empty(),
+                Resync,
+                "the client was not told that {uids:?} are gone"
+            );
+        }
+        Ok(())
+    }
+
+    /// RECENT counts the messages with `\Recent`, as far as the client knows their flags.
+    pub(super) fn check_recent(&self) -> Result<(), Breach> {
+        let told = self
+            .entries
+            .iter()
+            .filter(|entry| entry.flags.is_some() && !entry.is_assumed);
+        let (recent, others): (Vec<&Entry>, _) = told.partition(|entry| entry.is_recent);
+        let possible = recent.len()..=self.entries.len() - others.len();
+        let count = self.recent as usize;
+        require!(
+            possible.contains(&count),
+            Recent,
+            "RECENT is {count}, and not in {possible:?}"
+        );
+        Ok(())
+    }
+
+    /// Judges the result of SEARCH.
+    pub(super) fn found(
+        &mut self,
+        key: &Key,
+        by_uid: bool,
+        found: &[u32],
+        history: &mut History,
+    ) -> Result<(), Breach> {
+        let numbers: Vec<Option<u32>> = match by_uid {
+            true => self.entries.iter().map(|entry| entry.uid).collect(),
+            false => (1..=self.len()).map(Some).collect(),
+        };
+        let are_known = numbers.contains(&None) || found.iter().all(|number| numbers.contains(&Some(*number)));
+        require!(are_known, Search, "it finds a message that the session does not have");
+        for (at, number) in numbers.into_iter().enumerate() {
+            let Some(number) = number else { continue };
+            let (entry, is_found) = (self.entries[at], found.contains(&number));
+            match (key, entry.flags.filter(|_| !entry.is_assumed)) {
+                (Key::Within(set), _) => {
+                    let is_named = self.named(set).iter().any(|named| named.slot == entry.slot);
+                    require!(is_found == is_named, Search, "it is wrong about {number}");
+                }
+                (Key::Flag(flag, is_wanted), Some(told)) => {
+                    let matches = told.has(*flag) == *is_wanted;
+                    require!(
+                        is_found == matches,
+                        Search,
+                        "the session has shown {told:?} for {number}"
+                    );
+                }
+                (Key::Flag(flag, is_wanted), None) => {
+                    self.claim(Rule::Search, at, Fact::Flag(*flag, is_found == *is_wanted), history);
+                }
+                (Key::Subject(content), _) if is_found => self.claim(Rule::Search, at, Fact::Is(*content), history),
+                (Key::Subject(content), _) => self.claim(Rule::Search, at, Fact::IsNot(*content), history),
+            }
+        }
+        Ok(())
+    }
+}
