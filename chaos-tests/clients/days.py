@@ -116,6 +116,10 @@ def second(demo):
     with smtplib.SMTP("127.0.0.1", demo.port(3, 25), "client.example") as smtp:
         deliver(smtp, [EVE], "long line")
     demo.tool(f"account quota {DORA} none")
+    if demo.knows("mailbox undelete"):
+        # What else was deleted today stays kept, for as long as the archive is good.
+        demo.tool("policy set --undelete-days 3650")
+        demo.tool(f"mailbox undelete {ANN} --folder Gone --to Back")
 
 
 def last(demo):

@@ -34,6 +34,10 @@ pub const EVENTS_EVERY: Duration = Duration::from_secs(1);
 pub const PASSWORD_BYTES_MAX: u64 = 4_096;
 /// Accounts whose sizes one call asks for.
 pub const USAGES_PER_CALL: usize = 1_000;
+/// Deleted messages that are shown when nothing else is asked for.
+pub const DELETED_SHOWN: usize = 20;
+/// Folders that one sentence names; of more only the number is told.
+pub const FOLDERS_NAMED_MAX: usize = 5;
 /// Lines about the queue that a terminal gets.
 pub const QUEUE_ROWS_SHOWN: usize = 100;
 /// Groups that are asked at once for the sizes of their accounts or queues: fewer than a node takes connections of one client.
@@ -116,7 +120,7 @@ const _: () = assert!(DEMO_LOOK_EVERY.as_millis() < DEMO_SHOW_EVERY.as_millis())
 mail_model::limits_table!("cli":
     CONNECT_WITHIN, ANSWER_WITHIN, STATUS_WITHIN, PROGRESS_AFTER, PROGRESS_EVERY, TERMINAL_WIDTH, TABLE_WRAPPED_MIN, TRACE_RECORDS, TRACE_RECORDS_MAX,
     EVENTS_SHOWN, EVENTS_PER_CALL, EVENTS_REMEMBERED, EVENTS_EVERY, PASSWORD_BYTES_MAX,
-    USAGES_PER_CALL, QUEUE_ROWS_SHOWN, USAGE_CALLS_AT_ONCE, PLANNED_MOVES_SHOWN, DEMO_GROUPS,
+    DELETED_SHOWN, FOLDERS_NAMED_MAX, USAGES_PER_CALL, QUEUE_ROWS_SHOWN, USAGE_CALLS_AT_ONCE, PLANNED_MOVES_SHOWN, DEMO_GROUPS,
     DEMO_ACCOUNTS, DEMO_ACCOUNTS_MAX, DEMO_ACCOUNTS_AT_ONCE, DEMO_READY_WITHIN, DEMO_LOOK_EVERY, DEMO_SHOW_EVERY,
     DEMO_GREET_WITHIN, DEMO_STOP_WITHIN, DEMO_LOG_LINES, COMPARE_TRIES, COMPARE_AGAIN_AFTER, MISSING_AWAITED,
     ACCOUNTS_TOLD_AT_ONCE, GROUPS_AT_ONCE, GROUPS_NAMED_MAX, TAKEN_UP_WITHIN,

@@ -45,6 +45,7 @@ mod addresses;
 mod announcements;
 mod certificates;
 mod check;
+mod deleted;
 mod dkim;
 mod dns;
 mod filters;
@@ -70,6 +71,10 @@ pub use addresses::{AddAddress, RemoveAddress};
 pub use announcements::{AddAnnouncement, AnnouncementRow, ListAnnouncements, WithdrawAnnouncement};
 pub use certificates::{CertificateRow, CertificateState, ListCertificates, RenewCertificates};
 pub use check::{CheckAccount, CheckGroup, CheckRow, CompareGroup, CopiesRow, GroupCheckRow, GroupLeft, RecoverGroup};
+pub use deleted::{
+    DeletedChanged, DeletedFilter, DeletedFolderRow, DeletedReport, DeletedRow, ForgetDeleted, LeftOut, ListDeleted,
+    StillThereRow, Undelete,
+};
 pub use dkim::{DkimDomainRow, DkimKeyRow, DkimReport, GetDkim, RotateDkim};
 pub use dns::{FloatingConnection, GetPublic, ListFloating, PublicReport};
 pub use filters::FilterRow;
@@ -724,6 +729,9 @@ mod tests {
             GetUsage::PATH,
             ListMailboxes::PATH,
             ChooseUse::PATH,
+            ListDeleted::PATH,
+            Undelete::PATH,
+            ForgetDeleted::PATH,
             ListSessions::PATH,
             EndSessions::PATH,
             Trace::PATH,

@@ -116,6 +116,15 @@ pub const TRIED_BYTES_MAX: usize = 32 << 20;
 /// Most bytes of what a node answers to an administrator's tool.
 pub const REPLY_BYTES_MAX: usize = 32 << 20;
 
+/// Days for which deleted mail is kept, unless the policy says otherwise.
+pub const UNDELETE_DAYS_DEFAULT: u32 = 30;
+/// Most days that the policy may say.
+pub const UNDELETE_DAYS_MAX: u32 = 3_650;
+/// Most deleted messages, and most folders of these, that one reply names.
+pub const DELETED_ROWS_MAX: usize = 10_000;
+/// Characters of the sender and of the subject of each.
+pub const DELETED_TEXT_CHARS_MAX: usize = 200;
+
 /// What the demo adds to its base port from one node to the next.
 pub const DEMO_PORT_STEP: u16 = 1_000;
 /// Most nodes of a demo: one machine runs them all.
@@ -151,6 +160,7 @@ mail_model::limits_table!("cluster-config":
     SHELF_PROBATION_S_DEFAULT, SHELF_PROBATION_S_MAX, REPLACE_AFTER_S_DEFAULT, REPLACE_AFTER_S_MAX,
     CONNECTIONS_DEFAULT, CONNECTIONS_HIGH, CONNECTIONS_PER_CLIENT_DEFAULT, CONNECTIONS_PER_CLIENT_PER_SECOND_DEFAULT,
     SOCKET_PATH_BYTES_MAX, GROUP_NAME_BYTES_MAX, CALL_BYTES_MAX, TRIED_BYTES_MAX, REPLY_BYTES_MAX, DEMO_PORT_STEP, DEMO_NODES_MAX,
+    UNDELETE_DAYS_DEFAULT, UNDELETE_DAYS_MAX, DELETED_ROWS_MAX, DELETED_TEXT_CHARS_MAX,
     PASS_MINUTES_MAX, PASS_CLOCK_SLACK_S, PASSWORD_LENGTH_MIN,
     DEMO_SHELVES_MAX, WRONG_KEYS_MAX, SHELF_WEIGHT_DEFAULT, SHELF_WEIGHT_MAX, KEY_RENEWALS_MAX,
     PUBLIC_ADDRESSES_MAX, ZONE_BYTES_MAX, ZONE_TTL_S,

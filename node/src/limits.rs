@@ -130,6 +130,18 @@ pub const SCRUB_BYTES_PER_SECOND: u64 = 20 << 20;
 pub const GARBAGE_BYTES_PER_SECOND: u64 = 20 << 20;
 /// How long garbage collection pauses after an error.
 pub const GARBAGE_RETRY_AFTER: Duration = Duration::from_secs(60);
+/// Time between two rounds that drop deleted mail for room. Logs are purged and garbage is collected meanwhile.
+pub const DROPPED_EVERY: Duration = Duration::from_secs(30);
+/// What all groups of a shelf free in such a round, in thousandths of it. The collector leaves less garbage than that alone.
+pub const DROPPED_PERMILLE: u64 = 5;
+/// The most bytes of that: the collector gains no more in one round, since it also copies the bodies that stay.
+pub const DROPPED_BYTES_MAX: u64 = 128 << 20;
+/// Least time between two events of one node about that.
+pub const DROPPED_TOLD_EVERY: Duration = Duration::from_secs(600);
+/// How often a node reads from the policy whether deleted mail is kept.
+pub const UNDELETE_POLICY_EVERY: Duration = Duration::from_secs(1);
+/// One call that brings deleted mail back, or drops it, begins no further step after this time. The tool then calls again.
+pub const UNDELETE_STEPS_WITHIN: Duration = Duration::from_secs(30);
 /// Least time between two events about pieces of one shelf that were replaced outside of a scrub.
 pub const MENDS_TOLD_EVERY: Duration = Duration::from_secs(60);
 /// How long other replicas may take to hand over a good copy of a damaged piece.
@@ -262,6 +274,10 @@ const _: () = assert!(
         + SHELF_END_WITHIN.as_secs()
         < STOP_WITHIN.as_secs()
 );
+const _: () = assert!(DROPPED_BYTES_MAX <= DROPPED_EVERY.as_secs() * GARBAGE_BYTES_PER_SECOND / 4);
+const _: () = assert!(
+    UNDELETE_STEPS_WITHIN.as_secs() + mailstore::limits::COMMAND_WITHIN.as_secs() < ADMIN_CALL_WITHIN.as_secs()
+);
 
 mail_model::limits_table!("node":
     HANDSHAKE_WITHIN, PROXY_HEADER_BYTES_MAX, PROXY_HEADER_WITHIN, BACKLOG, ACCEPT_PAUSE, KEEPALIVE_AFTER, KEEPALIVE_EVERY, KEEPALIVE_PROBES, SOCKET_READ_BYTES,
@@ -279,6 +295,7 @@ mail_model::limits_table!("node":
     WATCHED_NODES_EVERY, INVENTORY_EVERY, NEW_SHELF_WITHIN, KEY_RENEWED_AFTER, KEYS_EVERY, KEY_ENTERED_WITHIN, TICKET_KEY_RENEWED_AFTER,
     FIT_SENDERS_EVERY, UNFIT_SENDERS_EVERY,
     WRAPPERS_KEPT,
+    DROPPED_EVERY, DROPPED_PERMILLE, DROPPED_BYTES_MAX, DROPPED_TOLD_EVERY, UNDELETE_POLICY_EVERY, UNDELETE_STEPS_WITHIN,
     PEERS_WITHIN, SHELVES_SAY_WITHIN, FOUND_EVERY, SESSIONS_END_WITHIN, DELIVERIES_END_WITHIN, EVENTS_END_WITHIN, GROUPS_END_WITHIN, TRANSPORT_END_WITHIN,
     SHELF_END_WITHIN, RUNTIME_END_WITHIN, STOP_WITHIN, WORKER_PAUSE, WORKER_FAILING_FOR,
 );

@@ -16,6 +16,7 @@ use cluster_config::admin::ShelfState;
 use metrics::{counter, describe_counter, describe_gauge, describe_histogram, gauge};
 use metrics_exporter_prometheus::{PrometheusBuilder, PrometheusHandle};
 
+use crate::accounts::DROP_REASONS;
 use crate::auth::LOGIN_OUTCOMES;
 use crate::budget::Reached;
 use crate::events::EventKind;
@@ -189,6 +190,7 @@ impl Metrics {
         );
         describe_limits();
         describe_screening();
+        describe_deleted();
         Ok(Self { handle })
     }
 
@@ -248,6 +250,16 @@ fn describe_screening() {
         "holdfast_filter_absent",
         "1 while none of the hosts of some filter does, else 0"
     );
+}
+
+fn describe_deleted() {
+    describe_counter!(
+        "holdfast_deleted_dropped_total",
+        "deleted messages that groups led here keep no longer: for their age, or early for room"
+    );
+    for reason in DROP_REASONS {
+        counter!("holdfast_deleted_dropped_total", "reason" => reason).increment(0);
+    }
 }
 
 fn describe_limits() {

@@ -95,7 +95,7 @@ pub(super) enum Account {
     },
     /// Erase the mail of a removed account at once; nothing brings it back
     #[command(after_help = "Example:\n  holdfast account erase ann@example.org\n\n\
-        An account that is in use has to be removed first.")]
+        An account that is in use has to be removed first. The deleted mail that was kept for undelete goes, too.")]
     Erase {
         /// An address that it had, or its number, which account list --removed shows
         account: String,

@@ -1,5 +1,10 @@
 //! `holdfast mailbox`: the mailboxes of an account.
 
+mod deleted;
+mod moment;
+
+use std::process::ExitCode;
+
 use clap::Subcommand;
 use cluster_config::admin::{ChooseUse, ListMailboxes, MailboxRow};
 use mail_model::SpecialUse;
@@ -8,7 +13,7 @@ use super::{Changed, Global, account};
 use crate::admin_client::AdminClient;
 use crate::output::{self, Cell, Rows};
 
-/// Show the mailboxes (folders) of an account, and choose their special uses
+/// Show the mailboxes (folders) of an account, choose their special uses, and bring deleted mail back
 #[derive(Subcommand)]
 #[command(after_help = "Example:\n  holdfast mailbox list ann@example.org")]
 pub(super) enum Mailbox {
@@ -41,19 +46,26 @@ pub(super) enum Mailbox {
         #[arg(long, conflicts_with = "mailbox")]
         by_name: bool,
     },
+    Deleted(deleted::Deleted),
+    Undelete(deleted::Undelete),
+    Forget(deleted::Forget),
 }
 
-pub(super) fn run(global: &Global, command: &Mailbox) -> anyhow::Result<()> {
+pub(super) fn run(global: &Global, command: &Mailbox) -> anyhow::Result<ExitCode> {
     let client = AdminClient::new(global.cluster()?)?;
     match command {
-        Mailbox::List { address } => list(global, &client, address.clone()),
+        Mailbox::List { address } => list(global, &client, address.clone())?,
         Mailbox::Use {
             address,
             special,
             mailbox,
             ..
-        } => choose(global, &client, address, special, mailbox.as_deref()),
+        } => choose(global, &client, address, special, mailbox.as_deref())?,
+        Mailbox::Deleted(arguments) => deleted::list(global, &client, arguments)?,
+        Mailbox::Undelete(arguments) => return deleted::undelete(global, &client, arguments),
+        Mailbox::Forget(arguments) => return deleted::forget(global, &client, arguments),
     }
+    Ok(ExitCode::SUCCESS)
 }
 
 fn choose(

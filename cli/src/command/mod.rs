@@ -283,7 +283,7 @@ pub fn run(cli: &Cli) -> anyhow::Result<ExitCode> {
         Command::Announce(announce) => announce::run(global, announce).map(|()| ExitCode::SUCCESS),
         Command::SignIn(sign_in) => sign_in::run(global, sign_in).map(|()| ExitCode::SUCCESS),
         Command::Account(account) => account::run(global, account),
-        Command::Mailbox(mailbox) => mailbox::run(global, mailbox).map(|()| ExitCode::SUCCESS),
+        Command::Mailbox(mailbox) => mailbox::run(global, mailbox),
         Command::Session(session) => session::run(global, session),
         Command::Domain(domain) => domain::run(global, domain).map(|()| ExitCode::SUCCESS),
         Command::Dns(dns) => dns::run(global, dns),

@@ -4,6 +4,7 @@
 use anyhow::ensure;
 use clap::{Args, Subcommand};
 use cluster_config::admin::{ForeignFromRule, GetPolicy, PolicyChange, PolicyRow, SetPolicy, SetQuota};
+use cluster_config::limits::UNDELETE_DAYS_MAX;
 use futures::future;
 use futures::stream::{self, StreamExt};
 
@@ -13,7 +14,7 @@ use crate::admin_client::AdminClient;
 use crate::limits::ACCOUNTS_TOLD_AT_ONCE;
 use crate::output::{self, Rows};
 
-/// Show and set the default quota and domain, the postmaster, the time zone, and rules for senders
+/// Show and set the default quota and domain, the postmaster, the time zone, rules for senders, and how long deleted mail is kept
 #[derive(Subcommand)]
 #[command(after_help = "Examples:\n  holdfast policy show\n  holdfast policy set --default-quota 5G")]
 pub(super) enum Policy {
@@ -47,6 +48,9 @@ pub(super) struct Set {
     /// All IP addresses and networks from which an account may send as anybody, with commas between them; or none
     #[arg(long, value_name = "NETWORKS", value_delimiter = ',')]
     send_as_hosts: Option<Vec<String>>,
+    /// For how many days mailbox undelete can bring deleted mail back; 0 keeps none. Older mail that is kept goes within minutes
+    #[arg(long, value_name = "DAYS", value_parser = clap::value_parser!(u32).range(..=i64::from(UNDELETE_DAYS_MAX)))]
+    undelete_days: Option<u32>,
 }
 
 pub(super) fn run(global: &Global, policy: &Policy) -> anyhow::Result<()> {
@@ -74,6 +78,7 @@ fn show(global: &Global, client: &AdminClient) -> anyhow::Result<()> {
         time_zone,
         foreign_from,
         send_as_hosts,
+        undelete_days,
     } = policy;
     let rows = [
         (
@@ -100,6 +105,7 @@ fn show(global: &Global, client: &AdminClient) -> anyhow::Result<()> {
                 false => send_as_hosts.join(","),
             },
         ),
+        ("undelete days", undelete_days.unwrap_or(0).to_string()),
     ];
     output::rows(&Rows {
         kind: None,
@@ -126,6 +132,7 @@ async fn change(client: &AdminClient, set: &Set) -> anyhow::Result<()> {
         set.send_as_hosts
             .clone()
             .map(|hosts| PolicyChange::SendAsHosts(if hosts == ["none"] { Vec::new() } else { hosts })),
+        set.undelete_days.map(PolicyChange::UndeleteDays),
     ];
     let changes = changes.into_iter().flatten().collect();
     client.anywhere(&SetPolicy { changes }).await?;

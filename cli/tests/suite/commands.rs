@@ -274,6 +274,15 @@ fn the_fields_of_rules_and_subscriptions_are_documented() {
 }
 
 #[test]
+fn the_fields_of_deleted_mail_are_documented() {
+    let mut report = cluster_config::admin::DeletedReport::default();
+    report.folders.push(Default::default());
+    report.latest.push(Default::default());
+    report.left_out.still_there.push(Default::default());
+    assert_documented("`mailbox deleted`", &report);
+}
+
+#[test]
 fn the_fields_of_lists_are_documented() {
     assert_documented(
         "`account list`",
@@ -314,6 +323,7 @@ fn the_fields_of_lists_are_documented() {
             time_zone: Some(text("z")),
             foreign_from: ForeignFromRule::Warn,
             send_as_hosts: Vec::new(),
+            undelete_days: Some(30),
         },
     );
     assert_documented(

@@ -10,7 +10,7 @@ use super::commands::assert_documented;
 use super::site::Site;
 
 /// The exit status, standard output and standard error of a command line.
-fn run(site: &Site, line: &str) -> (i32, String, String) {
+pub(super) fn run(site: &Site, line: &str) -> (i32, String, String) {
     let output = site.output(&line.split(' ').collect::<Vec<_>>());
     let text = |bytes| String::from_utf8(bytes).unwrap();
     (output.status.code().unwrap(), text(output.stdout), text(output.stderr))
@@ -23,7 +23,7 @@ fn assert_json_is_documented(site: &Site, line: &str, row: &str) {
 }
 
 /// The first node replies by path, and says "not now" where it has no reply. The second one is down.
-fn site(mut reply: impl FnMut(&str) -> Option<Value> + Send + 'static) -> Site {
+pub(super) fn site(mut reply: impl FnMut(&str) -> Option<Value> + Send + 'static) -> Site {
     let mut site = Site::new();
     site.play(0, move |path| match reply(path) {
         Some(reply) => Some((200, reply.to_string())),
@@ -74,8 +74,8 @@ fn the_largest_account_comes_first_and_an_unknown_size_last() {
         _ => replies.pop(),
     });
     let (status, shown, _) = run(&site, "account list --by-size");
-    let lines = "u3@a.org\t100 B\t1000 B\t10%\t1\tactive\t2\nu2@a.org\t20 B\t1000 B\t2%\t1\tactive\t2\n\
-        u1@a.org\tunknown\tunknown\tunknown\tunknown\tactive\t1\n";
+    let lines = "u3@a.org\t100 B\t1000 B\t10%\t1\tactive\t2\t-\nu2@a.org\t20 B\t1000 B\t2%\t1\tactive\t2\t-\n\
+        u1@a.org\tunknown\tunknown\tunknown\tunknown\tactive\t1\t-\n";
     assert_eq!((status, shown.as_str()), (3, lines));
     let (status, shown, _) = run(&site, "account show u1@a.org");
     assert!(status == 3 && shown.contains("used\tunknown\n"), "{status}: {shown}");

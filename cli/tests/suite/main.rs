@@ -2,6 +2,7 @@
 
 mod commands;
 mod daily;
+mod deleted;
 mod errors;
 mod founding;
 mod input;

@@ -27,6 +27,9 @@ pub struct PolicyRow {
     /// Networks from which every account may send as anybody.
     #[serde(default)]
     pub send_as_hosts: Vec<String>,
+    /// For how many days deleted mail is kept; absent below level 9, where none is.
+    #[serde(default)]
+    pub undelete_days: Option<u32>,
 }
 
 /// See [`PolicyRow::foreign_from`].
@@ -64,6 +67,8 @@ pub enum PolicyChange {
     ForeignFrom(ForeignFromRule),
     /// The whole list of IP addresses and networks.
     SendAsHosts(Vec<String>),
+    /// At most [`UNDELETE_DAYS_MAX`](crate::limits::UNDELETE_DAYS_MAX); 0 keeps nothing. It also holds for what is kept already.
+    UndeleteDays(u32),
 }
 
 /// Says whether `ann+anything` reaches `ann` in a domain.

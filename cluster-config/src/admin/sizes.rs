@@ -31,6 +31,12 @@ pub struct UsageRow {
     pub messages: u64,
     /// The quota in force, its own or the policy's; `None` for no limit.
     pub limit_bytes: Option<u64>,
+    /// Bytes of the deleted messages that undelete keeps, apart from the quota; absent below level 9.
+    #[serde(default)]
+    pub deleted_bytes: Option<u64>,
+    /// How many messages that are.
+    #[serde(default)]
+    pub deleted_messages: Option<u64>,
 }
 
 /// All mailboxes of an account by name, INBOX first.

@@ -1,15 +1,17 @@
 //! Accounts from the first to the last day. Making one whole takes an entry in the directory and mailboxes in its group; [`erase`]
-//! ends what a removed one has left.
+//! ends what a removed one has left, and [`deleted`] what its owner has deleted.
 //!
 //! The directory gives the id first, in state Creating; the group makes the mailboxes; then the account becomes active.
 //! A crash in between leaves an account that defers its mail and that the same call finishes.
 
+mod deleted;
 mod erase;
 
 use directory::{ActivateAccount, AddAccount, ChangeError, Directory, NewAccount, Read, Unavailable};
 use mail_model::{AccountId, Address, GroupId, Secret};
 use mailstore::{Mailstore, StoreError};
 
+pub(crate) use self::deleted::{DROP_REASONS, DeletedKeeper, undelete_days};
 pub(crate) use self::erase::Eraser;
 use crate::auth::{Authenticator, MakeError};
 

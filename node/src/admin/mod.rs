@@ -16,6 +16,7 @@ mod audit;
 mod authority;
 mod certificates;
 mod check;
+mod deleted;
 mod dkim;
 mod dns;
 mod domains;
@@ -134,6 +135,7 @@ impl AdminApi {
         );
         let router = on(on(on(router, grow::add_node), grow::check_node), grow::add_shelf);
         let router = on(on(on(router, shrink::remove_node), shrink::remove_shelf), queue::sum);
+        let router = on(on(on(router, deleted::list), deleted::undelete), deleted::forget);
         let router = on(on(router, dkim::get), dkim::rotate);
         let router = on(
             on(on(on(router, lists::set), lists::remove), lists::rules),

@@ -1,6 +1,7 @@
 //! What holds for the whole cluster, and for each domain of it.
 
 use cluster_config::admin::{Done, ForeignFromRule, GetPolicy, PolicyChange, PolicyRow, SetDetail, SetPolicy};
+use cluster_config::limits::UNDELETE_DAYS_MAX;
 use cluster_config::{Network, Networks};
 use directory::{DirectoryCommand, PolicyChange as Change, Read, SetPolicy as SetInDirectory};
 use mail_model::Level;
@@ -8,6 +9,7 @@ use mail_model::Level;
 use super::Node;
 use super::aliases::{read, shown};
 use super::failure::{Fail, domain};
+use crate::accounts::undelete_days;
 use crate::time_zone::look_up;
 
 pub(super) async fn get(node: Node, _: GetPolicy) -> Result<PolicyRow, Fail> {
@@ -16,7 +18,9 @@ pub(super) async fn get(node: Node, _: GetPolicy) -> Result<PolicyRow, Fail> {
         Some(target) => Some(shown(&node, target).await?),
         None => None,
     };
+    let has_undelete = node.services.directory.level(Read::Fresh).await? >= Level::UNDELETE;
     Ok(PolicyRow {
+        undelete_days: has_undelete.then(|| undelete_days(&policy)),
         default_quota_bytes: policy.default_quota_bytes,
         default_domain: policy.default_domain.as_ref().map(ToString::to_string),
         postmaster,
@@ -40,6 +44,12 @@ pub(super) async fn set(node: Node, call: SetPolicy) -> Result<Done, Fail> {
             PolicyChange::TimeZone(name) => Change::TimeZone(time_zone(&node, name).await?),
             PolicyChange::ForeignFrom(rule) => Change::RefusesForeignFrom(*rule == ForeignFromRule::Refuse),
             PolicyChange::SendAsHosts(hosts) => Change::SendAsHosts(networks(hosts)?),
+            PolicyChange::UndeleteDays(days @ ..=UNDELETE_DAYS_MAX) => Change::UndeleteDays(*days),
+            PolicyChange::UndeleteDays(_) => {
+                return Err(Fail::refused(format_args!(
+                    "deleted mail is kept for at most {UNDELETE_DAYS_MAX} days"
+                )));
+            }
         });
     }
     let command = DirectoryCommand::from(SetInDirectory { changes });
@@ -53,7 +63,7 @@ pub(super) async fn set(node: Node, call: SetPolicy) -> Result<Done, Fail> {
 pub(super) async fn ensure_level(node: &Node, level: Level) -> Result<(), Fail> {
     if !level.is_first() && node.services.directory.level(Read::Fresh).await? < level {
         return Err(Fail::refused(format_args!(
-            "this needs level {level}: holdfast upgrade status says how to get there"
+            "this needs level {level}: holdfast upgrade finish brings it, and holdfast upgrade status says how to get there"
         )));
     }
     Ok(())

@@ -4,7 +4,7 @@ use std::collections::BTreeSet;
 
 use cluster_config::admin::{AccountRow, FindAccount, GetUsage, ListMailboxes, MailboxRow, UsageRow};
 use mail_model::AccountId;
-use mailstore::front::Freshness;
+use mailstore::front::{Freshness, Usage};
 
 use super::failure::Fail;
 use super::queue::mail_group;
@@ -25,11 +25,13 @@ pub(super) async fn find(node: Node, call: FindAccount) -> Result<AccountRow, Fa
 pub(super) async fn get(node: Node, call: GetUsage) -> Result<Vec<(u64, UsageRow)>, Fail> {
     let accounts = call.accounts.into_iter().map(AccountId).collect();
     let usage = node.services.store.usage(mail_group(call.group)?, accounts).await?;
-    let rows = usage.into_iter().map(|(account, quota)| {
+    let rows = usage.into_iter().map(|(account, Usage { quota, deleted })| {
         let row = UsageRow {
             used_bytes: quota.used_bytes,
             messages: quota.messages,
             limit_bytes: quota.quota_bytes,
+            deleted_bytes: deleted.map(|kept| kept.bytes),
+            deleted_messages: deleted.map(|kept| kept.messages),
         };
         (account.0, row)
     });

@@ -13,7 +13,7 @@ use tokio_util::task::TaskTracker;
 
 use super::others::Others;
 use super::reload::Reload;
-use crate::accounts::Eraser;
+use crate::accounts::{DeletedKeeper, Eraser};
 use crate::acme::{CertificateFollower, Orderer};
 use crate::admin::HeldWatch;
 use crate::auth::{IssuerWatch, LoginNotes, ScramWatch};
@@ -103,6 +103,11 @@ pub(super) fn start(
         }),
         workers.start(RuleFollower(services.clone(), view.clone())),
         workers.start(Sweeper::new(store.clone())),
+        workers.start(DeletedKeeper {
+            store: store.clone(),
+            directory: directory.clone(),
+            view: view.clone(),
+        }),
         workers.start(Eraser::new(
             store.clone(),
             directory.clone(),

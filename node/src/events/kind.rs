@@ -61,6 +61,8 @@ pub(crate) enum EventKind {
     ShelfFull,
     /// It has room again.
     ShelfRoom,
+    /// Groups have dropped deleted mail before its time, since their shelves fill up.
+    DeletedDropped,
     /// All that it has was read, and nothing is damaged.
     ShelfScrubbed,
     /// Damaged pieces were replaced by good ones.
@@ -127,6 +129,7 @@ impl EventKind {
         Self::ShelfDamaged,
         Self::ShelfFull,
         Self::ShelfRoom,
+        Self::DeletedDropped,
         Self::ShelfScrubbed,
         Self::ShelfMended,
         Self::ShelfUnmended,
@@ -177,6 +180,7 @@ impl EventKind {
             Self::ShelfDamaged => "shelf-damaged",
             Self::ShelfFull => "shelf-full",
             Self::ShelfRoom => "shelf-room",
+            Self::DeletedDropped => "deleted-dropped",
             Self::ShelfScrubbed => "shelf-scrubbed",
             Self::ShelfMended => "shelf-mended",
             Self::ShelfUnmended => "shelf-unmended",
@@ -217,6 +221,7 @@ impl EventKind {
                 | Self::ShelfLinkDown
                 | Self::ShelfDamaged
                 | Self::ShelfFull
+                | Self::DeletedDropped
                 | Self::ShelfMended
                 | Self::ShelfUnmended
                 | Self::ShelfSuspect

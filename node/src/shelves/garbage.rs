@@ -18,7 +18,7 @@ pub(super) async fn run(
     scrubs: Arc<Scrubs>,
     marks: Marks,
 ) -> Result<(), ShelfError> {
-    let mut collector = shelf.collector(GARBAGE_BYTES_PER_SECOND, marks.full_permille);
+    let mut collector = shelf.collector(GARBAGE_BYTES_PER_SECOND, marks.tight_permille);
     loop {
         let collected;
         (collected, collector) = on_a_thread(&shelf, move || Ok((collector.step(), collector))).await?;

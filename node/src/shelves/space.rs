@@ -45,8 +45,8 @@ fn wide(number: impl Into<u64>) -> u64 {
 #[derive(Clone, Copy, Debug)]
 pub(crate) struct Marks {
     marks: [(Room, u32); 4],
-    /// The mark that the operator sets.
-    pub(super) full_permille: u32,
+    /// From the second mark on, garbage must not wait: groups drop deleted mail until the shelf is below it again.
+    pub(super) tight_permille: u32,
     /// Below a mark by so much, it counts as passed no longer.
     slack: u32,
 }
@@ -64,7 +64,7 @@ impl Marks {
                 (Room::NoLeaders, full - step),
                 (Room::NoReplicas, full - 2 * step),
             ],
-            full_permille: full,
+            tight_permille: full - step,
             slack: rest / 5,
         }
     }

@@ -247,6 +247,14 @@ fn full_shelves_take_no_more_mail_and_still_let_it_go_until_there_is_room() {
         };
         assert!(end.starts_with("OK"), "{command}: {end}");
     }
+    // What undelete keeps gives way.
+    let told = || {
+        let events = rig.cluster.told(&["events"]).to_string();
+        events.contains("deleted-dropped").then_some(()).ok_or(events)
+    };
+    patiently(|_| true, told).expect("the leader says that it drops deleted mail");
+    let account = rig.cluster.told(&["account", "show", "user1@demo.test"]);
+    assert_eq!(account["deleted_messages"], 0);
 
     rig.empty(3);
     rig.deliver_until("there is room again", Result::is_ok);

@@ -1,4 +1,5 @@
-//! An administrator's day: who fills the disks, what waits for a full mailbox, who is logged in, and who sends as whom.
+//! An administrator's day: who fills the disks, what waits for a full mailbox, who is logged in, who sends as whom, and
+//! who has deleted the wrong folder.
 
 use chaos_tests::process::Cluster;
 use chaos_tests::process::client::{Dialect, Imap, Pop3, Smtp, patiently};
@@ -25,6 +26,7 @@ pub(super) fn go_through(demo: &Cluster) {
     reload(demo);
     send_as_others(demo);
     change_the_time_zone(demo);
+    bring_a_folder_back(demo);
     run(demo, &["alias", "remove", TEAM], 0);
     for name in [ANN, BOB] {
         run(demo, &["account", "remove", name], 0);
@@ -61,6 +63,38 @@ fn fill_a_mailbox(demo: &Cluster) {
     run(demo, &["mailbox", "use", BOB, "trash", "INBOX"], 1);
     assert_eq!(run(demo, &["mailbox", "list", BOB], 0), mailboxes);
     run(demo, &["account", "show", "nobody@demo.test"], 1);
+}
+
+fn bring_a_folder_back(demo: &Cluster) {
+    let tool = |line: &str, status| run(demo, &line.split(' ').collect::<Vec<_>>(), status);
+    let mut bob = Imap::log_in(demo.port(2, 143), BOB, "demo").unwrap();
+    let budget = b"From: ann@demo.test\r\nSubject: =?utf-8?q?Budget_f=C3=BCr_May?=\r\n\r\n";
+    bob.untagged("CREATE Board").unwrap();
+    for message in [&budget[..], b"Subject: secret\r\n\r\n", b"Subject: minutes\r\n\r\n"] {
+        bob.append("Board", "\\Flagged", message, true).unwrap();
+    }
+    bob.untagged("DELETE Board").unwrap();
+    assert_eq!(demo.told(&["account", "show", BOB])["deleted_messages"], 3);
+    let listed = tool("mailbox deleted bob@demo.test --since 1h --subject FÜR", 0);
+    assert!(listed.starts_with("folder\tBoard\tfolder\t1\t"), "{listed}");
+    assert!(listed.ends_with("\tBoard\tann@demo.test\tBudget für May\n"), "{listed}");
+    tool("mailbox forget bob@demo.test --subject secret", 0);
+
+    tool("account quota bob@demo.test 1K", 0);
+    tool("mailbox undelete bob@demo.test --folder Board", 1);
+    tool("mailbox undelete bob@demo.test --from ann@ --over-quota", 0);
+    tool("account quota bob@demo.test none", 0);
+    bob.select("Board").unwrap();
+    bob.idle().unwrap();
+    tool("mailbox undelete bob@demo.test --folder Board", 0);
+    bob.wait_for_exists(2).unwrap();
+    bob.done().unwrap();
+    tool("mailbox undelete bob@demo.test --folder Board", 1);
+    let back = bob.fetch("1:*", "BODY.PEEK[]").unwrap();
+    assert!(back.len() == 2 && back[0].octets == budget && back[0].flags.contains(&"\\Flagged".to_owned()));
+    assert!(tool("events", 0).contains("mailbox undelete address=\"bob@demo.test\""));
+    tool("policy set --undelete-days 7", 0);
+    assert_eq!(demo.told(&["policy", "show"])["undelete_days"], 7);
 }
 
 fn retry_and_remove(demo: &Cluster) {

@@ -88,8 +88,10 @@ pub(super) fn erase(global: &Global, client: &AdminClient, account: &str, is_sur
     };
     global.block_on(client.anywhere(&call))??;
     let what = name(&removed);
-    let text =
-        format!("the mail of {what} is being erased; holdfast account list --removed has it until nothing is left");
+    let text = format!(
+        "the mail of {what} is being erased, with the deleted mail that was kept for undelete; \
+        holdfast account list --removed has it until nothing is left"
+    );
     global.done(&text, &Changed { what, done: "erased" })
 }
 

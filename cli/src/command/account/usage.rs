@@ -43,7 +43,10 @@ pub(super) fn show(global: &Global, client: &AdminClient, address: &str) -> anyh
     // An older node does not know the call.
     let outward = global.block_on(client.anywhere(&ListOutward {}))?.unwrap_or_default();
     let own = outward.iter().find(|own| row.addresses.contains(&own.address));
-    let leaves = [
+    let deleted = usage.and_then(|usage| usage.deleted_bytes.zip(usage.deleted_messages));
+    let optional = [
+        deleted.map(|(bytes, _)| ("deleted and kept", output::bytes(bytes).into())),
+        deleted.map(|(_, messages)| ("deleted messages", messages.to_string().into())),
         own.and_then(outward::forwarding)
             .map(|text| ("forwarded to", text.into())),
         own.and_then(outward::allowance).map(|text| ("allowance", text.into())),
@@ -60,7 +63,7 @@ pub(super) fn show(global: &Global, client: &AdminClient, address: &str) -> anyh
         ("group", row.group.to_string().into()),
         ("created (UTC)", output::time(row.created_ms).into()),
     ];
-    let fields = fields.into_iter().chain(leaves.into_iter().flatten());
+    let fields = fields.into_iter().chain(optional.into_iter().flatten());
     output::rows(&Rows {
         kind: None,
         header: &["FIELD", "VALUE"],
@@ -77,7 +80,9 @@ pub(super) fn list(global: &Global, client: &AdminClient) -> anyhow::Result<Exit
     } else {
         output::rows(&Rows {
             kind: None,
-            header: &["ADDRESS", "USED", "QUOTA", "FULL", "MESSAGES", "STATE", "GROUP"],
+            header: &[
+                "ADDRESS", "USED", "QUOTA", "FULL", "MESSAGES", "STATE", "GROUP", "DELETED",
+            ],
             rows: &accounts.into_iter().map(row).collect::<Vec<_>>(),
             none: "there is no account yet: holdfast account add ADDRESS makes one",
         })?;
@@ -115,7 +120,9 @@ fn row(Measured { row, usage }: Measured) -> Vec<Cell> {
     let address = row.addresses.into_iter().next().unwrap_or_default().into();
     let [used, quota, full, messages] = cells(usage);
     let (state, group) = (row.state.into(), row.group.to_string().into());
-    vec![address, used, quota, full, messages, state, group]
+    let deleted = usage.and_then(|usage| usage.deleted_bytes);
+    let deleted = deleted.map_or("-".to_owned(), output::bytes).into();
+    vec![address, used, quota, full, messages, state, group, deleted]
 }
 
 /// Bytes used, quota, share of the quota, messages.

@@ -11,10 +11,10 @@ use crate::event::AccountEvent;
 use crate::key;
 use crate::query::AnyQuery;
 use crate::record::{
-    AccountRow, AllowanceRow, BareRow, BodyRow, ColdRow, DeliveryRow, Due, EntryRow, EntryValue, ErasedRow, HotRow,
-    KeptRow, KeptRows, KeywordsRow, MailboxRow, MaildropRow, MetadataRow, OutboundMessage, OutboundRow,
-    OutboundSummary, QueuedRow, RemainsRow, ReplyRow, StructureRow, TakenRow, TombstoneRow, UnsweptRow, UploadPieceRow,
-    UploadRow,
+    AccountRow, AllowanceRow, BareRow, BodyRow, ColdRow, DeletedTotal, DeletionRow, DeliveryRow, Due, EntryRow,
+    EntryValue, ErasedRow, HotRow, KeptRow, KeptRows, KeywordsRow, MailboxRow, MaildropRow, MetadataRow,
+    OutboundMessage, OutboundRow, OutboundSummary, QueuedRow, RemainsRow, ReplyRow, StructureRow, TakenRow,
+    TombstoneRow, UnsweptRow, UploadPieceRow, UploadRow,
 };
 use crate::rejection::Rejection;
 use crate::uid_set::UidSet;
@@ -30,6 +30,7 @@ kinds! {
     StructureRow, TombstoneRow, UploadPieceRow, UploadRow, AnyCommand, AnyQuery, AccountEvent, Rejection, UidSet,
     Appended, Copied, Delivered, Expunged, Stored, Swept, ErasedRow, KeptRow, BareRow, RemainsRow, ReplyRow, UnsweptRow,
     OutboundMessage, OutboundRow, OutboundSummary, TakenRow, AllowanceRow, EntryRow, EntryValue, MetadataRow,
+    DeletionRow, DeletedTotal,
 }
 
 /// Reads `bytes` as the record that `kind` says, of the kinds there are.
@@ -63,5 +64,6 @@ fn keys(bytes: &[u8]) {
         key::lane_entry_of(bytes),
         key::entry_of(bytes),
     );
+    let _ = (key::deletion_of(bytes), key::deletion_age_of(bytes));
     let _ = (key::due_of(bytes), key::after_account(bytes), key::kept_of(bytes));
 }

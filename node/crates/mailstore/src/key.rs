@@ -48,9 +48,13 @@ const ALLOWANCE: u8 = 0x20;
 const ENTRY: u8 = 0x21;
 const ENTRY_VALUE: u8 = 0x22;
 const METADATA: u8 = 0x23;
+const DELETION: u8 = 0x28;
+const DELETED_MESSAGE: u8 = 0x29;
+const DELETED_TOTAL: u8 = 0x2A;
+const DELETION_AGE: u8 = 0x2B;
 
 /// The tables whose keys begin with an account: all that is stored of one.
-const OF_ACCOUNT: [u8; 20] = [
+const OF_ACCOUNT: [u8; 23] = [
     ACCOUNT,
     MAILBOX,
     NAME,
@@ -71,6 +75,9 @@ const OF_ACCOUNT: [u8; 20] = [
     ENTRY,
     ENTRY_VALUE,
     METADATA,
+    DELETION,
+    DELETED_MESSAGE,
+    DELETED_TOTAL,
 ];
 
 /// Builds a key from its table and parts.
@@ -226,7 +233,7 @@ pub(crate) fn colds(account: AccountId, mailbox: MailboxId) -> KeyRange {
     Key::mailbox(COLD, account, mailbox).range()
 }
 
-/// The UID of a hot, cold or tombstone row.
+/// The UID of a hot, cold or tombstone row, or of a deleted message.
 pub(crate) fn uid_of(key: &[u8]) -> Option<Uid> {
     let bytes = key.get(17..21)?.try_into().ok()?;
     Uid::new(u32::from_be_bytes(bytes))
@@ -304,6 +311,78 @@ pub(crate) fn bares(account: AccountId, numbers: Range<u64>) -> KeyRange {
 
 pub(crate) fn bare_of(key: &[u8]) -> Option<u64> {
     number_at(key, 9)
+}
+
+/// What the change `modseq` has deleted, while undelete keeps it.
+pub(crate) fn deletion(account: AccountId, modseq: ModSeq) -> Vec<u8> {
+    Key::account(DELETION, account).number(modseq.0).0
+}
+
+/// Deletions from the change `modseq` on.
+pub(crate) fn deletions_since(account: AccountId, modseq: ModSeq) -> KeyRange {
+    KeyRange {
+        from: deletion(account, modseq),
+        to: Key::account(DELETION, account).range().to,
+    }
+}
+
+/// The change in the key of a deletion; `None` for any other key.
+pub(crate) fn deletion_of(key: &[u8]) -> Option<ModSeq> {
+    number_at(key, 9).filter(|_| key[0] == DELETION).map(ModSeq)
+}
+
+/// A message that the change `modseq` has expunged, while undelete keeps it.
+pub(crate) fn deleted_message(account: AccountId, modseq: ModSeq, uid: Uid) -> Vec<u8> {
+    Key::account(DELETED_MESSAGE, account).number(modseq.0).uid(uid.get()).0
+}
+
+/// Those from the UID `from` on.
+pub(crate) fn deleted_messages(account: AccountId, modseq: ModSeq, from: u32) -> KeyRange {
+    let of_change = || Key::account(DELETED_MESSAGE, account).number(modseq.0);
+    KeyRange {
+        from: of_change().uid(from).0,
+        to: of_change().range().to,
+    }
+}
+
+/// Account and change in the key of a deleted message.
+pub(crate) fn deleted_message_of(key: &[u8]) -> Option<(AccountId, ModSeq)> {
+    Some((account_of(key)?, ModSeq(number_at(key, 9)?)))
+}
+
+pub(crate) fn is_deleted_message(key: &[u8]) -> bool {
+    key.first() == Some(&DELETED_MESSAGE)
+}
+
+/// Deleted messages of all accounts.
+pub(crate) fn all_deleted_messages() -> KeyRange {
+    Key::table(DELETED_MESSAGE).range()
+}
+
+pub(crate) fn deleted_total(account: AccountId) -> Vec<u8> {
+    Key::account(DELETED_TOTAL, account).0
+}
+
+/// Lists a deletion among those of all accounts, by its log time.
+pub(crate) fn deletion_age(deleted_ms: u64, account: AccountId, modseq: ModSeq) -> Vec<u8> {
+    Key::table(DELETION_AGE)
+        .number(deleted_ms)
+        .number(account.0)
+        .number(modseq.0)
+        .0
+}
+
+/// What was deleted by `deleted_ms`, the oldest first.
+pub(crate) fn deletions_by(deleted_ms: u64) -> KeyRange {
+    KeyRange {
+        from: Key::table(DELETION_AGE).0,
+        to: Key::table(DELETION_AGE).number(deleted_ms).range().to,
+    }
+}
+
+pub(crate) fn deletion_age_of(key: &[u8]) -> Option<(u64, AccountId, ModSeq)> {
+    let (account, modseq) = (AccountId(number_at(key, 9)?), ModSeq(number_at(key, 17)?));
+    Some((number_at(key, 1)?, account, modseq))
 }
 
 /// Something to be done once log time has passed `due_ms`; `what` is a [`crate::record::Due`], sealed.

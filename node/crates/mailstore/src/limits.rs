@@ -50,6 +50,15 @@ pub const KEPT_BYTES_WITHOUT_QUOTA: u64 = 16 << 30;
 /// An account keeps one tombstone without a body for so many bytes of that allowance: 65,536 for each GiB of quota (M3).
 pub const ALLOWANCE_PER_TOMBSTONE_BYTES: u64 = 16 << 10;
 
+/// Undelete keeps of an account so many times that allowance (M15). A program that deletes by COPY to Trash leaves two copies.
+pub const DELETED_QUOTA_TIMES: u64 = 2;
+/// The bytes that undelete keeps of an account without a quota.
+pub const DELETED_BYTES_WITHOUT_QUOTA: u64 = 256 << 30;
+/// Commands whose deleted messages one query returns.
+pub const DELETIONS_PER_PAGE: usize = 256;
+/// How often undelete reads what was added to the mailboxes of an account, while it looks for copies of deleted messages.
+pub const COPIES_LOOKS_MAX: usize = 4;
+
 /// Replies of which an account remembers the thread.
 pub const REPLY_SLOTS: u32 = 1 << 16;
 
@@ -357,6 +366,7 @@ mail_model::limits_table!("mailstore":
     CLOSE_EVERY, PIECES_IN_FLIGHT, PIECES_READ_AHEAD, COMMAND_WITHIN, DIRECT_WITHIN, ENQUEUE_WITHIN, READ_WITHIN,
     CHECK_WITHIN, USAGES_AT_ONCE, RECENT_WITHIN, MAILDROP_RENEW, SWEEP_EVERY, SWEEPS_PER_TURN, FINDINGS_MAX, CHECKED_ROWS,
     ENTRIES_PER_ACCOUNT, METADATA_BYTES_MAX,
+    DELETED_QUOTA_TIMES, DELETED_BYTES_WITHOUT_QUOTA, DELETIONS_PER_PAGE, COPIES_LOOKS_MAX,
     SOURCES_TRIED, LIST_CHUNK_MESSAGES, LIST_KEYWORDS_COMPARED, CATCH_UP_PART,
     KEPT_FIELDS_BYTES_MAX, KEPT_FIELD_LIST_BYTES_MAX, KEPT_FIELD_LISTS_MAX, KEPT_FIELDS_MESSAGE_BYTES_MAX,
     KEPT_FIELDS_OVERHEAD_BYTES, KEPT_FIELDS_FOR,

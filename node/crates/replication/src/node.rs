@@ -137,6 +137,22 @@ impl<C: Runtime> Replicator<C> {
         self.node.peers.set_short_of_room(short_of_room);
     }
 
+    /// The mail groups that this node leads, and whose voters are so short of room that they had better give up what they can spare.
+    #[must_use]
+    pub fn led_groups_that_fill_up(&self) -> Vec<GroupId> {
+        if self.node.peers.health().short_of_room.is_empty() {
+            return Vec::new();
+        }
+        let fills_up = |group: &GroupId| {
+            self.node.replicas.leader_of(*group).is_some_and(|leader| {
+                let members = leader.members().into_iter();
+                let members: Vec<_> = members.map(|(_, place, votes)| (place, votes)).collect();
+                self.node.peers.health().fills_up(&members)
+            })
+        };
+        self.mail_groups().into_iter().filter(fills_up).collect()
+    }
+
     /// Says which shelves of this node had better not lead until this is said anew. Their replicas go on with their votes;
     /// what they lead is led from elsewhere as soon as there is a voter that is fit.
     pub fn set_unfit_shelves(&self, unfit_shelves: Vec<ShelfId>) {

@@ -5,7 +5,7 @@
 //!
 //! Invariants
 //! - A damaged piece is reported and stays where it is. It costs the room of its file at most.
-//! - A collection begins when a quarter is garbage, or when there is more garbage than room until the shelf takes no more mail.
+//! - A collection begins when a quarter is garbage, or when there is more garbage than room until the shelf counts as full.
 //!   It ends when half of that is left.
 //! - A round is bounded, and the next one waits for its end: the old files stay until then, and the disk may be nearly full.
 //! - A collector copies out of each file once.

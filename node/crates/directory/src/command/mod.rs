@@ -304,6 +304,7 @@ impl DirectoryCommand {
             Self::SetNodeKey(_) | Self::SetSecret(_) => Level::NODE_KEYS,
             Self::DrainShelf(command) if command.accept_risk => Level::RISKY_DRAINS,
             Self::SetPublic(_) | Self::PassTurn(_) => Level::ONE_NAME,
+            Self::SetPolicy(command) if command.needs_undelete() => Level::UNDELETE,
             Self::SetPolicy(command) if command.needs_account_rules() => Level::ACCOUNT_RULES,
             Self::AddAnnouncement(_) | Self::WithdrawAnnouncement(_) => Level::ONE_NAME,
             Self::SetSendAs(_) | Self::NoteForeignFrom(_) => Level::ACCOUNT_RULES,

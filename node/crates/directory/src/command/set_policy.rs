@@ -1,6 +1,6 @@
 //! SetPolicy: values for the whole cluster, and whether a domain knows `+detail`. Several changes happen together.
 
-use mail_model::Domain;
+use mail_model::{Domain, Level};
 use minicbor::{Decode, Encode};
 use replication::{AppliedAt, StateTxn};
 
@@ -43,6 +43,9 @@ pub enum PolicyChange {
     /// See [`Policy::send_as_hosts`].
     #[n(7)]
     SendAsHosts(#[n(0)] Vec<String>),
+    /// See [`Policy::undelete_days`].
+    #[n(8)]
+    UndeleteDays(#[n(0)] u32),
 }
 
 /// Changes policy: all of it or, when one change is refused, nothing.
@@ -61,7 +64,16 @@ impl SetPolicy {
             .any(|change| matches!(change, TimeZone(_) | RefusesForeignFrom(_) | SendAsHosts(_)))
     }
 
+    pub(super) fn needs_undelete(&self) -> bool {
+        let is_new = |change| matches!(change, &PolicyChange::UndeleteDays(_));
+        self.changes.iter().any(is_new)
+    }
+
     pub(super) fn apply(&self, txn: &mut StateTxn<'_>, at: &AppliedAt) -> Result<ChangeReply, Refused> {
+        if self.needs_undelete() && at.level < Level::UNDELETE {
+            let reason = format!("it needs level {}", Level::UNDELETE);
+            return Err(Rejection::Unreadable { reason }.into());
+        }
         if self.needs_account_rules() {
             ensure_account_rules(at)?;
         }
@@ -120,6 +132,7 @@ fn prepare(
             hosts.iter().try_for_each(|host| ensure_policy_text(host))?;
             policy.send_as_hosts.clone_from(hosts);
         }
+        PolicyChange::UndeleteDays(days) => policy.undelete_days = Some(*days),
         PolicyChange::Detail { domain, on } => {
             ensure_own_domain(txn, domain)?;
             if let Some(DomainKind::Own { catch_all, .. }) = rows::domain(txn, domain)?.map(|record| record.kind) {

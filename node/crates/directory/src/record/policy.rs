@@ -26,6 +26,9 @@ pub struct Policy {
     /// Networks, as text, from which every account may send as anybody.
     #[cbor(n(6), skip_if = "Vec::is_empty")]
     pub send_as_hosts: Vec<String>,
+    /// For how many days deleted mail is kept; `None` until an administrator says so. From level 9 on.
+    #[n(7)]
+    pub undelete_days: Option<u32>,
 }
 
 #[cfg(test)]
@@ -43,5 +46,10 @@ mod tests {
             ..Policy::default()
         };
         golden::check(&policy, "0184f60263622e6382018107");
+        let policy = Policy {
+            undelete_days: Some(7),
+            ..Policy::default()
+        };
+        assert_eq!(super::super::open(&super::super::seal(&policy)), Ok(policy));
     }
 }

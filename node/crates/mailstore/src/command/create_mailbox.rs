@@ -25,20 +25,25 @@ impl GroupCommand for CreateMailbox {
     fn apply(&self, work: &mut Work<'_, '_>) -> Result<MailboxId, Failure> {
         check_name(&self.name)?;
         let mut account = AccountWork::begin(work, self.account)?;
-        let parent = make_parents(&mut account, &self.name)?;
-        let special_use = account.use_of_name(parent, self.name.leaf())?;
-        let id = match child(account.work, self.account, parent, self.name.leaf())? {
-            None => account.create(parent, self.name.leaf(), special_use)?,
-            // It was deleted while mailboxes lay below it; its id and UIDVALIDITY are new since then.
-            Some(id) if account.mailbox(id)?.no_select => {
-                let row = account.touch(id)?;
-                (row.no_select, row.special_use) = (false, special_use);
-                id
-            }
-            Some(_) => return Err(Rejection::MailboxExists.into()),
-        };
+        let id = make(&mut account, &self.name)?;
         account.finish();
         Ok(id)
+    }
+}
+
+/// Makes a mailbox that can hold messages, with everything above it.
+pub(super) fn make(account: &mut AccountWork<'_, '_, '_>, name: &MailboxName) -> Result<MailboxId, Failure> {
+    let parent = make_parents(account, name)?;
+    let special_use = account.use_of_name(parent, name.leaf())?;
+    match child(account.work, account.account, parent, name.leaf())? {
+        None => account.create(parent, name.leaf(), special_use),
+        // It was deleted while mailboxes lay below it; its id and UIDVALIDITY are new since then.
+        Some(id) if account.mailbox(id)?.no_select => {
+            let row = account.touch(id)?;
+            (row.no_select, row.special_use) = (false, special_use);
+            Ok(id)
+        }
+        Some(_) => Err(Rejection::MailboxExists.into()),
     }
 }
 

@@ -5,13 +5,13 @@ use mail_model::{AccountId, MailboxName};
 use minicbor::{Decode, Encode};
 
 use crate::codec;
-use crate::command::GroupCommand;
+use crate::command::{Deleting, GroupCommand};
 use crate::key;
 use crate::limits::MAILBOXES_MAX;
 use crate::record::Amount;
 use crate::rejection::Rejection;
 use crate::rows::{Failure, Rows, Work};
-use crate::state::{AccountWork, INBOX, find, leave_to_sweeps};
+use crate::state::{AccountWork, Fate, INBOX, find, leave_to_sweeps};
 
 /// See the module.
 #[derive(Clone, Debug, PartialEq, Eq, Encode, Decode)]
@@ -28,6 +28,12 @@ impl GroupCommand for DeleteMailbox {
     type Reply = ();
 
     fn apply(&self, work: &mut Work<'_, '_>) -> Result<(), Failure> {
+        self.delete(work, Fate::Gone)
+    }
+}
+
+impl Deleting for DeleteMailbox {
+    fn delete(&self, work: &mut Work<'_, '_>, fate: Fate) -> Result<(), Failure> {
         let id = find(work, self.account, &self.name)?;
         if id == INBOX {
             return Err(Rejection::InboxStays.into());
@@ -45,6 +51,9 @@ impl GroupCommand for DeleteMailbox {
             bytes: row.bytes,
         };
         account.pay_back(held);
+        if fate == Fate::Kept && !row.no_select {
+            account.keep_mailbox(id, held)?;
+        }
         account.forget(id)?;
         if children.is_empty() {
             account.forget_hollow(row.parent)?;
@@ -61,6 +70,6 @@ impl GroupCommand for DeleteMailbox {
             }
         }
         account.finish();
-        leave_to_sweeps(work, self.account, id, held)
+        leave_to_sweeps(work, self.account, id, held, fate)
     }
 }

@@ -3,11 +3,10 @@
 use mail_model::{AccountId, MailboxId, ModSeq, SystemFlags};
 use minicbor::{Decode, Encode};
 
-use crate::command::GroupCommand;
+use crate::command::{Deleting, GroupCommand};
 use crate::limits::MESSAGES_PER_COMMAND;
-use crate::record::Leaving;
 use crate::rows::{Failure, Work};
-use crate::state::{AccountWork, hot_rows};
+use crate::state::{AccountWork, Fate, hot_rows};
 use crate::uid_set::UidSet;
 
 /// See the module.
@@ -39,12 +38,18 @@ impl GroupCommand for Expunge {
     type Reply = Expunged;
 
     fn apply(&self, work: &mut Work<'_, '_>) -> Result<Expunged, Failure> {
+        self.delete(work, Fate::Gone)
+    }
+}
+
+impl Deleting for Expunge {
+    fn delete(&self, work: &mut Work<'_, '_>, fate: Fate) -> Result<Expunged, Failure> {
         let mut found = hot_rows(work, self.account, self.mailbox, &self.uids, MESSAGES_PER_COMMAND)?;
         let mut account = AccountWork::begin(work, self.account)?;
         account.selectable(self.mailbox)?;
         let modseq = account.modseq;
         found.retain(|(_, hot)| hot.flags.contains(SystemFlags::DELETED));
-        account.expunge(self.mailbox, &found, Leaving::Deleted)?;
+        account.delete(self.mailbox, &found, fate)?;
         if !found.is_empty() {
             account.finish();
         }

@@ -16,11 +16,13 @@ mod copy;
 mod create_mailbox;
 mod delete_mailbox;
 mod deliver;
+mod drop_deleted;
 mod enqueue_outbound;
 mod ensure_account;
 mod erase_account;
 mod expunge;
 mod go_on;
+mod keeping;
 mod maildrop_lock;
 mod move_messages;
 mod pop3_quit;
@@ -33,6 +35,7 @@ mod store_flags;
 mod store_unchanged;
 mod subscribe;
 mod sweep;
+mod undelete;
 mod upload;
 
 use mail_model::Level;
@@ -49,11 +52,15 @@ pub use copy::{Copied, CopyMessages, CopyStep};
 pub use create_mailbox::CreateMailbox;
 pub use delete_mailbox::DeleteMailbox;
 pub use deliver::{Deliver, DeliverTo, Delivered, RecipientOutcome, Spanning};
+pub use drop_deleted::{DropDeleted, Dropped};
 pub use enqueue_outbound::{EnqueueOutbound, Enqueued, OutgoingTo};
 pub use ensure_account::EnsureAccount;
 pub use erase_account::EraseAccount;
 pub use expunge::{Expunge, Expunged};
 pub use go_on::GoOn;
+pub(crate) use keeping::Deleting;
+pub use keeping::Keeping;
+use keeping::{DeleteMailboxKeeping, ExpungeKeeping, Pop3QuitKeeping};
 pub use maildrop_lock::{LockMaildrop, UnlockMaildrop};
 pub use move_messages::MoveMessages;
 pub use pop3_quit::Pop3Quit;
@@ -66,6 +73,7 @@ pub use store_flags::{StoreFlags, StoreMode, Stored};
 pub use store_unchanged::StoreUnchanged;
 pub use subscribe::SetSubscription;
 pub use sweep::{Sweep, Swept};
+pub use undelete::{ForgetDeleted, Undelete};
 pub use upload::{AbortUpload, UploadPiece};
 
 use crate::codec;
@@ -156,6 +164,13 @@ impl AnyCommand {
             | Self::Expunge(_)
             | Self::Pop3Quit(_)
             | Self::DeleteMailbox(_)
+            | Self::ExpungeKeeping(_)
+            | Self::Pop3QuitKeeping(_)
+            | Self::DeleteMailboxKeeping(_)
+            // It adds no body, and it may be the last chance: full shelves drop deleted mail.
+            | Self::Undelete(_)
+            | Self::ForgetDeleted(_)
+            | Self::DropDeleted(_)
             | Self::RenameMailbox(_)
             | Self::AdvanceRecent(_)
             | Self::LockMaildrop(_)
@@ -215,4 +230,10 @@ commands! {
     34 ChangeOutbound
     40 StoreUnchanged
     41 SetMetadata
+    50 ExpungeKeeping
+    51 Pop3QuitKeeping
+    52 DeleteMailboxKeeping
+    53 Undelete
+    54 ForgetDeleted
+    55 DropDeleted
 }

@@ -4,13 +4,12 @@
 use mail_model::{AccountId, MailboxId, UidValidity};
 use minicbor::{Decode, Encode};
 
-use crate::command::GroupCommand;
+use crate::command::{Deleting, GroupCommand};
 use crate::id::LockId;
 use crate::limits::MESSAGES_PER_COPY;
-use crate::record::Leaving;
 use crate::rejection::Rejection;
 use crate::rows::{Failure, Work};
-use crate::state::{AccountWork, hot_rows};
+use crate::state::{AccountWork, Fate, hot_rows};
 use crate::uid_set::UidSet;
 
 /// See the module. Answers how many messages went; one that another session expunged before is not counted and no error.
@@ -37,13 +36,19 @@ impl GroupCommand for Pop3Quit {
     type Reply = u32;
 
     fn apply(&self, work: &mut Work<'_, '_>) -> Result<u32, Failure> {
+        self.delete(work, Fate::Gone)
+    }
+}
+
+impl Deleting for Pop3Quit {
+    fn delete(&self, work: &mut Work<'_, '_>, fate: Fate) -> Result<u32, Failure> {
         let found = hot_rows(work, self.account, self.mailbox, &self.uids, MESSAGES_PER_COPY)?;
         super::maildrop_lock::unlock(work, self.account, self.holder)?;
         let mut account = AccountWork::begin(work, self.account)?;
         if account.selectable(self.mailbox)?.uid_validity != self.uid_validity {
             return Err(Rejection::UidValidityChanged.into());
         }
-        account.expunge(self.mailbox, &found, Leaving::Deleted)?;
+        account.delete(self.mailbox, &found, fate)?;
         if !found.is_empty() {
             account.finish();
         }

@@ -1,5 +1,5 @@
 //! Sweep: does what log time has made due: idle uploads, kept bodies, tombstones, open deliveries, allowances, rows of deleted
-//! mailboxes. Proposed by the node that leads the group; a bounded number of rows each time.
+//! mailboxes, deleted mail beyond its bound. Proposed by the node that leads the group; a bounded number of rows each time.
 
 use std::collections::BTreeMap;
 
@@ -15,6 +15,7 @@ use crate::record::{Due, UploadRow};
 use crate::rows::{Failure, Rows, Work};
 use crate::state::{
     AccountWork, credit_kept, drop_kept_body, drop_tombstone, due_row, forget_allowance, give_up_upload, sweep_mailbox,
+    trim_deleted,
 };
 
 /// See the module.
@@ -65,6 +66,14 @@ impl GroupCommand for Sweep {
                 Due::Taken(delivery) => work.delete(key::taken(delivery)),
                 Due::Allowance(originator) => forget_allowance(work, &originator)?,
                 Due::DeletedMailbox(..) => {}
+                Due::DeletedSurplus(account) => {
+                    // An account that is being erased has no row.
+                    if let Some(row) = work.row("account row", &key::account(account))? {
+                        trim_deleted(work, account, &row, SWEEP_ROWS)?;
+                    }
+                    more = true;
+                    break;
+                }
             }
         }
         if is_bounded {

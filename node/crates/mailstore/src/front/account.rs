@@ -231,7 +231,7 @@ impl Account {
         let mut gone = Vec::new();
         for uids in uids.chunks(MESSAGES_PER_COMMAND) {
             let (account, uids) = (self.id(), uids.iter().copied().collect());
-            let expunged = self.run(Expunge { account, mailbox, uids }, None).await?;
+            let expunged = self.run_deleting(Expunge { account, mailbox, uids }).await?;
             gone.extend(expunged.uids.ranges().iter().map(|range| (range.first, range.last)));
         }
         Ok(UidSet::of_ranges(gone))

@@ -7,7 +7,7 @@
 use mail_model::{FlagSet, MailboxId, SystemFlags, Uid};
 
 use super::{Account, StoreError};
-use crate::command::{Copied, CopyMessages, CopyStep, StoreMode};
+use crate::command::{Copied, CopyMessages, CopyStep, Expunge, StoreMode};
 use crate::limits::{MESSAGES_PER_COMMAND, MESSAGES_PER_COPY};
 use crate::record::Amount;
 use crate::rejection::Rejection;
@@ -82,13 +82,15 @@ impl Account {
         Ok(sum)
     }
 
-    /// Expunges the copies. Neither a quota nor full shelves refuse that.
+    /// Expunges the copies. Neither a quota nor full shelves refuse that. Nobody has deleted them, so undelete keeps none.
     async fn take_back(&self, to: MailboxId, done: &[Copied]) -> Result<(), StoreError> {
         let deleted = FlagSet::from(SystemFlags::DELETED);
         for range in done.iter().filter_map(|copied| copied.target) {
             let uids: Vec<_> = (range.first.get()..=range.last.get()).filter_map(Uid::new).collect();
             self.store_flags(to, &uids, StoreMode::Add, &deleted).await?;
-            self.expunge(to, &uids).await?;
+            // One step has copied them, so one entry takes them.
+            let (account, mailbox, uids) = (self.id(), to, uids.into_iter().collect());
+            self.run(Expunge { account, mailbox, uids }, None).await?;
         }
         Ok(())
     }

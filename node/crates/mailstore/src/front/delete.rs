@@ -18,14 +18,14 @@ impl Account {
         let command = DeleteMailbox { account, name };
         let deadline = Instant::now() + DELETE_SWEEPS_WITHIN;
         loop {
-            let outcome = self.run(command.clone(), None).await;
+            let outcome = self.run_deleting(command.clone()).await;
             if !matches!(outcome, Err(StoreError::Rejected(Rejection::Limit(LimitKind::Unswept)))) {
                 return outcome;
             }
             for _ in 0..SWEEPS_PER_TURN {
                 // Whatever becomes of a sweep, the mailbox is still there.
                 match tokio::time::timeout_at(deadline, self.run(Sweep, None)).await {
-                    Ok(Ok(swept)) if !swept.more => return self.run(command, None).await,
+                    Ok(Ok(swept)) if !swept.more => return self.run_deleting(command).await,
                     Ok(Ok(_)) => {}
                     Ok(Err(_)) | Err(_) => return outcome,
                 }

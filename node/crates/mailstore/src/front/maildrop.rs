@@ -114,7 +114,7 @@ impl Maildrop {
                 uids: uids.iter().copied().collect(),
                 holder: self.holder,
             };
-            self.account.run(command, None).await?;
+            self.account.run_deleting(command).await?;
         }
         Ok(())
     }

@@ -15,6 +15,7 @@ mod body_writer;
 mod closer;
 mod copy;
 mod delete;
+mod deleted;
 mod deliver;
 mod downgrade;
 mod error;
@@ -42,7 +43,7 @@ mod watch;
 
 use std::collections::HashMap;
 use std::path::PathBuf;
-use std::sync::atomic::{AtomicU64, Ordering};
+use std::sync::atomic::{AtomicBool, AtomicU64, Ordering};
 use std::sync::{Arc, Mutex, PoisonError, Weak};
 use std::time::{Duration, SystemTime, UNIX_EPOCH};
 
@@ -55,6 +56,7 @@ pub use append::{Appending, NewMessage};
 pub use body_reader::BodyReader;
 pub use body_writer::{Body, BodyWriter, Footprint};
 pub use closer::{DeliveryCloser, OpenDeliveries};
+pub use deleted::{DeletedFilter, DeletedFolder, DeletedMail, DeletedSelection, Headline, Stepped};
 pub use deliver::{Accepted, DeliverRecipient, Deliveries, Delivery, Placed, Queued};
 pub use error::{ErrorClass, StoreError};
 pub use feed::{AccountFeed, FeedNews};
@@ -69,6 +71,7 @@ pub use queued::{BatchError, GroupQueue, OwnMessage, OwnRecipient, QueueBatch, Q
 pub use resync::Resync;
 pub use sweeper::Sweeper;
 pub use updates::{Update, Updates};
+pub use usage::Usage;
 pub use view::{Expunges, MailboxView, SelectMode};
 pub use watch::{AccountWatch, Change};
 
@@ -90,6 +93,8 @@ struct Inner {
     accounts: Mutex<HashMap<AccountId, Weak<Shared>>>,
     kept_fields: kept_fields::KeptFields,
     closing: closer::Closing,
+    /// Whether the policy keeps deleted mail.
+    keeps_deleted: AtomicBool,
     kept_views: kept_views::KeptViews,
     saved_views: Option<Arc<saved_views::SavedViews>>,
 }
@@ -146,6 +151,7 @@ impl Mailstore {
             accounts: Mutex::default(),
             kept_fields: kept_fields::KeptFields::default(),
             closing: closer::Closing::default(),
+            keeps_deleted: AtomicBool::new(true),
             kept_views: kept_views::KeptViews::default(),
             saved_views,
         };

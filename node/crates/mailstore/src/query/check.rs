@@ -1,5 +1,5 @@
 //! CheckAccount: the consistency check of one account: counts, references, UID order, UIDNEXT, quota, modseq index,
-//! tombstones, kept bodies, names, metadata. Reads all its rows in one view; for operators and tests, not for sessions.
+//! tombstones, kept bodies, deleted mail, names, metadata. Reads all its rows in one view; for operators and tests, not for sessions.
 
 use std::collections::{BTreeMap, BTreeSet};
 
@@ -10,11 +10,13 @@ use crate::codec;
 use crate::key;
 use crate::limits::FINDINGS_MAX;
 use crate::query::GroupQuery;
-use crate::record::{AccountRow, BareRow, BodyRow, ColdRow, HotRow, KeptRow, MailboxRow, MetadataRow, TombstoneRow};
+use crate::record::{
+    AccountRow, Amount, BareRow, BodyRow, ColdRow, HotRow, KeptRow, MailboxRow, MetadataRow, TombstoneRow,
+};
 use crate::rows::{Failure, Rows, missing};
 use crate::state::{
-    EXPUNGED, INBOX, TOP, account_row, all_mailboxes, entries, entry_value, full_names, keywords_row, metadata_row,
-    remains_row,
+    Deletion, EXPUNGED, INBOX, TOP, account_row, all_mailboxes, deleted_total, entries, entry_value, full_names,
+    keywords_row, metadata_row, remains_row,
 };
 
 /// See the module.
@@ -90,6 +92,7 @@ impl GroupQuery for CheckAccount {
         check.metadata(&all)?;
         check.kept(&account)?;
         check.bare()?;
+        check.deleted(&all)?;
         check.bodies()?;
         check.report.references = check.references.iter().map(|(body, count)| (body.0, *count)).collect();
         Ok(check.report)
@@ -316,6 +319,38 @@ impl<R: Rows> Check<'_, R> {
                 format!("tombstone {uid} of mailbox {mailbox} is wrongly numbered")
             });
         }
+        Ok(())
+    }
+
+    fn deleted(&mut self, all: &BTreeMap<MailboxId, MailboxRow>) -> Result<(), Failure> {
+        let total = deleted_total(self.rows, self.account)?;
+        let (mut mail, mut deletions) = (Amount::default(), Amount::default());
+        for deletion in Deletion::since(self.rows, self.account, mail_model::ModSeq(0), usize::MAX)? {
+            let (modseq, row) = (deletion.modseq, &deletion.row);
+            let (mut found, mut is_whole) = (Amount::default(), true);
+            for (uid, hot) in deletion.messages(self.rows, 0, usize::MAX)? {
+                *self.references.entry(hot.body).or_default() += 1;
+                found = found.plus(Amount::of(&hot));
+                let cold = key::cold(self.account, row.place.mailbox, uid);
+                is_whole &= !row.is_of_mailbox || self.rows.bytes(&cold)?.is_some();
+                is_whole &= uid.get() >= row.from_uid && deletion.keywords(&hot).len() == hot.keywords.len();
+            }
+            let age = key::deletion_age(row.deleted_ms, self.account, modseq);
+            let is_in_reach = total.since <= modseq && self.rows.bytes(&age)?.is_some();
+            let report = &mut self.report;
+            report.expect(is_whole && found == row.left, || {
+                format!("deletion {modseq} does not have the messages that it counts")
+            });
+            report.expect(is_in_reach, || format!("deletion {modseq} would be kept for ever"));
+            report.expect(!row.is_of_mailbox || !all.contains_key(&row.place.mailbox), || {
+                format!("mailbox {} is there and deleted", row.place.mailbox)
+            });
+            (mail, deletions) = (mail.plus(found), deletions.plus(row.own_amount()));
+        }
+        self.report
+            .expect((total.mail, total.deletions) == (mail, deletions), || {
+                format!("account counts {:?} as deleted, there are {mail:?}", total.mail)
+            });
         Ok(())
     }
 

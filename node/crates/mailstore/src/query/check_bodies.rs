@@ -17,7 +17,7 @@ use crate::record::{
     BodyRow, ErasedRow, HotRow, OutboundMessage, OutboundRow, OutboundSummary, QueuedRow, TombstoneRow, UploadPieceRow,
 };
 use crate::rows::{Failure, Row, Rows, missing};
-use crate::state::outbound_summary;
+use crate::state::{deleted_hot_row, outbound_summary};
 
 /// See the module.
 #[derive(Clone, Debug, PartialEq, Eq, Encode, Decode)]
@@ -45,6 +45,7 @@ impl GroupQuery for CheckBodies {
         let mut report = BodiesReport::default();
         add_messages(rows, &mut held, &mut report)?;
         add_tombstones(rows, &mut held)?;
+        add_deleted(rows, &mut held, &mut report)?;
         add_queued(rows, &mut held, &mut report)?;
         add_outbound(rows, &mut held, &mut report)?;
         report.references = held.0.len() as u64;
@@ -86,9 +87,10 @@ fn add_messages(rows: &impl Rows, held: &mut Held, report: &mut BodiesReport) ->
 }
 
 fn is_known(rows: &impl Rows, account: AccountId) -> Result<bool, Failure> {
-    if rows.bytes(&key::account(account))?.is_some() {
-        return Ok(true);
-    }
+    Ok(rows.bytes(&key::account(account))?.is_some() || is_being_erased(rows, account)?)
+}
+
+fn is_being_erased(rows: &impl Rows, account: AccountId) -> Result<bool, Failure> {
     let mark: Option<ErasedRow> = rows.row("mark of an erased account", &key::erased(account))?;
     Ok(mark.is_some_and(|mark| mark.reached.is_some()))
 }
@@ -99,6 +101,29 @@ fn add_tombstones(rows: &impl Rows, held: &mut Held) -> Result<(), Failure> {
         let tombstone: TombstoneRow = codec::open("tombstone", row)?;
         if tombstone.kept.is_some() {
             held.add(tombstone.body);
+        }
+        Ok(())
+    })
+}
+
+/// An expunged message that undelete keeps holds its body, and belongs to a deletion. So does each age row.
+fn add_deleted(rows: &impl Rows, held: &mut Held, report: &mut BodiesReport) -> Result<(), Failure> {
+    let mut seen = None;
+    each(rows, key::all_deleted_messages(), |row_key, row| {
+        held.add(deleted_hot_row(row)?.body);
+        let (account, modseq) = key::deleted_message_of(row_key).ok_or_else(|| missing("name of a deleted message"))?;
+        if seen.replace((account, modseq)) != Some((account, modseq))
+            && rows.bytes(&key::deletion(account, modseq))?.is_none()
+            && !is_being_erased(rows, account)?
+        {
+            report.find(|| format!("messages of deletion {modseq} of account {account} are kept for ever"));
+        }
+        Ok(())
+    })?;
+    each(rows, key::deletions_by(u64::MAX), |row_key, _| {
+        let (_, account, modseq) = key::deletion_age_of(row_key).ok_or_else(|| missing("name in an age row"))?;
+        if rows.bytes(&key::deletion(account, modseq))?.is_none() {
+            report.find(|| format!("deletion {modseq} of account {account} is listed, and is not there"));
         }
         Ok(())
     })

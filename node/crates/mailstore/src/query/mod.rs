@@ -4,6 +4,7 @@ mod account;
 mod changes;
 mod check;
 mod check_bodies;
+mod deleted;
 mod details;
 mod due;
 mod hot_page;
@@ -23,6 +24,9 @@ pub use account::{GetAccount, Quota};
 pub use changes::{Changes, GetChanges, Position};
 pub use check::{CheckAccount, CheckReport};
 pub use check_bodies::{BodiesReport, CheckBodies};
+pub use deleted::{
+    DeletedMessage, DeletedPage, DeletedPart, GetDeleted, GetDeletedTotal, GetOldestDeleted, GetStructures,
+};
 pub use details::{DetailRows, Details, GetDetails, Summary};
 pub use due::GetDue;
 pub use hot_page::{GetHotPage, HotPage};
@@ -94,4 +98,8 @@ queries! {
     31 GetListing
     32 ListEntries
     33 GetEntries
+    40 GetDeleted
+    41 GetDeletedTotal
+    42 GetOldestDeleted
+    43 GetStructures
 }

@@ -7,7 +7,10 @@
 use mail_model::{Level, MailboxId, ModSeq};
 use minicbor::{Decode, Encode};
 
-use crate::limits::{KEPT_BYTES_MIN, KEPT_BYTES_WITHOUT_QUOTA};
+use crate::limits::{
+    CHARGED_BYTES_MIN, DELETED_BYTES_WITHOUT_QUOTA, DELETED_QUOTA_TIMES, KEPT_BYTES_MIN, KEPT_BYTES_WITHOUT_QUOTA,
+    MESSAGES_PER_ACCOUNT,
+};
 use crate::record::{Amount, KeptTotal};
 
 /// See the module.
@@ -65,6 +68,18 @@ impl AccountRow {
     /// The bytes of expunged messages that the account may keep. The bounds for tombstones and unswept mailboxes follow from it.
     pub(crate) fn remains_allowance(&self) -> u64 {
         self.quota_bytes.unwrap_or(KEPT_BYTES_WITHOUT_QUOTA).max(KEPT_BYTES_MIN)
+    }
+
+    /// What undelete may keep of the account.
+    pub(crate) fn deleted_bound(&self) -> Amount {
+        let bytes = match self.quota_bytes {
+            Some(_) => self.remains_allowance().saturating_mul(DELETED_QUOTA_TIMES),
+            None => DELETED_BYTES_WITHOUT_QUOTA,
+        };
+        Amount {
+            messages: (bytes / CHARGED_BYTES_MIN).min(MESSAGES_PER_ACCOUNT),
+            bytes,
+        }
     }
 
     /// Whether the quota lets one more message come after `more`. That one may overrun it (DESIGN M13).

@@ -2,8 +2,8 @@
 //!
 //! Invariants
 //! - A body is named by the log index of its first piece.
-//! - `references` counts live messages and those tombstones that still keep their body; at zero, body, structure and
-//!   pieces go in the same command.
+//! - `references` counts live messages, those that undelete keeps, and those tombstones that still keep their body; at zero,
+//!   body, structure and pieces go in the same command.
 
 use mail_model::LogIndex;
 use minicbor::{Decode, Encode};

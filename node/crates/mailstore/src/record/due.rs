@@ -33,4 +33,7 @@ pub enum Due {
     /// From level 7: the day of an allowance is over.
     #[n(6)]
     Allowance(#[n(0)] Originator),
+    /// From level 9: the account keeps more deleted mail than its bound.
+    #[n(7)]
+    DeletedSurplus(#[n(0)] AccountId),
 }

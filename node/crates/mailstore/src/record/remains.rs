@@ -37,4 +37,7 @@ pub struct UnsweptRow {
     /// The key of the last row that was removed. A scan from the beginning would step over all removed rows.
     #[cbor(n(1), with = "minicbor::bytes")]
     pub reached: Vec<u8>,
+    /// Its hot and cold rows stay, since undelete keeps them. From level 9 on.
+    #[cbor(n(2), skip_if = "std::ops::Not::not")]
+    pub is_kept: bool,
 }

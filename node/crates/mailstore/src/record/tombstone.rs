@@ -30,7 +30,7 @@ pub struct TombstoneRow {
     pub bare: Option<u64>,
 }
 
-/// See [`TombstoneRow::kept`].
+/// The rows of an expunged message: in [`TombstoneRow::kept`], or in a row of their own while undelete keeps it.
 #[derive(Clone, Debug, PartialEq, Eq, Encode, Decode)]
 pub struct KeptRows {
     /// The hot row.

@@ -3,18 +3,18 @@
 //! Invariants
 //! - Every live message has a hot row, a cold row and one change row at its modseq, and holds one reference to its body.
 //! - An expunged one has a tombstone, a change row at the tombstone's modseq, and keeps its reference until the
-//!   tombstone gives up its body (DESIGN M3, M11).
+//!   tombstone gives up its body (DESIGN M3, M11). If [undelete keeps](super::deleted) the message, the reference passes there.
 //! - UIDs are given in ascending order and never twice.
 
-use mail_model::{AccountId, EmailId, InternalDate, MailboxId, SystemFlags, ThreadId, Uid};
+use mail_model::{AccountId, EmailId, InternalDate, Keyword, MailboxId, SystemFlags, ThreadId, Uid};
 
 use crate::key;
 use crate::limits::PREFIX_BYTES_MAX;
 use crate::record::{Amount, ColdRow, HotRow, KeptRows, KeywordBits, Leaving, MailboxRow, Pop3Identity, TombstoneRow};
 use crate::rejection::{LimitKind, Rejection};
-use crate::rows::{Failure, Rows, Work, missing};
+use crate::rows::{Failure, Rows, missing};
 use crate::state::tombstones::due_of;
-use crate::state::{AccountWork, StoredBody, check_own, keyword_bits, keywords_row, known_bits, reference};
+use crate::state::{AccountWork, Fate, StoredBody, check_own, keyword_bits, keywords_row, known_bits, reference};
 use crate::uid_set::UidSet;
 
 /// How a change row says what happened at its modseq.
@@ -81,6 +81,26 @@ impl AccountWork<'_, '_, '_> {
         self.insert(to, &copied, &cold)
     }
 
+    /// Puts a deleted message into a mailbox again, without `\Deleted`. It takes a reference of its own to the body.
+    pub(crate) fn bring_back(
+        &mut self,
+        to: MailboxId,
+        hot: &HotRow,
+        cold: ColdRow,
+        keywords: &[Keyword],
+    ) -> Result<Uid, Failure> {
+        let hot = HotRow {
+            flags: hot.flags.without(SystemFlags::DELETED),
+            keywords: self.bits_in(to, keywords)?,
+            modseq: self.modseq,
+            created_modseq: self.modseq,
+            // No UIDL is used twice (DESIGN M9).
+            has_pop3_identity: false,
+            ..hot.clone()
+        };
+        self.insert(to, &hot, &ColdRow { pop3: None, ..cold })
+    }
+
     /// What the target has no room for stays behind: a message has to be able to leave (RFC 3501, section 6.4.7).
     fn translate(&mut self, from: MailboxId, to: MailboxId, bits: &KeywordBits) -> Result<KeywordBits, Failure> {
         if from == to || bits.is_empty() {
@@ -88,9 +108,13 @@ impl AccountWork<'_, '_, '_> {
         }
         let known = keywords_row(self.work, self.account, from)?.keywords;
         let keywords: Vec<_> = bits.iter().filter_map(|number| known.get(number).cloned()).collect();
-        match keyword_bits(self.work, self.account, to, &keywords) {
+        self.bits_in(to, &keywords)
+    }
+
+    fn bits_in(&mut self, to: MailboxId, keywords: &[Keyword]) -> Result<KeywordBits, Failure> {
+        match keyword_bits(self.work, self.account, to, keywords) {
             Err(Failure::Rejected(Rejection::Limit(LimitKind::KeywordsOfMailbox))) => {
-                known_bits(self.work, self.account, to, &keywords)
+                known_bits(self.work, self.account, to, keywords)
             }
             bits => bits,
         }
@@ -162,7 +186,16 @@ impl AccountWork<'_, '_, '_> {
         self.keep(mailbox, found, leaving)
     }
 
-    fn expunge_one(&mut self, mailbox: MailboxId, uid: Uid, hot: &HotRow) -> Result<(), Failure> {
+    /// Expunges messages that their owner deletes.
+    pub(crate) fn delete(&mut self, mailbox: MailboxId, found: &[(Uid, HotRow)], fate: Fate) -> Result<(), Failure> {
+        match fate {
+            Fate::Gone => self.expunge(mailbox, found, Leaving::Deleted),
+            Fate::Kept => self.expunge_and_keep(mailbox, found),
+        }
+    }
+
+    /// Takes a message out of its mailbox, and returns its cold row. The caller has to write its tombstone.
+    pub(super) fn take_out(&mut self, mailbox: MailboxId, uid: Uid, hot: &HotRow) -> Result<ColdRow, Failure> {
         let row = self.touch_messages(mailbox)?;
         row.messages = row.messages.saturating_sub(1);
         row.bytes = row.bytes.saturating_sub(u64::from(hot.size));
@@ -170,7 +203,7 @@ impl AccountWork<'_, '_, '_> {
         row.deleted -= u32::from(row.deleted > 0 && hot.flags.contains(SystemFlags::DELETED));
         self.row.messages = self.row.messages.saturating_sub(1);
         self.row.used_bytes = self.row.used_bytes.saturating_sub(u64::from(hot.size));
-        let (account, modseq, now) = (self.account, self.modseq, self.work.now_ms());
+        let (account, modseq) = (self.account, self.modseq);
         let cold = cold_row(self.work, account, mailbox, uid)?;
         if let Some(pop3) = &cold.pop3 {
             self.work.delete(key::uidl(account, mailbox, &pop3.uidl));
@@ -180,6 +213,12 @@ impl AccountWork<'_, '_, '_> {
         self.work.delete(key::change(account, mailbox, hot.modseq, uid));
         self.work
             .put_bytes(key::change(account, mailbox, modseq, uid), EXPUNGED);
+        Ok(cold)
+    }
+
+    fn expunge_one(&mut self, mailbox: MailboxId, uid: Uid, hot: &HotRow) -> Result<(), Failure> {
+        let cold = self.take_out(mailbox, uid, hot)?;
+        let (account, modseq, now) = (self.account, self.modseq, self.work.now_ms());
         let tombstone = TombstoneRow {
             modseq,
             expunged_ms: now,
@@ -207,8 +246,8 @@ fn count_flags(row: &mut MailboxRow, after: SystemFlags, before: SystemFlags, is
     row.deleted = moved(row.deleted, deleted_before, after.contains(SystemFlags::DELETED));
 }
 
-fn cold_row(work: &Work<'_, '_>, account: AccountId, mailbox: MailboxId, uid: Uid) -> Result<ColdRow, Failure> {
-    let row = work.row("cold row", &key::cold(account, mailbox, uid))?;
+pub(super) fn cold_row(rows: &impl Rows, account: AccountId, mailbox: MailboxId, uid: Uid) -> Result<ColdRow, Failure> {
+    let row = rows.row("cold row", &key::cold(account, mailbox, uid))?;
     row.ok_or_else(|| missing("cold row"))
 }
 
@@ -260,5 +299,9 @@ pub(crate) fn kept_rows(
     uid: Uid,
 ) -> Result<Option<KeptRows>, Failure> {
     let tombstone: Option<TombstoneRow> = rows.row("tombstone", &key::tombstone(account, mailbox, uid))?;
-    Ok(tombstone.and_then(|tombstone| tombstone.kept))
+    match tombstone {
+        None => Ok(None),
+        Some(TombstoneRow { kept: Some(kept), .. }) => Ok(Some(kept)),
+        Some(bare) => rows.row("deleted message", &key::deleted_message(account, bare.modseq, uid)),
+    }
 }

@@ -3,6 +3,7 @@
 mod account_work;
 mod allowance;
 mod bodies;
+mod deleted;
 mod junk;
 mod kept;
 mod keywords;
@@ -26,6 +27,7 @@ pub use allowance::Allowance;
 pub(crate) use allowance::{forget_allowance, spend};
 pub use bodies::BodySource;
 pub(crate) use bodies::{StoredBody, adopt, give_up_upload, reference, release};
+pub(crate) use deleted::{Deletion, Dropper, Fate, deleted_hot_row, deleted_total, trim_deleted};
 pub(crate) use kept::credit_kept;
 pub(crate) use keywords::{keyword_bits, keywords_row, known_bits};
 pub(crate) use messages::{EXPUNGED, NewInstance, hot_row, hot_rows, kept_rows};

@@ -4,9 +4,9 @@ use mail_model::{AccountId, LogIndex};
 
 use crate::codec;
 use crate::key;
-use crate::record::{Due, HotRow, TombstoneRow};
+use crate::record::{DeletionRow, Due, HotRow, TombstoneRow};
 use crate::rows::{Failure, Rows, Work};
-use crate::state::release;
+use crate::state::{deleted_hot_row, release};
 
 /// The key of a due row.
 pub(crate) fn due_row(due_ms: u64, due: &Due) -> Vec<u8> {
@@ -30,6 +30,10 @@ pub(crate) fn erase_some(
                 Some(body) => release(work, body)?,
                 None => 0,
             };
+            if let Some(modseq) = key::deletion_of(&key) {
+                let deletion: DeletionRow = codec::open("deletion row", &row)?;
+                work.delete(key::deletion_age(deletion.deleted_ms, account, modseq));
+            }
             work.delete(key.clone());
             reached = key;
             left = left.saturating_sub(1 + pieces);
@@ -45,6 +49,9 @@ pub(crate) fn erase_some(
 fn body_of(key: &[u8], row: &[u8]) -> Result<Option<LogIndex>, Failure> {
     if key::is_hot(key) {
         return Ok(Some(HotRow::from_bytes(row)?.body));
+    }
+    if key::is_deleted_message(key) {
+        return Ok(Some(deleted_hot_row(row)?.body));
     }
     if key::is_tombstone(key) {
         let tombstone: TombstoneRow = codec::open("tombstone", row)?;

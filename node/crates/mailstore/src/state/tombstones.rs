@@ -6,6 +6,8 @@
 //! | bare | change, due; from level 4 on a numbered bare row | after [`TOMBSTONE_MS`], or when too many newer ones came |
 //! | gone | none; `tombstone_floor` of the mailbox is at least its modseq | |
 //!
+//! The tombstone of a message that [undelete keeps](super::deleted) begins bare.
+//!
 //! Invariants from level 4 on
 //! - An account has one bare tombstone for each [`ALLOWANCE_PER_TOMBSTONE_BYTES`] of its allowance. No command takes it above that
 //!   number, or further above it. Tombstones that became bare below level 4 do not count.
@@ -58,21 +60,34 @@ pub(crate) fn drop_kept_body(
     let Some(mut row) = work.row::<TombstoneRow>("tombstone", &key)? else {
         return Ok(0);
     };
+    let kept = key::kept(account, row.modseq, mailbox, uid);
     if row.kept.is_some() {
         unlist(work, account, mailbox, uid, &row);
         row.kept = None;
         release(work, row.body)?;
-        if work.level() >= Level::BOUNDED_REMAINS {
-            let mut remains = remains_row(work, account)?;
-            row.bare = Some(remains.bare_next);
-            work.put(key::bare(account, remains.bare_next), &BareRow { mailbox, uid });
-            remains.bare_next += 1;
-            work.put(key::remains(account), &remains);
-        }
-        work.put_bytes(due_of(account, mailbox, uid, &row), Vec::new());
-        work.put(key, &row);
+        put_bare(work, account, mailbox, uid, row)?;
     }
-    forget_kept(work, key::kept(account, row.modseq, mailbox, uid))
+    forget_kept(work, kept)
+}
+
+/// Writes a tombstone that holds no body, with its other rows. The caller has to call [`AccountWork::trim_tombstones`].
+pub(super) fn put_bare(
+    work: &mut Work<'_, '_>,
+    account: AccountId,
+    mailbox: MailboxId,
+    uid: Uid,
+    mut row: TombstoneRow,
+) -> Result<(), Failure> {
+    if work.level() >= Level::BOUNDED_REMAINS {
+        let mut remains = remains_row(work, account)?;
+        row.bare = Some(remains.bare_next);
+        work.put(key::bare(account, remains.bare_next), &BareRow { mailbox, uid });
+        remains.bare_next += 1;
+        work.put(key::remains(account), &remains);
+    }
+    work.put_bytes(due_of(account, mailbox, uid, &row), Vec::new());
+    work.put(key::tombstone(account, mailbox, uid), &row);
+    Ok(())
 }
 
 /// Removes a bare tombstone whose time has come.

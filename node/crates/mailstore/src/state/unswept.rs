@@ -1,4 +1,5 @@
-//! The rows of a deleted mailbox. DELETE removes [`SWEEP_ROWS`] of them, and each sweep as many.
+//! The rows of a deleted mailbox. DELETE removes [`SWEEP_ROWS`] of them, and each sweep as many. If
+//! [undelete keeps](super::deleted) the mailbox, its hot and cold rows stay.
 //!
 //! | from level 4 on, a DELETE that | is |
 //! |---|---|
@@ -18,7 +19,7 @@ use crate::rejection::{LimitKind, Rejection};
 use crate::rows::{Failure, Rows, Work, missing};
 use crate::state::kept::forget_kept;
 use crate::state::tombstones::unlist;
-use crate::state::{account_row, credit_kept, due_row, release, remains_row};
+use crate::state::{Fate, account_row, credit_kept, due_row, release, remains_row};
 
 /// Removes the first rows of a mailbox that this command has deleted, and leaves the others to sweeps.
 pub(crate) fn leave_to_sweeps(
@@ -26,8 +27,10 @@ pub(crate) fn leave_to_sweeps(
     account: AccountId,
     mailbox: MailboxId,
     held: Amount,
+    fate: Fate,
 ) -> Result<(), Failure> {
-    let Some(reached) = delete_some(work, account, mailbox, &[])? else {
+    let is_kept = fate == Fate::Kept;
+    let Some(reached) = delete_some(work, account, mailbox, &[], is_kept)? else {
         return Ok(());
     };
     let due = due_row(work.now_ms(), &Due::DeletedMailbox(account, mailbox));
@@ -45,7 +48,14 @@ pub(crate) fn leave_to_sweeps(
         .max(SWEEP_ROWS as u64 * CHARGED_BYTES_MIN);
     remains.unswept_bytes = remains.unswept_bytes.saturating_add(bytes);
     work.put(key::remains(account), &remains);
-    work.put(due, &UnsweptRow { bytes, reached });
+    work.put(
+        due,
+        &UnsweptRow {
+            bytes,
+            reached,
+            is_kept,
+        },
+    );
     Ok(())
 }
 
@@ -57,13 +67,24 @@ pub(crate) fn sweep_mailbox(
     due: Vec<u8>,
     value: &[u8],
 ) -> Result<bool, Failure> {
-    let UnsweptRow { bytes, reached } = match value {
+    let UnsweptRow {
+        bytes,
+        reached,
+        is_kept,
+    } = match value {
         [] => UnsweptRow::default(),
         _ => codec::open("unswept row", value)?,
     };
-    if let Some(reached) = delete_some(work, account, mailbox, &reached)? {
+    if let Some(reached) = delete_some(work, account, mailbox, &reached, is_kept)? {
         if work.level() >= Level::BOUNDED_REMAINS {
-            work.put(due, &UnsweptRow { bytes, reached });
+            work.put(
+                due,
+                &UnsweptRow {
+                    bytes,
+                    reached,
+                    is_kept,
+                },
+            );
         }
         return Ok(false);
     }
@@ -82,16 +103,19 @@ fn delete_some(
     account: AccountId,
     mailbox: MailboxId,
     reached: &[u8],
+    is_kept: bool,
 ) -> Result<Option<Vec<u8>>, Failure> {
     work.delete(key::keywords(account, mailbox));
     // The rows that hold bodies go first.
-    let mut tables = [
-        key::hots(account, mailbox, 0),
+    let (hots, colds) = (key::hots(account, mailbox, 0), key::colds(account, mailbox));
+    let mut tables = vec![
+        hots.clone(),
         key::tombstones(account, mailbox),
-        key::colds(account, mailbox),
+        colds.clone(),
         key::changes(account, mailbox, ModSeq(0), 0),
         key::uidls(account, mailbox),
     ];
+    tables.retain(|range| !is_kept || range.from != hots.from && range.from != colds.from);
     let begun = tables.iter().position(|range| range.from.first() == reached.first());
     if let Some(begun) = begun {
         tables[begun].from = reached.to_vec();

@@ -48,6 +48,13 @@ impl Cluster {
         (cluster, account)
     }
 
+    /// The same with a policy that keeps no deleted mail.
+    pub(crate) async fn without_undelete(id: AccountId) -> (Self, Account) {
+        let (cluster, account) = Self::with_account(id).await;
+        cluster.store.keep_deleted(false);
+        (cluster, account)
+    }
+
     /// The mail store as one front node sees it.
     #[must_use]
     pub fn mailstore(&self) -> &Mailstore {

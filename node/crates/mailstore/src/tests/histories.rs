@@ -1,6 +1,8 @@
 //! Random histories of commands, compared with a simple model of an account, ending with the check. Another account, which has
 //! the same deliveries, is erased meanwhile.
 
+mod deleted;
+
 use std::collections::{BTreeMap, BTreeSet};
 
 use mail_model::{FlagSet, Level, MailboxId, SystemFlags, Uid};
@@ -63,6 +65,7 @@ pub(super) enum Step {
     Erase {
         rows: u8,
     },
+    WithDeleted(deleted::Step),
 }
 
 pub(super) fn steps() -> impl Strategy<Value = Vec<Step>> {
@@ -80,6 +83,7 @@ pub(super) fn steps() -> impl Strategy<Value = Vec<Step>> {
         1 => Just(Step::RenameInbox),
         1 => (1_u8..75).prop_map(|minutes| Step::Wait { minutes }),
         1 => (1_u8..30).prop_map(|rows| Step::Erase { rows }),
+        6 => deleted::step().prop_map(Step::WithDeleted),
     ];
     proptest::collection::vec(step, 1..40)
 }
@@ -104,13 +108,13 @@ impl Mailbox {
         self.next += 1;
     }
 
-    fn take(&mut self, uids: &[Uid], wanted: impl Fn(&Message) -> bool) -> Vec<Message> {
+    fn take(&mut self, uids: &[Uid], wanted: impl Fn(&Message) -> bool) -> Vec<(Uid, Message)> {
         let there: Vec<_> = uids
             .iter()
             .filter(|uid| self.messages.get(uid).is_some_and(&wanted))
             .copied()
             .collect();
-        there.iter().filter_map(|uid| self.messages.remove(uid)).collect()
+        there.iter().filter_map(|uid| self.messages.remove_entry(uid)).collect()
     }
 }
 
@@ -119,6 +123,7 @@ struct Run {
     replica: Replica,
     boxes: Vec<Mailbox>,
     renamed: Vec<usize>,
+    deleted: Vec<deleted::Deleted>,
     seed: u8,
     /// Whether the other account is being erased.
     erasing: bool,
@@ -166,6 +171,7 @@ impl Run {
             replica,
             boxes,
             renamed: Vec::new(),
+            deleted: Vec::new(),
             seed: 0,
             erasing: false,
         }
@@ -269,8 +275,8 @@ impl Run {
                     mailbox: id(self, mailbox),
                     uids: uids.iter().copied().collect(),
                 };
-                self.apply(command, None);
-                self.boxes[mailbox].take(&uids, |message| message.flags.contains(SystemFlags::DELETED));
+                let gone = self.boxes[mailbox].take(&uids, |message| message.flags.contains(SystemFlags::DELETED));
+                self.delete(command, gone);
             }
             Step::Copy { from, to, uids } => {
                 let uids = chosen(uids);
@@ -305,7 +311,7 @@ impl Run {
                     None,
                 );
                 let moved = self.boxes[from].take(&uids, |_| true);
-                moved.into_iter().for_each(|message| self.boxes[to].add(message));
+                moved.into_iter().for_each(|(_, message)| self.boxes[to].add(message));
             }
             Step::Quit { uids } => {
                 let uids = chosen(uids);
@@ -325,8 +331,8 @@ impl Run {
                     uids: uids.iter().copied().collect(),
                     holder: LockId([1; 16]),
                 };
-                self.apply(command, None);
-                self.boxes[0].take(&uids, |_| true);
+                let gone = self.boxes[0].take(&uids, |_| true);
+                self.delete(command, gone);
             }
             Step::RenameInbox => self.rename_inbox(),
             Step::Wait { minutes } => {
@@ -336,6 +342,7 @@ impl Run {
             Step::Erase { rows } => {
                 self.erase(rows);
             }
+            Step::WithDeleted(ref step) => self.step_with_deleted(step),
         }
     }
 
@@ -433,6 +440,7 @@ impl Run {
             assert_eq!(found, model.messages, "mailbox {}", selected.info.name);
             assert_eq!(selected.info.uid_next, u64::from(model.next));
         }
+        self.compare_deleted();
         if !self.erasing {
             return self.replica.check(&[ANN, BOB]);
         }

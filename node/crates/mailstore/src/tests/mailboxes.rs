@@ -140,7 +140,7 @@ async fn create_makes_what_is_missing_above() {
 
 #[tokio::test]
 async fn m05_delete_and_create_gives_a_new_uidvalidity_and_id() {
-    let (cluster, ann) = Cluster::with_account(ANN).await;
+    let (cluster, ann) = Cluster::without_undelete(ANN).await;
     ann.create(name("a")).await.unwrap();
     let before = info(&ann, "a").await;
     fill(&cluster, before.id, 3).await;
@@ -204,7 +204,7 @@ async fn a_name_that_only_holds_others_goes_with_the_last_of_them() {
 
 #[tokio::test]
 async fn a_large_mailbox_is_deleted_at_once_and_swept_in_steps() {
-    let (cluster, ann) = Cluster::with_account(ANN).await;
+    let (cluster, ann) = Cluster::without_undelete(ANN).await;
     let id = ann.create(name("big")).await.unwrap();
     fill(&cluster, id, u32::try_from(SWEEP_ROWS).unwrap() + 5).await;
     ann.delete(name("big")).await.unwrap();

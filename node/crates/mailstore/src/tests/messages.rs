@@ -189,6 +189,7 @@ async fn a_moved_message_is_in_one_mailbox_at_every_instant() {
 #[tokio::test]
 async fn m11_an_expunged_message_is_kept_for_those_who_still_show_it_and_then_freed() {
     let (cluster, ann, inbox) = with_messages(2).await;
+    cluster.mailstore().keep_deleted(false);
     ann.store_flags(inbox, &uids(&[1]), StoreMode::Add, &flags(SystemFlags::DELETED, &[]))
         .await
         .unwrap();
@@ -225,6 +226,7 @@ async fn m11_an_expunged_message_is_kept_for_those_who_still_show_it_and_then_fr
 #[tokio::test]
 async fn m03_a_tombstone_goes_at_its_time_and_the_mailbox_remembers_up_to_where() {
     let (cluster, ann, inbox) = with_messages(3).await;
+    cluster.mailstore().keep_deleted(false);
     let mut view = ann.select(inbox, SelectMode::ReadWrite).await.unwrap();
     ann.store_flags(inbox, &uids(&[2]), StoreMode::Add, &flags(SystemFlags::DELETED, &[]))
         .await

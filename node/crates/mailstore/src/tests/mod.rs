@@ -18,5 +18,6 @@ mod room;
 mod shared_lists;
 mod special_uses;
 mod steps;
+mod undelete;
 mod uploads;
 mod views;

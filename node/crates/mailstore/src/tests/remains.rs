@@ -35,7 +35,7 @@ fn sweep_after(cluster: &Cluster, ms: u64) {
 
 #[tokio::test]
 async fn m03_the_oldest_tombstones_go_and_a_session_behind_them_still_hears_of_each_expunge() {
-    let (cluster, ann) = Cluster::with_account(ANN).await;
+    let (cluster, ann) = Cluster::without_undelete(ANN).await;
     cluster.fill(&ann, ARCHIVE, 3, PIECE_BYTES);
     cluster.fill(&ann, INBOX, 4_400, PIECE_BYTES);
     ann.set_quota(Some(1)).await.unwrap();
@@ -75,7 +75,7 @@ async fn m03_the_oldest_tombstones_go_and_a_session_behind_them_still_hears_of_e
 
 #[tokio::test]
 async fn a_deleted_mailbox_takes_along_the_due_rows_of_its_tombstones_from_any_level() {
-    let (cluster, ann) = Cluster::with_account(ANN).await;
+    let (cluster, ann) = Cluster::without_undelete(ANN).await;
     cluster.fill(&ann, TRASH, 3, 1);
     for (number, level) in [(1, Level::ACCOUNT_RULES), (2, Level::BOUNDED_REMAINS)] {
         cluster.set_level(ONE, level);
@@ -94,7 +94,7 @@ async fn a_deleted_mailbox_takes_along_the_due_rows_of_its_tombstones_from_any_l
 
 #[tokio::test]
 async fn a_loop_of_create_copy_and_delete_sweeps_for_itself() {
-    let (cluster, ann) = Cluster::with_account(ANN).await;
+    let (cluster, ann) = Cluster::without_undelete(ANN).await;
     // Each copy takes two fifths of the allowance.
     cluster.fill(&ann, INBOX, 400, PIECE_BYTES);
     ann.set_quota(Some(250 << 20)).await.unwrap();

@@ -206,7 +206,7 @@ async fn is_kept(ann: &Account, number: u32) -> bool {
 #[tokio::test]
 async fn m11_a_loop_of_append_and_expunge_keeps_the_newest_bodies_within_the_allowance() {
     for moves_first in [false, true] {
-        let (cluster, ann) = Cluster::with_account(ANN).await;
+        let (cluster, ann) = Cluster::without_undelete(ANN).await;
         ann.set_quota(Some(32 << 20)).await.unwrap();
         // Each round has a quarter of the allowance, and one body.
         for round in 0..10 {
@@ -234,7 +234,7 @@ async fn m11_a_loop_of_append_and_expunge_keeps_the_newest_bodies_within_the_all
 
 #[tokio::test]
 async fn large_bodies_cannot_pass_the_allowance_behind_many_small_ones() {
-    let (cluster, ann) = Cluster::with_account(ANN).await;
+    let (cluster, ann) = Cluster::without_undelete(ANN).await;
     cluster.fill(&ann, INBOX, 2_000, 1);
     cluster.fill(&ann, INBOX, 300, PIECE_BYTES);
     ann.set_quota(Some(1)).await.unwrap();

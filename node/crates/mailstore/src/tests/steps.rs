@@ -27,6 +27,8 @@ async fn p6_a_large_copy_that_fails_leaves_nothing_or_is_uncertain() {
         assert_eq!(ann.copy(INBOX, &all, ARCHIVE).await.unwrap_err().class(), class);
         assert_eq!(count(&ann, ARCHIVE).await - before, left);
     }
+    let kept = cluster.replica(ONE, |replica| replica.count_rows(0x28));
+    assert_eq!(kept, 0, "undelete keeps no copy that was taken back");
     // Level 3 refuses the first step. A lower one notices it at the second, and takes the first back.
     for (level, room, entries) in [(Level::RISKY_DRAINS, 1_500, 4), (Level::ACCOUNT_RULES, 10_000, 1)] {
         cluster.set_level(ONE, level);

@@ -77,6 +77,16 @@ impl Health {
         is_majority(members.map(|(place, votes)| (votes, self.room(place) < Room::NoGrowth)))
     }
 
+    /// Whether a group had better give up what it can spare: most of its voters are one mark before refusing growth, or one that
+    /// still works is one mark before it stops.
+    pub(crate) fn fills_up(&self, members: &[(ReplicaPlace, Votes)]) -> bool {
+        let has_room = |(place, votes): &(ReplicaPlace, Votes)| (*votes, self.room(*place) < Room::NoLeaders);
+        let is_about_to_stop = |(place, votes): &(ReplicaPlace, Votes)| {
+            *votes != Votes::NONE && self.room(*place) >= Room::NoGrowth && !self.is_bad(*place)
+        };
+        !is_majority(members.iter().map(has_room)) || members.iter().any(is_about_to_stop)
+    }
+
     /// Takes note of which of a node's shelves are short of room. Returns whether that is news.
     pub(crate) fn set_rooms(&mut self, node: NodeId, short_of_room: Vec<(ShelfId, Room)>) -> bool {
         replace(&mut self.short_of_room, node, short_of_room)
@@ -156,5 +166,24 @@ mod tests {
         assert!(health.has_space(voters()) && !health.has_space([(at(1), Votes::BOTH)]) && !health.is_bad(at(1)));
         assert!(health.set_rooms(at(2).node, vec![(at(2).shelf, Room::Nothing)]) && !health.has_space(voters()));
         assert!(health.set_rooms(at(1).node, Vec::new()) && health.has_space(voters()));
+    }
+
+    #[test]
+    fn a_group_fills_up_before_it_refuses_mail_or_loses_a_voter() {
+        use Room::{Enough, NoGrowth, NoLeaders, NoReplicas};
+        let fills_up = |rooms: [Room; 3], is_first_dead| {
+            let mut health = Health::default();
+            let voters = [0, 1, 2].map(|number: u8| {
+                let (node, shelf) = (NodeId([number; 16]), ShelfId([number; 16]));
+                health.set_rooms(node, vec![(shelf, rooms[usize::from(number)])]);
+                health.set_dead(node, number == 0 && is_first_dead);
+                (ReplicaPlace { node, shelf }, Votes::BOTH)
+            });
+            health.fills_up(&voters)
+        };
+        assert!(!fills_up([NoLeaders, NoReplicas, NoReplicas], false));
+        assert!(fills_up([NoLeaders, NoLeaders, Enough], false));
+        assert!(fills_up([NoGrowth, Enough, Enough], false));
+        assert!(!fills_up([NoGrowth, Enough, Enough], true));
     }
 }

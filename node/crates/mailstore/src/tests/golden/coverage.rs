@@ -32,6 +32,10 @@ const EXCEPTIONS: &[(Occurrence, &str)] = &[
         refused(Machine::Mail, 32),
         "GiveClaimsBack names nothing that could be missing",
     ),
+    (
+        refused(Machine::Mail, 55),
+        "DropDeleted names nothing that could be missing",
+    ),
 ];
 
 /// Something that a log can hold, by the numbers that the log has.

@@ -33,6 +33,7 @@ mod level_8_conditions;
 mod level_8_screening;
 mod level_9_metadata;
 mod level_9_passwords;
+mod level_9_undelete;
 mod limits;
 mod log;
 mod recorder;
@@ -115,6 +116,9 @@ const LOGS: &[(&str, &str)] = &[
     ("level-8/directory-lists", "639e37aefd26c761"),
     ("level-8/mail-conditions", "497ed7419d61f1fe"),
     ("level-9/mail-metadata", "2a4edad16602e2de"),
+    ("level-9/mail-undelete", "8696acb789ab9036"),
+    ("level-9/mail-deleted-bound", "c713abb4376b2d51"),
+    ("level-9/directory-undelete-days", "b429ea91a52a001d"),
     ("every-level/directory-levels", "99379bca0944d4ac"),
     ("every-level/directory-founded-at-a-level", "a8bfe4dfdccc9cfd"),
     ("every-level/directory-founded-with-a-policy", "47f31d0c08af43b3"),
@@ -246,6 +250,7 @@ fn every_script_has_its_log() {
         .chain(level_4::SCRIPTS.iter().copied().flatten())
         .chain(level_7_forwarding::SCRIPTS)
         .chain(level_8_screening::SCRIPTS)
+        .chain(level_9_undelete::SCRIPTS)
         .chain(level_5::SCRIPTS)
         .chain(level_9_passwords::SCRIPTS)
         .chain(level_8_conditions::SCRIPTS)

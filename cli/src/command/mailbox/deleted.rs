@@ -1,0 +1,362 @@
+//! `holdfast mailbox deleted`, `undelete` and `forget`: the deleted mail that is kept of an account.
+
+use std::collections::BTreeSet;
+use std::io::{IsTerminal, stderr, stdin};
+use std::process::ExitCode;
+
+use anyhow::{bail, ensure};
+use clap::builder::RangedU64ValueParser;
+use clap::{ArgGroup, Args};
+use cluster_config::admin::{
+    Call, DeletedChanged, DeletedFilter, DeletedFolderRow, DeletedReport, DeletedRow, ForgetDeleted, LeftOut,
+    ListDeleted, Undelete as UndeleteCall,
+};
+use cluster_config::limits::DELETED_ROWS_MAX;
+use cluster_config::text;
+use serde_json::json;
+
+use super::moment;
+use crate::admin_client::AdminClient;
+use crate::command::{Global, block_on, note};
+use crate::exit::FOUND;
+use crate::limits::{DELETED_SHOWN, FOLDERS_NAMED_MAX};
+use crate::output::{self, Cell, Rows};
+
+#[derive(Args)]
+struct Which {
+    /// An address of the account
+    address: String,
+    /// Only mail of this folder and the folders below it; Projects also finds Trash/Projects, which then comes back as Projects
+    #[arg(long, value_name = "NAME", value_parser = some_text)]
+    folder: Option<String>,
+    /// Only mail that was deleted since then: 2h, 7d, yesterday, or a time in UTC such as '2026-03-01 14:30'
+    #[arg(long, value_name = "TIME", value_parser = moment::parse)]
+    since: Option<u64>,
+    /// Only mail that was deleted before then
+    #[arg(long, value_name = "TIME", value_parser = moment::parse)]
+    before: Option<u64>,
+    /// Only mail with this text in the name or address of its sender, in any case
+    #[arg(long, visible_alias = "sender", value_name = "TEXT", value_parser = some_text)]
+    from: Option<String>,
+    /// Only mail with this text in its subject, in any case
+    #[arg(long, value_name = "TEXT", value_parser = some_text)]
+    subject: Option<String>,
+}
+
+/// An empty variable in a script must not select all mail.
+fn some_text(text: &str) -> Result<String, &'static str> {
+    match text.trim().is_empty() {
+        true => Err("write some text, or leave the option out"),
+        false => Ok(text.to_owned()),
+    }
+}
+
+#[derive(Args)]
+struct Selection {
+    #[command(flatten)]
+    which: Which,
+    /// Deleted drafts, too; mail programs delete one each time that they save the next
+    #[arg(long)]
+    drafts: bool,
+    /// Messages of which another folder has a copy, too
+    #[arg(long)]
+    copies: bool,
+    /// Put the mail into this folder instead of the one that --folder names; without --folder, all folders go below it
+    #[arg(long, value_name = "NAME", value_parser = some_text)]
+    to: Option<String>,
+}
+
+/// A change means all mail only if the administrator says so.
+fn named() -> ArgGroup {
+    ArgGroup::new("named")
+        .args(CONDITIONS)
+        .arg("all")
+        .multiple(true)
+        .required(true)
+}
+
+const CONDITIONS: [&str; 5] = ["folder", "since", "before", "from", "subject"];
+
+/// Show the deleted mail that undelete would bring back, by folder, with the latest messages
+#[derive(Args)]
+#[command(after_help = "Examples:\n  holdfast mailbox deleted ann@example.org\n  \
+    holdfast mailbox deleted ann@example.org --since yesterday --subject budget\n\n\
+    It changes nothing. holdfast mailbox undelete takes the same options, and brings back just this mail.\n\
+    holdfast policy show says for how long deleted mail is kept.")]
+pub(in crate::command) struct Deleted {
+    #[command(flatten)]
+    selection: Selection,
+    /// How many of the latest messages to show; the folders always count all
+    #[arg(long, value_name = "NUMBER", default_value_t = DELETED_SHOWN,
+          value_parser = RangedU64ValueParser::<usize>::new().range(0..=DELETED_ROWS_MAX as u64))]
+    limit: usize,
+}
+
+/// Bring deleted messages and folders back, with their flags and dates
+#[derive(Args)]
+#[command(
+    group(named()),
+    after_help = "Examples:\n  holdfast mailbox undelete ann@example.org --folder Projects --since today\n  \
+    holdfast mailbox undelete ann@example.org --folder Trash --since 2h --to Rescued\n  \
+    holdfast mailbox undelete ann@example.org --from bob@example.net --subject budget\n\n\
+    holdfast mailbox deleted shows beforehand what would come back. Each message returns to its folder, also if that was \
+    renamed. A folder that is gone is made and subscribed. Mail programs see the messages at once, as new ones.\n\
+    A message that the account still has is left out. So the same command again doubles nothing, and finishes one that \
+    was interrupted.\n\n\
+    Exit status: 0 done; 1 nothing matches, or it would not fit the quota; 3 done in part; 5 the outcome is unknown"
+)]
+pub(in crate::command) struct Undelete {
+    #[command(flatten)]
+    selection: Selection,
+    /// All deleted mail of the account
+    #[arg(long, conflicts_with_all = CONDITIONS)]
+    all: bool,
+    /// Also if that takes the account over its quota; it then takes no new mail until it has room
+    #[arg(long)]
+    over_quota: bool,
+}
+
+/// Drop deleted mail before its time; nothing brings it back
+#[derive(Args)]
+#[command(
+    group(named()),
+    after_help = "Examples:\n  holdfast mailbox forget ann@example.org --subject 'root password'\n  \
+    holdfast mailbox forget ann@example.org --all\n\n\
+    It also drops deleted drafts that match, and the deleted copies of these messages in other folders.\n\
+    Messages that are not deleted stay: the command names their folders.\n\n\
+    Exit status: 0 done; 1 nothing matches; 3 done in part; 5 the outcome is unknown"
+)]
+pub(in crate::command) struct Forget {
+    #[command(flatten)]
+    which: Which,
+    /// All deleted mail of the account
+    #[arg(long, conflicts_with_all = CONDITIONS)]
+    all: bool,
+    /// Do not ask; without a terminal nothing is asked anyway
+    #[arg(long)]
+    yes: bool,
+}
+
+impl Which {
+    fn filter(&self) -> anyhow::Result<DeletedFilter> {
+        if let Some((since, before)) = self.since.zip(self.before) {
+            let (from, to) = (output::time(since), output::time(before));
+            ensure!(
+                since < before,
+                "--since ({from} UTC) has to be earlier than --before ({to} UTC)"
+            );
+        }
+        Ok(DeletedFilter {
+            folder: self.folder.clone(),
+            since_ms: self.since,
+            before_ms: self.before,
+            from: self.from.clone(),
+            subject: self.subject.clone(),
+            ..DeletedFilter::default()
+        })
+    }
+}
+
+impl Selection {
+    fn filter(&self) -> anyhow::Result<DeletedFilter> {
+        Ok(DeletedFilter {
+            drafts: self.drafts,
+            copies: self.copies,
+            to: self.to.clone(),
+            ..self.which.filter()?
+        })
+    }
+}
+
+pub(super) fn list(global: &Global, client: &AdminClient, arguments: &Deleted) -> anyhow::Result<()> {
+    let call = ListDeleted {
+        address: arguments.selection.which.address.clone(),
+        filter: arguments.selection.filter()?,
+        limit: arguments.limit,
+    };
+    let report = global.block_on(client.anywhere(&call))??;
+    if global.json {
+        return output::json(&report);
+    }
+    output::rows(&Rows {
+        kind: Some("folder"),
+        header: &["FOLDER", "DELETED", "MESSAGES", "SIZE", "FIRST (UTC)", "LAST (UTC)"],
+        rows: &report.folders.iter().map(folder_cells).collect::<Vec<_>>(),
+        none: &nothing(&call.filter, &report),
+    })?;
+    if !report.latest.is_empty() {
+        output::gap()?;
+        show_messages(&report.latest)?;
+    }
+    if !report.latest.is_empty() && report.messages > report.latest.len() as u64 {
+        let (shown, all) = (report.latest.len(), report.messages);
+        note(&format!(
+            "these are the latest {shown} of {all} messages: --limit shows more"
+        ));
+    }
+    note_left_out(&report.left_out);
+    Ok(())
+}
+
+fn nothing(filter: &DeletedFilter, report: &DeletedReport) -> String {
+    match report.undelete_days {
+        0 => "no deleted mail is kept: holdfast policy set --undelete-days 30 keeps it from now on".to_owned(),
+        days if *filter == DeletedFilter::default() => {
+            format!("there is nothing to bring back from the last {days} days")
+        }
+        _ => "no deleted mail matches; without options the command shows all folders that have some".to_owned(),
+    }
+}
+
+fn folder_cells(row: &DeletedFolderRow) -> Vec<Cell> {
+    let fields = [
+        row.folder.clone(),
+        if row.is_whole { "folder" } else { "messages" }.to_owned(),
+        row.messages.to_string(),
+        output::bytes(row.bytes),
+        output::time(row.first_ms),
+        output::time(row.last_ms),
+    ];
+    fields.map(Cell::from).into()
+}
+
+fn show_messages(messages: &[DeletedRow]) -> std::io::Result<()> {
+    let cells = |row: &DeletedRow| -> Vec<Cell> {
+        let fields = [
+            output::time(row.deleted_ms),
+            row.folder.clone(),
+            row.from.clone(),
+            row.subject.clone(),
+        ];
+        fields.map(Cell::from).into()
+    };
+    output::rows(&Rows {
+        kind: Some("message"),
+        header: &["DELETED (UTC)", "FOLDER", "FROM", "SUBJECT"],
+        rows: &messages.iter().map(cells).collect::<Vec<_>>(),
+        none: "",
+    })
+}
+
+fn note_left_out(left_out: &LeftOut) {
+    if let Some(folders) = still_there(left_out) {
+        note(&format!("left out, since the account still has them: {folders}"));
+    }
+    if left_out.drafts > 0 {
+        note(&format!(
+            "left out without --drafts: {}",
+            counted(left_out.drafts, "draft")
+        ));
+    }
+}
+
+fn still_there(left_out: &LeftOut) -> Option<String> {
+    let rows = left_out.still_there.iter();
+    let rows = rows.map(|row| format!("{} in {}", counted(row.messages, "message"), row.folder));
+    (!left_out.still_there.is_empty()).then(|| listed(rows))
+}
+
+fn counted(count: u64, what: &str) -> String {
+    format!("{count} {what}{}", if count == 1 { "" } else { "s" })
+}
+
+/// The first few of some texts that users wrote, safe for a terminal.
+fn listed(texts: impl ExactSizeIterator<Item = String>) -> String {
+    let others = texts.len().saturating_sub(FOLDERS_NAMED_MAX);
+    let mut named: Vec<_> = texts.take(FOLDERS_NAMED_MAX).collect();
+    named.extend((others > 0).then(|| format!("and {others} more")));
+    output::escaped(&named.join(", "))
+}
+
+pub(super) fn undelete(global: &Global, client: &AdminClient, arguments: &Undelete) -> anyhow::Result<ExitCode> {
+    let address = &arguments.selection.which.address;
+    let call = UndeleteCall {
+        address: address.clone(),
+        filter: arguments.selection.filter()?,
+        over_quota: arguments.over_quota,
+    };
+    let changed = in_steps(global, client, &call)?;
+    note_left_out(&changed.left_out);
+    let text = format!(
+        "{address} has {} ({}) back in {}",
+        counted(changed.messages, "message"),
+        output::bytes(changed.bytes),
+        listed(changed.folders.iter().cloned())
+    );
+    finish(global, address, "undeleted", &text, &changed)
+}
+
+pub(super) fn forget(global: &Global, client: &AdminClient, arguments: &Forget) -> anyhow::Result<ExitCode> {
+    let address = &arguments.which.address;
+    let call = ForgetDeleted {
+        address: address.clone(),
+        filter: arguments.which.filter()?,
+    };
+    if !arguments.yes && stdin().is_terminal() && stderr().is_terminal() {
+        let which = if arguments.all { "all" } else { "this" };
+        anstream::eprint!("Drop {which} deleted mail of {address}? Nothing brings it back. [y/N] ");
+        let answer = text::read_line(stdin().lock())?.to_lowercase();
+        ensure!(matches!(answer.trim(), "y" | "yes"), "nothing was dropped");
+    }
+    let changed = in_steps(global, client, &call)?;
+    if let Some(folders) = still_there(&changed.left_out) {
+        note(&format!("the account still has copies that are not deleted: {folders}"));
+    }
+    let text = format!(
+        "dropped {} ({}) of {address} for ever",
+        counted(changed.messages, "deleted message"),
+        output::bytes(changed.bytes)
+    );
+    finish(global, address, "forgotten", &text, &changed)
+}
+
+/// Repeats a call until it has done all, and adds up its replies.
+fn in_steps<C: Call<Reply = DeletedChanged>>(
+    global: &Global,
+    client: &AdminClient,
+    call: &C,
+) -> anyhow::Result<DeletedChanged> {
+    let progress = global.progress();
+    block_on(&progress, async {
+        let mut all = client.anywhere(call).await?;
+        let mut folders = BTreeSet::from_iter(std::mem::take(&mut all.folders));
+        while all.more {
+            progress.say(format!("{} so far", counted(all.messages, "message")));
+            match client.anywhere(call).await {
+                Ok(next) => {
+                    (all.messages, all.bytes) = (all.messages + next.messages, all.bytes + next.bytes);
+                    (all.more, all.trouble) = (next.more, next.trouble);
+                    folders.extend(next.folders);
+                }
+                Err(error) if error.is_uncertain() => return Err(error.into()),
+                Err(error) => (all.more, all.trouble) = (false, Some(error.to_string())),
+            }
+        }
+        all.folders = folders.into_iter().collect();
+        Ok(all)
+    })?
+}
+
+fn finish(global: &Global, what: &str, done: &str, text: &str, changed: &DeletedChanged) -> anyhow::Result<ExitCode> {
+    if changed.folders.is_empty() {
+        bail!("no deleted mail matches, and nothing changed: holdfast mailbox deleted {what} shows what is kept");
+    }
+    let value = json!({
+        "what": what,
+        "done": done,
+        "messages": changed.messages,
+        "bytes": changed.bytes,
+        "folders": changed.folders,
+        "drafts": changed.left_out.drafts,
+        "still_there": changed.left_out.still_there,
+        "trouble": changed.trouble,
+    });
+    global.done(text, &value)?;
+    let Some(trouble) = &changed.trouble else {
+        return Ok(ExitCode::SUCCESS);
+    };
+    note(&format!(
+        "that is only a part, and the same command again does the rest. It stopped at this: {trouble}"
+    ));
+    Ok(FOUND.into())
+}

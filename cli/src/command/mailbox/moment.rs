@@ -1,0 +1,67 @@
+//! A time in the past as an administrator writes it. Dates are in UTC, as all times that the tool shows.
+
+use jiff::civil::DateTime;
+use jiff::tz::TimeZone;
+use jiff::{Span, Timestamp};
+
+const ADVICE: &str = "write how long ago it was, such as 90m, 12h or 7d; or today, yesterday, 2026-03-01 or \
+    '2026-03-01 14:30', all in UTC; or with an offset, as in '2026-03-01 14:30+01:00'";
+
+/// Milliseconds since 1970.
+pub(super) fn parse(text: &str) -> Result<u64, &'static str> {
+    let moment = at(text.trim(), Timestamp::now());
+    let ms = moment.and_then(|moment| u64::try_from(moment.as_millisecond()).ok());
+    ms.ok_or(ADVICE)
+}
+
+fn at(text: &str, now: Timestamp) -> Option<Timestamp> {
+    let now = now.to_zoned_datetime(TimeZone::UTC);
+    let lower = text.to_lowercase();
+    let moment = match lower.as_str() {
+        "today" => now.start_of_day(),
+        "yesterday" => now.yesterday().and_then(|day| day.start_of_day()),
+        _ => match (text.parse::<Timestamp>(), lower.parse::<Span>()) {
+            (Ok(moment), _) => return Some(moment),
+            (_, Ok(span)) => now.checked_sub(span.abs()),
+            // A zone without an offset would be passed over.
+            _ if text.contains('[') => return None,
+            _ => text
+                .parse::<DateTime>()
+                .and_then(|civil| civil.to_zoned_datetime(TimeZone::UTC)),
+        },
+    };
+    Some(moment.ok()?.timestamp())
+}
+
+#[cfg(test)]
+mod tests {
+    use super::*;
+
+    #[test]
+    fn a_time_is_an_age_a_day_or_a_date() {
+        let now = "2026-03-02T10:00:00Z".parse().unwrap();
+        for (text, meant) in [
+            ("90m", "2026-03-02T08:30:00Z"),
+            ("2 hours ago", "2026-03-02T08:00:00Z"),
+            ("7D", "2026-02-23T10:00:00Z"),
+            ("Today", "2026-03-02T00:00:00Z"),
+            ("yesterday", "2026-03-01T00:00:00Z"),
+            ("2026-03-01", "2026-03-01T00:00:00Z"),
+            ("2026-03-01 14:30", "2026-03-01T14:30:00Z"),
+            ("2026-03-01 14:30:05", "2026-03-01T14:30:05Z"),
+            ("2026-03-01 14:30+01:00", "2026-03-01T13:30:00Z"),
+        ] {
+            assert_eq!(at(text, now), meant.parse().ok(), "{text}");
+        }
+        for text in [
+            "",
+            "7",
+            "1.3.2026",
+            "2026-02-30",
+            "1969-01-01",
+            "2026-03-01T14:30[Asia/Tokyo]",
+        ] {
+            assert_eq!(parse(text), Err(ADVICE), "{text}");
+        }
+    }
+}

@@ -1,0 +1,64 @@
+//! DropDeleted: drops the oldest mail that a group keeps for undelete, of whichever accounts (DESIGN M15). The node that leads
+//! the group proposes it when the time of the policy is over, and when voters fill up. It removes a bounded number of rows.
+
+use mail_model::Level;
+use minicbor::{Decode, Encode};
+
+use crate::command::GroupCommand;
+use crate::key;
+use crate::limits::SWEEP_ROWS;
+use crate::rows::{Failure, Rows, Work, missing};
+use crate::state::{Deletion, Dropper};
+
+/// See the module.
+#[derive(Clone, Debug, PartialEq, Eq, Encode, Decode)]
+pub struct DropDeleted {
+    /// Only mail goes that has been kept for so many milliseconds of log time.
+    #[n(0)]
+    pub kept_ms: u64,
+    /// It ends once bodies of so many bytes are gone; `None` for any number.
+    #[n(1)]
+    pub enough_bytes: Option<u64>,
+}
+
+/// What was dropped.
+#[derive(Clone, Copy, Debug, Default, PartialEq, Eq, Encode, Decode)]
+pub struct Dropped {
+    /// Messages.
+    #[n(0)]
+    pub messages: u64,
+    /// Bytes of those whose bodies nothing else refers to.
+    #[n(1)]
+    pub freed_bytes: u64,
+    /// Another entry may find more to do.
+    #[n(2)]
+    pub more: bool,
+}
+
+impl GroupCommand for DropDeleted {
+    type Reply = Dropped;
+
+    fn level(&self) -> Level {
+        Level::UNDELETE
+    }
+
+    fn apply(&self, work: &mut Work<'_, '_>) -> Result<Dropped, Failure> {
+        let Some(by_ms) = work.now_ms().checked_sub(self.kept_ms) else {
+            return Ok(Dropped::default());
+        };
+        let mut dropper = Dropper::freeing(self.enough_bytes.unwrap_or(u64::MAX));
+        for (key, _) in work.rows(&key::deletions_by(by_ms), SWEEP_ROWS)? {
+            if !dropper.goes_on() {
+                break;
+            }
+            let (_, account, modseq) = key::deletion_age_of(&key).ok_or_else(|| missing("name in an age row"))?;
+            let deletion = Deletion::open(work, account, modseq)?.ok_or_else(|| missing("deletion row"))?;
+            dropper.drop_from(work, deletion)?;
+        }
+        Ok(Dropped {
+            messages: dropper.messages,
+            freed_bytes: dropper.freed_bytes,
+            more: !dropper.goes_on() && !dropper.has_reached_its_goal(),
+        })
+    }
+}

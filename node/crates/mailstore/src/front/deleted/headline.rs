@@ -1,0 +1,76 @@
+//! Sender and subject of kept messages, as people read them.
+
+use mail_message::{EnvelopeAddress, RawText, StructureReader, StructureRow, decode_text};
+use mail_model::LogIndex;
+
+use crate::front::{Account, Freshness, StoreError};
+use crate::limits::DETAILS_PER_QUERY;
+use crate::query::GetStructures;
+
+/// What the header of a message says, decoded. Strangers wrote it.
+#[derive(Clone, Debug, Default, PartialEq, Eq)]
+pub struct Headline {
+    /// The From field, as in `Ann <ann@example.org>`.
+    pub from: String,
+    /// The Subject field.
+    pub subject: String,
+}
+
+impl Account {
+    /// What `make` makes of the headline of each body, in their order. A body that is gone has an empty one.
+    ///
+    /// # Errors
+    /// See [`StoreError`].
+    pub async fn headlines<T>(&self, bodies: &[LogIndex], make: impl Fn(Headline) -> T) -> Result<Vec<T>, StoreError> {
+        let mut made = Vec::with_capacity(bodies.len());
+        while made.len() < bodies.len() {
+            let bodies: Vec<_> = bodies[made.len()..].iter().copied().take(DETAILS_PER_QUERY).collect();
+            let query = GetStructures { bodies: bodies.clone() };
+            for (body, row) in bodies.into_iter().zip(self.ask(Freshness::Seen, query).await?) {
+                let bytes = match row {
+                    // It was too large to keep.
+                    Some(row) if row.bytes.is_empty() => {
+                        match Box::pin(self.read_structure(body, StructureReader::default())).await {
+                            Err(StoreError::Expunged) => None,
+                            read => Some(read?),
+                        }
+                    }
+                    row => row.map(|row| row.bytes),
+                };
+                made.push(make(bytes.as_deref().map(headline).transpose()?.unwrap_or_default()));
+            }
+            tokio::task::yield_now().await;
+        }
+        Ok(made)
+    }
+}
+
+fn headline(row: &[u8]) -> Result<Headline, StoreError> {
+    let structure = StructureRow::decode(row)?.structure;
+    let Some(envelope) = structure.envelope() else {
+        return Ok(Headline::default());
+    };
+    let from: Vec<_> = envelope.from.iter().map(shown).collect();
+    Ok(Headline {
+        from: from.join(", "),
+        subject: text(envelope.subject.as_ref()),
+    })
+}
+
+fn shown(address: &EnvelopeAddress) -> String {
+    let [name, mailbox, host] = [&address.name, &address.mailbox, &address.host].map(|part| text(part.as_ref()));
+    let path = if host.is_empty() {
+        mailbox
+    } else {
+        format!("{mailbox}@{host}")
+    };
+    if name.is_empty() {
+        path
+    } else {
+        format!("{name} <{path}>")
+    }
+}
+
+fn text(raw: Option<&RawText>) -> String {
+    raw.map(|raw| decode_text(raw)).unwrap_or_default()
+}

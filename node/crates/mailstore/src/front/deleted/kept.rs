@@ -1,0 +1,120 @@
+//! Reads all that an account keeps for undelete, and where it still has copies of that.
+
+use std::collections::{BTreeMap, BTreeSet};
+
+use mail_model::{LogIndex, MailboxId, ModSeq};
+
+use crate::front::{Account, Freshness, StoreError};
+use crate::limits::COPIES_LOOKS_MAX;
+use crate::query::{DeletedMessage, GetDeleted};
+use crate::record::MailboxPlace;
+use crate::rejection::Rejection;
+
+/// One kept message.
+#[derive(Clone, Copy, Debug, PartialEq, Eq)]
+pub struct DeletedMail {
+    /// When it was deleted, in milliseconds since 1970.
+    pub deleted_ms: u64,
+    /// It went with its mailbox.
+    pub is_of_mailbox: bool,
+    /// What it is.
+    pub message: DeletedMessage,
+    pub(super) deletion: ModSeq,
+    /// Its index in [`Kept::places`].
+    pub(super) place: usize,
+}
+
+/// The DELETE of a mailbox.
+pub(super) struct Removal {
+    pub(super) deletion: ModSeq,
+    pub(super) deleted_ms: u64,
+    /// Its index in [`Kept::places`].
+    pub(super) place: usize,
+}
+
+/// All that an account keeps, the oldest deletion first.
+#[derive(Default)]
+pub(super) struct Kept {
+    pub(super) places: Vec<MailboxPlace>,
+    pub(super) removals: BTreeMap<MailboxId, Removal>,
+    pub(super) mail: Vec<DeletedMail>,
+}
+
+impl Account {
+    pub(super) async fn kept(&self) -> Result<Kept, StoreError> {
+        let (mut kept, mut places) = (Kept::default(), BTreeMap::new());
+        let (account, mut next, mut freshness) = (self.id(), Some((ModSeq(0), 0)), Freshness::Latest);
+        while let Some(from) = next {
+            let page = self.ask(freshness, GetDeleted { account, from }).await?;
+            (next, freshness) = (page.next, Freshness::Seen);
+            for part in page.parts {
+                let (deletion, deleted_ms, mailbox) = (part.deletion, part.deleted_ms, part.place.mailbox);
+                let place = *places.entry(part.place).or_insert_with_key(|place: &MailboxPlace| {
+                    kept.places.push(place.clone());
+                    kept.places.len() - 1
+                });
+                if part.is_of_mailbox {
+                    let removal = Removal {
+                        deletion,
+                        deleted_ms,
+                        place,
+                    };
+                    kept.removals.insert(mailbox, removal);
+                }
+                kept.mail.extend(part.messages.iter().map(|message| DeletedMail {
+                    deleted_ms,
+                    is_of_mailbox: part.is_of_mailbox,
+                    message: *message,
+                    deletion,
+                    place,
+                }));
+            }
+        }
+        Ok(kept)
+    }
+
+    /// The names of the mailboxes that have messages with these bodies.
+    ///
+    /// A message may move meanwhile into a mailbox that was read already. So it looks again at what has been added.
+    pub(super) async fn copies(&self, bodies: &BTreeSet<LogIndex>) -> Result<BTreeMap<String, Bodies>, StoreError> {
+        let (mut found, mut read_to) = (BTreeMap::<String, Bodies>::new(), BTreeMap::new());
+        for _ in 0..COPIES_LOOKS_MAX {
+            let mut is_new = false;
+            for info in self.list(Freshness::Latest).await?.mailboxes {
+                let from = read_to.insert(info.id, info.uid_next).unwrap_or(1);
+                if from < info.uid_next && !bodies.is_empty() {
+                    is_new = true;
+                    let copies = found.entry(info.name).or_default();
+                    self.add_copies(info.id, from, bodies, copies).await?;
+                }
+            }
+            if !is_new {
+                break;
+            }
+        }
+        Ok(found)
+    }
+
+    async fn add_copies(
+        &self,
+        mailbox: MailboxId,
+        from_uid: u64,
+        bodies: &Bodies,
+        copies: &mut Bodies,
+    ) -> Result<(), StoreError> {
+        let mut next = u32::try_from(from_uid).ok();
+        while let Some(from) = next {
+            let page = match self.hot_page(mailbox, from, u32::MAX).await {
+                Err(StoreError::Rejected(Rejection::NoSuchMailbox)) => break,
+                page => page?,
+            };
+            for message in page.messages() {
+                copies.extend(bodies.get(&message?.1.body));
+            }
+            next = page.next;
+        }
+        Ok(())
+    }
+}
+
+pub(super) type Bodies = BTreeSet<LogIndex>;

@@ -1,0 +1,134 @@
+//! Undelete (DESIGN M15): deleting so that mail is kept, bringing it back, and dropping it.
+//!
+//! Invariant: each step is one entry, and passes over what is no longer kept. So whoever was interrupted selects again and goes on.
+
+mod headline;
+mod kept;
+mod select;
+
+use std::sync::atomic::Ordering;
+
+use mail_model::{GroupId, Level};
+use replication::Token;
+use tokio::time::Instant;
+
+pub use self::headline::Headline;
+pub use self::kept::DeletedMail;
+pub use self::select::{DeletedFilter, DeletedFolder, DeletedSelection};
+use super::{Account, Mailstore, StoreError};
+use crate::command::{Deleting, DropDeleted, Dropped, ForgetDeleted, GroupCommand, Keeping, Undelete};
+use crate::limits::{COMMAND_WITHIN, MESSAGES_PER_COMMAND, SWEEPS_PER_TURN};
+use crate::query::GetOldestDeleted;
+use crate::record::{Amount, DeletedName};
+
+/// How far a change to many kept messages has come.
+#[derive(Debug)]
+pub struct Stepped {
+    /// The messages that it has changed.
+    pub done: Amount,
+    /// The entries that took effect.
+    pub steps: usize,
+    /// Whether the time was over before all was done; or the error of the last step.
+    pub has_more: Result<bool, StoreError>,
+}
+
+impl Mailstore {
+    /// Says whether the policy keeps what sessions of this node delete. It does until this is called.
+    pub fn keep_deleted(&self, keeps: bool) {
+        self.inner.keeps_deleted.store(keeps, Ordering::Relaxed);
+    }
+
+    /// Whether a group is known to have reached [`Level::UNDELETE`].
+    #[must_use]
+    pub fn has_undelete(&self, group: GroupId) -> bool {
+        self.client().level(group) >= Level::UNDELETE
+    }
+
+    /// When the oldest mail that a group keeps was deleted, in milliseconds since 1970. The answer may be slightly old.
+    ///
+    /// # Errors
+    /// See [`StoreError`].
+    pub async fn oldest_deleted_ms(&self, group: GroupId) -> Result<Option<u64>, StoreError> {
+        if !self.has_undelete(group) {
+            return Ok(None);
+        }
+        Ok(self.ask(group, Token::default(), GetOldestDeleted {}).await?.0)
+    }
+
+    /// Drops the oldest mail that a group keeps, in at most [`SWEEPS_PER_TURN`] entries. Returns what they have dropped, and the
+    /// error that ended them. Cancel safe.
+    pub async fn drop_deleted(&self, group: GroupId, goal: DropDeleted) -> (Dropped, Result<(), StoreError>) {
+        let mut all = Dropped::default();
+        for _ in 0..SWEEPS_PER_TURN {
+            let enough_bytes = goal.enough_bytes.map(|bytes| bytes.saturating_sub(all.freed_bytes));
+            let step = DropDeleted { enough_bytes, ..goal };
+            let dropped = match self.run(group, step, None, COMMAND_WITHIN).await {
+                Ok((dropped, _)) => dropped,
+                Err(error) => return (all, Err(error)),
+            };
+            all.messages += dropped.messages;
+            all.freed_bytes += dropped.freed_bytes;
+            all.more = dropped.more;
+            if !all.more {
+                break;
+            }
+        }
+        (all, Ok(()))
+    }
+}
+
+impl Account {
+    /// Runs a command that deletes, so that the mail is kept if policy and level allow that.
+    pub(super) async fn run_deleting<C>(&self, command: C) -> Result<C::Reply, StoreError>
+    where
+        C: Deleting,
+        Keeping<C>: GroupCommand<Reply = C::Reply>,
+    {
+        let store = self.store();
+        match store.inner.keeps_deleted.load(Ordering::Relaxed) && store.has_undelete(self.group()) {
+            true => self.run(Keeping(command), None).await,
+            false => self.run(command, None).await,
+        }
+    }
+
+    /// Brings back what [`Account::select_deleted`] has found. It begins no further step after `until`. Cancel safe.
+    pub async fn undelete(&self, selection: &DeletedSelection, until: Instant) -> Stepped {
+        let account = self.id();
+        let step = |folder: &DeletedFolder, names| Undelete {
+            account,
+            names,
+            to: folder.name.clone(),
+        };
+        self.in_steps(selection, until, step).await
+    }
+
+    /// Drops for ever what [`Account::select_to_forget`] has found, in the same way.
+    pub async fn forget_deleted(&self, selection: &DeletedSelection, until: Instant) -> Stepped {
+        let account = self.id();
+        let step = |_: &DeletedFolder, names| ForgetDeleted { account, names };
+        self.in_steps(selection, until, step).await
+    }
+
+    async fn in_steps<C: GroupCommand<Reply = Amount>>(
+        &self,
+        selection: &DeletedSelection,
+        until: Instant,
+        step: impl Fn(&DeletedFolder, Vec<DeletedName>) -> C,
+    ) -> Stepped {
+        let (mut done, mut steps) = (Amount::default(), 0);
+        let all = async {
+            for folder in &selection.folders {
+                for names in folder.names().chunks(MESSAGES_PER_COMMAND) {
+                    if steps > 0 && Instant::now() >= until {
+                        return Ok(true);
+                    }
+                    done = done.plus(self.run(step(folder, names.to_vec()), None).await?);
+                    steps += 1;
+                }
+            }
+            Ok(false)
+        };
+        let has_more = all.await;
+        Stepped { done, steps, has_more }
+    }
+}

@@ -1,0 +1,320 @@
+//! Selects kept mail for an administrator, and decides into which folder it belongs.
+//!
+//! Invariants
+//! - A selection for undelete has one copy of a message, and none if the account still has one.
+//! - What is kept is read before the mailboxes. So a message that another undelete brings back meanwhile is seen in one of the two.
+
+use std::cmp::Reverse;
+use std::collections::{BTreeMap, BTreeSet};
+
+use mail_message::fold;
+use mail_model::{InvalidName, MailboxId, MailboxName, ModSeq, SEPARATOR, SpecialUse};
+
+use super::kept::{Bodies, DeletedMail, Kept};
+use crate::front::{Account, Freshness, Headline, StoreError};
+use crate::query::MailboxList;
+use crate::record::{Amount, DeletedName, MailboxPlace};
+use crate::rejection::{LimitKind, Rejection};
+use crate::state::use_of;
+
+/// Which kept mail is meant. All conditions have to hold.
+#[derive(Clone, Debug, Default, PartialEq, Eq)]
+pub struct DeletedFilter {
+    /// Mail of this folder and those below it, by the name that it has now or had then. `A` also finds `Trash/A`, which then
+    /// comes back as `A`.
+    pub folder: Option<MailboxName>,
+    /// Mail that was deleted at this time or later, in milliseconds since 1970.
+    pub since_ms: Option<u64>,
+    /// Mail that was deleted before this time.
+    pub before_ms: Option<u64>,
+    /// A part of the From field, in any case.
+    pub from: Option<String>,
+    /// A part of the Subject field, in any case.
+    pub subject: Option<String>,
+    /// Expunged drafts, too. Mail programs expunge one each time that they save the next.
+    pub with_drafts: bool,
+    /// A copy counts as a double only if it is in the same folder.
+    pub with_copies: bool,
+    /// The mail goes here instead of into `folder`. Without a `folder`, all folders go below this one.
+    pub to: Option<MailboxName>,
+}
+
+/// What a filter has found.
+#[derive(Clone, Debug, Default, PartialEq, Eq)]
+pub struct DeletedSelection {
+    /// Ordered by name.
+    pub folders: Vec<DeletedFolder>,
+    /// Drafts that were left out.
+    pub drafts: u64,
+    /// The folders that still have copies of messages that match, each with their number.
+    pub still_there: BTreeMap<String, u64>,
+}
+
+/// The selected mail that belongs into one folder.
+#[derive(Clone, Debug, PartialEq, Eq)]
+pub struct DeletedFolder {
+    /// The name that it has now, or gets again.
+    pub name: MailboxName,
+    /// Whether the account has it.
+    pub exists: bool,
+    /// Change and time, in milliseconds since 1970, of each selected DELETE of it.
+    pub removals: Vec<(ModSeq, u64)>,
+    /// In the order that they had.
+    pub mail: Vec<DeletedMail>,
+}
+
+impl DeletedSelection {
+    /// All its messages.
+    #[must_use]
+    pub fn amount(&self) -> Amount {
+        let mail = self.folders.iter().flat_map(|folder| &folder.mail);
+        Amount {
+            messages: mail.clone().count() as u64,
+            bytes: mail.map(|mail| u64::from(mail.message.size)).sum(),
+        }
+    }
+}
+
+impl DeletedFolder {
+    pub(crate) fn names(&self) -> Vec<DeletedName> {
+        let removals = self.removals.iter().map(|(deletion, _)| (*deletion, None));
+        let mail = self.mail.iter().map(|mail| (mail.deletion, Some(mail.message.uid)));
+        let names = removals.chain(mail);
+        names.map(|(deletion, uid)| DeletedName { deletion, uid }).collect()
+    }
+}
+
+/// What follows from one [`MailboxPlace`] for a selection.
+struct Home {
+    /// Where its mail goes.
+    name: MailboxName,
+    is_selected: bool,
+    is_trash: bool,
+    is_drafts: bool,
+}
+
+/// What is kept, with all that a selection has to know of the folders.
+struct Survey {
+    kept: Kept,
+    /// One for each of the places.
+    homes: Vec<Home>,
+    list: MailboxList,
+}
+
+impl Account {
+    /// What [`Account::undelete`] would bring back. Reads a row for each kept message and for each message of the account.
+    ///
+    /// # Errors
+    /// See [`StoreError`]; `Limit(NameLength)` if `to` makes a name too long.
+    pub async fn select_deleted(&self, filter: &DeletedFilter) -> Result<DeletedSelection, StoreError> {
+        let survey = self.survey(filter).await?;
+        let home = |mail: &DeletedMail| &survey.homes[mail.place];
+        let mut mail = self.matching(&survey, filter).await?;
+        let with_drafts = mail.len();
+        let is_draft = |mail: &DeletedMail| !mail.is_of_mailbox && (mail.message.is_draft || home(mail).is_drafts);
+        mail.retain(|mail| filter.with_drafts || !is_draft(mail));
+        let drafts = (with_drafts - mail.len()) as u64;
+
+        // COPY to Trash, EXPUNGE and emptying Trash leave two copies. The one from its own folder is the better.
+        let identity = |mail: &DeletedMail| (mail.message.body, filter.with_copies.then_some(&home(mail).name));
+        mail.sort_unstable_by_key(|mail| {
+            let rank = (home(mail).is_trash, Reverse(mail.deletion), mail.message.uid);
+            (identity(mail), rank)
+        });
+        mail.dedup_by_key(|mail| identity(mail));
+
+        let mut copies = self.copies(&bodies(&mail)).await?;
+        if filter.with_copies {
+            let wanted = mail.iter().map(|mail| (home(mail).name.as_str(), mail.message.body));
+            let wanted: BTreeSet<_> = wanted.collect();
+            for (name, there) in &mut copies {
+                there.retain(|body| wanted.contains(&(name.as_str(), *body)));
+            }
+        }
+        let anywhere: Bodies = copies.values().flatten().copied().collect();
+        mail.retain(|mail| {
+            let in_its_folder = copies.get(home(mail).name.as_str());
+            let there = if filter.with_copies {
+                in_its_folder
+            } else {
+                Some(&anywhere)
+            };
+            there.is_none_or(|there| !there.contains(&mail.message.body))
+        });
+
+        let mut folders = survey.by_folder(filter, mail);
+        folders.retain(|folder| !folder.exists || !folder.mail.is_empty());
+        Ok(DeletedSelection {
+            folders,
+            drafts,
+            still_there: counted(copies),
+        })
+    }
+
+    /// What [`Account::forget_deleted`] would drop: all that matches, drafts too, and every other kept copy of that.
+    ///
+    /// # Errors
+    /// See [`StoreError`].
+    pub async fn select_to_forget(&self, filter: &DeletedFilter) -> Result<DeletedSelection, StoreError> {
+        let mut survey = self.survey(filter).await?;
+        let bodies = bodies(&self.matching(&survey, filter).await?);
+        let mut mail = std::mem::take(&mut survey.kept.mail);
+        mail.retain(|mail| bodies.contains(&mail.message.body));
+        Ok(DeletedSelection {
+            folders: survey.by_folder(filter, mail),
+            drafts: 0,
+            still_there: counted(self.copies(&bodies).await?),
+        })
+    }
+
+    async fn survey(&self, filter: &DeletedFilter) -> Result<Survey, StoreError> {
+        let kept = self.kept().await?;
+        let list = self.list(Freshness::Seen).await?;
+        let names = last_names(&list, &kept);
+        let holder = |special| names.get(list.holders.as_ref()?.get(&special)?);
+        let mut homes = Vec::with_capacity(kept.places.len());
+        for place in &kept.places {
+            let name = present_name(place, &names);
+            let below = |special| {
+                let in_holder = holder(special).and_then(|at| within(name.as_str(), at));
+                in_holder.or_else(|| within_usual_name(name.as_str(), special))
+            };
+            let (in_trash, is_drafts) = (below(SpecialUse::Trash), below(SpecialUse::Drafts).is_some());
+            let target = filter.target(&name, &place.name, in_trash);
+            let target = target
+                .transpose()
+                .map_err(|_| Rejection::Limit(LimitKind::NameLength))?;
+            homes.push(Home {
+                is_selected: target.is_some(),
+                is_trash: in_trash.is_some(),
+                is_drafts,
+                name: target.unwrap_or(name),
+            });
+        }
+        Ok(Survey { kept, homes, list })
+    }
+
+    /// The kept messages that meet the conditions of a filter.
+    async fn matching(&self, survey: &Survey, filter: &DeletedFilter) -> Result<Vec<DeletedMail>, StoreError> {
+        let is_meant = |mail: &&DeletedMail| survey.homes[mail.place].is_selected && filter.covers(mail.deleted_ms);
+        let mut mail: Vec<_> = survey.kept.mail.iter().filter(is_meant).copied().collect();
+        if filter.reads_headers() {
+            let [from, subject] = [&filter.from, &filter.subject].map(|text| text.as_deref().map(fold));
+            let has = |field: &str, part: &Option<String>| part.as_ref().is_none_or(|part| fold(field).contains(part));
+            let fits = |headline: Headline| has(&headline.from, &from) && has(&headline.subject, &subject);
+            let bodies: Vec<_> = mail.iter().map(|mail| mail.message.body).collect();
+            let mut verdicts = self.headlines(&bodies, fits).await?.into_iter();
+            mail.retain(|_| verdicts.next() == Some(true));
+        }
+        Ok(mail)
+    }
+}
+
+impl DeletedFilter {
+    /// Where the mail of a folder goes; `None` if the filter does not mean that folder. `in_trash` is what follows Trash in `name`.
+    fn target(
+        &self,
+        name: &MailboxName,
+        old_name: &str,
+        in_trash: Option<&str>,
+    ) -> Option<Result<MailboxName, InvalidName>> {
+        let joined = |to: &MailboxName, rest: &str| MailboxName::new(&format!("{to}{rest}"));
+        let moved = |rest: &str| self.to.as_ref().map_or_else(|| Ok(name.clone()), |to| joined(to, rest));
+        let Some(folder) = &self.folder else {
+            return Some(moved(&format!("{SEPARATOR}{name}")));
+        };
+        // Many mail programs move a folder into Trash before they delete it. Its owner knows it by the name before that.
+        let before_trash = in_trash.and_then(|rest| rest.strip_prefix(SEPARATOR));
+        if let Some(rest) = before_trash.and_then(|before| within(before, folder.as_str())) {
+            return Some(joined(self.to.as_ref().unwrap_or(folder), rest));
+        }
+        let rest = within(name.as_str(), folder.as_str()).or_else(|| within(old_name, folder.as_str()));
+        rest.map(moved)
+    }
+
+    fn covers(&self, deleted_ms: u64) -> bool {
+        self.since_ms.is_none_or(|since| since <= deleted_ms) && self.before_ms.is_none_or(|before| deleted_ms < before)
+    }
+
+    fn reads_headers(&self) -> bool {
+        self.from.is_some() || self.subject.is_some()
+    }
+}
+
+impl Survey {
+    /// Sorts mail into its folders, and adds the deleted folders that the filter means.
+    fn by_folder(&self, filter: &DeletedFilter, mut mail: Vec<DeletedMail>) -> Vec<DeletedFolder> {
+        let selectable = self.list.mailboxes.iter().filter(|info| !info.no_select);
+        let existing: BTreeSet<_> = selectable.map(|info| info.name.as_str()).collect();
+        let new = |name: &&MailboxName| DeletedFolder {
+            name: (*name).clone(),
+            exists: existing.contains(name.as_str()),
+            removals: Vec::new(),
+            mail: Vec::new(),
+        };
+        let mut folders = BTreeMap::new();
+        mail.sort_unstable_by_key(|mail| (self.kept.places[mail.place].mailbox, mail.message.uid));
+        for mail in mail {
+            let name = &self.homes[mail.place].name;
+            folders.entry(name).or_insert_with_key(new).mail.push(mail);
+        }
+        for removal in self.kept.removals.values() {
+            let home = &self.homes[removal.place];
+            if home.is_selected && filter.covers(removal.deleted_ms) && !filter.reads_headers() {
+                let folder = folders.entry(&home.name).or_insert_with_key(new);
+                folder.removals.push((removal.deletion, removal.deleted_ms));
+            }
+        }
+        folders.into_values().collect()
+    }
+}
+
+/// The names of the mailboxes, and of the deleted ones that are kept. So what left a mailbox before a RENAME and a DELETE joins
+/// the rest of it.
+fn last_names(list: &MailboxList, kept: &Kept) -> BTreeMap<MailboxId, String> {
+    let mut names = BTreeMap::from_iter(list.mailboxes.iter().map(|info| (info.id, info.name.clone())));
+    // The mailboxes above a deleted one were deleted later, if at all.
+    let mut removals = Vec::from_iter(kept.removals.values());
+    removals.sort_unstable_by_key(|removal| Reverse(removal.deletion));
+    for place in removals.into_iter().map(|removal| &kept.places[removal.place]) {
+        let name = present_name(place, &names).to_string();
+        names.insert(place.mailbox, name);
+    }
+    names
+}
+
+/// The name that a mailbox has among `names`. If it has none: its old name, below the nearest mailbox above it that has one.
+fn present_name(place: &MailboxPlace, names: &BTreeMap<MailboxId, String>) -> MailboxName {
+    let leaves: Vec<_> = place.name.split(SEPARATOR).collect();
+    let ids = place.above.iter().chain([&place.mailbox]);
+    let below = |(depth, id): (usize, &MailboxId)| {
+        let parts = [&[names.get(id)?.as_str()], leaves.get(depth + 1..)?].concat();
+        MailboxName::new(&parts.join(&SEPARATOR.to_string())).ok()
+    };
+    let nearest = ids.enumerate().filter_map(below).last();
+    let name = nearest.or_else(|| MailboxName::new(&place.name).ok());
+    name.unwrap_or_else(MailboxName::inbox)
+}
+
+/// What follows `folder` in `name`, if that is the folder or lies below it.
+fn within<'n>(name: &'n str, folder: &str) -> Option<&'n str> {
+    let rest = name.strip_prefix(folder)?;
+    (rest.is_empty() || rest.starts_with(SEPARATOR)).then_some(rest)
+}
+
+/// The same for a folder with a usual name for a use, at the top or directly below INBOX.
+fn within_usual_name(name: &str, special: SpecialUse) -> Option<&str> {
+    let in_inbox = within(name, MailboxName::inbox().as_str()).and_then(|rest| rest.strip_prefix(SEPARATOR));
+    let name = in_inbox.unwrap_or(name);
+    let leaf = name.split(SEPARATOR).next()?;
+    (use_of(leaf) == Some(special)).then(|| &name[leaf.len()..])
+}
+
+fn bodies(mail: &[DeletedMail]) -> Bodies {
+    mail.iter().map(|mail| mail.message.body).collect()
+}
+
+fn counted(copies: BTreeMap<String, Bodies>) -> BTreeMap<String, u64> {
+    let counts = copies.into_iter().map(|(name, bodies)| (name, bodies.len() as u64));
+    counts.filter(|(_, count)| *count > 0).collect()
+}

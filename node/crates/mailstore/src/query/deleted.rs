@@ -1,0 +1,182 @@
+//! What undelete keeps (DESIGN M15): the messages of an account, their sum, the structures of their bodies, and the age of the
+//! oldest in a group.
+
+use mail_model::{AccountId, Level, LogIndex, ModSeq, SystemFlags, Uid};
+use minicbor::{Decode, Encode};
+
+use crate::codec;
+use crate::key;
+use crate::limits::{DELETIONS_PER_PAGE, DETAILS_BYTES, DETAILS_PER_QUERY, DETAILS_PER_READ, PAGE_ROWS};
+use crate::query::GroupQuery;
+use crate::record::{Amount, HotRow, MailboxPlace, StructureRow};
+use crate::rejection::Rejection;
+use crate::rows::{Failure, Rows};
+use crate::state::{Deletion, account_row, deleted_total};
+
+/// A page of what an account keeps, the oldest deletion first.
+#[derive(Clone, Debug, PartialEq, Eq, Encode, Decode)]
+pub struct GetDeleted {
+    /// Whose mail.
+    #[n(0)]
+    pub account: AccountId,
+    /// The first deletion, and the first UID within it.
+    #[n(1)]
+    pub from: (ModSeq, u32),
+}
+
+/// At most [`PAGE_ROWS`] messages of at most [`DELETIONS_PER_PAGE`] deletions.
+#[derive(Clone, Debug, Default, PartialEq, Eq, Encode, Decode)]
+pub struct DeletedPage {
+    /// The last one may go on in the next page.
+    #[n(0)]
+    pub parts: Vec<DeletedPart>,
+    /// Where the next page begins, if there may be more.
+    #[n(1)]
+    pub next: Option<(ModSeq, u32)>,
+}
+
+/// Messages that one command has deleted.
+#[derive(Clone, Debug, PartialEq, Eq, Encode, Decode)]
+pub struct DeletedPart {
+    /// The change that did it.
+    #[n(0)]
+    pub deletion: ModSeq,
+    /// Its log time, in milliseconds since 1970.
+    #[n(1)]
+    pub deleted_ms: u64,
+    /// Where they were.
+    #[n(2)]
+    pub place: MailboxPlace,
+    /// The mailbox itself was deleted.
+    #[n(3)]
+    pub is_of_mailbox: bool,
+    /// Ascending by UID.
+    #[n(4)]
+    pub messages: Vec<DeletedMessage>,
+}
+
+/// One kept message.
+#[derive(Clone, Copy, Debug, PartialEq, Eq, Encode, Decode)]
+pub struct DeletedMessage {
+    /// The UID that it had.
+    #[n(0)]
+    pub uid: Uid,
+    /// Its body. Within an account, messages with one body are copies of one message.
+    #[n(1)]
+    pub body: LogIndex,
+    /// Bytes of prefix and body.
+    #[n(2)]
+    pub size: u32,
+    /// INTERNALDATE, in seconds since 1970.
+    #[n(3)]
+    pub arrived_s: i64,
+    /// It has `\Draft`.
+    #[n(4)]
+    pub is_draft: bool,
+}
+
+impl GroupQuery for GetDeleted {
+    type Reply = DeletedPage;
+
+    fn run(&self, rows: &impl Rows, _: Level) -> Result<DeletedPage, Failure> {
+        account_row(rows, self.account)?;
+        let (first, first_uid) = self.from;
+        let deletions = Deletion::since(rows, self.account, first, DELETIONS_PER_PAGE)?;
+        let last = deletions.get(DELETIONS_PER_PAGE - 1);
+        let mut page = DeletedPage {
+            parts: Vec::new(),
+            next: last.map(|last| (ModSeq(last.modseq.0 + 1), 0)),
+        };
+        let mut room = PAGE_ROWS;
+        for deletion in deletions {
+            let from = if deletion.modseq == first { first_uid } else { 0 };
+            let mut messages = deletion.messages(rows, from.max(deletion.row.from_uid), room + 1)?;
+            let beyond = messages.get(room).map(|(uid, _)| (deletion.modseq, uid.get()));
+            messages.truncate(room);
+            room -= messages.len();
+            page.parts.push(DeletedPart {
+                deletion: deletion.modseq,
+                deleted_ms: deletion.row.deleted_ms,
+                place: deletion.row.place,
+                is_of_mailbox: deletion.row.is_of_mailbox,
+                messages: messages.into_iter().map(described).collect(),
+            });
+            if beyond.is_some() {
+                page.next = beyond;
+                break;
+            }
+        }
+        Ok(page)
+    }
+}
+
+fn described((uid, hot): (Uid, HotRow)) -> DeletedMessage {
+    DeletedMessage {
+        uid,
+        body: hot.body,
+        size: hot.size,
+        arrived_s: hot.date.utc_seconds,
+        is_draft: hot.flags.contains(SystemFlags::DRAFT),
+    }
+}
+
+/// How much an account keeps.
+#[derive(Clone, Debug, PartialEq, Eq, Encode, Decode)]
+pub struct GetDeletedTotal {
+    /// Which account.
+    #[n(0)]
+    pub account: AccountId,
+}
+
+impl GroupQuery for GetDeletedTotal {
+    type Reply = Amount;
+
+    fn run(&self, rows: &impl Rows, _: Level) -> Result<Amount, Failure> {
+        Ok(deleted_total(rows, self.account)?.mail)
+    }
+}
+
+/// When the oldest mail that the group keeps was deleted, in milliseconds since 1970.
+#[derive(Clone, Debug, PartialEq, Eq, Encode, Decode)]
+pub struct GetOldestDeleted {}
+
+impl GroupQuery for GetOldestDeleted {
+    type Reply = Option<u64>;
+
+    fn run(&self, rows: &impl Rows, _: Level) -> Result<Option<u64>, Failure> {
+        let oldest = rows.rows(&key::deletions_by(u64::MAX), 1)?.pop();
+        let age = oldest.and_then(|(key, _)| key::deletion_age_of(&key));
+        Ok(age.map(|(deleted_ms, ..)| deleted_ms))
+    }
+}
+
+/// The structures of some bodies.
+#[derive(Clone, Debug, PartialEq, Eq, Encode, Decode)]
+pub struct GetStructures {
+    /// At most [`DETAILS_PER_QUERY`].
+    #[n(0)]
+    pub bodies: Vec<LogIndex>,
+}
+
+impl GroupQuery for GetStructures {
+    /// In the order asked for, with `None` for a body that is gone. The page ends early after [`DETAILS_BYTES`].
+    type Reply = Vec<Option<StructureRow>>;
+
+    fn run(&self, rows: &impl Rows, _: Level) -> Result<Self::Reply, Failure> {
+        if self.bodies.len() > DETAILS_PER_QUERY {
+            return Err(Rejection::Malformed.into());
+        }
+        let (mut page, mut bytes) = (Vec::new(), 0);
+        for bodies in self.bodies.chunks(DETAILS_PER_READ) {
+            let keys: Vec<_> = bodies.iter().map(|body| key::structure(*body)).collect();
+            for row in rows.many(&keys)? {
+                if bytes >= DETAILS_BYTES {
+                    return Ok(page);
+                }
+                bytes += row.as_ref().map_or(0, |row| row.len());
+                page.push(row.map(|row| codec::open("structure row", &row)).transpose()?);
+            }
+        }
+        Ok(page)
+    }
+}

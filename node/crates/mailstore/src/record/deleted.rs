@@ -1,0 +1,85 @@
+//! Deleted mail that is kept for undelete, from level 9 on. `docs/developer/undelete.md` has the states.
+//!
+//! Invariants
+//! - One command makes one [`DeletionRow`], under its modseq. The row goes with its last message.
+//! - [`DeletedTotal`] is the sum over these rows. An account without them has no such row.
+
+use std::collections::BTreeMap;
+
+use mail_model::{Keyword, MailboxId, ModSeq, Uid};
+use minicbor::{Decode, Encode};
+
+use crate::record::Amount;
+
+/// What one EXPUNGE, QUIT or DELETE has removed.
+#[derive(Clone, Debug, PartialEq, Eq, Encode, Decode)]
+pub struct DeletionRow {
+    /// Log time of the command, in milliseconds since 1970.
+    #[n(0)]
+    pub deleted_ms: u64,
+    /// Where the messages were.
+    #[n(1)]
+    pub place: MailboxPlace,
+    /// The mailbox itself was deleted. Its messages then stay in their hot and cold rows.
+    #[n(2)]
+    pub is_of_mailbox: bool,
+    /// The keywords that the messages name by number.
+    #[n(3)]
+    pub keywords: BTreeMap<u32, Keyword>,
+    /// The messages that are still kept.
+    #[n(4)]
+    pub left: Amount,
+    /// None of them has a lower UID. A scan from the beginning would step over all removed rows.
+    #[n(5)]
+    pub from_uid: u32,
+}
+
+impl DeletionRow {
+    /// What the row itself takes of the bound of its account.
+    pub(crate) fn own_amount(&self) -> Amount {
+        let keywords = self.keywords.values().map(|keyword| keyword.as_str().len());
+        Amount {
+            messages: 1,
+            bytes: (self.place.name.len() + keywords.sum::<usize>()) as u64,
+        }
+    }
+}
+
+/// A mailbox as it was at some time.
+#[derive(Clone, Debug, PartialEq, Eq, PartialOrd, Ord, Encode, Decode)]
+pub struct MailboxPlace {
+    /// Its id.
+    #[n(0)]
+    pub mailbox: MailboxId,
+    /// Its whole name.
+    #[n(1)]
+    pub name: String,
+    /// The mailboxes above it, from the top. By these it follows a later RENAME.
+    #[n(2)]
+    pub above: Vec<MailboxId>,
+}
+
+/// All that an account keeps for undelete.
+#[derive(Clone, Copy, Debug, Default, PartialEq, Eq, Encode, Decode)]
+pub struct DeletedTotal {
+    /// The messages.
+    #[n(0)]
+    pub mail: Amount,
+    /// The rows of the deletions, each counted as a message.
+    #[n(1)]
+    pub deletions: Amount,
+    /// No deletion is older than this change.
+    #[n(2)]
+    pub since: ModSeq,
+}
+
+/// Names something that is kept. A name never gets another meaning.
+#[derive(Clone, Copy, Debug, PartialEq, Eq, Encode, Decode)]
+pub struct DeletedName {
+    /// The change that deleted it.
+    #[n(0)]
+    pub deletion: ModSeq,
+    /// The UID that the message had. `None` names a deleted mailbox itself.
+    #[n(1)]
+    pub uid: Option<Uid>,
+}

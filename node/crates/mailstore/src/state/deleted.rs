@@ -1,0 +1,326 @@
+//! Deleted mail that is kept for undelete (DESIGN M15): how it is entered, found, taken out and dropped.
+//!
+//! Invariants
+//! - A kept message holds one reference to its body. Whoever takes the message out gets that reference.
+//! - An account above its bound has a due row, and each sweep drops more of its oldest mail.
+//! - Nothing here makes a row for an account that is being erased.
+
+use mail_model::{AccountId, DEPTH_MAX, Keyword, MailboxId, ModSeq, Uid};
+
+use crate::codec;
+use crate::key;
+use crate::limits::SWEEP_ROWS;
+use crate::record::{
+    AccountRow, Amount, ColdRow, DeletedTotal, DeletionRow, Due, HotRow, KeptRows, MailboxPlace, TombstoneRow,
+};
+use crate::rows::{Failure, Rows, Work, missing};
+use crate::state::messages::cold_row;
+use crate::state::tombstones::put_bare;
+use crate::state::{AccountWork, TOP, due_row, hot_row, keywords_row, mailbox_row, name_of, release};
+
+/// What becomes of deleted mail.
+#[derive(Clone, Copy, Debug, PartialEq, Eq)]
+pub(crate) enum Fate {
+    /// Nothing brings it back.
+    Gone,
+    /// Undelete keeps it.
+    Kept,
+}
+
+/// What an account keeps.
+pub(crate) fn deleted_total(rows: &impl Rows, account: AccountId) -> Result<DeletedTotal, Failure> {
+    let row = rows.row("total of deleted mail", &key::deleted_total(account))?;
+    Ok(row.unwrap_or_default())
+}
+
+/// One deletion, while a command or a query works with it.
+pub(crate) struct Deletion {
+    account: AccountId,
+    pub(crate) modseq: ModSeq,
+    pub(crate) row: DeletionRow,
+    /// What the total of the account counts of its messages.
+    counted: Amount,
+}
+
+impl Deletion {
+    /// The deletion that a change has made, if it is still kept.
+    pub(crate) fn open(rows: &impl Rows, account: AccountId, modseq: ModSeq) -> Result<Option<Self>, Failure> {
+        let row = rows.row("deletion row", &key::deletion(account, modseq))?;
+        Ok(row.map(|row| Self::new(account, modseq, row)))
+    }
+
+    /// At most `most` deletions from the change `since` on, the oldest first.
+    pub(crate) fn since(
+        rows: &impl Rows,
+        account: AccountId,
+        since: ModSeq,
+        most: usize,
+    ) -> Result<Vec<Self>, Failure> {
+        let mut found = Vec::new();
+        for (key, bytes) in rows.rows(&key::deletions_since(account, since), most)? {
+            let modseq = key::deletion_of(&key).ok_or_else(|| missing("modseq of a deletion"))?;
+            found.push(Self::new(account, modseq, codec::open("deletion row", &bytes)?));
+        }
+        Ok(found)
+    }
+
+    fn new(account: AccountId, modseq: ModSeq, row: DeletionRow) -> Self {
+        Self {
+            account,
+            modseq,
+            counted: row.left,
+            row,
+        }
+    }
+
+    /// At most `most` of its messages from the UID `from` on, ascending.
+    pub(crate) fn messages(&self, rows: &impl Rows, from: u32, most: usize) -> Result<Vec<(Uid, HotRow)>, Failure> {
+        let range = match self.row.is_of_mailbox {
+            true => key::hots(self.account, self.row.place.mailbox, from),
+            false => key::deleted_messages(self.account, self.modseq, from),
+        };
+        let mut found = Vec::new();
+        for (key, bytes) in rows.rows(&range, most)? {
+            let uid = key::uid_of(&key).ok_or_else(|| missing("uid of a deleted message"))?;
+            let hot = match self.row.is_of_mailbox {
+                true => HotRow::from_bytes(&bytes)?,
+                false => deleted_hot_row(&bytes)?,
+            };
+            found.push((uid, hot));
+        }
+        Ok(found)
+    }
+
+    /// The rows of one of its messages.
+    pub(crate) fn message(&self, rows: &impl Rows, uid: Uid) -> Result<Option<(HotRow, ColdRow)>, Failure> {
+        let (account, mailbox) = (self.account, self.row.place.mailbox);
+        if self.row.is_of_mailbox {
+            let hot = hot_row(rows, account, mailbox, uid)?;
+            return hot
+                .map(|hot| Ok((hot, cold_row(rows, account, mailbox, uid)?)))
+                .transpose();
+        }
+        let kept: Option<KeptRows> = rows.row("deleted message", &key::deleted_message(account, self.modseq, uid))?;
+        kept.map(|kept| Ok((HotRow::from_bytes(&kept.hot)?, kept.cold)))
+            .transpose()
+    }
+
+    /// The keywords of one of its messages.
+    pub(crate) fn keywords(&self, hot: &HotRow) -> Vec<Keyword> {
+        let known = |number| self.row.keywords.get(&u32::try_from(number).ok()?).cloned();
+        hot.keywords.iter().filter_map(known).collect()
+    }
+
+    /// Removes the rows of one of its messages. The caller has to release the body.
+    pub(crate) fn remove(&mut self, work: &mut Work<'_, '_>, uid: Uid, hot: &HotRow) {
+        let (account, mailbox) = (self.account, self.row.place.mailbox);
+        if self.row.is_of_mailbox {
+            work.delete(key::hot(account, mailbox, uid));
+            work.delete(key::cold(account, mailbox, uid));
+        } else {
+            work.delete(key::deleted_message(account, self.modseq, uid));
+        }
+        self.row.left = self.row.left.minus(Amount::of(hot));
+    }
+
+    /// Writes what is left of it, and the total of its account. It ends here if no message is left.
+    pub(crate) fn close(self, work: &mut Work<'_, '_>) -> Result<(), Failure> {
+        let mut total = deleted_total(work, self.account)?;
+        total.mail = total.mail.minus(self.counted.minus(self.row.left));
+        if self.row.left.messages > 0 {
+            work.put(key::deletion(self.account, self.modseq), &self.row);
+        } else {
+            work.delete(key::deletion(self.account, self.modseq));
+            work.delete(key::deletion_age(self.row.deleted_ms, self.account, self.modseq));
+            total.deletions = total.deletions.minus(self.row.own_amount());
+        }
+        match total.deletions.messages {
+            0 => work.delete(key::deleted_total(self.account)),
+            _ => work.put(key::deleted_total(self.account), &total),
+        }
+        Ok(())
+    }
+}
+
+/// The hot row within the row of an expunged message that is kept.
+pub(crate) fn deleted_hot_row(bytes: &[u8]) -> Result<HotRow, Failure> {
+    let kept: KeptRows = codec::open("deleted message", bytes)?;
+    Ok(HotRow::from_bytes(&kept.hot)?)
+}
+
+/// Drops kept mail for one entry, until a goal is reached or the entry has done enough.
+#[derive(Default)]
+pub(crate) struct Dropper {
+    /// Rows and pieces that the entry may still remove.
+    rows: usize,
+    /// What has to go still, as the bound of an account counts it.
+    surplus: Amount,
+    /// Bytes of bodies that have to go.
+    wanted_bytes: u64,
+    /// Messages that were dropped.
+    pub(crate) messages: u64,
+    /// Bytes of those whose bodies nothing else refers to.
+    pub(crate) freed_bytes: u64,
+}
+
+impl Dropper {
+    /// Ends when bodies of so many bytes are gone.
+    pub(crate) fn freeing(wanted_bytes: u64) -> Self {
+        Self {
+            rows: SWEEP_ROWS,
+            wanted_bytes,
+            ..Self::default()
+        }
+    }
+
+    pub(crate) fn has_reached_its_goal(&self) -> bool {
+        self.surplus == Amount::default() && self.freed_bytes >= self.wanted_bytes
+    }
+
+    pub(crate) fn goes_on(&self) -> bool {
+        self.rows > 0 && !self.has_reached_its_goal()
+    }
+
+    /// Drops messages of one deletion, the lowest UIDs first.
+    pub(crate) fn drop_from(&mut self, work: &mut Work<'_, '_>, mut deletion: Deletion) -> Result<(), Failure> {
+        // An account at its bound drops about one message for each new one, so the first reads are short.
+        let mut page = 1;
+        while deletion.row.left.messages > 0 && self.goes_on() {
+            let messages = deletion.messages(work, deletion.row.from_uid, page)?;
+            if messages.is_empty() {
+                // The erasure of the account has taken them.
+                deletion.row.left = Amount::default();
+            }
+            for (uid, hot) in messages {
+                if !self.goes_on() {
+                    break;
+                }
+                deletion.remove(work, uid, &hot);
+                deletion.row.from_uid = uid.get();
+                let pieces = release(work, hot.body)?;
+                self.messages += 1;
+                self.freed_bytes += if pieces > 0 { hot.size.into() } else { 0 };
+                self.count(Amount::of(&hot), 1 + pieces);
+            }
+            page = self.rows.min(2 * page);
+        }
+        if deletion.row.left.messages == 0 {
+            self.count(deletion.row.own_amount(), 1);
+        }
+        deletion.close(work)
+    }
+
+    fn count(&mut self, gone: Amount, rows: usize) {
+        self.surplus = self.surplus.minus(gone);
+        self.rows = self.rows.saturating_sub(rows);
+    }
+}
+
+/// Drops the oldest of what an account keeps beyond its bound, in at most `rows` rows. Leaves the rest to a sweep.
+pub(crate) fn trim_deleted(
+    work: &mut Work<'_, '_>,
+    account: AccountId,
+    row: &AccountRow,
+    rows: usize,
+) -> Result<(), Failure> {
+    let mut total = deleted_total(work, account)?;
+    let mut dropper = Dropper {
+        rows,
+        surplus: total.mail.plus(total.deletions).minus(row.deleted_bound()),
+        ..Dropper::default()
+    };
+    while dropper.goes_on() {
+        let Some(oldest) = Deletion::since(work, account, total.since, 1)?.pop() else {
+            return Ok(());
+        };
+        total.since = oldest.modseq;
+        work.put(key::deleted_total(account), &total);
+        dropper.drop_from(work, oldest)?;
+        total = deleted_total(work, account)?;
+    }
+    if !dropper.has_reached_its_goal() {
+        work.put_bytes(due_row(0, &Due::DeletedSurplus(account)), Vec::new());
+    }
+    Ok(())
+}
+
+impl AccountWork<'_, '_, '_> {
+    /// Expunges messages and keeps them. Their tombstones are bare at once: sessions read the kept rows (DESIGN M11).
+    pub(crate) fn expunge_and_keep(&mut self, mailbox: MailboxId, found: &[(Uid, HotRow)]) -> Result<(), Failure> {
+        if found.is_empty() {
+            return Ok(());
+        }
+        let (account, modseq) = (self.account, self.modseq);
+        let mut deletion = self.deletion_in(mailbox)?;
+        let is_used = |number: &u32| found.iter().any(|(_, hot)| hot.keywords.contains(*number as usize));
+        deletion.keywords.retain(|number, _| is_used(number));
+        for (uid, hot) in found {
+            let cold = self.take_out(mailbox, *uid, hot)?;
+            let tombstone = TombstoneRow {
+                modseq,
+                expunged_ms: deletion.deleted_ms,
+                email: cold.email,
+                body: hot.body,
+                kept: None,
+                bare: None,
+            };
+            put_bare(self.work, account, mailbox, *uid, tombstone)?;
+            let kept = KeptRows {
+                hot: hot.to_bytes(),
+                cold,
+            };
+            self.work.put(key::deleted_message(account, modseq, *uid), &kept);
+            self.pay_back(Amount::of(hot));
+            deletion.left = deletion.left.plus(Amount::of(hot));
+        }
+        self.trim_tombstones(2 * found.len() + SWEEP_ROWS)?;
+        self.enter(&deletion, 2 * found.len() + SWEEP_ROWS)
+    }
+
+    /// Keeps a mailbox that this command is about to delete. No row of its messages is touched.
+    pub(crate) fn keep_mailbox(&mut self, mailbox: MailboxId, held: Amount) -> Result<(), Failure> {
+        let deletion = DeletionRow {
+            is_of_mailbox: true,
+            left: held,
+            ..self.deletion_in(mailbox)?
+        };
+        self.enter(&deletion, SWEEP_ROWS)
+    }
+
+    /// A deletion without messages, with all keywords of the mailbox.
+    fn deletion_in(&self, mailbox: MailboxId) -> Result<DeletionRow, Failure> {
+        let mut above = Vec::new();
+        let mut at = mailbox_row(self.work, self.account, mailbox)?.parent;
+        while at != TOP && above.len() < DEPTH_MAX {
+            above.push(at);
+            at = mailbox_row(self.work, self.account, at)?.parent;
+        }
+        above.reverse();
+        let name = name_of(self.work, self.account, mailbox)?;
+        let keywords = keywords_row(self.work, self.account, mailbox)?.keywords;
+        Ok(DeletionRow {
+            deleted_ms: self.work.now_ms(),
+            place: MailboxPlace { mailbox, name, above },
+            is_of_mailbox: false,
+            keywords: (0..).zip(keywords).collect(),
+            left: Amount::default(),
+            from_uid: 0,
+        })
+    }
+
+    /// Enters the deletion of this command, and drops at most `rows` rows of older ones for it.
+    fn enter(&mut self, deletion: &DeletionRow, rows: usize) -> Result<(), Failure> {
+        let (account, modseq) = (self.account, self.modseq);
+        let mut total = deleted_total(self.work, account)?;
+        if total.deletions.messages == 0 {
+            total.since = modseq;
+        }
+        total.mail = total.mail.plus(deletion.left);
+        total.deletions = total.deletions.plus(deletion.own_amount());
+        self.work.put(key::deleted_total(account), &total);
+        self.work.put(key::deletion(account, modseq), deletion);
+        let age = key::deletion_age(deletion.deleted_ms, account, modseq);
+        self.work.put_bytes(age, Vec::new());
+        trim_deleted(self.work, account, &self.row, rows)
+    }
+}

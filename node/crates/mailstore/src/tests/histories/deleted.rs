@@ -1,0 +1,167 @@
+//! The steps of a history that concern what undelete keeps, and the model of that.
+
+use mail_model::{Level, ModSeq, SystemFlags, Uid};
+use proptest::prelude::*;
+
+use super::{BOXES, Mailbox, Message, Run, chosen};
+use crate::LockId;
+use crate::command::{
+    CreateMailbox, DeleteMailbox, Deleting, DropDeleted, ForgetDeleted, GroupCommand, Keeping, Pop3Quit, RenameMailbox,
+    Undelete,
+};
+use crate::query::{GetAccount, GetDeleted, GetMailbox};
+use crate::record::DeletedName;
+use crate::testing::{ANN, BOB, MailReplica, name};
+
+#[derive(Clone, Debug)]
+pub(in crate::tests) enum Step {
+    /// DELETE, and CREATE under the same name.
+    Replace {
+        mailbox: usize,
+    },
+    /// Of all that was ever kept, so that some of it is gone.
+    Undelete {
+        which: u16,
+        to: usize,
+    },
+    Forget {
+        which: u16,
+    },
+    Drop {
+        minutes: u8,
+    },
+    /// The other account deletes some messages, or all of them with their mailbox.
+    OtherDeletes {
+        uids: Option<u16>,
+    },
+}
+
+pub(super) fn step() -> impl Strategy<Value = Step> {
+    prop_oneof![
+        2 => (1..BOXES.len()).prop_map(|mailbox| Step::Replace { mailbox }),
+        4 => (any::<u16>(), 0..BOXES.len()).prop_map(|(which, to)| Step::Undelete { which, to }),
+        1 => any::<u16>().prop_map(|which| Step::Forget { which }),
+        2 => (0_u8..60).prop_map(|minutes| Step::Drop { minutes }),
+        2 => any::<Option<u16>>().prop_map(|uids| Step::OtherDeletes { uids }),
+    ]
+}
+
+/// A message that was kept once.
+pub(super) struct Deleted {
+    name: DeletedName,
+    deleted_ms: u64,
+    /// `None` when it is kept no more.
+    message: Option<Message>,
+}
+
+impl Run {
+    fn keeps(&self) -> bool {
+        self.replica.level >= Level::UNDELETE
+    }
+
+    /// Applies a command of Ann's that deletes these messages.
+    pub(super) fn delete<C: Deleting>(&mut self, command: C, gone: Vec<(Uid, Message)>)
+    where
+        Keeping<C>: GroupCommand,
+    {
+        if !self.keeps() {
+            self.apply(command, None);
+            return;
+        }
+        self.apply(Keeping(command), None);
+        let deletion = self.replica.ask(GetAccount { account: ANN }).unwrap().modseq;
+        let deleted_ms = self.replica.now_ms;
+        self.deleted.extend(gone.into_iter().map(|(uid, message)| Deleted {
+            name: DeletedName {
+                deletion,
+                uid: Some(uid),
+            },
+            deleted_ms,
+            message: Some(message),
+        }));
+    }
+
+    /// Takes some messages out of the model. Returns their names, and those of them that were still kept.
+    fn pick(&mut self, which: u16) -> (Vec<DeletedName>, Vec<Message>) {
+        let picked = (0..)
+            .zip(&mut self.deleted)
+            .filter(|(at, _)| which & (1 << (at % 16)) != 0);
+        let (names, messages): (_, Vec<_>) = picked.map(|(_, one)| (one.name, one.message.take())).unzip();
+        (names, messages.into_iter().flatten().collect())
+    }
+
+    pub(super) fn step_with_deleted(&mut self, step: &Step) {
+        let account = ANN;
+        match *step {
+            Step::Replace { mailbox } => {
+                let gone = std::mem::take(&mut self.boxes[mailbox].messages);
+                let name = || name(BOXES[mailbox]);
+                self.delete(DeleteMailbox { account, name: name() }, gone.into_iter().collect());
+                self.boxes[mailbox] = Mailbox {
+                    id: self.apply(CreateMailbox { account, name: name() }, None),
+                    next: 1,
+                    messages: Default::default(),
+                };
+            }
+            _ if !self.keeps() => {}
+            Step::Undelete { which, to } => {
+                let (names, back) = self.pick(which);
+                let amount = self.apply(
+                    Undelete {
+                        account,
+                        names,
+                        to: name(BOXES[to]),
+                    },
+                    None,
+                );
+                assert_eq!(amount.messages, back.len() as u64);
+                for message in back {
+                    let flags = message.flags.without(SystemFlags::DELETED);
+                    self.boxes[to].add(Message { flags, ..message });
+                }
+            }
+            Step::Forget { which } => {
+                let (names, _) = self.pick(which);
+                self.apply(ForgetDeleted { account, names }, None);
+            }
+            Step::Drop { minutes } => {
+                let (kept_ms, enough_bytes) = (u64::from(minutes) * 60_000, None);
+                assert!(!self.apply(DropDeleted { kept_ms, enough_bytes }, None).more);
+                let by_ms = self.replica.now_ms - kept_ms;
+                let old = self.deleted.iter_mut().filter(|one| one.deleted_ms <= by_ms);
+                old.for_each(|one| one.message = None);
+            }
+            Step::OtherDeletes { .. } if self.erasing => {}
+            Step::OtherDeletes { uids } => self.other_deletes(uids),
+        }
+    }
+
+    fn other_deletes(&mut self, uids: Option<u16>) {
+        let (account, from, to) = (BOB, name("INBOX"), name("all"));
+        let Some(uids) = uids else {
+            let name = to.clone();
+            self.apply(RenameMailbox { account, from, to }, None);
+            return self.apply(Keeping(DeleteMailbox { account, name }), None);
+        };
+        let mailbox = from.into();
+        let inbox = self.replica.ask(GetMailbox { account, mailbox }).unwrap().info;
+        let quit = Pop3Quit {
+            account,
+            mailbox: inbox.id,
+            uid_validity: inbox.uid_validity,
+            uids: chosen(uids).into_iter().collect(),
+            holder: LockId([2; 16]),
+        };
+        self.apply(Keeping(quit), None);
+    }
+
+    pub(super) fn compare_deleted(&self) {
+        let (account, from) = (ANN, (ModSeq(0), 0));
+        let mut found = Vec::new();
+        for part in self.replica.ask(GetDeleted { account, from }).unwrap().parts {
+            found.extend(part.messages.iter().map(|message| (part.deletion, Some(message.uid))));
+        }
+        let kept = self.deleted.iter().filter(|one| one.message.is_some());
+        assert_eq!(found, Vec::from_iter(kept.map(|one| (one.name.deletion, one.name.uid))));
+    }
+}

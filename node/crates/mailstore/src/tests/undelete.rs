@@ -1,0 +1,448 @@
+//! Deleted mail comes back (DESIGN M15): whole, into the right folder, and once. What is kept is bounded, and goes in the end.
+
+use std::time::Duration;
+
+use mail_model::{Level, MailboxId, SystemFlags};
+use replication::PIECE_BYTES;
+use tokio::time::Instant;
+
+use super::room::expunge;
+use crate::command::{DropDeleted, EraseAccount, Sweep, Undelete};
+use crate::front::{Account, DeletedFilter, Expunges, Freshness, NewMessage, SelectMode};
+use crate::limits::{DELETIONS_PER_PAGE, KEPT_BODY_MS, PAGE_ROWS, SWEEP_ROWS, TOMBSTONE_MS};
+use crate::query::{Details, GetDeletedTotal};
+use crate::record::Pop3Identity;
+use crate::state::INBOX;
+use crate::testing::Fault::{LostAnswer, NotDone, Twice};
+use crate::testing::{
+    ANN, ARCHIVE, Cluster, DATE, DRAFTS, MailReplica, ONE, TRASH, flags, message, name, noise, span, uid,
+};
+
+async fn append(cluster: &Cluster, ann: &Account, to: MailboxId, bytes: &[u8], system: SystemFlags, words: &[&str]) {
+    let new = NewMessage {
+        body: cluster.body(&[ONE], bytes).await,
+        flags: flags(system, words),
+        date: DATE,
+        pop3: None,
+    };
+    ann.append(to, new).await.unwrap();
+}
+
+/// Makes a folder with some different messages.
+async fn folder(cluster: &Cluster, ann: &Account, text: &str, messages: usize) -> MailboxId {
+    let id = ann.create(name(text)).await.unwrap();
+    (0..messages).for_each(|_| cluster.fill(ann, id, 1, 1));
+    id
+}
+
+fn all() -> DeletedFilter {
+    DeletedFilter::default()
+}
+
+fn of(folder: &str) -> DeletedFilter {
+    DeletedFilter {
+        folder: Some(name(folder)),
+        ..all()
+    }
+}
+
+/// What a filter selects, as in `A:2 A/B:0`.
+async fn selected(ann: &Account, filter: &DeletedFilter) -> String {
+    let folders = ann.select_deleted(filter).await.unwrap().folders.into_iter();
+    let shown = folders.map(|folder| format!("{}:{}", folder.name, folder.mail.len()));
+    shown.collect::<Vec<_>>().join(" ")
+}
+
+/// The mailboxes that have messages, in the same form.
+async fn held(ann: &Account) -> String {
+    let mailboxes = ann.list(Freshness::Latest).await.unwrap().mailboxes.into_iter();
+    let filled = mailboxes.filter(|info| info.messages > 0);
+    let shown = filled.map(|info| format!("{}:{}", info.name, info.messages));
+    shown.collect::<Vec<_>>().join(" ")
+}
+
+fn later() -> Instant {
+    Instant::now() + Duration::from_hours(1)
+}
+
+async fn undelete(ann: &Account, filter: &DeletedFilter) -> u64 {
+    let stepped = ann.undelete(&ann.select_deleted(filter).await.unwrap(), later()).await;
+    assert!(!stepped.has_more.unwrap());
+    stepped.done.messages
+}
+
+async fn details(ann: &Account, mailbox: MailboxId, number: u32) -> Option<Details> {
+    ann.details(mailbox, &[uid(number)], false).await.unwrap().0.pop()
+}
+
+fn kept_messages(cluster: &Cluster) -> u64 {
+    let total = cluster.replica(ONE, |replica| replica.ask(GetDeletedTotal { account: ANN }));
+    total.unwrap().messages
+}
+
+fn sweep_after(cluster: &Cluster, ms: u64) {
+    cluster.pass(ONE, Duration::from_millis(ms));
+    cluster.replica(ONE, |replica| while replica.apply(Sweep, None).unwrap().more {});
+}
+
+#[tokio::test]
+async fn m15_a_message_comes_back_as_it_was_under_a_new_uid_and_a_session_sees_it() {
+    let (cluster, ann) = Cluster::with_account(ANN).await;
+    let bytes = noise(PIECE_BYTES + 9);
+    let new = NewMessage {
+        body: cluster.body(&[ONE], &bytes).await,
+        flags: flags(SystemFlags::FLAGGED, &["red"]),
+        date: DATE,
+        pop3: Some(Pop3Identity {
+            uidl: "old".to_owned(),
+            order: None,
+        }),
+    };
+    ann.append(INBOX, new).await.unwrap();
+    let before = details(&ann, INBOX, 1).await.unwrap();
+    let mut view = ann.select(INBOX, SelectMode::ReadOnly).await.unwrap();
+    ann.open_maildrop().await.unwrap().quit(&[uid(1)]).await.unwrap();
+    assert_eq!(ann.quota(Freshness::Latest).await.unwrap().used_bytes, 0);
+    assert!(details(&ann, INBOX, 1).await.unwrap().summary.expunged, "M11");
+    sweep_after(&cluster, 2 * TOMBSTONE_MS);
+    cluster.check(ONE, &[ANN]);
+
+    assert_eq!(undelete(&ann, &all()).await, 1);
+    view.sync(Freshness::Latest, Expunges::Tell).await.unwrap();
+    assert_eq!((view.exists(), view.seq_of(uid(2)).is_some()), (1, true));
+    let after = details(&ann, INBOX, 2).await.unwrap();
+    let facts = |of: &Details| {
+        let (hot, cold) = (&of.summary.hot, &of.cold);
+        (
+            hot.flags,
+            hot.keywords.clone(),
+            hot.date,
+            cold.email,
+            cold.thread,
+            cold.saved_ms,
+        )
+    };
+    assert_eq!((facts(&after), &after.cold.pop3), (facts(&before), &None));
+    assert!(ann.read(&after, 0..u64::MAX).beginning(usize::MAX).await.unwrap() == bytes);
+    assert_eq!(kept_messages(&cluster), 0);
+    cluster.check(ONE, &[ANN]);
+}
+
+#[tokio::test]
+async fn folders_come_back_with_those_below_them_and_follow_a_rename() {
+    let (cluster, ann) = Cluster::with_account(ANN).await;
+    let work = folder(&cluster, &ann, "Work", 2).await;
+    let old = folder(&cluster, &ann, "Work/2025", 0).await;
+    append(&cluster, &ann, old, &message(1), SystemFlags::SEEN, &["a", "b"]).await;
+    folder(&cluster, &ann, "Work/2025/Empty", 0).await;
+    folder(&cluster, &ann, "Workshop", 1).await;
+    expunge(&ann, work, &[uid(1)]).await;
+    for text in ["Work/2025", "Work/2025/Empty", "Workshop"] {
+        ann.delete(name(text)).await.unwrap();
+    }
+    ann.rename(name("Work"), name("Job")).await.unwrap();
+    for text in ["Work", "Job"] {
+        assert_eq!(selected(&ann, &of(text)).await, "Job:1 Job/2025:1 Job/2025/Empty:0");
+    }
+    // So some mail programs delete a folder.
+    ann.rename(name("Job"), name("Trash/Job")).await.unwrap();
+    ann.delete(name("Trash/Job")).await.unwrap();
+    assert_eq!(selected(&ann, &of("Job")).await, "Job:2 Job/2025:1 Job/2025/Empty:0");
+    assert_eq!(
+        selected(&ann, &of("Trash/Job/2025")).await,
+        "Trash/Job/2025:1 Trash/Job/2025/Empty:0"
+    );
+    let home = DeletedFilter {
+        to: Some(name("Old/Job")),
+        ..of("Trash/Job")
+    };
+    assert_eq!(undelete(&ann, &home).await, 3);
+    assert_eq!(held(&ann).await, "Old/Job:2 Old/Job/2025:1");
+    let subscribed = ann.list(Freshness::Latest).await.unwrap().subscriptions;
+    let new = ["Old", "Old/Job", "Old/Job/2025", "Old/Job/2025/Empty"];
+    assert_eq!(
+        Vec::from_iter(subscribed.iter().filter(|name| name.starts_with("Old"))),
+        new
+    );
+    let again = ann.mailbox(name("Old/Job/2025"), Freshness::Latest).await.unwrap();
+    assert_eq!(again.keywords, flags(SystemFlags::NONE, &["a", "b"]).keywords);
+    assert_eq!(selected(&ann, &all()).await, "Workshop:1");
+    cluster.check(ONE, &[ANN]);
+}
+
+#[tokio::test]
+async fn nothing_is_offered_that_the_account_still_has() {
+    let (cluster, ann) = Cluster::with_account(ANN).await;
+    (0..2).for_each(|_| cluster.fill(&ann, INBOX, 1, 1));
+    ann.move_messages(INBOX, &[uid(2)], ARCHIVE).await.unwrap();
+    assert_eq!(kept_messages(&cluster), 0, "a MOVE deletes nothing");
+    ann.copy(INBOX, &[uid(1)], TRASH).await.unwrap();
+    expunge(&ann, INBOX, &[uid(1)]).await;
+    let selection = ann.select_deleted(&all()).await.unwrap();
+    assert_eq!(selection.folders, []);
+    assert_eq!(Vec::from_iter(selection.still_there), [("Trash".to_owned(), 1)]);
+    expunge(&ann, TRASH, &[uid(1)]).await;
+    assert_eq!(selected(&ann, &all()).await, "INBOX:1");
+    assert_eq!([undelete(&ann, &all()).await, undelete(&ann, &all()).await], [1, 0]);
+    assert!(
+        !details(&ann, INBOX, 3)
+            .await
+            .unwrap()
+            .summary
+            .hot
+            .flags
+            .contains(SystemFlags::DELETED)
+    );
+
+    let copies = DeletedFilter {
+        with_copies: true,
+        ..all()
+    };
+    assert_eq!(undelete(&ann, &copies).await, 1);
+    ann.copy(INBOX, &[uid(3)], INBOX).await.unwrap();
+    expunge(&ann, INBOX, &[uid(3)]).await;
+    assert_eq!(selected(&ann, &copies).await, "", "its own folder has it");
+
+    for number in 1..=3 {
+        let system = if number == 1 {
+            SystemFlags::NONE
+        } else {
+            SystemFlags::DRAFT
+        };
+        append(&cluster, &ann, DRAFTS, &message(number), system, &[]).await;
+    }
+    expunge(&ann, DRAFTS, &span(1, 2)).await;
+    ann.delete(name("Drafts")).await.unwrap();
+    assert_eq!(ann.select_deleted(&all()).await.unwrap().drafts, 2);
+    assert_eq!(selected(&ann, &all()).await, "Drafts:1");
+    let with_drafts = true;
+    assert_eq!(
+        selected(&ann, &DeletedFilter { with_drafts, ..all() }).await,
+        "Drafts:3"
+    );
+    cluster.check(ONE, &[ANN]);
+}
+
+#[tokio::test]
+async fn time_sender_and_subject_select_and_a_secret_is_forgotten_with_its_copies() {
+    let (cluster, ann) = Cluster::with_account(ANN).await;
+    let secret =
+        "From: =?iso-8859-1?q?J=FCrgen?= <j@a.org>\r\nSubject: =?utf-8?q?Schl=C3=BCssel?=\r\n  zum Haus\r\n\r\n";
+    for bytes in [secret.as_bytes(), &message(1)] {
+        append(&cluster, &ann, INBOX, bytes, SystemFlags::NONE, &[]).await;
+    }
+    ann.copy(INBOX, &[uid(1)], TRASH).await.unwrap();
+    expunge(&ann, INBOX, &[uid(1)]).await;
+    expunge(&ann, TRASH, &[uid(1)]).await;
+    cluster.pass(ONE, Duration::from_secs(1));
+    ann.move_messages(INBOX, &[uid(2)], ARCHIVE).await.unwrap();
+    expunge(&ann, ARCHIVE, &[uid(1)]).await;
+    let (now, text) = (Some(cluster.now_ms(ONE)), |text: &str| Some(text.to_owned()));
+    let by_subject = DeletedFilter {
+        subject: text("SCHLÜSSEL ZUM"),
+        ..of("INBOX")
+    };
+    for (filter, found) in [
+        (DeletedFilter { since_ms: now, ..all() }, "Archive:1"),
+        (
+            DeletedFilter {
+                before_ms: now,
+                ..all()
+            },
+            "INBOX:1",
+        ),
+        (
+            DeletedFilter {
+                from: text("jürgen"),
+                ..all()
+            },
+            "INBOX:1",
+        ),
+        (
+            DeletedFilter {
+                from: text("ANN@test"),
+                ..all()
+            },
+            "Archive:1",
+        ),
+        (
+            DeletedFilter {
+                from: text("ann"),
+                ..by_subject.clone()
+            },
+            "",
+        ),
+        (by_subject.clone(), "INBOX:1"),
+    ] {
+        assert_eq!(selected(&ann, &filter).await, found, "{filter:?}");
+    }
+    let selection = ann.select_to_forget(&by_subject).await.unwrap();
+    assert_eq!(ann.forget_deleted(&selection, later()).await.done.messages, 2);
+    assert_eq!(
+        (selected(&ann, &all()).await.as_str(), cluster.live_blobs(ONE)),
+        ("Archive:1", 1)
+    );
+    assert_eq!(details(&ann, INBOX, 1).await, None);
+    cluster.check(ONE, &[ANN]);
+}
+
+#[tokio::test]
+async fn an_undelete_that_is_cut_off_or_repeated_doubles_nothing() {
+    let (cluster, ann) = Cluster::with_account(ANN).await;
+    for text in ["a", "b", "c", "d"] {
+        let id = folder(&cluster, &ann, text, 3).await;
+        ann.copy(id, &span(1, 3), TRASH).await.unwrap();
+        expunge(&ann, id, &[uid(1)]).await;
+        ann.delete(name(text)).await.unwrap();
+    }
+    expunge(&ann, TRASH, &span(1, 12)).await;
+    let first = ann.select_deleted(&all()).await.unwrap();
+    assert!(ann.undelete(&first, Instant::now()).await.has_more.unwrap());
+    cluster.groups.plan(ONE, [Some(Twice), Some(LostAnswer), Some(NotDone)]);
+    for steps in [1, 0] {
+        let stepped = ann.undelete(&ann.select_deleted(&all()).await.unwrap(), later()).await;
+        assert_eq!((stepped.steps, stepped.has_more.is_err()), (steps, true));
+    }
+    assert_eq!(held(&ann).await, "a:3 b:3 c:3");
+    // Another administrator has selected the same before.
+    assert_eq!(ann.undelete(&first, later()).await.done.messages, 3);
+    assert_eq!(undelete(&ann, &all()).await, 0);
+    assert_eq!(held(&ann).await, "a:3 b:3 c:3 d:3");
+
+    // This deletion is still there when one of its messages is named again.
+    let selection = ann
+        .select_deleted(&DeletedFilter {
+            with_copies: true,
+            ..all()
+        })
+        .await
+        .unwrap();
+    let names = selection.folders[0].names()[..1].repeat(2);
+    let once = Undelete {
+        account: ANN,
+        names,
+        to: name("Trash"),
+    };
+    let back = |_| {
+        cluster
+            .replica(ONE, |replica| replica.apply(once.clone(), None))
+            .unwrap()
+            .messages
+    };
+    assert_eq!([1, 2].map(back), [1, 0]);
+    cluster.check(ONE, &[ANN]);
+}
+
+#[tokio::test]
+async fn many_messages_and_many_deletions_take_pages_and_steps() {
+    let (cluster, ann) = Cluster::with_account(ANN).await;
+    let small = folder(&cluster, &ann, "small", DELETIONS_PER_PAGE + 1).await;
+    for number in (1..=DELETIONS_PER_PAGE as u32 + 1).rev() {
+        expunge(&ann, small, &[uid(number)]).await;
+    }
+    cluster.fill(&ann, ARCHIVE, PAGE_ROWS + 1, 1);
+    let rows = || cluster.replica(ONE, |replica| replica.rows().len());
+    let before = rows();
+    ann.delete(name("Archive")).await.unwrap();
+    assert!(before - rows() <= SWEEP_ROWS, "DELETE touches few rows");
+    let selection = ann.select_to_forget(&of("Archive")).await.unwrap();
+    assert_eq!(selection.amount().messages, PAGE_ROWS as u64 + 1);
+    // Its sweeps leave the messages alone.
+    sweep_after(&cluster, 0);
+    assert_eq!(ann.forget_deleted(&selection, later()).await.steps, 5);
+    assert_eq!(undelete(&ann, &all()).await, DELETIONS_PER_PAGE as u64 + 1);
+    let page = ann.hot_page(small, 1, u32::MAX).await.unwrap();
+    assert!(
+        page.messages().map(|row| row.unwrap().1.body).is_sorted(),
+        "the old order"
+    );
+    assert_eq!(kept_messages(&cluster), 0);
+    cluster.check(ONE, &[ANN]);
+}
+
+#[tokio::test]
+async fn beyond_the_bound_of_an_account_the_oldest_go_in_bounded_steps() {
+    let (cluster, ann) = Cluster::with_account(ANN).await;
+    cluster.fill(&ann, INBOX, 2, PIECE_BYTES);
+    cluster.fill(&ann, TRASH, 1_500, 1);
+    cluster.fill(&ann, ARCHIVE, 515, PIECE_BYTES);
+    // The bound is 512 such large messages, less the names of the folders.
+    ann.set_quota(Some(1)).await.unwrap();
+    ann.delete(name("Trash")).await.unwrap();
+    ann.delete(name("Archive")).await.unwrap();
+    assert_eq!(kept_messages(&cluster), 500 + 515, "one entry drops no more");
+    sweep_after(&cluster, 0);
+    assert_eq!(kept_messages(&cluster), 511);
+    expunge(&ann, INBOX, &span(1, 2)).await;
+    let folders = ann.select_to_forget(&all()).await.unwrap().folders;
+    let left = folders
+        .iter()
+        .map(|folder| (folder.mail.len(), folder.mail[0].message.uid.get()));
+    assert_eq!(Vec::from_iter(left), [(509, 7), (2, 1)]);
+    cluster.check(ONE, &[ANN]);
+}
+
+#[tokio::test]
+async fn nothing_is_kept_below_level_9_or_against_the_policy() {
+    let (cluster, ann) = Cluster::with_account(ANN).await;
+    for (level, keeps) in [(Level::SCREENING, true), (Level::UNDELETE, false)] {
+        cluster.set_level(ONE, level);
+        cluster.mailstore().keep_deleted(keeps);
+        expunge(&ann, folder(&cluster, &ann, "a", 2).await, &[uid(1)]).await;
+        ann.delete(name("a")).await.unwrap();
+        sweep_after(&cluster, KEPT_BODY_MS);
+        assert_eq!((kept_messages(&cluster), cluster.live_blobs(ONE)), (0, 0));
+    }
+}
+
+/// Ann keeps two expunged messages and a folder with two.
+async fn with_both_kinds() -> Cluster {
+    let (cluster, ann) = Cluster::with_account(ANN).await;
+    expunge(&ann, folder(&cluster, &ann, "a", 4).await, &span(1, 2)).await;
+    ann.delete(name("a")).await.unwrap();
+    assert_eq!(kept_messages(&cluster), 4);
+    cluster
+}
+
+#[tokio::test]
+async fn erasing_an_account_takes_what_is_kept_wherever_its_time_ends_meanwhile() {
+    for ends_at in (0..45).chain([usize::MAX]) {
+        let cluster = with_both_kinds().await;
+        cluster.replica(ONE, |replica| {
+            let (account, rows, kept_ms, enough_bytes) = (ANN, 1, 0, None);
+            for step in 0.. {
+                if step == ends_at {
+                    replica.apply(DropDeleted { kept_ms, enough_bytes }, None).unwrap();
+                }
+                if replica.apply(EraseAccount { account, rows }, None).unwrap() {
+                    break;
+                }
+            }
+        });
+        assert_eq!(cluster.live_blobs(ONE), 0);
+        cluster.assert_erased(ONE, &[ANN]);
+    }
+}
+
+#[tokio::test]
+async fn the_checks_find_damage_in_what_is_kept() {
+    for (table, finding) in [
+        (0x06, "does not have the messages"),
+        (0x28, "as deleted, there are"),
+        (0x29, "does not have the messages"),
+        (0x2A, "as deleted, there are"),
+        (0x2B, "kept for ever"),
+    ] {
+        let cluster = with_both_kinds().await;
+        cluster.replica(ONE, |replica| {
+            let (key, _) = replica.rows().into_iter().find(|(key, _)| key[0] == table).unwrap();
+            replica.damage(key, None);
+        });
+        let findings = cluster.mailstore().account(ANN, ONE).check().await.unwrap().findings;
+        assert!(findings[0].contains(finding), "{table:x}: {findings:?}");
+        if table == 0x28 {
+            let findings = cluster.mailstore().check_bodies(ONE).await.unwrap().findings;
+            assert!(findings[0].contains("kept for ever") && findings[1].contains("is not there"));
+        }
+    }
+}
