@@ -63,11 +63,7 @@ impl Session {
     }
 
     pub(super) fn write_highest_modseq(&mut self) {
-        if let Some(selected) = self
-            .selected
-            .as_deref()
-            .filter(|selected| selected.tracking != Tracking::Off)
-        {
+        if let Some(selected) = &self.selected {
             let code = Code::HighestModSeq(selected.view.highest_modseq());
             write_untagged(&mut self.channel.out, Status::Ok, Some(&code), "the last change");
         }

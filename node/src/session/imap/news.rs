@@ -8,6 +8,7 @@ use mail_model::Uid;
 use mailstore::front::{AccountWatch, Freshness};
 use tokio::time::{Instant, sleep_until};
 
+use super::condstore::Tracking;
 use super::error::{End, Failure};
 use super::limits::IDLE_RETRY;
 use super::selected::{Selected, Telling};
@@ -91,11 +92,8 @@ impl Session {
         };
         if written(self) > before {
             self.put_off_keep_alive();
-            if self
-                .selected
-                .as_ref()
-                .is_some_and(|it| it.view.highest_modseq() < it.view.known())
-            {
+            let tracked = self.selected.as_ref().filter(|it| it.tracking != Tracking::Off);
+            if tracked.is_some_and(|it| it.view.highest_modseq() < it.view.known()) {
                 // An expunge is held back, and a MODSEQ above it may have gone out.
                 self.write_highest_modseq();
             }

@@ -74,7 +74,10 @@ impl Session {
             Box::pin(self.resync(known)).await.inspect_err(|_| self.leave())?;
         }
         // It comes last, so that a client that loses its connection before has nothing wrong to keep.
-        self.write_highest_modseq();
+        // Clients that have not asked get it, too: Thunderbird uses CONDSTORE only once it has seen this code.
+        if self.offers_condstore() {
+            self.write_highest_modseq();
+        }
         Ok(())
     }
 }

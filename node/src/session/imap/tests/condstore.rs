@@ -113,6 +113,18 @@ async fn rfc7162_3_1_2_and_3_1_7_select_and_status_name_the_highest() {
 }
 
 #[tokio::test]
+async fn rfc7162_3_1_2_a_plain_select_names_the_highest_and_turns_nothing_on() {
+    let script = r"C: a SELECT INBOX
+        S# 8
+        S: * OK [HIGHESTMODSEQ 5] …
+        S: a OK [READ-WRITE] …
+        C: b STORE 1 +FLAGS (\Draft)
+        S: * 1 FETCH (FLAGS (\Draft))
+        S: b OK …";
+    Scene::new().await.run(&[], script).await;
+}
+
+#[tokio::test]
 async fn rfc7162_3_1_3_the_group_decides_a_conditional_store() {
     let script = r"2C: a STORE 3 +FLAGS.SILENT (\Flagged)
         2S: a OK …
