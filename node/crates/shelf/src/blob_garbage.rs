@@ -64,7 +64,7 @@ struct Round {
 }
 
 impl Shelf {
-    /// A collector of garbage that copies at this rate at most. The shelf takes no more mail once `full_permille` thousandths of its
+    /// A collector of garbage that copies at this rate at most. The shelf counts as full once `full_permille` thousandths of its
     /// disk are used.
     #[must_use]
     pub fn collector(&self, bytes_per_second: u64, full_permille: u32) -> Collector {
