@@ -17,7 +17,7 @@ use super::client::{NODES, Run, Servers, TURNS_OF_RUN};
 use super::{Report, Violation};
 use crate::process::{Cluster, Shape};
 
-const RUNS_AT_ONCE: usize = 4;
+const RUNS_AT_ONCE: usize = 5;
 const RUNS_PER_CLUSTER: usize = 100;
 
 /// Runs these seeds, and reports each outcome as soon as it is known. After a failure the cluster's directory stays.
