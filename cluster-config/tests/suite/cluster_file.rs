@@ -5,10 +5,9 @@ use std::path::Path;
 use cluster_config::limits::{DELIVERY_LOG_DAYS_DEFAULT, GROUPS_DEFAULT, MESSAGE_BYTES_DEFAULT, MESSAGE_BYTES_LOW};
 use cluster_config::{ClusterConfig, ConfigError, Listener, LmtpSocket, MailRole, Problem};
 use mail_model::limits::MESSAGE_BYTES_MAX;
-use mail_model::{Domain, Host};
 
 /// Two machines; line numbers below count from `[cluster]` as 1.
-const TWO_NODES: &str = r#"[cluster]
+pub(crate) const TWO_NODES: &str = r#"[cluster]
 name = "example"
 
 [service]
@@ -45,190 +44,15 @@ name = "sun0"
 path = "../shelves/./a"
 "#;
 
-fn parse(text: &str) -> Result<ClusterConfig, ConfigError> {
+pub(crate) fn parse(text: &str) -> Result<ClusterConfig, ConfigError> {
     ClusterConfig::parse(Path::new("/etc/holdfast/cluster.toml"), text)
 }
 
-fn problems(text: &str) -> Vec<Problem> {
+pub(crate) fn problems(text: &str) -> Vec<Problem> {
     match parse(text) {
         Err(ConfigError::Problems { problems, .. }) => problems,
         other => panic!("{other:?} for\n{text}"),
     }
-}
-
-#[test]
-fn certificates_are_ordered_only_from_a_ca_that_the_file_names_and_that_can_check_them() {
-    assert_eq!(parse(TWO_NODES).unwrap().acme, None);
-    let with = |table: &str| TWO_NODES.replacen("[[node]]", &format!("{table}\n[[node]]"), 1);
-    let right =
-        with("web = true\n[acme]\ndirectory = 'https://ca.test/'\nroot = 'ca.pem'\ncontact = 'ann@Example.org'");
-    let config = parse(&right).unwrap();
-    let missing = config.check_certificate(std::time::SystemTime::now()).unwrap_err();
-    assert!(missing.to_string().contains("/etc/holdfast/ca.pem"), "{missing}");
-    assert_eq!(config.acme.unwrap().contact.as_deref(), Some("ann@example.org"));
-    let wrong = problems(&with(
-        "[acme]\ndirectory = 'http://ca.test/'\ncontact = 'a?b@example.org'",
-    ));
-    let keys = Vec::from_iter(wrong.iter().map(|problem| problem.key.as_str()));
-    assert_eq!(keys, ["acme: directory", "acme", "acme: contact"]);
-}
-
-#[test]
-fn an_issuer_of_tokens_needs_an_audience_and_one_safe_source_of_keys() {
-    let with = |lines: &str| format!("{TWO_NODES}[oauth]\n{lines}");
-    let right = parse(&with("issuer = 'https://id.test/a/'\naudience = 'mail'")).unwrap();
-    let oauth = right.oauth.unwrap();
-    assert_eq!(
-        oauth.discovery_url(),
-        "https://id.test/a/.well-known/openid-configuration"
-    );
-    assert_eq!(oauth.account_claim, "email");
-    let missing = parse(&with("issuer = 'id'\naudience = 'mail'\nkeys_file = 'no.json'")).unwrap();
-    let missing = missing.check_named_files().unwrap_err().to_string();
-    assert!(missing.contains("/etc/holdfast/no.json"), "{missing}");
-    for (lines, key) in [
-        ("issuer = 'http://id.test'\naudience = 'a'", "oauth: issuer"),
-        ("issuer = 'https://id.test'\naudience = ''", "oauth: audience"),
-        (
-            "issuer = 'i'\naudience = 'a'\nkeys_url = 'http://id.test'",
-            "oauth: keys_url",
-        ),
-        (
-            "issuer = 'i'\naudience = 'a'\nkeys_url = 'https://id.test'\nkeys_file = 'f'",
-            "oauth: keys_url",
-        ),
-    ] {
-        let keys = Vec::from_iter(problems(&with(lines)).into_iter().map(|problem| problem.key));
-        assert_eq!(keys, [key], "{lines}");
-    }
-}
-
-/// [`TWO_NODES`] with `tables` at its end, and `line` in the table of n1.
-fn sending(line: &str, tables: &str) -> String {
-    TWO_NODES.replacen("name = \"n1\"\n", &format!("name = \"n1\"\n{line}\n"), 1) + tables
-}
-
-const SENDER: &str = "sender = { addresses = ['192.0.2.7', '2001:db8::7'], helo = 'Out.example.org.' }";
-const SMARTHOST: &str = "[[outbound.smarthost]]\nhost = 'relay.example.net'\n";
-
-#[test]
-fn mail_for_a_domain_goes_to_the_smarthosts_that_name_it_then_to_those_for_all_then_by_mx() {
-    let routes = |text: &str, domain: &str| {
-        let outbound = parse(text).unwrap().outbound.unwrap();
-        let host = Host::Domain(Domain::new(domain).unwrap());
-        let smarthosts = outbound.smarthosts_for(&host);
-        Vec::from_iter(smarthosts.map(|one| format!("{} {} {}", one.name(), one.port, one.tls)))
-    };
-    let partner = "[[outbound.smarthost]]\nhost = '192.0.2.9'\ntls = 'optional'\ndomains = ['Partner.example.']\n";
-    let relayed = sending("", &format!("{SMARTHOST}{partner}{SMARTHOST}port = 465"));
-    assert_eq!(routes(&relayed, "partner.example"), ["192.0.2.9 25 optional"]);
-    assert_eq!(
-        routes(&relayed, "sub.partner.example"),
-        ["relay.example.net 587 starttls", "relay.example.net 465 implicit"]
-    );
-    assert!(routes(&sending(SENDER, partner), "other.example").is_empty());
-    assert_eq!(parse(TWO_NODES).unwrap().outbound, None);
-}
-
-#[test]
-fn a_filter_has_the_port_and_the_policy_of_its_kind() {
-    let tables = "[outbound]\nresolvers = ['127.0.0.1']\n[[inbound.filter]]\nkind = 'clamd'\n\
-                  hosts = ['/run/clamd', '::1', 'Scan.example.org.', 'scan.example.org:7']";
-    let inbound = parse(&sending(SENDER, tables)).unwrap().inbound.unwrap();
-    assert_eq!(inbound.resolvers, ["127.0.0.1:53".parse().unwrap()]);
-    let filter = &inbound.filters[0];
-    assert_eq!(format!("{} {}", filter.name, filter.when_absent), "clamd defer");
-    assert_eq!(
-        Vec::from_iter(filter.hosts.iter().map(ToString::to_string)),
-        [
-            "/run/clamd",
-            "[::1]:3310",
-            "scan.example.org:3310",
-            "scan.example.org:7"
-        ]
-    );
-}
-
-#[test]
-fn each_mistake_in_the_keys_for_screening_is_named() {
-    let filter = |lines: &str| format!("[[inbound.filter]]\nkind = 'rspamd'\n{lines}\n");
-    let list = |lines: &str| format!("[[inbound.subscription]]\nname = 's'\nkind = 'allow'\n{lines}");
-    let zone = |lines: &str| format!("[[inbound.block_list]]\nname = 'b'\nzone = 'bl.example.net'\n{lines}");
-    for (tables, said) in [
-        ("[inbound]\ntrusted_relays = ['::/0']".to_owned(), "match everyone"),
-        (filter("hosts = []"), "there are 0"),
-        (filter("hosts = ['http://a']"), "is not a host"),
-        (filter("hosts = ['::1', '[::1]:11333']"), "listed twice"),
-        (filter("hosts = ['::1']").repeat(2), "rspamd is there twice"),
-        (filter("hosts = ['::1']\nrefuse_score = 9"), "has no use for it"),
-        (filter("hosts = ['::1']\ndomains = []"), "there is none"),
-        (list(""), "its source is unclear"),
-        (list("url = 'http://a.example/'"), "begins with https://"),
-        (zone("hits = ['10.0.0.2']"), "within 127.0.0.0/8"),
-    ] {
-        let found = parse(&sending("", &tables)).unwrap_err().to_string();
-        assert!(found.contains(said), "{found}");
-    }
-}
-
-#[test]
-fn each_mistake_in_the_keys_for_sending_is_named() {
-    let sender = |addresses: &str, helo: &str| format!("sender = {{ addresses = [{addresses}], helo = '{helo}' }}");
-    let of_smarthost = |lines: &str| sending("", &format!("{SMARTHOST}{lines}"));
-    let of_outbound = |lines: &str| sending(SENDER, &format!("[outbound]\n{lines}"));
-    let of_sender = |line: String| sending(&line, "[outbound]");
-    for (text, said) in [
-        (sending("", "[outbound]"), "outbound: mail has no way out"),
-        (of_smarthost("domains = ['a.example']"), "outbound: mail has no way out"),
-        (sending(SENDER, ""), "node n1: sender: no mail leaves"),
-        (
-            of_outbound("relay_from = ['0.0.0.0/1', '128.0.0.0/1']"),
-            "match everyone",
-        ),
-        (
-            of_outbound("resolvers = ['localhost']"),
-            "not the address of a resolver",
-        ),
-        (of_outbound("recipients_per_hour = 0"), "0 is out of bounds"),
-        (of_smarthost("user = 'u'"), "there is no password_file"),
-        (of_smarthost("password = 'x'"), "unknown field `password`"),
-        (of_smarthost("tls = 'none'"), "expected one of `starttls`"),
-        (
-            of_smarthost("tls = 'optional'\nuser = 'u'\npassword_file = 'p'"),
-            "could read the password",
-        ),
-        (of_sender(sender("", "out.example.org")), "there are 0"),
-        (
-            of_sender(sender("'0.0.0.0'", "out.example.org")),
-            "nobody can send from",
-        ),
-        (of_sender(sender("'192.0.2.7'", "out")), "no full host name"),
-    ] {
-        let found = problems(&text);
-        assert!(
-            matches!(&found[..], [one] if one.to_string().contains(said)),
-            "{said}: {found:?}"
-        );
-    }
-}
-
-#[test]
-fn the_password_of_a_smarthost_is_read_from_its_file_and_never_shown() {
-    let dir = tempfile::tempdir().unwrap();
-    let text = sending("", &format!("{SMARTHOST}user = 'site'\npassword_file = 'password'"));
-    let load = || ClusterConfig::parse(&dir.path().join("cluster.toml"), &text).unwrap();
-    let missing = load().check_named_files().unwrap_err().to_string();
-    assert!(
-        missing.contains("smarthost relay.example.net: password_file: read /"),
-        "{missing}"
-    );
-
-    std::fs::write(dir.path().join("password"), "tr0ub4dor \r\n").unwrap();
-    let config = load();
-    config.check_named_files().unwrap();
-    assert!(!format!("{config:?}").contains("tr0ub4dor"));
-    let login = config.outbound.unwrap().smarthosts.remove(0).login.unwrap();
-    assert_eq!(login.password().unwrap().expose(), "tr0ub4dor ");
 }
 
 #[test]

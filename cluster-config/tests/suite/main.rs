@@ -2,3 +2,4 @@
 
 mod cluster_file;
 mod founding_plan;
+mod other_servers;
