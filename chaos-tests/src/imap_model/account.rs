@@ -152,11 +152,16 @@ struct Message {
     flags: Flags,
     /// The command that gave it `\Deleted`.
     marked_by: Option<Span>,
+    /// The end of the last command that took `\Deleted` away from it; 0 if none did.
+    unmarked_at: Line,
 }
 
 impl Message {
     fn set_flags(&mut self, flags: Flags, by: Span) {
         self.flags = flags;
+        if self.marked_by.is_some() && !flags.has(Flags::DELETED) {
+            self.unmarked_at = by.end;
+        }
         self.marked_by = flags.has(Flags::DELETED).then_some(self.marked_by.unwrap_or(by));
     }
 }
@@ -186,6 +191,7 @@ impl Mailbox {
                 content,
                 flags,
                 marked_by: flags.has(Flags::DELETED).then_some(by),
+                unmarked_at: 0,
             });
         }
     }
@@ -420,15 +426,19 @@ impl Account {
     }
 
     /// Only messages with `\Deleted` go. They may stay if the command that marked them had not ended when this one began.
+    /// The messages of one such command go or stay together, except one that lost an earlier mark meanwhile: it may go for that mark.
     fn expunge(&self, validity: u32, among: Option<&[u32]>, by: Span) -> Vec<Self> {
         let Some(mailbox) = self.get(validity) else {
             return Vec::new();
         };
         let is_named = |message: &Message| among.is_none_or(|uids| uids.contains(&message.uid));
-        let mark = |message: &Message| message.marked_by.filter(|_| is_named(message));
+        let mark = |message: &Message| {
+            let own_choice = (message.unmarked_at > by.begin).then_some(message.uid);
+            Some((message.marked_by.filter(|_| is_named(message))?, own_choice))
+        };
         let marks = mailbox.messages.iter().filter_map(mark);
-        let overlapping: BTreeSet<Span> = marks.filter(|mark| mark.end > by.begin).collect();
-        let expunge = |spared: Vec<Span>| {
+        let overlapping: BTreeSet<_> = marks.filter(|(mark, _)| mark.end > by.begin).collect();
+        let expunge = |spared: Vec<_>| {
             let mut next = self.clone();
             let stays = |message: &Message| mark(message).is_none_or(|mark| spared.contains(&mark));
             next.get_mut(validity)?.messages.retain(stays);

@@ -129,6 +129,26 @@ fn only_commands_that_overlap_may_take_effect_in_either_order() {
 }
 
 #[test]
+fn expunge_tells_the_messages_of_one_store_apart_only_by_an_earlier_mark() {
+    for was_marked in [true, false] {
+        let mut script = Script::new();
+        if was_marked {
+            let mut first = store(Change::Add(Flags::DELETED));
+            if let Command::Store { set, .. } = &mut first {
+                set.ranges = vec![(1, Some(1))];
+            }
+            script.ask(1, first, "OK .");
+        }
+        script.send(0, Command::Expunge(None));
+        for flags in [Flags::SEEN, Flags::DELETED] {
+            script.ask(1, store(Change::Replace(flags)), "OK .");
+        }
+        script.hear(0, "* 1 EXPUNGE|* 1 FETCH (FLAGS (\\Deleted))|OK .");
+        assert_eq!(script.broken_rule().is_none(), was_marked);
+    }
+}
+
+#[test]
 fn nothing_shows_before_its_command_began() {
     let mut script = Script::new();
     script.look("\\Seen", "\\Seen");
