@@ -7,6 +7,7 @@ use mail_message::{FieldReader, SearchScope, SentDate, StructureRow, TextSearch,
 
 // What must hold for any message, as the crate's own tests say it.
 #[path = "../../node/crates/mail-message/tests/suite/support/mod.rs"]
+#[expect(dead_code, reason = "those tests need more of it")]
 mod support;
 
 fuzz_target!(|message: &[u8]| {
