@@ -29,7 +29,7 @@ DEB ?= holdfast.deb
 help:
 	@echo "make demo         build, and run a three-node cluster on this machine with accounts ready to use"
 	@echo "make test         build everything and run the whole suite"
-	@echo "make bench        measure every goal and its floor, beside Dovecot: half an hour; ARGS=mixed is one part, ARGS=--help lists them"
+	@echo "make bench        measure every goal and its floor, beside Dovecot: 45 minutes; ARGS=mixed is one part, ARGS=--help lists them"
 	@echo "                  FROM=66f3db8 compares rate and CPU with the programs of that commit"
 	@echo "make bench-micro  count instructions of the hot paths; fails when one got a tenth dearer; ARGS=--update takes the new counts"
 	@echo "make profile      where the CPU of the nodes goes: ARGS=\"delivery --servers three-nodes\""
