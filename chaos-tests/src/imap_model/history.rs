@@ -4,7 +4,6 @@
 //! lies between the two lines.
 
 use std::collections::BTreeMap;
-use std::hash::{DefaultHasher, Hash, Hasher};
 use std::time::Duration;
 
 use super::account::{Claim, Line, NEVER, Span};
@@ -109,9 +108,6 @@ impl History {
             );
             return Err(self.violation(Breach { rule: *rule, what }, *span));
         }
-        let mut hasher = DefaultHasher::new();
-        self.lines.hash(&mut hasher);
-        self.report.digest = hasher.finish();
         Ok(self.report)
     }
 

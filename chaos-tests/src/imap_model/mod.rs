@@ -112,8 +112,6 @@ pub struct Violation {
 pub struct Report {
     /// How often each command was acknowledged, and how often other things happened.
     pub counts: BTreeMap<&'static str, usize>,
-    /// A hash over the transcripts; equal for equal runs.
-    pub digest: u64,
 }
 
 impl Report {
@@ -127,7 +125,6 @@ impl AddAssign for Report {
         for (what, count) in other.counts {
             *self.counts.entry(what).or_default() += count;
         }
-        self.digest ^= other.digest;
     }
 }
 

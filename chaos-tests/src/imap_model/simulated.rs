@@ -1,5 +1,6 @@
-//! Runs in virtual time: the real IMAP sessions and the real mail store of three nodes, over streams in memory. The same seed gives
-//! the same transcript. The directory is one replica in memory that no fault reaches.
+//! Runs in virtual time: the real IMAP sessions and the real mail store of three nodes, over streams in memory. The directory is one
+//! replica in memory that no fault reaches. A seed fixes clients, faults and delays, but not the random choices of tokio. So a run
+//! nearly always repeats itself, and no test may count on that.
 //!
 //! Sessions run on the executor of the simulator. They take their timers from a tokio runtime whose clock stands still; the run
 //! moves that clock along in steps.

@@ -37,13 +37,6 @@ fn sessions_over_real_replication_keep_to_the_model() {
 }
 
 #[test]
-fn the_same_seed_gives_the_same_transcript() {
-    for groups in [Groups::Lagging, Groups::Replicated] {
-        assert_eq!(holds(1..3, groups), holds(1..3, groups));
-    }
-}
-
-#[test]
 fn the_model_names_each_rule_that_is_broken() {
     let simulator = Simulator::default();
     let is_missed = |(lie, rule): &&(Lie, _)| {
