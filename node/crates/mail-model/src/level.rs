@@ -71,6 +71,10 @@ const LEVELS: &[LevelInfo] = &[
         program: "0.10.0",
         brings: "holdfast mailbox undelete, app passwords, log-in by SCRAM, and METADATA for IMAP",
     },
+    LevelInfo {
+        program: "0.11.0",
+        brings: "backups with an archive of the log, and restores from them",
+    },
 ];
 
 impl Level {
@@ -114,6 +118,9 @@ impl Level {
 
     /// From this level on mail groups keep expunged messages and removed folders, so that they can be brought back.
     pub const UNDELETE: Self = Self(9);
+
+    /// From this level on the directory says where backups go, and groups keep their log until it is archived.
+    pub const BACKUP: Self = Self(10);
 
     /// The highest level that this program knows.
     #[expect(clippy::cast_possible_truncation, reason = "a short list")]
