@@ -8,6 +8,7 @@ pub mod accounts;
 mod acme;
 mod admin;
 pub mod auth;
+pub mod backup;
 pub mod boot;
 pub mod budget;
 mod certificate;

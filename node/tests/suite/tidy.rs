@@ -23,7 +23,11 @@ const ARROWS: &[(&str, &[&str])] = &[
     ("mailstore", &["mail-message", "mail-model", "replication"]),
     ("cluster-config", &["mail-model", "placement"]),
     ("inspect", &["cluster-config", "mail-model", "placement"]),
-    ("cli", &["cluster-config", "inspect", "mail-model", "placement"]),
+    ("archive", &["mail-model"]),
+    (
+        "cli",
+        &["archive", "cluster-config", "inspect", "mail-model", "placement"],
+    ),
 ];
 
 /// Dependencies that one part of the house has to itself, and which crates that is.
@@ -32,6 +36,7 @@ const KEPT: &[(&str, &[&str])] = &[
     ("openraft-rt-sim", &["replication", "chaos-tests"]),
     ("quinn", &["replication"]),
     ("rocksdb", &["shelf"]),
+    ("object_store", &["archive"]),
     ("mail-parser", &["mail-message"]),
     ("smtp-proto", &["smtp-wire"]),
 ];
@@ -539,7 +544,7 @@ fn bounds_stand_with_the_other_bounds() {
     let mut findings = Vec::new();
     for (path, text) in sources() {
         let is_of_tests = path.contains("tests") || path.ends_with("/testing.rs") || path.ends_with("/transcript.rs");
-        let is_of_product = ["cli/", "cluster-config/", "inspect/", "node/"]
+        let is_of_product = ["archive/", "cli/", "cluster-config/", "inspect/", "node/"]
             .iter()
             .any(|dir| path.starts_with(dir));
         if path.ends_with("limits.rs") || is_of_tests || !is_of_product {

@@ -11,6 +11,7 @@ mod level;
 pub mod limits;
 mod mailbox_name;
 mod message;
+mod position;
 mod quorum;
 mod raise;
 mod sasl;
@@ -27,6 +28,7 @@ pub use limits::{
 };
 pub use mailbox_name::{InvalidName, MailboxName, SEPARATOR, SpecialUse};
 pub use message::{EmailId, InternalDate, ModSeq, SeqNum, ThreadId, Uid, UidValidity};
+pub use position::{EntryId, LogPosition};
 pub use quorum::{Votes, is_majority};
 pub use raise::{NotRaised, may_raise};
 pub use sasl::{LoginExchange, LoginStep, PlainCredentials, SaslError, Secret, login_text, read_plain};

@@ -19,6 +19,20 @@ pub fn leader_of<T: Copy + Ord>(
     around.into_iter().find(|(place, _)| !unfit(*place)).map(|(_, id)| *id)
 }
 
+/// The members of a group in the order in which they archive it: the voters after its usual leader, that leader, and those without
+/// a vote. Members that are `away` come last. The flag of a member says whether it votes.
+pub fn archivers_of<T: Copy + Ord>(
+    group: GroupId,
+    mut members: Vec<(ReplicaPlace, T, bool)>,
+    away: impl Fn(ReplicaPlace) -> bool,
+) -> Vec<T> {
+    members.sort_unstable_by_key(|(place, id, votes)| (!votes, *place, *id));
+    let voters = members.iter().filter(|(_, _, votes)| *votes).count();
+    members[..voters].rotate_left((group.0 as usize + 1) % voters.max(1));
+    members.sort_by_key(|(place, ..)| away(*place));
+    members.into_iter().map(|(_, id, _)| id).collect()
+}
+
 #[cfg(test)]
 mod tests {
     use std::collections::BTreeMap;
@@ -26,6 +40,22 @@ mod tests {
     use mail_model::{NodeId, ReplicaId, ShelfId};
 
     use super::*;
+
+    #[test]
+    fn followers_archive_before_the_leader_and_those_that_are_away_come_last() {
+        let place = |number: u8| ReplicaPlace {
+            node: NodeId([number; 16]),
+            shelf: ShelfId([number; 16]),
+        };
+        let members = [3, 0, 1, 2].map(|number| (place(number), number, number > 0));
+        let voters = [1, 2, 3].map(|number| (place(number), number));
+        assert_eq!(leader_of(GroupId(1), voters.into(), |_| false), Some(2));
+        assert_eq!(archivers_of(GroupId(1), members.into(), |_| false), [3, 1, 2, 0]);
+        assert_eq!(
+            archivers_of(GroupId(1), members.into(), |at| at == place(3)),
+            [1, 2, 0, 3]
+        );
+    }
 
     #[test]
     fn each_place_gets_its_share_and_what_an_unfit_one_had_goes_to_the_others() {

@@ -37,7 +37,7 @@ mod testing;
 
 pub use assignment::{Assignment, GroupPlan, Groups, Members, ReplicaPlace, Stage, by_group};
 pub use forecast::{DrainForecast, Forecast, UnderWay, crowded_nodes, will_crowd};
-pub use leaders::leader_of;
+pub use leaders::{archivers_of, leader_of};
 pub use pace::{Pace, Wait};
 pub use planner::{Decisions, Planner};
 pub use rebalance::{Rebalance, RebalanceState, Steer};

@@ -7,6 +7,7 @@
 //! node, answers   one handle for the layer above, one entrance for frames of other nodes
 //!    v
 //! members         who belongs to a group, who leads it, at which level it is
+//! archiving       what backups read of a group, and its state made of that again
 //!    v
 //! requests        changes and reads of groups: asked from here, answered from here
 //!    v
@@ -29,6 +30,7 @@
 
 mod answers;
 mod api;
+mod archiving;
 #[cfg(feature = "fuzzing")]
 pub mod fuzzing;
 pub mod limits;
@@ -54,6 +56,7 @@ pub use api::{
     Applied, AppliedAt, BoxFuture, CheckedPiece, Command, Feed, FeedEvent, GivenUp, GroupClient, ProposeError,
     QueryReply, ReadError, StateMachine, Token,
 };
+pub use archiving::{Committed, Frozen, Loading, Replay, ReplayError, Tap, TapError, timeline_of};
 pub use members::{Comparison, MendError, Mending, RecoveryError, Survivor};
 pub use node::{Replicator, ReplicatorConfig};
 pub use peers::{Clock, ClockStatus, Health, SystemClock};

@@ -180,6 +180,8 @@ const _: () = assert!(2 * FOLLOWS_MAX <= crate::quic::limits::LOG.calls_max);
 /// Bytes of log that a replica keeps for followers that were away, so that a blip does not become a snapshot. A leader
 /// keeps twice as much while a follower needs it.
 pub const LOG_KEEP_BYTES: u64 = 512 << 20;
+/// How many times as much log a replica keeps for a backup that is behind. Past that the backup gets a gap.
+pub const LOG_HELD_FACTOR: u64 = 8;
 /// Time between looks at the log's size, in milliseconds.
 pub const LOG_CHECK_MS: u64 = 10_000;
 /// Time between looks for deleted bodies that a small log still keeps, in milliseconds; on a shelf that fills up they are looked
@@ -237,6 +239,6 @@ mail_model::limits_table!("replication":
     GROUPS_PER_FRAME_MAX, SHARED_READ_MS, CONFIRM_WITHIN_MS, REST_AFTER_BEATS, REST_BEATS_MAX, ROLL_CALL_MS,
     REPLICATE_ENTRIES_MAX, ADMIT_QUEUED_BYTES_MAX, LIVENESS_MS, DEAD_AFTER_MS, HAND_OVER_RETRY_MS, CLOCK_OFF_MS,
     CLOCK_JUMP_MS, CLOCK_ACCEPT_MS, CLOCK_SAMPLE_MS, CLOCK_ROUND_TRIP_MS, LEADERLESS_MS, ATTEMPT_MS, RETRY_MS_MIN,
-    RETRY_MS_MAX, SETTLE_MS_MAX, LOCAL_WAIT_MS, COMMIT_NEWS_LOOK_MS, COMMIT_NEWS_LOOKS, APPLY_TOGETHER_MS, LOCAL_READ_MS, FOLLOW_MS, FOLLOW_CROWDED_MS, FOLLOWS_MAX, LOG_KEEP_BYTES, LOG_CHECK_MS, FREE_BODIES_MS, ASK_SEEN_MS, READ_GIVEN_UP_MS, READ_SHELVES_MS, BEHIND_MAX, DIGEST_MS,
+    RETRY_MS_MAX, SETTLE_MS_MAX, LOCAL_WAIT_MS, COMMIT_NEWS_LOOK_MS, COMMIT_NEWS_LOOKS, APPLY_TOGETHER_MS, LOCAL_READ_MS, FOLLOW_MS, FOLLOW_CROWDED_MS, FOLLOWS_MAX, LOG_KEEP_BYTES, LOG_HELD_FACTOR, LOG_CHECK_MS, FREE_BODIES_MS, ASK_SEEN_MS, READ_GIVEN_UP_MS, READ_SHELVES_MS, BEHIND_MAX, DIGEST_MS,
     DIGEST_PAGE_BYTES, DIGESTS_KEPT, MEMBERS_MS, MAJORITY_LOOKS, MAJORITY_LOOK_MS, TERMS_SKIPPED, CALM_MS, SPREAD_EVERY_MS, PROOF_MS, HAND_OVER_MS,
 );

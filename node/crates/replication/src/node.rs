@@ -2,7 +2,7 @@
 //!
 //! Must not know: what commands mean, where bytes lie on disk.
 
-use std::collections::BTreeSet;
+use std::collections::{BTreeMap, BTreeSet};
 use std::sync::Arc;
 use std::time::Duration;
 
@@ -15,13 +15,14 @@ use crate::api::{
     Applied, BoxFuture, CheckedPiece, Command, Feed, GivenUp, GroupClient, ProposeError, QueryReply, ReadError,
     StateMachine, Token,
 };
+use crate::archiving::Tap;
 use crate::members::{Comparison, Groups, MendError, Mending, RecoveryError, Survivor};
 use crate::peers::{Clock, ClockStatus, Deadline, Health, Peers};
 use crate::replicas::{Plans, ReplicaStatus, Replicas, StartError, Starting};
 use crate::requests::{MendPieceError, Requests};
 use crate::runtimes::Runtime;
 use crate::transport::{Handler, Transport};
-use crate::types::{GroupTypes, Incarnation, ReplicaPlace};
+use crate::types::{GroupTypes, Incarnation, ReplicaPlace, TokioTypes};
 
 /// Who this node is and which groups there are.
 pub struct ReplicatorConfig {
@@ -399,6 +400,41 @@ impl<C: Runtime> Replicator<C> {
     /// or is on a shelf. The node takes none of it, and needs a later program. Cancel safe.
     pub async fn met_newer_level(&self) -> LevelMark {
         self.node.replicas.levels.met_unknown().await
+    }
+}
+
+/// Backups.
+impl Replicator<TokioTypes> {
+    /// The member of a group on this node that is the first to archive it; `None` if none runs here.
+    #[must_use]
+    pub fn tap(&self, group: GroupId) -> Option<Tap> {
+        let Node {
+            peers,
+            replicas,
+            requests,
+            ..
+        } = &*self.node;
+        let members = replicas.furthest_first(group).first()?.members().into_iter();
+        let members = members.map(|(id, place, votes)| (place, id, votes.new)).collect();
+        let health = peers.health().clone();
+        let order = placement::archivers_of(group, members, |place| health.is_bad(place));
+        let mut here = order
+            .into_iter()
+            .enumerate()
+            .filter_map(|(rank, id)| Some((rank, replicas.get(id)?)));
+        let (rank, replica) = here.find(|(_, replica)| !replica.has_stopped())?;
+        Some(Tap {
+            machine: replica.machine().clone(),
+            elsewhere: requests.clone(),
+            holds: replicas.holds.clone(),
+            rank,
+        })
+    }
+
+    /// Says how far each group is archived. Until this is said anew, its replicas here keep the log after that entry, within the
+    /// bound [`crate::limits::LOG_HELD_FACTOR`].
+    pub fn hold_logs(&self, archived: BTreeMap<GroupId, LogIndex>) {
+        self.node.replicas.holds.set_archived(archived);
     }
 }
 

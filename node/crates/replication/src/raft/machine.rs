@@ -189,7 +189,10 @@ impl Machine {
     }
 
     /// Applies entries that follow what was applied before. Blocks on the disk.
-    fn apply_entries(&self, entries: &[Entry]) -> Result<(Vec<RequestOutcome>, Vec<StateEvent>), ShelfError> {
+    pub(crate) fn apply_entries(
+        &self,
+        entries: &[Entry],
+    ) -> Result<(Vec<RequestOutcome>, Vec<StateEvent>), ShelfError> {
         let mut outcomes = Vec::with_capacity(entries.len());
         let mut events = Vec::new();
         let mut left = entries;

@@ -9,7 +9,7 @@ use shelf::{ErrorClass, ShelfError, ShelfLabel};
 /// # Errors
 /// Of class [`ErrorClass::Newer`] for a record that a later program wrote: it may be right, so nothing may take its place. Else
 /// what the shelf reports, but for damage.
-pub(super) fn whole(shelf: &ShelfLabel, read: Result<Option<Bytes>, ShelfError>) -> Result<Option<Bytes>, ShelfError> {
+pub(crate) fn whole(shelf: &ShelfLabel, read: Result<Option<Bytes>, ShelfError>) -> Result<Option<Bytes>, ShelfError> {
     let record = match read {
         Err(error) if error.class() == ErrorClass::Medium => None,
         read => read?,

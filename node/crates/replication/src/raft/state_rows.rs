@@ -43,7 +43,7 @@ impl StateRowError {
 }
 
 /// The last entry that a state reflects. Blocks on the disk.
-pub(super) fn applied(store: &ReplicaStore, view: &StateView) -> Result<Option<LogId>, ShelfError> {
+pub(crate) fn applied(store: &ReplicaStore, view: &StateView) -> Result<Option<LogId>, ShelfError> {
     read(store, view, APPLIED)
 }
 
@@ -61,7 +61,7 @@ pub(super) fn set_membership(txn: &mut StateTxn<'_>, membership: &StoredMembersh
 }
 
 /// Log time of a state, in milliseconds since 1970; 0 before the first entry. Blocks on the disk.
-pub(super) fn log_time(store: &ReplicaStore, view: &StateView) -> Result<u64, ShelfError> {
+pub(crate) fn log_time(store: &ReplicaStore, view: &StateView) -> Result<u64, ShelfError> {
     let time = view.get(LOG_TIME)?.map(|row| open::<u64>("log time", &row)).transpose();
     let time = time.map_err(|error| damaged_row(store, &error))?;
     Ok(time.map_or(0, |(time, _)| time))
@@ -105,7 +105,7 @@ fn read<T: Record>(store: &ReplicaStore, view: &StateView, key: &[u8]) -> Result
     row.map_err(|error| damaged_row(store, &error))
 }
 
-fn damaged_row(store: &ReplicaStore, error: &RecordError) -> ShelfError {
+pub(crate) fn damaged_row(store: &ReplicaStore, error: &RecordError) -> ShelfError {
     let class = match error {
         RecordError::Newer { .. } => ErrorClass::Newer,
         RecordError::Malformed { .. } => ErrorClass::Medium,

@@ -18,6 +18,7 @@
 mod answers;
 mod doubtful;
 mod heartbeats;
+mod holds;
 mod levels;
 mod plans;
 mod replica;
@@ -49,6 +50,7 @@ use crate::raft::seen::SeenTable;
 use crate::record::LogIdRow;
 use crate::types::{GroupTypes, LogId, ReplicaPlace, Vote};
 
+pub(crate) use self::holds::Holds;
 pub(crate) use self::plans::Plans;
 pub use self::replica::ReplicaStatus;
 pub(crate) use self::replica::{Proposed, Replica, Roster, members_of};
@@ -76,6 +78,8 @@ pub(crate) struct Replicas<C: GroupTypes> {
     pub(crate) levels: KnownLevels,
     /// Those that may have forgotten what they promised, and do not run.
     pub(crate) doubtful: DoubtfulReplicas,
+    /// Where backups hold their logs.
+    pub(crate) holds: Arc<Holds>,
     /// Those that could not be started, and are tried again.
     left_out: Mutex<BTreeMap<ReplicaId, Starting>>,
     seen: Arc<SeenTable>,
@@ -93,6 +97,7 @@ impl<C: GroupTypes> Replicas<C> {
             retired: RetiredReplicas::new(shelves),
             levels: KnownLevels::new(knows),
             doubtful: DoubtfulReplicas::default(),
+            holds: Arc::default(),
             left_out: Mutex::default(),
             seen: Arc::default(),
         }

@@ -6,6 +6,8 @@
 //! Invariants
 //! - Nothing is purged that is not applied, and no leader purges what a follower that is not far behind still needs, unless its
 //!   shelf takes no more mail.
+//! - No replica purges what a backup still needs, unless its log has outgrown a bound or its shelf fills up. So a backup that
+//!   cannot be written never stops mail.
 //! - A replica that sends a snapshot purges nothing. It reads the bodies without a view, and the receiver goes on by the log.
 
 use std::sync::{Arc, Weak};
@@ -16,7 +18,7 @@ use openraft::type_config::TypeConfigExt;
 use placement::Room;
 
 use super::{ReplicaStatus, Replicas};
-use crate::limits::{FREE_BODIES_MS, LOG_CHECK_MS};
+use crate::limits::{FREE_BODIES_MS, LOG_CHECK_MS, LOG_HELD_FACTOR};
 use crate::types::GroupTypes;
 
 /// Up to which entry a replica may purge its log, that has grown by `grown` bytes since it was purged last and should
@@ -30,6 +32,12 @@ fn purge_upto(status: &ReplicaStatus, grown: u64, keep: u64) -> Option<u64> {
     }
     let slowest = status.matched.iter().map(|(_, index)| *index).min();
     Some(slowest.unwrap_or(u64::MAX).min(status.applied_index)).filter(|upto| *upto > 0)
+}
+
+/// The last entry that a replica may purge for all that backups care. They need the log after `hold`.
+fn held_after(hold: Option<LogIndex>, grown: u64, keep: u64, room: Room) -> u64 {
+    let counts = grown < keep.saturating_mul(LOG_HELD_FACTOR) && room < Room::NoLeaders;
+    hold.filter(|_| counts).map_or(u64::MAX, |hold| hold.0)
 }
 
 impl<C: GroupTypes> Replicas<C> {
@@ -48,15 +56,16 @@ async fn tend<C: GroupTypes>(replicas: Weak<Replicas<C>>, keep_bytes: u64) {
             if replica.keeps_log_for_transfer() {
                 continue;
             }
-            match purge_upto(&status, replica.log_grown(), keep_bytes) {
-                Some(upto) => replica.purge(upto).await,
-                None => replica.forget_founding().await,
-            }
             let (room, are_all_there) = {
                 let health = replicas.peers.health();
                 let mut places = status.members.iter().map(|(_, place, _)| *place);
                 (health.room(replica.place()), places.all(|place| !health.is_bad(place)))
             };
+            let held_after = held_after(replicas.holds.of(status.group), replica.log_grown(), keep_bytes, room);
+            match purge_upto(&status, replica.log_grown(), keep_bytes) {
+                Some(upto) => replica.purge(upto.min(held_after)).await,
+                None => replica.forget_founding().await,
+            }
             // Whoever is away needs the log, or a snapshot, which costs more: but not more than mail that nobody takes.
             let (grown, is_urgent) = match room {
                 Room::Enough => (1, false),
@@ -65,7 +74,7 @@ async fn tend<C: GroupTypes>(replicas: Weak<Replicas<C>>, keep_bytes: u64) {
             };
             if let Some(upto) = purge_upto(&status, grown, 1) {
                 let pause_ms = if is_urgent { LOG_CHECK_MS } else { FREE_BODIES_MS };
-                let freeing = replica.free_bodies(LogIndex(upto), pause_ms, room > Room::Enough);
+                let freeing = replica.free_bodies(LogIndex(upto.min(held_after)), pause_ms, room > Room::Enough);
                 // One disk that hangs must not keep the others waiting for long.
                 drop(C::timeout(Duration::from_millis(LOG_CHECK_MS), freeing).await);
             }
@@ -107,6 +116,15 @@ mod tests {
         assert_eq!(purge_upto(&leader(100, &[100, 40]), KEEP, KEEP), Some(40));
         assert_eq!(purge_upto(&leader(100, &[100, 0]), KEEP, KEEP), None);
         assert_eq!(purge_upto(&leader(100, &[100, 40]), 2 * KEEP, KEEP), Some(100));
+    }
+
+    #[test]
+    fn a_backup_holds_the_log_up_to_a_bound_and_while_there_is_room() {
+        let (hold, bound) = (Some(LogIndex(40)), LOG_HELD_FACTOR * KEEP);
+        assert_eq!(held_after(hold, bound - 1, KEEP, Room::NoReplicas), 40);
+        assert_eq!(held_after(hold, bound, KEEP, Room::Enough), u64::MAX);
+        assert_eq!(held_after(hold, 0, KEEP, Room::NoLeaders), u64::MAX);
+        assert_eq!(held_after(None, 0, KEEP, Room::Enough), u64::MAX);
     }
 
     #[test]

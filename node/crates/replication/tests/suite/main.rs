@@ -1,5 +1,6 @@
 //! The network between nodes, and groups of replicas on disks in memory.
 
+mod archiving;
 mod levels;
 mod moves;
 mod nodes;

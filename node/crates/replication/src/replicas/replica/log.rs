@@ -1,5 +1,6 @@
 //! What a replica keeps of its log, and of the bodies that its entries gave up. `retention.rs` says when it lets go of what.
 
+use std::ops::Range;
 use std::sync::atomic::Ordering;
 use std::sync::{MutexGuard, PoisonError};
 use std::time::Duration;
@@ -65,7 +66,7 @@ impl<C: GroupTypes> Replica<C> {
         }
     }
 
-    /// Bytes that the log has grown by since it was purged last, or since the start.
+    /// About how many bytes the log has of those that came since the start.
     pub(crate) fn log_grown(&self) -> u64 {
         self.grown.load(Ordering::Relaxed)
     }
@@ -86,8 +87,12 @@ impl<C: GroupTypes> Replica<C> {
 
     /// Lets the log go up to `upto`, which must be applied.
     pub(crate) async fn purge(&self, upto: u64) {
-        if self.let_go(upto).await {
-            self.grown.store(0, Ordering::Relaxed);
+        let (metrics, grown) = (self.metrics(), self.log_grown());
+        let (purged, applied) = (index_of(&metrics.purged), index_of(&metrics.last_applied));
+        if upto > purged && self.let_go(upto).await {
+            let gone = share_gone(grown, purged..applied, upto);
+            let less = |grown: u64| Some(grown.saturating_sub(gone));
+            let _ = self.grown.fetch_update(Ordering::Relaxed, Ordering::Relaxed, less);
         }
     }
 
@@ -111,5 +116,24 @@ impl<C: GroupTypes> Replica<C> {
             .metrics(|metrics| index_of(&metrics.snapshot) >= upto, "snapshot for a purge")
             .await;
         built.is_ok() && self.raft.trigger().purge_log(upto).await.is_ok()
+    }
+}
+
+/// How many of the bytes of a log go with a purge, if its entries are of one size. What stays still counts towards the bounds.
+fn share_gone(bytes: u64, log: Range<u64>, upto: u64) -> u64 {
+    let [gone, all] = [upto, log.end.max(upto)].map(|end| u128::from(end.saturating_sub(log.start)));
+    u64::try_from(u128::from(bytes) * gone / all.max(1)).unwrap_or(bytes)
+}
+
+#[cfg(test)]
+mod tests {
+    use super::*;
+
+    #[test]
+    fn a_purge_that_is_held_back_leaves_the_rest_counted() {
+        assert_eq!(
+            [100, 125, 200].map(|upto| share_gone(800, 100..200, upto)),
+            [0, 200, 800]
+        );
     }
 }

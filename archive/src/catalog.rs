@@ -1,0 +1,148 @@
+//! Which pack of a group has which piece, and the reading of pieces. The heads of the packs are the only index.
+
+use std::collections::HashMap;
+use std::sync::Arc;
+
+use bytes::Bytes;
+use futures::{StreamExt, TryStreamExt, stream};
+use mail_model::GroupId;
+
+use crate::error::{ArchiveError, Flaw, aside, of_reading, or_fault};
+use crate::frame::Front;
+use crate::key::BackupKey;
+use crate::label::Archive;
+use crate::limits::{ARCHIVE_READS_AT_ONCE, READ_ALONG_BYTES_MAX};
+use crate::names::{FileName, PackName, PieceName};
+use crate::pack::{self, Envelopes, Opener, Slot};
+
+/// What the head of a pack says.
+pub(crate) struct Pack {
+    pub(crate) name: PackName,
+    /// The length of its file.
+    pub(crate) bytes: u64,
+    pub(crate) envelopes: Arc<Envelopes>,
+    pub(crate) pieces: Vec<(PieceName, Slot)>,
+}
+
+/// The packs of one group, with about a hundred bytes of memory for each piece.
+pub(crate) struct Catalog {
+    archive: Archive,
+    group: GroupId,
+    packs: Vec<Pack>,
+    /// The latest pack that has each piece, and which of its pieces that is.
+    pieces: HashMap<PieceName, (usize, usize)>,
+}
+
+/// Pieces that one request reads, each with its number among those that are wanted.
+struct Read {
+    pack: usize,
+    pieces: Vec<(usize, PieceName, Slot)>,
+}
+
+impl Catalog {
+    pub(crate) fn empty(archive: &Archive, group: GroupId) -> Self {
+        Self {
+            archive: archive.clone(),
+            group,
+            packs: Vec::new(),
+            pieces: HashMap::new(),
+        }
+    }
+
+    /// Reads the heads of all packs. It leaves out those that are cut off, or have a damaged head.
+    pub(crate) async fn load(archive: &Archive, group: GroupId) -> Result<Self, ArchiveError> {
+        let read = |(name, bytes): (PackName, u64)| async move {
+            let front = Front::read(archive.place(), &name.file(group), bytes).await;
+            or_fault(front.and_then(|front| Pack::of(name, bytes, &front)))
+        };
+        let files = stream::iter(archive.files(group).await?);
+        let mut packs = files.map(read).buffered(ARCHIVE_READS_AT_ONCE).boxed();
+        let mut catalog = Self::empty(archive, group);
+        while let Some(pack) = packs.try_next().await? {
+            pack.into_iter().for_each(|pack| catalog.add(pack));
+        }
+        Ok(catalog)
+    }
+
+    /// Adds a pack that is no older than the others.
+    pub(crate) fn add(&mut self, pack: Pack) {
+        let (number, pieces) = (self.packs.len(), pack.pieces.iter().enumerate());
+        self.pieces.extend(pieces.map(|(at, (name, _))| (*name, (number, at))));
+        self.packs.push(pack);
+    }
+
+    pub(crate) fn packs(&self) -> &[Pack] {
+        &self.packs
+    }
+
+    /// The latest pack that has a piece.
+    pub(crate) fn pack_of(&self, piece: PieceName) -> Option<PackName> {
+        self.pieces.get(&piece).map(|(pack, _)| self.packs[*pack].name)
+    }
+
+    /// The plain bytes of pieces, in the order of `names`. Neighbours in a pack cost one request.
+    pub(crate) async fn read(&self, names: &[PieceName], key: Option<&BackupKey>) -> Result<Vec<Bytes>, ArchiveError> {
+        let mut wanted = Vec::new();
+        for (number, name) in names.iter().enumerate() {
+            let missing = || Flaw::Missing.of(&PackName::folder(self.group));
+            wanted.push((*self.pieces.get(name).ok_or_else(missing)?, number));
+        }
+        wanted.sort_unstable();
+        let mut reads: Vec<Read> = Vec::new();
+        for ((pack, at), number) in wanted {
+            let (name, slot) = self.packs[pack].pieces[at];
+            let piece = (number, name, slot);
+            match reads.last_mut() {
+                Some(read) if read.pack == pack && slot.range().start <= read.end() + READ_ALONG_BYTES_MAX => {
+                    read.pieces.push(piece);
+                }
+                _ => reads.push(Read {
+                    pack,
+                    pieces: vec![piece],
+                }),
+            }
+        }
+        let fetched = stream::iter(reads).map(|read| self.fetch(read, key.cloned()));
+        let mut fetched = fetched.buffer_unordered(ARCHIVE_READS_AT_ONCE).boxed();
+        let mut plain = vec![Bytes::new(); names.len()];
+        while let Some(pieces) = fetched.try_next().await? {
+            pieces.into_iter().for_each(|(number, bytes)| plain[number] = bytes);
+        }
+        Ok(plain)
+    }
+
+    async fn fetch(&self, read: Read, key: Option<BackupKey>) -> Result<Vec<(usize, Bytes)>, ArchiveError> {
+        let pack = &self.packs[read.pack];
+        let (file, envelopes) = (pack.name.file(self.group), pack.envelopes.clone());
+        let start = read.pieces.first().map_or(0, |(_, _, slot)| slot.range().start);
+        let part = self.archive.place().read(&file, Some(start..read.end())).await;
+        let part = part.map_err(|error| of_reading(&file, error))?;
+        aside(move || {
+            let mut opener = Opener::new(&envelopes, key.as_ref())?;
+            let open = |(number, name, slot): (usize, PieceName, Slot)| {
+                Some((number, opener.open(name, slot, slot.within(&part, start)?)?))
+            };
+            let pieces: Option<_> = read.pieces.into_iter().map(open).collect();
+            pieces.ok_or_else(|| Flaw::Damaged.of(&file))
+        })
+        .await
+    }
+}
+
+impl Pack {
+    pub(crate) fn of(name: PackName, bytes: u64, front: &Front) -> Result<Self, ArchiveError> {
+        let (envelopes, pieces) = pack::contents(front)?;
+        Ok(Self {
+            name,
+            bytes,
+            envelopes: Arc::new(envelopes),
+            pieces,
+        })
+    }
+}
+
+impl Read {
+    fn end(&self) -> u64 {
+        self.pieces.last().map_or(0, |(_, _, slot)| slot.range().end)
+    }
+}

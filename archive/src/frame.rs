@@ -1,0 +1,217 @@
+//! The form of every file: a front that anybody can read and check, and a body.
+//!
+//! | bytes | field |
+//! |---|---|
+//! | 8 | `holdfast` |
+//! | 1 | version, 1. Later versions keep this table, so that they are told from damage |
+//! | 4, 4 | lengths of the head and of the body, big-endian |
+//! | 4 | the beginning of the BLAKE3 of these fields: a wrong length is not taken for a cut |
+//! | | head: CBOR with numbered fields |
+//! | 32 | BLAKE3 of the body |
+//! | 32 | tag: keyed BLAKE3 of the file's name and all before; zeros in packs and labels |
+//! | 32 | BLAKE3 of the file's name and all before |
+//! | | body |
+
+use bytes::{BufMut, Bytes};
+use minicbor::{Decode, Encode};
+
+use crate::error::{ArchiveError, Flaw, of_reading};
+use crate::key::SealingKey;
+use crate::limits::ARCHIVE_FILE_BYTES_MAX;
+use crate::place::{Place, PlaceErrorKind};
+
+const MAGIC: &[u8; 8] = b"holdfast";
+const VERSION: u8 = 1;
+/// Where the checksum of the lengths begins, and where the head does.
+const LENGTHS_END: usize = 17;
+const HEAD_AT: usize = LENGTHS_END + 4;
+const HASH: usize = blake3::OUT_LEN;
+
+/// The bytes of a file. With a key it gets a tag.
+pub(crate) fn make(
+    file: &str,
+    head: &impl Encode<()>,
+    body: &[u8],
+    key: Option<&SealingKey>,
+) -> Result<Bytes, ArchiveError> {
+    let head = minicbor::to_vec(head).map_err(|_| ArchiveError::Failed("encoding a file"))?;
+    let len = HEAD_AT + head.len() + 3 * HASH + body.len();
+    if len > ARCHIVE_FILE_BYTES_MAX {
+        return Err(ArchiveError::Failed("making a file of over a gibibyte"));
+    }
+    let mut bytes = Vec::with_capacity(len);
+    bytes.put_slice(MAGIC);
+    bytes.put_u8(VERSION);
+    bytes.put_uint(head.len() as u64, 4);
+    bytes.put_uint(body.len() as u64, 4);
+    let lengths = blake3::hash(&bytes);
+    bytes.put_slice(&lengths.as_bytes()[..HEAD_AT - LENGTHS_END]);
+    bytes.put_slice(&head);
+    bytes.put_slice(blake3::hash(body).as_bytes());
+    let tag = key.map(|key| key.tag_of(&hash_with_name(file, &bytes)));
+    bytes.put_slice(&tag.map_or([0; HASH], Into::into));
+    let checksum = hash_with_name(file, &bytes);
+    bytes.put_slice(checksum.as_bytes());
+    bytes.put_slice(body);
+    Ok(bytes.into())
+}
+
+/// Puts a file into a place. A name says what its file has, so a file that is there already will do. Returns the bytes added.
+pub(crate) async fn put(place: &dyn Place, file: &str, bytes: Bytes) -> Result<u64, ArchiveError> {
+    let len = bytes.len() as u64;
+    match place.create(file, bytes).await {
+        Ok(()) => Ok(len),
+        Err(error) if error.kind == PlaceErrorKind::Exists => Ok(0),
+        Err(error) => Err(error.into()),
+    }
+}
+
+fn hash_with_name(file: &str, bytes: &[u8]) -> blake3::Hash {
+    let mut hasher = blake3::Hasher::new();
+    hasher.update(file.as_bytes()).update(&[0]).update(bytes).finalize()
+}
+
+/// The front of a file, checked.
+pub(crate) struct Front {
+    file: String,
+    bytes: Bytes,
+    body_len: usize,
+}
+
+impl Front {
+    /// Reads the front alone, of a file that a listing has shown with so many bytes.
+    pub(crate) async fn read(place: &dyn Place, file: &str, file_len: u64) -> Result<Self, ArchiveError> {
+        let read = |len: usize| async move {
+            let bytes = place.read(file, Some(0..file_len.min(len as u64))).await;
+            bytes.map_err(|error| of_reading(file, error))
+        };
+        let start = if file_len > 0 {
+            read(HEAD_AT).await?
+        } else {
+            Bytes::new()
+        };
+        let (front_len, _) = lengths(file, &start, file_len)?;
+        Self::of(file, &read(front_len).await?, file_len)
+    }
+
+    /// Reads and checks a whole file. Returns its front and its body.
+    pub(crate) async fn read_whole(place: &dyn Place, file: &str) -> Result<(Self, Bytes), ArchiveError> {
+        let bytes = place.read(file, None).await.map_err(|error| of_reading(file, error))?;
+        Self::of_whole(file, &bytes)
+    }
+
+    /// The same of bytes that were read.
+    pub(crate) fn of_whole(file: &str, bytes: &Bytes) -> Result<(Self, Bytes), ArchiveError> {
+        let front = Self::of(file, bytes, bytes.len() as u64)?;
+        let body = bytes.slice(front.bytes.len()..);
+        match blake3::hash(&body) == *front.hash(0) {
+            true => Ok((front, body)),
+            false => Err(Flaw::Damaged.of(file)),
+        }
+    }
+
+    fn of(file: &str, start: &Bytes, file_len: u64) -> Result<Self, ArchiveError> {
+        let (front_len, body_len) = lengths(file, start, file_len)?;
+        if start.len() < front_len {
+            return Err(Flaw::CutOff(start.len() as u64).of(file));
+        }
+        let (file, bytes) = (file.to_owned(), start.slice(..front_len));
+        let front = Self { file, bytes, body_len };
+        if front.hash_before(2) != *front.hash(2) {
+            return Err(front.damaged());
+        }
+        match front.bytes[MAGIC.len()] {
+            VERSION => Ok(front),
+            _ => Err(ArchiveError::Newer(front.file)),
+        }
+    }
+
+    fn hash_at(&self, number: usize) -> usize {
+        self.bytes.len() - (3 - number) * HASH
+    }
+
+    /// One of the three hashes at its end.
+    fn hash(&self, number: usize) -> &[u8] {
+        &self.bytes[self.hash_at(number)..][..HASH]
+    }
+
+    fn hash_before(&self, number: usize) -> blake3::Hash {
+        hash_with_name(&self.file, &self.bytes[..self.hash_at(number)])
+    }
+
+    pub(crate) fn head<T: for<'b> Decode<'b, ()>>(&self) -> Result<T, ArchiveError> {
+        minicbor::decode(&self.bytes[HEAD_AT..self.hash_at(0)]).map_err(|_| self.damaged())
+    }
+
+    /// Checks that whoever wrote the file had this key.
+    pub(crate) fn expect_tag(&self, key: &SealingKey) -> Result<(), ArchiveError> {
+        match key.tag_of(&self.hash_before(1)) == *self.hash(1) {
+            true => Ok(()),
+            false => Err(Flaw::Forged.of(&self.file)),
+        }
+    }
+
+    /// Where the body begins, and its length.
+    pub(crate) fn body(&self) -> (usize, usize) {
+        (self.bytes.len(), self.body_len)
+    }
+
+    pub(crate) fn damaged(&self) -> ArchiveError {
+        Flaw::Damaged.of(&self.file)
+    }
+}
+
+/// The lengths of front and body, if they make `file_len`.
+fn lengths(file: &str, start: &[u8], file_len: u64) -> Result<(usize, usize), ArchiveError> {
+    let Some((fields, checksum)) = start.get(..HEAD_AT).map(|start| start.split_at(LENGTHS_END)) else {
+        return Err(Flaw::CutOff(start.len() as u64).of(file));
+    };
+    if !fields.starts_with(MAGIC) || !blake3::hash(fields).as_bytes().starts_with(checksum) {
+        return Err(Flaw::Damaged.of(file));
+    }
+    let number = |at: usize| u32::from_be_bytes(std::array::from_fn(|byte| fields[at + byte])) as usize;
+    let (front_len, body_len) = (HEAD_AT + number(LENGTHS_END - 8) + 3 * HASH, number(LENGTHS_END - 4));
+    match (front_len + body_len) as u64 {
+        len if len > file_len => Err(Flaw::CutOff(file_len).of(file)),
+        len if len < file_len || len > ARCHIVE_FILE_BYTES_MAX as u64 => Err(Flaw::Damaged.of(file)),
+        _ => Ok((front_len, body_len)),
+    }
+}
+
+#[cfg(test)]
+mod tests {
+    use super::*;
+    use crate::key::BackupKey;
+
+    fn flaw(file: &str, bytes: &[u8]) -> Option<Flaw> {
+        match Front::of_whole(file, &Bytes::copy_from_slice(bytes)) {
+            Ok(_) => None,
+            Err(ArchiveError::Fault(fault)) => Some(fault.flaw),
+            Err(error) => panic!("{error}"),
+        }
+    }
+
+    #[test]
+    fn any_changed_byte_is_damage_and_any_cut_is_a_cut() {
+        let key = BackupKey::make().sealing_key().unwrap();
+        let whole = make("a", &"head", b"body", Some(&key)).unwrap();
+        assert_eq!(flaw("a", &whole), None);
+        assert_eq!(flaw("b", &whole), Some(Flaw::Damaged), "it was renamed");
+        assert_eq!(flaw("a", &[&whole[..], b"x"].concat()), Some(Flaw::Damaged));
+        for at in 0..whole.len() {
+            let mut changed = whole.to_vec();
+            changed[at] ^= 2;
+            assert_eq!(flaw("a", &changed), Some(Flaw::Damaged), "{at}");
+            assert_eq!(flaw("a", &whole[..at]), Some(Flaw::CutOff(at as u64)));
+        }
+    }
+
+    #[test]
+    fn only_the_key_makes_a_tag() {
+        let [key, other] = [(); 2].map(|()| BackupKey::make().sealing_key().unwrap());
+        for (by, expected) in [(Some(&key), true), (Some(&other), false), (None, false)] {
+            let (front, _) = Front::of_whole("a", &make("a", &1, b"", by).unwrap()).unwrap();
+            assert_eq!(front.expect_tag(&key).is_ok(), expected);
+        }
+    }
+}

@@ -1,0 +1,264 @@
+//! Which states of a group its bases and segments lead to. No I/O.
+//!
+//! Files are chained by whole entry ids, never by indexes alone. So segments may overlap, as when two nodes wrote for a while, and
+//! the log may fork, as when a group was recovered from a replica that lacked archived entries.
+//!
+//! Invariants
+//! - The state at a moment is the greatest entry with a log time up to it that a base from before that moment leads to.
+//! - If later files exist and none follows that entry, the route says so.
+
+use mail_model::{EntryId, LogIndex, LogPosition};
+
+use crate::names::SegmentName;
+
+/// The bases and segments of one group.
+#[derive(Clone, Debug, Default)]
+pub struct History {
+    bases: Vec<LogPosition>,
+    segments: Vec<SegmentName>,
+}
+
+/// A time for which the archive does not know the state of a group.
+#[derive(Clone, Copy, Debug, PartialEq, Eq)]
+pub struct Gap {
+    /// The last state before it.
+    pub after: LogPosition,
+    /// Log time of the next known state, in milliseconds since 1970. `None` until a new base is complete.
+    pub until_ms: Option<u64>,
+}
+
+/// The way to a state: a base, and entries to apply to it.
+#[derive(Clone, Debug, PartialEq, Eq)]
+pub struct Route {
+    /// Where it begins.
+    pub base: LogPosition,
+    /// In the order of the log. The last step may have entries from after the wanted moment.
+    pub steps: Vec<Step>,
+    /// The gap in which the wanted moment lies. Then the route leads to the last state before it.
+    pub gap: Option<Gap>,
+}
+
+/// A segment of a route.
+#[derive(Clone, Copy, Debug, PartialEq, Eq)]
+pub struct Step {
+    /// Its first entries may be applied already.
+    pub segment: SegmentName,
+    /// The last of its entries that is on the route.
+    pub upto: LogIndex,
+}
+
+/// A segment that a base leads to.
+struct Reached {
+    segment: SegmentName,
+    /// The entry after which it is applied.
+    from: EntryId,
+    base: LogPosition,
+    /// Which of those before it has that entry; `None` if the base has it.
+    before: Option<usize>,
+}
+
+impl Reached {
+    fn leads_to(&self, entry: EntryId) -> bool {
+        self.segment.has(entry) && self.from.index <= entry.index
+    }
+}
+
+impl History {
+    pub(crate) fn new(mut bases: Vec<LogPosition>, mut segments: Vec<SegmentName>) -> Self {
+        bases.sort_unstable();
+        segments.sort_unstable();
+        Self { bases, segments }
+    }
+
+    /// The bases, ascending.
+    #[must_use]
+    pub fn bases(&self) -> &[LogPosition] {
+        &self.bases
+    }
+
+    /// The segments, ascending.
+    #[must_use]
+    pub fn segments(&self) -> &[SegmentName] {
+        &self.segments
+    }
+
+    /// Leaves out a base that is not whole.
+    pub(crate) fn forget_base(&mut self, base: LogPosition) {
+        self.bases.retain(|other| *other != base);
+    }
+
+    /// The latest state that can be restored.
+    #[must_use]
+    pub fn latest(&self) -> Option<LogPosition> {
+        let last = self.reach(u64::MAX).last().map(|reached| reached.segment.last);
+        last.max(self.bases.last().copied())
+    }
+
+    /// The way to the state at a moment, in milliseconds since 1970. `None` if no base is that old.
+    #[must_use]
+    pub fn at(&self, moment_ms: u64) -> Option<Route> {
+        let latest_base = *self.bases.iter().rfind(|base| base.time_ms <= moment_ms)?;
+        let reached = self.reach(moment_ms);
+        let (mut base, mut end, mut steps) = (latest_base, latest_base, Vec::new());
+        if let Some(last) = reached.last().filter(|last| last.segment.last > latest_base) {
+            (base, end) = (last.base, last.segment.last);
+            let (mut next, mut upto) = (Some(last), end.entry.index);
+            while let Some(one) = next {
+                let segment = one.segment;
+                steps.push(Step { segment, upto });
+                (next, upto) = (one.before.map(|before| &reached[before]), one.from.index);
+            }
+            steps.reverse();
+        }
+        let gap = self.gap_after(end, &self.reach(u64::MAX));
+        let gap = gap.filter(|gap| gap.after.time_ms < moment_ms);
+        Some(Route { base, steps, gap })
+    }
+
+    /// All gaps after the oldest base, ascending.
+    #[must_use]
+    pub fn gaps(&self) -> Vec<Gap> {
+        let reached = self.reach(u64::MAX);
+        let ends = reached.iter().map(|reached| reached.segment.last);
+        let mut ends: Vec<_> = ends.chain(self.bases.iter().copied()).collect();
+        ends.sort_unstable();
+        ends.dedup();
+        let gaps = ends.into_iter().filter_map(|end| self.gap_after(end, &reached));
+        gaps.collect()
+    }
+
+    /// Whether the files prove that the history of `entry` goes through the latest base.
+    pub(crate) fn descends_from_latest_base(&self, entry: EntryId) -> bool {
+        let Some(latest) = self.bases.last() else { return false };
+        let descends = |reached: &Reached| reached.base == *latest && reached.leads_to(entry);
+        latest.entry == entry || self.reach(u64::MAX).iter().any(descends)
+    }
+
+    /// The oldest base that some state from this moment on needs.
+    pub(crate) fn oldest_needed(&self, moment_ms: u64) -> Option<LogPosition> {
+        let reached = self.reach(u64::MAX);
+        let later = reached.iter().filter(|one| one.segment.last.time_ms > moment_ms);
+        later.map(|one| one.base).chain([self.at(moment_ms)?.base]).min()
+    }
+
+    /// The segments with entries up to a moment that bases up to that moment lead to, ascending. Each has the latest such base.
+    fn reach(&self, moment_ms: u64) -> Vec<Reached> {
+        let mut reached: Vec<Reached> = Vec::new();
+        for &segment in self.segments.iter().filter(|segment| segment.first_ms <= moment_ms) {
+            let upto = self.bases.partition_point(|base| base.entry <= segment.last.entry);
+            let near = self.bases[..upto].iter().rev();
+            let mut near = near.take_while(|base| base.entry >= segment.after);
+            let on_base = near.find(|base| base.time_ms <= moment_ms && segment.follows(base.entry));
+            let start = on_base.map(|base| (base.entry, *base, None)).or_else(|| {
+                let near = reached.iter().enumerate().rev();
+                let mut near = near.take_while(|(_, one)| one.segment.last.entry >= segment.after);
+                let (before, one) = near.find(|(_, one)| one.leads_to(segment.after))?;
+                Some((segment.after, one.base, Some(before)))
+            });
+            reached.extend(start.map(|(from, base, before)| Reached {
+                segment,
+                from,
+                base,
+                before,
+            }));
+        }
+        reached
+    }
+
+    /// The gap after a state, if later files exist and none follows it.
+    fn gap_after(&self, end: LogPosition, reached: &[Reached]) -> Option<Gap> {
+        let segments = &self.segments[self.segments.partition_point(|one| one.last.entry <= end.entry)..];
+        let bases = &self.bases[self.bases.partition_point(|base| base.entry <= end.entry)..];
+        if segments.is_empty() && bases.is_empty() || segments.iter().any(|one| one.follows(end.entry)) {
+            return None;
+        }
+        // After a recovery the log may go on from an earlier entry.
+        let forks = reached.iter().filter(|one| one.segment.last.entry > end.entry);
+        let forks = forks.map(|one| one.segment.first_ms.max(one.base.time_ms));
+        Some(Gap {
+            after: end,
+            until_ms: bases.iter().map(|base| base.time_ms).chain(forks).min(),
+        })
+    }
+}
+
+#[cfg(test)]
+mod tests {
+    use mail_model::ReplicaId;
+
+    use super::*;
+
+    fn id(term: u64, index: u64) -> EntryId {
+        let (leader, index) = (ReplicaId(1), LogIndex(index));
+        EntryId { term, leader, index }
+    }
+
+    /// An entry of term 1 is as many milliseconds old as its index says; later terms begin a thousand later each.
+    fn state(term: u64, index: u64) -> LogPosition {
+        let (entry, time_ms) = (id(term, index), (term - 1) * 1_000 + index);
+        LogPosition { entry, time_ms }
+    }
+
+    fn segment(after: (u64, u64), (term, last): (u64, u64)) -> SegmentName {
+        SegmentName {
+            last: state(term, last),
+            after: id(after.0, after.1),
+            first_ms: state(term, after.1 + 1).time_ms,
+        }
+    }
+
+    /// The index of the base, and that of the last entry of each step.
+    fn way(history: &History, moment_ms: u64) -> Vec<u64> {
+        let route = history.at(moment_ms).unwrap();
+        let steps = route.steps.iter().map(|step| step.upto.0);
+        [route.base.entry.index.0].into_iter().chain(steps).collect()
+    }
+
+    #[test]
+    fn a_route_begins_at_the_latest_base_before_the_moment_and_passes_overlaps() {
+        let log = [(10, 20), (20, 40), (25, 30), (30, 50), (50, 60)];
+        let log = log.map(|(after, last)| segment((1, after), (1, last)));
+        let history = History::new(vec![state(1, 10), state(1, 45)], log.into());
+        assert_eq!(history.at(9), None);
+        assert_eq!(way(&history, 10), [10]);
+        assert_eq!(way(&history, 22), [10, 20, 40]);
+        assert_eq!(way(&history, 44), [10, 20, 30, 50]);
+        assert_eq!(way(&history, 45), [45, 50]);
+        assert_eq!(way(&history, 900), [45, 50, 60]);
+        assert_eq!((history.gaps(), history.latest()), (vec![], Some(state(1, 60))));
+        assert_eq!(history.oldest_needed(44), Some(state(1, 10)));
+        assert_eq!(history.oldest_needed(45), Some(state(1, 45)));
+        assert!(history.descends_from_latest_base(id(1, 55)) && !history.descends_from_latest_base(id(2, 55)));
+    }
+
+    #[test]
+    fn a_moment_in_a_gap_gets_the_state_before_and_is_told() {
+        let log = vec![segment((1, 10), (1, 20)), segment((1, 30), (1, 40))];
+        for (bases, until_ms) in [(vec![10], None), (vec![10, 35], Some(35))] {
+            let history = History::new(bases.into_iter().map(|at| state(1, at)).collect(), log.clone());
+            let after = state(1, 20);
+            assert_eq!(history.gaps(), [Gap { after, until_ms }]);
+            assert_eq!(history.at(20).unwrap().gap, None);
+            assert_eq!(history.at(34).unwrap().gap, Some(Gap { after, until_ms }));
+            assert_eq!(way(&history, 34), [10, 20]);
+            assert_eq!(history.at(36).unwrap().gap.is_some(), until_ms.is_none());
+        }
+    }
+
+    #[test]
+    fn after_a_recovery_each_moment_gets_the_branch_that_counted_then() {
+        let lost = [segment((1, 10), (1, 20)), segment((1, 20), (1, 30))];
+        let log = [&lost[..], &[segment((1, 15), (2, 25))]].concat();
+        let history = History::new(vec![state(1, 10), state(1, 28)], log);
+        assert_eq!(way(&history, 25), [10, 20, 30]);
+        assert_eq!(
+            way(&history, 1_020),
+            [10, 15, 25],
+            "the later base is of the lost branch"
+        );
+        let (after, until_ms) = (state(1, 30), Some(1_016));
+        assert_eq!(history.gaps(), [Gap { after, until_ms }]);
+        assert_eq!(history.oldest_needed(500), Some(state(1, 10)));
+        assert!(!history.descends_from_latest_base(id(2, 25)));
+    }
+}

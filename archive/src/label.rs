@@ -1,0 +1,158 @@
+//! An archive in its place: the label that says whose it is, and the lists of its files.
+
+use std::sync::Arc;
+
+use mail_model::{ClusterId, GroupId, LogPosition};
+use minicbor::{Decode, Encode};
+
+use crate::error::{ArchiveError, Fault, Flaw, or_fault};
+use crate::frame::{self, Front};
+use crate::history::History;
+use crate::key::{KeyId, SealingKey};
+use crate::names::{FileName, GROUPS, PackName, SegmentName};
+use crate::place::{LABELS, Place};
+
+/// Whose archive it is, and what the recovery key needs to open it.
+#[derive(Clone, Debug, PartialEq, Eq, Encode, Decode)]
+pub struct Label {
+    /// The cluster that writes it.
+    #[n(0)]
+    pub cluster: ClusterId,
+    /// The backup key.
+    #[n(1)]
+    pub key: KeyId,
+    /// That key, from [`crate::BackupKey::seal_to_authority`].
+    #[cbor(n(2), with = "minicbor::bytes")]
+    pub sealed_key: Vec<u8>,
+    /// The key of the cluster's CA, sealed under the recovery key, in base 64.
+    #[n(3)]
+    pub sealed_authority_key: String,
+}
+
+/// How much a group has in an archive.
+#[derive(Clone, Copy, Debug, Default, PartialEq, Eq)]
+pub struct Usage {
+    /// Bytes of bases and their packs.
+    pub base_bytes: u64,
+    /// Bytes of segments.
+    pub log_bytes: u64,
+}
+
+/// A place that has a label. Cheap to clone.
+#[derive(Clone)]
+pub struct Archive {
+    place: Arc<dyn Place>,
+    label: Arc<Label>,
+}
+
+impl Archive {
+    /// Makes an archive in an empty place. Repeating it changes nothing.
+    ///
+    /// # Errors
+    /// [`ArchiveError::NotEmpty`], or what the place says.
+    pub async fn create(place: Arc<dyn Place>, label: Label) -> Result<Self, ArchiveError> {
+        let there = place.list("").await?;
+        // An empty file system has such a folder.
+        let is_empty = there.files.is_empty() && there.folders.iter().all(|folder| folder == "lost+found");
+        if is_empty || or_fault(read_label(&*place, LABELS[0]).await)?.as_ref() == Ok(&label) {
+            for file in LABELS {
+                frame::put(&*place, file, frame::make(file, &label, &[], None)?).await?;
+            }
+            // Two may have tried at once.
+            let archive = Self::open(place).await?;
+            if *archive.label == label {
+                return Ok(archive);
+            }
+        }
+        Err(ArchiveError::NotEmpty)
+    }
+
+    /// Reads the label. Either of its two copies is enough.
+    ///
+    /// # Errors
+    /// [`ArchiveError::NoArchive`]; a fault if no copy is whole; what the place says.
+    pub async fn open(place: Arc<dyn Place>) -> Result<Self, ArchiveError> {
+        let mut error = ArchiveError::NoArchive;
+        for file in LABELS {
+            match or_fault(read_label(&*place, file).await)? {
+                Ok(label) => {
+                    let label = Arc::new(label);
+                    return Ok(Self { place, label });
+                }
+                Err(Fault {
+                    flaw: Flaw::Missing, ..
+                }) => {}
+                Err(fault) => error = fault.into(),
+            }
+        }
+        Err(error)
+    }
+
+    /// See [`Label`].
+    #[must_use]
+    pub fn label(&self) -> &Label {
+        &self.label
+    }
+
+    /// The groups that have a folder, ascending.
+    ///
+    /// # Errors
+    /// What the place says.
+    pub async fn groups(&self) -> Result<Vec<GroupId>, ArchiveError> {
+        let folders = self.place.list(GROUPS).await?.folders;
+        let mut groups: Vec<_> = folders.iter().flat_map(|name| name.parse().map(GroupId)).collect();
+        groups.sort_unstable();
+        groups.dedup();
+        Ok(groups)
+    }
+
+    /// What a group's files cover, by their names.
+    ///
+    /// # Errors
+    /// What the place says.
+    pub async fn history(&self, group: GroupId) -> Result<History, ArchiveError> {
+        // Bases first: the log up to a base is mostly there before it.
+        let bases = self.files::<LogPosition>(group).await?.into_iter();
+        let segments = self.files::<SegmentName>(group).await?.into_iter();
+        let (bases, segments) = (bases.map(|(name, _)| name), segments.map(|(name, _)| name));
+        Ok(History::new(bases.collect(), segments.collect()))
+    }
+
+    /// The sizes of a group's files.
+    ///
+    /// # Errors
+    /// What the place says.
+    pub async fn usage(&self, group: GroupId) -> Result<Usage, ArchiveError> {
+        fn sum<N>(files: &[(N, u64)]) -> u64 {
+            files.iter().map(|(_, bytes)| bytes).sum()
+        }
+        Ok(Usage {
+            base_bytes: sum(&self.files::<LogPosition>(group).await?) + sum(&self.files::<PackName>(group).await?),
+            log_bytes: sum(&self.files::<SegmentName>(group).await?),
+        })
+    }
+
+    /// A group's files of one kind with their lengths, ascending. Files with other names are not ours.
+    pub(crate) async fn files<N: FileName>(&self, group: GroupId) -> Result<Vec<(N, u64)>, ArchiveError> {
+        let listed = self.place.list(&N::folder(group)).await?.files.into_iter();
+        let mut files: Vec<_> = listed.filter_map(|(leaf, len)| Some((N::parse(&leaf)?, len))).collect();
+        files.sort_unstable();
+        Ok(files)
+    }
+
+    pub(crate) fn place(&self) -> &dyn Place {
+        &*self.place
+    }
+
+    pub(crate) fn expect_key(&self, key: &SealingKey) -> Result<(), ArchiveError> {
+        let (needs, has) = (self.label.key, key.id());
+        match needs == has {
+            true => Ok(()),
+            false => Err(ArchiveError::OtherKey { needs, has }),
+        }
+    }
+}
+
+pub(crate) async fn read_label(place: &dyn Place, file: &str) -> Result<Label, ArchiveError> {
+    Front::read_whole(place, file).await?.0.head()
+}

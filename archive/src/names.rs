@@ -1,0 +1,167 @@
+//! The names of files and pieces. A listing of a group's folders says what its archive covers: no file has to be read for that.
+//!
+//! | file below `groups/GROUP/` | name |
+//! |---|---|
+//! | base | `bases/ENTRY-TIME` |
+//! | segment | `log/ENTRY_BEFORE-LAST_ENTRY-FIRST_TIME-LAST_TIME` |
+//! | pack | `packs/TIME-RANDOM` |
+//!
+//! An entry is `TERM.LEADER.INDEX`. Times are log time in milliseconds since 1970. All numbers are decimal.
+
+use mail_model::{EntryId, GroupId, LogIndex, LogPosition, ReplicaId};
+
+/// The folder that has a folder for each group.
+pub(crate) const GROUPS: &str = "groups";
+
+/// The name of a file in the folder of a group.
+pub(crate) trait FileName: Copy + Ord + Sized {
+    /// The folder of such files within that of the group.
+    const FOLDER: &str;
+
+    /// The name within that folder.
+    fn leaf(&self) -> String;
+
+    /// Reads the parts of a leaf, which dashes separate.
+    fn of_parts(parts: &[&str]) -> Option<Self>;
+
+    /// Reads a leaf, if it is spelled as we spell it.
+    fn parse(leaf: &str) -> Option<Self> {
+        Self::of_parts(&leaf.split('-').collect::<Vec<_>>()).filter(|name| name.leaf() == leaf)
+    }
+
+    /// The folder of such files in the place.
+    fn folder(group: GroupId) -> String {
+        format!("{GROUPS}/{group}/{}", Self::FOLDER)
+    }
+
+    /// The name in the place.
+    fn file(&self, group: GroupId) -> String {
+        format!("{}/{}", Self::folder(group), self.leaf())
+    }
+}
+
+fn entry_of(text: &str) -> Option<EntryId> {
+    let mut numbers = text.split('.').map(|number| number.parse().ok());
+    Some(EntryId {
+        term: numbers.next()??,
+        leader: ReplicaId(numbers.next()??),
+        index: LogIndex(numbers.next()??),
+    })
+}
+
+fn position_of(entry: &str, time: &str) -> Option<LogPosition> {
+    let (entry, time_ms) = (entry_of(entry)?, time.parse().ok()?);
+    Some(LogPosition { entry, time_ms })
+}
+
+/// A base is named by the position of its state.
+impl FileName for LogPosition {
+    const FOLDER: &str = "bases";
+
+    fn leaf(&self) -> String {
+        format!("{}-{}", self.entry, self.time_ms)
+    }
+
+    fn of_parts(parts: &[&str]) -> Option<Self> {
+        let [entry, time] = parts else { return None };
+        position_of(entry, time)
+    }
+}
+
+/// Which entries a segment has. One leader wrote them all, in one term. Ordered by the last one.
+#[derive(Clone, Copy, Debug, PartialEq, Eq, PartialOrd, Ord)]
+pub struct SegmentName {
+    /// The state after its last entry.
+    pub last: LogPosition,
+    /// The entry before its first one.
+    pub after: EntryId,
+    /// Log time of its first entry that has one, in milliseconds since 1970; else that of `last`.
+    pub first_ms: u64,
+}
+
+impl SegmentName {
+    /// Whether it has this entry.
+    pub(crate) fn has(&self, entry: EntryId) -> bool {
+        let last = self.last.entry;
+        entry.has_leader_of(last) && self.after.index < entry.index && entry.index <= last.index
+    }
+
+    /// Whether it can be applied to the state after this entry, from its start or from its middle.
+    pub(crate) fn follows(&self, entry: EntryId) -> bool {
+        self.after == entry || self.has(entry)
+    }
+}
+
+impl FileName for SegmentName {
+    const FOLDER: &str = "log";
+
+    fn leaf(&self) -> String {
+        let Self { last, after, first_ms } = self;
+        format!("{after}-{}-{first_ms}-{}", last.entry, last.time_ms)
+    }
+
+    fn of_parts(parts: &[&str]) -> Option<Self> {
+        let [after, last, first_ms, last_ms] = parts else {
+            return None;
+        };
+        let name = Self {
+            last: position_of(last, last_ms)?,
+            after: entry_of(after)?,
+            first_ms: first_ms.parse().ok()?,
+        };
+        (name.after < name.last.entry && name.after.index < name.last.entry.index).then_some(name)
+    }
+}
+
+/// The name of a pack.
+#[derive(Clone, Copy, Debug, PartialEq, Eq, PartialOrd, Ord, Hash)]
+pub(crate) struct PackName {
+    /// Log time of the base that its pieces were written for; of the latest one, if `prune` has gathered them.
+    pub(crate) time_ms: u64,
+    random: u64,
+}
+
+impl PackName {
+    /// A name that no pack has.
+    pub(crate) fn new(time_ms: u64) -> Self {
+        let random = rand::random();
+        Self { time_ms, random }
+    }
+}
+
+impl FileName for PackName {
+    const FOLDER: &str = "packs";
+
+    fn leaf(&self) -> String {
+        format!("{}-{}", self.time_ms, self.random)
+    }
+
+    fn of_parts(parts: &[&str]) -> Option<Self> {
+        let [time, random] = parts else { return None };
+        let (time_ms, random) = (time.parse().ok()?, random.parse().ok()?);
+        Some(Self { time_ms, random })
+    }
+}
+
+/// Names a piece by its plain bytes: by their keyed hash if it is sealed, else by their hash.
+#[derive(Clone, Copy, Debug, PartialEq, Eq, PartialOrd, Ord, Hash)]
+pub(crate) struct PieceName(pub(crate) [u8; 16]);
+
+impl PieceName {
+    /// Names no piece.
+    pub(crate) const NONE: Self = Self([0; 16]);
+
+    pub(crate) fn of(hash: &blake3::Hash) -> Self {
+        Self(std::array::from_fn(|at| hash.as_bytes()[at]))
+    }
+
+    /// The name of a piece that is not sealed.
+    pub(crate) fn of_clear(bytes: &[u8]) -> Self {
+        Self::of(&blake3::hash(bytes))
+    }
+
+    /// The names that stand in a row in `bytes`.
+    pub(crate) fn all_in(bytes: &[u8]) -> Vec<Self> {
+        bytes.as_chunks().0.iter().copied().map(Self).collect()
+    }
+}

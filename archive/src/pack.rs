@@ -1,0 +1,181 @@
+//! The file of a pack: pieces of bases, each sealed by itself. So a reader fetches single pieces, and `prune` moves them without
+//! a key.
+//!
+//! The head is {0: envelopes of keys, 1: table}. The table has 24 bytes for each piece of the body, in order: its name, the number
+//! of its key (`FFFFFFFF` if it is not sealed) and its length, big-endian. A pack has no tag: the name of a piece proves its bytes.
+
+use std::collections::HashMap;
+use std::ops::Range;
+
+use bytes::{Buf, BufMut, Bytes};
+use minicbor::bytes::ByteVec;
+use minicbor::{Decode, Encode};
+
+use crate::error::ArchiveError;
+use crate::frame::{self, Front};
+use crate::key::{BackupKey, FileKey, SealingKey};
+use crate::limits::PACK_BYTES;
+use crate::names::PieceName;
+
+/// The number of the key of a piece that is not sealed.
+const CLEAR: u32 = u32::MAX;
+/// The length of a row of the table.
+const ROW: usize = 24;
+
+#[derive(Default, Encode, Decode)]
+struct Head {
+    #[n(0)]
+    envelopes: Vec<ByteVec>,
+    #[cbor(n(1), with = "minicbor::bytes")]
+    table: Vec<u8>,
+}
+
+/// Where a piece is in its pack.
+#[derive(Clone, Copy, Debug)]
+pub(crate) struct Slot {
+    key: u32,
+    /// From the beginning of the file.
+    at: u32,
+    len: u32,
+}
+
+impl Slot {
+    /// Its bytes in the file.
+    pub(crate) fn range(self) -> Range<u64> {
+        self.at.into()..u64::from(self.at) + u64::from(self.len)
+    }
+
+    /// Its bytes in a part of the file that begins at `start`; `None` if that is too short.
+    pub(crate) fn within(self, part: &[u8], start: u64) -> Option<&[u8]> {
+        let at = usize::try_from(u64::from(self.at).checked_sub(start)?).ok()?;
+        part.get(at..)?.get(..self.len as usize)
+    }
+}
+
+/// The envelopes of a pack.
+#[derive(Clone, Default)]
+pub(crate) struct Envelopes(Vec<ByteVec>);
+
+/// The envelopes and the pieces of a pack.
+pub(crate) fn contents(front: &Front) -> Result<(Envelopes, Vec<(PieceName, Slot)>), ArchiveError> {
+    let Head { envelopes, table } = front.head()?;
+    let (mut at, body_len) = front.body();
+    let (end, mut pieces) = (at + body_len, Vec::new());
+    for row in table.as_chunks::<ROW>().0 {
+        let (mut row, mut name) = (&row[..], PieceName::NONE);
+        row.copy_to_slice(&mut name.0);
+        let (key, len) = (row.get_u32(), row.get_u32());
+        let has_key = key == CLEAR || (key as usize) < envelopes.len();
+        let start = u32::try_from(at)
+            .ok()
+            .filter(|_| has_key)
+            .ok_or_else(|| front.damaged())?;
+        pieces.push((name, Slot { key, at: start, len }));
+        at += len as usize;
+    }
+    match at == end {
+        true => Ok((Envelopes(envelopes), pieces)),
+        false => Err(front.damaged()),
+    }
+}
+
+/// Opens pieces of one pack.
+pub(crate) struct Opener<'k> {
+    envelopes: &'k Envelopes,
+    keys: Option<(&'k BackupKey, SealingKey)>,
+    opened: HashMap<u32, Option<FileKey>>,
+}
+
+impl<'k> Opener<'k> {
+    /// Without a key it opens only pieces that are not sealed.
+    pub(crate) fn new(envelopes: &'k Envelopes, key: Option<&'k BackupKey>) -> Result<Self, ArchiveError> {
+        Ok(Self {
+            envelopes,
+            keys: key.zip(key.map(BackupKey::sealing_key).transpose()?),
+            opened: HashMap::new(),
+        })
+    }
+
+    /// The plain bytes of a piece, if they have this name.
+    pub(crate) fn open(&mut self, name: PieceName, slot: Slot, stored: &[u8]) -> Option<Bytes> {
+        if slot.key == CLEAR {
+            return (PieceName::of_clear(stored) == name).then(|| Bytes::copy_from_slice(stored));
+        }
+        let ((key, sealing), envelope) = (self.keys.as_ref()?, self.envelopes.0.get(slot.key as usize)?);
+        let file_key = self
+            .opened
+            .entry(slot.key)
+            .or_insert_with(|| key.open_envelope(envelope));
+        let plain = file_key.as_ref()?.open(name, stored)?;
+        (sealing.name_of(&plain) == name).then(|| plain.into())
+    }
+}
+
+/// A pack in the making.
+#[derive(Default)]
+pub(crate) struct Packer {
+    head: Head,
+    body: Vec<u8>,
+    /// The number of each envelope.
+    numbers: HashMap<Vec<u8>, u32>,
+    /// The key for new pieces, and its number.
+    own: Option<(FileKey, u32)>,
+}
+
+impl Packer {
+    pub(crate) fn is_empty(&self) -> bool {
+        self.head.table.is_empty()
+    }
+
+    pub(crate) fn is_full(&self) -> bool {
+        self.body.len() >= PACK_BYTES
+    }
+
+    /// Adds a piece that it does not have yet, sealed.
+    pub(crate) fn seal(&mut self, name: PieceName, plain: &[u8], key: &SealingKey) -> Result<(), ArchiveError> {
+        let (file_key, number) = match self.own.take() {
+            Some(own) => own,
+            None => key.file_key().map(|(own, envelope)| (own, self.number_of(&envelope)))?,
+        };
+        let start = self.body.len();
+        file_key.seal(name, plain, &mut self.body)?;
+        self.own = Some((file_key, number));
+        self.enter(name, number, start);
+        Ok(())
+    }
+
+    /// Adds a piece that anybody may read.
+    pub(crate) fn add_clear(&mut self, name: PieceName, bytes: &[u8]) {
+        let start = self.body.len();
+        self.body.put_slice(bytes);
+        self.enter(name, CLEAR, start);
+    }
+
+    /// Adds a piece as it is stored in another pack.
+    pub(crate) fn copy(&mut self, name: PieceName, slot: Slot, stored: &[u8], envelopes: &Envelopes) {
+        let envelope = envelopes.0.get(slot.key as usize);
+        let number = envelope.map_or(CLEAR, |envelope| self.number_of(envelope));
+        let start = self.body.len();
+        self.body.put_slice(stored);
+        self.enter(name, number, start);
+    }
+
+    fn number_of(&mut self, envelope: &[u8]) -> u32 {
+        let next = u32::try_from(self.numbers.len()).unwrap_or(CLEAR);
+        *self.numbers.entry(envelope.to_vec()).or_insert_with(|| {
+            self.head.envelopes.push(envelope.to_vec().into());
+            next
+        })
+    }
+
+    fn enter(&mut self, name: PieceName, key: u32, start: usize) {
+        self.head.table.put_slice(&name.0);
+        self.head.table.put_u32(key);
+        self.head.table.put_uint((self.body.len() - start) as u64, 4);
+    }
+
+    /// The bytes of its file.
+    pub(crate) fn finish(self, file: &str) -> Result<Bytes, ArchiveError> {
+        frame::make(file, &self.head, &self.body, None)
+    }
+}

@@ -1,0 +1,36 @@
+//! Rows and entries as bytes: pairs of fields, each behind its length (4 bytes, big-endian), in one frame of zstd.
+
+use bytes::{Buf, BufMut, Bytes};
+
+use crate::error::ArchiveError;
+use crate::limits::ARCHIVE_FILE_BYTES_MAX;
+
+/// Bodies are compressed already, and rows gain little from more.
+const ZSTD_LEVEL: i32 = 1;
+
+pub(crate) fn push(to: &mut Vec<u8>, first: &[u8], second: &[u8]) {
+    for field in [first, second] {
+        to.put_uint(field.len() as u64, 4);
+        to.put_slice(field);
+    }
+}
+
+pub(crate) fn compress(plain: &[u8]) -> Result<Vec<u8>, ArchiveError> {
+    zstd::bulk::compress(plain, ZSTD_LEVEL).map_err(|_| ArchiveError::Failed("compressing"))
+}
+
+/// The pairs of what [`compress`] made; `None` for other bytes.
+pub(crate) fn unpack(packed: &[u8]) -> Option<Vec<(Bytes, Bytes)>> {
+    let len = usize::try_from(zstd::zstd_safe::get_frame_content_size(packed).ok()??).ok()?;
+    let mut left = Bytes::from(zstd::bulk::decompress(packed, len.min(ARCHIVE_FILE_BYTES_MAX)).ok()?);
+    let mut pairs = Vec::new();
+    while !left.is_empty() {
+        pairs.push((field(&mut left)?, field(&mut left)?));
+    }
+    Some(pairs)
+}
+
+fn field(left: &mut Bytes) -> Option<Bytes> {
+    let len = left.try_get_u32().ok()? as usize;
+    (len <= left.len()).then(|| left.split_to(len))
+}

@@ -1,0 +1,152 @@
+//! Deletes what no state from some moment on needs. It needs no key, and no lock against writers or against itself.
+//!
+//! | step | after a crash |
+//! |---|---|
+//! | 1. Find the oldest complete base that is needed, and the pieces of all bases from it on. | nothing has changed |
+//! | 2. Delete the older bases, and then the segments that end before it. | unneeded files are left |
+//! | 3. For each pack that is older than that base and has an unneeded piece: copy its other pieces to a new pack, then delete it. | a piece is there twice, until the next run |
+//!
+//! Invariants
+//! - The latest complete base stays, however old it is.
+//! - Packs that are no older than the oldest needed base stay as they are: a base in the making may rely on them.
+//! - No unneeded piece stays in an older pack. So erased mail leaves the archive when its retention ends.
+
+use std::collections::HashSet;
+use std::mem;
+
+use futures::{StreamExt, TryStreamExt, stream};
+use mail_model::{GroupId, LogPosition};
+
+use crate::base::Base;
+use crate::catalog::{Catalog, Pack};
+use crate::error::{ArchiveError, or_fault};
+use crate::frame::{self, Front};
+use crate::label::Archive;
+use crate::limits::ARCHIVE_READS_AT_ONCE;
+use crate::names::{FileName, PackName, PieceName, SegmentName};
+use crate::pack::Packer;
+use crate::place::PlaceErrorKind;
+
+/// What was done to one group, or would be.
+#[derive(Clone, Copy, Debug, Default, PartialEq, Eq)]
+pub struct Pruned {
+    /// Bases that were deleted.
+    pub bases: u64,
+    /// Segments that were deleted.
+    pub segments: u64,
+    /// Packs that were deleted or replaced.
+    pub packs: u64,
+    /// About how many bytes that frees.
+    pub freed_bytes: u64,
+}
+
+/// Keeps every state of a group from `keep_from_ms` on, in milliseconds since 1970. With `is_trial` it only counts.
+///
+/// # Errors
+/// A fault of a base that would be kept, before anything is deleted; a fault of a pack that has to be copied; what the place says.
+pub async fn prune(
+    archive: &Archive,
+    group: GroupId,
+    keep_from_ms: u64,
+    is_trial: bool,
+) -> Result<Pruned, ArchiveError> {
+    let mut history = archive.history(group).await?;
+    let bases = history.bases().to_vec();
+    let catalog = Catalog::load(archive, group).await?;
+    let oldest = loop {
+        let Some(oldest) = history.oldest_needed(keep_from_ms) else {
+            return Ok(Pruned::default());
+        };
+        let base = Base::read(archive, &catalog, (group, oldest), None).await;
+        match or_fault(base.and_then(|base| base.expect_complete(&catalog)))? {
+            Ok(()) => break oldest,
+            Err(_) => history.forget_base(oldest),
+        }
+    };
+    let mut needed = HashSet::new();
+    for position in bases.into_iter().filter(|base| *base >= oldest) {
+        needed.extend(Base::read(archive, &catalog, (group, position), None).await?.pieces());
+    }
+
+    let is_stale =
+        |pack: &&Pack| pack.name.time_ms < oldest.time_ms && pack.pieces.iter().any(|(name, _)| !needed.contains(name));
+    let (stale, others): (Vec<_>, Vec<_>) = catalog.packs().iter().partition(is_stale);
+    // Pieces need no copy if a pack has them that has nothing unneeded. Another run may be relying on us for any other pack.
+    let is_all_needed = |pack: &&&Pack| pack.pieces.iter().all(|(name, _)| needed.contains(name));
+    let elsewhere: Vec<_> = others
+        .iter()
+        .filter(is_all_needed)
+        .flat_map(|pack| &pack.pieces)
+        .collect();
+    for (name, _) in elsewhere {
+        needed.remove(name);
+    }
+
+    let mut old_bases = archive.files::<LogPosition>(group).await?;
+    old_bases.retain(|(base, _)| *base < oldest);
+    let mut old_segments = archive.files::<SegmentName>(group).await?;
+    old_segments.retain(|(segment, _)| segment.last.entry <= oldest.entry);
+    let pruned = Pruned {
+        bases: old_bases.len() as u64,
+        segments: old_segments.len() as u64,
+        packs: stale.len() as u64,
+        freed_bytes: (old_bases.iter().map(|(_, bytes)| *bytes))
+            .chain(old_segments.iter().map(|(_, bytes)| *bytes))
+            .chain(stale.iter().map(|pack| unneeded_bytes(pack, &needed)))
+            .sum(),
+    };
+    if !is_trial {
+        delete(archive, old_bases.iter().map(|(name, _)| name.file(group)).collect()).await?;
+        delete(archive, old_segments.iter().map(|(name, _)| name.file(group)).collect()).await?;
+        replace(archive, group, stale, needed).await?;
+    }
+    Ok(pruned)
+}
+
+fn unneeded_bytes(pack: &Pack, needed: &HashSet<PieceName>) -> u64 {
+    let kept = pack.pieces.iter().filter(|(name, _)| needed.contains(name));
+    pack.bytes - kept.map(|(_, slot)| slot.range().end - slot.range().start).sum::<u64>()
+}
+
+async fn delete(archive: &Archive, files: Vec<String>) -> Result<(), ArchiveError> {
+    let delete = |file: String| async move {
+        match archive.place().delete(&file).await {
+            Err(error) if error.kind != PlaceErrorKind::NotFound => Err(ArchiveError::from(error)),
+            _ => Ok(()),
+        }
+    };
+    let deleted = stream::iter(files).map(delete).buffer_unordered(ARCHIVE_READS_AT_ONCE);
+    deleted.boxed().try_collect().await
+}
+
+/// Replaces packs, oldest first, by new ones that have each of their `needed` pieces once.
+async fn replace(
+    archive: &Archive,
+    group: GroupId,
+    stale: Vec<&Pack>,
+    mut needed: HashSet<PieceName>,
+) -> Result<(), ArchiveError> {
+    let is_needed = |pack: &&Pack| pack.pieces.iter().any(|(name, _)| needed.contains(name));
+    let (stale, unneeded): (Vec<_>, Vec<_>) = stale.into_iter().partition(is_needed);
+    // These first, since a full place has no room for copies.
+    delete(archive, unneeded.iter().map(|pack| pack.name.file(group)).collect()).await?;
+
+    let (mut packer, mut copied) = (Packer::default(), Vec::new());
+    for (number, pack) in stale.iter().enumerate() {
+        let file = pack.name.file(group);
+        let (front, body) = Front::read_whole(archive.place(), &file).await?;
+        for (name, slot) in pack.pieces.iter().filter(|(name, _)| needed.remove(name)) {
+            let stored = slot.within(&body, front.body().0 as u64);
+            packer.copy(*name, *slot, stored.ok_or_else(|| front.damaged())?, &pack.envelopes);
+        }
+        copied.push(file);
+        if packer.is_full() || number + 1 == stale.len() {
+            if !packer.is_empty() {
+                let new = PackName::new(pack.name.time_ms).file(group);
+                frame::put(archive.place(), &new, mem::take(&mut packer).finish(&new)?).await?;
+            }
+            delete(archive, mem::take(&mut copied)).await?;
+        }
+    }
+    Ok(())
+}

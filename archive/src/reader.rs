@@ -1,0 +1,140 @@
+//! Reads the state of a group at a moment: a base, and the entries after it.
+
+use bytes::Bytes;
+use mail_model::{GroupId, Level, LevelMark, LogIndex};
+
+use crate::base::{Base, Row};
+use crate::catalog::Catalog;
+use crate::error::{ArchiveError, Flaw, aside, or_fault};
+use crate::frame::Front;
+use crate::history::Route;
+use crate::key::BackupKey;
+use crate::label::Archive;
+use crate::limits::ROWS_PIECES_AT_ONCE;
+use crate::names::{FileName, PackName, PieceName, SegmentName};
+use crate::pairs;
+use crate::segment::{self, Entry};
+
+/// See the module. Cheap to clone.
+#[derive(Clone)]
+pub struct Reader {
+    archive: Archive,
+    key: BackupKey,
+}
+
+impl Reader {
+    /// A reader for an archive that is sealed to this key.
+    ///
+    /// # Errors
+    /// [`ArchiveError::OtherKey`].
+    pub fn new(archive: Archive, key: BackupKey) -> Result<Self, ArchiveError> {
+        archive.expect_key(&key.sealing_key()?)?;
+        Ok(Self { archive, key })
+    }
+
+    /// The archive that it reads.
+    #[must_use]
+    pub fn archive(&self) -> &Archive {
+        &self.archive
+    }
+
+    /// The way to a group's state at a moment, in milliseconds since 1970, and the base where it begins. If a base is not
+    /// complete, it takes the one before.
+    ///
+    /// # Errors
+    /// [`ArchiveError::TooEarly`], [`ArchiveError::NewerLevel`]; a fault if no base is complete; what the place says.
+    pub async fn route(&self, group: GroupId, moment_ms: u64) -> Result<(Route, BaseReader), ArchiveError> {
+        let mut history = self.archive.history(group).await?;
+        let catalog = Catalog::load(&self.archive, group).await?;
+        let (sealing, oldest_ms) = (
+            self.key.sealing_key()?,
+            history.bases().first().map(|base| base.time_ms),
+        );
+        let mut error = ArchiveError::TooEarly { group, oldest_ms };
+        while let Some(route) = history.at(moment_ms) {
+            let base = Base::read(&self.archive, &catalog, (group, route.base), Some(&sealing)).await;
+            match or_fault(base.and_then(|base| base.expect_complete(&catalog).map(|()| base)))? {
+                Ok(base) if base.head.level.level > Level::KNOWN => {
+                    return Err(ArchiveError::NewerLevel(base.head.level));
+                }
+                Ok(base) => {
+                    let reader = BaseReader {
+                        group,
+                        key: self.key.clone(),
+                        rows: PieceName::all_in(&base.head.rows),
+                        catalog,
+                        base,
+                    };
+                    return Ok((route, reader));
+                }
+                Err(fault) => {
+                    tracing::warn!(%fault, "a base is left out");
+                    history.forget_base(route.base);
+                    error = fault.into();
+                }
+            }
+        }
+        Err(error)
+    }
+
+    /// The entries of a segment.
+    ///
+    /// # Errors
+    /// A fault of its file, or what the place says.
+    pub async fn segment(&self, group: GroupId, name: SegmentName) -> Result<Vec<Entry>, ArchiveError> {
+        let (front, body) = Front::read_whole(self.archive.place(), &name.file(group)).await?;
+        let key = self.key.clone();
+        aside(move || segment::open(&front, &body, &key)).await
+    }
+}
+
+/// Reads the rows and blobs of one base.
+pub struct BaseReader {
+    group: GroupId,
+    key: BackupKey,
+    catalog: Catalog,
+    base: Base,
+    rows: Vec<PieceName>,
+}
+
+impl BaseReader {
+    /// The level of its state.
+    #[must_use]
+    pub fn level(&self) -> &LevelMark {
+        &self.base.head.level
+    }
+
+    /// How many pages of rows it has.
+    #[must_use]
+    pub fn pages(&self) -> usize {
+        self.rows.len().div_ceil(ROWS_PIECES_AT_ONCE)
+    }
+
+    /// The rows of a page, counted from 0: some mebibytes, in the order of their keys.
+    ///
+    /// # Errors
+    /// A fault of a pack, or what the place says.
+    pub async fn rows(&self, page: usize) -> Result<Vec<Row>, ArchiveError> {
+        let names = self.rows.chunks(ROWS_PIECES_AT_ONCE).nth(page).unwrap_or_default();
+        let (pieces, group) = (self.catalog.read(names, Some(&self.key)).await?, self.group);
+        aside(move || {
+            let rows: Option<Vec<_>> = pieces.iter().map(|piece| pairs::unpack(piece)).collect();
+            let rows = rows.ok_or_else(|| Flaw::Damaged.of(&PackName::folder(group)))?;
+            Ok(rows.into_iter().flatten().collect())
+        })
+        .await
+    }
+
+    /// The records of blobs, in the order of `indexes`. `None` for one that the state does not refer to, or that no replica had
+    /// whole. Many at once cost few requests.
+    ///
+    /// # Errors
+    /// A fault of a pack, or what the place says.
+    pub async fn blobs(&self, indexes: &[LogIndex]) -> Result<Vec<Option<Bytes>>, ArchiveError> {
+        let name_of = |index: &LogIndex| self.base.blob(*index).filter(|name| *name != PieceName::NONE);
+        let names: Vec<_> = indexes.iter().map(name_of).collect();
+        let there: Vec<_> = names.iter().flatten().copied().collect();
+        let mut records = self.catalog.read(&there, Some(&self.key)).await?.into_iter();
+        Ok(names.iter().map(|name| name.and_then(|_| records.next())).collect())
+    }
+}

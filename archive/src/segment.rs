@@ -1,0 +1,44 @@
+//! The file of a segment: consecutive log entries with their blobs, compressed and sealed as one.
+//!
+//! The head is {0: envelope of the file's key}. The plain body has two fields for each entry, the entry and its blob, which is empty
+//! if there is none. A segment needs no other file, and `prune` deletes it whole.
+
+use bytes::Bytes;
+use minicbor::{Decode, Encode};
+
+use crate::error::ArchiveError;
+use crate::frame::{self, Front};
+use crate::key::{BackupKey, SealingKey};
+use crate::names::PieceName;
+use crate::pairs;
+
+/// A log entry as replication encodes it, and its blob.
+pub type Entry = (Bytes, Option<Bytes>);
+
+#[derive(Encode, Decode)]
+struct Head {
+    #[cbor(n(0), with = "minicbor::bytes")]
+    envelope: Vec<u8>,
+}
+
+pub(crate) fn make(file: &str, entries: &[Entry], key: &SealingKey) -> Result<Bytes, ArchiveError> {
+    let mut plain = Vec::new();
+    for (entry, blob) in entries {
+        pairs::push(&mut plain, entry, blob.as_deref().unwrap_or_default());
+    }
+    let (file_key, envelope) = key.file_key()?;
+    let mut body = Vec::new();
+    file_key.seal(PieceName::NONE, &pairs::compress(&plain)?, &mut body)?;
+    frame::make(file, &Head { envelope }, &body, Some(key))
+}
+
+pub(crate) fn open(front: &Front, body: &[u8], key: &BackupKey) -> Result<Vec<Entry>, ArchiveError> {
+    front.expect_tag(&key.sealing_key()?)?;
+    let file_key = key.open_envelope(&front.head::<Head>()?.envelope);
+    let packed = file_key.and_then(|file_key| file_key.open(PieceName::NONE, body));
+    let entries = packed.and_then(|packed| pairs::unpack(&packed));
+    let entries = entries.ok_or_else(|| front.damaged())?.into_iter();
+    Ok(entries
+        .map(|(entry, blob)| (entry, Some(blob).filter(|blob| !blob.is_empty())))
+        .collect())
+}

@@ -1,0 +1,101 @@
+//! Files that are damaged, cut off or missing.
+
+use std::path::Path;
+
+use super::*;
+
+/// Two bases, each with a pack of its own, and the log around the second.
+async fn filled() -> Rig {
+    let rig = Rig::new().await;
+    rig.base(10, &State::of(1..=10)).await;
+    for after in [10, 15, 20, 25] {
+        rig.log(after, after + 5).await;
+    }
+    rig.base(25, &State::of(1..=25)).await;
+    assert_eq!(rig.faults().await, [""; 0]);
+    rig
+}
+
+fn damage(file: &Path) {
+    let mut bytes = fs::read(file).unwrap();
+    *bytes.last_mut().unwrap() ^= 1;
+    fs::write(file, bytes).unwrap();
+}
+
+fn cut(file: &Path) {
+    fs::File::options().write(true).open(file).unwrap().set_len(99).unwrap();
+}
+
+fn remove(file: &Path) {
+    fs::remove_file(file).unwrap();
+}
+
+fn leaf(file: &Path) -> &str {
+    file.file_name().unwrap().to_str().unwrap()
+}
+
+#[tokio::test]
+async fn a_check_names_each_damaged_or_cut_file() {
+    for folder in ["bases", "log", "packs"] {
+        for (spoil, words) in [(damage as fn(&Path), "is damaged"), (cut, "is cut off after 99 bytes")] {
+            let rig = filled().await;
+            let file = rig.files(folder).remove(1);
+            spoil(&file);
+            assert_eq!(
+                rig.faults().await[0],
+                format!("groups/0/{folder}/{} {words}", leaf(&file))
+            );
+        }
+    }
+}
+
+#[tokio::test]
+async fn a_check_names_what_is_missing() {
+    let rig = filled().await;
+    let pack = rig.files("packs").remove(1);
+    remove(&pack);
+    remove(&rig.files("log")[1]);
+    let faults = rig.faults().await;
+    assert!(faults[0].starts_with("groups/0/bases/1.1.25-25 lacks") && faults[0].ends_with(leaf(&pack)));
+    assert_eq!(faults[1..], ["groups/0/log lacks the entries 16 to 20"]);
+
+    let mut start = Rig::start(30);
+    start.groups.push(GroupId(4));
+    rig.fill(start, &State::default()).await.0.finish().await.unwrap();
+    assert_eq!(rig.faults().await.last().unwrap(), "groups/4/bases is missing");
+}
+
+#[tokio::test]
+async fn a_gap_that_the_cluster_left_is_shown_and_is_no_fault() {
+    let rig = filled().await;
+    let mut start = Rig::start(40);
+    start.ends_gap = true;
+    rig.fill(start, &State::of([1])).await.0.finish().await.unwrap();
+    let found = crate::check(&rig.archive, None, &|_| ()).await.unwrap();
+    let (after, until_ms) = (position(30), Some(40));
+    assert_eq!(
+        (found.faults, found.gaps),
+        (vec![], vec![(GROUP, crate::Gap { after, until_ms })])
+    );
+}
+
+#[tokio::test]
+async fn a_reader_goes_around_a_base_that_is_not_complete_and_the_next_base_mends_it() {
+    let rig = filled().await;
+    cut(&rig.files("packs")[1]);
+    assert_eq!(rig.read(30).await, Ok((10, State::of(1..=10))));
+    rig.base(25, &State::of(1..=25)).await;
+    assert_eq!(rig.read(30).await, Ok((25, State::of(1..=25))));
+}
+
+#[tokio::test]
+async fn a_reader_never_returns_changed_bytes() {
+    let rig = filled().await;
+    let pack = rig.files("packs").remove(0);
+    let mut bytes = fs::read(&pack).unwrap();
+    let middle = bytes.len() / 2;
+    bytes[middle] ^= 1;
+    fs::write(&pack, bytes).unwrap();
+    let error = rig.read(10).await.unwrap_err();
+    assert_eq!(error.to_string(), format!("groups/0/packs/{} is damaged", leaf(&pack)));
+}

@@ -1,0 +1,159 @@
+//! Archives in a directory, of states that are made up.
+
+mod faults;
+mod pruning;
+mod writing;
+
+use std::collections::BTreeMap;
+use std::fs;
+use std::path::PathBuf;
+use std::sync::Arc;
+
+use bytes::Bytes;
+use mail_model::{ClusterId, EntryId, GroupId, Level, LevelMark, LogIndex, LogPosition, ReplicaId};
+use tempfile::TempDir;
+
+use crate::place::Dir;
+use crate::{Archive, ArchiveError, BackupKey, BaseStart, BaseWriter, Label, Reader, SegmentName, Writer};
+
+const GROUP: GroupId = GroupId::SYSTEM;
+
+/// The state after an entry of term 1, whose log time is its index.
+fn position(index: u64) -> LogPosition {
+    let entry = EntryId {
+        term: 1,
+        leader: ReplicaId(1),
+        index: LogIndex(index),
+    };
+    LogPosition { entry, time_ms: index }
+}
+
+/// Bytes that do not compress.
+fn noise(seed: u64, len: usize) -> Bytes {
+    let mut bytes = vec![0; len];
+    let mut hasher = blake3::Hasher::new();
+    hasher.update(&seed.to_be_bytes()).finalize_xof().fill(&mut bytes);
+    bytes.into()
+}
+
+#[derive(Clone, Debug, Default, PartialEq, Eq)]
+struct State {
+    rows: BTreeMap<Bytes, Bytes>,
+    blobs: BTreeMap<LogIndex, Bytes>,
+}
+
+impl State {
+    /// With a row and a blob for each of these entries.
+    fn of(indexes: impl IntoIterator<Item = u64>) -> Self {
+        let mut state = Self::default();
+        for index in indexes {
+            state
+                .rows
+                .insert(index.to_be_bytes().to_vec().into(), noise(!index, 200));
+            state.blobs.insert(LogIndex(index), noise(index, 1_000));
+        }
+        state
+    }
+}
+
+struct Rig {
+    dir: TempDir,
+    key: BackupKey,
+    archive: Archive,
+    writer: Writer,
+    reader: Reader,
+}
+
+impl Rig {
+    async fn new() -> Self {
+        // The key decides where rows are cut.
+        let key = BackupKey::of_test(1);
+        let (dir, sealing) = (TempDir::new().unwrap(), key.sealing_key().unwrap());
+        let label = Label {
+            cluster: ClusterId([1; 16]),
+            key: sealing.id(),
+            sealed_key: Vec::new(),
+            sealed_authority_key: String::new(),
+        };
+        let place = Arc::new(Dir::new(dir.path().to_owned()));
+        let archive = Archive::create(place, label).await.unwrap();
+        Self {
+            writer: Writer::new(archive.clone(), sealing).unwrap(),
+            reader: Reader::new(archive.clone(), key.clone()).unwrap(),
+            dir,
+            key,
+            archive,
+        }
+    }
+
+    fn start(at: u64) -> BaseStart {
+        BaseStart {
+            group: GROUP,
+            position: position(at),
+            level: LevelMark::of(Level::KNOWN),
+            groups: vec![GROUP],
+            archived: Some(position(at).entry),
+            ends_gap: false,
+        }
+    }
+
+    /// Gives a new base all of a state. Returns it, and how many blobs it has asked for.
+    async fn fill(&self, start: BaseStart, state: &State) -> (BaseWriter, usize) {
+        let mut base = self.writer.base(start).await.unwrap();
+        base.add_rows(state.rows.clone().into_iter().collect()).await.unwrap();
+        let lacking = base.add_known_blobs(&state.blobs.keys().copied().collect::<Vec<_>>());
+        let records = lacking.iter().map(|index| (*index, Some(state.blobs[index].clone())));
+        base.add_blobs(records.collect()).await.unwrap();
+        (base, lacking.len())
+    }
+
+    /// Writes a base. Returns the bytes added, and how many blobs it has asked for.
+    async fn base(&self, at: u64, state: &State) -> (u64, usize) {
+        let (base, asked) = self.fill(Self::start(at), state).await;
+        (base.finish().await.unwrap(), asked)
+    }
+
+    async fn log(&self, after: u64, last: u64) -> SegmentName {
+        let name = SegmentName {
+            last: position(last),
+            after: position(after).entry,
+            first_ms: after + 1,
+        };
+        let entry = |index: u64| (noise(index, 20), index.is_multiple_of(2).then(|| noise(index, 50)));
+        let entries = (after + 1..=last).map(entry).collect();
+        self.writer.segment(GROUP, name, entries).await.unwrap();
+        name
+    }
+
+    /// The index and the state of the base where the route to a moment begins.
+    async fn read(&self, moment_ms: u64) -> Result<(u64, State), ArchiveError> {
+        let (route, base) = self.reader.route(GROUP, moment_ms).await?;
+        let mut state = State::default();
+        for page in 0..base.pages() {
+            state.rows.extend(base.rows(page).await?);
+        }
+        let at = route.base.entry.index.0;
+        let indexes: Vec<_> = (0..=at).map(LogIndex).collect();
+        let records = indexes.iter().zip(base.blobs(&indexes).await?);
+        state.blobs = records.filter_map(|(index, record)| Some((*index, record?))).collect();
+        Ok((at, state))
+    }
+
+    /// The files in a folder of the group, by name.
+    fn files(&self, folder: &str) -> Vec<PathBuf> {
+        let entries = fs::read_dir(self.dir.path().join("groups/0").join(folder)).unwrap();
+        let mut files: Vec<_> = entries.map(|entry| entry.unwrap().path()).collect();
+        files.sort();
+        files
+    }
+
+    /// What a check with and without the key says, which has to be the same.
+    async fn faults(&self) -> Vec<String> {
+        let found = crate::check(&self.archive, None, &|_| ()).await.unwrap();
+        assert_eq!(
+            crate::check(&self.archive, Some(&self.key), &|_| ()).await.unwrap(),
+            found
+        );
+        found.faults.iter().map(ToString::to_string).collect()
+    }
+}

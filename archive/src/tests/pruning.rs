@@ -1,0 +1,56 @@
+//! What `prune` keeps, and what it does not.
+
+use super::*;
+use crate::{Pruned, prune};
+
+/// Bases at 100, 200 and 300. Between them fifty blobs are deleted, and a hundred come.
+async fn filled() -> (Rig, [State; 3]) {
+    let rig = Rig::new().await;
+    let states = [0, 1, 2].map(|number| State::of(50 * number + 1..=100 * (number + 1)));
+    for (at, state) in [100, 200, 300].into_iter().zip(&states) {
+        rig.base(at, state).await;
+        rig.log(at, at + 100).await;
+    }
+    (rig, states)
+}
+
+#[tokio::test]
+async fn every_kept_moment_stays_and_deleted_mail_goes() {
+    let (rig, [_, second, third]) = filled().await;
+    assert_eq!(prune(&rig.archive, GROUP, 199, false).await, Ok(Pruned::default()));
+    let before = rig.archive.usage(GROUP).await.unwrap();
+    let trial = prune(&rig.archive, GROUP, 250, true).await.unwrap();
+    assert_eq!(rig.archive.usage(GROUP).await, Ok(before));
+    assert_eq!(prune(&rig.archive, GROUP, 250, false).await, Ok(trial));
+    assert_eq!((trial.bases, trial.segments, trial.packs), (1, 1, 1));
+    assert!(rig.archive.usage(GROUP).await.unwrap().base_bytes + 50_000 < before.base_bytes);
+    assert_eq!(rig.read(250).await, Ok((200, second)));
+    assert_eq!(prune(&rig.archive, GROUP, 250, false).await, Ok(Pruned::default()));
+
+    prune(&rig.archive, GROUP, u64::MAX, false).await.unwrap();
+    assert_eq!(rig.read(400).await, Ok((300, third)));
+    assert_eq!(rig.faults().await, [""; 0]);
+}
+
+#[tokio::test]
+async fn a_base_that_is_not_complete_takes_the_place_of_no_other() {
+    let (rig, [_, second, _]) = filled().await;
+    fs::remove_file(&rig.files("packs")[2]).unwrap();
+    assert!(prune(&rig.archive, GROUP, u64::MAX, false).await.is_err());
+    fs::remove_file(&rig.files("bases")[2]).unwrap();
+    prune(&rig.archive, GROUP, u64::MAX, false).await.unwrap();
+    assert_eq!(rig.read(400).await, Ok((200, second)));
+}
+
+#[tokio::test]
+async fn a_base_in_the_making_survives_a_prune() {
+    let (rig, [first, _, mut state]) = filled().await;
+    // Somebody stores again what only the first base has. Large blobs fill packs that no base names yet.
+    state.blobs.insert(LogIndex(390), first.blobs[&LogIndex(1)].clone());
+    let large = (391..=392).map(|index| (LogIndex(index), noise(index, crate::limits::PACK_BYTES)));
+    state.blobs.extend(large);
+    let (base, _) = rig.fill(Rig::start(400), &state).await;
+    prune(&rig.archive, GROUP, u64::MAX, false).await.unwrap();
+    base.finish().await.unwrap();
+    assert!(rig.read(400).await == Ok((400, state)));
+}

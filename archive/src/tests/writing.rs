@@ -1,0 +1,92 @@
+//! What is written comes back, and costs what has changed.
+
+use super::*;
+use crate::limits::PACK_BYTES;
+
+#[tokio::test]
+async fn a_base_and_the_log_come_back_and_the_place_sees_none_of_it() {
+    let (rig, mut state) = (Rig::new().await, State::of(1..=300));
+    let secret = Bytes::from_static(b"a sentence that only its readers know");
+    state.rows.insert(secret.clone(), secret.clone());
+    state.blobs.insert(LogIndex(7), secret.clone());
+    rig.base(300, &state).await;
+    let name = rig.log(300, 302).await;
+    assert_eq!(rig.read(302).await, Ok((300, state)));
+    let entries = [(noise(301, 20), None), (noise(302, 20), Some(noise(302, 50)))];
+    assert_eq!(rig.reader.segment(GROUP, name).await.unwrap(), entries);
+    for file in ["bases", "log", "packs"].map(|folder| rig.files(folder)).concat() {
+        let bytes = fs::read(file).unwrap();
+        for plain in [&secret[..], &noise(301, 20)] {
+            assert!(!bytes.windows(plain.len()).any(|part| part == plain));
+        }
+    }
+    let oldest_ms = Some(300);
+    assert_eq!(
+        rig.read(299).await,
+        Err(ArchiveError::TooEarly {
+            group: GROUP,
+            oldest_ms
+        })
+    );
+}
+
+#[tokio::test]
+async fn the_second_base_reads_and_writes_what_has_changed() {
+    let rig = Rig::new().await;
+    let (first, _) = rig.base(5_000, &State::of(1..=5_000)).await;
+    rig.log(5_000, 5_010).await;
+    let mut state = State::of((1..=5_010).filter(|index| *index != 2_000));
+    state.blobs.insert(LogIndex(5_010), state.blobs[&LogIndex(1)].clone());
+    let (second, asked) = rig.base(5_010, &state).await;
+    assert_eq!(asked, 10);
+    assert!(second * 20 < first, "{second} after {first}");
+    assert_eq!(rig.read(5_010).await, Ok((5_010, state)));
+    assert_eq!(rig.faults().await, [""; 0]);
+}
+
+#[tokio::test]
+async fn after_a_recovery_an_index_may_have_another_blob() {
+    let (rig, mut state) = (Rig::new().await, State::of(1..=100));
+    let (first, _) = rig.base(100, &state).await;
+    state.blobs.insert(LogIndex(100), noise(0, 1_000));
+    let mut start = Rig::start(101);
+    start.position.entry.term = 2;
+    start.archived = Some(start.position.entry);
+    let (base, asked) = rig.fill(start, &state).await;
+    assert!(base.finish().await.unwrap() * 10 < first, "equal bytes are there once");
+    assert_eq!((asked, rig.read(101).await), (100, Ok((101, state))));
+}
+
+#[tokio::test]
+async fn a_base_that_was_interrupted_is_not_there_and_its_packs_serve_the_next() {
+    let (rig, mut state) = (Rig::new().await, State::default());
+    let blobs = (1..=5).map(|index| (LogIndex(index), noise(index, PACK_BYTES / 2)));
+    state.blobs = blobs.collect();
+    drop(rig.fill(Rig::start(5), &state).await);
+    assert!(matches!(rig.read(5).await, Err(ArchiveError::TooEarly { .. })));
+    let (added, _) = rig.base(6, &state).await;
+    assert!(added < 2 * PACK_BYTES as u64, "{added}");
+    assert!(rig.read(6).await == Ok((6, state)));
+}
+
+#[tokio::test]
+async fn a_place_takes_one_archive_and_an_archive_one_key() {
+    let rig = Rig::new().await;
+    let place = Arc::new(Dir::new(rig.dir.path().to_owned()));
+    let mut label = rig.archive.label().clone();
+    assert!(Archive::create(place.clone(), label.clone()).await.is_ok());
+    label.cluster = ClusterId([2; 16]);
+    assert_eq!(
+        Archive::create(place.clone(), label).await.err(),
+        Some(ArchiveError::NotEmpty)
+    );
+    let other = Reader::new(rig.archive.clone(), BackupKey::make());
+    assert!(matches!(other, Err(ArchiveError::OtherKey { .. })));
+
+    fs::remove_file(rig.dir.path().join("holdfast-archive")).unwrap();
+    assert!(Archive::open(place.clone()).await.is_ok(), "the copy is enough");
+    fs::remove_file(rig.dir.path().join("holdfast-archive.copy")).unwrap();
+    assert_eq!(Archive::open(place).await.err(), Some(ArchiveError::NoArchive));
+    let (base, _) = rig.fill(Rig::start(1), &State::of([1])).await;
+    assert!(base.finish().await.is_err(), "an empty mount point gets nothing");
+}

@@ -1,0 +1,48 @@
+//! Places in the history of a group, as replication, the directory and archives name them.
+
+use std::fmt;
+
+use minicbor::{Decode, Encode};
+
+use crate::ids::{LogIndex, ReplicaId};
+
+/// Names one log entry for ever. Two logs that have the same entry are equal up to it.
+///
+/// Of two committed entries the later one is greater. So is every entry after a recovery, also if its index is lower.
+#[derive(Clone, Copy, Debug, Default, PartialEq, Eq, PartialOrd, Ord, Hash, Encode, Decode)]
+pub struct EntryId {
+    /// The Raft term in which it was written.
+    #[n(0)]
+    pub term: u64,
+    /// The replica that led then.
+    #[n(1)]
+    pub leader: ReplicaId,
+    /// Its place in the log.
+    #[n(2)]
+    pub index: LogIndex,
+}
+
+impl EntryId {
+    /// Whether one leader wrote both entries in one term.
+    #[must_use]
+    pub fn has_leader_of(self, other: Self) -> bool {
+        (self.term, self.leader) == (other.term, other.leader)
+    }
+}
+
+impl fmt::Display for EntryId {
+    fn fmt(&self, f: &mut fmt::Formatter<'_>) -> fmt::Result {
+        write!(f, "{}.{}.{}", self.term, self.leader, self.index)
+    }
+}
+
+/// The state of a group after an entry.
+#[derive(Clone, Copy, Debug, Default, PartialEq, Eq, PartialOrd, Ord, Hash, Encode, Decode)]
+pub struct LogPosition {
+    /// The entry.
+    #[n(0)]
+    pub entry: EntryId,
+    /// Log time after it, in milliseconds since 1970 (DESIGN D5).
+    #[n(1)]
+    pub time_ms: u64,
+}

@@ -1,0 +1,102 @@
+//! One state of a group, to be read page by page.
+
+use std::ops::ControlFlow;
+use std::sync::Arc;
+
+use bytes::Bytes;
+use mail_model::{LevelMark, LogIndex, LogPosition};
+use shelf::{KeyRange, ShelfError, StateView};
+
+use super::position_of;
+use crate::limits::{COPY_BYTES_MAX, COPY_ROWS_MAX};
+use crate::raft::level::level_of;
+use crate::raft::machine::Machine;
+use crate::raft::pace::in_turn;
+use crate::types::TokioTypes;
+
+/// See the module. Reading takes turns with the transfers of its shelf, and lets users go first.
+pub struct Frozen {
+    /// Which state it is.
+    pub position: LogPosition,
+    /// Its level.
+    pub level: LevelMark,
+    machine: Machine,
+    /// Until the rows are read: a view keeps the garbage of all groups on its shelf.
+    view: Option<StateView>,
+    next_row: Vec<u8>,
+    blobs: Vec<LogIndex>,
+    /// Holds the log, and so the blobs of this state.
+    pub(super) hold: Option<Arc<LogIndex>>,
+}
+
+impl Frozen {
+    /// What is applied now; `None` before the first entry.
+    pub(super) async fn of(machine: &Machine) -> Result<Option<Self>, ShelfError> {
+        let (shelf, machine) = (machine.store().shelf(), machine.clone());
+        let freeze = move || {
+            let view = machine.store().state_view()?;
+            let level = level_of(&view).map_err(|error| error.of(machine.store()))?;
+            Ok(position_of(&machine, &view)?.map(|position| Self {
+                position,
+                level,
+                machine,
+                view: Some(view),
+                next_row: Vec::new(),
+                blobs: Vec::new(),
+                hold: None,
+            }))
+        };
+        shelf.run_io(freeze).await
+    }
+
+    /// The next keys and values, ascending, about a mebibyte of them; `None` after the last.
+    ///
+    /// # Errors
+    /// What the shelf reports.
+    pub async fn next_rows(&mut self) -> Result<Option<Vec<(Bytes, Bytes)>>, ShelfError> {
+        let Some(view) = self.view.clone() else { return Ok(None) };
+        let range = KeyRange::starting_at(self.next_row.clone());
+        let read = move || {
+            let (mut rows, mut bytes, mut next) = (Vec::new(), 0, None);
+            view.scan(&range, &mut |key, value| {
+                if bytes >= COPY_BYTES_MAX {
+                    next = Some(key.to_vec());
+                    return ControlFlow::Break(());
+                }
+                bytes += key.len() + value.len();
+                rows.push((Bytes::copy_from_slice(key), Bytes::copy_from_slice(value)));
+                ControlFlow::Continue(())
+            })?;
+            Ok(((rows, next), bytes))
+        };
+        let (rows, next) = in_turn::<TokioTypes, _>(self.machine.store().shelf(), read).await?;
+        match next {
+            Some(next) => self.next_row = next,
+            None => self.let_go_of_rows().await?,
+        }
+        Ok(Some(rows))
+    }
+
+    /// The blobs that the state refers to, ascending. No row can be read afterwards.
+    ///
+    /// # Errors
+    /// What the shelf reports.
+    pub async fn blobs(&mut self) -> Result<Vec<LogIndex>, ShelfError> {
+        self.let_go_of_rows().await?;
+        Ok(self.blobs.clone())
+    }
+
+    async fn let_go_of_rows(&mut self) -> Result<(), ShelfError> {
+        while let Some(view) = self.view.clone() {
+            let from = self.blobs.last().map_or(LogIndex(0), |last| LogIndex(last.0 + 1));
+            let app = self.machine.app().clone();
+            let page = move || app.live_blobs(&view, from, COPY_ROWS_MAX);
+            let page = self.machine.store().shelf().run_io(page).await?;
+            if page.is_empty() {
+                self.view = None;
+            }
+            self.blobs.extend(page);
+        }
+        Ok(())
+    }
+}

@@ -1,0 +1,169 @@
+//! Makes a past state of a group on a shelf that serves nobody: from the rows of a base, and the entries after it.
+//!
+//! Invariant: entries are applied by the code that applies them in a running group, so the state is the one that the group had.
+
+use std::sync::Arc;
+
+use bytes::Bytes;
+use mail_model::{Level, LevelMark, LogIndex, LogPosition};
+use openraft::EntryPayload;
+use shelf::{LogEntry, ReplicaStore, ShelfError};
+
+use super::{Frozen, entry_id, position_of};
+use crate::api::{QueryReply, StateMachine};
+use crate::raft::durably;
+use crate::raft::level::taken_up_by;
+use crate::raft::machine::Machine;
+use crate::record::Record;
+use crate::types::Entry;
+
+/// The name of the snapshot that the rows are gathered as.
+const TAG: &[u8] = b"base";
+
+/// Why a replay does not go on.
+#[derive(Clone, Debug, thiserror::Error)]
+pub enum ReplayError {
+    /// The rows or entries are not those that were announced.
+    #[error("the backup does not fit together: {0}")]
+    Unfit(String),
+    /// An entry takes up a level that this program does not know.
+    #[error("the backup goes on at {0}")]
+    Newer(LevelMark),
+    /// The shelf failed.
+    #[error(transparent)]
+    Shelf(#[from] ShelfError),
+}
+
+/// A new replica that is getting the rows of a base.
+pub struct Loading(ReplicaStore);
+
+impl Loading {
+    /// Begins, with a replica that has nothing yet.
+    #[must_use]
+    pub fn new(store: ReplicaStore) -> Self {
+        Self(store)
+    }
+
+    /// Adds keys and values.
+    ///
+    /// # Errors
+    /// What the shelf reports.
+    pub async fn add_rows(&self, rows: Vec<(Bytes, Bytes)>) -> Result<(), ShelfError> {
+        let store = self.0.clone();
+        self.0.shelf().run_io(move || store.stage(TAG)?.put_state(rows)).await
+    }
+
+    /// Makes the rows the replica's state, which has to be that of `base`.
+    ///
+    /// # Errors
+    /// [`ReplayError::Unfit`], or what the shelf reports.
+    pub async fn finish(self, base: LogPosition, app: Arc<dyn StateMachine>) -> Result<Replay, ReplayError> {
+        let (shelf, store) = (self.0.shelf(), self.0.clone());
+        let gathered = shelf.run_io(move || store.stage(TAG)?.complete()).await?;
+        durably(&self.0, |done| gathered.install(base.entry.index, done)).await?;
+        let store = self.0.clone();
+        let open = move || {
+            let machine = Machine::open(store, app, Arc::default())?;
+            let found = position_of(&machine, &machine.store().state_view()?)?;
+            Ok((machine, found))
+        };
+        match shelf.run_io(open).await? {
+            (machine, Some(position)) if position == base => Ok(Replay { machine, position }),
+            _ => Err(ReplayError::Unfit(format!("the rows are not of entry {}", base.entry))),
+        }
+    }
+}
+
+/// See the module.
+pub struct Replay {
+    machine: Machine,
+    position: LogPosition,
+}
+
+impl Replay {
+    /// The state that it has reached.
+    #[must_use]
+    pub fn position(&self) -> LogPosition {
+        self.position
+    }
+
+    /// The level of that state.
+    #[must_use]
+    pub fn level(&self) -> Level {
+        self.machine.level()
+    }
+
+    /// Applies those of these consecutive entries that follow its state, up to the index `upto` and the log time `until_ms`.
+    ///
+    /// # Errors
+    /// See [`ReplayError`].
+    pub async fn apply(
+        &mut self,
+        entries: Vec<(Bytes, Option<Bytes>)>,
+        upto: LogIndex,
+        until_ms: u64,
+    ) -> Result<(), ReplayError> {
+        let unfit = |error: crate::record::RecordError| ReplayError::Unfit(error.to_string());
+        let (mut position, mut stored, mut decoded) = (self.position, Vec::new(), Vec::new());
+        for (head, blob) in entries {
+            let entry = Entry::from_record(&head).map_err(unfit)?;
+            let (id, last) = (entry_id(entry.log_id), position.entry);
+            let time_ms = match &entry.payload {
+                EntryPayload::Normal(command) => command.log_time_ms.max(position.time_ms),
+                _ => position.time_ms,
+            };
+            if id.index < last.index || id == last {
+                continue;
+            }
+            if id.index > upto || time_ms > until_ms {
+                break;
+            }
+            if id.index.0 != last.index.0 + 1 || id < last {
+                return Err(ReplayError::Unfit(format!("entry {id} does not follow {last}")));
+            }
+            position = LogPosition { entry: id, time_ms };
+            stored.push(LogEntry::new(id.index, head, blob));
+            decoded.push(entry);
+        }
+        if let Some(mark) = taken_up_by(&decoded)
+            .map_err(unfit)?
+            .filter(|mark| mark.level > Level::KNOWN)
+        {
+            return Err(ReplayError::Newer(mark));
+        }
+        let (store, machine) = (self.machine.store(), self.machine.clone());
+        durably(store, |done| store.append(stored, done)).await?;
+        let apply = move || machine.apply_entries(&decoded).map(drop);
+        store.shelf().run_io(apply).await?;
+        self.position = position;
+        Ok(())
+    }
+
+    /// Has the state machine answer a read.
+    ///
+    /// # Errors
+    /// What the shelf reports.
+    pub async fn query(&self, request: Bytes) -> Result<QueryReply, ShelfError> {
+        let (shelf, machine) = (self.machine.store().shelf(), self.machine.clone());
+        let (token, reply) = shelf.run_io(move || machine.query(&request)).await?;
+        Ok(QueryReply { token, reply })
+    }
+
+    /// The records of those blobs that came with applied entries. The base has the others.
+    ///
+    /// # Errors
+    /// What the shelf reports.
+    pub async fn blobs(&self, indexes: Vec<LogIndex>) -> Result<Vec<Option<Bytes>>, ShelfError> {
+        let (shelf, store) = (self.machine.store().shelf(), self.machine.store().clone());
+        shelf.run_io(move || store.blobs(&indexes)).await
+    }
+
+    /// Its state, to be copied.
+    ///
+    /// # Errors
+    /// What the shelf reports.
+    pub async fn freeze(&self) -> Result<Frozen, ReplayError> {
+        let frozen = Frozen::of(&self.machine).await?;
+        frozen.ok_or_else(|| ReplayError::Unfit("the state is empty".to_owned()))
+    }
+}

@@ -1,0 +1,236 @@
+//! Reads the history of a group from one replica of this node.
+
+use std::sync::Arc;
+
+use bytes::Bytes;
+use mail_model::{EntryId, GroupId, Level, LogIndex, LogPosition, ReplicaId};
+use openraft::EntryPayload;
+use shelf::{LogEntry, ShelfError, piece};
+
+use super::{Frozen, entry_id, position_of};
+use crate::limits::{COPY_BYTES_MAX, READ_BYTES_MAX};
+use crate::raft::machine::Machine;
+use crate::raft::pace::in_turn;
+use crate::raft::pieces::whole;
+use crate::raft::state_rows::damaged_row;
+use crate::record::Record;
+use crate::replicas::{Elsewhere, Holds};
+use crate::types::{Entry, LogId, TokioTypes};
+
+/// See the module. Cheap to clone. It keeps the shelf open, so drop it and its [`Frozen`] when the replica no longer runs.
+#[derive(Clone)]
+pub struct Tap {
+    pub(crate) machine: Machine,
+    pub(crate) elsewhere: Arc<dyn Elsewhere>,
+    pub(crate) holds: Arc<Holds>,
+    pub(crate) rank: usize,
+}
+
+/// Consecutive entries that one leader wrote in one term.
+#[derive(Clone, Debug, PartialEq, Eq)]
+pub struct Committed {
+    /// The record of each, and its blob. A blob that no replica in reach has whole comes as [`piece::lost`].
+    pub entries: Vec<(Bytes, Option<Bytes>)>,
+    /// Log time after the first of them that has a time, in milliseconds since 1970; else that of `last`.
+    pub first_ms: u64,
+    /// The state after them.
+    pub last: LogPosition,
+}
+
+/// Why a replica cannot give what was asked of it.
+#[derive(Clone, Debug, thiserror::Error)]
+pub enum TapError {
+    /// Another replica may still have it.
+    #[error("this replica has purged that part of its log")]
+    Purged,
+    /// No replica will ever have it.
+    #[error("the group was recovered from a replica that lacked that entry")]
+    Recovered,
+    /// The shelf cannot be read.
+    #[error(transparent)]
+    Shelf(#[from] ShelfError),
+}
+
+impl Tap {
+    /// The replica.
+    #[must_use]
+    pub fn replica(&self) -> ReplicaId {
+        self.machine.store().id()
+    }
+
+    /// Its group.
+    #[must_use]
+    pub fn group(&self) -> GroupId {
+        self.machine.store().group()
+    }
+
+    /// How many other members should archive the group before this one. Followers come before the usual leader, and members that
+    /// are known to be away come last. All nodes get the same order if they know the same.
+    #[must_use]
+    pub fn rank(&self) -> usize {
+        self.rank
+    }
+
+    /// The index of the last entry that it has applied.
+    #[must_use]
+    pub fn applied(&self) -> LogIndex {
+        LogIndex(self.machine.applied().borrow().0)
+    }
+
+    /// The group's level at that entry.
+    #[must_use]
+    pub fn level(&self) -> Level {
+        self.machine.level()
+    }
+
+    /// The state that is applied now; `None` before the first entry. The log is held at it until it is dropped.
+    ///
+    /// # Errors
+    /// What the shelf reports.
+    pub async fn freeze(&self) -> Result<Option<Frozen>, ShelfError> {
+        let hold = self.holds.pin(self.group(), self.applied());
+        let mut frozen = Frozen::of(&self.machine).await?;
+        frozen.iter_mut().for_each(|frozen| frozen.hold = Some(hold.clone()));
+        Ok(frozen)
+    }
+
+    /// The applied entries that follow a position, until they have `bytes` or another leader's begin. `None` if there are none yet.
+    /// Anything but an error proves that the position is not at odds with this replica.
+    ///
+    /// # Errors
+    /// See [`TapError`].
+    pub async fn entries_after(&self, after: LogPosition, bytes: usize) -> Result<Option<Committed>, TapError> {
+        let machine = self.machine.clone();
+        let applied = self.run_io(move || applied_after(&machine, after.entry)).await??;
+        let (mut entries, mut first_ms, mut last, mut read) = (Vec::new(), None, after, 0);
+        'pages: while last.entry.index < applied && read < bytes {
+            let (store, next) = (self.machine.store().clone(), LogIndex(last.entry.index.0 + 1));
+            let page = self.run_io(move || {
+                let mut page = store.read_log(next..LogIndex(applied.0 + 1), READ_BYTES_MAX.min(bytes), true)?;
+                for stored in &mut page {
+                    stored.blob = whole(store.shelf().label(), Ok(stored.blob.take()))?;
+                }
+                Ok(page)
+            });
+            let page = page.await?;
+            if page.first().map(|stored| stored.index) != Some(next) {
+                return Err(TapError::Purged);
+            }
+            for stored in page {
+                let entry = self.machine.decode::<Entry>(&stored.head)?;
+                if !entries.is_empty() && !last.entry.has_leader_of(entry_id(entry.log_id)) {
+                    break 'pages;
+                }
+                last.entry = entry_id(entry.log_id);
+                if let EntryPayload::Normal(command) = entry.payload {
+                    last.time_ms = last.time_ms.max(command.log_time_ms);
+                    first_ms.get_or_insert(last.time_ms);
+                }
+                read += stored.bytes();
+                entries.push(self.with_blob(stored).await?);
+            }
+        }
+        let first_ms = first_ms.unwrap_or(last.time_ms);
+        Ok((!entries.is_empty()).then_some(Committed {
+            entries,
+            first_ms,
+            last,
+        }))
+    }
+
+    /// The records of the first of these blobs of a frozen state: about a mebibyte, and at least one. `None` stands for one that
+    /// no replica in reach has whole.
+    ///
+    /// # Errors
+    /// [`TapError::Purged`] if the log could not be held for that long; what the shelf reports.
+    pub async fn blobs(&self, of: &Frozen, blobs: &[LogIndex]) -> Result<Vec<(LogIndex, Option<Bytes>)>, TapError> {
+        let (store, wanted) = (self.machine.store().clone(), blobs.to_vec());
+        let read = in_turn::<TokioTypes, _>(self.machine.store().shelf(), move || {
+            let (mut read, mut bytes) = (Vec::new(), 0);
+            for index in wanted {
+                let record = whole(store.shelf().label(), store.blob(index))?;
+                bytes += record.as_ref().map_or(0, Bytes::len);
+                read.push((index, record));
+                if bytes >= COPY_BYTES_MAX {
+                    break;
+                }
+            }
+            Ok((read, bytes))
+        });
+        let mut read = read.await?;
+        for (index, record) in read.iter_mut().filter(|(_, record)| record.is_none()) {
+            *record = self.fetch(*index, of.position.entry.index).await?;
+        }
+        Ok(read)
+    }
+
+    async fn with_blob(&self, stored: LogEntry) -> Result<(Bytes, Option<Bytes>), TapError> {
+        let blob = match (stored.blob, stored.blob_len) {
+            (None, Some(_)) => Some(
+                self.fetch(stored.index, stored.index)
+                    .await?
+                    .unwrap_or_else(piece::lost),
+            ),
+            (blob, _) => blob,
+        };
+        Ok((stored.head, blob))
+    }
+
+    /// Another replica's record of a blob that is not whole here, and was there after the entry `live_at`.
+    async fn fetch(&self, index: LogIndex, live_at: LogIndex) -> Result<Option<Bytes>, TapError> {
+        let fetched = self.elsewhere.fetch_blob(self.group(), index).await;
+        if let Some(record) = fetched.filter(|record| piece::verify(record).is_ok()) {
+            return Ok(Some(record));
+        }
+        let machine = self.machine.clone();
+        let is_freed = move || {
+            let purged = machine.store().bounds()?.purged;
+            Ok(purged.is_some_and(|(upto, _)| upto > live_at) && !machine.refers_to(index)?)
+        };
+        if self.run_io(is_freed).await? {
+            return Err(TapError::Purged);
+        }
+        tracing::error!(group = %self.group(), %index, "a backup lacks a piece of a body: no copy in reach is whole");
+        Ok(None)
+    }
+
+    async fn run_io<T: Send + 'static>(
+        &self,
+        call: impl FnOnce() -> Result<T, ShelfError> + Send + 'static,
+    ) -> Result<T, ShelfError> {
+        self.machine.store().shelf().run_io(call).await
+    }
+}
+
+/// How far a replica has applied entries that follow `after`; its index if there are none. Blocks on the disk.
+fn applied_after(machine: &Machine, after: EntryId) -> Result<Result<LogIndex, TapError>, ShelfError> {
+    let store = machine.store();
+    let applied = position_of(machine, &store.state_view()?)?.map(|position| position.entry);
+    // It is behind, or of a history that a recovery has ended.
+    let Some(applied) = applied.filter(|applied| *applied > after) else {
+        return Ok(Ok(after.index));
+    };
+    if applied.index <= after.index {
+        return Ok(Err(TapError::Recovered));
+    }
+    let own = match store
+        .read_log(after.index..LogIndex(after.index.0 + 1), 0, false)?
+        .pop()
+    {
+        Some(stored) => machine.decode::<Entry>(&stored.head)?.log_id,
+        None => match store.bounds()?.purged {
+            Some((upto, marker)) if upto == after.index => machine.decode::<LogId>(&marker)?,
+            _ => return Ok(Err(TapError::Purged)),
+        },
+    };
+    Ok(match entry_id(own) == after {
+        true => Ok(applied.index),
+        false => Err(TapError::Recovered),
+    })
+}
+
+impl Machine {
+    fn decode<T: Record>(&self, record: &Bytes) -> Result<T, ShelfError> {
+        T::from_record(record).map_err(|error| damaged_row(self.store(), &error))
+    }
+}

@@ -1,0 +1,82 @@
+//! The history of a group leaves through a tap, and makes the same state elsewhere.
+
+use std::sync::Arc;
+
+use bytes::Bytes;
+use mail_model::{LogIndex, ReplicaId};
+use replication::{Frozen, Loading, ShelfLabel, TapError};
+use shelf::{MemDisk, Shelf};
+
+use crate::rig::{Blobs, GROUP, PIECE, REPLICAS, Rig, eventually, with_piece};
+
+async fn rows_of(frozen: &mut Frozen) -> Vec<(Bytes, Bytes)> {
+    let mut rows = Vec::new();
+    while let Some(page) = frozen.next_rows().await.expect("read") {
+        rows.extend(page);
+    }
+    rows
+}
+
+#[tokio::test(flavor = "multi_thread")]
+async fn a_base_and_the_entries_after_it_make_the_state_of_the_group_despite_damage() {
+    let rig = Rig::new(REPLICAS).await;
+    let first = rig.write(2).await;
+    let taps: Vec<_> = rig.homes.iter().flat_map(|home| home.replicator.tap(GROUP)).collect();
+    let mut ranks: Vec<_> = taps.iter().map(|tap| tap.rank()).collect();
+    ranks.sort_unstable();
+    assert_eq!(ranks, [0, 1, 2]);
+    let mut base = taps[1].freeze().await.expect("read").expect("founded");
+    let later = rig.write(3).await;
+    rig.damage(1, first[0]);
+    rig.damage(1, later[1]);
+
+    let shelf = Shelf::start(ShelfLabel::new("past", 1), Arc::new(MemDisk::new("past").open())).expect("starts");
+    let loading = Loading::new(shelf.create_replica(ReplicaId(1), GROUP).expect("created"));
+    loading.add_rows(rows_of(&mut base).await).await.expect("written");
+    assert_eq!(base.blobs().await.expect("read"), first);
+    let records = taps[1].blobs(&base, &first).await.expect("read");
+    assert_eq!(records[0], (first[0], with_piece(0).blob));
+    let mut replay = loading.finish(base.position, Arc::new(Blobs)).await.expect("it fits");
+    while let Some(next) = taps[1].entries_after(replay.position(), PIECE).await.expect("read") {
+        replay
+            .apply(next.entries, LogIndex(u64::MAX), u64::MAX)
+            .await
+            .expect("applied");
+        assert_eq!(replay.position(), next.last);
+    }
+    let mut now = taps[0].freeze().await.expect("read").expect("founded");
+    assert_eq!(
+        rows_of(&mut replay.freeze().await.expect("read")).await,
+        rows_of(&mut now).await
+    );
+    assert_eq!(replay.blobs(vec![later[1]]).await.expect("read"), [with_piece(1).blob]);
+
+    // The same index, written by a leader of an earlier term: what an archive has of a history that was given up.
+    let mut lost = base.position;
+    lost.entry.term -= 1;
+    assert!(matches!(
+        taps[1].entries_after(lost, PIECE).await,
+        Err(TapError::Recovered)
+    ));
+    for home in &rig.homes {
+        home.replicator.stop().await;
+    }
+}
+
+#[tokio::test(flavor = "multi_thread")]
+async fn a_log_is_purged_as_far_as_it_is_archived() {
+    let rig = Rig::new(1).await;
+    rig.write(4).await;
+    let tap = rig.replicator().tap(GROUP).expect("it runs here");
+    let early = tap.freeze().await.expect("read").expect("founded").position;
+    rig.write(1).await;
+    let archived = tap.freeze().await.expect("read").expect("founded").position;
+    rig.write(2).await;
+    rig.replicator().hold_logs([(GROUP, archived.entry.index)].into());
+    rig.replicator().tend_logs(PIECE as u64);
+    eventually(|| rig.entries().iter().all(|entries| *entries <= 3)).await;
+    let held = tap.entries_after(archived, usize::MAX).await.expect("held");
+    assert_eq!(held.expect("there are some").entries.len(), 2);
+    assert!(matches!(tap.entries_after(early, PIECE).await, Err(TapError::Purged)));
+    rig.replicator().stop().await;
+}

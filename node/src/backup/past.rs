@@ -1,0 +1,262 @@
+//! Groups as they were at a moment, made of an archive on a scratch shelf.
+//!
+//! The scratch shelf gets the rows of a base and the log after it. The bodies of the base stay in the archive until they are read.
+//! [`Past`] is a [`GroupClient`] that takes no change, so the usual handles of mail store and directory read it.
+
+use std::collections::BTreeMap;
+use std::io;
+use std::path::Path;
+use std::sync::Arc;
+use std::time::Duration;
+
+use archive::{ArchiveError, BaseReader, Gap, Reader, Step};
+use bytes::Bytes;
+use directory::DirectoryMachine;
+use futures::{StreamExt, TryStreamExt, stream};
+use mail_model::{BlobId, ClusterId, GroupId, Level, LogIndex, NodeId, ReplicaId, ShelfId};
+use mailstore::MailMachine;
+use replication::{
+    Applied, BoxFuture, CheckedPiece, Command, Feed, GroupClient, Loading, ProposeError, QueryReply, ReadError, Replay,
+    ReplayError, ShelfError, StateMachine, Token, piece,
+};
+use shelf::{Opened, SharedPool, Shelf, ShelfConfig, ShelfIdentity};
+use tempfile::TempDir;
+
+use super::limits::{SCRATCH_CLOSED_WITHIN, SEGMENTS_AHEAD};
+
+/// Why a past state cannot be had.
+#[derive(Debug, thiserror::Error)]
+pub enum PastError {
+    /// The archive does not give it.
+    #[error(transparent)]
+    Archive(#[from] ArchiveError),
+    /// Its rows and entries make no state.
+    #[error(transparent)]
+    Replay(#[from] ReplayError),
+    /// The scratch shelf failed.
+    #[error(transparent)]
+    Shelf(#[from] ShelfError),
+    /// There is no scratch shelf.
+    #[error("make a scratch directory: {0}")]
+    Scratch(#[from] io::Error),
+}
+
+/// One group at a moment. Dropping it removes its scratch shelf.
+pub struct PastGroup {
+    group: GroupId,
+    replay: Replay,
+    base: BaseReader,
+    gap: Option<Gap>,
+    _scratch: Scratch,
+}
+
+impl PastGroup {
+    /// Makes the state of a group at `moment_ms`, in milliseconds since 1970, in a new directory within `scratch`. It tells
+    /// `progress` how many of how many steps are done.
+    ///
+    /// # Errors
+    /// See [`PastError`].
+    pub async fn open(
+        reader: &Reader,
+        (group, moment_ms): (GroupId, u64),
+        (scratch, pool): (&Path, &SharedPool),
+        progress: impl Fn(usize, usize),
+    ) -> Result<Self, PastError> {
+        let (route, base) = reader.route(group, moment_ms).await?;
+        let (dir, pool) = (scratch.to_owned(), pool.clone());
+        let open = tokio::task::spawn_blocking(move || {
+            let scratch = Scratch::new(&dir, &pool)?;
+            let store = scratch.shelf.create_replica(ReplicaId(1), group)?;
+            Ok::<_, PastError>((scratch, store))
+        });
+        let (scratch, store) = open.await.map_err(io::Error::from)??;
+        let (loading, steps) = (Loading::new(store), base.pages() + route.steps.len());
+        for page in 0..base.pages() {
+            loading.add_rows(base.rows(page).await?).await?;
+            progress(page + 1, steps);
+        }
+        let app: Arc<dyn StateMachine> = match group {
+            GroupId::SYSTEM => Arc::new(DirectoryMachine),
+            _ => Arc::new(MailMachine),
+        };
+        let mut replay = loading.finish(route.base, app).await?;
+        let read = |Step { segment, upto }| async move { reader.segment(group, segment).await.map(|all| (all, upto)) };
+        let mut segments = stream::iter(route.steps).map(read).buffered(SEGMENTS_AHEAD).boxed();
+        let mut done = base.pages();
+        while let Some((entries, upto)) = segments.try_next().await? {
+            replay.apply(entries, upto, moment_ms).await?;
+            done += 1;
+            progress(done, steps);
+        }
+        Ok(Self {
+            group,
+            replay,
+            base,
+            gap: route.gap,
+            _scratch: scratch,
+        })
+    }
+
+    /// Its state.
+    #[must_use]
+    pub fn state(&self) -> &Replay {
+        &self.replay
+    }
+
+    /// The gap in which the moment lies. Then this is the last state before the gap.
+    #[must_use]
+    pub fn gap(&self) -> Option<Gap> {
+        self.gap
+    }
+
+    /// The records of blobs, in the order of `indexes`. `None` for one that the backup does not have. Many at once cost few requests.
+    ///
+    /// # Errors
+    /// A fault of the archive; what its place or the scratch shelf reports.
+    pub async fn records(&self, indexes: &[LogIndex]) -> Result<Vec<Option<Bytes>>, PastError> {
+        let of_log = self.replay.blobs(indexes.to_vec()).await?;
+        let of_base = self.base.blobs(indexes).await?;
+        Ok(of_log
+            .into_iter()
+            .zip(of_base)
+            .map(|(log, base)| log.or(base))
+            .collect())
+    }
+
+    fn token(&self) -> Token {
+        Token(self.replay.position().entry.index.0)
+    }
+}
+
+/// A shelf in a directory that goes with it.
+struct Scratch {
+    shelf: Shelf,
+    dir: Option<TempDir>,
+}
+
+impl Scratch {
+    /// Blocks.
+    fn new(within: &Path, pool: &SharedPool) -> Result<Self, PastError> {
+        let dir = tempfile::Builder::new().prefix("restore-").tempdir_in(within)?;
+        let (cluster, node, shelf) = (ClusterId::default(), NodeId::default(), ShelfId::default());
+        let config = ShelfConfig {
+            name: "scratch".to_owned(),
+            dir: dir.path().join("shelf"),
+            cluster,
+            node,
+            state_dir: dir.path().to_owned(),
+            siblings: Vec::new(),
+            epoch: 1,
+            knows: Level::KNOWN,
+        };
+        std::fs::create_dir(&config.dir)?;
+        shelf::init(&config.name, &config.dir, &ShelfIdentity { cluster, node, shelf }, pool)?;
+        let shelf = match shelf::open(&config, pool)? {
+            Opened::Sound(shelf, _) => shelf,
+            Opened::Doubtful(doubtful) => doubtful.doubt_replicas()?,
+        };
+        let dir = Some(dir);
+        Ok(Self { shelf, dir })
+    }
+}
+
+impl Drop for Scratch {
+    fn drop(&mut self) {
+        let (shelf, dir) = (self.shelf.clone(), self.dir.take());
+        let remove = move || drop((shelf.close(SCRATCH_CLOSED_WITHIN), dir));
+        match tokio::runtime::Handle::try_current() {
+            Ok(runtime) => drop(runtime.spawn_blocking(remove)),
+            Err(_) => remove(),
+        }
+    }
+}
+
+/// Some groups at one moment, for readers.
+pub struct Past(BTreeMap<GroupId, Arc<PastGroup>>);
+
+impl Past {
+    /// A client of these groups.
+    pub fn new(groups: impl IntoIterator<Item = Arc<PastGroup>>) -> Self {
+        Self(groups.into_iter().map(|past| (past.group, past)).collect())
+    }
+
+    fn group(&self, group: GroupId) -> Result<&PastGroup, ReadError> {
+        let found = self.0.get(&group).map(Arc::as_ref);
+        found.ok_or_else(|| unavailable(group, "it was not read from the backup"))
+    }
+}
+
+fn unavailable(group: GroupId, reason: impl ToString) -> ReadError {
+    let reason = reason.to_string();
+    ReadError::Unavailable { group, reason }
+}
+
+impl GroupClient for Past {
+    fn propose(&self, group: GroupId, _: Command, _: Duration) -> BoxFuture<'_, Result<Applied, ProposeError>> {
+        let reason = "a backup does not change".to_owned();
+        Box::pin(std::future::ready(Err(ProposeError::NotDone { group, reason })))
+    }
+
+    fn read_index(&self, group: GroupId, _: Duration) -> BoxFuture<'_, Result<Token, ReadError>> {
+        Box::pin(std::future::ready(self.group(group).map(PastGroup::token)))
+    }
+
+    fn query(
+        &self,
+        group: GroupId,
+        _: Token,
+        request: Bytes,
+        _: Duration,
+    ) -> BoxFuture<'_, Result<QueryReply, ReadError>> {
+        Box::pin(async move {
+            let reply = self.group(group)?.replay.query(request).await;
+            reply.map_err(|error| unavailable(group, error))
+        })
+    }
+
+    fn read_blob(&self, id: BlobId, _: Duration) -> BoxFuture<'_, Result<CheckedPiece, ReadError>> {
+        Box::pin(async move {
+            let record = match self.group(id.group)?.records(&[id.index]).await {
+                Ok(mut records) => records.pop().flatten(),
+                Err(error) => return Err(unavailable(id.group, error)),
+            };
+            let piece = record.and_then(|record| piece::decode(&record).ok());
+            piece.ok_or(ReadError::Damaged(id))
+        })
+    }
+
+    fn read_blobs(&self, group: GroupId, indexes: Vec<LogIndex>) -> BoxFuture<'_, Vec<Option<CheckedPiece>>> {
+        Box::pin(async move {
+            let records = match self.group(group) {
+                Ok(past) => past.records(&indexes).await.ok(),
+                Err(_) => None,
+            };
+            let records = records.unwrap_or_else(|| vec![None; indexes.len()]).into_iter();
+            records.map(|record| piece::decode(&record?).ok()).collect()
+        })
+    }
+
+    fn subscribe(&self, _: GroupId, _: u64) -> Feed {
+        Feed::new().1
+    }
+
+    fn mail_groups(&self) -> Vec<GroupId> {
+        self.0
+            .keys()
+            .copied()
+            .filter(|group| *group != GroupId::SYSTEM)
+            .collect()
+    }
+
+    fn leads(&self, _: GroupId) -> bool {
+        false
+    }
+
+    fn level(&self, group: GroupId) -> Level {
+        self.group(group).map_or(Level::FIRST, |past| past.replay.level())
+    }
+
+    fn applied_here(&self, group: GroupId) -> Option<Token> {
+        self.group(group).ok().map(PastGroup::token)
+    }
+}
