@@ -185,6 +185,8 @@ impl History {
 #[cfg(test)]
 mod tests {
     use mail_model::ReplicaId;
+    use rand::rngs::SmallRng;
+    use rand::{RngExt, SeedableRng};
 
     use super::*;
 
@@ -231,6 +233,50 @@ mod tests {
         assert!(history.descends_from_latest_base(id(1, 55)) && !history.descends_from_latest_base(id(2, 55)));
     }
 
+    /// Writers overlap, leaders change and files get lost. Stepping through the log entry by entry is the oracle.
+    #[test]
+    fn a_route_leads_to_the_last_entry_that_any_files_lead_to() {
+        let term_of = |index: u64| 1 + index / 20;
+        let state_at = |index| state(term_of(index), index);
+        for seed in 0..300 {
+            let mut dice = SmallRng::seed_from_u64(seed);
+            let bases: Vec<u64> = (0..3).map(|_| dice.random_range(0..60)).collect();
+            let span = |_| {
+                let after = dice.random_range(0..59);
+                (
+                    after,
+                    (after + dice.random_range(1..12)).min(term_of(after + 1) * 20 - 1),
+                )
+            };
+            let spans: Vec<(u64, u64)> = (0..25).map(span).collect();
+            let log = spans
+                .iter()
+                .map(|&(after, last)| segment((term_of(after), after), (term_of(last), last)));
+            let history = History::new(bases.iter().copied().map(state_at).collect(), log.collect());
+            let mut known: Option<u64> = None;
+            for index in 0..60 {
+                let is_logged = spans.iter().any(|(after, last)| (after + 1..=*last).contains(&index));
+                if bases.contains(&index) || is_logged && known.is_some_and(|known| known + 1 == index) {
+                    known = Some(index);
+                }
+                let reached = history.at(state_at(index).time_ms).map(|route| {
+                    let follow = |at: u64, step: &Step| {
+                        assert!(step.segment.follows(state_at(at).entry), "seed {seed}: {route:?}");
+                        step.upto.0
+                    };
+                    let end = route.steps.iter().fold(route.base.entry.index.0, follow).min(index);
+                    let has_later = bases
+                        .iter()
+                        .chain(spans.iter().map(|(_, last)| last))
+                        .any(|at| *at > end);
+                    assert_eq!(route.gap.is_some(), end < index && has_later, "seed {seed}, {index}");
+                    end
+                });
+                assert_eq!(reached, known, "seed {seed}, {index}");
+            }
+        }
+    }
+
     #[test]
     fn a_moment_in_a_gap_gets_the_state_before_and_is_told() {
         let log = vec![segment((1, 10), (1, 20)), segment((1, 30), (1, 40))];
@@ -260,5 +306,8 @@ mod tests {
         assert_eq!(history.gaps(), [Gap { after, until_ms }]);
         assert_eq!(history.oldest_needed(500), Some(state(1, 10)));
         assert!(!history.descends_from_latest_base(id(2, 25)));
+
+        let after_fork = History::new(vec![state(1, 18)], history.segments);
+        assert_eq!(way(&after_fork, 1_020), [18, 20, 30], "no base leads to the fork");
     }
 }

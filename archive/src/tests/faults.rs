@@ -3,6 +3,11 @@
 use std::path::Path;
 
 use super::*;
+use crate::base::Head;
+use crate::frame::{self, Front};
+use crate::names::{FileName, PackName};
+use crate::pack::Packer;
+use crate::{Flaw, SealingKey, segment};
 
 /// Two bases, each with a pack of its own, and the log around the second.
 async fn filled() -> Rig {
@@ -98,4 +103,33 @@ async fn a_reader_never_returns_changed_bytes() {
     fs::write(&pack, bytes).unwrap();
     let error = rig.read(10).await.unwrap_err();
     assert_eq!(error.to_string(), format!("groups/0/packs/{} is damaged", leaf(&pack)));
+}
+
+#[tokio::test]
+async fn whoever_has_only_the_place_and_the_public_key_forges_nothing() {
+    let rig = Rig::new().await;
+    rig.base(1, &State::of([1])).await;
+    let name = rig.log(1, 2).await;
+    let real = rig.key.sealing_key().unwrap();
+    let forger = SealingKey::from_bytes(&[&real.to_bytes()[..32], &[0; 32]].concat()).unwrap();
+    let write = |file: &str, bytes: Bytes| fs::write(rig.dir.path().join(file), bytes).unwrap();
+
+    let file = name.file(GROUP);
+    write(&file, segment::make(&file, &[], &forger).unwrap());
+    assert_eq!(rig.reader.segment(GROUP, name).await, Err(Flaw::Forged.of(&file)));
+
+    let (mut packer, file) = (Packer::default(), PackName::new(9).file(GROUP));
+    packer
+        .seal(real.name_of(&noise(1, 1_000)), b"other bytes", &forger)
+        .unwrap();
+    write(&file, packer.finish(&file).unwrap());
+    assert_eq!(rig.read(1).await, Err(Flaw::Damaged.of(&file)));
+
+    let file = position(1).file(GROUP);
+    let (front, _) = Front::read_whole(rig.archive.place(), &file).await.unwrap();
+    write(
+        &file,
+        frame::make(&file, &front.head::<Head>().unwrap(), &[], Some(&forger)).unwrap(),
+    );
+    assert_eq!(rig.read(1).await, Err(Flaw::Forged.of(&file)));
 }

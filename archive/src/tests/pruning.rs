@@ -43,6 +43,21 @@ async fn a_base_that_is_not_complete_takes_the_place_of_no_other() {
 }
 
 #[tokio::test]
+async fn a_base_that_lacks_only_a_body_does_not_either() {
+    let (rig, [_, _, mut state]) = filled().await;
+    let third = state.clone();
+    state.blobs.insert(LogIndex(399), noise(0, crate::limits::PACK_BYTES));
+    rig.base(400, &state).await;
+    let largest = rig
+        .files("packs")
+        .into_iter()
+        .max_by_key(|pack| pack.metadata().unwrap().len());
+    fs::remove_file(largest.unwrap()).unwrap();
+    prune(&rig.archive, GROUP, u64::MAX, false).await.unwrap();
+    assert!(rig.read(400).await == Ok((300, third)));
+}
+
+#[tokio::test]
 async fn a_base_in_the_making_survives_a_prune() {
     let (rig, [first, _, mut state]) = filled().await;
     // Somebody stores again what only the first base has. Large blobs fill packs that no base names yet.
