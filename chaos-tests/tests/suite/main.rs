@@ -1,5 +1,6 @@
 //! Clusters of real processes, disks that fail below them, and simulated ones.
 
+mod any_second;
 mod bounds;
 mod campaign;
 mod demo;

@@ -3,7 +3,7 @@
 use std::sync::Arc;
 
 use bytes::Bytes;
-use mail_model::{LogIndex, ReplicaId};
+use mail_model::{Level, LogIndex, ReplicaId};
 use replication::{Frozen, Loading, ShelfLabel, TapError};
 use shelf::{MemDisk, Shelf};
 
@@ -18,7 +18,7 @@ async fn rows_of(frozen: &mut Frozen) -> Vec<(Bytes, Bytes)> {
 }
 
 #[tokio::test(flavor = "multi_thread")]
-async fn a_base_and_the_entries_after_it_make_the_state_of_the_group_despite_damage() {
+async fn a_base_and_the_entries_after_it_make_the_state_of_the_group_past_damage_and_a_new_level() {
     let rig = Rig::new(REPLICAS).await;
     let first = rig.write(2).await;
     let taps: Vec<_> = rig.homes.iter().flat_map(|home| home.replicator.tap(GROUP)).collect();
@@ -26,6 +26,8 @@ async fn a_base_and_the_entries_after_it_make_the_state_of_the_group_despite_dam
     ranks.sort_unstable();
     assert_eq!(ranks, [0, 1, 2]);
     let mut base = taps[1].freeze().await.expect("read").expect("founded");
+    let leader = &rig.leader().1.replicator;
+    assert_eq!(leader.take_up_level(GROUP, Level(1)).await, Ok(Some(Level(1))));
     let later = rig.write(3).await;
     rig.damage(1, first[0]);
     rig.damage(1, later[1]);
@@ -44,6 +46,7 @@ async fn a_base_and_the_entries_after_it_make_the_state_of_the_group_despite_dam
             .expect("applied");
         assert_eq!(replay.position(), next.last);
     }
+    assert_eq!((base.level.level, replay.level()), (Level::FIRST, Level(1)));
     let mut now = taps[0].freeze().await.expect("read").expect("founded");
     assert_eq!(
         rows_of(&mut replay.freeze().await.expect("read")).await,

@@ -1,0 +1,347 @@
+//! Mailboxes come back from an archive as they were at any second. A ledger says what was there while clients wrote, nodes were
+//! killed, an account was removed and made again, and the cluster was recovered from a node that had missed archived mail.
+
+use std::collections::{BTreeSet, VecDeque};
+use std::fs;
+use std::ops::Range;
+use std::sync::atomic::{AtomicBool, Ordering};
+use std::sync::{Mutex, MutexGuard, RwLock, RwLockWriteGuard};
+use std::thread;
+use std::time::{Duration, Instant, SystemTime, UNIX_EPOCH};
+
+use chaos_tests::process::client::{Imap, Trouble, patiently};
+use chaos_tests::process::limits::{LOOK_EVERY, PATIENCE};
+use chaos_tests::process::{Cluster, Shape};
+use rand::rngs::SmallRng;
+use rand::{RngExt, SeedableRng};
+use serde_json::Value;
+
+const USERS: [&str; 2] = ["user1@demo.test", "user2@demo.test"];
+/// How far log time may be from the clock of the test, in milliseconds.
+const TOLERANCE_MS: u64 = 100;
+/// Keeps mailboxes small enough to restore twenty of them.
+const PAUSE: Duration = Duration::from_millis(40);
+
+fn now_ms() -> u64 {
+    let since = SystemTime::now().duration_since(UNIX_EPOCH).expect("after 1970");
+    since.as_millis().try_into().expect("not that late")
+}
+
+/// From when a change may have happened until it has for sure. Without an answer that is never.
+type Change = Range<u64>;
+
+/// What became of one message.
+#[derive(Debug)]
+struct Life {
+    user: usize,
+    appended: Change,
+    expunged: Option<Change>,
+}
+
+#[derive(Default)]
+struct Ledger {
+    /// By the number in their subject.
+    lives: Vec<Life>,
+    /// The recovery at the end of this time has undone all that began in it.
+    undone: Range<u64>,
+}
+
+impl Ledger {
+    /// The messages that a user has to have at a moment, and those that the user may have.
+    fn at(&self, user: usize, moment_ms: u64) -> [BTreeSet<usize>; 2] {
+        let counts = |change: &&Change| moment_ms < self.undone.end || !self.undone.contains(&change.start);
+        let is_sure = |change: Option<&Change>| {
+            change
+                .filter(counts)
+                .is_some_and(|it| it.end < moment_ms - TOLERANCE_MS)
+        };
+        let may_be = |change: Option<&Change>| {
+            change
+                .filter(counts)
+                .is_some_and(|it| it.start < moment_ms + TOLERANCE_MS)
+        };
+        let those = |is: &dyn Fn(&Life) -> bool| {
+            let lives = self.lives.iter().enumerate();
+            lives
+                .filter(|(_, life)| life.user == user && is(life))
+                .map(|(number, _)| number)
+                .collect()
+        };
+        [
+            those(&|life| is_sure(Some(&life.appended)) && !may_be(life.expunged.as_ref())),
+            those(&|life| may_be(Some(&life.appended)) && !is_sure(life.expunged.as_ref())),
+        ]
+    }
+}
+
+/// Clients that append and expunge at any node.
+struct Load {
+    ports: Vec<u16>,
+    ledger: Mutex<Ledger>,
+    /// Whoever holds it for writing pauses the clients. They forget their sessions and UIDs when the number changes.
+    era: RwLock<u32>,
+    ends: AtomicBool,
+}
+
+impl Load {
+    fn ledger(&self) -> MutexGuard<'_, Ledger> {
+        self.ledger.lock().expect("no client has panicked")
+    }
+
+    fn pause(&self) -> RwLockWriteGuard<'_, u32> {
+        let mut era = self.era.write().expect("no client has panicked");
+        *era += 1;
+        era
+    }
+
+    fn run(&self, user: usize) {
+        let (mut session, mut own, mut known_era) = (None, VecDeque::new(), 0);
+        for port in self.ports.iter().cycle().skip(user) {
+            loop {
+                thread::sleep(PAUSE);
+                let Ok(era) = self.era.read() else { return };
+                if self.ends.load(Ordering::Relaxed) {
+                    return;
+                }
+                if known_era != *era {
+                    (session, own, known_era) = (None, VecDeque::new(), *era);
+                }
+                match self.change(user, session.take().map_or_else(|| inbox(*port, user), Ok), &mut own) {
+                    Ok(imap) => session = Some(imap),
+                    Err(_) => break,
+                }
+            }
+        }
+    }
+
+    /// Appends a message. Of every second one it expunges an earlier one, too.
+    fn change(
+        &self,
+        user: usize,
+        imap: Result<Imap, Trouble>,
+        own: &mut VecDeque<(usize, u32)>,
+    ) -> Result<Imap, Trouble> {
+        let (mut imap, appended) = (imap?, now_ms()..u64::MAX);
+        let number = {
+            let mut ledger = self.ledger();
+            ledger.lives.push(Life {
+                user,
+                appended,
+                expunged: None,
+            });
+            ledger.lives.len() - 1
+        };
+        let uid = imap.append("INBOX", "", message(number).as_bytes(), false)?.uid;
+        self.ledger().lives[number].appended.end = now_ms();
+        if uid.is_multiple_of(2) {
+            own.push_back((number, uid));
+        }
+        if let Some((number, uid)) = (own.len() > 5).then(|| own.pop_front()).flatten() {
+            let began = now_ms();
+            self.ledger().lives[number].expunged = Some(began..u64::MAX);
+            imap.expunge(uid)?;
+            self.ledger().lives[number].expunged = Some(began..now_ms());
+        }
+        Ok(imap)
+    }
+
+    /// Lets the clients work until both have had an answer, and two whole seconds have begun since. Returns these seconds.
+    fn work(&self) -> Range<u64> {
+        let (began, deadline) = (now_ms(), Instant::now() + PATIENCE);
+        let wait_for_answers_after = |after_ms: u64| loop {
+            let is_answered = |life: &Life| life.appended.start > after_ms && life.appended.end < u64::MAX;
+            if (0..USERS.len()).all(|user| {
+                self.ledger()
+                    .lives
+                    .iter()
+                    .any(|life| life.user == user && is_answered(life))
+            }) {
+                return now_ms() / 1_000 + 1;
+            }
+            assert!(Instant::now() < deadline, "the clients get no answer");
+            thread::sleep(LOOK_EVERY);
+        };
+        let first = wait_for_answers_after(began);
+        wait_for_answers_after((first + 1) * 1_000 + TOLERANCE_MS);
+        first..first + 2
+    }
+}
+
+/// Ends the clients, also when the test fails.
+struct Ending<'l>(&'l Load);
+
+impl Drop for Ending<'_> {
+    fn drop(&mut self) {
+        self.0.ends.store(true, Ordering::Relaxed);
+    }
+}
+
+fn message(number: usize) -> String {
+    format!(
+        "Subject: {number}\r\n\r\n{}",
+        format!("a line of letter {number}\r\n").repeat(number % 50 + 1)
+    )
+}
+
+fn inbox(port: u16, user: usize) -> Result<Imap, Trouble> {
+    let mut imap = Imap::log_in_once(port, USERS[user], "demo")?;
+    imap.select("INBOX")?;
+    Ok(imap)
+}
+
+fn done(cluster: &Cluster, arguments: &[&str]) -> Vec<u8> {
+    let output = cluster.tool_reading("demo", arguments);
+    assert!(output.status.success(), "{arguments:?}: {output:?}");
+    output.stdout
+}
+
+/// The history of the module. Returns the seconds of each part, and a moment at which the cluster had no majority.
+fn live(cluster: &mut Cluster, load: &Load) -> (Vec<Range<u64>>, u64) {
+    let mut parts = vec![load.work()];
+    for node in [1, 2] {
+        let from = now_ms() / 1_000;
+        cluster.kill(node);
+        parts.push(from..load.work().end);
+        cluster.start_node(node);
+        cluster.wait_until_up(node);
+        cluster.wait_until_whole();
+    }
+
+    let (paused, began) = (load.pause(), now_ms());
+    done(cluster, &["account", "remove", USERS[1]]);
+    done(cluster, &["account", "add", USERS[1], "--password-stdin"]);
+    for life in load.ledger().lives.iter_mut().filter(|life| life.user == 1) {
+        let from = life.expunged.as_ref().map_or(began, |expunged| expunged.start);
+        let until = life.expunged.as_ref().map_or(u64::MAX, |expunged| expunged.end);
+        life.expunged = Some(from..until.min(now_ms()));
+    }
+    drop(paused);
+    parts.push(load.work());
+
+    // n3 has all that came so far, and misses what comes next.
+    let paused = load.pause();
+    for user in 0..USERS.len() {
+        patiently(Trouble::is_temporary, || inbox(cluster.port(3, 143), user)).expect("n3 serves");
+    }
+    cluster.stop_node(3);
+    let missed_from = now_ms();
+    drop(paused);
+    parts.push(load.work());
+    let paused = load.pause();
+    done(cluster, &["backup", "run"]);
+    cluster.kill_all(&[1, 2]);
+    let in_gap_ms = now_ms();
+    cluster.start_node(3);
+    patiently(
+        |_| true,
+        || {
+            let recovered = cluster.tool(&["group", "recover", "--accept-data-loss"]);
+            let has_begun = recovered.status.success() && !recovered.stdout.is_empty();
+            has_begun.then_some(()).ok_or(recovered)
+        },
+    )
+    .expect("the cluster goes on from n3");
+    cluster.wait_until_led();
+    load.ledger().undone = missed_from..now_ms();
+    drop(paused);
+    parts.push(load.work());
+    (parts, in_gap_ms)
+}
+
+/// A moment as the tool takes it.
+fn written(moment_ms: u64) -> String {
+    let moment = jiff::Timestamp::from_millisecond(moment_ms.cast_signed());
+    moment.expect("of this age").to_string()
+}
+
+/// The numbers of the messages that a restore brings back of a user's INBOX.
+fn restored(cluster: &Cluster, place: &str, user: usize, moment_ms: u64) -> Vec<usize> {
+    let at = written(moment_ms);
+    let told = done(
+        cluster,
+        &[
+            "backup",
+            "restore",
+            place,
+            "--account",
+            USERS[user],
+            "--at",
+            &at,
+            "--json",
+        ],
+    );
+    let told: Value = serde_json::from_slice(&told).expect("JSON");
+    let folders = told["folders"].as_array().expect("a list");
+    let Some(folder) = folders.iter().find(|folder| folder["name"] == "INBOX") else {
+        return Vec::new();
+    };
+    let mut imap = Imap::log_in(cluster.port(3, 143), USERS[user], "demo").expect("logged in");
+    imap.select(&folder["into"].to_string()).expect("it is there");
+    let fetched = imap.fetch("1:*", "BODY.PEEK[]").expect("read").into_iter();
+    let number = |octets: Vec<u8>| {
+        let text = String::from_utf8(octets).expect("ASCII");
+        let number = text.split_whitespace().nth(1).and_then(|number| number.parse().ok());
+        number
+            .filter(|number| text == message(*number))
+            .expect("a message that was sent")
+    };
+    fetched.map(|fetched| number(fetched.octets)).collect()
+}
+
+#[test]
+fn i10_ten_random_seconds_come_back_as_the_ledger_has_them() {
+    let mut cluster = Cluster::start(Shape {
+        nodes: 3,
+        shelves: 1,
+        groups: 2,
+        accounts: 2,
+    });
+    let place = cluster.dir().with_file_name("archive");
+    fs::create_dir(&place).expect("it can be made");
+    let place = place.to_str().expect("UTF-8");
+    done(&cluster, &["backup", "run", "--to", place]);
+    done(&cluster, &["backup", "schedule", "--log-every", "1"]);
+    let load = Load {
+        ports: cluster.nodes().map(|node| cluster.port(node, 143)).collect(),
+        ledger: Mutex::default(),
+        era: RwLock::default(),
+        ends: AtomicBool::default(),
+    };
+    let (parts, in_gap_ms) = thread::scope(|scope| {
+        let (load, _ending) = (&load, Ending(&load));
+        for user in 0..USERS.len() {
+            scope.spawn(move || load.run(user));
+        }
+        live(&mut cluster, load)
+    });
+    done(&cluster, &["backup", "run"]);
+    done(&cluster, &["backup", "check", place, "--key"]);
+
+    // One second of each part, and more of any.
+    let (ledger, mut dice) = (load.ledger(), SmallRng::seed_from_u64(1));
+    let mut seconds = BTreeSet::from_iter(parts.iter().map(|part| dice.random_range(part.clone())));
+    let all: Vec<u64> = parts.into_iter().flatten().collect();
+    while seconds.len() < 10 {
+        seconds.insert(all[dice.random_range(0..all.len())]);
+    }
+    let mut surely = 0;
+    for (second, user) in seconds.into_iter().flat_map(|second| [(second, 0), (second, 1)]) {
+        let [sure, possible] = ledger.at(user, second * 1_000);
+        let found = restored(&cluster, place, user, second * 1_000);
+        let once = BTreeSet::from_iter(found.iter().copied());
+        assert_eq!(once.len(), found.len(), "doubles at {second}: {found:?}");
+        let wrong = sure.difference(&once).chain(once.difference(&possible));
+        let wrong: Vec<_> = wrong.map(|number| (number, &ledger.lives[*number])).collect();
+        assert!(wrong.is_empty(), "at {second}, undone {:?}: {wrong:?}", ledger.undone);
+        surely += sure.len();
+    }
+    assert!(surely > 100, "next to nothing was written");
+
+    let at = written(in_gap_ms);
+    let refused = cluster.tool(&["backup", "restore", place, "--account", USERS[0], "--at", &at]);
+    let said = String::from_utf8_lossy(&refused.stderr);
+    assert!(
+        !refused.status.success() && said.contains("--accept-gap"),
+        "{refused:?}"
+    );
+}
