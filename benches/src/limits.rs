@@ -84,6 +84,13 @@ pub(crate) const RESTART_MESSAGES_MAX: u64 = 10_000_000;
 pub(crate) const FILL_WITHIN: Duration = Duration::from_secs(600);
 /// Pause between looks at a node that starts: what its start is told to, in time.
 pub(crate) const RESTART_LOOK_EVERY: Duration = Duration::from_millis(20);
+/// Size of the messages that are backed up.
+pub(crate) const BACKUP_MESSAGE_BYTES: usize = 2 << 10;
+/// How long it may take to deliver them.
+pub(crate) const BACKUP_FILL_WITHIN: Duration = Duration::from_secs(7_200);
+/// For so many of them one more comes before the second backup.
+pub(crate) const BACKUP_CHANGED_SHARE: u64 = 100;
+
 /// Clients that deliver while a shelf is rebuilt: few enough to leave the machine to that.
 pub(crate) const REBUILD_CLIENTS: usize = 4;
 /// How long they are watched before.

@@ -11,6 +11,7 @@
 
 mod all;
 mod append;
+mod backup;
 mod comeback;
 mod cpu;
 mod delivery;
@@ -91,6 +92,8 @@ enum What {
     Grow(grow::Options),
     /// Mail to many other sites, a third of them dead, beside Postfix. Needs root, so it is no part of all
     Queue(queue::Options),
+    /// Backups of many messages while mail comes in, beside restic. Takes half an hour, so it is no part of all
+    Backup(backup::Options),
     /// CPU of many groups that nobody asks anything
     IdleGroups(idle_groups::Options),
     /// Instructions of the hot paths, compared with those of before
@@ -112,6 +115,7 @@ fn main() -> ExitCode {
         What::Rebuild(options) => rebuild::run(&arguments.dir, options),
         What::Grow(options) => grow::run(&arguments.dir, options),
         What::Queue(options) => queue::run(&arguments.dir, options),
+        What::Backup(options) => backup::run(&arguments.dir, options),
         What::IdleGroups(options) => idle_groups::run(&arguments.dir, options),
         What::Micro(options) => micro::run(options),
         What::Comeback(options) => comeback::run(&arguments.dir, options),

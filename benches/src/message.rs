@@ -29,6 +29,8 @@ pub(crate) enum Kind {
     Mail,
     /// Mail that answers other mail, with senders, subjects and dates that are worth sorting.
     Conversations,
+    /// Mail whose bodies all differ, so that no compression across messages can make little of it.
+    Distinct,
     Incompressible,
 }
 
@@ -79,9 +81,11 @@ impl Stock {
     pub(crate) fn write(&self, number: u64, out: &mut Vec<u8>) {
         out.clear();
         let at = usize::try_from(number).unwrap_or(usize::MAX) % self.bodies.len();
-        let body = &self.bodies[at];
+        let own =
+            (self.kind == Kind::Distinct).then(|| body(&mut SmallRng::seed_from_u64(number), self.kind, self.size));
+        let body = own.as_ref().unwrap_or(&self.bodies[at]);
         let (charset, encoding) = match self.kind {
-            Kind::Mail | Kind::Conversations => ("us-ascii", "7bit"),
+            Kind::Mail | Kind::Conversations | Kind::Distinct => ("us-ascii", "7bit"),
             Kind::Incompressible => ("iso-8859-1", "8bit"),
         };
         // Writing to memory cannot fail.
@@ -140,11 +144,13 @@ fn body(rng: &mut SmallRng, kind: Kind, size: usize) -> Vec<u8> {
         let is_text = body.len() < size / 2;
         while body.len() - start < LINE_BYTES {
             match kind {
-                Kind::Mail | Kind::Conversations if is_text => {
+                Kind::Mail | Kind::Conversations | Kind::Distinct if is_text => {
                     body.extend_from_slice(WORDS[rng.random_range(0..WORDS.len())].as_bytes());
                     body.push(b' ');
                 }
-                Kind::Mail | Kind::Conversations => body.push(BASE64[rng.random_range(0..BASE64.len())]),
+                Kind::Mail | Kind::Conversations | Kind::Distinct => {
+                    body.push(BASE64[rng.random_range(0..BASE64.len())])
+                }
                 // All octets but the few that mean something to SMTP.
                 Kind::Incompressible => {
                     let octet = rng.random_range(1..=u8::MAX);

@@ -14,7 +14,7 @@ const DAY_SECONDS: u64 = 86_400;
 /// The default is the clock of the machine.
 #[derive(Clone, Debug, Default)]
 pub(crate) struct Clock {
-    library: Option<PathBuf>,
+    preload: Option<PathBuf>,
 }
 
 impl Clock {
@@ -34,7 +34,7 @@ impl Clock {
             "-o",
         ]);
         succeed(compiler.arg(&library).arg(source))?;
-        let clock = Self { library: Some(library) };
+        let clock = Self { preload: Some(library) };
         let now = Self::default().seconds()?;
         ensure!(clock.seconds()? >= now + days * DAY_SECONDS, "the clock cannot be set");
         Ok(clock)
@@ -49,7 +49,7 @@ impl Clock {
     /// A program that goes by this clock.
     pub(super) fn command(&self, program: impl AsRef<OsStr>) -> Command {
         let mut command = Command::new(program);
-        command.envs(self.library.iter().map(|library| ("LD_PRELOAD", library)));
+        command.envs(self.preload.iter().map(|library| ("LD_PRELOAD", library)));
         command
     }
 }

@@ -21,6 +21,7 @@ pub(crate) use self::build::Build;
 pub(crate) use self::clock::Clock;
 pub(crate) use self::holdfast::Shape;
 use self::process::Process;
+pub(crate) use self::process::succeed;
 use crate::limits::{LOOK_EVERY, SETTLE_WITHIN, SETTLED_CORES};
 use crate::{cpu, disk};
 

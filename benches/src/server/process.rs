@@ -88,7 +88,7 @@ pub(super) fn wait_listening(process: &mut Process, address: SocketAddr, log: &P
 }
 
 /// The standard output of a command that has to end with 0.
-pub(super) fn succeed(command: &mut Command) -> anyhow::Result<Vec<u8>> {
+pub(crate) fn succeed(command: &mut Command) -> anyhow::Result<Vec<u8>> {
     let Output { status, stdout, stderr } = command.output().with_context(|| format!("run {command:?}"))?;
     let said = String::from_utf8_lossy(&stderr) + String::from_utf8_lossy(&stdout);
     ensure!(status.success(), "{command:?}: {status}: {said}");

@@ -1,0 +1,204 @@
+//! `bench backup`: the first and the second backup of three nodes while mail comes in, beside restic on a Maildir of the same
+//! messages.
+//!
+//! Both begin with nothing of the mail in memory, and write to a directory on the same disk. The same clients deliver to the cluster
+//! during both, so their waits show what each backup takes from the machine. Between the backups one message in a hundred is added.
+
+use std::fs;
+use std::net::SocketAddr;
+use std::path::{Path, PathBuf};
+use std::process::{Command, Stdio};
+use std::sync::Arc;
+use std::sync::atomic::{AtomicBool, AtomicU64, Ordering};
+use std::thread::{self, sleep};
+use std::time::{Duration, Instant};
+
+use anyhow::{Context, anyhow, ensure};
+use clap::builder::RangedU64ValueParser;
+use tokio::runtime::Runtime;
+
+use crate::limits::{
+    ACCOUNTS, BACKUP_CHANGED_SHARE, BACKUP_FILL_WITHIN, BACKUP_MESSAGE_BYTES, CONNECTIONS, GROW_MESSAGES_PER_LOOK,
+    REBUILD_CLIENTS, REBUILD_LOOK_EVERY, REBUILD_WATCH, RESTART_MESSAGES_MAX,
+};
+use crate::lmtp::{self, Recipients, Work};
+use crate::message::{self, Stock};
+use crate::report::{short, table};
+use crate::senders::p99_ms;
+use crate::server::{Server, succeed};
+use crate::statistics::ratio;
+use crate::turns::{self, Kind};
+use crate::{disk, imap};
+
+#[derive(clap::Args)]
+pub(crate) struct Options {
+    /// Messages of all accounts together
+    #[arg(long, default_value_t = 1_000_000,
+          value_parser = RangedU64ValueParser::<u64>::new().range(100..=RESTART_MESSAGES_MAX))]
+    messages: u64,
+    /// Where the ports of the cluster start; 7,000 above it are used
+    #[arg(long, default_value_t = 23_000, value_parser = RangedU64ValueParser::<u16>::new().range(1..=55_000))]
+    base_port: u16,
+}
+
+pub(crate) fn run(dir: &Path, options: &Options) -> anyhow::Result<()> {
+    let place = turns::place(dir)?;
+    let [maildir, repository, archive] = ["maildir", "restic", "archive"].map(|name| place.path().join(name));
+    let restic = |arguments: &[&str]| {
+        let mut command = Command::new("restic");
+        command.current_dir(place.path()).env("RESTIC_PASSWORD", "bench");
+        command.args(["--repo", "restic", "--cache-dir", "restic-cache", "--quiet"]);
+        succeed(command.args(arguments).stdin(Stdio::null())).map(drop)
+    };
+    restic(&["init"]).context("install it with .ci/packages bench")?;
+    fs::create_dir(&archive)?;
+    let to = archive.to_str().context("the directory has no name in UTF-8")?;
+
+    let mut server = Kind::ThreeNodes.start(place.path(), options.base_port)?;
+    let mut mail = Mail::new(maildir)?;
+    let (mut rows, mut sizes) = (Vec::new(), [0, 0]);
+    for (round, messages) in [
+        ("first", options.messages),
+        ("second", options.messages / BACKUP_CHANGED_SHARE),
+    ] {
+        mail.add(&server, messages)?;
+        server.settle()?;
+        server.restart(true)?;
+        disk::drop_from_memory(&mail.maildir)?;
+        let (_, before_ms) = mail.watch(&server, || {
+            sleep(REBUILD_WATCH);
+            Ok(())
+        })?;
+        let theirs = mail.watch(&server, || restic(&["backup", "maildir"]))?;
+        let ours = mail.watch(&server, || server.ask(&["backup", "run", "--to", to]).map(drop))?;
+        let runs = [("restic", theirs, &repository), ("Holdfast", ours, &archive)];
+        for ((name, (took, p99_ms), dir), size) in runs.into_iter().zip(&mut sizes) {
+            let before = std::mem::replace(size, octets_below(dir)?);
+            #[expect(clippy::cast_precision_loss, reason = "a number of octets")]
+            let figures = [
+                took.as_secs_f64(),
+                ratio(took.as_secs_f64(), theirs.0.as_secs_f64()),
+                size.saturating_sub(before) as f64 / 1e6,
+                p99_ms,
+                ratio(p99_ms, before_ms),
+            ];
+            let row = [round.to_owned(), messages.to_string(), name.to_owned()];
+            rows.push(row.into_iter().chain(figures.map(short)).collect());
+        }
+    }
+    let found = mail.runtime.block_on(imap::count_inboxes(&server))?;
+    ensure!(
+        found == mail.acknowledged,
+        "{} were acknowledged, and {found} are there",
+        mail.acknowledged
+    );
+    let started = Instant::now();
+    server.ask(&["backup", "check", to, "--key"])?;
+    println!("### Backups of messages of {BACKUP_MESSAGE_BYTES} octets\n");
+    let header = [
+        "backup",
+        "new messages",
+        "by",
+        "took, s",
+        "× restic",
+        "MB added",
+        "wait p99, ms",
+        "× before",
+    ];
+    println!("{}\n", table(header.map(str::to_owned).to_vec(), rows.into_iter()));
+    println!(
+        "`backup check --key` took {} s.\n",
+        short(started.elapsed().as_secs_f64())
+    );
+    server.stop()
+}
+
+/// The same messages in a cluster and in a Maildir.
+struct Mail {
+    runtime: Runtime,
+    stock: Arc<Stock>,
+    numbers: Arc<AtomicU64>,
+    acknowledged: u64,
+    maildir: PathBuf,
+    /// Messages in the Maildir.
+    written: u64,
+}
+
+impl Mail {
+    fn new(maildir: PathBuf) -> anyhow::Result<Self> {
+        for account in 0..ACCOUNTS {
+            fs::create_dir_all(maildir.join(format!("user{account}/cur")))?;
+        }
+        Ok(Self {
+            runtime: turns::runtime()?,
+            stock: Arc::new(Stock::of(message::Kind::Distinct, BACKUP_MESSAGE_BYTES)),
+            numbers: Arc::default(),
+            acknowledged: 0,
+            maildir,
+            written: 0,
+        })
+    }
+
+    fn deliver(&mut self, to: &[SocketAddr], connections: usize, messages_max: u64) -> anyhow::Result<Vec<f64>> {
+        let work = Work {
+            connections,
+            recipients: Recipients::Accounts(1),
+            stock: self.stock.clone(),
+            wanted: BACKUP_FILL_WITHIN,
+            messages_max,
+        };
+        let load = self.runtime.block_on(lmtp::deliver(to, &work, &self.numbers))?;
+        self.acknowledged += load.operations as u64;
+        Ok(load.waits)
+    }
+
+    /// Delivers so many more, and gives the Maildir as many as the cluster has.
+    fn add(&mut self, server: &Server, messages: u64) -> anyhow::Result<()> {
+        let delivered = self.deliver(&server.lmtp, CONNECTIONS[2], messages)?.len() as u64;
+        ensure!(delivered == messages, "only {delivered} messages came in time");
+        eprintln!("{}: {} messages", server.name, self.acknowledged);
+        let mut message = Vec::new();
+        for number in self.written..self.acknowledged {
+            self.stock.write(number, &mut message);
+            let name = format!("user{}/cur/{number}.bench:2,", number % ACCOUNTS as u64);
+            fs::write(self.maildir.join(name), &message).context("write the Maildir")?;
+        }
+        self.written = self.acknowledged;
+        nix::unistd::sync();
+        Ok(())
+    }
+
+    /// Delivers at a steady rate while `work` runs. Returns how long that took, and the p99 wait in milliseconds.
+    fn watch(&mut self, server: &Server, work: impl FnOnce() -> anyhow::Result<()>) -> anyhow::Result<(Duration, f64)> {
+        let (ends, addresses) = (AtomicBool::new(false), server.lmtp.clone());
+        thread::scope(|scope| {
+            let clients = scope.spawn(|| {
+                let mut waits = Vec::new();
+                while !ends.load(Ordering::Relaxed) {
+                    let look = Instant::now();
+                    waits.extend(self.deliver(&addresses, REBUILD_CLIENTS, GROW_MESSAGES_PER_LOOK)?);
+                    sleep(REBUILD_LOOK_EVERY.saturating_sub(look.elapsed()));
+                }
+                anyhow::Ok(waits)
+            });
+            let started = Instant::now();
+            let took = work().map(|()| started.elapsed());
+            ends.store(true, Ordering::Relaxed);
+            let mut waits = clients.join().map_err(|_| anyhow!("a client ended"))??;
+            Ok((took?, p99_ms(&mut waits)))
+        })
+    }
+}
+
+/// The lengths of all files below a directory. A file may go meanwhile.
+fn octets_below(dir: &Path) -> anyhow::Result<u64> {
+    let mut octets = 0;
+    for entry in fs::read_dir(dir).with_context(|| format!("list {}", dir.display()))? {
+        let entry = entry?;
+        octets += match entry.metadata() {
+            Ok(found) if found.is_dir() => octets_below(&entry.path())?,
+            found => found.map_or(0, |found| found.len()),
+        };
+    }
+    Ok(octets)
+}
