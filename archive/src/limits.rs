@@ -23,10 +23,14 @@ pub(crate) const ROWS_PIECES_AT_ONCE: usize = 128;
 /// Bytes between two wanted pieces of a pack that are read along, to save a request.
 pub(crate) const READ_ALONG_BYTES_MAX: u64 = 256 << 10;
 
+/// Bytes of the address of a place.
+pub(crate) const PLACE_ADDRESS_BYTES_MAX: usize = 1_024;
+
 const _: () = assert!(2 * PACK_BYTES < ARCHIVE_FILE_BYTES_MAX && 2 * SEGMENT_BYTES < ARCHIVE_FILE_BYTES_MAX);
 const _: () = assert!((ROWS_PIECE_BYTES as usize) < ROWS_PIECE_BYTES_MAX && ROWS_PIECE_BYTES_MAX < PACK_BYTES);
 
 mail_model::limits_table!("archive":
     PACK_BYTES, SEGMENT_BYTES, ARCHIVE_FILE_BYTES_MAX, ROWS_PIECE_BYTES, ROWS_PIECE_BYTES_MAX, LIST_PIECE_BLOBS,
     LIST_PIECE_BLOBS_MAX, ARCHIVE_READS_AT_ONCE, ROWS_PIECES_AT_ONCE, READ_ALONG_BYTES_MAX,
+    PLACE_ADDRESS_BYTES_MAX,
 );

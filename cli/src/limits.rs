@@ -42,6 +42,8 @@ pub const FOLDERS_NAMED_MAX: usize = 5;
 pub const QUEUE_ROWS_SHOWN: usize = 100;
 /// Groups that are asked at once for the sizes of their accounts or queues: fewer than a node takes connections of one client.
 pub const USAGE_CALLS_AT_ONCE: usize = 8;
+/// Groups of an archive that are listed at once.
+pub const ARCHIVED_GROUPS_AT_ONCE: usize = 8;
 
 /// Mail groups of a demo: few, since one machine carries all replicas of all nodes.
 pub const DEMO_GROUPS: u32 = 16;
@@ -119,7 +121,7 @@ const _: () = assert!(DEMO_LOOK_EVERY.as_millis() < DEMO_SHOW_EVERY.as_millis())
 
 mail_model::limits_table!("cli":
     CONNECT_WITHIN, ANSWER_WITHIN, STATUS_WITHIN, PROGRESS_AFTER, PROGRESS_EVERY, TERMINAL_WIDTH, TABLE_WRAPPED_MIN, TRACE_RECORDS, TRACE_RECORDS_MAX,
-    EVENTS_SHOWN, EVENTS_PER_CALL, EVENTS_REMEMBERED, EVENTS_EVERY, PASSWORD_BYTES_MAX,
+    EVENTS_SHOWN, EVENTS_PER_CALL, EVENTS_REMEMBERED, EVENTS_EVERY, PASSWORD_BYTES_MAX, ARCHIVED_GROUPS_AT_ONCE,
     DELETED_SHOWN, FOLDERS_NAMED_MAX, USAGES_PER_CALL, QUEUE_ROWS_SHOWN, USAGE_CALLS_AT_ONCE, PLANNED_MOVES_SHOWN, DEMO_GROUPS,
     DEMO_ACCOUNTS, DEMO_ACCOUNTS_MAX, DEMO_ACCOUNTS_AT_ONCE, DEMO_READY_WITHIN, DEMO_LOOK_EVERY, DEMO_SHOW_EVERY,
     DEMO_GREET_WITHIN, DEMO_STOP_WITHIN, DEMO_LOG_LINES, COMPARE_TRIES, COMPARE_AGAIN_AFTER, MISSING_AWAITED,

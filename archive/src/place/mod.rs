@@ -2,17 +2,36 @@
 //!
 //! A name is parts of ASCII letters, digits, `.` and `-`, with `/` between them. No part begins with a dot.
 
+mod address;
+mod credential;
 mod dir;
 
 use std::ops::Range;
+use std::sync::Arc;
 
 use async_trait::async_trait;
 use bytes::Bytes;
 
+pub use self::address::{Address, InvalidAddress, S3Address, SshAddress};
+pub use self::credential::Credential;
 pub use self::dir::Dir;
 
 /// The two copies of an archive's label. They are the first files of a place.
 pub(crate) const LABELS: [&str; 2] = ["holdfast-archive", "holdfast-archive.copy"];
+
+/// The place at an address. This does no I/O: the place connects and reconnects by itself. Keep it, since it keeps its connection.
+///
+/// # Errors
+/// When the credential lacks something, or a part of it cannot be used.
+pub fn connect(address: &Address, _credential: &Credential) -> Result<Arc<dyn Place>, PlaceError> {
+    match address {
+        Address::Dir(dir) => Ok(Arc::new(Dir::new(dir.clone()))),
+        _ => Err(PlaceError {
+            kind: PlaceErrorKind::Other,
+            text: format!("this program cannot reach {address}"),
+        }),
+    }
+}
 
 /// Keeps files. Every call ends within a bounded time, and may be dropped.
 #[async_trait]

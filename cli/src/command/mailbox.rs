@@ -1,7 +1,6 @@
 //! `holdfast mailbox`: the mailboxes of an account.
 
 mod deleted;
-mod moment;
 
 use std::process::ExitCode;
 

@@ -3,6 +3,7 @@
 pub(crate) mod account;
 mod alias;
 mod announce;
+mod backup;
 mod ca;
 mod certificate;
 mod check;
@@ -20,6 +21,7 @@ mod list;
 mod machines;
 mod mailbox;
 mod man;
+mod moment;
 mod node;
 mod parts;
 mod plan;
@@ -150,6 +152,8 @@ enum Command {
     Plan(plan::Plan),
     Check(check::Check),
     #[command(subcommand)]
+    Backup(backup::Backup),
+    #[command(subcommand)]
     Ca(ca::Ca),
     #[command(subcommand)]
     Certificate(certificate::Certificate),
@@ -240,14 +244,17 @@ fn go_on<F: Future>(future: F) -> anyhow::Result<F::Output> {
 
 /// Runs a future that asks nodes to its end; shows that it goes on when it takes long.
 fn block_on<F: Future>(progress: &Progress, future: F) -> anyhow::Result<F::Output> {
-    Ok(runtime()?.block_on(async {
-        tokio::pin!(future);
-        tokio::select! {
-            output = &mut future => return output,
-            () = tokio::time::sleep(PROGRESS_AFTER) => progress.reveal(),
-        }
-        future.await
-    }))
+    Ok(runtime()?.block_on(show_progress(progress, future)))
+}
+
+/// Awaits a future, and reveals its progress when it takes long.
+async fn show_progress<F: Future>(progress: &Progress, future: F) -> F::Output {
+    tokio::pin!(future);
+    tokio::select! {
+        output = &mut future => return output,
+        () = tokio::time::sleep(PROGRESS_AFTER) => progress.reveal(),
+    }
+    future.await
 }
 
 fn runtime() -> std::io::Result<tokio::runtime::Runtime> {
@@ -294,6 +301,7 @@ pub fn run(cli: &Cli) -> anyhow::Result<ExitCode> {
         Command::Ca(ca) => ca::run(global, ca).map(|()| ExitCode::SUCCESS),
         Command::Certificate(certificate) => certificate::run(global, certificate),
         Command::Check(check) => check::run(global, check),
+        Command::Backup(backup) => backup::run(global, backup),
         Command::List(list) => list::run(global, list),
         Command::Filter(filter) => filter::run(global, filter).map(|()| ExitCode::SUCCESS),
         Command::Queue(queue) => queue::run(global, queue),

@@ -27,8 +27,8 @@ pub(crate) use join::Joining;
 pub use pki::{Authority, Issued};
 pub use recovery::{InvalidRecoveryKey, RecoveryError, RecoveryKey};
 pub use restore::{Lost, restore};
-pub(crate) use write::save_inventory;
 use write::{Files, NewFile};
+pub(crate) use write::{save_inventory, save_secret};
 
 /// Why a cluster was not founded. Nothing is left behind then.
 #[derive(Debug, thiserror::Error)]

@@ -83,6 +83,12 @@ impl NewFile {
     }
 }
 
+/// Writes one secret, over no file that exists.
+pub(crate) fn save_secret(path: &Path, text: &str) -> Result<(), FoundError> {
+    let written = NewFile::secret(path.to_owned(), text).write();
+    written.map_err(|error| failed(path, error))
+}
+
 /// Replaces the inventory in `dir`.
 pub(crate) fn save_inventory(dir: &Path, inventory: &Inventory) -> Result<(), FoundError> {
     let mut file = NewFile::inventory(dir, inventory)?;

@@ -15,9 +15,8 @@ use cluster_config::limits::DELETED_ROWS_MAX;
 use cluster_config::text;
 use serde_json::json;
 
-use super::moment;
 use crate::admin_client::AdminClient;
-use crate::command::{Global, block_on, note};
+use crate::command::{Global, block_on, moment, note};
 use crate::exit::FOUND;
 use crate::limits::{DELETED_SHOWN, FOLDERS_NAMED_MAX};
 use crate::output::{self, Cell, Rows};

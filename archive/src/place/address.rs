@@ -1,0 +1,219 @@
+//! How people name a place.
+//!
+//! Invariant: no part of an address that exists can become an option of `ssh`, text for a shell, or another part of a URL.
+
+use std::fmt;
+use std::net::Ipv6Addr;
+use std::path::{Path, PathBuf};
+use std::str::FromStr;
+
+use crate::limits::PLACE_ADDRESS_BYTES_MAX;
+
+const FORMS: &str =
+    "write a place as /DIRECTORY, USER@HOST:DIRECTORY, ssh://USER@HOST:PORT/DIRECTORY or s3://BUCKET/PREFIX";
+
+/// Where an archive is. It has no secret, and its text reads back as the same address.
+#[derive(Clone, Debug, PartialEq, Eq)]
+pub enum Address {
+    /// A directory of this machine, by its absolute path.
+    Dir(PathBuf),
+    /// A directory of another machine.
+    Ssh(SshAddress),
+    /// A bucket, or a part of one.
+    S3(S3Address),
+}
+
+/// See [`Address::Ssh`].
+#[derive(Clone, Debug, PartialEq, Eq)]
+pub struct SshAddress {
+    pub(super) user: Option<String>,
+    /// A name, or an IP address without brackets.
+    pub(super) host: String,
+    pub(super) port: Option<u16>,
+    /// Absolute, or below the user's home. It has no quote and no backslash.
+    pub(super) dir: String,
+}
+
+/// See [`Address::S3`].
+#[derive(Clone, Debug, PartialEq, Eq)]
+pub struct S3Address {
+    pub(super) bucket: String,
+    /// Without a slash at either end. It may be empty.
+    pub(super) prefix: String,
+}
+
+/// Why a text is no address.
+#[derive(Clone, Copy, Debug, PartialEq, Eq, thiserror::Error)]
+#[error("{0}")]
+pub struct InvalidAddress(&'static str);
+
+fn require(holds: bool, rule: &'static str) -> Result<(), InvalidAddress> {
+    holds.then_some(()).ok_or(InvalidAddress(rule))
+}
+
+/// Whether a text has only letters, digits, dots, dashes and underscores, and begins with neither dot nor dash.
+pub(super) fn is_word(text: &str) -> bool {
+    let is_plain = |byte: u8| byte.is_ascii_alphanumeric() || b"._-".contains(&byte);
+    !text.is_empty() && !text.starts_with(['-', '.']) && text.bytes().all(is_plain)
+}
+
+impl FromStr for Address {
+    type Err = InvalidAddress;
+
+    fn from_str(text: &str) -> Result<Self, InvalidAddress> {
+        require(text.len() <= PLACE_ADDRESS_BYTES_MAX, "this is too long for a place")?;
+        require(!text.contains(char::is_control), "a place has no control characters")?;
+        if text.starts_with('/') {
+            return Ok(Self::Dir(Path::new(text).components().collect()));
+        }
+        match text.split_once("://") {
+            Some((scheme, rest)) if scheme.eq_ignore_ascii_case("ssh") => SshAddress::of_url(rest).map(Self::Ssh),
+            Some((scheme, rest)) if scheme.eq_ignore_ascii_case("s3") => S3Address::of_url(rest).map(Self::S3),
+            Some(_) => Err(InvalidAddress(FORMS)),
+            None => {
+                let (login, dir) = split_login(text).ok_or(InvalidAddress(FORMS))?;
+                // These are slips of the URLs, and no hosts.
+                require(!["s3", "ssh"].contains(&login) && !login.contains('/'), FORMS)?;
+                SshAddress::new(login, None, dir).map(Self::Ssh)
+            }
+        }
+    }
+}
+
+/// Splits at the first colon that is not within the brackets of an IPv6 address.
+fn split_login(text: &str) -> Option<(&str, &str)> {
+    let colon = text.find(':')?;
+    let colon = match text[..colon].contains('[') {
+        true => text.find("]:")? + 1,
+        false => colon,
+    };
+    Some((&text[..colon], &text[colon + 1..]))
+}
+
+impl SshAddress {
+    fn of_url(rest: &str) -> Result<Self, InvalidAddress> {
+        let (authority, path) = rest.split_at(rest.find('/').ok_or(InvalidAddress(FORMS))?);
+        let dir = if path.starts_with("/~/") { &path[1..] } else { path };
+        let Some((login, port)) = split_login(authority) else {
+            return Self::new(authority, None, dir);
+        };
+        require(!port.contains('@'), "a place has no password: SSH takes a key")?;
+        let port = port.parse().ok().filter(|port| *port > 0);
+        require(port.is_some(), "a port is a number from 1 to 65535")?;
+        Self::new(login, port, dir)
+    }
+
+    fn new(login: &str, port: Option<u16>, dir: &str) -> Result<Self, InvalidAddress> {
+        let (user, host) = login
+            .split_once('@')
+            .map_or((None, login), |(user, host)| (Some(user), host));
+        let ip = host.strip_prefix('[').and_then(|host| host.strip_suffix(']'));
+        let ip = ip.filter(|ip| ip.parse::<Ipv6Addr>().is_ok());
+        require(
+            user.is_none_or(is_word) && (ip.is_some() || is_word(host)),
+            "a user and a host have only letters, digits, '.', '-' and '_', and begin with neither '.' nor '-'",
+        )?;
+        let dir = dir.strip_prefix("~/").map_or(dir, |dir| dir.trim_start_matches('/'));
+        let dir = dir.trim_end_matches('/');
+        require(
+            !dir.is_empty() && !dir.starts_with('~'),
+            "name a directory of that host",
+        )?;
+        require(
+            !dir.contains(['\'', '\\']),
+            "the directory of another host has no quote and no backslash",
+        )?;
+        Ok(Self {
+            user: user.map(str::to_owned),
+            host: ip.unwrap_or(host).to_ascii_lowercase(),
+            port,
+            dir: dir.to_owned(),
+        })
+    }
+
+    /// Whether it says as whom to log in.
+    #[must_use]
+    pub fn has_user(&self) -> bool {
+        self.user.is_some()
+    }
+
+    /// The names under which `ssh` looks for the host in `known_hosts`, in its order.
+    #[must_use]
+    pub fn known_as(&self) -> Vec<String> {
+        let with_port = self.port.filter(|port| *port != 22);
+        let with_port = with_port.map(|port| format!("[{}]:{port}", self.host));
+        with_port.into_iter().chain([self.host.clone()]).collect()
+    }
+}
+
+impl S3Address {
+    fn of_url(rest: &str) -> Result<Self, InvalidAddress> {
+        let (bucket, prefix) = rest.split_once('/').unwrap_or((rest, ""));
+        let prefix = prefix.trim_matches('/');
+        require(
+            is_word(bucket) && (prefix.is_empty() || prefix.split('/').all(is_word)),
+            "a bucket and the parts of a prefix have only letters, digits, '.', '-' and '_'; the server is named by --s3-endpoint",
+        )?;
+        let (bucket, prefix) = (bucket.to_owned(), prefix.to_owned());
+        Ok(Self { bucket, prefix })
+    }
+}
+
+impl fmt::Display for Address {
+    fn fmt(&self, f: &mut fmt::Formatter<'_>) -> fmt::Result {
+        match self {
+            Self::Dir(dir) => dir.display().fmt(f),
+            Self::Ssh(address) => address.fmt(f),
+            Self::S3(address) => address.fmt(f),
+        }
+    }
+}
+
+impl fmt::Display for SshAddress {
+    fn fmt(&self, f: &mut fmt::Formatter<'_>) -> fmt::Result {
+        let user = self.user.as_ref().map(|user| format!("{user}@")).unwrap_or_default();
+        let (open, close) = if self.host.contains(':') { ("[", "]") } else { ("", "") };
+        let port = self.port.map(|port| format!(":{port}")).unwrap_or_default();
+        let home = if self.dir.starts_with('/') { "" } else { "/~/" };
+        write!(f, "ssh://{user}{open}{}{close}{port}{home}{}", self.host, self.dir)
+    }
+}
+
+impl fmt::Display for S3Address {
+    fn fmt(&self, f: &mut fmt::Formatter<'_>) -> fmt::Result {
+        let slash = if self.prefix.is_empty() { "" } else { "/" };
+        write!(f, "s3://{}{slash}{}", self.bucket, self.prefix)
+    }
+}
+
+#[cfg(test)]
+mod tests {
+    use super::*;
+
+    #[test]
+    fn an_address_reads_back_from_its_text() {
+        for (typed, shown) in [
+            ("/mnt//my backup/", "/mnt/my backup"),
+            ("ann@Vault.example:mail", "ssh://ann@vault.example/~/mail"),
+            ("ann@vault:~/mail/", "ssh://ann@vault/~/mail"),
+            ("vault:/srv/a b;$(c)", "ssh://vault/srv/a b;$(c)"),
+            ("ann@[2001:db8::1]:/srv", "ssh://ann@[2001:db8::1]/srv"),
+            ("SSH://ann@[::1]:2222/srv/a:b", "ssh://ann@[::1]:2222/srv/a:b"),
+            ("s3://bucket/", "s3://bucket"),
+            ("s3://bucket/site/mail/", "s3://bucket/site/mail"),
+        ] {
+            let address: Address = typed.parse().unwrap();
+            assert_eq!((address.to_string().as_str(), shown.parse()), (shown, Ok(address)));
+        }
+    }
+
+    #[test]
+    fn what_could_mean_something_else_is_no_address() {
+        let texts = "|backup|./a:b|/a\nb|https://a/b|s3:bucket|ssh:/a/b|vault:|vault:~|vault:a'b|-oX=y:a|-l@vault:a|a b@vault:a|\
+            a@b@c:d|a@$(b):c|a@[b]:c|ssh://vault|ssh://a:secret@vault/b|ssh://vault:0/a|ssh://vault:70000/a|s3://|s3://a:9000/b|\
+            s3://a/../b|s3://a/b?c";
+        for text in texts.split('|') {
+            assert!(text.parse::<Address>().is_err(), "{text}");
+        }
+    }
+}

@@ -1,0 +1,299 @@
+//! The options by which a command reaches an archive and opens it.
+//!
+//! Invariant: no secret stands on a command line, where other users would see it. Options name files.
+
+use std::io::{IsTerminal, Write, stdin};
+use std::path::{Path, PathBuf};
+use std::process::{Command, Stdio};
+
+use anyhow::{Context, bail, ensure};
+use archive::place::{Address, Credential, SshAddress, connect};
+use archive::{Archive, BackupKey, InvalidBackupKey, Label};
+use clap::Args;
+use cluster_config::{ClusterConfig, text};
+
+use crate::command::{Global, note};
+use crate::found::{self, RecoveryKey};
+
+const HEADING: &str = "Options of the place";
+const KEY_FILE: &str = "backup.key";
+const SYSTEM_KNOWN_HOSTS: &str = "/etc/ssh/ssh_known_hosts";
+/// How a key of OpenSSH begins, in base 64; and how it goes on if its cipher is `none`.
+const OPENSSH_KEY: (&str, &str) = ("b3BlbnNzaC1rZXktdjEAAAAA", "BG5vbmU");
+
+/// What reaching a place takes.
+#[derive(Args)]
+pub(super) struct PlaceOptions {
+    /// Log in with this private key, and leave your SSH configuration and agent aside; nodes need one
+    #[arg(long, value_name = "FILE", help_heading = HEADING)]
+    ssh_key: Option<PathBuf>,
+    /// Take the key of the SSH host from this file [default: your known_hosts]
+    #[arg(long, value_name = "FILE", help_heading = HEADING)]
+    known_hosts: Option<PathBuf>,
+    /// The id of the S3 access key [default: $AWS_ACCESS_KEY_ID]
+    #[arg(long, value_name = "ID", requires = "s3_secret_file", help_heading = HEADING)]
+    s3_key_id: Option<String>,
+    /// A file with its secret [default: the secret is $AWS_SECRET_ACCESS_KEY]
+    #[arg(long, value_name = "FILE", requires = "s3_key_id", help_heading = HEADING)]
+    s3_secret_file: Option<PathBuf>,
+    /// The S3 server, such as https://s3.example.org [default: $AWS_ENDPOINT_URL, else Amazon's]
+    #[arg(long, value_name = "URL", help_heading = HEADING)]
+    s3_endpoint: Option<String>,
+    /// The region of the bucket [default: $AWS_REGION, else us-east-1]
+    #[arg(long, value_name = "NAME", help_heading = HEADING)]
+    s3_region: Option<String>,
+    /// Trust only the CA in this file for the S3 server [default: $AWS_CA_BUNDLE, else the CAs of the machine]
+    #[arg(long, value_name = "FILE", help_heading = HEADING)]
+    s3_ca: Option<PathBuf>,
+}
+
+impl PlaceOptions {
+    /// A credential that works on any machine, so that nodes can have it.
+    pub(super) fn credential(&self, address: &Address) -> anyhow::Result<Credential> {
+        let for_ssh = self.ssh_key.is_some() || self.known_hosts.is_some();
+        let for_s3 = self.s3_key_id.is_some() || self.s3_endpoint.is_some();
+        let for_s3 = for_s3 || self.s3_region.is_some() || self.s3_ca.is_some();
+        match address {
+            Address::Dir(_) if !for_ssh && !for_s3 => Ok(Credential::default()),
+            Address::Ssh(ssh) if !for_s3 => self.ssh(ssh),
+            Address::S3(_) if !for_ssh => self.s3(),
+            _ => bail!("{address} is another kind of place than these options are for"),
+        }
+    }
+
+    /// Opens the archive for this process. Without `--ssh-key`, the user's own SSH configuration and agent count.
+    pub(super) async fn open(&self, address: &Address) -> anyhow::Result<Archive> {
+        let credential = match address {
+            Address::Ssh(_) if self.ssh_key.is_none() => Credential {
+                ssh_known_hosts: self.known_hosts.as_deref().map(read).transpose()?,
+                ..Credential::default()
+            },
+            _ => self.credential(address)?,
+        };
+        let archive = Archive::open(connect(address, &credential)?).await;
+        archive.with_context(|| format!("open {address}"))
+    }
+
+    fn ssh(&self, address: &SshAddress) -> anyhow::Result<Credential> {
+        let Some(file) = &self.ssh_key else {
+            bail!(
+                "the nodes need a key for {address}: name its file with --ssh-key; ssh-keygen -t ed25519 -N '' -f FILE makes one"
+            );
+        };
+        ensure!(
+            address.has_user(),
+            "name the user of that key, as in USER@HOST:DIRECTORY"
+        );
+        let key = private_key(&read(file)?).with_context(|| format!("use {}", file.display()))?;
+        Ok(Credential {
+            ssh_key: Some(key),
+            ssh_known_hosts: Some(self.host_keys(address)?),
+            ..Credential::default()
+        })
+    }
+
+    /// The lines of `known_hosts` for this host.
+    fn host_keys(&self, address: &SshAddress) -> anyhow::Result<String> {
+        let known = match &self.known_hosts {
+            Some(file) => read(file)?,
+            None => {
+                let own = std::env::home_dir().map(|home| home.join(".ssh/known_hosts"));
+                let files = own.into_iter().chain([SYSTEM_KNOWN_HOSTS.into()]);
+                let texts = files.filter(|file| file.exists()).map(|file| read(&file));
+                texts.collect::<anyhow::Result<Vec<_>>>()?.join("\n")
+            }
+        };
+        for name in address.known_as() {
+            let lines = lines_for(&name, &known).context("run ssh-keygen (package openssh-client)")?;
+            if !lines.is_empty() {
+                return Ok(lines);
+            }
+        }
+        bail!(
+            "the key of the host of {address} is not known: connect to it once with ssh and compare the fingerprint, or name a \
+             file that has its line with --known-hosts"
+        )
+    }
+
+    fn s3(&self) -> anyhow::Result<Credential> {
+        let variable = |names: &[&str]| {
+            let values = names.iter().filter_map(|name| std::env::var(name).ok());
+            values
+                .map(|value| text::trimmed(&value).to_owned())
+                .find(|value| !value.is_empty())
+        };
+        let (s3_key_id, s3_secret, s3_session_token) = match &self.s3_secret_file {
+            Some(file) => (
+                self.s3_key_id.clone(),
+                Some(text::trimmed(&read(file)?).to_owned()),
+                None,
+            ),
+            None => (
+                variable(&["AWS_ACCESS_KEY_ID"]),
+                variable(&["AWS_SECRET_ACCESS_KEY"]),
+                variable(&["AWS_SESSION_TOKEN"]),
+            ),
+        };
+        ensure!(
+            s3_key_id.is_some() && s3_secret.is_some(),
+            "S3 needs an access key: give --s3-key-id and --s3-secret-file, or set AWS_ACCESS_KEY_ID and AWS_SECRET_ACCESS_KEY"
+        );
+        let authority = self.s3_ca.clone().or(variable(&["AWS_CA_BUNDLE"]).map(PathBuf::from));
+        Ok(Credential {
+            s3_key_id,
+            s3_secret,
+            s3_session_token,
+            s3_endpoint: (self.s3_endpoint.clone()).or(variable(&["AWS_ENDPOINT_URL_S3", "AWS_ENDPOINT_URL"])),
+            s3_region: (self.s3_region.clone()).or(variable(&["AWS_REGION", "AWS_DEFAULT_REGION"])),
+            s3_authority: authority.as_deref().map(read).transpose()?,
+            ..Credential::default()
+        })
+    }
+}
+
+fn read(file: &Path) -> anyhow::Result<String> {
+    text::read_file(file).with_context(|| format!("read {}", file.display()))
+}
+
+/// A private key as `ssh` reads it: without indentation, and with a last line end.
+fn private_key(saved: &str) -> anyhow::Result<String> {
+    let lines = saved.lines().map(text::trimmed).filter(|line| !line.is_empty());
+    let key: String = lines.flat_map(|line| [line, "\n"]).collect();
+    ensure!(
+        key.starts_with("-----BEGIN") && key.contains("PRIVATE KEY-----"),
+        "it is no private key of OpenSSH; the private key is the file without .pub"
+    );
+    let (begins, no_cipher) = OPENSSH_KEY;
+    let is_locked = key
+        .split_once(begins)
+        .is_some_and(|(_, rest)| !rest.starts_with(no_cipher));
+    ensure!(
+        !is_locked && !key.contains("ENCRYPTED"),
+        "it has a passphrase, which no node can type: make a key without one"
+    );
+    Ok(key)
+}
+
+/// The lines of `known` for a host. `ssh-keygen` also finds names that are hashed or patterns.
+fn lines_for(name: &str, known: &str) -> std::io::Result<String> {
+    let mut command = Command::new("ssh-keygen");
+    command.args(["-q", "-F", name, "-f", "/dev/stdin"]);
+    let command = command.stdin(Stdio::piped()).stdout(Stdio::piped());
+    let mut child = command.stderr(Stdio::null()).spawn()?;
+    let input = child.stdin.take();
+    let output = std::thread::scope(|scope| {
+        scope.spawn(move || input.map(|mut input| writeln!(input, "{known}")));
+        child.wait_with_output()
+    })?;
+    let found = String::from_utf8_lossy(&output.stdout);
+    let lines = found.lines().filter(|line| !line.starts_with('#'));
+    Ok(lines.flat_map(|line| [line, "\n"]).collect())
+}
+
+/// What opens an archive.
+#[derive(Args)]
+pub(super) struct KeyOption {
+    /// A file with the backup key or the recovery key [default: backup.key beside the administrator's certificate; else the
+    /// key is read from standard input]
+    #[arg(long, value_name = "FILE", num_args = 0..=1)]
+    key: Option<Option<PathBuf>>,
+}
+
+/// One of the two keys that open an archive.
+pub(super) enum GivenKey {
+    Backup(BackupKey),
+    Recovery(RecoveryKey),
+}
+
+impl KeyOption {
+    /// Whether `--key` is on the command line, with or without a file.
+    pub(super) fn is_given(&self) -> bool {
+        self.key.is_some()
+    }
+
+    /// The backup key of the archive with this label. It may ask on the terminal, so call it while no progress is shown.
+    pub(super) fn key(&self, global: &Global, label: &Label) -> anyhow::Result<BackupKey> {
+        if let Some(Some(file)) = &self.key {
+            return key_in(file, label);
+        }
+        let usual = global.cluster().ok().map(|config| default_key_file(&config));
+        match usual.filter(|file| file.exists()).map(|file| key_in(&file, label)) {
+            Some(Ok(key)) => return Ok(key),
+            Some(Err(error)) => note(&format!("{error:#}")),
+            None => {}
+        }
+        GivenKey::ask()?.open(label)
+    }
+}
+
+impl GivenKey {
+    /// Reads one line of standard input; on a terminal it asks for it, and does not show it.
+    pub(super) fn ask() -> anyhow::Result<Self> {
+        let line = match stdin().is_terminal() {
+            true => rpassword::prompt_password("recovery key or backup key: "),
+            false => text::read_filled_line(stdin().lock()),
+        };
+        let line = line.context("read the key")?;
+        ensure!(
+            !text::trimmed(&line).is_empty(),
+            "no key came on standard input: give the recovery key, which holdfast init showed once, or the backup key"
+        );
+        Self::parse(&line)
+    }
+
+    /// Reads either key from the text of a file.
+    pub(super) fn parse(saved: &str) -> anyhow::Result<Self> {
+        let visible = saved.chars().filter(|letter| !text::is_invisible(*letter));
+        let plain: String = visible
+            .map(|letter| if text::is_dash(letter) { '-' } else { letter })
+            .collect();
+        match plain.parse() {
+            Ok(key) => Ok(Self::Backup(key)),
+            Err(other @ InvalidBackupKey::OtherText) => {
+                let key = plain.parse::<RecoveryKey>();
+                Ok(Self::Recovery(key.with_context(|| {
+                    format!("{other}, and this is no recovery key either")
+                })?))
+            }
+            Err(error) => Err(error.into()),
+        }
+    }
+
+    /// The backup key, if it is that of the archive with this label.
+    pub(super) fn open(&self, label: &Label) -> anyhow::Result<BackupKey> {
+        let key = match self {
+            Self::Backup(key) => key.clone(),
+            Self::Recovery(recovery) => {
+                let authority = recovery.open(label.cluster, &label.sealed_authority_key)?;
+                let key = BackupKey::open_by_authority(label.cluster, &authority, &label.sealed_key);
+                key.context("the recovery key does not open the backup key in the label of the archive")?
+            }
+        };
+        let (needs, has) = (label.key, key.sealing_key()?.id());
+        ensure!(needs == has, archive::ArchiveError::OtherKey { needs, has });
+        Ok(key)
+    }
+}
+
+fn key_in(file: &Path, label: &Label) -> anyhow::Result<BackupKey> {
+    let key = GivenKey::parse(&read(file)?).and_then(|key| key.open(label));
+    key.with_context(|| format!("use {}", file.display()))
+}
+
+/// Where the administrator keeps the backup key.
+pub(super) fn default_key_file(config: &ClusterConfig) -> PathBuf {
+    config.admin_dir.join(KEY_FILE)
+}
+
+/// Writes the key into a new file that only its owner reads. A file that has this key already will do; no other is replaced.
+pub(super) fn save_key(file: &Path, key: &BackupKey) -> anyhow::Result<()> {
+    if !file.exists() {
+        return Ok(found::save_secret(file, &format!("{key}\n"))?);
+    }
+    ensure!(
+        matches!(GivenKey::parse(&read(file)?), Ok(GivenKey::Backup(there)) if there == *key),
+        "{} exists, has something else than this key, and is not overwritten",
+        file.display()
+    );
+    Ok(())
+}

@@ -1,0 +1,169 @@
+//! `holdfast backup check`: reads all of an archive, names each fault, and says what to do about it.
+
+use std::process::ExitCode;
+use std::sync::atomic::{AtomicU64, Ordering};
+
+use archive::place::Address;
+use archive::{Checked, Fault, Flaw};
+use clap::Args;
+use serde::Serialize;
+
+use super::access::{KeyOption, PlaceOptions};
+use super::list::{GapRow, show_gaps};
+use crate::command::config::counted;
+use crate::command::{Global, note, runtime, show_progress};
+use crate::exit::FOUND;
+use crate::output::{self, Rows, Tone};
+
+/// Read every byte of an archive, and name what is damaged or missing
+#[derive(Args)]
+#[command(after_help = "\
+Without --key it needs no node and no backup key, and proves that every file is whole and that every backup has all its pieces. \
+With --key it also decrypts everything. A gap that the cluster itself left is shown, and is no fault.
+
+Exit status: 0 the archive is whole; 1 it could not be read; 3 it has faults.
+
+Examples:
+  holdfast backup check /mnt/backup
+  holdfast backup check backup@vault.example.org:mail --key backup.key")]
+pub(in crate::command) struct Check {
+    /// Where the archive is
+    place: Address,
+    #[command(flatten)]
+    key: KeyOption,
+    #[command(flatten)]
+    options: PlaceOptions,
+}
+
+#[derive(Serialize)]
+struct Report {
+    files: u64,
+    bytes: u64,
+    is_decrypted: bool,
+    latest_ms: Option<u64>,
+    lost_bodies: u64,
+    faults: Vec<FaultRow>,
+    gaps: Vec<GapRow>,
+}
+
+#[derive(Serialize)]
+struct FaultRow {
+    file: String,
+    flaw: &'static str,
+    text: String,
+    advice: &'static str,
+}
+
+pub(super) fn run(global: &Global, check: &Check) -> anyhow::Result<ExitCode> {
+    // One runtime for both steps: the connection to the place lives in it.
+    let runtime = runtime()?;
+    let reading = || {
+        let progress = global.progress();
+        progress.say("reading the archive");
+        progress
+    };
+    let archive = runtime.block_on(show_progress(&reading(), check.options.open(&check.place)))?;
+    let key = check.key.is_given().then(|| check.key.key(global, archive.label()));
+    let key = key.transpose()?;
+
+    let (progress, read) = (reading(), AtomicU64::new(0));
+    let count = |bytes: u64| {
+        let read = read.fetch_add(bytes, Ordering::Relaxed) + bytes;
+        progress.say(format!("checking: {} read", output::bytes(read)));
+    };
+    let checked = runtime.block_on(show_progress(&progress, archive::check(&archive, key.as_ref(), &count)))?;
+    drop(progress);
+
+    let report = Report::of(&checked, key.is_some());
+    match global.json {
+        true => output::json(&report)?,
+        false => show(global, &report)?,
+    }
+    Ok(match report.faults.is_empty() {
+        true => ExitCode::SUCCESS,
+        false => FOUND.into(),
+    })
+}
+
+impl Report {
+    fn of(checked: &Checked, is_decrypted: bool) -> Self {
+        let gaps = checked.gaps.iter().map(|(group, gap)| GapRow::new(*group, *gap));
+        Self {
+            files: checked.files,
+            bytes: checked.bytes,
+            is_decrypted,
+            latest_ms: checked.latest.values().map(|latest| latest.time_ms).max(),
+            lost_bodies: checked.lost_blobs,
+            faults: checked.faults.iter().map(FaultRow::of).collect(),
+            gaps: gaps.collect(),
+        }
+    }
+}
+
+impl FaultRow {
+    fn of(fault: &Fault) -> Self {
+        let flaw = match fault.flaw {
+            Flaw::Missing => "missing",
+            Flaw::CutOff(_) => "cut-off",
+            Flaw::Damaged => "damaged",
+            Flaw::Forged => "forged",
+            Flaw::LacksPieces { .. } => "lacks-pieces",
+            Flaw::LacksEntries { .. } => "lacks-entries",
+        };
+        Self {
+            file: fault.file.clone(),
+            flaw,
+            text: fault.flaw.to_string(),
+            advice: advice(fault),
+        }
+    }
+}
+
+fn advice(fault: &Fault) -> &'static str {
+    // `groups/GROUP/FOLDER/…`, or a label.
+    match (fault.file.split('/').nth(2), &fault.flaw) {
+        (None, _) => "the other copy of the label is enough: keep that safe",
+        (_, Flaw::Forged) => "find out who else writes to this place, then delete the file",
+        (Some("log"), _) => {
+            "the log cannot be written again: holdfast backup run ends the gap, and prune removes it in time"
+        }
+        (_, Flaw::Missing) => "holdfast backup run writes it again",
+        (_, Flaw::LacksPieces { .. }) => {
+            "holdfast backup run writes the pieces that the cluster still has; if this fault stays, delete the file"
+        }
+        _ => "delete the file, and holdfast backup run writes again what the cluster still has of it",
+    }
+}
+
+fn show(global: &Global, report: &Report) -> std::io::Result<()> {
+    let row = |fault: &FaultRow| {
+        vec![
+            fault.file.as_str().into(),
+            Tone::Bad.cell(&fault.text),
+            fault.advice.into(),
+        ]
+    };
+    output::rows(&Rows {
+        kind: Some("fault"),
+        header: &["file", "fault", "what to do"],
+        rows: &report.faults.iter().map(row).collect::<Vec<_>>(),
+        none: "the archive is whole",
+    })?;
+    show_gaps(&report.gaps)?;
+    if report.lost_bodies > 0 {
+        note(&format!(
+            "the latest backups lack {} message bodies that no replica had whole: holdfast check names the accounts",
+            report.lost_bodies
+        ));
+    }
+    if !global.quiet {
+        note(&format!(
+            "{} {} files ({}) and found {}",
+            if report.is_decrypted { "decrypted" } else { "read" },
+            report.files,
+            output::bytes(report.bytes),
+            counted(report.faults.len(), "fault", "faults")
+        ));
+    }
+    Ok(())
+}

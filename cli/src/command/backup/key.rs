@@ -1,0 +1,46 @@
+//! `holdfast backup key`: the backup key of an archive, from its label and the recovery key.
+
+use std::path::PathBuf;
+
+use anyhow::Context;
+use archive::place::Address;
+use clap::Args;
+use serde_json::json;
+
+use super::access::{GivenKey, PlaceOptions, default_key_file, save_key};
+use crate::command::{Global, block_on};
+
+/// Write the backup key of an archive into a file; the recovery key is read from standard input
+#[derive(Args)]
+#[command(after_help = "\
+The backup key opens all mail in the archive, and cannot issue certificates as the recovery key can. No node is needed.
+
+Examples:
+  holdfast backup key /mnt/backup
+  holdfast backup key backup@vault.example.org:mail --out backup.key < recovery-key")]
+pub(in crate::command) struct Key {
+    /// Where the archive is
+    place: Address,
+    /// Write this file, over none that exists [default: backup.key beside the administrator's certificate]
+    #[arg(long, value_name = "FILE")]
+    out: Option<PathBuf>,
+    #[command(flatten)]
+    options: PlaceOptions,
+}
+
+pub(super) fn run(global: &Global, key: &Key) -> anyhow::Result<()> {
+    let file = match &key.out {
+        Some(file) => file.clone(),
+        None => default_key_file(&global.cluster().context("name a file for the key with --out")?),
+    };
+    let progress = global.progress();
+    progress.say("reading the archive");
+    let archive = block_on(&progress, key.options.open(&key.place))??;
+    drop(progress);
+    save_key(&file, &GivenKey::ask()?.open(archive.label())?)?;
+    let (file, id) = (file.display().to_string(), archive.label().key.to_string());
+    global.done(
+        &format!("{file} has the backup key {id}"),
+        &json!({"file": file, "key": id}),
+    )
+}

@@ -1,0 +1,237 @@
+//! `holdfast backup list`: what an archive can restore. It goes by the names of the files, and reads none but the label.
+
+use std::collections::{BTreeMap, BTreeSet};
+
+use archive::place::Address;
+use archive::{Archive, ArchiveError, Gap};
+use clap::Args;
+use futures::{StreamExt, TryStreamExt, stream};
+use mail_model::GroupId;
+use serde::Serialize;
+
+use super::access::PlaceOptions;
+use crate::command::{Global, block_on};
+use crate::limits::ARCHIVED_GROUPS_AT_ONCE;
+use crate::output::{self, Cell, Rows, Tone};
+use crate::progress::Progress;
+
+const DAY_MS: u64 = 86_400_000;
+
+/// Show which times an archive can restore, and its backups, gaps and size
+#[derive(Args)]
+#[command(after_help = "\
+It needs no node and no backup key, and reads only the names of the files: holdfast backup check reads their bytes. Times are in UTC. \
+A backup has the time of the last change in its group, so a group without changes shows no new one.
+
+Examples:
+  holdfast backup list /mnt/backup
+  holdfast backup list backup@vault.example.org:mail --groups
+  holdfast backup list s3://backups/mail --s3-endpoint https://s3.example.org")]
+pub(in crate::command) struct List {
+    /// Where the archive is
+    place: Address,
+    /// Show each group, too
+    #[arg(long)]
+    groups: bool,
+    #[command(flatten)]
+    options: PlaceOptions,
+}
+
+#[derive(Serialize)]
+struct Listed {
+    cluster: String,
+    key: String,
+    /// From when on every group can be restored. `None` while some group has no backup.
+    from_ms: Option<u64>,
+    latest_ms: Option<u64>,
+    backup_bytes: u64,
+    log_bytes: u64,
+    days: Vec<DayRow>,
+    gaps: Vec<GapRow>,
+    groups: Vec<GroupRow>,
+}
+
+/// The backups of one day in UTC.
+#[derive(Serialize)]
+struct DayRow {
+    first_ms: u64,
+    last_ms: u64,
+    backups: usize,
+    groups: usize,
+}
+
+#[derive(Serialize)]
+struct GroupRow {
+    group: u32,
+    backups_ms: Vec<u64>,
+    latest_ms: Option<u64>,
+    backup_bytes: u64,
+    log_bytes: u64,
+}
+
+/// A time that cannot be restored for one group.
+#[derive(Serialize)]
+pub(super) struct GapRow {
+    group: u32,
+    from_ms: u64,
+    until_ms: Option<u64>,
+}
+
+impl GapRow {
+    pub(super) fn new(group: GroupId, gap: Gap) -> Self {
+        Self {
+            group: group.0,
+            from_ms: gap.after.time_ms,
+            until_ms: gap.until_ms,
+        }
+    }
+}
+
+pub(super) fn run(global: &Global, list: &List) -> anyhow::Result<()> {
+    let progress = global.progress();
+    progress.say("reading the archive");
+    let listed = block_on(&progress, async {
+        let archive = list.options.open(&list.place).await?;
+        anyhow::Ok(read(&archive, &progress).await?)
+    })??;
+    drop(progress);
+    if global.json {
+        return output::json(&listed);
+    }
+    show(&listed)?;
+    if list.groups {
+        show_groups(&listed.groups)?;
+    }
+    Ok(())
+}
+
+async fn read(archive: &Archive, progress: &Progress) -> Result<Listed, ArchiveError> {
+    let ids = archive.groups().await?;
+    let look = |group: GroupId| async move {
+        let (history, usage) = futures::try_join!(archive.history(group), archive.usage(group))?;
+        Ok::<_, ArchiveError>((group, history, usage))
+    };
+    let mut seen = stream::iter(ids.clone()).map(look).buffered(ARCHIVED_GROUPS_AT_ONCE);
+    let (mut groups, mut gaps) = (Vec::new(), Vec::new());
+    while let Some((group, history, usage)) = seen.try_next().await? {
+        gaps.extend(history.gaps().into_iter().map(|gap| GapRow::new(group, gap)));
+        groups.push(GroupRow {
+            group: group.0,
+            backups_ms: history.bases().iter().map(|base| base.time_ms).collect(),
+            latest_ms: history.latest().map(|latest| latest.time_ms),
+            backup_bytes: usage.base_bytes,
+            log_bytes: usage.log_bytes,
+        });
+        progress.count("listing groups", groups.len(), ids.len());
+    }
+    let oldest: Option<Vec<_>> = groups.iter().map(|row| row.backups_ms.first().copied()).collect();
+    Ok(Listed {
+        cluster: archive.label().cluster.to_string(),
+        key: archive.label().key.to_string(),
+        from_ms: oldest.into_iter().flatten().max(),
+        latest_ms: groups.iter().filter_map(|row| row.latest_ms).max(),
+        backup_bytes: groups.iter().map(|row| row.backup_bytes).sum(),
+        log_bytes: groups.iter().map(|row| row.log_bytes).sum(),
+        days: days(&groups),
+        gaps,
+        groups,
+    })
+}
+
+fn days(groups: &[GroupRow]) -> Vec<DayRow> {
+    let mut days = BTreeMap::<u64, Vec<(u64, u32)>>::new();
+    for row in groups {
+        for ms in &row.backups_ms {
+            days.entry(ms / DAY_MS).or_default().push((*ms, row.group));
+        }
+    }
+    let row = |backups: Vec<(u64, u32)>| {
+        Some(DayRow {
+            first_ms: backups.iter().min()?.0,
+            last_ms: backups.iter().max()?.0,
+            backups: backups.len(),
+            groups: backups.iter().map(|(_, group)| group).collect::<BTreeSet<_>>().len(),
+        })
+    };
+    days.into_values().filter_map(row).collect()
+}
+
+fn time(ms: Option<u64>, none: &str) -> Cell {
+    ms.map_or_else(|| Tone::Warning.cell(none), |ms| output::time(ms).into())
+}
+
+fn show(listed: &Listed) -> std::io::Result<()> {
+    output::rows(&Rows {
+        kind: Some("archive"),
+        header: &["restores from", "latest change", "backups", "log", "backup key"],
+        rows: &[vec![
+            time(listed.from_ms, "not all groups yet"),
+            time(listed.latest_ms, "none"),
+            output::bytes(listed.backup_bytes).into(),
+            output::bytes(listed.log_bytes).into(),
+            listed.key.as_str().into(),
+        ]],
+        none: "",
+    })?;
+    output::gap()?;
+    let row = |day: &DayRow| -> Vec<Cell> {
+        let times = [day.first_ms, day.last_ms].map(output::time);
+        let counts = [day.backups, day.groups].map(|count| count.to_string());
+        times.into_iter().chain(counts).map(Cell::from).collect()
+    };
+    output::rows(&Rows {
+        kind: Some("day"),
+        header: &["first backup of the day", "last one", "backups", "of groups"],
+        rows: &listed.days.iter().map(row).collect::<Vec<_>>(),
+        none: "there is no backup yet",
+    })?;
+    show_gaps(&listed.gaps)
+}
+
+/// Shows the gaps, if there are any.
+pub(super) fn show_gaps(gaps: &[GapRow]) -> std::io::Result<()> {
+    if gaps.is_empty() {
+        return Ok(());
+    }
+    let row = |gap: &GapRow| {
+        vec![
+            gap.group.to_string().into(),
+            output::time(gap.from_ms).into(),
+            time(gap.until_ms, "the next backup"),
+        ]
+    };
+    output::gap()?;
+    output::rows(&Rows {
+        kind: Some("gap"),
+        header: &["gap in group", "after", "until"],
+        rows: &gaps.iter().map(row).collect::<Vec<_>>(),
+        none: "",
+    })
+}
+
+fn show_groups(groups: &[GroupRow]) -> std::io::Result<()> {
+    let row = |row: &GroupRow| {
+        vec![
+            row.group.to_string().into(),
+            time(row.backups_ms.first().copied(), "no backup"),
+            time(row.backups_ms.last().copied(), "none"),
+            time(row.latest_ms, "none"),
+            output::bytes(row.backup_bytes).into(),
+            output::bytes(row.log_bytes).into(),
+        ]
+    };
+    output::gap()?;
+    output::rows(&Rows {
+        kind: Some("group"),
+        header: &[
+            "group",
+            "restores from",
+            "last backup",
+            "latest change",
+            "backups",
+            "log",
+        ],
+        rows: &groups.iter().map(row).collect::<Vec<_>>(),
+        none: "no group has files yet",
+    })
+}

@@ -1,0 +1,34 @@
+//! `holdfast backup`: archives of the cluster in other places. One file for each subcommand; `access` has what they share.
+
+mod access;
+mod check;
+mod key;
+mod list;
+
+use std::process::ExitCode;
+
+use clap::Subcommand;
+
+use super::Global;
+
+/// Back up the cluster, look after its archive, and restore from it
+#[derive(Subcommand)]
+#[command(after_help = "\
+A PLACE is /DIRECTORY, USER@HOST:DIRECTORY, ssh://USER@HOST:PORT/DIRECTORY or s3://BUCKET/PREFIX.
+
+Examples:
+  holdfast backup list /mnt/backup
+  holdfast backup check backup@vault.example.org:mail")]
+pub(super) enum Backup {
+    List(list::List),
+    Check(check::Check),
+    Key(key::Key),
+}
+
+pub(super) fn run(global: &Global, backup: &Backup) -> anyhow::Result<ExitCode> {
+    match backup {
+        Backup::List(list) => list::run(global, list).map(|()| ExitCode::SUCCESS),
+        Backup::Check(check) => check::run(global, check),
+        Backup::Key(key) => key::run(global, key).map(|()| ExitCode::SUCCESS),
+    }
+}
