@@ -2,7 +2,7 @@
 //!
 //! | step | after a crash |
 //! |---|---|
-//! | 1. Find the oldest complete base that is needed, and the pieces of all bases from it on. | nothing has changed |
+//! | 1. Remove old half-written files. Find the oldest complete base that is needed, and the pieces of all bases from it on. | no state has changed |
 //! | 2. Delete the older bases, and then the segments that end before it. | unneeded files are left |
 //! | 3. For each pack that is older than that base and has an unneeded piece: copy its other pieces to a new pack, then delete it. | a piece is there twice, until the next run |
 //!
@@ -50,6 +50,11 @@ pub async fn prune(
     keep_from_ms: u64,
     is_trial: bool,
 ) -> Result<Pruned, ArchiveError> {
+    if !is_trial {
+        for folder in [LogPosition::folder, SegmentName::folder, PackName::folder] {
+            archive.place().sweep(&folder(group)).await?;
+        }
+    }
     let mut history = archive.history(group).await?;
     let bases = history.bases().to_vec();
     let catalog = Catalog::load(archive, group).await?;

@@ -1,37 +1,90 @@
 //! A place in a directory of this machine.
 //!
-//! Invariant: only a directory that has a label gets other files. So nothing is written below a mount point that is not mounted.
+//! Invariants
+//! - Only a directory that has a label gets other files. So nothing is written below a mount point that is not mounted.
+//! - New files and folders get the owner, group and mode of the directory, as far as the writer may set them. So nodes can read and
+//!   extend what root has written.
+//! - A mount that hangs blocks at most [`PLACE_CALLS_AT_ONCE`] threads of a process, and no caller for long.
 
-use std::fs::{self, File};
+use std::collections::{BTreeMap, BTreeSet};
+use std::fs::{self, DirBuilder, DirEntry, File, Metadata, Permissions};
 use std::io::{self, ErrorKind, Read, Seek, SeekFrom, Write};
 use std::ops::Range;
+use std::os::unix::fs::{DirBuilderExt, MetadataExt, PermissionsExt, fchown};
 use std::path::{Path, PathBuf};
+use std::sync::{Arc, Mutex, MutexGuard, PoisonError, Weak};
 
 use async_trait::async_trait;
 use bytes::Bytes;
+use tokio::sync::Semaphore;
 
-use super::{LABELS, Listing, Place, PlaceError, PlaceErrorKind};
-use crate::limits::ARCHIVE_FILE_BYTES_MAX;
+use super::pulse::Pulse;
+use super::{LABELS, Listing, Place, PlaceError, PlaceErrorKind, Verb};
+use crate::limits::{
+    ARCHIVE_FILE_BYTES_MAX, DIRECTORY_SILENT_MAX, DIRECTORY_STEP_BYTES, PART_KEPT, PLACE_CALLS_AT_ONCE,
+};
+
+/// How the name of a file begins while it is written.
+const PART: &str = ".part";
+
+/// The directories that are in use, so that a new [`Dir`] counts the threads that an earlier one has left hanging.
+static ROOTS: Mutex<BTreeMap<PathBuf, Weak<Root>>> = Mutex::new(BTreeMap::new());
 
 /// See the module.
 #[derive(Clone, Debug)]
-pub struct Dir(PathBuf);
+pub struct Dir(Arc<Root>);
+
+#[derive(Debug)]
+struct Root {
+    path: PathBuf,
+    threads: Arc<Semaphore>,
+    /// Beats when a thread becomes free.
+    turns: Pulse,
+    /// Folders whose own names are synced.
+    durable: Mutex<BTreeSet<PathBuf>>,
+}
 
 impl Dir {
     /// The place in a directory that exists.
     #[must_use]
-    pub fn new(root: PathBuf) -> Self {
+    pub fn new(path: PathBuf) -> Self {
+        let mut roots = ROOTS.lock().unwrap_or_else(PoisonError::into_inner);
+        roots.retain(|_, root| root.strong_count() > 0);
+        let root = roots.get(&path).and_then(Weak::upgrade).unwrap_or_else(|| {
+            Arc::new(Root {
+                path: path.clone(),
+                threads: Arc::new(Semaphore::new(PLACE_CALLS_AT_ONCE)),
+                turns: Pulse::new(),
+                durable: Mutex::default(),
+            })
+        });
+        roots.insert(path, Arc::downgrade(&root));
         Self(root)
     }
 
     async fn run<T: Send + 'static>(
         &self,
-        (verb, name): (&'static str, &str),
-        work: impl FnOnce(&Path, &Path) -> io::Result<T> + Send + 'static,
+        (verb, name): (Verb, &str),
+        work: impl FnOnce(&Root, &Path, &Pulse) -> io::Result<T> + Send + 'static,
     ) -> Result<T, PlaceError> {
-        let (root, path) = (self.0.clone(), self.0.join(name));
-        let done = tokio::task::spawn_blocking(move || work(&root, &path)).await;
-        done.unwrap_or_else(|error| Err(error.into())).map_err(|error| {
+        verb.expect_name(name)?;
+        let (root, path, pulse) = (self.0.clone(), self.0.path.join(name), Pulse::new());
+        let done = async {
+            let turn = root.threads.clone().acquire_owned();
+            let turn = root.turns.watch(DIRECTORY_SILENT_MAX, turn).await?;
+            let (path, steps) = (path.clone(), pulse.clone());
+            let thread = tokio::task::spawn_blocking(move || {
+                let done = work(&root, &path, &steps);
+                root.turns.beat();
+                drop(turn);
+                done
+            });
+            let done = pulse.watch(DIRECTORY_SILENT_MAX, thread).await?;
+            Some(done.unwrap_or_else(|error| Err(error.into())))
+        };
+        let done = done.await;
+        let done = done.unwrap_or_else(|| Err(io::Error::other("the file system does not answer")));
+        done.map_err(|error| {
             let kind = match error.kind() {
                 ErrorKind::NotFound => PlaceErrorKind::NotFound,
                 ErrorKind::AlreadyExists => PlaceErrorKind::Exists,
@@ -39,73 +92,133 @@ impl Dir {
                 ErrorKind::PermissionDenied | ErrorKind::ReadOnlyFilesystem => PlaceErrorKind::Denied,
                 _ => PlaceErrorKind::Other,
             };
-            let text = format!("{verb} {}: {error}", self.0.join(name).display());
-            PlaceError { kind, text }
+            kind.because(format!("{verb} {}: {error}", path.display()))
         })
     }
+}
+
+impl Root {
+    fn durable(&self) -> MutexGuard<'_, BTreeSet<PathBuf>> {
+        self.durable.lock().unwrap_or_else(PoisonError::into_inner)
+    }
+
+    /// Makes a folder and those above it. Another writer may have made one and not synced it yet, so this syncs them in any case.
+    fn make_folder(&self, folder: &Path, like: &Metadata) -> io::Result<()> {
+        let is_known = self.durable().contains(folder);
+        if folder == self.path || is_known && folder.exists() {
+            return Ok(());
+        }
+        let above = folder.parent().unwrap_or(&self.path);
+        self.make_folder(above, like)?;
+        match DirBuilder::new().mode(0o700).create(folder) {
+            // The node's unit forbids setting the bit that hands the group down. `adopt` hands it down instead.
+            Ok(()) => adopt(&File::open(folder)?, like, 0o1777),
+            Err(error) if error.kind() == ErrorKind::AlreadyExists => {}
+            Err(error) => return Err(error),
+        }
+        File::open(above)?.sync_all()?;
+        self.durable().insert(folder.to_owned());
+        Ok(())
+    }
+
+    /// Gives each entry of a folder to `visit`, unless it is deleted meanwhile.
+    fn walk(
+        &self,
+        folder: &Path,
+        pulse: &Pulse,
+        mut visit: impl FnMut(&DirEntry, String) -> io::Result<()>,
+    ) -> io::Result<()> {
+        let entries = match fs::read_dir(folder) {
+            Err(error) if error.kind() == ErrorKind::NotFound && self.path.exists() => return Ok(()),
+            entries => entries?,
+        };
+        for entry in entries {
+            let entry = entry?;
+            match visit(&entry, entry.file_name().to_string_lossy().into_owned()) {
+                Err(error) if error.kind() != ErrorKind::NotFound => return Err(error),
+                _ => pulse.beat(),
+            }
+        }
+        Ok(())
+    }
+}
+
+/// Gives a new file the owner and group of `like`, and those bits of its mode. Only root may give a file away, and some file
+/// systems have no owners: then the file stays the writer's.
+fn adopt(file: &File, like: &Metadata, bits: u32) {
+    let _ = fchown(file, Some(like.uid()), Some(like.gid())).or_else(|_| fchown(file, None, Some(like.gid())));
+    let _ = file.set_permissions(Permissions::from_mode(like.mode() & bits));
 }
 
 #[async_trait]
 impl Place for Dir {
     async fn create(&self, name: &str, bytes: Bytes) -> Result<(), PlaceError> {
         let is_label = LABELS.contains(&name);
-        self.run(("write", name), move |root, path| {
-            if !is_label && !LABELS.iter().any(|label| root.join(label).exists()) {
+        self.run((Verb::Write, name), move |root, path, pulse| {
+            let mut labels = LABELS.iter().map(|label| root.path.join(label).try_exists());
+            if !is_label && labels.find(|found| !matches!(found, Ok(false))).transpose()?.is_none() {
                 return Err(io::Error::other("the archive is not there: is its disk mounted?"));
             }
-            let folder = path.parent().unwrap_or(root);
-            if !is_label && !folder.exists() {
-                fs::create_dir_all(folder)?;
-                let mut above = folder.ancestors().take_while(|above| above.starts_with(root));
-                above.try_for_each(|above| File::open(above)?.sync_all())?;
+            let (folder, like) = (path.parent().unwrap_or(&root.path), fs::metadata(&root.path)?);
+            root.make_folder(folder, &like)?;
+            let mut file = tempfile::Builder::new().prefix(PART).tempfile_in(folder)?;
+            adopt(file.as_file(), &like, 0o644);
+            for step in bytes.chunks(DIRECTORY_STEP_BYTES) {
+                file.write_all(step)?;
+                pulse.beat();
             }
-            let mut file = tempfile::Builder::new().prefix(".part").tempfile_in(folder)?;
-            file.write_all(&bytes)?;
             file.as_file().sync_all()?;
-            file.persist_noclobber(path)?;
-            File::open(folder)?.sync_all()
+            let named = file.persist_noclobber(path).map(drop).map_err(|failed| failed.error);
+            // Callers rely on a file that exists already, too, and its writer may not have come so far.
+            File::open(folder)?.sync_all()?;
+            named
         })
         .await
     }
 
     async fn read(&self, name: &str, range: Option<Range<u64>>) -> Result<Bytes, PlaceError> {
-        self.run(("read", name), move |_, path| {
+        self.run((Verb::Read, name), move |_, path, pulse| {
             let mut file = File::open(path)?;
             let Range { start, end } = range.unwrap_or(0..u64::MAX);
             let len = end.min(file.metadata()?.len()).saturating_sub(start);
-            let mut bytes = Vec::with_capacity(usize::try_from(len).unwrap_or(0).min(ARCHIVE_FILE_BYTES_MAX));
+            let len = len.min(ARCHIVE_FILE_BYTES_MAX as u64);
+            let mut bytes = Vec::with_capacity(usize::try_from(len).unwrap_or(0));
             file.seek(SeekFrom::Start(start))?;
-            file.take(len.min(ARCHIVE_FILE_BYTES_MAX as u64))
-                .read_to_end(&mut bytes)?;
+            let mut rest = file.take(len);
+            while (&mut rest).take(DIRECTORY_STEP_BYTES as u64).read_to_end(&mut bytes)? > 0 {
+                pulse.beat();
+            }
             Ok(bytes.into())
         })
         .await
     }
 
     async fn list(&self, folder: &str) -> Result<Listing, PlaceError> {
-        self.run(("list", folder), |root, path| {
+        self.run((Verb::List, folder), |root, path, pulse| {
             let mut listing = Listing::default();
-            let entries = match fs::read_dir(path) {
-                Err(error) if error.kind() == ErrorKind::NotFound && root.exists() => return Ok(listing),
-                entries => entries?,
-            };
-            for entry in entries {
-                let entry = entry?;
-                let name = entry.file_name().to_string_lossy().into_owned();
-                match entry.metadata() {
-                    _ if name.starts_with('.') => {}
-                    Ok(found) if found.is_dir() => listing.folders.push(name),
-                    Ok(found) => listing.files.push((name, found.len())),
-                    Err(error) if error.kind() == ErrorKind::NotFound => {}
-                    Err(error) => return Err(error),
-                }
-            }
+            root.walk(path, pulse, |entry, name| {
+                let found = entry.metadata()?;
+                let added = listing.add(name, (!found.is_dir()).then_some(found.len()));
+                added.map_err(io::Error::other)
+            })?;
             Ok(listing)
         })
         .await
     }
 
     async fn delete(&self, name: &str) -> Result<(), PlaceError> {
-        self.run(("delete", name), |_, path| fs::remove_file(path)).await
+        self.run((Verb::Delete, name), |_, path, _| fs::remove_file(path)).await
+    }
+
+    async fn sweep(&self, folder: &str) -> Result<(), PlaceError> {
+        self.run((Verb::Sweep, folder), |root, path, pulse| {
+            root.walk(path, pulse, |entry, name| {
+                if name.starts_with(PART) && entry.metadata()?.modified()?.elapsed().is_ok_and(|age| age > PART_KEPT) {
+                    fs::remove_file(entry.path())?;
+                }
+                Ok(())
+            })
+        })
+        .await
     }
 }

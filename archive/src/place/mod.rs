@@ -5,7 +5,13 @@
 mod address;
 mod credential;
 mod dir;
+mod pulse;
+mod s3;
+mod ssh;
+#[cfg(test)]
+mod tests;
 
+use std::fmt;
 use std::ops::Range;
 use std::sync::Arc;
 
@@ -15,6 +21,8 @@ use bytes::Bytes;
 pub use self::address::{Address, InvalidAddress, S3Address, SshAddress};
 pub use self::credential::Credential;
 pub use self::dir::Dir;
+pub use self::ssh::serve;
+use crate::limits::{LISTED_MAX, PLACE_ERROR_BYTES_MAX, PLACE_NAME_BYTES_MAX};
 
 /// The two copies of an archive's label. They are the first files of a place.
 pub(crate) const LABELS: [&str; 2] = ["holdfast-archive", "holdfast-archive.copy"];
@@ -23,14 +31,12 @@ pub(crate) const LABELS: [&str; 2] = ["holdfast-archive", "holdfast-archive.copy
 ///
 /// # Errors
 /// When the credential lacks something, or a part of it cannot be used.
-pub fn connect(address: &Address, _credential: &Credential) -> Result<Arc<dyn Place>, PlaceError> {
-    match address {
-        Address::Dir(dir) => Ok(Arc::new(Dir::new(dir.clone()))),
-        _ => Err(PlaceError {
-            kind: PlaceErrorKind::Other,
-            text: format!("this program cannot reach {address}"),
-        }),
-    }
+pub fn connect(address: &Address, credential: &Credential) -> Result<Arc<dyn Place>, PlaceError> {
+    Ok(match address {
+        Address::Dir(dir) => Arc::new(Dir::new(dir.clone())),
+        Address::Ssh(address) => Arc::new(ssh::Ssh::new(address, credential)?),
+        Address::S3(address) => Arc::new(s3::S3::new(address, credential)?),
+    })
 }
 
 /// Keeps files. Every call ends within a bounded time, and may be dropped.
@@ -59,6 +65,49 @@ pub trait Place: Send + Sync + 'static {
     /// # Errors
     /// [`PlaceErrorKind::Denied`] with a credential for writing; perhaps [`PlaceErrorKind::NotFound`].
     async fn delete(&self, name: &str) -> Result<(), PlaceError>;
+
+    /// Removes what interrupted writes have left in a folder long ago. No listing shows that, and in most places there is none.
+    ///
+    /// # Errors
+    /// Perhaps [`PlaceErrorKind::Denied`] with a credential for writing.
+    async fn sweep(&self, _folder: &str) -> Result<(), PlaceError> {
+        Ok(())
+    }
+}
+
+/// A call of [`Place`], as an error names it.
+#[derive(Clone, Copy, Debug)]
+enum Verb {
+    Write,
+    Read,
+    List,
+    Delete,
+    Sweep,
+}
+
+impl Verb {
+    /// Refuses what is no name. Every place calls this first, so no name leads out of a place.
+    fn expect_name(self, name: &str) -> Result<(), PlaceError> {
+        let is_plain = |byte: u8| byte.is_ascii_alphanumeric() || b".-".contains(&byte);
+        let is_part = |part: &str| !part.is_empty() && !part.starts_with('.') && part.bytes().all(is_plain);
+        let is_top = name.is_empty() && matches!(self, Self::List | Self::Sweep);
+        match is_top || name.len() <= PLACE_NAME_BYTES_MAX && name.split('/').all(is_part) {
+            true => Ok(()),
+            false => Err(PlaceErrorKind::Other.because(format!("{self}: this is no name in an archive: {name:?}"))),
+        }
+    }
+}
+
+impl fmt::Display for Verb {
+    fn fmt(&self, f: &mut fmt::Formatter<'_>) -> fmt::Result {
+        f.write_str(match self {
+            Self::Write => "write",
+            Self::Read => "read",
+            Self::List => "list",
+            Self::Delete => "delete",
+            Self::Sweep => "remove leftovers in",
+        })
+    }
 }
 
 /// See [`Place::list`].
@@ -68,6 +117,19 @@ pub struct Listing {
     pub files: Vec<(String, u64)>,
     /// The last part of each name.
     pub folders: Vec<String>,
+}
+
+impl Listing {
+    /// Adds a file with its length, or a folder. It leaves out hidden ones.
+    fn add(&mut self, name: String, len: Option<u64>) -> Result<(), &'static str> {
+        match len {
+            _ if self.files.len() + self.folders.len() >= LISTED_MAX => return Err("the folder has too many files"),
+            _ if name.starts_with('.') => {}
+            Some(len) => self.files.push((name, len)),
+            None => self.folders.push(name),
+        }
+        Ok(())
+    }
 }
 
 /// Why a place did not do something.
@@ -93,4 +155,20 @@ pub enum PlaceErrorKind {
     Denied,
     /// Anything else, such as a place that does not answer.
     Other,
+}
+
+impl PlaceErrorKind {
+    /// An error of this kind. The text may come from another machine: it becomes one line that is safe for terminals and logs.
+    fn because(self, cause: impl AsRef<str>) -> PlaceError {
+        let lines = cause.as_ref().lines().map(str::trim).filter(|line| !line.is_empty());
+        let mut text = String::new();
+        for letter in lines.collect::<Vec<_>>().join("; ").chars() {
+            match letter == ' ' || letter.is_ascii_graphic() || letter.is_alphanumeric() {
+                _ if text.len() >= PLACE_ERROR_BYTES_MAX => break,
+                true => text.push(letter),
+                false => text.extend(letter.escape_unicode()),
+            }
+        }
+        PlaceError { kind: self, text }
+    }
 }

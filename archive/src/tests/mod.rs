@@ -29,7 +29,7 @@ fn position(index: u64) -> LogPosition {
 }
 
 /// Bytes that do not compress.
-fn noise(seed: u64, len: usize) -> Bytes {
+pub(crate) fn noise(seed: u64, len: usize) -> Bytes {
     let mut bytes = vec![0; len];
     let mut hasher = blake3::Hasher::new();
     hasher.update(&seed.to_be_bytes()).finalize_xof().fill(&mut bytes);

@@ -1,5 +1,6 @@
 //! The operator's tool as its users run it, and the clusters that it founds.
 
+mod archives;
 mod commands;
 mod daily;
 mod deleted;

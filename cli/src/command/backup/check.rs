@@ -21,11 +21,11 @@ use crate::output::{self, Rows, Tone};
 Without --key it needs no node and no backup key, and proves that every file is whole and that every backup has all its pieces. \
 With --key it also decrypts everything. A gap that the cluster itself left is shown, and is no fault.
 
-Exit status: 0 the archive is whole; 1 it could not be read; 3 it has faults.
-
 Examples:
   holdfast backup check /mnt/backup
-  holdfast backup check backup@vault.example.org:mail --key backup.key")]
+  holdfast backup check backup@vault.example.org:mail --key backup.key
+
+Exit status: 0 the archive is whole; 1 it could not be read; 3 it has faults.")]
 pub(in crate::command) struct Check {
     /// Where the archive is
     place: Address,

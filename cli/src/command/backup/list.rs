@@ -9,13 +9,12 @@ use futures::{StreamExt, TryStreamExt, stream};
 use mail_model::GroupId;
 use serde::Serialize;
 
+use super::DAY_MS;
 use super::access::PlaceOptions;
 use crate::command::{Global, block_on};
 use crate::limits::ARCHIVED_GROUPS_AT_ONCE;
 use crate::output::{self, Cell, Rows, Tone};
 use crate::progress::Progress;
-
-const DAY_MS: u64 = 86_400_000;
 
 /// Show which times an archive can restore, and its backups, gaps and size
 #[derive(Args)]

@@ -1,0 +1,41 @@
+//! A time limit for work that may be slow: it ends the work only when no byte has moved for a while.
+
+use std::sync::{Arc, Mutex, PoisonError};
+use std::time::Duration;
+
+use tokio::time::{Instant, sleep_until, timeout};
+
+use crate::limits::PLACE_CALL_WITHIN;
+
+/// When bytes have last moved. Clones share it.
+#[derive(Clone, Debug)]
+pub(super) struct Pulse(Arc<Mutex<Instant>>);
+
+impl Pulse {
+    pub(super) fn new() -> Self {
+        Self(Arc::new(Mutex::new(Instant::now())))
+    }
+
+    /// Says that bytes have moved.
+    pub(super) fn beat(&self) {
+        *self.0.lock().unwrap_or_else(PoisonError::into_inner) = Instant::now();
+    }
+
+    /// Returns when it has waited for `silence` without a beat.
+    pub(super) async fn stops_for(&self, silence: Duration) {
+        let mut end = Instant::now() + silence;
+        while Instant::now() < end {
+            sleep_until(end).await;
+            end = *self.0.lock().unwrap_or_else(PoisonError::into_inner) + silence;
+        }
+    }
+
+    /// The outcome of `work`. `None` after `silence` without a beat, and after [`PLACE_CALL_WITHIN`] in any case.
+    pub(super) async fn watch<T>(&self, silence: Duration, work: impl Future<Output = T>) -> Option<T> {
+        tokio::select! {
+            biased;
+            done = timeout(PLACE_CALL_WITHIN, work) => done.ok(),
+            () = self.stops_for(silence) => None,
+        }
+    }
+}

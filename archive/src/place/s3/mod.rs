@@ -1,0 +1,198 @@
+//! A place in a bucket of S3. `object_store` signs requests, repeats them and reads listings; `transport` carries them.
+//!
+//! Invariants
+//! - The access key is that of the credential. The library always has one, so it never asks the metadata service of a machine.
+//! - Every write says `If-None-Match: *`, so it replaces nothing.
+
+mod transport;
+
+use std::error::Error;
+use std::ops::Range;
+use std::sync::Arc;
+
+use async_trait::async_trait;
+use bytes::Bytes;
+use object_store::aws::{AmazonS3, AmazonS3Builder, AwsCredential, S3ConditionalPut};
+use object_store::list::{PaginatedListOptions, PaginatedListStore};
+use object_store::path::Path;
+use object_store::signer::Url;
+use object_store::{
+    BackoffConfig, GetOptions, ObjectStore, ObjectStoreExt, PutMode, PutPayload, RetryConfig, StaticCredentialProvider,
+};
+use tokio::sync::Semaphore;
+use tokio::time::timeout;
+
+use self::transport::Transport;
+use super::address::is_word;
+use super::{Credential, Listing, Place, PlaceError, PlaceErrorKind, S3Address, Verb};
+use crate::limits::{
+    LINE_STEP_BYTES, PLACE_CALL_WITHIN, PLACE_CALLS_AT_ONCE, S3_AGAIN_AFTER, S3_AGAIN_WITHIN, S3_RETRIES,
+};
+
+/// See the module.
+pub(super) struct S3 {
+    address: S3Address,
+    store: AmazonS3,
+    turns: Semaphore,
+}
+
+impl S3 {
+    pub(super) fn new(address: &S3Address, credential: &Credential) -> Result<Self, PlaceError> {
+        let store = store(&address.bucket, credential);
+        Ok(Self {
+            address: address.clone(),
+            store: store.map_err(|cause| PlaceErrorKind::Other.because(format!("reach {address}: {cause}")))?,
+            turns: Semaphore::new(PLACE_CALLS_AT_ONCE),
+        })
+    }
+
+    /// The key of a name in the bucket.
+    fn path(&self, name: &str) -> Path {
+        self.address.prefix.split('/').chain(name.split('/')).collect()
+    }
+
+    async fn call<T>(
+        &self,
+        (verb, name): (Verb, &str),
+        work: impl Future<Output = object_store::Result<T>>,
+    ) -> Result<T, PlaceError> {
+        verb.expect_name(name)?;
+        let in_turn = async {
+            let _turn = self.turns.acquire().await;
+            work.await
+        };
+        let (kind, cause) = match timeout(PLACE_CALL_WITHIN, in_turn).await {
+            Ok(Ok(done)) => return Ok(done),
+            Ok(Err(error)) => match causes(&error).find_map(|cause| cause.downcast_ref::<PlaceError>()) {
+                Some(told) => (told.kind, told.text.clone()),
+                None => (PlaceErrorKind::Other, error.to_string()),
+            },
+            Err(_) => (PlaceErrorKind::Other, "it takes too long".to_owned()),
+        };
+        Err(kind.because(format!("{verb} {}/{name}: {cause}", self.address)))
+    }
+}
+
+/// An error, and all that have led to it.
+fn causes<'e>(error: &'e (dyn Error + 'static)) -> impl Iterator<Item = &'e (dyn Error + 'static)> {
+    std::iter::successors(Some(error), |&error| error.source())
+}
+
+/// The library panics on a text that fits no URL or header, so this checks each one first.
+fn store(bucket: &str, credential: &Credential) -> Result<AmazonS3, String> {
+    let (Some(key_id), Some(secret_key)) = (credential.s3_key_id.clone(), credential.s3_secret.clone()) else {
+        return Err("the credential has no access key".to_owned());
+    };
+    let token = credential.s3_session_token.clone();
+    let is_plain = |text: &String| !text.is_empty() && text.bytes().all(|byte| byte.is_ascii_graphic());
+    if !token.iter().chain([&key_id]).all(is_plain) || secret_key.is_empty() || secret_key.contains('\n') {
+        return Err("the access key is empty, or has characters that no key has".to_owned());
+    }
+    let region = credential.s3_region.as_deref().unwrap_or("us-east-1");
+    if !is_word(region) {
+        return Err("a region is a name such as eu-central-1".to_owned());
+    }
+    let amazon = || format!("https://s3.{region}.amazonaws.com");
+    let endpoint = endpoint(&credential.s3_endpoint.clone().unwrap_or_else(amazon));
+    let endpoint =
+        endpoint.ok_or("an endpoint is a URL without user and bucket, such as https://s3.example.org:9000")?;
+    let transport = Transport::new(endpoint.scheme() == "https", credential.s3_authority.as_deref())?;
+    let key = AwsCredential {
+        key_id,
+        secret_key,
+        token,
+    };
+    let retry = RetryConfig {
+        backoff: BackoffConfig {
+            init_backoff: S3_AGAIN_AFTER,
+            ..BackoffConfig::default()
+        },
+        max_retries: S3_RETRIES,
+        retry_timeout: S3_AGAIN_WITHIN,
+    };
+    let builder = AmazonS3Builder::new()
+        .with_credentials(Arc::new(StaticCredentialProvider::new(key)))
+        .with_http_connector(transport)
+        .with_endpoint(endpoint.as_str())
+        .with_region(region)
+        .with_bucket_name(bucket)
+        .with_conditional_put(S3ConditionalPut::ETagMatch)
+        // Not every server has the request that deletes many.
+        .with_disable_bulk_delete(true)
+        .with_retry(retry);
+    builder.build().map_err(|error| error.to_string())
+}
+
+/// A server's URL that has nothing but scheme, host and port. Without a scheme it is HTTPS.
+fn endpoint(text: &str) -> Option<Url> {
+    let scheme = if text.contains("://") { "" } else { "https://" };
+    let url = Url::parse(&format!("{scheme}{text}")).ok()?;
+    let is_bare = url.as_str() == format!("{}/", url.origin().ascii_serialization());
+    let is_host = url
+        .host_str()
+        .is_some_and(|host| is_word(host) || host.starts_with('['));
+    (is_bare && is_host && ["http", "https"].contains(&url.scheme())).then_some(url)
+}
+
+#[async_trait]
+impl Place for S3 {
+    async fn create(&self, name: &str, bytes: Bytes) -> Result<(), PlaceError> {
+        // In steps, so that the transport sees a slow line move.
+        let steps: PutPayload = bytes
+            .chunks(LINE_STEP_BYTES)
+            .map(|step| bytes.slice_ref(step))
+            .collect();
+        let path = self.path(name);
+        let put = self.store.put_opts(&path, steps, PutMode::Create.into());
+        self.call((Verb::Write, name), put).await.map(drop)
+    }
+
+    async fn read(&self, name: &str, range: Option<Range<u64>>) -> Result<Bytes, PlaceError> {
+        let options = GetOptions {
+            range: range.map(Into::into),
+            ..GetOptions::default()
+        };
+        let get = async { self.store.get_opts(&self.path(name), options).await?.bytes().await };
+        self.call((Verb::Read, name), get).await
+    }
+
+    async fn list(&self, folder: &str) -> Result<Listing, PlaceError> {
+        let path = self.path(folder);
+        let prefix = (!path.as_ref().is_empty()).then(|| format!("{path}/"));
+        let pages = async {
+            let (mut listing, mut page_token) = (Listing::default(), None);
+            loop {
+                let options = PaginatedListOptions {
+                    delimiter: Some("/".into()),
+                    page_token,
+                    ..PaginatedListOptions::default()
+                };
+                let page = self.store.list_paginated(prefix.as_deref(), options).await?;
+                let files = page
+                    .result
+                    .objects
+                    .into_iter()
+                    .map(|file| (file.location, Some(file.size)));
+                let folders = page.result.common_prefixes.into_iter().map(|folder| (folder, None));
+                // Consoles make an empty object with the name of the folder itself.
+                for (found, len) in files.chain(folders).filter(|(found, _)| *found != path) {
+                    let added = listing.add(found.filename().unwrap_or_default().to_owned(), len);
+                    added.map_err(|error| object_store::Error::Generic {
+                        store: "S3",
+                        source: error.into(),
+                    })?;
+                }
+                page_token = page.page_token.filter(|token| !token.is_empty());
+                if page_token.is_none() {
+                    return Ok(listing);
+                }
+            }
+        };
+        self.call((Verb::List, folder), pages).await
+    }
+
+    async fn delete(&self, name: &str) -> Result<(), PlaceError> {
+        let path = self.path(name);
+        self.call((Verb::Delete, name), self.store.delete(&path)).await
+    }
+}

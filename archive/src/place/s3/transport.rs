@@ -1,0 +1,157 @@
+//! HTTP to an S3 server, with bounds in time and bytes. It follows no redirect.
+//!
+//! It turns every refusal into a [`PlaceError`] itself. The library would take a missing bucket for a missing file, and a write
+//! that collided with another one for a file that exists.
+
+use std::io;
+use std::sync::Arc;
+
+use async_trait::async_trait;
+use bytes::Bytes;
+use http_body_util::combinators::BoxBody;
+use http_body_util::{BodyExt, Limited};
+use hyper::StatusCode;
+use hyper_rustls::{HttpsConnector, HttpsConnectorBuilder};
+use hyper_util::client::legacy::{Client, connect};
+use hyper_util::rt::{TokioExecutor, TokioTimer};
+use object_store::ClientOptions;
+use object_store::client::{
+    HttpClient, HttpConnector, HttpError, HttpErrorKind, HttpRequest, HttpResponse, HttpService,
+};
+use rustls::crypto::aws_lc_rs::default_provider;
+use rustls::pki_types::CertificateDer;
+use rustls::pki_types::pem::PemObject;
+use rustls::{ClientConfig, RootCertStore};
+use tokio::sync::OnceCell;
+
+use super::causes;
+use crate::limits::{ARCHIVE_FILE_BYTES_MAX, LINE_SILENT_MAX, PLACE_CONNECT_WITHIN};
+use crate::place::pulse::Pulse;
+use crate::place::{PlaceError, PlaceErrorKind};
+
+type Pool = Client<HttpsConnector<connect::HttpConnector>, BoxBody<Bytes, HttpError>>;
+
+/// See the module. Cheap to clone.
+#[derive(Clone, Debug)]
+pub(super) struct Transport {
+    /// `None` for the CAs of the machine, which the first request reads.
+    roots: Option<Arc<RootCertStore>>,
+    pool: Arc<OnceCell<Pool>>,
+}
+
+impl Transport {
+    /// Trusts the certificates in `authority`, which is PEM, and no others. Without it, it trusts those of the machine.
+    pub(super) fn new(has_tls: bool, authority: Option<&str>) -> Result<Self, String> {
+        let mut roots = RootCertStore::empty();
+        if let Some(authority) = authority {
+            roots.add_parsable_certificates(CertificateDer::pem_slice_iter(authority.as_bytes()).flatten());
+            if roots.is_empty() {
+                return Err("the file of the CA has no certificate in PEM".to_owned());
+            }
+        }
+        Ok(Self {
+            roots: (authority.is_some() || !has_tls).then(|| Arc::new(roots)),
+            pool: Arc::default(),
+        })
+    }
+
+    async fn exchange(&self, request: HttpRequest, pulse: &Pulse) -> Result<HttpResponse, HttpError> {
+        let roots = self.roots.clone();
+        let make = || async { tokio::task::spawn_blocking(move || pool(roots)).await? };
+        let pool = self.pool.get_or_try_init(make).await;
+        let pool = pool.map_err(|error| for_good(PlaceErrorKind::Other.because(error.to_string())))?;
+        let beating = |pulse: Pulse| {
+            move |frame: hyper::body::Frame<Bytes>| {
+                pulse.beat();
+                frame
+            }
+        };
+        let response = pool.request(request.map(|body| body.map_frame(beating(pulse.clone())).boxed()));
+        let (head, body) = response.await.map_err(|error| broken(&error))?.into_parts();
+        let body = Limited::new(body.map_frame(beating(pulse.clone())), ARCHIVE_FILE_BYTES_MAX);
+        let body = body.collect().await.map_err(|error| broken(&*error))?.to_bytes();
+        match head.status.is_success() {
+            true => Ok(HttpResponse::from_parts(head, body.into())),
+            false => Err(refusal(head.status, &String::from_utf8_lossy(&body))),
+        }
+    }
+}
+
+/// Blocks.
+fn pool(roots: Option<Arc<RootCertStore>>) -> io::Result<Pool> {
+    let (builder, provider) = (HttpsConnectorBuilder::new(), Arc::new(default_provider()));
+    let builder = match roots {
+        Some(roots) => {
+            let config = ClientConfig::builder_with_provider(provider).with_safe_default_protocol_versions();
+            let config = config.map_err(io::Error::other)?.with_root_certificates(roots);
+            builder.with_tls_config(config.with_no_client_auth())
+        }
+        None => builder.with_provider_and_native_roots(provider).map_err(|error| {
+            io::Error::other(format!(
+                "read the CAs of this machine (package ca-certificates): {error}"
+            ))
+        })?,
+    };
+    let mut tcp = connect::HttpConnector::new();
+    tcp.enforce_http(false);
+    tcp.set_nodelay(true);
+    tcp.set_connect_timeout(Some(PLACE_CONNECT_WITHIN));
+    let connector = builder.https_or_http().enable_http1().wrap_connector(tcp);
+    Ok(Client::builder(TokioExecutor::new())
+        .pool_timer(TokioTimer::new())
+        .build(connector))
+}
+
+/// The library repeats a request after such an error. Each of ours may be repeated.
+fn for_now(error: PlaceError) -> HttpError {
+    HttpError::new(HttpErrorKind::Request, error)
+}
+
+fn for_good(error: PlaceError) -> HttpError {
+    HttpError::new(HttpErrorKind::Unknown, error)
+}
+
+fn broken(error: &(dyn std::error::Error + 'static)) -> HttpError {
+    let cause = causes(error).last().unwrap_or(error);
+    for_now(PlaceErrorKind::Other.because(format!("the connection to the server failed: {cause}")))
+}
+
+/// What a status and the XML of an error mean.
+fn refusal(status: StatusCode, body: &str) -> HttpError {
+    let field = |name: &str| Some(body.split_once(&format!("<{name}>"))?.1.split_once('<')?.0);
+    let code = field("Code").unwrap_or_default();
+    let kind = match status.as_u16() {
+        _ if status == StatusCode::INSUFFICIENT_STORAGE || code.contains("Quota") => PlaceErrorKind::Full,
+        404 if code != "NoSuchBucket" => PlaceErrorKind::NotFound,
+        304 | 412 => PlaceErrorKind::Exists,
+        401 | 403 => PlaceErrorKind::Denied,
+        _ => PlaceErrorKind::Other,
+    };
+    let said = [field("Code"), field("Message")].into_iter().flatten();
+    let said: String = said.flat_map(|part| [": ", part]).collect();
+    let advice = if status.as_u16() == 301 {
+        "; is the region right?"
+    } else {
+        ""
+    };
+    let error = kind.because(format!("the server answers {status}{said}{advice}"));
+    match matches!(status.as_u16(), 408 | 409 | 429 | 500 | 502..=504) || code == "RequestTimeout" {
+        true => for_now(error),
+        false => for_good(error),
+    }
+}
+
+#[async_trait]
+impl HttpService for Transport {
+    async fn call(&self, request: HttpRequest) -> Result<HttpResponse, HttpError> {
+        let pulse = Pulse::new();
+        let response = pulse.watch(LINE_SILENT_MAX, self.exchange(request, &pulse)).await;
+        response.unwrap_or_else(|| Err(for_good(PlaceErrorKind::Other.because("the server does not answer"))))
+    }
+}
+
+impl HttpConnector for Transport {
+    fn connect(&self, _: &ClientOptions) -> object_store::Result<HttpClient> {
+        Ok(HttpClient::new(self.clone()))
+    }
+}

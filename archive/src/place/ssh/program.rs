@@ -1,0 +1,116 @@
+//! Runs the system's `ssh`.
+//!
+//! Invariants
+//! - It asks nothing, and takes no host whose key is not known.
+//! - With a key in the credential it reads nothing of the user or the machine. So it does the same for the tool and for a node.
+//! - The key is on disk only during the log-in, in a directory that no other user can enter.
+
+use std::fs::{OpenOptions, Permissions};
+use std::io::{self, Write};
+use std::os::unix::fs::{OpenOptionsExt, PermissionsExt};
+use std::path::Path;
+use std::process::Stdio;
+
+use futures::FutureExt;
+use tokio::io::AsyncReadExt;
+use tokio::process::{Child, Command};
+
+use super::Link;
+use crate::limits::{PLACE_CONNECT_WITHIN, SSH_SAID_BYTES_MAX};
+use crate::place::{Credential, SshAddress};
+
+const ALWAYS: [&str; 9] = [
+    "BatchMode=yes",
+    "StrictHostKeyChecking=yes",
+    "ClearAllForwardings=yes",
+    "ControlMaster=no",
+    "RemoteCommand=none",
+    "PermitLocalCommand=no",
+    "LogLevel=ERROR",
+    // These keep a connection through a NAT, and find a dead one within a minute.
+    "ServerAliveInterval=15",
+    "ServerAliveCountMax=4",
+];
+const WITH_KEY: [&str; 3] = [
+    "IdentitiesOnly=yes",
+    "IdentityAgent=none",
+    "PreferredAuthentications=publickey",
+];
+const WITH_HOST_KEYS: [&str; 4] = [
+    "GlobalKnownHostsFile=/dev/null",
+    "UpdateHostKeys=no",
+    "CheckHostIP=no",
+    "ControlPath=none",
+];
+
+/// Starts `holdfast backup serve` at an address.
+pub(super) fn start(address: &SshAddress, credential: &Credential) -> io::Result<Link> {
+    let failed = |what: &'static str| move |error| io::Error::other(format!("{what}: {error}"));
+    let mut login = tempfile::Builder::new();
+    let login = login.prefix("holdfast-ssh").permissions(Permissions::from_mode(0o700));
+    let login = login.tempdir().map_err(failed("make a temporary directory for ssh"))?;
+    let mut command = command(address, credential, login.path()).map_err(failed("write the keys for ssh"))?;
+    command
+        .stdin(Stdio::piped())
+        .stdout(Stdio::piped())
+        .stderr(Stdio::piped());
+    let child = command.kill_on_drop(true).spawn();
+    let mut child = child.map_err(failed("run ssh (package openssh-client)"))?;
+    let (from, to) = (child.stdout.take().zip(child.stdin.take())).ok_or(io::ErrorKind::BrokenPipe)?;
+    Ok(Link {
+        from: Box::new(from),
+        to: Box::new(to),
+        login: Some(login),
+        last_words: last_words(child).boxed(),
+    })
+}
+
+fn command(address: &SshAddress, credential: &Credential, login: &Path) -> io::Result<Command> {
+    let mut command = Command::new("ssh");
+    let mut options = Vec::from(ALWAYS.map(String::from));
+    options.push(format!("ConnectTimeout={}", PLACE_CONNECT_WITHIN.as_secs()));
+    if let Some(key) = &credential.ssh_key {
+        command.args(["-F", "/dev/null"]);
+        options.extend(WITH_KEY.map(String::from));
+        options.push(file_option("IdentityFile", login, key)?);
+    }
+    if let Some(lines) = &credential.ssh_known_hosts {
+        options.extend(WITH_HOST_KEYS.map(String::from));
+        options.push(file_option("UserKnownHostsFile", login, lines)?);
+    }
+    options.extend(address.user.iter().map(|user| format!("User={user}")));
+    options.extend(address.port.map(|port| format!("Port={port}")));
+    command.args(options.iter().flat_map(|option| ["-o", option.as_str()]));
+    // No terminal, no agent and no display for the other side. The address has no quote that could end these.
+    let remote = format!("holdfast backup serve -- '{}'", address.dir);
+    command.args(["-T", "-a", "-x", "--", &address.host, &remote]);
+    Ok(command)
+}
+
+/// Writes a text into a file that only its owner reads, and returns the option that names the file.
+fn file_option(option: &str, dir: &Path, text: &str) -> io::Result<String> {
+    let path = dir.join(option);
+    let mut file = OpenOptions::new()
+        .write(true)
+        .create_new(true)
+        .mode(0o600)
+        .open(&path)?;
+    writeln!(file, "{}", text.trim_end())?;
+    // `ssh` splits such a value at spaces, and expands `%`.
+    Ok(format!("{option}=\"{}\"", path.to_string_lossy().replace('%', "%%")))
+}
+
+/// The end of what `ssh` and the remote command write to standard error.
+async fn last_words(mut child: Child) -> String {
+    let (mut said, mut step) = (Vec::new(), vec![0; SSH_SAID_BYTES_MAX]);
+    while let Some(stderr) = &mut child.stderr
+        && let Ok(len @ 1..) = stderr.read(&mut step).await
+    {
+        said.extend_from_slice(&step[..len]);
+        said.drain(..said.len().saturating_sub(SSH_SAID_BYTES_MAX));
+    }
+    match child.wait().await {
+        Ok(status) if said.is_empty() && !status.success() => format!("ssh has ended with {status}"),
+        _ => String::from_utf8_lossy(&said).into_owned(),
+    }
+}

@@ -1,0 +1,77 @@
+//! The far end of a place over SSH: it answers requests with the files of one directory.
+//!
+//! Invariants
+//! - It trusts no request. [`Dir`] lets no name leave the directory, and replaces no file.
+//! - If it is append-only, no request removes anything.
+
+use std::io;
+use std::path::{Path, absolute};
+
+use bytes::Bytes;
+use futures::{StreamExt, TryStreamExt, stream};
+use tokio::io::{AsyncRead, AsyncWrite, BufReader};
+
+use super::wire::{self, Frame, Op, Request, invalid};
+use crate::limits::PLACE_CALLS_AT_ONCE;
+use crate::place::pulse::Pulse;
+use crate::place::{Dir, Place, PlaceError, PlaceErrorKind};
+
+/// Serves a directory until `from` ends.
+///
+/// # Errors
+/// When the connection breaks, the client means another directory, or it does not speak the protocol.
+pub async fn serve(
+    dir: &Path,
+    is_append_only: bool,
+    from: impl AsyncRead + Send + Unpin,
+    mut to: impl AsyncWrite + Unpin,
+) -> io::Result<()> {
+    let (root, mut from, pulse) = (absolute(dir)?, BufReader::new(from), &Pulse::new());
+    wire::greet(&mut to).await?;
+    wire::expect_greeting(&mut from).await?;
+    let Some(first) = Frame::read(&mut from, pulse).await? else {
+        return Ok(());
+    };
+    let open = first.request().filter(|request| request.op == Op::Open);
+    let meant = open.ok_or_else(|| invalid("the client has named no directory"))?.name;
+    // A forced command overrides the client's directory. Without this, two addresses would silently be one archive.
+    if absolute(meant).ok().as_ref() != Some(&root) {
+        return Err(invalid(format!("this key reaches only {}", root.display())));
+    }
+    Frame::reply(first.number, Ok(Bytes::new()))
+        .write(&mut to, pulse)
+        .await?;
+
+    let dir = &Dir::new(root);
+    let requests = stream::try_unfold(from, |mut from| async move {
+        let frame = Frame::read(&mut from, pulse).await?;
+        io::Result::Ok(frame.map(|frame| (frame, from)))
+    });
+    let replies = requests.map_ok(|frame| async move {
+        let outcome = answer(dir, is_append_only, frame.request(), frame.body).await;
+        io::Result::Ok(Frame::reply(frame.number, outcome))
+    });
+    let mut replies = replies.try_buffer_unordered(PLACE_CALLS_AT_ONCE).boxed();
+    while let Some(reply) = replies.try_next().await? {
+        reply.write(&mut to, pulse).await?;
+    }
+    Ok(())
+}
+
+async fn answer(dir: &Dir, is_append_only: bool, request: Option<Request>, body: Bytes) -> Result<Bytes, PlaceError> {
+    let unknown = || PlaceErrorKind::Other.because("its holdfast does not know this request: upgrade it");
+    let Request { op, name, range } = request.ok_or_else(unknown)?;
+    let done = |()| Bytes::new();
+    match op {
+        Op::Create => dir.create(&name, body).await.map(done),
+        Op::Read => dir.read(&name, range.map(|(start, end)| start..end)).await,
+        Op::List => dir.list(&name).await.map(|listing| wire::body_of(&listing)),
+        Op::Delete | Op::Sweep if is_append_only => {
+            Err(PlaceErrorKind::Denied
+                .because("this key may only add files: deleting takes a key without --append-only"))
+        }
+        Op::Delete => dir.delete(&name).await.map(done),
+        Op::Sweep => dir.sweep(&name).await.map(done),
+        Op::Open => Err(unknown()),
+    }
+}

@@ -1,0 +1,84 @@
+//! What only a directory does.
+
+use std::fs::{self, File, Permissions};
+use std::os::unix::fs::{MetadataExt, PermissionsExt, chown};
+use std::process::Command;
+use std::time::SystemTime;
+
+use futures::poll;
+use tempfile::TempDir;
+
+use super::*;
+use crate::limits::{DIRECTORY_SILENT_MAX, PART_KEPT, PLACE_CALLS_AT_ONCE};
+
+fn place() -> (TempDir, Dir) {
+    let dir = TempDir::new().unwrap();
+    let place = Dir::new(dir.path().to_owned());
+    (dir, place)
+}
+
+#[tokio::test]
+async fn a_directory_conforms() {
+    assert_conforms(&place().1).await;
+}
+
+#[tokio::test]
+async fn new_files_get_the_owner_and_mode_of_the_directory() {
+    for (mode, file_mode) in [(0o700, 0o600), (0o770, 0o640)] {
+        let (dir, place) = place();
+        // Only root can give it away.
+        let _ = chown(dir.path(), Some(1), Some(2));
+        fs::set_permissions(dir.path(), Permissions::from_mode(mode)).unwrap();
+        label(&place).await;
+        place.create("a/b/c", Bytes::new()).await.unwrap();
+        let found = |name: &str| dir.path().join(name).metadata().unwrap();
+        for (name, mode) in [(LABELS[0], file_mode), ("a", mode), ("a/b", mode), ("a/b/c", file_mode)] {
+            let (new, top) = (found(name), found(""));
+            assert_eq!((new.uid(), new.gid(), new.mode() & 0o777), (top.uid(), top.gid(), mode));
+        }
+    }
+}
+
+#[tokio::test]
+async fn only_old_leftovers_are_swept() {
+    let (dir, place) = place();
+    for (name, age) in [
+        (".partOld", 2 * PART_KEPT),
+        (".partNew", PART_KEPT / 2),
+        ("old", 2 * PART_KEPT),
+    ] {
+        let file = File::create(dir.path().join(name)).unwrap();
+        file.set_modified(SystemTime::now() - age).unwrap();
+    }
+    place.sweep("").await.unwrap();
+    let left = [".partOld", ".partNew", "old"].map(|name| dir.path().join(name).exists());
+    assert_eq!(left, [false, true, true]);
+}
+
+#[tokio::test(start_paused = true)]
+async fn a_mount_that_hangs_blocks_few_threads_and_no_caller() {
+    let (dir, place) = place();
+    // Opening a pipe hangs until it has a writer.
+    let pipe = dir.path().join("pipe");
+    assert!(Command::new("mkfifo").arg(&pipe).status().unwrap().success());
+    let again = Dir::new(dir.path().to_owned());
+    let mut hanging = Box::pin(join_all((0..PLACE_CALLS_AT_ONCE).map(|_| place.read("pipe", None))));
+    let mut later = again.create(LABELS[0], Bytes::new());
+    assert!(poll!(&mut hanging).is_pending() && poll!(&mut later).is_pending());
+    tokio::time::advance(2 * DIRECTORY_SILENT_MAX).await;
+    let outcomes: Vec<_> = hanging
+        .await
+        .into_iter()
+        .map(|read| read.map(drop))
+        .chain([later.await])
+        .collect();
+
+    let writer = File::options().read(true).write(true).open(&pipe).unwrap();
+    fs::remove_file(pipe).unwrap();
+    for outcome in outcomes {
+        assert!(outcome.unwrap_err().text.ends_with("does not answer"));
+    }
+    // The call that came later has got no thread, so the name is free.
+    label(&place).await;
+    drop(writer);
+}

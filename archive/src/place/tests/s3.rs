@@ -1,0 +1,165 @@
+//! A bucket at a server that is played, on loopback.
+
+use std::collections::{BTreeMap, VecDeque};
+use std::convert::Infallible;
+use std::sync::Mutex;
+
+use http_body_util::{BodyExt, Full};
+use hyper::body::Incoming;
+use hyper::http::request::Parts;
+use hyper::server::conn::http1;
+use hyper::service::service_fn;
+use hyper::{Request, Response};
+use hyper_util::rt::TokioIo;
+use object_store::signer::Url;
+use tokio::net::TcpListener;
+
+use super::*;
+
+const PAGE: usize = 7;
+
+#[derive(Default)]
+struct Bucket {
+    files: BTreeMap<String, Bytes>,
+    /// Status and code of the next answers.
+    refusals: VecDeque<(u16, &'static str)>,
+}
+
+fn refusal(status: u16, code: &str) -> Response<Full<Bytes>> {
+    let body = format!("<Error><Code>{code}</Code></Error>");
+    Response::builder().status(status).body(body.into()).unwrap()
+}
+
+impl Bucket {
+    fn answer(&mut self, head: &Parts, body: Bytes) -> Response<Full<Bytes>> {
+        let header = |name: &str| head.headers.get(name).map(|value| value.to_str().unwrap());
+        assert!(header("authorization").unwrap().contains("Credential=ann/"));
+        if let Some((status, code)) = self.refusals.pop_front() {
+            return refusal(status, code);
+        }
+        let Some(key) = head.uri.path().strip_prefix("/bucket/") else {
+            return Response::new(self.page(head).into());
+        };
+        match (head.method.as_str(), self.files.get(key), header("range")) {
+            ("PUT", Some(_), _) if header("if-none-match") == Some("*") => return refusal(412, "PreconditionFailed"),
+            ("PUT", ..) => self.files.insert(key.to_owned(), body),
+            ("DELETE", ..) => self.files.remove(key),
+            (_, None, _) => return refusal(404, "NoSuchKey"),
+            (_, Some(file), None) => {
+                let whole = Response::builder().header("content-length", file.len());
+                return whole.body(file.clone().into()).unwrap();
+            }
+            (_, Some(file), Some(range)) => {
+                let (first, last) = range["bytes=".len()..].split_once('-').unwrap();
+                let (first, last) = (first.parse().unwrap(), (file.len() - 1).min(last.parse().unwrap()));
+                let range = format!("bytes {first}-{last}/{}", file.len());
+                let part = Response::builder().status(206).header("content-range", range);
+                return part.body(file.slice(first..=last).into()).unwrap();
+            }
+        };
+        Response::builder().header("etag", "1").body(Full::default()).unwrap()
+    }
+
+    fn page(&self, head: &Parts) -> String {
+        let url = Url::parse(&format!("http://localhost{}", head.uri)).unwrap();
+        let query: BTreeMap<_, _> = url.query_pairs().into_owned().collect();
+        let prefix = query.get("prefix").map_or("", String::as_str);
+        let entry = |(key, file): (&String, &Bytes)| {
+            Some(match key.strip_prefix(prefix)?.split_once('/') {
+                Some((folder, _)) => format!("<CommonPrefixes><Prefix>{prefix}{folder}/</Prefix></CommonPrefixes>"),
+                None => format!(
+                    "<Contents><Key>{key}</Key><Size>{}</Size><LastModified>2026-01-01T00:00:00Z</LastModified></Contents>",
+                    file.len()
+                ),
+            })
+        };
+        let mut entries: Vec<_> = self.files.iter().filter_map(entry).collect();
+        entries.dedup();
+        let start = query
+            .get("continuation-token")
+            .map_or(0, |token| token.parse().unwrap());
+        let end = entries.len().min(start + PAGE);
+        let next = (end < entries.len()).then(|| format!("<NextContinuationToken>{end}</NextContinuationToken>"));
+        let (entries, next) = (entries[start..end].concat(), next.unwrap_or_default());
+        format!("<ListBucketResult>{entries}{next}</ListBucketResult>")
+    }
+}
+
+async fn server() -> (Credential, Arc<Mutex<Bucket>>) {
+    let listener = TcpListener::bind("127.0.0.1:0").await.unwrap();
+    let credential = Credential {
+        s3_key_id: Some("ann".to_owned()),
+        s3_secret: Some("secret".to_owned()),
+        s3_endpoint: Some(format!("http://{}", listener.local_addr().unwrap())),
+        ..Credential::default()
+    };
+    let bucket = Arc::new(Mutex::new(Bucket::default()));
+    let served = bucket.clone();
+    let service = service_fn(move |request: Request<Incoming>| {
+        let (bucket, (head, body)) = (served.clone(), request.into_parts());
+        async move {
+            let body = body.collect().await.unwrap().to_bytes();
+            Ok::<_, Infallible>(bucket.lock().unwrap().answer(&head, body))
+        }
+    });
+    tokio::spawn(async move {
+        while let Ok((stream, _)) = listener.accept().await {
+            tokio::spawn(http1::Builder::new().serve_connection(TokioIo::new(stream), service.clone()));
+        }
+    });
+    (credential, bucket)
+}
+
+fn at(address: &str, credential: &Credential) -> Result<Arc<dyn Place>, PlaceError> {
+    connect(&address.parse().unwrap(), credential)
+}
+
+#[tokio::test]
+async fn a_bucket_conforms_and_so_does_a_part_of_one() {
+    let (credential, bucket) = server().await;
+    assert_conforms(&*at("s3://bucket", &credential).unwrap()).await;
+    let others = ["site/mail/", "site/mailx"].map(|key| (key.to_owned(), Bytes::new()));
+    bucket.lock().unwrap().files.extend(others);
+    assert_conforms(&*at("s3://bucket/site/mail", &credential).unwrap()).await;
+}
+
+#[tokio::test]
+async fn a_refusal_is_told_as_what_it_is_and_a_passing_one_is_waited_out() {
+    let (credential, bucket) = server().await;
+    let place = at("s3://bucket", &credential).unwrap();
+    let refuse = |status, code| bucket.lock().unwrap().refusals.push_back((status, code));
+    refuse(409, "ConditionalRequestConflict");
+    refuse(503, "SlowDown");
+    label(&*place).await;
+    assert_eq!(bucket.lock().unwrap().files.len(), 1);
+    for (status, code, meant) in [
+        (404, "NoSuchBucket", PlaceErrorKind::Other),
+        (403, "AccessDenied", PlaceErrorKind::Denied),
+        (507, "StorageFull", PlaceErrorKind::Full),
+    ] {
+        (0..3).for_each(|_| refuse(status, code));
+        let (read, listed) = (place.read("a", None).await, place.list("a").await);
+        for outcome in [read.map(drop), listed.map(drop), place.delete("a").await] {
+            let error = outcome.unwrap_err();
+            assert!(error.kind == meant && error.text.ends_with(code), "{error:?}");
+        }
+    }
+}
+
+#[tokio::test]
+async fn a_credential_that_cannot_be_used_is_refused_before_any_request() {
+    let (good, _) = server().await;
+    let spoilers: [fn(&mut Credential); 6] = [
+        |bad| (bad.s3_key_id, bad.s3_secret) = (None, None),
+        |bad| bad.s3_key_id = Some("a\nb".to_owned()),
+        |bad| bad.s3_region = Some("a/b".to_owned()),
+        |bad| bad.s3_endpoint.as_mut().unwrap().push_str("/bucket"),
+        |bad| bad.s3_endpoint.as_mut().unwrap().push_str("999"),
+        |bad| bad.s3_authority = Some("text".to_owned()),
+    ];
+    for (number, spoil) in spoilers.into_iter().enumerate() {
+        let mut bad = good.clone();
+        spoil(&mut bad);
+        assert!(at("s3://bucket", &bad).is_err(), "{number}");
+    }
+}

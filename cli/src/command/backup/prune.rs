@@ -1,0 +1,131 @@
+//! `holdfast backup prune`: deletes what the last days do not need.
+//!
+//! Invariant: a fault of one group does not keep the others from being pruned.
+
+use std::process::ExitCode;
+
+use archive::place::Address;
+use archive::{ArchiveError, PlaceErrorKind, Pruned};
+use clap::Args;
+use serde::Serialize;
+
+use super::DAY_MS;
+use super::access::PlaceOptions;
+use crate::command::{Global, block_on, note};
+use crate::exit::FOUND;
+use crate::output;
+use crate::progress::Progress;
+
+/// Delete from an archive what no moment of the last days needs
+#[derive(Args)]
+#[command(after_help = "\
+It needs no node and no backup key, but a credential that may delete. The cluster may write meanwhile. The latest whole backup of \
+each group stays, however old it is. Erased mail leaves the archive with the last backup that has it.
+
+Examples:
+  holdfast backup prune /mnt/backup --keep-days 30 --dry-run
+  holdfast backup prune backup@vault.example.org:mail --keep-days 90 --quiet
+
+Exit status: 0 done; 1 nothing was deleted; 3 some groups were not pruned.")]
+pub(in crate::command) struct Prune {
+    /// Where the archive is
+    place: Address,
+    /// Keep every moment of so many days before now
+    #[arg(long, value_name = "N")]
+    keep_days: u32,
+    /// Delete nothing, and show what would be deleted
+    #[arg(long)]
+    dry_run: bool,
+    #[command(flatten)]
+    options: PlaceOptions,
+}
+
+#[derive(Default, Serialize)]
+struct Report {
+    is_dry_run: bool,
+    kept_from_ms: u64,
+    backups: u64,
+    log_files: u64,
+    packs: u64,
+    freed_bytes: u64,
+    troubles: Vec<Trouble>,
+}
+
+/// Why a group was not pruned.
+#[derive(Serialize)]
+struct Trouble {
+    group: u32,
+    text: String,
+}
+
+pub(super) fn run(global: &Global, prune: &Prune) -> anyhow::Result<ExitCode> {
+    let progress = global.progress();
+    progress.say("reading the archive");
+    let report = block_on(&progress, all_groups(prune, &progress))??;
+    drop(progress);
+    let text = format!(
+        "{} {} (backups of groups: {}, files of the log: {}, packs: {}); what the time from {} UTC on needs stays",
+        if prune.dry_run { "would free" } else { "freed" },
+        output::bytes(report.freed_bytes),
+        report.backups,
+        report.log_files,
+        report.packs,
+        output::time(report.kept_from_ms)
+    );
+    global.done(&text, &report)?;
+    for Trouble { group, text } in &report.troubles {
+        note(&format!("group {group} is not pruned: {text}"));
+    }
+    Ok(match report.troubles.is_empty() {
+        true => ExitCode::SUCCESS,
+        false => FOUND.into(),
+    })
+}
+
+async fn all_groups(prune: &Prune, progress: &Progress) -> anyhow::Result<Report> {
+    let now_ms = u64::try_from(jiff::Timestamp::now().as_millisecond())?;
+    let mut report = Report {
+        is_dry_run: prune.dry_run,
+        kept_from_ms: now_ms.saturating_sub(u64::from(prune.keep_days) * DAY_MS),
+        ..Report::default()
+    };
+    let archive = prune.options.open(&prune.place).await?;
+    let groups = archive.groups().await?;
+    for (number, group) in groups.iter().enumerate() {
+        progress.count("pruning groups", number, groups.len());
+        match archive::prune(&archive, *group, report.kept_from_ms, prune.dry_run).await {
+            Ok(pruned) => report.add(pruned),
+            Err(ArchiveError::Place(error)) if error.kind == PlaceErrorKind::Denied && report.is_blank() => {
+                return Err(error.into());
+            }
+            // Each further group would wait as long for the place, and fail.
+            Err(ArchiveError::Place(error)) if archive.groups().await.is_err() => {
+                report.fail(group.0, format!("{error}; nor are the groups after it"));
+                break;
+            }
+            Err(ArchiveError::Fault(fault)) => {
+                report.fail(group.0, format!("{fault}; holdfast backup check says what to do"));
+            }
+            Err(error) => report.fail(group.0, error.to_string()),
+        }
+    }
+    Ok(report)
+}
+
+impl Report {
+    fn add(&mut self, pruned: Pruned) {
+        self.backups += pruned.bases;
+        self.log_files += pruned.segments;
+        self.packs += pruned.packs;
+        self.freed_bytes += pruned.freed_bytes;
+    }
+
+    fn fail(&mut self, group: u32, text: String) {
+        self.troubles.push(Trouble { group, text });
+    }
+
+    /// Whether nothing has happened yet.
+    fn is_blank(&self) -> bool {
+        self.backups + self.log_files + self.packs == 0 && self.troubles.is_empty()
+    }
+}

@@ -1,0 +1,319 @@
+//! The tool's work on an archive, in a directory and behind a real `sshd`. No node runs.
+
+use std::fs;
+use std::net::TcpListener;
+use std::os::fd::OwnedFd;
+use std::os::unix::fs::PermissionsExt;
+use std::path::{Path, PathBuf};
+use std::process::{Command, Stdio};
+use std::sync::Arc;
+use std::sync::atomic::{AtomicUsize, Ordering};
+
+use archive::place::{Credential, Dir, connect};
+use archive::{Archive, BackupKey, BaseStart, Label, PlaceErrorKind, SegmentName, Writer};
+use cli::found::RecoveryKey;
+use mail_model::{ClusterId, EntryId, GroupId, Level, LevelMark, LogIndex, LogPosition, ReplicaId};
+use nix::sys::signal::{Signal, kill};
+use nix::unistd::{Pid, User, getuid};
+use serde_json::{Value, json};
+use tempfile::TempDir;
+
+use super::commands::assert_documented;
+
+const TOOL: &str = env!("CARGO_BIN_EXE_holdfast");
+const GROUPS: [GroupId; 3] = [GroupId(0), GroupId(1), GroupId(2)];
+const HOUR_MS: u64 = 3_600_000;
+
+/// A state whose log time is as many hours as its index says.
+fn position(index: u64) -> LogPosition {
+    let entry = EntryId {
+        term: 1,
+        leader: ReplicaId(1),
+        index: LogIndex(index),
+    };
+    let time_ms = index * HOUR_MS;
+    LogPosition { entry, time_ms }
+}
+
+/// A directory with the file `recovery`, and an archive in `$the archive`. Each group has bases at 10 and 40, and the log up to 50.
+struct Vault {
+    dir: TempDir,
+    root: PathBuf,
+    key: BackupKey,
+}
+
+impl Vault {
+    async fn new() -> Self {
+        let dir = TempDir::new().unwrap();
+        let root = dir.path().join("$the archive");
+        fs::create_dir(&root).unwrap();
+        let (cluster, key, recovery) = (ClusterId([1; 16]), BackupKey::make(), RecoveryKey::make().unwrap());
+        fs::write(dir.path().join("recovery"), recovery.to_string()).unwrap();
+        let (authority, sealing) = (rcgen::KeyPair::generate().unwrap(), key.sealing_key().unwrap());
+        let label = Label {
+            cluster,
+            key: sealing.id(),
+            sealed_key: key.seal_to_authority(cluster, authority.public_key_raw()).unwrap(),
+            sealed_authority_key: recovery.seal(cluster, authority.serialized_der()).unwrap(),
+        };
+        let archive = Archive::create(Arc::new(Dir::new(root.clone())), label).await.unwrap();
+        let writer = Writer::new(archive, sealing).unwrap();
+        for group in GROUPS {
+            for at in [10, 40] {
+                let start = BaseStart {
+                    group,
+                    position: position(at),
+                    level: LevelMark::of(Level::KNOWN),
+                    groups: GROUPS.into(),
+                    archived: None,
+                    ends_gap: false,
+                };
+                let mut base = writer.base(start).await.unwrap();
+                base.add_rows(vec![("row".into(), at.to_string().into())])
+                    .await
+                    .unwrap();
+                base.finish().await.unwrap();
+            }
+            for after in [10, 20, 30, 40] {
+                let name = SegmentName {
+                    last: position(after + 10),
+                    after: position(after).entry,
+                    first_ms: position(after + 1).time_ms,
+                };
+                writer
+                    .segment(group, name, vec![("entry".into(), None); 10])
+                    .await
+                    .unwrap();
+            }
+        }
+        Self { dir, root, key }
+    }
+
+    fn file(&self, name: &str) -> PathBuf {
+        self.dir.path().join(name)
+    }
+
+    /// Runs `holdfast backup COMMAND PLACE MORE` in the directory, with the recovery key on standard input.
+    fn run_at(&self, command: &str, place: &str, more: &str) -> (i32, String, String) {
+        let mut tool = Command::new(TOOL);
+        tool.current_dir(self.dir.path())
+            .args(["--dir", ".", "backup", command, place]);
+        tool.args(more.split_whitespace())
+            .stdin(fs::File::open(self.file("recovery")).unwrap());
+        let (output, text) = (tool.output().unwrap(), |bytes| String::from_utf8(bytes).unwrap());
+        (output.status.code().unwrap(), text(output.stdout), text(output.stderr))
+    }
+
+    fn run(&self, command: &str, more: &str) -> (i32, String, String) {
+        self.run_at(command, self.root.to_str().unwrap(), more)
+    }
+
+    fn json(&self, command: &str, more: &str) -> (i32, Value) {
+        let (status, shown, said) = self.run(command, &format!("{more} --json"));
+        let told = serde_json::from_str(&shown).expect(&said);
+        assert_documented(&format!("`backup {command}`"), &told);
+        (status, told)
+    }
+
+    /// The names of the files in a folder of the archive, ascending.
+    fn names(&self, folder: &str) -> Vec<String> {
+        let entries = fs::read_dir(self.root.join(folder)).unwrap();
+        let mut names: Vec<_> = entries
+            .map(|entry| format!("{folder}/{}", entry.unwrap().file_name().display()))
+            .collect();
+        names.sort();
+        names
+    }
+
+    fn change(&self, name: &str, change: impl FnOnce(&mut Vec<u8>)) {
+        let mut bytes = fs::read(self.root.join(name)).unwrap();
+        change(&mut bytes);
+        fs::write(self.root.join(name), bytes).unwrap();
+    }
+}
+
+#[tokio::test]
+async fn check_names_a_damaged_a_cut_off_and_a_missing_file() {
+    let vault = Vault::new().await;
+    assert_eq!(vault.json("check", "").0, 0);
+    let (damaged, cut) = (&vault.names("groups/0/packs")[0], &vault.names("groups/1/bases")[1]);
+    let missing = &vault.names("groups/2/packs")[0];
+    vault.change(damaged, |bytes| *bytes.last_mut().unwrap() ^= 1);
+    vault.change(cut, |bytes| bytes.truncate(30));
+    for name in [missing, &vault.names("groups/1/log")[1]] {
+        fs::remove_file(vault.root.join(name)).unwrap();
+    }
+    let (status, shown, _) = vault.run("check", "");
+    assert_eq!(status, 3);
+    for part in [
+        &format!("fault\t{damaged}\tis damaged\tdelete the file"),
+        &format!("fault\t{cut}\tis cut off after 30 bytes\t"),
+        &format!(", which were in {}\t", &missing["groups/2/".len()..]),
+        "fault\tgroups/1/log\tlacks the entries 21 to 30\t",
+        "gap\t1\t1970-01-01 20:00:00\t",
+    ] {
+        assert!(shown.contains(part), "{part}\n{shown}");
+    }
+    assert_eq!(vault.json("check", "").0, 3);
+
+    let (_, listed) = vault.json("list", "");
+    assert_eq!([&listed["from_ms"], &listed["latest_ms"]], [10 * HOUR_MS, 50 * HOUR_MS]);
+    assert_eq!(
+        listed["gaps"],
+        json!([{"group": 1, "from_ms": 20 * HOUR_MS, "until_ms": 40 * HOUR_MS}])
+    );
+    assert_eq!(listed["days"][1]["groups"], 3);
+}
+
+#[tokio::test]
+async fn prune_goes_on_past_a_faulty_group_and_a_dry_run_deletes_nothing() {
+    let vault = Vault::new().await;
+    let later = vault.names("groups/1/bases")[1].replace("1.1.40-", "1.1.50-");
+    fs::write(vault.root.join(later), "no base").unwrap();
+    let leftover = vault.root.join("groups/2/packs/.partOld");
+    fs::File::create(&leftover)
+        .unwrap()
+        .set_modified(std::time::UNIX_EPOCH)
+        .unwrap();
+    let bases = || GROUPS.map(|group| vault.names(&format!("groups/{group}/bases")).len());
+
+    assert_eq!(vault.json("prune", "--keep-days 99999").1["backups"], 0);
+    assert!(!leftover.exists());
+    for (more, left) in [("--dry-run", [2, 3, 2]), ("", [1, 3, 1])] {
+        let (status, told) = vault.json("prune", &format!("--keep-days 30 {more}"));
+        assert_eq!((status, bases()), (3, left), "{told}");
+        assert_eq!(
+            [&told["backups"], &told["log_files"], &told["troubles"][0]["group"]],
+            [2, 6, 1]
+        );
+    }
+}
+
+#[tokio::test]
+async fn the_recovery_key_gives_the_backup_key_and_replaces_no_file() {
+    let vault = Vault::new().await;
+    let saved = format!("\u{feff}{}\r\n", fs::read_to_string(vault.file("recovery")).unwrap());
+    let saved: Vec<_> = saved.encode_utf16().flat_map(u16::to_le_bytes).collect();
+    fs::write(vault.file("recovery"), &saved).unwrap();
+    for _ in 0..2 {
+        assert_eq!(vault.json("key", "--out key").0, 0);
+        assert_eq!(
+            fs::read_to_string(vault.file("key")).unwrap(),
+            format!("{}\n", vault.key)
+        );
+    }
+    assert_eq!(
+        vault.file("key").metadata().unwrap().permissions().mode() & 0o777,
+        0o600
+    );
+    assert!(vault.run("key", "--out recovery").2.contains("is not overwritten"));
+    assert_eq!(fs::read(vault.file("recovery")).unwrap(), saved);
+
+    fs::write(vault.file("other"), BackupKey::make().to_string()).unwrap();
+    let (status, _, said) = vault.run("check", "--key other");
+    assert!(status == 1 && said.contains("is sealed to the backup key"), "{said}");
+}
+
+/// Starts an `sshd` for each connection to a port of loopback. The key `writer` is append-only, and `admin` is not. Returns the
+/// port, and the count of connections.
+fn sshd(vault: &Vault) -> (u16, Arc<AtomicUsize>) {
+    let [host, writer, admin] = ["host", "writer", "admin"].map(|name| {
+        let mut keygen = Command::new("ssh-keygen");
+        keygen
+            .args(["-q", "-t", "ed25519", "-N", "", "-f"])
+            .arg(vault.file(name));
+        assert!(keygen.status().expect("openssh-client is installed").success());
+        fs::read_to_string(vault.file(&format!("{name}.pub"))).unwrap()
+    });
+    let listener = TcpListener::bind("127.0.0.1:0").unwrap();
+    let (port, dir) = (listener.local_addr().unwrap().port(), vault.dir.path().display());
+    let (root, programs) = (vault.root.display(), Path::new(TOOL).parent().unwrap().display());
+    let keys = format!("restrict,command=\"holdfast backup serve --append-only '{root}'\" {writer}restrict {admin}");
+    let config = format!(
+        "HostKey {dir}/host\nAuthorizedKeysFile {dir}/keys\nStrictModes no\nPasswordAuthentication no\nKbdInteractiveAuthentication no\n\
+         SetEnv PATH={programs}:/usr/bin:/bin\n"
+    );
+    for (name, text) in [
+        ("keys", keys),
+        ("sshd_config", config),
+        ("known", format!("other.example {admin}[127.0.0.1]:{port} {host}")),
+        ("wrong", format!("[127.0.0.1]:{port} {admin}")),
+    ] {
+        fs::write(vault.file(name), text).unwrap();
+    }
+    // Only an sshd of root needs this, and only root can make it.
+    let _ = fs::create_dir("/run/sshd");
+    let (count, config) = (Arc::new(AtomicUsize::new(0)), vault.file("sshd_config"));
+    let counted = count.clone();
+    std::thread::spawn(move || {
+        for stream in listener.incoming() {
+            counted.fetch_add(1, Ordering::SeqCst);
+            let (stream, mut sshd) = (OwnedFd::from(stream.unwrap()), Command::new("/usr/sbin/sshd"));
+            sshd.arg("-if").arg(&config).stderr(Stdio::null());
+            let sshd = sshd.stdin(stream.try_clone().unwrap()).stdout(stream);
+            let mut sshd = sshd.spawn().expect("openssh-server is installed");
+            std::thread::spawn(move || sshd.wait());
+        }
+    });
+    (port, count)
+}
+
+/// The `ssh` that this process has started for a port, and the file of its key.
+fn our_ssh(port: u16) -> (Pid, PathBuf) {
+    let found = fs::read_dir("/proc").unwrap().find_map(|entry| {
+        let dir = entry.ok()?.path();
+        let status = fs::read_to_string(dir.join("status")).ok()?;
+        status
+            .contains(&format!("\nPPid:\t{}\n", std::process::id()))
+            .then_some(())?;
+        let line = fs::read_to_string(dir.join("cmdline")).ok()?;
+        line.contains(&format!("\0Port={port}\0")).then_some(())?;
+        let key = line.split_once("IdentityFile=\"")?.1.split_once('"')?.0;
+        Some((Pid::from_raw(dir.file_name()?.to_str()?.parse().ok()?), key.into()))
+    });
+    found.unwrap()
+}
+
+#[tokio::test]
+async fn over_ssh_the_key_of_the_nodes_cannot_delete_and_a_killed_connection_comes_back() {
+    let vault = Vault::new().await;
+    let ((port, connections), user) = (sshd(&vault), User::from_uid(getuid()).unwrap().unwrap().name);
+    let address = format!("ssh://{user}@127.0.0.1:{port}{}", vault.root.display());
+    let text = |name| fs::read_to_string(vault.file(name)).ok();
+    let credential = Credential {
+        ssh_key: text("writer"),
+        ssh_known_hosts: text("known"),
+        ..Credential::default()
+    };
+    let place = connect(&address.parse().unwrap(), &credential).unwrap();
+    place.create("new", "bytes".into()).await.unwrap();
+    assert_eq!(place.delete("new").await.unwrap_err().kind, PlaceErrorKind::Denied);
+    let (ssh, key_file) = our_ssh(port);
+    assert!(!key_file.exists(), "the key is on disk only during the log-in");
+    kill(ssh, Signal::SIGKILL).unwrap();
+    assert_eq!(place.read("new", None).await.unwrap(), "bytes");
+    assert_eq!(connections.load(Ordering::SeqCst), 2);
+
+    fs::write(
+        vault.file("saved"),
+        format!("\u{feff}{}", text("admin").unwrap().trim().replace('\n', "\r\n")),
+    )
+    .unwrap();
+    for (key, hosts, status, part) in [
+        ("writer", "known", 1, "this key may only add files"),
+        ("admin", "wrong", 1, "Host key verification failed"),
+        ("admin", "recovery", 1, "is not known"),
+        ("admin.pub", "known", 1, "no private key"),
+        ("saved", "known", 0, "backups of groups: 3,"),
+    ] {
+        let told = vault.run_at(
+            "prune",
+            &address,
+            &format!("--keep-days 1 --ssh-key {key} --known-hosts {hosts}"),
+        );
+        assert!(
+            told.0 == status && (told.1.contains(part) || told.2.contains(part)),
+            "{told:?}"
+        );
+    }
+}
