@@ -231,7 +231,7 @@ fn sshd(vault: &Vault) -> (u16, Arc<AtomicUsize>) {
     let keys = format!("restrict,command=\"holdfast backup serve --append-only '{root}'\" {writer}restrict {admin}");
     let config = format!(
         "HostKey {dir}/host\nAuthorizedKeysFile {dir}/keys\nStrictModes no\nPasswordAuthentication no\nKbdInteractiveAuthentication no\n\
-         SetEnv PATH={programs}:/usr/bin:/bin\n"
+         KexAlgorithms curve25519-sha256\nSetEnv PATH={programs}:/usr/bin:/bin\n"
     );
     for (name, text) in [
         ("keys", keys),

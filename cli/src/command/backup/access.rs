@@ -8,7 +8,7 @@ use std::process::{Command, Stdio};
 
 use anyhow::{Context, bail, ensure};
 use archive::place::{Address, Credential, SshAddress, connect};
-use archive::{Archive, BackupKey, InvalidBackupKey, Label};
+use archive::{Archive, ArchiveError, BackupKey, InvalidBackupKey, Label};
 use clap::Args;
 use cluster_config::{ClusterConfig, text};
 
@@ -70,8 +70,11 @@ impl PlaceOptions {
             },
             _ => self.credential(address)?,
         };
-        let archive = Archive::open(connect(address, &credential)?).await;
-        archive.with_context(|| format!("open {address}"))
+        match Archive::open(connect(address, &credential)?).await {
+            // It names the place already.
+            Err(ArchiveError::Place(error)) => Err(error.into()),
+            opened => opened.with_context(|| format!("open {address}")),
+        }
     }
 
     fn ssh(&self, address: &SshAddress) -> anyhow::Result<Credential> {
@@ -270,7 +273,7 @@ impl GivenKey {
             }
         };
         let (needs, has) = (label.key, key.sealing_key()?.id());
-        ensure!(needs == has, archive::ArchiveError::OtherKey { needs, has });
+        ensure!(needs == has, ArchiveError::OtherKey { needs, has });
         Ok(key)
     }
 }

@@ -5,8 +5,9 @@
 use std::process::ExitCode;
 
 use archive::place::Address;
-use archive::{ArchiveError, PlaceErrorKind, Pruned};
+use archive::{Archive, ArchiveError, PlaceErrorKind, Pruned};
 use clap::Args;
+use mail_model::{GroupId, LogPosition};
 use serde::Serialize;
 
 use super::DAY_MS;
@@ -19,7 +20,7 @@ use crate::progress::Progress;
 /// Delete from an archive what no moment of the last days needs
 #[derive(Args)]
 #[command(after_help = "\
-It needs no node and no backup key, but a credential that may delete. The cluster may write meanwhile. The latest whole backup of \
+It needs no node and no backup key, but a credential that may write and delete. The cluster may write meanwhile. The latest whole backup of \
 each group stays, however old it is. Erased mail leaves the archive with the last backup that has it.
 
 Examples:
@@ -64,7 +65,7 @@ pub(super) fn run(global: &Global, prune: &Prune) -> anyhow::Result<ExitCode> {
     let report = block_on(&progress, all_groups(prune, &progress))??;
     drop(progress);
     let text = format!(
-        "{} {} (backups of groups: {}, files of the log: {}, packs: {}); what the time from {} UTC on needs stays",
+        "{} {} (backups of groups: {}, files of the log: {}, packs: {}); no moment after {} UTC is lost",
         if prune.dry_run { "would free" } else { "freed" },
         output::bytes(report.freed_bytes),
         report.backups,
@@ -93,9 +94,18 @@ async fn all_groups(prune: &Prune, progress: &Progress) -> anyhow::Result<Report
     let groups = archive.groups().await?;
     for (number, group) in groups.iter().enumerate() {
         progress.count("pruning groups", number, groups.len());
+        let oldest = match report.is_blank() {
+            true => Some(oldest_backup(&archive, *group).await?),
+            false => None,
+        };
         match archive::prune(&archive, *group, report.kept_from_ms, prune.dry_run).await {
             Ok(pruned) => report.add(pruned),
-            Err(ArchiveError::Place(error)) if error.kind == PlaceErrorKind::Denied && report.is_blank() => {
+            // A credential may also be good for deleting and not for copying. Backups go first, so they show whether anything went.
+            Err(ArchiveError::Place(error))
+                if error.kind == PlaceErrorKind::Denied
+                    && oldest.is_some()
+                    && oldest == oldest_backup(&archive, *group).await.ok() =>
+            {
                 return Err(error.into());
             }
             // Each further group would wait as long for the place, and fail.
@@ -110,6 +120,10 @@ async fn all_groups(prune: &Prune, progress: &Progress) -> anyhow::Result<Report
         }
     }
     Ok(report)
+}
+
+async fn oldest_backup(archive: &Archive, group: GroupId) -> Result<Option<LogPosition>, ArchiveError> {
+    Ok(archive.history(group).await?.bases().first().copied())
 }
 
 impl Report {
