@@ -191,6 +191,29 @@ groups:
         labels: { severity: ticket }
         annotations:
           summary: "A subscribed list is missing, empty or stale at {{ $labels.instance }}: `holdfast status` names it"
+      - alert: HoldfastBackupFailing
+        expr: max(holdfast_backup_groups_failing) > 0
+        for: 15m
+        labels: { severity: ticket }
+        annotations:
+          summary: "A node cannot write the backup of {{ $value }} groups: `holdfast backup status` says why"
+      - alert: HoldfastBackupBehind
+        expr: max(holdfast_backup_log_behind_seconds - holdfast_backup_log_every_seconds) > 300
+        for: 5m
+        labels: { severity: ticket }
+        annotations:
+          summary: "The backup lacks the changes of the last {{ $value | humanizeDuration }}"
+      - alert: HoldfastBackupOld
+        expr: max(holdfast_backup_age_seconds - holdfast_backup_every_seconds) > 86400
+        for: 15m
+        labels: { severity: ticket }
+        annotations:
+          summary: "A run of the backup is {{ $value | humanizeDuration }} overdue"
+      - alert: HoldfastBackupGap
+        expr: max(holdfast_backup_gaps_open) > 0 or sum(increase(holdfast_events_total{kind="backup-gap"}[1h])) > 0
+        labels: { severity: ticket }
+        annotations:
+          summary: "The backup has a gap: `holdfast backup status` says from when to when"
       - alert: HoldfastGroupsCrowded
         expr: max(holdfast_groups_crowded) > 0
         for: 15m

@@ -334,6 +334,7 @@ mod tests {
             sending: Default::default(),
             filters: Vec::new(),
             screening: Default::default(),
+            backup: Default::default(),
             held: Vec::new(),
             nodes: names.zip(running).map(|(name, running)| node(name, running)).collect(),
             groups: Vec::new(),

@@ -91,6 +91,13 @@ pub const HAND_OVER_LOOK_EVERY: Duration = Duration::from_millis(200);
 /// Time between two looks at a cluster that is waited for.
 pub const LOOK_EVERY: Duration = Duration::from_secs(1);
 
+/// Time between two looks of `backup run` at the nodes' work.
+pub const BACKUP_LOOK_EVERY: Duration = Duration::from_millis(250);
+/// How long it waits without progress after an error: long enough for two other nodes to take over.
+pub const BACKUP_ERROR_AWAITED: Duration = Duration::from_secs(30);
+/// How long it waits without progress and without an error.
+pub const BACKUP_SILENCE_AWAITED: Duration = Duration::from_secs(300);
+
 /// How long `certificate renew` waits for the CA. It looks every [`LOOK_EVERY`].
 pub const RENEWAL_WITHIN: Duration = Duration::from_secs(180);
 /// How long `dns check` waits for one answer.
@@ -125,6 +132,7 @@ mail_model::limits_table!("cli":
     DELETED_SHOWN, FOLDERS_NAMED_MAX, USAGES_PER_CALL, QUEUE_ROWS_SHOWN, USAGE_CALLS_AT_ONCE, PLANNED_MOVES_SHOWN, DEMO_GROUPS,
     DEMO_ACCOUNTS, DEMO_ACCOUNTS_MAX, DEMO_ACCOUNTS_AT_ONCE, DEMO_READY_WITHIN, DEMO_LOOK_EVERY, DEMO_SHOW_EVERY,
     DEMO_GREET_WITHIN, DEMO_STOP_WITHIN, DEMO_LOG_LINES, COMPARE_TRIES, COMPARE_AGAIN_AFTER, MISSING_AWAITED,
+    BACKUP_LOOK_EVERY, BACKUP_ERROR_AWAITED, BACKUP_SILENCE_AWAITED,
     ACCOUNTS_TOLD_AT_ONCE, GROUPS_AT_ONCE, GROUPS_NAMED_MAX, TAKEN_UP_WITHIN,
     RESTARTED_WITHIN, HAND_OVER_WITHIN, HAND_OVER_LOOK_EVERY, LOOK_EVERY, RENEWAL_WITHIN, CERTIFICATE_ENDS_SOON,
     DNS_ANSWER_WITHIN, DNS_RETRIES, DNS_DOMAINS_AT_ONCE, SPF_LOOKUPS_MAX, SPF_VOID_LOOKUPS_MAX, RECORD_TTL_S, NODE_RECORD_TTL_S,

@@ -43,6 +43,7 @@ macro_rules! call {
 
 mod addresses;
 mod announcements;
+mod backup;
 mod certificates;
 mod check;
 mod deleted;
@@ -69,6 +70,11 @@ mod workers;
 
 pub use addresses::{AddAddress, RemoveAddress};
 pub use announcements::{AddAnnouncement, AnnouncementRow, ListAnnouncements, WithdrawAnnouncement};
+pub use backup::{
+    ArchiveRow, BackupAccess, BackupBaseRow, BackupErrorRow, BackupGapRow, BackupGroupRow, BackupReport,
+    BackupRunningRow, BackupScheduleRow, GetBackup, MakeArchive, ReachArchive, RunBackup, ScheduleBackup,
+    SetBackupPlace, StopBackup,
+};
 pub use certificates::{CertificateRow, CertificateState, ListCertificates, RenewCertificates};
 pub use check::{CheckAccount, CheckGroup, CheckRow, CompareGroup, CopiesRow, GroupCheckRow, GroupLeft, RecoverGroup};
 pub use deleted::{
@@ -103,7 +109,8 @@ pub use upgrade::{
 pub use words::group_list;
 pub use workers::{WorkerRow, WorkerState};
 
-/// A password on its way. Shown as `Password(..)`. Its field must have `password` in its name: the journal leaves those out.
+/// A password on its way. Shown as `Password(..)`. Its field must have `password` or `secret` in its name: the journal leaves
+/// those out.
 #[derive(Clone, PartialEq, Eq, Serialize, Deserialize)]
 #[serde(transparent)]
 pub struct Password(pub String);
@@ -214,6 +221,9 @@ pub struct NodeReport {
     /// Mail that allowances hold in the groups that it leads.
     #[serde(default, skip_serializing_if = "Vec::is_empty")]
     pub held: Vec<HeldRow>,
+    /// What is wrong with the backup, a sentence each.
+    #[serde(default, skip_serializing_if = "Vec::is_empty")]
+    pub backup: Vec<String>,
 }
 
 /// What a node runs with.

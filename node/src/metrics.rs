@@ -19,6 +19,7 @@ use metrics_exporter_prometheus::{PrometheusBuilder, PrometheusHandle};
 use crate::accounts::DROP_REASONS;
 use crate::auth::LOGIN_OUTCOMES;
 use crate::budget::Reached;
+use crate::clock::now_ms;
 use crate::events::EventKind;
 use crate::http;
 use crate::limits::GAUGES_EVERY;
@@ -191,6 +192,7 @@ impl Metrics {
         describe_limits();
         describe_screening();
         describe_deleted();
+        describe_backup();
         Ok(Self { handle })
     }
 
@@ -262,6 +264,33 @@ fn describe_deleted() {
     }
 }
 
+fn describe_backup() {
+    describe_gauge!(
+        "holdfast_backup_age_seconds",
+        "age of the oldest among the groups' latest bases"
+    );
+    describe_gauge!(
+        "holdfast_backup_every_seconds",
+        "time between two scheduled runs; 0 without a backup"
+    );
+    describe_gauge!(
+        "holdfast_backup_log_behind_seconds",
+        "for how long changes of the replicas here have waited to be archived"
+    );
+    describe_gauge!(
+        "holdfast_backup_log_every_seconds",
+        "how long the schedule lets them wait; 0 without a backup"
+    );
+    describe_gauge!(
+        "holdfast_backup_groups_failing",
+        "groups that some node fails to archive"
+    );
+    describe_gauge!(
+        "holdfast_backup_gaps_open",
+        "groups whose archived log has a gap that no base has ended yet"
+    );
+}
+
 fn describe_limits() {
     describe_gauge!(
         "holdfast_unfinished_bytes",
@@ -306,6 +335,7 @@ async fn health(State(shown): State<Shown>) -> impl IntoResponse {
 #[allow(clippy::cast_precision_loss, reason = "a level is shown, not counted with")]
 fn show(view: &NodeView) {
     let report = view.report();
+    view.backup.borrow().show(now_ms());
     for shelf in &report.shelves {
         let name = shelf.name.clone();
         let in_use = f64::from(u8::from(shelf.state.is_in_use()));

@@ -14,7 +14,9 @@ use tokio::sync::{Notify, watch};
 
 use crate::acme::{self, Acme};
 use crate::admin::Held;
+use crate::backup::Seen;
 use crate::certificate::ServiceCertificate;
+use crate::clock::now_ms;
 use crate::dkim::Dkim;
 use crate::events::{AllowedLevel, Journal};
 use crate::every_limit;
@@ -60,6 +62,8 @@ pub(crate) struct NodeView {
     pub(crate) journal: Journal,
     /// Mail that allowances hold.
     pub(crate) held: Held,
+    /// How the backup is.
+    pub(crate) backup: watch::Sender<Arc<Seen>>,
     pub(crate) workers: Supervisor,
     /// Where replicas belong, as the directory said last.
     pub(crate) known: watch::Sender<Known>,
@@ -117,6 +121,7 @@ impl NodeView {
                 .screening
                 .troubles(&self.node, self.allowed.heard().map(|mark| mark.level)),
             held: self.held.rows(),
+            backup: self.backup.borrow().troubles(&self.names, now_ms()),
             knows: Some(self.knows.0),
             allowed: self.allowed.heard().map(Into::into),
         }

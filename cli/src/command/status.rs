@@ -21,7 +21,7 @@ use crate::output::{self, Cell, Rows, Tone};
 #[command(after_help = "Examples:\n  holdfast status\n  holdfast --dir DIR status --json\n\n\
     The last lines say which losses would be survived now: without a break in service, for which every group needs a \
     majority that runs, and without losing mail, for which every group needs a majority that is not destroyed.\n\n\
-    Exit status, fit for monitoring: 0 all in order; 3 something is down or being resized, the order of a certificate or a filter fails, an allowance holds mail, or the cluster survives less than it could (a \
+    Exit status, fit for monitoring: 0 all in order; 3 something is down or being resized, the order of a certificate, a filter or the backup fails, an allowance holds mail, or the cluster survives less than it could (a \
     warning); 4 a group takes no changes (critical); 1 the question could not be asked; 2 wrong usage")]
 pub(super) struct Status {}
 
@@ -154,6 +154,7 @@ fn show(status: &ClusterStatus) -> std::io::Result<()> {
         .sending
         .iter()
         .chain(&status.screening)
+        .chain(&status.backup)
         .map(|trouble| output::escaped(trouble).to_string());
     let mut lines = survival_lines(status)
         .into_iter()

@@ -269,6 +269,7 @@ mod tests {
             sending: Vec::new(),
             filters: Vec::new(),
             screening: Vec::new(),
+            backup: Vec::new(),
             held: Vec::new(),
             knows: None,
             allowed: None,

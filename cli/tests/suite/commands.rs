@@ -547,6 +547,7 @@ fn node_report() -> NodeReport {
         sending: Vec::new(),
         filters: Vec::new(),
         screening: Vec::new(),
+        backup: Vec::new(),
         held: Vec::new(),
         knows: Some(2),
         allowed: None,

@@ -120,6 +120,7 @@ impl Played {
             sending: Vec::new(),
             filters: Vec::new(),
             screening: Vec::new(),
+            backup: Vec::new(),
             held: Vec::new(),
             knows: Some(self.knows[number]),
             allowed: None,

@@ -71,6 +71,8 @@ pub struct ClusterStatus {
     pub screening: BTreeSet<String>,
     /// Mail that allowances hold. It holds up no restart either.
     pub held: Vec<HeldRow>,
+    /// What is wrong with the backup. It holds up no restart either.
+    pub backup: BTreeSet<String>,
 }
 
 /// A node with several voters of groups of which another node has none.
@@ -176,6 +178,7 @@ impl ClusterStatus {
         let sending = reports().flat_map(|report| report.sending.clone()).collect();
         let filters = reports().flat_map(|report| report.filters.clone()).collect();
         let screening = reports().flat_map(|report| report.screening.clone()).collect();
+        let backup = reports().flat_map(|report| report.backup.clone()).collect();
         let held = Vec::from_iter(reports().flat_map(|report| report.held.clone()));
         let nodes = answers
             .into_iter()
@@ -205,6 +208,7 @@ impl ClusterStatus {
             filters,
             screening,
             held,
+            backup,
         }
     }
 
@@ -226,7 +230,7 @@ impl ClusterStatus {
             && !self.groups.iter().any(GroupStatus::lacks_copies)
     }
 
-    /// Whether it is in order, and nobody has to look at certificates, sending or screening.
+    /// Whether it is in order, and nobody has to look at certificates, sending, screening or the backup.
     #[must_use]
     pub fn is_well(&self) -> bool {
         let is_screened = self.screening.is_empty() && self.filters.iter().all(|row| row.trouble.is_none());
@@ -235,6 +239,7 @@ impl ClusterStatus {
             && self.certificates.is_empty()
             && self.sending.is_empty()
             && self.held.is_empty()
+            && self.backup.is_empty()
     }
 
     /// Whether a node may stop now without anybody having to wait: all is in order, and every group goes on without it. Where

@@ -50,6 +50,7 @@ fn report(node: &str, replica: u64, leads: bool, term: u64, applied_index: u64) 
         sending: Vec::new(),
         filters: Vec::new(),
         screening: Vec::new(),
+        backup: Vec::new(),
         held: Vec::new(),
         knows: None,
         allowed: None,

@@ -48,7 +48,9 @@ impl Drop for Audit {
 fn described<C: Call>(call: &C) -> String {
     let mut words = vec![C::PATH.trim_start_matches("/v1/").replace('/', " ")];
     if let Ok(Value::Object(fields)) = serde_json::to_value(call) {
-        let shown = fields.iter().filter(|(name, _)| !name.contains("password"));
+        let shown = fields
+            .iter()
+            .filter(|(name, _)| !name.contains("password") && !name.contains("secret"));
         words.extend(shown.map(|(name, value)| format!("{name}={value}")));
     }
     words.join(" ")

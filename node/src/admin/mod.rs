@@ -14,6 +14,7 @@ mod aliases;
 mod announcements;
 mod audit;
 mod authority;
+mod backup;
 mod certificates;
 mod check;
 mod deleted;
@@ -137,6 +138,9 @@ impl AdminApi {
         let router = on(on(on(router, shrink::remove_node), shrink::remove_shelf), queue::sum);
         let router = on(on(on(router, deleted::list), deleted::undelete), deleted::forget);
         let router = on(on(router, dkim::get), dkim::rotate);
+        let router = on(on(on(router, backup::get), backup::reach), backup::make);
+        let router = on(on(on(router, backup::set_place), backup::run), backup::schedule);
+        let router = on(router, backup::stop);
         let router = on(
             on(on(on(router, lists::set), lists::remove), lists::rules),
             lists::subscriptions,

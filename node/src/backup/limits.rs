@@ -2,6 +2,54 @@
 
 use std::time::Duration;
 
+use directory::limits::BACKUP_ERROR_BYTES_MAX;
+use replication::limits::PAYLOAD_BYTES_MAX;
+
+/// Time between two looks of a node at the backup of its groups, and the first pause after a failure.
+pub(crate) const BACKUP_EVERY: Duration = Duration::from_secs(1);
+/// Least time between two such looks.
+pub(crate) const BACKUP_PAUSE: Duration = Duration::from_millis(25);
+/// Least time between two reports of a node to the directory.
+pub(crate) const BACKUP_REPORT_EVERY: Duration = Duration::from_millis(500);
+/// Groups that one report tells of.
+pub(crate) const BACKUP_NEWS_AT_ONCE: usize = 256;
+/// Time between two looks at the schedule.
+pub(crate) const BACKUP_SCHEDULE_EVERY: Duration = Duration::from_secs(5);
+/// Bases that a node writes at once.
+pub(crate) const BACKUP_BASES_AT_ONCE: usize = 2;
+/// Groups whose log a node archives at once, one segment each.
+pub(crate) const BACKUP_LOGS_AT_ONCE: usize = 4;
+/// Waiting entries of a group that are archived at once, whatever the schedule says.
+pub(crate) const BACKUP_ENTRIES_HURRY: u64 = 2_000;
+/// How long each replica leaves due work to the one before it.
+pub(crate) const BACKUP_TAKE_OVER: Duration = Duration::from_secs(10);
+/// Replicas that take over one after the other. The rest come with the last of them.
+pub(crate) const BACKUP_RANKS_MAX: usize = 5;
+/// How much longer a replica without the needed log waits before it leaves a gap, while another node reports an error.
+pub(crate) const BACKUP_GAP_DEFERRED: Duration = Duration::from_secs(3_600);
+/// Time between two reports of a running base.
+pub(crate) const BACKUP_CLAIM_EVERY: Duration = Duration::from_secs(2);
+/// How long other nodes leave a base to the node that has last reported it.
+pub(crate) const BACKUP_CLAIM_LASTS: Duration = Duration::from_secs(60);
+/// How long a base waits for the group's latest position, and then for its replica to get there.
+pub(crate) const BACKUP_CATCH_UP_WITHIN: Duration = Duration::from_secs(5);
+/// Longest pause after the log of a group could not be archived.
+pub(crate) const BACKUP_LOG_RETRY_MAX: Duration = Duration::from_secs(30);
+/// Longest pause after a base has failed. Each attempt reads the group's rows again.
+pub(crate) const BACKUP_BASE_RETRY_MAX: Duration = Duration::from_secs(300);
+/// Time without progress after which a job counts as failing. It is not ended: each new one would hang in another thread.
+pub(crate) const BACKUP_STALLED: Duration = Duration::from_secs(600);
+/// How long an administrator's call waits for a place.
+pub(crate) const BACKUP_REACHED_WITHIN: Duration = Duration::from_secs(90);
+/// How much later than its schedule says the archived log may be, before the status calls it trouble.
+pub(crate) const BACKUP_LOG_LATE: Duration = Duration::from_secs(300);
+/// The same for the bases of a run.
+pub(crate) const BACKUP_RUN_LATE: Duration = Duration::from_secs(86_400);
+
+const _: () = assert!(BACKUP_CLAIM_EVERY.as_secs() + BACKUP_EVERY.as_secs() < BACKUP_TAKE_OVER.as_secs());
+const _: () = assert!(BACKUP_LOG_RETRY_MAX.as_secs() <= BACKUP_TAKE_OVER.as_secs() * BACKUP_RANKS_MAX as u64);
+const _: () = assert!(BACKUP_NEWS_AT_ONCE * (BACKUP_ERROR_BYTES_MAX + 256) < PAYLOAD_BYTES_MAX);
+
 /// Blobs that a base asks a replica for in one step. It gets about a mebibyte of them.
 pub(crate) const BASE_BLOBS_AT_ONCE: usize = 1_024;
 /// Segments that a restore reads ahead of the one that it applies.
@@ -9,4 +57,10 @@ pub(crate) const SEGMENTS_AHEAD: usize = 4;
 /// How long a restore waits for its scratch database to close, before it removes the files.
 pub(crate) const SCRATCH_CLOSED_WITHIN: Duration = Duration::from_secs(30);
 
-mail_model::limits_table!("node: backup": BASE_BLOBS_AT_ONCE, SEGMENTS_AHEAD, SCRATCH_CLOSED_WITHIN);
+mail_model::limits_table!("node: backup":
+    BACKUP_EVERY, BACKUP_PAUSE, BACKUP_REPORT_EVERY, BACKUP_NEWS_AT_ONCE, BACKUP_SCHEDULE_EVERY, BACKUP_BASES_AT_ONCE,
+    BACKUP_LOGS_AT_ONCE, BACKUP_ENTRIES_HURRY, BACKUP_TAKE_OVER, BACKUP_RANKS_MAX, BACKUP_GAP_DEFERRED, BACKUP_CLAIM_EVERY,
+    BACKUP_CLAIM_LASTS, BACKUP_CATCH_UP_WITHIN, BACKUP_LOG_RETRY_MAX, BACKUP_BASE_RETRY_MAX, BACKUP_STALLED,
+    BACKUP_REACHED_WITHIN, BACKUP_LOG_LATE, BACKUP_RUN_LATE,
+    BASE_BLOBS_AT_ONCE, SEGMENTS_AHEAD, SCRATCH_CLOSED_WITHIN,
+);

@@ -1,8 +1,20 @@
 //! Backups of the groups, and restores from them (DESIGN D31). `docs/developer/backup.md` has the design.
 
 mod copy;
+mod duty;
+mod job;
+mod keeper;
 pub mod limits;
 mod past;
+mod plan;
+mod report;
+mod schedule;
+mod target;
 
 pub use self::copy::{CopyError, archive_base, archive_entries};
+pub(crate) use self::keeper::BackupKeeper;
 pub use self::past::{Past, PastError, PastGroup};
+pub(crate) use self::report::{Seen, without_the_absent};
+pub(crate) use self::schedule::{BackupScheduler, next_run_ms};
+#[allow(unused_imports)]
+pub(crate) use self::target::{Target, configured, wrappers};

@@ -190,6 +190,8 @@ pub async fn run(file: &Path, name: &str, knows: Level, key_ahead: Duration) -> 
 
     let pool = SharedPool::new(1, BLOCK_CACHE_BYTES)?;
     let replicator = groups::replicator(&setup);
+    // Until the worker for the backup has read how far the groups are archived.
+    replicator.hold_all_logs();
     // Before its replicas run, a node asks the others what they saw from them.
     let transport = groups::connect(&setup, &replicator, &supervisor).await?;
     let shelves = keep_shelves(&setup, &pool, &replicator, &journal).await?;
@@ -218,6 +220,7 @@ pub async fn run(file: &Path, name: &str, knows: Level, key_ahead: Duration) -> 
         replicator: replicator.clone(),
         journal: journal.clone(),
         held: Held::default(),
+        backup: watch::Sender::default(),
         knows,
         allowed: AllowedLevel::default(),
         workers: supervisor,

@@ -17,6 +17,7 @@ use crate::accounts::{DeletedKeeper, Eraser};
 use crate::acme::{CertificateFollower, Orderer};
 use crate::admin::HeldWatch;
 use crate::auth::{IssuerWatch, LoginNotes, ScramWatch};
+use crate::backup::{BackupKeeper, BackupScheduler};
 use crate::budget::DiskWatch;
 use crate::delivery::QueueWorker;
 use crate::dkim::{DkimFollower, DkimKeeper};
@@ -103,6 +104,8 @@ pub(super) fn start(
         }),
         workers.start(RuleFollower(services.clone(), view.clone())),
         workers.start(Sweeper::new(store.clone())),
+        workers.start(BackupKeeper(view.clone(), directory.clone())),
+        workers.start(BackupScheduler(view.clone(), services.clone())),
         workers.start(DeletedKeeper {
             store: store.clone(),
             directory: directory.clone(),

@@ -43,6 +43,12 @@ pub(crate) enum EventKind {
     FilterFailed,
     /// It does again.
     FilterBack,
+    /// A node cannot write the backup.
+    BackupFailed,
+    /// It can again.
+    BackupBack,
+    /// The archived log of some groups has a gap.
+    BackupGap,
     /// The directory has a later key for a node.
     KeyRenewed,
     /// A node cannot renew its key, or has one that no longer counts.
@@ -120,6 +126,9 @@ impl EventKind {
         Self::SenderUnfit,
         Self::FilterFailed,
         Self::FilterBack,
+        Self::BackupFailed,
+        Self::BackupBack,
+        Self::BackupGap,
         Self::KeyRenewed,
         Self::KeyFailed,
         Self::AdminChange,
@@ -171,6 +180,9 @@ impl EventKind {
             Self::SenderUnfit => "sender-unfit",
             Self::FilterFailed => "filter-failed",
             Self::FilterBack => "filter-back",
+            Self::BackupFailed => "backup-failed",
+            Self::BackupBack => "backup-back",
+            Self::BackupGap => "backup-gap",
             Self::KeyRenewed => "key-renewed",
             Self::KeyFailed => "key-failed",
             Self::AdminChange => "admin-change",
@@ -215,6 +227,8 @@ impl EventKind {
                 | Self::CertificateFailed
                 | Self::SenderUnfit
                 | Self::FilterFailed
+                | Self::BackupFailed
+                | Self::BackupGap
                 | Self::KeyFailed
                 | Self::ShelfFailed
                 | Self::ShelfStalled

@@ -8,7 +8,7 @@ use cluster_config::text;
 
 use super::{Made, PasswordFrom};
 use crate::admin_client::AdminClient;
-use crate::command::{Changed, Global};
+use crate::command::{Changed, Global, backup};
 use crate::output::{self, Cell, Rows, Tone};
 
 /// Where to look for what an administrator may have meant.
@@ -87,6 +87,7 @@ pub(super) fn erase(global: &Global, client: &AdminClient, account: &str, is_sur
         account: removed.account,
     };
     global.block_on(client.anywhere(&call))??;
+    backup::note_what_it_keeps(global, client);
     let what = name(&removed);
     let text = format!(
         "the mail of {what} is being erased, with the deleted mail that was kept for undelete; \

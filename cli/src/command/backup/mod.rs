@@ -5,12 +5,17 @@ mod check;
 mod key;
 mod list;
 mod prune;
+mod run;
+mod schedule;
 mod serve;
+mod set_up;
+mod status;
 
 use std::process::ExitCode;
 
 use clap::Subcommand;
 
+pub(super) use self::status::note_what_it_keeps;
 use super::Global;
 
 const DAY_MS: u64 = 86_400_000;
@@ -21,9 +26,14 @@ const DAY_MS: u64 = 86_400_000;
 A PLACE is /DIRECTORY, USER@HOST:DIRECTORY, ssh://USER@HOST:PORT/DIRECTORY or s3://BUCKET/PREFIX.
 
 Examples:
+  holdfast backup run --to /mnt/backup
   holdfast backup list /mnt/backup
   holdfast backup check backup@vault.example.org:mail")]
 pub(super) enum Backup {
+    Run(run::Run),
+    Status(status::Status),
+    Schedule(schedule::Schedule),
+    Stop(schedule::Stop),
     List(list::List),
     Check(check::Check),
     Prune(prune::Prune),
@@ -33,6 +43,10 @@ pub(super) enum Backup {
 
 pub(super) fn run(global: &Global, backup: &Backup) -> anyhow::Result<ExitCode> {
     match backup {
+        Backup::Run(run) => run::run(global, run),
+        Backup::Status(status) => status::run(global, status),
+        Backup::Schedule(schedule) => schedule::run(global, schedule).map(|()| ExitCode::SUCCESS),
+        Backup::Stop(stop) => schedule::stop(global, stop).map(|()| ExitCode::SUCCESS),
         Backup::List(list) => list::run(global, list).map(|()| ExitCode::SUCCESS),
         Backup::Check(check) => check::run(global, check),
         Backup::Prune(prune) => prune::run(global, prune),

@@ -16,7 +16,7 @@ use cluster_config::text;
 use serde_json::json;
 
 use crate::admin_client::AdminClient;
-use crate::command::{Global, block_on, moment, note};
+use crate::command::{Global, backup, block_on, moment, note};
 use crate::exit::FOUND;
 use crate::limits::{DELETED_SHOWN, FOLDERS_NAMED_MAX};
 use crate::output::{self, Cell, Rows};
@@ -301,6 +301,7 @@ pub(super) fn forget(global: &Global, client: &AdminClient, arguments: &Forget) 
     if let Some(folders) = still_there(&changed.left_out) {
         note(&format!("the account still has copies that are not deleted: {folders}"));
     }
+    backup::note_what_it_keeps(global, client);
     let text = format!(
         "dropped {} ({}) of {address} for ever",
         counted(changed.messages, "deleted message"),

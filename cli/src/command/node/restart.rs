@@ -277,6 +277,7 @@ mod tests {
             sending: Vec::new(),
             filters: Vec::new(),
             screening: Vec::new(),
+            backup: Vec::new(),
             held: Vec::new(),
             knows: Some(2),
             allowed: None,

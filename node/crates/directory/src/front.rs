@@ -5,6 +5,8 @@
 //!   cannot be had, the answer is temporary (DESIGN D16).
 //! - Every call ends within the bounds of [`super::limits`].
 
+mod backup;
+
 use std::collections::BTreeMap;
 use std::sync::Arc;
 

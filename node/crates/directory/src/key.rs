@@ -52,6 +52,12 @@ pub(super) const CERTIFIED: &[u8] = &[0x32];
 pub(super) const DKIM_KEYS: &[u8] = &[0x48];
 /// Which of them sign for each domain.
 pub(super) const DKIM_DOMAINS: &[u8] = &[0x49];
+/// The settings of the backup.
+pub(super) const BACKUP: &[u8] = &[0x60];
+/// How far each group is archived.
+pub(super) const GROUP_BACKUPS: &[u8] = &[0x61];
+/// The latest entries that are all reports of that.
+pub(super) const BACKUP_REPORTS: &[u8] = &[0x62];
 /// Who holds the floating addresses.
 pub(super) const TURN: &[u8] = &[0x40];
 /// Forwarding and allowance of an account.
@@ -91,6 +97,10 @@ pub(super) fn secret(name: SecretName) -> Vec<u8> {
 
 pub(super) fn group(id: GroupId) -> Vec<u8> {
     [GROUPS, &id.0.to_be_bytes()].concat()
+}
+
+pub(super) fn group_backup(id: GroupId) -> Vec<u8> {
+    [GROUP_BACKUPS, &id.0.to_be_bytes()].concat()
 }
 
 pub(super) fn replica(id: ReplicaId) -> Vec<u8> {

@@ -45,12 +45,16 @@ pub use command::{AddAppPassword, ChangePassword, NoteAppPasswordUse, RemoveAppP
 pub use command::{AddNode, AddShelf, AddedShelf, DrainNode, RemoveNode, RemoveShelf, SetAddress};
 pub use command::{AdvanceDkim, DkimStep, RotateDkim};
 pub use command::{AdvanceOrder, HoldChallenges, OrderStep, RenewCertificates};
+pub use command::{
+    BackupNews, BeginBackupRun, ReportBackup, ResumeBackupLog, ScheduleBackup, SetBackupPlace, StopBackup,
+};
 pub use command::{ChangeSeats, SetNodeKey, SetSeats, SetSecret};
 pub use command::{CountListHits, RemoveListRule, SetListRule};
 pub use command::{PassTurn, SetPublic};
 pub use command::{SetAllowance, SetForwarding};
 pub use front::{ChangeError, Directory, NewAccount, Read, Unavailable, Unresolved};
 pub use machine::DirectoryMachine;
+pub use query::BackupState;
 pub use query::CertifiedNames;
 pub use query::{
     AccountSummary, AliasSummary, DomainSummary, GroupInfo, JournalEntry, Keyring, LoginRecord, NodeInfo, Page,
@@ -64,6 +68,9 @@ pub use record::{
 };
 pub use record::{AcmeAccount, Certificate, Challenge, NameRecord, Order, OrderFailure, Orders};
 pub use record::{Allowance, Outward};
+pub use record::{
+    Backup, BackupBase, BackupError, BackupGap, BackupPlace, BackupSchedule, GroupBackup, ReportEntries, RunningBase,
+};
 pub use record::{DkimDomain, DkimKey, DkimKeys, DkimPair};
 pub use record::{Envelope, NodeAddress, NodeKey, RemovedNode, RemovedShelf, SealedSecret, SecretName, ShelfTraits};
 pub use record::{ListRule, RuleEffect, RuleName, RuleTerms};

@@ -151,6 +151,20 @@ pub const LIST_HITS_AT_ONCE_MAX: usize = 1_000;
 const _: () = assert!(LOCAL_BYTES_MAX + DOMAIN_BYTES_MAX < LIST_TEXT_BYTES_MAX);
 const _: () = assert!(LIST_HITS_AT_ONCE_MAX * (LIST_TEXT_BYTES_MAX + 32) < PAYLOAD_BYTES_MAX);
 
+/// Bytes of the address of a backup's place, with its wrapped key and credential.
+pub const BACKUP_PLACE_BYTES_MAX: usize = 384 << 10;
+
+/// Days between two scheduled runs of the backup.
+pub const BACKUP_DAYS_MAX: u32 = 365;
+
+/// Seconds between two archived segments of the log of a group that changes.
+pub const BACKUP_LOG_EVERY_S_MAX: u32 = 3_600;
+
+/// Bytes that the directory keeps of the reason why a group is not archived.
+pub const BACKUP_ERROR_BYTES_MAX: usize = 400;
+
+const _: () = assert!(2 * BACKUP_PLACE_BYTES_MAX + 64 < PAYLOAD_BYTES_MAX);
+
 /// Time for one read of the local replica.
 pub const LOCAL_READ_WITHIN: Duration = Duration::from_secs(2);
 
@@ -191,5 +205,6 @@ mail_model::limits_table!("mailstore: directory":
     DKIM_STEP_BYTES_MAX, DKIM_KEPT_MS, EVENTS_KEPT, EVENTS_LOOKED_BACK, LOCAL_READ_WITHIN, READ_INDEX_WITHIN, CHANGE_WITHIN,
     SEND_AS_RIGHTS_MAX, SEND_AS_HOSTS_MAX, POLICY_TEXT_BYTES_MAX, FOREIGN_FROMS_MAX, FOREIGN_FROM_BYTES_MAX,
     FOREIGN_FROM_RENEWED_MS, ENVELOPE_BYTES_MAX, ORDER_NAMES_MAX, ORDER_STEP_BYTES_MAX,
+    BACKUP_PLACE_BYTES_MAX, BACKUP_DAYS_MAX, BACKUP_LOG_EVERY_S_MAX, BACKUP_ERROR_BYTES_MAX,
     LIST_RULES_MAX, LIST_TEXT_BYTES_MAX, LIST_HITS_AT_ONCE_MAX,
 );

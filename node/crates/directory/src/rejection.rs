@@ -450,6 +450,28 @@ pub enum Rejection {
         #[n(0)]
         reason: String,
     },
+    /// The cluster has no place for a backup.
+    #[n(150)]
+    #[error("the cluster writes no backup; holdfast backup run --to PLACE sets one up")]
+    NoBackup,
+    /// The sender has read other rows of the backup than these.
+    #[n(151)]
+    #[error("the backup has changed meanwhile; look, then ask again")]
+    BackupChanged,
+    /// A number of the backup's schedule is out of its range.
+    #[n(152)]
+    #[error("the {what} must be from {least} to {most}")]
+    BadBackupSchedule {
+        /// What it counts.
+        #[n(0)]
+        what: String,
+        /// The lowest that is taken.
+        #[n(1)]
+        least: u32,
+        /// The highest.
+        #[n(2)]
+        most: u32,
+    },
     /// Groups lose voters only with an administrator's consent.
     #[n(51)]
     #[error("the cluster would survive less with fewer replicas")]

@@ -408,27 +408,42 @@ impl Replicator<TokioTypes> {
     /// The member of a group on this node that is the first to archive it; `None` if none runs here.
     #[must_use]
     pub fn tap(&self, group: GroupId) -> Option<Tap> {
+        self.taps(group).into_iter().next()
+    }
+
+    /// All members of a group that run on this node, by rank. One may have entries that another has purged.
+    #[must_use]
+    pub fn taps(&self, group: GroupId) -> Vec<Tap> {
         let Node {
             peers,
             replicas,
             requests,
             ..
         } = &*self.node;
-        let members = replicas.furthest_first(group).first()?.members().into_iter();
-        let members = members.map(|(id, place, votes)| (place, id, votes.new)).collect();
+        let Some(members) = replicas.furthest_first(group).first().map(|first| first.members()) else {
+            return Vec::new();
+        };
+        let members = members.into_iter().map(|(id, place, votes)| (place, id, votes.new));
         let health = peers.health().clone();
-        let order = placement::archivers_of(group, members, |place| health.is_bad(place));
-        let mut here = order
-            .into_iter()
-            .enumerate()
-            .filter_map(|(rank, id)| Some((rank, replicas.get(id)?)));
-        let (rank, replica) = here.find(|(_, replica)| !replica.has_stopped())?;
-        Some(Tap {
-            machine: replica.machine().clone(),
-            elsewhere: requests.clone(),
-            holds: replicas.holds.clone(),
-            rank,
-        })
+        let order = placement::archivers_of(group, members.collect(), |place| health.is_bad(place));
+        let is_alone = order.iter().all(|id| replicas.get(*id).is_some());
+        let tap = |(rank, id)| {
+            let replica = replicas.get(id).filter(|replica| !replica.has_stopped())?;
+            Some(Tap {
+                machine: replica.machine().clone(),
+                elsewhere: requests.clone(),
+                holds: replicas.holds.clone(),
+                rank,
+                is_alone,
+            })
+        };
+        order.into_iter().enumerate().filter_map(tap).collect()
+    }
+
+    /// Has the replicas here keep their whole logs until [`Replicator::hold_logs`] is called, within the same bound. A node
+    /// that starts does not know yet what a backup needs.
+    pub fn hold_all_logs(&self) {
+        self.node.replicas.holds.hold_all();
     }
 
     /// Says how far each group is archived. Until this is said anew, its replicas here keep the log after that entry, within the

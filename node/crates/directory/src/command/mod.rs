@@ -14,6 +14,7 @@ mod add_domain_alias;
 mod advance_replica;
 mod announce;
 mod announcements;
+mod backup;
 mod change_seats;
 mod disable_account;
 mod dkim;
@@ -61,6 +62,9 @@ pub use add_domain_alias::AddDomainAlias;
 pub use advance_replica::AdvanceReplica;
 pub use announce::Announce;
 pub use announcements::{AddAnnouncement, WithdrawAnnouncement};
+pub use backup::{
+    BackupNews, BeginBackupRun, ReportBackup, ResumeBackupLog, ScheduleBackup, SetBackupPlace, StopBackup,
+};
 pub use change_seats::ChangeSeats;
 pub use disable_account::DisableAccount;
 pub use dkim::{AdvanceDkim, DkimStep, RotateDkim};
@@ -183,6 +187,18 @@ pub enum DirectoryCommand {
     AdvanceDkim(#[n(0)] AdvanceDkim),
     #[n(66)]
     RotateDkim(#[n(0)] RotateDkim),
+    #[n(100)]
+    SetBackupPlace(#[n(0)] SetBackupPlace),
+    #[n(101)]
+    StopBackup(#[n(0)] StopBackup),
+    #[n(102)]
+    ScheduleBackup(#[n(0)] ScheduleBackup),
+    #[n(103)]
+    BeginBackupRun(#[n(0)] BeginBackupRun),
+    #[n(104)]
+    ResumeBackupLog(#[n(0)] ResumeBackupLog),
+    #[n(105)]
+    ReportBackup(#[n(0)] ReportBackup),
     #[n(45)]
     SetSeats(#[n(0)] SetSeats),
     #[n(46)]
@@ -297,6 +313,12 @@ impl DirectoryCommand {
             | Self::RemoveAppPasswords(_)
             | Self::NoteAppPasswordUse(_) => Level::APP_PASSWORDS,
             Self::AdvanceDkim(_) | Self::RotateDkim(_) => Level::MAIL_OUT,
+            Self::SetBackupPlace(_)
+            | Self::StopBackup(_)
+            | Self::ScheduleBackup(_)
+            | Self::BeginBackupRun(_)
+            | Self::ResumeBackupLog(_)
+            | Self::ReportBackup(_) => Level::BACKUP,
             Self::SetSecret(command) if command.name == SecretName::CertificateKeys => Level::ONE_NAME,
             Self::SetSecret(command) if command.name == SecretName::SrsKeys => Level::MAIL_OUT,
             Self::AddAlias(command) if command.leads_elsewhere() => Level::MAIL_OUT,
@@ -363,6 +385,12 @@ impl DirectoryCommand {
             Self::RenewCertificates(command) => command.apply(txn, at),
             Self::AdvanceDkim(command) => command.apply(txn, at),
             Self::RotateDkim(command) => command.apply(txn, at),
+            Self::SetBackupPlace(command) => command.apply(txn, at),
+            Self::StopBackup(command) => command.apply(txn, at),
+            Self::ScheduleBackup(command) => command.apply(txn, at),
+            Self::BeginBackupRun(command) => command.apply(txn, at),
+            Self::ResumeBackupLog(command) => command.apply(txn, at),
+            Self::ReportBackup(command) => command.apply(txn, at),
             Self::GoOnFrom(command) => command.apply(txn, at),
             Self::RestoreAccount(command) => command.apply(txn, at),
             Self::BeginErasure(command) => command.apply(txn, at),
@@ -440,6 +468,12 @@ into_command!(
     RenewCertificates,
     AdvanceDkim,
     RotateDkim,
+    SetBackupPlace,
+    StopBackup,
+    ScheduleBackup,
+    BeginBackupRun,
+    ResumeBackupLog,
+    ReportBackup,
     GoOnFrom,
     RestoreAccount,
     BeginErasure,

@@ -1,5 +1,6 @@
 //! Questions to the directory, and their answers. Everything is read from one view, so an answer never mixes two states.
 
+mod backup;
 mod certificates;
 mod dkim;
 mod events;
@@ -15,6 +16,9 @@ use mail_model::{AccountId, Address, Domain};
 use minicbor::{Decode, Encode};
 use replication::{ShelfError, StateView};
 
+pub use backup::BackupState;
+#[cfg(test)]
+pub(crate) use backup::backup;
 pub use certificates::CertifiedNames;
 pub use events::JournalEntry;
 pub use keys::Keyring;
@@ -126,6 +130,9 @@ pub(super) enum Request {
     /// From level 5 on.
     #[n(26)]
     Keyring(#[n(0)] SecretName),
+    /// From level 10 on.
+    #[n(100)]
+    Backup,
     /// From level 7 on.
     #[n(48)]
     DkimKeys,
@@ -191,6 +198,8 @@ pub(super) enum Reply {
     Senders(#[n(0)] Page<(AccountId, Sending)>),
     #[n(26)]
     Keyring(#[n(0)] Keyring),
+    #[n(100)]
+    Backup(#[n(0)] Option<BackupState>),
     #[n(48)]
     DkimKeys(#[n(0)] DkimKeys),
     #[n(49)]
@@ -232,6 +241,7 @@ fn reply(view: &StateView, request: &Request) -> Result<Reply, ShelfError> {
         Request::Outward(id) => Reply::Outward(rows::outward(view, *id)?),
         Request::Outwards(after) => Reply::Outwards(listing::outwards(view, *after)?),
         Request::Keyring(name) => Reply::Keyring(keys::keyring(view, *name)?),
+        Request::Backup => Reply::Backup(backup::backup(view)?),
         Request::DkimKeys => Reply::DkimKeys(dkim::keys(view)?),
         Request::DkimDomains(after) => Reply::DkimDomains(dkim::domains(view, after.as_ref())?),
         Request::Orders => Reply::Orders(certificates::orders(view)?),

@@ -7,6 +7,7 @@
 mod account;
 mod alias;
 mod announcement;
+mod backup;
 mod certificates;
 mod dkim;
 mod domain;
@@ -29,6 +30,9 @@ pub(super) use alias::Alias;
 pub use alias::Target;
 pub use announcement::Announcement;
 pub(super) use announcement::Announcements;
+pub use backup::{
+    Backup, BackupBase, BackupError, BackupGap, BackupPlace, BackupSchedule, GroupBackup, ReportEntries, RunningBase,
+};
 pub use certificates::{AcmeAccount, Certificate, Challenge, NameRecord, Order, OrderFailure, Orders};
 pub use dkim::{DkimDomain, DkimKey, DkimKeys, DkimPair};
 pub use domain::DomainKind;

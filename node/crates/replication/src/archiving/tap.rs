@@ -24,6 +24,7 @@ pub struct Tap {
     pub(crate) elsewhere: Arc<dyn Elsewhere>,
     pub(crate) holds: Arc<Holds>,
     pub(crate) rank: usize,
+    pub(crate) is_alone: bool,
 }
 
 /// Consecutive entries that one leader wrote in one term.
@@ -69,6 +70,12 @@ impl Tap {
     #[must_use]
     pub fn rank(&self) -> usize {
         self.rank
+    }
+
+    /// Whether all members of its group are on this node.
+    #[must_use]
+    pub fn is_alone(&self) -> bool {
+        self.is_alone
     }
 
     /// The index of the last entry that it has applied.

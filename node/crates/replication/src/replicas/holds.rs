@@ -11,6 +11,8 @@ pub(crate) struct Holds(Mutex<Inner>);
 
 #[derive(Default)]
 struct Inner {
+    /// Whether the node has yet to learn how far the groups are archived.
+    holds_all: bool,
     archived: BTreeMap<GroupId, LogIndex>,
     /// The states that are being copied from this node.
     pinned: Vec<(GroupId, Weak<LogIndex>)>,
@@ -19,7 +21,13 @@ struct Inner {
 impl Holds {
     /// Takes note of how far each group is archived. A group that is not named is not held.
     pub(crate) fn set_archived(&self, archived: BTreeMap<GroupId, LogIndex>) {
-        self.lock().archived = archived;
+        let mut inner = self.lock();
+        (inner.archived, inner.holds_all) = (archived, false);
+    }
+
+    /// Holds every log from its start, until [`Holds::set_archived`].
+    pub(crate) fn hold_all(&self) {
+        self.lock().holds_all = true;
     }
 
     /// Holds a log after an entry, until the returned value is dropped.
@@ -35,7 +43,11 @@ impl Holds {
         let inner = self.lock();
         let pins = inner.pinned.iter().filter(|(of, _)| *of == group);
         let pinned = pins.filter_map(|(_, pin)| pin.upgrade().map(|index| *index));
-        pinned.chain(inner.archived.get(&group).copied()).min()
+        let archived = inner.archived.get(&group).copied();
+        pinned
+            .chain(archived)
+            .chain(inner.holds_all.then_some(LogIndex(0)))
+            .min()
     }
 
     fn lock(&self) -> MutexGuard<'_, Inner> {

@@ -20,6 +20,7 @@ mod announcements;
 mod coverage;
 mod every_level;
 mod level_0;
+mod level_10_backup;
 mod level_2;
 mod level_3;
 mod level_4;
@@ -256,6 +257,7 @@ fn every_script_has_its_log() {
         .chain(level_8_conditions::SCRIPTS)
         .chain(level_9_metadata::SCRIPTS)
         .chain(level_7_dkim::SCRIPTS)
+        .chain(level_10_backup::SCRIPTS)
         .chain(level_6_orders::SCRIPTS)
     {
         if log::path(name).exists() {

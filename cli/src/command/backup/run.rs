@@ -1,0 +1,165 @@
+//! `holdfast backup run`: has the nodes write a base of every group, and waits for them.
+
+use std::collections::BTreeSet;
+use std::path::PathBuf;
+use std::process::ExitCode;
+
+use anyhow::{Context, bail};
+use archive::place::Address;
+use clap::Args;
+use cluster_config::admin::{BackupGroupRow, BackupReport, GetBackup, RunBackup, group_list};
+use serde::Serialize;
+use tokio::time::{Instant, sleep};
+
+use super::access::PlaceOptions;
+use super::set_up::set_up;
+use crate::admin_client::AdminClient;
+use crate::command::config::counted;
+use crate::command::{Global, block_on, note};
+use crate::exit::FOUND;
+use crate::limits::{BACKUP_ERROR_AWAITED, BACKUP_LOOK_EVERY, BACKUP_SILENCE_AWAITED};
+use crate::output;
+use crate::progress::Progress;
+
+/// Write a backup now; with --to, set up where the cluster writes from now on
+///
+/// The nodes write it, while they serve mail. Only what has changed is added. From the first run on they also archive every
+/// change, and run by themselves as holdfast backup schedule says. Interrupting this command stops nothing.
+#[derive(Args)]
+#[command(mut_group("PlaceOptions", |group| group.requires("to")), after_help = "\
+A directory has to be the same shared one on all nodes. Naming the present place again renews its credential.
+
+Exit status: 0 the backup is complete; 1 it has not begun; 3 it is not complete, and the cluster keeps trying.
+
+Examples:
+  holdfast backup run --to /mnt/backup/mail
+  holdfast backup run --to backup@vault.example.org:mail --ssh-key backup_ed25519
+  holdfast backup run")]
+pub(in crate::command) struct Run {
+    /// An empty place, or one with an archive of this cluster [default: where the cluster writes to]
+    #[arg(long, value_name = "PLACE")]
+    to: Option<Address>,
+    /// The file of the backup key; it is made if it is not there [default: backup.key beside the administrator's certificate]
+    #[arg(long, value_name = "FILE", requires = "to")]
+    key: Option<PathBuf>,
+    /// Return as soon as the run has begun
+    #[arg(long)]
+    no_wait: bool,
+    /// Do not ask before another place is given up; without a terminal nothing is asked anyway
+    #[arg(long)]
+    yes: bool,
+    #[command(flatten)]
+    options: PlaceOptions,
+}
+
+#[derive(Default, Serialize)]
+struct Outcome {
+    place: String,
+    run_ms: u64,
+    is_complete: bool,
+    groups: usize,
+    /// The groups that have no base of this run yet.
+    lacking: Vec<u32>,
+    added_bytes: u64,
+    errors: BTreeSet<String>,
+}
+
+pub(super) fn run(global: &Global, run: &Run) -> anyhow::Result<ExitCode> {
+    let client = AdminClient::new(global.cluster()?)?;
+    let before = global.block_on(client.anywhere(&GetBackup {}))??;
+    let (place, run_ms) = match &run.to {
+        Some(to) => {
+            let place = (to, run.options.credential(to)?);
+            let run_ms = set_up(global, &client, place, run.key.as_deref(), (before.place, run.yes))?;
+            (to.to_string(), run_ms)
+        }
+        None => {
+            let run_ms = global.block_on(client.anywhere(&RunBackup {}))??;
+            (before.place.unwrap_or_default(), run_ms)
+        }
+    };
+    let mut outcome = Outcome {
+        place,
+        run_ms,
+        ..Outcome::default()
+    };
+    let place = output::escaped(&outcome.place);
+    if run.no_wait {
+        let text = format!("the backup to {place} has begun: holdfast backup status says how far it is");
+        return global.done(&text, &outcome).map(|()| ExitCode::SUCCESS);
+    }
+    let progress = global.progress();
+    let waited = block_on(&progress, wait(&client, &progress, &mut outcome))?;
+    drop(progress);
+    if let Err(error) = waited {
+        note(&output::escaped(&format!("the backup is not complete: {error:#}")));
+        if global.json {
+            output::json(&outcome)?;
+        }
+        return Ok(FOUND.into());
+    }
+    let (groups, bytes) = (
+        counted(outcome.groups, "group", "groups"),
+        output::bytes(outcome.added_bytes),
+    );
+    global.done(&format!("backed up {groups} to {place}, and added {bytes}"), &outcome)?;
+    Ok(ExitCode::SUCCESS)
+}
+
+/// Waits as long as the nodes get further. It shows each error once, since another node may still take over.
+async fn wait(client: &AdminClient, progress: &Progress, outcome: &mut Outcome) -> anyhow::Result<()> {
+    let (mut moved, mut shown) = (Instant::now(), BTreeSet::new());
+    loop {
+        sleep(BACKUP_LOOK_EVERY).await;
+        let report = match client.anywhere(&GetBackup {}).await {
+            Ok(report) => report,
+            Err(_) if moved.elapsed() < BACKUP_ERROR_AWAITED => continue,
+            Err(error) => return Err(error).context("nobody tells how far it is"),
+        };
+        if report.place.as_ref() != Some(&outcome.place) {
+            bail!("somebody has stopped it, or has chosen another place");
+        }
+        if outcome.follow(&report) {
+            moved = Instant::now();
+        }
+        if outcome.is_complete {
+            return Ok(());
+        }
+        let what = format!("backing up: {} added", output::bytes(outcome.added_bytes));
+        progress.count(&what, outcome.groups - outcome.lacking.len(), outcome.groups);
+        let lacking = report.groups.iter().filter(|row| outcome.lacking.contains(&row.group));
+        for error in lacking.filter_map(|row| row.error.as_ref()) {
+            if error.run_ms >= outcome.run_ms && shown.insert(error.node.clone()) {
+                progress.aside(|| note(&output::escaped(&format!("node {}: {}", error.node, error.text))));
+            }
+        }
+        let patience = match outcome.errors.is_empty() {
+            true => BACKUP_SILENCE_AWAITED,
+            false => BACKUP_ERROR_AWAITED,
+        };
+        if moved.elapsed() >= patience {
+            let groups = group_list(outcome.lacking.iter().copied());
+            bail!("no node has written {groups}. The cluster keeps trying: see holdfast backup status");
+        }
+    }
+}
+
+impl Outcome {
+    /// Returns whether the run gets further.
+    fn follow(&mut self, report: &BackupReport) -> bool {
+        let base_of = |row: &BackupGroupRow| row.base.filter(|base| base.run_ms >= self.run_ms);
+        let lacking = Vec::from_iter(report.groups.iter().filter(|row| base_of(row).is_none()));
+        let running = || lacking.iter().filter_map(|row| row.running.as_ref());
+        let done = report.groups.iter().filter_map(base_of).map(|base| base.added_bytes);
+        let added_bytes = done.chain(running().map(|running| running.added_bytes)).sum();
+        let errors = lacking.iter().filter_map(|row| row.error.as_ref());
+        let errors = errors.filter(|error| error.run_ms >= self.run_ms);
+        self.errors = errors
+            .map(|error| format!("node {}: {}", error.node, error.text))
+            .collect();
+        let has_moved = running().next().is_some() || lacking.len() != self.lacking.len();
+        self.lacking = lacking.iter().map(|row| row.group).collect();
+        (self.groups, self.added_bytes, self.is_complete) = (report.groups.len(), added_bytes, lacking.is_empty());
+        has_moved
+    }
+}

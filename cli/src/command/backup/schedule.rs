@@ -1,0 +1,118 @@
+//! `holdfast backup schedule` and `stop`: when the cluster writes its backup, and that it no longer does.
+
+use anyhow::Context;
+use clap::Args;
+use cluster_config::admin::{BackupReport, GetBackup, ScheduleBackup, StopBackup};
+
+use super::set_up::confirm;
+use crate::admin_client::AdminClient;
+use crate::command::{Changed, Global, note};
+use crate::output;
+
+pub(super) const NO_BACKUP: &str = "the cluster writes no backup; holdfast backup run --to PLACE sets one up";
+
+/// Show or change when the cluster writes its backup
+#[derive(Args)]
+#[command(after_help = "\
+A run bounds the time that a restore takes. The log bounds what the loss of the whole cluster costs.
+
+Examples:
+  holdfast backup schedule
+  holdfast backup schedule --at 01:30 --every-days 7 --log-every 10")]
+pub(in crate::command) struct Schedule {
+    /// When a run begins, in the time zone of the policy; at first 03:00
+    #[arg(long, value_name = "HH:MM", value_parser = minute_of_day)]
+    at: Option<u32>,
+    /// Days between two runs, from 1 to 365; at first 1
+    #[arg(long, value_name = "N")]
+    every_days: Option<u32>,
+    /// How long a change waits at most until it is archived, from 1 to 3600; at first 30
+    #[arg(long, value_name = "SECONDS")]
+    log_every: Option<u32>,
+}
+
+/// Stop writing the backup; the archive stays as it is
+#[derive(Args)]
+#[command(after_help = "\
+The nodes forget the place and its credential. holdfast backup run --to PLACE goes on, after a gap if the groups no longer have \
+their logs.
+
+Example:
+  holdfast backup stop")]
+pub(in crate::command) struct Stop {
+    /// Do not ask; without a terminal nothing is asked anyway
+    #[arg(long)]
+    yes: bool,
+}
+
+pub(super) fn run(global: &Global, schedule: &Schedule) -> anyhow::Result<()> {
+    let client = AdminClient::new(global.cluster()?)?;
+    let call = ScheduleBackup {
+        at_minute: schedule.at,
+        every_days: schedule.every_days,
+        log_every_s: schedule.log_every,
+    };
+    let is_change = call != ScheduleBackup::default();
+    if is_change {
+        global.block_on(client.anywhere(&call))??;
+    }
+    let report = global.block_on(client.anywhere(&GetBackup {}))??;
+    if report.place.is_none() && !global.quiet {
+        note(NO_BACKUP);
+    }
+    match is_change || global.json {
+        true => global.done(&in_words(&report), &report.schedule),
+        false => Ok(output::line(&in_words(&report))?),
+    }
+}
+
+pub(super) fn stop(global: &Global, stop: &Stop) -> anyhow::Result<()> {
+    let client = AdminClient::new(global.cluster()?)?;
+    let place = global.block_on(client.anywhere(&GetBackup {}))??.place;
+    let what = &place.context("the cluster writes no backup")?;
+    if !stop.yes {
+        confirm(&format!("Stop the backup to {what}?"))?;
+    }
+    global.block_on(client.anywhere(&StopBackup {}))??;
+    let text = format!("the cluster writes no backup any more; the archive in {what} stays");
+    global.done(&output::escaped(&text), &Changed { what, done: "stopped" })
+}
+
+pub(super) fn in_words(report: &BackupReport) -> String {
+    let schedule = &report.schedule;
+    let days = match schedule.every_days {
+        1 => "day".to_owned(),
+        days => format!("{days} days"),
+    };
+    let (hour, minute) = (schedule.at_minute / 60, schedule.at_minute % 60);
+    let (zone, log_every_s) = (output::escaped(&schedule.time_zone), schedule.log_every_s);
+    let next = report
+        .next_run_ms
+        .map(|ms| format!("; next run {} UTC", output::time(ms)));
+    let next = next.unwrap_or_default();
+    format!("a run every {days} at {hour:02}:{minute:02} {zone}, the log every {log_every_s} s{next}")
+}
+
+fn minute_of_day(text: &str) -> Result<u32, &'static str> {
+    let parts = text.trim().split_once(':').filter(|(_, minute)| minute.len() == 2);
+    match parts.map(|(hour, minute)| (hour.parse::<u32>(), minute.parse::<u32>())) {
+        Some((Ok(hour @ 0..24), Ok(minute @ 0..60))) => Ok(60 * hour + minute),
+        _ => Err("a time of day is from 00:00 to 23:59"),
+    }
+}
+
+#[cfg(test)]
+mod tests {
+    use super::*;
+
+    #[test]
+    fn a_time_of_day_has_hours_and_minutes() {
+        assert_eq!(
+            ["0:00", "03:05", "23:59"].map(minute_of_day),
+            [Ok(0), Ok(185), Ok(1_439)]
+        );
+        for text in ["24:00", "3:60", "3", "3:5", "-1:00", "03:00:00", ""] {
+            assert!(minute_of_day(text).is_err(), "{text}");
+        }
+    }
+}

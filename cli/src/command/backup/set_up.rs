@@ -1,0 +1,151 @@
+//! `holdfast backup run --to`: gives the cluster a place to write to.
+//!
+//! Invariants
+//! - The backup key is durable on this machine before an archive is sealed to it. No node sees it.
+//! - The cluster keeps its former place until every node that answers has found the same archive in the new one.
+
+use std::io::{IsTerminal, stderr, stdin};
+use std::path::Path;
+
+use anyhow::{Context, bail, ensure};
+use archive::place::{Address, Credential};
+use archive::{ArchiveError, BackupKey, KeyId};
+use base64::Engine;
+use base64::engine::general_purpose::STANDARD;
+use cluster_config::admin::{
+    ArchiveRow, BackupAccess, GetAuthority, MakeArchive, Password, ReachArchive, SetBackupPlace,
+};
+use cluster_config::{NodeConfig, text, tls};
+
+use super::access::{GivenKey, default_key_file, save_key};
+use crate::admin_client::{AdminClient, CallError};
+use crate::command::{Global, note};
+use crate::limits::ANSWER_WITHIN;
+use crate::output;
+
+/// Returns the run that has begun. `former` is the place that the cluster has now.
+pub(super) fn set_up(
+    global: &Global,
+    client: &AdminClient,
+    (address, credential): (&Address, Credential),
+    key_file: Option<&Path>,
+    (former, is_sure): (Option<String>, bool),
+) -> anyhow::Result<u64> {
+    let (place, secret) = (address.to_string(), BackupAccess(encoded(&credential.to_bytes())));
+    if let Some(former) = former.as_ref().filter(|former| **former != place && !is_sure) {
+        confirm(&format!("Write to {place}, and no longer to {former}?"))?;
+    }
+    let reach = ReachArchive {
+        place: place.clone(),
+        secret: secret.clone(),
+    };
+    let (mut found, absent) = global.block_on(archives(client, &reach))??;
+    let there = found.iter().find_map(|(_, archive)| archive.clone());
+    let file = key_file.map_or_else(|| default_key_file(client.config()), Path::to_owned);
+    let key = backup_key(&file, &place, there.as_ref())?;
+    let sealing = key.sealing_key()?;
+    if there.is_none() {
+        let cluster = global.block_on(client.anywhere(&GetAuthority {}))??.cluster.parse()?;
+        let authority = tls::authority_key(&client.config().admin_authority())?;
+        let make = MakeArchive {
+            place: place.clone(),
+            secret: secret.clone(),
+            key: sealing.id().0,
+            secret_key: encoded(&key.seal_to_authority(cluster, &authority)?),
+        };
+        global.block_on(client.anywhere(&make))??;
+        (found, _) = global.block_on(archives(client, &reach))??;
+    }
+    ensure_same(&place, &found)?;
+    let call = SetBackupPlace {
+        place,
+        secret,
+        secret_key: encoded(&sealing.to_bytes()),
+        replaces: former,
+    };
+    let run_ms = global.block_on(client.anywhere(&call))??;
+    for error in absent {
+        note(&format!(
+            "{error}; once it is back, holdfast backup status says if it cannot write"
+        ));
+    }
+    Ok(run_ms)
+}
+
+/// Asks on a terminal, and nowhere else.
+pub(super) fn confirm(question: &str) -> anyhow::Result<()> {
+    if stdin().is_terminal() && stderr().is_terminal() {
+        anstream::eprint!("{} [y/N] ", output::escaped(question));
+        let answer = text::read_line(stdin().lock())?.to_lowercase();
+        ensure!(matches!(answer.trim(), "y" | "yes"), "nothing was changed");
+    }
+    Ok(())
+}
+
+type Found<'c> = Vec<(&'c NodeConfig, Option<ArchiveRow>)>;
+
+/// What each node that answers finds in the place, and why the others do not answer.
+async fn archives<'c>(client: &'c AdminClient, reach: &ReachArchive) -> anyhow::Result<(Found<'c>, Vec<CallError>)> {
+    let (mut found, mut absent) = (Vec::new(), Vec::new());
+    for (node, answer) in client.everywhere(reach, ANSWER_WITHIN).await {
+        match answer {
+            Ok(archive) => found.push((node, archive)),
+            Err(error @ CallError::Failed { .. }) => return Err(error.into()),
+            Err(error) => absent.push(error),
+        }
+    }
+    ensure!(!found.is_empty(), CallError::Nobody(absent));
+    Ok((found, absent))
+}
+
+fn ensure_same(place: &str, found: &Found<'_>) -> anyhow::Result<()> {
+    let first = found.iter().find(|(_, archive)| archive.is_some());
+    let (first, archive) = first.with_context(|| format!("no node finds an archive in {place}"))?;
+    let others = found.iter().filter(|(_, other)| other != archive);
+    let others = Vec::from_iter(others.map(|(node, _)| node.name.as_str()));
+    ensure!(
+        others.is_empty(),
+        "the archive that node {} finds in {place} is not there for {}: a directory has to be the same shared one on all \
+         nodes, as by NFS. Or write over SSH, to USER@HOST:DIRECTORY",
+        first.name,
+        others.join(", ")
+    );
+    Ok(())
+}
+
+/// The key in the file. For a new archive it makes one if there is no such file.
+fn backup_key(file: &Path, place: &str, archive: Option<&ArchiveRow>) -> anyhow::Result<BackupKey> {
+    let shown = file.display();
+    ensure!(
+        archive.is_none_or(|archive| archive.is_ours),
+        "{place} has the archive of another cluster: choose an empty place"
+    );
+    let advice = "name the file of its key with --key; holdfast backup key PLACE makes that file from the recovery key";
+    if !file.exists() {
+        ensure!(
+            archive.is_none(),
+            "{place} has an archive, and there is no {shown}: {advice}"
+        );
+        let key = BackupKey::make();
+        save_key(file, &key)?;
+        note(&format!(
+            "the backup key is in {shown}. Keep a copy away from the cluster: only this key and the recovery key open the archive"
+        ));
+        return Ok(key);
+    }
+    let saved = text::read_file(file).with_context(|| format!("read {shown}"))?;
+    let GivenKey::Backup(key) = GivenKey::parse(&saved).with_context(|| format!("use {shown}"))? else {
+        bail!(
+            "{shown} has the recovery key, and this needs the backup key: leave --key out, or see holdfast backup key"
+        );
+    };
+    let has = key.sealing_key()?.id();
+    if let Some(needs) = archive.map(|archive| KeyId(archive.key)).filter(|needs| *needs != has) {
+        bail!("use {shown}: {}; {advice}", ArchiveError::OtherKey { needs, has });
+    }
+    Ok(key)
+}
+
+fn encoded(secret: &[u8]) -> Password {
+    Password(STANDARD.encode(secret))
+}

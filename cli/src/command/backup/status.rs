@@ -1,0 +1,117 @@
+//! `holdfast backup status`: how far the backup is, by what the nodes say. It does not look into the archive.
+
+use std::process::ExitCode;
+
+use clap::Args;
+use cluster_config::admin::{BackupGroupRow, BackupReport, GetBackup};
+
+use super::schedule::{NO_BACKUP, in_words};
+use crate::admin_client::{AdminClient, CallError};
+use crate::command::{Global, note};
+use crate::exit::FOUND;
+use crate::limits::STATUS_WITHIN;
+use crate::output::{self, Cell, Rows, Tone};
+
+/// Show where the cluster writes its backup, how recent that is, and what fails
+#[derive(Args)]
+#[command(after_help = "\
+BASE is the group's latest whole state in the archive. BEHIND is how long its later changes have waited. Times are in UTC.
+
+Exit status: 0 all is well; 1 the question could not be asked; 3 there is no backup, or it fails, is too old or has an open gap.
+
+Examples:
+  holdfast backup status
+  holdfast backup status --json")]
+pub(in crate::command) struct Status {}
+
+pub(super) fn run(global: &Global, _: &Status) -> anyhow::Result<ExitCode> {
+    let client = AdminClient::new(global.cluster()?)?;
+    let report = global.block_on(gather(&client))??;
+    match &report.place {
+        _ if global.json => output::json(&report)?,
+        None => note(NO_BACKUP),
+        Some(place) => show(place, &report)?,
+    }
+    Ok(match report.place.is_some() && report.troubles.is_empty() {
+        true => ExitCode::SUCCESS,
+        false => FOUND.into(),
+    })
+}
+
+/// Tells who erases mail that the backup still has it. A cluster that does not answer this is no reason to fail.
+pub(in crate::command) fn note_what_it_keeps(global: &Global, client: &AdminClient) {
+    if let Ok(Ok(BackupReport { place: Some(place), .. })) = global.block_on(client.anywhere(&GetBackup {})) {
+        note(&format!(
+            "the backup in {} keeps this mail until holdfast backup prune removes what is older than today",
+            output::escaped(&place)
+        ));
+    }
+}
+
+/// Only the nodes with a replica of a group know how far its log is behind.
+async fn gather(client: &AdminClient) -> Result<BackupReport, CallError> {
+    let answers = client.everywhere(&GetBackup {}, STATUS_WITHIN).await;
+    let mut reports = answers.into_iter().filter_map(|(_, answer)| answer.ok());
+    let Some(mut all) = reports.next() else {
+        return client.anywhere(&GetBackup {}).await;
+    };
+    for other in reports {
+        for (row, same) in all.groups.iter_mut().zip(other.groups) {
+            row.behind_s = row.behind_s.max(same.behind_s);
+        }
+        all.troubles.extend(other.troubles);
+    }
+    all.troubles.sort();
+    all.troubles.dedup();
+    Ok(all)
+}
+
+fn show(place: &str, report: &BackupReport) -> std::io::Result<()> {
+    output::rows(&Rows {
+        kind: Some("group"),
+        header: &["GROUP", "BASE", "BEHIND", "NOTE"],
+        rows: &Vec::from_iter(report.groups.iter().map(cells)),
+        none: "",
+    })?;
+    output::gap()?;
+    let oldest = report.groups.iter().map(|row| row.base.map(|base| base.began_ms)).min();
+    let oldest = match oldest.flatten() {
+        Some(ms) => {
+            let now_ms = u64::try_from(jiff::Timestamp::now().as_millisecond()).unwrap_or(0);
+            format!("{} ago", output::duration(now_ms.saturating_sub(ms) / 1_000))
+        }
+        None => "none yet".to_owned(),
+    };
+    let lines = [
+        format!("place: {place}"),
+        format!("schedule: {}", in_words(report)),
+        format!("latest backup of all groups: {oldest}"),
+    ];
+    lines.iter().try_for_each(|line| output::line(&output::escaped(line)))?;
+    let mut troubles = report.troubles.iter();
+    troubles.try_for_each(|trouble| output::line(&Tone::Bad.cell(trouble).painted()))
+}
+
+fn cells(row: &BackupGroupRow) -> Vec<Cell> {
+    let error = row
+        .error
+        .as_ref()
+        .map(|error| format!("{}: {}", error.node, error.text));
+    let running = row.running.as_ref();
+    let running = running.map(|it| format!("{} writes a base: {} added", it.node, output::bytes(it.added_bytes)));
+    let gap = row.gap.map(|gap| {
+        let until = gap.until_ms.map_or_else(|| "now".to_owned(), output::time);
+        format!("gap from {} until {until}", output::time(gap.after_ms))
+    });
+    let is_bad = error.is_some() || row.gap.is_some_and(|gap| gap.until_ms.is_none());
+    let notes = Vec::from_iter([error, running, gap].into_iter().flatten());
+    vec![
+        row.group.to_string().into(),
+        row.base
+            .map_or_else(|| Tone::Warning.cell("none"), |base| output::time(base.began_ms).into()),
+        row.archived_ms
+            .map_or_else(|| "-".to_owned(), |_| output::duration(row.behind_s))
+            .into(),
+        if is_bad { Tone::Bad } else { Tone::Plain }.cell(notes.join("; ")),
+    ]
+}

@@ -1,0 +1,398 @@
+//! The commands of the backup. `docs/developer/backup.md` has the states.
+//!
+//! Invariants
+//! - What a node says of one place never counts for another.
+//! - A group's log begins anew only by [`ResumeBackupLog`]. Then the group needs a base from there on.
+
+use mail_model::{GroupId, Level, LogIndex, LogPosition, NodeId};
+use minicbor::{Decode, Encode};
+use replication::{AppliedAt, KeyRange, StateTxn};
+
+use super::ChangeReply;
+use crate::limits::{BACKUP_DAYS_MAX, BACKUP_ERROR_BYTES_MAX, BACKUP_LOG_EVERY_S_MAX, BACKUP_PLACE_BYTES_MAX};
+use crate::record::{Backup, BackupBase, BackupError, BackupGap, BackupPlace, GroupBackup, ReportEntries, RunningBase};
+use crate::rejection::{Refused, Rejection};
+use crate::{key, rows};
+
+/// Has the cluster write to a place. Another address begins a new epoch; the same one only renews key and credential.
+#[derive(Clone, Debug, PartialEq, Eq, Encode, Decode)]
+pub struct SetBackupPlace {
+    /// The place that the sender has read.
+    #[n(0)]
+    pub replaces: Option<BackupPlace>,
+    /// The new one.
+    #[n(1)]
+    pub place: BackupPlace,
+    /// Whether a run begins, too.
+    #[n(2)]
+    pub begins_run: bool,
+}
+
+/// Ends the backup. The schedule stays.
+#[derive(Clone, Debug, PartialEq, Eq, Encode, Decode)]
+pub struct StopBackup {}
+
+/// Changes the fields of the [`crate::BackupSchedule`] that it names.
+#[derive(Clone, Debug, Default, PartialEq, Eq, Encode, Decode)]
+pub struct ScheduleBackup {
+    /// Minutes after midnight.
+    #[n(0)]
+    pub at_minute: Option<u32>,
+    /// Days between two runs.
+    #[n(1)]
+    pub every_days: Option<u32>,
+    /// Seconds between two segments.
+    #[n(2)]
+    pub log_every_s: Option<u32>,
+}
+
+/// Begins a run.
+#[derive(Clone, Debug, PartialEq, Eq, Encode, Decode)]
+pub struct BeginBackupRun {
+    /// For a scheduled run, the one that the sender has read as the latest. So two leaders begin one run.
+    #[n(0)]
+    pub after_ms: Option<u64>,
+}
+
+/// Has the archived log of a group go on at a later state, since no replica has the entries before it.
+#[derive(Clone, Debug, PartialEq, Eq, Encode, Decode)]
+pub struct ResumeBackupLog {
+    /// The [`Backup::epoch_ms`] that the sender works for.
+    #[n(0)]
+    pub epoch_ms: u64,
+    /// The group.
+    #[n(1)]
+    pub group: GroupId,
+    /// Where the sender could not go on; `None` if the archive has nothing of the group. It is refused if another node got further.
+    #[n(2)]
+    pub after: Option<LogPosition>,
+    /// The state of which the sender writes a base now.
+    #[n(3)]
+    pub at: LogPosition,
+}
+
+/// What one node has done.
+#[derive(Clone, Debug, PartialEq, Eq, Encode, Decode)]
+pub struct ReportBackup {
+    /// The [`Backup::epoch_ms`] that it works for.
+    #[n(0)]
+    pub epoch_ms: u64,
+    /// The node.
+    #[n(1)]
+    pub node: NodeId,
+    /// Unknown groups are left out.
+    #[n(2)]
+    pub groups: Vec<(GroupId, BackupNews)>,
+}
+
+/// All that one node has to say of one group.
+#[derive(Clone, Debug, Default, PartialEq, Eq, Encode, Decode)]
+pub struct BackupNews {
+    /// The end of its latest durable segment.
+    #[n(0)]
+    pub archived: Option<LogPosition>,
+    /// Its latest durable base.
+    #[n(1)]
+    pub base: Option<BackupBase>,
+    /// Bytes that its running base has added. `None` takes back what it has said before.
+    #[n(2)]
+    pub running_bytes: Option<u64>,
+    /// [`BackupError::run_ms`] and text of its failure. `None` takes back what it has said before.
+    #[n(3)]
+    pub error: Option<(u64, String)>,
+}
+
+impl SetBackupPlace {
+    pub(super) fn apply(&self, txn: &mut StateTxn<'_>, at: &AppliedAt) -> Result<ChangeReply, Refused> {
+        let mut backup = settings(txn, at)?;
+        if self.place.address.len() + self.place.wrapped.len() > BACKUP_PLACE_BYTES_MAX {
+            return Err(Rejection::too_many("octets of a place with its credential", BACKUP_PLACE_BYTES_MAX).into());
+        }
+        if backup.place != self.replaces {
+            return Err(Rejection::BackupChanged.into());
+        }
+        if self
+            .replaces
+            .as_ref()
+            .is_none_or(|old| old.address != self.place.address)
+        {
+            begin_epoch(txn, &mut backup, at)?;
+        }
+        if self.begins_run {
+            backup.run_ms = later_than(backup.run_ms, at);
+        }
+        backup.place = Some(self.place.clone());
+        Ok(store(txn, &backup))
+    }
+}
+
+impl StopBackup {
+    pub(super) fn apply(&self, txn: &mut StateTxn<'_>, at: &AppliedAt) -> Result<ChangeReply, Refused> {
+        let mut backup = settings(txn, at)?;
+        backup.place.take().ok_or(Rejection::NoBackup)?;
+        begin_epoch(txn, &mut backup, at)?;
+        Ok(store(txn, &backup))
+    }
+}
+
+impl ScheduleBackup {
+    pub(super) fn apply(&self, txn: &mut StateTxn<'_>, at: &AppliedAt) -> Result<ChangeReply, Refused> {
+        let mut backup = settings(txn, at)?;
+        let schedule = &mut backup.schedule;
+        let (minutes, days, seconds) = (0..=24 * 60 - 1, 1..=BACKUP_DAYS_MAX, 1..=BACKUP_LOG_EVERY_S_MAX);
+        for (field, new, range, what) in [
+            (
+                &mut schedule.at_minute,
+                self.at_minute,
+                minutes,
+                "minutes after midnight",
+            ),
+            (&mut schedule.every_days, self.every_days, days, "days between two runs"),
+            (
+                &mut schedule.log_every_s,
+                self.log_every_s,
+                seconds,
+                "seconds between two segments of the log",
+            ),
+        ] {
+            *field = new.unwrap_or(*field);
+            if !range.contains(field) {
+                let (what, (least, most)) = (what.to_owned(), range.into_inner());
+                return Err(Rejection::BadBackupSchedule { what, least, most }.into());
+            }
+        }
+        Ok(store(txn, &backup))
+    }
+}
+
+impl BeginBackupRun {
+    pub(super) fn apply(&self, txn: &mut StateTxn<'_>, at: &AppliedAt) -> Result<ChangeReply, Refused> {
+        let mut backup = settings(txn, at)?;
+        backup.place.as_ref().ok_or(Rejection::NoBackup)?;
+        if self.after_ms.is_some_and(|after_ms| after_ms != backup.run_ms) {
+            return Err(Rejection::BackupChanged.into());
+        }
+        backup.run_ms = later_than(backup.run_ms, at);
+        Ok(store(txn, &backup))
+    }
+}
+
+impl ResumeBackupLog {
+    pub(super) fn apply(&self, txn: &mut StateTxn<'_>, at: &AppliedAt) -> Result<ChangeReply, Refused> {
+        ensure_epoch(txn, at, self.epoch_ms)?;
+        let row = group_row(txn, self.group)?.filter(|row| row.archived <= self.after && self.after < Some(self.at));
+        let mut row = row.ok_or(Rejection::BackupChanged)?;
+        if let Some(after) = self.after.filter(|_| !row.has_open_gap()) {
+            let (after_ms, until_ms) = (after.time_ms, None);
+            row.gap = Some(BackupGap { after_ms, until_ms });
+        }
+        (row.archived, row.needs_base) = (Some(self.at), Some(self.at.entry));
+        rows::write(txn, key::group_backup(self.group), &row);
+        Ok(ChangeReply::Done)
+    }
+}
+
+impl ReportBackup {
+    pub(super) fn apply(&self, txn: &mut StateTxn<'_>, at: &AppliedAt) -> Result<ChangeReply, Refused> {
+        ensure_epoch(txn, at, self.epoch_ms)?;
+        let node = self.node;
+        for (group, news) in &self.groups {
+            let Some(mut row) = group_row(txn, *group)? else {
+                continue;
+            };
+            row.advance(news.archived, news.base);
+            let running = news.running_bytes.map(|added_bytes| RunningBase {
+                node,
+                added_bytes,
+                told_ms: at.log_time_ms,
+            });
+            row.running = running.or(row.running.filter(|old| old.node != node));
+            let error = news.error.as_ref().map(|(run_ms, text)| BackupError {
+                node,
+                run_ms: *run_ms,
+                text: text[..text.floor_char_boundary(BACKUP_ERROR_BYTES_MAX)].to_owned(),
+            });
+            row.error = error.or(row.error.filter(|old| old.node != node));
+            rows::write(txn, key::group_backup(*group), &row);
+        }
+        let before: Option<ReportEntries> = rows::read(txn, key::BACKUP_REPORTS)?;
+        let before = before.filter(|before| LogIndex(before.last.0 + 1) == at.index);
+        let (first, last) = (before.map_or(at.index, |before| before.first), at.index);
+        rows::write(txn, key::BACKUP_REPORTS.to_vec(), &ReportEntries { first, last });
+        Ok(ChangeReply::Done)
+    }
+}
+
+fn settings(txn: &StateTxn<'_>, at: &AppliedAt) -> Result<Backup, Refused> {
+    if at.level < Level::BACKUP {
+        let reason = format!("it needs level {}", Level::BACKUP);
+        return Err(Rejection::Unreadable { reason }.into());
+    }
+    Ok(rows::read(txn, key::BACKUP)?.unwrap_or_default())
+}
+
+fn ensure_epoch(txn: &StateTxn<'_>, at: &AppliedAt, epoch_ms: u64) -> Result<(), Refused> {
+    let backup = settings(txn, at)?;
+    match backup.place.is_some() && backup.epoch_ms == epoch_ms {
+        true => Ok(()),
+        false => Err(Rejection::BackupChanged.into()),
+    }
+}
+
+/// `None` if there is no such group.
+fn group_row(txn: &StateTxn<'_>, group: GroupId) -> Result<Option<GroupBackup>, Refused> {
+    let row = rows::read(txn, &key::group_backup(group))?;
+    Ok(rows::group(txn, group)?.map(|_| row.unwrap_or_default()))
+}
+
+fn begin_epoch(txn: &mut StateTxn<'_>, backup: &mut Backup, at: &AppliedAt) -> Result<(), Refused> {
+    for (row, _) in rows::list::<GroupBackup>(txn, &KeyRange::prefix(key::GROUP_BACKUPS), usize::MAX)? {
+        txn.delete(row);
+    }
+    backup.epoch_ms = later_than(backup.epoch_ms, at);
+    Ok(())
+}
+
+fn later_than(before_ms: u64, at: &AppliedAt) -> u64 {
+    at.log_time_ms.max(before_ms.saturating_add(1))
+}
+
+fn store(txn: &mut StateTxn<'_>, backup: &Backup) -> ChangeReply {
+    rows::write(txn, key::BACKUP.to_vec(), backup);
+    ChangeReply::Done
+}
+
+#[cfg(test)]
+mod tests {
+    use mail_model::EntryId;
+
+    use super::*;
+    use crate::query::{BackupState, backup};
+    use crate::testing::Replica;
+
+    const GROUP: GroupId = GroupId(1);
+
+    fn state(replica: &Replica) -> BackupState {
+        backup(&replica.view()).unwrap().unwrap()
+    }
+
+    fn row(replica: &Replica) -> GroupBackup {
+        state(replica).groups[&GROUP].clone()
+    }
+
+    fn at(index: u64) -> LogPosition {
+        let entry = EntryId {
+            index: LogIndex(index),
+            ..EntryId::default()
+        };
+        LogPosition { entry, time_ms: index }
+    }
+
+    fn set(replica: &Replica, address: &str, wrapped: u8) -> SetBackupPlace {
+        let (address, wrapped) = (address.to_owned(), vec![wrapped]);
+        SetBackupPlace {
+            replaces: state(replica).backup.place,
+            place: BackupPlace { address, wrapped },
+            begins_run: true,
+        }
+    }
+
+    fn with_place() -> Replica {
+        let mut replica = Replica::founded().at_level(Level::BACKUP);
+        replica.done(set(&replica, "/a", 1));
+        replica
+    }
+
+    fn report(replica: &Replica, node: u8, news: BackupNews) -> ReportBackup {
+        ReportBackup {
+            epoch_ms: state(replica).backup.epoch_ms,
+            node: NodeId([node; 16]),
+            groups: vec![(GROUP, news)],
+        }
+    }
+
+    fn files(archived: u64, base: Option<u64>) -> BackupNews {
+        let base = base.map(|index| BackupBase {
+            position: at(index),
+            level: Level::BACKUP,
+            run_ms: 0,
+            began_ms: 0,
+            added_bytes: 0,
+        });
+        BackupNews {
+            archived: Some(at(archived)),
+            base,
+            ..BackupNews::default()
+        }
+    }
+
+    fn resume(replica: &Replica, after: Option<u64>, index: u64) -> ResumeBackupLog {
+        ResumeBackupLog {
+            epoch_ms: state(replica).backup.epoch_ms,
+            group: GROUP,
+            after: after.map(at),
+            at: at(index),
+        }
+    }
+
+    #[test]
+    fn a_new_credential_keeps_the_positions_and_another_place_takes_no_old_report() {
+        let mut replica = with_place();
+        let (late, stale) = (report(&replica, 1, files(9, Some(9))), set(&replica, "/c", 1));
+        replica.done(late.clone());
+        replica.done(report(&replica, 2, files(5, Some(5))));
+        replica.done(set(&replica, "/a", 2));
+        let kept = row(&replica);
+        assert_eq!((kept.archived, kept.base.unwrap().position), (Some(at(9)), at(9)));
+        assert_eq!(replica.refusal(stale), Rejection::BackupChanged);
+        replica.done(set(&replica, "/b", 2));
+        assert_eq!(replica.refusal(late), Rejection::BackupChanged);
+        assert_eq!(row(&replica), GroupBackup::default());
+        replica.done(StopBackup {});
+        assert_eq!(replica.refusal(BeginBackupRun { after_ms: None }), Rejection::NoBackup);
+    }
+
+    #[test]
+    fn a_gap_is_open_until_a_base_from_its_end_on_is_complete() {
+        let mut replica = with_place();
+        replica.done(resume(&replica, None, 10));
+        assert_eq!(replica.refusal(resume(&replica, None, 11)), Rejection::BackupChanged);
+        replica.done(report(&replica, 1, files(20, Some(10))));
+        assert_eq!((row(&replica).gap, row(&replica).needs_base), (None, None));
+        assert_eq!(
+            replica.refusal(resume(&replica, Some(15), 30)),
+            Rejection::BackupChanged
+        );
+        replica.done(resume(&replica, Some(20), 30));
+        replica.done(resume(&replica, Some(30), 40));
+        replica.done(report(&replica, 1, files(50, Some(30))));
+        assert!(row(&replica).has_open_gap());
+        replica.done(report(&replica, 1, files(50, Some(45))));
+        let (after_ms, until_ms) = (20, Some(45));
+        assert_eq!(row(&replica).gap, Some(BackupGap { after_ms, until_ms }));
+    }
+
+    #[test]
+    fn a_node_takes_back_only_its_own_error_and_any_other_entry_parts_the_reports() {
+        let mut replica = with_place();
+        let failed = BackupNews {
+            error: Some((0, "é".repeat(BACKUP_ERROR_BYTES_MAX))),
+            ..BackupNews::default()
+        };
+        replica.done(report(&replica, 1, failed));
+        replica.done(report(&replica, 2, files(5, None)));
+        assert_eq!(row(&replica).error.unwrap().text.len(), BACKUP_ERROR_BYTES_MAX);
+        let ReportEntries { first, last } = state(&replica).reports;
+        assert_eq!(first.0 + 1, last.0);
+        replica.domain("a.org");
+        replica.done(report(&replica, 1, BackupNews::default()));
+        assert_eq!(row(&replica).error, None);
+        assert_eq!(state(&replica).reports.first.0, last.0 + 2);
+    }
+
+    #[test]
+    fn nothing_is_taken_below_its_level() {
+        let refusal = Replica::founded().at_level(Level(9)).refusal(ScheduleBackup::default());
+        assert!(matches!(refusal, Rejection::Unreadable { .. }));
+    }
+}

@@ -1,0 +1,18 @@
+//! Asks about the backup.
+
+use super::{Directory, Read, Unavailable, unexpected};
+use crate::query::{BackupState, Reply, Request};
+
+impl Directory {
+    /// The settings of the backup, and how far each group is archived. From level 10 on.
+    ///
+    /// # Errors
+    /// When the directory cannot be read.
+    pub async fn backup(&self, read: Read) -> Result<BackupState, Unavailable> {
+        match self.ask(&Request::Backup, read).await? {
+            Reply::Backup(Some(state)) => Ok(state),
+            Reply::Backup(None) => Err(Unavailable::new("the replica does not have the founding yet")),
+            other => Err(unexpected(&other)),
+        }
+    }
+}

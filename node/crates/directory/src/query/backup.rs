@@ -1,0 +1,51 @@
+//! All rows of the backup, from one view.
+
+use std::collections::BTreeMap;
+
+use mail_model::GroupId;
+use minicbor::{Decode, Encode};
+use replication::{KeyRange, ShelfError};
+
+use crate::key;
+use crate::record::{Backup, Group, GroupBackup, ReportEntries};
+use crate::rows::{self, Rows};
+
+/// See the module.
+#[derive(Clone, Debug, Default, PartialEq, Eq, Encode, Decode)]
+pub struct BackupState {
+    /// The settings.
+    #[n(0)]
+    pub backup: Backup,
+    /// Every group that is not forming any more. Empty without a place.
+    #[n(1)]
+    pub groups: BTreeMap<GroupId, GroupBackup>,
+    /// See [`ReportEntries`].
+    #[n(2)]
+    pub reports: ReportEntries,
+    /// When the directory last went on from one replica, in milliseconds since 1970. It may have lost reports then.
+    #[n(3)]
+    pub recovered_ms: Option<u64>,
+}
+
+/// `None` on a replica that does not have the founding yet.
+pub(crate) fn backup(rows: &dyn Rows) -> Result<Option<BackupState>, ShelfError> {
+    let Some(cluster) = rows::cluster(rows)? else {
+        return Ok(None);
+    };
+    let mut state = BackupState {
+        backup: rows::read(rows, key::BACKUP)?.unwrap_or_default(),
+        groups: BTreeMap::new(),
+        reports: rows::read(rows, key::BACKUP_REPORTS)?.unwrap_or_default(),
+        recovered_ms: cluster.recovered_ms,
+    };
+    if state.backup.place.is_some() {
+        let forming = rows::seats(rows)?.forming;
+        let all = rows::list::<Group>(rows, &KeyRange::prefix(key::GROUPS), usize::MAX)?;
+        let all = all.iter().filter_map(|(row, _)| key::last_u32(row).map(GroupId));
+        for group in all.filter(|group| !forming.contains(group)) {
+            let row = rows::read(rows, &key::group_backup(group))?;
+            state.groups.insert(group, row.unwrap_or_default());
+        }
+    }
+    Ok(Some(state))
+}

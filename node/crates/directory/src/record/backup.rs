@@ -1,0 +1,174 @@
+//! Where the cluster writes its backup, and how far each group is archived there. `docs/developer/backup.md` has the states.
+//!
+//! Invariant: epochs and runs are named by log time. So no name comes twice, also if a recovered directory has forgotten some.
+
+use mail_model::{EntryId, Level, LogIndex, LogPosition, NodeId};
+use minicbor::{Decode, Encode};
+
+/// The settings of the backup. Times are in milliseconds since 1970.
+#[derive(Clone, Debug, Default, PartialEq, Eq, Encode, Decode)]
+pub struct Backup {
+    /// `None` while the cluster writes no backup.
+    #[n(0)]
+    pub place: Option<BackupPlace>,
+    /// When the place last changed. The rows of the groups are of this epoch.
+    #[n(1)]
+    pub epoch_ms: u64,
+    /// When the cluster writes.
+    #[n(2)]
+    pub schedule: BackupSchedule,
+    /// When the latest run began. Each group owes it a base.
+    #[n(3)]
+    pub run_ms: u64,
+}
+
+/// Where the backup goes.
+#[derive(Clone, Debug, PartialEq, Eq, Encode, Decode)]
+pub struct BackupPlace {
+    /// Its address, as an administrator writes it.
+    #[n(0)]
+    pub address: String,
+    /// The sealing key and the credential, wrapped like private keys.
+    #[cbor(n(1), with = "minicbor::bytes")]
+    pub wrapped: Vec<u8>,
+}
+
+/// When the cluster writes.
+#[derive(Clone, Copy, Debug, PartialEq, Eq, Encode, Decode)]
+pub struct BackupSchedule {
+    /// When a run begins, in minutes after midnight in the zone of the policy.
+    #[n(0)]
+    pub at_minute: u32,
+    /// Days between two runs.
+    #[n(1)]
+    pub every_days: u32,
+    /// Seconds between two segments of a group that changes.
+    #[n(2)]
+    pub log_every_s: u32,
+}
+
+impl Default for BackupSchedule {
+    fn default() -> Self {
+        Self {
+            at_minute: 3 * 60,
+            every_days: 1,
+            log_every_s: 30,
+        }
+    }
+}
+
+/// What the archive has of one group.
+#[derive(Clone, Debug, Default, PartialEq, Eq, Encode, Decode)]
+pub struct GroupBackup {
+    /// Where the archived log goes on. It never goes back.
+    #[n(0)]
+    pub archived: Option<LogPosition>,
+    /// The latest base.
+    #[n(1)]
+    pub base: Option<BackupBase>,
+    /// The entry at which the log began anew, until a base from there on is complete.
+    #[n(2)]
+    pub needs_base: Option<EntryId>,
+    /// The latest gap.
+    #[n(3)]
+    pub gap: Option<BackupGap>,
+    /// The base that a node writes now.
+    #[n(4)]
+    pub running: Option<RunningBase>,
+    /// Why a node cannot archive the group.
+    #[n(5)]
+    pub error: Option<BackupError>,
+}
+
+/// A complete base.
+#[derive(Clone, Copy, Debug, PartialEq, Eq, Encode, Decode)]
+pub struct BackupBase {
+    /// Its state.
+    #[n(0)]
+    pub position: LogPosition,
+    /// The level of that state.
+    #[n(1)]
+    pub level: Level,
+    /// The latest run when it began.
+    #[n(2)]
+    pub run_ms: u64,
+    /// When it began, in milliseconds since 1970.
+    #[n(3)]
+    pub began_ms: u64,
+    /// Bytes that it has added to the place.
+    #[n(4)]
+    pub added_bytes: u64,
+}
+
+/// A time for which the archive has no log. Both ends are log times, in milliseconds since 1970.
+#[derive(Clone, Copy, Debug, PartialEq, Eq, Encode, Decode)]
+pub struct BackupGap {
+    /// The last archived state before it.
+    #[n(0)]
+    pub after_ms: u64,
+    /// The base that ends it; `None` while it is open.
+    #[n(1)]
+    pub until_ms: Option<u64>,
+}
+
+/// A base in the making.
+#[derive(Clone, Copy, Debug, PartialEq, Eq, Encode, Decode)]
+pub struct RunningBase {
+    /// Who writes it.
+    #[n(0)]
+    pub node: NodeId,
+    /// Bytes that it has added so far.
+    #[n(1)]
+    pub added_bytes: u64,
+    /// When the node last said so, in milliseconds since 1970.
+    #[n(2)]
+    pub told_ms: u64,
+}
+
+/// A failure of one node.
+#[derive(Clone, Debug, PartialEq, Eq, Encode, Decode)]
+pub struct BackupError {
+    /// That node.
+    #[n(0)]
+    pub node: NodeId,
+    /// The latest run when its attempt began.
+    #[n(1)]
+    pub run_ms: u64,
+    /// What failed.
+    #[n(2)]
+    pub text: String,
+}
+
+/// The latest consecutive entries of the system group that are all reports about the backup. They alone are not worth a segment.
+#[derive(Clone, Copy, Debug, Default, PartialEq, Eq, Encode, Decode)]
+pub struct ReportEntries {
+    /// The index of the first one.
+    #[n(0)]
+    pub first: LogIndex,
+    /// The index of the last one.
+    #[n(1)]
+    pub last: LogIndex,
+}
+
+impl GroupBackup {
+    /// Takes note of durable files. Older ones change nothing, so a report may be late or come twice.
+    pub fn advance(&mut self, archived: Option<LogPosition>, base: Option<BackupBase>) {
+        self.archived = self.archived.max(archived);
+        let Some(base) = base else { return };
+        let rank = |base: &BackupBase| (base.position, base.run_ms);
+        if self.base.is_none_or(|old| rank(&old) < rank(&base)) {
+            self.base = Some(base);
+        }
+        if self.needs_base.take_if(|from| *from <= base.position.entry).is_some()
+            && let Some(gap) = &mut self.gap
+        {
+            gap.until_ms.get_or_insert(base.position.time_ms);
+        }
+    }
+
+    /// Whether the log has a gap that no base has ended yet.
+    #[must_use]
+    pub fn has_open_gap(&self) -> bool {
+        self.gap.is_some_and(|gap| gap.until_ms.is_none())
+    }
+}

@@ -1,0 +1,217 @@
+//! What this node remembers of the backup of one group: its jobs, their failures, and what it has written.
+//!
+//! Invariant: forgetting all of it costs only time. A report follows from how it differs from the directory, so a lost one is
+//! sent again.
+
+use std::time::Duration;
+
+use directory::limits::BACKUP_ERROR_BYTES_MAX;
+use directory::{BackupNews, BackupState, GroupBackup};
+use mail_model::{GroupId, LogPosition, NodeId};
+use replication::Tap;
+use tokio::time::Instant;
+
+use super::job::{BaseTask, Job, Stop, Task};
+use super::limits::{
+    BACKUP_BASE_RETRY_MAX, BACKUP_CLAIM_EVERY, BACKUP_CLAIM_LASTS, BACKUP_EVERY, BACKUP_LOG_RETRY_MAX, BACKUP_STALLED,
+};
+use super::plan::{Facts, Lost, Waited};
+
+/// See the module.
+#[derive(Default)]
+pub(super) struct Duty {
+    pub(super) log: Lane,
+    pub(super) base: Lane,
+    /// The files that this node has written.
+    written: GroupBackup,
+    /// The archived position at the last look.
+    seen: Option<LogPosition>,
+    /// The position that the replicas here cannot continue.
+    lost: Option<(Lost, LogPosition, Instant)>,
+    /// When entries began to wait, in milliseconds since 1970.
+    behind_since_ms: Option<u64>,
+}
+
+/// The log or the bases of a group: at most one job.
+#[derive(Default)]
+pub(super) struct Lane {
+    pub(super) job: Option<Job>,
+    /// When the latest job began.
+    pub(super) began: Option<Instant>,
+    waiting_since: Option<Instant>,
+    failure: Option<Failure>,
+}
+
+struct Failure {
+    text: String,
+    run_ms: u64,
+    at: Instant,
+    pause: Duration,
+}
+
+impl Lane {
+    /// Takes what its job has done. Returns how the job ended, if its entries were lost.
+    fn collect(&mut self, taps: &[Tap], written: &mut GroupBackup, pause_max: Duration) -> Option<(Lost, LogPosition)> {
+        let job = self.job.take()?;
+        let progress = job.progress();
+        written.advance(progress.archived, progress.base);
+        let runs_here = |id| taps.iter().any(|tap| tap.replica() == id);
+        match progress.outcome {
+            _ if !job.replicas.iter().copied().all(runs_here) => {}
+            None => self.job = Some(job),
+            Some(Ok(())) => self.failure = None,
+            Some(Err(Stop::Lost(lost, end))) => {
+                self.failure = None;
+                return Some((lost, end));
+            }
+            Some(Err(Stop::Failed(mut text))) => {
+                tracing::debug!(text, "a job of the backup has failed");
+                text.truncate(text.floor_char_boundary(BACKUP_ERROR_BYTES_MAX));
+                let pause = self.failure.as_ref().map(|before| pause_max.min(2 * before.pause));
+                self.failure = Some(Failure {
+                    text,
+                    run_ms: job.run_ms,
+                    at: Instant::now(),
+                    pause: pause.unwrap_or(BACKUP_EVERY),
+                });
+            }
+        }
+        None
+    }
+
+    fn waited(&mut self, is_waiting: bool) -> Duration {
+        self.waiting_since = is_waiting.then(|| self.waiting_since.unwrap_or_else(Instant::now));
+        self.waiting_since.map_or(Duration::ZERO, |since| since.elapsed())
+    }
+
+    /// What to start now: the wanted task, or a probe if a failure is all that is left. A new run ends the pause after a failure.
+    fn next(&self, wanted: Option<Task>, run_ms: u64) -> Option<Task> {
+        match &self.failure {
+            _ if self.job.is_some() => None,
+            None => wanted,
+            Some(failure) if failure.run_ms == run_ms && failure.at.elapsed() < failure.pause => None,
+            Some(_) => wanted.or(Some(Task::Probe)),
+        }
+    }
+
+    /// A single failure is none yet: a shelf that closes causes one.
+    fn error(&self) -> Option<(u64, String)> {
+        let stalled = self
+            .job
+            .as_ref()
+            .filter(|job| job.progress().stepped.elapsed() >= BACKUP_STALLED);
+        let stalled = stalled.map(|job| (job.run_ms, "the place does not answer".to_owned()));
+        let repeated = self.failure.as_ref().filter(|failure| failure.pause > BACKUP_EVERY);
+        stalled.or(repeated.map(|failure| (failure.run_ms, failure.text.clone())))
+    }
+
+    fn since_began(&self) -> Duration {
+        let began = self.began.filter(|_| self.failure.is_none());
+        began.map_or(Duration::MAX, |began| began.elapsed())
+    }
+}
+
+impl Duty {
+    /// Takes what the jobs have done, and ends those that are of no use. Returns what to start for the log, and for a base.
+    pub(super) fn look(
+        &mut self,
+        (state, group): (&BackupState, GroupId),
+        (node, taps): (NodeId, &[Tap]),
+        now_ms: u64,
+    ) -> [Option<Task>; 2] {
+        let of_log = self.log.collect(taps, &mut self.written, BACKUP_LOG_RETRY_MAX);
+        let of_base = self.base.collect(taps, &mut self.written, BACKUP_BASE_RETRY_MAX);
+        let (Some(tap), Some(row)) = (taps.first(), state.groups.get(&group)) else {
+            let written = std::mem::take(&mut self.written);
+            *self = Self {
+                written,
+                ..Self::default()
+            };
+            return [None, None];
+        };
+        let row = self.with_written(row);
+        let found = of_log.or(of_base).map(|(lost, end)| (lost, end, Instant::now()));
+        self.lost = found.or(self.lost).filter(|(_, end, _)| Some(*end) == row.archived);
+        let facts = Facts {
+            backup: &state.backup,
+            row: &row,
+            reports: (group == GroupId::SYSTEM).then_some(state.reports),
+            node,
+            rank: tap.rank(),
+            is_alone: tap.is_alone(),
+            applied: tap.applied(),
+            level: tap.level(),
+            lost: self.lost.map(|(lost, _, since)| (lost, since.elapsed())),
+        };
+        let has_moved = std::mem::replace(&mut self.seen, row.archived) != row.archived;
+        self.behind_since_ms = facts.has_entries().then(|| self.behind_since_ms.unwrap_or(now_ms));
+        let waited = Waited {
+            log: self.log.waited(facts.has_entries() && !has_moved),
+            base: self.base.waited(facts.owes_base() && !facts.is_claimed()),
+            since_log: self.log.since_began(),
+        };
+        let is_needed = facts.owes_base() || facts.accepts_gap();
+        self.base
+            .job
+            .take_if(|job| !is_needed && !job.is_probe && !job.progress().has_resumed);
+
+        let base_writes_log = self.base.job.as_ref().is_some_and(|job| job.progress().writes_log);
+        let log = row.archived.filter(|_| facts.wants_log(waited)).map(Task::Log);
+        let base = (facts.wants_base(waited) && self.base.since_began() >= BACKUP_EVERY).then(|| {
+            Task::Base(Box::new(BaseTask {
+                row: row.clone(),
+                groups: state.groups.keys().copied().collect(),
+                accepts_gap: facts.accepts_gap(),
+            }))
+        });
+        let run_ms = state.backup.run_ms;
+        // A base begins with the log. Only one job writes that, and a job for the log does not last.
+        let base = self.base.next(base, run_ms).filter(|_| self.log.job.is_none());
+        [self.log.next(log, run_ms).filter(|_| !base_writes_log), base]
+    }
+
+    fn with_written(&self, row: &GroupBackup) -> GroupBackup {
+        let mut row = row.clone();
+        row.advance(self.written.archived, self.written.base);
+        row
+    }
+
+    /// Why this node does not archive the group, with the run of the attempt.
+    pub(super) fn error(&self) -> Option<(u64, String)> {
+        self.base.error().max(self.log.error())
+    }
+
+    /// For how long the oldest entry that is not archived has waited at most, in seconds.
+    pub(super) fn behind_s(&self, now_ms: u64) -> Option<u64> {
+        let since_ms = self.behind_since_ms?.max(self.seen?.time_ms);
+        Some(now_ms.saturating_sub(since_ms) / 1_000)
+    }
+
+    /// What this node has to tell the directory, if its row does not say it yet.
+    pub(super) fn news(&self, row: &GroupBackup, node: NodeId, now_ms: u64) -> Option<BackupNews> {
+        let job = self.base.job.as_ref();
+        let running = job.filter(|job| !job.is_probe && job.began.elapsed() >= BACKUP_EVERY);
+        let running = running
+            .map(Job::progress)
+            .filter(|it| it.stepped.elapsed() < BACKUP_CLAIM_LASTS);
+        let news = BackupNews {
+            archived: self.written.archived,
+            base: self.written.base,
+            running_bytes: running.map(|it| it.added_bytes),
+            error: self.error(),
+        };
+        let is_claim_news = match (row.running, news.running_bytes) {
+            (None, own) => own.is_some(),
+            (Some(told), own) => {
+                let age = Duration::from_millis(now_ms.saturating_sub(told.told_ms));
+                told.node == node && (own.is_none() || age >= BACKUP_CLAIM_EVERY)
+            }
+        };
+        let is_error_news = match (&row.error, &news.error) {
+            (None, own) => own.is_some(),
+            (Some(told), None) => told.node == node,
+            (Some(told), Some((run_ms, _))) => told.run_ms < *run_ms,
+        };
+        (self.with_written(row) != *row || is_claim_news || is_error_news).then_some(news)
+    }
+}

@@ -1,0 +1,294 @@
+//! Decides what a node does for the backup of one group. No I/O, no clock.
+//!
+//! Two nodes that write at once do no harm, so all waiting here only saves work. The exception is [`Lost::Purged`]: there it
+//! keeps a replica from leaving a gap while another one still has the entries.
+
+use std::time::Duration;
+
+use directory::{Backup, GroupBackup, ReportEntries};
+use mail_model::{Level, LogIndex, NodeId};
+use replication::timeline_of;
+
+use super::limits::{BACKUP_ENTRIES_HURRY, BACKUP_GAP_DEFERRED, BACKUP_RANKS_MAX, BACKUP_TAKE_OVER};
+
+/// Why the replicas of this node cannot continue the archived log.
+#[derive(Clone, Copy, Debug, PartialEq, Eq)]
+pub(super) enum Lost {
+    /// Another replica may still have the entries.
+    Purged,
+    /// None has.
+    Recovered,
+}
+
+/// What is known of one group that has a replica here.
+pub(super) struct Facts<'a> {
+    pub(super) backup: &'a Backup,
+    /// With what this node has written and not yet reported.
+    pub(super) row: &'a GroupBackup,
+    /// Only for the system group.
+    pub(super) reports: Option<ReportEntries>,
+    pub(super) node: NodeId,
+    pub(super) rank: usize,
+    /// Whether no other node has a replica.
+    pub(super) is_alone: bool,
+    pub(super) applied: LogIndex,
+    pub(super) level: Level,
+    /// With the time since this node found it out.
+    pub(super) lost: Option<(Lost, Duration)>,
+}
+
+/// For how long things have been as they are.
+#[derive(Clone, Copy, Debug)]
+pub(super) struct Waited {
+    /// Entries have waited, and the archived position has not moved.
+    pub(super) log: Duration,
+    /// A base has been owed, and no other node has worked on it.
+    pub(super) base: Duration,
+    /// This node has not archived the log.
+    pub(super) since_log: Duration,
+}
+
+impl Facts<'_> {
+    /// Whether the replica has entries that are worth a segment. After a recovery its index may be lower than the archived one.
+    pub(super) fn has_entries(&self) -> bool {
+        let Some(archived) = self.row.archived.map(|position| position.entry.index) else {
+            return false;
+        };
+        let are_reports = self.reports.is_some_and(|reports| {
+            reports.first.0 <= archived.0 + 1 && archived < self.applied && self.applied <= reports.last
+        });
+        self.applied != archived && (!are_reports || self.has_many_entries())
+    }
+
+    fn has_many_entries(&self) -> bool {
+        let archived = self.row.archived.map_or(self.applied, |position| position.entry.index);
+        self.applied.0.saturating_sub(archived.0) >= BACKUP_ENTRIES_HURRY
+    }
+
+    /// Whether the archive needs a new base.
+    pub(super) fn owes_base(&self) -> bool {
+        let (Some(base), Some(archived)) = (self.row.base, self.row.archived) else {
+            return true;
+        };
+        self.row.needs_base.is_some()
+            || self.lost.is_some_and(|(lost, _)| lost == Lost::Recovered)
+            || base.run_ms < self.backup.run_ms
+            || base.level < self.level
+            || timeline_of(base.position.entry) < timeline_of(archived.entry)
+    }
+
+    /// Whether another node writes a base now.
+    pub(super) fn is_claimed(&self) -> bool {
+        self.row.running.is_some_and(|running| running.node != self.node)
+    }
+
+    /// Whether this node gives up entries that it has purged. Each other node has had its turn by then. One that reports an error
+    /// may have the entries, and only be kept from writing them.
+    pub(super) fn accepts_gap(&self) -> bool {
+        let is_other_failing = self.row.error.as_ref().is_some_and(|error| error.node != self.node);
+        let turns = self.log_every() + turn_of(BACKUP_RANKS_MAX) + BACKUP_TAKE_OVER;
+        let patience = match (self.is_alone, is_other_failing) {
+            (true, _) => Duration::ZERO,
+            (false, false) => turns,
+            (false, true) => turns + BACKUP_GAP_DEFERRED,
+        };
+        self.lost
+            .is_some_and(|(lost, since)| lost == Lost::Purged && since >= patience)
+    }
+
+    /// Whether this node archives the log now.
+    pub(super) fn wants_log(&self, waited: Waited) -> bool {
+        let pause = match self.has_many_entries() {
+            true => Duration::ZERO,
+            false => self.log_every(),
+        };
+        let is_turn = self.is_first() || waited.log >= pause + turn_of(self.rank);
+        self.has_entries() && self.lost.is_none() && is_turn && waited.since_log >= pause
+    }
+
+    /// Whether this node begins a base now.
+    pub(super) fn wants_base(&self, waited: Waited) -> bool {
+        let is_turn = self.is_first() || waited.base >= turn_of(self.rank);
+        !self.is_claimed()
+            && match self.lost {
+                Some((Lost::Purged, _)) => self.accepts_gap(),
+                _ => self.owes_base() && is_turn,
+            }
+    }
+
+    fn is_first(&self) -> bool {
+        self.rank == 0 || self.is_alone
+    }
+
+    fn log_every(&self) -> Duration {
+        Duration::from_secs(self.backup.schedule.log_every_s.into())
+    }
+}
+
+/// How long a rank leaves work to those before it.
+fn turn_of(rank: usize) -> Duration {
+    BACKUP_TAKE_OVER.saturating_mul(u32::try_from(rank.min(BACKUP_RANKS_MAX)).unwrap_or(u32::MAX))
+}
+
+#[cfg(test)]
+mod tests {
+    use directory::{BackupBase, BackupError, RunningBase};
+    use mail_model::{EntryId, LogPosition};
+    use replication::limits::TERMS_SKIPPED;
+
+    use super::*;
+
+    const OTHER: NodeId = NodeId([2; 16]);
+
+    /// A group that is archived up to entry 100, with a base of the latest run. Times are in seconds.
+    struct Case {
+        run_ms: u64,
+        row: GroupBackup,
+        reports: Option<(u64, u64)>,
+        rank: usize,
+        is_alone: bool,
+        applied: u64,
+        level: Level,
+        lost: Option<(Lost, u64)>,
+        waited: u64,
+        since_log: u64,
+    }
+
+    fn at(term: u64, index: u64) -> LogPosition {
+        let entry = EntryId {
+            term,
+            index: LogIndex(index),
+            ..EntryId::default()
+        };
+        LogPosition { entry, time_ms: 0 }
+    }
+
+    fn other_fails(case: &mut Case) {
+        let (node, run_ms, text) = (OTHER, 0, String::new());
+        case.row.error = Some(BackupError { node, run_ms, text });
+    }
+
+    fn other_writes(case: &mut Case) {
+        case.row.running = Some(RunningBase {
+            node: OTHER,
+            added_bytes: 0,
+            told_ms: 0,
+        });
+    }
+
+    fn decided(change: fn(&mut Case)) -> &'static str {
+        let mut case = Case {
+            run_ms: 1,
+            row: GroupBackup::default(),
+            reports: None,
+            rank: 0,
+            is_alone: false,
+            applied: 100,
+            level: Level(10),
+            lost: None,
+            waited: 0,
+            since_log: 30,
+        };
+        let base = BackupBase {
+            position: at(1, 50),
+            level: Level(10),
+            run_ms: 1,
+            began_ms: 0,
+            added_bytes: 0,
+        };
+        case.row.advance(Some(at(1, 100)), Some(base));
+        change(&mut case);
+        let reports = case.reports.map(|(first, last)| (LogIndex(first), LogIndex(last)));
+        let facts = Facts {
+            backup: &Backup {
+                run_ms: case.run_ms,
+                ..Backup::default()
+            },
+            row: &case.row,
+            reports: reports.map(|(first, last)| ReportEntries { first, last }),
+            node: NodeId([1; 16]),
+            rank: case.rank,
+            is_alone: case.is_alone,
+            applied: LogIndex(case.applied),
+            level: case.level,
+            lost: case.lost.map(|(lost, since)| (lost, Duration::from_secs(since))),
+        };
+        let [log, base, since_log] = [case.waited, case.waited, case.since_log].map(Duration::from_secs);
+        let waited = Waited { log, base, since_log };
+        match (facts.wants_log(waited), facts.wants_base(waited), facts.accepts_gap()) {
+            (false, false, _) => "",
+            (true, false, _) => "log",
+            (true, true, _) => "both",
+            (false, true, false) => "base",
+            (false, true, true) => "gap",
+        }
+    }
+
+    type Row = (&'static str, fn(&mut Case));
+
+    fn check(cases: &[Row]) {
+        for (number, (expected, change)) in cases.iter().enumerate() {
+            assert_eq!(decided(*change), *expected, "case {number}");
+        }
+    }
+
+    #[test]
+    fn the_first_rank_archives_at_its_pace_and_the_others_in_their_turn() {
+        check(&[
+            ("", |_| {}),
+            ("log", |it| it.applied = 101),
+            ("log", |it| it.applied = 99),
+            ("", |it| (it.applied, it.since_log) = (101, 29)),
+            ("log", |it| (it.applied, it.since_log) = (100 + BACKUP_ENTRIES_HURRY, 0)),
+            ("", |it| (it.applied, it.rank, it.waited) = (101, 1, 39)),
+            ("log", |it| (it.applied, it.rank, it.waited) = (101, 1, 40)),
+            ("", |it| (it.applied, it.rank, it.waited) = (101, 2, 49)),
+            ("log", |it| (it.applied, it.rank, it.waited) = (101, 60, 80)),
+            ("log", |it| (it.applied, it.rank, it.is_alone) = (101, 1, true)),
+        ]);
+    }
+
+    #[test]
+    fn reports_alone_make_no_segment_until_they_are_many() {
+        check(&[
+            ("", |it| (it.applied, it.reports) = (105, Some((101, 105)))),
+            ("", |it| (it.applied, it.reports) = (105, Some((90, 106)))),
+            ("log", |it| (it.applied, it.reports) = (105, Some((102, 105)))),
+            ("log", |it| (it.applied, it.reports) = (106, Some((101, 105)))),
+            ("log", |it| (it.applied, it.reports) = (95, Some((90, 95)))),
+            ("log", |it| (it.applied, it.reports) = (9_000, Some((101, 9_000)))),
+        ]);
+    }
+
+    #[test]
+    fn a_run_a_level_and_a_recovery_each_want_a_base_of_one_node() {
+        check(&[
+            ("base", |it| it.row = GroupBackup::default()),
+            ("base", |it| it.run_ms = 2),
+            ("both", |it| (it.run_ms, it.applied) = (2, 101)),
+            ("base", |it| it.level = Level(11)),
+            ("", |it| it.level = Level(9)),
+            ("base", |it| it.row.archived = Some(at(TERMS_SKIPPED + 1, 100))),
+            ("base", |it| it.row.needs_base = Some(at(1, 100).entry)),
+            ("base", |it| (it.applied, it.lost) = (90, Some((Lost::Recovered, 0)))),
+            ("", |it| (it.run_ms, it.rank, it.waited) = (2, 1, 9)),
+            ("base", |it| (it.run_ms, it.rank, it.waited) = (2, 1, 10)),
+            ("", |it| (it.run_ms, ()) = (2, other_writes(it))),
+        ]);
+    }
+
+    #[test]
+    fn a_replica_that_has_purged_leaves_a_gap_only_after_all_others_had_their_turn() {
+        check(&[
+            ("", |it| {
+                (it.applied, it.run_ms, it.lost) = (900, 2, Some((Lost::Purged, 89)))
+            }),
+            ("gap", |it| it.lost = Some((Lost::Purged, 90))),
+            ("gap", |it| (it.is_alone, it.lost) = (true, Some((Lost::Purged, 0)))),
+            ("", |it| (it.lost, ()) = (Some((Lost::Purged, 3_000)), other_fails(it))),
+            ("gap", |it| {
+                (it.lost, ()) = (Some((Lost::Purged, 4_000)), other_fails(it))
+            }),
+        ]);
+    }
+}

@@ -1,0 +1,134 @@
+//! How the backup is, as this node sees it: for administrators and for the metrics.
+
+use std::collections::BTreeMap;
+use std::time::Duration;
+
+use cluster_config::admin::{BackupBaseRow, BackupErrorRow, BackupGapRow, BackupGroupRow, BackupRunningRow};
+use directory::{BackupState, GroupBackup};
+use mail_model::GroupId;
+use metrics::gauge;
+
+use super::limits::{BACKUP_CLAIM_LASTS, BACKUP_LOG_LATE, BACKUP_RUN_LATE};
+use crate::names::Names;
+use crate::view::NodeView;
+
+/// See the module.
+#[derive(Clone, Debug, Default)]
+pub(crate) struct Seen {
+    pub(crate) state: BackupState,
+    /// For how long entries of the replicas here have waited to be archived, in seconds.
+    pub(crate) behind_s: BTreeMap<GroupId, u64>,
+}
+
+/// Leaves out what nodes have said that are silent or removed: they cannot take it back.
+pub(crate) fn without_the_absent(view: &NodeView, mut state: BackupState, now_ms: u64) -> BackupState {
+    let (health, inventory) = (view.replicator.health(), view.machines.now());
+    let is_absent = |node| health.dead.contains(&node) || inventory.has_removed(node);
+    let is_old = |told_ms| Duration::from_millis(now_ms.saturating_sub(told_ms)) >= BACKUP_CLAIM_LASTS;
+    for row in state.groups.values_mut() {
+        row.error.take_if(|error| is_absent(error.node));
+        row.running
+            .take_if(|running| is_absent(running.node) || is_old(running.told_ms));
+    }
+    state
+}
+
+impl Seen {
+    /// What is wrong, a sentence each. Nodes that see the same say it in the same words.
+    pub(crate) fn troubles(&self, names: &Names, now_ms: u64) -> Vec<String> {
+        let rows = || self.state.groups.values();
+        let failing = rows()
+            .filter_map(|row| row.error.as_ref())
+            .max_by_key(|error| error.run_ms);
+        let failing = failing.map(|error| {
+            format!(
+                "node {} cannot write the backup: {}",
+                names.node(error.node),
+                error.text
+            )
+        });
+        let others = [
+            (
+                self.age_s(now_ms) > self.run_every_s() + BACKUP_RUN_LATE.as_secs(),
+                "the backup is older than its schedule allows",
+            ),
+            (
+                self.log_behind_s() > self.log_every_s() + BACKUP_LOG_LATE.as_secs(),
+                "the backup lacks the latest changes",
+            ),
+            (
+                rows().any(GroupBackup::has_open_gap),
+                "the backup has a gap that no base has ended yet",
+            ),
+        ];
+        let others = others.into_iter().filter(|(is_so, _)| *is_so);
+        failing
+            .into_iter()
+            .chain(others.map(|(_, text)| text.to_owned()))
+            .collect()
+    }
+
+    /// One row for each group.
+    pub(crate) fn rows(&self, names: &Names) -> Vec<BackupGroupRow> {
+        let row = |(group, row): (&GroupId, &GroupBackup)| BackupGroupRow {
+            group: group.0,
+            archived_index: row.archived.map(|position| position.entry.index.0),
+            archived_ms: row.archived.map(|position| position.time_ms),
+            behind_s: self.behind_s.get(group).copied().unwrap_or(0),
+            base: row.base.map(|base| BackupBaseRow {
+                began_ms: base.began_ms,
+                run_ms: base.run_ms,
+                added_bytes: base.added_bytes,
+            }),
+            gap: row.gap.map(|gap| BackupGapRow {
+                after_ms: gap.after_ms,
+                until_ms: gap.until_ms,
+            }),
+            running: row.running.map(|running| BackupRunningRow {
+                node: names.node(running.node),
+                added_bytes: running.added_bytes,
+            }),
+            error: row.error.as_ref().map(|error| BackupErrorRow {
+                node: names.node(error.node),
+                run_ms: error.run_ms,
+                text: error.text.clone(),
+            }),
+        };
+        self.state.groups.iter().map(row).collect()
+    }
+
+    /// Sets the gauges. All are 0 without a backup.
+    #[allow(clippy::cast_precision_loss, reason = "a level is shown, not counted with")]
+    pub(crate) fn show(&self, now_ms: u64) {
+        let rows = || self.state.groups.values();
+        let is_set_up = u64::from(self.state.backup.place.is_some());
+        gauge!("holdfast_backup_age_seconds").set(self.age_s(now_ms) as f64);
+        gauge!("holdfast_backup_every_seconds").set((is_set_up * self.run_every_s()) as f64);
+        gauge!("holdfast_backup_log_behind_seconds").set(self.log_behind_s() as f64);
+        gauge!("holdfast_backup_log_every_seconds").set((is_set_up * self.log_every_s()) as f64);
+        gauge!("holdfast_backup_groups_failing").set(rows().filter(|row| row.error.is_some()).count() as f64);
+        gauge!("holdfast_backup_gaps_open").set(rows().filter(|row| row.has_open_gap()).count() as f64);
+    }
+
+    /// The age of the oldest among the groups' latest bases. A group that has none yet counts from the latest run, or from the
+    /// set-up if no group has one.
+    fn age_s(&self, now_ms: u64) -> u64 {
+        let (backup, rows) = (&self.state.backup, || self.state.groups.values());
+        let is_first = rows().all(|row| row.base.is_none());
+        let lacking_since_ms = if is_first { backup.epoch_ms } else { backup.run_ms };
+        let oldest_ms = rows().map(|row| row.base.map_or(lacking_since_ms, |base| base.began_ms));
+        now_ms.saturating_sub(oldest_ms.min().unwrap_or(now_ms)) / 1_000
+    }
+
+    fn log_behind_s(&self) -> u64 {
+        self.behind_s.values().copied().max().unwrap_or(0)
+    }
+
+    fn run_every_s(&self) -> u64 {
+        u64::from(self.state.backup.schedule.every_days) * 86_400
+    }
+
+    fn log_every_s(&self) -> u64 {
+        self.state.backup.schedule.log_every_s.into()
+    }
+}
