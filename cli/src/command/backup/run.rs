@@ -29,12 +29,12 @@ use crate::progress::Progress;
 #[command(mut_group("PlaceOptions", |group| group.requires("to")), after_help = "\
 A directory has to be the same shared one on all nodes. Naming the present place again renews its credential.
 
-Exit status: 0 the backup is complete; 1 it has not begun; 3 it is not complete, and the cluster keeps trying.
-
 Examples:
   holdfast backup run --to /mnt/backup/mail
   holdfast backup run --to backup@vault.example.org:mail --ssh-key backup_ed25519
-  holdfast backup run")]
+  holdfast backup run
+
+Exit status: 0 the backup is complete; 1 it has not begun; 3 it is not complete, and the cluster keeps trying.")]
 pub(in crate::command) struct Run {
     /// An empty place, or one with an archive of this cluster [default: where the cluster writes to]
     #[arg(long, value_name = "PLACE")]
