@@ -38,6 +38,11 @@ pub const USAGES_PER_CALL: usize = 1_000;
 pub const DELETED_SHOWN: usize = 20;
 /// Folders that one sentence names; of more only the number is told.
 pub const FOLDERS_NAMED_MAX: usize = 5;
+
+/// How often the tool asks how far a restore is.
+pub const RESTORE_ASKED_EVERY: Duration = Duration::from_millis(200);
+/// How long it goes on asking a node that does not answer.
+pub const RESTORE_SILENT_FOR: Duration = Duration::from_secs(20);
 /// Lines about the queue that a terminal gets.
 pub const QUEUE_ROWS_SHOWN: usize = 100;
 /// Groups that are asked at once for the sizes of their accounts or queues: fewer than a node takes connections of one client.
@@ -130,6 +135,7 @@ mail_model::limits_table!("cli":
     CONNECT_WITHIN, ANSWER_WITHIN, STATUS_WITHIN, PROGRESS_AFTER, PROGRESS_EVERY, TERMINAL_WIDTH, TABLE_WRAPPED_MIN, TRACE_RECORDS, TRACE_RECORDS_MAX,
     EVENTS_SHOWN, EVENTS_PER_CALL, EVENTS_REMEMBERED, EVENTS_EVERY, PASSWORD_BYTES_MAX, ARCHIVED_GROUPS_AT_ONCE,
     DELETED_SHOWN, FOLDERS_NAMED_MAX, USAGES_PER_CALL, QUEUE_ROWS_SHOWN, USAGE_CALLS_AT_ONCE, PLANNED_MOVES_SHOWN, DEMO_GROUPS,
+    RESTORE_ASKED_EVERY, RESTORE_SILENT_FOR,
     DEMO_ACCOUNTS, DEMO_ACCOUNTS_MAX, DEMO_ACCOUNTS_AT_ONCE, DEMO_READY_WITHIN, DEMO_LOOK_EVERY, DEMO_SHOW_EVERY,
     DEMO_GREET_WITHIN, DEMO_STOP_WITHIN, DEMO_LOG_LINES, COMPARE_TRIES, COMPARE_AGAIN_AFTER, MISSING_AWAITED,
     BACKUP_LOOK_EVERY, BACKUP_ERROR_AWAITED, BACKUP_SILENCE_AWAITED,

@@ -58,6 +58,7 @@ mod plan;
 mod policy;
 mod queue;
 mod removed;
+mod restore;
 mod seats;
 mod send_as;
 mod sessions;
@@ -95,6 +96,10 @@ pub use queue::{
     QueueSum, SumBy, SumQueue,
 };
 pub use removed::{EraseAccount, ListRemoved, RemoveAccount, RemovedRow, RestoreAccount};
+pub use restore::{
+    GetLabel, GetRestore, LabelRow, LackingRow, ReplayOrder, Replayed, RestoreOrder, RestoreReport, RestoredAccount,
+    RestoredFolder, StartRestore,
+};
 pub use seats::{ResizeGroups, SeatGoalRow, SeatsReport};
 pub use send_as::{ForeignFromRow, ListForeignFrom, ListSendAs, SendAsRow, SetSendAs};
 pub use sessions::{EndSessions, ListSessions, SessionRow, SessionsEnded};

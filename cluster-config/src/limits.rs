@@ -124,6 +124,10 @@ pub const UNDELETE_DAYS_MAX: u32 = 3_650;
 pub const DELETED_ROWS_MAX: usize = 10_000;
 /// Characters of the sender and of the subject of each.
 pub const DELETED_TEXT_CHARS_MAX: usize = 200;
+/// Days for which the folders of a restore stay, unless the administrator says otherwise.
+pub const RESTORED_DAYS_DEFAULT: u32 = 14;
+/// The most that the administrator may say.
+pub const RESTORED_DAYS_MAX: u32 = 3_650;
 
 /// What the demo adds to its base port from one node to the next.
 pub const DEMO_PORT_STEP: u16 = 1_000;
@@ -159,6 +163,7 @@ mail_model::limits_table!("cluster-config":
     SHELF_FULL_PERCENT_DEFAULT, SHELF_FULL_PERCENT_LOW, SHELF_FULL_PERCENT_HIGH,
     SHELF_PROBATION_S_DEFAULT, SHELF_PROBATION_S_MAX, REPLACE_AFTER_S_DEFAULT, REPLACE_AFTER_S_MAX,
     CONNECTIONS_DEFAULT, CONNECTIONS_HIGH, CONNECTIONS_PER_CLIENT_DEFAULT, CONNECTIONS_PER_CLIENT_PER_SECOND_DEFAULT,
+    RESTORED_DAYS_DEFAULT, RESTORED_DAYS_MAX,
     SOCKET_PATH_BYTES_MAX, GROUP_NAME_BYTES_MAX, CALL_BYTES_MAX, TRIED_BYTES_MAX, REPLY_BYTES_MAX, DEMO_PORT_STEP, DEMO_NODES_MAX,
     UNDELETE_DAYS_DEFAULT, UNDELETE_DAYS_MAX, DELETED_ROWS_MAX, DELETED_TEXT_CHARS_MAX,
     PASS_MINUTES_MAX, PASS_CLOCK_SLACK_S, PASSWORD_LENGTH_MIN,

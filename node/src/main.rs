@@ -36,10 +36,10 @@ const KNOWN: u32 = mail_model::Level::KNOWN.0;
 )]
 struct Arguments {
     /// The cluster file
-    #[arg(long, value_name = "FILE", required_unless_present_any = ["limits", "man"])]
+    #[arg(long, value_name = "FILE", required_unless_present_any = ["limits", "man", "check_backup"])]
     config: Option<PathBuf>,
     /// Which node of it this is
-    #[arg(long, value_name = "NAME", required_unless_present_any = ["limits", "man"])]
+    #[arg(long, value_name = "NAME", required_unless_present_any = ["limits", "man", "check_backup"])]
     node: Option<String>,
     /// Make the shelves of this node, once in its life, and end
     #[arg(long)]
@@ -59,6 +59,9 @@ struct Arguments {
     /// Write the page of the manual, and end
     #[arg(long, exclusive = true)]
     man: bool,
+    /// For holdfast backup check --key: read a request as JSON, replay the backup, write the findings as JSON, and end
+    #[arg(long, exclusive = true, hide = true)]
+    check_backup: bool,
 }
 
 /// Allocations of RocksDB go here too. The GNU allocator takes a lock for each arena, which is a fifth of what a delivery
@@ -115,12 +118,22 @@ fn told(text: io::Result<Vec<u8>>) -> ExitCode {
     }
 }
 
+fn check_backup() -> anyhow::Result<()> {
+    let (order, scratch) = (serde_json::from_reader(io::stdin().lock())?, env::temp_dir());
+    let check = Box::pin(node::backup::check_by_replay(&order, &scratch));
+    let replayed = tokio::runtime::Runtime::new()?.block_on(check)?;
+    Ok(serde_json::to_writer(io::stdout().lock(), &replayed)?)
+}
+
 fn run(arguments: &Arguments) -> anyhow::Result<Ending> {
+    // Whatever asks for "the" provider gets this one; the second call of a process would be a mistake of ours.
+    let _ = rustls::crypto::aws_lc_rs::default_provider().install_default();
+    if arguments.check_backup {
+        return check_backup().map(|()| Ending::Stop);
+    }
     let (Some(config), Some(node)) = (&arguments.config, &arguments.node) else {
         anyhow::bail!("name the cluster file with --config FILE and the node with --node NAME");
     };
-    // Whatever asks for "the" provider gets this one; the second call of a process would be a mistake of ours.
-    let _ = rustls::crypto::aws_lc_rs::default_provider().install_default();
     if arguments.init_shelves {
         return node::boot::make_shelves(config, node).map(|()| Ending::Stop);
     }

@@ -17,6 +17,7 @@ mod pebble;
 mod queue;
 mod quickstart;
 mod released;
+mod restore;
 mod senders;
 mod sending;
 mod service_page;

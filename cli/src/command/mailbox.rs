@@ -1,6 +1,6 @@
 //! `holdfast mailbox`: the mailboxes of an account.
 
-mod deleted;
+pub(super) mod deleted;
 
 use std::process::ExitCode;
 

@@ -81,4 +81,7 @@ pub struct MailboxRow {
     pub bytes: u64,
     /// Whether the account subscribes to it. Many mail programs hide the others.
     pub is_subscribed: bool,
+    /// When it goes by itself, in milliseconds since 1970, if a restore has put it beside the others.
+    #[serde(default, skip_serializing_if = "Option::is_none")]
+    pub expires_ms: Option<u64>,
 }

@@ -13,7 +13,6 @@ use inspect::amounts::bytes;
 use mail_model::{Level, MailboxName};
 use mailstore::Account;
 use mailstore::front::{DeletedFilter as Filter, DeletedSelection, ErrorClass, Freshness, Headline, Stepped};
-use mailstore::limits::CHARGED_BYTES_MIN;
 use tokio::time::Instant;
 
 use super::failure::Fail;
@@ -41,10 +40,7 @@ pub(super) async fn undelete(node: Node, call: Undelete) -> Result<DeletedChange
     let account = find(&node, &call.address).await?;
     let selection = account.select_deleted(&read(call.filter)?).await?;
     let (quota, amount) = (account.quota(Freshness::Seen).await?, selection.amount());
-    let least = (quota.messages + amount.messages) * CHARGED_BYTES_MIN;
-    let needed = amount.bytes.max(least.saturating_sub(quota.used_bytes));
-    if let Some(limit) = quota.quota_bytes
-        && needed > limit.saturating_sub(quota.used_bytes)
+    if let Some((limit, needed)) = quota.quota_bytes.zip(quota.lacks_room_for(amount))
         && !call.over_quota
     {
         return Err(Fail::refused(format_args!(
@@ -169,7 +165,8 @@ async fn latest(account: &Account, selection: &DeletedSelection, most: usize) ->
     Ok(rows.collect())
 }
 
-fn one_line(text: &str) -> String {
+/// A header field as a report has it.
+pub(crate) fn one_line(text: &str) -> String {
     let letters = text.chars().take(DELETED_TEXT_CHARS_MAX);
     letters
         .map(|letter| if letter.is_whitespace() { ' ' } else { letter })

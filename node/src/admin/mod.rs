@@ -36,6 +36,7 @@ mod policy;
 mod queue;
 mod removed;
 mod resize;
+mod restore;
 mod send_as;
 mod sessions;
 mod shelves;
@@ -62,9 +63,11 @@ use tokio::time::timeout;
 use tokio_rustls::TlsAcceptor;
 
 use self::audit::Audit;
+pub(crate) use self::deleted::one_line;
 use self::failure::{Fail, from_json};
 pub(crate) use self::lists::rule_rows;
 pub(crate) use self::queue::{Held, HeldWatch, depth as queue_depth};
+use crate::backup::Restores;
 use crate::http;
 use crate::limits::HANDSHAKE_WITHIN;
 use crate::listener::{Acceptor, Admission, Stream, Ticket};
@@ -76,6 +79,7 @@ use crate::view::NodeView;
 struct Node {
     services: SharedServices,
     view: Arc<NodeView>,
+    restores: Arc<Restores>,
     /// The name of the administrator.
     caller: String,
 }
@@ -104,7 +108,7 @@ pub(crate) struct AdminApi {
 }
 
 impl AdminApi {
-    pub(crate) fn new(services: SharedServices, view: Arc<NodeView>) -> Self {
+    pub(crate) fn new(services: SharedServices, view: Arc<NodeView>, restores: Restores) -> Self {
         let router = Router::new();
         let router = on(on(on(router, node), config), authority::get);
         let router = on(on(on(router, accounts::list), accounts::add), accounts::set_enabled);
@@ -137,6 +141,7 @@ impl AdminApi {
         let router = on(on(on(router, grow::add_node), grow::check_node), grow::add_shelf);
         let router = on(on(on(router, shrink::remove_node), shrink::remove_shelf), queue::sum);
         let router = on(on(on(router, deleted::list), deleted::undelete), deleted::forget);
+        let router = on(on(on(router, restore::label), restore::start), restore::report);
         let router = on(on(router, dkim::get), dkim::rotate);
         let router = on(on(on(router, backup::get), backup::reach), backup::make);
         let router = on(on(on(router, backup::set_place), backup::run), backup::schedule);
@@ -158,6 +163,7 @@ impl AdminApi {
         let router = router.with_state(Node {
             services,
             view: view.clone(),
+            restores: Arc::new(restores),
             caller: String::new(),
         });
         Self { router, view }

@@ -54,6 +54,9 @@ pub(super) async fn mailboxes(node: Node, call: ListMailboxes) -> Result<Vec<Mai
         unseen: info.unseen,
         deleted: info.deleted,
         bytes: info.bytes,
+        expires_ms: list
+            .restored_top(&info.name)
+            .and_then(|top| Some(top.restored?.expires_ms)),
     });
     Ok(rows.collect())
 }

@@ -56,8 +56,24 @@ pub(crate) const BASE_BLOBS_AT_ONCE: usize = 1_024;
 pub(crate) const SEGMENTS_AHEAD: usize = 4;
 /// How long a restore waits for its scratch database to close, before it removes the files.
 pub(crate) const SCRATCH_CLOSED_WITHIN: Duration = Duration::from_secs(30);
+/// How often a restore looks whether the disk of its scratch database fills up.
+pub(crate) const SCRATCH_LOOKED_AT_EVERY: Duration = Duration::from_millis(250);
+/// Restores of one node: one works, and the others wait.
+pub(crate) const RESTORE_JOBS_MAX: usize = 16;
+/// A restore ends when its tool has not asked after it for so long.
+pub(crate) const RESTORE_UNASKED_FOR: Duration = Duration::from_secs(30);
+/// Folders after which a report of a restore takes no further account.
+pub(crate) const RESTORED_FOLDERS_PER_REPLY: usize = 1_000;
+/// Messages of one account that a restore names, if the backup lacks their bodies. It counts all.
+pub(crate) const LACKING_NAMED_MAX: usize = 100;
+/// Pieces of bodies that a check by replay reads at once.
+pub(crate) const REPLAY_BLOBS_AT_ONCE: usize = 256;
+/// Bytes of the cache of its scratch databases.
+pub(crate) const REPLAY_CACHE_BYTES: usize = 64 << 20;
 
 mail_model::limits_table!("node: backup":
+    SCRATCH_LOOKED_AT_EVERY, RESTORE_JOBS_MAX, RESTORE_UNASKED_FOR, RESTORED_FOLDERS_PER_REPLY, LACKING_NAMED_MAX,
+    REPLAY_BLOBS_AT_ONCE, REPLAY_CACHE_BYTES,
     BACKUP_EVERY, BACKUP_PAUSE, BACKUP_REPORT_EVERY, BACKUP_NEWS_AT_ONCE, BACKUP_SCHEDULE_EVERY, BACKUP_BASES_AT_ONCE,
     BACKUP_LOGS_AT_ONCE, BACKUP_ENTRIES_HURRY, BACKUP_TAKE_OVER, BACKUP_RANKS_MAX, BACKUP_GAP_DEFERRED, BACKUP_CLAIM_EVERY,
     BACKUP_CLAIM_LASTS, BACKUP_CATCH_UP_WITHIN, BACKUP_LOG_RETRY_MAX, BACKUP_BASE_RETRY_MAX, BACKUP_STALLED,

@@ -7,14 +7,18 @@ mod keeper;
 pub mod limits;
 mod past;
 mod plan;
+mod replay;
 mod report;
+mod restore;
 mod schedule;
+mod scratch;
 mod target;
 
 pub use self::copy::{CopyError, archive_base, archive_entries};
 pub(crate) use self::keeper::BackupKeeper;
 pub use self::past::{Past, PastError, PastGroup};
+pub use self::replay::check_by_replay;
 pub(crate) use self::report::{Seen, without_the_absent};
+pub(crate) use self::restore::{Job, Restores};
 pub(crate) use self::schedule::{BackupScheduler, next_run_ms};
-#[allow(unused_imports)]
 pub(crate) use self::target::{Target, configured, wrappers};

@@ -11,7 +11,7 @@ use std::time::Duration;
 
 use archive::{ArchiveError, BaseReader, Gap, Reader, Step};
 use bytes::Bytes;
-use directory::DirectoryMachine;
+use directory::{AccountState, AccountSummary, Directory, DirectoryMachine, Read, Unavailable};
 use futures::{StreamExt, TryStreamExt, stream};
 use mail_model::{BlobId, ClusterId, GroupId, Level, LogIndex, NodeId, ReplicaId, ShelfId};
 use mailstore::MailMachine;
@@ -23,6 +23,9 @@ use shelf::{Opened, SharedPool, Shelf, ShelfConfig, ShelfIdentity};
 use tempfile::TempDir;
 
 use super::limits::{SCRATCH_CLOSED_WITHIN, SEGMENTS_AHEAD};
+
+/// How the name of a scratch directory begins.
+pub(super) const SCRATCH_PREFIX: &str = "scratch-shelf-";
 
 /// Why a past state cannot be had.
 #[derive(Debug, thiserror::Error)]
@@ -39,6 +42,31 @@ pub enum PastError {
     /// There is no scratch shelf.
     #[error("make a scratch directory: {0}")]
     Scratch(#[from] io::Error),
+}
+
+impl PastError {
+    /// Whether the archive is at fault, so that trying again does not help.
+    pub(super) fn is_of_archive(&self) -> bool {
+        matches!(
+            self,
+            Self::Archive(ArchiveError::Fault(_) | ArchiveError::TooEarly { .. }) | Self::Replay(ReplayError::Unfit(_))
+        )
+    }
+}
+
+/// The accounts of a directory that have their mailboxes.
+pub(super) async fn finished_accounts(directory: &Directory) -> Result<Vec<AccountSummary>, Unavailable> {
+    let mut all: Vec<AccountSummary> = Vec::new();
+    loop {
+        let page = directory
+            .accounts(all.last().map(|last| last.account), Read::Fresh)
+            .await?;
+        all.extend(page.rows);
+        if !page.more {
+            all.retain(|account| account.state != AccountState::Creating);
+            return Ok(all);
+        }
+    }
 }
 
 /// One group at a moment. Dropping it removes its scratch shelf.
@@ -137,7 +165,7 @@ struct Scratch {
 impl Scratch {
     /// Blocks.
     fn new(within: &Path, pool: &SharedPool) -> Result<Self, PastError> {
-        let dir = tempfile::Builder::new().prefix("restore-").tempdir_in(within)?;
+        let dir = tempfile::Builder::new().prefix(SCRATCH_PREFIX).tempdir_in(within)?;
         let (cluster, node, shelf) = (ClusterId::default(), NodeId::default(), ShelfId::default());
         let config = ShelfConfig {
             name: "scratch".to_owned(),
@@ -218,6 +246,7 @@ impl GroupClient for Past {
         Box::pin(async move {
             let record = match self.group(id.group)?.records(&[id.index]).await {
                 Ok(mut records) => records.pop().flatten(),
+                Err(error) if error.is_of_archive() => None,
                 Err(error) => return Err(unavailable(id.group, error)),
             };
             let piece = record.and_then(|record| piece::decode(&record).ok());

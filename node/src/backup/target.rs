@@ -77,7 +77,6 @@ pub(crate) async fn wrappers(view: &NodeView, directory: &Directory, read: Read)
 }
 
 /// The place that the cluster writes to, if it has one.
-#[allow(dead_code)]
 pub(crate) async fn configured(
     view: &NodeView,
     directory: &Directory,

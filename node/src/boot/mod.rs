@@ -238,7 +238,8 @@ pub async fn run(file: &Path, name: &str, knows: Level, key_ahead: Duration) -> 
     let floating = kernel.map(|kernel| Floating::new(kernel, &view, &services.directory, calls));
     background.extend(name_server.clone().map(|server| view.workers.start(server)));
     background.extend(floating.clone().map(|floating| view.workers.start(floating)));
-    let admin = AdminApi::new(services.clone(), view.clone());
+    let restores = crate::backup::Restores::new(view.clone(), setup.node.state_dir.clone());
+    let admin = AdminApi::new(services.clone(), view.clone(), restores);
     let admission = Admission::new(AdmissionLimits::of(&setup.config));
     let web = web::server(&services, &view, (&setup.node, &setup.credentials), mail_tls.clone())?;
     listeners.serve(

@@ -49,6 +49,7 @@ use crate::replicator::NodeReplicator;
 pub(crate) use self::keeper::Picture;
 pub(crate) use self::look::machine_of;
 pub(crate) use self::set::Shelves;
+pub(crate) use self::space::free_bytes;
 pub(crate) use self::story::explain;
 
 /// A shelf that is to be kept.
@@ -152,6 +153,10 @@ pub(crate) async fn close(shelves: &Shelves) {
 }
 
 impl KeptShelf {
+    pub(crate) fn dir(&self) -> &std::path::Path {
+        &self.config.dir
+    }
+
     /// How it is now.
     pub(crate) fn picture(&self) -> Picture {
         self.picture.borrow().clone()

@@ -36,6 +36,12 @@ impl Space {
     }
 }
 
+/// The free bytes of the file system of a directory, while it is below a mark. Hangs with that file system.
+pub(crate) fn free_bytes(dir: &Path, full_percent: u32, mark: Room) -> Option<u64> {
+    let space = Space::of(dir)?;
+    (Marks::of(full_percent).room(space, Room::Enough) < mark).then_some(space.free)
+}
+
 /// Systems differ in how wide they count.
 fn wide(number: impl Into<u64>) -> u64 {
     number.into()

@@ -50,9 +50,7 @@ pub(super) struct PlaceOptions {
 impl PlaceOptions {
     /// A credential that works on any machine, so that nodes can have it.
     pub(super) fn credential(&self, address: &Address) -> anyhow::Result<Credential> {
-        let for_ssh = self.ssh_key.is_some() || self.known_hosts.is_some();
-        let for_s3 = self.s3_key_id.is_some() || self.s3_endpoint.is_some();
-        let for_s3 = for_s3 || self.s3_region.is_some() || self.s3_ca.is_some();
+        let (for_ssh, for_s3) = self.kinds();
         match address {
             Address::Dir(_) if !for_ssh && !for_s3 => Ok(Credential::default()),
             Address::Ssh(ssh) if !for_s3 => self.ssh(ssh),
@@ -61,16 +59,32 @@ impl PlaceOptions {
         }
     }
 
-    /// Opens the archive for this process. Without `--ssh-key`, the user's own SSH configuration and agent count.
-    pub(super) async fn open(&self, address: &Address) -> anyhow::Result<Archive> {
-        let credential = match address {
+    /// Whether there are options for SSH, and for S3.
+    fn kinds(&self) -> (bool, bool) {
+        let for_s3 = self.s3_key_id.is_some() || self.s3_endpoint.is_some();
+        let for_s3 = for_s3 || self.s3_region.is_some() || self.s3_ca.is_some();
+        (self.ssh_key.is_some() || self.known_hosts.is_some(), for_s3)
+    }
+
+    /// Whether any is on the command line.
+    pub(super) fn is_given(&self) -> bool {
+        self.kinds() != (false, false)
+    }
+
+    /// A credential for this user on this machine. Without `--ssh-key`, the user's own SSH configuration and agent count.
+    pub(super) fn own_credential(&self, address: &Address) -> anyhow::Result<Credential> {
+        Ok(match address {
             Address::Ssh(_) if self.ssh_key.is_none() => Credential {
                 ssh_known_hosts: self.known_hosts.as_deref().map(read).transpose()?,
                 ..Credential::default()
             },
             _ => self.credential(address)?,
-        };
-        match Archive::open(connect(address, &credential)?).await {
+        })
+    }
+
+    /// Opens the archive for this process.
+    pub(super) async fn open(&self, address: &Address) -> anyhow::Result<Archive> {
+        match Archive::open(connect(address, &self.own_credential(address)?)?).await {
             // It names the place already.
             Err(ArchiveError::Place(error)) => Err(error.into()),
             opened => opened.with_context(|| format!("open {address}")),

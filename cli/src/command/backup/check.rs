@@ -6,10 +6,12 @@ use std::sync::atomic::{AtomicU64, Ordering};
 use archive::place::Address;
 use archive::{Checked, Fault, Flaw};
 use clap::Args;
+use cluster_config::admin::Replayed;
 use serde::Serialize;
 
 use super::access::{KeyOption, PlaceOptions};
 use super::list::{GapRow, show_gaps};
+use super::replay;
 use crate::command::config::counted;
 use crate::command::{Global, note, runtime, show_progress};
 use crate::exit::FOUND;
@@ -19,7 +21,8 @@ use crate::output::{self, Rows, Tone};
 #[derive(Args)]
 #[command(after_help = "\
 Without --key it needs no node and no backup key, and proves that every file is whole and that every backup has all its pieces. \
-With --key it also decrypts everything. A gap that the cluster itself left is shown, and is no fault.
+With --key it also decrypts everything, and has holdfast-node replay and check the latest state of all accounts; that takes room \
+in $TMPDIR for the rows and the newest log of one group. A gap that the cluster itself left is shown, and is no fault.
 
 Examples:
   holdfast backup check /mnt/backup
@@ -44,6 +47,7 @@ struct Report {
     lost_bodies: u64,
     faults: Vec<FaultRow>,
     gaps: Vec<GapRow>,
+    replayed: Option<Replayed>,
 }
 
 #[derive(Serialize)]
@@ -72,14 +76,24 @@ pub(super) fn run(global: &Global, check: &Check) -> anyhow::Result<ExitCode> {
         progress.say(format!("checking: {} read", output::bytes(read)));
     };
     let checked = runtime.block_on(show_progress(&progress, archive::check(&archive, key.as_ref(), &count)))?;
+    let mut report = Report::of(&checked, key.is_some());
+    if let Some(key) = &key {
+        progress.say("replaying the latest state");
+        progress.reveal();
+        let credential = check.options.own_credential(&check.place)?;
+        match replay::check(&check.place, &credential, key) {
+            Ok(replayed) => report.replayed = Some(replayed),
+            Err(error) if report.faults.is_empty() => return Err(error),
+            Err(error) => progress.aside(|| note(&format!("{error:#}"))),
+        }
+    }
     drop(progress);
 
-    let report = Report::of(&checked, key.is_some());
     match global.json {
         true => output::json(&report)?,
         false => show(global, &report)?,
     }
-    Ok(match report.faults.is_empty() {
+    Ok(match report.faults.is_empty() && report.findings().is_empty() {
         true => ExitCode::SUCCESS,
         false => FOUND.into(),
     })
@@ -96,7 +110,12 @@ impl Report {
             lost_bodies: checked.lost_blobs,
             faults: checked.faults.iter().map(FaultRow::of).collect(),
             gaps: gaps.collect(),
+            replayed: None,
         }
+    }
+
+    fn findings(&self) -> &[String] {
+        self.replayed.as_ref().map_or(&[], |replayed| &replayed.findings)
     }
 }
 
@@ -143,10 +162,14 @@ fn show(global: &Global, report: &Report) -> std::io::Result<()> {
             fault.advice.into(),
         ]
     };
+    let mut rows: Vec<_> = report.faults.iter().map(row).collect();
+    let advice = "holdfast check shows whether the cluster has this too; if not, holdfast backup run";
+    let found = |text: &String| vec!["the latest state".into(), Tone::Bad.cell(text), advice.into()];
+    rows.extend(report.findings().iter().map(found));
     output::rows(&Rows {
         kind: Some("fault"),
         header: &["file", "fault", "what to do"],
-        rows: &report.faults.iter().map(row).collect::<Vec<_>>(),
+        rows: &rows,
         none: "the archive is whole",
     })?;
     show_gaps(&report.gaps)?;
@@ -162,8 +185,13 @@ fn show(global: &Global, report: &Report) -> std::io::Result<()> {
             if report.is_decrypted { "decrypted" } else { "read" },
             report.files,
             output::bytes(report.bytes),
-            counted(report.faults.len(), "fault", "faults")
+            counted(rows.len(), "fault", "faults")
         ));
+        if let Some(Replayed { accounts, messages, .. }) = &report.replayed {
+            note(&format!(
+                "replayed the latest state (accounts: {accounts}, messages: {messages})"
+            ));
+        }
     }
     Ok(())
 }

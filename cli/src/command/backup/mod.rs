@@ -5,6 +5,8 @@ mod check;
 mod key;
 mod list;
 mod prune;
+mod replay;
+mod restore;
 mod run;
 mod schedule;
 mod serve;
@@ -37,6 +39,7 @@ pub(super) enum Backup {
     List(list::List),
     Check(check::Check),
     Prune(prune::Prune),
+    Restore(Box<restore::Restore>),
     Key(key::Key),
     Serve(serve::Serve),
 }
@@ -51,6 +54,7 @@ pub(super) fn run(global: &Global, backup: &Backup) -> anyhow::Result<ExitCode> 
         Backup::Check(check) => check::run(global, check),
         Backup::Prune(prune) => prune::run(global, prune),
         Backup::Serve(serve) => serve::run(serve).map(|()| ExitCode::SUCCESS),
+        Backup::Restore(restore) => restore::run(global, restore),
         Backup::Key(key) => key::run(global, key).map(|()| ExitCode::SUCCESS),
     }
 }

@@ -9,7 +9,7 @@ use clap::builder::RangedU64ValueParser;
 use clap::{ArgGroup, Args};
 use cluster_config::admin::{
     Call, DeletedChanged, DeletedFilter, DeletedFolderRow, DeletedReport, DeletedRow, ForgetDeleted, LeftOut,
-    ListDeleted, Undelete as UndeleteCall,
+    ListDeleted, StillThereRow, Undelete as UndeleteCall,
 };
 use cluster_config::limits::DELETED_ROWS_MAX;
 use cluster_config::text;
@@ -43,7 +43,7 @@ struct Which {
 }
 
 /// An empty variable in a script must not select all mail.
-fn some_text(text: &str) -> Result<String, &'static str> {
+pub(in crate::command) fn some_text(text: &str) -> Result<String, &'static str> {
     match text.trim().is_empty() {
         true => Err("write some text, or leave the option out"),
         false => Ok(text.to_owned()),
@@ -238,7 +238,7 @@ fn show_messages(messages: &[DeletedRow]) -> std::io::Result<()> {
 }
 
 fn note_left_out(left_out: &LeftOut) {
-    if let Some(folders) = still_there(left_out) {
+    if let Some(folders) = still_there(&left_out.still_there) {
         note(&format!("left out, since the account still has them: {folders}"));
     }
     if left_out.drafts > 0 {
@@ -249,13 +249,13 @@ fn note_left_out(left_out: &LeftOut) {
     }
 }
 
-fn still_there(left_out: &LeftOut) -> Option<String> {
-    let rows = left_out.still_there.iter();
+pub(in crate::command) fn still_there(folders: &[StillThereRow]) -> Option<String> {
+    let rows = folders.iter();
     let rows = rows.map(|row| format!("{} in {}", counted(row.messages, "message"), row.folder));
-    (!left_out.still_there.is_empty()).then(|| listed(rows))
+    (!folders.is_empty()).then(|| listed(rows))
 }
 
-fn counted(count: u64, what: &str) -> String {
+pub(in crate::command) fn counted(count: u64, what: &str) -> String {
     format!("{count} {what}{}", if count == 1 { "" } else { "s" })
 }
 
@@ -298,7 +298,7 @@ pub(super) fn forget(global: &Global, client: &AdminClient, arguments: &Forget) 
         ensure!(matches!(answer.trim(), "y" | "yes"), "nothing was dropped");
     }
     let changed = in_steps(global, client, &call)?;
-    if let Some(folders) = still_there(&changed.left_out) {
+    if let Some(folders) = still_there(&changed.left_out.still_there) {
         note(&format!("the account still has copies that are not deleted: {folders}"));
     }
     backup::note_what_it_keeps(global, client);

@@ -45,6 +45,16 @@ random_bytes! {
     IdSeed
 }
 
+random_bytes! {
+    /// One entry of a restore.
+    RestoreStep
+}
+
+/// Names the mail of an account at some time: two moments between which it did not change have the same name.
+#[derive(Clone, Copy, Debug, PartialEq, Eq, Encode, Decode)]
+#[cbor(transparent)]
+pub struct Snapshot(#[cbor(n(0), with = "minicbor::bytes")] pub [u8; 16]);
+
 impl IdSeed {
     /// The EMAILID of the message with this number in the command.
     pub(crate) fn email(&self, account: AccountId, number: u64) -> EmailId {

@@ -59,6 +59,15 @@ pub const DELETIONS_PER_PAGE: usize = 256;
 /// How often undelete reads what was added to the mailboxes of an account, while it looks for copies of deleted messages.
 pub const COPIES_LOOKS_MAX: usize = 4;
 
+/// Bytes of the bodies that one entry of a restore brings back, unless it is one message.
+pub const RESTORE_STEP_BYTES: u64 = 64 << 20;
+/// Bytes of bodies that a restore reads at once.
+pub const RESTORE_READ_BYTES: u64 = 8 << 20;
+/// How often a restore tries one entry.
+pub const RESTORE_TRIES: usize = 5;
+/// How long it waits between two tries.
+pub const RESTORE_PAUSE: Duration = Duration::from_secs(2);
+
 /// Replies of which an account remembers the thread.
 pub const REPLY_SLOTS: u32 = 1 << 16;
 
@@ -349,6 +358,10 @@ const _: () = assert!(KEPT_FIELDS_MESSAGE_BYTES_MAX <= DETAILS_BYTES);
 const _: () = assert!(KEPT_BODY_MS / 1_000 + KEPT_FIELDS_FOR.as_secs() + 2 * SWEEP_EVERY.as_secs() < 24 * 3_600);
 // Every account can tell a whole page of expunges.
 const _: () = assert!(PAGE_ROWS as u64 <= KEPT_BYTES_MIN / ALLOWANCE_PER_TOMBSTONE_BYTES);
+const _: () = assert!(DETAILS_PER_QUERY <= MESSAGES_PER_APPEND);
+const _: () = assert!(
+    STRUCTURE_BYTES_MAX + PREFIX_BYTES_MAX + KEYWORDS_PER_MESSAGE * 132 + APPEND_ITEM_BYTES <= APPEND_BYTES_MAX
+);
 const _: () = assert!(KEPT_BODY_MS < TOMBSTONE_MS);
 const _: () = assert!(MESSAGES_PER_COMMAND <= MESSAGES_PER_COPY);
 const _: () = assert!(KEPT_VIEW_MESSAGES_MIN <= SAVED_VIEW_MESSAGES_MIN);
@@ -367,6 +380,7 @@ mail_model::limits_table!("mailstore":
     CHECK_WITHIN, USAGES_AT_ONCE, RECENT_WITHIN, MAILDROP_RENEW, SWEEP_EVERY, SWEEPS_PER_TURN, FINDINGS_MAX, CHECKED_ROWS,
     ENTRIES_PER_ACCOUNT, METADATA_BYTES_MAX,
     DELETED_QUOTA_TIMES, DELETED_BYTES_WITHOUT_QUOTA, DELETIONS_PER_PAGE, COPIES_LOOKS_MAX,
+    RESTORE_STEP_BYTES, RESTORE_READ_BYTES, RESTORE_TRIES, RESTORE_PAUSE,
     SOURCES_TRIED, LIST_CHUNK_MESSAGES, LIST_KEYWORDS_COMPARED, CATCH_UP_PART,
     KEPT_FIELDS_BYTES_MAX, KEPT_FIELD_LIST_BYTES_MAX, KEPT_FIELD_LISTS_MAX, KEPT_FIELDS_MESSAGE_BYTES_MAX,
     KEPT_FIELDS_OVERHEAD_BYTES, KEPT_FIELDS_FOR,

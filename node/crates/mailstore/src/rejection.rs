@@ -135,4 +135,12 @@ pub enum Rejection {
     #[n(62)]
     #[error("the account has no room for more metadata")]
     MetadataFull,
+    /// Only a restore puts something into a restored mailbox. From level 10 on.
+    #[n(80)]
+    #[error("a restored folder takes nothing new, since it goes by itself: rename it to keep it")]
+    RestoredMailbox,
+    /// Another restore has added messages since this one looked. From level 10 on.
+    #[n(81)]
+    #[error("another restore is at work in this account")]
+    OtherRestore,
 }

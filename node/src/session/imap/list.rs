@@ -1,7 +1,7 @@
 //! LIST (RFC 3501, section 6.3.8; CHILDREN, RFC 3348; SPECIAL-USE, RFC 6154; LIST-EXTENDED, RFC 5258; LIST-STATUS, RFC 5819;
 //! LIST-METADATA, RFC 9590).
 //! Levels of the hierarchy that hold no messages are mailboxes here too, with `\Noselect`, so that each name that `%` can match
-//! is in the list.
+//! is in the list. A pattern finds hidden restored mailboxes only if it spells out their first level (incident i14).
 
 use std::collections::{BTreeMap, HashMap, HashSet};
 
@@ -93,7 +93,7 @@ async fn mailboxes<'a>(
     let mut listed = Vec::new();
     for info in &all.mailboxes {
         if has_wanted_use(all, Some(info), options)
-            && matcher.matches(&info.name).await
+            && matcher.matches_from(all.hidden_top(&info.name), &info.name).await
             && let Ok(name) = MailboxName::new(&info.name)
         {
             let (info, is_chosen, has_childinfo) = (Some(info), true, false);
@@ -156,12 +156,17 @@ struct Matcher<'a> {
 
 impl Matcher<'_> {
     async fn matches(&mut self, name: &str) -> bool {
+        self.matches_from(None, name).await
+    }
+
+    /// Only patterns that begin with `beginning` count.
+    async fn matches_from(&mut self, beginning: Option<&str>, name: &str) -> bool {
         for pattern in self.patterns {
             self.tries += 1;
             if self.tries.is_multiple_of(NAMES_PER_TURN) {
                 yield_now().await;
             }
-            if pattern.matches(name) {
+            if beginning.is_none_or(|text| pattern.begins_with(text)) && pattern.matches(name) {
                 return true;
             }
         }

@@ -89,6 +89,13 @@ impl Notify {
         events
     }
 
+    /// Whether a group spells out this name, or one above it.
+    #[must_use]
+    pub fn names(&self, name: &MailboxName) -> bool {
+        let mut upwards = std::iter::successors(Some(name.clone()), MailboxName::parent);
+        self.mailboxes.contains_key(name) || upwards.any(|top| self.subtrees.contains_key(&top))
+    }
+
     /// Whether it asks for changes of metadata.
     #[must_use]
     pub fn wants_metadata(&self) -> bool {

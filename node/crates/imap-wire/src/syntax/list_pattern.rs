@@ -92,6 +92,13 @@ impl ListPattern {
         !self.percents.is_empty()
     }
 
+    /// Whether it begins with this text, and with no wildcard in its place.
+    #[must_use]
+    pub fn begins_with(&self, text: &str) -> bool {
+        let mut own = self.text.iter();
+        text.chars().all(|letter| own.next() == Some(&letter))
+    }
+
     /// Whether the whole of `name` fits. INBOX fits in any case, as the first part of a name.
     #[must_use]
     pub fn matches(&self, name: &str) -> bool {

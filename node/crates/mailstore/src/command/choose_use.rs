@@ -111,6 +111,7 @@ pub(super) fn choose(
     }
     let Some(id) = chosen else { return Ok(()) };
     account.selectable(id)?;
+    account.check_open(id)?;
     let holders = holders(&all);
     for special in uses {
         // Mail programs empty these two by themselves.

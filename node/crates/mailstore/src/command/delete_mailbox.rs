@@ -1,7 +1,7 @@
 //! DeleteMailbox: DELETE (RFC 3501, section 6.3.4). With mailboxes below it, a name stays that only holds those. The
 //! messages are gone at once; their rows go in steps, now and by sweeps.
 
-use mail_model::{AccountId, MailboxName};
+use mail_model::{AccountId, MailboxId, MailboxName};
 use minicbor::{Decode, Encode};
 
 use crate::codec;
@@ -38,38 +38,50 @@ impl Deleting for DeleteMailbox {
         if id == INBOX {
             return Err(Rejection::InboxStays.into());
         }
-        let children = work.rows(&key::children(self.account, id), MAILBOXES_MAX)?;
-        let mut account = AccountWork::begin(work, self.account)?;
-        let row = account.mailbox(id)?.clone();
-        if row.no_select && !children.is_empty() {
-            return Err(Rejection::HasChildren.into());
-        }
-        account.row.messages = account.row.messages.saturating_sub(u64::from(row.messages));
-        account.row.used_bytes = account.row.used_bytes.saturating_sub(row.bytes);
-        let held = Amount {
-            messages: row.messages.into(),
-            bytes: row.bytes,
-        };
-        account.pay_back(held);
-        if fate == Fate::Kept && !row.no_select {
-            account.keep_mailbox(id, held)?;
-        }
-        account.forget(id)?;
-        if children.is_empty() {
-            account.forget_hollow(row.parent)?;
-        } else {
-            let stand_in = account.create(row.parent, &row.leaf, None)?;
-            account.touch(stand_in)?.no_select = true;
-            for (child_key, bytes) in children {
-                let child = codec::open("name row", &bytes)?;
-                account.work.delete(child_key);
-                let child_row = account.touch(child)?;
-                child_row.parent = stand_in;
-                let new_key = key::name(self.account, stand_in, &child_row.leaf);
-                account.work.put(new_key, &child);
-            }
-        }
-        account.finish();
-        leave_to_sweeps(work, self.account, id, held, fate)
+        delete_mailbox(work, self.account, id, fate)
     }
+}
+
+/// Deletes a mailbox that is not INBOX.
+pub(super) fn delete_mailbox(
+    work: &mut Work<'_, '_>,
+    owner: AccountId,
+    id: MailboxId,
+    fate: Fate,
+) -> Result<(), Failure> {
+    let children = work.rows(&key::children(owner, id), MAILBOXES_MAX)?;
+    let mut account = AccountWork::begin(work, owner)?;
+    let row = account.mailbox(id)?.clone();
+    if row.no_select && !children.is_empty() {
+        return Err(Rejection::HasChildren.into());
+    }
+    account.row.messages = account.row.messages.saturating_sub(u64::from(row.messages));
+    account.row.used_bytes = account.row.used_bytes.saturating_sub(row.bytes);
+    let held = Amount {
+        messages: row.messages.into(),
+        bytes: row.bytes,
+    };
+    account.pay_back(held);
+    account.count_restored(id, |sum| sum.minus(held))?;
+    let fate = if account.is_restored(id)? { Fate::Gone } else { fate };
+    if fate == Fate::Kept && !row.no_select {
+        account.keep_mailbox(id, held)?;
+    }
+    account.forget(id)?;
+    if children.is_empty() {
+        account.forget_hollow(row.parent)?;
+    } else {
+        let stand_in = account.create(row.parent, &row.leaf, None)?;
+        account.touch(stand_in)?.no_select = true;
+        for (child_key, bytes) in children {
+            let child = codec::open("name row", &bytes)?;
+            account.work.delete(child_key);
+            let child_row = account.touch(child)?;
+            child_row.parent = stand_in;
+            let new_key = key::name(owner, stand_in, &child_row.leaf);
+            account.work.put(new_key, &child);
+        }
+    }
+    account.finish();
+    leave_to_sweeps(work, owner, id, held, fate)
 }

@@ -28,6 +28,7 @@ mod move_messages;
 mod pop3_quit;
 mod queue;
 mod rename_mailbox;
+mod restore;
 mod set_metadata;
 mod set_quota;
 mod settle_outbound;
@@ -66,6 +67,7 @@ pub use move_messages::MoveMessages;
 pub use pop3_quit::Pop3Quit;
 pub use queue::{CompleteQueued, Enqueue, EnqueueFor, QueueName, Retry, RetryQueued};
 pub use rename_mailbox::RenameMailbox;
+pub use restore::{Beside, RestoreMailbox, RestoreMessages, RestoredItem};
 pub use set_metadata::SetMetadata;
 pub use set_quota::SetQuota;
 pub use settle_outbound::{RecipientResult, SettleOutbound, Settlement, Verdict};
@@ -150,6 +152,8 @@ impl AnyCommand {
             | Self::CopyMessages(_)
             | Self::CreateMailbox(_)
             | Self::CreateWithUses(_)
+            | Self::RestoreMailbox(_)
+            | Self::RestoreMessages(_)
             | Self::Enqueue(_) => true,
             // A notice takes the place of the message that it is about.
             Self::EnqueueOutbound(command) => command.envelope.originator != Originator::Cluster,
@@ -236,4 +240,6 @@ commands! {
     53 Undelete
     54 ForgetDeleted
     55 DropDeleted
+    60 RestoreMailbox
+    61 RestoreMessages
 }

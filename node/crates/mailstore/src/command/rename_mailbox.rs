@@ -1,6 +1,7 @@
 //! RenameMailbox: RENAME (RFC 3501, section 6.3.5; DESIGN M5, M6). A mailbox keeps its id, UIDVALIDITY and UIDs, and what
 //! lies below it comes along, by one row. RENAME of INBOX moves its messages to a new mailbox. From level 3 on subscriptions
-//! follow. From level 9 on the new mailbox gets copies of the metadata of INBOX (RFC 5464, section 4.1).
+//! follow. From level 9 on the new mailbox gets copies of the metadata of INBOX (RFC 5464, section 4.1). A restored
+//! mailbox becomes an ordinary one.
 
 use mail_model::{AccountId, Level, MailboxName};
 use minicbor::{Decode, Encode};
@@ -13,7 +14,7 @@ use crate::limits::{MESSAGES_PER_COPY, SUBSCRIPTIONS_MAX};
 use crate::record::Leaving;
 use crate::rejection::{LimitKind, Rejection};
 use crate::rows::{Failure, Rows, Work, missing};
-use crate::state::{AccountWork, INBOX, all_mailboxes, child, find, full_names, hot_rows};
+use crate::state::{AccountWork, INBOX, all_mailboxes, child, find, full_names, hot_rows, recount_restored};
 use crate::uid_set::UidSet;
 
 /// See the module.
@@ -50,11 +51,12 @@ impl GroupCommand for RenameMailbox {
         self.check_names_below(work)?;
         let mut account = AccountWork::begin(work, self.account)?;
         let parent = make_parents(&mut account, &self.to)?;
-        let modseq = account.modseq;
+        let (modseq, was_restored) = (account.modseq, account.is_restored(id)?);
         let leaf = self.to.leaf().to_owned();
         let row = account.touch(id)?;
         let (was_below, old) = (row.parent, key::name(self.account, row.parent, &row.leaf));
         (row.parent, row.leaf, row.renamed_modseq) = (parent, leaf.clone(), modseq);
+        row.restored = None;
         account.work.delete(old);
         account.work.put(key::name(self.account, parent, &leaf), &id);
         account.forget_hollow(was_below)?;
@@ -63,6 +65,9 @@ impl GroupCommand for RenameMailbox {
             self.move_subscriptions(&mut account)?;
         }
         account.finish();
+        if was_restored {
+            recount_restored(work, self.account)?;
+        }
         Ok(())
     }
 }

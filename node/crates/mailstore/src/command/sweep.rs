@@ -1,5 +1,6 @@
 //! Sweep: does what log time has made due: idle uploads, kept bodies, tombstones, open deliveries, allowances, rows of deleted
-//! mailboxes, deleted mail beyond its bound. Proposed by the node that leads the group; a bounded number of rows each time.
+//! mailboxes, deleted mail beyond its bound, restored mailboxes. Proposed by the node that leads the group;
+//! a bounded number of rows each time.
 
 use std::collections::BTreeMap;
 
@@ -8,6 +9,7 @@ use minicbor::{Decode, Encode};
 
 use crate::codec;
 use crate::command::GroupCommand;
+use crate::command::restore::expire;
 use crate::id::UploadId;
 use crate::key;
 use crate::limits::{SWEEP_ROWS, UPLOAD_IDLE_MS};
@@ -66,6 +68,11 @@ impl GroupCommand for Sweep {
                 Due::Taken(delivery) => work.delete(key::taken(delivery)),
                 Due::Allowance(originator) => forget_allowance(work, &originator)?,
                 Due::DeletedMailbox(..) => {}
+                Due::Restored(account, top) => {
+                    expire(work, account, top)?;
+                    more = true;
+                    break;
+                }
                 Due::DeletedSurplus(account) => {
                     // An account that is being erased has no row.
                     if let Some(row) = work.row("account row", &key::account(account))? {

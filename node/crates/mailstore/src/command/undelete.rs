@@ -5,16 +5,16 @@
 
 use std::collections::BTreeMap;
 
-use mail_model::{AccountId, Level, MailboxId, MailboxName, ModSeq};
+use mail_model::{AccountId, Level, MailboxName, ModSeq};
 use minicbor::{Decode, Encode};
 
 use crate::command::GroupCommand;
-use crate::command::create_mailbox::{check_name, make};
-use crate::limits::{MESSAGES_PER_COMMAND, SUBSCRIPTIONS_MAX};
+use crate::command::create_mailbox::{check_name, find_or_make};
+use crate::limits::MESSAGES_PER_COMMAND;
 use crate::record::{Amount, DeletedName};
 use crate::rejection::{LimitKind, Rejection};
 use crate::rows::{Failure, Work};
-use crate::state::{AccountWork, Deletion, account_row, check_counts, find, release};
+use crate::state::{AccountWork, Deletion, account_row, check_counts, release};
 
 /// See the module. Answers what came back. No quota refuses it: the front node asks the administrator before.
 #[derive(Clone, Debug, PartialEq, Eq, Encode, Decode)]
@@ -56,7 +56,7 @@ impl GroupCommand for Undelete {
             return Ok(back);
         }
         let mut account = AccountWork::begin(work, self.account)?;
-        let to = self.target(&mut account)?;
+        let to = find_or_make(&mut account, &self.to, true)?;
         for name in &self.names {
             if let Some((deletion, uid)) = deletions.get_mut(&name.deletion).zip(name.uid)
                 && let Some((hot, cold)) = deletion.message(account.work, uid)?
@@ -72,27 +72,6 @@ impl GroupCommand for Undelete {
         account.finish();
         deletions.into_values().try_for_each(|deletion| deletion.close(work))?;
         Ok(back)
-    }
-}
-
-impl Undelete {
-    fn target(&self, account: &mut AccountWork<'_, '_, '_>) -> Result<MailboxId, Failure> {
-        let mut new = Vec::new();
-        for name in std::iter::successors(Some(self.to.clone()), MailboxName::parent) {
-            match find(account.work, self.account, &name) {
-                Ok(id) if name == self.to && !account.mailbox(id)?.no_select => return Ok(id),
-                Ok(_) if name != self.to => break,
-                Ok(_) | Err(Failure::Rejected(Rejection::NoSuchMailbox)) => new.push(name),
-                Err(failure) => return Err(failure),
-            }
-        }
-        // Many mail programs show only what is subscribed.
-        for name in new {
-            if !account.is_subscribed(name.as_str())? && (account.row.subscriptions as usize) < SUBSCRIPTIONS_MAX {
-                account.subscribe(name.as_str());
-            }
-        }
-        make(account, &self.to)
     }
 }
 

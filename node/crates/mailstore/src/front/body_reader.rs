@@ -139,7 +139,7 @@ impl Mailstore {
         }
     }
 
-    async fn piece(&self, group: GroupId, piece: &Piece, place: PiecePlace) -> Result<Bytes, StoreError> {
+    pub(super) async fn piece(&self, group: GroupId, piece: &Piece, place: PiecePlace) -> Result<Bytes, StoreError> {
         let id = BlobId {
             group,
             index: piece.blob,
@@ -151,7 +151,7 @@ impl Mailstore {
 }
 
 /// The bytes of a piece that were found to be what its record says, if that is what the metadata says, too.
-fn as_expected(piece: &Piece, place: PiecePlace, (found, plain): CheckedPiece) -> Option<Bytes> {
+pub(super) fn as_expected(piece: &Piece, place: PiecePlace, (found, plain): CheckedPiece) -> Option<Bytes> {
     let expected = PieceSummary {
         place,
         plain_len: piece.plain_len,

@@ -70,6 +70,8 @@ impl StoreError {
                 | Rejection::UseByName
                 | Rejection::TooManyEntries
                 | Rejection::MetadataFull
+                | Rejection::RestoredMailbox
+                | Rejection::OtherRestore
                 | Rejection::BadUidl => ErrorClass::User,
             },
             Self::Expunged => ErrorClass::User,

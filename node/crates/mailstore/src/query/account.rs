@@ -3,6 +3,7 @@
 use mail_model::{AccountId, Level, ModSeq};
 use minicbor::{Decode, Encode};
 
+use crate::limits::CHARGED_BYTES_MIN;
 use crate::query::GroupQuery;
 use crate::record::Amount;
 use crate::rejection::Rejection;
@@ -47,6 +48,15 @@ impl Quota {
         self.has_most_messages != Some(true) && self.fits_bytes(bytes)
     }
 
+    /// The bytes that the quota would count for `more`, if the account has no room for them.
+    #[must_use]
+    pub fn lacks_room_for(&self, more: Amount) -> Option<u64> {
+        let least = (self.messages + more.messages) * CHARGED_BYTES_MIN;
+        let by_count = least.saturating_sub(self.used_bytes);
+        let needed = more.bytes.max(by_count.min(more.messages * CHARGED_BYTES_MIN));
+        (needed > self.quota_bytes?.saturating_sub(self.used_bytes)).then_some(needed)
+    }
+
     /// Checks that `more` may be appended to a mailbox that has `in_mailbox` messages.
     ///
     /// # Errors
@@ -79,7 +89,7 @@ impl GroupQuery for GetAccount {
         let has_most = is_full(row.messages) && is_full(mailbox_row(rows, self.account, INBOX)?.messages.into());
         Ok(Quota {
             quota_bytes: row.quota_bytes,
-            used_bytes: row.held().charged_bytes(level),
+            used_bytes: row.charged().charged_bytes(level),
             messages: row.messages,
             modseq: row.modseq,
             suppressed: row.suppressed,

@@ -16,7 +16,7 @@ use crate::record::{
 use crate::rows::{Failure, Rows, missing};
 use crate::state::{
     Deletion, EXPUNGED, INBOX, TOP, account_row, all_mailboxes, deleted_total, entries, entry_value, full_names,
-    keywords_row, metadata_row, remains_row,
+    keywords_row, metadata_row, remains_row, restored_sum,
 };
 
 /// See the module.
@@ -82,6 +82,10 @@ impl GroupQuery for CheckAccount {
         let overdraft = overdraft.plus(account.sent_over_quota.unwrap_or_default());
         report.expect(overdraft.is_within(account.held()), || {
             "the overdraft is more than the account holds".to_owned()
+        });
+        let (counted, restored) = (account.restores.unwrap_or_default().held, restored_sum(&all));
+        report.expect(counted == restored, || {
+            format!("account counts {counted:?} as restored, there are {restored:?}")
         });
         let mut chosen = BTreeSet::new();
         for special in all.values().flat_map(|row| row.chosen_uses.iter().flatten()) {

@@ -8,7 +8,7 @@ use minicbor::{Decode, Encode};
 use crate::key;
 use crate::limits::SUBSCRIPTIONS_MAX;
 use crate::query::{GroupQuery, Listing};
-use crate::record::MailboxRow;
+use crate::record::{MailboxRow, Restored};
 use crate::rows::{Failure, Rows, missing};
 use crate::state::{TOP, account_row, all_mailboxes, full_names, holders, use_of};
 
@@ -45,6 +45,26 @@ impl MailboxList {
             .mailboxes
             .binary_search_by(|info| rank(&info.name).cmp(&rank(name)));
         self.mailboxes.get(at.ok()?)
+    }
+
+    /// The restored top mailbox that has this name or lies above it.
+    #[must_use]
+    pub fn restored_top(&self, name: &str) -> Option<&MailboxInfo> {
+        let top = self.named(name.split(SEPARATOR).next()?)?;
+        top.restored.is_some().then_some(top)
+    }
+
+    /// The first level of a name, if wildcards have to pass over it.
+    #[must_use]
+    pub fn hidden_top(&self, name: &str) -> Option<&str> {
+        let top = self.restored_top(name)?;
+        (!top.restored?.is_shown).then_some(&top.name)
+    }
+
+    /// The mailboxes that are no restored ones.
+    pub fn ordinary(&self) -> impl Iterator<Item = &MailboxInfo> {
+        let all = self.mailboxes.iter();
+        all.filter(|info| self.restored_top(&info.name).is_none())
     }
 
     /// Whether a name is subscribed.
@@ -137,6 +157,9 @@ pub struct MailboxInfo {
     /// Messages from this UID on are recent for whoever comes next.
     #[n(12)]
     pub first_recent: u64,
+    /// It is the top of restored mailboxes.
+    #[n(13)]
+    pub restored: Option<Restored>,
 }
 
 impl MailboxInfo {
@@ -154,6 +177,7 @@ impl MailboxInfo {
             bytes: row.bytes,
             highest_modseq: row.highest_modseq,
             first_recent: row.first_recent,
+            restored: row.restored,
         }
     }
 }

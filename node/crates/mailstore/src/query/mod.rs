@@ -14,6 +14,7 @@ mod maildrop;
 mod metadata;
 mod outbound;
 mod queue;
+mod restore;
 mod select;
 mod sent_room;
 
@@ -36,6 +37,7 @@ pub use maildrop::{GetMaildrop, MaildropItem, MaildropPage};
 pub use metadata::{GetEntries, ListEntries};
 pub use outbound::{GetOutbound, GetOutboundSummary, ListOutbound, OutboundEntry};
 pub use queue::{CountQueue, GetBody, GetQueue, QueuePage};
+pub use restore::{GetRestores, HasBodies};
 pub use select::{GetMailbox, MailboxRef, Selected};
 pub use sent_room::HasSentRoom;
 
@@ -102,4 +104,6 @@ queries! {
     41 GetDeletedTotal
     42 GetOldestDeleted
     43 GetStructures
+    50 GetRestores
+    51 HasBodies
 }

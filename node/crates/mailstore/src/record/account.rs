@@ -11,7 +11,7 @@ use crate::limits::{
     CHARGED_BYTES_MIN, DELETED_BYTES_WITHOUT_QUOTA, DELETED_QUOTA_TIMES, KEPT_BYTES_MIN, KEPT_BYTES_WITHOUT_QUOTA,
     MESSAGES_PER_ACCOUNT,
 };
-use crate::record::{Amount, KeptTotal};
+use crate::record::{Amount, KeptTotal, Restores};
 
 /// See the module.
 #[derive(Clone, Debug, Default, PartialEq, Eq, Encode, Decode)]
@@ -55,6 +55,9 @@ pub struct AccountRow {
     /// What was appended to Sent and Drafts without room, less what was deleted since. From level 4 on.
     #[n(12)]
     pub sent_over_quota: Option<Amount>,
+    /// There since the first restore from a backup. From level 10 on.
+    #[n(13)]
+    pub restores: Option<Restores>,
 }
 
 impl AccountRow {
@@ -63,6 +66,11 @@ impl AccountRow {
             messages: self.messages,
             bytes: self.used_bytes,
         }
+    }
+
+    /// What its quota counts: all but its restored mailboxes.
+    pub(crate) fn charged(&self) -> Amount {
+        self.held().minus(self.restores.unwrap_or_default().held)
     }
 
     /// The bytes of expunged messages that the account may keep. The bounds for tombstones and unswept mailboxes follow from it.
@@ -85,6 +93,6 @@ impl AccountRow {
     /// Whether the quota lets one more message come after `more`. That one may overrun it (DESIGN M13).
     pub(crate) fn has_room_after(&self, level: Level, more: Amount) -> bool {
         self.quota_bytes
-            .is_none_or(|quota| self.held().plus(more).charged_bytes(level) < quota)
+            .is_none_or(|quota| self.charged().plus(more).charged_bytes(level) < quota)
     }
 }

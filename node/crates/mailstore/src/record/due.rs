@@ -36,4 +36,7 @@ pub enum Due {
     /// From level 9: the account keeps more deleted mail than its bound.
     #[n(7)]
     DeletedSurplus(#[n(0)] AccountId),
+    /// From level 10: the time of this restored top mailbox may be over.
+    #[n(8)]
+    Restored(#[n(0)] AccountId, #[n(1)] MailboxId),
 }

@@ -11,6 +11,8 @@ use std::collections::BTreeSet;
 use mail_model::{Keyword, MailboxId, ModSeq, SpecialUse, UidValidity};
 use minicbor::{Decode, Encode};
 
+use crate::record::Restored;
+
 /// See the module.
 #[derive(Clone, Debug, PartialEq, Eq, Encode, Decode)]
 pub struct MailboxRow {
@@ -65,6 +67,9 @@ pub struct MailboxRow {
     /// The uses that a person has chosen it for. From level 3 on.
     #[n(16)]
     pub chosen_uses: Option<BTreeSet<SpecialUse>>,
+    /// A restore has made it. Only a top mailbox has this, until it is renamed. From level 10 on.
+    #[n(17)]
+    pub restored: Option<Restored>,
 }
 
 /// The keywords of a mailbox in the order of their numbers, as spelled first.

@@ -10,7 +10,7 @@ use mail_model::{AccountId, MailboxId, ModSeq, SpecialUse, UidValidity};
 
 use crate::event::AccountEvent;
 use crate::key;
-use crate::limits::MAILBOXES_MAX;
+use crate::limits::{MAILBOXES_MAX, SUBSCRIPTIONS_MAX};
 use crate::record::{AccountRow, MailboxRow};
 use crate::rejection::{LimitKind, Rejection};
 use crate::rows::{Failure, Rows, Work, missing};
@@ -39,6 +39,8 @@ pub(crate) struct AccountWork<'w, 't, 'v> {
     touched: Vec<MailboxId>,
     /// See [`AccountEvent::metadata`].
     pub(crate) metadata: Option<MailboxId>,
+    /// The command may fill [restored mailboxes](super::restored).
+    pub(crate) is_restoring: bool,
 }
 
 impl<'w, 't, 'v> AccountWork<'w, 't, 'v> {
@@ -58,6 +60,7 @@ impl<'w, 't, 'v> AccountWork<'w, 't, 'v> {
             mailboxes: BTreeMap::new(),
             touched: Vec::new(),
             metadata: None,
+            is_restoring: false,
         }
     }
 
@@ -128,6 +131,7 @@ impl<'w, 't, 'v> AccountWork<'w, 't, 'v> {
             no_select: false,
             tombstone_floor: self.modseq,
             chosen_uses: None,
+            restored: None,
         };
         self.work.put(key::name(self.account, parent, leaf), &id);
         self.mailboxes.insert(id, row);
@@ -148,6 +152,14 @@ impl<'w, 't, 'v> AccountWork<'w, 't, 'v> {
         self.row.subscriptions += 1;
         let modseq = self.modseq;
         self.work.put(key::subscription(self.account, name), &modseq);
+    }
+
+    /// Subscribes a name, unless it is subscribed or the account has too many.
+    pub(crate) fn subscribe_if_it_can(&mut self, name: &str) -> Result<(), Failure> {
+        if !self.is_subscribed(name)? && (self.row.subscriptions as usize) < SUBSCRIPTIONS_MAX {
+            self.subscribe(name);
+        }
+        Ok(())
     }
 
     /// Takes a name from those that are subscribed; it is one of them.

@@ -8,7 +8,6 @@ use mail_model::{MailboxId, SpecialUse};
 
 use super::special::holders;
 use super::{AccountWork, TOP, all_mailboxes, check_counts, child};
-use crate::limits::SUBSCRIPTIONS_MAX;
 use crate::rows::Failure;
 
 impl AccountWork<'_, '_, '_> {
@@ -30,7 +29,7 @@ impl AccountWork<'_, '_, '_> {
                 created => created?,
             },
             // It was deleted while mailboxes lay below it.
-            Some(id) if self.mailbox(id)?.no_select => {
+            Some(id) if self.mailbox(id)?.no_select && !self.is_restored(id)? => {
                 let row = self.touch(id)?;
                 (row.no_select, row.special_use) = (false, special);
                 id
@@ -39,9 +38,7 @@ impl AccountWork<'_, '_, '_> {
             Some(_) => return Ok(None),
         };
         // Some mail programs show only what is subscribed.
-        if !self.is_subscribed(name)? && (self.row.subscriptions as usize) < SUBSCRIPTIONS_MAX {
-            self.subscribe(name);
-        }
+        self.subscribe_if_it_can(name)?;
         Ok(Some(id))
     }
 }

@@ -111,7 +111,8 @@ impl AccountWork<'_, '_, '_> {
         self.bits_in(to, &keywords)
     }
 
-    fn bits_in(&mut self, to: MailboxId, keywords: &[Keyword]) -> Result<KeywordBits, Failure> {
+    /// The numbers of keywords in a mailbox. If it has no room for new ones, those of the ones that it knows.
+    pub(crate) fn bits_in(&mut self, to: MailboxId, keywords: &[Keyword]) -> Result<KeywordBits, Failure> {
         match keyword_bits(self.work, self.account, to, keywords) {
             Err(Failure::Rejected(Rejection::Limit(LimitKind::KeywordsOfMailbox))) => {
                 known_bits(self.work, self.account, to, keywords)
@@ -121,6 +122,7 @@ impl AccountWork<'_, '_, '_> {
     }
 
     fn insert(&mut self, mailbox: MailboxId, hot: &HotRow, cold: &ColdRow) -> Result<Uid, Failure> {
+        self.check_open(mailbox)?;
         if let Some(pop3) = &cold.pop3 {
             let uid_validity = self.mailbox(mailbox)?.uid_validity;
             check_own(self.work, self.account, (mailbox, uid_validity), &pop3.uidl)?;
@@ -189,8 +191,8 @@ impl AccountWork<'_, '_, '_> {
     /// Expunges messages that their owner deletes.
     pub(crate) fn delete(&mut self, mailbox: MailboxId, found: &[(Uid, HotRow)], fate: Fate) -> Result<(), Failure> {
         match fate {
-            Fate::Gone => self.expunge(mailbox, found, Leaving::Deleted),
-            Fate::Kept => self.expunge_and_keep(mailbox, found),
+            Fate::Kept if !self.is_restored(mailbox)? => self.expunge_and_keep(mailbox, found),
+            Fate::Kept | Fate::Gone => self.expunge(mailbox, found, Leaving::Deleted),
         }
     }
 
@@ -203,6 +205,7 @@ impl AccountWork<'_, '_, '_> {
         row.deleted -= u32::from(row.deleted > 0 && hot.flags.contains(SystemFlags::DELETED));
         self.row.messages = self.row.messages.saturating_sub(1);
         self.row.used_bytes = self.row.used_bytes.saturating_sub(u64::from(hot.size));
+        self.count_restored(mailbox, |sum| sum.minus(Amount::of(hot)))?;
         let (account, modseq) = (self.account, self.modseq);
         let cold = cold_row(self.work, account, mailbox, uid)?;
         if let Some(pop3) = &cold.pop3 {

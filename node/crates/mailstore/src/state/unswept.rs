@@ -38,10 +38,10 @@ pub(crate) fn leave_to_sweeps(
         work.put_bytes(due, Vec::new());
         return Ok(());
     }
-    let mut remains = remains_row(work, account)?;
-    if remains.unswept_bytes > account_row(work, account)?.remains_allowance() {
+    if !may_leave_rows(work, account)? {
         return Err(Rejection::Limit(LimitKind::Unswept).into());
     }
+    let mut remains = remains_row(work, account)?;
     // A mailbox without messages leaves the change rows of its tombstones.
     let bytes = held
         .charged_bytes(work.level())
@@ -57,6 +57,11 @@ pub(crate) fn leave_to_sweeps(
         },
     );
     Ok(())
+}
+
+/// Whether the unswept mailboxes of an account are within its allowance.
+pub(crate) fn may_leave_rows(rows: &impl Rows, account: AccountId) -> Result<bool, Failure> {
+    Ok(remains_row(rows, account)?.unswept_bytes <= account_row(rows, account)?.remains_allowance())
 }
 
 /// Removes more rows of the mailbox that the due row `due` with its `value` names. Returns whether none is left.

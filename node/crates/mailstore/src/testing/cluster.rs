@@ -67,6 +67,17 @@ impl Cluster {
         Mailstore::new(self.groups.clone())
     }
 
+    /// Another cluster, with one group as it is now.
+    pub(crate) fn fork(&self, group: GroupId) -> Self {
+        let fork = Self::new(&[group]);
+        let (log, blobs) = self.replica(group, |replica| (replica.log.clone(), replica.blobs.clone()));
+        fork.replica(group, |replica| {
+            replica.apply_entries(log);
+            replica.blobs = blobs;
+        });
+        fork
+    }
+
     /// The log time of a group goes on.
     ///
     /// # Panics

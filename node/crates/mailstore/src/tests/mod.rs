@@ -14,6 +14,7 @@ mod messages;
 mod metadata;
 mod outbound;
 mod remains;
+mod restore;
 mod room;
 mod shared_lists;
 mod special_uses;

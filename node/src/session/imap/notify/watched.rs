@@ -215,7 +215,11 @@ impl Session {
 }
 
 fn events_of(wishes: &Notify, list: &MailboxList, name: &MailboxName) -> Events {
-    wishes.events_of(name, is_inbox(list, name), list.is_subscribed(name.as_str()))
+    let is_subscribed = list.is_subscribed(name.as_str());
+    if list.hidden_top(name.as_str()).is_some() && !is_subscribed && !wishes.names(name) {
+        return Events::default();
+    }
+    wishes.events_of(name, is_inbox(list, name), is_subscribed)
 }
 
 /// Whether mail is delivered there (section 6.3).

@@ -26,6 +26,7 @@ mod object_ids;
 mod preview;
 mod qresync;
 mod quota;
+mod restored;
 mod rev2;
 mod search;
 mod sort;

@@ -1,6 +1,6 @@
 //! Sender and subject of kept messages, as people read them.
 
-use mail_message::{EnvelopeAddress, RawText, StructureReader, StructureRow, decode_text};
+use mail_message::{EnvelopeAddress, RawText, StructureReader, StructureRow, decode_text, fold};
 use mail_model::LogIndex;
 
 use crate::front::{Account, Freshness, StoreError};
@@ -17,6 +17,22 @@ pub struct Headline {
 }
 
 impl Account {
+    /// Whether each body has these texts in its sender and its subject, in any case.
+    pub(in crate::front) async fn fitting(
+        &self,
+        bodies: &[LogIndex],
+        from: Option<&str>,
+        subject: Option<&str>,
+    ) -> Result<Vec<bool>, StoreError> {
+        let [from, subject] = [from, subject].map(|text| text.map(fold));
+        if from.is_none() && subject.is_none() {
+            return Ok(vec![true; bodies.len()]);
+        }
+        let has = |field: &str, part: &Option<String>| part.as_ref().is_none_or(|part| fold(field).contains(part));
+        let fits = |headline: Headline| has(&headline.from, &from) && has(&headline.subject, &subject);
+        self.headlines(bodies, fits).await
+    }
+
     /// What `make` makes of the headline of each body, in their order. A body that is gone has an empty one.
     ///
     /// # Errors

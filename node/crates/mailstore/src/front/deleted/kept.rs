@@ -80,7 +80,9 @@ impl Account {
         let (mut found, mut read_to) = (BTreeMap::<String, Bodies>::new(), BTreeMap::new());
         for _ in 0..COPIES_LOOKS_MAX {
             let mut is_new = false;
-            for info in self.list(Freshness::Latest).await?.mailboxes {
+            let list = self.list(Freshness::Latest).await?;
+            // A copy in a restored mailbox will not stay.
+            for info in list.ordinary().cloned().collect::<Vec<_>>() {
                 let from = read_to.insert(info.id, info.uid_next).unwrap_or(1);
                 if from < info.uid_next && !bodies.is_empty() {
                     is_new = true;

@@ -7,11 +7,10 @@
 use std::cmp::Reverse;
 use std::collections::{BTreeMap, BTreeSet};
 
-use mail_message::fold;
 use mail_model::{InvalidName, MailboxId, MailboxName, ModSeq, SEPARATOR, SpecialUse};
 
 use super::kept::{Bodies, DeletedMail, Kept};
-use crate::front::{Account, Freshness, Headline, StoreError};
+use crate::front::{Account, Freshness, StoreError};
 use crate::query::MailboxList;
 use crate::record::{Amount, DeletedName, MailboxPlace};
 use crate::rejection::{LimitKind, Rejection};
@@ -198,14 +197,10 @@ impl Account {
     async fn matching(&self, survey: &Survey, filter: &DeletedFilter) -> Result<Vec<DeletedMail>, StoreError> {
         let is_meant = |mail: &&DeletedMail| survey.homes[mail.place].is_selected && filter.covers(mail.deleted_ms);
         let mut mail: Vec<_> = survey.kept.mail.iter().filter(is_meant).copied().collect();
-        if filter.reads_headers() {
-            let [from, subject] = [&filter.from, &filter.subject].map(|text| text.as_deref().map(fold));
-            let has = |field: &str, part: &Option<String>| part.as_ref().is_none_or(|part| fold(field).contains(part));
-            let fits = |headline: Headline| has(&headline.from, &from) && has(&headline.subject, &subject);
-            let bodies: Vec<_> = mail.iter().map(|mail| mail.message.body).collect();
-            let mut verdicts = self.headlines(&bodies, fits).await?.into_iter();
-            mail.retain(|_| verdicts.next() == Some(true));
-        }
+        let bodies: Vec<_> = mail.iter().map(|mail| mail.message.body).collect();
+        let verdicts = self.fitting(&bodies, filter.from.as_deref(), filter.subject.as_deref());
+        let mut verdicts = verdicts.await?.into_iter();
+        mail.retain(|_| verdicts.next() == Some(true));
         Ok(mail)
     }
 }

@@ -21,6 +21,7 @@ mod coverage;
 mod every_level;
 mod level_0;
 mod level_10_backup;
+mod level_10_restore;
 mod level_2;
 mod level_3;
 mod level_4;
@@ -120,6 +121,7 @@ const LOGS: &[(&str, &str)] = &[
     ("level-9/mail-undelete", "8696acb789ab9036"),
     ("level-9/mail-deleted-bound", "c713abb4376b2d51"),
     ("level-9/directory-undelete-days", "b429ea91a52a001d"),
+    ("level-10/mail-restore", "8e2737fa53347381"),
     ("every-level/directory-levels", "99379bca0944d4ac"),
     ("every-level/directory-founded-at-a-level", "a8bfe4dfdccc9cfd"),
     ("every-level/directory-founded-with-a-policy", "47f31d0c08af43b3"),
@@ -252,6 +254,7 @@ fn every_script_has_its_log() {
         .chain(level_7_forwarding::SCRIPTS)
         .chain(level_8_screening::SCRIPTS)
         .chain(level_9_undelete::SCRIPTS)
+        .chain(level_10_restore::SCRIPTS)
         .chain(level_5::SCRIPTS)
         .chain(level_9_passwords::SCRIPTS)
         .chain(level_8_conditions::SCRIPTS)

@@ -1,0 +1,42 @@
+//! Has `holdfast-node` replay an archive: the tool has no database of its own.
+//!
+//! Invariant: key and credential go by standard input, where no other user sees them.
+
+use std::io::Write;
+use std::process::{Command, Stdio};
+
+use anyhow::{Context, ensure};
+use archive::BackupKey;
+use archive::place::{Address, Credential};
+use cluster_config::admin::{GetLabel, Password, ReplayOrder, Replayed};
+
+use crate::demo::NODE_PROGRAM;
+
+/// Replays the latest state of each group, and checks it. Blocks.
+pub(super) fn check(place: &Address, credential: &Credential, key: &BackupKey) -> anyhow::Result<Replayed> {
+    let order = ReplayOrder {
+        archive: GetLabel {
+            place: place.to_string(),
+            place_password: Some(Password(serde_json::to_string(credential)?)),
+        },
+        key_password: Password(key.to_string()),
+    };
+    let order = serde_json::to_vec(&order)?;
+    let program = std::env::current_exe().context("find this program")?;
+    let program = program.with_file_name(NODE_PROGRAM);
+    let mut command = Command::new(&program);
+    let command = command.arg("--check-backup").stdin(Stdio::piped());
+    let started = command.stdout(Stdio::piped()).stderr(Stdio::piped()).spawn();
+    let mut child = started.with_context(|| format!("run {}, which replays the archive", program.display()))?;
+    // If it has ended already, its own words say why.
+    let _ = child.stdin.take().map(|mut input| input.write_all(&order));
+    let output = child.wait_with_output()?;
+    let said = String::from_utf8_lossy(&output.stderr);
+    ensure!(
+        output.status.success(),
+        "the replay failed ({}): {}",
+        output.status,
+        said.trim()
+    );
+    serde_json::from_slice(&output.stdout).context("read the report of the replay")
+}

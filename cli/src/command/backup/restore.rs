@@ -1,0 +1,303 @@
+//! `holdfast backup restore`: has a node bring mail back from an archive, and follows its job.
+
+use std::process::ExitCode;
+
+use anyhow::{Context, anyhow, bail, ensure};
+use archive::place::Address;
+use archive::{KeyId, Label};
+use clap::builder::RangedU64ValueParser;
+use clap::{ArgGroup, Args};
+use cluster_config::NodeConfig;
+use cluster_config::admin::{
+    GetLabel, GetRestore, Password, RestoreOrder, RestoreReport, RestoredAccount, RestoredFolder, StartRestore,
+};
+use cluster_config::limits::{RESTORED_DAYS_DEFAULT, RESTORED_DAYS_MAX};
+use mail_model::ClusterId;
+use serde_json::json;
+use tokio::time::{Instant, sleep};
+
+use super::access::{KeyOption, PlaceOptions};
+use crate::admin_client::{AdminClient, CallError};
+use crate::command::mailbox::deleted::{counted, some_text, still_there};
+use crate::command::{Global, block_on, moment, note};
+use crate::exit::{FOUND, UNCERTAIN};
+use crate::limits::{RESTORE_ASKED_EVERY, RESTORE_SILENT_FOR};
+use crate::output::{self, Cell, Rows};
+use crate::progress::Progress;
+
+/// Bring mail back from an archive, as it was at any moment
+#[derive(Args)]
+#[command(
+    group(ArgGroup::new("what").args(["account", "all_accounts"]).required(true)),
+    after_help = "\
+The mail goes below a folder such as 'Restored 2026-03-01 14.30.00', which no quota counts and which goes by itself. Mail programs \
+find it only by its name, unless you give --show. With --in-place, what the account no longer has comes back into its own folders.
+A node reads the archive, so a directory has to be on one of them. That node gets the backup key, and keeps it in memory only.
+The same command again doubles nothing, and finishes one that was interrupted.
+
+Examples:
+  holdfast backup restore /mnt/backup --account ann@example.org --folder Projects --at yesterday --show
+  holdfast backup restore /mnt/backup --account ann@example.org --at '2026-03-01 14:30' --in-place
+  holdfast backup restore /mnt/backup --account bob@example.org --at 30d --subject budget --to ann@example.org
+
+Exit status: 0 done; 1 nothing was done; 3 done in part, or the backup lacks messages; 5 the outcome is unknown"
+)]
+pub(in crate::command) struct Restore {
+    /// Where the archive is
+    place: Address,
+    /// An address that the account had then, or has now; may be given several times
+    #[arg(long, value_name = "ADDRESS", value_parser = some_text)]
+    account: Vec<String>,
+    /// All accounts that there were
+    #[arg(long, conflicts_with_all = ["to", "folder"])]
+    all_accounts: bool,
+    /// The moment: 2h, 7d, yesterday, or a time in UTC such as '2026-03-01 14:30:05' [default: the latest archived state]
+    #[arg(long, value_name = "TIME", value_parser = moment::parse)]
+    at: Option<u64>,
+    /// If the moment lies in a gap of the archive, take the last state before the gap
+    #[arg(long, requires = "at")]
+    accept_gap: bool,
+    /// Only this folder and those below it, by the name that it had then; may be given several times
+    #[arg(long, value_name = "NAME", value_parser = some_text)]
+    folder: Vec<String>,
+    /// Only mail with this text in the name or address of its sender, in any case
+    #[arg(long, visible_alias = "sender", value_name = "TEXT", value_parser = some_text)]
+    from: Option<String>,
+    /// Only mail with this text in its subject, in any case
+    #[arg(long, value_name = "TEXT", value_parser = some_text)]
+    subject: Option<String>,
+    /// Give the mail to this account
+    #[arg(long, value_name = "ADDRESS", value_parser = some_text)]
+    to: Option<String>,
+    /// Subscribe the restored folders, and let mail programs list them
+    #[arg(long)]
+    show: bool,
+    /// For how many days the restored folders stay
+    #[arg(long, value_name = "DAYS", default_value_t = RESTORED_DAYS_DEFAULT,
+          value_parser = RangedU64ValueParser::<u32>::new().range(1..=u64::from(RESTORED_DAYS_MAX)))]
+    keep_days: u32,
+    /// Put what the account no longer has into its own folders
+    #[arg(long, conflicts_with_all = ["show", "keep_days"])]
+    in_place: bool,
+    /// In place: also messages that have moved to another folder, such as Trash
+    #[arg(long, requires = "in_place")]
+    copies: bool,
+    /// In place: also if that takes the account over its quota; it then takes no new mail until it has room
+    #[arg(long, requires = "in_place")]
+    over_quota: bool,
+    /// Show what would come back, and change nothing
+    #[arg(long)]
+    dry_run: bool,
+    #[command(flatten)]
+    key: KeyOption,
+    #[command(flatten)]
+    options: PlaceOptions,
+}
+
+impl Restore {
+    fn order(&self) -> RestoreOrder {
+        RestoreOrder {
+            accounts: (!self.all_accounts).then(|| self.account.clone()),
+            folders: self.folder.clone(),
+            from: self.from.clone(),
+            subject: self.subject.clone(),
+            at_ms: self.at,
+            accept_gap: self.accept_gap,
+            to: self.to.clone(),
+            in_place: self.in_place,
+            copies: self.copies,
+            over_quota: self.over_quota,
+            keep_days: self.keep_days,
+            show: self.show,
+            dry_run: self.dry_run,
+        }
+    }
+
+    /// Without options, a node uses what it has for the place.
+    fn archive(&self) -> anyhow::Result<GetLabel> {
+        let credential = match self.options.credential(&self.place) {
+            Err(_) if !self.options.is_given() => None,
+            credential => Some(serde_json::to_string(&credential?)?),
+        };
+        Ok(GetLabel {
+            place: self.place.to_string(),
+            place_password: credential.map(Password),
+        })
+    }
+}
+
+pub(super) fn run(global: &Global, restore: &Restore) -> anyhow::Result<ExitCode> {
+    if let Some(at) = restore.at {
+        let is_past = i128::from(at) <= i128::from(jiff::Timestamp::now().as_millisecond());
+        ensure!(is_past, "--at ({} UTC) lies in the future", output::time(at));
+    }
+    let (client, archive) = (AdminClient::new(global.cluster()?)?, restore.archive()?);
+    let (node, label) = global.block_on(reach(&client, &archive))??;
+    let call = StartRestore {
+        archive,
+        key_password: Password(restore.key.key(global, &label)?.to_string()),
+        order: restore.order(),
+    };
+    let (progress, mut all) = (global.progress(), RestoreReport::default());
+    let followed = block_on(&progress, async {
+        let job = client.call(node, &call).await?;
+        anyhow::Ok(follow((&client, node), job, &progress, &mut all).await)
+    })??;
+    drop(progress);
+    let is_lost = followed.is_err();
+    all.trouble = followed.err().map(|error| error.to_string()).or(all.trouble);
+
+    let troubles = all.accounts.iter().filter_map(|account| {
+        let text = account.trouble.as_ref()?;
+        Some(output::escaped(&format!("{}: {text}", account.address)))
+    });
+    let troubles: Vec<_> = troubles.chain(all.trouble.as_deref().map(output::escaped)).collect();
+    let has_done = |account: &RestoredAccount| account.has_changed || account.trouble.is_none();
+    if !is_lost && !all.accounts.iter().any(has_done) {
+        ensure!(troubles.is_empty(), troubles.join("\n"));
+        bail!("there was no account at that time");
+    }
+    if troubles.is_empty() && all.accounts.iter().all(|account| account.folders.is_empty()) {
+        bail!("no message of that time matches, and nothing changed");
+    }
+    show(global, restore, &all)?;
+    troubles.iter().for_each(|text| note(text));
+    if !troubles.is_empty() {
+        note("that is only a part: the same command again, with the same time for --at, does the rest");
+    }
+    let is_whole = troubles.is_empty() && all.accounts.iter().all(|account| account.lacking == 0);
+    Ok(match (is_lost, is_whole) {
+        (true, _) => UNCERTAIN.into(),
+        (false, false) => FOUND.into(),
+        (false, true) => ExitCode::SUCCESS,
+    })
+}
+
+/// The first node that reaches the archive, and the label that it has found.
+async fn reach<'c>(client: &'c AdminClient, archive: &GetLabel) -> anyhow::Result<(&'c NodeConfig, Label)> {
+    let mut errors = Vec::new();
+    for node in &client.config().nodes {
+        match client.in_turn([node], archive).await {
+            Ok(row) => {
+                let label = Label {
+                    cluster: ClusterId(row.cluster),
+                    key: KeyId(row.key),
+                    sealed_key: row.sealed_key,
+                    sealed_authority_key: row.sealed_authority_key,
+                };
+                return Ok((node, label));
+            }
+            Err(CallError::Nobody(more)) => errors.extend(more),
+            Err(error) => return Err(error.into()),
+        }
+    }
+    Err(CallError::Nobody(errors).into())
+}
+
+/// Collects the reports of a job in `all`, until it is over.
+async fn follow(
+    (client, node): (&AdminClient, &NodeConfig),
+    job: u64,
+    progress: &Progress,
+    all: &mut RestoreReport,
+) -> anyhow::Result<()> {
+    let mut heard = Instant::now();
+    while !all.is_over {
+        sleep(RESTORE_ASKED_EVERY).await;
+        let known = all.accounts.len();
+        match client.call(node, &GetRestore { job, known }).await {
+            Ok(report) => {
+                progress.say(output::escaped(&report.doing));
+                all.accounts.extend(report.accounts);
+                (all.is_over, all.trouble, heard) = (report.is_over, report.trouble, Instant::now());
+            }
+            Err(error) if matches!(error, CallError::Failed { .. }) || heard.elapsed() > RESTORE_SILENT_FOR => {
+                return Err(anyhow!("more may have come back than is shown: {error}"));
+            }
+            Err(_) => progress.say(format!("waiting for node {}", node.name)),
+        }
+    }
+    Ok(())
+}
+
+fn sum(folders: &[&RestoredFolder], of: fn(&RestoredFolder) -> u64) -> u64 {
+    folders.iter().map(|folder| of(folder)).sum()
+}
+
+fn show(global: &Global, restore: &Restore, all: &RestoreReport) -> anyhow::Result<()> {
+    if global.json {
+        let folders: Vec<_> = all.accounts.iter().flat_map(|account| &account.folders).collect();
+        return output::json(&json!({
+            "dry_run": restore.dry_run,
+            "messages": sum(&folders, |folder| folder.messages),
+            "bytes": sum(&folders, |folder| folder.bytes),
+            "present": sum(&folders, |folder| folder.present),
+            "folders": folders,
+            "accounts": all.accounts,
+            "trouble": all.trouble,
+        }));
+    }
+    if let ([account], false) = (&all.accounts[..], global.quiet) {
+        output::rows(&Rows {
+            kind: Some("folder"),
+            header: &["FOLDER", "INTO", "MESSAGES", "SIZE", "THERE ALREADY"],
+            rows: &account.folders.iter().map(cells).collect::<Vec<_>>(),
+            none: "no folder was restored",
+        })?;
+    }
+    for account in all.accounts.iter().filter(|account| !account.folders.is_empty()) {
+        tell(global, restore, account).context("write the result")?;
+    }
+    if !restore.in_place && !restore.dry_run && !global.quiet {
+        let days = counted(restore.keep_days.into(), "day");
+        note(&format!("the restored folders go in {days}; renaming one keeps it"));
+        if !restore.show {
+            note("mail programs find them only by name: the same command with --show lists and subscribes them");
+        }
+    }
+    Ok(())
+}
+
+fn cells(folder: &RestoredFolder) -> Vec<Cell> {
+    let fields = [
+        folder.name.clone(),
+        folder.into.clone(),
+        folder.messages.to_string(),
+        output::bytes(folder.bytes),
+        folder.present.to_string(),
+    ];
+    fields.map(Cell::from).into()
+}
+
+fn tell(global: &Global, restore: &Restore, account: &RestoredAccount) -> std::io::Result<()> {
+    let folders: Vec<_> = account.folders.iter().collect();
+    let top = folders.first().filter(|_| !restore.in_place);
+    let top = top.and_then(|folder| folder.into.split('/').next());
+    if !global.quiet {
+        output::line(&output::escaped(&format!(
+            "{} {} {} ({}) back {}, from the state of {} UTC",
+            account.to.as_ref().unwrap_or(&account.address),
+            if restore.dry_run { "would get" } else { "has" },
+            counted(sum(&folders, |folder| folder.messages), "message"),
+            output::bytes(sum(&folders, |folder| folder.bytes)),
+            top.map_or_else(|| "in place".to_owned(), |top| format!("in '{top}'")),
+            output::time(account.state_ms.unwrap_or_default())
+        )))?;
+    }
+    if let Some(folders) = still_there(&account.still_there) {
+        note(&format!("left out without --copies, since they have moved: {folders}"));
+    }
+    for message in &account.lacking_first {
+        note(&output::escaped(&format!(
+            "the backup lacks the body of UID {} in {}, from {}: {}",
+            message.uid, message.folder, message.from, message.subject
+        )));
+    }
+    if account.lacking > 0 {
+        let (address, lacking) = (&account.address, counted(account.lacking, "message"));
+        note(&format!(
+            "{address} did not get {lacking} back: holdfast backup check names the faults, and another --at may have them"
+        ));
+    }
+    Ok(())
+}

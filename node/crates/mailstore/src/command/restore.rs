@@ -1,0 +1,241 @@
+//! RestoreMailbox and RestoreMessages: an administrator brings mail back from a backup (DESIGN D31). Sweeps end
+//! [restored mailboxes](crate::state).
+//!
+//! Invariant: each `RestoreMessages` names the one before it. So neither a repetition nor a second restore doubles a message.
+
+use mail_model::{AccountId, EmailId, FlagSet, InternalDate, Level, MailboxId, MailboxName, ThreadId};
+use minicbor::{Decode, Encode};
+
+use crate::codec;
+use crate::command::GroupCommand;
+use crate::command::create_mailbox::{check_name, find_or_make};
+use crate::command::delete_mailbox::delete_mailbox;
+use crate::id::{RestoreStep, Snapshot};
+use crate::key;
+use crate::limits::{MESSAGES_PER_APPEND, SUBSCRIPTIONS_MAX};
+use crate::record::{Amount, Due, Restored};
+use crate::rejection::{LimitKind, Rejection};
+use crate::rows::{Failure, Rows, Work, missing};
+use crate::state::{
+    AccountWork, BodySource, Fate, NewInstance, TOP, adopt, all_mailboxes, check_counts, child, due_row, may_leave_rows,
+};
+
+/// Finds or makes the mailbox that a restore fills. Answers its id.
+#[derive(Clone, Debug, PartialEq, Eq, Encode, Decode)]
+pub struct RestoreMailbox {
+    /// Whose.
+    #[n(0)]
+    pub account: AccountId,
+    /// Its name. Those above it are made too.
+    #[n(1)]
+    pub name: MailboxName,
+    /// Whether the names that this makes are subscribed.
+    #[n(2)]
+    pub subscribes: bool,
+    /// The first level of the name is a restored mailbox.
+    #[n(3)]
+    pub beside: Option<Beside>,
+}
+
+/// What becomes of a restored top mailbox. A second restore of the same state can only prolong it and show it.
+#[derive(Clone, Copy, Debug, PartialEq, Eq, Encode, Decode)]
+pub struct Beside {
+    /// The past state.
+    #[n(0)]
+    pub of: Snapshot,
+    /// Milliseconds of log time for which it stays.
+    #[n(1)]
+    pub kept_ms: u64,
+    /// Whether wildcards find it. It is subscribed then.
+    #[n(2)]
+    pub is_shown: bool,
+}
+
+/// Adds messages with the ids that they had. No quota refuses it: the front node asks the administrator before.
+#[derive(Clone, Debug, PartialEq, Eq, Encode, Decode)]
+pub struct RestoreMessages {
+    /// Whose mailbox.
+    #[n(0)]
+    pub account: AccountId,
+    /// Where to.
+    #[n(1)]
+    pub mailbox: MailboxId,
+    /// The last step of the account that the front node knows.
+    #[n(2)]
+    pub after: Option<RestoreStep>,
+    /// This one.
+    #[n(3)]
+    pub step: RestoreStep,
+    /// At most [`MESSAGES_PER_APPEND`]. They get new UIDs in this order.
+    #[n(4)]
+    pub messages: Vec<RestoredItem>,
+}
+
+/// One message.
+#[derive(Clone, Debug, PartialEq, Eq, Encode, Decode)]
+pub struct RestoredItem {
+    /// Its body.
+    #[n(0)]
+    pub source: BodySource,
+    /// The trace headers before that.
+    #[cbor(n(1), with = "minicbor::bytes")]
+    pub prefix: Vec<u8>,
+    /// Its flags. Keywords for which the mailbox has no room are left out.
+    #[n(2)]
+    pub flags: FlagSet,
+    /// Its INTERNALDATE.
+    #[n(3)]
+    pub date: InternalDate,
+    /// Its EMAILID.
+    #[n(4)]
+    pub email: EmailId,
+    /// Its THREADID.
+    #[n(5)]
+    pub thread: ThreadId,
+    /// As in [`crate::command::DeliverTo`].
+    #[n(6)]
+    pub downgraded_size: Option<u32>,
+}
+
+impl GroupCommand for RestoreMailbox {
+    type Reply = MailboxId;
+
+    fn level(&self) -> Level {
+        Level::BACKUP
+    }
+
+    fn apply(&self, work: &mut Work<'_, '_>) -> Result<MailboxId, Failure> {
+        check_name(&self.name)?;
+        let mut account = AccountWork::begin(work, self.account)?;
+        if let Some(beside) = self.beside {
+            account.is_restoring = true;
+            self.mark_top(&mut account, beside)?;
+        }
+        let id = find_or_make(&mut account, &self.name, self.subscribes)?;
+        account.finish();
+        Ok(id)
+    }
+}
+
+impl RestoreMailbox {
+    fn mark_top(&self, account: &mut AccountWork<'_, '_, '_>, beside: Beside) -> Result<(), Failure> {
+        let leaf = self.name.leaves().next().filter(|_| self.name.parent().is_some());
+        let leaf = leaf.ok_or(Rejection::Malformed)?;
+        let mut restored = Restored {
+            of: beside.of,
+            expires_ms: account.work.now_ms().saturating_add(beside.kept_ms),
+            is_shown: beside.is_shown,
+        };
+        let top = match child(account.work, self.account, TOP, leaf)? {
+            None => account.create(TOP, leaf, None)?,
+            Some(top) => {
+                let before = account.mailbox(top)?.restored.filter(|before| before.of == beside.of);
+                let before = before.ok_or(Rejection::MailboxExists)?;
+                account.work.delete(due(self.account, before.expires_ms, top));
+                restored.expires_ms = restored.expires_ms.max(before.expires_ms);
+                restored.is_shown |= before.is_shown;
+                top
+            }
+        };
+        let row = account.touch(top)?;
+        // So it goes with the last mailbox below it.
+        (row.no_select, row.restored) = (true, Some(restored));
+        account.row.restores.get_or_insert_default();
+        account
+            .work
+            .put_bytes(due(self.account, restored.expires_ms, top), Vec::new());
+        if beside.is_shown {
+            for name in std::iter::successors(Some(self.name.clone()), MailboxName::parent) {
+                account.subscribe_if_it_can(name.as_str())?;
+            }
+        }
+        Ok(())
+    }
+}
+
+fn due(account: AccountId, due_ms: u64, top: MailboxId) -> Vec<u8> {
+    due_row(due_ms, &Due::Restored(account, top))
+}
+
+impl GroupCommand for RestoreMessages {
+    type Reply = ();
+
+    fn level(&self) -> Level {
+        Level::BACKUP
+    }
+
+    fn apply(&self, work: &mut Work<'_, '_>) -> Result<(), Failure> {
+        if self.messages.len() > MESSAGES_PER_APPEND {
+            return Err(Rejection::Limit(LimitKind::Messages).into());
+        }
+        let mut account = AccountWork::begin(work, self.account)?;
+        let restores = account.row.restores.get_or_insert_default();
+        match restores.last_step.replace(self.step) {
+            Some(last) if last == self.step => return Ok(()),
+            last if last == self.after => {}
+            _ => return Err(Rejection::OtherRestore.into()),
+        }
+        account.is_restoring = true;
+        account.selectable(self.mailbox)?;
+        let before = account.row.held();
+        for item in &self.messages {
+            let new = NewInstance {
+                flags: item.flags.system,
+                keywords: account.bits_in(self.mailbox, &item.flags.keywords)?,
+                date: item.date,
+                email: item.email,
+                thread: item.thread,
+                prefix: item.prefix.clone(),
+                // No UIDL is used twice (DESIGN M9).
+                pop3: None,
+                downgraded_size: item.downgraded_size,
+                body: adopt(account.work, &item.source)?,
+            };
+            account.add(self.mailbox, new)?;
+        }
+        let added = account.row.held().minus(before);
+        account.count_restored(self.mailbox, |sum: Amount| sum.plus(added))?;
+        let in_mailbox = account.mailbox(self.mailbox)?.messages.into();
+        check_counts(account.work.level(), account.row.messages, in_mailbox)?;
+        account.finish();
+        Ok(())
+    }
+}
+
+/// Deletes one mailbox below a top whose time is over, and leaves the others to the next sweep. No rejection may come of it: that
+/// would stop all sweeps of the group.
+pub(super) fn expire(work: &mut Work<'_, '_>, account: AccountId, top: MailboxId) -> Result<(), Failure> {
+    // An account that is being erased has no row.
+    let Some(row) = work.row("account row", &key::account(account))? else {
+        return Ok(());
+    };
+    let all = all_mailboxes(work, account)?;
+    let is_over = |restored: Restored| restored.expires_ms <= work.now_ms();
+    let Some(top_row) = all.get(&top).filter(|row| row.restored.is_some_and(is_over)) else {
+        return Ok(());
+    };
+    // The rows of deleted mailboxes are due earlier, or sort before this.
+    work.put_bytes(due(account, work.now_ms(), top), Vec::new());
+    if !may_leave_rows(work, account)? {
+        return Ok(());
+    }
+    unsubscribe_all(AccountWork::with_row(work, account, row), &top_row.leaf)?;
+    let mut lowest = top;
+    while let Some((_, below)) = work.rows(&key::children(account, lowest), 1)?.pop() {
+        lowest = codec::open("name row", &below)?;
+    }
+    delete_mailbox(work, account, lowest, Fate::Gone)
+}
+
+fn unsubscribe_all(mut account: AccountWork<'_, '_, '_>, top: &str) -> Result<(), Failure> {
+    let range = replication::KeyRange::prefix(&key::subscription(account.account, top));
+    for (key, _) in account.work.rows(&range, SUBSCRIPTIONS_MAX)? {
+        let name = std::str::from_utf8(key::after_account(&key)).map_err(|_| missing("name of a subscription"))?;
+        if name.split(mail_model::SEPARATOR).next() == Some(top) {
+            account.unsubscribe(name);
+        }
+    }
+    // The deletion is the step of this entry.
+    account.finish_quietly();
+    Ok(())
+}

@@ -1,0 +1,139 @@
+//! The bodies of restored messages. A body that the group still has whole is shared. Any other is copied from the backup piece by
+//! piece, and is not parsed again.
+//!
+//! Invariant: every piece is checked against the value that its message has (DESIGN P3).
+
+use bytes::Bytes;
+use futures::{StreamExt, TryStreamExt, stream};
+use replication::piece::{self, PiecePlace};
+
+use crate::command::UploadPiece;
+use crate::front::body_reader::as_expected;
+use crate::front::{Account, Freshness, StoreError};
+use crate::id::UploadId;
+use crate::limits::{APPENDS_IN_FLIGHT, RESTORE_READ_BYTES};
+use crate::query::{Details, HasBodies};
+use crate::record::Piece;
+use crate::state::BodySource;
+
+/// One piece of one of some messages.
+#[derive(Clone, Copy)]
+struct Wanted {
+    message: usize,
+    number: u32,
+    place: PiecePlace,
+    piece: Piece,
+}
+
+/// The pieces of the chosen messages, in runs that are read at once.
+fn runs(messages: &[Details], is_chosen: impl Fn(usize) -> bool) -> Vec<Vec<Wanted>> {
+    let (mut runs, mut run, mut bytes) = (Vec::new(), Vec::new(), 0);
+    for (message, details) in messages.iter().enumerate().filter(|(at, _)| is_chosen(*at)) {
+        for (number, &piece) in (0..).zip(&details.body.pieces) {
+            let place = match details.body.pieces.len() {
+                1 => PiecePlace::Whole,
+                _ => PiecePlace::Part(number),
+            };
+            run.push(Wanted {
+                message,
+                number,
+                place,
+                piece,
+            });
+            bytes += u64::from(piece.plain_len);
+            if bytes >= RESTORE_READ_BYTES {
+                runs.push(std::mem::take(&mut run));
+                bytes = 0;
+            }
+        }
+    }
+    runs.extend((!run.is_empty()).then_some(run));
+    runs
+}
+
+impl Account {
+    /// Makes the bodies of messages of `past` ready for a command of this account. `None` for one that the backup lacks.
+    pub(super) async fn sources(
+        &self,
+        past: &Account,
+        messages: &[Details],
+    ) -> Result<Vec<Option<BodySource>>, StoreError> {
+        let is_here = self.has_whole(messages).await?;
+        let mut uploads: Vec<_> = messages.iter().map(|_| Some(UploadId::random())).collect();
+        for run in runs(messages, |at| !is_here[at]) {
+            let mut pieces = Vec::new();
+            for (wanted, plain) in run.iter().zip(past.read_run(&run).await?) {
+                match uploads[wanted.message].zip(plain) {
+                    Some((upload, plain)) => pieces.push(self.upload_piece(upload, *wanted, plain)),
+                    // Sweeps free the pieces that came before.
+                    None => uploads[wanted.message] = None,
+                }
+            }
+            let sent = stream::iter(pieces).buffer_unordered(APPENDS_IN_FLIGHT).boxed();
+            sent.try_collect::<()>().await.map_err(StoreError::of_upload)?;
+        }
+        let source = |((details, is_here), upload): ((&Details, bool), Option<UploadId>)| match is_here {
+            true => Some(BodySource::Stored {
+                body: details.summary.hot.body,
+            }),
+            false => Some(BodySource::Upload {
+                upload: upload?,
+                pieces: u32::try_from(details.body.pieces.len()).ok()?,
+                facts: details.body.facts,
+                structure: details.summary.structure.clone()?,
+            }),
+        };
+        Ok(messages.iter().zip(is_here).zip(uploads).map(source).collect())
+    }
+
+    /// Which of these bodies the group has. It reads them, since damage may be the reason for the restore.
+    async fn has_whole(&self, messages: &[Details]) -> Result<Vec<bool>, StoreError> {
+        let bodies = messages.iter().map(|one| (one.summary.hot.body, one.body.facts));
+        let bodies = bodies.collect();
+        let mut has = self.ask(Freshness::Latest, HasBodies { bodies }).await?;
+        for run in runs(messages, |at| has[at]) {
+            for (wanted, plain) in run.iter().zip(self.read_run(&run).await?) {
+                has[wanted.message] &= plain.is_some();
+            }
+        }
+        Ok(has)
+    }
+
+    /// The plain bytes of pieces of this account's group; `None` for one that is not there or not whole.
+    async fn read_run(&self, run: &[Wanted]) -> Result<Vec<Option<Bytes>>, StoreError> {
+        let blobs = run.iter().map(|wanted| wanted.piece.blob).collect();
+        let at_once = self.store().client().read_blobs(self.group(), blobs).await;
+        let mut reads = Vec::with_capacity(run.len());
+        for (wanted, read) in run.iter().zip(at_once) {
+            let plain = read.and_then(|read| as_expected(&wanted.piece, wanted.place, read));
+            reads.push(self.or_read_alone(*wanted, plain));
+        }
+        stream::iter(reads)
+            .buffered(APPENDS_IN_FLIGHT)
+            .boxed()
+            .try_collect()
+            .await
+    }
+
+    /// A read of many pieces does not say why one is missing.
+    async fn or_read_alone(&self, wanted: Wanted, plain: Option<Bytes>) -> Result<Option<Bytes>, StoreError> {
+        if plain.is_some() {
+            return Ok(plain);
+        }
+        match self.store().piece(self.group(), &wanted.piece, wanted.place).await {
+            Err(StoreError::Expunged | StoreError::Damaged(_) | StoreError::Broken(_)) => Ok(None),
+            read => read.map(Some),
+        }
+    }
+
+    async fn upload_piece(&self, upload: UploadId, wanted: Wanted, plain: Bytes) -> Result<(), StoreError> {
+        let encoded = piece::encode(&plain, wanted.place).map_err(|error| StoreError::Broken(error.to_string()))?;
+        let command = UploadPiece {
+            upload,
+            number: wanted.number,
+            plain_len: encoded.summary.plain_len,
+            value: encoded.summary.value,
+        };
+        self.run(command, Some(encoded.record)).await
+    }
+}

@@ -1,0 +1,202 @@
+//! Restores (DESIGN D31): mail comes from an account as it was, which a read-only mail store shows, into an account of today.
+//!
+//! Invariants
+//! - A message is known by its EMAILID, which it keeps. So whoever was interrupted selects again and goes on.
+//! - A restore only adds.
+
+mod bodies;
+mod select;
+
+use mail_model::{FlagSet, GroupId, Keyword, Level, MailboxId, SystemFlags, Uid};
+
+pub use self::select::{RestoreError, RestoreFilter, RestoreFolder, RestoreMode, RestoreSelection};
+use super::{Account, ErrorClass, Freshness, Mailstore, StoreError};
+use crate::command::{RestoreMailbox, RestoreMessages, RestoredItem};
+use crate::id::RestoreStep;
+use crate::limits::{
+    APPEND_BYTES_MAX, APPEND_ITEM_BYTES, DETAILS_PER_QUERY, RESTORE_PAUSE, RESTORE_STEP_BYTES, RESTORE_TRIES,
+};
+use crate::query::Details;
+use crate::record::Amount;
+use crate::state::BodySource;
+
+/// What one entry of a restore has done.
+#[derive(Debug, Default)]
+pub struct RestoreProgress {
+    /// The index of its folder in the selection.
+    pub folder: usize,
+    /// The messages that came back.
+    pub done: Amount,
+    /// Those whose bodies the backup does not have whole.
+    pub lacking: Vec<Details>,
+}
+
+/// One folder on its way back.
+struct Restoring<'r> {
+    past: &'r Account,
+    account: &'r Account,
+    to: MailboxId,
+    keywords: Vec<Keyword>,
+    /// In a mailbox that is in use, the next EXPUNGE would take a message with `\Deleted` away again.
+    without: SystemFlags,
+}
+
+impl Mailstore {
+    /// Whether a group is known to have reached [`Level::BACKUP`].
+    #[must_use]
+    pub fn has_restore(&self, group: GroupId) -> bool {
+        self.client().level(group) >= Level::BACKUP
+    }
+}
+
+impl Account {
+    /// Brings back what [`Account::select_to_restore`] has found in `past`. It tells `progress` of each entry, also of one that only
+    /// makes a folder. Cancel safe.
+    ///
+    /// # Errors
+    /// See [`StoreError`]; `OtherRestore` if another restore has added messages since the selection.
+    pub async fn restore(
+        &self,
+        past: &Account,
+        selection: &RestoreSelection,
+        mut progress: impl FnMut(RestoreProgress),
+    ) -> Result<(), StoreError> {
+        let (mut after, beside) = (selection.after, selection.beside);
+        for (at, folder) in selection.folders.iter().enumerate() {
+            if folder.exists && folder.uids.is_empty() && beside.is_none() {
+                continue;
+            }
+            let make = RestoreMailbox {
+                account: self.id(),
+                name: folder.into.clone(),
+                subscribes: folder.was_subscribed && beside.is_none(),
+                beside,
+            };
+            let restoring = Restoring {
+                past,
+                account: self,
+                to: patiently(|| self.run(make.clone(), None)).await?,
+                keywords: past.mailbox(folder.id, Freshness::Seen).await?.keywords,
+                without: beside.map_or(SystemFlags::DELETED, |_| SystemFlags::NONE),
+            };
+            progress(RestoreProgress {
+                folder: at,
+                ..RestoreProgress::default()
+            });
+            for uids in folder.uids.chunks(DETAILS_PER_QUERY) {
+                let mut left = uids;
+                while !left.is_empty() {
+                    let mut messages = past.next_details(folder.id, &mut left, true).await?;
+                    while !messages.is_empty() {
+                        let some: Vec<_> = messages.drain(..restoring.fitting(&messages)).collect();
+                        let step = RestoreStep::random();
+                        let (done, lacking) = patiently(|| restoring.step(&some, after, step)).await?;
+                        after = Some(step);
+                        progress(RestoreProgress {
+                            folder: at,
+                            done,
+                            lacking,
+                        });
+                    }
+                }
+            }
+        }
+        Ok(())
+    }
+
+    /// The details of the first of at most [`DETAILS_PER_QUERY`] ascending UIDs, which it takes from `left`.
+    async fn next_details(
+        &self,
+        mailbox: MailboxId,
+        left: &mut &[Uid],
+        structure: bool,
+    ) -> Result<Vec<Details>, StoreError> {
+        let (found, more) = self.details(mailbox, left, structure).await?;
+        *left = match found.last().filter(|_| more) {
+            Some(last) => &left[left.partition_point(|uid| *uid <= last.summary.uid)..],
+            None => &[],
+        };
+        Ok(found)
+    }
+}
+
+impl Restoring<'_> {
+    fn flags(&self, message: &Details) -> FlagSet {
+        let hot = &message.summary.hot;
+        let keywords = hot.keywords.iter().filter_map(|number| self.keywords.get(number));
+        FlagSet {
+            system: hot.flags.without(self.without),
+            keywords: keywords.cloned().collect(),
+        }
+    }
+
+    /// How many of these messages go into the next entry: one at least.
+    fn fitting(&self, messages: &[Details]) -> usize {
+        let (mut entry_bytes, mut body_bytes) = (0, 0);
+        let fits = |message: &&Details| {
+            let keywords = self.flags(message).keywords;
+            entry_bytes += keywords.iter().map(|word| word.as_str().len() + 4).sum::<usize>();
+            entry_bytes += message.summary.structure.as_ref().map_or(0, |row| row.bytes.len());
+            entry_bytes += APPEND_ITEM_BYTES + message.cold.prefix.len();
+            body_bytes += message.body.facts.size;
+            entry_bytes <= APPEND_BYTES_MAX && body_bytes <= RESTORE_STEP_BYTES
+        };
+        messages.iter().take_while(fits).count().max(1)
+    }
+
+    /// One entry with its bodies. Returns what came back, and what the backup lacks. It may be repeated.
+    async fn step(
+        &self,
+        messages: &[Details],
+        after: Option<RestoreStep>,
+        step: RestoreStep,
+    ) -> Result<(Amount, Vec<Details>), StoreError> {
+        let sources = self.account.sources(self.past, messages).await?;
+        let (mut items, mut done, mut lacking) = (Vec::new(), Amount::default(), Vec::new());
+        for (message, source) in messages.iter().zip(sources) {
+            match source {
+                Some(source) => {
+                    items.push(self.item(message, source));
+                    done = done.plus(Amount::of(&message.summary.hot));
+                }
+                None => lacking.push(message.clone()),
+            }
+        }
+        let command = RestoreMessages {
+            account: self.account.id(),
+            mailbox: self.to,
+            after,
+            step,
+            messages: items,
+        };
+        self.account.run(command, None).await?;
+        Ok((done, lacking))
+    }
+
+    fn item(&self, message: &Details, source: BodySource) -> RestoredItem {
+        let (hot, cold) = (&message.summary.hot, &message.cold);
+        RestoredItem {
+            source,
+            prefix: cold.prefix.clone(),
+            flags: self.flags(message),
+            date: hot.date,
+            email: cold.email,
+            thread: cold.thread,
+            downgraded_size: hot.has_downgrade.then_some(hot.pop3_size),
+        }
+    }
+}
+
+/// Repeats a step that may be repeated, so that a long restore outlasts a change of leader or a broken connection to the backup.
+async fn patiently<T, F: Future<Output = Result<T, StoreError>>>(step: impl Fn() -> F) -> Result<T, StoreError> {
+    for _ in 1..RESTORE_TRIES {
+        match step().await {
+            Err(error) if matches!(error.class(), ErrorClass::Temporary | ErrorClass::Uncertain) => {
+                tracing::debug!(%error, "a step of a restore is tried again");
+                tokio::time::sleep(RESTORE_PAUSE).await;
+            }
+            outcome => return outcome,
+        }
+    }
+    step().await
+}

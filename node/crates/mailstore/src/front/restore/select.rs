@@ -1,0 +1,338 @@
+//! Compares an account as it was with an account of today, and decides which messages come back into which folder.
+//!
+//! Invariant: a message of today stands for one message of the past with its EMAILID: for one of its own folder if there is one.
+//! So a message that was moved stays where it is, and of two copies the deleted one comes back.
+
+use std::collections::{BTreeMap, HashMap};
+
+use mail_model::{EmailId, LogIndex, MailboxId, MailboxName, SEPARATOR, Uid};
+
+use crate::command::Beside;
+use crate::front::{Account, Freshness, StoreError};
+use crate::id::{RestoreStep, Snapshot};
+use crate::limits::{COPIES_LOOKS_MAX, DETAILS_PER_QUERY};
+use crate::query::{GetRestores, MailboxInfo, MailboxList};
+use crate::record::Amount;
+use crate::rejection::Rejection;
+
+/// Which mail of the past is meant. All conditions have to hold.
+#[derive(Clone, Debug, Default, PartialEq, Eq)]
+pub struct RestoreFilter {
+    /// Mail of these folders and those below them, by the names that they had then. All folders if this is empty.
+    pub folders: Vec<MailboxName>,
+    /// A part of the From field, in any case.
+    pub from: Option<String>,
+    /// A part of the Subject field, in any case.
+    pub subject: Option<String>,
+}
+
+/// Where the mail goes.
+#[derive(Clone, Debug, PartialEq, Eq)]
+pub enum RestoreMode {
+    /// Below a restored top folder. If the account has one for the same past state, it is that one.
+    Beside {
+        /// The name of a new one. It gets a number if it is taken.
+        top: String,
+        /// Milliseconds for which it stays.
+        kept_ms: u64,
+        /// Whether wildcards find it.
+        is_shown: bool,
+    },
+    /// Into its own folders, as far as the account no longer has it.
+    InPlace {
+        /// A copy counts only if it is in the same folder.
+        with_copies: bool,
+    },
+}
+
+/// Why there is no selection.
+#[derive(Debug, thiserror::Error)]
+pub enum RestoreError {
+    /// The filter names a folder that the past does not have.
+    #[error("there was no folder {:?} at that time", .0.as_str())]
+    NoSuchFolder(MailboxName),
+    /// A folder would get a name that is too long or too deep.
+    #[error("the folder {0:?} would get too long a name: select other folders, or restore it in place")]
+    LongName(String),
+    /// One of the two accounts cannot be read.
+    #[error(transparent)]
+    Store(#[from] StoreError),
+}
+
+/// What a restore would do.
+#[derive(Clone, Debug)]
+pub struct RestoreSelection {
+    /// Ordered by the names of the past.
+    pub folders: Vec<RestoreFolder>,
+    /// The other folders to which selected messages have moved, each with their number. These messages are left out.
+    pub moved: BTreeMap<String, u64>,
+    pub(super) beside: Option<Beside>,
+    pub(super) after: Option<RestoreStep>,
+}
+
+/// One folder of the past.
+#[derive(Clone, Debug)]
+pub struct RestoreFolder {
+    /// Its name then.
+    pub name: String,
+    /// The folder that gets its mail.
+    pub into: MailboxName,
+    /// Whether the account has that folder.
+    pub exists: bool,
+    /// The messages that come back.
+    pub missing: Amount,
+    /// The selected messages that the account has already.
+    pub present: u64,
+    pub(super) id: MailboxId,
+    pub(super) was_subscribed: bool,
+    pub(super) uids: Vec<Uid>,
+}
+
+impl RestoreSelection {
+    /// All messages that come back.
+    #[must_use]
+    pub fn amount(&self) -> Amount {
+        let missing = self.folders.iter().map(|folder| folder.missing);
+        missing.fold(Amount::default(), Amount::plus)
+    }
+}
+
+/// One message in one mailbox.
+struct Instance {
+    email: EmailId,
+    uid: Uid,
+    size: u32,
+    body: LogIndex,
+}
+
+/// The mailboxes of today that have a message, once for each copy.
+type Copies = HashMap<EmailId, Vec<MailboxId>>;
+
+impl Account {
+    /// What [`Account::restore`] would bring back from `past`. Reads the rows of the selected messages, and in place those of all
+    /// messages of both accounts.
+    ///
+    /// # Errors
+    /// See [`RestoreError`].
+    pub async fn select_to_restore(
+        &self,
+        past: &Account,
+        filter: &RestoreFilter,
+        mode: &RestoreMode,
+    ) -> Result<RestoreSelection, RestoreError> {
+        // This comes first. So the group refuses the selection if it misses what another restore has added.
+        let account = self.id();
+        let after = self.ask(Freshness::Latest, GetRestores { account }).await?.last_step;
+        let (then, now) = (past.list(Freshness::Seen).await?, self.list(Freshness::Seen).await?);
+        let own: Vec<_> = then.ordinary().collect();
+        if let Some(unknown) = filter.folders.iter().find(|name| then.named(name.as_str()).is_none()) {
+            return Err(RestoreError::NoSuchFolder(unknown.clone()));
+        }
+        let (top, beside) = mode.top(snapshot(past, &own), &now).unzip();
+        let follows_moves = *mode == RestoreMode::InPlace { with_copies: false };
+        let mut copies = self.copies_below(top.as_deref()).await?;
+        let mut open = Vec::new();
+        for info in own.into_iter().filter(|info| !info.no_select) {
+            let is_meant = filter.covers(&info.name);
+            if !is_meant && !follows_moves {
+                continue;
+            }
+            let into = match &top {
+                Some(top) => format!("{top}{SEPARATOR}{}", info.name),
+                None if past.id() == account => name_today(info, &then, &now),
+                None => info.name.clone(),
+            };
+            let there = now.named(&into).filter(|there| !there.no_select).map(|there| there.id);
+            let mail = past.instances(info.id, 1).await?;
+            let are_meant = match is_meant {
+                true => past.fitting_mail(&mail, filter).await?,
+                false => vec![false; mail.len()],
+            };
+            let (mut missing, mut present) = (Vec::new(), 0);
+            for (one, is_meant) in mail.into_iter().zip(are_meant) {
+                match take(&mut copies, one.email, |has| Some(has) == there) {
+                    Some(_) => present += u64::from(is_meant),
+                    None => missing.push((one, is_meant)),
+                }
+            }
+            let folder = is_meant.then(|| {
+                MailboxName::new(&into).map(|into| RestoreFolder {
+                    name: info.name.clone(),
+                    into,
+                    exists: there.is_some(),
+                    missing: Amount::default(),
+                    present,
+                    id: info.id,
+                    was_subscribed: then.is_subscribed(&info.name),
+                    uids: Vec::new(),
+                })
+            });
+            let folder = folder.transpose();
+            open.push((folder.map_err(|_| RestoreError::LongName(info.name.clone()))?, missing));
+        }
+        if !follows_moves {
+            copies.clear();
+        }
+        let (mut folders, moved) = settle(open, copies, &now);
+        folders.retain(|folder| !filter.reads_headers() || folder.present + folder.missing.messages > 0);
+        Ok(RestoreSelection {
+            folders,
+            moved,
+            beside,
+            after,
+        })
+    }
+
+    async fn fitting_mail(&self, mail: &[Instance], filter: &RestoreFilter) -> Result<Vec<bool>, StoreError> {
+        let bodies: Vec<_> = mail.iter().map(|one| one.body).collect();
+        self.fitting(&bodies, filter.from.as_deref(), filter.subject.as_deref())
+            .await
+    }
+
+    /// The messages below a restored top folder, or in all ordinary folders.
+    ///
+    /// A message may move meanwhile into a mailbox that was read already. So it looks again at what has been added.
+    async fn copies_below(&self, top: Option<&str>) -> Result<Copies, StoreError> {
+        let (mut copies, mut read_to) = (Copies::new(), BTreeMap::new());
+        for _ in 0..COPIES_LOOKS_MAX {
+            let (list, mut is_new) = (self.list(Freshness::Latest).await?, false);
+            for info in &list.mailboxes {
+                let from = read_to.get(&info.id).copied().unwrap_or(1);
+                if list.restored_top(&info.name).map(|found| found.name.as_str()) != top || from >= info.uid_next {
+                    continue;
+                }
+                is_new = true;
+                read_to.insert(info.id, info.uid_next);
+                let mail = match self.instances(info.id, from).await {
+                    Err(StoreError::Rejected(Rejection::NoSuchMailbox)) => continue,
+                    mail => mail?,
+                };
+                for one in mail.into_iter().filter(|one| u64::from(one.uid.get()) < info.uid_next) {
+                    copies.entry(one.email).or_default().push(info.id);
+                }
+            }
+            if !is_new {
+                break;
+            }
+        }
+        Ok(copies)
+    }
+
+    /// The messages of a mailbox from a UID on.
+    async fn instances(&self, mailbox: MailboxId, from_uid: u64) -> Result<Vec<Instance>, StoreError> {
+        let (mut all, mut next) = (Vec::new(), u32::try_from(from_uid).ok());
+        while let Some(from) = next {
+            let page = self.hot_page(mailbox, from, u32::MAX).await?;
+            let uids = page.messages().map(|message| message.map(|(uid, _)| uid));
+            let uids: Vec<_> = uids.collect::<Result<_, _>>()?;
+            for mut left in uids.chunks(DETAILS_PER_QUERY) {
+                while !left.is_empty() {
+                    let found = self.next_details(mailbox, &mut left, false).await?.into_iter();
+                    all.extend(found.filter(|one| !one.summary.expunged).map(|one| Instance {
+                        email: one.cold.email,
+                        uid: one.summary.uid,
+                        size: one.summary.hot.size,
+                        body: one.summary.hot.body,
+                    }));
+                }
+                tokio::task::yield_now().await;
+            }
+            next = page.next;
+        }
+        Ok(all)
+    }
+}
+
+impl RestoreFilter {
+    fn covers(&self, name: &str) -> bool {
+        let has = |folder: &MailboxName| {
+            let rest = name.strip_prefix(folder.as_str());
+            rest.is_some_and(|rest| rest.is_empty() || rest.starts_with(SEPARATOR))
+        };
+        self.folders.is_empty() || self.folders.iter().any(has)
+    }
+
+    fn reads_headers(&self) -> bool {
+        self.from.is_some() || self.subject.is_some()
+    }
+}
+
+impl RestoreMode {
+    /// The name of the restored top folder for a past state, and what becomes of it.
+    fn top(&self, of: Snapshot, now: &MailboxList) -> Option<(String, Beside)> {
+        let &Self::Beside {
+            ref top,
+            kept_ms,
+            is_shown,
+        } = self
+        else {
+            return None;
+        };
+        let is_same = |info: &&MailboxInfo| info.restored.is_some_and(|restored| restored.of == of);
+        let known = now.mailboxes.iter().find(is_same).map(|info| info.name.clone());
+        let mut names = std::iter::once(top.clone()).chain((2_u32..).map(|number| format!("{top} ({number})")));
+        let name = known.or_else(|| names.find(|name| now.named(name).is_none()))?;
+        Some((name, Beside { of, kept_ms, is_shown }))
+    }
+}
+
+/// Names the state of the ordinary mailboxes of an account. A restore beside them does not change it.
+fn snapshot(past: &Account, mailboxes: &[&MailboxInfo]) -> Snapshot {
+    let mut hasher = blake3::Hasher::new();
+    hasher.update(&past.id().0.to_be_bytes());
+    for info in mailboxes {
+        hasher.update(&info.uid_validity.get().to_be_bytes());
+        hasher.update(&info.highest_modseq.0.to_be_bytes());
+        hasher.update(info.name.as_bytes()).update(&[0]);
+    }
+    let mut name = [0; 16];
+    hasher.finalize_xof().fill(&mut name);
+    Snapshot(name)
+}
+
+/// The name that a mailbox has today. If it is gone: its old name, below the nearest mailbox above it that is still there.
+fn name_today(info: &MailboxInfo, then: &MailboxList, now: &MailboxList) -> String {
+    let ends = info.name.match_indices(SEPARATOR).map(|(at, _)| at);
+    let below = |end: usize| {
+        let (above, rest) = info.name.split_at(end);
+        let was = then.named(above)?;
+        let is_same = |is: &&MailboxInfo| (is.id, is.uid_validity) == (was.id, was.uid_validity);
+        Some(format!("{}{rest}", now.mailboxes.iter().find(is_same)?.name))
+    };
+    let nearest = ends.chain([info.name.len()]).rev().find_map(below);
+    nearest.unwrap_or_else(|| info.name.clone())
+}
+
+/// Takes one copy of a message that lies in a mailbox that `fits`.
+fn take(copies: &mut Copies, email: EmailId, fits: impl Fn(MailboxId) -> bool) -> Option<MailboxId> {
+    let mailboxes = copies.get_mut(&email)?;
+    let at = mailboxes.iter().position(|mailbox| fits(*mailbox))?;
+    Some(mailboxes.swap_remove(at))
+}
+
+/// A folder of the past if it is selected, and the messages that have left it, each with whether it is selected.
+type Open = (Option<RestoreFolder>, Vec<(Instance, bool)>);
+
+/// Lets the copies in other folders stand for messages that have left theirs. The remaining selected messages come back.
+fn settle(open: Vec<Open>, mut copies: Copies, now: &MailboxList) -> (Vec<RestoreFolder>, BTreeMap<String, u64>) {
+    for (one, _) in open.iter().flat_map(|(_, left)| left).filter(|(_, is_meant)| !is_meant) {
+        take(&mut copies, one.email, |_| true);
+    }
+    let (mut folders, mut moved) = (Vec::new(), BTreeMap::<MailboxId, u64>::new());
+    for (folder, left) in open {
+        let Some(mut folder) = folder else { continue };
+        for (one, _) in left.into_iter().filter(|(_, is_meant)| *is_meant) {
+            if let Some(mailbox) = take(&mut copies, one.email, |_| true) {
+                folder.present += 1;
+                *moved.entry(mailbox).or_default() += 1;
+            } else {
+                folder.uids.push(one.uid);
+                folder.missing.messages += 1;
+                folder.missing.bytes += u64::from(one.size);
+            }
+        }
+        folders.push(folder);
+    }
+    let named = |info: &MailboxInfo| Some((info.name.clone(), *moved.get(&info.id)?));
+    (folders, now.mailboxes.iter().filter_map(named).collect())
+}

@@ -1,0 +1,31 @@
+//! What restores from a backup leave in the rows of an account and of a mailbox, from level 10 on.
+
+use minicbor::{Decode, Encode};
+
+use crate::id::{RestoreStep, Snapshot};
+use crate::record::Amount;
+
+/// Marks a top mailbox that a restore has made. It and all below it are *restored mailboxes*.
+#[derive(Clone, Copy, Debug, PartialEq, Eq, Encode, Decode)]
+pub struct Restored {
+    /// The past state that they show.
+    #[n(0)]
+    pub of: Snapshot,
+    /// Log time from which sweeps delete them, in milliseconds since 1970.
+    #[n(1)]
+    pub expires_ms: u64,
+    /// Whether wildcards find them.
+    #[n(2)]
+    pub is_shown: bool,
+}
+
+/// What an account knows of its restores.
+#[derive(Clone, Copy, Debug, Default, PartialEq, Eq, Encode, Decode)]
+pub struct Restores {
+    /// The sum over its restored mailboxes. No quota counts it.
+    #[n(0)]
+    pub held: Amount,
+    /// The last entry that has restored messages.
+    #[n(1)]
+    pub last_step: Option<RestoreStep>,
+}

@@ -1,0 +1,79 @@
+//! Restored mailboxes: copies from a backup that lie below one marked top mailbox, and go by themselves. From level 10 on.
+//!
+//! Invariants
+//! - Only a restore puts messages or mailboxes there. So their end loses nothing that the backup does not have.
+//! - Undelete keeps nothing that leaves them.
+//! - The account row has their sum, and the quota does not count it.
+
+use std::collections::BTreeMap;
+
+use mail_model::{AccountId, DEPTH_MAX, MailboxId};
+
+use crate::key;
+use crate::record::{Amount, MailboxRow};
+use crate::rejection::Rejection;
+use crate::rows::{Failure, Work};
+use crate::state::{AccountWork, TOP, account_row, all_mailboxes};
+
+impl AccountWork<'_, '_, '_> {
+    /// Whether a mailbox is a restored one. It reads no row for an account that never had a restore.
+    pub(crate) fn is_restored(&mut self, mut id: MailboxId) -> Result<bool, Failure> {
+        if self.row.restores.is_none() {
+            return Ok(false);
+        }
+        for _ in 0..DEPTH_MAX {
+            let row = self.mailbox(id)?;
+            if row.parent == TOP {
+                return Ok(row.restored.is_some());
+            }
+            id = row.parent;
+        }
+        Ok(false)
+    }
+
+    /// Checks that this command may put something into a mailbox.
+    pub(crate) fn check_open(&mut self, id: MailboxId) -> Result<(), Failure> {
+        match !self.is_restoring && self.is_restored(id)? {
+            true => Err(Rejection::RestoredMailbox.into()),
+            false => Ok(()),
+        }
+    }
+
+    /// Changes the sum of the restored mailboxes, if `id` is one of them.
+    pub(crate) fn count_restored(
+        &mut self,
+        id: MailboxId,
+        change: impl FnOnce(Amount) -> Amount,
+    ) -> Result<(), Failure> {
+        if self.is_restored(id)?
+            && let Some(restores) = &mut self.row.restores
+        {
+            restores.held = change(restores.held);
+        }
+        Ok(())
+    }
+}
+
+/// What the restored ones among all mailboxes of an account hold.
+pub(crate) fn restored_sum(all: &BTreeMap<MailboxId, MailboxRow>) -> Amount {
+    let is_restored = |row: &&MailboxRow| {
+        let upwards = std::iter::successors(Some(*row), |row| all.get(&row.parent));
+        upwards.take(DEPTH_MAX).any(|row| row.restored.is_some())
+    };
+    all.values().filter(is_restored).fold(Amount::default(), |sum, row| {
+        sum.plus(Amount {
+            messages: row.messages.into(),
+            bytes: row.bytes,
+        })
+    })
+}
+
+/// Counts the sum again, after mailboxes have left the restored ones.
+pub(crate) fn recount_restored(work: &mut Work<'_, '_>, account: AccountId) -> Result<(), Failure> {
+    let mut row = account_row(work, account)?;
+    if let Some(restores) = &mut row.restores {
+        restores.held = restored_sum(&all_mailboxes(work, account)?);
+        work.put(key::account(account), &row);
+    }
+    Ok(())
+}

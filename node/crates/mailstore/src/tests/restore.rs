@@ -1,0 +1,232 @@
+//! Mail comes back from a past state (DESIGN D31): whole, into the right folder, and once. Restored folders go by themselves.
+
+use std::time::Duration;
+
+use mail_model::{MailboxId, SystemFlags};
+use replication::PIECE_BYTES;
+
+use super::room::expunge;
+use crate::front::{
+    Account, DeletedFilter, Freshness, NewMessage, RestoreError, RestoreFilter, RestoreMode, RestoreSelection,
+};
+use crate::rejection::Rejection;
+use crate::state::INBOX;
+use crate::testing::Fault::LostAnswer;
+use crate::testing::{ANN, ARCHIVE, Cluster, DATE, ONE, TRASH, flags, message, name, noise, span, uid};
+
+const DAY: Duration = Duration::from_hours(24);
+const IN_PLACE: RestoreMode = RestoreMode::InPlace { with_copies: false };
+
+/// Ann today, and Ann as she was.
+struct Scene {
+    cluster: Cluster,
+    ann: Account,
+    past: Account,
+    work: MailboxId,
+}
+
+impl Scene {
+    /// Then and now, Work has three messages of which the last is large, and Work/Old is empty.
+    async fn new() -> Self {
+        let (cluster, ann) = Cluster::with_account(ANN).await;
+        let work = ann.create(name("Work")).await.unwrap();
+        ann.create(name("Work/Old")).await.unwrap();
+        ann.set_subscription(name("Work"), true).await.unwrap();
+        for bytes in [message(1), message(2), noise(2 * PIECE_BYTES + 1)] {
+            let new = NewMessage {
+                body: cluster.body(&[ONE], &bytes).await,
+                flags: flags(SystemFlags::SEEN, &["red"]),
+                date: DATE,
+                pop3: None,
+            };
+            ann.append(work, new).await.unwrap();
+        }
+        let past = cluster.fork(ONE).mailstore().account(ANN, ONE);
+        Self {
+            cluster,
+            ann,
+            past,
+            work,
+        }
+    }
+
+    async fn lose_work(&self) {
+        self.cluster.mailstore().keep_deleted(false);
+        self.ann.delete(name("Work/Old")).await.unwrap();
+        self.ann.delete(name("Work")).await.unwrap();
+        assert_eq!(self.cluster.live_blobs(ONE), 0);
+    }
+
+    async fn select(&self, filter: &RestoreFilter, mode: &RestoreMode) -> RestoreSelection {
+        self.ann.select_to_restore(&self.past, filter, mode).await.unwrap()
+    }
+
+    /// Restores Work, and returns how many messages came back.
+    async fn restore(&self, mode: &RestoreMode) -> u64 {
+        let (selection, mut messages) = (self.select(&of("Work"), mode).await, 0);
+        let restore = self
+            .ann
+            .restore(&self.past, &selection, |step| messages += step.done.messages);
+        restore.await.unwrap();
+        self.cluster.check(ONE, &[ANN]);
+        messages
+    }
+
+    /// The folders beside those of a new account, as in `A:2 A/B:0`.
+    async fn folders(&self) -> String {
+        let all = self.ann.list(Freshness::Latest).await.unwrap().mailboxes.into_iter();
+        let own = all.filter(|info| info.id > ARCHIVE || info.messages > 0);
+        let shown: Vec<_> = own.map(|info| format!("{}:{}", info.name, info.messages)).collect();
+        shown.join(" ")
+    }
+}
+
+fn of(folder: &str) -> RestoreFilter {
+    RestoreFilter {
+        folders: vec![name(folder)],
+        ..RestoreFilter::default()
+    }
+}
+
+fn beside(top: &str) -> RestoreMode {
+    RestoreMode::Beside {
+        top: top.to_owned(),
+        kept_ms: 86_400_000,
+        is_shown: false,
+    }
+}
+
+/// All that a client can see of the first three messages of a folder.
+async fn seen(account: &Account, folder: &str) -> Vec<(String, Vec<u8>)> {
+    let selected = account.mailbox(name(folder), Freshness::Latest).await.unwrap();
+    let mut all = Vec::new();
+    for one in account.details(selected.info.id, &span(1, 3), true).await.unwrap().0 {
+        let (hot, cold) = (&one.summary.hot, &one.cold);
+        let facts = (hot.flags, &hot.keywords, hot.date, cold.email, cold.thread);
+        let facts = format!("{facts:?} {:?} {:?}", selected.keywords, one.summary.structure);
+        all.push((
+            facts,
+            account.read(&one, 0..u64::MAX).beginning(usize::MAX).await.unwrap(),
+        ));
+    }
+    all
+}
+
+#[tokio::test]
+async fn a_lost_folder_comes_back_as_it_was_and_once_in_both_modes() {
+    let scene = Scene::new().await;
+    scene.lose_work().await;
+    assert_eq!(
+        [scene.restore(&beside("R")).await, scene.restore(&beside("S")).await],
+        [3, 0]
+    );
+    assert_eq!([scene.restore(&IN_PLACE).await, scene.restore(&IN_PLACE).await], [3, 0]);
+    assert_eq!(scene.folders().await, "R:0 R/Work:3 R/Work/Old:0 Work:3 Work/Old:0");
+    let before = seen(&scene.past, "Work").await;
+    assert!(
+        before.len() == 3 && seen(&scene.ann, "R/Work").await == before && seen(&scene.ann, "Work").await == before
+    );
+    let list = scene.ann.list(Freshness::Latest).await.unwrap();
+    assert_eq!(
+        ["Work", "Work/Old", "R/Work"].map(|name| list.is_subscribed(name)),
+        [true, false, false]
+    );
+}
+
+#[tokio::test]
+async fn in_place_follows_a_renamed_folder_and_leaves_moved_mail_where_it_is() {
+    let scene = Scene::new().await;
+    scene.ann.move_messages(scene.work, &[uid(1)], TRASH).await.unwrap();
+    expunge(&scene.ann, scene.work, &[uid(2)]).await;
+    scene.ann.delete(name("Work/Old")).await.unwrap();
+    scene.ann.rename(name("Work"), name("Job")).await.unwrap();
+    let moved = scene.select(&of("Work"), &IN_PLACE).await.moved;
+    assert_eq!(Vec::from_iter(moved), [("Trash".to_owned(), 1)]);
+    let blobs = scene.cluster.live_blobs(ONE);
+    assert_eq!(scene.restore(&IN_PLACE).await, 1);
+    assert_eq!(scene.folders().await, "Job:2 Job/Old:0 Trash:1");
+    assert_eq!(scene.cluster.live_blobs(ONE), blobs, "undelete still had the body");
+    let deleted = scene.ann.select_deleted(&DeletedFilter::default()).await.unwrap();
+    assert_eq!(deleted.amount().messages, 0, "undelete would double it");
+    assert_eq!(scene.restore(&RestoreMode::InPlace { with_copies: true }).await, 1);
+}
+
+#[tokio::test]
+async fn a_filter_selects_single_messages_and_names_only_folders_of_the_past() {
+    let scene = Scene::new().await;
+    let second = RestoreFilter {
+        subject: Some("NUMBER 2".to_owned()),
+        ..RestoreFilter::default()
+    };
+    let folders = scene.select(&second, &beside("Work")).await.folders;
+    let found: Vec<_> = folders
+        .iter()
+        .map(|one| (one.into.as_str(), one.missing.messages))
+        .collect();
+    assert_eq!(found, [("Work (2)/Work", 1)]);
+    let unknown = scene.ann.select_to_restore(&scene.past, &of("Wor"), &IN_PLACE).await;
+    assert!(matches!(unknown, Err(RestoreError::NoSuchFolder(_))));
+}
+
+#[tokio::test(start_paused = true)]
+async fn neither_a_lost_answer_nor_a_second_restore_doubles_a_message() {
+    let scene = Scene::new().await;
+    expunge(&scene.ann, scene.work, &span(1, 3)).await;
+    let selection = scene.select(&of("Work"), &IN_PLACE).await;
+    let lose_next = |step: crate::front::RestoreProgress| {
+        if step.done.messages == 0 {
+            scene.cluster.groups.plan(ONE, [Some(LostAnswer)]);
+        }
+    };
+    scene.ann.restore(&scene.past, &selection, lose_next).await.unwrap();
+    let second = scene.ann.restore(&scene.past, &selection, drop).await;
+    assert_eq!(second.unwrap_err().rejection(), Some(Rejection::OtherRestore));
+    assert_eq!(scene.folders().await, "Work:3 Work/Old:0");
+}
+
+#[tokio::test]
+async fn a_message_whose_body_the_backup_lacks_is_named_and_the_others_come_back() {
+    let mut scene = Scene::new().await;
+    let backup = scene.cluster.fork(ONE);
+    scene.past = backup.mailstore().account(ANN, ONE);
+    let (large, _) = scene.past.details(scene.work, &[uid(3)], false).await.unwrap();
+    backup.replica(ONE, |replica| replica.blobs.remove(&large[0].body.pieces[1].blob.0));
+    scene.lose_work().await;
+    let (selection, mut lacking) = (scene.select(&of("Work"), &IN_PLACE).await, Vec::new());
+    let restore = scene
+        .ann
+        .restore(&scene.past, &selection, |step| lacking.extend(step.lacking));
+    restore.await.unwrap();
+    assert_eq!(Vec::from_iter(lacking.iter().map(|one| one.summary.uid)), [uid(3)]);
+    assert_eq!(scene.folders().await, "Work:2 Work/Old:0");
+    scene.cluster.assert_uploads_end().await;
+}
+
+#[tokio::test]
+async fn restored_folders_take_no_quota_and_end_without_undelete_unless_they_are_renamed() {
+    let scene = Scene::new().await;
+    scene.lose_work().await;
+    scene.cluster.mailstore().keep_deleted(true);
+    scene.ann.set_quota(Some(10_000)).await.unwrap();
+    scene.restore(&beside("R")).await;
+    assert_eq!(scene.ann.quota(Freshness::Latest).await.unwrap().used_bytes, 0);
+    scene.cluster.fill(&scene.ann, INBOX, 1, 1);
+    scene.ann.rename(name("R/Work/Old"), name("Old")).await.unwrap();
+    for left in ["INBOX:1 Old:0 R:0 R/Work:3", "INBOX:1 Old:0"] {
+        scene.cluster.pass(ONE, DAY / 2);
+        scene.cluster.sweep(ONE).await;
+        assert_eq!(scene.folders().await, left);
+    }
+    assert_eq!(scene.cluster.live_blobs(ONE), 1);
+
+    scene.restore(&beside("R")).await;
+    scene.ann.rename(name("R"), name("Mine")).await.unwrap();
+    scene.cluster.pass(ONE, 2 * DAY);
+    scene.cluster.sweep(ONE).await;
+    assert_eq!(
+        scene.folders().await,
+        "INBOX:1 Mine:0 Mine/Work:3 Mine/Work/Old:0 Old:0"
+    );
+    assert!(scene.ann.quota(Freshness::Latest).await.unwrap().used_bytes > 10_000);
+    scene.cluster.check(ONE, &[ANN]);
+}

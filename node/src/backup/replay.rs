@@ -1,0 +1,116 @@
+//! `holdfast-node --check-backup`, which `holdfast backup check --key` runs: replays the latest state of each group, checks it as
+//! `holdfast check` does, and reads every body that it refers to. It needs no cluster.
+
+use std::path::Path;
+use std::sync::Arc;
+
+use anyhow::Context;
+use archive::place::{Credential, connect};
+use archive::{Archive, Reader};
+use cluster_config::admin::{ReplayOrder, Replayed};
+use directory::{AccountSummary, Directory};
+use mail_model::GroupId;
+use mailstore::{Mailstore, Rejection};
+use replication::piece;
+use shelf::SharedPool;
+
+use super::limits::{REPLAY_BLOBS_AT_ONCE, REPLAY_CACHE_BYTES};
+use super::past::finished_accounts;
+use super::{Past, PastError, PastGroup};
+
+/// Checks an archive, with scratch shelves within `scratch`.
+///
+/// # Errors
+/// When the archive cannot be opened, or place or scratch directory fail. What is wrong with the archive is in the report.
+pub async fn check_by_replay(order: &ReplayOrder, scratch: &Path) -> anyhow::Result<Replayed> {
+    let credential = order.archive.place_password.as_ref();
+    let credential = credential.map(|text| serde_json::from_str::<Credential>(&text.0).ok());
+    let credential = credential.flatten().unwrap_or_default();
+    let archive = Archive::open(connect(&order.archive.place.parse()?, &credential)?).await?;
+    let mut groups = archive.groups().await?;
+    let reader = Reader::new(archive, order.key_password.0.parse()?)?;
+    let pool = SharedPool::new(1, REPLAY_CACHE_BYTES)?;
+    let open = async |group, report: &mut Replayed| match PastGroup::open(
+        &reader,
+        (group, u64::MAX),
+        (scratch, &pool),
+        |_, _| (),
+    )
+    .await
+    {
+        Ok(past) => anyhow::Ok(Some(Arc::new(past))),
+        Err(error) if error.is_of_archive() => {
+            report
+                .findings
+                .push(format!("group {group} cannot be restored: {error}"));
+            Ok(None)
+        }
+        Err(error) => Err(error).with_context(|| format!("replay group {group} in {}", scratch.display())),
+    };
+    let mut report = Replayed::default();
+    let accounts = match open(GroupId::SYSTEM, &mut report).await? {
+        Some(past) => finished_accounts(&Directory::new(Arc::new(Past::new([past])))).await?,
+        None => Vec::new(),
+    };
+    groups.extend(accounts.iter().map(|account| account.group));
+    groups.sort_unstable();
+    groups.dedup();
+    for group in groups.into_iter().filter(|group| *group != GroupId::SYSTEM) {
+        if let Some(past) = open(group, &mut report).await? {
+            check_blobs(group, &past, &mut report).await?;
+            check_rows(group, past, &accounts, &mut report).await?;
+        }
+    }
+    Ok(report)
+}
+
+async fn check_rows(
+    group: GroupId,
+    past: Arc<PastGroup>,
+    accounts: &[AccountSummary],
+    report: &mut Replayed,
+) -> anyhow::Result<()> {
+    let store = Mailstore::new(Arc::new(Past::new([past])));
+    for account in accounts.iter().filter(|account| account.group == group) {
+        let checked = match store.account(account.account, group).check().await {
+            // The directory may be archived further than this group.
+            Err(error) if error.rejection() == Some(Rejection::NoSuchAccount) => continue,
+            checked => checked?,
+        };
+        report.accounts += 1;
+        report.messages += checked.messages;
+        let address = account.addresses.first().map(ToString::to_string).unwrap_or_default();
+        let findings = checked.findings.iter();
+        report
+            .findings
+            .extend(findings.map(|text| format!("{address}: {text}")));
+    }
+    let findings = store.check_bodies(group).await?.findings.into_iter();
+    report
+        .findings
+        .extend(findings.map(|text| format!("group {group}: {text}")));
+    Ok(())
+}
+
+async fn check_blobs(group: GroupId, past: &PastGroup, report: &mut Replayed) -> Result<(), PastError> {
+    let (blobs, mut lacking) = (past.state().freeze().await?.blobs().await?, 0);
+    for some in blobs.chunks(REPLAY_BLOBS_AT_ONCE) {
+        match past.records(some).await {
+            Ok(records) => {
+                let whole = records.iter().flatten().filter(|record| piece::decode(record).is_ok());
+                lacking += some.len() - whole.count();
+            }
+            Err(error) if error.is_of_archive() => {
+                report.findings.push(format!("group {group} lacks bodies: {error}"));
+                return Ok(());
+            }
+            Err(error) => return Err(error),
+        }
+    }
+    if lacking > 0 {
+        let all = blobs.len();
+        let text = format!("group {group} lacks {lacking} of the {all} pieces of its message bodies");
+        report.findings.push(text);
+    }
+    Ok(())
+}

@@ -1,0 +1,55 @@
+//! Folders that a restore has put beside the others (incident i14).
+
+use mailstore::front::{RestoreFilter, RestoreMode};
+use mailstore::testing::name;
+
+use super::condstore::Scene;
+
+impl Scene {
+    async fn restore_inbox(&self, is_shown: bool) {
+        let (top, kept_ms) = ("Restored".to_owned(), 1_000_000);
+        let filter = RestoreFilter {
+            folders: vec![name("INBOX")],
+            ..RestoreFilter::default()
+        };
+        let (account, mode) = (&self.account, RestoreMode::Beside { top, kept_ms, is_shown });
+        let selection = account.select_to_restore(account, &filter, &mode).await.unwrap();
+        account.restore(account, &selection, drop).await.unwrap();
+    }
+
+    /// How many lines of the answer name a restored folder.
+    async fn restored_in(&mut self, command: &str) -> usize {
+        let lines = self.one.command(command).await;
+        lines.iter().filter(|line| line.contains("Restored")).count()
+    }
+}
+
+#[tokio::test]
+async fn restored_folders_are_found_by_name_alone_until_they_are_shown_and_take_nothing_new() {
+    let mut scene = Scene::new().await;
+    let events = "(MessageNew MessageExpunge MailboxName)";
+    scene.one.command(&format!("NOTIFY SET (personal {events})")).await;
+    scene.restore_inbox(false).await;
+    for (command, lines) in [
+        ("NOOP", 0),
+        ("LIST \"\" *", 0),
+        ("LIST \"\" %", 0),
+        ("LIST \"\" Rest*", 0),
+        ("LIST \"\" %/INBOX", 0),
+        ("LSUB \"\" *", 0),
+        ("LIST \"\" Restored*", 2),
+        ("LIST Restored/ %", 1),
+        ("STATUS Restored/INBOX (MESSAGES)", 1),
+        (&format!("NOTIFY SET STATUS (personal {events})"), 0),
+        (&format!("NOTIFY SET STATUS (subtree Restored {events})"), 1),
+        ("NOTIFY NONE", 0),
+    ] {
+        assert_eq!(scene.restored_in(command).await, lines, "{command}");
+    }
+    scene.restore_inbox(true).await;
+    for command in ["LIST \"\" *", "LSUB \"\" *"] {
+        assert_eq!(scene.restored_in(command).await, 2, "{command}");
+    }
+    let refused = "C: a MOVE 1 Restored/INBOX\nS: a NO [CANNOT] …\nC: b CREATE Restored/New\nS: b NO [CANNOT] …";
+    scene.two.run(refused).await;
+}
