@@ -68,7 +68,7 @@ fn backup(log: &mut Recorder) {
     log.about("a place is set, and runs begin");
     log.unchanged(set(None, place("/a", BACKUP_PLACE_BYTES_MAX), true));
     log.changed(set(None, place("/a", 1), true));
-    let epoch_ms = log.last_time_ms();
+    let epoch_ms = log.now_ms();
     log.unchanged(set(None, place("/b", 1), true));
     let after_ms = Some(epoch_ms);
     log.changed(BeginBackupRun { after_ms });

@@ -122,6 +122,7 @@ const LOGS: &[(&str, &str)] = &[
     ("level-9/mail-deleted-bound", "c713abb4376b2d51"),
     ("level-9/directory-undelete-days", "b429ea91a52a001d"),
     ("level-10/mail-restore", "8e2737fa53347381"),
+    ("level-10/directory-backup", "1f965e87f231aefc"),
     ("every-level/directory-levels", "99379bca0944d4ac"),
     ("every-level/directory-founded-at-a-level", "a8bfe4dfdccc9cfd"),
     ("every-level/directory-founded-with-a-policy", "47f31d0c08af43b3"),

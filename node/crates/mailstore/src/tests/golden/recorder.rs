@@ -116,6 +116,11 @@ impl Recorder {
         self.index
     }
 
+    /// The log time of the next entry.
+    pub(super) fn now_ms(&self) -> u64 {
+        self.now_ms
+    }
+
     pub(super) fn wait(&mut self, ms: u64) {
         self.now_ms += ms;
     }
