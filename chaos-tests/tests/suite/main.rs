@@ -1,6 +1,7 @@
 //! Clusters of real processes, disks that fail below them, and simulated ones.
 
 mod any_second;
+mod backup;
 mod bounds;
 mod campaign;
 mod demo;

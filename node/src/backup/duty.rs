@@ -13,7 +13,7 @@ use tokio::time::Instant;
 
 use super::job::{BaseTask, Job, Stop, Task};
 use super::limits::{
-    BACKUP_BASE_RETRY_MAX, BACKUP_CLAIM_EVERY, BACKUP_CLAIM_LASTS, BACKUP_EVERY, BACKUP_LOG_RETRY_MAX, BACKUP_STALLED,
+    BACKUP_BASE_RETRY_MAX, BACKUP_CLAIM_EVERY, BACKUP_CLAIM_LASTS, BACKUP_EVERY, BACKUP_LOG_RETRY_MAX,
 };
 use super::plan::{Facts, Lost, Waited};
 
@@ -96,13 +96,8 @@ impl Lane {
 
     /// A single failure is none yet: a shelf that closes causes one.
     fn error(&self) -> Option<(u64, String)> {
-        let stalled = self
-            .job
-            .as_ref()
-            .filter(|job| job.progress().stepped.elapsed() >= BACKUP_STALLED);
-        let stalled = stalled.map(|job| (job.run_ms, "the place does not answer".to_owned()));
         let repeated = self.failure.as_ref().filter(|failure| failure.pause > BACKUP_EVERY);
-        stalled.or(repeated.map(|failure| (failure.run_ms, failure.text.clone())))
+        repeated.map(|failure| (failure.run_ms, failure.text.clone()))
     }
 
     fn since_began(&self) -> Duration {

@@ -37,8 +37,6 @@ pub(crate) const BACKUP_CATCH_UP_WITHIN: Duration = Duration::from_secs(5);
 pub(crate) const BACKUP_LOG_RETRY_MAX: Duration = Duration::from_secs(30);
 /// Longest pause after a base has failed. Each attempt reads the group's rows again.
 pub(crate) const BACKUP_BASE_RETRY_MAX: Duration = Duration::from_secs(300);
-/// Time without progress after which a job counts as failing. It is not ended: each new one would hang in another thread.
-pub(crate) const BACKUP_STALLED: Duration = Duration::from_secs(600);
 /// How long an administrator's call waits for a place.
 pub(crate) const BACKUP_REACHED_WITHIN: Duration = Duration::from_secs(90);
 /// How much later than its schedule says the archived log may be, before the status calls it trouble.
@@ -76,7 +74,7 @@ mail_model::limits_table!("node: backup":
     REPLAY_BLOBS_AT_ONCE, REPLAY_CACHE_BYTES,
     BACKUP_EVERY, BACKUP_PAUSE, BACKUP_REPORT_EVERY, BACKUP_NEWS_AT_ONCE, BACKUP_SCHEDULE_EVERY, BACKUP_BASES_AT_ONCE,
     BACKUP_LOGS_AT_ONCE, BACKUP_ENTRIES_HURRY, BACKUP_TAKE_OVER, BACKUP_RANKS_MAX, BACKUP_GAP_DEFERRED, BACKUP_CLAIM_EVERY,
-    BACKUP_CLAIM_LASTS, BACKUP_CATCH_UP_WITHIN, BACKUP_LOG_RETRY_MAX, BACKUP_BASE_RETRY_MAX, BACKUP_STALLED,
+    BACKUP_CLAIM_LASTS, BACKUP_CATCH_UP_WITHIN, BACKUP_LOG_RETRY_MAX, BACKUP_BASE_RETRY_MAX,
     BACKUP_REACHED_WITHIN, BACKUP_LOG_LATE, BACKUP_RUN_LATE,
     BASE_BLOBS_AT_ONCE, SEGMENTS_AHEAD, SCRATCH_CLOSED_WITHIN,
 );

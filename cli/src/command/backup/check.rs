@@ -12,6 +12,7 @@ use serde::Serialize;
 use super::access::{KeyOption, PlaceOptions};
 use super::list::{GapRow, show_gaps};
 use super::replay;
+use super::written::Written;
 use crate::command::config::counted;
 use crate::command::{Global, note, runtime, show_progress};
 use crate::exit::FOUND;
@@ -22,7 +23,8 @@ use crate::output::{self, Rows, Tone};
 #[command(after_help = "\
 Without --key it needs no node and no backup key, and proves that every file is whole and that every backup has all its pieces. \
 With --key it also decrypts everything, and has holdfast-node replay and check the latest state of all accounts; that takes room \
-in $TMPDIR for the rows and the newest log of one group. A gap that the cluster itself left is shown, and is no fault.
+in $TMPDIR for the rows and the newest log of one group. A gap that the cluster itself left is shown, and is no fault. If the \
+cluster answers and writes to this place, its latest files are looked for, too.
 
 Examples:
   holdfast backup check /mnt/backup
@@ -70,12 +72,14 @@ pub(super) fn run(global: &Global, check: &Check) -> anyhow::Result<ExitCode> {
     let key = check.key.is_given().then(|| check.key.key(global, archive.label()));
     let key = key.transpose()?;
 
+    let written = runtime.block_on(Written::ask(global, &check.place));
     let (progress, read) = (reading(), AtomicU64::new(0));
     let count = |bytes: u64| {
         let read = read.fetch_add(bytes, Ordering::Relaxed) + bytes;
         progress.say(format!("checking: {} read", output::bytes(read)));
     };
-    let checked = runtime.block_on(show_progress(&progress, archive::check(&archive, key.as_ref(), &count)))?;
+    let mut checked = runtime.block_on(show_progress(&progress, archive::check(&archive, key.as_ref(), &count)))?;
+    written.compare(&mut checked);
     let mut report = Report::of(&checked, key.is_some());
     if let Some(key) = &key {
         progress.say("replaying the latest state");

@@ -12,6 +12,7 @@ mod schedule;
 mod serve;
 mod set_up;
 mod status;
+mod written;
 
 use std::process::ExitCode;
 

@@ -301,7 +301,9 @@ pub(super) fn forget(global: &Global, client: &AdminClient, arguments: &Forget) 
     if let Some(folders) = still_there(&changed.left_out.still_there) {
         note(&format!("the account still has copies that are not deleted: {folders}"));
     }
-    backup::note_what_it_keeps(global, client);
+    if changed.messages > 0 {
+        backup::note_what_it_keeps(global, client);
+    }
     let text = format!(
         "dropped {} ({}) of {address} for ever",
         counted(changed.messages, "deleted message"),
