@@ -237,7 +237,7 @@ fn show(global: &Global, restore: &Restore, all: &RestoreReport) -> anyhow::Resu
             "trouble": all.trouble,
         }));
     }
-    if let ([account], false) = (&all.accounts[..], global.quiet) {
+    if let ([account], false) = (&all.accounts[..], global.quiet && !restore.dry_run) {
         output::rows(&Rows {
             kind: Some("folder"),
             header: &["FOLDER", "INTO", "MESSAGES", "SIZE", "THERE ALREADY"],
@@ -273,7 +273,7 @@ fn tell(global: &Global, restore: &Restore, account: &RestoredAccount) -> std::i
     let folders: Vec<_> = account.folders.iter().collect();
     let top = folders.first().filter(|_| !restore.in_place);
     let top = top.and_then(|folder| folder.into.split('/').next());
-    if !global.quiet {
+    if !global.quiet || restore.dry_run {
         output::line(&output::escaped(&format!(
             "{} {} {} ({}) back {}, from the state of {} UTC",
             account.to.as_ref().unwrap_or(&account.address),
