@@ -87,6 +87,12 @@ impl History {
         self.bases.retain(|other| *other != base);
     }
 
+    /// Leaves out what comes after an entry, so that files that were added since do not change the way to it.
+    pub(crate) fn end_at(&mut self, entry: EntryId) {
+        self.bases.retain(|base| base.entry <= entry);
+        self.segments.retain(|one| one.last.entry <= entry || one.has(entry));
+    }
+
     /// The latest state that can be restored.
     #[must_use]
     pub fn latest(&self) -> Option<LogPosition> {
@@ -275,6 +281,18 @@ mod tests {
                 assert_eq!(reached, known, "seed {seed}, {index}");
             }
         }
+    }
+
+    #[test]
+    fn the_way_to_an_entry_passes_no_later_base_and_no_later_branch() {
+        let log = vec![
+            segment((1, 10), (1, 20)),
+            segment((1, 20), (1, 30)),
+            segment((1, 15), (2, 40)),
+        ];
+        let mut history = History::new(vec![state(1, 10), state(1, 26)], log);
+        history.end_at(id(1, 25));
+        assert_eq!(way(&history, u64::MAX), [10, 20, 30]);
     }
 
     #[test]

@@ -1,13 +1,13 @@
 //! Reads the state of a group at a moment: a base, and the entries after it.
 
 use bytes::Bytes;
-use mail_model::{GroupId, Level, LevelMark, LogIndex};
+use mail_model::{EntryId, GroupId, Level, LevelMark, LogIndex};
 
 use crate::base::{Base, Row};
 use crate::catalog::Catalog;
 use crate::error::{ArchiveError, Flaw, aside, or_fault};
 use crate::frame::Front;
-use crate::history::Route;
+use crate::history::{History, Route};
 use crate::key::BackupKey;
 use crate::label::Archive;
 use crate::limits::ROWS_PIECES_AT_ONCE;
@@ -44,7 +44,30 @@ impl Reader {
     /// # Errors
     /// [`ArchiveError::TooEarly`], [`ArchiveError::NewerLevel`]; a fault if no base is complete; what the place says.
     pub async fn route(&self, group: GroupId, moment_ms: u64) -> Result<(Route, BaseReader), ArchiveError> {
+        self.route_in(self.archive.history(group).await?, group, moment_ms)
+            .await
+    }
+
+    /// The same for the state after one entry, whatever was archived since. If the archive lacks it, the way ends earlier.
+    ///
+    /// # Errors
+    /// As [`Reader::route`].
+    pub async fn route_to(&self, group: GroupId, entry: EntryId) -> Result<(Route, BaseReader), ArchiveError> {
         let mut history = self.archive.history(group).await?;
+        history.end_at(entry);
+        let (mut route, base) = self.route_in(history, group, u64::MAX).await?;
+        for step in &mut route.steps {
+            step.upto = step.upto.min(entry.index);
+        }
+        Ok((route, base))
+    }
+
+    async fn route_in(
+        &self,
+        mut history: History,
+        group: GroupId,
+        moment_ms: u64,
+    ) -> Result<(Route, BaseReader), ArchiveError> {
         let catalog = Catalog::load(&self.archive, group).await?;
         let (sealing, oldest_ms) = (
             self.key.sealing_key()?,

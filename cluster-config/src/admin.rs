@@ -184,7 +184,7 @@ pub struct NodeReport {
     pub replicas: Vec<ReplicaRow>,
     /// Names of nodes that do not answer it.
     pub dead_nodes: Vec<String>,
-    /// The highest number of a group that the cluster was founded with; absent from an older node.
+    /// The cluster was founded with all groups up to this number; absent from an older node.
     #[serde(default)]
     pub last_group: Option<u32>,
     /// Goal and groups, if an administrator has ever resized them.

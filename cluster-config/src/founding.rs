@@ -17,6 +17,7 @@ use serde::{Deserialize, Serialize};
 use crate::config::ClusterConfig;
 use crate::id_text;
 use crate::name::Name;
+use crate::restored::Restored;
 
 /// Name of the plan's file in a node's state directory.
 pub const PLAN_FILE: &str = "founding.toml";
@@ -41,6 +42,9 @@ pub struct FoundingPlan {
     /// The first policy. Plans of programs before level 3 have none, and these programs refuse a plan that has one.
     #[serde(default, skip_serializing_if = "Option::is_none")]
     pub policy: Option<PolicyPlan>,
+    /// Set if the groups begin with states from a backup. Programs before level 10 refuse such a plan.
+    #[serde(default, skip_serializing_if = "Option::is_none")]
+    pub restored: Option<Restored>,
     /// All nodes.
     pub nodes: Vec<NodePlan>,
     /// All groups; group 0 is the system group.
@@ -200,6 +204,7 @@ impl FoundingPlan {
             next_replica,
             sealed_authority_key,
             policy: None,
+            restored: None,
             nodes,
             groups,
         };
@@ -247,6 +252,13 @@ impl FoundingPlan {
     #[must_use]
     pub fn node(&self, name: &str) -> Option<&NodePlan> {
         self.nodes.iter().find(|node| node.name == name)
+    }
+
+    /// The number up to which no group is missing. A restored cluster may have further groups.
+    #[must_use]
+    pub fn last_group_in_a_row(&self) -> Option<u32> {
+        let numbers = BTreeSet::from_iter(self.groups.iter().map(|group| group.id.0));
+        (0..).take_while(|number| numbers.contains(number)).last()
     }
 
     /// The shelves of `nodes` as placement sees them.
@@ -331,6 +343,11 @@ impl FoundingPlan {
         if !ids.contains(&GroupId::SYSTEM) {
             return inconsistent("there is no system group".to_owned());
         }
+        if let Some(restored) = &self.restored
+            && !restored.groups.iter().map(|group| group.id).eq(ids)
+        {
+            return inconsistent("its groups are not those of the backup".to_owned());
+        }
         Ok(())
     }
 }
@@ -340,10 +357,10 @@ fn inconsistent<T>(detail: String) -> Result<T, PlanError> {
 }
 
 /// Numbers given once, as numbers.
-mod number_text {
+pub(crate) mod number_text {
     macro_rules! number_text {
         ($name:ident, $id:ident) => {
-            pub(super) mod $name {
+            pub(crate) mod $name {
                 use mail_model::$id;
                 use serde::{Deserialize, Deserializer, Serialize, Serializer};
 

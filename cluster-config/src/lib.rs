@@ -28,6 +28,7 @@ mod oauth;
 mod outbound;
 mod page;
 mod pem;
+pub mod restored;
 pub mod sending;
 mod settings;
 pub mod text;

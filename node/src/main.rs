@@ -36,12 +36,12 @@ const KNOWN: u32 = mail_model::Level::KNOWN.0;
 )]
 struct Arguments {
     /// The cluster file
-    #[arg(long, value_name = "FILE", required_unless_present_any = ["limits", "man", "check_backup"])]
+    #[arg(long, value_name = "FILE", required_unless_present_any = ["limits", "man", "check_backup", "survey_backup"])]
     config: Option<PathBuf>,
     /// Which node of it this is
-    #[arg(long, value_name = "NAME", required_unless_present_any = ["limits", "man", "check_backup"])]
+    #[arg(long, value_name = "NAME", required_unless_present_any = ["limits", "man", "check_backup", "survey_backup"])]
     node: Option<String>,
-    /// Make the shelves of this node, once in its life, and end
+    /// Make the shelves of this node, once in its life, and end; in a restored cluster, fill them from the backup
     #[arg(long)]
     init_shelves: bool,
     /// Run as an older program would that knows levels up to this one: to try an upgrade out
@@ -62,6 +62,9 @@ struct Arguments {
     /// For holdfast backup check --key: read a request as JSON, replay the backup, write the findings as JSON, and end
     #[arg(long, exclusive = true, hide = true)]
     check_backup: bool,
+    /// For holdfast backup restore --cluster: read a request as JSON, write what the backup has as JSON, and end
+    #[arg(long, exclusive = true, hide = true)]
+    survey_backup: bool,
 }
 
 /// Allocations of RocksDB go here too. The GNU allocator takes a lock for each arena, which is a fifth of what a delivery
@@ -125,11 +128,20 @@ fn check_backup() -> anyhow::Result<()> {
     Ok(serde_json::to_writer(io::stdout().lock(), &replayed)?)
 }
 
+fn survey_backup() -> anyhow::Result<()> {
+    let request = serde_json::from_reader(io::stdin().lock())?;
+    let survey = node::backup::survey(&request)?;
+    Ok(serde_json::to_writer(io::stdout().lock(), &survey)?)
+}
+
 fn run(arguments: &Arguments) -> anyhow::Result<Ending> {
     // Whatever asks for "the" provider gets this one; the second call of a process would be a mistake of ours.
     let _ = rustls::crypto::aws_lc_rs::default_provider().install_default();
     if arguments.check_backup {
         return check_backup().map(|()| Ending::Stop);
+    }
+    if arguments.survey_backup {
+        return survey_backup().map(|()| Ending::Stop);
     }
     let (Some(config), Some(node)) = (&arguments.config, &arguments.node) else {
         anyhow::bail!("name the cluster file with --config FILE and the node with --node NAME");

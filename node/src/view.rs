@@ -103,7 +103,7 @@ impl NodeView {
                 .map(|status| self.replica(status, &health))
                 .collect(),
             dead_nodes: health.dead.iter().map(|node| self.names.node(*node)).collect(),
-            last_group: self.plan.groups.iter().map(|group| group.id.0).max(),
+            last_group: self.plan.last_group_in_a_row(),
             clock: self.clock_ailment(),
             key: self.key.trouble(),
             inventory: self.machines.trouble.borrow().clone(),

@@ -242,6 +242,14 @@ impl Cluster {
     /// # Panics
     /// When it does not get ready, or runs already.
     pub fn start_demo(&mut self) -> String {
+        self.start_demo_with(&[])
+    }
+
+    /// The same with further arguments.
+    ///
+    /// # Panics
+    /// As [`Self::start_demo`].
+    pub fn start_demo_with(&mut self, arguments: &[&str]) -> String {
         assert!(self.demo.is_none(), "the demo runs already");
         let Shape {
             nodes,
@@ -255,9 +263,33 @@ impl Cluster {
         demo.arg("--dir").arg(&self.dir);
         demo.args(["demo", "--nodes", &nodes.to_string(), "--shelves", &shelves.to_string()])
             .args(["--groups", &groups.to_string(), "--accounts", &accounts.to_string()])
-            .args(["--base-port", &self.ports.base.to_string()]);
+            .args(["--base-port", &self.ports.base.to_string()])
+            .args(arguments);
         self.demo = Some(Demo::start(demo));
         self.demo.as_mut().expect("just set").line("ready", START_WITHIN)
+    }
+
+    /// Kills all nodes and moves their directory to the returned path. The cluster is then a new demo of at most as many nodes, at
+    /// the same ports, with a cluster file and nothing else.
+    ///
+    /// # Panics
+    /// When a node does not run.
+    pub fn burn_down(&mut self, nodes: u16, shelves: u16) -> PathBuf {
+        assert!(nodes <= self.shape.nodes, "there are no ports for more nodes");
+        self.kill_all(&Vec::from_iter(self.nodes()));
+        self.stop();
+        let former = self.dir.with_file_name("former");
+        fs::rename(&self.dir, &former).expect("it is on the same disk");
+        fs::create_dir(&self.dir).expect("a directory can be made");
+        (self.shape.nodes, self.shape.shelves) = (nodes, shelves);
+        let text = cluster_config::demo::cluster_file(&cluster_config::demo::DemoShape {
+            nodes,
+            shelves,
+            groups: self.shape.groups,
+            base_port: self.ports.base,
+        });
+        fs::write(self.file(), text.expect("a legal shape")).expect("it can be written");
+        former
     }
 
     /// The next line of the demo that starts so.

@@ -13,7 +13,8 @@ use std::{fmt, fs};
 
 use nix::sys::signal::{Signal, kill};
 
-use self::receiver::{NUMBER_FIELD, Receiver};
+use self::receiver::NUMBER_FIELD;
+pub use self::receiver::Receiver;
 use crate::process::client::{Dialect, Smtp, Trouble, patiently};
 use crate::process::{Cluster, Shape};
 
@@ -112,14 +113,36 @@ pub fn run(harms: &[Harm]) -> Result<Report, String> {
 pub fn relaying_to(shape: Shape, port: u16) -> Cluster {
     let mut cluster = Cluster::start(shape);
     cluster.stop();
+    relay_to(&cluster, port);
+    cluster.start_demo();
+    cluster
+}
+
+/// Writes into the cluster file that mail for other sites goes to this port of loopback.
+///
+/// # Panics
+/// When the file cannot be changed.
+pub fn relay_to(cluster: &Cluster, port: u16) {
     let outbound = format!(
         "\n[outbound]\nrelay_from = [\"127.0.0.1/32\"]\nrecipients_per_hour = 100000\nrecipients_per_day = 100000\n\
          [[outbound.smarthost]]\nhost = \"127.0.0.1\"\nport = {port}\ntls = \"optional\"\n"
     );
     let text = fs::read_to_string(cluster.file()).expect("the demo wrote it");
     fs::write(cluster.file(), text + &outbound).expect("it can be written");
-    cluster.start_demo();
-    cluster
+}
+
+/// Hands a node the message with this number, for another site.
+///
+/// # Panics
+/// When it is not taken.
+pub fn send(cluster: &Cluster, node: u16, number: u64) {
+    let to = [format!("x@far{}.example", number % 7)];
+    let send = || {
+        let mut smtp = Smtp::connect(cluster.port(node, 25), Dialect::Smtp)?;
+        smtp.deliver(AUTHOR, &to, message(number).as_bytes()).remove(0)?;
+        smtp.quit()
+    };
+    patiently(Trouble::is_temporary, send).expect("it is taken");
 }
 
 fn message(number: u64) -> String {
@@ -185,13 +208,7 @@ impl Run {
 
     fn send_burst(&mut self, node: u16) {
         for number in self.sent..self.sent + BURST {
-            let to = [format!("x@far{}.example", number % 7)];
-            let send = || {
-                let mut smtp = Smtp::connect(self.cluster.port(node, 25), Dialect::Smtp)?;
-                smtp.deliver(AUTHOR, &to, message(number).as_bytes()).remove(0)?;
-                smtp.quit()
-            };
-            patiently(Trouble::is_temporary, send).expect("it is taken");
+            send(&self.cluster, node, number);
         }
         self.sent += BURST;
     }

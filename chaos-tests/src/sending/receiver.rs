@@ -14,8 +14,9 @@ pub(super) const NUMBER_FIELD: &str = "Subject: number ";
 pub(super) const UNKNOWN: &str = "nobody@";
 
 /// It listens until the process ends.
-pub(super) struct Receiver {
-    pub(super) port: u16,
+pub struct Receiver {
+    /// Where it listens.
+    pub port: u16,
     shared: Arc<Shared>,
 }
 
@@ -34,6 +35,8 @@ pub(super) struct State {
     pub(super) in_flight: BTreeSet<u64>,
     /// While this is set, no message gets its `250`.
     pub(super) is_holding: bool,
+    /// While this is set, each recipient gets `451`.
+    is_deferring: bool,
     /// Messages that wait for their `250`.
     pub(super) held: usize,
     /// Connections so far.
@@ -43,7 +46,11 @@ pub(super) struct State {
 }
 
 impl Receiver {
-    pub(super) fn start() -> io::Result<Self> {
+    /// Begins to listen.
+    ///
+    /// # Errors
+    /// When there is no port.
+    pub fn start() -> io::Result<Self> {
         let listener = TcpListener::bind((Ipv4Addr::LOCALHOST, 0))?;
         let receiver = Self {
             port: listener.local_addr()?.port(),
@@ -58,6 +65,18 @@ impl Receiver {
             }
         });
         Ok(receiver)
+    }
+
+    /// Puts off all recipients from now on, or no longer.
+    pub fn defer(&self, is_deferring: bool) {
+        self.with(|state| state.is_deferring = is_deferring);
+    }
+
+    /// Waits for the message with this number. Returns the number of each one that has come, and how often it has.
+    #[must_use]
+    pub fn arrivals_with(&self, number: u64) -> Vec<(u64, u32)> {
+        self.wait_until(|state| state.arrivals.contains_key(&number));
+        self.with(|state| state.arrivals.clone().into_iter().collect())
     }
 
     pub(super) fn with<T>(&self, change: impl FnOnce(&mut State) -> T) -> T {
@@ -104,6 +123,9 @@ impl Shared {
                     let replied = stream.write_all(b"250 taken\r\n");
                     self.with(|state| state.held -= 1);
                     replied?;
+                }
+                _ if command.starts_with("RCPT") && self.lock().is_deferring => {
+                    stream.write_all(b"451 4.3.0 later\r\n")?
                 }
                 _ if command.contains(UNKNOWN) => stream.write_all(b"550 5.1.1 no such person\r\n")?,
                 _ => stream.write_all(b"250 ok\r\n")?,

@@ -2,6 +2,7 @@
 //! one. `chaos-tests/released` has an archive
 //! of each release and, beside it, what people and their administrator could remember (`chaos-tests/clients/record.py`).
 
+mod rebuilt;
 mod recorded;
 
 use std::collections::BTreeSet;
@@ -270,7 +271,7 @@ fn what_is_kept_beside_the_project_is_whole() {
         let accounts = expected.matches("\"subscribed\": ").count().to_string();
         let mut cluster = Cluster::unpack(&archive);
         cluster.start_demo();
-        let compare = || {
+        let compare = |cluster: &Cluster| {
             // One after the other: a maildrop is open in one session at a time.
             for node in cluster.nodes() {
                 let ports = [143, 110].map(|port| cluster.port(node, port).to_string());
@@ -285,8 +286,10 @@ fn what_is_kept_beside_the_project_is_whole() {
                 assert!(told == expected, "n{node}, of {}: {differs:?}", archive.display());
             }
         };
-        compare();
+        compare(&cluster);
         raise(&cluster);
-        compare();
+        compare(&cluster);
+        rebuilt::on_one_node_with_the_backup_key(&mut cluster);
+        compare(&cluster);
     }
 }

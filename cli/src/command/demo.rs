@@ -7,17 +7,23 @@
 use std::future::pending;
 use std::path::PathBuf;
 use std::process::ExitCode;
+use std::time::SystemTime;
 
 use anyhow::{Context, bail};
+use archive::place::Address;
 use clap::builder::RangedU64ValueParser;
 use cluster_config::demo::Relay;
+use cluster_config::{ClusterConfig, FoundingPlan, NodeConfig};
 use tokio::signal::unix::{Signal, SignalKind, signal};
 
-use super::{Global, go_on};
+use super::backup::access::{KeyOption, PlaceOptions};
+use super::backup::rebuild::Wanted;
+use super::{Global, go_on, moment};
 use crate::admin_client::AdminClient;
 use crate::demo::place::{Place, Shape};
 use crate::demo::processes::{Nodes, Programs};
 use crate::demo::{accounts, ready, relay, screen};
+use crate::found::{self, Founding, Places};
 use crate::limits::{DEMO_ACCOUNTS, DEMO_ACCOUNTS_MAX, DEMO_GROUPS};
 use crate::output;
 use crate::progress::Progress;
@@ -25,6 +31,8 @@ use crate::progress::Progress;
 /// Run a whole cluster on this machine, with accounts ready to use
 #[derive(clap::Args)]
 #[command(
+    mut_group("PlaceOptions", |group| group.requires("restore_from")),
+    mut_group("KeyOption", |group| group.requires("restore_from")),
     after_help = "Examples:\n  holdfast demo\n  holdfast demo --dir DIR --nodes 5 --base-port 30000\n  holdfast demo --relay localhost:2525\n\n\
     Runs until Ctrl-C, SIGTERM or the end of the terminal. Started again on the same directory, it finds all mail. Ports of node n are \
     base + 1000 n + the standard port; accounts are user1@demo.test and so on, with the password demo."
@@ -49,6 +57,19 @@ pub(super) struct Demo {
     /// The SMTP server that takes all mail for other sites, without a log-in [default: no mail leaves]
     #[arg(long, value_name = "HOST:PORT")]
     relay: Option<Relay>,
+    /// Found the demo with all that the backup in this place has, as holdfast backup restore --cluster does
+    #[arg(long, value_name = "PLACE")]
+    restore_from: Option<Address>,
+    /// Restore it as it was at this time, such as 2h or '2026-03-01 14:30' [default: the last state]
+    #[arg(long, value_name = "TIME", requires = "restore_from", value_parser = moment::parse)]
+    at: Option<u64>,
+    /// If that time lies in a gap of the backup, take the last state before the gap
+    #[arg(long, requires = "restore_from")]
+    accept_gap: bool,
+    #[command(flatten)]
+    key: KeyOption,
+    #[command(flatten)]
+    access: PlaceOptions,
 }
 
 pub(super) fn run(global: &Global, demo: &Demo) -> anyhow::Result<ExitCode> {
@@ -68,7 +89,12 @@ pub(super) fn run(global: &Global, demo: &Demo) -> anyhow::Result<ExitCode> {
     let place = Place::take(&dir)?;
     let config = place.cluster(&demo.shape(), demo.relay.as_ref())?;
     output::line(&format!("demo in {}", place.dir().display()))?;
-    if let Some(recovery_key) = place.found(&config)? {
+    // The same command again goes on with a restored demo.
+    let is_ordinary = |node: &NodeConfig| FoundingPlan::load(&node.state_dir).is_ok_and(|plan| plan.restored.is_none());
+    if demo.restore_from.is_some() && config.nodes.iter().any(is_ordinary) {
+        bail!("this demo is founded already: restore into another directory, with --dir DIR");
+    }
+    if let Some(recovery_key) = place.found(&config, |places| demo.prepare(global, &config, places))? {
         output::line(&format!(
             "recovery key of this cluster, shown this once: {recovery_key}"
         ))?;
@@ -122,6 +148,22 @@ async fn live(
 }
 
 impl Demo {
+    /// The cluster to found, and whether its recovery key is a new one.
+    fn prepare(&self, global: &Global, config: &ClusterConfig, places: Places<'_>) -> anyhow::Result<(Founding, bool)> {
+        let Some(place) = &self.restore_from else {
+            let founding = found::prepare(config, places, None, SystemTime::now());
+            return Ok((founding.context("the cluster was not founded")?, true));
+        };
+        let wanted = Wanted {
+            place,
+            access: &self.access,
+            key: &self.key,
+            at: self.at,
+            accepts_gap: self.accept_gap,
+        };
+        wanted.prepare(global, config, places)
+    }
+
     fn shape(&self) -> Shape {
         Shape {
             nodes: self.nodes,

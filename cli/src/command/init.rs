@@ -1,7 +1,7 @@
 //! `holdfast init`: founds a cluster. Shows the recovery key before anything is written, so that no cluster exists
 //! whose key was never seen.
 
-use std::path::PathBuf;
+use std::path::{Path, PathBuf};
 use std::time::SystemTime;
 
 use anyhow::Context;
@@ -9,6 +9,7 @@ use cluster_config::{ClusterConfig, PolicyPlan};
 use serde::Serialize;
 
 use super::Global;
+use super::backup::rebuild::Summary;
 use super::size::{self, Size};
 use crate::found::{self, Founding, Places};
 use crate::output;
@@ -35,13 +36,17 @@ pub(super) struct Init {
 struct Founded {
     cluster: String,
     name: String,
-    recovery_key: String,
+    /// Absent if it is that of the former cluster.
+    #[serde(skip_serializing_if = "Option::is_none")]
+    recovery_key: Option<String>,
     /// Where the administrator's certificate is.
     admin_dir: String,
     /// Directories to carry to other machines.
     carry: Vec<Carried>,
     #[serde(flatten)]
-    policy: PolicyPlan,
+    policy: Option<PolicyPlan>,
+    #[serde(flatten)]
+    restored: Option<Summary>,
 }
 
 #[derive(Serialize)]
@@ -55,10 +60,7 @@ pub(super) fn run(global: &Global, init: &Init) -> anyhow::Result<()> {
     let now = SystemTime::now();
     let config = global.cluster()?;
     config.check_certificate(now)?;
-    let bundles = match &init.bundles {
-        Some(dir) => std::path::absolute(dir)?,
-        None => config.file.with_file_name("bundles"),
-    };
+    let bundles = bundles_dir(&config, init.bundles.as_deref())?;
     let places = Places {
         here: &init.node,
         bundles: &bundles,
@@ -66,19 +68,35 @@ pub(super) fn run(global: &Global, init: &Init) -> anyhow::Result<()> {
     size::explain(Some(init.default_quota));
     let founding =
         found::prepare(&config, places, init.default_quota.limit(), now).context("the cluster was not founded")?;
-    let founded = Founded::of(&config, &founding);
+    complete(global, &config, founding, true)
+}
+
+/// Where the files of nodes on other machines go.
+pub(super) fn bundles_dir(config: &ClusterConfig, given: Option<&Path>) -> std::io::Result<PathBuf> {
+    given.map_or_else(|| Ok(config.file.with_file_name("bundles")), std::path::absolute)
+}
+
+/// Shows the recovery key if it `is_new`, writes the files, and says how to go on.
+pub(super) fn complete(
+    global: &Global,
+    config: &ClusterConfig,
+    founding: Founding,
+    is_new: bool,
+) -> anyhow::Result<()> {
+    let founded = Founded::of(config, &founding, is_new);
     show_key(global, &founded).context("show the recovery key")?;
-    founding
-        .write()
-        .context("the cluster was not founded, and the recovery key above is void")?;
+    founding.write().context(match is_new {
+        true => "the cluster was not founded, and the recovery key above is void",
+        false => "the cluster was not founded",
+    })?;
     if !(global.json || global.quiet) {
-        next_steps(&config, &founded)?;
+        next_steps(config, &founded)?;
     }
     Ok(())
 }
 
 impl Founded {
-    fn of(config: &ClusterConfig, founding: &Founding) -> Self {
+    fn of(config: &ClusterConfig, founding: &Founding, shows_key: bool) -> Self {
         let plan = founding.plan();
         let carried = |(name, from): &(cluster_config::Name, PathBuf)| Carried {
             node: name.to_string(),
@@ -91,10 +109,11 @@ impl Founded {
         Self {
             cluster: plan.cluster.to_string(),
             name: plan.name.clone(),
-            recovery_key: founding.recovery_key().to_string(),
+            recovery_key: shows_key.then(|| founding.recovery_key().to_string()),
             admin_dir: config.admin_dir.display().to_string(),
             carry: founding.bundles().iter().map(carried).collect(),
-            policy: plan.policy.clone().unwrap_or_default(),
+            policy: plan.policy.clone(),
+            restored: plan.restored.as_ref().map(Summary::of),
         }
     }
 }
@@ -104,10 +123,10 @@ fn show_key(global: &Global, founded: &Founded) -> anyhow::Result<()> {
     if global.json {
         return output::json(founded);
     }
-    output::line(&format!(
-        "Recovery key, shown this once:\n\n    {}\n",
-        founded.recovery_key
-    ))?;
+    let Some(key) = &founded.recovery_key else {
+        return Ok(());
+    };
+    output::line(&format!("Recovery key, shown this once:\n\n    {key}\n"))?;
     output::line(
         "Write it down and keep it away from these machines. Without it no certificate can be issued, and no lost machine \
          brought back.\n",
@@ -121,14 +140,13 @@ fn next_steps(config: &ClusterConfig, founded: &Founded) -> std::io::Result<()> 
         "administrator's certificate: {}",
         config.admin_certificate().chain.display()
     ))?;
-    output::line(&format!(
-        "default quota: {}; time zone: {}; holdfast policy set changes both",
-        founded
-            .policy
-            .default_quota_bytes
-            .map_or("none".to_owned(), output::bytes),
-        founded.policy.time_zone.as_deref().unwrap_or("UTC")
-    ))?;
+    if let Some(policy) = &founded.policy {
+        output::line(&format!(
+            "default quota: {}; time zone: {}; holdfast policy set changes both",
+            policy.default_quota_bytes.map_or("none".to_owned(), output::bytes),
+            policy.time_zone.as_deref().unwrap_or("UTC")
+        ))?;
+    }
     let file = config.file.display();
     for Carried { node, from, to } in &founded.carry {
         output::line(&format!(

@@ -14,6 +14,13 @@ pub(super) fn parse(text: &str) -> Result<u64, &'static str> {
     ms.ok_or(ADVICE)
 }
 
+/// Refuses a value of `--at` that has not come yet.
+pub(super) fn ensure_past(at_ms: u64) -> anyhow::Result<()> {
+    let is_past = i128::from(at_ms) <= i128::from(Timestamp::now().as_millisecond());
+    anyhow::ensure!(is_past, "--at ({} UTC) lies in the future", crate::output::time(at_ms));
+    Ok(())
+}
+
 fn at(text: &str, now: Timestamp) -> Option<Timestamp> {
     let now = now.to_zoned_datetime(TimeZone::UTC);
     let lower = text.to_lowercase();

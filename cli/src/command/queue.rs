@@ -108,7 +108,7 @@ struct Which {
     /// Only deliveries to this domain
     #[arg(long, value_parser = Domain::new)]
     domain: Option<Domain>,
-    /// Only what waits for this reason: new, deferred, allowance, held; for accounts here full or group
+    /// Only what waits for this reason: new, deferred, allowance, held, restored; for accounts here full or group
     #[arg(long)]
     reason: Option<QueueReason>,
     /// Only deliveries whose last attempt ended with these words, such as 4.7.1

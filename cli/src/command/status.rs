@@ -191,10 +191,16 @@ fn filter_table(rows: &[FilterRow]) -> std::io::Result<()> {
     output::gap()
 }
 
-fn held_line(HeldRow { charged_to, deliveries }: &HeldRow) -> String {
-    let line = format!(
-        "held: {charged_to} has used up its allowance, and mail to {deliveries} recipients waits: holdfast events says what to do"
-    );
+fn held_line(row: &HeldRow) -> String {
+    let (charged_to, deliveries) = (&row.charged_to, row.deliveries);
+    let line = match row.is_restored {
+        true => format!(
+            "held: mail to {deliveries} recipients waits since the cluster was restored: holdfast queue list --reason restored"
+        ),
+        false => format!(
+            "held: {charged_to} has used up its allowance, and mail to {deliveries} recipients waits: holdfast events says what to do"
+        ),
+    };
     Tone::Warning.paint(&output::escaped(&line)).into_owned()
 }
 

@@ -7,14 +7,13 @@ use std::io::Write;
 use std::net::{TcpListener, UdpSocket};
 use std::os::unix::fs::{DirBuilderExt, OpenOptionsExt, PermissionsExt};
 use std::path::{Path, PathBuf};
-use std::time::SystemTime;
 
 use anyhow::{Context, bail};
 use cluster_config::demo::{Relay, cluster_file, with_relay};
 use cluster_config::{ClusterConfig, Listener, PLAN_FILE, Transport};
 use nix::fcntl::{Flock, FlockArg};
 
-use crate::found::{self, Places};
+use crate::found::{Founding, Places};
 
 const CLUSTER_FILE: &str = "cluster.toml";
 const LOCK_FILE: &str = "demo.lock";
@@ -114,8 +113,12 @@ impl Place {
         write().with_context(|| format!("write {}", file.display()))
     }
 
-    /// Founds the cluster, unless it was, and returns its recovery key.
-    pub(crate) fn found(&self, config: &ClusterConfig) -> anyhow::Result<Option<String>> {
+    /// Founds the cluster, unless it was, and returns its recovery key if `prepare` says that it is new.
+    pub(crate) fn found(
+        &self,
+        config: &ClusterConfig,
+        prepare: impl FnOnce(Places<'_>) -> anyhow::Result<(Founding, bool)>,
+    ) -> anyhow::Result<Option<String>> {
         if config.nodes.iter().all(|node| node.state_dir.join(PLAN_FILE).exists()) {
             return Ok(None);
         }
@@ -124,11 +127,10 @@ impl Place {
             here: &[],
             bundles: &bundles,
         };
-        let founding =
-            found::prepare(config, places, None, SystemTime::now()).context("the cluster was not founded")?;
-        let recovery_key = founding.recovery_key().to_string();
+        let (founding, is_key_new) = prepare(places)?;
+        let recovery_key = is_key_new.then(|| founding.recovery_key().to_string());
         founding.write().context("the cluster was not founded")?;
-        Ok(Some(recovery_key))
+        Ok(recovery_key)
     }
 }
 
@@ -274,7 +276,9 @@ mod tests {
             ..NOTHING_ASKED
         };
         let config = place.cluster(&shape, None).unwrap();
-        assert!(place.found(&config).unwrap().is_some());
-        assert!(place.found(&config).unwrap().is_none());
+        let now = std::time::SystemTime::now();
+        let prepare = |places: Places<'_>| Ok((crate::found::prepare(&config, places, None, now)?, true));
+        assert!(place.found(&config, prepare).unwrap().is_some());
+        assert!(place.found(&config, prepare).unwrap().is_none());
     }
 }

@@ -20,7 +20,9 @@ use std::collections::BTreeSet;
 use std::path::{Path, PathBuf};
 use std::time::SystemTime;
 
-use cluster_config::{ClusterConfig, FoundingPlan, Name, PLAN_FILE, PlanError, tls};
+use cluster_config::restored::{BackupSource, Heir, SOURCE_FILE, Survey};
+use cluster_config::{ClusterConfig, FoundingPlan, Name, NodePlan, PLAN_FILE, PlanError, tls};
+use mail_model::{ClusterId, GroupId, ReplicaId};
 
 pub use issue::{Recipient, issue};
 pub(crate) use join::Joining;
@@ -119,45 +121,124 @@ pub fn prepare(
     default_quota_bytes: Option<u64>,
     now: SystemTime,
 ) -> Result<Founding, FoundError> {
-    if let Some(unknown) = places.here.iter().find(|name| config.node(name).is_none()) {
-        return Err(FoundError::NoNode(unknown.clone()));
+    Draft::new(config, places, RecoveryKey::make()?, now)?.empty(default_quota_bytes)
+}
+
+/// The ids and keys of a new cluster, without its groups.
+pub struct Draft<'a> {
+    config: &'a ClusterConfig,
+    places: Places<'a>,
+    now: SystemTime,
+    cluster: ClusterId,
+    nodes: Vec<NodePlan>,
+    /// Of each of these nodes.
+    certificates: Vec<Issued>,
+    authority: Authority,
+    recovery_key: RecoveryKey,
+}
+
+impl<'a> Draft<'a> {
+    /// Gives ids, and makes the CA and the keys of the nodes.
+    ///
+    /// # Errors
+    /// When the places do not fit the cluster file, or a certificate cannot be made.
+    pub fn new(
+        config: &'a ClusterConfig,
+        places: Places<'a>,
+        recovery_key: RecoveryKey,
+        now: SystemTime,
+    ) -> Result<Self, FoundError> {
+        if let Some(unknown) = places.here.iter().find(|name| config.node(name).is_none()) {
+            return Err(FoundError::NoNode(unknown.clone()));
+        }
+        let hosts: BTreeSet<&str> = config.nodes.iter().map(|node| node.host.as_str()).collect();
+        if places.here.is_empty() && hosts.len() > 1 {
+            return Err(FoundError::SeveralMachines);
+        }
+        let (nodes, authority) = (plan::nodes(config)?, Authority::make(&config.name, now)?);
+        let certificates = config.nodes.iter().zip(&nodes);
+        let certificates = certificates.map(|(node, planned)| authority.node(planned.id, &node.host, None, now));
+        Ok(Self {
+            config,
+            places,
+            now,
+            cluster: plan::cluster_id(config)?,
+            certificates: certificates.collect::<Result<_, _>>()?,
+            nodes,
+            authority,
+            recovery_key,
+        })
     }
-    let hosts: BTreeSet<&str> = config.nodes.iter().map(|node| node.host.as_str()).collect();
-    if places.here.is_empty() && hosts.len() > 1 {
-        return Err(FoundError::SeveralMachines);
+
+    /// Its keys, so that secrets can be sealed to them.
+    #[must_use]
+    pub fn heir(&self) -> Heir {
+        let pair = |issued: &Issued| (issued.certificate_pem.clone(), issued.key_pem.clone());
+        Heir {
+            cluster: self.cluster,
+            authority: self.authority.public_key().to_vec(),
+            nodes: self.certificates.iter().map(pair).collect(),
+        }
     }
-    let cluster = plan::cluster_id(config)?;
-    let nodes = plan::nodes(config)?;
-    let authority = Authority::make(&config.name, now)?;
-    let recovery_key = RecoveryKey::make()?;
-    let sealed = recovery_key.seal(cluster, authority.key_der())?;
-    let mut plan = plan::assemble(config, cluster, nodes, sealed)?;
-    plan.policy = Some(plan::policy(default_quota_bytes));
-    proven(&recovery_key, &plan, &authority)?;
-    let mut files = Files::default();
-    let mut bundles = Vec::new();
-    add_admin(&mut files, config, &authority, now)?;
-    let service = authority.service(config, now)?;
-    for (node, planned) in config.nodes.iter().zip(&plan.nodes) {
-        let here = places.here.is_empty() || places.here.iter().any(|name| name == node.name.as_str());
-        let dir = if here {
-            files.must_be_empty(node.shelves.iter().map(|shelf| shelf.path.clone()));
-            node.state_dir.clone()
-        } else {
-            let dir = places.bundles.join(node.name.as_str());
-            bundles.push((node.name.clone(), dir.clone()));
-            dir
-        };
-        let issued = authority.node(planned.id, &node.host, None, now)?;
-        add_node(&mut files, &dir, &authority, &issued, (config, &service), &plan)?;
+
+    /// The cluster with the empty groups of its file.
+    ///
+    /// # Errors
+    /// When something exists where the founding would write.
+    pub fn empty(&self, default_quota_bytes: Option<u64>) -> Result<Founding, FoundError> {
+        let groups = Vec::from_iter((0..=self.config.groups).map(GroupId));
+        let mut plan = self.plan(&groups, plan::FIRST_REPLICA)?;
+        plan.policy = Some(plan::policy(default_quota_bytes));
+        self.founding(plan, None)
     }
-    files.check()?;
-    Ok(Founding {
-        plan,
-        recovery_key,
-        files,
-        bundles,
-    })
+
+    /// The cluster with the groups of a backup. Each node gets `source`, to fill its shelves from.
+    ///
+    /// # Errors
+    /// As [`Draft::empty`].
+    pub fn restored(&self, survey: Survey, source: &BackupSource) -> Result<Founding, FoundError> {
+        let groups = Vec::from_iter(survey.restored.groups.iter().map(|group| group.id));
+        let mut plan = self.plan(&groups, survey.first_replica)?;
+        plan.restored = Some(survey.restored);
+        self.founding(plan, Some(source))
+    }
+
+    fn plan(&self, groups: &[GroupId], first_replica: ReplicaId) -> Result<FoundingPlan, FoundError> {
+        let sealed = self.recovery_key.seal(self.cluster, self.authority.key_der())?;
+        let nodes = self.nodes.clone();
+        plan::assemble(self.config, (self.cluster, sealed), nodes, (groups, first_replica))
+    }
+
+    fn founding(&self, plan: FoundingPlan, source: Option<&BackupSource>) -> Result<Founding, FoundError> {
+        let (config, places, authority) = (self.config, self.places, &self.authority);
+        proven(&self.recovery_key, &plan, authority)?;
+        let mut files = Files::default();
+        let mut bundles = Vec::new();
+        add_admin(&mut files, config, authority, self.now)?;
+        let service = authority.service(config, self.now)?;
+        for (node, issued) in config.nodes.iter().zip(&self.certificates) {
+            let here = places.here.is_empty() || places.here.iter().any(|name| name == node.name.as_str());
+            let dir = if here {
+                files.must_be_empty(node.shelves.iter().map(|shelf| shelf.path.clone()));
+                node.state_dir.clone()
+            } else {
+                let dir = places.bundles.join(node.name.as_str());
+                bundles.push((node.name.clone(), dir.clone()));
+                dir
+            };
+            if let Some(source) = source {
+                files.add(NewFile::secret(dir.join(SOURCE_FILE), source.to_toml()));
+            }
+            add_node(&mut files, &dir, authority, issued, (config, &service), &plan)?;
+        }
+        files.check()?;
+        Ok(Founding {
+            plan,
+            recovery_key: self.recovery_key.clone(),
+            files,
+            bundles,
+        })
+    }
 }
 
 /// What is printed must open what is stored, or the cluster would be founded without a way back.

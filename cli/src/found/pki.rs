@@ -99,6 +99,12 @@ impl Authority {
         self.issuer.key().serialized_der()
     }
 
+    /// Its public key, a point of P-256.
+    #[must_use]
+    pub fn public_key(&self) -> &[u8] {
+        self.issuer.key().public_key_raw()
+    }
+
     /// A certificate for a node, which also covers the host at which it is reached. It outranks the key that the node has
     /// `entered`.
     ///

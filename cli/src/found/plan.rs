@@ -6,12 +6,12 @@
 use aws_lc_rs::rand;
 use cluster_config::{ClusterConfig, FoundedGroup, FoundingPlan, Name, NodePlan, PolicyPlan, ShelfPlan};
 use jiff::tz::TimeZone;
-use mail_model::{ClusterId, NodeId, ReplicaId, ShelfId};
+use mail_model::{ClusterId, GroupId, NodeId, ReplicaId, ShelfId};
 
 use super::{FoundError, RecoveryError};
 
 /// Replica ids start at 1, so that 0 in a record is a mistake.
-const FIRST_REPLICA: ReplicaId = ReplicaId(1);
+pub(super) const FIRST_REPLICA: ReplicaId = ReplicaId(1);
 
 pub(super) fn cluster_id(config: &ClusterConfig) -> Result<ClusterId, FoundError> {
     config.id.map_or_else(|| random_id().map(ClusterId), Ok)
@@ -35,14 +35,16 @@ pub(super) fn nodes(config: &ClusterConfig) -> Result<Vec<NodePlan>, FoundError>
     config.nodes.iter().map(node).collect()
 }
 
+/// `ids` are those of the groups, the system group first.
 pub(super) fn assemble(
     config: &ClusterConfig,
-    cluster: ClusterId,
+    (cluster, sealed_authority_key): (ClusterId, String),
     nodes: Vec<NodePlan>,
-    sealed_authority_key: String,
+    (ids, mut next_replica): (&[GroupId], ReplicaId),
 ) -> Result<FoundingPlan, FoundError> {
-    let mut next_replica = FIRST_REPLICA;
-    let groups = FoundedGroup::place(&nodes, config.groups, config.replication, &mut next_replica);
+    let mail_groups = u32::try_from(ids.len().saturating_sub(1)).unwrap_or(u32::MAX);
+    let mut groups = FoundedGroup::place(&nodes, mail_groups, config.replication, &mut next_replica);
+    groups.iter_mut().zip(ids).for_each(|(group, id)| group.id = *id);
     let cluster = (cluster, &config.name);
     Ok(FoundingPlan::new(
         cluster,

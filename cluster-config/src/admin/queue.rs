@@ -106,16 +106,19 @@ pub enum QueueReason {
     Allowance,
     /// An administrator holds it.
     Held,
+    /// The cluster was restored from a backup with it, and the former cluster may have sent it.
+    Restored,
 }
 
 impl QueueReason {
-    const ALL: [Self; 6] = [
+    const ALL: [Self; 7] = [
         Self::Full,
         Self::Group,
         Self::New,
         Self::Deferred,
         Self::Allowance,
         Self::Held,
+        Self::Restored,
     ];
 }
 
@@ -252,13 +255,16 @@ impl QueueSum {
     }
 }
 
-/// Mail that an allowance holds.
+/// Mail that an allowance holds, or that waits since the cluster was restored.
 #[derive(Clone, Debug, PartialEq, Eq, Serialize, Deserialize)]
 pub struct HeldRow {
-    /// As in [`QueueRow::charged_to`].
+    /// As in [`QueueRow::charged_to`]; empty with `is_restored`.
     pub charged_to: String,
     /// For how many recipients.
     pub deliveries: u64,
+    /// It waits for [`QueueReason::Restored`].
+    #[serde(default, skip_serializing_if = "std::ops::Not::not")]
+    pub is_restored: bool,
 }
 
 /// Changes queued deliveries. Any node can be asked.

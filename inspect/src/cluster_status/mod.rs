@@ -179,7 +179,12 @@ impl ClusterStatus {
         let filters = reports().flat_map(|report| report.filters.clone()).collect();
         let screening = reports().flat_map(|report| report.screening.clone()).collect();
         let backup = reports().flat_map(|report| report.backup.clone()).collect();
-        let held = Vec::from_iter(reports().flat_map(|report| report.held.clone()));
+        let held = reports().flat_map(|report| report.held.clone());
+        let (restored, mut held): (Vec<_>, Vec<_>) = held.partition(|row| row.is_restored);
+        held.extend(restored.into_iter().reduce(|sum, row| HeldRow {
+            deliveries: sum.deliveries + row.deliveries,
+            ..sum
+        }));
         let nodes = answers
             .into_iter()
             .map(|(name, answer)| {

@@ -52,6 +52,10 @@ const _: () = assert!(BACKUP_NEWS_AT_ONCE * (BACKUP_ERROR_BYTES_MAX + 256) < PAY
 pub(crate) const BASE_BLOBS_AT_ONCE: usize = 1_024;
 /// Segments that a restore reads ahead of the one that it applies.
 pub(crate) const SEGMENTS_AHEAD: usize = 4;
+/// Blobs that a new cluster reads from a backup in one step: 64 MiB at most.
+pub(crate) const SEED_BLOBS_AT_ONCE: usize = 256;
+/// Such steps that are under way.
+pub(crate) const SEED_READS_AT_ONCE: usize = 4;
 /// How long a restore waits for its scratch database to close, before it removes the files.
 pub(crate) const SCRATCH_CLOSED_WITHIN: Duration = Duration::from_secs(30);
 /// How often a restore looks whether the disk of its scratch database fills up.
@@ -76,5 +80,5 @@ mail_model::limits_table!("node: backup":
     BACKUP_LOGS_AT_ONCE, BACKUP_ENTRIES_HURRY, BACKUP_TAKE_OVER, BACKUP_RANKS_MAX, BACKUP_GAP_DEFERRED, BACKUP_CLAIM_EVERY,
     BACKUP_CLAIM_LASTS, BACKUP_CATCH_UP_WITHIN, BACKUP_LOG_RETRY_MAX, BACKUP_BASE_RETRY_MAX,
     BACKUP_REACHED_WITHIN, BACKUP_LOG_LATE, BACKUP_RUN_LATE,
-    BASE_BLOBS_AT_ONCE, SEGMENTS_AHEAD, SCRATCH_CLOSED_WITHIN,
+    BASE_BLOBS_AT_ONCE, SEGMENTS_AHEAD, SEED_BLOBS_AT_ONCE, SEED_READS_AT_ONCE, SCRATCH_CLOSED_WITHIN,
 );

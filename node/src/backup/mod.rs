@@ -12,6 +12,8 @@ mod report;
 mod restore;
 mod schedule;
 mod scratch;
+mod seed;
+mod survey;
 mod target;
 
 pub use self::copy::{CopyError, archive_base, archive_entries};
@@ -21,4 +23,6 @@ pub use self::replay::check_by_replay;
 pub(crate) use self::report::{Seen, without_the_absent};
 pub(crate) use self::restore::{Job, Restores};
 pub(crate) use self::schedule::{BackupScheduler, next_run_ms};
+pub(crate) use self::seed::Seeder;
+pub use self::survey::survey;
 pub(crate) use self::target::{Target, configured, wrappers};

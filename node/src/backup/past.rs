@@ -9,11 +9,11 @@ use std::path::Path;
 use std::sync::Arc;
 use std::time::Duration;
 
-use archive::{ArchiveError, BaseReader, Gap, Reader, Step};
+use archive::{ArchiveError, BaseReader, Gap, Reader, Route, Step};
 use bytes::Bytes;
 use directory::{AccountState, AccountSummary, Directory, DirectoryMachine, Read, Unavailable};
 use futures::{StreamExt, TryStreamExt, stream};
-use mail_model::{BlobId, ClusterId, GroupId, Level, LogIndex, NodeId, ReplicaId, ShelfId};
+use mail_model::{BlobId, ClusterId, GroupId, Level, LogIndex, LogPosition, NodeId, ReplicaId, ShelfId};
 use mailstore::MailMachine;
 use replication::{
     Applied, BoxFuture, CheckedPiece, Command, Feed, GroupClient, Loading, ProposeError, QueryReply, ReadError, Replay,
@@ -87,10 +87,37 @@ impl PastGroup {
     pub async fn open(
         reader: &Reader,
         (group, moment_ms): (GroupId, u64),
+        within: (&Path, &SharedPool),
+        progress: impl Fn(usize, usize),
+    ) -> Result<Self, PastError> {
+        let way = reader.route(group, moment_ms).await?;
+        Self::replay(reader, (group, moment_ms), way, within, progress).await
+    }
+
+    /// The same for exactly this state, whatever was archived since.
+    ///
+    /// # Errors
+    /// See [`PastError`]. [`ReplayError::Unfit`] if the archive no longer leads there.
+    pub async fn open_at(
+        reader: &Reader,
+        (group, position): (GroupId, LogPosition),
+        within: (&Path, &SharedPool),
+    ) -> Result<Self, PastError> {
+        let way = reader.route_to(group, position.entry).await?;
+        let past = Self::replay(reader, (group, u64::MAX), way, within, |_, _| {}).await?;
+        match past.replay.position() == position {
+            true => Ok(past),
+            false => Err(ReplayError::Unfit(format!("it no longer leads to entry {}", position.entry)).into()),
+        }
+    }
+
+    async fn replay(
+        reader: &Reader,
+        (group, moment_ms): (GroupId, u64),
+        (route, base): (Route, BaseReader),
         (scratch, pool): (&Path, &SharedPool),
         progress: impl Fn(usize, usize),
     ) -> Result<Self, PastError> {
-        let (route, base) = reader.route(group, moment_ms).await?;
         let (dir, pool) = (scratch.to_owned(), pool.clone());
         let open = tokio::task::spawn_blocking(move || {
             let scratch = Scratch::new(&dir, &pool)?;
@@ -129,6 +156,11 @@ impl PastGroup {
     #[must_use]
     pub fn state(&self) -> &Replay {
         &self.replay
+    }
+
+    /// The same, to be changed.
+    pub(super) fn state_mut(&mut self) -> &mut Replay {
+        &mut self.replay
     }
 
     /// The gap in which the moment lies. Then this is the last state before the gap.

@@ -120,7 +120,7 @@ impl Worker for Founder {
     }
 }
 
-fn founding(setup: &Setup) -> Found {
+pub(super) fn founding(setup: &Setup) -> Found {
     let plan = &setup.plan;
     let node = |node: &cluster_config::NodePlan| NewNode {
         id: node.id,

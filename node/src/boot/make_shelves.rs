@@ -11,7 +11,7 @@ use std::os::unix::fs::DirBuilderExt;
 
 use anyhow::{Context, bail};
 use cluster_config::{PLAN_FILE, ShelfDir};
-use shelf::{ErrorClass, Opened, SharedPool, Shelf, ShelfIdentity, ShelfLabel};
+use shelf::{ErrorClass, Opened, ReplicaStore, SharedPool, Shelf, ShelfIdentity, ShelfLabel};
 
 use super::VIEWS_DIR;
 use super::setup::Setup;
@@ -47,10 +47,29 @@ pub(crate) fn make_shelves(setup: &Setup) -> anyhow::Result<()> {
         make(setup, dir, &pool).with_context(|| failed(dir))?;
     }
     // A shelf keeps its marks on the others, too, so that they have to be there when the first is opened.
+    let (mut shelves, mut stores) = (Vec::new(), Vec::new());
     for dir in &setup.node.shelves {
-        fill(setup, dir, &pool).with_context(|| failed(dir))?;
-        tracing::info!(shelf = %dir.name, path = %dir.path.display(), "shelf made");
+        let shelf = open(setup, dir, &pool).with_context(|| failed(dir))?;
+        stores.extend(add_replicas(setup, &shelf, identity(setup, dir)?).with_context(|| failed(dir))?);
+        shelves.push((dir, shelf));
     }
+    let filled = match &setup.plan.restored {
+        Some(restored) => super::restored::fill(setup, restored, stores),
+        None => {
+            drop(stores);
+            Ok(())
+        }
+    };
+    for (dir, shelf) in shelves {
+        let within = SHELF_END_WITHIN.as_secs();
+        if !shelf.close(SHELF_END_WITHIN) && filled.is_ok() {
+            bail!("{}: the shelf did not close within {within} s", failed(dir));
+        }
+        if filled.is_ok() {
+            tracing::info!(shelf = %dir.name, path = %dir.path.display(), "shelf made");
+        }
+    }
+    filled?;
     state.note_shelves()
 }
 
@@ -84,28 +103,22 @@ fn make(setup: &Setup, dir: &ShelfDir, pool: &SharedPool) -> anyhow::Result<()> 
     Ok(())
 }
 
-/// The replicas that it was founded with.
-fn fill(setup: &Setup, dir: &ShelfDir, pool: &SharedPool) -> anyhow::Result<()> {
-    let shelf = match shelf::open(&setup.shelf_config(dir), pool)? {
-        Opened::Sound(shelf, _) => shelf,
+fn open(setup: &Setup, dir: &ShelfDir, pool: &SharedPool) -> anyhow::Result<Shelf> {
+    match shelf::open(&setup.shelf_config(dir), pool)? {
+        Opened::Sound(shelf, _) => Ok(shelf),
         Opened::Doubtful(_) => bail!(
             "an earlier attempt was cut off in the middle of this shelf: remove {} and try again",
             dir.path.display()
         ),
-    };
-    add_replicas(setup, &shelf, identity(setup, dir)?)?;
-    if !shelf.close(SHELF_END_WITHIN) {
-        bail!("the shelf did not close within {} s", SHELF_END_WITHIN.as_secs());
     }
-    Ok(())
 }
 
-fn add_replicas(setup: &Setup, shelf: &Shelf, identity: ShelfIdentity) -> anyhow::Result<()> {
+/// The replicas that it was founded with.
+fn add_replicas(setup: &Setup, shelf: &Shelf, identity: ShelfIdentity) -> anyhow::Result<Vec<ReplicaStore>> {
     let there = shelf.replicas()?;
-    for (replica, group) in setup.replicas_on(identity.shelf) {
-        if there.iter().all(|info| info.id != replica) {
-            shelf.create_replica(replica, group)?;
-        }
-    }
-    Ok(())
+    let store = |(replica, group)| match there.iter().any(|info| info.id == replica) {
+        true => shelf.replica(replica),
+        false => shelf.create_replica(replica, group),
+    };
+    Ok(setup.replicas_on(identity.shelf).map(store).collect::<Result<_, _>>()?)
 }

@@ -12,6 +12,7 @@ mod levels;
 mod make_shelves;
 mod others;
 mod reload;
+mod restored;
 mod setup;
 mod state_dir;
 mod workers;

@@ -35,6 +35,14 @@ pub(crate) struct Readers {
     elsewhere: Vec<Mailbox>,
 }
 
+impl Readers {
+    /// Without those at other sites; `None` if nobody is left.
+    pub(crate) fn here(mut self) -> Option<Self> {
+        self.elsewhere.clear();
+        (!self.accounts.is_empty()).then_some(self)
+    }
+}
+
 /// Why a notice is not placed yet.
 #[derive(Debug, thiserror::Error)]
 pub(crate) enum Untold {

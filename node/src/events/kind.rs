@@ -91,6 +91,8 @@ pub(crate) enum EventKind {
     SeatsChanged,
     /// A group goes on from one replica, as an administrator wants.
     GroupRecovered,
+    /// The cluster was founded from the backup of another one.
+    ClusterRestored,
     /// A replica has another state than most of its group.
     CopyDiffers,
     /// No majority of a group's replicas has the same state.
@@ -150,6 +152,7 @@ impl EventKind {
         Self::GroupWhole,
         Self::SeatsChanged,
         Self::GroupRecovered,
+        Self::ClusterRestored,
         Self::CopyDiffers,
         Self::CopiesDiffer,
         Self::Losses,
@@ -204,6 +207,7 @@ impl EventKind {
             Self::GroupWhole => "group-whole",
             Self::SeatsChanged => "seats-changed",
             Self::GroupRecovered => "group-recovered",
+            Self::ClusterRestored => "cluster-restored",
             Self::CopyDiffers => "copy-differs",
             Self::CopiesDiffer => "copies-differ",
             Self::Losses => "losses",

@@ -6,7 +6,7 @@ use std::sync::Arc;
 use std::time::Duration;
 
 use cluster_config::tls;
-use directory::{Directory, Keyring, NodeKey, Read, SecretName, SetNodeKey, SetSecret, Subject};
+use directory::{Directory, Keyring, Read, SecretName, SetNodeKey, SetSecret, Subject};
 use mail_model::Level;
 use tokio::task::spawn_blocking;
 use tokio::time::{Instant, timeout};
@@ -171,14 +171,8 @@ impl KeyKeeper {
     }
 
     async fn enter(&self, keys: &Keys, opener: &Opener, keyring: &Keyring) -> anyhow::Result<()> {
-        let entry = keys.lineage().entry();
-        let (node, replaces) = (entry.node, keyring.keys.get(&entry.node).copied());
-        let key = NodeKey {
-            admission: entry.admission,
-            renewals: entry.renewals,
-            fingerprint: entry.fingerprint,
-            encryption: opener.public,
-        };
+        let (node, key) = keys.to_enter(opener);
+        let replaces = keyring.keys.get(&node).copied();
         self.directory.change(SetNodeKey { node, replaces, key }).await?;
         if replaces.is_some() {
             let text = format!(

@@ -9,6 +9,7 @@
 //! Must not know: how a handshake is verified, which `cluster_config::keys` decides.
 
 mod file;
+mod inherit;
 mod keeper;
 mod own;
 mod plan;
@@ -21,6 +22,7 @@ mod wrappers;
 use std::path::Path;
 
 pub(crate) use self::file::write_private;
+pub(crate) use self::inherit::inherit;
 pub(crate) use self::keeper::KeyKeeper;
 pub(crate) use self::own::OwnKey;
 pub(crate) use self::tickets::Tickets;

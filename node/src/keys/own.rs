@@ -10,6 +10,8 @@ use std::time::Duration;
 use anyhow::{Context, ensure};
 use cluster_config::keys::Lineage;
 use cluster_config::tls::{self, CertificateFiles};
+use directory::NodeKey;
+use mail_model::NodeId;
 use rcgen::{CertificateParams, DistinguishedName, DnType, Issuer, KeyPair, PKCS_ECDSA_P256_SHA256, date_time_ymd};
 use rustls::SignatureScheme;
 use rustls::client::ResolvesClientCert;
@@ -60,6 +62,18 @@ impl Keys {
     /// The encryption keys that belong to these, in the same order.
     pub(super) fn openers(&self) -> anyhow::Result<Vec<Opener>> {
         self.private().map(Opener::of).collect()
+    }
+
+    /// This node, and what the directory enters of its present key.
+    pub(super) fn to_enter(&self, opener: &Opener) -> (NodeId, NodeKey) {
+        let entry = self.lineage().entry();
+        let key = NodeKey {
+            admission: entry.admission,
+            renewals: entry.renewals,
+            fingerprint: entry.fingerprint,
+            encryption: opener.public,
+        };
+        (entry.node, key)
     }
 
     /// A new key, signed by the present one.

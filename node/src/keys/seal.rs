@@ -7,7 +7,8 @@
 use std::collections::BTreeMap;
 
 use anyhow::Context;
-use aws_lc_rs::agreement::{PrivateKey, X25519};
+use aws_lc_rs::agreement::{ECDH_P256, PrivateKey, X25519};
+use aws_lc_rs::encoding::{AsBigEndian, EcPrivateKeyBin};
 use directory::{Envelope, SealedSecret, SecretName};
 use mail_model::{ClusterId, NodeId};
 use rustls::crypto::aws_lc_rs::hpke::{DH_KEM_P256_HKDF_SHA256_AES_256, DH_KEM_X25519_HKDF_SHA256_AES_256};
@@ -84,6 +85,17 @@ impl Seal {
             envelopes: to.iter().map(envelope).collect::<Result<_, _>>()?,
             for_recovery: for_recovery.transpose().context("seal to the CA")?.unwrap_or_default(),
         })
+    }
+
+    /// The content, if this key of a CA (PKCS #8) opens it.
+    pub(super) fn recover(&self, secret: &SealedSecret, authority: &[u8]) -> Option<Vec<u8>> {
+        let private = PrivateKey::from_private_key_der(&ECDH_P256, authority).ok()?;
+        let point = private.compute_public_key().ok()?;
+        let scalar: EcPrivateKeyBin<'_> = private.as_be_bytes().ok()?;
+        let (head, text) = secret.for_recovery.split_at_checked(point.as_ref().len())?;
+        let (head, private) = (EncapsulatedSecret(head.to_vec()), scalar.as_ref().to_vec().into());
+        let opened = DH_KEM_P256_HKDF_SHA256_AES_256.open(&head, &self.info, &[], text, &private);
+        opened.ok()
     }
 
     /// The content, if one of these keys opens it.

@@ -23,7 +23,7 @@ const OPENSSH_KEY: (&str, &str) = ("b3BlbnNzaC1rZXktdjEAAAAA", "BG5vbmU");
 
 /// What reaching a place takes.
 #[derive(Args)]
-pub(super) struct PlaceOptions {
+pub(in crate::command) struct PlaceOptions {
     /// Log in with this private key, and leave your SSH configuration and agent aside; nodes need one
     #[arg(long, value_name = "FILE", help_heading = HEADING)]
     ssh_key: Option<PathBuf>,
@@ -209,7 +209,7 @@ fn lines_for(name: &str, known: &str) -> std::io::Result<String> {
 
 /// What opens an archive.
 #[derive(Args)]
-pub(super) struct KeyOption {
+pub(in crate::command) struct KeyOption {
     /// A file with the backup key or the recovery key [default: backup.key beside the administrator's certificate; else the
     /// key is read from standard input]
     #[arg(long, value_name = "FILE", num_args = 0..=1)]
@@ -226,6 +226,14 @@ impl KeyOption {
     /// Whether `--key` is on the command line, with or without a file.
     pub(super) fn is_given(&self) -> bool {
         self.key.is_some()
+    }
+
+    /// The key in the named file, or else on standard input. It passes over `backup.key`, since only the recovery key opens all.
+    pub(super) fn given(&self) -> anyhow::Result<GivenKey> {
+        match &self.key {
+            Some(Some(file)) => GivenKey::parse(&read(file)?).with_context(|| format!("use {}", file.display())),
+            _ => GivenKey::ask(),
+        }
     }
 
     /// The backup key of the archive with this label. It may ask on the terminal, so call it while no progress is shown.

@@ -1,10 +1,11 @@
 //! `holdfast backup`: archives of the cluster in other places. One file for each subcommand; `access` has what they share.
 
-mod access;
+pub(super) mod access;
 mod check;
 mod key;
 mod list;
 mod prune;
+pub(super) mod rebuild;
 mod replay;
 mod restore;
 mod run;

@@ -9,6 +9,8 @@ use anyhow::{Context, ensure};
 use archive::BackupKey;
 use archive::place::{Address, Credential};
 use cluster_config::admin::{GetLabel, Password, ReplayOrder, Replayed};
+use serde::Serialize;
+use serde::de::DeserializeOwned;
 
 use crate::demo::NODE_PROGRAM;
 
@@ -21,11 +23,16 @@ pub(super) fn check(place: &Address, credential: &Credential, key: &BackupKey) -
         },
         key_password: Password(key.to_string()),
     };
-    let order = serde_json::to_vec(&order)?;
+    ask_program("--check-backup", &order)
+}
+
+/// Runs the node's program with an option, gives it an order as JSON, and reads its report. Blocks.
+pub(super) fn ask_program<T: DeserializeOwned>(option: &str, order: &impl Serialize) -> anyhow::Result<T> {
+    let order = serde_json::to_vec(order)?;
     let program = std::env::current_exe().context("find this program")?;
     let program = program.with_file_name(NODE_PROGRAM);
     let mut command = Command::new(&program);
-    let command = command.arg("--check-backup").stdin(Stdio::piped());
+    let command = command.arg(option).stdin(Stdio::piped());
     let started = command.stdout(Stdio::piped()).stderr(Stdio::piped()).spawn();
     let mut child = started.with_context(|| format!("run {}, which replays the archive", program.display()))?;
     // If it has ended already, its own words say why.

@@ -17,6 +17,7 @@ use serde_json::json;
 use tokio::time::{Instant, sleep};
 
 use super::access::{KeyOption, PlaceOptions};
+use super::rebuild::{self, Wanted};
 use crate::admin_client::{AdminClient, CallError};
 use crate::command::mailbox::deleted::{counted, some_text, still_there};
 use crate::command::{Global, block_on, moment, note};
@@ -25,20 +26,23 @@ use crate::limits::{RESTORE_ASKED_EVERY, RESTORE_SILENT_FOR};
 use crate::output::{self, Cell, Rows};
 use crate::progress::Progress;
 
-/// Bring mail back from an archive, as it was at any moment
+/// Bring mail or the whole cluster back from an archive, as it was at any moment
 #[derive(Args)]
 #[command(
-    group(ArgGroup::new("what").args(["account", "all_accounts"]).required(true)),
+    group(ArgGroup::new("what").args(["account", "all_accounts", "cluster"]).required(true)),
+    mut_arg("cluster", |cluster| cluster.conflicts_with_all(["folder", "from", "subject", "to", "show", "keep_days", "in_place", "copies", "over_quota"])),
     after_help = "\
 The mail goes below a folder such as 'Restored 2026-03-01 14.30.00', which no quota counts and which goes by itself. Mail programs \
 find it only by its name, unless you give --show. With --in-place, what the account no longer has comes back into its own folders.
 A node reads the archive, so a directory has to be on one of them. That node gets the backup key, and keeps it in memory only.
 The same command again doubles nothing, and finishes one that was interrupted.
+With --cluster it founds a new cluster, and asks for the recovery key unless --key names a file.
 
 Examples:
   holdfast backup restore /mnt/backup --account ann@example.org --folder Projects --at yesterday --show
   holdfast backup restore /mnt/backup --account ann@example.org --at '2026-03-01 14:30' --in-place
   holdfast backup restore /mnt/backup --account bob@example.org --at 30d --subject budget --to ann@example.org
+  holdfast backup restore /mnt/backup --cluster --node n1
 
 Exit status: 0 done; 1 nothing was done; 3 done in part, or the backup lacks messages; 5 the outcome is unknown"
 )]
@@ -55,7 +59,7 @@ pub(in crate::command) struct Restore {
     #[arg(long, value_name = "TIME", value_parser = moment::parse)]
     at: Option<u64>,
     /// If the moment lies in a gap of the archive, take the last state before the gap
-    #[arg(long, requires = "at")]
+    #[arg(long)]
     accept_gap: bool,
     /// Only this folder and those below it, by the name that it had then; may be given several times
     #[arg(long, value_name = "NAME", value_parser = some_text)]
@@ -90,6 +94,8 @@ pub(in crate::command) struct Restore {
     dry_run: bool,
     #[command(flatten)]
     key: KeyOption,
+    #[command(flatten)]
+    whole: rebuild::Options,
     #[command(flatten)]
     options: PlaceOptions,
 }
@@ -127,10 +133,17 @@ impl Restore {
 }
 
 pub(super) fn run(global: &Global, restore: &Restore) -> anyhow::Result<ExitCode> {
-    if let Some(at) = restore.at {
-        let is_past = i128::from(at) <= i128::from(jiff::Timestamp::now().as_millisecond());
-        ensure!(is_past, "--at ({} UTC) lies in the future", output::time(at));
+    if restore.whole.cluster {
+        let wanted = Wanted {
+            place: &restore.place,
+            access: &restore.options,
+            key: &restore.key,
+            at: restore.at,
+            accepts_gap: restore.accept_gap,
+        };
+        return rebuild::run(global, &wanted, &restore.whole, restore.dry_run).map(|()| ExitCode::SUCCESS);
     }
+    restore.at.map_or(Ok(()), moment::ensure_past)?;
     let (client, archive) = (AdminClient::new(global.cluster()?)?, restore.archive()?);
     let (node, label) = global.block_on(reach(&client, &archive))??;
     let call = StartRestore {

@@ -42,7 +42,10 @@ pub(super) fn run(
 
 /// Whether an action does anything to mail that waits for this reason.
 fn applies(action: QueueAction, reason: QueueReason) -> bool {
-    let is_held = matches!(reason, QueueReason::Allowance | QueueReason::Held);
+    let is_held = matches!(
+        reason,
+        QueueReason::Allowance | QueueReason::Held | QueueReason::Restored
+    );
     match action {
         QueueAction::Retry => !is_held,
         QueueAction::Hold => matches!(reason, QueueReason::New | QueueReason::Deferred),

@@ -50,7 +50,7 @@ pub use command::{
 };
 pub use command::{ChangeSeats, SetNodeKey, SetSeats, SetSecret};
 pub use command::{CountListHits, RemoveListRule, SetListRule};
-pub use command::{PassTurn, SetPublic};
+pub use command::{PassTurn, Refound, SetPublic};
 pub use command::{SetAllowance, SetForwarding};
 pub use front::{ChangeError, Directory, NewAccount, Read, Unavailable, Unresolved};
 pub use machine::DirectoryMachine;

@@ -88,6 +88,35 @@ pub fn founding() -> Found {
     }
 }
 
+/// What restores the cluster of [`founding`] on one node.
+#[must_use]
+pub fn refounding() -> crate::Refound {
+    let (node, shelf, groups) = (NodeId([0x21; 16]), ShelfId([0x31; 16]), founding().groups);
+    let replica = |group: &GroupId| NewReplica {
+        id: ReplicaId(100 + u64::from(group.0)),
+        group: *group,
+        shelf,
+        learner: false,
+    };
+    let found = Found {
+        cluster: ClusterId([8; 16]),
+        nodes: vec![NewNode {
+            id: node,
+            name: "n1".to_owned(),
+        }],
+        shelves: vec![NewShelf {
+            id: shelf,
+            node,
+            name: "shelf1".to_owned(),
+        }],
+        replicas: groups.iter().map(replica).collect(),
+        sealed_authority_key: Some("sealed anew".to_owned()),
+        ..founding()
+    };
+    let keeps_keys = true;
+    crate::Refound { found, keeps_keys }
+}
+
 /// A node with one shelf, numbered like those of [`founding`].
 #[must_use]
 pub fn newcomer(n: u8) -> crate::AddNode {

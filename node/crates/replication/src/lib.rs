@@ -56,7 +56,7 @@ pub use api::{
     Applied, AppliedAt, BoxFuture, CheckedPiece, Command, Feed, FeedEvent, GivenUp, GroupClient, ProposeError,
     QueryReply, ReadError, StateMachine, Token,
 };
-pub use archiving::{Committed, Frozen, Loading, Replay, ReplayError, Tap, TapError, timeline_of};
+pub use archiving::{Committed, Frozen, Loading, Refounding, Replay, ReplayError, Seeding, Tap, TapError, timeline_of};
 pub use members::{Comparison, MendError, Mending, RecoveryError, Survivor};
 pub use node::{Replicator, ReplicatorConfig};
 pub use peers::{Clock, ClockStatus, Health, SystemClock};

@@ -1,4 +1,5 @@
-//! Tells administrators of mail that an allowance holds: by an event, and in `holdfast status` as long as it waits.
+//! Tells administrators of mail that an allowance holds: by an event, and in `holdfast status` as long as it waits. The status
+//! also has what is held since the cluster was restored.
 //!
 //! Each node watches the groups that it leads. It reads the queue, so a crash after the `250` hides nothing. A new leader tells the
 //! event again.
@@ -42,6 +43,23 @@ struct Reading {
     held: u64,
     /// How many deliveries each allowance holds.
     deliveries: BTreeMap<String, u64>,
+    /// How many are held since the cluster was restored.
+    restored: u64,
+}
+
+impl Reading {
+    fn rows(&self) -> impl Iterator<Item = HeldRow> {
+        let row = |charged_to, deliveries, is_restored| HeldRow {
+            charged_to,
+            deliveries,
+            is_restored,
+        };
+        let restored = (self.restored > 0).then(|| row(String::new(), self.restored, true));
+        let allowances = self.deliveries.clone().into_iter();
+        allowances
+            .map(move |(name, count)| row(name, count, false))
+            .chain(restored)
+    }
 }
 
 impl Worker for HeldWatch {
@@ -58,10 +76,7 @@ impl Worker for HeldWatch {
                     tracing::debug!(%group, %error, "held mail is counted later");
                 }
             }
-            let all = readings.values().flat_map(|reading| reading.deliveries.clone());
-            let rows: Vec<_> = all
-                .map(|(charged_to, deliveries)| HeldRow { charged_to, deliveries })
-                .collect();
+            let rows = readings.values().flat_map(Reading::rows).collect();
             *self.held.0.lock().unwrap_or_else(PoisonError::into_inner) = rows;
             sleep(HELD_EVERY).await;
         }
@@ -80,7 +95,7 @@ impl HeldWatch {
         if before.is_some_and(|before| before.held <= held && before.at.elapsed() < HELD_READ_AGAIN_AFTER) {
             return Ok(());
         }
-        let deliveries = count(&self.services, group).await?;
+        let (deliveries, restored) = count(&self.services, group).await?;
         let is_new = |name: &&String| before.is_none_or(|before| !before.deliveries.contains_key(*name));
         for name in deliveries.keys().filter(is_new) {
             let text = format!("{name} has used up its allowance, and its further mail to other sites is held");
@@ -88,20 +103,30 @@ impl HeldWatch {
                 .note_with(EventKind::MailHeld, Subject::Group(group), text, advice(name));
         }
         let at = Instant::now();
-        readings.insert(group, Reading { at, held, deliveries });
+        readings.insert(
+            group,
+            Reading {
+                at,
+                held,
+                deliveries,
+                restored,
+            },
+        );
         Ok(())
     }
 }
 
-async fn count(services: &Services, group: GroupId) -> Result<BTreeMap<String, u64>, StoreError> {
-    let (mut scan, mut deliveries) = (Scan::new(services, group), BTreeMap::new());
+/// See [`Reading`].
+async fn count(services: &Services, group: GroupId) -> Result<(BTreeMap<String, u64>, u64), StoreError> {
+    let (mut scan, mut deliveries, mut restored) = (Scan::new(services, group), BTreeMap::new(), 0);
     while let Some(rows) = scan.next().await? {
+        restored += rows.iter().filter(|row| row.reason() == QueueReason::Restored).count() as u64;
         let held = rows.into_iter().filter(|row| row.reason() == QueueReason::Allowance);
         for name in held.filter_map(|row| row.charged_to) {
             *deliveries.entry(name).or_default() += 1;
         }
     }
-    Ok(deliveries)
+    Ok((deliveries, restored))
 }
 
 fn advice(name: &str) -> Vec<String> {

@@ -28,7 +28,7 @@ impl<'d> Rows<'d> {
     pub(super) async fn of(&mut self, entry: &OutboundEntry) -> Vec<QueueRow> {
         let OutboundEntry { name, message, row } = entry;
         let charged_to = self.charged_to(&message.envelope.originator).await;
-        let listed = |(_, to): (u16, &OutboundRecipient)| QueueRow {
+        let listed = |to: &OutboundRecipient| QueueRow {
             id: name.delivery.to_string(),
             // People know forwarded mail by its first sender, not by the rewritten one.
             sender: match &message.envelope.notices_to {
@@ -46,13 +46,14 @@ impl<'d> Rows<'d> {
             reason: Some(match (row.hold, &to.last) {
                 (Some(Hold::Administrator), _) => QueueReason::Held,
                 (Some(Hold::HourlyAllowance | Hold::DailyAllowance), _) => QueueReason::Allowance,
+                (Some(Hold::Restored), _) => QueueReason::Restored,
                 (None, Some(_)) => QueueReason::Deferred,
                 (None, None) => QueueReason::New,
             }),
             charged_to: charged_to.clone(),
             last: to.last.as_ref().map(told),
         };
-        row.waiting().map(listed).collect()
+        row.listed().map(listed).collect()
     }
 
     async fn charged_to(&mut self, originator: &Originator) -> Option<String> {

@@ -91,7 +91,12 @@ impl QueueWorker {
             return Ok(None);
         }
         let sender = sender_of(row);
-        Ok(Some(match (self.notifier.sender(&sender).await?, how) {
+        let mut readers = self.notifier.sender(&sender).await?;
+        if row.is_restored {
+            // Another site may have had this notice from the former cluster.
+            readers = readers.and_then(Readers::here);
+        }
+        Ok(Some(match (readers, how) {
             (Some(readers), _) if matches!(sender, NoticesTo::Known(_)) => (readers, delivery.notice_key()),
             // Anybody can name a sender, and notices pass the quota.
             (Some(readers), _) => (readers, delivery.daily_key()),

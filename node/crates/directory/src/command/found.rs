@@ -133,7 +133,7 @@ impl Found {
         }
     }
 
-    fn check(&self) -> Result<(), String> {
+    pub(super) fn check(&self) -> Result<(), String> {
         let counts = [self.nodes.len(), self.shelves.len(), self.groups.len()];
         if counts.iter().any(|count| *count > FOUND_ROWS_MAX) || self.replicas.len() > FOUND_REPLICAS_MAX {
             return Err(format!(
@@ -192,15 +192,19 @@ impl Found {
         Ok(())
     }
 
+    pub(super) fn next_replica(&self) -> ReplicaId {
+        let last = self.replicas.iter().map(|replica| replica.id.0).max().unwrap_or(0);
+        ReplicaId(last.saturating_add(1))
+    }
+
     fn write(&self, txn: &mut StateTxn<'_>, at: &AppliedAt) {
         let last_group = self.groups.iter().map(|group| group.0).max().unwrap_or(0);
-        let last_replica = self.replicas.iter().map(|replica| replica.id.0).max().unwrap_or(0);
         let cluster = Cluster {
             id: self.cluster,
             version: self.version,
             next_account: AccountId(1),
             next_group: GroupId(last_group.saturating_add(1)),
-            next_replica: ReplicaId(last_replica.saturating_add(1)),
+            next_replica: self.next_replica(),
             founded_ms: at.log_time_ms,
             recovered_ms: None,
             level: self.level.level,
@@ -208,6 +212,14 @@ impl Found {
         };
         rows::write(txn, key::CLUSTER.to_vec(), &cluster);
         rows::write(txn, key::POLICY.to_vec(), &self.first_policy());
+        for group in &self.groups {
+            rows::write(txn, key::group(*group), &Group::default());
+        }
+        self.write_machines(txn);
+    }
+
+    /// The CA, nodes, shelves and replicas.
+    pub(super) fn write_machines(&self, txn: &mut StateTxn<'_>) {
         if let Some(sealed) = self.sealed_authority_key.clone() {
             rows::write(txn, key::AUTHORITY.to_vec(), &AuthorityKey { sealed });
         }
@@ -224,9 +236,6 @@ impl Found {
                 traits: None,
             };
             rows::write(txn, key::shelf(*id), &shelf);
-        }
-        for group in &self.groups {
-            rows::write(txn, key::group(*group), &Group::default());
         }
         for NewReplica {
             id,

@@ -35,11 +35,7 @@ impl GoOnFrom {
             record.retired = true;
             rows::write(txn, key::replica(replica), &record);
         }
-        // That a removed account was restored may be forgotten, too: the time for which its mail is kept begins anew.
-        for (row, mut removed) in rows::list::<RemovedAccount>(txn, &KeyRange::prefix(key::REMOVED), usize::MAX)? {
-            removed.removed_ms = at.log_time_ms;
-            rows::write(txn, row, &removed);
-        }
+        keep_removed_anew(txn, at)?;
         let skip = |number: u64| number.saturating_add(NUMBERS_SKIPPED.into());
         let before_ms = cluster.recovered_ms.unwrap_or(0);
         let renewed = Cluster {
@@ -53,6 +49,15 @@ impl GoOnFrom {
         rows::write(txn, key::CLUSTER.to_vec(), &renewed);
         Ok(ChangeReply::Done)
     }
+}
+
+/// That a removed account was restored may be forgotten: the time for which its mail is kept begins anew.
+pub(super) fn keep_removed_anew(txn: &mut StateTxn<'_>, at: &AppliedAt) -> Result<(), Refused> {
+    for (row, mut removed) in rows::list::<RemovedAccount>(txn, &KeyRange::prefix(key::REMOVED), usize::MAX)? {
+        removed.removed_ms = at.log_time_ms;
+        rows::write(txn, row, &removed);
+    }
+    Ok(())
 }
 
 /// A lost entry may have opened a forming group, so it may hold mail, and nobody may discard it. Its rows go, but its replicas are

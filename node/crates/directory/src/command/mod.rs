@@ -32,6 +32,7 @@ mod orders;
 mod outward;
 mod passwords;
 mod raise_level;
+mod refound;
 mod remove_account;
 mod remove_address;
 mod remove_alias;
@@ -84,6 +85,7 @@ pub use orders::{AdvanceOrder, HoldChallenges, OrderStep, RenewCertificates};
 pub use outward::{SetAllowance, SetForwarding};
 pub use passwords::{AddAppPassword, ChangePassword, NoteAppPasswordUse, RemoveAppPasswords, RenewCredentials};
 pub use raise_level::RaiseLevel;
+pub use refound::Refound;
 pub use remove_account::RemoveAccount;
 pub use remove_address::RemoveAddress;
 pub use remove_alias::RemoveAlias;
@@ -158,6 +160,8 @@ pub enum DirectoryCommand {
     NoteEvents(#[n(0)] NoteEvents),
     #[n(22)]
     GoOnFrom(#[n(0)] GoOnFrom),
+    #[n(110)]
+    Refound(#[n(0)] Refound),
     #[n(23)]
     DrainShelf(#[n(0)] DrainShelf),
     #[n(24)]
@@ -292,7 +296,23 @@ pub enum ChangeReply {
     AtLevel(#[n(0)] LevelMark),
 }
 
+impl ChangeReply {
+    /// Reads what the state machine has answered.
+    ///
+    /// # Errors
+    /// A text that says what is wrong with the bytes.
+    pub fn from_reply(reply: &[u8]) -> Result<Self, String> {
+        super::record::open(reply)
+    }
+}
+
 impl DirectoryCommand {
+    /// The command as a log holds it.
+    #[must_use]
+    pub fn to_payload(&self) -> Vec<u8> {
+        super::record::seal(self)
+    }
+
     /// The lowest level at which the system group takes it.
     #[must_use]
     pub fn level(&self) -> Level {
@@ -323,6 +343,7 @@ impl DirectoryCommand {
             Self::SetSecret(command) if command.name == SecretName::SrsKeys => Level::MAIL_OUT,
             Self::AddAlias(command) if command.leads_elsewhere() => Level::MAIL_OUT,
             Self::SetForwarding(_) | Self::SetAllowance(_) => Level::MAIL_OUT,
+            Self::Refound(_) => Level::BACKUP,
             Self::SetNodeKey(_) | Self::SetSecret(_) => Level::NODE_KEYS,
             Self::DrainShelf(command) if command.accept_risk => Level::RISKY_DRAINS,
             Self::SetPublic(_) | Self::PassTurn(_) => Level::ONE_NAME,
@@ -392,6 +413,7 @@ impl DirectoryCommand {
             Self::ResumeBackupLog(command) => command.apply(txn, at),
             Self::ReportBackup(command) => command.apply(txn, at),
             Self::GoOnFrom(command) => command.apply(txn, at),
+            Self::Refound(command) => command.apply(txn, at),
             Self::RestoreAccount(command) => command.apply(txn, at),
             Self::BeginErasure(command) => command.apply(txn, at),
             Self::EndErasure(command) => command.apply(txn),
@@ -475,6 +497,7 @@ into_command!(
     ResumeBackupLog,
     ReportBackup,
     GoOnFrom,
+    Refound,
     RestoreAccount,
     BeginErasure,
     EndErasure,

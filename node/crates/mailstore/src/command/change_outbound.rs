@@ -77,7 +77,7 @@ fn renew_allowance(work: &mut Work<'_, '_>, name: OutboundName) -> Result<(), Fa
             let originator = outbound_message(work, name)?.envelope.originator;
             forget_allowance(work, &originator)
         }
-        Some(Hold::Administrator) | None => Ok(()),
+        Some(Hold::Administrator | Hold::Restored) | None => Ok(()),
     }
 }
 

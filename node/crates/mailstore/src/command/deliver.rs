@@ -209,7 +209,7 @@ fn refusal(work: &Work<'_, '_>, to: &DeliverTo, heeds_quota: bool) -> Result<Opt
     } else if to.prefix.len() > PREFIX_BYTES_MAX {
         Some(Rejection::Limit(LimitKind::Size))
     } else {
-        (inbox.uid_next > u64::from(u32::MAX)).then_some(Rejection::Limit(LimitKind::Uids))
+        (inbox.next_uid() > u64::from(u32::MAX)).then_some(Rejection::Limit(LimitKind::Uids))
     })
 }
 

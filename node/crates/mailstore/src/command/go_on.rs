@@ -21,26 +21,40 @@ impl GroupCommand for GoOn {
     type Reply = ();
 
     fn apply(&self, work: &mut Work<'_, '_>) -> Result<(), Failure> {
-        let accounts = work.rows(&key::accounts(), usize::MAX)?;
-        for account in accounts.iter().filter_map(|(key, _)| key::account_of(key)) {
-            skip_numbers(work, account)?;
-        }
-        Ok(())
+        skip_numbers(work, NUMBERS_SKIPPED, Skip::Now)
     }
 }
 
-fn skip_numbers(work: &mut Work<'_, '_>, account: AccountId) -> Result<(), Failure> {
+/// When UIDNEXT shows that UIDs are left out.
+#[derive(Clone, Copy)]
+pub(super) enum Skip {
+    Now,
+    WithNextMessage,
+}
+
+/// Leaves out so many numbers of each kind in every account.
+pub(super) fn skip_numbers(work: &mut Work<'_, '_>, count: u32, when: Skip) -> Result<(), Failure> {
+    let accounts = work.rows(&key::accounts(), usize::MAX)?;
+    let mut accounts = accounts.iter().filter_map(|(key, _)| key::account_of(key));
+    accounts.try_for_each(|account| skip_in(work, account, count, when))
+}
+
+fn skip_in(work: &mut Work<'_, '_>, account: AccountId, count: u32, when: Skip) -> Result<(), Failure> {
     let mailboxes = work.rows(&key::mailboxes(account), usize::MAX)?;
     let mut account = AccountWork::begin(work, account)?;
-    let skipped = u64::from(NUMBERS_SKIPPED);
+    let skipped = u64::from(count);
     account.modseq = ModSeq(account.modseq.0 + skipped);
     account.row.mailbox_id = MailboxId(account.row.mailbox_id.0 + skipped);
-    account.row.uid_validity = account.row.uid_validity.saturating_add(NUMBERS_SKIPPED);
+    account.row.uid_validity = account.row.uid_validity.saturating_add(count);
     for mailbox in mailboxes.iter().filter_map(|(key, _)| key::mailbox_of(key)) {
         let modseq = account.modseq;
         let row = account.touch_messages(mailbox)?;
         // Past the last one there is, it takes no more, as ever.
-        row.uid_next = (row.uid_next + skipped).min(u64::from(u32::MAX) + 1);
+        let next = (row.next_uid() + skipped).min(u64::from(u32::MAX) + 1);
+        match when {
+            Skip::Now => (row.uid_next, row.uid_floor) = (next, None),
+            Skip::WithNextMessage => row.uid_floor = Some(next),
+        }
         row.tombstone_floor = modseq;
     }
     account.finish();

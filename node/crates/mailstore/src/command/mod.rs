@@ -28,6 +28,7 @@ mod move_messages;
 mod pop3_quit;
 mod queue;
 mod rename_mailbox;
+mod reopen;
 mod restore;
 mod set_metadata;
 mod set_quota;
@@ -67,6 +68,7 @@ pub use move_messages::MoveMessages;
 pub use pop3_quit::Pop3Quit;
 pub use queue::{CompleteQueued, Enqueue, EnqueueFor, QueueName, Retry, RetryQueued};
 pub use rename_mailbox::RenameMailbox;
+pub use reopen::{Reopen, Reopened};
 pub use restore::{Beside, RestoreMailbox, RestoreMessages, RestoredItem};
 pub use set_metadata::SetMetadata;
 pub use set_quota::SetQuota;
@@ -185,6 +187,7 @@ impl AnyCommand {
             | Self::RetryQueued(_)
             | Self::CompleteQueued(_)
             | Self::GoOn(_)
+            | Self::Reopen(_)
             | Self::ChooseUse(_)
             | Self::ClaimOutbound(_)
             | Self::RenewClaims(_)
@@ -242,4 +245,5 @@ commands! {
     55 DropDeleted
     60 RestoreMailbox
     61 RestoreMessages
+    70 Reopen
 }

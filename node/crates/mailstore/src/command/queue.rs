@@ -141,6 +141,7 @@ impl Enqueue {
             heeds_quota: to.heeds_quota,
             asked: to.asked.clone(),
             is_junk: to.is_junk,
+            is_restored: false,
         };
         reference(work, body.id)?;
         work.put(key::queued(to.key, self.delivery), &row);

@@ -207,6 +207,9 @@ impl<R: Rows> Check<'_, R> {
         report.expect(row.first_recent <= row.uid_next, || {
             format!("mailbox {mailbox}: recent beyond UIDNEXT")
         });
+        report.expect(row.uid_next <= row.next_uid(), || {
+            format!("mailbox {mailbox} would give a UID below UIDNEXT")
+        });
         report.expect(row.highest_modseq <= account.modseq, || {
             format!("mailbox {mailbox} has a modseq beyond its account's")
         });

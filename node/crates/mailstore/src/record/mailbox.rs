@@ -70,6 +70,16 @@ pub struct MailboxRow {
     /// A restore has made it. Only a top mailbox has this, until it is renamed. From level 10 on.
     #[n(17)]
     pub restored: Option<Restored>,
+    /// The UID that the next message gets in place of `uid_next`, after the cluster was restored. From level 10 on.
+    #[n(18)]
+    pub uid_floor: Option<u64>,
+}
+
+impl MailboxRow {
+    /// The UID that the next message gets; 2^32 if none is left.
+    pub(crate) fn next_uid(&self) -> u64 {
+        self.uid_floor.unwrap_or(self.uid_next)
+    }
 }
 
 /// The keywords of a mailbox in the order of their numbers, as spelled first.

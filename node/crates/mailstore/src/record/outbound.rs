@@ -185,6 +185,9 @@ pub enum Hold {
     /// The same for a day.
     #[n(2)]
     DailyAllowance,
+    /// The cluster was restored with it, so the former one may have sent it. Its notices wait, too. From level 10 on.
+    #[n(3)]
+    Restored,
 }
 
 /// One recipient at another site.
@@ -262,6 +265,13 @@ impl OutboundRow {
         (0..).zip(&self.recipients).filter(|(_, to)| to.progress.waits())
     }
 
+    /// The recipients that an administrator sees: those who wait, and those about whom a notice is held.
+    pub fn listed(&self) -> impl Iterator<Item = &OutboundRecipient> {
+        let holds_notices = self.hold == Some(Hold::Restored);
+        let is_listed = move |to: &&OutboundRecipient| to.progress.waits() || holds_notices && to.owed.is_some();
+        self.recipients.iter().filter(is_listed)
+    }
+
     /// Whether an attempt comes by itself.
     #[must_use]
     pub fn is_active(&self) -> bool {
@@ -294,6 +304,9 @@ impl OutboundRow {
     pub(crate) fn place(&self) -> Option<(Lane, u64)> {
         if let Some(claim) = self.claim {
             return Some((Lane::ClaimedBy(claim.node), claim.until_ms));
+        }
+        if self.hold == Some(Hold::Restored) {
+            return None;
         }
         let attempt_ms = self.is_active().then_some(self.attempt_ms);
         let notice_ms = self.owes_notice().then_some(self.notice_ms);

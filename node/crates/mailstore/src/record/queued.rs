@@ -60,6 +60,9 @@ pub struct QueuedRow {
     /// From level 8: it goes to Junk.
     #[cbor(n(15), skip_if = "std::ops::Not::not")]
     pub is_junk: bool,
+    /// From level 10: the cluster was restored with it, so the former one may have sent its notice.
+    #[cbor(n(16), skip_if = "std::ops::Not::not")]
+    pub is_restored: bool,
 }
 
 /// The DSN parameters of one delivery, from a client that has logged in or may relay. From [`mail_model::Level::MAIL_OUT`] on.

@@ -132,6 +132,7 @@ impl<'w, 't, 'v> AccountWork<'w, 't, 'v> {
             tombstone_floor: self.modseq,
             chosen_uses: None,
             restored: None,
+            uid_floor: None,
         };
         self.work.put(key::name(self.account, parent, leaf), &id);
         self.mailboxes.insert(id, row);

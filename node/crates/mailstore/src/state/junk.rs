@@ -18,7 +18,7 @@ impl AccountWork<'_, '_, '_> {
             return self.make_junk();
         };
         let has_room = check_counts(self.work.level(), 0, u64::from(junk.messages) + 1).is_ok();
-        Ok((has_room && junk.uid_next <= u64::from(u32::MAX)).then_some(junk.id))
+        Ok((has_room && junk.next_uid() <= u64::from(u32::MAX)).then_some(junk.id))
     }
 
     fn make_junk(&mut self) -> Result<Option<MailboxId>, Failure> {

@@ -128,9 +128,9 @@ impl AccountWork<'_, '_, '_> {
             check_own(self.work, self.account, (mailbox, uid_validity), &pop3.uidl)?;
         }
         let row = self.touch_messages(mailbox)?;
-        let next = u32::try_from(row.uid_next).ok().and_then(Uid::new);
+        let next = u32::try_from(row.next_uid()).ok().and_then(Uid::new);
         let uid = next.ok_or(Rejection::Limit(LimitKind::Uids))?;
-        row.uid_next += 1;
+        (row.uid_next, row.uid_floor) = (row.next_uid() + 1, None);
         row.messages += 1;
         row.bytes += u64::from(hot.size);
         count_flags(row, hot.flags, SystemFlags::NONE, true);

@@ -146,6 +146,29 @@ async fn a_message_is_one_entry_with_a_row_for_each_host_and_goes_with_the_last(
 }
 
 #[tokio::test]
+async fn after_a_restore_no_message_and_no_notice_leaves_until_it_is_released() {
+    let site = Site::with(&["x@a.org", "x@b.org", "x@c.org"]).await;
+    let [failed, _, spam] = site.claim(N1, Lane::For(N1)).await.try_into().unwrap();
+    site.settle(&failed, &[Verdict::Failed]).await;
+    site.queue.change(OutboundChange::Hold, &[spam.name]).await.unwrap();
+    let (skipped, accounts) = (1, Vec::new());
+    let reopen = crate::command::Reopen { skipped, accounts }.into_payload();
+    site.cluster.replica(ONE, |replica| replica.apply_payload(reopen, None));
+
+    site.pass(2 * QUEUED_MS);
+    let all = site.all().await;
+    let holds = all.iter().map(|entry| (entry.row.hold, entry.row.listed().count()));
+    let held = [Hold::Restored, Hold::Restored, Hold::Administrator];
+    assert_eq!(Vec::from_iter(holds), held.map(|hold| (Some(hold), 1)));
+    assert_eq!(site.summary().await.lanes, []);
+    let names = [all[0].name, all[1].name];
+    site.queue.change(OutboundChange::Release, &names).await.unwrap();
+    let claimed = site.claim(N2, Lane::AnySender).await;
+    let purposes = claimed.iter().map(|entry| entry.row.claim.unwrap().purpose);
+    assert_eq!(Vec::from_iter(purposes), [Purpose::Notices, Purpose::Attempt]);
+}
+
+#[tokio::test]
 async fn a_row_has_one_claim_until_that_ends() {
     let site = Site::with(&["x@a.org"]).await;
     let first = site.claim_one().await;

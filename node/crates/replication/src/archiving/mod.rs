@@ -7,6 +7,7 @@
 
 mod frozen;
 mod replay;
+mod seed;
 mod tap;
 
 use mail_model::{EntryId, LogIndex, LogPosition};
@@ -14,6 +15,7 @@ use shelf::{ShelfError, StateView};
 
 pub use self::frozen::Frozen;
 pub use self::replay::{Loading, Replay, ReplayError};
+pub use self::seed::{Refounding, Seeding};
 pub use self::tap::{Committed, Tap, TapError};
 use crate::limits::TERMS_SKIPPED;
 use crate::raft::machine::Machine;

@@ -15,7 +15,7 @@ use crate::raft::durably;
 use crate::raft::level::taken_up_by;
 use crate::raft::machine::Machine;
 use crate::record::Record;
-use crate::types::Entry;
+use crate::types::{Entry, RequestOutcome};
 
 /// The name of the snapshot that the rows are gathered as.
 const TAG: &[u8] = b"base";
@@ -131,12 +131,23 @@ impl Replay {
         {
             return Err(ReplayError::Newer(mark));
         }
+        self.advance(stored, decoded, position).await?;
+        Ok(())
+    }
+
+    /// Appends and applies entries that lead from its state to `position`.
+    pub(super) async fn advance(
+        &mut self,
+        stored: Vec<LogEntry>,
+        decoded: Vec<Entry>,
+        position: LogPosition,
+    ) -> Result<Vec<RequestOutcome>, ShelfError> {
         let (store, machine) = (self.machine.store(), self.machine.clone());
         durably(store, |done| store.append(stored, done)).await?;
-        let apply = move || machine.apply_entries(&decoded).map(drop);
-        store.shelf().run_io(apply).await?;
+        let apply = move || machine.apply_entries(&decoded);
+        let (outcomes, _) = store.shelf().run_io(apply).await?;
         self.position = position;
-        Ok(())
+        Ok(outcomes)
     }
 
     /// Has the state machine answer a read.

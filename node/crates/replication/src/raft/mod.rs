@@ -25,7 +25,7 @@ pub(crate) mod network;
 pub(crate) mod pace;
 pub(crate) mod pieces;
 pub(crate) mod seen;
-mod sessions;
+pub(crate) mod sessions;
 pub(crate) mod snapshot;
 pub(crate) mod state_rows;
 

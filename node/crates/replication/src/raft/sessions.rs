@@ -77,6 +77,11 @@ pub(crate) enum Known {
     New(Session),
 }
 
+/// Whether a row of the state is one of these.
+pub(crate) fn has_key(key: &[u8]) -> bool {
+    matches!(key, [0xFF, SESSION | OUTCOME, ..])
+}
+
 fn session_key(node: NodeId) -> Vec<u8> {
     [&[0xFF, SESSION], node.0.as_slice()].concat()
 }

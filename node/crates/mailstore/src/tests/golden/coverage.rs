@@ -24,6 +24,7 @@ const EXCEPTIONS: &[(Occurrence, &str)] = &[
     ),
     (refused(Machine::Mail, 18), "Sweep names nothing that could be missing"),
     (refused(Machine::Mail, 23), "GoOn names nothing that could be missing"),
+    (refused(Machine::Mail, 70), "Reopen names nothing that could be missing"),
     (
         refused(Machine::Mail, 24),
         "EraseAccount marks accounts that never were, too",

@@ -31,7 +31,7 @@ fn key(message: u8, recipient: u8) -> DeliveryKey {
     DeliveryKey(u128::from(u16::from_be_bytes([message, recipient])).to_be_bytes())
 }
 
-fn enqueue(number: u8, recipients: &[&str]) -> EnqueueOutbound {
+pub(super) fn enqueue(number: u8, recipients: &[&str]) -> EnqueueOutbound {
     let mail = outgoing(recipients);
     let keys = (0..).map(|recipient| key(number, recipient));
     EnqueueOutbound {
@@ -46,7 +46,7 @@ fn enqueue(number: u8, recipients: &[&str]) -> EnqueueOutbound {
     }
 }
 
-fn claim(node: NodeId, lane: Lane) -> ClaimOutbound {
+pub(super) fn claim(node: NodeId, lane: Lane) -> ClaimOutbound {
     ClaimOutbound {
         node,
         lane,
@@ -55,7 +55,7 @@ fn claim(node: NodeId, lane: Lane) -> ClaimOutbound {
     }
 }
 
-fn settle(name: OutboundName, claim: u64, verdicts: &[Verdict]) -> SettleOutbound {
+pub(super) fn settle(name: OutboundName, claim: u64, verdicts: &[Verdict]) -> SettleOutbound {
     let result = |(recipient, verdict): (u16, &Verdict)| RecipientResult {
         recipient,
         verdict: *verdict,
@@ -78,7 +78,7 @@ fn settle(name: OutboundName, claim: u64, verdicts: &[Verdict]) -> SettleOutboun
     SettleOutbound { settlements }
 }
 
-fn change(change: OutboundChange, name: OutboundName) -> ChangeOutbound {
+pub(super) fn change(change: OutboundChange, name: OutboundName) -> ChangeOutbound {
     let names = vec![name];
     ChangeOutbound { change, names }
 }

@@ -21,6 +21,7 @@ mod coverage;
 mod every_level;
 mod level_0;
 mod level_10_backup;
+mod level_10_new_cluster;
 mod level_10_restore;
 mod level_2;
 mod level_3;
@@ -123,6 +124,8 @@ const LOGS: &[(&str, &str)] = &[
     ("level-9/directory-undelete-days", "b429ea91a52a001d"),
     ("level-10/mail-restore", "8e2737fa53347381"),
     ("level-10/directory-backup", "1f965e87f231aefc"),
+    ("level-10/mail-reopened", "e240779fa03602d7"),
+    ("level-10/directory-refounded", "a1bc2ff6db83ed17"),
     ("every-level/directory-levels", "99379bca0944d4ac"),
     ("every-level/directory-founded-at-a-level", "a8bfe4dfdccc9cfd"),
     ("every-level/directory-founded-with-a-policy", "47f31d0c08af43b3"),
@@ -248,6 +251,7 @@ fn every_script_has_its_log() {
         .chain(announcements::SCRIPTS)
         .chain(level_7_outbound::SCRIPTS)
         .chain(level_2::SCRIPTS)
+        .chain(level_10_new_cluster::SCRIPTS)
         .chain(every_level::SCRIPTS)
         .chain(level_6_public::SCRIPTS)
         .chain(level_3::SCRIPTS.into_iter().flatten())

@@ -1,0 +1,129 @@
+//! A cluster that is founded from a backup: what its plan has, and what the tool and the node's program tell each other about it.
+//! `docs/developer/backup.md` has the steps.
+
+use std::path::Path;
+
+use mail_model::{ClusterId, EntryId, GroupId, LogIndex, LogPosition, ReplicaId};
+use serde::{Deserialize, Serialize};
+
+use crate::founding::number_text;
+use crate::id_text;
+
+/// The file with the [`BackupSource`], in the state directory of a node, until its shelves are made.
+pub const SOURCE_FILE: &str = "restore.toml";
+
+/// What the groups of a plan begin with. Every node makes the same states of it.
+#[derive(Clone, Debug, PartialEq, Eq, Serialize, Deserialize)]
+#[serde(deny_unknown_fields)]
+pub struct Restored {
+    /// The cluster that wrote the backup.
+    #[serde(with = "id_text")]
+    pub former_cluster: ClusterId,
+    /// When the plan was made, in milliseconds since 1970.
+    pub time_ms: u64,
+    /// Commands of the directory, in base 64, that enter the keys of the nodes and seal the secret for certificates and DKIM to
+    /// them. Empty if that secret is lost.
+    pub key_commands: Vec<String>,
+    /// All groups, ascending.
+    pub groups: Vec<RestoredGroup>,
+}
+
+/// The state that one group is restored to.
+#[derive(Clone, Copy, Debug, PartialEq, Eq, Serialize, Deserialize)]
+#[serde(deny_unknown_fields)]
+pub struct RestoredGroup {
+    /// The group.
+    #[serde(with = "number_text::group")]
+    pub id: GroupId,
+    /// Term, leader and index of its last entry.
+    pub entry: [u64; 3],
+    /// Log time after that entry, in milliseconds since 1970.
+    pub time_ms: u64,
+    /// How many numbers of each kind the former cluster can have given to an account since.
+    pub skipped: u32,
+    /// Whether the backup lacks entries between that state and the moment that was asked for.
+    pub is_in_gap: bool,
+}
+
+impl RestoredGroup {
+    /// The same as replication names it.
+    #[must_use]
+    pub fn position(&self) -> LogPosition {
+        let [term, leader, index] = self.entry;
+        let (leader, index) = (ReplicaId(leader), LogIndex(index));
+        LogPosition {
+            entry: EntryId { term, leader, index },
+            time_ms: self.time_ms,
+        }
+    }
+}
+
+/// How a program reads a backup. It has secrets.
+#[derive(Clone, Serialize, Deserialize)]
+#[serde(deny_unknown_fields)]
+pub struct BackupSource {
+    /// The place, as an administrator writes it.
+    pub place: String,
+    /// What reaching it takes, in base 64.
+    pub credential: String,
+    /// The backup key, as its file has it.
+    pub key: String,
+}
+
+impl BackupSource {
+    /// Reads [`SOURCE_FILE`].
+    ///
+    /// # Errors
+    /// Says which file cannot be read, and why.
+    pub fn load(state_dir: &Path) -> Result<Self, String> {
+        let file = state_dir.join(SOURCE_FILE);
+        let failed = |why: &str| format!("read {}: {why}", file.display());
+        let text = crate::text::read_file(&file).map_err(|error| failed(&error.to_string()))?;
+        // The whole error would quote a line with a secret.
+        toml::from_str(&text).map_err(|error| failed(error.message()))
+    }
+
+    /// The text of that file.
+    #[must_use]
+    pub fn to_toml(&self) -> String {
+        let keys = toml::to_string(self).expect("three strings are TOML");
+        format!("# The backup that holdfast-node --init-shelves reads. It deletes this file afterwards.\n{keys}")
+    }
+}
+
+/// What `holdfast-node --survey-backup` reads as JSON. It has secrets.
+#[derive(Serialize, Deserialize)]
+#[serde(deny_unknown_fields)]
+pub struct SurveyRequest {
+    /// The backup.
+    pub source: BackupSource,
+    /// Milliseconds since 1970; `None` for the last state of each group.
+    pub moment_ms: Option<u64>,
+    /// The key of the former CA (PKCS #8), if the recovery key is at hand.
+    pub former_authority: Option<Vec<u8>>,
+    /// Who gets the secret that this key opens.
+    pub heir: Heir,
+}
+
+/// The keys of the new cluster.
+#[derive(Serialize, Deserialize)]
+#[serde(deny_unknown_fields)]
+pub struct Heir {
+    /// Its id.
+    #[serde(with = "id_text")]
+    pub cluster: ClusterId,
+    /// The public key of its CA, a point of P-256.
+    pub authority: Vec<u8>,
+    /// Certificate and private key of each node, PEM.
+    pub nodes: Vec<(String, String)>,
+}
+
+/// What `holdfast-node --survey-backup` writes as JSON.
+#[derive(Debug, Serialize, Deserialize)]
+pub struct Survey {
+    /// For the plan.
+    pub restored: Restored,
+    /// An id above those of all former replicas.
+    #[serde(with = "number_text::replica")]
+    pub first_replica: ReplicaId,
+}

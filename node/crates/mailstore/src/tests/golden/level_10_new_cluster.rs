@@ -1,0 +1,70 @@
+//! Scripts of level 10: the first commands of a cluster that is restored from a backup.
+
+use directory::testing::{founding, refounding};
+use directory::{Found, PassTurn, Turn};
+use mail_model::{AccountId, NodeId};
+
+use super::Script;
+use super::level_7_outbound::{change, claim, enqueue, settle};
+use super::log::Machine::{Directory, Mail};
+use super::recorder::Recorder;
+use super::words::{INBOX, append, create, ensure, inline, item};
+use crate::command::{EraseAccount, GoOn, OutboundChange, Reopen, Verdict};
+use crate::record::Lane;
+use crate::testing::{ANN, BOB, N1};
+
+pub(super) const SCRIPTS: &[Script] = &[
+    ("level-10/mail-reopened", Mail, mail),
+    ("level-10/directory-refounded", Directory, directory),
+];
+
+fn mail(log: &mut Recorder) {
+    let erased = AccountId(77);
+    log.done(ensure(ANN, None));
+    log.done(EraseAccount {
+        account: erased,
+        rows: 1,
+    });
+    log.done_with_blob(append(INBOX, 1, vec![item(inline("before"))]));
+    log.done_with_blob(enqueue(1, &["x@a.org", "x@b.org", "x@c.org"]));
+    let names = log.done(claim(N1, Lane::For(N1))).names;
+    log.done(settle(names[0], log.last_index(), &[Verdict::Failed]));
+    log.done(change(OutboundChange::Hold, names[1]));
+    log.about("claims end, rows are held, and the account that the group lacks is made");
+    let reopen = Reopen {
+        skipped: 1_000,
+        accounts: [ANN, BOB, erased].map(|account| ensure(account, Some(1 << 30))).into(),
+    };
+    let reopened = log.done(reopen.clone());
+    assert_eq!((reopened.made, reopened.erased), (vec![BOB], vec![erased]));
+    assert_eq!(log.done(claim(N1, Lane::AnySender)).names, []);
+    log.done(change(OutboundChange::Release, names[2]));
+    assert_eq!(log.done(claim(N1, Lane::AnySender)).names, [names[2]]);
+    log.about("the next numbers skip");
+    log.done_with_blob(append(INBOX, 2, vec![item(inline("after"))]));
+    log.done(create("later"));
+    log.about("skips add up");
+    log.done(reopen.clone());
+    log.done(reopen);
+    log.done(GoOn);
+}
+
+fn directory(log: &mut Recorder) {
+    log.unchanged(refounding());
+    log.changed(founding());
+    let next = Turn {
+        number: 1,
+        holder: Some(NodeId([1; 16])),
+        may_overlap: false,
+    };
+    log.changed(PassTurn { next });
+    log.about("neither the cluster nor a replica keeps its id");
+    let mut same = refounding();
+    same.found = Found {
+        cluster: same.found.cluster,
+        ..founding()
+    };
+    log.unchanged(same);
+    log.changed(refounding());
+    log.unchanged(refounding());
+}

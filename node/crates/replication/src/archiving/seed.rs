@@ -1,0 +1,185 @@
+//! Makes a past state of a group the first state of its replicas in a new cluster. `docs/developer/backup.md` has the steps.
+//!
+//! Invariants
+//! - The same state and the same [`Refounding`] give the same bytes, on every machine.
+//! - The log goes on above the past state, so no blob id is given twice. Its term is one that the past group cannot have reached.
+//! - A replica's vote is written last. One that has a vote is complete, and one that has none has promised nothing.
+
+use std::collections::{BTreeMap, BTreeSet};
+
+use bytes::Bytes;
+use mail_model::{LevelMark, LogIndex, LogPosition, NodeId};
+use openraft::EntryPayload;
+use placement::GroupPlan;
+use shelf::{LogEntry, ReplicaStore, ShelfError, Staging};
+
+use super::{Frozen, Replay, ReplayError, entry_id};
+use crate::limits::{APPLY_ENTRIES_MAX, TERMS_SKIPPED};
+use crate::raft::{durably, sessions};
+use crate::record::{Record, seal};
+use crate::types::{
+    CommandKind, Entry, Incarnation, LeaderId, LogCommand, LogId, Membership, Payload, RequestId, RequestOutcome, Vote,
+};
+
+/// The name of the snapshot that a replica gathers.
+const TAG: &[u8] = b"seed";
+
+/// What a group applies before anything else in a new cluster.
+pub struct Refounding {
+    /// Its new replicas. The first voter counts as the leader that wrote these entries.
+    pub members: GroupPlan,
+    /// The level that the commands need. A higher one stays.
+    pub level: LevelMark,
+    /// Their log time, in milliseconds since 1970.
+    pub time_ms: u64,
+    /// Payloads for the state machine.
+    pub commands: Vec<Bytes>,
+}
+
+impl Refounding {
+    fn payloads(self, term: u64) -> Result<Vec<Payload>, ReplayError> {
+        let GroupPlan { voters, learners, .. } = self.members;
+        let ids: BTreeSet<_> = voters.iter().map(|(id, _)| *id).collect();
+        let places: BTreeMap<_, _> = voters.into_iter().chain(learners).collect();
+        let members = Membership::new(vec![ids], places).map_err(|error| ReplayError::Unfit(error.to_string()))?;
+        let command = |kind, counter, payload| {
+            let request = RequestId {
+                node: NodeId::default(),
+                incarnation: Incarnation {
+                    started_ms: term,
+                    random: 0,
+                },
+                counter,
+                acked_below: counter,
+            };
+            EntryPayload::Normal(LogCommand {
+                log_time_ms: self.time_ms,
+                payload,
+                ..LogCommand::bare(kind, request)
+            })
+        };
+        let mut payloads = vec![
+            EntryPayload::Membership(members),
+            command(CommandKind::Level, 1, seal(&self.level, &[])),
+            command(CommandKind::OpenSession, 1, Bytes::new()),
+        ];
+        let commands = (1..).zip(self.commands);
+        payloads.extend(commands.map(|(counter, payload)| command(CommandKind::App, counter, payload)));
+        Ok(payloads)
+    }
+}
+
+impl Replay {
+    /// Applies the first entries of the new cluster, and returns the replies to the commands.
+    ///
+    /// # Errors
+    /// [`ReplayError::Unfit`] without a voter; what the shelf reports.
+    pub async fn refound(&mut self, first: Refounding) -> Result<Vec<Bytes>, ReplayError> {
+        let Some(&(node_id, _)) = first.members.voters.first() else {
+            return Err(ReplayError::Unfit("the group is to have no voter".to_owned()));
+        };
+        let past = self.position();
+        let (term, time_ms) = (past.entry.term + TERMS_SKIPPED, past.time_ms.max(first.time_ms));
+        let leader_id = LeaderId { term, node_id };
+        let entries = (past.entry.index.0 + 1..).zip(first.payloads(term)?);
+        let entries = entries.map(|(index, payload)| Entry {
+            log_id: LogId { leader_id, index },
+            payload,
+        });
+        let (entries, mut replies) = (Vec::from_iter(entries), Vec::new());
+        for some in entries.chunks(APPLY_ENTRIES_MAX) {
+            let stored = |entry: &Entry| LogEntry::new(LogIndex(entry.log_id.index), entry.to_record(), None);
+            let entry = entry_id(some[some.len() - 1].log_id);
+            let reached = LogPosition { entry, time_ms };
+            let outcomes = self.advance(some.iter().map(stored).collect(), some.to_vec(), reached);
+            replies.extend(outcomes.await?.into_iter().filter_map(|outcome| match outcome {
+                RequestOutcome::Reply { reply, .. } => Some(reply),
+                _ => None,
+            }));
+        }
+        Ok(replies)
+    }
+}
+
+/// New replicas of one group that have got its rows, and are getting its blobs.
+pub struct Seeding {
+    stores: Vec<ReplicaStore>,
+    last: LogId,
+}
+
+impl Seeding {
+    /// Whether a replica that has never run is complete.
+    #[must_use]
+    pub fn is_done(store: &ReplicaStore) -> bool {
+        store.vote().is_some()
+    }
+
+    /// Copies the rows of a state after [`Replay::refound`]. It drops what an earlier attempt has gathered.
+    ///
+    /// # Errors
+    /// What a shelf reports.
+    pub async fn begin(state: &mut Frozen, stores: Vec<ReplicaStore>) -> Result<Self, ShelfError> {
+        for store in &stores {
+            let (of_call, level) = (store.clone(), state.level.clone());
+            let prepare = move || {
+                of_call.shelf().raise_level(&level)?;
+                of_call.forget_staged()
+            };
+            store.shelf().run_io(prepare).await?;
+        }
+        let entry = state.position.entry;
+        let leader_id = LeaderId {
+            term: entry.term,
+            node_id: entry.leader,
+        };
+        let index = entry.index.0;
+        let last = LogId { leader_id, index };
+        let seeding = Self { stores, last };
+        while let Some(mut rows) = state.next_rows().await? {
+            // No node of these sessions asks again.
+            rows.retain(|(key, _)| !sessions::has_key(key));
+            seeding.gather(move |staging| staging.put_state(rows)).await?;
+        }
+        Ok(seeding)
+    }
+
+    /// Adds the records of blobs, which the caller has checked.
+    ///
+    /// # Errors
+    /// What a shelf reports.
+    pub async fn add_blobs(&self, blobs: Vec<(LogIndex, Bytes)>) -> Result<(), ShelfError> {
+        self.gather(move |staging| staging.put_blobs(blobs)).await
+    }
+
+    /// Makes all that the state of the replicas, durably.
+    ///
+    /// # Errors
+    /// What a shelf reports.
+    pub async fn finish(self) -> Result<(), ShelfError> {
+        let upto = LogIndex(self.last.index);
+        let vote = Vote {
+            leader_id: self.last.leader_id,
+            committed: true,
+        };
+        for store in &self.stores {
+            let of_call = store.clone();
+            let gathered = store.shelf().run_io(move || of_call.stage(TAG)?.complete()).await?;
+            durably(store, |done| gathered.install(upto, done)).await?;
+            durably(store, |done| store.purge(upto, self.last.to_record(), done)).await?;
+            durably(store, |done| store.save_vote(vote.to_record(), done)).await?;
+        }
+        Ok(())
+    }
+
+    /// Takes one step on all shelves at once.
+    async fn gather(
+        &self,
+        step: impl FnOnce(&Staging<'_>) -> Result<(), ShelfError> + Clone + Send + 'static,
+    ) -> Result<(), ShelfError> {
+        let steps = self.stores.iter().map(|store| {
+            let (of_call, step) = (store.clone(), step.clone());
+            store.shelf().run_io(move || step(&of_call.stage(TAG)?))
+        });
+        futures::future::try_join_all(steps).await.map(drop)
+    }
+}

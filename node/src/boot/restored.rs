@@ -1,0 +1,64 @@
+//! The part of `--init-shelves` for a cluster that is founded from a backup: it fills the founding replicas of this node.
+//!
+//! Invariant: the shelves count as made only after this, so no such replica ever runs empty. A repetition skips complete ones.
+
+use std::fs;
+use std::io::ErrorKind;
+use std::path::Path;
+
+use anyhow::{Context, anyhow};
+use cluster_config::restored::{BackupSource, Restored, SOURCE_FILE};
+use replication::Seeding;
+use shelf::ReplicaStore;
+
+use super::groups::founding;
+use super::setup::Setup;
+use crate::backup::Seeder;
+
+/// Where the rows of one group are replayed, in the state directory.
+const SCRATCH_DIR: &str = "restoring";
+
+/// Fills the replicas, and then deletes the keys to the backup. Blocks.
+pub(super) fn fill(setup: &Setup, restored: &Restored, mut stores: Vec<ReplicaStore>) -> anyhow::Result<()> {
+    let dir = &setup.node.state_dir;
+    let (file, scratch) = (dir.join(SOURCE_FILE), dir.join(SCRATCH_DIR));
+    let remove_scratch = || gone(&scratch, fs::remove_dir_all(&scratch));
+    remove_scratch()?;
+    stores.retain(|store| !Seeding::is_done(store));
+    if !stores.is_empty() {
+        let source = BackupSource::load(dir).map_err(|error| anyhow!(error))?;
+        fs::create_dir(&scratch).with_context(|| format!("make {}", scratch.display()))?;
+        let seed = async {
+            let seeder = Seeder::open(&source, (restored, founding(setup)), &scratch).await?;
+            for members in setup.groups() {
+                let group = members.group;
+                let here = Vec::from_iter(stores.extract_if(.., |store| store.group() == group));
+                if !here.is_empty() {
+                    let seeded = Box::pin(seeder.seed(members, here)).await;
+                    seeded.with_context(|| format!("restore group {group}"))?;
+                }
+            }
+            anyhow::Ok(())
+        };
+        // The end of the runtime waits for the scratch shelves.
+        let outcome = tokio::runtime::Runtime::new()?.block_on(seed);
+        remove_scratch()?;
+        let advice = || {
+            format!(
+                "the backup that {} names is not restored yet; run this again",
+                file.display()
+            )
+        };
+        outcome.with_context(advice)?;
+    }
+    gone(&file, fs::remove_file(&file))
+}
+
+fn gone(path: &Path, removed: std::io::Result<()>) -> anyhow::Result<()> {
+    match removed {
+        Err(error) if error.kind() != ErrorKind::NotFound => {
+            Err(error).with_context(|| format!("remove {}", path.display()))
+        }
+        _ => Ok(()),
+    }
+}
