@@ -7,7 +7,7 @@ use std::time::Duration;
 
 use directory::limits::BACKUP_ERROR_BYTES_MAX;
 use directory::{BackupNews, BackupState, GroupBackup};
-use mail_model::{GroupId, LogPosition, NodeId};
+use mail_model::{GroupId, LogIndex, LogPosition, NodeId, ReplicaId};
 use replication::Tap;
 use tokio::time::Instant;
 
@@ -28,6 +28,8 @@ pub(super) struct Duty {
     seen: Option<LogPosition>,
     /// The position that the replicas here cannot continue.
     lost: Option<(Lost, LogPosition, Instant)>,
+    /// The replicas here that have a state, and how far the group was when the latest of them got it.
+    replicas: (Vec<ReplicaId>, LogIndex),
     /// When entries began to wait, in milliseconds since 1970.
     behind_since_ms: Option<u64>,
 }
@@ -135,6 +137,7 @@ impl Duty {
             rank: tap.rank(),
             is_alone: tap.is_alone(),
             applied: tap.applied(),
+            has_newcomer: self.has_newcomer(taps, &row),
             level: tap.level(),
             lost: self.lost.map(|(lost, _, since)| (lost, since.elapsed())),
         };
@@ -163,6 +166,17 @@ impl Duty {
         // A base begins with the log. Only one job writes that, and a job for the log does not last.
         let base = self.base.next(base, run_ms).filter(|_| self.log.job.is_none());
         [self.log.next(log, run_ms).filter(|_| !base_writes_log), base]
+    }
+
+    /// See [`Facts::has_newcomer`]. `taps` are at least one.
+    fn has_newcomer(&mut self, taps: &[Tap], row: &GroupBackup) -> bool {
+        let ((known, arrived_at), applied) = (&mut self.replicas, taps[0].applied());
+        let now = Vec::from_iter(taps.iter().filter(|tap| tap.applied().0 > 0).map(Tap::replica));
+        if now.iter().any(|replica| !known.contains(replica)) {
+            *arrived_at = applied;
+        }
+        *known = now;
+        row.archived.is_some_and(|position| position.entry.index < *arrived_at) && *arrived_at <= applied
     }
 
     fn with_written(&self, row: &GroupBackup) -> GroupBackup {

@@ -32,6 +32,8 @@ pub(super) struct Facts<'a> {
     /// Whether no other node has a replica.
     pub(super) is_alone: bool,
     pub(super) applied: LogIndex,
+    /// Whether a replica has begun here after the archived position. It may lack that log, and replace one that has it.
+    pub(super) has_newcomer: bool,
     pub(super) level: Level,
     /// With the time since this node found it out.
     pub(super) lost: Option<(Lost, Duration)>,
@@ -57,12 +59,12 @@ impl Facts<'_> {
         let are_reports = self.reports.is_some_and(|reports| {
             reports.first.0 <= archived.0 + 1 && archived < self.applied && self.applied <= reports.last
         });
-        self.applied != archived && (!are_reports || self.has_many_entries())
+        self.applied != archived && (!are_reports || self.is_urgent())
     }
 
-    fn has_many_entries(&self) -> bool {
+    fn is_urgent(&self) -> bool {
         let archived = self.row.archived.map_or(self.applied, |position| position.entry.index);
-        self.applied.0.saturating_sub(archived.0) >= BACKUP_ENTRIES_HURRY
+        self.has_newcomer || self.applied.0.saturating_sub(archived.0) >= BACKUP_ENTRIES_HURRY
     }
 
     /// Whether the archive needs a new base.
@@ -98,7 +100,7 @@ impl Facts<'_> {
 
     /// Whether this node archives the log now.
     pub(super) fn wants_log(&self, waited: Waited) -> bool {
-        let pause = match self.has_many_entries() {
+        let pause = match self.is_urgent() {
             true => Duration::ZERO,
             false => self.log_every(),
         };
@@ -148,6 +150,7 @@ mod tests {
         rank: usize,
         is_alone: bool,
         applied: u64,
+        has_newcomer: bool,
         level: Level,
         lost: Option<(Lost, u64)>,
         waited: u64,
@@ -184,6 +187,7 @@ mod tests {
             rank: 0,
             is_alone: false,
             applied: 100,
+            has_newcomer: false,
             level: Level(10),
             lost: None,
             waited: 0,
@@ -210,6 +214,7 @@ mod tests {
             rank: case.rank,
             is_alone: case.is_alone,
             applied: LogIndex(case.applied),
+            has_newcomer: case.has_newcomer,
             level: case.level,
             lost: case.lost.map(|(lost, since)| (lost, Duration::from_secs(since))),
         };
@@ -239,6 +244,7 @@ mod tests {
             ("log", |it| it.applied = 101),
             ("log", |it| it.applied = 99),
             ("", |it| (it.applied, it.since_log) = (101, 29)),
+            ("log", |it| (it.applied, it.since_log, it.has_newcomer) = (101, 0, true)),
             ("log", |it| (it.applied, it.since_log) = (100 + BACKUP_ENTRIES_HURRY, 0)),
             ("", |it| (it.applied, it.rank, it.waited) = (101, 1, 39)),
             ("log", |it| (it.applied, it.rank, it.waited) = (101, 1, 40)),
