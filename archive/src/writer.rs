@@ -9,7 +9,7 @@ use std::collections::{BTreeSet, HashMap, HashSet};
 use std::mem;
 
 use bytes::Bytes;
-use mail_model::{EntryId, GroupId, LevelMark, LogIndex, LogPosition};
+use mail_model::{GroupId, LevelMark, LogIndex, LogPosition};
 use tokio::task::JoinSet;
 
 use crate::base::{self, Base, Blob, Head, Row};
@@ -41,8 +41,6 @@ pub struct BaseStart {
     pub level: LevelMark,
     /// All groups of the cluster, so that `check` misses none.
     pub groups: Vec<GroupId>,
-    /// An archived entry of the same history as the state, if one is known. Without it every blob has to be read.
-    pub archived: Option<EntryId>,
     /// Whether the cluster has left a gap in the log since the base before.
     pub ends_gap: bool,
 }
@@ -67,7 +65,8 @@ impl Writer {
         frame::put(self.archive.place(), &file, bytes).await
     }
 
-    /// Begins a base. If it is never finished, the next one uses the packs that it has written.
+    /// Begins a base. If the log up to it is not archived yet, it asks for every blob. If it is never finished, the next one uses
+    /// the packs that it has written.
     ///
     /// # Errors
     /// What the place says.
@@ -85,10 +84,9 @@ impl Writer {
             let young = young.flat_map(|pack| pack.pieces.iter().map(|(name, _)| *name));
             let kept = young.chain(before.iter().flat_map(Base::pieces));
             let kept = kept.filter_map(|name| Some((name, catalog.pack_of(name)?))).collect();
-            let descends = |entry| history.descends_from_latest_base(entry);
             Ok(BaseWriter {
                 cutter: Some(Box::new(Cutter::new(writer.key.clone(), kept, start.position.time_ms))),
-                ancestor: before.filter(|_| start.archived.is_some_and(descends)),
+                ancestor: before.filter(|_| history.descends_from_latest_base(start.position.entry)),
                 writer,
                 start,
                 uploads: JoinSet::new(),

@@ -92,7 +92,6 @@ impl Rig {
             position: position(at),
             level: LevelMark::of(Level::KNOWN),
             groups: vec![GROUP],
-            archived: Some(position(at).entry),
             ends_gap: false,
         }
     }

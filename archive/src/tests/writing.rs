@@ -51,7 +51,6 @@ async fn after_a_recovery_an_index_may_have_another_blob() {
     state.blobs.insert(LogIndex(100), noise(0, 1_000));
     let mut start = Rig::start(101);
     start.position.entry.term = 2;
-    start.archived = Some(start.position.entry);
     let (base, asked) = rig.fill(start, &state).await;
     assert!(base.finish().await.unwrap() * 10 < first, "equal bytes are there once");
     assert_eq!((asked, rig.read(101).await), (100, Ok((101, state))));

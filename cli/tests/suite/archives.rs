@@ -65,7 +65,6 @@ impl Vault {
                     position: position(at),
                     level: LevelMark::of(Level::KNOWN),
                     groups: GROUPS.into(),
-                    archived: None,
                     ends_gap: false,
                 };
                 let mut base = writer.base(start).await.unwrap();

@@ -2,7 +2,7 @@
 
 use archive::limits::SEGMENT_BYTES;
 use archive::{ArchiveError, BaseStart, SegmentName, Writer};
-use mail_model::{EntryId, GroupId, LogPosition};
+use mail_model::{GroupId, LogPosition};
 use replication::{Frozen, ShelfError, Tap, TapError};
 
 use super::limits::BASE_BLOBS_AT_ONCE;
@@ -47,7 +47,7 @@ pub async fn archive_entries(
     )))
 }
 
-/// Archives a frozen state as a base, and returns the bytes added. `groups`, `archived` and `ends_gap` are those of [`BaseStart`].
+/// Archives a frozen state as a base, and returns the bytes added. `groups` and `ends_gap` are those of [`BaseStart`].
 /// After each step it tells `progress` the bytes added so far.
 ///
 /// # Errors
@@ -56,7 +56,8 @@ pub async fn archive_base(
     tap: &Tap,
     writer: &Writer,
     mut state: Frozen,
-    (groups, archived, ends_gap): (Vec<GroupId>, Option<EntryId>, bool),
+    groups: Vec<GroupId>,
+    ends_gap: bool,
     progress: impl Fn(u64),
 ) -> Result<u64, CopyError> {
     let start = BaseStart {
@@ -64,7 +65,6 @@ pub async fn archive_base(
         position: state.position,
         level: state.level.clone(),
         groups,
-        archived,
         ends_gap,
     };
     let mut base = writer.base(start).await?;

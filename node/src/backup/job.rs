@@ -233,11 +233,9 @@ impl Work {
         self.step(|it| (it.archived, it.writes_log) = (it.archived.max(after), false));
         let log_bytes = self.progress.borrow().added_bytes;
         let ends_gap = row.has_open_gap() || broken.flatten().is_some();
-        // The archive itself checks whether its files have this entry.
-        let start = (task.groups, Some(position.entry), ends_gap);
         let told = |bytes| self.step(|it| it.added_bytes = log_bytes + bytes);
         let base = BackupBase {
-            added_bytes: log_bytes + archive_base(tap, &writer, state, start, told).await?,
+            added_bytes: log_bytes + archive_base(tap, &writer, state, task.groups, ends_gap, told).await?,
             position,
             level,
             run_ms: self.run_ms,
