@@ -9,7 +9,7 @@ use super::limits::BASE_BLOBS_AT_ONCE;
 
 /// Why something was not archived.
 #[derive(Clone, Debug, thiserror::Error)]
-pub enum CopyError {
+pub(crate) enum CopyError {
     /// The replica did not give it.
     #[error(transparent)]
     Tap(#[from] TapError),
@@ -28,7 +28,7 @@ impl From<ShelfError> for CopyError {
 ///
 /// # Errors
 /// See [`CopyError`].
-pub async fn archive_entries(
+pub(crate) async fn archive_entries(
     tap: &Tap,
     writer: &Writer,
     after: LogPosition,
@@ -52,7 +52,7 @@ pub async fn archive_entries(
 ///
 /// # Errors
 /// See [`CopyError`].
-pub async fn archive_base(
+pub(crate) async fn archive_base(
     tap: &Tap,
     writer: &Writer,
     mut state: Frozen,

@@ -29,7 +29,7 @@ pub(super) const SCRATCH_PREFIX: &str = "scratch-shelf-";
 
 /// Why a past state cannot be had.
 #[derive(Debug, thiserror::Error)]
-pub enum PastError {
+pub(crate) enum PastError {
     /// The archive does not give it.
     #[error(transparent)]
     Archive(#[from] ArchiveError),
@@ -70,7 +70,7 @@ pub(super) async fn finished_accounts(directory: &Directory) -> Result<Vec<Accou
 }
 
 /// One group at a moment. Dropping it removes its scratch shelf.
-pub struct PastGroup {
+pub(crate) struct PastGroup {
     group: GroupId,
     replay: Replay,
     base: BaseReader,
@@ -84,7 +84,7 @@ impl PastGroup {
     ///
     /// # Errors
     /// See [`PastError`].
-    pub async fn open(
+    pub(crate) async fn open(
         reader: &Reader,
         (group, moment_ms): (GroupId, u64),
         within: (&Path, &SharedPool),
@@ -98,7 +98,7 @@ impl PastGroup {
     ///
     /// # Errors
     /// See [`PastError`]. [`ReplayError::Unfit`] if the archive no longer leads there.
-    pub async fn open_at(
+    pub(crate) async fn open_at(
         reader: &Reader,
         (group, position): (GroupId, LogPosition),
         within: (&Path, &SharedPool),
@@ -154,7 +154,7 @@ impl PastGroup {
 
     /// Its state.
     #[must_use]
-    pub fn state(&self) -> &Replay {
+    pub(crate) fn state(&self) -> &Replay {
         &self.replay
     }
 
@@ -165,7 +165,7 @@ impl PastGroup {
 
     /// The gap in which the moment lies. Then this is the last state before the gap.
     #[must_use]
-    pub fn gap(&self) -> Option<Gap> {
+    pub(crate) fn gap(&self) -> Option<Gap> {
         self.gap
     }
 
@@ -173,7 +173,7 @@ impl PastGroup {
     ///
     /// # Errors
     /// A fault of the archive; what its place or the scratch shelf reports.
-    pub async fn records(&self, indexes: &[LogIndex]) -> Result<Vec<Option<Bytes>>, PastError> {
+    pub(crate) async fn records(&self, indexes: &[LogIndex]) -> Result<Vec<Option<Bytes>>, PastError> {
         let of_log = self.replay.blobs(indexes.to_vec()).await?;
         let of_base = self.base.blobs(indexes).await?;
         Ok(of_log
@@ -232,11 +232,11 @@ impl Drop for Scratch {
 }
 
 /// Some groups at one moment, for readers.
-pub struct Past(BTreeMap<GroupId, Arc<PastGroup>>);
+pub(crate) struct Past(BTreeMap<GroupId, Arc<PastGroup>>);
 
 impl Past {
     /// A client of these groups.
-    pub fn new(groups: impl IntoIterator<Item = Arc<PastGroup>>) -> Self {
+    pub(crate) fn new(groups: impl IntoIterator<Item = Arc<PastGroup>>) -> Self {
         Self(groups.into_iter().map(|past| (past.group, past)).collect())
     }
 
