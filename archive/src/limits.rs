@@ -38,7 +38,7 @@ pub(crate) const PLACE_CALLS_AT_ONCE: usize = 16;
 /// How long a call to a place may take, even if its bytes keep moving.
 pub(crate) const PLACE_CALL_WITHIN: Duration = Duration::from_secs(4 * 3_600);
 /// How long the server of a place may take to accept a connection.
-pub(crate) const PLACE_CONNECT_WITHIN: Duration = Duration::from_secs(20);
+pub(crate) const PLACE_OPENED_WITHIN: Duration = Duration::from_secs(20);
 /// How long a file system may take for one step of a call to a directory.
 pub(crate) const DIRECTORY_SILENT_MAX: Duration = Duration::from_secs(90);
 /// Bytes of such a step.
@@ -69,7 +69,7 @@ pub(crate) const S3_AGAIN_WITHIN: Duration = Duration::from_secs(60);
 // The server tells of a disk that hangs before its client gives up.
 const _: () = assert!(DIRECTORY_SILENT_MAX.as_secs() < LINE_SILENT_MAX.as_secs());
 const _: () = assert!(PLACE_CALL_WITHIN.as_secs() < PART_KEPT.as_secs());
-const _: () = assert!(PLACE_CONNECT_WITHIN.as_secs() < SSH_OPEN_WITHIN.as_secs());
+const _: () = assert!(PLACE_OPENED_WITHIN.as_secs() < SSH_OPEN_WITHIN.as_secs());
 const _: () = assert!(PLACE_ADDRESS_BYTES_MAX + PLACE_ERROR_BYTES_MAX < SSH_HEAD_BYTES_MAX);
 const _: () = assert!(ARCHIVE_READS_AT_ONCE <= PLACE_CALLS_AT_ONCE);
 const _: () = assert!(2 * PACK_BYTES < ARCHIVE_FILE_BYTES_MAX && 2 * SEGMENT_BYTES < ARCHIVE_FILE_BYTES_MAX);
@@ -79,6 +79,6 @@ mail_model::limits_table!("archive":
     PACK_BYTES, SEGMENT_BYTES, ARCHIVE_FILE_BYTES_MAX, ROWS_PIECE_BYTES, ROWS_PIECE_BYTES_MAX, LIST_PIECE_BLOBS,
     LIST_PIECE_BLOBS_MAX, ARCHIVE_READS_AT_ONCE, ROWS_PIECES_AT_ONCE, READ_ALONG_BYTES_MAX,
     PLACE_ADDRESS_BYTES_MAX, PLACE_NAME_BYTES_MAX, PLACE_ERROR_BYTES_MAX, LISTED_MAX, PLACE_CALLS_AT_ONCE, PLACE_CALL_WITHIN,
-    PLACE_CONNECT_WITHIN, DIRECTORY_SILENT_MAX, DIRECTORY_STEP_BYTES, PART_KEPT, LINE_SILENT_MAX, LINE_STEP_BYTES, SSH_OPEN_WITHIN,
+    PLACE_OPENED_WITHIN, DIRECTORY_SILENT_MAX, DIRECTORY_STEP_BYTES, PART_KEPT, LINE_SILENT_MAX, LINE_STEP_BYTES, SSH_OPEN_WITHIN,
     SSH_AGAIN_AFTER, SSH_ENDS_WITHIN, SSH_SAID_BYTES_MAX, SSH_HEAD_BYTES_MAX, S3_RETRIES, S3_AGAIN_AFTER, S3_AGAIN_WITHIN,
 );

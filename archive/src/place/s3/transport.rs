@@ -25,7 +25,7 @@ use rustls::{ClientConfig, RootCertStore};
 use tokio::sync::OnceCell;
 
 use super::causes;
-use crate::limits::{ARCHIVE_FILE_BYTES_MAX, LINE_SILENT_MAX, PLACE_CONNECT_WITHIN};
+use crate::limits::{ARCHIVE_FILE_BYTES_MAX, LINE_SILENT_MAX, PLACE_OPENED_WITHIN};
 use crate::place::pulse::Pulse;
 use crate::place::{PlaceError, PlaceErrorKind};
 
@@ -95,7 +95,7 @@ fn pool(roots: Option<Arc<RootCertStore>>) -> io::Result<Pool> {
     let mut tcp = connect::HttpConnector::new();
     tcp.enforce_http(false);
     tcp.set_nodelay(true);
-    tcp.set_connect_timeout(Some(PLACE_CONNECT_WITHIN));
+    tcp.set_connect_timeout(Some(PLACE_OPENED_WITHIN));
     let connector = builder.https_or_http().enable_http1().wrap_connector(tcp);
     Ok(Client::builder(TokioExecutor::new())
         .pool_timer(TokioTimer::new())

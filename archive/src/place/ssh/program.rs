@@ -16,7 +16,7 @@ use tokio::io::AsyncReadExt;
 use tokio::process::{Child, Command};
 
 use super::Link;
-use crate::limits::{PLACE_CONNECT_WITHIN, SSH_SAID_BYTES_MAX};
+use crate::limits::{PLACE_OPENED_WITHIN, SSH_SAID_BYTES_MAX};
 use crate::place::{Credential, SshAddress};
 
 const ALWAYS: [&str; 9] = [
@@ -68,7 +68,7 @@ pub(super) fn start(address: &SshAddress, credential: &Credential) -> io::Result
 fn command(address: &SshAddress, credential: &Credential, login: &Path) -> io::Result<Command> {
     let mut command = Command::new("ssh");
     let mut options = Vec::from(ALWAYS.map(String::from));
-    options.push(format!("ConnectTimeout={}", PLACE_CONNECT_WITHIN.as_secs()));
+    options.push(format!("ConnectTimeout={}", PLACE_OPENED_WITHIN.as_secs()));
     if let Some(key) = &credential.ssh_key {
         command.args(["-F", "/dev/null"]);
         options.extend(WITH_KEY.map(String::from));
