@@ -8,6 +8,7 @@ import poplib
 import re
 import smtplib
 import ssl
+import tempfile
 import urllib.request
 
 from letters import LETTERS
@@ -143,6 +144,13 @@ def last(demo):
     if demo.knows("account app-password"):
         with imaplib.IMAP4("127.0.0.1", demo.port(2, 143), timeout=60) as server:
             server.login(ANN, app_password(demo, ANN, "phone"))
+    if demo.knows("backup run"):
+        # The place does not outlast the day. The schedule and a restored folder do.
+        with tempfile.TemporaryDirectory() as place:
+            demo.tool(f"backup run --to {place}")
+            demo.tool("backup schedule --at 01:30 --every-days 7")
+            demo.tool(f"backup restore {place} --account {ANN} --folder Projects --keep-days 3650")
+            demo.tool("backup stop")
     demo.tool(f"account disable {LOCKED}")
     demo.tool(f"account remove {LEAVER}")
 

@@ -2,6 +2,7 @@
 //! one. `chaos-tests/released` has an archive
 //! of each release and, beside it, what people and their administrator could remember (`chaos-tests/clients/record.py`).
 
+mod backups;
 mod rebuilt;
 mod recorded;
 
