@@ -18,8 +18,8 @@ use clap::builder::RangedU64ValueParser;
 use tokio::runtime::Runtime;
 
 use crate::limits::{
-    ACCOUNTS, BACKUP_CHANGED_SHARE, BACKUP_FILL_WITHIN, BACKUP_MESSAGE_BYTES, CONNECTIONS, GROW_MESSAGES_PER_LOOK,
-    REBUILD_CLIENTS, REBUILD_LOOK_EVERY, REBUILD_WATCH, RESTART_MESSAGES_MAX,
+    ACCOUNTS, BACKUP_CHANGED_SHARE, BACKUP_FILL_STEP, BACKUP_MESSAGE_BYTES, CONNECTIONS, FILL_WITHIN,
+    GROW_MESSAGES_PER_LOOK, REBUILD_CLIENTS, REBUILD_LOOK_EVERY, REBUILD_WATCH, RESTART_MESSAGES_MAX,
 };
 use crate::lmtp::{self, Recipients, Work};
 use crate::message::{self, Stock};
@@ -144,7 +144,7 @@ impl Mail {
             connections,
             recipients: Recipients::Accounts(1),
             stock: self.stock.clone(),
-            wanted: BACKUP_FILL_WITHIN,
+            wanted: FILL_WITHIN,
             messages_max,
         };
         let load = self.runtime.block_on(lmtp::deliver(to, &work, &self.numbers))?;
@@ -154,9 +154,12 @@ impl Mail {
 
     /// Delivers so many more, and gives the Maildir as many as the cluster has.
     fn add(&mut self, server: &Server, messages: u64) -> anyhow::Result<()> {
-        let delivered = self.deliver(&server.lmtp, CONNECTIONS[2], messages)?.len() as u64;
-        ensure!(delivered == messages, "only {delivered} messages came in time");
-        eprintln!("{}: {} messages", server.name, self.acknowledged);
+        let wanted = self.acknowledged + messages;
+        while self.acknowledged < wanted {
+            let step = BACKUP_FILL_STEP.min(wanted - self.acknowledged);
+            self.deliver(&server.lmtp, CONNECTIONS[2], step)?;
+            eprintln!("{}: {} messages", server.name, self.acknowledged);
+        }
         let mut message = Vec::new();
         for number in self.written..self.acknowledged {
             self.stock.write(number, &mut message);

@@ -86,8 +86,8 @@ pub(crate) const FILL_WITHIN: Duration = Duration::from_secs(600);
 pub(crate) const RESTART_LOOK_EVERY: Duration = Duration::from_millis(20);
 /// Size of the messages that are backed up.
 pub(crate) const BACKUP_MESSAGE_BYTES: usize = 2 << 10;
-/// How long it may take to deliver them.
-pub(crate) const BACKUP_FILL_WITHIN: Duration = Duration::from_secs(7_200);
+/// After so many of them the clients connect anew: a node ends a connection that has carried too many.
+pub(crate) const BACKUP_FILL_STEP: u64 = 50_000;
 /// For so many of them one more comes before the second backup.
 pub(crate) const BACKUP_CHANGED_SHARE: u64 = 100;
 
