@@ -62,10 +62,11 @@ pub(super) async fn run(
     let mut pause = SCRUB_RESUMED_AFTER;
     loop {
         let may_begin = tokio::select! {
+            // The failure comes first, or this would take the call that is meant for the next opening.
+            biased;
+            _ = shelf.failed() => return,
             () = scrubs.asked.notified() => false,
             () = sleep(pause) => pause == SCRUB_LOOK_EVERY,
-            // Or it would take the call that is meant for the next opening.
-            _ = shelf.failed() => return,
         };
         pause = SCRUB_LOOK_EVERY;
         let of_call = shelf.clone();
@@ -173,20 +174,23 @@ mod tests {
 
     #[tokio::test]
     async fn a_scrub_that_somebody_asks_for_is_done_by_the_opening_that_there_is() {
-        let (disk, scrubs) = (MemDisk::new("a"), Arc::default());
-        let failed = open(&disk);
-        let _told = keep(&failed, &scrubs);
-        for _ in 0..100 {
-            // Until it waits to be asked.
-            failed.run_io(|| Ok(())).await.unwrap();
+        // A random choice between the failure and the call would not be right so often.
+        for _ in 0..20 {
+            let (disk, scrubs) = (MemDisk::new("a"), Arc::default());
+            let failed = open(&disk);
+            let mut told = keep(&failed, &scrubs);
+            // After one scrub it waits for the next call.
+            scrubs.ask(&failed).await.unwrap();
+            assert!(told.recv().await.is_some() && scrubs.ended_ms().is_some());
+            failed.fail(ErrorClass::Link, "it was away for a moment");
+            let shelf = open(&disk);
+            let mut told = keep(&shelf, &scrubs);
+            // No task runs in between, so the failed opening wakes to both.
+            shelf.ask_for_scrub().unwrap();
+            scrubs.asked.notify_one();
+            let report = timeout(SCRUB_RESUMED_AFTER / 2, told.recv()).await;
+            assert!(report.expect("somebody does it").is_some());
         }
-        failed.fail(ErrorClass::Link, "it was away for a moment");
-        let shelf = open(&disk);
-        let mut told = keep(&shelf, &scrubs);
-        scrubs.ask(&shelf).await.unwrap();
-        let report = timeout(SCRUB_RESUMED_AFTER / 2, told.recv()).await;
-        assert!(report.expect("somebody does it").is_some());
-        assert!(scrubs.ended_ms().is_some());
     }
 
     #[tokio::test(start_paused = true)]
