@@ -73,9 +73,7 @@ impl Base {
         let (head, blobs) = (front.head()?, Vec::new());
         let mut base = Self { file, head, blobs };
         let lists = PieceName::all_in(&base.head.lists);
-        if lists.iter().any(|list| catalog.pack_of(*list).is_none()) {
-            base.expect_complete(catalog)?;
-        }
+        base.expect(&lists, catalog)?;
         for list in catalog.read(&lists, None).await? {
             base.blobs.extend(list.as_chunks::<LISTED>().0.iter().map(|listed| {
                 let (mut listed, mut name) = (&listed[..], PieceName::NONE);
@@ -99,6 +97,19 @@ impl Base {
     pub(crate) fn blob(&self, index: LogIndex) -> Option<PieceName> {
         let at = self.blobs.binary_search_by_key(&index, |(index, _)| *index).ok()?;
         Some(self.blobs[at].1)
+    }
+
+    /// Checks that some pack has each piece of its rows.
+    pub(crate) fn expect_rows(&self, catalog: &Catalog) -> Result<(), ArchiveError> {
+        self.expect(&PieceName::all_in(&self.head.rows), catalog)
+    }
+
+    /// The fault counts all pieces that it lacks.
+    fn expect(&self, pieces: &[PieceName], catalog: &Catalog) -> Result<(), ArchiveError> {
+        match pieces.iter().all(|name| catalog.pack_of(*name).is_some()) {
+            true => Ok(()),
+            false => self.expect_complete(catalog),
+        }
     }
 
     /// Checks that some pack has each of its pieces.

@@ -1,6 +1,6 @@
 //! Which pack of a group has which piece, and the reading of pieces. The heads of the packs are the only index.
 
-use std::collections::HashMap;
+use std::collections::{BTreeMap, HashMap};
 use std::sync::Arc;
 
 use bytes::Bytes;
@@ -50,18 +50,28 @@ impl Catalog {
     }
 
     /// Reads the heads of all packs. It leaves out those that are cut off, or have a damaged head.
+    ///
+    /// `prune` may move pieces meanwhile. It writes a pack before it deletes one, so a second listing has what the first one missed.
     pub(crate) async fn load(archive: &Archive, group: GroupId) -> Result<Self, ArchiveError> {
         let read = |(name, bytes): (PackName, u64)| async move {
             let front = Front::read(archive.place(), &name.file(group), bytes).await;
-            or_fault(front.and_then(|front| Pack::of(name, bytes, &front)))
+            or_fault(front.and_then(|front| Pack::of(name, bytes, &front))).map(|pack| (name, pack.ok()))
         };
-        let files = stream::iter(archive.files(group).await?);
-        let mut packs = files.map(read).buffered(ARCHIVE_READS_AT_ONCE).boxed();
-        let mut catalog = Self::empty(archive, group);
-        while let Some(pack) = packs.try_next().await? {
-            pack.into_iter().for_each(|pack| catalog.add(pack));
+        let mut packs = BTreeMap::new();
+        for _ in 0..2 {
+            let mut files = archive.files(group).await?;
+            files.retain(|(name, _)| !packs.contains_key(name));
+            let more = stream::iter(files).map(read).buffered(ARCHIVE_READS_AT_ONCE).boxed();
+            packs.extend(more.try_collect::<Vec<_>>().await?);
         }
+        let mut catalog = Self::empty(archive, group);
+        packs.into_values().flatten().for_each(|pack| catalog.add(pack));
         Ok(catalog)
+    }
+
+    /// The same packs as they are now.
+    pub(crate) async fn load_again(&self) -> Result<Self, ArchiveError> {
+        Self::load(&self.archive, self.group).await
     }
 
     /// Adds a pack that is no older than the others.

@@ -42,6 +42,9 @@ pub enum ArchiveError {
         /// Log time of its oldest base, in milliseconds since 1970, if it has one.
         oldest_ms: Option<u64>,
     },
+    /// Files went while they were read. That says nothing of what the archive has.
+    #[error("files of the archive went away while they were read: is its disk still mounted, or was that time pruned?")]
+    Gone,
     /// A library refused, or a task ended early.
     #[error("{0} failed")]
     Failed(&'static str),

@@ -38,6 +38,13 @@ pub struct Route {
     pub gap: Option<Gap>,
 }
 
+impl Route {
+    /// The last entry of its last file.
+    pub(crate) fn end(&self) -> EntryId {
+        self.steps.last().map_or(self.base, |step| step.segment.last).entry
+    }
+}
+
 /// A segment of a route.
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
 pub struct Step {

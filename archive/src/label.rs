@@ -1,16 +1,18 @@
 //! An archive in its place: the label that says whose it is, and the lists of its files.
 
+use std::collections::BTreeSet;
 use std::sync::Arc;
 
 use mail_model::{ClusterId, GroupId, LogPosition};
 use minicbor::{Decode, Encode};
 
+use crate::base::Head;
 use crate::error::{ArchiveError, Fault, Flaw, or_fault};
 use crate::frame::{self, Front};
 use crate::history::History;
 use crate::key::{KeyId, SealingKey};
 use crate::names::{FileName, GROUPS, PackName, SegmentName};
-use crate::place::{LABELS, Place};
+use crate::place::{LABELS, Place, Stored};
 
 /// Whose archive it is, and what the recovery key needs to open it.
 #[derive(Clone, Debug, PartialEq, Eq, Encode, Decode)]
@@ -46,7 +48,7 @@ pub struct Archive {
 }
 
 impl Archive {
-    /// Makes an archive in an empty place. Repeating it changes nothing.
+    /// Makes an archive in an empty place. Repeating it only writes a copy of the label that is missing.
     ///
     /// # Errors
     /// [`ArchiveError::NotEmpty`], or what the place says.
@@ -54,7 +56,12 @@ impl Archive {
         let there = place.list("").await?;
         // An empty file system has such a folder.
         let is_empty = there.files.is_empty() && there.folders.iter().all(|folder| folder == "lost+found");
-        if is_empty || or_fault(read_label(&*place, LABELS[0]).await)?.as_ref() == Ok(&label) {
+        let is_repeated = match Self::open(place.clone()).await {
+            Ok(found) => *found.label == label,
+            Err(ArchiveError::NoArchive | ArchiveError::Fault(_)) => false,
+            Err(error) => return Err(error),
+        };
+        if is_empty || is_repeated {
             for file in LABELS {
                 frame::put(&*place, file, frame::make(file, &label, &[], None)?).await?;
             }
@@ -106,6 +113,21 @@ impl Archive {
         Ok(groups)
     }
 
+    /// The same, and the groups that the cluster had at the latest base of its directory. Those may have no file yet.
+    ///
+    /// # Errors
+    /// What the place says.
+    pub async fn groups_of_cluster(&self) -> Result<Vec<GroupId>, ArchiveError> {
+        let mut groups = BTreeSet::from_iter(self.groups().await?);
+        groups.insert(GroupId::SYSTEM);
+        if let Some((latest, _)) = self.files::<LogPosition>(GroupId::SYSTEM).await?.pop() {
+            let file = Front::read_whole(self.place(), &latest.file(GroupId::SYSTEM)).await;
+            let head = or_fault(file.and_then(|(front, _)| front.head::<Head>()))?;
+            groups.extend(head.into_iter().flat_map(|head| head.groups));
+        }
+        Ok(groups.into_iter().collect())
+    }
+
     /// What a group's files cover, by their names.
     ///
     /// # Errors
@@ -134,8 +156,16 @@ impl Archive {
 
     /// A group's files of one kind with their lengths, ascending. Files with other names are not ours.
     pub(crate) async fn files<N: FileName>(&self, group: GroupId) -> Result<Vec<(N, u64)>, ArchiveError> {
+        let files = self.stored(group).await?.into_iter();
+        Ok(files.map(|(name, file)| (name, file.bytes)).collect())
+    }
+
+    /// The same with all that the place says of them.
+    pub(crate) async fn stored<N: FileName>(&self, group: GroupId) -> Result<Vec<(N, Stored)>, ArchiveError> {
         let listed = self.place.list(&N::folder(group)).await?.files.into_iter();
-        let mut files: Vec<_> = listed.filter_map(|(leaf, len)| Some((N::parse(&leaf)?, len))).collect();
+        let mut files: Vec<_> = listed
+            .filter_map(|(leaf, file)| Some((N::parse(&leaf)?, file)))
+            .collect();
         files.sort_unstable();
         Ok(files)
     }

@@ -22,6 +22,8 @@ pub(crate) const LIST_PIECE_BLOBS_MAX: usize = 4_096;
 pub(crate) const ARCHIVE_READS_AT_ONCE: usize = 8;
 /// Pieces of rows that a restore reads in one step.
 pub(crate) const ROWS_PIECES_AT_ONCE: usize = 128;
+/// How often one read looks anew where its pieces are, since `prune` has moved them.
+pub(crate) const PIECES_SOUGHT_MAX: usize = 5;
 /// Bytes between two wanted pieces of a pack that are read along, to save a request.
 pub(crate) const READ_ALONG_BYTES_MAX: u64 = 256 << 10;
 
@@ -77,7 +79,7 @@ const _: () = assert!((ROWS_PIECE_BYTES as usize) < ROWS_PIECE_BYTES_MAX && ROWS
 
 mail_model::limits_table!("archive":
     PACK_BYTES, SEGMENT_BYTES, ARCHIVE_FILE_BYTES_MAX, ROWS_PIECE_BYTES, ROWS_PIECE_BYTES_MAX, LIST_PIECE_BLOBS,
-    LIST_PIECE_BLOBS_MAX, ARCHIVE_READS_AT_ONCE, ROWS_PIECES_AT_ONCE, READ_ALONG_BYTES_MAX,
+    LIST_PIECE_BLOBS_MAX, ARCHIVE_READS_AT_ONCE, ROWS_PIECES_AT_ONCE, PIECES_SOUGHT_MAX, READ_ALONG_BYTES_MAX,
     PLACE_ADDRESS_BYTES_MAX, PLACE_NAME_BYTES_MAX, PLACE_ERROR_BYTES_MAX, LISTED_MAX, PLACE_CALLS_AT_ONCE, PLACE_CALL_WITHIN,
     PLACE_OPENED_WITHIN, DIRECTORY_SILENT_MAX, DIRECTORY_STEP_BYTES, PART_KEPT, LINE_SILENT_MAX, LINE_STEP_BYTES, SSH_OPEN_WITHIN,
     SSH_AGAIN_AFTER, SSH_ENDS_WITHIN, SSH_SAID_BYTES_MAX, SSH_HEAD_BYTES_MAX, S3_RETRIES, S3_AGAIN_AFTER, S3_AGAIN_WITHIN,

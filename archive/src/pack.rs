@@ -56,6 +56,16 @@ impl Slot {
 #[derive(Clone, Default)]
 pub(crate) struct Envelopes(Vec<ByteVec>);
 
+impl Envelopes {
+    /// A hash of all that opening a stored piece depends on.
+    pub(crate) fn print_of(&self, name: PieceName, slot: Slot, stored: &[u8]) -> blake3::Hash {
+        let envelope = self.0.get(slot.key as usize).map(|envelope| blake3::hash(envelope));
+        let mut hasher = blake3::Hasher::new();
+        hasher.update(&name.0).update(&envelope.map_or([0; 32], Into::into));
+        hasher.update(stored).finalize()
+    }
+}
+
 /// The envelopes and the pieces of a pack.
 pub(crate) fn contents(front: &Front) -> Result<(Envelopes, Vec<(PieceName, Slot)>), ArchiveError> {
     let Head { envelopes, table } = front.head()?;

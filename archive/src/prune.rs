@@ -4,14 +4,17 @@
 //! |---|---|
 //! | 1. Remove old half-written files. Find the oldest complete base that is needed, and the pieces of all bases from it on. | no state has changed |
 //! | 2. Delete the older bases, and then the segments that end before it. | unneeded files are left |
-//! | 3. For each pack that is older than that base and has an unneeded piece: copy its other pieces to a new pack, then delete it. | a piece is there twice, until the next run |
+//! | 3. For each pack that is older than that base and has an unneeded piece: copy its other pieces to new packs, then delete it. | a piece is there twice, until both its packs are replaced |
 //!
 //! Invariants
 //! - The latest complete base stays, however old it is.
 //! - Packs that are no older than the oldest needed base stay as they are: a base in the making may rely on them.
 //! - No unneeded piece stays in an older pack. So erased mail leaves the archive when its retention ends.
+//! - Without the key nothing proves what a file says. So whoever can only add files gets nothing deleted that is still needed: a base
+//!   takes the place of older ones only if it was in the place at the oldest kept moment, and no piece goes for another one of its name.
+//! - What the latest base has is copied apart from the rest. So such a pack is not copied again until the retention has passed.
 
-use std::collections::HashSet;
+use std::collections::{HashMap, HashSet};
 use std::mem;
 
 use futures::{StreamExt, TryStreamExt, stream};
@@ -40,6 +43,9 @@ pub struct Pruned {
     pub freed_bytes: u64,
 }
 
+/// The pieces of the kept bases, each with whether the latest one has it.
+type Needed = HashMap<PieceName, bool>;
+
 /// Keeps every state of a group from `keep_from_ms` on, in milliseconds since 1970. With `is_trial` it only counts.
 ///
 /// # Errors
@@ -56,7 +62,10 @@ pub async fn prune(
         }
     }
     let mut history = archive.history(group).await?;
-    let bases = history.bases().to_vec();
+    let bases = archive.stored::<LogPosition>(group).await?;
+    for (base, _) in bases.iter().filter(|(_, file)| file.written_ms > keep_from_ms) {
+        history.forget_base(*base);
+    }
     let catalog = Catalog::load(archive, group).await?;
     let oldest = loop {
         let Some(oldest) = history.oldest_needed(keep_from_ms) else {
@@ -68,34 +77,25 @@ pub async fn prune(
             Err(_) => history.forget_base(oldest),
         }
     };
-    let mut needed = HashSet::new();
-    for position in bases.into_iter().filter(|base| *base >= oldest) {
-        needed.extend(Base::read(archive, &catalog, (group, position), None).await?.pieces());
+    let (old_bases, bases) = bases.split_at(bases.partition_point(|(base, _)| *base < oldest));
+    let mut needed = Needed::new();
+    for (position, _) in bases {
+        let base = Base::read(archive, &catalog, (group, *position), None).await?;
+        let is_latest = bases.last().is_some_and(|(latest, _)| latest == position);
+        needed.extend(base.pieces().map(|name| (name, is_latest)));
     }
 
-    let is_stale =
-        |pack: &&Pack| pack.name.time_ms < oldest.time_ms && pack.pieces.iter().any(|(name, _)| !needed.contains(name));
-    let (stale, others): (Vec<_>, Vec<_>) = catalog.packs().iter().partition(is_stale);
-    // Pieces need no copy if a pack has them that has nothing unneeded. Another run may be relying on us for any other pack.
-    let is_all_needed = |pack: &&&Pack| pack.pieces.iter().all(|(name, _)| needed.contains(name));
-    let elsewhere: Vec<_> = others
-        .iter()
-        .filter(is_all_needed)
-        .flat_map(|pack| &pack.pieces)
-        .collect();
-    for (name, _) in elsewhere {
-        needed.remove(name);
-    }
-
-    let mut old_bases = archive.files::<LogPosition>(group).await?;
-    old_bases.retain(|(base, _)| *base < oldest);
+    let is_stale = |pack: &&Pack| {
+        pack.name.time_ms < oldest.time_ms && pack.pieces.iter().any(|(name, _)| !needed.contains_key(name))
+    };
+    let stale: Vec<_> = catalog.packs().iter().filter(is_stale).collect();
     let mut old_segments = archive.files::<SegmentName>(group).await?;
     old_segments.retain(|(segment, _)| segment.last.entry <= oldest.entry);
     let pruned = Pruned {
         bases: old_bases.len() as u64,
         segments: old_segments.len() as u64,
         packs: stale.len() as u64,
-        freed_bytes: (old_bases.iter().map(|(_, bytes)| *bytes))
+        freed_bytes: (old_bases.iter().map(|(_, file)| file.bytes))
             .chain(old_segments.iter().map(|(_, bytes)| *bytes))
             .chain(stale.iter().map(|pack| unneeded_bytes(pack, &needed)))
             .sum(),
@@ -103,13 +103,13 @@ pub async fn prune(
     if !is_trial {
         delete(archive, old_bases.iter().map(|(name, _)| name.file(group)).collect()).await?;
         delete(archive, old_segments.iter().map(|(name, _)| name.file(group)).collect()).await?;
-        replace(archive, group, stale, needed).await?;
+        replace(archive, group, stale, &needed).await?;
     }
     Ok(pruned)
 }
 
-fn unneeded_bytes(pack: &Pack, needed: &HashSet<PieceName>) -> u64 {
-    let kept = pack.pieces.iter().filter(|(name, _)| needed.contains(name));
+fn unneeded_bytes(pack: &Pack, needed: &Needed) -> u64 {
+    let kept = pack.pieces.iter().filter(|(name, _)| needed.contains_key(name));
     pack.bytes - kept.map(|(_, slot)| slot.range().end - slot.range().start).sum::<u64>()
 }
 
@@ -124,31 +124,32 @@ async fn delete(archive: &Archive, files: Vec<String>) -> Result<(), ArchiveErro
     deleted.boxed().try_collect().await
 }
 
-/// Replaces packs, oldest first, by new ones that have each of their `needed` pieces once.
-async fn replace(
-    archive: &Archive,
-    group: GroupId,
-    stale: Vec<&Pack>,
-    mut needed: HashSet<PieceName>,
-) -> Result<(), ArchiveError> {
-    let is_needed = |pack: &&Pack| pack.pieces.iter().any(|(name, _)| needed.contains(name));
+/// Replaces packs, oldest first, by new ones that have their `needed` pieces. Copies with the same bytes become one.
+async fn replace(archive: &Archive, group: GroupId, stale: Vec<&Pack>, needed: &Needed) -> Result<(), ArchiveError> {
+    let is_needed = |pack: &&Pack| pack.pieces.iter().any(|(name, _)| needed.contains_key(name));
     let (stale, unneeded): (Vec<_>, Vec<_>) = stale.into_iter().partition(is_needed);
     // These first, since a full place has no room for copies.
     delete(archive, unneeded.iter().map(|pack| pack.name.file(group)).collect()).await?;
 
-    let (mut packer, mut copied) = (Packer::default(), Vec::new());
+    let (mut packers, mut copied, mut prints) = (<[Packer; 2]>::default(), Vec::new(), HashSet::new());
     for (number, pack) in stale.iter().enumerate() {
         let file = pack.name.file(group);
         let (front, body) = Front::read_whole(archive.place(), &file).await?;
-        for (name, slot) in pack.pieces.iter().filter(|(name, _)| needed.remove(name)) {
+        for &(name, slot) in &pack.pieces {
+            let Some(&is_of_latest) = needed.get(&name) else {
+                continue;
+            };
             let stored = slot.within(&body, front.body().0 as u64);
-            packer.copy(*name, *slot, stored.ok_or_else(|| front.damaged())?, &pack.envelopes);
+            let stored = stored.ok_or_else(|| front.damaged())?;
+            if prints.insert(pack.envelopes.print_of(name, slot, stored)) {
+                packers[usize::from(is_of_latest)].copy(name, slot, stored, &pack.envelopes);
+            }
         }
         copied.push(file);
-        if packer.is_full() || number + 1 == stale.len() {
-            if !packer.is_empty() {
+        if packers.iter().any(Packer::is_full) || number + 1 == stale.len() {
+            for packer in mem::take(&mut packers).into_iter().filter(|packer| !packer.is_empty()) {
                 let new = PackName::new(pack.name.time_ms).file(group);
-                frame::put(archive.place(), &new, mem::take(&mut packer).finish(&new)?).await?;
+                frame::put(archive.place(), &new, packer.finish(&new)?).await?;
             }
             delete(archive, mem::take(&mut copied)).await?;
         }

@@ -1,16 +1,24 @@
 //! Reads the state of a group at a moment: a base, and the entries after it.
+//!
+//! Invariants
+//! - A lost body costs no other mail.
+//! - A piece that goes while its base is read is never taken for lost: `prune` moves pieces, and disks get unmounted.
+
+use std::collections::HashSet;
+use std::sync::Arc;
 
 use bytes::Bytes;
 use mail_model::{EntryId, GroupId, Level, LevelMark, LogIndex};
+use tokio::sync::Mutex;
 
 use crate::base::{Base, Row};
 use crate::catalog::Catalog;
-use crate::error::{ArchiveError, Flaw, aside, or_fault};
+use crate::error::{ArchiveError, Fault, Flaw, aside, or_fault};
 use crate::frame::Front;
 use crate::history::{History, Route};
 use crate::key::BackupKey;
 use crate::label::Archive;
-use crate::limits::ROWS_PIECES_AT_ONCE;
+use crate::limits::{PIECES_SOUGHT_MAX, ROWS_PIECES_AT_ONCE};
 use crate::names::{FileName, PackName, PieceName, SegmentName};
 use crate::pairs;
 use crate::segment::{self, Entry};
@@ -39,10 +47,10 @@ impl Reader {
     }
 
     /// The way to a group's state at a moment, in milliseconds since 1970, and the base where it begins. If a base is not
-    /// complete, it takes the one before.
+    /// complete, it takes the one before. If that does not lead as far, a base will do that lacks only bodies.
     ///
     /// # Errors
-    /// [`ArchiveError::TooEarly`], [`ArchiveError::NewerLevel`]; a fault if no base is complete; what the place says.
+    /// [`ArchiveError::TooEarly`], [`ArchiveError::NewerLevel`]; a fault if no base has all its rows; what the place says.
     pub async fn route(&self, group: GroupId, moment_ms: u64) -> Result<(Route, BaseReader), ArchiveError> {
         self.route_in(self.archive.history(group).await?, group, moment_ms)
             .await
@@ -73,31 +81,38 @@ impl Reader {
             self.key.sealing_key()?,
             history.bases().first().map(|base| base.time_ms),
         );
-        let mut error = ArchiveError::TooEarly { group, oldest_ms };
+        let mut best: Result<(Route, Base), _> = Err(ArchiveError::TooEarly { group, oldest_ms });
         while let Some(route) = history.at(moment_ms) {
+            if best.as_ref().is_ok_and(|(later, _)| route.end() < later.end()) {
+                break;
+            }
+            history.forget_base(route.base);
             let base = Base::read(&self.archive, &catalog, (group, route.base), Some(&sealing)).await;
-            match or_fault(base.and_then(|base| base.expect_complete(&catalog).map(|()| base)))? {
-                Ok(base) if base.head.level.level > Level::KNOWN => {
-                    return Err(ArchiveError::NewerLevel(base.head.level));
+            match or_fault(base.and_then(|base| base.expect_rows(&catalog).map(|()| base)))? {
+                Ok(base) if base.expect_complete(&catalog).is_ok() => {
+                    best = Ok((route, base));
+                    break;
                 }
-                Ok(base) => {
-                    let reader = BaseReader {
-                        group,
-                        key: self.key.clone(),
-                        rows: PieceName::all_in(&base.head.rows),
-                        catalog,
-                        base,
-                    };
-                    return Ok((route, reader));
-                }
+                Ok(base) => best = best.or(Ok((route, base))),
                 Err(fault) => {
                     tracing::warn!(%fault, "a base is left out");
-                    history.forget_base(route.base);
-                    error = fault.into();
+                    best = best.or(Err(fault.into()));
                 }
             }
         }
-        Err(error)
+        let (route, base) = best?;
+        if base.head.level.level > Level::KNOWN {
+            return Err(ArchiveError::NewerLevel(base.head.level));
+        }
+        let reader = BaseReader {
+            group,
+            key: self.key.clone(),
+            rows: PieceName::all_in(&base.head.rows),
+            lacking: base.pieces().filter(|name| catalog.pack_of(*name).is_none()).collect(),
+            catalog: Mutex::new(Arc::new(catalog)),
+            base,
+        };
+        Ok((route, reader))
     }
 
     /// The entries of a segment.
@@ -115,9 +130,11 @@ impl Reader {
 pub struct BaseReader {
     group: GroupId,
     key: BackupKey,
-    catalog: Catalog,
+    catalog: Mutex<Arc<Catalog>>,
     base: Base,
     rows: Vec<PieceName>,
+    /// The bodies that no pack had at first.
+    lacking: HashSet<PieceName>,
 }
 
 impl BaseReader {
@@ -125,6 +142,12 @@ impl BaseReader {
     #[must_use]
     pub fn level(&self) -> &LevelMark {
         &self.base.head.level
+    }
+
+    /// How many pieces of its bodies are in no pack.
+    #[must_use]
+    pub fn lacking(&self) -> usize {
+        self.lacking.len()
     }
 
     /// How many pages of rows it has.
@@ -136,10 +159,10 @@ impl BaseReader {
     /// The rows of a page, counted from 0: some mebibytes, in the order of their keys.
     ///
     /// # Errors
-    /// A fault of a pack, or what the place says.
+    /// A fault of a pack, [`ArchiveError::Gone`], or what the place says.
     pub async fn rows(&self, page: usize) -> Result<Vec<Row>, ArchiveError> {
         let names = self.rows.chunks(ROWS_PIECES_AT_ONCE).nth(page).unwrap_or_default();
-        let (pieces, group) = (self.catalog.read(names, Some(&self.key)).await?, self.group);
+        let (pieces, group) = (self.read(names).await?, self.group);
         aside(move || {
             let rows: Option<Vec<_>> = pieces.iter().map(|piece| pairs::unpack(piece)).collect();
             let rows = rows.ok_or_else(|| Flaw::Damaged.of(&PackName::folder(group)))?;
@@ -148,16 +171,35 @@ impl BaseReader {
         .await
     }
 
-    /// The records of blobs, in the order of `indexes`. `None` for one that the state does not refer to, or that no replica had
-    /// whole. Many at once cost few requests.
+    /// The records of blobs, in the order of `indexes`. `None` for one that the state does not refer to, that no replica had
+    /// whole, or that is [lacking](Self::lacking). Many at once cost few requests.
     ///
     /// # Errors
-    /// A fault of a pack, or what the place says.
+    /// A fault of a pack, [`ArchiveError::Gone`], or what the place says.
     pub async fn blobs(&self, indexes: &[LogIndex]) -> Result<Vec<Option<Bytes>>, ArchiveError> {
-        let name_of = |index: &LogIndex| self.base.blob(*index).filter(|name| *name != PieceName::NONE);
+        let is_there = |name: &PieceName| *name != PieceName::NONE && !self.lacking.contains(name);
+        let name_of = |index: &LogIndex| self.base.blob(*index).filter(is_there);
         let names: Vec<_> = indexes.iter().map(name_of).collect();
         let there: Vec<_> = names.iter().flatten().copied().collect();
-        let mut records = self.catalog.read(&there, Some(&self.key)).await?.into_iter();
+        let mut records = self.read(&there).await?.into_iter();
         Ok(names.iter().map(|name| name.and_then(|_| records.next())).collect())
+    }
+
+    async fn read(&self, names: &[PieceName]) -> Result<Vec<Bytes>, ArchiveError> {
+        for _ in 0..PIECES_SOUGHT_MAX {
+            let catalog = self.catalog.lock().await.clone();
+            match catalog.read(names, Some(&self.key)).await {
+                Err(ArchiveError::Fault(Fault {
+                    flaw: Flaw::Missing, ..
+                })) => {}
+                outcome => return outcome,
+            }
+            // Of several reads at once only the first one loads it.
+            let mut kept = self.catalog.lock().await;
+            if Arc::ptr_eq(&kept, &catalog) {
+                *kept = Arc::new(catalog.load_again().await?);
+            }
+        }
+        Err(ArchiveError::Gone)
     }
 }

@@ -123,6 +123,8 @@ pub struct Heir {
 pub struct Survey {
     /// For the plan.
     pub restored: Restored,
+    /// Pieces of bodies that are in no file of the backup.
+    pub lacking_pieces: usize,
     /// An id above those of all former replicas.
     #[serde(with = "number_text::replica")]
     pub first_replica: ReplicaId,

@@ -13,13 +13,14 @@ use std::ops::Range;
 use std::os::unix::fs::{DirBuilderExt, MetadataExt, PermissionsExt, fchown};
 use std::path::{Path, PathBuf};
 use std::sync::{Arc, Mutex, MutexGuard, PoisonError, Weak};
+use std::time::UNIX_EPOCH;
 
 use async_trait::async_trait;
 use bytes::Bytes;
 use tokio::sync::Semaphore;
 
 use super::pulse::Pulse;
-use super::{LABELS, Listing, Place, PlaceError, PlaceErrorKind, Verb};
+use super::{LABELS, Listing, Place, PlaceError, PlaceErrorKind, Stored, Verb};
 use crate::limits::{
     ARCHIVE_FILE_BYTES_MAX, DIRECTORY_SILENT_MAX, DIRECTORY_STEP_BYTES, PART_KEPT, PLACE_CALLS_AT_ONCE,
 };
@@ -164,7 +165,8 @@ impl Place for Dir {
             let mut file = tempfile::Builder::new().prefix(PART).tempfile_in(folder)?;
             adopt(file.as_file(), &like, 0o644);
             for step in bytes.chunks(DIRECTORY_STEP_BYTES) {
-                file.write_all(step)?;
+                // The error of the temporary file itself would repeat the path.
+                file.as_file_mut().write_all(step)?;
                 pulse.beat();
             }
             file.as_file().sync_all()?;
@@ -198,7 +200,12 @@ impl Place for Dir {
             let mut listing = Listing::default();
             root.walk(path, pulse, |entry, name| {
                 let found = entry.metadata()?;
-                let added = listing.add(name, (!found.is_dir()).then_some(found.len()));
+                let written = found.modified()?.duration_since(UNIX_EPOCH).unwrap_or_default();
+                let file = Stored {
+                    bytes: found.len(),
+                    written_ms: u64::try_from(written.as_millis()).unwrap_or(u64::MAX),
+                };
+                let added = listing.add(name, (!found.is_dir()).then_some(file));
                 added.map_err(io::Error::other)
             })?;
             Ok(listing)

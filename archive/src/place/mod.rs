@@ -113,19 +113,28 @@ impl fmt::Display for Verb {
 /// See [`Place::list`].
 #[derive(Clone, Debug, Default, PartialEq, Eq)]
 pub struct Listing {
-    /// The last part of each name, and the length in bytes.
-    pub files: Vec<(String, u64)>,
+    /// The last part of each name, and what the place says of that file.
+    pub files: Vec<(String, Stored)>,
     /// The last part of each name.
     pub folders: Vec<String>,
 }
 
+/// What a place says of a file.
+#[derive(Clone, Copy, Debug, PartialEq, Eq, PartialOrd, Ord)]
+pub struct Stored {
+    /// Its length in bytes.
+    pub bytes: u64,
+    /// When it came, in milliseconds since 1970 by the clock of the place. No writer chooses that.
+    pub written_ms: u64,
+}
+
 impl Listing {
-    /// Adds a file with its length, or a folder. It leaves out hidden ones.
-    fn add(&mut self, name: String, len: Option<u64>) -> Result<(), &'static str> {
-        match len {
+    /// Adds a file, or else a folder. It leaves out hidden ones.
+    fn add(&mut self, name: String, file: Option<Stored>) -> Result<(), &'static str> {
+        match file {
             _ if self.files.len() + self.folders.len() >= LISTED_MAX => return Err("the folder has too many files"),
             _ if name.starts_with('.') => {}
-            Some(len) => self.files.push((name, len)),
+            Some(file) => self.files.push((name, file)),
             None => self.folders.push(name),
         }
         Ok(())

@@ -5,8 +5,9 @@ use std::path::Path;
 use super::*;
 use crate::base::Head;
 use crate::frame::{self, Front};
-use crate::names::{FileName, PackName};
+use crate::names::PackName;
 use crate::pack::Packer;
+use crate::place::LABELS;
 use crate::{Flaw, SealingKey, segment};
 
 /// Two bases, each with a pack of its own, and the log around the second.
@@ -91,6 +92,35 @@ async fn a_reader_goes_around_a_base_that_is_not_complete_and_the_next_base_mend
     assert_eq!(rig.read(30).await, Ok((10, State::of(1..=10))));
     rig.base(25, &State::of(1..=25)).await;
     assert_eq!(rig.read(30).await, Ok((25, State::of(1..=25))));
+}
+
+#[tokio::test]
+async fn a_lost_pack_of_bodies_that_every_base_has_costs_no_other_mail() {
+    let rig = Rig::new().await;
+    let mut state = State::default();
+    state.blobs.insert(LogIndex(1), noise(0, crate::limits::PACK_BYTES));
+    rig.base(1, &state).await;
+    let packs = rig.files("packs").into_iter();
+    let large = packs.max_by_key(|pack| pack.metadata().unwrap().len()).unwrap();
+    for at in [10, 20] {
+        let mut later = State::of(2..=at);
+        later.blobs.extend(state.blobs.clone());
+        rig.base(at, &later).await;
+    }
+    remove(&large);
+    assert_eq!(rig.read(30).await, Ok((20, State::of(2..=20))));
+    assert_eq!(rig.reader.route(GROUP, 30).await.unwrap().1.lacking(), 1);
+}
+
+#[tokio::test]
+async fn either_copy_of_the_label_is_enough_to_go_on_and_a_missing_one_comes_back() {
+    let rig = filled().await;
+    let (place, first) = (Arc::new(Dir::new(rig.dir.path().to_owned())), LABELS[0]);
+    for (spoil, faults) in [(damage as fn(&Path), 1), (remove, 0)] {
+        spoil(&rig.dir.path().join(first));
+        let again = Archive::create(place.clone(), rig.archive.label().clone()).await;
+        assert_eq!((again.err(), rig.faults().await.len()), (None, faults));
+    }
 }
 
 #[tokio::test]

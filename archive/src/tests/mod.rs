@@ -8,11 +8,13 @@ use std::collections::BTreeMap;
 use std::fs;
 use std::path::PathBuf;
 use std::sync::Arc;
+use std::time::{Duration, UNIX_EPOCH};
 
 use bytes::Bytes;
 use mail_model::{ClusterId, EntryId, GroupId, Level, LevelMark, LogIndex, LogPosition, ReplicaId};
 use tempfile::TempDir;
 
+use crate::names::FileName;
 use crate::place::Dir;
 use crate::{Archive, ArchiveError, BackupKey, BaseStart, BaseWriter, Label, Reader, SegmentName, Writer};
 
@@ -106,10 +108,13 @@ impl Rig {
         (base, lacking.len())
     }
 
-    /// Writes a base. Returns the bytes added, and how many blobs it has asked for.
+    /// Writes a base as if at its log time. Returns the bytes added, and how many blobs it has asked for.
     async fn base(&self, at: u64, state: &State) -> (u64, usize) {
         let (base, asked) = self.fill(Self::start(at), state).await;
-        (base.finish().await.unwrap(), asked)
+        let added = base.finish().await.unwrap();
+        let file = fs::File::open(self.dir.path().join(position(at).file(GROUP))).unwrap();
+        file.set_modified(UNIX_EPOCH + Duration::from_millis(at)).unwrap();
+        (added, asked)
     }
 
     async fn log(&self, after: u64, last: u64) -> SegmentName {

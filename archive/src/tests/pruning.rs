@@ -1,7 +1,9 @@
 //! What `prune` keeps, and what it does not.
 
 use super::*;
-use crate::{Pruned, prune};
+use crate::names::PackName;
+use crate::pack::Packer;
+use crate::{Pruned, frame, prune};
 
 /// Bases at 100, 200 and 300. Between them fifty blobs are deleted, and a hundred come.
 async fn filled() -> (Rig, [State; 3]) {
@@ -68,4 +70,56 @@ async fn a_base_in_the_making_survives_a_prune() {
     prune(&rig.archive, GROUP, u64::MAX, false).await.unwrap();
     base.finish().await.unwrap();
     assert!(rig.read(400).await == Ok((400, state)));
+}
+
+#[tokio::test]
+async fn whoever_can_only_add_files_gets_nothing_deleted() {
+    let (rig, [_, second, _]) = filled().await;
+    // A base of nothing that claims to be old, and a pack that claims to have a needed body.
+    let mut start = Rig::start(900);
+    start.position.time_ms = 240;
+    rig.fill(start, &State::default()).await.0.finish().await.unwrap();
+    let (sealing, mut packer) = (rig.key.sealing_key().unwrap(), Packer::default());
+    let name = sealing.name_of(&second.blobs[&LogIndex(60)]);
+    packer.seal(name, b"other bytes", &sealing).unwrap();
+    let (place, forged) = (rig.archive.place(), PackName::new(240).file(GROUP));
+    let bytes = packer.finish(&forged).unwrap();
+    frame::put(place, &forged, bytes).await.unwrap();
+
+    assert_eq!(prune(&rig.archive, GROUP, 250, false).await.unwrap().bases, 1);
+    for file in [forged, "groups/0/bases/1.1.900-240".to_owned()] {
+        place.delete(&file).await.unwrap();
+    }
+    assert_eq!(rig.read(250).await, Ok((200, second)));
+}
+
+#[tokio::test]
+async fn mail_that_stays_is_not_copied_with_each_deletion() {
+    let rig = Rig::new().await;
+    for day in 1..=4 {
+        rig.base(100 * day, &State::of(day..=100)).await;
+    }
+    let largest = || {
+        let packs = rig.files("packs").into_iter();
+        packs.max_by_key(|pack| pack.metadata().unwrap().len()).unwrap()
+    };
+    let first = largest();
+    prune(&rig.archive, GROUP, 200, false).await.unwrap();
+    let copy = largest();
+    for day in 3..=4 {
+        assert_ne!(prune(&rig.archive, GROUP, 100 * day, false).await.unwrap().packs, 0);
+        assert_eq!(rig.read(100 * day).await, Ok((100 * day, State::of(day..=100))));
+    }
+    assert!(first != copy && largest() == copy);
+}
+
+#[tokio::test]
+async fn a_reader_follows_pieces_that_move_and_takes_none_for_lost_that_goes() {
+    let (rig, [_, _, third]) = filled().await;
+    let (_, base) = rig.reader.route(GROUP, 300).await.unwrap();
+    assert_ne!(prune(&rig.archive, GROUP, u64::MAX, false).await.unwrap().packs, 0);
+    let index = LogIndex(150);
+    assert_eq!(base.blobs(&[index]).await, Ok(vec![Some(third.blobs[&index].clone())]));
+    fs::remove_dir_all(rig.dir.path().join("groups")).unwrap();
+    assert_eq!(base.blobs(&[index]).await, Err(ArchiveError::Gone));
 }

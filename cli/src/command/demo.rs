@@ -63,7 +63,7 @@ pub(super) struct Demo {
     /// Restore it as it was at this time, such as 2h or '2026-03-01 14:30' [default: the last state]
     #[arg(long, value_name = "TIME", requires = "restore_from", value_parser = moment::parse)]
     at: Option<u64>,
-    /// If that time lies in a gap of the backup, take the last state before the gap
+    /// If that time lies in a gap of the backup, take the last state before the gap; and go on without lost messages
     #[arg(long, requires = "restore_from")]
     accept_gap: bool,
     #[command(flatten)]

@@ -8,6 +8,7 @@ use std::path::{Path, PathBuf};
 use std::process::{Command, Stdio};
 use std::sync::Arc;
 use std::sync::atomic::{AtomicUsize, Ordering};
+use std::time::UNIX_EPOCH;
 
 use archive::place::{Credential, Dir, connect};
 use archive::{Archive, BackupKey, BaseStart, Label, PlaceErrorKind, SegmentName, Writer};
@@ -85,7 +86,15 @@ impl Vault {
                     .unwrap();
             }
         }
-        Self { dir, root, key }
+        let vault = Self { dir, root, key };
+        for base in GROUPS
+            .map(|group| vault.names(&format!("groups/{group}/bases")))
+            .concat()
+        {
+            let file = fs::File::open(vault.root.join(base)).unwrap();
+            file.set_modified(UNIX_EPOCH).unwrap();
+        }
+        vault
     }
 
     fn file(&self, name: &str) -> PathBuf {
@@ -162,6 +171,8 @@ async fn check_names_a_damaged_a_cut_off_and_a_missing_file() {
         json!([{"group": 1, "from_ms": 20 * HOUR_MS, "until_ms": 40 * HOUR_MS}])
     );
     assert_eq!(listed["days"][1]["groups"], 3);
+    fs::remove_dir_all(vault.root.join("groups/2")).unwrap();
+    assert_eq!(vault.json("list", "").1["from_ms"], Value::Null);
 }
 
 #[tokio::test]
@@ -170,10 +181,7 @@ async fn prune_goes_on_past_a_faulty_group_and_a_dry_run_deletes_nothing() {
     let later = vault.names("groups/1/bases")[1].replace("1.1.40-", "1.1.50-");
     fs::write(vault.root.join(later), "no base").unwrap();
     let leftover = vault.root.join("groups/2/packs/.partOld");
-    fs::File::create(&leftover)
-        .unwrap()
-        .set_modified(std::time::UNIX_EPOCH)
-        .unwrap();
+    fs::File::create(&leftover).unwrap().set_modified(UNIX_EPOCH).unwrap();
     let bases = || GROUPS.map(|group| vault.names(&format!("groups/{group}/bases")).len());
 
     assert_eq!(vault.json("prune", "--keep-days 99999").1["backups"], 0);

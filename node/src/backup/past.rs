@@ -169,6 +169,12 @@ impl PastGroup {
         self.gap
     }
 
+    /// How many pieces of bodies of its base the archive has lost.
+    #[must_use]
+    pub(crate) fn lacking(&self) -> usize {
+        self.base.lacking()
+    }
+
     /// The records of blobs, in the order of `indexes`. `None` for one that the backup does not have. Many at once cost few requests.
     ///
     /// # Errors

@@ -65,10 +65,12 @@ async fn read(request: &SurveyRequest, scratch: &Path) -> anyhow::Result<Survey>
         Some((secret, authority)) => inherit(secret, (former_cluster, authority), &request.heir)?,
         None => Vec::new(),
     };
-    let mut groups = vec![system];
+    let (mut groups, mut lacking_pieces) = (vec![system], 0);
     for group in topology.groups.iter().map(|info| info.id) {
         if group != GroupId::SYSTEM && !topology.seats.forming.contains(&group) {
-            groups.push(Box::pin(open(group)).await?.1);
+            let (past, pinned) = Box::pin(open(group)).await?;
+            lacking_pieces += past.lacking();
+            groups.push(pinned);
         }
     }
     let key_commands = key_commands.iter().map(|command| STANDARD.encode(command.to_payload()));
@@ -79,6 +81,7 @@ async fn read(request: &SurveyRequest, scratch: &Path) -> anyhow::Result<Survey>
             key_commands: key_commands.collect(),
             groups,
         },
+        lacking_pieces,
         first_replica: ReplicaId(topology.cluster.next_replica.0 + u64::from(directory::limits::NUMBERS_SKIPPED)),
     })
 }

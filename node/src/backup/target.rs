@@ -61,7 +61,7 @@ impl Target {
         Ok((archive.clone(), Writer::new(archive, self.key.clone())?))
     }
 
-    /// Shows that this node can write to the archive, and adds nothing to it.
+    /// Shows that this node can write to the archive, and adds at most a lost copy of its label.
     pub(crate) async fn prove(&self) -> Result<(), ArchiveError> {
         let (archive, _) = self.writer().await?;
         Archive::create(self.place.clone(), archive.label().clone()).await?;

@@ -24,7 +24,7 @@ use tokio::time::timeout;
 
 use self::transport::Transport;
 use super::address::is_word;
-use super::{Credential, Listing, Place, PlaceError, PlaceErrorKind, S3Address, Verb};
+use super::{Credential, Listing, Place, PlaceError, PlaceErrorKind, S3Address, Stored, Verb};
 use crate::limits::{
     LINE_STEP_BYTES, PLACE_CALL_WITHIN, PLACE_CALLS_AT_ONCE, S3_AGAIN_AFTER, S3_AGAIN_WITHIN, S3_RETRIES,
 };
@@ -168,15 +168,15 @@ impl Place for S3 {
                     ..PaginatedListOptions::default()
                 };
                 let page = self.store.list_paginated(prefix.as_deref(), options).await?;
-                let files = page
-                    .result
-                    .objects
-                    .into_iter()
-                    .map(|file| (file.location, Some(file.size)));
+                let files = page.result.objects.into_iter().map(|file| {
+                    let written_ms = u64::try_from(file.last_modified.timestamp_millis()).unwrap_or(0);
+                    let bytes = file.size;
+                    (file.location, Some(Stored { bytes, written_ms }))
+                });
                 let folders = page.result.common_prefixes.into_iter().map(|folder| (folder, None));
                 // Consoles make an empty object with the name of the folder itself.
-                for (found, len) in files.chain(folders).filter(|(found, _)| *found != path) {
-                    let added = listing.add(found.filename().unwrap_or_default().to_owned(), len);
+                for (found, file) in files.chain(folders).filter(|(found, _)| *found != path) {
+                    let added = listing.add(found.filename().unwrap_or_default().to_owned(), file);
                     added.map_err(|error| object_store::Error::Generic {
                         store: "S3",
                         source: error.into(),

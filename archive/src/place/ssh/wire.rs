@@ -8,7 +8,7 @@
 //! | 4 | number of the request, big-endian as the lengths are |
 //! | 4, 4 | lengths of the head and of the body |
 //! | | head: CBOR with numbered fields |
-//! | | body: the bytes of a file; or for each entry of a listing the CBOR of its name and its length, which is null for a folder |
+//! | | body: the bytes of a file; or for each entry of a listing the CBOR of its name and of [length, milliseconds of its writing], which is null for a folder |
 
 use std::io;
 
@@ -18,7 +18,7 @@ use tokio::io::{AsyncRead, AsyncReadExt, AsyncWrite, AsyncWriteExt};
 
 use crate::limits::{ARCHIVE_FILE_BYTES_MAX, LINE_STEP_BYTES, SSH_HEAD_BYTES_MAX};
 use crate::place::pulse::Pulse;
-use crate::place::{Listing, PlaceError, PlaceErrorKind, Verb};
+use crate::place::{Listing, PlaceError, PlaceErrorKind, Stored, Verb};
 
 pub(in crate::place) const GREETING: &[u8; 16] = b"holdfast place\n\x01";
 
@@ -187,7 +187,8 @@ impl Frame {
 
 /// The body that has a listing.
 pub(super) fn body_of(listing: &Listing) -> Bytes {
-    let files = listing.files.iter().map(|(name, len)| (name, Some(*len)));
+    let files = listing.files.iter();
+    let files = files.map(|(name, file)| (name, Some((file.bytes, file.written_ms))));
     let mut body = Vec::new();
     for entry in files.chain(listing.folders.iter().map(|name| (name, None))) {
         // Writing to memory cannot fail.
@@ -200,8 +201,9 @@ pub(super) fn body_of(listing: &Listing) -> Bytes {
 pub(super) fn listing_of(body: &[u8]) -> Option<Listing> {
     let (mut decoder, mut listing) = (Decoder::new(body), Listing::default());
     while decoder.position() < body.len() {
-        let (name, len) = decoder.decode().ok()?;
-        listing.add(name, len).ok()?;
+        let (name, file): (_, Option<_>) = decoder.decode().ok()?;
+        let file = file.map(|(bytes, written_ms)| Stored { bytes, written_ms });
+        listing.add(name, file).ok()?;
     }
     Some(listing)
 }

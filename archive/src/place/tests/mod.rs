@@ -4,6 +4,8 @@ mod dir;
 mod s3;
 mod ssh;
 
+use std::collections::BTreeMap;
+
 use futures::future::{join_all, try_join_all};
 
 use super::*;
@@ -68,8 +70,11 @@ async fn assert_conforms(place: &dyn Place) {
         None | Some(PlaceErrorKind::NotFound)
     ));
     place.sweep("a/b").await.unwrap();
-    let mut listed = place.list("a/b").await.unwrap().files;
-    listed.sort();
+    let lengths = |files: Vec<(String, Stored)>| {
+        assert!(files.iter().all(|(_, file)| file.written_ms > 1_700_000_000_000));
+        BTreeMap::from_iter(files.into_iter().map(|(name, file)| (name, file.bytes)))
+    };
+    let listed = lengths(place.list("a/b").await.unwrap().files);
     let left = files.iter().filter(|(other, _)| other != name);
     assert!(
         left.map(|(name, bytes)| (name[4..].to_owned(), bytes.len() as u64))
@@ -77,8 +82,8 @@ async fn assert_conforms(place: &dyn Place) {
     );
     let top = place.list("").await.unwrap();
     assert_eq!(
-        (top.files, top.folders),
-        (vec![(LABELS[0].to_owned(), 5)], vec!["a".to_owned()])
+        (lengths(top.files), top.folders),
+        ([(LABELS[0].to_owned(), 5)].into(), vec!["a".to_owned()])
     );
 
     for name in NO_NAMES.into_iter().chain([&*"a".repeat(PLACE_NAME_BYTES_MAX + 1)]) {

@@ -145,7 +145,7 @@ impl FaultRow {
 fn advice(fault: &Fault) -> &'static str {
     // `groups/GROUP/FOLDER/…`, or a label.
     match (fault.file.split('/').nth(2), &fault.flaw) {
-        (None, _) => "the other copy of the label is enough: keep that safe",
+        (None, _) => "the other copy is enough: delete this one, and holdfast backup run --to PLACE writes it again",
         (_, Flaw::Forged) => "find out who else writes to this place, then delete the file",
         (Some("log"), _) => {
             "the log cannot be written again: holdfast backup run ends the gap, and prune removes it in time"

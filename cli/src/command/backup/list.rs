@@ -1,4 +1,4 @@
-//! `holdfast backup list`: what an archive can restore. It goes by the names of the files, and reads none but the label.
+//! `holdfast backup list`: what an archive can restore. It goes by the names of the files.
 
 use std::collections::{BTreeMap, BTreeSet};
 
@@ -19,7 +19,7 @@ use crate::progress::Progress;
 /// Show which times an archive can restore, and its backups, gaps and size
 #[derive(Args)]
 #[command(after_help = "\
-It needs no node and no backup key, and reads only the names of the files: holdfast backup check reads their bytes. Times are in UTC. \
+It needs no node and no backup key, and goes by the names of the files: holdfast backup check reads their bytes. Times are in UTC. \
 A backup has the time of the last change in its group, so a group without changes shows no new one.
 
 Examples:
@@ -105,7 +105,7 @@ pub(super) fn run(global: &Global, list: &List) -> anyhow::Result<()> {
 }
 
 async fn read(archive: &Archive, progress: &Progress) -> Result<Listed, ArchiveError> {
-    let ids = archive.groups().await?;
+    let ids = archive.groups_of_cluster().await?;
     let look = |group: GroupId| async move {
         let (history, usage) = futures::try_join!(archive.history(group), archive.usage(group))?;
         Ok::<_, ArchiveError>((group, history, usage))
@@ -231,6 +231,6 @@ fn show_groups(groups: &[GroupRow]) -> std::io::Result<()> {
             "log",
         ],
         rows: &groups.iter().map(row).collect::<Vec<_>>(),
-        none: "no group has files yet",
+        none: "",
     })
 }

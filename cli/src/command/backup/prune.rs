@@ -21,7 +21,8 @@ use crate::progress::Progress;
 #[derive(Args)]
 #[command(after_help = "\
 It needs no node and no backup key, but a credential that may write and delete. The cluster may write meanwhile. The latest whole backup of \
-each group stays, however old it is. Erased mail leaves the archive with the last backup that has it.
+each group stays, however old it is. Erased mail leaves the archive with the last backup that has it. A backup is as old as its \
+file, so keep the times of files when you copy an archive.
 
 Examples:
   holdfast backup prune /mnt/backup --keep-days 30 --dry-run

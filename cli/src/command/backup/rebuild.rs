@@ -15,7 +15,8 @@ use serde::Serialize;
 
 use super::access::{GivenKey, KeyOption, PlaceOptions};
 use super::replay::ask_program;
-use crate::command::{Global, init, moment};
+use crate::command::config::counted;
+use crate::command::{Global, init, moment, note};
 use crate::found::{Draft, Founding, Places, RecoveryKey};
 use crate::output;
 
@@ -134,6 +135,16 @@ impl Wanted<'_> {
                 row.group,
                 output::time(row.time_ms)
             );
+        }
+        if survey.lacking_pieces > 0 {
+            let lacks = counted(survey.lacking_pieces, "piece of a message", "pieces of messages");
+            ensure!(
+                self.accepts_gap,
+                "the backup lacks {lacks}: holdfast backup check names the files. --accept-gap restores all other mail"
+            );
+            note(&format!(
+                "the backup lacks {lacks}: holdfast check will name the accounts"
+            ));
         }
         if !(global.json || global.quiet) {
             summary.show(config, is_key_new)?;
