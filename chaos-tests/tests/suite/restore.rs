@@ -63,13 +63,23 @@ fn a_forgotten_folder_comes_back_beside_and_in_place_and_only_once() {
         assert!(!listed.contains("Restored") && listed.contains("Board") == (mode == "--in-place"));
     }
 
-    // An account that is gone is found as it was.
-    done(&["account", "remove", USER]);
-    for (more, advice) in [(at.as_str(), "--to"), ("2020-01-01", "the oldest is --at 20")] {
-        let refused = restore(&["--account", USER, "--at", more]);
+    let assert_refused = |more: &[&str], advice: &str| {
+        let refused = restore(&[&["--account", USER], more].concat());
         let said = String::from_utf8_lossy(&refused.stderr);
         assert!(refused.status.code() == Some(1) && said.contains(advice), "{refused:?}");
-    }
+    };
+    imap.untagged("DELETE Board").unwrap();
+    done(&["account", "quota", USER, "1"]);
+    assert_refused(&["--at", &at, "--in-place"], "--over-quota");
+    let all = restore(&["--all-accounts", "--at", &at, "--in-place", "--over-quota"]);
+    let all: Value = serde_json::from_slice(&all.stdout).unwrap();
+    assert!(all["messages"] == 2 && all["accounts"][1].is_object(), "{all}");
+
+    // An account that is gone is found as it was. Who has taken over its address does not get its mail.
+    done(&["account", "remove", USER]);
+    done(&["account", "address", "add", "user2@demo.test", USER]);
+    assert_refused(&["--at", &at], "--to");
+    assert_refused(&["--at", "2020-01-01"], "the oldest is --at 20");
     let given = restored(&["--at", &at, "--to", "user2@demo.test", "--subject", "LOG"]);
     assert_eq!(given["messages"], 1);
 

@@ -23,14 +23,19 @@ use crate::backup::limits::BACKUP_REACHED_WITHIN;
 use crate::backup::{Seen, Target, next_run_ms, without_the_absent, wrappers};
 use crate::clock::now_ms;
 
-pub(super) async fn get(node: Node, _: GetBackup) -> Result<BackupReport, Fail> {
+/// The backup as the directory has it now.
+pub(super) async fn seen(node: &Node) -> Result<Seen, Fail> {
     let (view, directory, now_ms) = (&node.view, &node.services.directory, now_ms());
     let state = match directory.level(Read::Fresh).await? < Level::BACKUP {
         true => directory::BackupState::default(),
         false => without_the_absent(view, directory.backup(Read::Fresh).await?, now_ms),
     };
-    let behind_s = view.backup.borrow().behind_s.clone();
-    let seen = Seen { state, behind_s };
+    let before = view.backup.borrow();
+    Ok(before.then(state, before.behind_s.clone(), now_ms))
+}
+
+pub(super) async fn get(node: Node, _: GetBackup) -> Result<BackupReport, Fail> {
+    let (view, seen) = (&node.view, seen(&node).await?);
     let backup = &seen.state.backup;
     let latest = node.services.zone.at(backup.run_ms);
     Ok(BackupReport {
@@ -44,7 +49,7 @@ pub(super) async fn get(node: Node, _: GetBackup) -> Result<BackupReport, Fail> 
         run_ms: backup.place.as_ref().map(|_| backup.run_ms),
         next_run_ms: next_run_ms(&seen.state, &latest),
         groups: seen.rows(&view.names),
-        troubles: seen.troubles(&view.names, now_ms),
+        troubles: seen.troubles(&view.names, now_ms()),
     })
 }
 
@@ -63,7 +68,7 @@ pub(super) async fn reach(node: Node, call: ReachArchive) -> Result<Option<Archi
             mark: blake3::hash(&label.sealed_key).to_string(),
         };
         if is_ours {
-            // That changes nothing, and fails where this node cannot write.
+            // That fails where this node cannot write.
             Archive::create(place, label).await?;
         }
         Ok(Some(row))

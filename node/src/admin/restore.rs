@@ -1,5 +1,7 @@
 //! Mail that comes back from an archive (DESIGN D31). What can be refused at once is refused before there is a job.
 
+use std::collections::BTreeMap;
+
 use archive::place::{Address, Credential, connect};
 use archive::{Archive, ArchiveError, Reader};
 use cluster_config::admin::{GetLabel, GetRestore, LabelRow, RestoreReport, StartRestore};
@@ -37,7 +39,10 @@ pub(super) async fn start(node: Node, call: StartRestore) -> Result<u64, Fail> {
     let name = |text: &String| MailboxName::new(text).map_err(|error| Fail::refused(format_args!("{text:?}: {error}")));
     let addresses = |texts: &Vec<String>| texts.iter().map(|text| address(text)).collect::<Result<_, _>>();
     let key = call.key_password.0.parse().map_err(Fail::refused)?;
+    let (seen, place) = (super::backup::seen(&node).await?, Some(&call.archive.place));
+    let is_written = seen.state.backup.place.as_ref().map(|own| &own.address) == place;
     let job = Job {
+        stalled: if is_written { seen.stalled() } else { BTreeMap::new() },
         accounts: order.accounts.as_ref().map(addresses).transpose()?,
         to: order.to.as_deref().map(address).transpose()?,
         filter: RestoreFilter {

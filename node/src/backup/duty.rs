@@ -129,6 +129,10 @@ impl Duty {
         let row = self.with_written(row);
         let found = of_log.or(of_base).map(|(lost, end)| (lost, end, Instant::now()));
         self.lost = found.or(self.lost).filter(|(_, end, _)| Some(*end) == row.archived);
+        if let Some((_, _, since)) = self.lost.as_mut().filter(|_| self.base.failure.is_some()) {
+            // While the place takes nothing, no other node has its turn.
+            *since = Instant::now();
+        }
         let facts = Facts {
             backup: &state.backup,
             row: &row,

@@ -4,7 +4,7 @@
 //! - A round waits for no place and no change of the directory. So a replica that stops is let go of within seconds.
 //! - While the directory cannot be read, the work goes on by what it said last.
 
-use std::collections::BTreeMap;
+use std::collections::{BTreeMap, BTreeSet};
 use std::sync::Arc;
 
 use directory::{BackupPlace, BackupState, Directory, Read, ReportBackup, Subject};
@@ -19,7 +19,7 @@ use super::job::{Job, Site};
 use super::limits::{
     BACKUP_BASES_AT_ONCE, BACKUP_EVERY, BACKUP_LOGS_AT_ONCE, BACKUP_NEWS_AT_ONCE, BACKUP_PAUSE, BACKUP_REPORT_EVERY,
 };
-use super::report::{Seen, without_the_absent};
+use super::report::without_the_absent;
 use super::{Target, wrappers};
 use crate::clock::now_ms;
 use crate::events::EventKind;
@@ -71,7 +71,7 @@ impl BackupKeeper {
         let Self(view, directory) = self;
         while !view.machines.has_reached(Level::BACKUP) {
             if matches!(directory.topology(Read::Local).await, Ok(Some(known)) if known.cluster.level < Level::BACKUP) {
-                view.replicator.hold_logs(BTreeMap::new());
+                view.replicator.hold_logs(BTreeMap::new(), BTreeSet::new());
                 return view.machines.reached(Level::BACKUP).await;
             }
             sleep(BACKUP_REPORT_EVERY).await;
@@ -116,9 +116,6 @@ impl BackupKeeper {
         let (view, now_ms) = (&self.0, now_ms());
         let Some((_, state)) = &memory.state else { return false };
         let state = without_the_absent(view, state.clone(), now_ms);
-        let archived = state.groups.iter();
-        let archived = archived.filter_map(|(group, row)| Some((*group, row.archived?.entry.index)));
-        view.replicator.hold_logs(archived.collect());
         memory.duties.retain(|group, _| state.groups.contains_key(group));
         if let Some((_, site)) = &memory.site {
             start_jobs(site, &state, &mut memory.duties, now_ms);
@@ -127,8 +124,11 @@ impl BackupKeeper {
         let has_news = self.report(memory, &state, now_ms);
         let duties = memory.duties.iter();
         let behind_s = duties.filter_map(|(group, duty)| Some((*group, duty.behind_s(now_ms)?)));
-        let behind_s = behind_s.collect();
-        view.backup.send_replace(Arc::new(Seen { state, behind_s }));
+        let seen = view.backup.borrow().then(state, behind_s.collect(), now_ms);
+        let archived = seen.state.groups.iter();
+        let archived = archived.filter_map(|(group, row)| Some((*group, row.archived?.entry.index)));
+        view.replicator.hold_logs(archived.collect(), seen.late());
+        view.backup.send_replace(Arc::new(seen));
         has_news
     }
 

@@ -17,7 +17,7 @@ pub(crate) const BACKUP_NEWS_AT_ONCE: usize = 256;
 pub(crate) const BACKUP_SCHEDULE_EVERY: Duration = Duration::from_secs(5);
 /// Bases that a node writes at once.
 pub(crate) const BACKUP_BASES_AT_ONCE: usize = 2;
-/// Groups whose log a node archives at once, one segment each.
+/// Groups whose log a node archives at once. It has one segment of each in memory.
 pub(crate) const BACKUP_LOGS_AT_ONCE: usize = 4;
 /// Waiting entries of a group that are archived at once, whatever the schedule says.
 pub(crate) const BACKUP_ENTRIES_HURRY: u64 = 2_000;

@@ -1,11 +1,11 @@
 //! How the backup is, as this node sees it: for administrators and for the metrics.
 
-use std::collections::BTreeMap;
+use std::collections::{BTreeMap, BTreeSet};
 use std::time::Duration;
 
 use cluster_config::admin::{BackupBaseRow, BackupErrorRow, BackupGapRow, BackupGroupRow, BackupRunningRow};
 use directory::{BackupState, GroupBackup};
-use mail_model::GroupId;
+use mail_model::{GroupId, LogPosition};
 use metrics::gauge;
 
 use super::limits::{BACKUP_CLAIM_LASTS, BACKUP_LOG_LATE, BACKUP_RUN_LATE};
@@ -18,6 +18,8 @@ pub(crate) struct Seen {
     pub(crate) state: BackupState,
     /// For how long entries of the replicas here have waited to be archived, in seconds.
     pub(crate) behind_s: BTreeMap<GroupId, u64>,
+    /// Since when this node has seen a group without a base, in milliseconds since 1970.
+    lacks_base_since_ms: Option<u64>,
 }
 
 /// Leaves out what nodes have said that are silent or removed: they cannot take it back.
@@ -34,6 +36,33 @@ pub(crate) fn without_the_absent(view: &NodeView, mut state: BackupState, now_ms
 }
 
 impl Seen {
+    /// What is seen next.
+    pub(crate) fn then(&self, state: BackupState, behind_s: BTreeMap<GroupId, u64>, now_ms: u64) -> Self {
+        let lacks_base = state.groups.values().any(|row| row.base.is_none());
+        let since_ms = self.lacks_base_since_ms.unwrap_or(now_ms).max(state.backup.epoch_ms);
+        Self {
+            state,
+            behind_s,
+            lacks_base_since_ms: lacks_base.then_some(since_ms),
+        }
+    }
+
+    /// The groups whose archived log is much later than the schedule says.
+    pub(crate) fn late(&self) -> BTreeSet<GroupId> {
+        let allowed_s = self.log_every_s() + BACKUP_LOG_LATE.as_secs();
+        let late = self.behind_s.iter().filter(|(_, behind_s)| **behind_s > allowed_s);
+        late.map(|(group, _)| *group).collect()
+    }
+
+    /// The last archived state of each group that has later entries waiting, or a log that cannot be written.
+    pub(crate) fn stalled(&self) -> BTreeMap<GroupId, LogPosition> {
+        let (late, rows) = (self.late(), self.state.groups.iter());
+        let stalled = rows.filter(|(group, row)| late.contains(group) || row.error.is_some());
+        stalled
+            .filter_map(|(group, row)| Some((*group, row.archived?)))
+            .collect()
+    }
+
     /// What is wrong, a sentence each. Nodes that see the same say it in the same words.
     pub(crate) fn troubles(&self, names: &Names, now_ms: u64) -> Vec<String> {
         let rows = || self.state.groups.values();
@@ -52,10 +81,7 @@ impl Seen {
                 self.age_s(now_ms) > self.run_every_s() + BACKUP_RUN_LATE.as_secs(),
                 "the backup is older than its schedule allows",
             ),
-            (
-                self.log_behind_s() > self.log_every_s() + BACKUP_LOG_LATE.as_secs(),
-                "the backup lacks the latest changes",
-            ),
+            (!self.late().is_empty(), "the backup lacks the latest changes"),
             (
                 rows().any(GroupBackup::has_open_gap),
                 "the backup has a gap that no base has ended yet",
@@ -110,12 +136,15 @@ impl Seen {
         gauge!("holdfast_backup_gaps_open").set(rows().filter(|row| row.has_open_gap()).count() as f64);
     }
 
-    /// The age of the oldest among the groups' latest bases. A group that has none yet counts from the latest run, or from the
-    /// set-up if no group has one.
+    /// The age of the oldest among the groups' latest bases. A group that has none yet counts from when this node saw
+    /// that, or from the set-up if no group has one.
     fn age_s(&self, now_ms: u64) -> u64 {
         let (backup, rows) = (&self.state.backup, || self.state.groups.values());
         let is_first = rows().all(|row| row.base.is_none());
-        let lacking_since_ms = if is_first { backup.epoch_ms } else { backup.run_ms };
+        let lacking_since_ms = self
+            .lacks_base_since_ms
+            .filter(|_| !is_first)
+            .unwrap_or(backup.epoch_ms);
         let oldest_ms = rows().map(|row| row.base.map_or(lacking_since_ms, |base| base.began_ms));
         now_ms.saturating_sub(oldest_ms.min().unwrap_or(now_ms)) / 1_000
     }
@@ -130,5 +159,49 @@ impl Seen {
 
     fn log_every_s(&self) -> u64 {
         self.state.backup.schedule.log_every_s.into()
+    }
+}
+
+#[cfg(test)]
+mod tests {
+    use directory::BackupBase;
+    use mail_model::Level;
+
+    use super::*;
+
+    const DAY_MS: u64 = 86_400_000;
+
+    /// Group 0 has a base of the run at this time, and group 1 has none.
+    fn after_run(run_ms: u64) -> BackupState {
+        let (mut state, mut row) = (BackupState::default(), GroupBackup::default());
+        let base = BackupBase {
+            position: LogPosition::default(),
+            level: Level::BACKUP,
+            run_ms,
+            began_ms: run_ms,
+            added_bytes: 0,
+        };
+        row.advance(Some(base.position), Some(base));
+        state.backup.run_ms = run_ms;
+        state.groups = [(GroupId(0), row), (GroupId(1), GroupBackup::default())].into();
+        state
+    }
+
+    #[test]
+    fn a_group_that_never_gets_a_base_grows_old_from_run_to_run() {
+        let mut seen = Seen::default();
+        for days in 0..3 {
+            let now_ms = (10 + days) * DAY_MS;
+            seen = seen.then(after_run(now_ms), BTreeMap::new(), now_ms);
+            assert_eq!(seen.age_s(now_ms), days * 86_400);
+        }
+    }
+
+    #[test]
+    fn a_log_is_late_some_minutes_after_its_schedule() {
+        let state = after_run(0);
+        let allowed_s = u64::from(state.backup.schedule.log_every_s) + BACKUP_LOG_LATE.as_secs();
+        let seen = |behind_s| Seen::default().then(state.clone(), [(GroupId(0), behind_s)].into(), 0);
+        assert_eq!([allowed_s, allowed_s + 1].map(|s| seen(s).stalled().len()), [0, 1]);
     }
 }

@@ -447,9 +447,9 @@ impl Replicator<TokioTypes> {
     }
 
     /// Says how far each group is archived. Until this is said anew, its replicas here keep the log after that entry, within the
-    /// bound [`crate::limits::LOG_HELD_FACTOR`].
-    pub fn hold_logs(&self, archived: BTreeMap<GroupId, LogIndex>) {
-        self.node.replicas.holds.set_archived(archived);
+    /// bound [`crate::limits::LOG_HELD_FACTOR`]. A shelf that fills up does not wait for groups whose archive is `late`.
+    pub fn hold_logs(&self, archived: BTreeMap<GroupId, LogIndex>, late: BTreeSet<GroupId>) {
+        self.node.replicas.holds.set_archived(archived, late);
     }
 }
 

@@ -2,7 +2,7 @@
 //!
 //! Invariants
 //! - Mail goes to the account that had it. Only if that is gone, and an administrator names its address, it goes to the account
-//!   that has the address today.
+//!   that has it as its first address today.
 //! - Trouble with one account or group does not stop the others.
 
 use std::collections::BTreeMap;
@@ -13,7 +13,7 @@ use archive::{ArchiveError, Gap, Reader};
 use cluster_config::admin::{LackingRow, RestoreOrder, RestoredAccount, RestoredFolder, StillThereRow};
 use directory::{Directory, Read};
 use inspect::amounts::bytes;
-use mail_model::{AccountId, Address, GroupId, Level};
+use mail_model::{AccountId, Address, GroupId, Level, LogPosition};
 use mailstore::front::{Freshness, RestoreFilter, RestoreMode, RestoreProgress, RestoreSelection};
 use mailstore::{Account, Mailstore};
 
@@ -32,6 +32,8 @@ pub(crate) struct Job {
     pub(crate) accounts: Option<Vec<Address>>,
     pub(crate) to: Option<Address>,
     pub(crate) filter: RestoreFilter,
+    /// Where the archive ends of groups that the cluster cannot write there now. No file shows that gap yet.
+    pub(crate) stalled: BTreeMap<GroupId, LogPosition>,
 }
 
 /// An account of the past.
@@ -84,7 +86,9 @@ impl Job {
             })) => anyhow!("{error}: the oldest is --at {}", exactly(*oldest_ms)),
             _ => error,
         })?;
-        if let Some(gap) = past.gap().filter(|_| self.order.at_ms.is_some()) {
+        let end = self.stalled.get(&group).copied();
+        let end = end.filter(|end| self.order.at_ms.is_some_and(|at_ms| end.time_ms < at_ms));
+        if let Some(gap) = past.gap().or(end.map(|after| Gap { after, until_ms: None })) {
             ensure!(self.order.accept_gap, in_a_gap(group, gap));
         }
         let state_ms = past.state().position().time_ms;
@@ -125,7 +129,7 @@ impl Job {
             (Some(to), _) => (find(directory, to).await?).with_context(|| format!("no account has the address {to}"))?,
             (None, Some(account)) => (source.id, account),
             (None, None) => (find(directory, &source.address).await?)
-                .filter(|_| self.accounts.is_some())
+                .filter(|(_, today)| self.accounts.is_some() && today.primary() == Some(&source.address))
                 .context(
                     "the account is gone: make it again with holdfast account add and name it with --account, or give its \
                      mail to another one with --to",
@@ -264,12 +268,13 @@ async fn same(directory: &Directory, id: AccountId, created_ms: u64) -> anyhow::
 }
 
 fn in_a_gap(group: GroupId, gap: Gap) -> String {
-    let later = gap.until_ms.map(|until_ms| format!(" and --at {}", exactly(until_ms)));
+    let before = exactly(gap.after.time_ms);
+    let nearest = match gap.until_ms {
+        Some(until_ms) => format!("The nearest moments are --at {before} and --at {}", exactly(until_ms)),
+        None => format!("The last moment before it is --at {before}"),
+    };
     format!(
-        "the archive has a gap in group {group} at that time. The nearest moments are --at {}{}; --accept-gap takes the state \
-         before the gap",
-        exactly(gap.after.time_ms),
-        later.unwrap_or_default()
+        "the archive has a gap in group {group} at that time. {nearest}; --accept-gap takes the state before the gap"
     )
 }
 
@@ -286,7 +291,7 @@ fn shown(ms: u64, format: &str) -> String {
 
 #[cfg(test)]
 mod tests {
-    use mail_model::{EntryId, LogIndex, LogPosition, ReplicaId};
+    use mail_model::{EntryId, LogIndex, ReplicaId};
 
     use super::*;
 

@@ -1,9 +1,10 @@
-//! Where backups hold the logs of groups (DESIGN D31). It is in memory only; `retention.rs` says how long a hold counts.
+//! Where backups hold the logs of groups (DESIGN D31). It is in memory only.
 
-use std::collections::BTreeMap;
+use std::collections::{BTreeMap, BTreeSet};
 use std::sync::{Arc, Mutex, MutexGuard, PoisonError, Weak};
 
 use mail_model::{GroupId, LogIndex};
+use placement::Room;
 
 /// See the module.
 #[derive(Default)]
@@ -14,15 +15,17 @@ struct Inner {
     /// Whether the node has yet to learn how far the groups are archived.
     holds_all: bool,
     archived: BTreeMap<GroupId, LogIndex>,
+    /// The groups whose archive does not keep up.
+    late: BTreeSet<GroupId>,
     /// The states that are being copied from this node.
     pinned: Vec<(GroupId, Weak<LogIndex>)>,
 }
 
 impl Holds {
     /// Takes note of how far each group is archived. A group that is not named is not held.
-    pub(crate) fn set_archived(&self, archived: BTreeMap<GroupId, LogIndex>) {
+    pub(crate) fn set_archived(&self, archived: BTreeMap<GroupId, LogIndex>, late: BTreeSet<GroupId>) {
         let mut inner = self.lock();
-        (inner.archived, inner.holds_all) = (archived, false);
+        (inner.archived, inner.late, inner.holds_all) = (archived, late, false);
     }
 
     /// Holds every log from its start, until [`Holds::set_archived`].
@@ -38,19 +41,41 @@ impl Holds {
         pin
     }
 
-    /// The last entry of a group that no backup needs, if one needs any.
-    pub(super) fn of(&self, group: GroupId) -> Option<LogIndex> {
-        let inner = self.lock();
+    /// The last entry of a group that no backup needs, if one needs any that a shelf with this room keeps. One that fills up
+    /// waits only for a backup that moves on, and one that takes no mail waits for none.
+    pub(super) fn of(&self, group: GroupId, room: Room) -> Option<LogIndex> {
+        let (inner, is_patient) = (self.lock(), room < Room::NoLeaders);
         let pins = inner.pinned.iter().filter(|(of, _)| *of == group);
         let pinned = pins.filter_map(|(_, pin)| pin.upgrade().map(|index| *index));
         let archived = inner.archived.get(&group).copied();
         pinned
-            .chain(archived)
-            .chain(inner.holds_all.then_some(LogIndex(0)))
+            .chain(archived.filter(|_| is_patient || !inner.late.contains(&group)))
+            .chain((inner.holds_all && is_patient).then_some(LogIndex(0)))
             .min()
+            .filter(|_| room < Room::NoGrowth)
     }
 
     fn lock(&self) -> MutexGuard<'_, Inner> {
         self.0.lock().unwrap_or_else(PoisonError::into_inner)
+    }
+}
+
+#[cfg(test)]
+mod tests {
+    use super::*;
+
+    #[test]
+    fn a_shelf_that_fills_up_keeps_the_log_only_for_a_backup_that_moves_on() {
+        let (holds, group) = (Holds::default(), GroupId(1));
+        let rooms = [Room::NoReplicas, Room::NoLeaders, Room::NoGrowth];
+        let held = || rooms.map(|room| holds.of(group, room).map(|index| index.0));
+        holds.hold_all();
+        assert_eq!(held(), [Some(0), None, None]);
+        holds.set_archived([(group, LogIndex(40))].into(), BTreeSet::new());
+        assert_eq!(held(), [Some(40), Some(40), None]);
+        holds.set_archived([(group, LogIndex(40))].into(), [group].into());
+        assert_eq!(held(), [Some(40), None, None]);
+        let _pin = holds.pin(group, LogIndex(50));
+        assert_eq!(held(), [Some(40), Some(50), None]);
     }
 }

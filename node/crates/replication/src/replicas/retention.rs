@@ -6,7 +6,7 @@
 //! Invariants
 //! - Nothing is purged that is not applied, and no leader purges what a follower that is not far behind still needs, unless its
 //!   shelf takes no more mail.
-//! - No replica purges what a backup still needs, unless its log has outgrown a bound or its shelf fills up. So a backup that
+//! - No replica purges what a backup still needs, unless its log has outgrown a bound or its shelf fills up (`holds.rs`). So a backup that
 //!   cannot be written never stops mail.
 //! - A replica that sends a snapshot purges nothing. It reads the bodies without a view, and the receiver goes on by the log.
 
@@ -35,8 +35,8 @@ fn purge_upto(status: &ReplicaStatus, grown: u64, keep: u64) -> Option<u64> {
 }
 
 /// The last entry that a replica may purge for all that backups care. They need the log after `hold`.
-fn held_after(hold: Option<LogIndex>, grown: u64, keep: u64, room: Room) -> u64 {
-    let counts = grown < keep.saturating_mul(LOG_HELD_FACTOR) && room < Room::NoLeaders;
+fn held_after(hold: Option<LogIndex>, grown: u64, keep: u64) -> u64 {
+    let counts = grown < keep.saturating_mul(LOG_HELD_FACTOR);
     hold.filter(|_| counts).map_or(u64::MAX, |hold| hold.0)
 }
 
@@ -61,7 +61,7 @@ async fn tend<C: GroupTypes>(replicas: Weak<Replicas<C>>, keep_bytes: u64) {
                 let mut places = status.members.iter().map(|(_, place, _)| *place);
                 (health.room(replica.place()), places.all(|place| !health.is_bad(place)))
             };
-            let held_after = held_after(replicas.holds.of(status.group), replica.log_grown(), keep_bytes, room);
+            let held_after = held_after(replicas.holds.of(status.group, room), replica.log_grown(), keep_bytes);
             match purge_upto(&status, replica.log_grown(), keep_bytes) {
                 Some(upto) => replica.purge(upto.min(held_after)).await,
                 None => replica.forget_founding().await,
@@ -119,12 +119,11 @@ mod tests {
     }
 
     #[test]
-    fn a_backup_holds_the_log_up_to_a_bound_and_while_there_is_room() {
+    fn a_backup_holds_the_log_up_to_a_bound() {
         let (hold, bound) = (Some(LogIndex(40)), LOG_HELD_FACTOR * KEEP);
-        assert_eq!(held_after(hold, bound - 1, KEEP, Room::NoReplicas), 40);
-        assert_eq!(held_after(hold, bound, KEEP, Room::Enough), u64::MAX);
-        assert_eq!(held_after(hold, 0, KEEP, Room::NoLeaders), u64::MAX);
-        assert_eq!(held_after(None, 0, KEEP, Room::Enough), u64::MAX);
+        assert_eq!(held_after(hold, bound - 1, KEEP), 40);
+        assert_eq!(held_after(hold, bound, KEEP), u64::MAX);
+        assert_eq!(held_after(None, 0, KEEP), u64::MAX);
     }
 
     #[test]

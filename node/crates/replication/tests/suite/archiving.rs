@@ -75,7 +75,8 @@ async fn a_log_is_purged_as_far_as_it_is_archived() {
     rig.write(1).await;
     let archived = tap.freeze().await.expect("read").expect("founded").position;
     rig.write(2).await;
-    rig.replicator().hold_logs([(GROUP, archived.entry.index)].into());
+    rig.replicator()
+        .hold_logs([(GROUP, archived.entry.index)].into(), [].into());
     rig.replicator().tend_logs(PIECE as u64);
     eventually(|| rig.entries().iter().all(|entries| *entries <= 3)).await;
     let held = tap.entries_after(archived, usize::MAX).await.expect("held");
