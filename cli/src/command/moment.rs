@@ -14,6 +14,14 @@ pub(super) fn parse(text: &str) -> Result<u64, &'static str> {
     ms.ok_or(ADVICE)
 }
 
+/// A text that [`parse`] reads as exactly this moment.
+pub(super) fn exactly(ms: u64) -> String {
+    let moment = i64::try_from(ms)
+        .ok()
+        .and_then(|ms| Timestamp::from_millisecond(ms).ok());
+    moment.unwrap_or(Timestamp::MAX).to_string()
+}
+
 /// Refuses a value of `--at` that has not come yet.
 pub(super) fn ensure_past(at_ms: u64) -> anyhow::Result<()> {
     let is_past = i128::from(at_ms) <= i128::from(Timestamp::now().as_millisecond());

@@ -35,7 +35,7 @@ use crate::progress::Progress;
 The mail goes below a folder such as 'Restored 2026-03-01 14.30.00', which no quota counts and which goes by itself. Mail programs \
 find it only by its name, unless you give --show. With --in-place, what the account no longer has comes back into its own folders.
 A node reads the archive, so a directory has to be on one of them. That node gets the backup key, and keeps it in memory only.
-The same command again doubles nothing, and finishes one that was interrupted.
+The same command again, with the exact --at that it has shown, doubles nothing and finishes one that was interrupted.
 With --cluster it founds a new cluster, and asks for the recovery key unless --key names a file.
 
 Examples:
@@ -58,7 +58,8 @@ pub(in crate::command) struct Restore {
     /// The moment: 2h, 7d, yesterday, or a time in UTC such as '2026-03-01 14:30:05' [default: the latest archived state]
     #[arg(long, value_name = "TIME", value_parser = moment::parse)]
     at: Option<u64>,
-    /// If the moment lies in a gap of the archive, take the last state before the gap
+    /// If the moment lies in a gap of the archive, take the last state before the gap. With --cluster, also go on
+    /// without messages that the archive has lost
     #[arg(long)]
     accept_gap: bool,
     /// Only this folder and those below it, by the name that it had then; may be given several times
@@ -151,6 +152,9 @@ pub(super) fn run(global: &Global, restore: &Restore) -> anyhow::Result<ExitCode
         key_password: Password(restore.key.key(global, &label)?.to_string()),
         order: restore.order(),
     };
+    if let Some(at_ms) = restore.at.filter(|_| !global.quiet) {
+        note(&format!("that is --at {}", moment::exactly(at_ms)));
+    }
     let (progress, mut all) = (global.progress(), RestoreReport::default());
     let followed = block_on(&progress, async {
         let job = client.call(node, &call).await?;
@@ -176,7 +180,7 @@ pub(super) fn run(global: &Global, restore: &Restore) -> anyhow::Result<ExitCode
     show(global, restore, &all)?;
     troubles.iter().for_each(|text| note(text));
     if !troubles.is_empty() {
-        note("that is only a part: the same command again, with the same time for --at, does the rest");
+        note(&format!("that is only a part: {} does the rest", again(restore, &all)));
     }
     let is_whole = troubles.is_empty() && all.accounts.iter().all(|account| account.lacking == 0);
     Ok(match (is_lost, is_whole) {
@@ -233,6 +237,13 @@ async fn follow(
     Ok(())
 }
 
+/// How to ask for the same state again. Otherwise `2h` and the latest state would mean a later one.
+fn again(restore: &Restore, all: &RestoreReport) -> String {
+    let states = all.accounts.iter().filter_map(|account| account.state_ms);
+    let at = restore.at.or(states.max()).map(moment::exactly);
+    format!("the same command with --at {}", at.as_deref().unwrap_or("TIME"))
+}
+
 fn sum(folders: &[&RestoredFolder], of: fn(&RestoredFolder) -> u64) -> u64 {
     folders.iter().map(|folder| of(folder)).sum()
 }
@@ -265,7 +276,10 @@ fn show(global: &Global, restore: &Restore, all: &RestoreReport) -> anyhow::Resu
         let days = counted(restore.keep_days.into(), "day");
         note(&format!("the restored folders go in {days}; renaming one keeps it"));
         if !restore.show {
-            note("mail programs find them only by name: the same command with --show lists and subscribes them");
+            let again = again(restore, all);
+            note(&format!(
+                "mail programs find them only by name: {again} --show lists and subscribes them"
+            ));
         }
     }
     Ok(())

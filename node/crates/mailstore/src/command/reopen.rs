@@ -74,7 +74,8 @@ impl GroupCommand for Reopen {
         skip_numbers(work, self.skipped, Skip::WithNextMessage)?;
         for (name, bytes) in work.rows(&key::all_queued(), usize::MAX)? {
             let mut row: QueuedRow = codec::open("queued row", &bytes)?;
-            row.is_restored = true;
+            // The time in the backup is no time of attempts.
+            (row.is_restored, row.queued_ms) = (true, work.now_ms());
             work.put(name, &row);
         }
         let rows = work.rows(&key::outbound_rows_from(0), usize::MAX)?;

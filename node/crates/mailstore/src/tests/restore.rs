@@ -9,6 +9,7 @@ use super::room::expunge;
 use crate::front::{
     Account, DeletedFilter, Freshness, NewMessage, RestoreError, RestoreFilter, RestoreMode, RestoreSelection,
 };
+use crate::limits::MAILBOXES_MAX;
 use crate::rejection::Rejection;
 use crate::state::INBOX;
 use crate::testing::Fault::LostAnswer;
@@ -166,6 +167,38 @@ async fn a_filter_selects_single_messages_and_names_only_folders_of_the_past() {
     assert_eq!(found, [("Work (2)/Work", 1)]);
     let unknown = scene.ann.select_to_restore(&scene.past, &of("Wor"), &IN_PLACE).await;
     assert!(matches!(unknown, Err(RestoreError::NoSuchFolder(_))));
+}
+
+#[tokio::test]
+async fn restored_folders_leave_room_for_those_of_the_account() {
+    let mut scene = Scene::new().await;
+    for number in 0..MAILBOXES_MAX / 2 / 25 {
+        let deep = format!("{number}{}", "/a".repeat(24));
+        scene.ann.create(name(&deep)).await.unwrap();
+    }
+    scene.past = scene.cluster.fork(ONE).mailstore().account(ANN, ONE);
+    let (all, mode) = (RestoreFilter::default(), beside("R"));
+    let refused = scene.ann.select_to_restore(&scene.past, &all, &mode).await;
+    assert!(matches!(refused, Err(RestoreError::Crowded("folders"))));
+    assert_eq!(scene.restore(&mode).await, 3);
+}
+
+#[tokio::test]
+async fn in_place_no_message_comes_back_marked_as_deleted() {
+    let mut scene = Scene::new().await;
+    let new = NewMessage {
+        body: scene.cluster.body(&[ONE], &message(4)).await,
+        flags: flags(SystemFlags::DELETED, &[]),
+        date: DATE,
+        pop3: None,
+    };
+    scene.ann.append(scene.work, new).await.unwrap();
+    scene.past = scene.cluster.fork(ONE).mailstore().account(ANN, ONE);
+    scene.lose_work().await;
+    scene.restore(&IN_PLACE).await;
+    let work = scene.ann.mailbox(name("Work"), Freshness::Latest).await.unwrap();
+    let (back, _) = scene.ann.details(work.info.id, &[uid(4)], false).await.unwrap();
+    assert_eq!(back[0].summary.hot.flags, SystemFlags::NONE);
 }
 
 #[tokio::test(start_paused = true)]

@@ -10,7 +10,7 @@ use mail_model::{EmailId, LogIndex, MailboxId, MailboxName, SEPARATOR, Uid};
 use crate::command::Beside;
 use crate::front::{Account, Freshness, StoreError};
 use crate::id::{RestoreStep, Snapshot};
-use crate::limits::{COPIES_LOOKS_MAX, DETAILS_PER_QUERY};
+use crate::limits::{COPIES_LOOKS_MAX, DETAILS_PER_QUERY, MAILBOXES_MAX, MESSAGES_PER_ACCOUNT, RESTORED_PERCENT_MAX};
 use crate::query::{GetRestores, MailboxInfo, MailboxList};
 use crate::record::Amount;
 use crate::rejection::Rejection;
@@ -54,6 +54,9 @@ pub enum RestoreError {
     /// A folder would get a name that is too long or too deep.
     #[error("the folder {0:?} would get too long a name: select other folders, or restore it in place")]
     LongName(String),
+    /// Restored folders count towards the limits of an account, and must leave room for its own.
+    #[error("that would leave the account no room for more {0}: select fewer folders, or restore in place")]
+    Crowded(&'static str),
     /// One of the two accounts cannot be read.
     #[error(transparent)]
     Store(#[from] StoreError),
@@ -94,6 +97,18 @@ impl RestoreSelection {
     pub fn amount(&self) -> Amount {
         let missing = self.folders.iter().map(|folder| folder.missing);
         missing.fold(Amount::default(), Amount::plus)
+    }
+
+    fn leaves_room_in(&self, now: &MailboxList) -> Result<(), RestoreError> {
+        let mailboxes = now.mailboxes.len() + self.folders.iter().filter(|folder| !folder.exists).count();
+        let messages: u64 = now.mailboxes.iter().map(|info| u64::from(info.messages)).sum();
+        let counts = [
+            ("folders", mailboxes as u64, MAILBOXES_MAX as u64),
+            ("messages", messages + self.amount().messages, MESSAGES_PER_ACCOUNT),
+        ];
+        let mut counts = counts.into_iter();
+        let crowded = counts.find(|(_, count, limit)| 100 * count > RESTORED_PERCENT_MAX * limit);
+        crowded.map_or(Ok(()), |(what, ..)| Err(RestoreError::Crowded(what)))
     }
 }
 
@@ -175,12 +190,14 @@ impl Account {
         }
         let (mut folders, moved) = settle(open, copies, &now);
         folders.retain(|folder| !filter.reads_headers() || folder.present + folder.missing.messages > 0);
-        Ok(RestoreSelection {
+        let selection = RestoreSelection {
             folders,
             moved,
             beside,
             after,
-        })
+        };
+        beside.map_or(Ok(()), |_| selection.leaves_room_in(&now))?;
+        Ok(selection)
     }
 
     async fn fitting_mail(&self, mail: &[Instance], filter: &RestoreFilter) -> Result<Vec<bool>, StoreError> {

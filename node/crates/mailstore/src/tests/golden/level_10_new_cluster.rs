@@ -5,16 +5,19 @@ use directory::{Found, PassTurn, Turn};
 use mail_model::{AccountId, NodeId};
 
 use super::Script;
+use super::level_0::queue;
 use super::level_7_outbound::{change, claim, enqueue, settle};
 use super::log::Machine::{Directory, Mail};
 use super::recorder::Recorder;
 use super::words::{INBOX, append, create, ensure, inline, item};
 use crate::command::{EraseAccount, GoOn, OutboundChange, Reopen, Verdict};
+use crate::limits::QUEUED_MS;
 use crate::record::Lane;
 use crate::testing::{ANN, BOB, N1};
 
 pub(super) const SCRIPTS: &[Script] = &[
     ("level-10/mail-reopened", Mail, mail),
+    ("level-10/mail-reopened-queue", Mail, queued),
     ("level-10/directory-refounded", Directory, directory),
 ];
 
@@ -47,6 +50,14 @@ fn mail(log: &mut Recorder) {
     log.done(reopen.clone());
     log.done(reopen);
     log.done(GoOn);
+}
+
+fn queued(log: &mut Recorder) {
+    log.done_with_blob(queue::enqueue(1, inline("to wait"), vec![queue::to(BOB, 1)]));
+    log.wait(2 * QUEUED_MS);
+    log.about("a delivery is marked as restored, and has its whole time again");
+    let (skipped, accounts) = (1_000, Vec::new());
+    log.done(Reopen { skipped, accounts });
 }
 
 fn directory(log: &mut Recorder) {

@@ -125,6 +125,7 @@ const LOGS: &[(&str, &str)] = &[
     ("level-10/mail-restore", "8e2737fa53347381"),
     ("level-10/directory-backup", "1f965e87f231aefc"),
     ("level-10/mail-reopened", "e240779fa03602d7"),
+    ("level-10/mail-reopened-queue", "23a5915aee6d6000"),
     ("level-10/directory-refounded", "a1bc2ff6db83ed17"),
     ("every-level/directory-levels", "99379bca0944d4ac"),
     ("every-level/directory-founded-at-a-level", "a8bfe4dfdccc9cfd"),

@@ -11,7 +11,7 @@ mod mailboxes;
 mod maildrops;
 mod many;
 mod messages;
-mod queue;
+pub(super) mod queue;
 mod random_directory;
 mod random_mail;
 mod unreadable;

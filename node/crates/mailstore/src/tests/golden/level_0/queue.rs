@@ -23,7 +23,7 @@ pub(super) fn script(log: &mut Recorder) {
     bodies(log);
 }
 
-fn enqueue(number: u64, source: BodySource, recipients: Vec<EnqueueFor>) -> Enqueue {
+pub(in crate::tests::golden) fn enqueue(number: u64, source: BodySource, recipients: Vec<EnqueueFor>) -> Enqueue {
     Enqueue {
         source,
         date: DATE,
@@ -35,7 +35,7 @@ fn enqueue(number: u64, source: BodySource, recipients: Vec<EnqueueFor>) -> Enqu
     }
 }
 
-fn to(account: AccountId, key: u64) -> EnqueueFor {
+pub(in crate::tests::golden) fn to(account: AccountId, key: u64) -> EnqueueFor {
     EnqueueFor {
         account,
         group: GroupId(2),
