@@ -77,7 +77,10 @@ pub use backup::{
     SetBackupPlace, StopBackup,
 };
 pub use certificates::{CertificateRow, CertificateState, ListCertificates, RenewCertificates};
-pub use check::{CheckAccount, CheckGroup, CheckRow, CompareGroup, CopiesRow, GroupCheckRow, GroupLeft, RecoverGroup};
+pub use check::{
+    CheckAccount, CheckGroup, CheckMail, CheckRow, CompareGroup, CopiesRow, GroupCheckRow, GroupLeft, MailCheckRow,
+    RecoverGroup,
+};
 pub use deleted::{
     DeletedChanged, DeletedFilter, DeletedFolderRow, DeletedReport, DeletedRow, ForgetDeleted, LeftOut, ListDeleted,
     StillThereRow, Undelete,
@@ -734,6 +737,7 @@ mod tests {
             SetCatchAll::PATH,
             CheckAccount::PATH,
             CheckGroup::PATH,
+            CheckMail::PATH,
             CompareGroup::PATH,
             RecoverGroup::PATH,
             GetAuthority::PATH,

@@ -1,12 +1,21 @@
-//! A folder is deleted and forgotten, and comes back from the archive into the running cluster.
+//! Mail comes back from the archive: a forgotten folder into the running cluster, and what a faulty archive has into a new one.
 
 use std::fs;
+use std::path::PathBuf;
 
 use chaos_tests::process::client::{Imap, patiently};
 use chaos_tests::process::{Cluster, Shape};
+use rand::rngs::SmallRng;
+use rand::{RngExt, SeedableRng};
 use serde_json::{Value, json};
 
 const USER: &str = "user1@demo.test";
+const SHAPE: Shape = Shape {
+    nodes: 1,
+    shelves: 1,
+    groups: 1,
+    accounts: 2,
+};
 const EARLY: &[u8] = b"Subject: in the base\r\n\r\n";
 const LATE: &[u8] = b"Subject: in the log alone\r\n\r\n";
 
@@ -20,12 +29,7 @@ fn assert_has_both(imap: &mut Imap, folder: &Value) {
 
 #[test]
 fn a_forgotten_folder_comes_back_beside_and_in_place_and_only_once() {
-    let cluster = Cluster::start(Shape {
-        nodes: 1,
-        shelves: 1,
-        groups: 1,
-        accounts: 2,
-    });
+    let cluster = Cluster::start(SHAPE);
     let place = cluster.dir().with_file_name("archive");
     fs::create_dir(&place).unwrap();
     let place = place.to_str().unwrap();
@@ -93,4 +97,45 @@ fn a_forgotten_folder_comes_back_beside_and_in_place_and_only_once() {
         replayed["findings"] == json!([]) && replayed["accounts"] != 0,
         "{replayed}"
     );
+}
+
+#[test]
+fn a_lost_pack_costs_a_new_cluster_only_its_messages_and_a_check_names_them() {
+    let mut cluster = Cluster::start(SHAPE);
+    let mut imap = Imap::log_in(cluster.port(1, 143), USER, "demo").unwrap();
+    // The first pack has the rows, the last one the list of bodies, and the one between them only bodies.
+    let mut dice = SmallRng::seed_from_u64(1);
+    for _ in 0..9 {
+        let mut message = b"Subject: large\r\n\r\n".to_vec();
+        message.extend(std::iter::repeat_with(|| dice.random_range(14..=u8::MAX)).take(4 << 20));
+        imap.append("INBOX", "", &message, true).unwrap();
+    }
+    imap.append("INBOX", "", EARLY, true).unwrap();
+    let dir = cluster.dir().with_file_name("archive");
+    let place = dir.to_str().unwrap();
+    assert_eq!(cluster.told(&["backup", "run", "--to", place])["is_complete"], true);
+    let key = cluster.burn_down(1, 1).join("admin/backup.key");
+    let restore = ["backup", "restore", place, "--cluster", "--key", key.to_str().unwrap()];
+
+    let packs = fs::read_dir(dir.join("groups/1/packs")).unwrap();
+    let packs = Vec::from_iter(packs.map(|entry| entry.unwrap().path()));
+    let has_only_bodies = |pack: &PathBuf| {
+        let aside = dir.with_file_name("aside");
+        fs::rename(pack, &aside).unwrap();
+        let refused = cluster.tool(&[&restore[..], &["--dry-run"]].concat());
+        assert!(!refused.status.success(), "{refused:?}");
+        String::from_utf8_lossy(&refused.stderr).contains("--accept-gap") || fs::rename(&aside, pack).is_err()
+    };
+    assert!(packs.iter().any(has_only_bodies));
+    let founded = cluster.tool(&[&restore[..], &["--accept-gap"]].concat());
+    assert!(founded.status.success(), "{founded:?}");
+    cluster.start_demo();
+
+    let checked = cluster.told(&["check", USER, "--mail"]);
+    let findings = checked["accounts"][0]["findings"].as_array().unwrap();
+    assert!((4..=5).contains(&findings.len()), "{checked}");
+    assert!(findings[0].as_str().unwrap().ends_with(": large"), "{checked}");
+    let mut imap = Imap::log_in(cluster.port(1, 143), USER, "demo").unwrap();
+    imap.select("INBOX").unwrap();
+    assert_eq!(imap.fetch("10", "BODY.PEEK[]").unwrap()[0].octets, EARLY);
 }

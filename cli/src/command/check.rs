@@ -6,7 +6,7 @@ use std::time::Instant;
 
 use anyhow::ensure;
 use cluster_config::admin::{
-    CheckAccount, CheckGroup, CheckRow, CompareGroup, CopiesRow, GetNode, GroupCheckRow, group_list,
+    CheckAccount, CheckGroup, CheckMail, CheckRow, CompareGroup, CopiesRow, GetNode, GroupCheckRow, group_list,
 };
 use serde::Serialize;
 
@@ -22,11 +22,16 @@ use crate::progress::Progress;
 /// Of an account: counts, references, UIDs, quota and tombstones. Without one: of all accounts, the bodies that groups
 /// keep for them, and whether all replicas of a group are alike.
 #[derive(clap::Args)]
-#[command(after_help = "Examples:\n  holdfast check\n  holdfast check ann@example.org\n\n\
-    Exit status: 0 all is well; 3 something is wrong; 1 not all could be checked; 2 wrong usage")]
+#[command(
+    after_help = "Examples:\n  holdfast check\n  holdfast check ann@example.org --mail\n\n\
+    Exit status: 0 all is well; 3 something is wrong; 1 not all could be checked; 2 wrong usage"
+)]
 pub(super) struct Check {
     /// An address of the account [default: all accounts and groups]
     account: Option<String>,
+    /// Also read every message, and name those that no replica has whole
+    #[arg(long)]
+    mail: bool,
 }
 
 #[derive(Serialize)]
@@ -101,7 +106,7 @@ impl Checked {
 pub(super) fn run(global: &Global, arguments: &Check) -> anyhow::Result<ExitCode> {
     let client = AdminClient::new(global.cluster()?)?;
     let progress = global.progress();
-    let checked = block_on(&progress, check(&client, arguments.account.as_deref(), &progress))??;
+    let checked = block_on(&progress, check(&client, arguments, &progress))??;
     drop(progress);
     if global.json {
         output::json(&checked)?;
@@ -119,9 +124,9 @@ pub(super) fn run(global: &Global, arguments: &Check) -> anyhow::Result<ExitCode
     Ok(status.into())
 }
 
-async fn check(client: &AdminClient, one: Option<&str>, progress: &Progress) -> anyhow::Result<Checked> {
-    let (addresses, groups) = match one {
-        Some(address) => (vec![address.to_owned()], BTreeSet::new()),
+async fn check(client: &AdminClient, arguments: &Check, progress: &Progress) -> anyhow::Result<Checked> {
+    let (addresses, groups) = match &arguments.account {
+        Some(address) => (vec![address.clone()], BTreeSet::new()),
         None => {
             let accounts = account::all(client).await?.into_iter();
             // One that is being made has no mailboxes yet.
@@ -141,7 +146,14 @@ async fn check(client: &AdminClient, one: Option<&str>, progress: &Progress) -> 
             address: address.clone(),
         };
         let row = client.anywhere(&call).await;
-        let row = row.map_err(|error| error.advised("holdfast account list shows all accounts"))?;
+        let mut row = row.map_err(|error| error.advised("holdfast account list shows all accounts"))?;
+        let mut next = arguments.mail.then_some((0, 0));
+        while let Some(from) = next {
+            let address = address.clone();
+            let read = client.anywhere(&CheckMail { address, from }).await?;
+            row.findings.extend(read.findings);
+            next = read.next;
+        }
         checked.accounts.push(CheckedAccount { address, row });
     }
     let mut first_missed = None;
@@ -229,7 +241,7 @@ fn show(checked: &Checked) -> std::io::Result<()> {
         })?;
     }
     for finding in checked.findings() {
-        output::line(&Tone::Bad.paint(&finding))?;
+        output::line(&Tone::Bad.cell(finding).painted())?;
     }
     Ok(())
 }

@@ -25,6 +25,25 @@ pub struct CheckRow {
     pub findings: Vec<String>,
 }
 
+/// Reads the next messages of an account, some megabytes of them.
+#[derive(Clone, Debug, PartialEq, Eq, Serialize, Deserialize)]
+pub struct CheckMail {
+    /// An address of it.
+    pub address: String,
+    /// The `next` of the answer before; zeros at first.
+    pub from: (u64, u32),
+}
+call!(CheckMail, "check/mail", MailCheckRow);
+
+/// See [`CheckMail`].
+#[derive(Clone, Debug, PartialEq, Eq, Serialize, Deserialize)]
+pub struct MailCheckRow {
+    /// One for each message that cannot be read, in words.
+    pub findings: Vec<String>,
+    /// Where to go on, unless these were the last.
+    pub next: Option<(u64, u32)>,
+}
+
 /// Checks whether the bodies of a mail group agree with the messages that refer to them, of all accounts.
 #[derive(Clone, Debug, PartialEq, Eq, Serialize, Deserialize)]
 pub struct CheckGroup {

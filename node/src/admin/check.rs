@@ -2,12 +2,14 @@
 
 use std::time::Instant;
 
-use cluster_config::admin::{CheckAccount, CheckGroup, CheckRow, CompareGroup, CopiesRow, GroupCheckRow};
-use mail_model::GroupId;
+use cluster_config::admin::{
+    CheckAccount, CheckGroup, CheckMail, CheckRow, CompareGroup, CopiesRow, GroupCheckRow, MailCheckRow,
+};
+use mail_model::{GroupId, MailboxId};
 
-use super::Node;
 use super::accounts::find;
 use super::failure::Fail;
+use super::{Node, one_line};
 use crate::limits::COMPARED_WITHIN;
 
 pub(super) async fn check(node: Node, call: CheckAccount) -> Result<CheckRow, Fail> {
@@ -22,6 +24,20 @@ pub(super) async fn check(node: Node, call: CheckAccount) -> Result<CheckRow, Fa
         messages: report.messages,
         findings: report.findings,
     })
+}
+
+pub(super) async fn check_mail(node: Node, call: CheckMail) -> Result<MailCheckRow, Fail> {
+    let (id, account) = find(&node, &call.address).await?;
+    let account = node.services.store.account(id, account.group);
+    let found = Box::pin(account.find_unreadable((MailboxId(call.from.0), call.from.1))).await?;
+    let mut findings = Vec::new();
+    for (folder, message) in found.messages {
+        let headline = account.headline_if_known(message.hot.body).await;
+        let (uid, from, subject) = (message.uid, one_line(&headline.from), one_line(&headline.subject));
+        findings.push(format!("UID {uid} in {folder} cannot be read, from {from}: {subject}"));
+    }
+    let next = found.next.map(|(mailbox, uid)| (mailbox.0, uid));
+    Ok(MailCheckRow { findings, next })
 }
 
 pub(super) async fn check_group(node: Node, call: CheckGroup) -> Result<GroupCheckRow, Fail> {

@@ -129,6 +129,7 @@ impl AdminApi {
         let router = on(on(on(router, aliases::list), aliases::add), aliases::remove);
         let router = on(on(on(router, aliases::set_catch_all), trace::trace), check::check);
         let router = on(on(on(router, check::check_group), queue::list), events::list);
+        let router = on(router, check::check_mail);
         let router = on(on(on(router, shelves::get), shelves::look), shelves::scrub);
         let router = on(on(on(router, shelves::replace), shelves::probe), check::compare_group);
         let router = on(on(on(router, groups::recover), drain::drain), events::untold);

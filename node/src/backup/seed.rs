@@ -102,7 +102,7 @@ impl<'a> Seeder<'a> {
         }
         seeding.finish().await?;
         if lost > 0 {
-            tracing::error!(%group, lost, "the backup lacks pieces of messages: these messages cannot be read");
+            tracing::error!(%group, lost, "the backup lacks pieces of messages: holdfast check --mail will name them");
         }
         tracing::info!(%group, pieces = blobs.len(), "group restored");
         Ok(())

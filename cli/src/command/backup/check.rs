@@ -179,7 +179,7 @@ fn show(global: &Global, report: &Report) -> std::io::Result<()> {
     show_gaps(&report.gaps)?;
     if report.lost_bodies > 0 {
         note(&format!(
-            "the latest backups lack {} message bodies that no replica had whole: holdfast check names the accounts",
+            "the latest backups lack {} message bodies that no replica had whole: holdfast check --mail names the messages",
             report.lost_bodies
         ));
     }

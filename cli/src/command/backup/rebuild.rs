@@ -143,7 +143,7 @@ impl Wanted<'_> {
                 "the backup lacks {lacks}: holdfast backup check names the files. --accept-gap restores all other mail"
             );
             note(&format!(
-                "the backup lacks {lacks}: holdfast check will name the accounts"
+                "the backup lacks {lacks}: holdfast check --mail will name them"
             ));
         }
         if !(global.json || global.quiet) {

@@ -191,9 +191,7 @@ impl Job {
         };
         let outcome = account.restore(past, &selection, progress).await;
         for (folder, message) in lacking {
-            // The headline of an unusual message has to be read from its body.
-            let headline = past.headlines(&[message.hot.body], |headline| headline).await;
-            let headline = headline.ok().and_then(|mut one| one.pop()).unwrap_or_default();
+            let headline = past.headline_if_known(message.hot.body).await;
             let (uid, from, subject) = (message.uid.get(), headline.from, headline.subject);
             row.lacking_first.push(LackingRow {
                 folder,

@@ -69,7 +69,9 @@ pub use message_list::{MessageList, ViewEntry};
 pub use outbound::{OutboundFeed, OutboundQueue};
 pub use outgoing::Outgoing;
 pub use queued::{BatchError, GroupQueue, OwnMessage, OwnRecipient, QueueBatch, QueuedDelivery};
-pub use restore::{RestoreError, RestoreFilter, RestoreFolder, RestoreMode, RestoreProgress, RestoreSelection};
+pub use restore::{
+    RestoreError, RestoreFilter, RestoreFolder, RestoreMode, RestoreProgress, RestoreSelection, Unreadable,
+};
 pub use resync::Resync;
 pub use sweeper::Sweeper;
 pub use updates::{Update, Updates};

@@ -9,7 +9,7 @@ use super::room::expunge;
 use crate::front::{
     Account, DeletedFilter, Freshness, NewMessage, RestoreError, RestoreFilter, RestoreMode, RestoreSelection,
 };
-use crate::limits::MAILBOXES_MAX;
+use crate::limits::{MAILBOXES_MAX, PAGE_ROWS};
 use crate::rejection::Rejection;
 use crate::state::INBOX;
 use crate::testing::Fault::LostAnswer;
@@ -233,6 +233,24 @@ async fn a_message_whose_body_the_backup_lacks_is_named_and_the_others_come_back
     assert_eq!(Vec::from_iter(lacking.iter().map(|one| one.summary.uid)), [uid(3)]);
     assert_eq!(scene.folders().await, "Work:2 Work/Old:0");
     scene.cluster.assert_uploads_end().await;
+}
+
+#[tokio::test]
+async fn an_unreadable_message_is_found_behind_many_and_comes_back_whole() {
+    let scene = Scene::new().await;
+    (0..=PAGE_ROWS / 64).for_each(|_| scene.cluster.fill(&scene.ann, INBOX, 64, 1));
+    let (large, _) = scene.ann.details(scene.work, &[uid(3)], false).await.unwrap();
+    let blob = large[0].body.pieces[1].blob.0;
+    scene.cluster.replica(ONE, |replica| replica.blobs.remove(&blob));
+    let first = scene.ann.find_unreadable((MailboxId(0), 0)).await.unwrap();
+    let second = scene.ann.find_unreadable(first.next.unwrap()).await.unwrap();
+    let found = second.messages.iter().map(|(folder, one)| (folder.as_str(), one.uid));
+    assert_eq!((first.messages.len(), second.next), (0, None));
+    assert_eq!(Vec::from_iter(found), [("Work", uid(3))]);
+
+    let selection = scene.select(&of("Work"), &beside("R")).await;
+    scene.ann.restore(&scene.past, &selection, drop).await.unwrap();
+    assert!(seen(&scene.ann, "R/Work").await == seen(&scene.past, "Work").await);
 }
 
 #[tokio::test]

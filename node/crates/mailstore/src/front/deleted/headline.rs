@@ -59,6 +59,12 @@ impl Account {
         }
         Ok(made)
     }
+
+    /// The headline of a body that cannot be read. That of an unusual message is in no row, and is empty then.
+    pub async fn headline_if_known(&self, body: LogIndex) -> Headline {
+        let headlines = self.headlines(&[body], |headline| headline).await;
+        headlines.ok().and_then(|mut one| one.pop()).unwrap_or_default()
+    }
 }
 
 fn headline(row: &[u8]) -> Result<Headline, StoreError> {

@@ -90,7 +90,12 @@ impl Account {
     async fn has_whole(&self, messages: &[Details]) -> Result<Vec<bool>, StoreError> {
         let bodies = messages.iter().map(|one| (one.summary.hot.body, one.body.facts));
         let bodies = bodies.collect();
-        let mut has = self.ask(Freshness::Latest, HasBodies { bodies }).await?;
+        let has = self.ask(Freshness::Latest, HasBodies { bodies }).await?;
+        self.read_whole(messages, has).await
+    }
+
+    /// Reads the bodies of those messages that the group `has`, and says which are whole.
+    pub(super) async fn read_whole(&self, messages: &[Details], mut has: Vec<bool>) -> Result<Vec<bool>, StoreError> {
         for run in runs(messages, |at| has[at]) {
             for (wanted, plain) in run.iter().zip(self.read_run(&run).await?) {
                 has[wanted.message] &= plain.is_some();

@@ -6,10 +6,12 @@
 
 mod bodies;
 mod select;
+mod unreadable;
 
 use mail_model::{FlagSet, GroupId, Keyword, Level, MailboxId, SystemFlags, Uid};
 
 pub use self::select::{RestoreError, RestoreFilter, RestoreFolder, RestoreMode, RestoreSelection};
+pub use self::unreadable::Unreadable;
 use super::{Account, ErrorClass, Freshness, Mailstore, StoreError};
 use crate::command::{RestoreMailbox, RestoreMessages, RestoredItem};
 use crate::id::RestoreStep;
