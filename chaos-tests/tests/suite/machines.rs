@@ -150,7 +150,8 @@ fn drain_and_remove_a_node(cluster: &Cluster) {
 }
 
 fn replace_a_lost_node(cluster: &mut Cluster) {
-    expect(cluster, "node replace n3", 1, "still runs");
+    // The directory counts a new replica a moment after its group does.
+    eventually(cluster, "node replace n3", 1, "still runs");
     cluster.kill(3);
     eventually(cluster, "node remove n4", 1, "no majority that runs");
     expect(cluster, "node remove n4 --accept-risk", 1, "no majority that runs");

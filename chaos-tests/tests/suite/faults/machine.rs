@@ -212,8 +212,9 @@ fn a_cluster_that_has_lost_two_machines_of_three_goes_on_when_an_administrator_s
     });
     let mut delivered = 0;
     (0..5).for_each(|_| assert_serves(&cluster, 3, &mut delivered));
-    let nothing = tool(&cluster, &["group", "recover", "--accept-data-loss"], true);
-    assert_eq!(nothing, "", "every group has a majority");
+    // Every group has a majority. Standard error may name one that is between two leaders.
+    let nothing = cluster.tool(&["group", "recover", "--accept-data-loss"]);
+    assert!(nothing.status.success() && nothing.stdout.is_empty(), "{nothing:?}");
     cluster.kill_all(&[1, 2]);
     for node in [1, 2] {
         fs::remove_dir_all(cluster.node_dir(node)).expect("it can be removed");
