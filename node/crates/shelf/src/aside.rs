@@ -1,4 +1,4 @@
-//! What is kept because of damage: the folder `damaged` of a shelf, with whole databases and single pieces.
+//! What is kept because of damage: the folder `damaged` of a shelf, with whole databases, single files and single pieces.
 //!
 //! Invariants
 //! - Nothing in it is ever read, changed or removed by this program: an administrator does that (DESIGN P7).
@@ -59,11 +59,26 @@ fn keep_piece(shelf: &Path, replica: ReplicaId, index: LogIndex, record: &[u8]) 
     crashsafe::write_file(&folder, &format!("piece-{replica}-{index}"), record)
 }
 
-/// Where a database may be put now: a path that nothing has, with the date in its name.
+/// Where a database may be put now.
 #[cfg(feature = "rocksdb")]
 pub(crate) fn place_for_database(shelf: &Path) -> io::Result<PathBuf> {
+    unused_path(&folder(shelf)?, "db")
+}
+
+/// Makes a folder for the files that one opening replaces.
+#[cfg(feature = "rocksdb")]
+pub(crate) fn make_folder_for_files(shelf: &Path) -> io::Result<PathBuf> {
     let folder = folder(shelf)?;
-    let name = format!("db-{}", jiff::Timestamp::now().strftime("%Y-%m-%dT%H%M%SZ"));
+    let path = unused_path(&folder, "files")?;
+    fs::create_dir(&path)?;
+    crashsafe::sync_dir(&folder)?;
+    Ok(path)
+}
+
+/// A path in `folder` that nothing has, with the date in its name.
+#[cfg(feature = "rocksdb")]
+fn unused_path(folder: &Path, prefix: &str) -> io::Result<PathBuf> {
+    let name = format!("{prefix}-{}", jiff::Timestamp::now().strftime("%Y-%m-%dT%H%M%SZ"));
     let names = std::iter::once(name.clone()).chain((2_u32..).map(|again| format!("{name}-{again}")));
     for path in names.map(|name| folder.join(name)) {
         if !path.try_exists()? {

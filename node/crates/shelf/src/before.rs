@@ -1,26 +1,26 @@
-//! A second name for every file of a database while it is opened, so that an opening can be taken back.
+//! A second name for every file of a database while it is opened, so that an opening can be rolled back.
 //!
-//! RocksDB never changes what stands in a file: it writes new ones and removes old ones. So links to the old ones are the
+//! An opening never changes what stands in a file: it writes new ones and removes old ones. So hard links to the old ones are the
 //! database as it was, for the price of their names.
 //!
 //! | found | what it means | what is done |
 //! |---|---|---|
 //! | `db` | nobody was opening it | nothing |
 //! | `db`, `db.before.new` | names were being given, or are no longer needed | `db.before.new` is removed |
-//! | `db.before`, with `db` or without | an opening ended before anybody saw what came of it | it is taken back |
-//! | `db`, `db.undone` | an opening was taken back | `db.undone` is removed |
+//! | `db.before`, with `db` or without | an opening ended before its state was proved | it is rolled back |
+//! | `db`, `db.undone` | an opening was rolled back | `db.undone` is removed |
 //!
 //! Invariants
-//! - `db.before` has every file, or does not exist: it gets its name last.
-//! - It is gone, durably, before the shelf takes work. So whoever finds it may put it back: nothing was promised since.
+//! - `db.before` gets its name last, and has the files of a listing that was made twice.
+//! - A rollback deletes only second names, and files that the opening made.
+//! - `db.before` is gone, durably, before the shelf takes work. So whoever finds it may put it back: nothing was promised since.
 
 use std::fs;
 use std::io;
 use std::path::Path;
 
-use nix::errno::Errno;
-
 use crate::crashsafe;
+use crate::database_files::{self, CURRENT, has_no_links};
 use crate::identity::DATABASE;
 
 pub(crate) const BEFORE: &str = "db.before";
@@ -36,16 +36,11 @@ pub(crate) fn settle(shelf: &Path) -> io::Result<()> {
     remove(shelf, UNDONE)
 }
 
-/// Gives every file of the database its second name. `false` when the file system has no such thing.
-pub(crate) fn keep(shelf: &Path) -> io::Result<bool> {
+/// Gives these files of the database their second names. `false` when the file system has no such thing.
+pub(crate) fn keep(shelf: &Path, names: impl IntoIterator<Item = impl AsRef<Path>>) -> io::Result<bool> {
     let (database, unfinished) = (shelf.join(DATABASE), shelf.join(UNFINISHED));
     fs::create_dir(&unfinished)?;
-    for entry in fs::read_dir(&database)? {
-        let name = entry?.file_name();
-        // A lock is the file's under any name, and the text log is written on.
-        if name == "LOCK" || name.to_string_lossy().starts_with("LOG") {
-            continue;
-        }
+    for name in names {
         match fs::hard_link(database.join(&name), unfinished.join(&name)) {
             Err(error) if has_no_links(&error) => {
                 remove(shelf, UNFINISHED)?;
@@ -59,30 +54,41 @@ pub(crate) fn keep(shelf: &Path) -> io::Result<bool> {
     Ok(true)
 }
 
-fn has_no_links(error: &io::Error) -> bool {
-    let errno = error.raw_os_error().map(Errno::from_raw);
-    matches!(
-        errno,
-        Some(Errno::EPERM | Errno::EOPNOTSUPP | Errno::ENOSYS | Errno::EMLINK)
-    )
-}
-
 /// The opening was right: the second names go.
 pub(crate) fn forget(shelf: &Path) -> io::Result<()> {
     crashsafe::rename(shelf, &shelf.join(BEFORE), &shelf.join(UNFINISHED))?;
     remove(shelf, UNFINISHED)
 }
 
-/// Makes the database what it was. What goes are second names, and what the opening had written.
+/// Makes the database what it was.
 pub(crate) fn take_back(shelf: &Path) -> io::Result<()> {
     let database = shelf.join(DATABASE);
     remove(shelf, UNFINISHED)?;
     if database.try_exists()? {
         remove(shelf, UNDONE)?;
+        complete(&shelf.join(BEFORE), &database)?;
         crashsafe::rename(shelf, &database, &shelf.join(UNDONE))?;
     }
     crashsafe::rename(shelf, &shelf.join(BEFORE), &database)?;
     remove(shelf, UNDONE)
+}
+
+/// Links the files into `before` that it lacks although they are older than the opening. Release c425f3e made it from one listing,
+/// which may have been short. An opening numbers its files above all that it finds.
+fn complete(before: &Path, database: &Path) -> io::Result<()> {
+    let kept = database_files::list_twice(before)?;
+    let has = |name: &str| kept.binary_search_by(|kept| kept.as_str().cmp(name)).is_ok();
+    let newest = kept.iter().filter_map(|name| database_files::number(name)).max();
+    // Without CURRENT nothing says where the opening began.
+    let is_older =
+        |name: &str| !has(CURRENT) || database_files::number(name).is_some_and(|number| Some(number) < newest);
+    for name in database_files::list_twice(database)? {
+        let path = database.join(&name);
+        if !has(&name) && is_older(&name) && fs::symlink_metadata(&path)?.is_file() {
+            fs::hard_link(path, before.join(name))?;
+        }
+    }
+    crashsafe::sync_dir(before)
 }
 
 fn remove(shelf: &Path, name: &str) -> io::Result<()> {
@@ -95,6 +101,8 @@ fn remove(shelf: &Path, name: &str) -> io::Result<()> {
 #[cfg(test)]
 mod tests {
     use super::*;
+
+    const FILES: [&str; 2] = ["CURRENT", "000001.log"];
 
     /// A shelf with a database of two files, as `ls` would show it.
     fn shelf() -> tempfile::TempDir {
@@ -141,7 +149,7 @@ mod tests {
     #[test]
     fn an_opening_that_misread_leaves_no_trace() {
         let dir = shelf();
-        assert!(keep(dir.path()).expect("kept"));
+        assert!(keep(dir.path(), FILES).expect("kept"));
         open_wrongly(dir.path());
         take_back(dir.path()).expect("taken back");
         assert_unchanged(dir.path());
@@ -152,7 +160,7 @@ mod tests {
         // After each step of taking back, and before the first.
         for steps in 0..3 {
             let dir = shelf();
-            keep(dir.path()).expect("kept");
+            keep(dir.path(), FILES).expect("kept");
             open_wrongly(dir.path());
             let at = |name: &str| dir.path().join(name);
             let renames = [(DATABASE, UNDONE), (BEFORE, DATABASE)];
@@ -167,7 +175,7 @@ mod tests {
     #[test]
     fn an_opening_that_was_right_stays() {
         let dir = shelf();
-        keep(dir.path()).expect("kept");
+        keep(dir.path(), FILES).expect("kept");
         open_wrongly(dir.path());
         forget(dir.path()).expect("forgotten");
         settle(dir.path()).expect("settled");
@@ -176,6 +184,18 @@ mod tests {
             names(&dir.path().join(DATABASE)),
             ["000002.log", "CURRENT", "LOCK", "LOG"]
         );
+    }
+
+    #[test]
+    fn a_rollback_keeps_older_files_that_have_no_second_name() {
+        for kept in [&[][..], &["CURRENT", "000005.sst"]] {
+            let dir = shelf();
+            let database = dir.path().join(DATABASE);
+            fs::write(database.join("000005.sst"), "rows").expect("written");
+            keep(dir.path(), kept).expect("kept");
+            settle(dir.path()).expect("settled");
+            assert!(names(&database).starts_with(&["000001.log", "000005.sst", "CURRENT"].map(String::from)));
+        }
     }
 
     #[test]

@@ -3,9 +3,11 @@
 //! Invariants
 //! - It is written after everything else is durable, and removed, durably, before an opened shelf takes work.
 
+use std::io;
 use std::path::Path;
 
 use crate::crashsafe;
+use crate::disk_bytes;
 use crate::error::{ShelfError, ShelfLabel};
 use crate::record;
 
@@ -14,10 +16,16 @@ pub(crate) const FILE: &str = "clean-stop";
 /// The last batch at an orderly stop, if the file is there and whole. A damaged one proves nothing.
 pub(crate) fn read(label: &ShelfLabel, dir: &Path) -> Result<Option<u64>, ShelfError> {
     const READ: &str = "read clean stop";
-    let bytes = crashsafe::read_file(dir, FILE);
-    let bytes = bytes.map_err(|error| ShelfError::io(label, READ, dir.display(), &error))?;
-    let body = bytes.and_then(|bytes| record::unseal(label, READ, FILE.as_bytes(), &bytes.into()).ok());
-    Ok(body.and_then(|body| Some(u64::from_be_bytes(body.as_ref().try_into().ok()?))))
+    let read = || {
+        let bytes = match disk_bytes::read(&dir.join(FILE)) {
+            Err(error) if error.kind() == io::ErrorKind::NotFound => return Ok(None),
+            bytes => bytes.map_err(|error| ShelfError::io(label, READ, dir.display(), &error))?,
+        };
+        let body = record::unseal(label, READ, FILE.as_bytes(), &bytes.into()).ok();
+        Ok(body.and_then(|body| Some(u64::from_be_bytes(body.as_ref().try_into().ok()?))))
+    };
+    // Twice: without marks, one misread would make the shelf doubtful.
+    read()?.map_or_else(read, |batch| Ok(Some(batch)))
 }
 
 pub(crate) fn write(label: &ShelfLabel, dir: &Path, sequence: u64) -> Result<(), ShelfError> {

@@ -83,8 +83,10 @@ pub(crate) struct Core {
     /// The shelf's directory, where damaged pieces are kept; a shelf in memory has none.
     pub(crate) dir: OnceLock<PathBuf>,
     pub(crate) level: OpenLevel,
-    /// Number of the last batch written; only the writer changes it.
+    /// Number of the last batch written.
     sequence: AtomicU64,
+    /// Held while a numbered batch is written, so that numbers reach the log in their order.
+    numbering: Mutex<()>,
     /// Number of the last batch that is durable: the high-water mark (DESIGN D10).
     pub(crate) acknowledged: Arc<AtomicU64>,
     pub(crate) watch: Arc<Watch>,
@@ -120,6 +122,7 @@ impl Core {
                 dir: OnceLock::new(),
                 level,
                 sequence: AtomicU64::new(sequence),
+                numbering: Mutex::default(),
                 acknowledged: Arc::new(AtomicU64::new(sequence)),
                 watch,
                 held,
@@ -173,7 +176,7 @@ impl Core {
 
     /// Number of the last batch written.
     pub(crate) fn sequence(&self) -> u64 {
-        self.sequence.load(Ordering::Relaxed)
+        self.sequence.load(Ordering::Acquire)
     }
 
     pub(crate) fn queued_bytes(&self) -> usize {
@@ -214,27 +217,19 @@ impl Core {
         Ok(())
     }
 
-    /// Writes and syncs a batch of the caller's, past the queue. Blocks.
+    /// Writes and syncs a batch of the caller's, past the queue. It gets a number, so that the marks show its loss. Blocks.
     pub(crate) fn write_synced(&self, batch: &Batch) -> Result<(), ShelfError> {
         let engine = self.engine()?;
-        engine
-            .write(batch)
-            .and_then(|()| engine.sync())
-            .map_err(|error| self.fail(error))
+        let written = self.write_next(engine.as_ref(), batch.clone());
+        let sequence = self.sequence();
+        written.and_then(|_| engine.sync()).map_err(|error| self.fail(error))?;
+        self.acknowledged.fetch_max(sequence, Ordering::AcqRel);
+        Ok(())
     }
 
     /// Makes all that is written durable, past the queue. Blocks.
     pub(crate) fn sync(&self) -> Result<(), ShelfError> {
         self.engine()?.sync().map_err(|error| self.fail(error))
-    }
-
-    /// Writes the next number, durably, with nothing else. Only before any replica is open. Blocks.
-    pub(crate) fn renumber(&self) -> Result<(), ShelfError> {
-        let engine = self.engine()?;
-        let written = self
-            .write_next(engine.as_ref(), Batch::new())
-            .and_then(|_| engine.sync());
-        written.map_err(|error| self.fail(error))
     }
 
     /// In a simulation: writes what is queued. Otherwise the thread does.
@@ -300,7 +295,7 @@ impl Core {
                 queued.iter().for_each(|one| one.replica.note_written(one.number));
                 Some(Written {
                     done,
-                    sequence: self.sequence.load(Ordering::Relaxed),
+                    sequence: self.sequence(),
                     bytes,
                 })
             }
@@ -342,12 +337,13 @@ impl Core {
     }
 
     fn write_next(&self, engine: &dyn Engine, mut batch: Batch) -> Result<usize, ShelfError> {
-        let sequence = self.sequence.load(Ordering::Relaxed) + 1;
+        let _turn = self.numbering.lock();
+        let sequence = self.sequence() + 1;
         let key = key::sequence();
         let sealed = record::seal(&key, &sequence.to_be_bytes());
         batch.put(Column::Shelf, key, sealed);
         engine.write(&batch)?;
-        self.sequence.store(sequence, Ordering::Relaxed);
+        self.sequence.store(sequence, Ordering::Release);
         Ok(batch.approximate_bytes())
     }
 

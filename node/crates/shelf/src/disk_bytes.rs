@@ -31,6 +31,14 @@ pub(crate) fn forget_all(dir: &Path, within: Duration) -> io::Result<()> {
     Ok(())
 }
 
+/// The bytes of a file that is synced, from the disk.
+pub(crate) fn read(path: &Path) -> io::Result<Vec<u8>> {
+    let (mut file, mut bytes) = (File::open(path)?, Vec::new());
+    forget(&file)?;
+    file.read_to_end(&mut bytes)?;
+    Ok(bytes)
+}
+
 /// The BLAKE3 of a file's bytes and their number, from the disk. What was written before has to be synced, or it may come
 /// from memory.
 pub(crate) fn digest(path: &Path) -> io::Result<(blake3::Hash, u64)> {

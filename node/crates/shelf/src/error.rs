@@ -5,6 +5,7 @@
 //! - An error is cheap to clone, since the failure of one sync is told to every caller that waits for it.
 
 use std::io;
+use std::path::Path;
 use std::sync::Arc;
 
 use nix::errno::Errno;
@@ -190,6 +191,24 @@ impl ShelfError {
             operation,
             format_args!("{subject}: {error}"),
         )
+    }
+
+    /// The same on a file that was listed a moment ago: if that is not found, the link is at fault.
+    pub(crate) fn of_listed(label: &ShelfLabel, operation: &'static str, path: &Path, error: &io::Error) -> Self {
+        let class = match error.kind() {
+            io::ErrorKind::NotFound => ErrorClass::Link,
+            _ => ErrorClass::of_io(error),
+        };
+        Self::new(label, class, operation, format_args!("{}: {error}", path.display()))
+    }
+
+    /// The same for listing, linking, renaming or removing files, where no error is a sign of damage.
+    pub(crate) fn of_names(label: &ShelfLabel, operation: &'static str, path: &Path, error: &io::Error) -> Self {
+        let class = match ErrorClass::of_io(error) {
+            ErrorClass::Medium | ErrorClass::Bug => ErrorClass::Link,
+            class => class,
+        };
+        Self::new(label, class, operation, format_args!("{}: {error}", path.display()))
     }
 
     /// An error of RocksDB.

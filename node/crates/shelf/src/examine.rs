@@ -11,13 +11,13 @@
 //! Must not know: RocksDB, beyond the names of its files.
 
 use std::fmt;
-use std::fs;
 use std::io;
 use std::path::{Path, PathBuf};
 use std::thread;
 
 use crate::before;
 use crate::crashsafe;
+use crate::database_files::{self, CURRENT, Kind};
 use crate::disk_bytes;
 use crate::error::{ErrorClass, ShelfError, ShelfLabel};
 use crate::identity::{self, DATABASE};
@@ -28,7 +28,6 @@ use crate::renew;
 const PROBE: &str = "probe";
 /// That of somebody who asks: the shelf may be examined at the same time.
 const PROBE_ASKED: &str = "probe-asked";
-const CURRENT: &str = "CURRENT";
 const IDENTITY: &str = "read the identity twice";
 const WRITE: &str = "write, sync and read a file";
 
@@ -206,7 +205,7 @@ pub fn probe(config: &ShelfConfig, is_open: bool) -> Examination {
 
 /// The database that the next opening uses. It has another name when something ended before its time.
 fn database(shelf: &Path) -> PathBuf {
-    let names = [DATABASE, before::BEFORE, renew::NEW];
+    let names = [before::BEFORE, DATABASE, renew::NEW];
     let there = names
         .map(|name| shelf.join(name))
         .into_iter()
@@ -259,10 +258,7 @@ pub(crate) fn expect_fine(config: &ShelfConfig) -> Result<(), ShelfError> {
 
 /// The names in a directory, which must be the same at the second look, and those of a database.
 fn names_twice(database: &Path) -> Result<Vec<String>, Trouble> {
-    let (first, second) = (names(database)?, names(database)?);
-    if first != second {
-        return Err(Trouble::link("two listings differ"));
-    }
+    let first = database_files::list_twice(database)?;
     if !first.iter().any(|name| name == CURRENT) {
         return Err(Trouble::link(format!(
             "{} names and no {CURRENT} among them",
@@ -272,18 +268,13 @@ fn names_twice(database: &Path) -> Result<Vec<String>, Trouble> {
     Ok(first)
 }
 
-fn names(dir: &Path) -> io::Result<Vec<String>> {
-    let mut names = Vec::new();
-    for entry in fs::read_dir(dir)? {
-        names.push(entry?.file_name().to_string_lossy().into_owned());
-    }
-    names.sort_unstable();
-    Ok(names)
-}
-
 /// The manifest that CURRENT names has to be listed, and to say the same twice.
 fn manifest(database: &Path, names: &[String]) -> Result<(), Trouble> {
-    let current = fs::read_to_string(database.join(CURRENT))?;
+    let current = disk_bytes::read(&database.join(CURRENT))?;
+    if current != disk_bytes::read(&database.join(CURRENT))? {
+        return Err(Trouble::link(format!("two readings of {CURRENT} differ")));
+    }
+    let current = String::from_utf8_lossy(&current);
     let name = current.trim_end();
     if names.iter().any(|listed| listed == name) {
         return same_twice(&database.join(name));
@@ -296,19 +287,10 @@ fn manifest(database: &Path, names: &[String]) -> Result<(), Trouble> {
 }
 
 /// The write-ahead logs of a database, as far as they are listed.
-pub(crate) fn logs(database: &Path) -> Vec<String> {
-    let mut names = names(database).unwrap_or_default();
-    names.retain(|name| name.ends_with(".log"));
+fn logs(database: &Path) -> Vec<String> {
+    let mut names = database_files::list(database).unwrap_or_default();
+    names.retain(|name| Kind::Log.number(name).is_some());
     names
-}
-
-/// Two readings of a file from the disk have to agree.
-pub(crate) fn steady(label: &ShelfLabel, path: &Path) -> Result<(), ShelfError> {
-    let failed = |trouble: Trouble| {
-        let detail = format_args!("{}: {}", path.display(), trouble.detail);
-        ShelfError::new(label, trouble.class, "read twice", detail)
-    };
-    same_twice(path).map_err(failed)
 }
 
 fn same_twice(path: &Path) -> Result<(), Trouble> {

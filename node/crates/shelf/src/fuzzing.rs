@@ -6,11 +6,15 @@ use bytes::Bytes;
 use mail_model::ShelfId;
 
 use crate::error::ShelfLabel;
+use crate::log_lengths::LogLengths;
+use crate::log_records::{self, Record};
+use crate::manifest::Manifest;
 use crate::record::{self, EntryRecord, MarkerRecord, ReplicaRecord, ScrubRow};
+use crate::write_ahead_log::WriteAheadLog;
 use crate::{high_water, key, piece};
 
 /// Kinds of records that [`record()`] knows.
-pub const KINDS: u8 = 7;
+pub const KINDS: u8 = 9;
 
 macro_rules! twice {
     ($record:ty, $bytes:expr) => {
@@ -34,9 +38,24 @@ pub fn record(kind: u8, bytes: &[u8]) {
         3 => a_piece(&Bytes::copy_from_slice(bytes)),
         4 => sealed(bytes),
         5 => twice!(ScrubRow, bytes),
+        7 => twice!(LogLengths, bytes),
+        8 => a_log(bytes),
         _ => {
             let _ = (high_water::decode_slot(bytes, ShelfId([0; 16])), key::last_index(bytes));
         }
+    }
+}
+
+/// The intact part of a log is a log without a torn end. Records are also read by themselves, since few get past a checksum.
+fn a_log(log: &[u8]) {
+    if let Ok(intact) = log_records::scan(log, |_| {}) {
+        assert_eq!(log_records::scan(&log[..intact], |_| {}), Ok(intact));
+    }
+    let (mut manifest, mut write_ahead) = (Manifest::default(), WriteAheadLog::default());
+    for record in log.split(|byte| *byte == b'\n') {
+        manifest.apply(record);
+        write_ahead.apply(Record::Data(record));
+        write_ahead.apply(Record::Predecessor(record));
     }
 }
 

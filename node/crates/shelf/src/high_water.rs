@@ -24,6 +24,7 @@ use mail_model::{Level, ShelfId};
 use parking_lot::{Condvar, Mutex};
 
 use crate::crashsafe;
+use crate::disk_bytes;
 use crate::error::ShelfLabel;
 use crate::identity;
 use crate::level;
@@ -95,8 +96,11 @@ pub(crate) fn highest(label: &ShelfLabel, shelf: ShelfId, places: Vec<MarkPlace>
         let (sender, label) = (sender.clone(), label.clone());
         let thread = std::thread::Builder::new().name(format!("{}-marks", label.name));
         let read = move || {
-            // Nobody listens any more once the time is up.
-            let _ = sender.send(read_mark(&label, shelf, &place.dir));
+            // Twice, since a misread slot counts as a torn one.
+            for _ in 0..2 {
+                // Nobody listens any more once the time is up.
+                let _ = sender.send(read_mark(&label, shelf, &place.dir));
+            }
         };
         if let Err(error) = thread.spawn(read) {
             tracing::warn!(%error, "no thread to read high-water marks");
@@ -123,7 +127,8 @@ fn read_mark(label: &ShelfLabel, shelf: ShelfId, place: &Path) -> Option<u64> {
     let path = mark_path(place, shelf);
     let began = Instant::now();
     loop {
-        match File::open(&path).and_then(|file| read_slots(&file, shelf)) {
+        let from_disk = |file: File| disk_bytes::forget(&file).and_then(|()| read_slots(&file, shelf));
+        match File::open(&path).and_then(from_disk) {
             Ok(slots) => return slots.into_iter().flatten().map(|(_, sequence)| sequence).max(),
             Err(error) if error.kind() == io::ErrorKind::NotFound => return None,
             Err(error) => {

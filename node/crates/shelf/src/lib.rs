@@ -30,7 +30,7 @@ mod bulk;
 mod clean_stop;
 mod committer;
 mod crashsafe;
-#[cfg(feature = "rocksdb")]
+mod database_files;
 mod disk_bytes;
 mod encode;
 mod engine;
@@ -43,15 +43,21 @@ mod high_water;
 mod identity;
 mod incident;
 mod install;
+#[cfg(feature = "rocksdb")]
+mod inventory;
 mod io_pool;
 mod key;
 mod level;
 pub mod limits;
 mod load;
+mod log_damage;
+mod log_lengths;
 mod log_reader;
-#[cfg(feature = "rocksdb")]
 mod log_records;
+mod manifest;
 mod mem_engine;
+#[cfg(feature = "rocksdb")]
+mod memory_log;
 #[cfg(feature = "rocksdb")]
 mod open;
 pub mod piece;
@@ -77,6 +83,7 @@ mod tail;
 #[cfg(feature = "rocksdb")]
 mod verdict;
 mod watch;
+mod write_ahead_log;
 
 #[cfg(feature = "rocksdb")]
 pub use blob_garbage::{Collected, Collector};

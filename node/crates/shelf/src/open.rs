@@ -5,7 +5,7 @@
 //! - A shelf that has lost acknowledged writes, or cannot show that it has not, is handed out as [`Doubtful`]: it takes no work
 //!   before it says of each of its replicas that this one is doubtful.
 //! - The mark of an orderly stop is removed, durably, before the shelf takes work.
-//! - Nothing that was written is cut off because of a misread (`recover.rs`).
+//! - Nothing is deleted before the opened state is proved (`recover.rs`).
 //! - A shelf of an older format gets the present one when its database is open, before it takes work. Until then the older program can
 //!   still use it.
 
@@ -24,7 +24,7 @@ use crate::examine;
 use crate::high_water::{self, HighWater, MarkPlace};
 use crate::identity::{self, DATABASE, ShelfIdentity};
 use crate::level;
-use crate::record::ReplicaState;
+use crate::log_lengths::LengthRecorder;
 use crate::recover::Recovery;
 use crate::renew;
 use crate::rocks_engine::{self, Home, SharedPool};
@@ -96,6 +96,8 @@ pub enum RestartVerdict {
         /// The last batch found.
         recovered: u64,
     },
+    /// It failed its checks on a file system without hard links, where an opening cannot be rolled back.
+    Unproved,
 }
 
 impl fmt::Display for RestartVerdict {
@@ -108,6 +110,7 @@ impl fmt::Display for RestartVerdict {
             Self::LostAcknowledged { mark, recovered } => {
                 write!(f, "it has {recovered} batches only, and had acknowledged {mark}")
             }
+            Self::Unproved => write!(f, "it failed its checks after an opening that cannot be rolled back"),
             Self::NoMark { recovered } => {
                 write!(
                     f,
@@ -150,6 +153,7 @@ pub struct Doubtful {
     verdict: RestartVerdict,
     id: ShelfId,
     config: ShelfConfig,
+    lengths: Arc<LengthRecorder>,
 }
 
 impl Doubtful {
@@ -171,13 +175,8 @@ impl Doubtful {
     /// # Errors
     /// What the engine reports; then the shelf is doubtful still.
     pub fn doubt_replicas(self) -> Result<Shelf, ShelfError> {
-        let replicas = self.shelf.replicas()?.into_iter();
-        for replica in replicas.filter(|replica| replica.state == ReplicaState::Active) {
-            self.shelf.doubt_replica(replica.id)?;
-        }
-        // Numbers go on above the lost ones, or the next opening would be doubtful again.
-        self.shelf.renumber()?;
-        trusted(self.shelf, self.id, &self.config)
+        self.shelf.doubt_all()?;
+        trusted(self.shelf, self.id, &self.config, self.lengths)
     }
 }
 
@@ -221,7 +220,7 @@ pub fn open(config: &ShelfConfig, pool: &SharedPool) -> Result<Opened, ShelfErro
     let mut lock = identity::lock(&label, &config.dir)?;
     let level = level::check(&label, &config.dir, config.knows)?;
     let settled = before::settle(&config.dir).and_then(|()| renew::settle(&config.dir));
-    settled.map_err(|error| ShelfError::io(&label, "open shelf", config.dir.display(), &error))?;
+    settled.map_err(|error| ShelfError::of_names(&label, "open shelf", &config.dir, &error))?;
     examine::expect_fine(config)?;
 
     let mark = high_water::highest(&label, found.shelf, config.mark_places());
@@ -231,22 +230,30 @@ pub fn open(config: &ShelfConfig, pool: &SharedPool) -> Result<Opened, ShelfErro
         dir: &config.dir,
         pool,
         acknowledged: mark.max(clean_stop).unwrap_or(0),
+        was_stopped: clean_stop.is_some(),
     };
     let mut recovered = recovery.open()?;
+    let lengths = Arc::new(LengthRecorder::new(&label, &config.dir, recovered.database_id));
+    if recovered.is_proved {
+        lengths.record_manifest()?;
+    }
     identity::raise_format(&label, &config.dir, &mut lock)?;
     recovered.engine.belong_to(Home {
         dir: config.dir.clone(),
         level,
+        lengths: lengths.clone(),
         _lock: lock,
     });
-    // What was seen and is gone is as good as acknowledged.
-    let mark = mark.max((recovered.seen > recovered.batch).then_some(recovered.seen));
-    let verdict = RestartVerdict::of(clean_stop, mark, recovered.batch);
+    let mark = mark.max(clean_stop.filter(|at_stop| *at_stop > recovered.batch));
+    let verdict = match recovered.is_proved {
+        true => RestartVerdict::of(clean_stop, mark, recovered.batch),
+        false => RestartVerdict::Unproved,
+    };
     let shelf = Shelf::start_numbered(label, Arc::new(recovered.engine), mark.unwrap_or(0))?;
     shelf.keep_damage_in(&config.dir);
     if verdict.is_sound() {
         tracing::info!(shelf = %config.name, ?verdict, "shelf opened");
-        return Ok(Opened::Sound(trusted(shelf, found.shelf, config)?, verdict));
+        return Ok(Opened::Sound(trusted(shelf, found.shelf, config, lengths)?, verdict));
     }
     // A new shelf in the place of a lost one meets the marks of the old one.
     if clean_stop != Some(0) {
@@ -257,15 +264,17 @@ pub fn open(config: &ShelfConfig, pool: &SharedPool) -> Result<Opened, ShelfErro
         verdict,
         id: found.shelf,
         config: config.clone(),
+        lengths,
     }))
 }
 
 /// From now on the shelf says what it has: by marks while it runs, and at its stop.
-fn trusted(shelf: Shelf, id: ShelfId, config: &ShelfConfig) -> Result<Shelf, ShelfError> {
+fn trusted(shelf: Shelf, id: ShelfId, config: &ShelfConfig, lengths: Arc<LengthRecorder>) -> Result<Shelf, ShelfError> {
     clean_stop::remove(shelf.label(), &config.dir)?;
     let marks = HighWater::start(shelf.label(), id, config.mark_places(), &shelf.acknowledged());
     shelf.at_stop(AtStop {
         dir: config.dir.clone(),
+        lengths,
         _marks: marks,
     });
     Ok(shelf)

@@ -5,8 +5,8 @@
 //! - A background error stays until the shelf is closed (`max_bgerror_resume_count=0`): RocksDB's own resume can report success
 //!   without having done anything. That option does not cover a full disk: RocksDB flushes again once there is room. The log
 //!   still has all that was acknowledged, and a write that fails meanwhile ends the opening.
-//! - Recovery refuses a log that it cannot read to its end, unless it is told to cut off the rest. Who may say so, and
-//!   whether something acknowledged is missing, is decided above (`recover.rs`, DESIGN D10).
+//! - Recovery refuses a log that it cannot read to its end. What may be cut off, and whether something acknowledged is missing, is
+//!   decided above (`recover.rs`, DESIGN D10).
 //! - A database is made by [`create`] alone; opening never makes one.
 
 use std::fs::File;
@@ -30,7 +30,7 @@ use crate::error::{ErrorClass, ShelfError, ShelfLabel};
 use crate::identity::ShelfLock;
 use crate::level;
 use crate::limits::{BACKGROUND_FLUSHES, BACKGROUND_JOBS, RECLAIM_EVERY};
-use crate::log_records;
+use crate::log_lengths::LengthRecorder;
 use crate::rocks_options::{columns, database_options, memtables};
 use crate::rocks_snapshot::RocksSnapshot;
 
@@ -91,22 +91,14 @@ pub(crate) struct Home {
     pub(crate) dir: PathBuf,
     /// What it was at when it was opened.
     pub(crate) level: LevelMark,
+    pub(crate) lengths: Arc<LengthRecorder>,
     /// Held for as long as the database is open.
     pub(crate) _lock: ShelfLock,
 }
 
-/// What to make of a log that cannot be read to its end.
-#[derive(Clone, Copy, Debug, PartialEq, Eq, PartialOrd, Ord)]
-pub(crate) enum Unreadable {
-    /// What follows the first record that cannot be read is forgotten.
-    CutOff,
-    /// It is an error, and nothing changes.
-    Refuse,
-}
-
 /// Makes an empty database in a directory that has none.
 pub(crate) fn create(label: &ShelfLabel, dir: &Path, pool: &SharedPool) -> Result<(), ShelfError> {
-    let mut options = database_options(label, pool, &memtables(), Unreadable::Refuse)?;
+    let mut options = database_options(label, pool, &memtables())?;
     options.create_if_missing(true);
     options.create_missing_column_families(true);
     options.set_error_if_exists(true);
@@ -117,49 +109,14 @@ pub(crate) fn create(label: &ShelfLabel, dir: &Path, pool: &SharedPool) -> Resul
 }
 
 impl RocksEngine {
-    /// Opens a database that [`create`] made.
+    /// Opens a database that [`create`] made. RocksDB trusts its own reading of the files: [`crate::open`] checks that.
     ///
     /// # Errors
     /// When it is not there, in use, damaged, or cannot be reached, or when its log ends in the middle of a record.
     pub fn open(label: &ShelfLabel, dir: &Path, pool: &SharedPool) -> Result<Self, ShelfError> {
-        Self::open_as(label, dir, pool, Unreadable::Refuse)
-    }
-
-    pub(crate) fn open_as(
-        label: &ShelfLabel,
-        dir: &Path,
-        pool: &SharedPool,
-        unreadable: Unreadable,
-    ) -> Result<Self, ShelfError> {
-        expect_readable(label, dir)?;
         let memtables = memtables();
-        let options = database_options(label, pool, &memtables, unreadable)?;
-        Self::opened(
-            label,
-            Db::open_cf_descriptors(&options, dir, columns(label, pool)?),
-            memtables,
-        )
-    }
-
-    /// As the database would be if it was opened, without writing anything; nor may anybody write to what is returned.
-    pub(crate) fn look(
-        label: &ShelfLabel,
-        dir: &Path,
-        pool: &SharedPool,
-        unreadable: Unreadable,
-    ) -> Result<Self, ShelfError> {
-        expect_readable(label, dir)?;
-        let memtables = memtables();
-        let options = database_options(label, pool, &memtables, unreadable)?;
-        let db = Db::open_cf_descriptors_read_only(&options, dir, columns(label, pool)?, false);
-        Self::opened(label, db, memtables)
-    }
-
-    fn opened(
-        label: &ShelfLabel,
-        db: Result<Db, rocksdb::Error>,
-        memtables: WriteBufferManager,
-    ) -> Result<Self, ShelfError> {
+        let options = database_options(label, pool, &memtables)?;
+        let db = Db::open_cf_descriptors(&options, dir, columns(label, pool)?);
         let db = Arc::new(db.map_err(|error| ShelfError::rocks(label, "open database", &error))?);
         Ok(Self {
             label: label.clone(),
@@ -198,6 +155,11 @@ impl RocksEngine {
             .map_err(|error| self.error("write batch", &error))
     }
 
+    fn flush_blob_column(&self) -> Result<(), ShelfError> {
+        let flushed = self.db.flush_cf(family(&self.label, &self.db, Column::Blob)?);
+        flushed.map_err(|error| self.error("flush blobs", &error))
+    }
+
     fn get_as(&self, column: Column, key: &[u8], options: &ReadOptions) -> Result<Option<Bytes>, ShelfError> {
         let family = family(&self.label, &self.db, column)?;
         let value = self.db.get_pinned_cf_opt(family, key, options);
@@ -207,18 +169,6 @@ impl RocksEngine {
 
     fn error(&self, operation: &'static str, error: &rocksdb::Error) -> ShelfError {
         ShelfError::rocks(&self.label, operation, error)
-    }
-}
-
-/// Keeps RocksDB from a log that it would read for ever, or with a hole.
-fn expect_readable(label: &ShelfLabel, dir: &Path) -> Result<(), ShelfError> {
-    const READ: &str = "read logs";
-    match log_records::find_traps(dir).map(|traps| traps.into_iter().next()) {
-        Ok(None) => Ok(()),
-        Ok(Some(trap)) => Err(ShelfError::damage(label, READ, trap)),
-        // Whoever opens a database that is not there is told so.
-        Err(error) if error.kind() == std::io::ErrorKind::NotFound => Ok(()),
-        Err(error) => Err(ShelfError::io(label, READ, dir.display(), &error)),
     }
 }
 
@@ -240,8 +190,9 @@ impl Engine for RocksEngine {
     }
 
     fn flush_blobs(&self) -> Result<(), ShelfError> {
-        let flushed = self.db.flush_cf(family(&self.label, &self.db, Column::Blob)?);
-        flushed.map_err(|error| self.error("flush blobs", &error))
+        self.flush_blob_column()?;
+        // Only the manifest knows of blobs that are in no write-ahead log.
+        self.home.as_ref().map_or(Ok(()), |home| home.lengths.record_manifest())
     }
 
     fn sync(&self) -> Result<(), ShelfError> {
@@ -317,7 +268,7 @@ impl Engine for RocksEngine {
             return Ok(false);
         }
         // RocksDB merges what is mostly deletions by itself, once it is in a file.
-        self.flush_blobs()?;
+        self.flush_blob_column()?;
         *reclaimed = Some(Instant::now());
         Ok(true)
     }

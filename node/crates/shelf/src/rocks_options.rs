@@ -10,7 +10,7 @@ use crate::limits::{
     BACKGROUND_JOBS, BLOB_FILE_BYTES, BLOB_WRITE_BUFFER_BYTES, DELETIONS_TOGETHER, MEMTABLE_BYTES_MAX,
     MEMTABLE_FILTER_BYTES, OPEN_FILES_MAX, WAL_BYTES_MAX, WRITE_BUFFER_BYTES,
 };
-use crate::rocks_engine::{SharedPool, Unreadable};
+use crate::rocks_engine::SharedPool;
 
 /// Options that the bindings have no setter for are given as text.
 ///
@@ -39,16 +39,12 @@ pub(crate) fn database_options(
     label: &ShelfLabel,
     pool: &SharedPool,
     memtables: &WriteBufferManager,
-    unreadable: Unreadable,
 ) -> Result<Options, ShelfError> {
     let options = Options::default().get_options_from_string(TEXT_OPTIONS);
     let mut options = options.map_err(|error| ShelfError::rocks(label, "set options", &error))?;
     options.set_env(&pool.env);
     options.set_paranoid_checks(true);
-    options.set_wal_recovery_mode(match unreadable {
-        Unreadable::Refuse => DBRecoveryMode::AbsoluteConsistency,
-        Unreadable::CutOff => DBRecoveryMode::PointInTime,
-    });
+    options.set_wal_recovery_mode(DBRecoveryMode::AbsoluteConsistency);
     // A recycled log file holds old records past its end, which recovery could take for new ones.
     options.set_recycle_log_file_num(0);
     options.set_track_and_verify_wals_in_manifest(true);

@@ -30,6 +30,7 @@ use crate::io_pool::IoPool;
 use crate::key::{self, FIRST_GENERATION, LASTING, Prefix};
 use crate::limits::{GIVE_WAY_PAUSE, GIVE_WAY_PAUSES_MAX, IO_THREADS, RELEASE_POLL};
 use crate::load;
+use crate::log_lengths::LengthRecorder;
 use crate::mem_engine::MemEngine;
 use crate::record::{self, ReplicaRecord, ReplicaState};
 use crate::replica::{Replica, ReplicaStore};
@@ -50,6 +51,7 @@ pub struct StoredReplica {
 pub(crate) struct AtStop {
     /// Gets the mark of an orderly stop.
     pub(crate) dir: PathBuf,
+    pub(crate) lengths: Arc<LengthRecorder>,
     /// End when dropped.
     pub(crate) _marks: HighWater,
 }
@@ -364,9 +366,18 @@ impl Shelf {
         self.core().acknowledged.clone()
     }
 
-    /// Raises the batch number above the one that the shelf was started with, durably.
-    pub(crate) fn renumber(&self) -> Result<(), ShelfError> {
-        self.core().renumber()
+    /// Notes of all active replicas that they are doubtful, durable when this returns. Only before any replica is open. It is one
+    /// batch, since its number is above the marks: the next opening is sound.
+    pub(crate) fn doubt_all(&self) -> Result<(), ShelfError> {
+        let (core, mut batch) = (self.core(), Batch::new());
+        for replica in self.replicas()? {
+            if let Some(row) = load::row(core, replica.id)?.filter(|row| row.state == ReplicaState::Active) {
+                let (key, state) = (key::replica_record(replica.id), ReplicaState::Doubtful);
+                let record = record::seal_record(&key, &ReplicaRecord { state, ..row });
+                batch.put(Column::Shelf, key, record);
+            }
+        }
+        core.write_synced(&batch)
     }
 
     /// Names the directory below which damaged pieces are kept. Once, before anybody else has a handle.
@@ -588,9 +599,11 @@ impl Shelf {
 fn release(core: &Core, engine: Arc<dyn Engine>, at_stop: Option<&AtStop>) {
     // The disk may have been unmounted a moment ago. An empty mount point stays empty.
     if let Some(at_stop) = at_stop.filter(|at_stop| identity::is_there(&at_stop.dir)) {
+        let sequence = core.sequence();
         let noted = engine
             .sync()
-            .and_then(|()| clean_stop::write(&core.label, &at_stop.dir, core.sequence()));
+            .and_then(|()| at_stop.lengths.record_all())
+            .and_then(|()| clean_stop::write(&core.label, &at_stop.dir, sequence));
         if let Err(error) = noted {
             tracing::warn!(shelf = %core.label.name, %error, "an orderly stop could not be noted");
         }

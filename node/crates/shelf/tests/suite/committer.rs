@@ -154,7 +154,7 @@ fn what_is_queued_during_one_sync_shares_the_next() {
     gated.change(|seen| seen.syncs_held = false);
     assert!((0..50).all(|_| told.recv().expect("told").1.is_ok()));
     gated.wait(|seen| seen.syncs == 2);
-    assert_eq!(shelf.high_water(), 2);
+    assert_eq!(shelf.high_water(), 3, "one batch made the replica");
 }
 
 #[test]

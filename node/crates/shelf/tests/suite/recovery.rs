@@ -44,6 +44,13 @@ impl Rig {
         rig
     }
 
+    /// The first file of the database with this text in its name.
+    fn file(&self, text: &str) -> PathBuf {
+        let mut files = contents(&self.path("shelf/db")).into_iter().map(|(path, _)| path);
+        let has_text = |path: &PathBuf| path.file_name().expect("a name").to_string_lossy().contains(text);
+        files.find(has_text).expect("there is one")
+    }
+
     /// The write-ahead log with something in it.
     fn log(&self) -> PathBuf {
         let files = fs::read_dir(self.path("shelf/db")).expect("lists");
@@ -71,6 +78,12 @@ fn contents(dir: &Path) -> Vec<(PathBuf, Vec<u8>)> {
         .collect();
     files.sort();
     files
+}
+
+/// Where the records of a log of one block begin, and where it ends.
+fn record_starts(log: &[u8]) -> Vec<usize> {
+    let next = |at: &usize| Some(at + 7 + usize::from(u16::from_le_bytes(*log.get(at + 4..)?.first_chunk()?)));
+    std::iter::successors(Some(0), next).collect()
 }
 
 fn entries(shelf: &Shelf) -> usize {
@@ -115,7 +128,10 @@ fn what_was_acknowledged_is_not_cut_off_with_a_damaged_record() {
         assert_eq!(error.class(), ErrorClass::Medium, "{error}");
         texts.push(error.to_string());
     }
-    assert!(texts[0].contains("were acknowledged"), "{texts:?}");
+    assert!(
+        texts[0].contains(&format!("a flipped bit at offset {middle}")),
+        "{texts:?}"
+    );
     assert_eq!(texts[0], texts[1], "the same damage reads the same");
     assert!(contents(&rig.path("shelf/db")) == before, "nothing was written");
     assert!(examine(&rig.config()).is_fine(), "it says the same twice");
@@ -131,8 +147,7 @@ fn a_log_ends_at_a_hole_of_zeros_unless_that_loses_what_was_acknowledged() {
     let rig = Rig::stopped_suddenly();
     let log = rig.log();
     let bytes = fs::read(&log).expect("reads");
-    let next = |at: &usize| Some(at + 7 + usize::from(u16::from_le_bytes(*bytes.get(at + 4..)?.first_chunk()?)));
-    let records: Vec<_> = std::iter::successors(Some(0), next).collect();
+    let records = record_starts(&bytes);
     // The last entry but one is in the hole, and the last one begins the next block.
     let [.., lost, last, _end] = records[..] else {
         panic!("{records:?}")
@@ -150,6 +165,62 @@ fn a_log_ends_at_a_hole_of_zeros_unless_that_loses_what_was_acknowledged() {
         panic!("it opens, without a mark")
     };
     assert_eq!(entries(&doubtful.doubt_replicas().expect("noted")), 18);
+}
+
+#[test]
+fn a_manifest_that_lacks_edits_of_its_opening_is_refused_also_without_recorded_lengths() {
+    let rig = Rig::stopped_suddenly();
+    let (shelf, _) = rig.sound();
+    // The batch number is then right without any table.
+    shelf.create_replica(ReplicaId(6), GroupId(1)).expect("created");
+    assert!(shelf.close(PATIENCE));
+    fs::remove_file(rig.path("shelf/log-lengths")).expect("removed");
+    let manifest = rig.file("MANIFEST");
+    let whole = fs::read(&manifest).expect("reads");
+    for cut in record_starts(&whole) {
+        fs::write(&manifest, &whole[..cut]).expect("written");
+        let before = contents(&rig.path("shelf/db"));
+        match rig.open() {
+            Err(error) => assert!(error.to_string().contains("lacks records that were synced"), "{error}"),
+            // From here on only compactions are missing.
+            Ok(Opened::Sound(shelf, _)) => return assert_eq!(entries(&shelf), 20, "cut at {cut}"),
+            Ok(Opened::Doubtful(doubtful)) => panic!("cut at {cut}: {}", doubtful.verdict()),
+        }
+        assert!(contents(&rig.path("shelf/db")) == before, "nothing was written");
+    }
+    panic!("the whole manifest is refused");
+}
+
+#[test]
+fn a_manifest_whose_last_write_has_a_lost_sector_opens() {
+    let rig = Rig::stopped_suddenly();
+    let manifest = rig.file("MANIFEST");
+    let mut bytes = fs::read(&manifest).expect("reads");
+    // RocksDB calls this corruption: a record of 1,024 bytes with a wrong checksum.
+    bytes.extend([1, 2, 3, 4, 0, 4, 1]);
+    bytes.resize(bytes.len() + 1_024, 0);
+    fs::write(&manifest, bytes).expect("written");
+    assert_eq!(entries(&rig.sound().0), 20);
+}
+
+#[test]
+fn a_lost_file_of_bodies_is_refused_until_an_administrator_accepts_that() {
+    let rig = Rig::stopped_suddenly();
+    assert!(rig.sound().0.close(PATIENCE));
+    let bodies = rig.file(".blob");
+    let size = fs::metadata(&bodies).expect("there").len();
+    fs::remove_file(&bodies).expect("removed");
+    let error = rig.open().err().expect("damaged").to_string();
+    assert!(
+        error.contains(&format!("truncate -s {size} {}", bodies.display())),
+        "{error}"
+    );
+    fs::File::create(&bodies)
+        .and_then(|file| file.set_len(size))
+        .expect("made");
+    let (shelf, _) = rig.sound();
+    let store = shelf.replica(REPLICA).expect("opens");
+    assert!(store.blob(LogIndex(0)).is_err() && shelf.failure().is_none());
 }
 
 #[test]

@@ -1,0 +1,81 @@
+//! The names of the files in a database's directory, and listings that can be trusted.
+
+use std::fs;
+use std::io;
+use std::path::Path;
+
+use nix::errno::Errno;
+
+/// Names the manifest that counts.
+pub(crate) const CURRENT: &str = "CURRENT";
+
+/// A file with a number. RocksDB counts all of them together, upwards.
+#[derive(Clone, Copy, Debug, PartialEq, Eq)]
+pub(crate) enum Kind {
+    Manifest,
+    Log,
+    Table,
+    Blobs,
+}
+
+impl Kind {
+    fn affixes(self) -> (&'static str, &'static str) {
+        match self {
+            Self::Manifest => ("MANIFEST-", ""),
+            Self::Log => ("", ".log"),
+            Self::Table => ("", ".sst"),
+            Self::Blobs => ("", ".blob"),
+        }
+    }
+
+    pub(crate) fn name(self, number: u64) -> String {
+        let (prefix, suffix) = self.affixes();
+        format!("{prefix}{number:06}{suffix}")
+    }
+
+    /// The number in `name`, if that is a file of this kind.
+    pub(crate) fn number(self, name: &str) -> Option<u64> {
+        let (prefix, suffix) = self.affixes();
+        name.strip_prefix(prefix)?.strip_suffix(suffix)?.parse().ok()
+    }
+}
+
+/// The number of a file that has rows, or says where they are.
+pub(crate) fn number(name: &str) -> Option<u64> {
+    let kinds = [Kind::Manifest, Kind::Log, Kind::Table, Kind::Blobs];
+    kinds.into_iter().find_map(|kind| kind.number(name))
+}
+
+/// The number of the manifest that this content of CURRENT names.
+pub(crate) fn current_manifest(current: &[u8]) -> Option<u64> {
+    Kind::Manifest.number(str::from_utf8(current).ok()?.strip_suffix('\n')?)
+}
+
+/// The sorted names in a directory, by one listing.
+pub(crate) fn list(dir: &Path) -> io::Result<Vec<String>> {
+    let mut names = Vec::new();
+    for entry in fs::read_dir(dir)? {
+        names.push(entry?.file_name().to_string_lossy().into_owned());
+    }
+    names.sort_unstable();
+    Ok(names)
+}
+
+/// The same by two listings, of a directory that nobody changes. A listing has no checksum.
+pub(crate) fn list_twice(dir: &Path) -> io::Result<Vec<String>> {
+    let names = list(dir)?;
+    if names != list(dir)? {
+        // The kind of error that a link gives.
+        return Err(io::Error::new(io::ErrorKind::NotConnected, "two listings differ"));
+    }
+    Ok(names)
+}
+
+/// Whether making a hard or symbolic link failed because the file system has none.
+pub(crate) fn has_no_links(error: &io::Error) -> bool {
+    let errno = error.raw_os_error().map(Errno::from_raw);
+    matches!(
+        errno,
+        Some(Errno::EPERM | Errno::EOPNOTSUPP | Errno::ENOSYS | Errno::EMLINK)
+    )
+}

@@ -1,0 +1,246 @@
+//! What a closed database consists of, by our own reading of its directory, manifest and write-ahead logs.
+//!
+//! Invariants
+//! - Nothing on the shelf is changed.
+//! - Bytes count if their checksums are right. Where they are not, they count if a second read past the caches agrees. If it does
+//!   not, the error is the link's.
+//! - The logs that come out have no torn end and no gap, so RocksDB needs none of its tolerance to replay them.
+//!
+//! Must not know: what was acknowledged.
+
+use std::collections::BTreeMap;
+use std::fmt::Display;
+use std::fs;
+use std::io;
+use std::path::Path;
+
+use crate::crashsafe;
+use crate::database_files::{self, CURRENT, Kind};
+use crate::disk_bytes;
+use crate::error::{ErrorClass, ShelfError, ShelfLabel};
+use crate::log_lengths::LogLengths;
+use crate::log_records::{self, Record};
+use crate::manifest::{Manifest, Sizes};
+use crate::memory_log::MemoryLog;
+use crate::write_ahead_log::{Predecessor, WriteAheadLog};
+
+pub(crate) const CHECK: &str = "check database";
+
+/// The checked files of a database.
+pub(crate) struct Inventory {
+    /// Sizes of all files by name, but for RocksDB's lock and text logs.
+    pub(crate) files: BTreeMap<String, u64>,
+    pub(crate) manifest: Manifest,
+    manifest_number: u64,
+    /// The manifest, then the write-ahead logs to replay, the oldest first.
+    pub(crate) logs: Vec<MemoryLog>,
+    /// RocksDB's number of the last change in all of that.
+    pub(crate) last_change: u64,
+}
+
+impl Inventory {
+    /// Reads the database in `dir`.
+    ///
+    /// # Errors
+    /// Link when it does not say the same twice; medium when a file is damaged or missing; else what the system reports.
+    pub(crate) fn read(label: &ShelfLabel, dir: &Path) -> Result<Self, ShelfError> {
+        let reader = Reader::list(label, dir)?;
+        let manifest_number = reader.current()?;
+        let (manifest, copy) = reader.manifest(manifest_number)?;
+        let (logs, last_logged) = reader.write_ahead_logs(manifest.oldest_log())?;
+        let inventory = Self {
+            files: reader.files,
+            last_change: last_logged.max(manifest.last_change),
+            logs: std::iter::once(copy).chain(logs).collect(),
+            manifest,
+            manifest_number,
+        };
+        match inventory.incomplete(Kind::Table, &inventory.manifest.tables) {
+            Some((_, fault)) => Err(ShelfError::damage(label, CHECK, fault)),
+            None => Ok(inventory),
+        }
+    }
+
+    /// The number of the first of these files that is missing or has another size, and that in words.
+    pub(crate) fn incomplete(&self, kind: Kind, wanted: &Sizes) -> Option<(u64, String)> {
+        wanted.iter().find_map(|(number, size)| {
+            let name = kind.name(*number);
+            match self.files.get(&name) {
+                Some(found) if found == size => None,
+                Some(found) => Some((*number, format!("{name} has {found} bytes instead of {size}"))),
+                None => Some((*number, format!("{name} is missing"))),
+            }
+        })
+    }
+
+    /// The first log of which an end is cut off.
+    pub(crate) fn torn(&self) -> Option<&MemoryLog> {
+        self.logs.iter().find(|log| self.is_torn(log))
+    }
+
+    pub(crate) fn is_torn(&self, log: &MemoryLog) -> bool {
+        self.files.get(&log.name) != Some(&log.bytes)
+    }
+
+    /// What is missing of the bytes that were `recorded` as durable.
+    pub(crate) fn shortfall(&self, recorded: &LogLengths) -> Option<Shortfall> {
+        if recorded.database_id != self.manifest.database_id || recorded.manifest < self.manifest_number {
+            return None;
+        }
+        let manifest = Kind::Manifest.name(recorded.manifest);
+        if recorded.manifest > self.manifest_number {
+            return Some(Shortfall::OlderState(format!("{CURRENT} is older than {manifest}")));
+        }
+        let lacks = |name: String, durable: u64| {
+            let log = self.logs.iter().find(|log| log.name == name);
+            let intact = log.map_or(0, |log| log.bytes);
+            (intact < durable).then(|| format!("{name} has {intact} intact bytes, and {durable} were synced"))
+        };
+        let of_manifest = lacks(manifest, recorded.manifest_bytes).map(Shortfall::Edits);
+        let mut logs = recorded.logs.range(self.manifest.oldest_log()..);
+        let of_logs = logs.find_map(|(number, durable)| lacks(Kind::Log.name(*number), *durable));
+        of_manifest.or(of_logs.map(Shortfall::OlderState))
+    }
+}
+
+/// Durable bytes that are gone, in words.
+pub(crate) enum Shortfall {
+    /// The manifest lacks its last edits: the state may have holes.
+    Edits(String),
+    /// The state is an older one.
+    OlderState(String),
+}
+
+struct Reader<'r> {
+    label: &'r ShelfLabel,
+    dir: &'r Path,
+    files: BTreeMap<String, u64>,
+}
+
+impl<'r> Reader<'r> {
+    fn list(label: &'r ShelfLabel, dir: &'r Path) -> Result<Self, ShelfError> {
+        let failed = |path: &Path, error: io::Error| ShelfError::of_names(label, CHECK, path, &error);
+        let mut files = BTreeMap::new();
+        for name in database_files::list_twice(dir).map_err(|error| failed(dir, error))? {
+            let path = dir.join(&name);
+            let metadata = fs::symlink_metadata(&path).map_err(|error| failed(&path, error))?;
+            // Never a link to memory that an interrupted opening left: that leads anywhere now.
+            if metadata.is_file() && name != "LOCK" && !name.starts_with("LOG") {
+                files.insert(name, metadata.len());
+            }
+        }
+        Ok(Self { label, dir, files })
+    }
+
+    fn current(&self) -> Result<u64, ShelfError> {
+        let bytes = self.read(CURRENT)?;
+        self.confirm(CURRENT, &bytes)?;
+        database_files::current_manifest(&bytes).ok_or_else(|| self.damage(format_args!("{CURRENT} names no manifest")))
+    }
+
+    fn manifest(&self, number: u64) -> Result<(Manifest, MemoryLog), ShelfError> {
+        let mut manifest = Manifest::default();
+        let copy = self.log(Kind::Manifest.name(number), |record| match record {
+            Record::Data(edit) => manifest.apply(edit),
+            Record::Predecessor(_) => None,
+        })?;
+        if !manifest.is_complete() {
+            let (name, at) = (&copy.name, copy.bytes);
+            return Err(self.damage(format_args!(
+                "{name} lacks records that were synced, from offset {at} on"
+            )));
+        }
+        Ok((manifest, copy))
+    }
+
+    /// The logs from `oldest` on, and the number of their last change. A power cut may take the end of one log and leave the next,
+    /// of which nothing was acknowledged then: logs behind such a gap come out empty.
+    fn write_ahead_logs(&self, oldest: u64) -> Result<(Vec<MemoryLog>, u64), ShelfError> {
+        let mut numbers: Vec<_> = self.files.keys().filter_map(|name| Kind::Log.number(name)).collect();
+        numbers.retain(|number| *number >= oldest);
+        numbers.sort_unstable();
+        let (mut copies, mut last_change) = (Vec::new(), 0);
+        let (mut previous, mut has_gap) = (None::<Predecessor>, false);
+        for number in numbers {
+            let (name, mut log) = (Kind::Log.name(number), WriteAheadLog::default());
+            let copy = self.log(name.clone(), |record| log.apply(record))?;
+            let missing = log.predecessor.map(|named| named.number);
+            if let Some(missing) =
+                missing.filter(|named| *named >= oldest && previous.is_none_or(|log| log.number != *named))
+            {
+                return Err(self.damage(format_args!("{} is missing", Kind::Log.name(missing))));
+            }
+            has_gap |= previous.is_some_and(|previous| match log.predecessor {
+                Some(named) => named != previous,
+                None => self.files.get(&Kind::Log.name(previous.number)) != Some(&previous.bytes),
+            });
+            let bytes = copy.bytes;
+            previous = Some(Predecessor { number, bytes });
+            if has_gap {
+                copies.push(self.in_memory(name, &[])?);
+            } else {
+                last_change = last_change.max(log.last_change);
+                copies.push(copy);
+            }
+        }
+        if copies.is_empty() {
+            return Err(self.damage("the write-ahead log is missing"));
+        }
+        Ok((copies, last_change))
+    }
+
+    /// Passes the records of a log to `apply`, and copies them to memory.
+    fn log(&self, name: String, mut apply: impl FnMut(Record<'_>) -> Option<()>) -> Result<MemoryLog, ShelfError> {
+        let bytes = self.read(&name)?;
+        let mut is_understood = true;
+        let intact = log_records::scan(&bytes, |record| is_understood &= apply(record).is_some());
+        if intact != Ok(bytes.len()) {
+            self.confirm(&name, &bytes)?;
+        }
+        match intact {
+            Ok(intact) if is_understood => self.in_memory(name, &bytes[..intact]),
+            Ok(_) => Err(self.damage(format_args!("{name} has a record that cannot be parsed"))),
+            Err(damage) => Err(self.damage(format_args!("{name} has {damage}"))),
+        }
+    }
+
+    fn in_memory(&self, name: String, bytes: &[u8]) -> Result<MemoryLog, ShelfError> {
+        // The machine's trouble, and not the disk's.
+        let failed = |error| ShelfError::new(self.label, ErrorClass::Refused, "copy log to memory", error);
+        MemoryLog::new(name, bytes).map_err(failed)
+    }
+
+    fn read(&self, name: &str) -> Result<Vec<u8>, ShelfError> {
+        let size = self.files.get(name);
+        let size = size.ok_or_else(|| self.damage(format_args!("{name} is missing")))?;
+        let bytes = fs::read(self.dir.join(name)).map_err(|error| self.unreadable(name, &error))?;
+        if bytes.len() as u64 != *size {
+            return Err(self.misread(name));
+        }
+        Ok(bytes)
+    }
+
+    /// Reads a file again, from the disk, and compares.
+    fn confirm(&self, name: &str, bytes: &[u8]) -> Result<(), ShelfError> {
+        let path = self.dir.join(name);
+        let again = crashsafe::sync_file(&path).and_then(|()| disk_bytes::digest(&path));
+        let (again, _) = again.map_err(|error| self.unreadable(name, &error))?;
+        if again != blake3::hash(bytes) {
+            return Err(self.misread(name));
+        }
+        Ok(())
+    }
+
+    fn unreadable(&self, name: &str, error: &io::Error) -> ShelfError {
+        ShelfError::of_listed(self.label, CHECK, &self.dir.join(name), error)
+    }
+
+    fn misread(&self, name: &str) -> ShelfError {
+        let detail = format_args!("two reads of {name} differ");
+        ShelfError::new(self.label, ErrorClass::Link, CHECK, detail)
+    }
+
+    fn damage(&self, detail: impl Display) -> ShelfError {
+        ShelfError::damage(self.label, CHECK, detail)
+    }
+}

@@ -1,0 +1,154 @@
+//! Tells a torn write from damage, at the first fragment of a log that is not right.
+//!
+//! A power cut loses whole sectors of what was not synced: the file ends early, or a sector has zeros from some byte to its end.
+//! Later sectors may survive. A torn write may be cut off. Damage may hide acknowledged writes, so the opening refuses it.
+//!
+//! Invariant: what a power cut can leave is never called damage.
+
+use std::fmt;
+
+use crate::log_records::{HEADER_BYTES, fragment_at, has_checksum, rest_of_block, skip_padding, unmask};
+
+/// The least that a disk writes at once.
+const SECTOR: usize = 512;
+/// So many zeros at the end of a sector explain a bad checksum better than one wrong bit does, which fits up to one in 16,000 torn
+/// fragments by chance.
+const LOST_ZEROS: usize = 16;
+/// CRC-32C's polynomial, reflected.
+const POLYNOMIAL: u32 = 0x82f6_3b78;
+
+/// What is wrong with a log. `at` is an offset in its file.
+#[derive(Clone, Copy, Debug, PartialEq, Eq)]
+pub(crate) enum Damage {
+    /// The checksum fits if this byte is `right`, which differs from it in one bit.
+    FlippedBit { at: usize, right: u8 },
+    /// The fragment has a wrong checksum although all its sectors were written, and the next one is right.
+    Overwritten { at: usize },
+    /// The fragment has its checksum, and a kind that is never written there.
+    OutOfPlace { at: usize },
+}
+
+impl fmt::Display for Damage {
+    fn fmt(&self, f: &mut fmt::Formatter<'_>) -> fmt::Result {
+        match self {
+            Self::FlippedBit { at, right } => {
+                write!(f, "a flipped bit at offset {at}, whose byte should be {right:#04x}")
+            }
+            Self::Overwritten { at } => write!(f, "a record with a wrong checksum at offset {at}"),
+            Self::OutOfPlace { at } => write!(f, "an unexpected kind of record at offset {at}"),
+        }
+    }
+}
+
+/// The damage to the bad fragment at `at`; `None` if it may be torn.
+pub(crate) fn diagnose(log: &[u8], at: usize) -> Option<Damage> {
+    let (&[c0, c1, c2, c3, l0, l1], rest) = rest_of_block(log, at).split_first_chunk()?;
+    let (stored, length) = ([c0, c1, c2, c3], u16::from_le_bytes([l0, l1]));
+    let flipped = |bit: usize| {
+        let at = at + bit / 8;
+        let right = log[at] ^ (1 << (bit % 8));
+        let rest_of_sector = &log[at..(at + 1).next_multiple_of(SECTOR).min(log.len())];
+        (!is_zero(rest_of_sector)).then_some(Damage::FlippedBit { at, right })
+    };
+    let checked = |length: u16| rest.get(..=usize::from(length));
+    let fits_length = |bit: &usize| checked(length ^ (1 << bit)).is_some_and(|bytes| has_checksum(bytes, stored));
+    if let Some(bit) = (0..16).find(fits_length) {
+        return flipped(32 + bit);
+    }
+    let checked = checked(length)?;
+    let (stored, computed) = (u32::from_le_bytes(stored), crc32c::crc32c(checked));
+    if let Some(bit) = (0..32_usize).find(|bit| unmask(stored ^ (1 << bit)) == computed) {
+        return flipped(bit);
+    }
+    let next = skip_padding(at + HEADER_BYTES + usize::from(length));
+    let has_zeros = |count: usize| {
+        let ends = ((at + 1).next_multiple_of(SECTOR)..next + SECTOR).step_by(SECTOR);
+        let mut ends = ends.map(|end| end.min(log.len()));
+        ends.any(|end| end <= next && is_zero(&log[end.saturating_sub(count)..end]))
+    };
+    match flipped_bit(unmask(stored) ^ computed, checked.len()) {
+        Some(bit) if bit < 8 || !has_zeros(LOST_ZEROS) => flipped(8 * (HEADER_BYTES - 1) + bit),
+        _ => (!has_zeros(1) && fragment_at(log, next).is_some()).then_some(Damage::Overwritten { at }),
+    }
+}
+
+fn is_zero(bytes: &[u8]) -> bool {
+    bytes.iter().all(|byte| *byte == 0)
+}
+
+/// Which bit of `length` bytes changes their CRC-32C by `difference`, if one does. A CRC is linear, so the change depends only on
+/// how many bits follow the flipped one.
+fn flipped_bit(difference: u32, length: usize) -> Option<usize> {
+    let mut change = 1_u32;
+    let bits_behind = (0..8 * length).find(|_| {
+        change = (change >> 1) ^ ((change & 1) * POLYNOMIAL);
+        change == difference
+    })?;
+    Some(8 * length - 1 - bits_behind)
+}
+
+#[cfg(test)]
+mod tests {
+    use proptest::prelude::*;
+
+    use super::*;
+    use crate::log_records::scan;
+    use crate::log_records::tests::log_of;
+
+    #[test]
+    fn every_flipped_bit_is_found_also_in_the_last_record() {
+        let (good, _) = log_of(&[vec![7; 30], vec![9; 600], vec![11; 40]]);
+        for (at, bit) in (0..good.len()).flat_map(|at| (0..8).map(move |bit| (at, bit))) {
+            let mut log = good.clone();
+            log[at] ^= 1 << bit;
+            let right = good[at];
+            assert_eq!(scan(&log, |_| {}), Err(Damage::FlippedBit { at, right }));
+        }
+    }
+
+    #[test]
+    fn overwritten_bytes_before_an_intact_record_are_damage() {
+        let (mut log, ends) = log_of(&[vec![7; 30], vec![9; 600], vec![11; 40]]);
+        log[100..200].fill(0x55);
+        assert_eq!(scan(&log, |_| {}), Err(Damage::Overwritten { at: ends[0] }));
+    }
+
+    #[test]
+    fn a_lost_sector_end_that_had_one_set_bit_is_a_torn_write() {
+        let mut record = vec![9; 600];
+        record[SECTOR - HEADER_BYTES - 1] = 1;
+        let (mut log, _) = log_of(&[record, vec![11; 40]]);
+        log[SECTOR - 1] = 0;
+        assert_eq!(scan(&log, |_| {}), Ok(0));
+    }
+
+    fn records() -> impl Strategy<Value = Vec<Vec<u8>>> {
+        let bytes = prop_oneof![9 => 0..1_500_usize, 1 => 30_000..40_000_usize];
+        let record = (bytes, any::<[u8; 3]>()).prop_map(|(bytes, pattern)| {
+            let pattern = [pattern[0], 0, 0, pattern[1], 1, pattern[2]];
+            pattern.into_iter().cycle().take(bytes).collect()
+        });
+        prop::collection::vec(record, 1..12)
+    }
+
+    proptest! {
+        #[test]
+        fn no_power_cut_is_called_damage_and_synced_records_stay(
+            records in records(),
+            places in any::<[prop::sample::Index; 2]>(),
+            lost_sectors in any::<u64>(),
+        ) {
+            let (good, ends) = log_of(&records);
+            let synced = places[0].index(good.len());
+            let mut log = good[..=synced + places[1].index(good.len() - synced)].to_vec();
+            for (at, byte) in log.iter_mut().enumerate().skip(synced) {
+                if (lost_sectors >> (at / SECTOR % 64)) & 1 == 1 {
+                    *byte = 0;
+                }
+            }
+            let unchanged = log.iter().zip(&good).take_while(|(left, written)| left == written).count();
+            let last_whole = ends.into_iter().rfind(|end| *end <= unchanged);
+            prop_assert_eq!(scan(&log, |_| {}), Ok(last_whole.unwrap_or(0)));
+        }
+    }
+}

@@ -1,0 +1,187 @@
+//! What a RocksDB manifest says about the files of its database.
+//!
+//! A manifest begins with a snapshot of the state that its writer found, and goes on with edits. Each opening writes a new one:
+//! the snapshot, then one edit for each column with the tables that replaying the write-ahead logs made. An edit is a row of tagged
+//! fields (`db/version_edit.cc` of RocksDB 11.8, which a test in `rocks_options.rs` pins).
+//!
+//! Must not know: files.
+
+use std::collections::{BTreeMap, BTreeSet};
+
+const COMPARATOR: u64 = 1;
+const LOG_NUMBER: u64 = 2;
+const NEXT_FILE: u64 = 3;
+const LAST_SEQUENCE: u64 = 4;
+const COMPACT_CURSOR: u64 = 5;
+const DELETED_TABLE: u64 = 6;
+const PREVIOUS_LOG: u64 = 9;
+const OLDEST_LOG: u64 = 10;
+const NEW_TABLE: u64 = 103;
+const COLUMN: u64 = 200;
+const NEW_COLUMN: u64 = 201;
+const HIGHEST_COLUMN: u64 = 203;
+const NEW_BLOB_FILE: u64 = 400;
+const BLOB_GARBAGE: u64 = 401;
+/// Fields with this bit begin with their length.
+const SKIPPABLE: u64 = 1 << 13;
+const DATABASE_ID: u64 = SKIPPABLE + 1;
+/// Stands in the last record of the snapshot.
+const SNAPSHOT_SIZE: u64 = SKIPPABLE + 11;
+/// What a blob file has beside its records: a header of 30 bytes and a footer of 32.
+const BLOB_FILE_FRAME: u64 = 62;
+
+/// Sizes of files in bytes, by their numbers.
+pub(crate) type Sizes = BTreeMap<u64, u64>;
+
+/// The state after some records of a manifest.
+#[derive(Clone, Debug, Default)]
+pub(crate) struct Manifest {
+    pub(crate) database_id: Vec<u8>,
+    /// The live tables.
+    pub(crate) tables: Sizes,
+    /// The tables that were live when the manifest was begun.
+    pub(crate) initial_tables: Sizes,
+    /// The same for blob files. Which of those are live later takes RocksDB's own bookkeeping.
+    pub(crate) initial_blob_files: Sizes,
+    /// RocksDB's number of the last change that is in a table.
+    pub(crate) last_change: u64,
+    /// Of each column, the oldest write-ahead log that may have changes which its tables lack.
+    column_logs: BTreeMap<u64, u64>,
+    oldest_log: u64,
+    part: Part,
+}
+
+#[derive(Clone, Debug, Default)]
+enum Part {
+    #[default]
+    Snapshot,
+    AfterSnapshot,
+    /// The columns whose edit from the opening has not come yet.
+    Edits(BTreeSet<u64>),
+}
+
+/// What has to be known of an edit once all its fields are read.
+#[derive(Default)]
+struct Edit {
+    column: u64,
+    log: Option<u64>,
+    /// Whether it has more than the counters that every edit carries.
+    has_content: bool,
+    ends_snapshot: bool,
+}
+
+impl Manifest {
+    /// Applies the next record. `None` if it is no edit.
+    pub(crate) fn apply(&mut self, record: &[u8]) -> Option<()> {
+        let (mut fields, mut edit) = (Fields(record), Edit::default());
+        while !fields.0.is_empty() {
+            let tag = fields.number()?;
+            edit.has_content |= !matches!(tag, NEXT_FILE | LAST_SEQUENCE | PREVIOUS_LOG | DATABASE_ID);
+            self.apply_field(tag, &mut fields, &mut edit)?;
+        }
+        if let Some(log) = edit.log {
+            let known = self.column_logs.entry(edit.column).or_default();
+            *known = log.max(*known);
+        }
+        match &mut self.part {
+            Part::Snapshot if edit.ends_snapshot => {
+                self.initial_tables = self.tables.clone();
+                self.part = Part::AfterSnapshot;
+            }
+            Part::Snapshot => {}
+            // An opening begins with an empty edit. A manifest that replaces an overlong one begins with a flush or a compaction.
+            Part::AfterSnapshot if edit.has_content => self.part = Part::Edits(BTreeSet::new()),
+            // Column 0 is RocksDB's default one, which has no rows.
+            Part::AfterSnapshot => {
+                self.part = Part::Edits(self.column_logs.keys().copied().filter(|column| *column != 0).collect());
+            }
+            Part::Edits(awaited) => drop(awaited.remove(&edit.column)),
+        }
+        Some(())
+    }
+
+    fn apply_field(&mut self, tag: u64, fields: &mut Fields<'_>, edit: &mut Edit) -> Option<()> {
+        match tag {
+            LOG_NUMBER => edit.log = Some(fields.number()?),
+            COLUMN => edit.column = fields.number()?,
+            LAST_SEQUENCE => self.last_change = self.last_change.max(fields.number()?),
+            OLDEST_LOG => self.oldest_log = self.oldest_log.max(fields.number()?),
+            DATABASE_ID => self.database_id = fields.bytes()?.to_vec(),
+            DELETED_TABLE => {
+                let [_level, number] = fields.numbers()?;
+                self.tables.remove(&number);
+            }
+            NEW_TABLE => {
+                let [_level, number, size] = fields.numbers()?;
+                let (_first_key, _last_key, [_first_change, _last_change]) =
+                    (fields.bytes()?, fields.bytes()?, fields.numbers()?);
+                fields.skip_until(1)?;
+                self.tables.insert(number, size);
+            }
+            NEW_BLOB_FILE => {
+                let [number, _count, size] = fields.numbers()?;
+                let (_checksum_name, _checksum) = (fields.bytes()?, fields.bytes()?);
+                fields.skip_until(0)?;
+                if matches!(self.part, Part::Snapshot) {
+                    self.initial_blob_files
+                        .insert(number, size.checked_add(BLOB_FILE_FRAME)?);
+                }
+            }
+            BLOB_GARBAGE => fields.numbers::<3>().and_then(|_| fields.skip_until(0))?,
+            COMPACT_CURSOR => fields.number().and_then(|_| fields.bytes()).map(drop)?,
+            NEXT_FILE | PREVIOUS_LOG | HIGHEST_COLUMN => fields.number().map(drop)?,
+            COMPARATOR | NEW_COLUMN => fields.bytes().map(drop)?,
+            _ if tag & SKIPPABLE != 0 => {
+                edit.ends_snapshot |= tag == SNAPSHOT_SIZE;
+                fields.bytes()?;
+            }
+            _ => return None,
+        }
+        Some(())
+    }
+
+    /// Whether it has all that was written before CURRENT named it. That was synced first, so no power cut takes any of it.
+    /// RocksDB does not check this: it would delete the tables of the missing edits, whose write-ahead logs are gone.
+    pub(crate) fn is_complete(&self) -> bool {
+        matches!(&self.part, Part::Edits(awaited) if awaited.is_empty())
+    }
+
+    /// The number from which on write-ahead logs are replayed.
+    pub(crate) fn oldest_log(&self) -> u64 {
+        let of_columns = self.column_logs.values().min().copied();
+        self.oldest_log.max(of_columns.unwrap_or(0))
+    }
+}
+
+/// The rest of a record.
+struct Fields<'r>(&'r [u8]);
+
+impl<'r> Fields<'r> {
+    /// A varint: seven bits a byte, the lowest first.
+    fn number(&mut self) -> Option<u64> {
+        let last = self.0.iter().take(10).position(|byte| byte & 0x80 == 0)?;
+        let bytes = self.0.split_off(..=last)?.iter().rev();
+        Some(bytes.fold(0, |number, byte| (number << 7) | u64::from(byte & 0x7f)))
+    }
+
+    fn numbers<const N: usize>(&mut self) -> Option<[u64; N]> {
+        let mut numbers = [0; N];
+        for number in &mut numbers {
+            *number = self.number()?;
+        }
+        Some(numbers)
+    }
+
+    fn bytes(&mut self) -> Option<&'r [u8]> {
+        let length = usize::try_from(self.number()?).ok()?;
+        self.0.split_off(..length)
+    }
+
+    /// Skips optional fields, each a tag and bytes, up to the tag `end`.
+    fn skip_until(&mut self, end: u64) -> Option<()> {
+        while self.number()? != end {
+            self.bytes()?;
+        }
+        Some(())
+    }
+}

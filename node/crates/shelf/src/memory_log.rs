@@ -1,0 +1,58 @@
+//! A checked copy of a manifest or write-ahead log in memory, which RocksDB reads instead of the file.
+//!
+//! Checking a file says nothing about RocksDB's own read of it, and one wrong bit there can end a log in silence or make the reader
+//! loop for ever. The bindings offer no way to supply bytes, so the file's name becomes a symbolic link to the copy for as long as the
+//! opening takes. RocksDB reads each of these logs once, and then deletes it.
+//!
+//! Invariant: a name is replaced only while the file has another one (`before.rs`).
+
+use std::fs::{self, File};
+use std::io::{self, Write};
+use std::os::fd::AsRawFd;
+use std::os::unix::fs::{FileExt, symlink};
+use std::path::Path;
+
+use nix::sys::memfd::{MFdFlags, memfd_create};
+
+use crate::crashsafe;
+use crate::database_files::has_no_links;
+
+const NEW_LINK: &str = "link.tmp";
+
+/// The intact records of one log.
+pub(crate) struct MemoryLog {
+    /// The name of its file.
+    pub(crate) name: String,
+    pub(crate) bytes: u64,
+    copy: File,
+}
+
+impl MemoryLog {
+    pub(crate) fn new(name: String, bytes: &[u8]) -> io::Result<Self> {
+        let mut copy = File::from(memfd_create("checked copy", MFdFlags::MFD_CLOEXEC)?);
+        copy.write_all(bytes)?;
+        let bytes = bytes.len() as u64;
+        Ok(Self { name, bytes, copy })
+    }
+
+    /// Makes its name in `database` lead to the copy. `false` where symbolic links or `/proc` are not to be had.
+    pub(crate) fn link(&self, database: &Path) -> io::Result<bool> {
+        let link = database.join(NEW_LINK);
+        match symlink(format!("/proc/self/fd/{}", self.copy.as_raw_fd()), &link) {
+            Err(error) if has_no_links(&error) => return Ok(false),
+            made => made?,
+        }
+        if fs::metadata(&link).is_ok_and(|target| target.len() == self.bytes) {
+            fs::rename(link, database.join(&self.name)).map(|()| true)
+        } else {
+            fs::remove_file(link).map(|()| false)
+        }
+    }
+
+    /// Replaces the file by one with the content of the copy.
+    pub(crate) fn write(&self, database: &Path) -> io::Result<()> {
+        let mut bytes = vec![0; self.bytes as usize];
+        self.copy.read_exact_at(&mut bytes, 0)?;
+        crashsafe::write_file(database, &self.name, &bytes)
+    }
+}
