@@ -96,6 +96,8 @@ pub const SLOW_CALLS_FOR: Duration = Duration::from_secs(30);
 pub const UNFIT_AFTER: Duration = Duration::from_secs(3);
 /// A call into a shelf's disk that takes this long ends the use of that shelf (DESIGN D11).
 pub const STALLED_AFTER: Duration = Duration::from_secs(10);
+/// A shelf that is not open after this long is reported as stalled.
+pub const SHELF_OPEN_TIMEOUT: Duration = Duration::from_secs(60);
 /// How long a shelf may take to be probed for an administrator: its log is read twice when it is not in use.
 pub const PROBED_WITHIN: Duration = Duration::from_secs(60);
 /// Time between looks at the calls in flight.
@@ -260,6 +262,7 @@ const _: () = assert!(WATCH_EVERY.as_millis() < SLOW_AFTER.as_millis());
 // Calls that follow on each other can be slow so often.
 const _: () = assert!(SLOW_CALLS_MAX as u64 * UNFIT_AFTER.as_secs() < SLOW_CALLS_FOR.as_secs());
 const _: () = assert!(SLOW_AFTER.as_millis() < UNFIT_AFTER.as_millis());
+const _: () = assert!(shelf::limits::FIRST_MARK_WAIT.as_secs() < SHELF_OPEN_TIMEOUT.as_secs());
 const _: () = assert!(UNFIT_AFTER.as_millis() < STALLED_AFTER.as_millis());
 const _: () = assert!(10_000_000_000_000 / SCRUB_BYTES_PER_SECOND < SCRUB_EVERY.as_secs());
 const _: () = assert!(LOOK_AGAIN_MIN.as_millis() < LOOK_AGAIN_MAX.as_millis());
@@ -297,5 +300,5 @@ mail_model::limits_table!("node":
     WRAPPERS_KEPT,
     DROPPED_EVERY, DROPPED_PERMILLE, DROPPED_BYTES_MAX, DROPPED_TOLD_EVERY, UNDELETE_POLICY_EVERY, UNDELETE_STEPS_WITHIN,
     PEERS_WITHIN, SHELVES_SAY_WITHIN, FOUND_EVERY, SESSIONS_END_WITHIN, DELIVERIES_END_WITHIN, EVENTS_END_WITHIN, GROUPS_END_WITHIN, TRANSPORT_END_WITHIN,
-    SHELF_END_WITHIN, RUNTIME_END_WITHIN, STOP_WITHIN, WORKER_PAUSE, WORKER_FAILING_FOR,
+    SHELF_OPEN_TIMEOUT, SHELF_END_WITHIN, RUNTIME_END_WITHIN, STOP_WITHIN, WORKER_PAUSE, WORKER_FAILING_FOR,
 );

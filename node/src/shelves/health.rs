@@ -49,12 +49,12 @@ impl State {
     fn may_become(self, next: Self) -> bool {
         use State as S;
         match self {
-            S::Starting => matches!(next, S::Healthy | S::Suspect | S::LinkDown | S::Full | S::Damaged),
+            S::Starting => !matches!(next, S::Starting | S::Failed),
             S::Healthy => matches!(next, S::Suspect | S::Failed | S::Stalled),
             S::Suspect => matches!(next, S::Healthy | S::Failed | S::Stalled),
-            S::Stalled => next == S::Failed,
+            S::Stalled => !matches!(next, S::Starting | S::Healthy),
             S::Failed | S::LinkDown | S::Full | S::Damaged => {
-                matches!(next, S::Suspect | S::LinkDown | S::Full | S::Damaged)
+                matches!(next, S::Suspect | S::Stalled | S::LinkDown | S::Full | S::Damaged)
             }
         }
     }
@@ -80,6 +80,8 @@ pub(crate) enum Event {
     OpenedInDoubt,
     /// It was looked at, and is not in use.
     NotOpened(Finding),
+    /// It is being opened, and that has taken too long. The outcome still counts when it comes.
+    OpenTimedOut,
     /// It read wrong bytes, and the right ones when it read again.
     Misread,
     /// It works so slowly, or so badly, that nobody should wait for it.
@@ -165,6 +167,11 @@ impl Health {
         self.state
     }
 
+    /// Whether it is being examined or opened.
+    pub(crate) fn is_opening(&self) -> bool {
+        self.doing == Some(Action::Look)
+    }
+
     /// When a suspect shelf is trusted again, if nothing happens until then.
     pub(crate) fn trusted_at(&self) -> Option<Instant> {
         (self.state == State::Suspect).then(|| self.well_since + self.probation)
@@ -201,6 +208,7 @@ impl Health {
                 self.doing = None;
                 self.again = (now + self.again.1, (2 * self.again.1).min(LOOK_AGAIN_MAX));
             }
+            Event::OpenTimedOut if self.is_opening() => self.enter(State::Stalled),
             Event::Misread if self.state.is_in_use() => self.misread(now),
             Event::Unfit if self.state.is_in_use() => self.incident(now),
             Event::Ended { hangs } if self.state.is_in_use() => {
@@ -221,7 +229,7 @@ impl Health {
             Event::Tick => return self.tick(now),
             // What is said of an opening that has ended already.
             Event::Misread | Event::Unfit | Event::Ended { .. } | Event::Released | Event::Asked => {}
-            Event::GivenUp | Event::Kept => {}
+            Event::GivenUp | Event::Kept | Event::OpenTimedOut => {}
         }
         None
     }
@@ -430,6 +438,18 @@ mod tests {
         );
     }
 
+    #[test]
+    fn an_opening_that_times_out_is_stalled_until_it_returns_and_is_not_begun_twice() {
+        let now = Instant::now();
+        let (mut health, _) = Health::new(MINUTE, now);
+        for event in [Event::OpenTimedOut, Event::Asked, Event::Tick] {
+            assert_eq!((health.step(event, now), health.state()), (None, State::Stalled));
+        }
+        health.step(Event::Opened, now);
+        health.step(Event::OpenTimedOut, now);
+        assert_eq!(health.state(), State::Suspect);
+    }
+
     #[derive(Clone, Copy, Debug)]
     enum Happens {
         /// Something that the shelf does by itself.
@@ -448,6 +468,7 @@ mod tests {
         let events = prop::sample::select(vec![
             Event::Misread,
             Event::Unfit,
+            Event::OpenTimedOut,
             Event::Ended { hangs: false },
             Event::Ended { hangs: true },
             Event::Asked,

@@ -13,7 +13,7 @@ use directory::Subject;
 use mail_model::ShelfId;
 use replication::Room;
 use shelf::limits::MENDED_PER_DAY_MAX;
-use shelf::{ErrorClass, Incident, ScrubReport, Shelf, ShelfConfig, Trial, Verdict};
+use shelf::{ErrorClass, Incident, ScrubReport, Shelf, ShelfConfig, ShelfError, ShelfLabel, Trial, Verdict};
 use tokio::sync::{mpsc, oneshot, watch};
 use tokio::task::{JoinHandle, spawn_blocking};
 use tokio::time::{MissedTickBehavior, interval, timeout};
@@ -29,7 +29,8 @@ use super::{Retire, access, garbage, mends, scrub, story};
 use crate::clock::now_ms;
 use crate::events::Journal;
 use crate::limits::{
-    SHELF_END_WITHIN, SLOW_AFTER, SLOW_CALLS_FOR, SLOW_CALLS_MAX, SPACE_EVERY, SPACE_UNANSWERED_MAX, WATCH_EVERY,
+    SHELF_END_WITHIN, SHELF_OPEN_TIMEOUT, SLOW_AFTER, SLOW_CALLS_FOR, SLOW_CALLS_MAX, SPACE_EVERY,
+    SPACE_UNANSWERED_MAX, WATCH_EVERY,
 };
 
 /// Between what is wrong with a shelf and why it does not begin anew.
@@ -120,6 +121,8 @@ impl Picture {
 /// What is remembered between two turns.
 struct Watching {
     doing: Option<JoinHandle<Done>>,
+    /// When that began.
+    began: Instant,
     calls: Calls,
     /// The last misread of this opening that is known here.
     misread: u64,
@@ -133,6 +136,7 @@ impl Keeper {
     pub(super) async fn run(mut self, first: Action) {
         let mut watching = Watching {
             doing: Some(self.begin(first)),
+            began: Instant::now(),
             calls: Calls::new(Instant::now()),
             misread: 0,
             space: watch_space(&self.config),
@@ -190,10 +194,11 @@ impl Keeper {
                     (Event::Asked, String::new())
                 }
                 News::Abandoned => return self.end(watching.doing).await,
+                News::Turn if self.is_overdue(watching.began) => self.time_out(),
                 News::Turn => self.look_around(&mut watching.calls),
             };
             if let Some(action) = self.step(event, reason) {
-                watching.doing = Some(self.begin(action));
+                (watching.doing, watching.began) = (Some(self.begin(action)), Instant::now());
             }
         }
     }
@@ -298,7 +303,7 @@ impl Keeper {
             Done::GivenUp(Err(why)) => {
                 let before = self.picture.borrow().reason.clone();
                 let (damage, _) = before.split_once(KEPT).unwrap_or((&before, ""));
-                (Event::Kept, format!("{damage}{KEPT}{why}"))
+                (Event::Kept, format!("{damage}{KEPT}{why}. {}", story::WAY_OUT))
             }
             Done::Looked(Err(trouble)) => {
                 self.looker.replicator.shelf_is_away(self.id);
@@ -333,6 +338,21 @@ impl Keeper {
             self.scrubs.clone(),
             tell,
         ));
+    }
+
+    /// Whether an opening that `began` then is past its time limit, and that is not reported yet.
+    fn is_overdue(&self, began: Instant) -> bool {
+        self.health.is_opening() && self.health.state() != State::Stalled && began.elapsed() >= SHELF_OPEN_TIMEOUT
+    }
+
+    /// Reports an opening that hangs. Its thread cannot be stopped, and the other shelves go on.
+    fn time_out(&self) -> (Event, String) {
+        let reason = format!("opening it has not finished after {} s", SHELF_OPEN_TIMEOUT.as_secs());
+        let label = ShelfLabel::new(&self.config.name, self.config.epoch);
+        let error = ShelfError::new(&label, ErrorClass::Stalled, "open shelf", &reason);
+        self.case().note(Trial::NotOpened(error));
+        self.looker.replicator.shelf_is_away(self.id);
+        (Event::OpenTimedOut, reason)
     }
 
     /// One look at what is in use.

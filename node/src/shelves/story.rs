@@ -93,6 +93,10 @@ pub(super) fn of_mends(name: &str, pieces: u64) -> (EventKind, String) {
     (EventKind::ShelfMended, text)
 }
 
+/// Of a damaged shelf that other replicas cannot replace.
+pub(super) const WAY_OUT: &str = "No file was deleted. If no other replica comes back, put back a good copy of the damaged \
+                                  file and run holdfast shelf reopen, or run holdfast backup restore --cluster";
+
 /// Of a shelf that an administrator wants empty.
 pub(super) const DRAINED: &str = "it is drained: its replicas move to other shelves";
 /// The same when its last replica has left.
@@ -231,7 +235,9 @@ pub(crate) fn explain(picture: &Picture, now: Instant) -> Explanation {
              deleted; its groups are served by their other replicas.",
             "",
             "Look at the disk. If it reports errors, mount an empty one in its place, and holdfast shelf replace makes a \
-             new shelf there. If the reason has gone, holdfast shelf reopen has the shelf looked at again.",
+             new shelf there. If the reason has gone, holdfast shelf reopen has the shelf looked at again. If no other \
+             shelf has its groups, first copy its directory. Then put back a good copy of the file that the reason names, \
+             or run holdfast backup restore --cluster.",
         ),
     };
     let next = match picture.state {
