@@ -24,7 +24,7 @@ TMPFILESDIR ?= $(PREFIX)/lib/tmpfiles.d
 TARBALL ?= holdfast.tar.gz
 DEB ?= holdfast.deb
 
-.PHONY: help deps deps-test deps-micro deps-bench build install tarball deb demo test bench bench-micro profile chaos simulate imap-model outages strict-receiver upgrade-test fuzz
+.PHONY: help deps deps-test deps-micro deps-bench build install tarball deb demo test bench bench-micro profile chaos openings simulate imap-model outages strict-receiver upgrade-test fuzz
 
 help:
 	@echo "make demo         build, and run a three-node cluster on this machine with accounts ready to use"
@@ -34,6 +34,7 @@ help:
 	@echo "make bench-micro  count instructions of the hot paths; fails when one got a tenth dearer; ARGS=--update takes the new counts"
 	@echo "make profile      where the CPU of the nodes goes: ARGS=\"delivery --servers three-nodes\""
 	@echo "make chaos        strike real clusters while mail comes in: SEED=1 RUNS=1 ROUNDS=20 HARM=\"kill power-cut\"; needs /dev/fuse and root"
+	@echo "make openings     open a shelf under each single fault of a read, a listing or a file; needs /dev/fuse and root"
 	@echo "make routes       send mail by every route to Postfix, with DNSSEC, DANE and MTA-STS; needs root, and installs Postfix"
 	@echo "make simulate     simulate clusters under faults: SEED=1 RUNS=20"
 	@echo "make imap-model   judge IMAP sessions by a model, in the simulator: SEED=1 RUNS=1000; ARGS=--real kills real nodes instead"
@@ -150,6 +151,10 @@ chaos: RUNS ?= 1
 chaos: build-all
 	$(CARGO_TARGET_DIR)/debug/chaos campaign --seed $(SEED) --runs $(RUNS) --rounds $(ROUNDS) \
 		$(addprefix --harm ,$(HARM))
+
+openings: build-all
+	$(CARGO_TARGET_DIR)/debug/chaos openings --seed $(SEED) $(ARGS)
+	OPENING_FAULTS_ALL=1 cargo test --workspace --locked --test suite faults::opening
 
 .PHONY: routes
 routes: build-all

@@ -10,6 +10,7 @@ pub mod filters;
 pub mod imap_model;
 pub mod machines;
 pub mod mail;
+pub mod openings;
 pub mod outage;
 pub mod process;
 pub mod sending;

@@ -8,6 +8,7 @@ use std::process::ExitCode;
 use chaos_tests::campaign::{self, Harm};
 use chaos_tests::imap_model::{self, Groups, Simulator};
 use chaos_tests::machines;
+use chaos_tests::openings::{self, Sample};
 use chaos_tests::outage;
 use chaos_tests::sending;
 use chaos_tests::sim::{self, Shape};
@@ -65,6 +66,19 @@ enum Command {
         #[arg(long, value_name = "N", default_value_t = RAFT_EVERY, conflicts_with = "real")]
         raft_every: u64,
     },
+    /// Open a shelf under one fault at a time: each read and listing wrong once, each header bit, each file damaged
+    #[command(after_help = "Example: chaos openings --per-kind 50")]
+    Openings {
+        /// Decides the order of the cases
+        #[arg(long, default_value_t = 1)]
+        seed: u64,
+        /// How many cases of each kind [default: all]
+        #[arg(long, value_name = "N")]
+        per_kind: Option<usize>,
+    },
+    /// What `openings` starts to use the shelf
+    #[command(hide = true)]
+    UseShelf { task: openings::user::Task, root: PathBuf },
     /// Send mail by every route to Postfix, with DNSSEC, DANE and MTA-STS, on machines of namespaces; then cut a sender off
     Routes,
     /// Measure how long groups take no writes when the shelf or node fails that leads them
@@ -119,6 +133,11 @@ const RAFT_EVERY: u64 = 11;
 fn main() -> ExitCode {
     match Args::parse().command {
         Command::Routes => routes(),
+        Command::Openings { seed, per_kind } => openings(seed, per_kind.unwrap_or(usize::MAX)),
+        Command::UseShelf { task, root } => {
+            openings::user::run(task, &root);
+            ExitCode::SUCCESS
+        }
         Command::Simulate { seed, runs } => simulate(seed, runs),
         Command::Campaign {
             seed,
@@ -147,6 +166,13 @@ fn main() -> ExitCode {
         }
         Command::Upgrade { older } => upgrade(older),
     }
+}
+
+fn openings(seed: u64, per_kind: usize) -> ExitCode {
+    let program = std::env::current_exe().expect("this program has a path");
+    let report = openings::run(&program, Sample { seed, per_kind });
+    println!("{report}");
+    ExitCode::from(u8::from(!report.failures.is_empty()))
 }
 
 fn upgrade(older: Option<PathBuf>) -> ExitCode {

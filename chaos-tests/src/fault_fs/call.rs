@@ -1,7 +1,9 @@
 //! The calls that a process makes of a file system, as far as faults tell them apart.
 
+use std::ops::Range;
 use std::path::PathBuf;
 
+use super::fault::Links;
 use super::file_kind::FileKind;
 
 /// A kind of call.
@@ -73,11 +75,21 @@ pub(super) struct Subject {
     pub(super) kind: FileKind,
     /// Below the mount point.
     pub(super) path: PathBuf,
+    /// The offsets that a read asks for; where a page of a listing begins.
+    pub(super) range: Option<Range<u64>>,
+    /// Of a call that makes a link: the least that a file system lacks if it refuses that.
+    pub(super) link: Option<Links>,
 }
 
 impl Subject {
     pub(super) fn new(call: Call, path: PathBuf) -> Self {
         let kind = FileKind::of(&path);
-        Self { call, kind, path }
+        Self {
+            call,
+            kind,
+            path,
+            range: None,
+            link: None,
+        }
     }
 }

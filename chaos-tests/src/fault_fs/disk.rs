@@ -2,7 +2,7 @@
 //!
 //! Invariants
 //! - A change and its note are made under one lock, so that a power cut finds either both or neither.
-//! - Paths are below the mount point; no call leaves it, since there are no links to elsewhere.
+//! - Paths are below the mount point; no call leaves it, since the kernel follows symbolic links by itself.
 
 use std::collections::HashMap;
 use std::fs::{self, File, Metadata, OpenOptions, Permissions};
@@ -202,6 +202,17 @@ impl Disk {
         self.look_up(path)
     }
 
+    pub(super) fn symlink(&mut self, target: &Path, path: &Path) -> io::Result<FileAttr> {
+        std::os::unix::fs::symlink(target, self.root.join(path))?;
+        self.unsynced_names.note(Change::Created { path: path.to_owned() });
+        self.look_up(path)
+    }
+
+    pub(super) fn read_link(&self, number: u64) -> io::Result<Vec<u8>> {
+        let target = fs::read_link(self.root.join(self.path(number)?))?;
+        Ok(target.into_os_string().into_encoded_bytes())
+    }
+
     /// Puts a file aside until it may be gone.
     fn bury(&mut self, path: &Path) -> io::Result<Grave> {
         self.last_grave += 1;
@@ -330,12 +341,19 @@ impl Disk {
         entries
     }
 
+    /// Takes all that is there for durable, and forgets which file has which name. Nobody has a file open any more.
+    pub(super) fn forget_all(&mut self) {
+        self.unsynced_names.settle_all();
+        self.unsynced = Unsynced::default();
+        self.open.clear();
+        self.names.forget_all();
+    }
+
     /// Loses what is not durable. Nobody has a file open any more.
     pub(super) fn lose(&mut self, loss: Loss) -> io::Result<Lost> {
         let names = self.unsynced_names.lose(loss)?;
         let lost = self.unsynced.lose(loss)?;
-        self.open.clear();
-        self.names.forget_all();
+        self.forget_all();
         Ok(Lost { names, ..lost })
     }
 }

@@ -69,6 +69,17 @@ pub enum Fault {
     NoPermission,
     /// Syncs are said to be done, and nothing is durable.
     LyingSyncs,
+    /// The file system cannot make such links.
+    NoLinks(Links),
+}
+
+/// Which links.
+#[derive(Clone, Copy, Debug, PartialEq, Eq)]
+pub enum Links {
+    /// Symbolic ones.
+    Symbolic,
+    /// Hard ones too.
+    Any,
 }
 
 /// One injection of a fault.
@@ -139,4 +150,6 @@ pub enum Listing {
     Empty,
     /// With wrong letters in their names.
     Garbled,
+    /// Without one name: this one in alphabetical order, modulo their number.
+    Without(usize),
 }

@@ -11,7 +11,8 @@ use rand::rngs::StdRng;
 use rand::{Rng, RngExt, SeedableRng};
 
 use super::call::{Call, Subject};
-use super::fault::{Fault, FaultId, Listing};
+use super::fault::{Fault, FaultId, Links, Listing};
+use super::once::Trace;
 
 struct Active {
     id: FaultId,
@@ -25,6 +26,8 @@ pub(super) struct Faults {
     rng: StdRng,
     last_id: u64,
     active: Vec<Active>,
+    /// While calls are traced.
+    pub(super) trace: Option<Trace>,
 }
 
 /// What becomes of a call.
@@ -43,6 +46,8 @@ pub(super) struct Twist {
     /// Says which bit is wrong.
     pub(super) flip: Option<u64>,
     pub(super) is_short: bool,
+    pub(super) is_empty: bool,
+    pub(super) is_zeroed: bool,
     /// With the seed of what is wrong in it.
     pub(super) listing: Option<(Listing, u64)>,
     pub(super) is_full: bool,
@@ -62,6 +67,7 @@ impl Faults {
             rng: StdRng::seed_from_u64(seed),
             last_id: 0,
             active: Vec::new(),
+            trace: None,
         }
     }
 
@@ -87,6 +93,9 @@ impl Faults {
 
     /// What becomes of a call that has waited for `waited` already.
     pub(super) fn judge(&mut self, subject: &Subject, now: Instant, waited: &[FaultId]) -> Ruling {
+        if let Some(ruling) = self.trace.as_mut().and_then(|trace| trace.judge(subject)) {
+            return ruling;
+        }
         let Self { seed, rng, active, .. } = self;
         let mut waits = active.iter().filter(|active| !waited.contains(&active.id));
         if let Some(wait) = waits.find_map(|active| active.wait(subject, now)) {
@@ -131,6 +140,8 @@ impl Active {
                 let is_hidden = call == Call::Lookup && is_hidden(&subject.path, one_in, seed);
                 is_hidden.then_some(Errno::ENOENT)
             }
+            Fault::NoLinks(Links::Any) => subject.link.map(|_| Errno::EPERM),
+            Fault::NoLinks(links) => (subject.link == Some(links)).then_some(Errno::EPERM),
             Fault::Full => call.grows().then_some(Errno::ENOSPC),
             Fault::ReadOnly => call.changes().then_some(Errno::EROFS),
             Fault::NoPermission => call.is_by_name().then_some(Errno::EACCES),

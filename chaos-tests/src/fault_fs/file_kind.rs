@@ -24,7 +24,7 @@ pub enum FileKind {
 
 impl FileKind {
     /// What a file is, by its name.
-    pub(super) fn of(path: &Path) -> Self {
+    pub(crate) fn of(path: &Path) -> Self {
         let name = path.file_name().and_then(OsStr::to_str).unwrap_or_default();
         match path.extension().and_then(OsStr::to_str) {
             Some("log") => return Self::Wal,

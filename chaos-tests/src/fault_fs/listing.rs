@@ -22,6 +22,15 @@ pub(super) fn damaged(entries: Vec<Entry>, listing: Listing, seed: u64) -> Vec<E
     let is_own = |entry: &Entry| entry.name == "." || entry.name == "..";
     match listing {
         Listing::Empty => entries.into_iter().filter(is_own).collect(),
+        Listing::Without(place) => {
+            let (mut own, mut others): (Vec<_>, Vec<_>) = entries.into_iter().partition(is_own);
+            others.sort_by(|one, other| one.name.cmp(&other.name));
+            if let Some(place) = place.checked_rem(others.len()) {
+                others.remove(place);
+            }
+            own.append(&mut others);
+            own
+        }
         Listing::Garbled => {
             let mut rng = StdRng::seed_from_u64(seed);
             let garble = |mut entry: Entry| {

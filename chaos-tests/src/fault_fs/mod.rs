@@ -25,6 +25,7 @@ pub mod limits;
 mod listing;
 mod mount;
 mod names;
+mod once;
 mod rot;
 mod server;
 mod unsynced;
@@ -32,8 +33,9 @@ mod unsynced_names;
 
 pub use call::Call;
 pub use counts::{Count, Counts};
-pub use fault::{Calls, Fault, FaultId, Files, LinkError, Listing};
+pub use fault::{Calls, Fault, FaultId, Files, LinkError, Links, Listing};
 pub use file_kind::FileKind;
 pub use mount::{EXCEPTION, Mount, may_mount};
+pub use once::{Traced, Wrong};
 pub use rot::Rotten;
 pub use unsynced::{Loss, Lost};

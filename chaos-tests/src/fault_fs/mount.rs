@@ -19,6 +19,7 @@ use super::fault::{Fault, FaultId, Files};
 use super::faults::Faults;
 use super::leftovers;
 use super::limits::THREADS;
+use super::once::{Trace, Traced, Wrong};
 use super::rot::{self, Rotten};
 use super::server::{Server, Shared};
 use super::unsynced::{Loss, Lost};
@@ -113,6 +114,26 @@ impl Mount {
     /// Ends all faults. What has become of the files stays.
     pub fn heal(&self) {
         self.shared.steer(|gate| gate.faults.end_all());
+    }
+
+    /// Notes every call from now on, and has one of them go wrong if `fault` says which.
+    pub fn trace(&self, fault: Option<(Traced, Wrong)>) {
+        let trace = Trace {
+            fault,
+            ..Trace::default()
+        };
+        self.shared.steer(|gate| gate.faults.trace = Some(trace));
+    }
+
+    /// Ends [`Self::trace`]. Returns the calls, and whether the fault has struck.
+    pub fn end_trace(&self) -> (Vec<Traced>, bool) {
+        let trace = self.shared.steer(|gate| gate.faults.trace.take()).unwrap_or_default();
+        (trace.calls, trace.has_struck)
+    }
+
+    /// Forgets all about the files, so that a test may replace them behind the mount. No process may have any of them open.
+    pub fn forget(&self) {
+        self.shared.disk().forget_all();
     }
 
     /// Every call that is held up now fails, without effect. A killed process ends only when none of its calls is.

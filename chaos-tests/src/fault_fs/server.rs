@@ -23,6 +23,7 @@ use super::answer::{Answer, Row};
 use super::call::{Call, Subject};
 use super::counts::Counts;
 use super::disk::{Disk, Open, Settings};
+use super::fault::Links;
 use super::faults::{Faults, Ruling, Twist, Wait};
 use super::limits::NAME_BYTES_MAX;
 use super::listing::damaged;
@@ -291,9 +292,26 @@ impl Filesystem for Server {
     }
 
     fn link(&self, request: &Request, number: INodeNo, parent: INodeNo, name: &OsStr, reply: ReplyEntry) {
-        let (subject, path) = self.of_name(Call::Create, parent, name);
+        let (mut subject, path) = self.of_name(Call::Create, parent, name);
+        subject.link = Some(Links::Any);
         self.run(request, subject, reply, move |shared, _| {
             shared.disk().link(number.0, &path?)
+        });
+    }
+
+    fn symlink(&self, request: &Request, parent: INodeNo, name: &OsStr, target: &Path, reply: ReplyEntry) {
+        let (mut subject, path) = self.of_name(Call::Create, parent, name);
+        subject.link = Some(Links::Symbolic);
+        let target = target.to_owned();
+        self.run(request, subject, reply, move |shared, _| {
+            shared.disk().symlink(&target, &path?)
+        });
+    }
+
+    fn readlink(&self, request: &Request, number: INodeNo, reply: ReplyData) {
+        let subject = self.of_file(Call::Attributes, number);
+        self.run(request, subject, reply, move |shared, _| {
+            shared.disk().read_link(number.0)
         });
     }
 
@@ -334,12 +352,19 @@ impl Filesystem for Server {
         _owner: Option<LockOwner>,
         reply: ReplyData,
     ) {
-        let subject = self.of_handle(Call::Read, handle);
+        let mut subject = self.of_handle(Call::Read, handle);
+        subject.range = Some(offset..offset + u64::from(size));
         self.run(request, subject, reply, move |shared, twist| {
             let Open::File { file, .. } = shared.disk().handle(handle.0)? else {
                 return Err(Errno::EISDIR.into());
             };
             let mut bytes = read_at(&file, offset, usize::try_from(size).unwrap_or_default())?;
+            if twist.is_empty {
+                bytes.clear();
+            }
+            if twist.is_zeroed {
+                bytes.fill(0);
+            }
             if twist.is_short {
                 bytes.truncate(bytes.len().div_ceil(2));
             }
@@ -409,7 +434,8 @@ impl Filesystem for Server {
     }
 
     fn readdir(&self, request: &Request, number: INodeNo, handle: FileHandle, offset: u64, reply: ReplyDirectory) {
-        let subject = self.of_file(Call::List, number);
+        let mut subject = self.of_file(Call::List, number);
+        subject.range = Some(offset..offset);
         self.run(request, subject, reply, move |shared, twist| {
             let mut disk = shared.disk();
             let entries = if offset == 0 {

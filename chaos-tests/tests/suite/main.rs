@@ -14,6 +14,7 @@ mod lying_links;
 mod machines;
 mod monitoring;
 mod names;
+mod openings;
 mod pebble;
 mod queue;
 mod quickstart;

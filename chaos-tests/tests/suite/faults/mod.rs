@@ -5,6 +5,7 @@ mod files;
 mod link;
 mod machine;
 mod moves;
+mod opening;
 mod power;
 mod rotten_piece;
 mod shelves;

@@ -1,0 +1,84 @@
+//! A fault that strikes one call, and the trace from which a test picks that call.
+
+use std::ops::Range;
+use std::path::PathBuf;
+
+use nix::errno::Errno;
+
+use super::call::{Call, Subject};
+use super::fault::Listing;
+use super::faults::{Ruling, Twist};
+
+/// One call among all that a program makes. It stays the same call when threads get in each other's way.
+#[derive(Clone, Debug, PartialEq, Eq)]
+pub struct Traced {
+    /// Its kind.
+    pub call: Call,
+    /// Below the mount point.
+    pub path: PathBuf,
+    /// How many calls of that kind on that path came before it.
+    pub earlier: usize,
+    /// The offsets that a read asks for.
+    pub range: Option<Range<u64>>,
+}
+
+/// What goes wrong with the call.
+#[derive(Clone, Copy, Debug, PartialEq, Eq)]
+pub enum Wrong {
+    /// One bit of what a read returns is inverted: this one, modulo the number of bits.
+    Bit(u64),
+    /// A read returns zeros.
+    Zeros,
+    /// A read returns nothing, as at the end of the file.
+    End,
+    /// A listing is wrong.
+    Listing(Listing),
+    /// It fails with EIO.
+    Error,
+    /// It and all later calls fail without effect, as if the power were cut.
+    PowerCut,
+}
+
+/// The calls since tracing began, and the fault that waits for one of them.
+#[derive(Default)]
+pub(super) struct Trace {
+    pub(super) calls: Vec<Traced>,
+    pub(super) fault: Option<(Traced, Wrong)>,
+    pub(super) has_struck: bool,
+}
+
+impl Trace {
+    /// Notes a call, and says what becomes of it if the fault concerns it.
+    pub(super) fn judge(&mut self, subject: &Subject) -> Option<Ruling> {
+        if self.has_struck && matches!(self.fault, Some((_, Wrong::PowerCut))) {
+            return Some(Ruling::Fails(Errno::EIO));
+        }
+        // Only the first page of a listing reads the directory.
+        if subject.call == Call::List && subject.range.as_ref().is_none_or(|range| range.start > 0) {
+            return None;
+        }
+        let is_alike = |other: &Traced| other.call == subject.call && other.path == subject.path;
+        let earlier = self.calls.iter().rfind(|other| is_alike(other));
+        let earlier = earlier.map_or(0, |last| last.earlier + 1);
+        self.calls.push(Traced {
+            call: subject.call,
+            path: subject.path.clone(),
+            earlier,
+            range: subject.range.clone(),
+        });
+        let (target, wrong) = self.fault.as_ref()?;
+        if !is_alike(target) || target.earlier != earlier {
+            return None;
+        }
+        self.has_struck = true;
+        let mut twist = Twist::default();
+        match *wrong {
+            Wrong::Bit(bit) => twist.flip = Some(bit),
+            Wrong::Zeros => twist.is_zeroed = true,
+            Wrong::End => twist.is_empty = true,
+            Wrong::Listing(listing) => twist.listing = Some((listing, earlier as u64)),
+            Wrong::Error | Wrong::PowerCut => return Some(Ruling::Fails(Errno::EIO)),
+        }
+        Some(Ruling::Done(twist))
+    }
+}

@@ -1,0 +1,156 @@
+//! All faults that one shelf is opened under.
+
+use std::collections::BTreeSet;
+use std::fmt;
+use std::path::{Path, PathBuf};
+
+use super::rig::Rig;
+use crate::fault_fs::{Call, FileKind, Links, Listing, Traced, Wrong};
+
+const BLOCK: usize = 32 << 10;
+const HEADER: usize = 7;
+
+pub(super) struct Case {
+    /// Its row in the report.
+    pub(super) kind: &'static str,
+    pub(super) fault: Fault,
+}
+
+pub(super) enum Fault {
+    Once(Traced, Wrong),
+    NoLinks(Links),
+    /// The file has another content, or is gone. With that in words.
+    Damage(PathBuf, Option<Vec<u8>>, String),
+}
+
+impl fmt::Display for Fault {
+    fn fmt(&self, f: &mut fmt::Formatter<'_>) -> fmt::Result {
+        match self {
+            Self::Once(call, wrong) => write!(f, "{wrong:?} at {call:?}"),
+            Self::NoLinks(links) => write!(f, "without {links:?} links"),
+            Self::Damage(path, _, what) => write!(f, "{} {what}", path.display()),
+        }
+    }
+}
+
+/// Every case for the shelf of `rig`.
+pub(super) fn all(rig: &Rig) -> Vec<Case> {
+    let mut cases = Vec::new();
+    let mut add = |kind, fault| cases.push(Case { kind, fault });
+    wrong_calls(rig, &mut add);
+    for call in &rig.calls_of_writer {
+        let changes = matches!(
+            call.call,
+            Call::Write | Call::Create | Call::Remove | Call::Rename | Call::Sync
+        );
+        if changes && !is_text_log(&call.path) {
+            add("power cut at a call", Fault::Once(call.clone(), Wrong::PowerCut));
+        }
+    }
+    for links in [Links::Symbolic, Links::Any] {
+        add("no links", Fault::NoLinks(links));
+    }
+    for (path, bytes) in &rig.files {
+        flipped_headers(rig, path, bytes, &mut add);
+        damaged_file(rig, path, bytes, &mut add);
+    }
+    cases
+}
+
+fn wrong_calls(rig: &Rig, add: &mut impl FnMut(&'static str, Fault)) {
+    for (number, call) in (1_u64..).zip(&rig.calls_of_reader) {
+        let once = |wrong| Fault::Once(call.clone(), wrong);
+        match call.call {
+            Call::Read => {
+                let any_bit = Wrong::Bit(number.wrapping_mul(0x9e37_79b9_7f4a_7c15) >> 8);
+                for wrong in [any_bit, Wrong::Zeros, Wrong::End, Wrong::Error] {
+                    add("a read wrong once", once(wrong));
+                }
+            }
+            Call::List => {
+                let names = rig.files.keys().filter(|path| path.starts_with("shelf/db")).count();
+                let short = (0..names).map(Listing::Without);
+                for listing in short.chain([Listing::Empty, Listing::Garbled]) {
+                    add("a listing wrong once", once(Wrong::Listing(listing)));
+                }
+            }
+            _ => {}
+        }
+    }
+}
+
+/// Each bit of each record header: on the disk, and in the last read of it.
+fn flipped_headers(rig: &Rig, path: &Path, bytes: &[u8], add: &mut impl FnMut(&'static str, Fault)) {
+    let headers = headers(path, bytes);
+    for at in headers.iter().flat_map(|start| *start..start + HEADER) {
+        let offset =
+            |call: &Traced| Some(at as u64 - call.range.as_ref().filter(|range| range.contains(&(at as u64)))?.start);
+        let reads = rig
+            .calls_of_reader
+            .iter()
+            .filter(|call| call.call == Call::Read && call.path == path);
+        let last_read = reads.filter_map(|call| Some((call, offset(call)?))).next_back();
+        for bit in 0..8_u8 {
+            let mut flipped = bytes.to_vec();
+            flipped[at] ^= 1 << bit;
+            let what = format!("with bit {bit} of byte {at} flipped");
+            add(
+                "a header bit on the disk",
+                Fault::Damage(path.to_owned(), Some(flipped), what),
+            );
+            if let Some((call, offset)) = last_read {
+                let wrong = Wrong::Bit(8 * offset + u64::from(bit));
+                add("a header bit in one read", Fault::Once(call.clone(), wrong));
+            }
+        }
+    }
+}
+
+fn damaged_file(rig: &Rig, path: &Path, bytes: &[u8], add: &mut impl FnMut(&'static str, Fault)) {
+    let mut damage = |kind, content: Option<&[u8]>, what: String| {
+        add(kind, Fault::Damage(path.to_owned(), content.map(<[u8]>::to_vec), what));
+    };
+    damage("a file missing", None, "missing".to_owned());
+    if !bytes.is_empty() {
+        damage("a file empty", Some(&[]), "empty".to_owned());
+    }
+    let cuts = headers(path, bytes).into_iter();
+    let cuts: BTreeSet<_> = cuts.chain([bytes.len() / 2, bytes.len().saturating_sub(1)]).collect();
+    for cut in cuts.range(1..) {
+        damage("a file cut short", Some(&bytes[..*cut]), format!("cut at {cut}"));
+    }
+    // Each opening gives its manifest and its logs new names.
+    let kind = FileKind::of(path);
+    let is_version = |other: &Path| other == path || is_log(path) && FileKind::of(other) == kind;
+    let older = rig.older.iter().flatten().filter(|(other, _)| is_version(other));
+    let older: BTreeSet<_> = older.map(|(_, older)| older).filter(|older| *older != bytes).collect();
+    for older in older {
+        let what = format!("replaced by an older one of {} bytes", older.len());
+        damage("a file in an older version", Some(older), what);
+    }
+}
+
+fn is_log(path: &Path) -> bool {
+    matches!(FileKind::of(path), FileKind::Manifest | FileKind::Wal)
+}
+
+fn is_text_log(path: &Path) -> bool {
+    path.file_name()
+        .is_some_and(|name| name.to_string_lossy().starts_with("LOG"))
+}
+
+/// Where the record headers of a manifest or write-ahead log begin.
+fn headers(path: &Path, bytes: &[u8]) -> Vec<usize> {
+    let (mut starts, mut at) = (Vec::new(), 0);
+    while let Some(&[.., low, high, kind]) = bytes.get(at..at + HEADER)
+        && kind != 0
+        && is_log(path)
+    {
+        starts.push(at);
+        at += HEADER + usize::from(u16::from_le_bytes([low, high]));
+        if BLOCK - at % BLOCK < HEADER {
+            at = at.next_multiple_of(BLOCK);
+        }
+    }
+    starts
+}

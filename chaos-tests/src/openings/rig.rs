@@ -1,0 +1,230 @@
+//! One stopped shelf, and copies of it that are opened under a fault.
+
+use std::fs;
+use std::io::Read;
+use std::ops::ControlFlow;
+use std::path::{Path, PathBuf};
+use std::process::{Command, Stdio};
+use std::sync::mpsc;
+use std::thread;
+
+use clap::ValueEnum;
+use shelf::{Column, Engine, KeyRange, RocksEngine, SharedPool, ShelfLabel};
+use tempfile::TempDir;
+
+use super::cases::Fault;
+use super::files::{self, Files};
+use super::user::{DOUBTFUL, REFUSED, Task};
+use crate::fault_fs::{self, FileKind, Loss, Mount, Traced, Wrong};
+use crate::process::limits::PATIENCE;
+
+/// Openings that have written to the shelf before its last one.
+const EARLIER_OPENINGS: usize = 2;
+
+/// How the last opening of the shelf has ended.
+#[derive(Clone, Copy, Debug, PartialEq, Eq)]
+pub(super) enum Stop {
+    InOrder,
+    PowerCut,
+}
+
+/// How a case may end.
+pub(super) enum Outcome {
+    RowsEqual,
+    Refused,
+    NotStruck,
+}
+
+type Rows = Vec<(&'static str, Vec<u8>, Vec<u8>)>;
+
+pub(super) struct Rig {
+    /// The shelf and the state directory of its node.
+    pub(super) files: Files,
+    /// The same after each earlier opening.
+    pub(super) older: Vec<Files>,
+    /// What a process does that opens the shelf, reads it and closes it.
+    pub(super) calls_of_reader: Vec<Traced>,
+    /// The same for one that also writes.
+    pub(super) calls_of_writer: Vec<Traced>,
+    /// What the writer of the shelf said that its replicas have.
+    acknowledged: String,
+    /// All rows of its database.
+    rows: Rows,
+    program: PathBuf,
+    pool: SharedPool,
+    mount: Mount,
+    _dir: TempDir,
+}
+
+impl Rig {
+    pub(super) fn new(program: &Path, stop: Stop) -> Self {
+        let dir = tempfile::tempdir().expect("a directory can be made");
+        let at = dir.path().join("mounted");
+        fs::create_dir(&at).expect("a directory can be made");
+        let mut rig = Self {
+            files: Files::new(),
+            older: Vec::new(),
+            calls_of_reader: Vec::new(),
+            calls_of_writer: Vec::new(),
+            acknowledged: String::new(),
+            rows: Rows::new(),
+            program: program.to_owned(),
+            pool: SharedPool::new(1, 8 << 20).expect("threads can be started"),
+            mount: Mount::new(&dir.path().join("behind"), &at, 0).expect("it can be mounted"),
+            _dir: dir,
+        };
+        rig.write_shelf(stop);
+        rig.calls_of_writer = rig.trace(Task::Extend);
+        rig.calls_of_reader = rig.trace(Task::Read);
+        rig.rows = rig.stored_rows().expect("it opens without a fault");
+        rig
+    }
+
+    fn write_shelf(&mut self, stop: Stop) {
+        files::write(self.mount.files(), &Files::new());
+        for _ in 0..EARLIER_OPENINGS {
+            self.on_mount(Task::Write);
+            self.older.push(files::read(self.mount.files()));
+        }
+        self.acknowledged = self.on_mount(match stop {
+            Stop::InOrder => Task::Install,
+            Stop::PowerCut => Task::InstallAndDie,
+        });
+        // With this seed a part of the last write is left.
+        let lost = self.mount.lose_unsynced(Loss::Some { seed: 1 });
+        lost.expect("files can be changed");
+        self.files = files::read(self.mount.files());
+    }
+
+    /// The calls of a task without a fault.
+    fn trace(&self, task: Task) -> Vec<Traced> {
+        self.reset(&self.files);
+        self.mount.trace(None);
+        assert_eq!(self.on_mount(task), self.acknowledged, "without a fault");
+        self.mount.end_trace().0
+    }
+
+    /// Runs a case. The error says what must not have happened.
+    pub(super) fn run(&self, fault: &Fault) -> Result<Outcome, String> {
+        match fault {
+            Fault::Once(call, wrong) => self.run_once(call, *wrong),
+            Fault::NoLinks(links) => {
+                self.reset(&self.files);
+                let fault = self.mount.inject(fault_fs::Fault::NoLinks(*links));
+                let said = self.on_mount(Task::Read);
+                self.mount.end(fault);
+                self.expect_all_rows(&said)
+            }
+            Fault::Damage(path, content, _) => self.run_damaged(path, content.clone()),
+        }
+    }
+
+    fn run_once(&self, call: &Traced, wrong: Wrong) -> Result<Outcome, String> {
+        let is_cut = wrong == Wrong::PowerCut;
+        self.reset(&self.files);
+        self.mount.trace(Some((call.clone(), wrong)));
+        let said = self.on_mount(if is_cut { Task::Extend } else { Task::Read });
+        let (calls, has_struck) = self.mount.end_trace();
+        let outcome = if is_cut {
+            let seed = calls.len() as u64;
+            let lost = self.mount.lose_unsynced(Loss::Some { seed });
+            lost.expect("files can be changed");
+            self.expect_acknowledged(&self.behind_mount(Task::ReadOnce))?
+        } else {
+            self.expect_all_rows(&said)?
+        };
+        Ok(if has_struck { outcome } else { Outcome::NotStruck })
+    }
+
+    fn run_damaged(&self, damaged: &Path, content: Option<Vec<u8>>) -> Result<Outcome, String> {
+        let mut before = self.files.clone();
+        before.remove(damaged);
+        before.extend(content.map(|content| (damaged.to_owned(), content)));
+        self.reset(&before);
+        let said = self.behind_mount(Task::ReadOnce);
+        let after = files::read(self.mount.files());
+        let lost = if said.starts_with(REFUSED) {
+            before.iter().find(|(path, content)| after.get(*path) != Some(content))
+        } else if said.starts_with(DOUBTFUL) && FileKind::of(damaged) == FileKind::Wal {
+            // It has opened: its old files are kept aside, and a compaction may have merged tables.
+            let counts = |path: &Path| path.starts_with("shelf/db") && FileKind::of(path) != FileKind::Sst;
+            let is_kept = |content| after.values().any(|kept| kept == content);
+            before.iter().find(|(path, content)| counts(path) && !is_kept(*content))
+        } else if said.starts_with(DOUBTFUL) && damaged.starts_with("state/marks") {
+            return self.expect_stored_rows().map(|()| Outcome::Refused);
+        } else {
+            return self.expect_all_rows(&said);
+        };
+        match lost {
+            Some((lost, _)) => Err(format!("{} is lost; {said}", lost.display())),
+            None => Ok(Outcome::Refused),
+        }
+    }
+
+    fn expect_acknowledged(&self, said: &str) -> Result<Outcome, String> {
+        match said == self.acknowledged {
+            true => Ok(Outcome::RowsEqual),
+            false => Err(format!("{said:?} instead of {:?}", self.acknowledged)),
+        }
+    }
+
+    /// What the opening served has to be right, and so has what it left.
+    fn expect_all_rows(&self, said: &str) -> Result<Outcome, String> {
+        let outcome = self.expect_acknowledged(said)?;
+        self.expect_stored_rows().map(|()| outcome)
+    }
+
+    fn expect_stored_rows(&self) -> Result<(), String> {
+        match self.stored_rows()? == self.rows {
+            true => Ok(()),
+            false => Err("the stored rows differ".to_owned()),
+        }
+    }
+
+    fn stored_rows(&self) -> Result<Rows, String> {
+        let database = self.mount.files().join("shelf/db");
+        let engine = RocksEngine::open(&ShelfLabel::new("stored", 1), &database, &self.pool);
+        let (engine, mut rows) = (engine.map_err(|error| error.to_string())?, Rows::new());
+        for column in Column::ALL {
+            let scanned = engine.scan_once(column, &KeyRange::all(), &mut |key, value| {
+                rows.push((column.name(), key.to_vec(), value.to_vec()));
+                ControlFlow::Continue(())
+            });
+            scanned.map_err(|error| error.to_string())?;
+        }
+        Ok(rows)
+    }
+
+    fn reset(&self, files: &Files) {
+        self.mount.forget();
+        files::write(self.mount.files(), files);
+    }
+
+    fn on_mount(&self, task: Task) -> String {
+        self.use_shelf(task, self.mount.at())
+    }
+
+    /// Much faster, and without faults of calls.
+    fn behind_mount(&self, task: Task) -> String {
+        self.use_shelf(task, self.mount.files())
+    }
+
+    /// What a process says that does the task.
+    fn use_shelf(&self, task: Task, root: &Path) -> String {
+        let mut command = Command::new(&self.program);
+        let task = task.to_possible_value().expect("none is hidden");
+        command.args(["use-shelf", task.get_name()]).arg(root);
+        let mut child = command.stdout(Stdio::piped()).spawn().expect("it starts");
+        let mut output = child.stdout.take().expect("a pipe");
+        let (sender, said) = mpsc::channel();
+        thread::spawn(move || {
+            let mut text = String::new();
+            // Nobody listens after the timeout.
+            let _ = sender.send(output.read_to_string(&mut text).map(|_| text));
+        });
+        let said = said.recv_timeout(PATIENCE);
+        child.kill().expect("it is ours");
+        child.wait().expect("it ends");
+        said.map_or_else(|_| "it hangs".to_owned(), |text| text.expect("text").trim().to_owned())
+    }
+}

@@ -1,0 +1,221 @@
+//! The process that uses the shelf. It says one line: a digest of what the replicas have, or why it has none.
+
+use std::error::Error;
+use std::fs;
+use std::hash::{DefaultHasher, Hash, Hasher};
+use std::ops::ControlFlow;
+use std::path::Path;
+use std::sync::mpsc;
+use std::thread;
+
+use bytes::Bytes;
+use clap::ValueEnum;
+use mail_model::{ClusterId, GroupId, Level, LogIndex, NodeId, ReplicaId, ShelfId};
+use shelf::{
+    Done, KeyRange, LogEntry, Next, Opened, ReplicaStore, SharedPool, Shelf, ShelfConfig, ShelfError, ShelfIdentity,
+    StateTxn, Trial, piece,
+};
+
+use crate::process::limits::{LOOK_EVERY, PATIENCE};
+
+pub(super) const REFUSED: &str = "refused";
+pub(super) const DOUBTFUL: &str = "doubtful";
+
+/// Gets entries, state and votes in each opening.
+const WRITTEN: ReplicaId = ReplicaId(1);
+/// Gets a snapshot.
+const INSTALLED: ReplicaId = ReplicaId(2);
+/// Is made by the last write that is synced.
+const LAST: ReplicaId = ReplicaId(3);
+/// Gets what may be lost, and is left out of the digest.
+const EXTRA: ReplicaId = ReplicaId(4);
+const SNAPSHOT_BLOBS: u64 = 3;
+/// Examinations and openings after which a single misread must be over.
+const TRIALS_MAX: usize = 5;
+
+type Outcome<T> = Result<T, Box<dyn Error>>;
+
+/// What to do with the shelf.
+#[derive(Clone, Copy, Debug, PartialEq, Eq, ValueEnum)]
+pub enum Task {
+    /// Make it if it is not there, and write to it
+    Write,
+    /// Write, install a snapshot, and write again
+    Install,
+    /// The same, then end in the middle of a write
+    InstallAndDie,
+    /// Read it, and open it again as the verdicts say
+    Read,
+    /// Read it if it opens at once
+    ReadOnce,
+    /// The same, then install a snapshot in another replica
+    Extend,
+}
+
+/// Does the task with the shelf and the state directory below `root`, and prints its line.
+pub fn run(task: Task, root: &Path) {
+    match work(task, root) {
+        Ok(digest) => println!("rows {digest:016x}"),
+        Err(error) => println!("{error}"),
+    }
+}
+
+fn work(task: Task, root: &Path) -> Outcome<u64> {
+    let (cluster, node, shelf) = (ClusterId([1; 16]), NodeId([2; 16]), ShelfId([3; 16]));
+    let config = ShelfConfig {
+        name: "tested".to_owned(),
+        dir: root.join("shelf"),
+        cluster,
+        node,
+        state_dir: root.join("state"),
+        siblings: Vec::new(),
+        epoch: 1,
+        knows: Level::KNOWN,
+    };
+    let pool = SharedPool::new(1, 8 << 20)?;
+    if task == Task::Write && !config.dir.join("db").exists() {
+        shelf::init(
+            &config.name,
+            &config.dir,
+            &ShelfIdentity { cluster, node, shelf },
+            &pool,
+        )?;
+    }
+    let mut trials = Vec::new();
+    loop {
+        let trial = match shelf::open(&config, &pool) {
+            Ok(Opened::Sound(shelf, _)) => {
+                let outcome = work_on(&shelf, task, &config);
+                assert!(shelf.close(PATIENCE));
+                match (outcome, shelf.failure()) {
+                    (Err(_), Some(failure)) if task == Task::Read => Trial::Failed(failure),
+                    (outcome, _) => return outcome,
+                }
+            }
+            Ok(Opened::Doubtful(doubtful)) => {
+                let verdict = doubtful.verdict();
+                assert!(doubtful.close(PATIENCE));
+                return Err(format!("{DOUBTFUL}: {verdict}").into());
+            }
+            Err(error) if task == Task::Read => Trial::NotOpened(error),
+            Err(error) => return Err(format!("{REFUSED}: {error}").into()),
+        };
+        trials.extend([trial, Trial::Looked(shelf::examine(&config))]);
+        if shelf::judge(&[], &trials).next != Next::Open || trials.len() > TRIALS_MAX {
+            return Err(format!("{REFUSED}: {trials:?}").into());
+        }
+    }
+}
+
+fn work_on(shelf: &Shelf, task: Task, config: &ShelfConfig) -> Outcome<u64> {
+    match task {
+        Task::Read | Task::ReadOnce => return digest(shelf),
+        Task::Extend => {
+            let store = shelf.create_replica(EXTRA, GroupId(1))?;
+            write(&store, 100)?;
+            install(&store)?;
+            write(&store, 20_000)?;
+            return digest(shelf);
+        }
+        Task::Write => write(&replica(shelf, WRITTEN)?, 100)?,
+        Task::Install | Task::InstallAndDie => {
+            write(&replica(shelf, WRITTEN)?, 40_000)?;
+            install(&replica(shelf, INSTALLED)?)?;
+            write(&replica(shelf, WRITTEN)?, 100)?;
+            replica(shelf, LAST)?;
+        }
+    }
+    wait_for_mark(shelf, config);
+    let digest = digest(shelf)?;
+    if task == Task::InstallAndDie {
+        let store = shelf.replica(WRITTEN)?;
+        put_state(&store, LogIndex(0), b"torn", vec![7; 20_000])?;
+        println!("rows {digest:016x}");
+        nix::sys::signal::raise(nix::sys::signal::SIGKILL)?;
+    }
+    Ok(digest)
+}
+
+fn replica(shelf: &Shelf, id: ReplicaId) -> Result<ReplicaStore, ShelfError> {
+    shelf.replica(id).or_else(|_| shelf.create_replica(id, GroupId(1)))
+}
+
+/// An entry with a head of so many bytes and a blob, a row of state, and a vote, which syncs that.
+fn write(store: &ReplicaStore, head_bytes: usize) -> Outcome<()> {
+    let index = LogIndex(store.bounds()?.last.map_or(0, |(last, _)| last.0 + 1));
+    let entry = LogEntry::new(index, vec![9; head_bytes].into(), Some(blob(index)));
+    durably(|done| store.append(vec![entry], done))?;
+    put_state(store, index, &index.0.to_be_bytes(), vec![8; 50])?;
+    durably(|done| store.save_vote(format!("vote {index}").into(), done))
+}
+
+fn put_state(store: &ReplicaStore, index: LogIndex, key: &[u8], value: Vec<u8>) -> Result<(), ShelfError> {
+    let view = store.state_view()?;
+    let mut changes = StateTxn::new(&view, index);
+    changes.put(key, value);
+    store.write_state(index, &changes.finish().batch)
+}
+
+/// Its blobs are in no write-ahead log, and their flush begins another one.
+fn install(store: &ReplicaStore) -> Outcome<()> {
+    let staging = store.stage(b"snapshot")?;
+    staging.put_state([(b"row", Bytes::from_static(b"installed"))])?;
+    staging.put_blobs((0..SNAPSHOT_BLOBS).map(|index| (LogIndex(index), blob(LogIndex(index)))))?;
+    let gathered = staging.complete()?;
+    durably(|done| gathered.install(LogIndex(SNAPSHOT_BLOBS), done))
+}
+
+fn blob(index: LogIndex) -> Bytes {
+    let text = format!("the body of entry {index}");
+    piece::encode(text.as_bytes(), piece::PiecePlace::Whole)
+        .expect("it is small")
+        .record
+}
+
+fn durably(begin: impl FnOnce(Done)) -> Outcome<()> {
+    let (sender, receiver) = mpsc::channel();
+    begin(Box::new(move |result| drop(sender.send(result))));
+    Ok(receiver.recv()??)
+}
+
+/// A single node knows of a lost end of its log only by the mark, which is written once a second.
+fn wait_for_mark(shelf: &Shelf, config: &ShelfConfig) {
+    let wanted = shelf.high_water().to_le_bytes();
+    let has_it = |file: fs::DirEntry| {
+        // The batch number in each of the two slots, see docs/developer/formats.md.
+        let bytes = fs::read(file.path()).unwrap_or_default();
+        [25, 4096 + 25].iter().any(|at| bytes.get(*at..at + 8) == Some(&wanted))
+    };
+    let marks = || {
+        fs::read_dir(config.state_dir.join("marks"))
+            .into_iter()
+            .flatten()
+            .flatten()
+    };
+    while !marks().any(has_it) {
+        thread::sleep(LOOK_EVERY);
+    }
+    for mark in marks() {
+        fs::File::open(mark.path())
+            .and_then(|file| file.sync_all())
+            .expect("it can be synced");
+    }
+}
+
+fn digest(shelf: &Shelf) -> Outcome<u64> {
+    let mut hasher = DefaultHasher::new();
+    for replica in shelf.replicas()?.into_iter().filter(|replica| replica.id != EXTRA) {
+        let store = shelf.replica(replica.id)?;
+        (format!("{replica:?}"), store.vote()).hash(&mut hasher);
+        for entry in store.read_log(LogIndex(0)..LogIndex(u64::MAX), usize::MAX, true)? {
+            (entry.index.0, entry.head, entry.blob).hash(&mut hasher);
+        }
+        let indexes: Vec<_> = (0..SNAPSHOT_BLOBS).map(LogIndex).collect();
+        store.blobs(&indexes)?.hash(&mut hasher);
+        store.state_view()?.scan(&KeyRange::all(), &mut |key, value| {
+            (key, value).hash(&mut hasher);
+            ControlFlow::Continue(())
+        })?;
+    }
+    Ok(hasher.finish())
+}

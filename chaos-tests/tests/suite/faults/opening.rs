@@ -1,0 +1,141 @@
+//! One node of three starts on a shelf with one fault, while clients deliver and read: none of them sees less than was acknowledged,
+//! and the tool names the cause. `make openings` runs every fault here, the suite the first two.
+
+use std::fs;
+use std::path::{Path, PathBuf};
+
+use chaos_tests::fault_fs::{Call, Listing, Loss, Traced, Wrong, may_mount};
+use chaos_tests::process::{Cluster, Shape};
+
+use super::support::Letters;
+
+const THREE: Shape = Shape {
+    nodes: 3,
+    shelves: 1,
+    groups: 2,
+    accounts: 3,
+};
+const IN_SUITE: usize = 2;
+/// The bit of a record header that makes its length point past the end of the file.
+const LENGTH_BIT: (usize, u8) = (5, 6);
+
+#[derive(Clone, Copy, Debug)]
+enum Fault {
+    /// The read of the manifest that counts has that bit wrong, in its first record.
+    MisreadManifest,
+    /// The third listing, which counts, is empty.
+    EmptyListing,
+    /// The largest file with this text in its name is changed.
+    Damage(&'static str, fn(&mut Vec<u8>)),
+    Missing(&'static str),
+}
+
+/// Each with words that the tool has to say.
+const FAULTS: &[(Fault, &str)] = &[
+    (Fault::MisreadManifest, "two reads of MANIFEST"),
+    (Fault::Damage("MANIFEST", |log| flip_from_end(log, 3)), "a flipped bit"),
+    (Fault::EmptyListing, "two listings differ"),
+    (Fault::Damage(".log", |log| flip_from_end(log, 1)), "a flipped bit"),
+    (
+        Fault::Damage("MANIFEST", |log| log.truncate(start_from_end(log, 3))),
+        "were synced",
+    ),
+    (Fault::Damage(".log", Vec::clear), "had acknowledged"),
+    (Fault::Missing(".log"), "is missing"),
+    (Fault::Missing(".sst"), ".sst is missing"),
+    (Fault::Damage(".blob", |file| file.truncate(9)), ".blob has 9 bytes"),
+];
+
+/// Where the record begins that is so many from the end of the first block.
+fn start_from_end(log: &[u8], count: usize) -> usize {
+    let next = |at: &usize| Some(at + 7 + usize::from(u16::from_le_bytes(*log.get(at + 4..)?.first_chunk()?)));
+    let starts = std::iter::successors(Some(0), next).take_while(|at| at + 7 < log.len().min(32 << 10));
+    let starts: Vec<_> = starts.collect();
+    starts[starts.len() - count]
+}
+
+fn flip_from_end(log: &mut [u8], count: usize) {
+    log[start_from_end(log, count) + LENGTH_BIT.0] ^= 1 << LENGTH_BIT.1;
+}
+
+fn largest(database: &Path, text: &str) -> PathBuf {
+    let files = fs::read_dir(database)
+        .expect("listed")
+        .map(|file| file.expect("listed"));
+    let files = files.filter(|file| file.file_name().to_string_lossy().contains(text));
+    let file = files.max_by_key(|file| file.metadata().expect("there").len());
+    file.expect("there is one").path()
+}
+
+fn inject(cluster: &Cluster, fault: Fault) {
+    let mount = cluster.shelf(1, 1);
+    let database = mount.files().join("db");
+    // An examination makes the two calls before it.
+    let third = |call, path: &Path| Traced {
+        call,
+        path: path.strip_prefix(mount.files()).expect("below").to_owned(),
+        earlier: if call == Call::Read { 4 } else { 2 },
+        range: None,
+    };
+    match fault {
+        Fault::MisreadManifest => {
+            let bit = Wrong::Bit(8 * LENGTH_BIT.0 as u64 + u64::from(LENGTH_BIT.1));
+            mount.trace(Some((third(Call::Read, &largest(&database, "MANIFEST")), bit)));
+        }
+        Fault::EmptyListing => mount.trace(Some((third(Call::List, &database), Wrong::Listing(Listing::Empty)))),
+        Fault::Damage(text, change) => {
+            let path = largest(&database, text);
+            let mut bytes = fs::read(&path).expect("read");
+            change(&mut bytes);
+            fs::write(path, bytes).expect("written");
+        }
+        Fault::Missing(text) => fs::remove_file(largest(&database, text)).expect("removed"),
+    }
+}
+
+#[test]
+fn one_fault_in_the_opening_of_one_node_of_three_reaches_no_client_and_is_named() {
+    if !may_mount() {
+        return;
+    }
+    let is_whole = std::env::var_os("OPENING_FAULTS_ALL").is_some();
+    let rounds = FAULTS.iter().enumerate().map(|(round, fault)| (fault, round % 2 == 1));
+    let others = rounds.clone().map(|(fault, is_cut)| (fault, !is_cut));
+    let mut cluster = Cluster::start_on_mounts(THREE, 1);
+    // The status has the cause for as long as the shelf is suspect.
+    let text = fs::read_to_string(cluster.file()).expect("read");
+    fs::write(
+        cluster.file(),
+        text.replace("shelf_probation_s = 2", "shelf_probation_s = 600"),
+    )
+    .expect("written");
+    let mut letters = Letters::default();
+    for (&(fault, cause), is_cut) in rounds.chain(others).take(if is_whole { usize::MAX } else { IN_SUITE }) {
+        // The newest tables are then those of the last opening, and the log has more.
+        letters.deliver(&cluster, 1, 5);
+        cluster.stop_node(1);
+        cluster.start_node(1);
+        cluster.wait_until_up(1);
+        letters.deliver(&cluster, 1, 5);
+        cluster.wait_until_whole();
+        if is_cut {
+            cluster.cut_power(&[1], Loss::Everything);
+        } else {
+            cluster.stop_node(1);
+        }
+        inject(&cluster, fault);
+        cluster.start_node(1);
+        letters.deliver(&cluster, 2, 2);
+        cluster.wait_until_up(1);
+        letters.assert_intact(&cluster);
+        let status = cluster.wait_for_shelf(1, 1, &["suspect"]).to_string();
+        let explained = cluster.told(&["shelf", "explain", "n1/shelf1"]).to_string();
+        for told in [status, explained] {
+            assert!(told.contains(cause), "{fault:?}, power cut: {is_cut}: {told}");
+        }
+        cluster.shelf(1, 1).end_trace();
+        cluster.wait_until_whole();
+        letters.assert_intact(&cluster);
+    }
+    assert!(cluster.tool(&["check"]).status.success(), "replicas differ");
+}

@@ -1,0 +1,16 @@
+//! A seeded sample of `make openings`: a shelf that is opened under one fault has all its rows, or is refused and loses no file.
+
+use std::path::Path;
+
+use chaos_tests::fault_fs::may_mount;
+use chaos_tests::openings::{self, Sample};
+
+#[test]
+fn i06_one_fault_in_an_opening_loses_nothing() {
+    if !may_mount() {
+        return;
+    }
+    let sample = Sample { seed: 1, per_kind: 6 };
+    let report = openings::run(Path::new(env!("CARGO_BIN_EXE_chaos")), sample);
+    assert!(report.failures.is_empty() && report.passed() >= 60, "{report}");
+}
