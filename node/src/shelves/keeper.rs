@@ -13,7 +13,7 @@ use directory::Subject;
 use mail_model::ShelfId;
 use replication::Room;
 use shelf::limits::MENDED_PER_DAY_MAX;
-use shelf::{ErrorClass, Incident, ScrubReport, Shelf, ShelfConfig, ShelfError, ShelfLabel, Trial, Verdict};
+use shelf::{ErrorClass, Incident, ScrubReport, Shelf, ShelfConfig, Trial, Verdict};
 use tokio::sync::{mpsc, oneshot, watch};
 use tokio::task::{JoinHandle, spawn_blocking};
 use tokio::time::{MissedTickBehavior, interval, timeout};
@@ -280,6 +280,10 @@ impl Keeper {
         match done {
             Done::Released => (Event::Released, self.picture.borrow().reason.clone()),
             Done::Looked(Ok(InUse { shelf, doubt })) => {
+                if self.health.state() == State::Stalled {
+                    // The timeout may have come after the opening said so.
+                    self.looker.replicator.shelf_is_back(self.id);
+                }
                 self.begin_upkeep(shelf.clone());
                 self.picture.send_modify(|picture| {
                     (picture.opened, picture.doubt) = (Some(shelf), doubt.clone());
@@ -348,9 +352,6 @@ impl Keeper {
     /// Reports an opening that hangs. Its thread cannot be stopped, and the other shelves go on.
     fn time_out(&self) -> (Event, String) {
         let reason = format!("opening it has not finished after {} s", SHELF_OPEN_TIMEOUT.as_secs());
-        let label = ShelfLabel::new(&self.config.name, self.config.epoch);
-        let error = ShelfError::new(&label, ErrorClass::Stalled, "open shelf", &reason);
-        self.case().note(Trial::NotOpened(error));
         self.looker.replicator.shelf_is_away(self.id);
         (Event::OpenTimedOut, reason)
     }

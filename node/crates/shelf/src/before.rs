@@ -43,7 +43,13 @@ pub(crate) fn keep(shelf: &Path, names: impl IntoIterator<Item = impl AsRef<Path
     for name in names {
         match fs::hard_link(database.join(&name), unfinished.join(&name)) {
             Err(error) if has_no_links(&error) => {
+                let is_this_file = can_link_own_file(&unfinished)?;
                 remove(shelf, UNFINISHED)?;
+                if is_this_file {
+                    let name = name.as_ref().display();
+                    let detail = format!("cannot link {DATABASE}/{name}: it must belong to the node's user");
+                    return Err(io::Error::new(io::ErrorKind::PermissionDenied, detail));
+                }
                 return Ok(false);
             }
             linked => linked?,
@@ -52,6 +58,16 @@ pub(crate) fn keep(shelf: &Path, names: impl IntoIterator<Item = impl AsRef<Path
     crashsafe::sync_dir(&unfinished)?;
     crashsafe::rename(shelf, &unfinished, &shelf.join(BEFORE))?;
     Ok(true)
+}
+
+/// Linux refuses to link another user's file with the same error as a file system without links.
+fn can_link_own_file(dir: &Path) -> io::Result<bool> {
+    let own = dir.join("probe");
+    fs::File::create(&own)?;
+    match fs::hard_link(own, dir.join("probe-link")) {
+        Err(error) if has_no_links(&error) => Ok(false),
+        linked => linked.map(|()| true),
+    }
 }
 
 /// The opening was right: the second names go.

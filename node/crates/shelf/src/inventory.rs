@@ -164,11 +164,10 @@ impl<'r> Reader<'r> {
         for number in numbers {
             let (name, mut log) = (Kind::Log.name(number), WriteAheadLog::default());
             let copy = self.log(name.clone(), |record| log.apply(record))?;
-            let missing = log.predecessor.map(|named| named.number);
-            if let Some(missing) =
-                missing.filter(|named| *named >= oldest && previous.is_none_or(|log| log.number != *named))
-            {
-                return Err(self.damage(format_args!("{} is missing", Kind::Log.name(missing))));
+            let needed = log.predecessor.filter(|named| named.number >= oldest);
+            let needed = needed.map(|named| Kind::Log.name(named.number));
+            if let Some(missing) = needed.filter(|name| !self.files.contains_key(name)) {
+                return Err(self.damage(format_args!("{missing} is missing")));
             }
             has_gap |= previous.is_some_and(|previous| match log.predecessor {
                 Some(named) => named != previous,

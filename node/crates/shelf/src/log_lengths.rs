@@ -18,6 +18,7 @@ use parking_lot::Mutex;
 
 use crate::crashsafe;
 use crate::database_files::{self, CURRENT, Kind};
+use crate::disk_bytes;
 use crate::error::{ShelfError, ShelfLabel};
 use crate::identity::DATABASE;
 use crate::log_records::{self, BLOCK_BYTES};
@@ -115,6 +116,8 @@ fn durable_length(path: &Path) -> io::Result<u64> {
     let file = File::open(path)?;
     let mut end = file.metadata()?.len();
     file.sync_data()?;
+    // After a failed sync of RocksDB's, the cache has bytes that the disk lacks.
+    disk_bytes::forget(&file)?;
     while end > 0 {
         let start = (end - 1) / BLOCK_BYTES as u64 * BLOCK_BYTES as u64;
         let mut block = vec![0; (end - start) as usize];

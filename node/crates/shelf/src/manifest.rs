@@ -65,7 +65,7 @@ enum Part {
 struct Edit {
     column: u64,
     log: Option<u64>,
-    /// Whether it has more than the counters that every edit carries.
+    /// Whether it has more than counters.
     has_content: bool,
     ends_snapshot: bool,
 }
@@ -76,7 +76,10 @@ impl Manifest {
         let (mut fields, mut edit) = (Fields(record), Edit::default());
         while !fields.0.is_empty() {
             let tag = fields.number()?;
-            edit.has_content |= !matches!(tag, NEXT_FILE | LAST_SEQUENCE | PREVIOUS_LOG | DATABASE_ID);
+            edit.has_content |= !matches!(
+                tag,
+                NEXT_FILE | LAST_SEQUENCE | PREVIOUS_LOG | HIGHEST_COLUMN | DATABASE_ID
+            );
             self.apply_field(tag, &mut fields, &mut edit)?;
         }
         if let Some(log) = edit.log {

@@ -140,6 +140,7 @@ impl Recovery<'_> {
 
     /// Opens it on a file system without hard links, where nothing can be rolled back.
     fn open_in_place(&self, inventory: &Inventory, older: Option<String>) -> Result<Recovered, ShelfError> {
+        tracing::warn!(shelf = %self.label.name, "the file system has no hard links, so a misread opening cannot be rolled back");
         let database = self.database();
         let cut_off = || {
             let folder = aside::make_folder_for_files(self.dir)?;
@@ -216,8 +217,9 @@ impl Recovery<'_> {
         };
         let (size, path) = (wanted[&number], self.database().join(Kind::Blobs.name(number)));
         let path = path.display();
-        let detail =
-            format_args!("{fault} (to go on without the message bodies that it lacks: truncate -s {size} {path})");
+        let detail = format_args!(
+            "{fault} (to go on without the message bodies that it lacks, as the node's user: truncate -s {size} {path})"
+        );
         Err(ShelfError::damage(self.label, CHECK, detail))
     }
 
