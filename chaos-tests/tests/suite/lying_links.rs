@@ -107,7 +107,12 @@ fn write_for_ever(shelf: &Shelf) {
         shelf.create_replica(REPLICA, GROUP)
     };
     let store = store.expect("opens");
-    for index in count(&store).expect("the link is well").. {
+    let first = count(&store).expect("the link is well");
+    for index in first.. {
+        if index > first + 2 * ACKNOWLEDGED {
+            // From here on the test only waits for a mark, and more entries would only take time.
+            thread::sleep(Duration::from_millis(100));
+        }
         let (sender, receiver) = mpsc::channel();
         let text = index.to_string().repeat(500);
         let blob = piece::encode(text.as_bytes(), piece::PiecePlace::Whole).expect("small");
