@@ -1,5 +1,5 @@
 //! Mail programs that were not written here, driven from tests: swaks, curl, Python's smtplib, imaplib and poplib,
-//! mbsync and fetchmail. What they agree on, a server of ours did not make up.
+//! mbsync, fetchmail and mutt. What they agree on, a server of ours did not make up.
 //!
 //! They panic when a program is missing or fails in a way that is not the answer to a message, with all that it wrote.
 //!
@@ -14,12 +14,14 @@ use crate::process::Cluster;
 mod curl;
 mod fetchmail;
 mod mbsync;
+mod mutt;
 mod python;
 mod swaks;
 
 pub use curl::Curl;
 pub use fetchmail::{Fetching, Fetchmail};
 pub use mbsync::{LocalMessage, Mbsync};
+pub use mutt::Mutt;
 pub use python::{Python, Read};
 pub use swaks::Swaks;
 

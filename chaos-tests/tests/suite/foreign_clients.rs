@@ -7,8 +7,9 @@ use std::fs;
 use std::path::Path;
 use std::thread;
 
-use chaos_tests::clients::{Answer, Curl, Errand, Place, Protocol, Python, Read, Sender, Swaks, address};
+use chaos_tests::clients::{Answer, Curl, Errand, Mutt, Place, Protocol, Python, Read, Sender, Swaks, address};
 use chaos_tests::mail::{self, Ledger, Message, Refusal, as_pop3_sends, as_smtp_carries, smtp_refusal};
+use chaos_tests::process::client::{Imap, patiently};
 use chaos_tests::process::{Cluster, Shape};
 use tempfile::TempDir;
 
@@ -399,4 +400,36 @@ fn messages_appended_together_are_there_together_or_not_at_all() {
     }
     let check = cluster.tool(&["check"]);
     assert!(check.status.success(), "{}", String::from_utf8_lossy(&check.stdout));
+}
+
+#[test]
+fn mutt_and_neomutt_send_with_their_default_settings() {
+    let cluster = Cluster::start(Shape {
+        nodes: 1,
+        shelves: 1,
+        groups: 1,
+        accounts: 2,
+    });
+    let dir = tempfile::tempdir().expect("a directory");
+    let offers_scram = || {
+        let stream = std::net::TcpStream::connect(("127.0.0.1", cluster.port(1, 143))).expect("it listens");
+        let greeting = std::io::BufRead::lines(std::io::BufReader::new(stream)).next();
+        let greeting = greeting.expect("a greeting").expect("it is text");
+        greeting.contains("AUTH=SCRAM").then_some(()).ok_or(greeting)
+    };
+    patiently(|_| true, offers_scram).expect("every account has keys for SCRAM");
+    for mutt in Mutt::ALL {
+        for port in [465, 587] {
+            let sent = mutt.send(
+                &Place::new(&cluster, 1, dir.path()),
+                port,
+                (1, 2),
+                &format!("{mutt:?} {port}"),
+            );
+            assert!(sent.status.success(), "{mutt:?} at {port}: {sent:?}");
+        }
+    }
+    let mut imap = Imap::log_in(cluster.port(1, 143), &address(2), "demo").expect("logs in");
+    imap.select("INBOX").expect("it is there");
+    assert_eq!(imap.fetch("1:*", "BODY.PEEK[]").expect("reads").len(), 4);
 }

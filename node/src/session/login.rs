@@ -40,6 +40,9 @@ pub(super) fn auth_policy(connection: &Connection, services: &Services) -> AuthP
     }
 }
 
+/// [`Applicant::protocol`] at the ports of SMTP.
+pub(super) const SUBMISSION: &str = "smtp";
+
 /// A client that wants to log in.
 #[derive(Clone, Copy)]
 pub(super) struct Applicant<'a> {

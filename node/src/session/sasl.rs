@@ -23,7 +23,7 @@ use mail_model::{LoginExchange, LoginStep, SaslError, read_plain};
 use self::bearer::Bearer;
 use self::gs2::Binding;
 use self::scram::{ClientFirst, ServerFirst};
-use super::login::{Admitted, Applicant, acting_as};
+use super::login::{Admitted, Applicant, SUBMISSION, acting_as};
 use crate::auth::limits::SCRAM_NONCE_BYTES;
 use crate::auth::{LoggedIn, LoginError, counted};
 
@@ -87,8 +87,12 @@ impl Applicant<'_> {
     }
 
     /// A balancer may end the client's TLS and begin its own. Every client that prefers a binding would then fail.
+    ///
+    /// Submission never binds. With GNU SASL, mutt and neomutt choose SCRAM-SHA-256-PLUS, cannot finish it, and try no other
+    /// mechanism there.
     fn can_bind(self) -> bool {
-        self.connection.bindings().is_some() && self.services.settings.proxy_from.iter().next().is_none()
+        let has_balancer = self.services.settings.proxy_from.iter().next().is_some();
+        self.connection.bindings().is_some() && !has_balancer && self.protocol != SUBMISSION
     }
 
     /// Takes the next step of a client. `exchange` is what the last challenge came with.

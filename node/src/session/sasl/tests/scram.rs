@@ -139,7 +139,7 @@ async fn an_account_that_is_disabled_before_the_last_response_stays_out() {
 #[tokio::test]
 async fn rfc_9266_2_and_rfc_5802_6_a_binding_has_to_be_that_of_this_session() {
     let (node, tls) = (node_with_scram(1).await, TestTls::new());
-    for protocol in PROTOCOLS {
+    for protocol in [Protocol::Imap, Protocol::Pop3] {
         let mut talk = Talk::foreign(protocol, &node.services, &tls).await;
         assert_eq!(talk.offered().await, "", "i32: nothing in clear");
         assert!(talk.scram("user1", PASSWORD).await.contains("over TLS only"));
@@ -178,7 +178,7 @@ async fn rfc_9266_2_and_rfc_5802_6_a_binding_has_to_be_that_of_this_session() {
 }
 
 #[tokio::test]
-async fn i20_no_binding_is_offered_under_tls_1_2_or_behind_a_balancer() {
+async fn i20_no_binding_is_offered_under_tls_1_2_behind_a_balancer_or_at_submission() {
     let node = node_with_scram(1).await;
     let mut behind = OtherNode::of(&node);
     Arc::get_mut(&mut behind.services).unwrap().settings.proxy_from = Networks::loopback();
@@ -188,11 +188,12 @@ async fn i20_no_binding_is_offered_under_tls_1_2_or_behind_a_balancer() {
         .look_for_scram(&behind.services.directory, &mut None)
         .await;
     let old = TestTls::for_clients_of(&[&rustls::version::TLS12]);
-    for (services, tls) in [(&node.services, old), (&behind.services, TestTls::new())] {
-        let (mut talk, ..) = Talk::foreign(Protocol::Imap, services, &tls)
-            .await
-            .start_tls(&tls)
-            .await;
+    for (protocol, services, tls) in [
+        (Protocol::Imap, &node.services, old),
+        (Protocol::Imap, &behind.services, TestTls::new()),
+        (Protocol::Smtp, &node.services, TestTls::new()),
+    ] {
+        let (mut talk, ..) = Talk::foreign(protocol, services, &tls).await.start_tls(&tls).await;
         assert_eq!(talk.offered().await, "PLAIN LOGIN SCRAM-SHA-256");
         assert_eq!(talk.scram_with("y,,", &[], "user1", PASSWORD).await, "OK");
     }
