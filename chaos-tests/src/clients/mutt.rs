@@ -3,7 +3,7 @@
 use std::fs;
 use std::process::{Command, Output};
 
-use super::{PASSWORD, Place, address, run};
+use super::{PASSWORD, Place, address};
 
 /// The name of one of the two programs.
 #[derive(Clone, Copy, Debug)]
@@ -29,6 +29,11 @@ impl Mutt {
         fs::write(&file, settings).expect("a file can be written");
         let mut mutt = Command::new(self.0);
         mutt.env("HOME", &at.dir).args(["-n", "-F"]).arg(file);
-        run(mutt.args(["-s", subject, &address(to)]))
+        // neomutt refuses to send an empty message.
+        let body = at.dir.join("body");
+        fs::write(&body, "Hello.\n").expect("a file can be written");
+        mutt.stdin(fs::File::open(body).expect("it is there"));
+        let output = mutt.args(["-s", subject, &address(to)]).output();
+        output.unwrap_or_else(|error| panic!("{mutt:?}: {error}"))
     }
 }
