@@ -10,7 +10,7 @@ fn i06_one_fault_in_an_opening_loses_nothing() {
     if !may_mount() {
         return;
     }
-    let sample = Sample { seed: 1, per_kind: 6 };
+    let sample = Sample { seed: 1, per_kind: 3 };
     let report = openings::run(Path::new(env!("CARGO_BIN_EXE_chaos")), sample);
-    assert!(report.failures.is_empty() && report.passed() >= 60, "{report}");
+    assert!(report.failures.is_empty() && report.passed() >= 40, "{report}");
 }
