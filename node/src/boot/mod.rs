@@ -318,12 +318,18 @@ async fn keep_shelves(
     setup.shelves().into_iter().for_each(|shelf| kept.keep(shelf));
     shelves::looked_at(&kept, SHELVES_AWAITED).await;
     let is_alone = setup.machines.now().nodes.len() == 1;
-    if is_alone && kept.iter().all(|shelf| shelf.is_out_of_use()) {
+    // After a misread the next opening succeeds.
+    if is_alone && kept.iter().all(|shelf| shelf.is_out_of_use()) && !shelves::any_opens(&kept, SHELVES_AWAITED).await {
         let reasons = kept
             .iter()
             .map(|shelf| format!("\n  {}: {}", shelf.name, shelf.picture().reason));
         let reasons: String = reasons.collect();
-        bail!("none of the shelves of node {} can be used:{reasons}", setup.node.name);
+        let advice = "if a file is damaged, see \"The only shelf is damaged\" in troubleshoot.md: repair or put back that file, \
+                      or run holdfast backup restore --cluster";
+        bail!(
+            "none of the shelves of node {} can be used:{reasons}\n{advice}",
+            setup.node.name
+        );
     }
     Ok(kept)
 }

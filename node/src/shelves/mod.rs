@@ -147,6 +147,18 @@ pub(crate) async fn looked_at(shelves: &Shelves, within: Duration) {
     }
 }
 
+/// Whether some shelf is in use before the time is up.
+pub(crate) async fn any_opens(shelves: &Shelves, within: Duration) -> bool {
+    let deadline = tokio::time::Instant::now() + within;
+    while !shelves.iter().any(|shelf| shelf.is_in_use()) {
+        if tokio::time::Instant::now() >= deadline {
+            return false;
+        }
+        tokio::time::sleep(crate::limits::WATCH_EVERY).await;
+    }
+    true
+}
+
 /// Closes all shelves, each in its own time.
 pub(crate) async fn close(shelves: &Shelves) {
     join_all(shelves.iter().map(|shelf| async move { shelf.order(Order::End).await })).await;
