@@ -181,8 +181,8 @@ fn a_manifest_that_lacks_edits_of_its_opening_is_refused_also_without_recorded_l
         fs::write(&manifest, &whole[..cut]).expect("written");
         let before = contents(&rig.path("shelf/db"));
         match rig.open() {
-            Err(error) => assert!(error.to_string().contains("lacks records that were synced"), "{error}"),
-            // From here on only compactions are missing.
+            Err(error) => assert_eq!(error.class(), ErrorClass::Medium, "{error}"),
+            // At most compactions are missing whose inputs are still there.
             Ok(Opened::Sound(shelf, _)) => return assert_eq!(entries(&shelf), 20, "cut at {cut}"),
             Ok(Opened::Doubtful(doubtful)) => panic!("cut at {cut}: {}", doubtful.verdict()),
         }
