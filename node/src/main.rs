@@ -123,14 +123,14 @@ fn told(text: io::Result<Vec<u8>>) -> ExitCode {
 
 fn check_backup() -> anyhow::Result<()> {
     let (order, scratch) = (serde_json::from_reader(io::stdin().lock())?, env::temp_dir());
-    let check = Box::pin(node::backup::check_by_replay(&order, &scratch));
+    let check = Box::pin(backup::check_by_replay(&order, &scratch));
     let replayed = tokio::runtime::Runtime::new()?.block_on(check)?;
     Ok(serde_json::to_writer(io::stdout().lock(), &replayed)?)
 }
 
 fn survey_backup() -> anyhow::Result<()> {
     let request = serde_json::from_reader(io::stdin().lock())?;
-    let survey = node::backup::survey(&request)?;
+    let survey = backup::survey(&request)?;
     Ok(serde_json::to_writer(io::stdout().lock(), &survey)?)
 }
 

@@ -6,7 +6,9 @@
 use std::sync::Arc;
 use std::time::UNIX_EPOCH;
 
+use accounts::DROP_REASONS;
 use anyhow::Context;
+use auth::LOGIN_OUTCOMES;
 use axum::Router;
 use axum::extract::State;
 use axum::http::{StatusCode, header};
@@ -15,17 +17,16 @@ use axum::routing::get;
 use cluster_config::admin::ShelfState;
 use metrics::{counter, describe_counter, describe_gauge, describe_histogram, gauge};
 use metrics_exporter_prometheus::{PrometheusBuilder, PrometheusHandle};
+use net::accept::{Acceptor, Stream};
+use net::admission::Admission;
+use net::budget::Reached;
+use net::http;
+use node_base::clock::now_ms;
+use node_base::events::EventKind;
+use node_base::worker::Worker;
 
-use crate::accounts::DROP_REASONS;
-use crate::auth::LOGIN_OUTCOMES;
-use crate::budget::Reached;
-use crate::clock::now_ms;
-use crate::events::EventKind;
-use crate::http;
 use crate::limits::GAUGES_EVERY;
-use crate::listener::{Acceptor, Admission, Stream};
-use crate::view::NodeView;
-use crate::worker::Worker;
+use crate::status::NodeStatus;
 
 /// The text format that Prometheus reads.
 const FORMAT: &str = "text/plain; version=0.0.4; charset=utf-8";
@@ -38,7 +39,7 @@ pub(crate) struct Metrics {
 #[derive(Clone)]
 struct Shown {
     handle: PrometheusHandle,
-    view: Arc<NodeView>,
+    status: Arc<NodeStatus>,
 }
 
 impl Worker for Shown {
@@ -46,7 +47,7 @@ impl Worker for Shown {
 
     async fn work(&self) {
         loop {
-            show(&self.view);
+            show(&self.status);
             self.handle.run_upkeep();
             tokio::time::sleep(GAUGES_EVERY).await;
         }
@@ -201,18 +202,18 @@ impl Metrics {
     }
 
     /// The worker that keeps the gauges up to date.
-    pub(crate) fn gauges(&self, view: Arc<NodeView>) -> impl Worker + use<> {
+    pub(crate) fn gauges(&self, status: Arc<NodeStatus>) -> impl Worker + use<> {
         let handle = self.handle.clone();
-        Shown { handle, view }
+        Shown { handle, status }
     }
 
     /// Answers on one port until the node stops.
-    pub(crate) async fn run(self: Arc<Self>, view: Arc<NodeView>, admission: Admission, mut acceptor: Acceptor) {
+    pub(crate) async fn run(self: Arc<Self>, status: Arc<NodeStatus>, admission: Admission, mut acceptor: Acceptor) {
         let handle = self.handle.clone();
         let router = Router::new()
             .route("/metrics", get(all))
             .route("/healthz", get(health))
-            .with_state(Shown { handle, view });
+            .with_state(Shown { handle, status });
         while let Some((stream, peer)) = acceptor.next().await {
             let (Some(ticket), Stream::Tcp(stream)) = (admission.admit(peer), stream) else {
                 continue;
@@ -327,8 +328,14 @@ fn describe_limits() {
 }
 
 async fn all(State(shown): State<Shown>) -> impl IntoResponse {
-    show(&shown.view);
-    let kept: Vec<String> = shown.view.shelves.iter().map(|shelf| shelf.name.clone()).collect();
+    show(&shown.status);
+    let kept: Vec<String> = shown
+        .status
+        .local
+        .shelves
+        .iter()
+        .map(|shelf| shelf.name.clone())
+        .collect();
     // The recorder forgets nothing, and the last values of a removed shelf would keep its alerts firing.
     let is_current = |line: &&str| {
         let shelf = line
@@ -341,7 +348,7 @@ async fn all(State(shown): State<Shown>) -> impl IntoResponse {
 }
 
 async fn health(State(shown): State<Shown>) -> impl IntoResponse {
-    match shown.view.ailment() {
+    match shown.status.local.ailment() {
         None => (StatusCode::OK, "ok\n".to_owned()),
         Some(ailment) => (StatusCode::SERVICE_UNAVAILABLE, format!("{ailment}\n")),
     }
@@ -349,9 +356,9 @@ async fn health(State(shown): State<Shown>) -> impl IntoResponse {
 
 /// Puts the levels down as they are now.
 #[allow(clippy::cast_precision_loss, reason = "a level is shown, not counted with")]
-fn show(view: &NodeView) {
-    let report = view.report();
-    view.backup.borrow().show(now_ms());
+fn show(status: &NodeStatus) {
+    let report = status.report();
+    status.backup.borrow().show(now_ms());
     for shelf in &report.shelves {
         let name = shelf.name.clone();
         let in_use = f64::from(u8::from(shelf.state.is_in_use()));
@@ -367,23 +374,26 @@ fn show(view: &NodeView) {
             gauge!("holdfast_shelf_bytes", "shelf" => name).set(total as f64);
         }
     }
-    for shelf in view.shelves.iter() {
+    for shelf in status.local.shelves.iter() {
         let bytes = shelf.write_buffer_bytes() as f64;
         gauge!("holdfast_shelf_write_buffer_bytes", "shelf" => shelf.name.clone()).set(bytes);
     }
-    gauge!("holdfast_block_cache_bytes").set(view.pool.cache_used_bytes() as f64);
+    gauge!("holdfast_block_cache_bytes").set(status.local.pool.cache_used_bytes() as f64);
     let groups = report
         .seats
         .as_ref()
-        .map_or(view.plan.groups.len(), |seats| seats.groups.len());
+        .map_or(status.local.plan.groups.len(), |seats| seats.groups.len());
     gauge!("holdfast_groups").set(groups as f64);
-    gauge!("holdfast_uptime_seconds").set(view.started.elapsed().as_secs_f64());
-    for (name, end) in [("service", view.certificate.end()), ("node", view.node_certificate_end)] {
+    gauge!("holdfast_uptime_seconds").set(status.local.started.elapsed().as_secs_f64());
+    for (name, end) in [
+        ("service", status.certificate.end()),
+        ("node", status.node_certificate_end),
+    ] {
         let end = end.duration_since(UNIX_EPOCH).unwrap_or_default();
         gauge!("holdfast_certificate_end_seconds", "certificate" => name).set(end.as_secs_f64());
     }
-    gauge!("holdfast_certificate_ordered", "certificate" => "service").set(u8::from(view.certificate.is_ordered()));
-    let lists = view.screening.lists().subscriptions(&view.node);
+    gauge!("holdfast_certificate_ordered", "certificate" => "service").set(u8::from(status.certificate.is_ordered()));
+    let lists = status.screening.lists().subscriptions(&status.local.name);
     gauge!("holdfast_lists_failing").set(lists.iter().filter(|list| list.warning.is_some()).count() as f64);
     gauge!("holdfast_certificates_failing").set(report.certificates.len() as f64);
     let failing = Vec::from_iter(report.filters.iter().filter(|row| row.trouble.is_some()));

@@ -11,19 +11,22 @@ use std::sync::Arc;
 use std::sync::atomic::Ordering;
 use std::time::Duration;
 
+use auth::{Access, Authenticator};
 use cluster_config::Networks;
 use directory::testing::{Replica, address, domain};
 use directory::{ActivateAccount, AddAccount, Credential, Directory, NewAccount};
 use futures::executor::block_on;
 use futures::future::{AbortHandle, abortable, join};
+use imap_server::ImapContext;
 use mail_model::{Level, Secret};
+use mail_session::SessionContext;
 use mailstore::{MailMachine, Mailstore};
-use node::connection::{Connection, Peer};
-use node::delivery_log::DeliveryLog;
-use node::services::{Services, Settings, SharedServices};
+use net::connection::{Connection, Peer};
+use node_base::settings::Settings;
 use rand::rngs::StdRng;
 use rand::{RngExt, SeedableRng};
 use replication::{GroupClient, simulation};
+use screening::Screening;
 use tempfile::TempDir;
 use tokio::io::DuplexStream;
 use tokio::runtime::{Builder, Runtime};
@@ -58,7 +61,6 @@ pub enum Groups {
 pub struct Simulator {
     directory: Directory,
     account: NewAccount,
-    delivery_log: DeliveryLog,
     dir: TempDir,
     never_stops: watch::Sender<bool>,
 }
@@ -83,7 +85,6 @@ impl Default for Simulator {
         Self {
             directory,
             account,
-            delivery_log: DeliveryLog::open(dir.path(), 1).expect("the directory is new"),
             dir,
             never_stops: watch::Sender::new(false),
         }
@@ -166,7 +167,7 @@ enum Below {
 
 /// A node that runs.
 struct Node {
-    services: SharedServices,
+    imap_context: Arc<ImapContext>,
     sessions: Vec<AbortHandle>,
 }
 
@@ -193,13 +194,13 @@ impl Cluster<'_> {
         }
         for (number, node) in self.nodes.borrow_mut().iter_mut().enumerate() {
             node.get_or_insert_with(|| Node {
-                services: self.services(number),
+                imap_context: self.imap_context(number),
                 sessions: Vec::new(),
             });
         }
     }
 
-    fn services(&self, node: usize) -> SharedServices {
+    fn imap_context(&self, node: usize) -> Arc<ImapContext> {
         let settings = Settings {
             node: format!("n{}", node + 1),
             host: domain("mail.demo.test"),
@@ -210,20 +211,26 @@ impl Cluster<'_> {
             trusted_from: Networks::default(),
         };
         let shared = self.simulator;
-        let services = Services::plain(
-            Mailstore::new(self.client(node)),
-            shared.directory.clone(),
-            shared.delivery_log.clone(),
-            shared.dir.path().to_owned(),
-            settings,
-            shared.never_stops.subscribe(),
-        );
-        let services = services.expect("the system has random bytes");
+        let auth = Authenticator::new(shared.directory.clone()).expect("the system has random bytes");
         // The first log-in hashes on another thread, which no seed controls. Later ones find the password in memory.
         let password = Secret::new("demo".to_owned());
-        let first = self.runtime.block_on(services.auth.log_in(USER, &password, CLIENT));
+        let first = self.runtime.block_on(auth.log_in(USER, &password, CLIENT));
         first.expect("the password is right");
-        Arc::new(services)
+        let session = SessionContext {
+            auth: Arc::new(auth),
+            access: Access::new(shared.directory.clone()),
+            refusals: Arc::default(),
+            settings,
+            stopping: shared.never_stops.subscribe(),
+        };
+        Arc::new(ImapContext {
+            session: Arc::new(session),
+            store: Mailstore::new(self.client(node)),
+            directory: shared.directory.clone(),
+            zone: Default::default(),
+            screening: Screening::new(None, None, shared.dir.path().to_owned()),
+            budgets: Arc::default(),
+        })
     }
 
     fn crash(&self, node: usize) {
@@ -298,7 +305,7 @@ impl Servers for Cluster<'_> {
         let node = nodes[node].as_mut()?;
         let (ours, theirs) = tokio::io::duplex(STREAM_BYTES);
         let connection = Connection::plain(theirs, Peer::Ip(CLIENT), None);
-        let (session, handle) = abortable(node::session::imap::serve(connection, node.services.clone()));
+        let (session, handle) = abortable(imap_server::serve(connection, node.imap_context.clone()));
         node.sessions.push(handle);
         simulation::spawn(async move {
             let _crashed = session.await;

@@ -1,6 +1,6 @@
 //! Machines whose programs know different levels, and the way of the cluster from one level to the next
 //! (`docs/developer/levels.md`). The simulator keeps what the cluster's directory has of levels, and every machine does about it
-//! what the product's nodes do (`node/src/boot/levels.rs`, `node/src/upkeep/levels.rs`), by the same functions.
+//! what the product's nodes do (`node/src/boot/levels.rs`, `node/services/membership/src/upkeep/levels.rs`), by the same functions.
 //!
 //! Invariants
 //! - A program that is too old for one of its disks does not start.

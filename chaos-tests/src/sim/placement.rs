@@ -1,5 +1,5 @@
 //! Groups get back to all their replicas: every machine does about the rows of the [directory](super::directory) what the
-//! product's nodes do (`node/src/upkeep`), by the same planner and steps (the crate `placement`).
+//! product's nodes do (`node/services/membership/src/upkeep`), by the same planner and steps (the crate `placement`).
 //!
 //! Invariant: a step is taken only by a machine that runs, on its own disks or for groups that it leads.
 

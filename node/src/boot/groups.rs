@@ -6,6 +6,10 @@ use anyhow::anyhow;
 use cluster_config::{Listener, Role, tls};
 use directory::{Directory, FirstPolicy, Found, NewNode, NewReplica, NewShelf, Read};
 use mail_model::LevelMark;
+use membership::machines::PeerAddresses;
+use node_base::clock::now_ms;
+use node_base::replicator::NodeReplicator;
+use node_base::worker::{Supervisor, Worker};
 use replication::limits::LOG_KEEP_BYTES;
 use replication::quic::{QuicConfig, QuicTransport, Waits};
 use replication::{Incarnation, Replicator, ReplicatorConfig, SystemClock};
@@ -13,11 +17,7 @@ use rustls::pki_types::PrivateKeyDer;
 use tokio::time::{sleep, timeout};
 
 use super::setup::{Setup, node_socket};
-use crate::clock::now_ms;
 use crate::limits::{FOUND_EVERY, PEERS_WITHIN};
-use crate::machines::PeerAddresses;
-use crate::replicator::NodeReplicator;
-use crate::worker::{Supervisor, Worker};
 
 /// The version of a cluster that this program founds (DESIGN D21).
 const CLUSTER_VERSION: u32 = 1;

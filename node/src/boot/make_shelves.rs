@@ -11,12 +11,12 @@ use std::os::unix::fs::DirBuilderExt;
 
 use anyhow::{Context, bail};
 use cluster_config::{PLAN_FILE, ShelfDir};
+use membership::limits::{NEW_SHELVES_CACHE_BYTES, SHELF_END_WITHIN};
 use shelf::{ErrorClass, Opened, ReplicaStore, SharedPool, Shelf, ShelfIdentity, ShelfLabel};
 
-use super::VIEWS_DIR;
 use super::setup::Setup;
 use super::state_dir::StateDir;
-use crate::limits::{NEW_SHELVES_CACHE_BYTES, SHELF_END_WITHIN};
+use super::wiring::VIEWS_DIR;
 
 /// Makes all shelves of the node. Blocks.
 pub(crate) fn make_shelves(setup: &Setup) -> anyhow::Result<()> {

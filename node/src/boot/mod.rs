@@ -16,20 +16,38 @@ mod reload;
 mod restored;
 mod setup;
 mod state_dir;
+mod wiring;
 mod workers;
 
 use std::path::Path;
 use std::sync::Arc;
 use std::time::{Duration, Instant};
 
-use anyhow::{Context, anyhow, bail};
+use admin::{AdminApi, Held};
+use anyhow::{anyhow, bail};
 use cluster_config::{NodeConfig, certificate_end, tls};
+use delivery::DeliveryContext;
 use directory::{Directory, Subject};
+use ingress::acme::Acme;
+use ingress::dns::NameServer;
+use ingress::floating::{Floating, Kernel};
 use mail_model::Level;
-use mailstore::Mailstore;
 use mailstore::front::DeliveryCloser;
+use membership::context::NodeContext;
+use membership::key_rotation::KeyKeeper;
+use membership::keys::{self, Tickets};
+use membership::node_calls::NodeCalls;
+use membership::shelves::{self, Shelves};
+use membership::upkeep::retire_shelf;
+use net::admission::{Admission, AdmissionLimits};
+use net::certificate::ServiceCertificate;
 use nix::sys::resource::{Resource, getrlimit, setrlimit};
-use replication::GroupClient;
+use node_base::events::{AllowedLevel, EventKind, Journal};
+use node_base::limits::{BLOCK_CACHE_BYTES, SESSIONS_END_WITHIN};
+use node_base::replicator::NodeReplicator;
+use node_base::systemd;
+use node_base::worker::Supervisor;
+use outbound::Fitness;
 use replication::quic::{QuicTransport, Refusal};
 use shelf::SharedPool;
 use tokio::signal::unix::{SignalKind, signal};
@@ -40,41 +58,14 @@ use tokio_util::task::TaskTracker;
 
 use self::setup::Setup;
 use self::state_dir::StateDir;
-use crate::acme::Acme;
-use crate::admin::{AdminApi, Held};
-use crate::auth::{Access, Authenticator};
-use crate::budget::Budgets;
-use crate::certificate::ServiceCertificate;
-use crate::delivery::WayOut;
-use crate::delivery_log::DeliveryLog;
-use crate::dkim::Dkim;
-use crate::dns::NameServer;
-use crate::events::{AllowedLevel, EventKind, Journal};
-use crate::floating::{Floating, Kernel};
-use crate::keys::{self, KeyKeeper, Tickets};
+use self::wiring::Wiring;
 use crate::limits::{
-    BLOCK_CACHE_BYTES, DELIVERIES_END_WITHIN, EVENTS_END_WITHIN, GROUPS_END_WITHIN, SESSIONS_END_WITHIN,
-    SHELVES_AWAITED, STOP_WITHIN, TRANSPORT_END_WITHIN, descriptors_wanted,
+    DELIVERIES_END_WITHIN, EVENTS_END_WITHIN, GROUPS_END_WITHIN, SHELVES_AWAITED, STOP_WITHIN, TRANSPORT_END_WITHIN,
+    descriptors_wanted,
 };
-use crate::listener::{Admission, AdmissionLimits, Listeners, MailTls};
+use crate::listener::{Listeners, MailTls};
 use crate::metrics::Metrics;
-use crate::node_calls::NodeCalls;
-use crate::outbound::Fitness;
-use crate::refusals::Refusals;
-use crate::replicator::NodeReplicator;
-use crate::screening::Screening;
-use crate::screening::senders::Senders;
-use crate::services::{Services, Settings, SharedServices};
-use crate::shelves::{self, Shelves};
-use crate::systemd;
-use crate::time_zone::ClusterZone;
-use crate::upkeep::retire_shelf;
-use crate::view::NodeView;
-use crate::web;
-use crate::worker::Supervisor;
-
-/// Where a node keeps views of large mailboxes, in its state directory.
-const VIEWS_DIR: &str = "views";
+use crate::status::NodeStatus;
 
 /// Makes the shelves of node `name`, once in its life. Blocks.
 ///
@@ -204,57 +195,68 @@ pub async fn run(file: &Path, name: &str, knows: Level, key_ahead: Duration) -> 
     let shelves = keep_shelves(&setup, &pool, &replicator, &journal).await?;
 
     let (stop, stopping) = watch::channel(false);
-    let services = services(&setup, &replicator, stopping.clone())?;
-    groups::tend(&setup, &replicator, &services.directory, &supervisor);
-    let restart = Arc::new(Notify::new());
-    let view = Arc::new(NodeView {
+    let wiring = Wiring::new(&setup, &replicator, stopping.clone())?;
+    let (delivery, directory) = (&wiring.delivery, &wiring.delivery.directory);
+    groups::tend(&setup, &replicator, directory, &supervisor);
+    let local = Arc::new(NodeContext {
         plan: setup.plan.clone(),
         id: setup.id(),
-        node: setup.node.name.to_string(),
+        name: setup.node.name.to_string(),
         config: setup.config.clone(),
         started: Instant::now(),
         names: setup.machines.names.clone(),
         machines: setup.machines.clone(),
         shelves: shelves.clone(),
         pool,
-        certificate,
-        acme: Acme::default(),
-        dkim: services.dkim.clone(),
-        screening: services.screening.clone(),
-        fitness: Fitness::default(),
-        node_certificate_end,
         key: setup.key.clone(),
         replicator: replicator.clone(),
         journal: journal.clone(),
-        held: Held::default(),
-        undeliverable: Default::default(),
-        backup: watch::Sender::default(),
         knows,
         allowed: AllowedLevel::default(),
-        workers: supervisor,
         known: watch::Sender::default(),
         filled: watch::Sender::default(),
-        restart: restart.clone(),
         stopping,
     });
-    let keys = KeyKeeper::new(view.clone(), &services, tickets, key_ahead)?;
-    let mut background = workers::start(&services, &view, &metrics, &setup.node.state_dir, hangup, keys);
+    let status = Arc::new(NodeStatus {
+        local: local.clone(),
+        certificate,
+        node_certificate_end,
+        acme: Acme::default(),
+        dkim: delivery.dkim.clone(),
+        screening: delivery.screening.clone(),
+        fitness: Fitness::default(),
+        held: Held::default(),
+        undeliverable: watch::Sender::default(),
+        backup: watch::Sender::default(),
+        workers: supervisor,
+    });
+    let way_out = delivery.way_out.clone();
+    let srs_keys = Box::new(move |secret: &[u8], made_ms| way_out.set_srs_keys(secret, made_ms));
+    let keys = KeyKeeper::new(local.clone(), directory.clone(), srs_keys, tickets, key_ahead)?;
+    let mut background = workers::start(&wiring, &status, &metrics, &setup.node.state_dir, hangup, keys);
     let sessions = TaskTracker::new();
-    background.extend(workers::start_sending(&services, &view, &setup.node, &sessions));
-    let name_server = NameServer::new(&view, &services.directory, view.acme.texts());
-    let calls = NodeCalls::new(&setup.credentials, &view)?;
-    let floating = kernel.map(|kernel| Floating::new(kernel, &view, &services.directory, calls.clone()));
-    background.extend(name_server.clone().map(|server| view.workers.start(server)));
-    background.extend(floating.clone().map(|floating| view.workers.start(floating)));
-    let restores = crate::backup::Restores::new(view.clone(), calls, setup.node.state_dir.clone());
-    let admin = AdminApi::new(services.clone(), view.clone(), restores);
+    background.extend(workers::start_sending(delivery, &status, &setup.node, &sessions));
+    let name_server = NameServer::new(&local, directory, status.acme.texts());
+    let calls = NodeCalls::new(&setup.credentials, &local)?;
+    let floating = kernel.map(|kernel| Floating::new(kernel, &local, directory, calls.clone()));
+    background.extend(name_server.clone().map(|server| status.workers.start(server)));
+    background.extend(floating.clone().map(|floating| status.workers.start(floating)));
+    let restores = backup::Restores::new(local.clone(), calls, setup.node.state_dir.clone());
+    let restart = Arc::new(Notify::new());
+    let admin = AdminApi::new(wiring.admin(&status, restores, restart.clone()));
     let admission = Admission::new(AdmissionLimits::of(&setup.config));
-    let web = web::server(&services, &view, (&setup.node, &setup.credentials), mail_tls.clone())?;
+    let web = web::server(
+        &wiring.web(),
+        (&local, status.report_fn()),
+        (&status.acme, status.certificate.clone()),
+        (&setup.node, &setup.credentials),
+        mail_tls.clone(),
+    )?;
     listeners.serve(
-        &services,
+        (&wiring.session, wiring.mail_servers()),
         (MailTls::new(mail_tls), admission),
         (admin, admin_tls),
-        (metrics, view),
+        (metrics, status),
         (web, name_server),
         &sessions,
     )?;
@@ -287,7 +289,7 @@ pub async fn run(file: &Path, name: &str, knows: Level, key_ahead: Duration) -> 
     shut_down(
         &sessions,
         floating,
-        &services,
+        delivery,
         &journal,
         &replicator,
         transport,
@@ -345,7 +347,7 @@ async fn keep_shelves(
 async fn shut_down(
     sessions: &TaskTracker,
     floating: Option<Arc<Floating>>,
-    services: &SharedServices,
+    delivery: &DeliveryContext,
     journal: &Journal,
     replicator: &NodeReplicator,
     transport: Option<Arc<QuicTransport>>,
@@ -362,16 +364,16 @@ async fn shut_down(
         floating.leave().await;
     }
     // What sessions have said at last: an open delivery would swallow the next message that is like it.
-    let closer = DeliveryCloser::new(services.store.clone());
+    let closer = DeliveryCloser::new(delivery.store.clone());
     let hits = timeout(
         DELIVERIES_END_WITHIN,
-        services.screening.lists().rules.report_hits(&services.directory),
+        delivery.screening.lists().rules.report_hits(&delivery.directory),
     );
     let (closed, _) = tokio::join!(timeout(DELIVERIES_END_WITHIN, closer.turn()), hits);
     if closed.is_err() {
         tracing::warn!("some deliveries stay open");
     }
-    services.delivery_log.flush().await;
+    delivery.delivery_log.flush().await;
     // What is left after that is told at the next start.
     let _ = timeout(EVENTS_END_WITHIN, journal.told()).await;
     if timeout(GROUPS_END_WITHIN, replicator.stop()).await.is_err() {
@@ -381,56 +383,6 @@ async fn shut_down(
         transport.close(TRANSPORT_END_WITHIN).await;
     }
     shelves::close(shelves).await;
-}
-
-/// What sessions use.
-fn services(
-    setup: &Setup,
-    replicator: &NodeReplicator,
-    stopping: watch::Receiver<bool>,
-) -> anyhow::Result<SharedServices> {
-    let client: Arc<dyn GroupClient> = Arc::new(replicator.clone());
-    let directory = Directory::new(client.clone());
-    let service = &setup.config.service;
-    let limits = setup.config.limits;
-    let settings = Settings {
-        node: setup.node.name.to_string(),
-        host: service.names.first().context("the service has no name")?.clone(),
-        message_bytes_max: limits.message_bytes_max,
-        plaintext_passwords_from: service.plaintext_passwords_from.clone(),
-        lmtp_from: service.lmtp_from.clone(),
-        proxy_from: service.proxy_from.clone(),
-        trusted_from: service.trusted_from.clone(),
-    };
-    let inbound = &setup.config.inbound;
-    let senders = inbound.as_ref().map(|it| Senders::new(it, settings.host.clone()));
-    let delivery_log = DeliveryLog::open(&setup.node.state_dir, limits.delivery_log_days);
-    let mut auth = Authenticator::new(directory.clone())?;
-    auth.trust(setup.config.oauth.clone());
-    Ok(Arc::new(Services {
-        zone: ClusterZone::default(),
-        dkim: setup
-            .config
-            .outbound
-            .as_ref()
-            .map_or_else(Dkim::default, |_| Dkim::awaited()),
-        way_out: WayOut::new(
-            setup.config.outbound.clone(),
-            service.proxy_from.clone(),
-            setup.id(),
-            setup.node.sender.is_some(),
-        ),
-        screening: Screening::new(inbound.clone(), senders, setup.node.state_dir.clone()),
-        store: Mailstore::with_views_in(setup.node.state_dir.join(VIEWS_DIR), client),
-        auth,
-        access: Access::new(directory.clone()),
-        directory,
-        delivery_log: delivery_log.context("open the delivery log")?,
-        refusals: Refusals::default(),
-        budgets: Budgets::default(),
-        settings,
-        stopping,
-    }))
 }
 
 /// From now on the process has this long; what hangs is left behind.

@@ -7,12 +7,12 @@ use std::sync::Arc;
 
 use directory::Subject;
 use mail_model::NodeId;
+use membership::context::NodeContext;
+use node_base::events::EventKind;
+use node_base::worker::Worker;
 use tokio::time::sleep;
 
-use crate::events::EventKind;
 use crate::limits::{EVENTS_SETTLE, OTHERS_EVERY};
-use crate::view::NodeView;
-use crate::worker::Worker;
 
 /// How things are outside the shelves of this node.
 #[derive(Clone, Debug, Default, PartialEq, Eq)]
@@ -54,27 +54,27 @@ impl Told {
 }
 
 /// See the module.
-pub(super) struct Others(pub(super) Arc<NodeView>);
+pub(super) struct Others(pub(super) Arc<NodeContext>);
 
 impl Worker for Others {
     const NAME: &'static str = "node-events";
 
     async fn work(&self) {
-        let (view, journal) = (&self.0, &self.0.journal);
+        let (local, journal) = (&self.0, &self.0.journal);
         // Nodes that are started together do not hear each other at first.
         sleep(EVENTS_SETTLE).await;
         let mut told = Told::default();
         loop {
             let now = Picture {
-                silent: view.replicator.health().dead,
-                clock: view.clock_ailment(),
+                silent: local.replicator.health().dead,
+                clock: local.clock_ailment(),
             };
             let (nodes, clock) = told.look(now);
             for (node, is_silent) in nodes {
-                if view.machines.now().has_removed(node) {
+                if local.machines.now().has_removed(node) {
                     continue;
                 }
-                let (name, own) = (view.names.node(node), &view.node);
+                let (name, own) = (local.names.node(node), &local.name);
                 let (kind, text) = if is_silent {
                     (EventKind::NodeSilent, format!("node {name} does not answer {own}"))
                 } else {
@@ -83,7 +83,7 @@ impl Worker for Others {
                 journal.note(kind, Subject::Node(node), text);
             }
             if let Some(clock) = clock {
-                let (name, subject) = (&view.node, Subject::Node(view.id));
+                let (name, subject) = (&local.name, Subject::Node(local.id));
                 match clock {
                     Some(ailment) => journal.note(EventKind::ClockOff, subject, format!("node {name}: {ailment}")),
                     None => {

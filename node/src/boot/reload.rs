@@ -3,17 +3,18 @@
 use std::sync::Arc;
 
 use directory::Subject;
+use membership::context::NodeContext;
+use net::certificate::ServiceCertificate;
+use node_base::events::EventKind;
+use node_base::worker::Worker;
 use tokio::signal::unix::Signal;
 use tokio::sync::Mutex;
 use tokio::task::spawn_blocking;
 
-use crate::events::EventKind;
-use crate::view::NodeView;
-use crate::worker::Worker;
-
 /// See the module.
 pub(super) struct Reload {
-    pub(super) view: Arc<NodeView>,
+    pub(super) local: Arc<NodeContext>,
+    pub(super) certificate: Arc<ServiceCertificate>,
     pub(super) hangup: Mutex<Signal>,
 }
 
@@ -21,10 +22,15 @@ impl Worker for Reload {
     const NAME: &'static str = "reload";
 
     async fn work(&self) {
-        let NodeView { node, id, journal, .. } = &*self.view;
+        let NodeContext {
+            name: node,
+            id,
+            journal,
+            ..
+        } = &*self.local;
         let mut hangup = self.hangup.lock().await;
         while hangup.recv().await.is_some() {
-            let certificate = self.view.certificate.clone();
+            let certificate = self.certificate.clone();
             let reloaded = async { spawn_blocking(move || certificate.reload()).await? };
             let (kind, text) = match reloaded.await {
                 Ok(()) => (

@@ -7,13 +7,13 @@ use std::io::ErrorKind;
 use std::path::Path;
 
 use anyhow::{Context, anyhow};
+use backup::Seeder;
 use cluster_config::restored::{BackupSource, Restored, SOURCE_FILE};
 use replication::Seeding;
 use shelf::ReplicaStore;
 
 use super::groups::founding;
 use super::setup::Setup;
-use crate::backup::Seeder;
 
 /// Where the rows of one group are replayed, in the state directory.
 const SCRATCH_DIR: &str = "restoring";

@@ -10,14 +10,14 @@ use cluster_config::{
     ClusterConfig, FoundingPlan, Inventory, ListenAt, NodeConfig, NodeEntry, PLAN_FILE, Role, ShelfDir, ShelfEntry, tls,
 };
 use mail_model::{GroupId, Level, NodeId, ReplicaId, ShelfId};
+use membership::keys::OwnKey;
+use membership::machines::Machines;
+use membership::shelves::{Copies, ToKeep};
 use nix::unistd::{Uid, User};
 use replication::{GroupPlan, ReplicaPlace};
 use shelf::ShelfConfig;
 
 use super::Removed;
-use crate::keys::OwnKey;
-use crate::machines::Machines;
-use crate::shelves::{Copies, ToKeep};
 
 /// See the module.
 pub(crate) struct Setup {

@@ -1,117 +1,139 @@
 //! Starts the background work of a node that serves.
 
+use delivery::CloseWorker;
 use std::path::Path;
 use std::sync::Arc;
 use std::time::Duration;
 
+use accounts::{DeletedKeeper, Eraser};
+use admin::HeldWatch;
+use auth::{IssuerWatch, LoginNotes, ScramWatch};
+use backup::{BackupKeeper, BackupScheduler};
 use cluster_config::NodeConfig;
+use delivery::undeliverable::UndeliverableExpiry;
+use delivery::{DeliveryContext, QueueWorker};
 use directory::Directory;
-use mailstore::front::{DeliveryCloser, Sweeper};
+use dkim::{DkimFollower, DkimKeeper};
+use ingress::acme::{CertificateFollower, Orderer};
+use ingress::dns::Publisher;
+use mailstore::front::Sweeper;
+use membership::key_rotation::KeyKeeper;
+use membership::machines::{Follower, Introducer};
+use membership::upkeep::Upkeep;
+use net::resolver::Resolver;
+use node_base::events::Journal;
+use node_base::time_zone::ZoneFollower;
+use node_base::worker::Worker;
+use outbound::courier::Courier;
+use outbound::{SenderCheck, dispatcher};
+use screening::filters::FilterWatch;
+use screening::learning::Teacher;
+use screening::lists::{RuleFollower, Subscriber};
 use tokio::signal::unix::Signal;
 use tokio::task::AbortHandle;
 use tokio_util::task::TaskTracker;
 
 use super::others::Others;
 use super::reload::Reload;
-use crate::accounts::{DeletedKeeper, Eraser};
-use crate::acme::{CertificateFollower, Orderer};
-use crate::admin::HeldWatch;
-use crate::auth::{IssuerWatch, LoginNotes, ScramWatch};
-use crate::backup::{BackupKeeper, BackupScheduler};
-use crate::budget::DiskWatch;
-use crate::delivery::QueueWorker;
-use crate::delivery::undeliverable::UndeliverableExpiry;
-use crate::dkim::{DkimFollower, DkimKeeper};
-use crate::dns::Publisher;
-use crate::events::Journal;
-use crate::keys::KeyKeeper;
-use crate::machines::{Follower, Introducer};
+use super::wiring::Wiring;
+use crate::disk_watch::DiskWatch;
 use crate::metrics::Metrics;
-use crate::outbound::courier::Courier;
-use crate::outbound::{SenderCheck, dispatcher};
-use crate::resolver::Resolver;
-use crate::screening::filters::FilterWatch;
-use crate::screening::learning::Teacher;
-use crate::screening::lists::{RuleFollower, Subscriber};
-use crate::services::{Services, SharedServices};
-use crate::time_zone::ZoneFollower;
-use crate::upkeep::Upkeep;
-use crate::view::NodeView;
-use crate::worker::Worker;
+use crate::status::NodeStatus;
 
 /// Starts the workers. Returns those that have to end before the node shuts down; the others end with the process.
 pub(super) fn start(
-    services: &SharedServices,
-    view: &Arc<NodeView>,
+    wiring: &Wiring,
+    status: &Arc<NodeStatus>,
     metrics: &Metrics,
     state_dir: &Path,
     hangup: Signal,
     keys: KeyKeeper,
 ) -> Vec<AbortHandle> {
-    let Services { store, directory, .. } = &**services;
-    let (workers, limits) = (&view.workers, &view.config.limits);
-    workers.start(Reporter(view.journal.clone(), directory.clone()));
-    workers.start(metrics.gauges(view.clone()));
+    let (delivery, auth, local) = (&wiring.delivery, &wiring.session.auth, &status.local);
+    let DeliveryContext {
+        store,
+        directory,
+        screening,
+        ..
+    } = &**delivery;
+    let (workers, limits) = (&status.workers, &local.config.limits);
+    workers.start(Reporter(local.journal.clone(), directory.clone()));
+    workers.start(metrics.gauges(status.clone()));
     let upkeep = Upkeep {
-        node: view.id,
-        knows: view.knows,
-        names: view.names.clone(),
-        machines: view.machines.clone(),
+        node: local.id,
+        knows: local.knows,
+        names: local.names.clone(),
+        machines: local.machines.clone(),
         directory: directory.clone(),
-        replicator: view.replicator.clone(),
-        shelves: view.shelves.clone(),
-        journal: view.journal.clone(),
-        known: view.known.clone(),
-        filled: view.filled.clone(),
-        allowed: view.allowed.clone(),
+        replicator: local.replicator.clone(),
+        shelves: local.shelves.clone(),
+        journal: local.journal.clone(),
+        known: local.known.clone(),
+        filled: local.filled.clone(),
+        allowed: local.allowed.clone(),
         replace_after: Duration::from_secs(limits.replace_after_s.into()),
     };
     let mut started = vec![
         workers.start(upkeep),
         workers.start(Reload {
-            view: view.clone(),
+            local: local.clone(),
+            certificate: status.certificate.clone(),
             hangup: hangup.into(),
         }),
-        workers.start(Others(view.clone())),
-        workers.start(Introducer(view.machines.clone(), directory.clone())),
-        workers.start(Publisher(view.clone(), directory.clone())),
+        workers.start(Others(local.clone())),
+        workers.start(Introducer(local.machines.clone(), directory.clone())),
+        workers.start(Publisher(local.clone(), directory.clone())),
         workers.start(keys),
         workers.start(Follower {
-            machines: view.machines.clone(),
-            shelves: view.shelves.clone(),
-            file: view.config.file.clone(),
+            machines: local.machines.clone(),
+            shelves: local.shelves.clone(),
+            file: local.config.file.clone(),
         }),
         workers.start(LoginNotes::open(
-            services.clone(),
-            view.journal.clone(),
-            view.id,
+            auth.clone(),
+            local.journal.clone(),
+            local.id,
             state_dir,
         )),
-        workers.start(DiskWatch(services.budgets.uploads.clone(), view.clone())),
-        workers.start(services.access.clone()),
-        workers.start(ScramWatch(services.clone())),
-        workers.start(QueueWorker::new(services)),
+        workers.start(DiskWatch(wiring.budgets.uploads.clone(), local.clone())),
+        workers.start(wiring.session.access.clone()),
+        workers.start(ScramWatch(auth.clone(), directory.clone())),
+        workers.start(QueueWorker::new(delivery)),
         workers.start(HeldWatch {
-            services: services.clone(),
-            journal: view.journal.clone(),
-            held: view.held.clone(),
+            context: delivery.clone(),
+            journal: local.journal.clone(),
+            held: status.held.clone(),
         }),
-        workers.start(UndeliverableExpiry(services.clone(), view.clone())),
-        workers.start(DeliveryCloser::new(store.clone())),
+        workers.start(UndeliverableExpiry {
+            context: delivery.clone(),
+            node: local.id,
+            journal: local.journal.clone(),
+            total: status.undeliverable.clone(),
+        }),
+        workers.start(CloseWorker::new(store.clone())),
         workers.start(ZoneFollower {
-            zone: services.zone.clone(),
+            zone: delivery.zone.clone(),
             directory: directory.clone(),
-            journal: view.journal.clone(),
-            node: view.id,
+            journal: local.journal.clone(),
+            node: local.id,
         }),
-        workers.start(RuleFollower(services.clone(), view.clone())),
-        workers.start(Sweeper::new(store.clone())),
-        workers.start(BackupKeeper(view.clone(), directory.clone())),
-        workers.start(BackupScheduler(view.clone(), services.clone())),
+        workers.start(RuleFollower(
+            screening.clone(),
+            directory.clone(),
+            local.replicator.clone(),
+        )),
+        workers.start(Sweep(Sweeper::new(store.clone()))),
+        workers.start(BackupKeeper(local.clone(), directory.clone(), status.backup.clone())),
+        workers.start(BackupScheduler {
+            local: local.clone(),
+            directory: directory.clone(),
+            zone: delivery.zone.clone(),
+            status: status.backup.clone(),
+        }),
         workers.start(DeletedKeeper {
             store: store.clone(),
             directory: directory.clone(),
-            view: view.clone(),
+            local: local.clone(),
         }),
         workers.start(Eraser::new(
             store.clone(),
@@ -119,37 +141,44 @@ pub(super) fn start(
             limits.removed_mail_kept(),
         )),
     ];
-    if view.config.inbound.iter().any(|inbound| !inbound.filters.is_empty()) {
+    if local.config.inbound.iter().any(|inbound| !inbound.filters.is_empty()) {
         started.push(workers.start(FilterWatch {
-            screening: services.screening.clone(),
-            journal: view.journal.clone(),
-            node: view.id,
-            name: view.node.clone(),
+            screening: screening.clone(),
+            journal: local.journal.clone(),
+            node: local.id,
+            name: local.name.clone(),
         }));
     }
-    if view
+    if local
         .config
         .inbound
         .iter()
         .any(|inbound| !inbound.subscriptions.is_empty())
     {
-        started.push(workers.start(Subscriber(services.clone())));
+        started.push(workers.start(Subscriber(screening.clone())));
     }
-    started.extend(services.screening.block_list_probe().map(|probe| workers.start(probe)));
-    if view.config.oauth.is_some() {
-        started.push(workers.start(IssuerWatch(services.clone())));
+    started.extend(screening.block_list_probe().map(|probe| workers.start(probe)));
+    if local.config.oauth.is_some() {
+        started.push(workers.start(IssuerWatch(auth.clone())));
     }
-    if services.screening.filters().can_learn() {
-        started.push(workers.start(Teacher(services.clone())));
+    if screening.filters().can_learn() {
+        started.push(workers.start(Teacher(screening.clone(), directory.clone())));
     }
-    if let Some(config) = view.config.acme.clone() {
-        let (view, directory) = (view.clone(), directory.clone());
-        let follower = CertificateFollower::new(view.clone(), directory.clone(), state_dir.to_owned());
+    if let Some(config) = local.config.acme.clone() {
+        let (local, directory) = (local.clone(), directory.clone());
+        let follower = CertificateFollower::new(
+            local.clone(),
+            status.acme.clone(),
+            status.certificate.clone(),
+            directory.clone(),
+            state_dir.to_owned(),
+        );
         started.extend([
             workers.start(follower),
             workers.start(Orderer {
-                view,
+                local,
                 directory,
+                acme: status.acme.clone(),
                 config,
             }),
         ]);
@@ -159,28 +188,36 @@ pub(super) fn start(
 
 /// Starts the workers for mail to other sites, if any leaves. Returns those that have to end before the node shuts down. Blocks.
 pub(super) fn start_sending(
-    services: &Services,
-    view: &Arc<NodeView>,
+    delivery: &DeliveryContext,
+    status: &Arc<NodeStatus>,
     node: &NodeConfig,
     sessions: &TaskTracker,
 ) -> Vec<AbortHandle> {
-    let Some(outbound) = &view.config.outbound else {
+    let local = &status.local;
+    let Some(outbound) = &local.config.outbound else {
         return Vec::new();
     };
-    let (workers, directory, resolver) = (&view.workers, &services.directory, Resolver::new(&outbound.resolvers));
-    if let Some(courier) = Courier::new(&view.config, node, resolver.clone(), view.fitness.clone()) {
+    let (workers, directory, resolver) = (&status.workers, &delivery.directory, Resolver::new(&outbound.resolvers));
+    if let Some(courier) = Courier::new(&local.config, node, resolver.clone(), status.fitness.clone()) {
         workers.start(courier.clone());
-        workers.start(dispatcher(services, view.clone(), courier, sessions.token()));
+        workers.start(dispatcher(
+            delivery,
+            local.clone(),
+            (courier, status.fitness.clone()),
+            sessions.token(),
+        ));
     }
     vec![
-        workers.start(DkimFollower(view.clone(), directory.clone())),
+        workers.start(DkimFollower(local.clone(), directory.clone(), delivery.dkim.clone())),
         workers.start(DkimKeeper {
-            view: view.clone(),
+            dkim: delivery.dkim.clone(),
+            local: local.clone(),
             directory: directory.clone(),
             resolver: resolver.clone(),
         }),
         workers.start(SenderCheck {
-            view: view.clone(),
+            fitness: status.fitness.clone(),
+            local: local.clone(),
             resolver,
         }),
     ]
@@ -198,18 +235,13 @@ impl Worker for Reporter {
     }
 }
 
-impl Worker for Sweeper {
+/// Runs a [`Sweeper`].
+struct Sweep(Sweeper);
+
+impl Worker for Sweep {
     const NAME: &'static str = "sweeper";
 
     async fn work(&self) {
-        self.run().await;
-    }
-}
-
-impl Worker for DeliveryCloser {
-    const NAME: &'static str = "delivery-closer";
-
-    async fn work(&self) {
-        self.run().await;
+        self.0.run().await;
     }
 }

@@ -5,11 +5,12 @@ use std::net::SocketAddr;
 use std::time::Duration;
 
 use cluster_config::{ListenAt, Listener};
+use ingress::dns::Datagrams;
+use net::limits::BACKLOG;
 use nix::sys::socket::{setsockopt, sockopt};
 use tokio::net::{TcpListener, TcpSocket};
 
-use crate::dns::Datagrams;
-use crate::limits::{BACKLOG, KEEPALIVE_AFTER, KEEPALIVE_EVERY, KEEPALIVE_PROBES};
+use crate::limits::{KEEPALIVE_AFTER, KEEPALIVE_EVERY, KEEPALIVE_PROBES};
 
 /// A port that is taken and not open yet.
 pub(crate) struct Bound {

@@ -6,24 +6,25 @@
 
 use std::sync::Arc;
 
+use mail_session::SessionContext;
+use net::accept::{Acceptor, Stream};
+use net::admission::{Admission, Ticket};
+use net::connection::{Connection, Peer};
+use net::limits::HANDSHAKE_WITHIN;
+use net::proxy::{self, ProxyError};
+use net::refusals::Refused;
 use tokio::time::timeout;
 use tokio_util::task::TaskTracker;
 
-use super::MailTls;
-use super::accept::{Acceptor, Stream};
-use super::admission::{Admission, Ticket};
-use super::proxy::{self, ProxyError};
 use super::service::MailService;
-use crate::connection::{Connection, Peer};
-use crate::limits::HANDSHAKE_WITHIN;
-use crate::refusals::Refused;
-use crate::services::SharedServices;
+use super::{MailServers, MailTls};
 
 const NOT_FOR_YOU: &str = "421 4.7.0 this service is not for your network\r\n";
 
 /// What all ports for mail share.
 pub(crate) struct MailPorts {
-    pub(crate) services: SharedServices,
+    pub(crate) context: Arc<SessionContext>,
+    pub(crate) servers: Arc<MailServers>,
     pub(crate) tls: MailTls,
     pub(crate) admission: Admission,
     pub(crate) sessions: TaskTracker,
@@ -74,19 +75,19 @@ impl MailPorts {
 
     fn refuse_for_want_of_room(&self, port: Port, stream: Stream, peer: Peer) {
         metrics::counter!("holdfast_connections_refused_total", "listener" => port.name).increment(1);
-        if let Some(untold) = self.services.refusals.count(Refused::Connection, peer.ip()) {
+        if let Some(untold) = self.context.refusals.count(Refused::Connection, peer.ip()) {
             tracing::warn!(client = %peer.ip(), listener = port.name, untold, "no room for a connection");
         }
         port.turn_away(stream, port.service.busy());
     }
 
     fn is_balancer(&self, peer: Peer) -> bool {
-        matches!(peer, Peer::Ip(ip) if self.services.settings.proxy_from.contains(ip))
+        matches!(peer, Peer::Ip(ip) if self.context.settings.proxy_from.contains(ip))
     }
 
     fn may_come(&self, service: MailService, peer: Peer) -> bool {
         match peer {
-            Peer::Ip(ip) if service.is_for_named_networks() => self.services.settings.lmtp_from.contains(ip),
+            Peer::Ip(ip) if service.is_for_named_networks() => self.context.settings.lmtp_from.contains(ip),
             Peer::Ip(_) | Peer::Local => true,
         }
     }
@@ -144,9 +145,9 @@ impl MailPorts {
                 }
             }
         };
-        let services = self.services.clone();
+        let servers = self.servers.clone();
         drop(self);
-        service.serve(connection.with_ticket(ticket), services).await;
+        service.serve(connection.with_ticket(ticket), &servers).await;
     }
 }
 
@@ -167,16 +168,16 @@ mod tests {
     use cluster_config::{Listener, LmtpSocket, Networks};
     use mail_model::Secret;
     use mailstore::front::Freshness;
+    use net::admission::AdmissionLimits;
+    use net::unix::BoundUnix;
+    use node_testing::{PASSWORD, TestNode, node_with_accounts};
     use rustls::ServerConfig;
     use rustls::pki_types::PrivatePkcs8KeyDer;
     use tokio::io::AsyncWriteExt;
     use tokio::net::{TcpListener, TcpStream};
     use tokio::process::Command;
 
-    use super::super::admission::AdmissionLimits;
-    use super::super::unix::BoundUnix;
     use super::*;
-    use crate::testing::{PASSWORD, TestNode, node_with_accounts};
 
     /// Delivers a message to one who is there, and is refused another.
     const DELIVER: &str = r#"
@@ -299,7 +300,8 @@ for one in [user] + newcomers:
             .with_single_cert(vec![made.cert.der().clone()], key.into())
             .expect("a certificate");
         Arc::new(MailPorts {
-            services: node.services.clone(),
+            context: node.services.session.clone(),
+            servers: Arc::new(crate::testing::mail_servers(&node.services)),
             tls: MailTls::new(tls),
             admission,
             sessions: TaskTracker::new(),
@@ -312,7 +314,7 @@ for one in [user] + newcomers:
         for &listener in listeners {
             let socket = TcpListener::bind("127.0.0.1:0").await.expect("a port");
             numbers.push(socket.local_addr().expect("an address").port().to_string());
-            let acceptor = Acceptor::tcp(listener.name(), socket, ports.services.stopping.clone());
+            let acceptor = Acceptor::tcp(listener.name(), socket, ports.context.stopping.clone());
             let service = MailService::of(listener).expect("a service");
             tokio::spawn(ports.clone().run(service, acceptor));
         }
@@ -338,7 +340,7 @@ for one in [user] + newcomers:
             group: None,
         };
         let open = BoundUnix::take(&socket).and_then(BoundUnix::listen).expect("opens");
-        let acceptor = Acceptor::unix("lmtp", open, node.services.stopping.clone());
+        let acceptor = Acceptor::unix("lmtp", open, node.services.session.stopping.clone());
         let serving = tokio::spawn(ports(&node).run(MailService::LMTP, acceptor));
         python(DELIVER, &[path.display().to_string()]).await;
         let (password, here) = (Secret::new(PASSWORD.to_owned()), IpAddr::from([127, 0, 0, 1]));
@@ -364,7 +366,7 @@ for one in [user] + newcomers:
         let node = node_with_accounts(1).await;
         let listener = TcpListener::bind("127.0.0.1:0").await.expect("a free port");
         let port = listener.local_addr().expect("it is bound").port();
-        let acceptor = Acceptor::tcp("imaps", listener, node.services.stopping.clone());
+        let acceptor = Acceptor::tcp("imaps", listener, node.services.session.stopping.clone());
         let service = MailService::of(Listener::Imaps).expect("it is for mail");
         let serving = tokio::spawn(ports(&node).run(service, acceptor));
         let mut silent = Vec::new();
@@ -398,7 +400,8 @@ for one in [user] + newcomers:
         let mut node = node_with_accounts(1).await;
         let balancer = Networks::new(vec!["127.0.0.1".parse().expect("a network")]).expect("leaves others out");
         let services = Arc::get_mut(&mut node.services).expect("nobody else has them yet");
-        services.settings.proxy_from = balancer;
+        let session = Arc::get_mut(&mut services.session).expect("nobody else has it yet");
+        session.settings.proxy_from = balancer;
         let limits = AdmissionLimits {
             client_max: 2,
             ..AdmissionLimits::total(100)

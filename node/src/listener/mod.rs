@@ -8,38 +8,33 @@
 //!
 //! Must not know: what is said on a connection.
 
-mod accept;
-mod admission;
 mod bind;
-mod cut;
 mod mail;
-mod proxy;
 mod service;
-mod unix;
 mod web;
 
 use std::sync::Arc;
 
+use ::web::WebServer;
+use admin::AdminApi;
 use cluster_config::{Listener, NodeConfig, Transport};
+use ingress::dns::limits::{DNS_CONNECTIONS_MAX, DNS_CONNECTIONS_PER_CLIENT_MAX};
+use ingress::dns::{Datagrams, NameServer};
+use mail_session::SessionContext;
+use net::accept::Acceptor;
+use net::admission::{Admission, AdmissionLimits};
+use net::unix::BoundUnix;
 use rustls::ServerConfig;
 use tokio_util::task::TaskTracker;
 
 use self::bind::Bound;
 use self::mail::MailPorts;
+pub(crate) use self::service::MailServers;
 use self::service::MailService;
-use self::unix::BoundUnix;
 use self::web::WebPorts;
-use crate::admin::AdminApi;
-use crate::dns::limits::{DNS_CONNECTIONS_MAX, DNS_CONNECTIONS_PER_CLIENT_MAX};
-use crate::dns::{Datagrams, NameServer};
 use crate::limits::METRICS_CONNECTIONS_MAX;
 use crate::metrics::Metrics;
-use crate::services::SharedServices;
-use crate::view::NodeView;
-use crate::web::WebServer;
-
-pub(crate) use self::accept::{Acceptor, Stream};
-pub(crate) use self::admission::{Admission, AdmissionLimits, Ticket};
+use crate::status::NodeStatus;
 
 /// TLS as mail clients are met with.
 #[derive(Clone)]
@@ -85,24 +80,25 @@ impl Listeners {
     /// Opens them. Sessions run under `sessions`.
     pub(crate) fn serve(
         self,
-        services: &SharedServices,
+        (context, servers): (&Arc<SessionContext>, MailServers),
         (tls, admission): (MailTls, Admission),
         (admin, admin_tls): (AdminApi, ServerConfig),
-        (metrics, view): (Metrics, Arc<NodeView>),
+        (metrics, status): (Metrics, Arc<NodeStatus>),
         (web, name_server): (WebServer, Option<NameServer>),
         sessions: &TaskTracker,
     ) -> anyhow::Result<()> {
-        let stopping = &services.stopping;
+        let stopping = &context.stopping;
         let mail = Arc::new(MailPorts {
-            services: services.clone(),
+            context: context.clone(),
+            servers: Arc::new(servers),
             tls,
             admission,
             sessions: sessions.clone(),
         });
         let web = Arc::new(WebPorts {
             server: web,
-            admission: Admission::new(AdmissionLimits::web(&view.config)),
-            balancers: services.settings.proxy_from.clone(),
+            admission: Admission::new(web::admission_limits(&status.local.config)),
+            balancers: context.settings.proxy_from.clone(),
         });
         let admin = Arc::new(admin);
         let admin_tls = Arc::new(admin_tls);
@@ -122,7 +118,7 @@ impl Listeners {
                     drop(tokio::spawn(run));
                 }
                 (Listener::Metrics, _) => {
-                    let run = metrics.clone().run(view.clone(), metrics_admission.clone(), acceptor);
+                    let run = metrics.clone().run(status.clone(), metrics_admission.clone(), acceptor);
                     drop(tokio::spawn(run));
                 }
                 (Listener::Dns, _) if let Some(server) = &name_server => {

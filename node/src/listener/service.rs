@@ -1,11 +1,13 @@
 //! What is spoken on the ports for mail.
 
-use cluster_config::Listener;
-use smtp_wire::Profile;
+use std::sync::Arc;
 
-use crate::connection::Connection;
-use crate::services::SharedServices;
-use crate::session;
+use cluster_config::Listener;
+use imap_server::ImapContext;
+use net::connection::Connection;
+use pop3_server::Pop3Context;
+use smtp_server::SmtpContext;
+use smtp_wire::Profile;
 
 /// A protocol of mail clients and servers.
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
@@ -77,11 +79,18 @@ impl MailService {
     }
 
     /// Runs one session to its end.
-    pub(crate) async fn serve(self, connection: Connection, services: SharedServices) {
+    pub(crate) async fn serve(self, connection: Connection, servers: &MailServers) {
         match self.protocol {
-            Protocol::Smtp(profile) => Box::pin(session::smtp::serve(connection, services, profile)).await,
-            Protocol::Imap => Box::pin(session::imap::serve(connection, services)).await,
-            Protocol::Pop3 => Box::pin(session::pop3::serve(connection, services)).await,
+            Protocol::Smtp(profile) => Box::pin(smtp_server::serve(connection, servers.smtp.clone(), profile)).await,
+            Protocol::Imap => Box::pin(imap_server::serve(connection, servers.imap.clone())).await,
+            Protocol::Pop3 => Box::pin(pop3_server::serve(connection, servers.pop3.clone())).await,
         }
     }
+}
+
+/// The context of each mail protocol.
+pub(crate) struct MailServers {
+    pub(crate) imap: Arc<ImapContext>,
+    pub(crate) pop3: Arc<Pop3Context>,
+    pub(crate) smtp: Arc<SmtpContext>,
 }

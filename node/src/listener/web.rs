@@ -2,14 +2,14 @@
 
 use std::sync::Arc;
 
-use cluster_config::{Listener, Networks};
+use cluster_config::{ClusterConfig, Listener, Networks};
+use net::accept::{Acceptor, Stream};
+use net::admission::{Admission, AdmissionLimits, Ticket};
+use net::connection::Peer;
+use net::proxy::{self, ProxyError};
 use tokio::net::TcpStream;
-
-use super::accept::{Acceptor, Stream};
-use super::admission::{Admission, Ticket};
-use super::proxy::{self, ProxyError};
-use crate::connection::Peer;
-use crate::web::WebServer;
+use web::WebServer;
+use web::limits::{WEB_CONNECTION_EVERY, WEB_CONNECTIONS_MAX, WEB_CONNECTIONS_PER_CLIENT_MAX};
 
 /// What both ports share.
 pub(super) struct WebPorts {
@@ -52,4 +52,13 @@ impl WebPorts {
 
 fn count(counter: &'static str, listener: Listener) {
     metrics::counter!(counter, "listener" => listener.name()).increment(1);
+}
+
+/// The connection limits of the web ports.
+pub(super) fn admission_limits(config: &ClusterConfig) -> AdmissionLimits {
+    AdmissionLimits {
+        client_every: WEB_CONNECTION_EVERY,
+        trusted: config.service.trusted_from.clone(),
+        ..AdmissionLimits::total(WEB_CONNECTIONS_MAX).with_client_max(WEB_CONNECTIONS_PER_CLIENT_MAX)
+    }
 }

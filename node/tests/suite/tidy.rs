@@ -40,6 +40,82 @@ const ARROWS: &[(&str, &[&str])] = &[
     ),
 ];
 
+/// The services and protocol grammars that each service may name. It may name any other crate below the services.
+const SERVICE_ARROWS: &[(&str, &[&str])] = &[
+    ("node-base", &[]),
+    ("net", &["node-base"]),
+    ("membership", &["node-base"]),
+    ("auth", &["net", "node-base"]),
+    ("accounts", &["auth", "membership", "node-base"]),
+    ("mail-session", &["auth", "net", "node-base"]),
+    ("dkim", &["membership", "net", "node-base"]),
+    ("screening", &["dkim", "net", "node-base"]),
+    ("delivery", &["dkim", "net", "node-base", "screening", "smtp-wire"]),
+    (
+        "outbound",
+        &["delivery", "dkim", "membership", "net", "node-base", "smtp-wire"],
+    ),
+    ("ingress", &["dkim", "membership", "net", "node-base"]),
+    ("backup", &["membership", "node-base"]),
+    (
+        "node-testing",
+        &[
+            "accounts",
+            "auth",
+            "delivery",
+            "dkim",
+            "mail-session",
+            "net",
+            "node-base",
+            "screening",
+        ],
+    ),
+    (
+        "imap-server",
+        &[
+            "auth",
+            "imap-wire",
+            "mail-session",
+            "net",
+            "node-base",
+            "screening",
+            "smtp-wire",
+        ],
+    ),
+    ("pop3-server", &["auth", "mail-session", "net", "pop3-wire"]),
+    (
+        "smtp-server",
+        &["auth", "delivery", "mail-session", "net", "screening", "smtp-wire"],
+    ),
+    (
+        "admin",
+        &[
+            "accounts",
+            "auth",
+            "backup",
+            "delivery",
+            "dkim",
+            "ingress",
+            "membership",
+            "net",
+            "node-base",
+            "screening",
+        ],
+    ),
+    (
+        "web",
+        &[
+            "admin",
+            "auth",
+            "ingress",
+            "membership",
+            "net",
+            "node-base",
+            "screening",
+        ],
+    ),
+];
+
 /// Dependencies that one part of the house has to itself, and which crates that is.
 const KEPT: &[(&str, &[&str])] = &[
     ("openraft", &["replication"]),
@@ -51,27 +127,14 @@ const KEPT: &[(&str, &[&str])] = &[
     ("smtp-proto", &["smtp-wire"]),
 ];
 
-/// Rooms of a crate, each with what its sources do not name outside of tests. In the node, protocols hand mail to deliveries, and
-/// these to the mail store; `replication/src/lib.rs` draws the rooms of that crate.
+/// Modules, each with what its sources must not name outside of tests. `replication/src/lib.rs` draws the modules of that crate.
 const ROOMS: &[(&str, &[&str])] = &[
     ("node/src/", &["crate::boot"]),
     (
-        "node/src/events/",
-        &["crate::admin", "crate::shelves", "crate::upkeep", "crate::view"],
+        "node/services/membership/src/shelves/",
+        &["crate::upkeep", "crate::context"],
     ),
-    ("node/src/shelves/", &["crate::admin", "crate::upkeep", "crate::view"]),
-    ("node/src/upkeep/", &["crate::admin", "crate::view"]),
-    ("node/src/session/smtp/", &["mailstore"]),
-    (
-        "node/src/delivery/",
-        &[
-            "smtp_wire",
-            "imap_wire",
-            "pop3_wire",
-            "crate::session",
-            "crate::listener",
-        ],
-    ),
+    ("node/services/membership/src/upkeep/", &["crate::context"]),
     (
         "node/crates/replication/src/members/",
         &["node::Node", "node::Replicator"],
@@ -290,6 +353,29 @@ fn arrows_between_crates_point_down() {
         findings.extend(named.map(|name| format!("{} -> {name}", member.name)));
     }
     none("these crates name what they must not know", findings);
+}
+
+#[test]
+fn arrows_between_services_point_down() {
+    let members = members();
+    let is_service = |name: &str| root().join("node/services").join(name).exists();
+    let is_guarded = |name: &str| is_service(name) || ["node", "imap-wire", "pop3-wire", "smtp-wire"].contains(&name);
+    let mut findings = Vec::new();
+    for member in members.iter().filter(|member| is_service(&member.name)) {
+        let listed = SERVICE_ARROWS.iter().find(|(name, _)| *name == member.name);
+        let (_, may) = listed.unwrap_or_else(|| panic!("SERVICE_ARROWS lacks {}", member.name));
+        let named = member
+            .uses
+            .iter()
+            .filter(|name| is_guarded(name) && !may.contains(&name.as_str()));
+        findings.extend(named.map(|name| format!("{} -> {name}", member.name)));
+    }
+    none("these services name what they must not know", findings);
+    let smtp = members.iter().find(|member| member.name == "smtp-server").unwrap();
+    assert!(
+        !smtp.uses.contains("mailstore"),
+        "only `delivery` hands mail to the store"
+    );
 }
 
 #[test]
@@ -529,9 +615,9 @@ const NO_BOUNDS: &[(&str, &[&str])] = &[
         "node/crates/smtp-wire/src/reply.rs",
         &["LINE_OVERHEAD_BYTES", "TEXT_BYTES_MAX"],
     ),
-    ("node/src/auth/argon2id.rs", &["HASH_BYTES"]),
-    ("node/src/auth/scram.rs", &["KEY_BYTES"]),
-    ("node/src/listener/proxy.rs", &["HEAD_BYTES"]),
+    ("node/services/auth/src/argon2id.rs", &["HASH_BYTES"]),
+    ("node/services/auth/src/scram.rs", &["KEY_BYTES"]),
+    ("node/services/net/src/proxy.rs", &["HEAD_BYTES"]),
 ];
 
 /// Constants that are bounds by their type or name, above the tests of a file.

@@ -1,0 +1,244 @@
+//! Background work for the deleted mail that undelete keeps (DESIGN M15). Every node follows the policy. In the groups that it leads,
+//! it drops that mail when its time is over, or earlier when their voters fill up.
+//!
+//! Invariants
+//! - Only a fresh read of the policy ends the time of any mail. The copy here only says where to look.
+//! - A round drops one portion for room. The disks show what that has gained before the next round.
+
+use std::collections::BTreeSet;
+use std::sync::Arc;
+
+use cluster_config::admin::group_list;
+use cluster_config::limits::UNDELETE_DAYS_DEFAULT;
+use directory::{Directory, Policy, Read, Subject, Unavailable};
+use inspect::amounts::bytes;
+use mail_model::GroupId;
+use mailstore::Mailstore;
+use mailstore::command::{DropDeleted, Dropped};
+use mailstore::limits::SWEEP_EVERY;
+use membership::context::NodeContext;
+use membership::limits::SPACE_EVERY;
+use metrics::counter;
+use node_base::clock::now_ms;
+use node_base::events::EventKind;
+use node_base::limits::DROPPED_TOLD_EVERY;
+use node_base::worker::Worker;
+use tokio::time::{Instant, sleep};
+
+use crate::limits::{DROPPED_BYTES_MAX, DROPPED_EVERY, DROPPED_PERMILLE, UNDELETE_POLICY_EVERY};
+
+/// The values of the label `reason` of `holdfast_deleted_dropped_total`.
+pub const DROP_REASONS: [&str; 2] = [FOR_AGE, FOR_ROOM];
+const FOR_AGE: &str = "age";
+const FOR_ROOM: &str = "room";
+
+/// For how many days a policy keeps deleted mail.
+pub fn undelete_days(policy: &Policy) -> u32 {
+    policy.undelete_days.unwrap_or(UNDELETE_DAYS_DEFAULT)
+}
+
+/// See the module.
+pub struct DeletedKeeper {
+    pub store: Mailstore,
+    pub directory: Directory,
+    pub local: Arc<NodeContext>,
+}
+
+impl Worker for DeletedKeeper {
+    const NAME: &'static str = "deleted-mail";
+
+    /// Runs for ever. Cancel safe: an entry that was proposed takes effect or not.
+    async fn work(&self) {
+        tokio::join!(self.follow_policy(), self.end_by_age(), self.make_room());
+    }
+}
+
+impl DeletedKeeper {
+    async fn follow_policy(&self) {
+        loop {
+            if let Ok(policy) = self.directory.policy(Read::Local).await {
+                self.store.keep_deleted(undelete_days(&policy) > 0);
+            }
+            sleep(UNDELETE_POLICY_EVERY).await;
+        }
+    }
+
+    async fn end_by_age(&self) {
+        loop {
+            sleep(SWEEP_EVERY).await;
+            if let Err(error) = drop_old(&self.store, &self.directory, now_ms()).await {
+                tracing::debug!(%error, "old deleted mail is looked at later");
+            }
+        }
+    }
+
+    async fn make_room(&self) {
+        let (mut untold, mut told_at) = (Untold::default(), None::<Instant>);
+        loop {
+            let filling = self.local.replicator.led_groups_that_fill_up();
+            let mut pause = SPACE_EVERY;
+            if !filling.is_empty() {
+                let shelves = self.local.shelf_rows();
+                let shelves = shelves.iter().filter_map(|shelf| shelf.total_bytes);
+                let portion = portion(shelves, self.local.replica_rows().len());
+                if untold.drop_for_room(&self.store, &filling, portion).await {
+                    pause = DROPPED_EVERY;
+                }
+            }
+            if !untold.groups.is_empty() && told_at.is_none_or(|at| at.elapsed() >= DROPPED_TOLD_EVERY) {
+                let text = std::mem::take(&mut untold).to_text();
+                let subject = Subject::Node(self.local.id);
+                self.local.journal.note(EventKind::DeletedDropped, subject, text);
+                told_at = Some(Instant::now());
+            }
+            sleep(pause).await;
+        }
+    }
+}
+
+/// Drops what is older than the policy allows. The clock of this node only saves entries: groups decide by log time.
+async fn drop_old(store: &Mailstore, directory: &Directory, now_ms: u64) -> Result<(), Unavailable> {
+    let kept_ms = |policy: Policy| u64::from(undelete_days(&policy)) * 86_400_000;
+    let due_by_ms = now_ms.saturating_sub(kept_ms(directory.policy(Read::Local).await?));
+    for group in store.led_groups() {
+        if matches!(store.oldest_deleted_ms(group).await, Ok(Some(oldest_ms)) if oldest_ms <= due_by_ms) {
+            let goal = DropDeleted {
+                kept_ms: kept_ms(directory.policy(Read::Fresh).await?),
+                enough_bytes: None,
+            };
+            drop_deleted(store, group, goal, FOR_AGE).await;
+        }
+    }
+    Ok(())
+}
+
+async fn drop_deleted(store: &Mailstore, group: GroupId, goal: DropDeleted, reason: &'static str) -> Dropped {
+    let (dropped, outcome) = store.drop_deleted(group, goal).await;
+    if let Err(error) = outcome {
+        tracing::debug!(%group, %error, reason, "deleted mail is dropped later");
+    }
+    counter!("holdfast_deleted_dropped_total", "reason" => reason).increment(dropped.messages);
+    dropped
+}
+
+/// The bytes that one group frees in a round. A node knows only the sizes of its own shelves, and takes them for usual ones.
+fn portion(shelves_bytes: impl Iterator<Item = u64>, replicas: usize) -> u64 {
+    let of_shelves = shelves_bytes.map(|bytes| (bytes / 1_000 * DROPPED_PERMILLE).min(DROPPED_BYTES_MAX));
+    (of_shelves.sum::<u64>() / replicas.max(1) as u64).max(1)
+}
+
+/// What was dropped for room since the last event.
+#[derive(Default)]
+struct Untold {
+    groups: BTreeSet<u32>,
+    messages: u64,
+    freed_bytes: u64,
+}
+
+impl Untold {
+    /// Drops one portion in each of the groups. Returns whether any had something to drop.
+    async fn drop_for_room(&mut self, store: &Mailstore, groups: &[GroupId], portion_bytes: u64) -> bool {
+        let before = self.messages;
+        for &group in groups {
+            if matches!(store.oldest_deleted_ms(group).await, Ok(Some(_))) {
+                let goal = DropDeleted {
+                    kept_ms: 0,
+                    enough_bytes: Some(portion_bytes),
+                };
+                let dropped = drop_deleted(store, group, goal, FOR_ROOM).await;
+                self.groups.extend((dropped.messages > 0).then_some(group.0));
+                self.messages += dropped.messages;
+                self.freed_bytes += dropped.freed_bytes;
+            }
+        }
+        self.messages > before
+    }
+
+    fn to_text(&self) -> String {
+        format!(
+            "shelves fill up, so the oldest deleted mail is dropped before its time (messages: {}, freed: {}) in {}",
+            self.messages,
+            bytes(self.freed_bytes),
+            group_list(self.groups.iter().copied())
+        )
+    }
+}
+
+#[cfg(test)]
+mod tests {
+    use std::time::Duration;
+
+    use directory::testing::Replica as DirectoryReplica;
+    use directory::{PolicyChange, SetPolicy};
+    use mail_model::Level;
+    use mailstore::Account;
+    use mailstore::front::DeletedFilter;
+    use mailstore::testing::{ANN, Cluster, ONE, name};
+
+    use super::*;
+
+    /// Ann has deleted a folder with one message of 1,000 bytes on each of five days, the last one a day ago.
+    async fn with_five_days() -> (Cluster, Account) {
+        let cluster = Cluster::new(&[ONE]);
+        let ann = cluster.mailstore().account(ANN, ONE);
+        ann.ensure(None).await.unwrap();
+        for day in ["1", "2", "3", "4", "5"] {
+            cluster.fill(&ann, ann.create(name(day)).await.unwrap(), 1, 1_000);
+            ann.delete(name(day)).await.unwrap();
+            cluster.pass(ONE, Duration::from_hours(24));
+        }
+        (cluster, ann)
+    }
+
+    async fn kept(ann: &Account) -> String {
+        let selection = ann.select_deleted(&DeletedFilter::default()).await.unwrap();
+        selection.folders.iter().map(|folder| folder.name.as_str()).collect()
+    }
+
+    #[tokio::test]
+    async fn a_shorter_time_holds_for_what_is_kept_and_neither_a_wrong_clock_nor_an_old_policy_drops_more() {
+        let (cluster, ann) = with_five_days().await;
+        let mut names = DirectoryReplica::with_domain("a.org");
+        names.memory.level = Level::KNOWN;
+        let client = names.into_group();
+        let directory = Directory::new(client.clone());
+        let set = async |days| {
+            let changes = vec![PolicyChange::UndeleteDays(days)];
+            directory.change(SetPolicy { changes }).await.unwrap();
+        };
+        let kept_after_a_turn = async || {
+            drop_old(cluster.mailstore(), &directory, u64::MAX).await.unwrap();
+            kept(&ann).await
+        };
+        assert_eq!(kept_after_a_turn().await, "12345");
+        set(3).await;
+        assert_eq!(kept_after_a_turn().await, "45");
+        set(0).await;
+        client.inner().freeze_local_replica(GroupId::SYSTEM);
+        set(2).await;
+        assert_eq!(kept_after_a_turn().await, "5");
+        set(0).await;
+        assert_eq!(kept_after_a_turn().await, "");
+        assert_eq!(cluster.live_blobs(ONE), 0);
+    }
+
+    #[tokio::test]
+    async fn a_round_for_room_drops_one_portion_of_the_oldest_and_says_so() {
+        let (cluster, ann) = with_five_days().await;
+        let mut untold = Untold::default();
+        assert!(untold.drop_for_room(cluster.mailstore(), &[ONE], 1_500).await);
+        assert_eq!(kept(&ann).await, "345");
+        assert!(untold.to_text().ends_with("(messages: 2, freed: 1.9 KiB) in group 1"));
+        assert!(untold.drop_for_room(cluster.mailstore(), &[ONE], 9_000).await);
+        let entries = cluster.groups.total().proposals;
+        assert!(!untold.drop_for_room(cluster.mailstore(), &[ONE], 9_000).await);
+        assert_eq!(cluster.groups.total().proposals, entries, "nothing is left to drop");
+    }
+
+    #[test]
+    fn all_groups_together_free_a_small_share_of_a_shelf() {
+        assert_eq!(portion([1_000_000_000; 2].into_iter(), 10), 1_000_000);
+        assert_eq!(portion([4 << 40].into_iter(), 16), DROPPED_BYTES_MAX / 16);
+        assert_eq!(portion(std::iter::empty(), 0), 1);
+    }
+}

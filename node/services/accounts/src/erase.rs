@@ -1,0 +1,218 @@
+//! Background work of the groups that this node leads: the mail of removed accounts is erased once its time is over.
+//! `docs/developer/directory.md` has the states.
+//!
+//! Invariants
+//! - Nothing is erased before the directory has committed that the account cannot come back. The copy here only says where to
+//!   look: the directory may have gone on without it, and have the account in use.
+//! - Every step may be repeated, by this node or by the next leader.
+
+use std::collections::BTreeMap;
+use std::time::Duration;
+
+use directory::{BeginErasure, ChangeError, Directory, EndErasure, Read, RemovedSummary, Unavailable};
+use mail_model::GroupId;
+use mailstore::limits::{SWEEP_EVERY, SWEEPS_PER_TURN};
+use mailstore::{Mailstore, StoreError};
+use node_base::clock::now_ms;
+use node_base::worker::Worker;
+
+/// Why an account waits for the next turn.
+#[derive(Debug, thiserror::Error)]
+enum PutOff {
+    /// The directory refuses, or cannot be reached.
+    #[error(transparent)]
+    Directory(#[from] ChangeError),
+    /// A group cannot be reached.
+    #[error(transparent)]
+    Group(#[from] StoreError),
+}
+
+/// Erases until it is dropped.
+pub struct Eraser {
+    store: Mailstore,
+    directory: Directory,
+    kept_ms: u64,
+}
+
+impl Worker for Eraser {
+    const NAME: &'static str = "eraser";
+
+    /// Runs for ever. Cancel safe: every step may be repeated.
+    async fn work(&self) {
+        let mut turns = tokio::time::interval(SWEEP_EVERY);
+        turns.set_missed_tick_behavior(tokio::time::MissedTickBehavior::Delay);
+        loop {
+            turns.tick().await;
+            if let Err(error) = self.turn(now_ms()).await {
+                tracing::debug!(%error, "removed accounts are looked at later");
+            }
+        }
+    }
+}
+
+impl Eraser {
+    /// For the groups that this node leads at each time; the mail of a removed account is kept for `kept`.
+    pub fn new(store: Mailstore, directory: Directory, kept: Duration) -> Self {
+        let kept_ms = u64::try_from(kept.as_millis()).unwrap_or(u64::MAX);
+        Self {
+            store,
+            directory,
+            kept_ms,
+        }
+    }
+
+    /// One turn over the removed accounts of all groups that this node leads.
+    async fn turn(&self, now_ms: u64) -> Result<(), Unavailable> {
+        let led = self.store.led_groups().into_iter();
+        let mut steps: BTreeMap<GroupId, usize> = led.map(|group| (group, SWEEPS_PER_TURN)).collect();
+        let mut after = None;
+        while !steps.is_empty() {
+            let page = self.directory.removed(after, Read::Local).await?;
+            for removed in &page.rows {
+                let group = removed.record.group;
+                let Some(left) = steps.get_mut(&group).filter(|_| self.is_due(removed, now_ms)) else {
+                    continue;
+                };
+                match self.erase(removed, left).await {
+                    // It was restored meanwhile, or has to be kept for longer by log time.
+                    Ok(()) | Err(PutOff::Directory(ChangeError::Rejected(_))) => {}
+                    Err(error) => {
+                        tracing::debug!(account = %removed.account, %group, %error, "a removed account is erased later");
+                        *left = 0;
+                    }
+                }
+                if *left == 0 {
+                    steps.remove(&group);
+                }
+            }
+            after = page.rows.last().map(|removed| removed.account);
+            if !page.more {
+                break;
+            }
+        }
+        Ok(())
+    }
+
+    /// Looks at the clock of this node, which only saves questions: the directory decides by log time.
+    fn is_due(&self, removed: &RemovedSummary, now_ms: u64) -> bool {
+        let record = &removed.record;
+        record.is_erased || record.removed_ms.saturating_add(self.kept_ms) <= now_ms
+    }
+
+    /// Goes on with one account, for as many steps as its group has left in this turn.
+    async fn erase(&self, removed: &RemovedSummary, left: &mut usize) -> Result<(), PutOff> {
+        let (account, group) = (removed.account, removed.record.group);
+        let kept_ms = self.kept_ms;
+        self.directory.change(BeginErasure { account, kept_ms }).await?;
+        while *left > 0 {
+            *left -= 1;
+            if self.store.erase_some(account, group).await? {
+                self.store.erase_undeliverable(account).await?;
+                self.directory.change(EndErasure { account }).await?;
+                tracing::info!(%account, %group, "the mail of a removed account is erased");
+                break;
+            }
+        }
+        Ok(())
+    }
+}
+
+#[cfg(test)]
+mod tests {
+    use directory::testing::{Replica as DirectoryReplica, SystemGroup, credential};
+    use directory::{RemoveAccount, RestoreAccount};
+    use mail_model::{FlagSet, Uid};
+    use mailstore::Account;
+    use mailstore::front::{Freshness, NewMessage};
+    use mailstore::testing::{Cluster, DATE, Fault, ONE, TWO, message, name, uid};
+
+    use super::*;
+
+    /// Time for which the mail of a removed account is kept here. The log time of this directory passes with its entries, a second
+    /// with each.
+    const KEPT: Duration = Duration::from_secs(3);
+
+    /// A group with an account that the directory knows, and the worker.
+    async fn with_eraser() -> (Cluster, Account, SystemGroup, Directory, Eraser) {
+        let mut names = DirectoryReplica::with_domain("a.org");
+        let id = names.active("ann@a.org");
+        let group = names.account(id).group;
+        let cluster = Cluster::new(&[ONE, TWO]);
+        let ann = cluster.mailstore().account(id, group);
+        ann.ensure(None).await.unwrap();
+        let client = names.into_group();
+        let directory = Directory::new(client.clone());
+        let eraser = Eraser::new(cluster.mailstore().clone(), directory.clone(), KEPT);
+        (cluster, ann, client, directory, eraser)
+    }
+
+    async fn is_there(account: &Account) -> bool {
+        account.quota(Freshness::Latest).await.is_ok()
+    }
+
+    #[tokio::test]
+    async fn mail_is_erased_once_its_time_is_over_however_steps_fail() {
+        let (cluster, ann, _, directory, eraser) = with_eraser().await;
+        let inbox = ann.mailbox(name("INBOX"), Freshness::Latest).await.unwrap().info.id;
+        let new = NewMessage {
+            body: cluster.body(&[ann.group()], &message(1)).await,
+            flags: FlagSet::default(),
+            date: DATE,
+            pop3: None,
+        };
+        ann.append(inbox, new).await.unwrap();
+        for doubled in 0..9 {
+            let all: Vec<Uid> = (1..=1 << doubled).map(uid).collect();
+            ann.copy(inbox, &all, inbox).await.unwrap();
+        }
+        eraser.turn(u64::MAX).await.unwrap();
+        assert!(is_there(&ann).await, "it is not removed");
+        let account = ann.id();
+        directory.change(RemoveAccount { account }).await.unwrap();
+        eraser.turn(0).await.unwrap();
+        // A clock that is far ahead does not count.
+        eraser.turn(u64::MAX).await.unwrap();
+        eraser.turn(u64::MAX).await.unwrap();
+        assert!(is_there(&ann).await, "its time is not over");
+        let faults = [Fault::NotDone, Fault::LostAnswer, Fault::Twice];
+        cluster.groups.plan(ann.group(), faults.map(Some));
+        let mut turns = 0;
+        while !directory.removed(None, Read::Local).await.unwrap().rows.is_empty() {
+            eraser.turn(u64::MAX).await.unwrap();
+            turns += 1;
+            assert!(turns < 9, "it comes to an end");
+        }
+        assert!(turns > 2 && !is_there(&ann).await);
+        cluster.assert_erased(ann.group(), &[account]);
+    }
+
+    #[tokio::test]
+    async fn an_old_copy_of_the_directory_erases_nothing_of_an_account_that_was_restored() {
+        let (_cluster, ann, client, directory, eraser) = with_eraser().await;
+        let account = ann.id();
+        directory.change(RemoveAccount { account }).await.unwrap();
+        client.inner().freeze_local_replica(GroupId::SYSTEM);
+        let credentials = vec![credential("new")];
+        let restore = RestoreAccount { account, credentials };
+        directory.change(restore).await.unwrap();
+        for _ in 0..5 {
+            eraser.turn(u64::MAX).await.unwrap();
+        }
+        assert!(is_there(&ann).await);
+    }
+
+    #[tokio::test]
+    async fn a_copy_of_the_directory_that_was_left_behind_erases_nothing() {
+        let (_cluster, ann, client, directory, eraser) = with_eraser().await;
+        let account = ann.id();
+        directory.change(RemoveAccount { account }).await.unwrap();
+        directory.change(BeginErasure { account, kept_ms: 0 }).await.unwrap();
+        client.inner().freeze_local_replica(GroupId::SYSTEM);
+        let mut without_that = DirectoryReplica::with_domain("a.org");
+        assert_eq!(without_that.active("ann@a.org"), account);
+        let groups = client.inner();
+        let _left_behind = groups.replica(GroupId::SYSTEM, |old| std::mem::replace(old, without_that.memory));
+        eraser.turn(u64::MAX).await.unwrap();
+        assert!(is_there(&ann).await);
+    }
+}

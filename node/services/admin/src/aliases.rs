@@ -1,0 +1,136 @@
+//! Aliases, and who gets mail that nobody else gets.
+
+use cluster_config::admin::{AddAlias, AliasRow, Done, ListAliases, Page, RemoveAlias, SetCatchAll};
+use delivery::is_site;
+use directory::{
+    AddAlias as AddToDirectory, Read, RemoveAlias as RemoveFromDirectory, SetCatchAll as SetInDirectory, Target,
+    Unresolved,
+};
+use mail_model::{Level, Mailbox};
+
+use super::Node;
+use super::failure::{Fail, address, domain, new_address};
+use super::policy::ensure_level;
+
+pub(super) async fn list(node: Node, call: ListAliases) -> Result<Page<AliasRow>, Fail> {
+    let after = call.after.as_deref().map(address).transpose()?;
+    let page = node.directory.aliases(after, Read::Fresh).await?;
+    let mut rows = Vec::with_capacity(page.rows.len());
+    for summary in page.rows {
+        let mut targets = Vec::with_capacity(summary.targets.len());
+        for target in &summary.targets {
+            targets.push(shown(&node, target).await?);
+        }
+        rows.push(AliasRow {
+            address: summary.address.to_string(),
+            targets,
+        });
+    }
+    Ok(Page { rows, more: page.more })
+}
+
+/// A target as an administrator would write it.
+pub(super) async fn shown(node: &Node, target: &Target) -> Result<String, Fail> {
+    let Target::Account(id) = target else {
+        return Ok(target.to_string());
+    };
+    let account = node.directory.account(*id, Read::Local).await?;
+    let primary = account.as_ref().and_then(|account| account.primary());
+    Ok(primary.map_or_else(|| target.to_string(), ToString::to_string))
+}
+
+/// A target as an administrator wrote it. The address that an account is called by means the account, also when that is called
+/// otherwise one day; any other one means whoever has it.
+pub(super) async fn read(node: &Node, text: &str) -> Result<Target, Fail> {
+    let address = address(text)?;
+    let directory = &node.directory;
+    let Some(id) = directory.account_of(&address, Read::Fresh).await? else {
+        return Ok(Target::Address(address));
+    };
+    let account = directory.account(id, Read::Fresh).await?;
+    let is_called_so = account.is_some_and(|account| account.primary() == Some(&address));
+    Ok(if is_called_so {
+        Target::Account(id)
+    } else {
+        Target::Address(address)
+    })
+}
+
+async fn read_all(node: &Node, texts: &[String]) -> Result<Vec<Target>, Fail> {
+    let mut targets = Vec::with_capacity(texts.len());
+    for text in texts {
+        targets.push(read(node, text).await?);
+    }
+    Ok(targets)
+}
+
+/// The targets of an alias or a forwarding. Those in other domains than ours are elsewhere.
+pub(super) async fn read_members(node: &Node, texts: &[String]) -> Result<Vec<Target>, Fail> {
+    let mut targets = Vec::with_capacity(texts.len());
+    for text in texts {
+        let named = address(text)?;
+        targets.push(match node.directory.resolve(&named).await {
+            Err(Unresolved::NoSuchDomain) => elsewhere(node, text).await?,
+            Err(Unresolved::Unavailable(error)) => return Err(error.into()),
+            _ => read(node, text).await?,
+        });
+    }
+    Ok(targets)
+}
+
+async fn elsewhere(node: &Node, text: &str) -> Result<Target, Fail> {
+    if node.local.config.outbound.is_none() {
+        return Err(Fail::refused(format_args!(
+            "{text} does not exist in this cluster, and mail leaves for other sites only if the cluster file has [outbound]"
+        )));
+    }
+    ensure_level(node, Level::MAIL_OUT).await?;
+    let address = new_address(text)?;
+    if !is_site(address.domain()) {
+        return Err(Fail::refused(format_args!(
+            "{text} needs a full domain name after its @"
+        )));
+    }
+    let keeps_case = node.directory.level(Read::Fresh).await? >= Level::FORWARDING;
+    Ok(match Mailbox::parse(text) {
+        Some(written) if keeps_case && written.local() != address.local() => {
+            Target::ElsewhereCased(address, written.local().into())
+        }
+        _ => Target::Elsewhere(address),
+    })
+}
+
+pub(super) async fn add(node: Node, call: AddAlias) -> Result<Done, Fail> {
+    let command = AddToDirectory {
+        address: new_address(&call.address)?,
+        targets: read_members(&node, &call.targets).await?,
+    };
+    node.directory.change(command).await?;
+    tracing::info!(targets = call.targets.len(), "alias added");
+    Ok(Done {})
+}
+
+pub(super) async fn remove(node: Node, call: RemoveAlias) -> Result<Done, Fail> {
+    let command = RemoveFromDirectory {
+        address: address(&call.address)?,
+        targets: read_all(&node, &call.targets).await?,
+    };
+    node.directory.change(command).await?;
+    tracing::info!(targets = call.targets.len(), "alias removed");
+    Ok(Done {})
+}
+
+pub(super) async fn set_catch_all(node: Node, call: SetCatchAll) -> Result<Done, Fail> {
+    let target = match &call.target {
+        Some(text) => Some(read(&node, text).await?),
+        None => None,
+    };
+    let domain = domain(&call.domain)?;
+    node.directory.change(SetInDirectory { domain, target }).await?;
+    tracing::info!(
+        domain = call.domain,
+        is_set = call.target.is_some(),
+        "catch-all changed"
+    );
+    Ok(Done {})
+}

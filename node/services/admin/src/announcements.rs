@@ -1,0 +1,41 @@
+//! Adds, lists and withdraws what the service page tells users.
+
+use cluster_config::admin::{AddAnnouncement, AnnouncementRow, Done, ListAnnouncements, WithdrawAnnouncement};
+use directory::{Announcement, Read};
+use mail_model::Level;
+
+use super::Node;
+use super::failure::Fail;
+use super::policy::ensure_level;
+
+pub(super) async fn add(node: Node, call: AddAnnouncement) -> Result<u64, Fail> {
+    let text = call.text.trim().replace("\r\n", "\n");
+    if text.is_empty() {
+        return Err(Fail::refused("the announcement is empty"));
+    }
+    if let Some(letter) = text
+        .chars()
+        .find(|letter| letter.is_control() && !matches!(letter, '\n' | '\t'))
+    {
+        return Err(Fail::refused(format_args!(
+            "the announcement has the control character {}: write plain text",
+            letter.escape_unicode()
+        )));
+    }
+    ensure_level(&node, Level::ONE_NAME).await?;
+    Ok(node.directory.add_announcement(text).await?)
+}
+
+pub(super) async fn withdraw(node: Node, WithdrawAnnouncement { number }: WithdrawAnnouncement) -> Result<Done, Fail> {
+    ensure_level(&node, Level::ONE_NAME).await?;
+    let command = directory::WithdrawAnnouncement { number };
+    node.directory.change(command).await?;
+    Ok(Done {})
+}
+
+pub(super) async fn list(node: Node, _: ListAnnouncements) -> Result<Vec<AnnouncementRow>, Fail> {
+    ensure_level(&node, Level::ONE_NAME).await?;
+    let all = node.directory.announcements(Read::Fresh).await?;
+    let row = |Announcement { number, time_ms, text }| AnnouncementRow { number, time_ms, text };
+    Ok(all.into_iter().map(row).collect())
+}

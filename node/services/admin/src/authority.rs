@@ -1,0 +1,33 @@
+//! The key of the cluster's CA, sealed: what an administrator who has the recovery key issues certificates with.
+
+use cluster_config::admin::{Authority, GetAuthority, NodeIdRow};
+use directory::Read;
+
+use super::Node;
+use super::failure::Fail;
+
+/// From the local replica: the key never changes, and certificates may have to be renewed while there is no leader.
+pub(super) async fn get(node: Node, _: GetAuthority) -> Result<Authority, Fail> {
+    let directory = &node.directory;
+    let topology = directory.topology(Read::Local).await?;
+    let topology =
+        topology.ok_or_else(|| Fail::unavailable("this node does not know yet what the cluster consists of"))?;
+    let sealed = directory.sealed_authority_key(Read::Local).await?;
+    let sealed_key = sealed.ok_or_else(|| {
+        Fail::refused(
+            "the cluster was founded without the key of its CA; name the state directory of a node with --from",
+        )
+    })?;
+    tracing::info!("the sealed key of the CA was asked for");
+    let nodes = topology.nodes.into_iter().map(|info| NodeIdRow {
+        name: info.record.name,
+        id: info.id.to_string(),
+    });
+    Ok(Authority {
+        cluster: topology.cluster.id.to_string(),
+        sealed_key,
+        nodes: nodes.collect(),
+        inventory: Some((*node.local.machines.now()).clone()),
+        founding_plan: node.local.plan.to_toml().map_err(Fail::refused)?,
+    })
+}

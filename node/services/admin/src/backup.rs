@@ -1,0 +1,194 @@
+//! The backup that the cluster writes: where to, when, and how far it is.
+
+use std::io::ErrorKind;
+use std::sync::Arc;
+
+use archive::place::{Address, Credential, connect};
+use archive::{Archive, ArchiveError, Label, Place, SealingKey};
+use backup::limits::{BACKUP_REACHED_WITHIN, BACKUP_READBACK_TIMEOUT};
+use backup::{Seen, Target, next_run_ms, without_the_absent, wrappers};
+use base64::Engine;
+use base64::engine::general_purpose::STANDARD;
+use cluster_config::admin::{
+    ArchiveRow, BackupAccess, BackupReport, BackupScheduleRow, GetBackup, MakeArchive, Password, ReachArchive,
+    RunBackup, ScheduleBackup, SetBackupPlace, StopBackup,
+};
+use directory::{BeginBackupRun, Read};
+use mail_model::Level;
+use node_base::clock::now_ms;
+use tokio::task::spawn_blocking;
+use tokio::time::timeout;
+
+use super::Node;
+use super::failure::Fail;
+use super::policy::ensure_level;
+
+/// The backup as the directory has it now.
+pub(super) async fn seen(node: &Node) -> Result<Seen, Fail> {
+    let (local, directory, now_ms) = (&node.local, &node.directory, now_ms());
+    let state = match directory.level(Read::Fresh).await? < Level::BACKUP {
+        true => directory::BackupState::default(),
+        false => without_the_absent(local, directory.backup(Read::Fresh).await?, now_ms),
+    };
+    let before = node.backup.borrow();
+    Ok(before.then(state, before.behind_s.clone(), now_ms))
+}
+
+pub(super) async fn get(node: Node, _: GetBackup) -> Result<BackupReport, Fail> {
+    let (local, state) = (&node.local, seen(&node).await?.state);
+    // A base that is not read back in time is shown as unverified.
+    let mut latest = node.backup.subscribe();
+    let read_back = async { latest.wait_for(|seen| seen.has_read_back(&state)).await.is_ok() };
+    let _ = timeout(BACKUP_READBACK_TIMEOUT, read_back).await;
+    let before = node.backup.borrow().clone();
+    let seen = before.then(state, before.behind_s.clone(), now_ms());
+    let backup = &seen.state.backup;
+    let latest = node.delivery.zone.at(backup.run_ms);
+    Ok(BackupReport {
+        place: backup.place.as_ref().map(|place| place.address.clone()),
+        schedule: BackupScheduleRow {
+            at_minute: backup.schedule.at_minute,
+            every_days: backup.schedule.every_days,
+            log_every_s: backup.schedule.log_every_s,
+            time_zone: latest.time_zone().iana_name().unwrap_or("UTC").to_owned(),
+        },
+        run_ms: backup.place.as_ref().map(|_| backup.run_ms),
+        next_run_ms: next_run_ms(&seen.state, &latest),
+        groups: seen.rows(&local.names),
+        troubles: seen.troubles(&local.names, now_ms()),
+    })
+}
+
+pub(super) async fn reach(node: Node, call: ReachArchive) -> Result<Option<ArchiveRow>, Fail> {
+    ensure_level(&node, Level::BACKUP).await?;
+    let place = place(&call.place, &call.secret)?;
+    let reach = async {
+        let label = match Archive::open(place.clone()).await {
+            Err(ArchiveError::NoArchive) => return Ok(None),
+            archive => archive?.label().clone(),
+        };
+        let is_ours = label.cluster == node.local.plan.cluster;
+        let mut row = ArchiveRow {
+            is_ours,
+            key: label.key.0,
+            mark: blake3::hash(&label.sealed_key).to_string(),
+            replaces_files: false,
+        };
+        if is_ours {
+            // That fails where this node cannot write.
+            row.replaces_files = Archive::create(place, label).await?.replaces_files().await?;
+        }
+        Ok(Some(row))
+    };
+    at_the_place(&node, &call.place, reach).await
+}
+
+pub(super) async fn make(node: Node, call: MakeArchive) -> Result<(), Fail> {
+    ensure_level(&node, Level::BACKUP).await?;
+    let sealed = node.directory.sealed_authority_key(Read::Fresh).await?;
+    let label = Label {
+        cluster: node.local.plan.cluster,
+        key: archive::KeyId(call.key),
+        sealed_key: bytes(&call.secret_key)?,
+        // A cluster that was founded without it has only the backup key.
+        sealed_authority_key: sealed.unwrap_or_default(),
+    };
+    if let Address::Dir(dir) = address(&call.place)? {
+        // Only the last part: a path whose disk is not mounted stays an error.
+        let made = spawn_blocking(move || std::fs::create_dir(dir))
+            .await
+            .map_err(Fail::unavailable)?;
+        if let Some(error) = made.err().filter(|error| error.kind() != ErrorKind::AlreadyExists) {
+            return Err(refusal(&node, &call.place, format_args!("make the directory: {error}")));
+        }
+    }
+    let create = Archive::create(place(&call.place, &call.secret)?, label);
+    at_the_place(&node, &call.place, create).await.map(drop)
+}
+
+pub(super) async fn set_place(node: Node, call: SetBackupPlace) -> Result<u64, Fail> {
+    ensure_level(&node, Level::BACKUP).await?;
+    let directory = &node.directory;
+    let key = SealingKey::from_bytes(&bytes(&call.secret_key)?).ok_or_else(unreadable)?;
+    let target = Target::new(address(&call.place)?, credential(&call.secret)?, key).map_err(Fail::refused)?;
+    let (archive, _) = at_the_place(&node, &call.place, target.writer()).await?;
+    if archive.label().cluster != node.local.plan.cluster {
+        return Err(refusal(&node, &call.place, "it has the archive of another cluster"));
+    }
+    let replaces = directory.backup(Read::Fresh).await?.backup.place;
+    if replaces.as_ref().map(|old| &old.address) != call.replaces.as_ref() {
+        return Err(Fail::refused(directory::Rejection::BackupChanged));
+    }
+    let wrappers = wrappers(&node.local, directory, Read::Fresh).await;
+    let place = wrappers.and_then(|wrappers| target.wrap(&wrappers));
+    let command = directory::SetBackupPlace {
+        replaces,
+        place: place.map_err(Fail::unavailable)?,
+        begins_run: true,
+    };
+    directory.change(command).await?;
+    latest_run(&node).await
+}
+
+pub(super) async fn run(node: Node, _: RunBackup) -> Result<u64, Fail> {
+    ensure_level(&node, Level::BACKUP).await?;
+    node.directory.change(BeginBackupRun { after_ms: None }).await?;
+    latest_run(&node).await
+}
+
+pub(super) async fn schedule(node: Node, call: ScheduleBackup) -> Result<(), Fail> {
+    ensure_level(&node, Level::BACKUP).await?;
+    let command = directory::ScheduleBackup {
+        at_minute: call.at_minute,
+        every_days: call.every_days,
+        log_every_s: call.log_every_s,
+    };
+    node.directory.change(command).await?;
+    Ok(())
+}
+
+pub(super) async fn stop(node: Node, _: StopBackup) -> Result<(), Fail> {
+    ensure_level(&node, Level::BACKUP).await?;
+    node.directory.change(directory::StopBackup {}).await?;
+    Ok(())
+}
+
+async fn latest_run(node: &Node) -> Result<u64, Fail> {
+    let state = node.directory.backup(Read::Fresh).await;
+    Ok(state.map_err(Fail::uncertain)?.backup.run_ms)
+}
+
+async fn at_the_place<T>(
+    node: &Node,
+    place: &str,
+    work: impl Future<Output = Result<T, ArchiveError>>,
+) -> Result<T, Fail> {
+    match timeout(BACKUP_REACHED_WITHIN, work).await {
+        Ok(outcome) => outcome.map_err(|error| refusal(node, place, error)),
+        Err(_) => Err(refusal(node, place, "it does not answer")),
+    }
+}
+
+fn refusal(node: &Node, place: &str, why: impl std::fmt::Display) -> Fail {
+    Fail::refused(format_args!("node {} cannot use {place}: {why}", node.local.name))
+}
+
+fn place(text: &str, access: &BackupAccess) -> Result<Arc<dyn Place>, Fail> {
+    connect(&address(text)?, &credential(access)?).map_err(Fail::refused)
+}
+
+fn address(text: &str) -> Result<Address, Fail> {
+    text.parse().map_err(Fail::refused)
+}
+
+fn credential(access: &BackupAccess) -> Result<Credential, Fail> {
+    Credential::from_bytes(&bytes(&access.0)?).ok_or_else(unreadable)
+}
+
+fn bytes(secret: &Password) -> Result<Vec<u8>, Fail> {
+    STANDARD.decode(&secret.0).map_err(|_| unreadable())
+}
+
+fn unreadable() -> Fail {
+    Fail::refused("the key or the credential in the call cannot be read")
+}

@@ -1,0 +1,54 @@
+//! The certificates that the cluster orders by ACME.
+
+use cluster_config::admin::{CertificateRow, ListCertificates, RenewCertificates};
+use directory::Read;
+use directory::limits::ORDER_NAMES_MAX;
+use ingress::acme;
+use mail_model::{Domain, Level};
+
+use super::Node;
+use super::failure::{Fail, domain};
+use super::policy::ensure_level;
+
+pub(super) async fn list(node: Node, _: ListCertificates) -> Result<Vec<CertificateRow>, Fail> {
+    ensure_acme(&node).await?;
+    let directory = &node.directory;
+    let orders = directory.orders(Read::Fresh).await?;
+    let names = directory.certified_names(Read::Fresh).await?;
+    Ok(acme::rows(&node.local, &orders, &names.records))
+}
+
+pub(super) async fn renew(node: Node, call: RenewCertificates) -> Result<Vec<String>, Fail> {
+    ensure_acme(&node).await?;
+    let (config, directory) = (&node.local.config, &node.directory);
+    let mut names = call
+        .names
+        .iter()
+        .map(|name| domain(name))
+        .collect::<Result<Vec<_>, _>>()?;
+    for name in &names {
+        if !acme::is_wanted(name, config, directory).await? {
+            return Err(Fail::refused(format_args!(
+                "{name} is no name of the service, and not autoconfig, autodiscover or mta-sts of one of its domains"
+            )));
+        }
+    }
+    if names.is_empty() {
+        names = config.service.certificate_names();
+    }
+    for names in names.chunks(ORDER_NAMES_MAX).map(<[Domain]>::to_vec) {
+        directory.change(directory::RenewCertificates { names }).await?;
+    }
+    Ok(names.iter().map(Domain::to_string).collect())
+}
+
+async fn ensure_acme(node: &Node) -> Result<(), Fail> {
+    if node.local.config.acme.is_none() {
+        return Err(Fail::refused(format_args!(
+            "node {} orders no certificates, since it was started without [acme] in its cluster file: see {}",
+            node.local.name,
+            cluster_config::page("docs/admin/certificates.md")
+        )));
+    }
+    ensure_level(node, Level::ONE_NAME).await
+}

@@ -1,0 +1,96 @@
+//! The consistency checks of one account, of the bodies of a group, and of its replicas.
+
+use backup::one_line;
+use std::time::Instant;
+
+use cluster_config::admin::{
+    CheckAccount, CheckGroup, CheckMail, CheckRow, CompareGroup, CopiesRow, GroupCheckRow, MailCheckRow,
+};
+use mail_model::{GroupId, MailboxId};
+
+use super::Node;
+use super::accounts::find;
+use super::failure::Fail;
+use crate::limits::COMPARED_WITHIN;
+
+pub(super) async fn check(node: Node, call: CheckAccount) -> Result<CheckRow, Fail> {
+    let (id, account) = find(&node, &call.address).await?;
+    let report = node.store.account(id, account.group).check().await?;
+    if !report.findings.is_empty() {
+        tracing::error!(account = %id, findings = ?report.findings, "an account is not consistent");
+    }
+    Ok(CheckRow {
+        account: id.0,
+        mailboxes: report.mailboxes,
+        messages: report.messages,
+        findings: report.findings,
+    })
+}
+
+pub(super) async fn check_mail(node: Node, call: CheckMail) -> Result<MailCheckRow, Fail> {
+    let (id, account) = find(&node, &call.address).await?;
+    let account = node.store.account(id, account.group);
+    let found = Box::pin(account.find_unreadable((MailboxId(call.from.0), call.from.1))).await?;
+    let mut findings = Vec::new();
+    for (folder, message) in found.messages {
+        let headline = account.headline_if_known(message.hot.body).await;
+        let (uid, from, subject) = (message.uid, one_line(&headline.from), one_line(&headline.subject));
+        findings.push(format!("UID {uid} in {folder} cannot be read, from {from}: {subject}"));
+    }
+    let next = found.next.map(|(mailbox, uid)| (mailbox.0, uid));
+    Ok(MailCheckRow { findings, next })
+}
+
+pub(super) async fn check_group(node: Node, call: CheckGroup) -> Result<GroupCheckRow, Fail> {
+    let group = GroupId(call.group);
+    if group == GroupId::SYSTEM {
+        return Err(Fail::refused("the system group holds no mail"));
+    }
+    let report = node.store.check_bodies(group).await?;
+    if !report.findings.is_empty() {
+        tracing::error!(%group, findings = ?report.findings, "the bodies of a group are not consistent");
+    }
+    Ok(GroupCheckRow {
+        group: group.0,
+        bodies: report.bodies,
+        references: report.references,
+        findings: report.findings,
+    })
+}
+
+pub(super) async fn compare_group(node: Node, call: CompareGroup) -> Result<CopiesRow, Fail> {
+    let group = GroupId(call.group);
+    let began = Instant::now();
+    let comparison = loop {
+        let compared = node.local.replicator.compare(group).await.map_err(Fail::unavailable)?;
+        let comparison = compared.ok_or_else(|| Fail::unavailable("another node leads the group"))?;
+        if comparison.is_finished() {
+            break comparison;
+        }
+        if began.elapsed() > COMPARED_WITHIN {
+            return Err(Fail::unavailable(
+                "its replicas are still being read; ask again in a while",
+            ));
+        }
+    };
+    let findings = match comparison.odd_ones() {
+        _ if comparison.is_equal() => Vec::new(),
+        None => vec!["its replicas differ, and no majority agrees".to_owned()],
+        Some(odd_ones) => {
+            let places = odd_ones
+                .into_iter()
+                .map(|(_, place)| node.local.names.place(place.shelf));
+            places
+                .map(|place| format!("its replica on {place} differs from the others"))
+                .collect()
+        }
+    };
+    if !findings.is_empty() {
+        tracing::error!(%group, ?comparison, "replicas of a group differ");
+    }
+    Ok(CopiesRow {
+        copies: comparison.digests.len() as u64,
+        copies_of: comparison.members.len() as u64,
+        findings,
+    })
+}

@@ -1,0 +1,37 @@
+//! The services that the admin API reads and changes.
+
+use std::sync::Arc;
+
+use auth::{Access, Authenticator};
+use backup::{BackupStatus, Restores};
+use cluster_config::admin::NodeSettings;
+use delivery::DeliveryContext;
+use directory::Directory;
+use mailstore::Mailstore;
+use membership::context::{NodeContext, ReportFn};
+use tokio::sync::Notify;
+/// The services that the admin API reads and changes.
+pub struct AdminContext {
+    /// This node.
+    pub local: Arc<NodeContext>,
+    /// Mailboxes and messages.
+    pub store: Mailstore,
+    /// Domains, addresses and accounts.
+    pub directory: Directory,
+    /// Checks passwords and tokens.
+    pub auth: Arc<Authenticator>,
+    /// Ends the sessions of accounts that are locked out.
+    pub access: Access,
+    /// What delivers and queues mail.
+    pub delivery: Arc<DeliveryContext>,
+    /// The state of the backup.
+    pub backup: BackupStatus,
+    /// The restores that run on this node.
+    pub restores: Arc<Restores>,
+    /// Builds the status report of this node.
+    pub report: ReportFn,
+    /// The settings and limits that the node runs with.
+    pub node_settings: NodeSettings,
+    /// Makes the node exit, to be started again.
+    pub restart: Arc<Notify>,
+}

@@ -1,0 +1,167 @@
+//! Deleted mail that undelete keeps (DESIGN M15). Administrators see its senders and subjects, and no text.
+
+use std::cmp::Reverse;
+use std::collections::BTreeMap;
+
+use ::accounts::undelete_days;
+use backup::one_line;
+use cluster_config::admin::{
+    DeletedChanged, DeletedFilter, DeletedFolderRow, DeletedReport, DeletedRow, ForgetDeleted, LeftOut, ListDeleted,
+    StillThereRow, Undelete,
+};
+use cluster_config::limits::DELETED_ROWS_MAX;
+use directory::Read;
+use inspect::amounts::bytes;
+use mail_model::{Level, MailboxName};
+use mailstore::Account;
+use mailstore::front::{DeletedFilter as Filter, DeletedSelection, ErrorClass, Freshness, Headline, Stepped};
+use tokio::time::Instant;
+
+use super::failure::Fail;
+use super::policy::ensure_level;
+use super::{Node, accounts};
+use crate::limits::UNDELETE_STEPS_WITHIN;
+
+pub(super) async fn list(node: Node, call: ListDeleted) -> Result<DeletedReport, Fail> {
+    let account = find(&node, &call.address).await?;
+    let selection = account.select_deleted(&read(call.filter)?).await?;
+    let amount = selection.amount();
+    Ok(DeletedReport {
+        undelete_days: undelete_days(&node.directory.policy(Read::Fresh).await?),
+        messages: amount.messages,
+        bytes: amount.bytes,
+        folders: folder_rows(&selection),
+        latest: latest(&account, &selection, call.limit.min(DELETED_ROWS_MAX)).await?,
+        left_out: left_out(&selection),
+    })
+}
+
+pub(super) async fn undelete(node: Node, call: Undelete) -> Result<DeletedChanged, Fail> {
+    let until = Instant::now() + UNDELETE_STEPS_WITHIN;
+    let account = find(&node, &call.address).await?;
+    let selection = account.select_deleted(&read(call.filter)?).await?;
+    let (quota, amount) = (account.quota(Freshness::Seen).await?, selection.amount());
+    if let Some((limit, needed)) = quota.quota_bytes.zip(quota.lacks_room_for(amount))
+        && !call.over_quota
+    {
+        return Err(Fail::refused(format_args!(
+            "this mail takes {}, and the account uses {} of its {}. Select less, or raise the quota with holdfast account \
+             quota. With --over-quota it comes back anyway, and the account takes no new mail until it has room",
+            bytes(needed),
+            bytes(quota.used_bytes),
+            bytes(limit)
+        )));
+    }
+    changed(&selection, account.undelete(&selection, until).await)
+}
+
+pub(super) async fn forget(node: Node, call: ForgetDeleted) -> Result<DeletedChanged, Fail> {
+    let until = Instant::now() + UNDELETE_STEPS_WITHIN;
+    let account = find(&node, &call.address).await?;
+    let selection = account.select_to_forget(&read(call.filter)?).await?;
+    changed(&selection, account.forget_deleted(&selection, until).await)
+}
+
+async fn find(node: &Node, address: &str) -> Result<Account, Fail> {
+    ensure_level(node, Level::UNDELETE).await?;
+    let (id, account) = accounts::find(node, address).await?;
+    if !node.store.has_undelete(account.group) {
+        let (group, level) = (account.group, Level::UNDELETE);
+        return Err(Fail::unavailable(format_args!(
+            "group {group} has not taken up level {level} yet"
+        )));
+    }
+    Ok(node.store.account(id, account.group))
+}
+
+fn read(filter: DeletedFilter) -> Result<Filter, Fail> {
+    let name = |text: String| MailboxName::new(&text).map_err(|error| Fail::refused(format_args!("{text:?}: {error}")));
+    Ok(Filter {
+        folder: filter.folder.map(name).transpose()?,
+        since_ms: filter.since_ms,
+        before_ms: filter.before_ms,
+        from: filter.from,
+        subject: filter.subject,
+        with_drafts: filter.drafts,
+        with_copies: filter.copies,
+        to: filter.to.map(name).transpose()?,
+    })
+}
+
+fn changed(selection: &DeletedSelection, stepped: Stepped) -> Result<DeletedChanged, Fail> {
+    let (more, trouble) = match stepped.has_more {
+        Ok(more) => (more, None),
+        Err(error) if stepped.steps == 0 || error.class() == ErrorClass::Uncertain => return Err(error.into()),
+        Err(error) => (false, Some(error.to_string())),
+    };
+    let folders = selection.folders.iter().take(DELETED_ROWS_MAX);
+    Ok(DeletedChanged {
+        messages: stepped.done.messages,
+        bytes: stepped.done.bytes,
+        folders: folders.map(|folder| folder.name.to_string()).collect(),
+        more,
+        trouble,
+        left_out: left_out(selection),
+    })
+}
+
+fn left_out(selection: &DeletedSelection) -> LeftOut {
+    let row = |(folder, messages): (&String, &u64)| StillThereRow {
+        folder: folder.clone(),
+        messages: *messages,
+    };
+    LeftOut {
+        drafts: selection.drafts,
+        still_there: selection.still_there.iter().map(row).collect(),
+    }
+}
+
+/// What went with a folder stands apart from what was expunged from it: only one of the two may have been a mistake.
+fn folder_rows(selection: &DeletedSelection) -> Vec<DeletedFolderRow> {
+    let mut rows = BTreeMap::new();
+    for folder in &selection.folders {
+        let removals = folder.removals.iter().filter(|_| !folder.exists);
+        let removals = removals.map(|(_, deleted_ms)| (true, *deleted_ms, None));
+        let mail = folder.mail.iter();
+        let mail = mail.map(|mail| (mail.is_of_mailbox, mail.deleted_ms, Some(mail.message.size)));
+        for (is_whole, deleted_ms, size) in removals.chain(mail) {
+            let row = rows
+                .entry((&folder.name, is_whole))
+                .or_insert_with(|| DeletedFolderRow {
+                    folder: folder.name.to_string(),
+                    is_whole,
+                    first_ms: deleted_ms,
+                    ..DeletedFolderRow::default()
+                });
+            row.messages += u64::from(size.is_some());
+            row.bytes += size.map_or(0, u64::from);
+            (row.first_ms, row.last_ms) = (row.first_ms.min(deleted_ms), row.last_ms.max(deleted_ms));
+        }
+    }
+    let mut rows: Vec<_> = rows.into_values().collect();
+    rows.sort_by_key(|row| Reverse(row.last_ms));
+    rows.truncate(DELETED_ROWS_MAX);
+    rows.sort_by(|one, other| (&one.folder, one.is_whole).cmp(&(&other.folder, other.is_whole)));
+    rows
+}
+
+async fn latest(account: &Account, selection: &DeletedSelection, most: usize) -> Result<Vec<DeletedRow>, Fail> {
+    let mut all = Vec::new();
+    for folder in &selection.folders {
+        all.extend(folder.mail.iter().map(|mail| (&folder.name, mail)));
+    }
+    all.sort_by_key(|(_, mail)| mail.deleted_ms);
+    let latest = &all[all.len().saturating_sub(most)..];
+    let bodies: Vec<_> = latest.iter().map(|(_, mail)| mail.message.body).collect();
+    let short = |headline: Headline| (one_line(&headline.from), one_line(&headline.subject));
+    let rows = latest.iter().zip(account.headlines(&bodies, short).await?);
+    let rows = rows.map(|((folder, mail), (from, subject))| DeletedRow {
+        folder: folder.to_string(),
+        deleted_ms: mail.deleted_ms,
+        arrived_ms: mail.message.arrived_s.saturating_mul(1_000),
+        from,
+        subject,
+        bytes: mail.message.size.into(),
+    });
+    Ok(rows.collect())
+}

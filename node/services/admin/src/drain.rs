@@ -1,0 +1,160 @@
+//! Drains a shelf or a node: its replicas move to other shelves, and it serves them until then.
+//!
+//! The check here only tells the administrator early. The planner itself never weakens a group without consent, so two drains at
+//! once, or a failure during a drain, cannot do that either.
+
+use std::collections::BTreeSet;
+
+use cluster_config::admin::{DrainNode, DrainShelf, Drained, group_list};
+use directory::{DrainShelf as DrainInDirectory, Topology};
+use mail_model::{GroupId, Level, ShelfId};
+use membership::context::NodeContext;
+use placement::{Condition, Drain, DrainForecast, Room, Situation, by_group, voter_count};
+
+use super::failure::Fail;
+use super::{Node, inventory};
+
+pub(super) async fn drain(node: Node, call: DrainShelf) -> Result<Drained, Fail> {
+    let name = format!("{}/{}", call.node, call.shelf);
+    let directory = &node.directory;
+    let topology = inventory::fresh(&node).await?;
+    let mut shelves = topology.shelves.iter().map(|info| info.id);
+    let shelf = shelves.find(|id| node.local.names.place(*id) == name);
+    let shelf = shelf.ok_or_else(|| Fail::refused(format_args!("there is no shelf {name}")))?;
+    let DrainShelf {
+        drained, accept_risk, ..
+    } = call;
+    if accept_risk && topology.cluster.level < Level::RISKY_DRAINS {
+        return Err(Fail::refused(format_args!(
+            "--accept-risk needs level {}: holdfast upgrade status says how to get there",
+            Level::RISKY_DRAINS
+        )));
+    }
+    if drained {
+        check(&node.local, &topology, &name, &[shelf], accept_risk)?;
+    }
+    directory
+        .change(DrainInDirectory {
+            shelf,
+            drained,
+            accept_risk,
+        })
+        .await?;
+    let rows = topology.replicas.iter().map(|info| &info.record);
+    let copies = rows.filter(|row| row.shelf == shelf && !row.retired).count();
+    Ok(Drained { copies })
+}
+
+pub(super) async fn drain_node(node: Node, call: DrainNode) -> Result<Drained, Fail> {
+    let topology = inventory::changeable(&node).await?;
+    let entry = inventory::entry(&node, &call.node)?;
+    let shelves: Vec<ShelfId> = entry.shelves.iter().map(|shelf| shelf.id).collect();
+    let (drained, accept_risk) = (call.drained, call.accept_risk);
+    if drained {
+        check(&node.local, &topology, &call.node, &shelves, accept_risk)?;
+    }
+    node.directory
+        .change(directory::DrainNode {
+            node: entry.id,
+            drained,
+            accept_risk,
+        })
+        .await?;
+    let rows = topology.replicas.iter().map(|info| &info.record);
+    let copies = rows
+        .filter(|row| shelves.contains(&row.shelf) && !row.retired && row.may_vote())
+        .count();
+    Ok(Drained { copies })
+}
+
+/// Refuses a drain that the planner would not carry out.
+fn check(
+    local: &NodeContext,
+    topology: &Topology,
+    name: &str,
+    shelves: &[ShelfId],
+    accept_risk: bool,
+) -> Result<(), Fail> {
+    let spots = local.machines.now().spots();
+    let mut situation = Situation {
+        spots: &spots,
+        groups: &by_group(&topology.assignments()),
+        shelves: local.replicator.health().conditions(&spots, |shelf| {
+            shelves
+                .contains(&shelf)
+                .then_some(Drain::Safely)
+                .or(topology.drain(shelf))
+        }),
+    };
+    let fewer = situation.without_surplus_learners();
+    if topology.cluster.level >= Level::GROWTH {
+        situation.groups = &fewer;
+    }
+    let DrainForecast {
+        mut stuck,
+        mut weakened,
+    } = DrainForecast::default();
+    for forecast in shelves.iter().map(|shelf| situation.forecast_drain(*shelf)) {
+        stuck.extend(forecast.stuck);
+        weakened.extend(forecast.weakened);
+    }
+    let others = spots
+        .iter()
+        .map(|spot| spot.shelf)
+        .filter(|other| !shelves.contains(other));
+    let closed = others.filter_map(|other| {
+        let why = why_closed(situation.shelves.get(&other)?)?;
+        Some(format!(" {} {why}.", local.names.place(other)))
+    });
+    let closed: String = closed.collect();
+    let list = |groups: &[GroupId]| group_list(BTreeSet::from_iter(groups.iter().map(|group| group.0)));
+    if !stuck.is_empty() {
+        let voters = |group: &GroupId| situation.groups.get(group).map(|rows| voter_count(rows, *group));
+        return Err(Fail::refused(format_args!(
+            "{name} cannot be drained: no other shelf can take a replica of {}.{closed} Add a node or shelf first{}",
+            list(&stuck),
+            other_way(&Vec::from_iter(stuck.iter().filter_map(voters)))
+        )));
+    }
+    if !weakened.is_empty() && !accept_risk {
+        return Err(Fail::refused(format_args!(
+            "draining {name} would lower what the cluster survives: two replicas of {} would share a node or a label, and one \
+             failure would take both.{closed} Nothing was changed. To drain it anyway, add --accept-risk",
+            list(&weakened)
+        )));
+    }
+    Ok(())
+}
+
+/// What else helps where groups with so many voters have no shelf to move to.
+fn other_way(voters: &[usize]) -> &'static str {
+    if voters.contains(&1) {
+        ": it has the only replica"
+    } else if voters.iter().any(|count| *count > 3) {
+        ", or do with three replicas: holdfast group resize --replicas 3 --directory 3"
+    } else {
+        ", or replace it as if it were lost: the other replicas serve meanwhile"
+    }
+}
+
+/// Why a shelf takes no replicas.
+pub(super) fn why_closed(shelf: &Condition) -> Option<&'static str> {
+    match shelf.room {
+        _ if shelf.drain.is_some() => Some("is drained"),
+        _ if shelf.is_away => Some("is down"),
+        Room::Enough => None,
+        _ => Some("is too full"),
+    }
+}
+
+#[cfg(test)]
+mod tests {
+    use super::*;
+
+    #[test]
+    fn nobody_is_advised_to_give_up_an_only_replica() {
+        assert!(other_way(&[3, 3]).contains("as if it were lost"));
+        assert!(!other_way(&[3, 1]).contains("as if it were lost"));
+        assert!(other_way(&[5]).contains("--directory 3"));
+    }
+}

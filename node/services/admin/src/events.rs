@@ -1,0 +1,44 @@
+//! Pages of the journal of the cluster, which every node has, and what this one has not come to tell it.
+
+use cluster_config::admin::{EventRow, ListEvents, ListUntold, Page};
+use directory::{Event, Read, Subject};
+use node_base::names::Names;
+
+use super::Node;
+use super::failure::Fail;
+
+pub(super) async fn list(node: Node, call: ListEvents) -> Result<Page<EventRow>, Fail> {
+    let page = node.directory.events(call.after, call.limit, Read::Local).await?;
+    let names = &node.local.names;
+    let rows = page.rows.into_iter();
+    let rows = rows.map(|entry| row(names, Some(entry.number), entry.event));
+    Ok(Page {
+        rows: rows.collect(),
+        more: page.more,
+    })
+}
+
+pub(super) async fn untold(node: Node, _: ListUntold) -> Result<Vec<EventRow>, Fail> {
+    node.local.journal.end_series();
+    let events = node.local.journal.untold().into_iter();
+    Ok(events.map(|event| row(&node.local.names, None, event)).collect())
+}
+
+fn row(names: &Names, number: Option<u64>, event: Event) -> EventRow {
+    let (about, subject) = match event.subject {
+        Subject::Node(node) => ("node", names.node(node)),
+        Subject::Shelf(shelf) => ("shelf", names.place(shelf)),
+        Subject::Group(group) => ("group", group.to_string()),
+        Subject::Replica(replica) => ("replica", replica.to_string()),
+    };
+    EventRow {
+        number,
+        time_ms: event.time_ms,
+        node: names.node(event.node),
+        kind: event.kind,
+        about: about.to_owned(),
+        subject,
+        text: event.text,
+        evidence: event.evidence,
+    }
+}

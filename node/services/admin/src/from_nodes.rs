@@ -1,0 +1,35 @@
+//! The calls that another node may make. They change nothing.
+//!
+//! Each reads the body of its request, so that the connection is not reset before the answer.
+
+use std::sync::Arc;
+
+use axum::body::Bytes;
+use axum::extract::State;
+use axum::routing::post;
+use axum::{Json, Router};
+use cluster_config::admin::{Call, FloatingConnection, GetNode, ListFloating, NodeReport};
+use ingress::floating;
+use tokio::task::spawn_blocking;
+
+use super::failure::Fail;
+use crate::AdminContext;
+
+pub(super) fn routes(context: Arc<AdminContext>) -> Router {
+    Router::new()
+        .route(GetNode::PATH, post(report))
+        .route(ListFloating::PATH, post(connections))
+        .with_state(context)
+}
+
+async fn report(State(context): State<Arc<AdminContext>>, _: Bytes) -> Json<NodeReport> {
+    Json((context.report)())
+}
+
+async fn connections(
+    State(context): State<Arc<AdminContext>>,
+    _: Bytes,
+) -> Result<Json<Vec<FloatingConnection>>, Fail> {
+    let listed = spawn_blocking(move || floating::connections(&context.local.config.service.floating_addresses)).await;
+    listed.map_err(Fail::unavailable)?.map(Json).map_err(Fail::unavailable)
+}

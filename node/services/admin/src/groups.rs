@@ -1,0 +1,64 @@
+//! Groups that have lost most of their replicas for good.
+
+use cluster_config::admin::{GroupLeft, RecoverGroup};
+use directory::Subject;
+use mail_model::{GroupId, ShelfId};
+use membership::context::NodeContext;
+use membership::upkeep::retire_all_but;
+use node_base::events::EventKind;
+use replication::RecoveryError;
+
+use super::Node;
+use super::failure::Fail;
+
+pub(super) async fn recover(node: Node, call: RecoverGroup) -> Result<GroupLeft, Fail> {
+    let (group, local) = (GroupId(call.group), &node.local);
+    let survivor = local.replicator.survivor(group).await?;
+    let left = GroupLeft {
+        group: group.0,
+        from: local.names.place(survivor.place.shelf),
+        written_ms: survivor.written_ms,
+        lacks: survivor
+            .is_doubtful
+            .then(|| what_is_lacking(local, survivor.place.shelf)),
+        given_up: survivor
+            .others
+            .iter()
+            .map(|place| local.names.place(place.shelf))
+            .collect(),
+    };
+    if !call.accept_data_loss {
+        return Ok(left);
+    }
+    // The others are given up before there is a group without them; the directory gives up its own as soon as it goes on.
+    if group != GroupId::SYSTEM {
+        let given_up = retire_all_but(&node.directory, group, survivor.replica).await;
+        given_up.map_err(Fail::unavailable)?;
+    }
+    local.replicator.go_on_alone(&survivor).await?;
+    let (from, given_up) = (&left.from, left.given_up.join(" and "));
+    let text = format!(
+        "group {group} goes on from its replica on {from} alone, as an administrator wants; given up: {given_up}"
+    );
+    local
+        .journal
+        .note(EventKind::GroupRecovered, Subject::Group(group), text);
+    Ok(left)
+}
+
+/// What a shelf of this node has lost, in words.
+fn what_is_lacking(local: &NodeContext, shelf: ShelfId) -> String {
+    let kept = local.shelves.iter().find(|kept| kept.id == shelf);
+    let known = kept.and_then(|kept| kept.picture().doubt);
+    // A restart forgets what it was, and not the doubt.
+    known.unwrap_or_else(|| "it may lack writes that it had acknowledged".to_owned())
+}
+
+impl From<RecoveryError> for Fail {
+    fn from(error: RecoveryError) -> Self {
+        match error {
+            RecoveryError::HasMajority(_) => Self::refused(error),
+            RecoveryError::NotHere(_) | RecoveryError::Shelf(_) | RecoveryError::Start(_) => Self::unavailable(error),
+        }
+    }
+}

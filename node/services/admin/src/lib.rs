@@ -1,0 +1,328 @@
+//! The admin API: what administrators ask of a node and have it change, as `cluster_config::admin` lists it. One file
+//! per subject.
+//!
+//! Invariants
+//! - Only the holder of an administrator's certificate of this cluster is answered. Another node gets the calls of
+//!   `from_nodes`, and nothing else.
+//! - A failure says whether the change may still take effect (DESIGN P6).
+//! - Who changed what is in the journal.
+//!
+//! Must not know: how the tool looks.
+
+mod accounts;
+mod aliases;
+mod announcements;
+mod audit;
+mod authority;
+mod backup;
+mod certificates;
+mod check;
+mod context;
+mod deleted;
+mod dkim;
+mod dns;
+mod domains;
+mod drain;
+mod events;
+mod failure;
+mod from_nodes;
+mod groups;
+mod grow;
+mod inventory;
+pub mod limits;
+mod lists;
+mod outward;
+mod passwords;
+mod plan;
+mod policy;
+mod queue;
+mod removed;
+mod resize;
+mod restore;
+mod send_as;
+mod sessions;
+mod shelves;
+mod shrink;
+mod special_use;
+mod trace;
+mod trial;
+mod upgrade;
+mod usage;
+
+use std::future::Future;
+use std::ops::Deref;
+use std::sync::Arc;
+
+use axum::extract::{DefaultBodyLimit, State};
+use axum::response::{IntoResponse, Response};
+use axum::routing::post;
+use axum::{Extension, Json, Router};
+use cluster_config::admin::{Call, GetConfig, GetNode, NodeReport, NodeSettings};
+use cluster_config::limits::{CALL_BYTES_MAX, TRIED_BYTES_MAX};
+use cluster_config::tls;
+use net::accept::{Acceptor, Stream};
+use net::admission::{Admission, Ticket};
+use net::http;
+use net::limits::HANDSHAKE_WITHIN;
+use rustls::ServerConfig;
+use tokio::net::TcpStream;
+use tokio::time::timeout;
+use tokio_rustls::TlsAcceptor;
+
+use self::audit::Audit;
+pub use self::context::AdminContext;
+use self::failure::{Fail, from_json};
+pub use self::lists::rule_rows;
+pub use self::queue::{Held, HeldWatch, depth as queue_depth};
+
+/// What a call works with.
+#[derive(Clone)]
+struct Node {
+    context: Arc<AdminContext>,
+    /// The name of the administrator.
+    caller: String,
+}
+
+impl Deref for Node {
+    type Target = AdminContext;
+
+    fn deref(&self) -> &AdminContext {
+        &self.context
+    }
+}
+
+impl Node {
+    /// Certificates cannot be taken back; the cluster file says whose are not taken any more.
+    fn admit(&self, who: &Administrator) -> Result<(), Fail> {
+        match self.local.config.refuses_admin(&who.0) {
+            true => Err(Fail::refused(format_args!(
+                "the certificate of administrator {} is not taken any more, as the cluster file says (refused_admins)",
+                who.0
+            ))),
+            false => Ok(()),
+        }
+    }
+}
+
+/// The name in the certificate of whoever calls.
+#[derive(Clone)]
+struct Administrator(String);
+
+/// The API of this node.
+pub struct AdminApi {
+    router: Router,
+    context: Arc<AdminContext>,
+}
+
+impl AdminApi {
+    pub fn new(context: AdminContext) -> Self {
+        let context = Arc::new(context);
+        let router = Router::new()
+            .call(node)
+            .call(config)
+            .call(authority::get)
+            .call(accounts::list)
+            .call(accounts::add)
+            .call(accounts::set_enabled)
+            .call(accounts::remove)
+            .call(accounts::set_password)
+            .call(accounts::set_quota)
+            .call(accounts::add_address)
+            .call(accounts::remove_address)
+            .call(passwords::list)
+            .call(passwords::revoke)
+            .call(passwords::without_scram)
+            .call(policy::get)
+            .call(policy::set)
+            .call(policy::set_detail)
+            .call(send_as::set)
+            .call(send_as::list)
+            .call(send_as::missing)
+            .call(outward::forward)
+            .call(outward::allow)
+            .call(outward::list)
+            .call(removed::list)
+            .call(removed::restore)
+            .call(removed::erase)
+            .call(domains::list)
+            .call(domains::add)
+            .call(domains::remove)
+            .call(aliases::list)
+            .call(aliases::add)
+            .call(aliases::remove)
+            .call(aliases::set_catch_all)
+            .call(trace::trace)
+            .call(check::check)
+            .call(check::check_group)
+            .call(queue::list)
+            .call(events::list)
+            .call(check::check_mail)
+            .call(shelves::get)
+            .call(shelves::look)
+            .call(shelves::scrub)
+            .call(shelves::replace)
+            .call(shelves::probe)
+            .call(check::compare_group)
+            .call(shelves::trust)
+            .call(groups::recover)
+            .call(drain::drain)
+            .call(events::untold)
+            .call(upgrade::get)
+            .call(upgrade::raise)
+            .call(upgrade::restart)
+            .call(usage::find)
+            .call(usage::get)
+            .call(usage::mailboxes)
+            .call(special_use::choose)
+            .call(resize::resize)
+            .call(plan::get)
+            .call(plan::steer)
+            .call(grow::add_node)
+            .call(grow::check_node)
+            .call(grow::add_shelf)
+            .call(shrink::remove_node)
+            .call(shrink::remove_shelf)
+            .call(queue::sum)
+            .call(deleted::list)
+            .call(deleted::undelete)
+            .call(deleted::forget)
+            .call(restore::label)
+            .call(restore::start)
+            .call(restore::report)
+            .call(dkim::get)
+            .call(dkim::rotate)
+            .call(backup::get)
+            .call(backup::reach)
+            .call(backup::make)
+            .call(backup::set_place)
+            .call(backup::run)
+            .call(backup::schedule)
+            .call(backup::stop)
+            .call(lists::set)
+            .call(lists::remove)
+            .call(lists::rules)
+            .call(lists::subscriptions)
+            .call(certificates::list)
+            .call(certificates::renew)
+            .call(inventory::get)
+            .call(drain::drain_node)
+            .call(dns::public)
+            .call(sessions::list)
+            .call(sessions::end)
+            .call(queue::change)
+            .call(announcements::add)
+            .call(announcements::list)
+            .call(announcements::withdraw);
+        let trials = Router::new()
+            .call(trial::try_message)
+            .layer(DefaultBodyLimit::max(CALL_BYTES_MAX + TRIED_BYTES_MAX / 3 * 4));
+        let router = router.layer(DefaultBodyLimit::max(CALL_BYTES_MAX)).merge(trials);
+        let router = router.with_state(Node {
+            context: context.clone(),
+            caller: String::new(),
+        });
+        Self { router, context }
+    }
+
+    /// Answers on one port until the node stops.
+    pub async fn run(self: Arc<Self>, tls: Arc<ServerConfig>, admission: Admission, mut acceptor: Acceptor) {
+        while let Some((stream, peer)) = acceptor.next().await {
+            let (Some(ticket), Stream::Tcp(stream)) = (admission.admit(peer), stream) else {
+                continue;
+            };
+            let (api, tls) = (self.clone(), tls.clone());
+            tokio::spawn(async move {
+                api.connection(stream, tls, ticket).await;
+            });
+        }
+    }
+
+    async fn connection(&self, stream: TcpStream, tls: Arc<ServerConfig>, ticket: Ticket) {
+        let stream = ticket.guard(stream);
+        let stream = match timeout(HANDSHAKE_WITHIN, TlsAcceptor::from(tls).accept(stream)).await {
+            Ok(Ok(stream)) => stream,
+            // Whoever merely looks whether the port is open ends here, too.
+            Ok(Err(error)) => return tracing::debug!(%error, "an administrator's TLS handshake failed"),
+            Err(_) => return tracing::debug!("an administrator's TLS handshake took too long"),
+        };
+        let chain = stream.get_ref().1.peer_certificates().unwrap_or_default();
+        match tls::peer_admin(chain) {
+            Ok(name) => {
+                ticket.vouch();
+                let router = self.router.clone().layer(Extension(Administrator(name)));
+                http::serve(stream, router).await;
+            }
+            Err(_) if self.context.local.machines.is_member(chain) => {
+                http::serve(stream, from_nodes::routes(self.context.clone())).await;
+            }
+            Err(error) => tracing::warn!(%error, "an administrator's connection was refused"),
+        }
+    }
+}
+
+/// Adds admin calls to a router.
+trait Calls {
+    /// Adds the function that answers one kind of call.
+    fn call<C, F, A>(self, answer: F) -> Self
+    where
+        C: Call,
+        F: Fn(Node, C) -> A + Clone + Send + Sync + 'static,
+        A: Future<Output = Result<C::Reply, Fail>> + Send + 'static;
+}
+
+impl Calls for Router<Node> {
+    fn call<C, F, A>(self, answer: F) -> Self
+    where
+        C: Call,
+        F: Fn(Node, C) -> A + Clone + Send + Sync + 'static,
+        A: Future<Output = Result<C::Reply, Fail>> + Send + 'static,
+    {
+        let handle =
+            move |State(node): State<Node>, Extension(who): Extension<Administrator>, body: axum::body::Bytes| {
+                let answer = answer.clone();
+                async move {
+                    let outcome = async {
+                        node.admit(&who)?;
+                        let call: C = from_json(&body)?;
+                        let audit = Audit::begin(&node.local.journal, &who.0, &call);
+                        let outcome = answer(
+                            Node {
+                                caller: who.0.clone(),
+                                ..node
+                            },
+                            call,
+                        )
+                        .await;
+                        if let Some(audit) = audit {
+                            audit.end(outcome.as_ref().err().map(Fail::kind));
+                        }
+                        outcome
+                    };
+                    answered::<C>(&who, outcome.await)
+                }
+            };
+        self.route(C::PATH, post(handle))
+    }
+}
+
+fn answered<C: Call>(who: &Administrator, outcome: Result<C::Reply, Fail>) -> Response {
+    let (administrator, call) = (&who.0, C::PATH);
+    match outcome {
+        Ok(reply) => {
+            tracing::debug!(administrator, call, "done");
+            Json(reply).into_response()
+        }
+        Err(fail) => {
+            tracing::info!(administrator, call, error = %fail, "not done");
+            fail.into_response()
+        }
+    }
+}
+
+async fn node(node: Node, _: GetNode) -> Result<NodeReport, Fail> {
+    Ok((node.report)())
+}
+
+async fn config(node: Node, _: GetConfig) -> Result<NodeSettings, Fail> {
+    Ok(node.node_settings.clone())
+}

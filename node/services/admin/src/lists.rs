@@ -1,0 +1,105 @@
+//! The allow and deny lists.
+
+use cluster_config::admin::{Effect, ListRules, ListSubscriptions, RemoveRule, RuleRow, SetRule, SubscriptionRow};
+use directory::{Directory, Read, RemoveListRule, RuleEffect, RuleName, RuleTerms, Unavailable, WhichLists};
+use mail_model::{AccountId, Level};
+use node_base::clock::now_ms;
+use screening::lists::{NotSet, Pattern, set_rule, shown_effect};
+
+use super::Node;
+use super::accounts::find;
+use super::failure::Fail;
+use super::policy::ensure_level;
+
+pub(super) async fn set(node: Node, call: SetRule) -> Result<String, Fail> {
+    let owner = owner(&node, call.account.as_deref()).await?;
+    let pattern: Pattern = call.pattern.parse().map_err(Fail::refused)?;
+    if call.comment.contains(char::is_control) {
+        return Err(Fail::refused(
+            "the comment has a control character: write one line of plain text",
+        ));
+    }
+    let terms = RuleTerms {
+        effect: match call.effect {
+            Effect::Allow => RuleEffect::Allow,
+            Effect::Junk => RuleEffect::Junk,
+            Effect::Deny => RuleEffect::Deny,
+        },
+        comment: call.comment.trim().to_owned(),
+        author: node.caller.clone(),
+        expires_ms: call
+            .lasts_s
+            .map(|lasts_s| now_ms().saturating_add(lasts_s.saturating_mul(1_000))),
+    };
+    match set_rule(&node.directory, owner, &pattern, terms).await {
+        Ok(()) => Ok(pattern.to_string()),
+        Err(NotSet::Unavailable(error)) => Err(error.into()),
+        Err(NotSet::Change(error)) => Err(error.into()),
+        Err(error @ (NotSet::TooBroad(_) | NotSet::Full(..))) => Err(Fail::refused(error)),
+    }
+}
+
+pub(super) async fn remove(node: Node, call: RemoveRule) -> Result<String, Fail> {
+    let owner = owner(&node, call.account.as_deref()).await?;
+    // A rule that this program cannot read can be removed, too.
+    let pattern = call
+        .pattern
+        .parse()
+        .map_or(call.pattern, |read: Pattern| read.to_string());
+    let name = RuleName {
+        owner,
+        pattern: pattern.clone(),
+    };
+    node.directory.change(RemoveListRule { name }).await?;
+    Ok(pattern)
+}
+
+pub(super) async fn rules(node: Node, call: ListRules) -> Result<Vec<RuleRow>, Fail> {
+    let which = match call {
+        ListRules::OfSite => WhichLists::Of(owner(&node, None).await?),
+        ListRules::OfAccount(address) => WhichLists::Of(owner(&node, Some(&address)).await?),
+        ListRules::All => ensure_level(&node, Level::SCREENING).await.map(|()| WhichLists::All)?,
+    };
+    Ok(rule_rows(&node.directory, which, Read::Fresh).await?)
+}
+
+pub(super) async fn subscriptions(node: Node, _: ListSubscriptions) -> Result<Vec<SubscriptionRow>, Fail> {
+    Ok(node.delivery.screening.lists().subscriptions(&node.local.name))
+}
+
+/// Whose list is meant, if the cluster can have lists.
+async fn owner(node: &Node, account: Option<&str>) -> Result<Option<AccountId>, Fail> {
+    ensure_level(node, Level::SCREENING).await?;
+    match account {
+        Some(address) => Ok(Some(find(node, address).await?.0)),
+        None => Ok(None),
+    }
+}
+
+/// The rules of these lists, without those of removed accounts. Needs [`Level::SCREENING`].
+pub async fn rule_rows(directory: &Directory, which: WhichLists, read: Read) -> Result<Vec<RuleRow>, Unavailable> {
+    let (all, now_ms) = (directory.list_rules(which, read).await?.rules, now_ms());
+    let mut rows = Vec::new();
+    for list in all.chunk_by(|(one, _), (other, _)| one.owner == other.owner) {
+        let account = match list[0].0.owner {
+            None => None,
+            Some(id) => match directory.account(id, Read::Local).await? {
+                Some(account) => account.primary().map(ToString::to_string),
+                None => continue,
+            },
+        };
+        rows.extend(list.iter().cloned().map(|(name, rule)| RuleRow {
+            account: account.clone(),
+            pattern: name.pattern,
+            effect: shown_effect(rule.terms.effect),
+            comment: rule.terms.comment,
+            author: rule.terms.author,
+            made_ms: rule.made_ms,
+            expires_ms: rule.terms.expires_ms,
+            is_expired: rule.terms.expires_ms.is_some_and(|end_ms| end_ms <= now_ms),
+            hits: rule.hits,
+            last_hit_ms: rule.last_hit_ms,
+        }));
+    }
+    Ok(rows)
+}

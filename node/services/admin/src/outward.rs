@@ -1,0 +1,61 @@
+//! Forwardings, and the allowances of single accounts.
+
+use cluster_config::admin::{Allowance, Done, ListOutward, OutwardRow, SetAllowance, SetForwarding};
+use directory::Read;
+use mail_model::Level;
+
+use super::Node;
+use super::accounts::find;
+use super::aliases::{read_members, shown};
+use super::failure::Fail;
+use super::policy::ensure_level;
+
+pub(super) async fn forward(node: Node, call: SetForwarding) -> Result<Done, Fail> {
+    ensure_level(&node, Level::MAIL_OUT).await?;
+    let (account, _) = find(&node, &call.address).await?;
+    let command = directory::SetForwarding {
+        account,
+        targets: read_members(&node, &call.targets).await?,
+        keeps_copy: call.keeps_copy,
+    };
+    node.directory.change(command).await?;
+    tracing::info!(%account, targets = call.targets.len(), "forwarding set");
+    Ok(Done {})
+}
+
+pub(super) async fn allow(node: Node, call: SetAllowance) -> Result<Done, Fail> {
+    ensure_level(&node, Level::MAIL_OUT).await?;
+    let (account, _) = find(&node, &call.address).await?;
+    let allowance = call
+        .allowance
+        .map(|Allowance { per_hour, per_day }| directory::Allowance { per_hour, per_day });
+    let command = directory::SetAllowance { account, allowance };
+    node.directory.change(command).await?;
+    tracing::info!(%account, ?allowance, "allowance set");
+    Ok(Done {})
+}
+
+pub(super) async fn list(node: Node, _: ListOutward) -> Result<Vec<OutwardRow>, Fail> {
+    let directory = &node.directory;
+    let (mut rows, mut after) = (Vec::new(), None);
+    let mut more = directory.level(Read::Fresh).await? >= Level::MAIL_OUT;
+    while more {
+        let page = directory.outwards(after, Read::Fresh).await?;
+        more = page.more;
+        for (id, outward) in page.rows {
+            after = Some(id);
+            let mut forwarded_to = Vec::new();
+            for target in &outward.forwarded_to {
+                forwarded_to.push(shown(&node, target).await?);
+            }
+            let allowance = outward.allowance;
+            rows.push(OutwardRow {
+                address: shown(&node, &directory::Target::Account(id)).await?,
+                forwarded_to,
+                keeps_copy: outward.keeps_copy,
+                allowance: allowance.map(|directory::Allowance { per_hour, per_day }| Allowance { per_hour, per_day }),
+            });
+        }
+    }
+    Ok(rows)
+}

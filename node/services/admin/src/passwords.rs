@@ -1,0 +1,49 @@
+//! App passwords, and the accounts that lack keys for SCRAM.
+
+use cluster_config::admin::{
+    AppPasswordRow, Done, ListAppPasswords, ListWithoutScram, RevokeAppPasswords, WithoutScram,
+};
+use directory::{AppPassword, Read, RemoveAppPasswords};
+use mail_model::{AccountId, Level};
+
+use super::Node;
+use super::accounts::{find, row};
+use super::failure::Fail;
+use super::policy::ensure_level;
+
+pub(super) async fn list(node: Node, call: ListAppPasswords) -> Result<Vec<AppPasswordRow>, Fail> {
+    let (_, account) = find(&node, &call.address).await?;
+    let row = |app: AppPassword| AppPasswordRow {
+        name: app.name,
+        made_ms: app.made_ms,
+        used_ms: app.used_ms,
+    };
+    Ok(account.app_passwords.into_iter().map(row).collect())
+}
+
+pub(super) async fn revoke(node: Node, call: RevokeAppPasswords) -> Result<Done, Fail> {
+    ensure_level(&node, Level::APP_PASSWORDS).await?;
+    let (account, record) = find(&node, &call.address).await?;
+    let id_of = |name: &String| {
+        let found = record.app_passwords.iter().find(|app| app.name == *name);
+        found.map(|app| app.id).ok_or_else(|| {
+            Fail::refused(format_args!(
+                "{} has no app password {name:?}: holdfast account app-password list shows all",
+                call.address
+            ))
+        })
+    };
+    let id = call.name.as_ref().map(id_of).transpose()?;
+    node.directory.change(RemoveAppPasswords { account, id }).await?;
+    tracing::info!(%account, name = call.name.as_deref(), "app passwords revoked");
+    Ok(Done {})
+}
+
+pub(super) async fn without_scram(node: Node, call: ListWithoutScram) -> Result<WithoutScram, Fail> {
+    ensure_level(&node, Level::APP_PASSWORDS).await?;
+    let (found, next) = auth::without_scram(&node.directory, call.after.map(AccountId), Read::Fresh).await?;
+    Ok(WithoutScram {
+        rows: found.iter().map(row).collect(),
+        next: next.map(|account| account.0),
+    })
+}

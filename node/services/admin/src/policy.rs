@@ -1,0 +1,116 @@
+//! What holds for the whole cluster, and for each domain of it.
+
+use accounts::undelete_days;
+use cluster_config::admin::{Done, ForeignFromRule, GetPolicy, PolicyChange, PolicyRow, SetDetail, SetPolicy};
+use cluster_config::limits::{UNDELETE_DAYS_MAX, UNDELIVERABLE_DAYS_MAX};
+use cluster_config::{Network, Networks};
+use delivery::undeliverable::Retention;
+use directory::{DirectoryCommand, PolicyChange as Change, Read, SetPolicy as SetInDirectory};
+use mail_model::Level;
+use node_base::time_zone::look_up;
+
+use super::Node;
+use super::aliases::{read, shown};
+use super::failure::{Fail, domain};
+
+pub(super) async fn get(node: Node, _: GetPolicy) -> Result<PolicyRow, Fail> {
+    let policy = node.directory.policy(Read::Fresh).await?;
+    let postmaster = match &policy.postmaster {
+        Some(target) => Some(shown(&node, target).await?),
+        None => None,
+    };
+    let level = node.directory.level(Read::Fresh).await?;
+    let retention = (level >= Level::FORWARDING).then(|| Retention::of(&policy));
+    Ok(PolicyRow {
+        undelete_days: (level >= Level::UNDELETE).then(|| undelete_days(&policy)),
+        undeliverable_days: retention.map(|retention| retention.days),
+        undeliverable_bytes: retention.and_then(|retention| retention.bytes),
+        default_quota_bytes: policy.default_quota_bytes,
+        default_domain: policy.default_domain.as_ref().map(ToString::to_string),
+        postmaster,
+        time_zone: policy.time_zone,
+        foreign_from: match policy.refuses_foreign_from {
+            true => ForeignFromRule::Refuse,
+            false => ForeignFromRule::Warn,
+        },
+        send_as_hosts: policy.send_as_hosts,
+    })
+}
+
+pub(super) async fn set(node: Node, call: SetPolicy) -> Result<Done, Fail> {
+    let mut changes = Vec::with_capacity(call.changes.len());
+    for change in &call.changes {
+        changes.push(match change {
+            PolicyChange::DefaultQuotaBytes(quota) => Change::DefaultQuotaBytes(quota.filter(|bytes| *bytes > 0)),
+            PolicyChange::DefaultDomain(name) => Change::DefaultDomain(Some(domain(name)?)),
+            PolicyChange::Postmaster(None) => Change::Postmaster(None),
+            PolicyChange::Postmaster(Some(text)) => Change::Postmaster(Some(read(&node, text).await?)),
+            PolicyChange::TimeZone(name) => Change::TimeZone(time_zone(&node, name).await?),
+            PolicyChange::ForeignFrom(rule) => Change::RefusesForeignFrom(*rule == ForeignFromRule::Refuse),
+            PolicyChange::SendAsHosts(hosts) => Change::SendAsHosts(networks(hosts)?),
+            PolicyChange::UndeliverableBytes(bytes) => Change::UndeliverableBytes(bytes.unwrap_or(0)),
+            PolicyChange::UndeliverableDays(days @ ..=UNDELIVERABLE_DAYS_MAX) => Change::UndeliverableDays(*days),
+            PolicyChange::UndeliverableDays(_) => {
+                return Err(Fail::refused(format_args!(
+                    "undeliverable mail is kept for at most {UNDELIVERABLE_DAYS_MAX} days"
+                )));
+            }
+            PolicyChange::UndeleteDays(days @ ..=UNDELETE_DAYS_MAX) => Change::UndeleteDays(*days),
+            PolicyChange::UndeleteDays(_) => {
+                return Err(Fail::refused(format_args!(
+                    "deleted mail is kept for at most {UNDELETE_DAYS_MAX} days"
+                )));
+            }
+        });
+    }
+    let command = DirectoryCommand::from(SetInDirectory { changes });
+    ensure_level(&node, command.level()).await?;
+    node.directory.change(command).await?;
+    tracing::info!(changes = ?call.changes, "policy changed");
+    Ok(Done {})
+}
+
+/// Refuses a call that the cluster's level does not allow yet.
+pub(super) async fn ensure_level(node: &Node, level: Level) -> Result<(), Fail> {
+    if !level.is_first() && node.directory.level(Read::Fresh).await? < level {
+        return Err(Fail::refused(format_args!(
+            "this needs level {level}: holdfast upgrade finish brings it, and holdfast upgrade status says how to get there"
+        )));
+    }
+    Ok(())
+}
+
+/// The name as the zone data spells it; `None` for UTC, which needs no such data.
+async fn time_zone(node: &Node, name: &str) -> Result<Option<String>, Fail> {
+    if name.eq_ignore_ascii_case("UTC") {
+        return Ok(None);
+    }
+    match look_up(name).await {
+        Some(zone) => Ok(Some(zone.iana_name().unwrap_or(name).to_owned())),
+        None => Err(Fail::refused(format_args!(
+            "node {} knows no time zone {name:?}: write it as in Europe/Berlin, or install tzdata there",
+            node.delivery.settings.node
+        ))),
+    }
+}
+
+fn networks(hosts: &[String]) -> Result<Vec<String>, Fail> {
+    let parsed: Result<Vec<Network>, _> = hosts.iter().map(|host| host.trim().parse()).collect();
+    let networks = parsed.and_then(Networks::new).map_err(Fail::refused)?;
+    Ok(networks.iter().map(Network::to_string).collect())
+}
+
+pub(super) async fn set_detail(node: Node, call: SetDetail) -> Result<Done, Fail> {
+    let change = Change::Detail {
+        domain: domain(&call.domain)?,
+        on: call.enabled,
+    };
+    let changes = vec![change];
+    node.directory.change(SetInDirectory { changes }).await?;
+    tracing::info!(
+        domain = call.domain,
+        enabled = call.enabled,
+        "details of addresses changed"
+    );
+    Ok(Done {})
+}

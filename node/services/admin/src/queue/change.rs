@@ -1,0 +1,139 @@
+//! An administrator steers mail for other sites.
+//!
+//! Invariant: a recipient whom the filter does not select is never held, released or given up. The queue changes the recipients of
+//! one message at one domain only together.
+
+use cluster_config::admin::{QueueAction, QueueChanged, QueueFilter, QueueRow};
+use delivery::DeliveryContext;
+use delivery::limits::QUEUE_CHANGED_WITHIN;
+use delivery::log::{DeliveryRecord, LoggedOutcome};
+use mail_model::GroupId;
+use mailstore::StoreError;
+use mailstore::command::OutboundChange;
+use mailstore::front::OutboundQueue;
+use mailstore::record::OutboundName;
+use node_base::clock::now_ms;
+use tokio::time::Instant;
+
+use super::rows::Rows;
+
+/// One pass over the outbound queue of a group.
+struct Change<'c> {
+    context: &'c DeliveryContext,
+    queue: OutboundQueue,
+    action: QueueAction,
+    changed: QueueChanged,
+}
+
+/// Cancel safe: every step may be repeated.
+pub(super) async fn outbound(
+    context: &DeliveryContext,
+    group: GroupId,
+    action: QueueAction,
+    filter: &QueueFilter,
+) -> Result<QueueChanged, StoreError> {
+    let mut change = Change {
+        context,
+        queue: context.store.outbound(group),
+        action,
+        changed: QueueChanged::default(),
+    };
+    if context.store.outbound_groups().contains(&group) {
+        change.queue.catch_up().await?;
+        // From here on, rows may be changed before an error.
+        let done = change.run(filter).await;
+        done.map_err(|error| StoreError::Uncertain(error.to_string()))?;
+    }
+    Ok(change.changed)
+}
+
+impl Change<'_> {
+    async fn run(&mut self, filter: &QueueFilter) -> Result<(), StoreError> {
+        let deadline = Instant::now() + QUEUE_CHANGED_WITHIN;
+        let mut listing = Rows::new(&self.context.directory, self.queue.group());
+        let mut page = self.queue.page(None).await?;
+        while let Some(last) = page.last().map(|entry| entry.name) {
+            let mut chosen = Vec::new();
+            for entry in &page {
+                let rows = listing.of(entry).await;
+                match rows.iter().filter(|row| filter.selects(row)).count() {
+                    0 => {}
+                    some if some < rows.len() && self.action != QueueAction::Retry => {
+                        self.leave(
+                            some,
+                            "a message is changed for all its recipients at one domain: name it with --domain",
+                        );
+                    }
+                    _ if Instant::now() >= deadline => {
+                        self.leave(rows.len(), "the time for one call ran out: give the command again");
+                    }
+                    _ => chosen.push((entry.name, rows)),
+                }
+            }
+            self.make(chosen).await?;
+            page = self.queue.page(Some(last)).await?;
+        }
+        Ok(())
+    }
+
+    fn leave(&mut self, deliveries: usize, why: &str) {
+        self.changed.waiting += deliveries;
+        if !self.changed.troubles.iter().any(|told| told == why) {
+            self.changed.troubles.push(why.to_owned());
+        }
+    }
+
+    async fn make(&mut self, chosen: Vec<(OutboundName, Vec<QueueRow>)>) -> Result<(), StoreError> {
+        let QueueChanged {
+            due,
+            held,
+            removed,
+            dropped,
+            ..
+        } = &mut self.changed;
+        let (change, count, given_up) = match self.action {
+            QueueAction::Retry => (OutboundChange::Retry, due, None),
+            QueueAction::Hold => (OutboundChange::Hold, held, None),
+            QueueAction::Release => (OutboundChange::Release, due, None),
+            QueueAction::Bounce => (OutboundChange::Bounce, removed, Some("an administrator bounced it")),
+            QueueAction::Remove => (
+                OutboundChange::Remove,
+                dropped,
+                Some("an administrator removed it from the queue"),
+            ),
+        };
+        let names: Vec<_> = chosen.iter().map(|(name, _)| *name).collect();
+        let applied = self.queue.change(change, &names).await?;
+        let changed = chosen.into_iter().zip(applied).filter(|(_, applied)| *applied);
+        for row in changed.flat_map(|((_, rows), _)| rows) {
+            *count += 1;
+            if let Some(text) = given_up {
+                self.context.delivery_log.record(record(self.context, row, text));
+            }
+        }
+        Ok(())
+    }
+}
+
+fn record(context: &DeliveryContext, row: QueueRow, text: &str) -> DeliveryRecord {
+    DeliveryRecord {
+        time_ms: now_ms(),
+        id: row.id,
+        node: context.settings.node.clone(),
+        protocol: "queue".to_owned(),
+        peer: "local".to_owned(),
+        tls: false,
+        helo: None,
+        sender: row.sender,
+        recipient: row.recipient,
+        accounts: Vec::new(),
+        message_id: row.message_id,
+        bytes: 0,
+        screened: None,
+        outcome: LoggedOutcome::Refused {
+            code: 550,
+            enhanced: Some("5.0.0".to_owned()),
+            text: text.to_owned(),
+        },
+    }
+}

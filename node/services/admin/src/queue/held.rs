@@ -1,0 +1,144 @@
+//! Tells administrators of mail that an allowance holds: by an event, and in `holdfast status` as long as it waits. The status
+//! also has what is held since the cluster was restored.
+//!
+//! Each node watches the groups that it leads. It reads the queue, so a crash after the `250` hides nothing. A new leader tells the
+//! event again.
+
+use std::collections::BTreeMap;
+use std::sync::{Arc, Mutex, PoisonError};
+
+use cluster_config::admin::{HeldRow, QueueReason};
+use delivery::DeliveryContext;
+use directory::Subject;
+use mail_model::GroupId;
+use mailstore::StoreError;
+use node_base::events::{EventKind, Journal};
+use node_base::worker::Worker;
+use tokio::time::{Instant, sleep};
+
+use super::scan::Scan;
+use crate::limits::{HELD_EVERY, HELD_READ_AGAIN_AFTER};
+
+/// What was found last in the groups that this node leads. Cheap to clone.
+#[derive(Clone, Default)]
+pub struct Held(Arc<Mutex<Vec<HeldRow>>>);
+
+impl Held {
+    pub fn rows(&self) -> Vec<HeldRow> {
+        self.0.lock().unwrap_or_else(PoisonError::into_inner).clone()
+    }
+}
+
+/// See the module.
+pub struct HeldWatch {
+    pub context: Arc<DeliveryContext>,
+    pub journal: Journal,
+    pub held: Held,
+}
+
+/// What one reading of a queue has found.
+struct Reading {
+    at: Instant,
+    /// The number of held rows in the queue's summary.
+    held: u64,
+    /// How many deliveries each allowance holds.
+    deliveries: BTreeMap<String, u64>,
+    /// How many are held since the cluster was restored.
+    restored: u64,
+}
+
+impl Reading {
+    fn rows(&self) -> impl Iterator<Item = HeldRow> {
+        let row = |charged_to, deliveries, is_restored| HeldRow {
+            charged_to,
+            deliveries,
+            is_restored,
+        };
+        let restored = (self.restored > 0).then(|| row(String::new(), self.restored, true));
+        let allowances = self.deliveries.clone().into_iter();
+        allowances
+            .map(move |(name, count)| row(name, count, false))
+            .chain(restored)
+    }
+}
+
+impl Worker for HeldWatch {
+    const NAME: &'static str = "held-mail";
+
+    async fn work(&self) {
+        let mut readings = BTreeMap::new();
+        loop {
+            let mut groups = self.context.store.outbound_groups();
+            groups.retain(|group| self.context.store.outbound(*group).is_led_here());
+            readings.retain(|group, _| groups.contains(group));
+            for group in groups {
+                if let Err(error) = self.look(group, &mut readings).await {
+                    tracing::debug!(%group, %error, "held mail is counted later");
+                }
+            }
+            let rows = readings.values().flat_map(Reading::rows).collect();
+            *self.held.0.lock().unwrap_or_else(PoisonError::into_inner) = rows;
+            sleep(HELD_EVERY).await;
+        }
+    }
+}
+
+impl HeldWatch {
+    async fn look(&self, group: GroupId, readings: &mut BTreeMap<GroupId, Reading>) -> Result<(), StoreError> {
+        let held = self.context.store.outbound(group).summary().await?.held;
+        let before = readings.get(&group);
+        if held == 0 {
+            readings.remove(&group);
+            return Ok(());
+        }
+        // While a flood goes on, the number only grows. A release shows at once.
+        if before.is_some_and(|before| before.held <= held && before.at.elapsed() < HELD_READ_AGAIN_AFTER) {
+            return Ok(());
+        }
+        let (deliveries, restored) = count(&self.context, group).await?;
+        let is_new = |name: &&String| before.is_none_or(|before| !before.deliveries.contains_key(*name));
+        for name in deliveries.keys().filter(is_new) {
+            let text = format!("{name} has used up its allowance, and its further mail to other sites is held");
+            self.journal
+                .note_with(EventKind::MailHeld, Subject::Group(group), text, advice(name));
+        }
+        let at = Instant::now();
+        readings.insert(
+            group,
+            Reading {
+                at,
+                held,
+                deliveries,
+                restored,
+            },
+        );
+        Ok(())
+    }
+}
+
+/// See [`Reading`].
+async fn count(context: &DeliveryContext, group: GroupId) -> Result<(BTreeMap<String, u64>, u64), StoreError> {
+    let (mut scan, mut deliveries, mut restored) = (Scan::new(context, group), BTreeMap::new(), 0);
+    while let Some(rows) = scan.next().await? {
+        restored += rows.iter().filter(|row| row.reason() == QueueReason::Restored).count() as u64;
+        let held = rows.into_iter().filter(|row| row.reason() == QueueReason::Allowance);
+        for name in held.filter_map(|row| row.charged_to) {
+            *deliveries.entry(name).or_default() += 1;
+        }
+    }
+    Ok((deliveries, restored))
+}
+
+fn advice(name: &str) -> Vec<String> {
+    let is_account = name.contains('@') && !name.starts_with("via:");
+    let stolen = format!("if the password is stolen: holdfast account passwd {name}");
+    let steps = [
+        Some(format!("see what waits: holdfast queue list --from {name}")),
+        is_account.then_some(stolen),
+        Some(format!(
+            "if it is spam: holdfast queue remove --from {name} --reason allowance"
+        )),
+        Some(format!("if it is wanted: holdfast queue release --from {name}")),
+    ];
+    steps.into_iter().flatten().collect()
+}

@@ -1,0 +1,102 @@
+//! Lists, counts and changes what waits in a mail group: first its deliveries to accounts here, then its mail for other sites,
+//! then its undeliverable mail.
+
+mod change;
+mod held;
+mod rows;
+mod scan;
+#[cfg(test)]
+mod tests;
+mod undeliverable;
+
+use std::collections::BTreeMap;
+
+use cluster_config::admin::{
+    ChangeQueue, ListQueue, QueueAction, QueueChanged, QueuePage, QueueReason, QueueSum, SumQueue,
+};
+use delivery::{DeliveryContext, QueueWorker};
+use mail_model::GroupId;
+
+pub use self::held::{Held, HeldWatch};
+use self::scan::Scan;
+pub use self::scan::depth;
+use super::Node;
+use super::failure::Fail;
+use crate::limits::QUEUE_ROWS_MAX;
+
+pub(super) async fn list(node: Node, call: ListQueue) -> Result<QueuePage, Fail> {
+    page(&node.delivery, call).await
+}
+
+async fn page(context: &DeliveryContext, call: ListQueue) -> Result<QueuePage, Fail> {
+    let group = mail_group(call.group)?;
+    let mut scan = Scan::new(context, group).for_filter(&call.filter);
+    if let Some(after) = &call.after {
+        scan.go_on_from(after)
+            .ok_or_else(|| Fail::refused("no page of this queue ends there"))?;
+    }
+    let mut page = QueuePage {
+        undeliverable: context.store.outbound(group).undeliverable_total().await?.messages,
+        ..QueuePage::default()
+    };
+    while let Some(rows) = scan.next().await? {
+        page.rows
+            .extend(rows.into_iter().filter(|row| call.filter.selects(row)));
+        if page.rows.len() >= QUEUE_ROWS_MAX {
+            let next = scan.place();
+            page.more = scan.next().await?.is_some();
+            page.next = page.more.then_some(next);
+            break;
+        }
+    }
+    Ok(page)
+}
+
+pub(super) async fn sum(node: Node, call: SumQueue) -> Result<Vec<QueueSum>, Fail> {
+    let mut scan = Scan::new(&node.delivery, mail_group(call.group)?).for_filter(&call.filter);
+    let mut sums = BTreeMap::new();
+    while let Some(rows) = scan.next().await? {
+        let selected = rows.into_iter().filter(|row| call.filter.selects(row));
+        selected.for_each(|row| QueueSum::of(row, call.by).add_to(&mut sums));
+    }
+    Ok(sums.into_values().collect())
+}
+
+pub(super) async fn change(node: Node, call: ChangeQueue) -> Result<QueueChanged, Fail> {
+    change_all(&node.delivery, &call).await
+}
+
+async fn change_all(context: &DeliveryContext, call: &ChangeQueue) -> Result<QueueChanged, Fail> {
+    let (group, action) = (mail_group(call.group)?, call.action);
+    let may_redirect = action == QueueAction::Release && call.filter.reason == Some(QueueReason::Undeliverable);
+    if call.redirect.is_some() && !may_redirect {
+        return Err(Fail::refused(
+            "only undeliverable mail can be redirected, by releasing it",
+        ));
+    }
+    let mut changed = change::outbound(context, group, action, &call.filter).await?;
+    match Box::pin(undeliverable::change(context, group, call)).await {
+        Ok(undeliverable) => changed.add(undeliverable),
+        Err(error) if changed == QueueChanged::default() => return Err(error),
+        Err(error) => return Err(Fail::uncertain(error)),
+    }
+    // Mail for accounts here is never held.
+    if !matches!(action, QueueAction::Hold | QueueAction::Release) {
+        let worker = QueueWorker::new(context);
+        match Box::pin(worker.change(group, action, &call.filter)).await {
+            Ok(here) => changed.add(here),
+            Err(error) if changed == QueueChanged::default() => return Err(error.into()),
+            Err(error) => return Err(Fail::uncertain(error)),
+        }
+    }
+    tracing::info!(%group, ?action, "queue changed");
+    Ok(changed)
+}
+
+/// The group with this number, unless it is the system group.
+pub(super) fn mail_group(number: u32) -> Result<GroupId, Fail> {
+    match GroupId(number) {
+        GroupId::SYSTEM => Err(Fail::refused("the system group holds no mail")),
+        group => Ok(group),
+    }
+}

@@ -1,0 +1,117 @@
+//! Mail for other sites as administrators see it: a row for each recipient who waits.
+
+use std::collections::BTreeMap;
+
+use cluster_config::admin::{QueueReason, QueueRow};
+use delivery::undeliverable::Retention;
+use directory::{Directory, Read};
+use mail_model::{AccountId, GroupId, Mailbox, original_address};
+use mailstore::query::{OutboundEntry, UndeliverableEntry};
+use mailstore::record::{Hold, LastWords, NoticesTo, Originator, OutboundRecipient, UndeliverableTo};
+
+/// Makes such rows, and remembers what the accounts in them are called.
+pub(super) struct Rows<'d> {
+    directory: &'d Directory,
+    group: GroupId,
+    names: BTreeMap<AccountId, String>,
+}
+
+impl<'d> Rows<'d> {
+    pub(super) fn new(directory: &'d Directory, group: GroupId) -> Self {
+        let names = BTreeMap::new();
+        Self {
+            directory,
+            group,
+            names,
+        }
+    }
+
+    pub(super) async fn of(&mut self, entry: &OutboundEntry) -> Vec<QueueRow> {
+        let OutboundEntry { name, message, row } = entry;
+        let charged_to = self.charged_to(&message.envelope.originator).await;
+        let listed = |to: &OutboundRecipient| QueueRow {
+            id: name.delivery.to_string(),
+            sender: first_sender(&message.envelope.notices_to),
+            recipient: to.mailbox.to_string(),
+            message_id: message.message_id.clone(),
+            group: self.group.0,
+            target: 0,
+            queued_ms: name.queued_ms,
+            attempts: row.attempts,
+            next_ms: if row.hold.is_some() { 0 } else { row.attempt_ms },
+            is_full: false,
+            reason: Some(match (row.hold, &to.last) {
+                (Some(Hold::Administrator), _) => QueueReason::Held,
+                (Some(Hold::HourlyAllowance | Hold::DailyAllowance), _) => QueueReason::Allowance,
+                (Some(Hold::Restored), _) => QueueReason::Restored,
+                (None, Some(_)) => QueueReason::Deferred,
+                (None, None) => QueueReason::New,
+            }),
+            charged_to: charged_to.clone(),
+            last: to.last.as_ref().map(told),
+            original_recipient: forwarded_from(to.dsn.original.as_deref(), &to.mailbox),
+            expires_ms: None,
+        };
+        row.listed().map(listed).collect()
+    }
+
+    /// One for each recipient of the message, in their order.
+    pub(super) async fn of_undeliverable(&mut self, entry: &UndeliverableEntry) -> Vec<QueueRow> {
+        let UndeliverableEntry { name, message } = entry;
+        let charged_to = self.charged_to(&message.envelope.originator).await;
+        let policy = self.directory.policy(Read::Local).await.ok();
+        let listed = |to: &UndeliverableTo| QueueRow {
+            id: name.delivery.to_string(),
+            sender: first_sender(&message.envelope.notices_to),
+            recipient: to.mailbox.to_string(),
+            message_id: message.message_id.clone(),
+            group: self.group.0,
+            queued_ms: message.queued_as.queued_ms,
+            attempts: message.attempts,
+            reason: Some(QueueReason::Undeliverable),
+            charged_to: charged_to.clone(),
+            last: to.last.as_ref().map(told),
+            original_recipient: forwarded_from(to.original.as_deref(), &to.mailbox),
+            expires_ms: policy
+                .as_ref()
+                .map(|policy| name.queued_ms + Retention::of(policy).kept_ms()),
+            ..QueueRow::default()
+        };
+        message.recipients.iter().map(listed).collect()
+    }
+
+    async fn charged_to(&mut self, originator: &Originator) -> Option<String> {
+        let id = match originator {
+            Originator::Account(id) => *id,
+            Originator::Host(address) => return Some(address.to_string()),
+            Originator::Forwarding(name) => return Some(format!("via:{name}")),
+            Originator::Cluster => return None,
+        };
+        if !self.names.contains_key(&id) {
+            let account = self.directory.account(id, Read::Local).await.ok().flatten();
+            let address = account.and_then(|account| Some(account.primary()?.quoted()));
+            self.names
+                .insert(id, address.unwrap_or_else(|| format!("account:{id}")));
+        }
+        self.names.get(&id).cloned()
+    }
+}
+
+/// People know forwarded mail by its first sender, not by the rewritten one.
+fn first_sender(notices_to: &NoticesTo) -> String {
+    match notices_to {
+        NoticesTo::Known(sender) | NoticesTo::Unproven(sender) => sender.to_string(),
+        NoticesTo::Nobody => String::new(),
+    }
+}
+
+fn forwarded_from(original: Option<&str>, recipient: &Mailbox) -> Option<String> {
+    original_address(original?).filter(|original| !original.eq_ignore_ascii_case(&recipient.to_string()))
+}
+
+fn told(last: &LastWords) -> String {
+    match (&last.remote, last.is_reply) {
+        (Some(remote), true) => format!("{remote} said: {}", last.text),
+        _ => format!("{} {}", last.status, last.text),
+    }
+}

@@ -1,0 +1,153 @@
+//! Reads both queues of a group, and its undeliverable mail, page by page. It asks the nearest replica, and needs no majority.
+
+use cluster_config::admin::{QueueFilter, QueueRow};
+use delivery::{DeliveryContext, listed};
+use mail_model::GroupId;
+use mailstore::front::QueuedDelivery;
+use mailstore::record::OutboundName;
+use mailstore::{DeliveryId, Mailstore, StoreError};
+
+use super::rows::Rows;
+use crate::limits::QUEUE_ROWS_MAX;
+
+/// Begins a place among the undeliverable mail.
+const UNDELIVERABLE: &str = "undeliverable";
+
+/// See the module.
+pub(super) struct Scan<'s> {
+    store: &'s Mailstore,
+    group: GroupId,
+    rows: Rows<'s>,
+    at: Place,
+    /// Deliveries to accounts here that an earlier scan has read.
+    known: usize,
+    reads_undeliverable: bool,
+}
+
+enum Place {
+    /// Behind so many deliveries to accounts here, the last of which is this.
+    Here(usize, Option<Box<QueuedDelivery>>),
+    Outbound(Option<OutboundName>),
+    Undeliverable(Option<OutboundName>),
+}
+
+impl<'s> Scan<'s> {
+    pub(super) fn new(context: &'s DeliveryContext, group: GroupId) -> Self {
+        Self {
+            store: &context.store,
+            group,
+            rows: Rows::new(&context.directory, group),
+            at: Place::Here(0, None),
+            known: 0,
+            reads_undeliverable: false,
+        }
+    }
+
+    /// The same scan, with the undeliverable mail if `filter` asks for that.
+    pub(super) fn for_filter(mut self, filter: &QueueFilter) -> Self {
+        self.reads_undeliverable = filter.asks_for_undeliverable();
+        self
+    }
+
+    /// The next rows, which may be none; `None` at the end.
+    pub(super) async fn next(&mut self) -> Result<Option<Vec<QueueRow>>, StoreError> {
+        if let Place::Here(read, last) = &mut self.at {
+            let mut page = self.store.queued(self.group, u64::MAX, last.as_deref()).await?;
+            if !page.is_empty() {
+                let new = page.iter().skip(self.known.saturating_sub(*read));
+                let rows = new.map(|delivery| listed(self.group, delivery)).collect();
+                (*read, *last) = (*read + page.len(), page.pop().map(Box::new));
+                return Ok(Some(rows));
+            }
+            self.at = Place::Outbound(None);
+        }
+        let (queue, mut rows) = (self.store.outbound(self.group), Vec::new());
+        if let (Place::Outbound(after), true) = (&mut self.at, self.store.outbound_groups().contains(&self.group)) {
+            let page = queue.page(*after).await?;
+            if let Some(last) = page.last() {
+                *after = Some(last.name);
+                for entry in &page {
+                    rows.extend(self.rows.of(entry).await);
+                }
+                return Ok(Some(rows));
+            }
+            self.at = Place::Undeliverable(None);
+        }
+        let (Place::Undeliverable(after), true) = (&mut self.at, self.reads_undeliverable) else {
+            return Ok(None);
+        };
+        let page = queue.undeliverable(*after).await?;
+        let Some(last) = page.last() else { return Ok(None) };
+        *after = Some(last.name);
+        for entry in &page {
+            rows.extend(self.rows.of_undeliverable(entry).await);
+        }
+        Ok(Some(rows))
+    }
+
+    /// Where it stands after a page, for [`Self::go_on_from`].
+    pub(super) fn place(&self) -> String {
+        let written = |name: &OutboundName| format!("{} {} {}", name.queued_ms, name.delivery, name.number);
+        match &self.at {
+            Place::Here(read, _) => read.to_string(),
+            Place::Outbound(None) => usize::MAX.to_string(),
+            Place::Outbound(Some(name)) => written(name),
+            Place::Undeliverable(None) => UNDELIVERABLE.to_owned(),
+            Place::Undeliverable(Some(name)) => format!("{UNDELIVERABLE} {}", written(name)),
+        }
+    }
+
+    /// `None` if `place` is none.
+    pub(super) fn go_on_from(&mut self, place: &str) -> Option<()> {
+        let name = |queued_ms: &str, delivery, number: &str| {
+            Some(OutboundName {
+                queued_ms: queued_ms.parse().ok()?,
+                delivery: DeliveryId(u128::from_str_radix(delivery, 16).ok()?.to_be_bytes()),
+                number: number.parse().ok()?,
+            })
+        };
+        match place.split(' ').collect::<Vec<_>>()[..] {
+            [UNDELIVERABLE] => self.at = Place::Undeliverable(None),
+            [UNDELIVERABLE, ms, delivery, number] => self.at = Place::Undeliverable(Some(name(ms, delivery, number)?)),
+            [read] => self.known = read.parse().ok()?,
+            [ms, delivery, number] => self.at = Place::Outbound(Some(name(ms, delivery, number)?)),
+            _ => return None,
+        }
+        Some(())
+    }
+}
+
+/// How much waits in a group.
+pub struct Depth {
+    /// Deliveries to accounts here. Counting ends above [`QUEUE_ROWS_MAX`].
+    pub here: usize,
+    /// Messages for other sites, once for each domain.
+    pub outbound: u64,
+    /// Those of them that are held.
+    pub held: u64,
+    /// When the oldest of all was queued, in milliseconds since 1970.
+    pub oldest_ms: Option<u64>,
+}
+
+/// Counts without reading the mail for other sites, of which there may be much.
+pub async fn depth(store: &Mailstore, group: GroupId) -> Result<Depth, StoreError> {
+    let mut here: Vec<QueuedDelivery> = Vec::new();
+    while here.len() <= QUEUE_ROWS_MAX {
+        let page = store.queued(group, u64::MAX, here.last()).await?;
+        if page.is_empty() {
+            break;
+        }
+        here.extend(page);
+    }
+    let outbound = match store.outbound_groups().contains(&group) {
+        true => store.outbound(group).summary().await?,
+        false => Default::default(),
+    };
+    let times = here.iter().map(|delivery| delivery.row().queued_ms);
+    Ok(Depth {
+        here: here.len(),
+        outbound: outbound.rows,
+        held: outbound.held,
+        oldest_ms: times.chain(outbound.oldest_ms).min(),
+    })
+}

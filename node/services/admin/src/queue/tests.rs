@@ -1,0 +1,118 @@
+//! Pages and changes, against a node in memory.
+
+mod undeliverable;
+
+use cluster_config::admin::QueueFilter;
+use delivery::{Origin, Transaction};
+use mail_model::{Domain, ForwardPath, Host, Mailbox, MessageDsn, RecipientDsn, ReversePath};
+use mailstore::limits::QUEUE_PAGE;
+use net::connection::Peer;
+use node_testing::{TestNode, node_with_way_out};
+
+use super::*;
+
+/// A host that may relay sends a message to `u0@DOMAIN` and so on. Returns the group that queues it.
+async fn queue(node: &TestNode, domain: &str, recipients: usize) -> u32 {
+    let peer = Peer::Ip([10, 1, 2, 3].into());
+    let origin = Origin {
+        service: "smtp",
+        protocol: "ESMTP".to_owned(),
+        peer,
+        submitter: None,
+        relayer: node.services.delivery.way_out.host(peer),
+        is_secure: false,
+        hello: None,
+        answers_each: false,
+        words: |refusal| panic!("{refusal:?}"),
+    };
+    let mut transaction = Transaction::new(
+        node.services.delivery.clone(),
+        origin,
+        ReversePath::Null,
+        MessageDsn::default(),
+        None,
+    );
+    for number in 0..recipients {
+        let to = Mailbox::new(format!("u{number}"), Host::Domain(Domain::new(domain).unwrap())).unwrap();
+        transaction
+            .take(ForwardPath::Mailbox(to), RecipientDsn::default())
+            .await
+            .unwrap();
+    }
+    let mut message = transaction.start_message().await;
+    message.push(b"Subject: x\r\n\r\n").await;
+    transaction.deliver(message, 14).await;
+    let store = &node.services.delivery.store;
+    for group in store.outbound_groups() {
+        if depth(store, group).await.unwrap().outbound > 0 {
+            return group.0;
+        }
+    }
+    panic!("nothing is queued")
+}
+
+#[tokio::test]
+async fn pages_list_every_delivery_once() {
+    let node = node_with_way_out(0).await;
+    let mut group = 0;
+    for number in 0..=QUEUE_PAGE {
+        group = queue(&node, &format!("d{number}.example"), 1).await;
+    }
+    let group = GroupId(group);
+    let mut scan = Scan::new(&node.services.delivery, group);
+    let first = scan.next().await.unwrap().unwrap();
+    let (filter, after) = (QueueFilter::default(), Some(scan.place()));
+    let rest = page(
+        &node.services.delivery,
+        ListQueue {
+            group: group.0,
+            filter,
+            after,
+        },
+    )
+    .await
+    .unwrap();
+    assert_eq!((first.len(), rest.rows.len(), rest.more), (QUEUE_PAGE, 1, false));
+    assert!(!first.contains(&rest.rows[0]));
+}
+
+#[tokio::test]
+async fn a_change_touches_only_what_is_selected() {
+    let node = node_with_way_out(0).await;
+    queue(&node, "a.example", 2).await;
+    let group = queue(&node, "b.example", 4).await;
+    let change = async |action, filter: &str| {
+        let filter = serde_json::from_str(&format!("{{\"ids\": [], {filter}}}")).unwrap();
+        let changed = change_all(
+            &node.services.delivery,
+            &ChangeQueue {
+                group,
+                action,
+                filter,
+                redirect: None,
+            },
+        )
+        .await
+        .unwrap();
+        let (filter, after) = (QueueFilter::default(), None);
+        let left = page(&node.services.delivery, ListQueue { group, filter, after })
+            .await
+            .unwrap()
+            .rows;
+        let count = |reason| left.iter().filter(|row| row.reason() == reason).count();
+        (
+            changed,
+            [QueueReason::New, QueueReason::Held, QueueReason::Allowance].map(count),
+        )
+    };
+    let (changed, left) = change(QueueAction::Remove, r#""recipient": "u0@a.example""#).await;
+    assert_eq!((changed.dropped, changed.waiting, left), (0, 1, [2, 0, 4]));
+    let (changed, left) = change(QueueAction::Hold, r#""domain": "a.example""#).await;
+    assert_eq!((changed.held, left), (2, [0, 2, 4]));
+    let (changed, left) = change(QueueAction::Release, r#""from": "10.1.2.3", "reason": "allowance""#).await;
+    assert_eq!((changed.due, left), (4, [4, 2, 0]));
+    let (changed, left) = change(QueueAction::Remove, r#""reason": "held""#).await;
+    assert_eq!((changed.dropped, left), (2, [4, 0, 0]));
+    let (changed, left) = change(QueueAction::Bounce, r#""domain": "b.example""#).await;
+    assert_eq!((changed.removed, left), (4, [0, 0, 0]));
+}

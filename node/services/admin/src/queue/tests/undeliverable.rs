@@ -1,0 +1,243 @@
+//! Undeliverable mail: listed, released, removed and expired.
+
+use cluster_config::admin::{FailureKind, QueueRow};
+use delivery::undeliverable::expire;
+use directory::{PolicyChange, SetPolicy};
+use mail_model::{Address, StatusCode};
+use mailstore::DeliveryId;
+use mailstore::command::{ClaimOutbound, RecipientResult, Settlement, SomeRecipients, Verdict};
+use mailstore::front::{Delivery, Freshness, Outgoing};
+use mailstore::record::{Lane, LastWords, LocalCopy, NoticesTo, Originator};
+use mailstore::testing::{DATE, N1, ONE, forwarded, mailbox, message, name, uid};
+use node_base::clock::now_ms;
+use node_testing::node_at_forwarding_level;
+
+use super::*;
+
+/// Forwarded mail fails for these recipients of one domain, and is kept. Returns its id.
+async fn keep(context: &DeliveryContext, number: u64, recipients: &[&str]) -> String {
+    keep_mail(context, number, forwarded(recipients)).await
+}
+
+async fn keep_mail(context: &DeliveryContext, number: u64, mut outgoing: Outgoing) -> String {
+    let store = &context.store;
+    outgoing.envelope.sender = ReversePath::Mailbox(mailbox("SRS0=old=aa=c.org=Carl@demo.test"));
+    let delivery = Delivery {
+        id: DeliveryId::random(),
+        date: DATE,
+        received_ms: now_ms(),
+        sender: Some("Carl@c.org".to_owned()),
+        message_id: Some(number.to_string()),
+        may_queue: true,
+        outgoing: Some(outgoing),
+    };
+    let mut writer = store.body_writer([ONE]);
+    writer.push(&message(number)).await.unwrap();
+    store.deliver(writer.finish().await.unwrap(), &delivery, &[]).await;
+    let queue = store.outbound(ONE);
+    let claim = ClaimOutbound {
+        node: N1,
+        lane: Lane::For(N1),
+        stands_in: false,
+        recipients_max: 100,
+    };
+    let (claim, rows) = queue.claim(claim, &mut queue.follow().await.unwrap()).await.unwrap();
+    let (name, places) = (
+        rows[0].name,
+        Vec::from_iter(rows[0].row.waiting().map(|(place, _)| place)),
+    );
+    let result = |&recipient: &u16| RecipientResult {
+        recipient,
+        verdict: Verdict::Failed,
+        words: LastWords {
+            status: StatusCode(5, 7, 26),
+            text: "refused".to_owned(),
+            is_reply: false,
+            remote: None,
+        },
+    };
+    let mut settlement = Settlement {
+        name,
+        claim,
+        node: Some(N1),
+        told: Vec::new(),
+        results: places.iter().map(result).collect(),
+        pause_ms: 0,
+    };
+    queue.settle(vec![settlement.clone()]).await.unwrap();
+    assert!(queue.keep_undeliverable(SomeRecipients { name, places }).await.unwrap());
+    settlement.told.push(0);
+    queue.settle(vec![settlement]).await.unwrap();
+    delivery.id.to_string()
+}
+
+fn kept() -> QueueFilter {
+    QueueFilter {
+        reason: Some(QueueReason::Undeliverable),
+        ..QueueFilter::default()
+    }
+}
+
+async fn list(context: &DeliveryContext, filter: QueueFilter) -> Vec<QueueRow> {
+    assert_eq!(context.store.check_bodies(ONE).await.unwrap().findings, [""; 0]);
+    let (group, after) = (ONE.0, None);
+    page(context, ListQueue { group, filter, after }).await.unwrap().rows
+}
+
+async fn change(
+    context: &DeliveryContext,
+    action: QueueAction,
+    filter: QueueFilter,
+    redirect: Option<&str>,
+) -> Result<QueueChanged, Fail> {
+    let call = ChangeQueue {
+        group: ONE.0,
+        action,
+        filter,
+        redirect: redirect.map(str::to_owned),
+    };
+    change_all(context, &call).await
+}
+
+#[tokio::test]
+async fn it_is_selected_only_by_its_id_or_reason_and_removed_for_each_recipient() {
+    let node = node_at_forwarding_level(0).await;
+    let context = &node.services.delivery;
+    let ids = vec![keep(context, 1, &["x@a.org", "y@a.org"]).await];
+    let by_domain = QueueFilter {
+        domain: Some("a.org".to_owned()),
+        ..QueueFilter::default()
+    };
+    assert_eq!(list(context, by_domain.clone()).await, []);
+    let changed = change(context, QueueAction::Remove, by_domain, None).await.unwrap();
+    assert_eq!(changed, QueueChanged::default());
+    let one = QueueFilter {
+        ids,
+        recipient: Some("x@a.org".to_owned()),
+        ..QueueFilter::default()
+    };
+    assert_eq!(
+        change(context, QueueAction::Remove, one, None).await.unwrap().dropped,
+        1
+    );
+    let [row] = list(context, kept()).await.try_into().unwrap();
+    assert_eq!((&*row.sender, &*row.recipient), ("Carl@c.org", "y@a.org"));
+    assert_eq!(row.original_recipient.as_deref(), Some("ann@test.example"));
+    assert_eq!(row.last.as_deref(), Some("5.7.26 refused"));
+    assert_eq!((row.expires_ms.unwrap() - row.queued_ms) / 86_400_000, 30);
+}
+
+#[tokio::test]
+async fn it_is_released_whole_to_an_account_and_stays_if_the_address_is_wrong() {
+    let node = node_at_forwarding_level(1).await;
+    let context = &node.services.delivery;
+    keep(context, 1, &["x@a.org", "y@a.org"]).await;
+    for wrong in ["nobody@demo.test", "root@localhost", "user1"] {
+        let refused = change(context, QueueAction::Release, kept(), Some(wrong)).await;
+        assert_eq!(refused.unwrap_err().kind(), FailureKind::Refused, "{wrong}");
+    }
+    for recipient in ["x@a.org", "y@a.org"] {
+        let recipient = Some(recipient.to_owned());
+        let filter = QueueFilter { recipient, ..kept() };
+        let changed = change(context, QueueAction::Release, filter, Some("user1@demo.test")).await;
+        assert_eq!(changed.unwrap().delivered, 1);
+    }
+    assert_eq!(list(context, kept()).await, []);
+    let route = context
+        .directory
+        .resolve(&Address::new("user1@demo.test").unwrap())
+        .await;
+    let to = route.unwrap().accounts.remove(0);
+    let account = context.store.account(to.account, to.group);
+    let inbox = account.mailbox(name("INBOX"), Freshness::Latest).await.unwrap().info;
+    assert_eq!(inbox.messages, 1, "one message for both recipients");
+    let details = account.details(inbox.id, &[uid(1)], false).await.unwrap().0.remove(0);
+    let stored = account.read(&details, 0..u64::MAX).beginning(usize::MAX).await.unwrap();
+    let prefix = b"Return-Path: <Carl@c.org>\r\nDelivered-To: user1@demo.test\r\nReceived: by test.example\r\n";
+    assert_eq!(stored, [prefix, &message(1)[..]].concat());
+}
+
+#[tokio::test]
+async fn it_is_released_to_another_site_with_a_new_srs_address_and_would_be_kept_again() {
+    for (redirect, expected) in [(None, "x@a.org"), (Some("New@b.org"), "New@b.org")] {
+        let node = node_at_forwarding_level(0).await;
+        let context = &node.services.delivery;
+        keep(context, 1, &["x@a.org"]).await;
+        let changed = change(context, QueueAction::Release, kept(), redirect).await;
+        assert_eq!((changed.unwrap().due, list(context, kept()).await), (1, Vec::new()));
+        let [entry] = context
+            .store
+            .outbound(ONE)
+            .page(None)
+            .await
+            .unwrap()
+            .try_into()
+            .unwrap();
+        let (to, envelope) = (&entry.row.recipients[0], &entry.message.envelope);
+        assert_eq!(
+            (&*to.mailbox.to_string(), to.copy()),
+            (expected, Some(LocalCopy::Missing))
+        );
+        let sender = envelope.sender.to_string();
+        assert!(
+            sender.ends_with("=c.org=Carl@demo.test>") && !sender.contains("=old="),
+            "{sender}"
+        );
+        assert!(matches!(envelope.notices_to, NoticesTo::Unproven(_)));
+    }
+}
+
+#[tokio::test]
+async fn the_policy_removes_the_oldest_beyond_its_size_and_a_wrong_clock_removes_nothing() {
+    let node = node_at_forwarding_level(0).await;
+    let context = &node.services.delivery;
+    for number in 1..=3 {
+        keep(context, number, &["x@a.org"]).await;
+    }
+    let queue = context.store.outbound(ONE);
+    let (all, total) = (
+        queue.undeliverable(None).await.unwrap(),
+        queue.undeliverable_total().await.unwrap(),
+    );
+    let after = async |change| {
+        let changes = vec![change];
+        context.directory.change(SetPolicy { changes }).await.unwrap();
+        let early = expire(context, u64::MAX).await;
+        (early, queue.undeliverable(None).await.unwrap())
+    };
+    assert_eq!(
+        after(PolicyChange::UndeliverableBytes(total.bytes)).await,
+        (0, all.clone())
+    );
+    assert_eq!(
+        after(PolicyChange::UndeliverableBytes(total.bytes - 1)).await,
+        (1, all[1..].to_vec())
+    );
+    assert_eq!(after(PolicyChange::UndeliverableDays(0)).await, (0, Vec::new()));
+    assert_eq!(list(context, kept()).await, []);
+}
+
+#[tokio::test]
+async fn a_flood_or_a_large_message_does_not_remove_the_mail_of_another_address() {
+    let node = node_at_forwarding_level(0).await;
+    let (context, queue) = (&node.services.delivery, node.services.delivery.store.outbound(ONE));
+    let mut of_bob = forwarded(&["bob@a.org"]);
+    of_bob.envelope.originator = Originator::Forwarding("bob@test.example".to_owned());
+    let mut large = of_bob.clone();
+    keep_mail(context, 1, of_bob).await;
+    for number in 2..=5 {
+        // At a catch-all each message has another originator.
+        let mut spam = forwarded(&["x@a.org"]);
+        spam.envelope.originator = Originator::Forwarding(format!("guess{number}@test.example"));
+        keep_mail(context, number, spam).await;
+    }
+    let all = queue.undeliverable(None).await.unwrap();
+    let staying = [0, 3, 4].map(|at| all[at].clone());
+    let bytes: u64 = staying.iter().map(|entry| entry.message.bytes).sum();
+    large.envelope.prefix = vec![b'x'; usize::try_from(bytes).unwrap()];
+    keep_mail(context, 6, large).await;
+    let changes = vec![PolicyChange::UndeliverableBytes(bytes)];
+    context.directory.change(SetPolicy { changes }).await.unwrap();
+    assert_eq!(expire(context, now_ms()).await, 3);
+    assert_eq!(queue.undeliverable(None).await.unwrap(), staying);
+}

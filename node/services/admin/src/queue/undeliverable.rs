@@ -1,0 +1,113 @@
+//! An administrator releases or removes undeliverable mail.
+//!
+//! Invariant: a recipient whom the filter does not select stays as it is.
+
+use cluster_config::admin::{ChangeQueue, QueueAction, QueueChanged, QueueFilter};
+use delivery::DeliveryContext;
+use delivery::limits::QUEUE_CHANGED_WITHIN;
+use delivery::undeliverable::{NotReleased, Recipients, release, remove};
+use mail_model::GroupId;
+use mailstore::StoreError;
+use mailstore::command::SomeRecipients;
+use mailstore::front::OutboundQueue;
+use mailstore::query::UndeliverableEntry;
+use tokio::time::Instant;
+
+use super::rows::Rows;
+use crate::failure::Fail;
+
+/// One pass over the undeliverable mail of a group.
+struct Change<'c> {
+    context: &'c DeliveryContext,
+    queue: OutboundQueue,
+    redirect: Option<Recipients>,
+    deadline: Instant,
+    changed: QueueChanged,
+}
+
+/// Cancel safe: every step may be repeated.
+pub(super) async fn change(
+    context: &DeliveryContext,
+    group: GroupId,
+    call: &ChangeQueue,
+) -> Result<QueueChanged, Fail> {
+    let queue = context.store.outbound(group);
+    let applies = matches!(call.action, QueueAction::Release | QueueAction::Remove);
+    if !(applies && call.filter.asks_for_undeliverable() && queue.knows_forwarding()) {
+        return Ok(QueueChanged::default());
+    }
+    let redirect = match &call.redirect {
+        Some(address) => Some(Recipients::of(context, address).await.map_err(fail)?),
+        None => None,
+    };
+    queue.catch_up().await?;
+    let mut change = Change {
+        context,
+        queue,
+        redirect,
+        deadline: Instant::now() + QUEUE_CHANGED_WITHIN,
+        changed: QueueChanged::default(),
+    };
+    // From here on, mail may be changed before an error.
+    change.run(call.action, &call.filter).await.map_err(Fail::uncertain)?;
+    Ok(change.changed)
+}
+
+fn fail(error: NotReleased) -> Fail {
+    match error.is_permanent() {
+        true => Fail::refused(error),
+        false => Fail::unavailable(error),
+    }
+}
+
+impl Change<'_> {
+    async fn run(&mut self, action: QueueAction, filter: &QueueFilter) -> Result<(), StoreError> {
+        let mut listing = Rows::new(&self.context.directory, self.queue.group());
+        // A released message that fails at once is kept again at the end. This pass must not meet it there.
+        let mut left = usize::try_from(self.queue.undeliverable_total().await?.messages).unwrap_or(usize::MAX);
+        let mut after = None;
+        loop {
+            let mut page = self.queue.undeliverable(after).await?;
+            page.truncate(left);
+            let Some(last) = page.last() else { return Ok(()) };
+            (after, left) = (Some(last.name), left - page.len());
+            let mut chosen = Vec::new();
+            for entry in &page {
+                let rows = listing.of_undeliverable(entry).await;
+                let all = entry.message.recipients.iter().zip(&rows);
+                let places = Vec::from_iter(all.filter(|(_, row)| filter.selects(row)).map(|(to, _)| to.place));
+                let name = entry.name;
+                chosen.extend((!places.is_empty()).then_some((entry, SomeRecipients { name, places })));
+            }
+            if action == QueueAction::Remove {
+                let why = (0, "an administrator removed it from the queue");
+                self.changed.dropped += remove(self.context, &self.queue, &chosen, why).await?.recipients;
+                continue;
+            }
+            for (entry, selected) in chosen {
+                self.release(entry, selected).await;
+            }
+        }
+    }
+
+    /// A message that cannot be released stays, and does not hold up the others.
+    async fn release(&mut self, entry: &UndeliverableEntry, selected: SomeRecipients) {
+        let (count, redirect) = (selected.places.len(), self.redirect.as_ref());
+        let released = match Instant::now() < self.deadline {
+            true => release(self.context, &self.queue, (&entry.message, selected), redirect)
+                .await
+                .map_err(|error| format!("failed to release undeliverable mail: {error}")),
+            false => Err("the time for one call ran out: give the command again".to_owned()),
+        };
+        match released {
+            Ok(()) if redirect.is_some_and(Recipients::has_account) => self.changed.delivered += count,
+            Ok(()) => self.changed.due += count,
+            Err(trouble) => {
+                self.changed.waiting += count;
+                if !self.changed.troubles.contains(&trouble) {
+                    self.changed.troubles.push(trouble);
+                }
+            }
+        }
+    }
+}

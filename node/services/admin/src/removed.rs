@@ -1,0 +1,70 @@
+//! Removed accounts: listed while they have mail, restored, or erased before their time.
+
+use cluster_config::admin::{AccountMade, Done, EraseAccount, ListRemoved, Page, RemovedRow, RestoreAccount};
+use directory::{BeginErasure, Read, RemovedSummary, RestoreAccount as RestoreInDirectory};
+use mail_model::{AccountId, Secret};
+use mailstore::Rejection;
+use mailstore::front::Freshness;
+
+use super::Node;
+use super::accounts::set_store_quota;
+use super::failure::Fail;
+
+pub(super) async fn list(node: Node, call: ListRemoved) -> Result<Page<RemovedRow>, Fail> {
+    let after = call.after.map(AccountId);
+    let page = node.directory.removed(after, Read::Fresh).await?;
+    let kept = node.local.config.limits.removed_mail_kept();
+    let kept_ms = u64::try_from(kept.as_millis()).unwrap_or(u64::MAX);
+    let row = |removed: &RemovedSummary| {
+        let record = &removed.record;
+        let kept_until_ms = record.removed_ms.saturating_add(kept_ms);
+        RemovedRow {
+            account: removed.account.0,
+            addresses: record.addresses().map(ToString::to_string).collect(),
+            removed_ms: record.removed_ms,
+            kept_until_ms: Some(kept_until_ms).filter(|_| !record.is_erased),
+        }
+    };
+    Ok(Page {
+        rows: page.rows.iter().map(row).collect(),
+        more: page.more,
+    })
+}
+
+pub(super) async fn restore(node: Node, call: RestoreAccount) -> Result<AccountMade, Fail> {
+    let account = AccountId(call.account);
+    let group = find(&node, account).await?.record.group;
+    // An account that was never finished has no mailboxes to come back to.
+    let there = node.store.account(account, group).quota(Freshness::Latest).await;
+    if let Err(error) = there {
+        return Err(match error.rejection() {
+            Some(Rejection::NoSuchAccount) => Fail::refused(format_args!("account {account} has no mail any more")),
+            _ => error.into(),
+        });
+    }
+    let credentials = node.auth.make_credentials(&Secret::new(call.password.0)).await?;
+    let command = RestoreInDirectory { account, credentials };
+    node.directory.change(command).await?;
+    // The policy may have changed since it was removed.
+    set_store_quota(&node, account).await?;
+    tracing::info!(%account, "account restored");
+    Ok(AccountMade {
+        account: account.0,
+        group: group.0,
+    })
+}
+
+pub(super) async fn erase(node: Node, call: EraseAccount) -> Result<Done, Fail> {
+    let account = AccountId(call.account);
+    let command = BeginErasure { account, kept_ms: 0 };
+    node.directory.change(command).await?;
+    tracing::info!(%account, "the mail of a removed account is to be erased");
+    Ok(Done {})
+}
+
+async fn find(node: &Node, account: AccountId) -> Result<RemovedSummary, Fail> {
+    let before = account.0.checked_sub(1).map(AccountId);
+    let page = node.directory.removed(before, Read::Fresh).await?;
+    let found = page.rows.into_iter().find(|removed| removed.account == account);
+    found.ok_or_else(|| Fail::refused(format_args!("account {account} is not removed, or is erased")))
+}

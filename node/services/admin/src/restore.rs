@@ -1,0 +1,98 @@
+//! Mail that comes back from an archive (DESIGN D31). What can be refused at once is refused before there is a job.
+
+use std::collections::BTreeMap;
+
+use archive::place::{Address, Credential, connect};
+use archive::{Archive, ArchiveError, Reader};
+use backup::{Job, LiveArchive};
+use cluster_config::admin::{GetLabel, GetRestore, LabelRow, RestoreReport, StartRestore};
+use cluster_config::limits::RESTORED_DAYS_MAX;
+use mail_model::{Level, MailboxName};
+use mailstore::front::RestoreFilter;
+
+use super::failure::{Fail, address};
+use super::policy::ensure_level;
+use super::{Node, accounts};
+
+pub(super) async fn label(node: Node, call: GetLabel) -> Result<LabelRow, Fail> {
+    let label = open(&node, &call).await?.label().clone();
+    Ok(LabelRow {
+        cluster: label.cluster.0,
+        key: label.key.0,
+        sealed_key: label.sealed_key,
+        sealed_authority_key: label.sealed_authority_key,
+    })
+}
+
+pub(super) async fn start(node: Node, call: StartRestore) -> Result<u64, Fail> {
+    let order = call.order;
+    if !(1..=RESTORED_DAYS_MAX).contains(&order.keep_days) {
+        let text = format_args!("restored folders stay for 1 to {RESTORED_DAYS_MAX} days");
+        return Err(Fail::refused(text));
+    }
+    if let Some(to) = &order.to {
+        if order.accounts.as_ref().is_none_or(|accounts| accounts.len() != 1) {
+            return Err(Fail::refused("--to takes the mail of one account"));
+        }
+        accounts::find(&node, to).await?;
+    }
+    let name = |text: &String| MailboxName::new(text).map_err(|error| Fail::refused(format_args!("{text:?}: {error}")));
+    let addresses = |texts: &Vec<String>| texts.iter().map(|text| address(text)).collect::<Result<_, _>>();
+    let key = call.key_password.0.parse().map_err(Fail::refused)?;
+    let (seen, place) = (super::backup::seen(&node).await?, Some(&call.archive.place));
+    let is_written = seen.state.backup.place.as_ref().map(|own| &own.address) == place;
+    let job = Job {
+        stalled: if is_written { seen.stalled() } else { BTreeMap::new() },
+        live: is_written.then(|| LiveArchive {
+            state: seen.state.clone(),
+            replicator: node.local.replicator.clone(),
+        }),
+        accounts: order.accounts.as_ref().map(addresses).transpose()?,
+        to: order.to.as_deref().map(address).transpose()?,
+        filter: RestoreFilter {
+            folders: order.folders.iter().map(name).collect::<Result<_, _>>()?,
+            from: order.from.clone(),
+            subject: order.subject.clone(),
+            is_for_another: false,
+        },
+        reader: Reader::new(open(&node, &call.archive).await?, key).map_err(Fail::refused)?,
+        directory: node.directory.clone(),
+        store: node.store.clone(),
+        order,
+    };
+    let started = node.restores.start(job);
+    started.ok_or_else(|| Fail::unavailable("too many restores wait at this node"))
+}
+
+pub(super) async fn report(node: Node, call: GetRestore) -> Result<RestoreReport, Fail> {
+    let report = node.restores.report(call);
+    report.ok_or_else(|| Fail::refused("the node has ended the restore, or was started again"))
+}
+
+/// Another node may reach a place that this one does not.
+async fn open(node: &Node, call: &GetLabel) -> Result<Archive, Fail> {
+    ensure_level(node, Level::BACKUP).await?;
+    let place: Address = call.place.parse().map_err(Fail::refused)?;
+    let credential = match (&call.place_password, &place) {
+        (Some(text), _) => serde_json::from_str(&text.0).map_err(|_| Fail::refused("the credential cannot be read"))?,
+        (None, Address::Dir(_)) => Credential::default(),
+        (None, _) => {
+            let configured = backup::configured(&node.local, &node.directory).await;
+            let configured = configured.map_err(Fail::unavailable)?.filter(|(own, _)| *own == place);
+            let none = || {
+                Fail::refused(format_args!(
+                    "the cluster does not write to {place}: give the options of the place"
+                ))
+            };
+            configured.ok_or_else(none)?.1
+        }
+    };
+    let opened = Archive::open(connect(&place, &credential).map_err(Fail::refused)?).await;
+    opened.map_err(|error| {
+        let text = format!("node {} opens {place}: {error}", node.local.name);
+        match error {
+            ArchiveError::Place(_) | ArchiveError::NoArchive => Fail::unavailable(text),
+            _ => Fail::refused(text),
+        }
+    })
+}

@@ -1,0 +1,90 @@
+//! Send-as rights, and the accounts that send without one.
+
+use cluster_config::admin::{Done, ForeignFromRow, ListForeignFrom, ListSendAs, SendAsRow, SetSendAs};
+use delivery::is_send_as_host;
+use directory::{Read, SendAs, Sending, SetSendAs as SetInDirectory};
+use mail_model::{AccountId, Address, Level};
+
+use super::Node;
+use super::accounts::find;
+use super::failure::{Fail, address, domain};
+use super::policy::ensure_level;
+
+pub(super) async fn set(node: Node, call: SetSendAs) -> Result<Done, Fail> {
+    ensure_level(&node, Level::ACCOUNT_RULES).await?;
+    let (directory, allowed) = (&node.directory, call.allowed);
+    let (account, _) = find(&node, &call.account).await?;
+    let right = match call.from.strip_prefix('@') {
+        Some(name) => SendAs::Domain(domain(name)?),
+        None => SendAs::Address(address(&call.from)?),
+    };
+    // A typing error must not look as if a right were gone.
+    if !allowed && !directory.sending(account, Read::Fresh).await?.rights.contains(&right) {
+        return Err(Fail::refused(format_args!(
+            "{} has no send-as right {right}: holdfast account send-as list shows all",
+            call.account
+        )));
+    }
+    directory
+        .change(SetInDirectory {
+            account,
+            right,
+            allowed,
+        })
+        .await?;
+    tracing::info!(%account, from = call.from, allowed, "send-as right set");
+    Ok(Done {})
+}
+
+pub(super) async fn list(node: Node, _: ListSendAs) -> Result<Vec<SendAsRow>, Fail> {
+    let mut rows = Vec::new();
+    for (_, address, sending) in senders(&node).await? {
+        rows.extend(sending.rights.iter().map(|right| SendAsRow {
+            address: address.clone(),
+            from: right.to_string(),
+        }));
+    }
+    Ok(rows)
+}
+
+pub(super) async fn missing(node: Node, _: ListForeignFrom) -> Result<Vec<ForeignFromRow>, Fail> {
+    let directory = &node.directory;
+    let policy = directory.policy(Read::Fresh).await?;
+    let mut rows = Vec::new();
+    for (account, address, sending) in senders(&node).await? {
+        for note in sending.foreign {
+            let has_right = match Address::new(&note.from) {
+                Ok(from) => directory.may_send_as(account, &from).await?,
+                Err(_) => false,
+            };
+            if !has_right && !note.peer.parse().is_ok_and(|peer| is_send_as_host(&policy, peer)) {
+                rows.push(ForeignFromRow {
+                    address: address.clone(),
+                    from: note.from,
+                    peer: note.peer,
+                    seen_ms: note.noted_ms,
+                });
+            }
+        }
+    }
+    Ok(rows)
+}
+
+/// The accounts that have rights or notes, each with its first address.
+async fn senders(node: &Node) -> Result<Vec<(AccountId, String, Sending)>, Fail> {
+    ensure_level(node, Level::ACCOUNT_RULES).await?;
+    let directory = &node.directory;
+    let (mut all, mut after) = (Vec::new(), None);
+    loop {
+        let page = directory.senders(after, Read::Fresh).await?;
+        for (id, sending) in page.rows {
+            after = Some(id);
+            if let Some(account) = directory.account(id, Read::Fresh).await? {
+                all.extend(account.primary().map(|address| (id, address.to_string(), sending)));
+            }
+        }
+        if !page.more {
+            return Ok(all);
+        }
+    }
+}

@@ -1,0 +1,154 @@
+//! Removes nodes and shelves.
+//!
+//! The directory refuses to give up a majority of a group. The checks here also count the replicas that are down now.
+
+use std::collections::BTreeSet;
+
+use cluster_config::admin::{Removal, RemoveNode, RemoveShelf, group_list};
+use directory::{DirectoryCommand, Rejection, Topology};
+use placement::{ReplicaPlace, may_retire};
+
+use super::failure::Fail;
+use super::{Node, inventory};
+
+pub(super) async fn remove_node(node: Node, call: RemoveNode) -> Result<Removal, Fail> {
+    let topology = inventory::changeable(&node).await?;
+    // The directory may have forgotten a removal that this node remembers.
+    let id = match topology.nodes.iter().find(|info| info.record.name == call.node) {
+        Some(info) => info.id,
+        None if node.local.machines.now().former(&call.node).is_some() => return Ok(repeated(&node)),
+        None => inventory::entry(&node, &call.node)?.id,
+    };
+    let loss = Loss::of(&node, &topology, &call.node, |place| place.node == id);
+    // A stolen key may be worse than an outage.
+    if !(call.refuse && call.accept_risk) {
+        loss.ensure_majorities()?;
+    }
+    // The groups do without a silent node already.
+    let give_up = call.accept_risk || call.refuse && node.local.replicator.health().dead.contains(&id);
+    if !give_up {
+        loss.ensure_none(&match call.refuse {
+            // A drain would leave the thief in the cluster meanwhile.
+            true => "To lock it out at once, add".to_owned(),
+            false => drain_first("node", &call.node),
+        })?;
+    }
+    loss.accept(
+        &node,
+        directory::RemoveNode {
+            node: id,
+            give_up,
+            is_refused: call.refuse,
+        },
+    )
+    .await
+}
+
+pub(super) async fn remove_shelf(node: Node, call: RemoveShelf) -> Result<Removal, Fail> {
+    let topology = inventory::changeable(&node).await?;
+    let (entry, name) = (
+        inventory::entry(&node, &call.node)?,
+        format!("{}/{}", call.node, call.shelf),
+    );
+    let Some(shelf) = entry.shelf(&call.shelf).map(|shelf| shelf.id) else {
+        let mut removed = topology.removed_shelves.iter();
+        return match removed.any(|shelf| shelf.node == entry.id && shelf.name == call.shelf) {
+            true => Ok(repeated(&node)),
+            false => Err(Fail::refused(format_args!(
+                "there is no shelf {name}: holdfast shelf list shows all"
+            ))),
+        };
+    };
+    // Neither a drain nor --accept-risk would help.
+    if entry.shelves.len() == 1 {
+        return Err(Fail::refused(Rejection::NoShelfLeft { name: entry.name }));
+    }
+    let (loss, give_up) = (
+        Loss::of(&node, &topology, &name, |place| place.shelf == shelf),
+        call.accept_risk,
+    );
+    loss.ensure_majorities()?;
+    if !give_up {
+        loss.ensure_none(&drain_first("shelf", &name))?;
+    }
+    loss.accept(&node, directory::RemoveShelf { shelf, give_up }).await
+}
+
+/// `kind` is the command that drains it.
+fn drain_first(kind: &str, name: &str) -> String {
+    format!("Run holdfast {kind} drain {name}, and wait until it is empty. Or add")
+}
+
+fn repeated(node: &Node) -> Removal {
+    Removal {
+        weakened: Vec::new(),
+        inventory: (*node.local.machines.now()).clone(),
+    }
+}
+
+/// What the groups would lose with a node or shelf.
+pub(super) struct Loss<'a> {
+    name: &'a str,
+    /// Groups with a voter there.
+    weakened: BTreeSet<u32>,
+    /// Those of them that would have no majority that runs.
+    stopped: BTreeSet<u32>,
+}
+
+impl<'a> Loss<'a> {
+    pub(super) fn of(node: &Node, topology: &Topology, name: &'a str, goes: impl Fn(ReplicaPlace) -> bool) -> Self {
+        let health = node.local.replicator.health();
+        let (mut weakened, mut stopped) = (BTreeSet::new(), BTreeSet::new());
+        for (group, rows) in placement::by_group(&topology.assignments()) {
+            if rows
+                .iter()
+                .any(|row| (row.votes || row.will_vote()) && !row.retired && goes(row.place))
+            {
+                weakened.insert(group.0);
+                let missing = rows.iter().filter(|row| goes(row.place) || health.is_bad(row.place));
+                stopped.extend(
+                    may_retire(&rows, &missing.map(|row| row.replica).collect())
+                        .err()
+                        .map(|group| group.0),
+                );
+            }
+        }
+        Self {
+            name,
+            weakened,
+            stopped,
+        }
+    }
+
+    pub(super) fn ensure_majorities(&self) -> Result<(), Fail> {
+        if self.stopped.is_empty() {
+            return Ok(());
+        }
+        Err(Fail::refused(format_args!(
+            "without {name}, {} would have no majority that runs, and mail could be lost. Nothing was changed. Drain {name} first, \
+             or bring back what is down: holdfast status shows it",
+            group_list(self.stopped.iter().copied()),
+            name = self.name
+        )))
+    }
+
+    /// `advice` leads up to the option that does it anyway.
+    fn ensure_none(&self, advice: &str) -> Result<(), Fail> {
+        if self.weakened.is_empty() {
+            return Ok(());
+        }
+        Err(Fail::refused(format_args!(
+            "{name} still holds replicas of {}. Nothing was changed. {advice} --accept-risk: the cluster then survives less \
+             until it has made new replicas",
+            group_list(self.weakened.iter().copied()),
+            name = self.name
+        )))
+    }
+
+    async fn accept(self, node: &Node, command: impl Into<DirectoryCommand>) -> Result<Removal, Fail> {
+        Ok(Removal {
+            inventory: inventory::change(node, command).await?,
+            weakened: self.weakened.into_iter().collect(),
+        })
+    }
+}

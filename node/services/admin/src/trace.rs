@@ -1,0 +1,171 @@
+//! Searching the delivery log of this node.
+//!
+//! Invariant: a search needs no majority. It shows a number where it cannot get a name in time.
+
+use std::collections::{BTreeMap, BTreeSet};
+
+use cluster_config::admin::{Trace, TraceReply, TraceRow};
+use delivery::log::limits::NAMES_WITHIN;
+use delivery::log::{DeliveryRecord, LoggedOutcome, Query};
+use directory::Read;
+use futures::future::join_all;
+use mail_model::{AccountId, MailboxId};
+use mailstore::front::Freshness;
+use tokio::time::timeout;
+
+use super::Node;
+use super::failure::Fail;
+
+pub(super) async fn trace(node: Node, call: Trace) -> Result<TraceReply, Fail> {
+    if call.text.trim().is_empty() {
+        return Err(Fail::refused("name an id, a Message-ID or an address"));
+    }
+    let query = Query::new(&call.text, call.limit);
+    let account = match query.address() {
+        Some(address) => in_time(node.directory.account_of(&address, Read::Local)).await,
+        None => Some(None),
+    };
+    let found = node.delivery.delivery_log.search(query.or_for(account.flatten())).await;
+    let found = found.map_err(|error| Fail::unavailable(format_args!("read the delivery log: {error}")))?;
+    let names = names(&node, &found.records).await;
+    Ok(TraceReply {
+        records: found.records.into_iter().map(|record| row(record, &names)).collect(),
+        // Without an answer of the directory, mail through aliases is missing.
+        is_whole: found.is_whole && account.is_some(),
+    })
+}
+
+/// The ids of an account and of its mailbox; a queued message is in none.
+type Place = (u64, Option<u64>);
+/// The address of the account and the name of the mailbox, as far as they are known.
+type Names = BTreeMap<Place, (Option<String>, Option<String>)>;
+
+async fn names(node: &Node, records: &[DeliveryRecord]) -> Names {
+    let places = records.iter().filter_map(|record| match record.outcome {
+        LoggedOutcome::Accepted { account, mailbox, .. } => Some((account, mailbox)),
+        _ => None,
+    });
+    let named = places.collect::<BTreeSet<Place>>().into_iter().map(|place| async move {
+        let id = AccountId(place.0);
+        let account = in_time(node.directory.account(id, Read::Local)).await??;
+        let handle = node.store.account(id, account.group);
+        let mailbox = match place.1 {
+            Some(mailbox) => in_time(handle.mailbox(MailboxId(mailbox), Freshness::Seen)).await,
+            None => None,
+        };
+        let address = account.primary().map(ToString::to_string);
+        Some((place, (address, mailbox.map(|mailbox| mailbox.info.name))))
+    });
+    join_all(named).await.into_iter().flatten().collect()
+}
+
+async fn in_time<T, E>(question: impl Future<Output = Result<T, E>>) -> Option<T> {
+    timeout(NAMES_WITHIN, question).await.ok()?.ok()
+}
+
+fn row(record: DeliveryRecord, names: &Names) -> TraceRow {
+    let (outcome, detail) = told(&record.outcome, &Names::new());
+    let (_, by_name) = told(&record.outcome, names);
+    TraceRow {
+        time_ms: record.time_ms,
+        id: record.id,
+        node: record.node,
+        protocol: record.protocol,
+        peer: record.peer,
+        sender: record.sender,
+        recipient: record.recipient,
+        message_id: record.message_id,
+        bytes: record.bytes,
+        outcome: outcome.to_owned(),
+        detail,
+        detail_by_name: Some(by_name),
+        screened: record.screened,
+    }
+}
+
+fn told(outcome: &LoggedOutcome, names: &Names) -> (&'static str, String) {
+    match outcome {
+        LoggedOutcome::Accepted {
+            account,
+            mailbox,
+            uid,
+            queued,
+            first,
+            ..
+        } => {
+            let (address, name) = names.get(&(*account, *mailbox)).cloned().unwrap_or_default();
+            let mut detail = address.unwrap_or_else(|| format!("account {account}"));
+            if let (Some(mailbox), Some(uid)) = (mailbox, uid) {
+                let name = name.unwrap_or_else(|| format!("mailbox {mailbox}"));
+                detail.push_str(&format!(" {name} uid {uid}"));
+            }
+            if *queued {
+                detail.push_str(", queued");
+            }
+            if let Some(first) = first {
+                detail.push_str(&format!(", the same as {first}"));
+            }
+            ("accepted", detail)
+        }
+        LoggedOutcome::Queued { to, held, first } => {
+            let held = if *held { ", held: the allowance is used up" } else { "" };
+            let first = first.as_ref().map(|first| format!(", the same as {first}"));
+            (
+                "accepted",
+                format!("queued for <{to}>{held}{}", first.unwrap_or_default()),
+            )
+        }
+        LoggedOutcome::Attempted {
+            result,
+            attempt,
+            text,
+            remote,
+            ..
+        } => {
+            let at = remote.as_ref().map(|remote| format!(" at {remote}"));
+            (
+                result.name(),
+                format!("attempt {attempt}{}: {text}", at.unwrap_or_default()),
+            )
+        }
+        LoggedOutcome::Refused { code, enhanced, text } => ("refused", reply(*code, enhanced.as_deref(), text)),
+        LoggedOutcome::Deferred { code, enhanced, text } => ("deferred", reply(*code, enhanced.as_deref(), text)),
+    }
+}
+
+fn reply(code: u16, enhanced: Option<&str>, text: &str) -> String {
+    match enhanced {
+        Some(enhanced) => format!("{code} {enhanced} {text}"),
+        None => format!("{code} {text}"),
+    }
+}
+
+#[cfg(test)]
+mod tests {
+    use super::*;
+
+    #[test]
+    fn a_record_tells_where_the_message_is_or_what_the_client_was_told() {
+        let accepted = LoggedOutcome::Accepted {
+            account: 7,
+            mailbox: Some(3),
+            uid: Some(12),
+            email: None,
+            queued: false,
+            first: Some("abc".to_owned()),
+        };
+        assert_eq!(
+            told(&accepted, &Names::new()),
+            ("accepted", "account 7 mailbox 3 uid 12, the same as abc".to_owned())
+        );
+        let refused = LoggedOutcome::Refused {
+            code: 550,
+            enhanced: Some("5.1.1".to_owned()),
+            text: "no such user".to_owned(),
+        };
+        assert_eq!(
+            told(&refused, &Names::new()),
+            ("refused", "550 5.1.1 no such user".to_owned())
+        );
+    }
+}

@@ -1,0 +1,62 @@
+//! What accounts hold. Administrators see counts and names of mailboxes, and no messages.
+
+use std::collections::BTreeSet;
+
+use cluster_config::admin::{AccountRow, FindAccount, GetUsage, ListMailboxes, MailboxRow, UsageRow};
+use mail_model::AccountId;
+use mailstore::front::{Freshness, Usage};
+
+use super::failure::Fail;
+use super::queue::mail_group;
+use super::{Node, accounts};
+
+pub(super) async fn find(node: Node, call: FindAccount) -> Result<AccountRow, Fail> {
+    let (id, account) = accounts::find(&node, &call.address).await?;
+    Ok(AccountRow {
+        account: id.0,
+        group: account.group.0,
+        state: account.state.to_string(),
+        addresses: account.addresses.iter().map(ToString::to_string).collect(),
+        quota_bytes: account.quota_bytes,
+        created_ms: account.created_ms,
+    })
+}
+
+pub(super) async fn get(node: Node, call: GetUsage) -> Result<Vec<(u64, UsageRow)>, Fail> {
+    let accounts = call.accounts.into_iter().map(AccountId).collect();
+    let usage = node.store.usage(mail_group(call.group)?, accounts).await?;
+    let rows = usage.into_iter().map(|(account, Usage { quota, deleted })| {
+        let row = UsageRow {
+            used_bytes: quota.used_bytes,
+            messages: quota.messages,
+            limit_bytes: quota.quota_bytes,
+            deleted_bytes: deleted.map(|kept| kept.bytes),
+            deleted_messages: deleted.map(|kept| kept.messages),
+        };
+        (account.0, row)
+    });
+    Ok(rows.collect())
+}
+
+pub(super) async fn mailboxes(node: Node, call: ListMailboxes) -> Result<Vec<MailboxRow>, Fail> {
+    let (id, account) = accounts::find(&node, &call.address).await?;
+    let account = node.store.account(id, account.group);
+    let list = account.list(Freshness::Latest).await?;
+    let subscribed = BTreeSet::from_iter(&list.subscriptions);
+    let uses = |info| list.uses_of(info).map(|special| special.attribute().to_owned());
+    let rows = list.mailboxes.iter().map(|info| MailboxRow {
+        mailbox: info.id.0,
+        is_subscribed: subscribed.contains(&info.name),
+        name: info.name.clone(),
+        special_use: uses(info).next(),
+        special_uses: uses(info).collect(),
+        messages: info.messages,
+        unseen: info.unseen,
+        deleted: info.deleted,
+        bytes: info.bytes,
+        expires_ms: list
+            .restored_top(&info.name)
+            .and_then(|top| Some(top.restored?.expires_ms)),
+    });
+    Ok(rows.collect())
+}

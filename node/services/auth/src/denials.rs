@@ -1,0 +1,33 @@
+//! Logs failed log-ins, in the form that the fail2ban filter matches.
+
+use std::net::IpAddr;
+
+use net::refusals::{Refusals, Refused};
+
+use crate::LoginError;
+
+/// Installed fail2ban filters match this log target, so it must not change.
+const TARGET: &str = "node::session::login";
+
+/// Logs that `user` was not let in, if that is due.
+pub fn report_denial(refusals: &Refusals, protocol: &'static str, peer: IpAddr, user: &str, error: &LoginError) {
+    let reason = match error {
+        LoginError::Denied | LoginError::Stopped => None,
+        LoginError::BadToken(reason) => Some(format!("{error}: {reason}")),
+        LoginError::BadBinding => Some(error.to_string()),
+        LoginError::Disabled => {
+            if let Some(untold) = refusals.count(Refused::Disabled, peer) {
+                tracing::info!(target: TARGET, client = %peer, protocol, untold, user, "log-in to a disabled account");
+            }
+            return;
+        }
+        LoginError::Unavailable(error) => {
+            return tracing::warn!(target: TARGET, %error, "nobody can log in with a password that the local replica does not know");
+        }
+        LoginError::NotReady | LoginError::Busy | LoginError::TooManyConnections | LoginError::NoIssuerKeys => return,
+    };
+    if let Some(untold) = refusals.count(Refused::LogIn, peer) {
+        // docs/admin/monitoring.md has a filter for this line. What the client chose comes last, and quoted.
+        tracing::info!(target: TARGET, client = %peer, protocol, untold, user, reason = reason.as_deref(), "log-in denied");
+    }
+}

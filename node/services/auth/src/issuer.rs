@@ -1,0 +1,199 @@
+//! Bearer tokens of the issuer in `[oauth]`: signed JWTs (RFC 7519, RFC 8725).
+//!
+//! Invariants
+//! - Only public keys from the configured source count. Nothing in a token makes the node ask another address.
+//! - Keys that the node has stay in use while their source fails. A token for another key then gets a temporary no.
+//! - A token for an unknown key is invalid only if the keys were fetched after it came.
+//! - Two fetches begin at least [`ISSUER_KEYS_AGAIN_AFTER`] apart.
+
+mod keys;
+#[cfg(test)]
+mod tests;
+
+use std::sync::Arc;
+
+use cluster_config::{KeySource, OauthConfig};
+use jsonwebtoken::errors::ErrorKind;
+use jsonwebtoken::{AlgorithmFamily, Header, Validation};
+use mail_model::{SASL_TEXT_BYTES_MAX, Secret};
+use node_base::worker::Worker;
+use serde_json::{Value, json};
+use tokio::sync::{Semaphore, watch};
+use tokio::time::{Instant, sleep, timeout};
+
+use self::keys::Key;
+use super::authenticator::LoginError;
+use super::limits::{
+    ISSUER_KEYS_AGAIN_AFTER, ISSUER_KEYS_EVERY, ISSUER_KEYS_TRIED_MAX, ISSUER_KEYS_WITHIN, TOKEN_CLOCK_SLACK_S,
+};
+use crate::Authenticator;
+
+/// See the module.
+pub struct Issuer {
+    config: OauthConfig,
+    known: watch::Sender<Known>,
+    /// Who has it fetches.
+    turn: Semaphore,
+}
+
+#[derive(Clone, Default)]
+struct Known {
+    keys: Arc<Vec<Key>>,
+    /// When the last fetch began.
+    asked: Option<Instant>,
+    /// Whether that fetch has brought `keys`.
+    is_current: bool,
+    /// Whether the log says that fetches fail.
+    is_failure_told: bool,
+}
+
+/// A token that is not valid, and why, for the log.
+fn invalid(reason: impl std::fmt::Display) -> LoginError {
+    LoginError::BadToken(reason.to_string())
+}
+
+/// What the token says of its claim `email`, if anything. `xms_edov` is Entra's flag. Some issuers write flags as strings.
+fn is_email_verified(claims: &Value) -> Option<bool> {
+    let flags = ["email_verified", "xms_edov"]
+        .into_iter()
+        .filter_map(|flag| match &claims[flag] {
+            Value::String(text) => match text.to_ascii_lowercase().as_str() {
+                "true" | "1" => Some(true),
+                "false" | "0" => Some(false),
+                _ => None,
+            },
+            value => value.as_bool(),
+        });
+    flags.reduce(|one, other| one && other)
+}
+
+/// Scopes stand in `scope` (RFC 9068 section 2.2.3) or in `scp`, separated by blanks or as a list.
+fn has_scope(claims: &Value, wanted: &str) -> bool {
+    ["scope", "scp"].into_iter().any(|claim| match &claims[claim] {
+        Value::String(text) => text.split(' ').any(|scope| scope == wanted),
+        Value::Array(scopes) => scopes.iter().any(|scope| scope == wanted),
+        _ => false,
+    })
+}
+
+impl Issuer {
+    pub(super) fn new(config: OauthConfig) -> Self {
+        Self {
+            config,
+            known: watch::Sender::default(),
+            turn: Semaphore::new(1),
+        }
+    }
+
+    /// What a client is told about a token that is not valid (RFC 7628 section 3.2.2).
+    pub fn error_challenge(&self) -> Vec<u8> {
+        let mut error = json!({ "status": "invalid_token" });
+        if self.config.keys == KeySource::Discovery {
+            error["openid-configuration"] = self.config.discovery_url().into();
+        }
+        error.to_string().into_bytes()
+    }
+
+    /// The name that a valid token logs in by. Cancel safe.
+    pub(super) async fn name_in(&self, token: &Secret) -> Result<String, LoginError> {
+        let token = token.expose();
+        let header = jsonwebtoken::decode_header(token).map_err(|_| invalid("it is no signed JWT"))?;
+        if header.alg.family() == AlgorithmFamily::Hmac {
+            return Err(invalid("it is not signed with a public key"));
+        }
+        let (came, mut known) = (Instant::now(), self.known.borrow().clone());
+        if !known.keys.iter().any(|key| key.fits(&header)) {
+            self.refresh().await;
+            known = self.known.borrow().clone();
+        }
+        let fitting = known.keys.iter().filter(|key| key.fits(&header));
+        let mut refusal = match known.is_current && known.asked >= Some(came) {
+            true => invalid("the issuer does not have its key"),
+            false => LoginError::NoIssuerKeys,
+        };
+        for key in fitting.take(ISSUER_KEYS_TRIED_MAX) {
+            match jsonwebtoken::decode::<Value>(token, &key.public, &self.validation(&header)) {
+                Ok(data) => return self.name_among(&data.claims),
+                Err(error) if matches!(error.kind(), ErrorKind::InvalidSignature) => refusal = invalid(error),
+                Err(error) => return Err(invalid(error)),
+            }
+        }
+        Err(refusal)
+    }
+
+    fn validation(&self, header: &Header) -> Validation {
+        let mut validation = Validation::new(header.alg);
+        validation.set_required_spec_claims(&["iss", "aud", "exp"]);
+        validation.set_issuer(&[&self.config.issuer]);
+        validation.set_audience(&[&self.config.audience]);
+        validation.validate_nbf = true;
+        validation.leeway = TOKEN_CLOCK_SLACK_S;
+        validation
+    }
+
+    fn name_among(&self, claims: &Value) -> Result<String, LoginError> {
+        let claim = &self.config.account_claim;
+        // RFC 8725 section 3.12. Keycloak marks its tokens so.
+        if claims["typ"] == "ID" {
+            return Err(invalid("it is an ID token, not an access token"));
+        }
+        if let Some(scope) = self.config.scope.as_ref().filter(|scope| !has_scope(claims, scope)) {
+            return Err(invalid(format_args!("it lacks the scope {scope}")));
+        }
+        // Some issuers let people enter any address.
+        let by_default = self.config.require_verified_email != Some(true);
+        if claim == "email" && !is_email_verified(claims).unwrap_or(by_default) {
+            return Err(invalid("the issuer has not verified its address"));
+        }
+        let name = claims[claim].as_str().filter(|name| name.len() <= SASL_TEXT_BYTES_MAX);
+        let missing = || invalid(format_args!("it has no name in the claim {claim}"));
+        name.map(str::to_owned).ok_or_else(missing)
+    }
+
+    /// Fetches the keys, unless a fetch began a moment ago; it then waits for that one. Cancel safe.
+    async fn refresh(&self) {
+        let _turn = self.turn.acquire().await;
+        let asked = self.known.borrow().asked;
+        if asked.is_some_and(|asked| asked.elapsed() < ISSUER_KEYS_AGAIN_AFTER) {
+            return;
+        }
+        self.known
+            .send_modify(|known| (known.asked, known.is_current) = (Some(Instant::now()), false));
+        let fetched = timeout(ISSUER_KEYS_WITHIN, Box::pin(keys::fetch(&self.config))).await;
+        let fetched = fetched.unwrap_or_else(|_| Err(anyhow::anyhow!("the issuer does not answer in time")));
+        self.known.send_modify(|known| match fetched {
+            Ok(keys) => {
+                if std::mem::take(&mut known.is_failure_told) {
+                    tracing::info!("the keys of the issuer of tokens can be fetched again");
+                }
+                (known.keys, known.is_current) = (Arc::new(keys), true);
+            }
+            Err(error) => {
+                if !std::mem::replace(&mut known.is_failure_told, true) {
+                    let (error, kept) = (format!("{error:#}"), known.keys.len());
+                    tracing::warn!(error, kept, "the keys of the issuer of tokens cannot be fetched");
+                }
+            }
+        });
+    }
+}
+
+/// Fetches the keys before a token needs them, and so forgets those that the issuer has withdrawn.
+pub struct IssuerWatch(pub Arc<Authenticator>);
+
+impl Worker for IssuerWatch {
+    const NAME: &'static str = "issuer-keys";
+
+    async fn work(&self) {
+        while let Some(issuer) = self.0.issuer() {
+            issuer.refresh().await;
+            let is_current = issuer.known.borrow().is_current;
+            sleep(if is_current {
+                ISSUER_KEYS_EVERY
+            } else {
+                ISSUER_KEYS_AGAIN_AFTER
+            })
+            .await;
+        }
+    }
+}

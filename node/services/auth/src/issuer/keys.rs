@@ -1,0 +1,80 @@
+//! Gets the public keys of the issuer: a JWK set (RFC 7517), from a file, a URL, or by discovery.
+
+use anyhow::{Context, ensure};
+use cluster_config::{KeySource, OauthConfig, text};
+use jsonwebtoken::jwk::{Jwk, KeyAlgorithm, PublicKeyUse};
+use jsonwebtoken::{AlgorithmFamily, DecodingKey, Header};
+use net::http::download;
+use serde::Deserialize;
+use serde::de::DeserializeOwned;
+use serde_json::Value;
+use tokio::task::spawn_blocking;
+
+use crate::limits::ISSUER_DOCUMENT_BYTES_MAX;
+
+/// A key that signs tokens.
+pub(super) struct Key {
+    id: Option<String>,
+    /// The only one that it is for, if the issuer says so.
+    algorithm: Option<KeyAlgorithm>,
+    pub(super) public: DecodingKey,
+}
+
+impl Key {
+    /// `None` for a key of an unknown kind, a secret one, and one for encryption.
+    fn read(value: Value) -> Option<Self> {
+        let jwk: Jwk = serde_json::from_value(value).ok()?;
+        let public = DecodingKey::from_jwk(&jwk).ok()?;
+        let signs = matches!(jwk.common.public_key_use, None | Some(PublicKeyUse::Signature));
+        (signs && public.family() != AlgorithmFamily::Hmac).then_some(Self {
+            id: jwk.common.key_id,
+            algorithm: jwk.common.key_algorithm,
+            public,
+        })
+    }
+
+    /// Whether a token with this header can be one of this key.
+    pub(super) fn fits(&self, header: &Header) -> bool {
+        (header.kid.is_none() || self.id.is_none() || header.kid == self.id)
+            && self.public.family() == header.alg.family()
+            && self.algorithm.is_none_or(|only| only == KeyAlgorithm::from(header.alg))
+    }
+}
+
+/// OpenID Connect Discovery 1.0, section 3.
+#[derive(Deserialize)]
+struct Discovery {
+    issuer: String,
+    jwks_uri: String,
+}
+
+#[derive(Deserialize)]
+struct KeySet {
+    keys: Vec<Value>,
+}
+
+/// The keys that the source has now; one at least.
+pub(super) async fn fetch(config: &OauthConfig) -> anyhow::Result<Vec<Key>> {
+    let set: KeySet = match &config.keys {
+        KeySource::File(file) => {
+            let (at, file) = (format!("read {}", file.display()), file.clone());
+            let read = move || anyhow::Ok(serde_json::from_str::<KeySet>(&text::read_file(&file)?)?);
+            spawn_blocking(read).await?.context(at)?
+        }
+        KeySource::Url(url) => get(config, url).await?,
+        KeySource::Discovery => {
+            let Discovery { issuer, jwks_uri } = get(config, &config.discovery_url()).await?;
+            ensure!(issuer == config.issuer, "the issuer calls itself {issuer:?}");
+            get(config, &jwks_uri).await?
+        }
+    };
+    let keys = Vec::from_iter(set.keys.into_iter().filter_map(Key::read));
+    ensure!(!keys.is_empty(), "the set has no public key that signs");
+    Ok(keys)
+}
+
+async fn get<T: DeserializeOwned>(config: &OauthConfig, url: &str) -> anyhow::Result<T> {
+    let at = || format!("get {url}");
+    let downloaded = download(url, config.root.clone(), ISSUER_DOCUMENT_BYTES_MAX).await;
+    serde_json::from_slice(&downloaded.with_context(at)?.1).with_context(at)
+}

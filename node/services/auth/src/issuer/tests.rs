@@ -1,0 +1,250 @@
+//! Tokens against an issuer on loopback.
+
+use std::sync::Mutex;
+
+use axum::Router;
+use axum::http::StatusCode;
+use axum::routing::get;
+use base64::Engine;
+use base64::engine::general_purpose::URL_SAFE_NO_PAD;
+use jsonwebtoken::EncodingKey;
+use rustls::ServerConfig;
+use rustls::crypto::aws_lc_rs::default_provider;
+use rustls::pki_types::PrivatePkcs8KeyDer;
+use tokio::net::TcpListener;
+use tokio_rustls::TlsAcceptor;
+
+use super::*;
+use crate::testing::{Signer, secret};
+
+/// What the issuer serves, and how often it was asked for it. Without keys it is down.
+#[derive(Default)]
+struct Served {
+    keys: Option<Vec<Value>>,
+    fetches: u32,
+}
+
+struct Rig {
+    issuer: Issuer,
+    served: Arc<Mutex<Served>>,
+    _dir: tempfile::TempDir,
+}
+
+impl Rig {
+    async fn new(keys: &[&Signer]) -> Self {
+        let (dir, socket) = (
+            tempfile::tempdir().unwrap(),
+            TcpListener::bind("127.0.0.1:0").await.unwrap(),
+        );
+        let url = format!("https://{}", socket.local_addr().unwrap());
+        let made = rcgen::generate_simple_self_signed(["127.0.0.1".to_owned()]).unwrap();
+        let root = dir.path().join("root.pem");
+        std::fs::write(&root, made.cert.pem()).unwrap();
+        let key = PrivatePkcs8KeyDer::from(made.signing_key.serialize_der());
+        let tls = ServerConfig::builder_with_provider(Arc::new(default_provider()))
+            .with_safe_default_protocol_versions()
+            .unwrap()
+            .with_no_client_auth()
+            .with_single_cert(vec![made.cert.der().clone()], key.into());
+        let tls = TlsAcceptor::from(Arc::new(tls.unwrap()));
+        let served = Arc::new(Mutex::new(Served::default()));
+        let routes = routes(&url, served.clone());
+        tokio::spawn(async move {
+            while let Ok((stream, _)) = socket.accept().await {
+                if let Ok(stream) = tls.accept(stream).await {
+                    net::http::serve(stream, routes.clone()).await;
+                }
+            }
+        });
+        let issuer = Issuer::new(OauthConfig {
+            issuer: url,
+            audience: "mail".to_owned(),
+            account_claim: "email".to_owned(),
+            require_verified_email: None,
+            scope: None,
+            keys: KeySource::Discovery,
+            root: Some(root),
+        });
+        let rig = Self {
+            issuer,
+            served,
+            _dir: dir,
+        };
+        rig.publish(keys);
+        rig
+    }
+
+    fn publish(&self, keys: &[&Signer]) {
+        self.served.lock().unwrap().keys = Some(keys.iter().map(|signer| signer.jwk()).collect());
+    }
+
+    fn fetches(&self) -> u32 {
+        self.served.lock().unwrap().fetches
+    }
+
+    /// As if the last fetch were long ago.
+    fn let_time_pass(&self) {
+        self.issuer.known.send_modify(|known| known.asked = None);
+    }
+
+    fn claims(&self) -> Value {
+        Signer::claims(&self.issuer.config.issuer, "ann@a.org")
+    }
+
+    async fn check(&self, signer: &Signer) -> Result<String, LoginError> {
+        self.issuer.name_in(&secret(&signer.sign(&self.claims()))).await
+    }
+}
+
+fn routes(url: &str, served: Arc<Mutex<Served>>) -> Router {
+    let discovery = json!({ "issuer": url, "jwks_uri": format!("{url}/keys") }).to_string();
+    let keys = move || {
+        let mut served = served.lock().unwrap();
+        served.fetches += 1;
+        let set = served.keys.as_ref().map(|keys| json!({ "keys": keys }).to_string());
+        std::future::ready(set.ok_or(StatusCode::BAD_GATEWAY))
+    };
+    let routes = Router::new().route("/.well-known/openid-configuration", get(discovery));
+    routes.route("/keys", get(keys))
+}
+
+fn is_invalid(outcome: &Result<String, LoginError>) -> bool {
+    matches!(outcome, Err(LoginError::BadToken(_)))
+}
+
+#[tokio::test]
+async fn rfc_7519_4_1_issuer_audience_and_times_have_to_be_there_and_right() {
+    let signer = Signer::new("one");
+    let (rig, now) = (Rig::new(&[&signer]).await, jsonwebtoken::get_current_timestamp());
+    for (claim, value, is_valid) in [
+        ("aud", json!(["other", "mail"]), true),
+        ("nbf", json!(now), true),
+        ("email_verified", json!(true), true),
+        ("iss", json!("https://other.test"), false),
+        ("iss", Value::Null, false),
+        ("aud", json!("other"), false),
+        ("aud", Value::Null, false),
+        ("exp", json!(now - 3_600), false),
+        ("exp", Value::Null, false),
+        ("nbf", json!(now + 3_600), false),
+        ("email", Value::Null, false),
+        ("email", json!(["ann@a.org"]), false),
+        ("email_verified", json!(false), false),
+        ("email_verified", json!("false"), false),
+        ("xms_edov", json!(true), true),
+        ("xms_edov", json!(false), false),
+        ("xms_edov", json!("0"), false),
+        ("typ", json!("Bearer"), true),
+        ("typ", json!("ID"), false),
+    ] {
+        let mut claims = rig.claims();
+        claims[claim] = value;
+        claims.as_object_mut().unwrap().retain(|_, value| !value.is_null());
+        let outcome = rig.issuer.name_in(&secret(&signer.sign(&claims))).await;
+        match is_valid {
+            true => assert_eq!(outcome.as_deref(), Ok("ann@a.org"), "{claims}"),
+            false => assert!(is_invalid(&outcome), "{claims}: {outcome:?}"),
+        }
+    }
+    assert_eq!(rig.fetches(), 1);
+}
+
+#[tokio::test]
+async fn the_cluster_file_can_demand_a_verified_address_and_a_scope() {
+    let signer = Signer::new("one");
+    let mut rig = Rig::new(&[&signer]).await;
+    rig.issuer.config.require_verified_email = Some(true);
+    rig.issuer.config.scope = Some("mail".to_owned());
+    for (more, is_valid) in [
+        (json!({ "scope": "openid mail", "email_verified": true }), true),
+        (json!({ "scp": ["mail"], "xms_edov": "1" }), true),
+        (json!({ "scope": "mail" }), false),
+        (
+            json!({ "scope": "mail", "email_verified": true, "xms_edov": false }),
+            false,
+        ),
+        (json!({ "scope": "email", "email_verified": true }), false),
+        (json!({ "email_verified": true }), false),
+    ] {
+        let mut claims = rig.claims();
+        claims
+            .as_object_mut()
+            .unwrap()
+            .extend(more.as_object().unwrap().clone());
+        let outcome = rig.issuer.name_in(&secret(&signer.sign(&claims))).await;
+        assert!(
+            if is_valid {
+                outcome.is_ok()
+            } else {
+                is_invalid(&outcome)
+            },
+            "{more}: {outcome:?}"
+        );
+    }
+}
+
+#[tokio::test]
+async fn rfc_8725_3_1_only_the_issuers_private_key_signs() {
+    let signer = Signer::new("one");
+    let rig = Rig::new(&[]).await;
+    let shared = json!({ "kty": "oct", "k": URL_SAFE_NO_PAD.encode("shared") });
+    rig.served.lock().unwrap().keys = Some(vec![json!({ "kty": "new" }), shared, signer.jwk()]);
+    let by_secret = jsonwebtoken::encode(
+        &Header::default(),
+        &rig.claims(),
+        &EncodingKey::from_secret(b"shared").unwrap(),
+    );
+    let parts = [r#"{"alg":"none"}"#.to_owned(), rig.claims().to_string()].map(|part| URL_SAFE_NO_PAD.encode(part));
+    let by_stranger = Signer::new("one").sign(&rig.claims());
+    for token in [
+        by_secret.unwrap(),
+        parts.join(".") + ".",
+        by_stranger,
+        "a.b.c".to_owned(),
+        String::new(),
+    ] {
+        assert!(is_invalid(&rig.issuer.name_in(&secret(&token)).await), "{token}");
+    }
+    assert!(rig.check(&signer).await.is_ok());
+}
+
+#[tokio::test]
+async fn a_new_key_is_fetched_at_a_bounded_rate_and_a_withdrawn_one_is_forgotten() {
+    let (old, new, unknown) = (Signer::new("old"), Signer::new("new"), Signer::new("unknown"));
+    let rig = Rig::new(&[&old]).await;
+    assert!(rig.check(&old).await.is_ok());
+    rig.publish(&[&new]);
+    rig.let_time_pass();
+    let outcomes = futures::future::join_all([&unknown, &new, &unknown, &new].map(|signer| rig.check(signer))).await;
+    assert!(is_invalid(&outcomes[0]) && outcomes[1].is_ok() && outcomes[2].is_err() && outcomes[3].is_ok());
+    // The issuer may have published it since the last fetch.
+    assert_eq!(rig.check(&old).await, Err(LoginError::NoIssuerKeys));
+    assert_eq!(rig.fetches(), 2);
+    rig.let_time_pass();
+    assert!(is_invalid(&rig.check(&old).await));
+}
+
+#[tokio::test]
+async fn while_the_issuer_is_down_its_known_keys_count_and_others_get_a_temporary_no() {
+    let (old, new) = (Signer::new("old"), Signer::new("new"));
+    let rig = Rig::new(&[&old]).await;
+    assert!(rig.check(&old).await.is_ok());
+    rig.served.lock().unwrap().keys = None;
+    rig.let_time_pass();
+    assert_eq!(rig.check(&new).await, Err(LoginError::NoIssuerKeys));
+    assert!(!LoginError::NoIssuerKeys.is_permanent() && rig.check(&old).await.is_ok());
+    rig.publish(&[&old, &new]);
+    rig.let_time_pass();
+    assert!(rig.check(&new).await.is_ok());
+}
+
+#[tokio::test]
+async fn a_discovery_document_of_another_issuer_gives_no_keys() {
+    let signer = Signer::new("one");
+    let mut rig = Rig::new(&[&signer]).await;
+    rig.issuer.config.issuer.push('/');
+    assert_eq!(rig.check(&signer).await, Err(LoginError::NoIssuerKeys));
+    rig.issuer.config.keys = KeySource::Url(format!("{}keys", rig.issuer.config.issuer));
+    rig.let_time_pass();
+    assert!(rig.check(&signer).await.is_ok());
+}

@@ -1,0 +1,103 @@
+//! From where each account has logged in lately. The node keeps this over a restart, as lines of account, address and day.
+//!
+//! Invariant: an account has at most [`KNOWN_PER_ACCOUNT_MAX`] entries, and never pushes out those of another one.
+
+use std::collections::HashMap;
+use std::net::IpAddr;
+
+use mail_model::AccountId;
+use net::client_network::{ClientNetwork, NetworkSize};
+
+use super::limits::{KNOWN_DAYS, KNOWN_PER_ACCOUNT_MAX};
+
+/// Days since 1970.
+pub(super) type Day = u64;
+
+/// See the module.
+#[derive(Clone, Default)]
+pub(super) struct KnownClients {
+    /// The latest one last.
+    accounts: HashMap<AccountId, Vec<(IpAddr, Day)>>,
+    /// Whether there is something new to keep.
+    pub(super) is_changed: bool,
+}
+
+impl KnownClients {
+    pub(super) fn knows(&self, account: AccountId, peer: IpAddr, today: Day) -> bool {
+        self.last_day(account, peer).is_some_and(|day| is_recent(day, today))
+    }
+
+    pub(super) fn note(&mut self, account: AccountId, peer: IpAddr, day: Day) {
+        if self.last_day(account, peer) == Some(day) {
+            return;
+        }
+        let clients = self.accounts.entry(account).or_default();
+        clients.retain(|(known, _)| {
+            ClientNetwork::of(*known, NetworkSize::Host) != ClientNetwork::of(peer, NetworkSize::Host)
+        });
+        if clients.len() >= KNOWN_PER_ACCOUNT_MAX {
+            clients.remove(0);
+        }
+        clients.push((peer, day));
+        self.is_changed = true;
+    }
+
+    fn last_day(&self, account: AccountId, peer: IpAddr) -> Option<Day> {
+        let mut clients = self.accounts.get(&account)?.iter();
+        Some(
+            clients
+                .find(|(known, _)| {
+                    ClientNetwork::of(*known, NetworkSize::Host) == ClientNetwork::of(peer, NetworkSize::Host)
+                })?
+                .1,
+        )
+    }
+
+    pub(super) fn to_text(&self, today: Day) -> String {
+        let lines = self.accounts.iter().flat_map(|(AccountId(account), clients)| {
+            let recent = clients.iter().filter(|(_, day)| is_recent(*day, today));
+            recent.map(move |(peer, day)| format!("{account} {peer} {day}\n"))
+        });
+        lines.collect()
+    }
+
+    /// Skips lines that it cannot read.
+    pub(super) fn from_text(text: &str) -> Self {
+        let read = |line: &str| {
+            let mut words = line.split(' ');
+            Some((
+                words.next()?.parse().ok()?,
+                words.next()?.parse().ok()?,
+                words.next()?.parse().ok()?,
+            ))
+        };
+        let mut known = Self::default();
+        for (account, peer, day) in text.lines().filter_map(read) {
+            known.note(AccountId(account), peer, day);
+        }
+        known
+    }
+}
+
+fn is_recent(day: Day, today: Day) -> bool {
+    today.abs_diff(day) < KNOWN_DAYS
+}
+
+#[cfg(test)]
+mod tests {
+    use super::super::testing::HOME;
+    use super::*;
+
+    #[test]
+    fn an_account_with_many_addresses_pushes_out_only_its_own_and_all_get_old() {
+        let (mut known, ann, bob) = (KnownClients::default(), AccountId(1), AccountId(2));
+        known.note(ann, HOME, 100);
+        (0..=255).for_each(|host| known.note(bob, IpAddr::from([192, 0, 2, host]), 100));
+        let text = known.to_text(100);
+        assert_eq!(text.lines().count(), 1 + KNOWN_PER_ACCOUNT_MAX);
+        let known = KnownClients::from_text(&(text + "2 192.0"));
+        assert!(known.knows(ann, HOME, 101) && !known.knows(bob, HOME, 101));
+        assert!(!known.knows(ann, HOME, 100 + KNOWN_DAYS));
+        assert_eq!(known.to_text(100 + KNOWN_DAYS), "");
+    }
+}

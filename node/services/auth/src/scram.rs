@@ -1,0 +1,254 @@
+//! SCRAM-SHA-256 keys (RFC 5802, RFC 7677): made with every password. They check a client's proof, and a password that has no
+//! other hash.
+//!
+//! The value is `iterations:salt$StoredKey:ServerKey`, the last three in base64 (RFC 5803 without its scheme).
+//!
+//! Invariant: the password and all app passwords of an account have one salt, because a client gets it before it shows which one it
+//! has.
+
+use std::num::NonZeroU32;
+
+use aws_lc_rs::{constant_time, digest, hmac, pbkdf2};
+use base64::Engine;
+use base64::engine::general_purpose::STANDARD;
+use directory::Credential;
+
+use super::limits::{
+    SALT_BYTES, SALT_BYTES_MAX, SCRAM_ITERATIONS, SCRAM_ITERATIONS_ASKED_MAX, SCRAM_ITERATIONS_MAX,
+    SCRAM_ITERATIONS_MIN,
+};
+
+/// Name of the scheme in the directory.
+pub(super) const SCHEME: &str = "SCRAM-SHA-256";
+
+const KEY_BYTES: usize = digest::SHA256_OUTPUT_LEN;
+
+/// The server's proof that it knows the keys (RFC 5802 section 3).
+pub(super) type ServerSignature = [u8; KEY_BYTES];
+
+/// What a client needs to make the keys of its password.
+#[derive(Clone, Debug, PartialEq, Eq, Hash)]
+pub struct Salt {
+    pub bytes: Vec<u8>,
+    pub iterations: NonZeroU32,
+}
+
+/// A client's proof that it knows a password (RFC 5802 section 3).
+#[derive(Clone, Hash)]
+pub struct ScramProof {
+    /// What the client was told.
+    pub salt: Salt,
+    pub auth_message: String,
+    pub client_proof: [u8; KEY_BYTES],
+}
+
+impl Salt {
+    /// A salt that only those can compute who know `secret`.
+    pub(super) fn derived(secret: &[u8]) -> Self {
+        Self {
+            bytes: blake3::derive_key("holdfast 2026-12 salt for SCRAM", secret)[..SALT_BYTES].to_vec(),
+            iterations: const { NonZeroU32::new(SCRAM_ITERATIONS).unwrap() },
+        }
+    }
+
+    /// That of the keys among `credentials`, if clients can use them.
+    pub(super) fn of(credentials: &[Credential]) -> Option<Self> {
+        let mut salts = Keys::among(credentials).map(|keys| keys.salt);
+        salts.find(|salt| salt.iterations.get() <= SCRAM_ITERATIONS_ASKED_MAX)
+    }
+
+    /// The salt for further keys of an account whose password has these credentials. If it has none yet, the salt comes from the
+    /// first hash, which has random bytes of its own. So nodes that make keys at the same time make the same ones.
+    pub(super) fn for_keys_beside(credentials: &[Credential]) -> Self {
+        let hash = credentials.first().map_or("", |first| &first.value);
+        Self::of(credentials).unwrap_or_else(|| Self::derived(hash.as_bytes()))
+    }
+}
+
+/// Whether an account with these credentials has a password that fails by SCRAM.
+pub(super) fn lacks_keys(credentials: &[Credential]) -> bool {
+    !credentials.is_empty() && Salt::of(credentials).is_none()
+}
+
+/// The keys of a prepared password. Takes a core for some 15 ms.
+///
+/// Clients should apply SASLprep (RFC 4013) first, and some do not. Where it changes the password, both forms get keys.
+pub(super) fn make(password: &str, salt: &Salt) -> Vec<Credential> {
+    let mapped = stringprep::saslprep(password).ok();
+    let mapped = mapped.filter(|mapped| !mapped.is_empty() && mapped != password);
+    let credential = |form: &str| Credential {
+        scheme: SCHEME.to_owned(),
+        value: Keys::derive(form.as_bytes(), salt.clone()).to_value(),
+    };
+    [password]
+        .into_iter()
+        .chain(mapped.as_deref())
+        .map(credential)
+        .collect()
+}
+
+impl ScramProof {
+    /// The answer to the client, if it knows the password of `credentials`. Compares in constant time.
+    pub(super) fn check(&self, credentials: &[Credential]) -> Option<ServerSignature> {
+        let sign = |key: &[u8]| hmac::sign(&hmac::Key::new(hmac::HMAC_SHA256, key), self.auth_message.as_bytes());
+        Keys::among(credentials).find_map(|keys| {
+            let mut client_key = self.client_proof;
+            for (byte, mask) in client_key.iter_mut().zip(sign(&keys.stored_key).as_ref()) {
+                *byte ^= mask;
+            }
+            let stored_key = digest::digest(&digest::SHA256, &client_key);
+            constant_time::verify_slices_are_equal(stored_key.as_ref(), &keys.stored_key).ok()?;
+            Some(sized(sign(&keys.server_key).as_ref()))
+        })
+    }
+}
+
+/// What a server keeps instead of a password.
+#[derive(Clone, Debug, PartialEq, Eq)]
+pub(super) struct Keys {
+    salt: Salt,
+    stored_key: [u8; KEY_BYTES],
+    server_key: [u8; KEY_BYTES],
+}
+
+impl Keys {
+    /// The keys of `password` (RFC 5802 section 3).
+    fn derive(password: &[u8], salt: Salt) -> Self {
+        let mut salted = [0; KEY_BYTES];
+        pbkdf2::derive(
+            pbkdf2::PBKDF2_HMAC_SHA256,
+            salt.iterations,
+            &salt.bytes,
+            password,
+            &mut salted,
+        );
+        let salted = hmac::Key::new(hmac::HMAC_SHA256, &salted);
+        let client_key = hmac::sign(&salted, b"Client Key");
+        let stored_key = digest::digest(&digest::SHA256, client_key.as_ref());
+        Self {
+            salt,
+            stored_key: sized(stored_key.as_ref()),
+            server_key: sized(hmac::sign(&salted, b"Server Key").as_ref()),
+        }
+    }
+
+    /// Those among `credentials` that count.
+    pub(super) fn among(credentials: &[Credential]) -> impl Iterator<Item = Self> {
+        let ours = credentials.iter().filter(|credential| credential.scheme == SCHEME);
+        ours.filter_map(|credential| Self::read(&credential.value))
+    }
+
+    /// Reads stored keys; `None` for those that do not count.
+    fn read(value: &str) -> Option<Self> {
+        let (head, keys) = value.split_once('$')?;
+        let (iterations, salt) = head.split_once(':')?;
+        let (stored_key, server_key) = keys.split_once(':')?;
+        let iterations: NonZeroU32 = iterations.parse().ok()?;
+        let salt = STANDARD.decode(salt).ok()?;
+        let bearable = (SCRAM_ITERATIONS_MIN..=SCRAM_ITERATIONS_MAX).contains(&iterations.get())
+            && (1..=SALT_BYTES_MAX).contains(&salt.len());
+        bearable.then_some(())?;
+        Some(Self {
+            salt: Salt {
+                bytes: salt,
+                iterations,
+            },
+            stored_key: STANDARD.decode(stored_key).ok()?.try_into().ok()?,
+            server_key: STANDARD.decode(server_key).ok()?.try_into().ok()?,
+        })
+    }
+
+    /// As the directory keeps them.
+    fn to_value(&self) -> String {
+        let (salt, stored) = (STANDARD.encode(&self.salt.bytes), STANDARD.encode(self.stored_key));
+        let server = STANDARD.encode(self.server_key);
+        format!("{}:{salt}${stored}:{server}", self.salt.iterations)
+    }
+
+    /// Whether they are the keys of `password`. Compares in constant time.
+    pub(super) fn are_of(&self, password: &[u8]) -> bool {
+        let other = Self::derive(password, self.salt.clone());
+        constant_time::verify_slices_are_equal(&other.stored_key, &self.stored_key).is_ok()
+    }
+}
+
+/// All outputs here have one length, that of SHA-256; a shorter one would leave zeros, a longer one be cut.
+fn sized(output: &[u8]) -> [u8; KEY_BYTES] {
+    let mut key = [0; KEY_BYTES];
+    for (to, from) in key.iter_mut().zip(output) {
+        *to = *from;
+    }
+    key
+}
+
+#[cfg(test)]
+mod tests {
+    use super::*;
+
+    /// Of the exchange in RFC 7677 section 3, which the tests of sessions play.
+    const SALT: &str = "W22ZaJ0SNY7soEsUEjb6gQ==";
+
+    fn salt(iterations: u32) -> Salt {
+        Salt {
+            bytes: STANDARD.decode(SALT).expect("base64"),
+            iterations: NonZeroU32::new(iterations).expect("not zero"),
+        }
+    }
+
+    fn of_the_rfc() -> Keys {
+        Keys::derive(b"pencil", salt(4_096))
+    }
+
+    #[test]
+    fn keys_read_back_and_are_of_their_password_only() {
+        let keys = of_the_rfc();
+        let value = keys.to_value();
+        assert!(value.starts_with("4096:W22ZaJ0SNY7soEsUEjb6gQ==$"), "{value}");
+        assert_eq!(Keys::read(&value), Some(keys.clone()));
+        assert!(keys.are_of(b"pencil"));
+        assert!(!keys.are_of(b"Pencil"));
+    }
+
+    #[test]
+    fn rfc_4013_3_a_password_has_keys_as_typed_and_as_saslprep_maps_it() {
+        for (password, mapped) in [
+            ("I\u{ad}X", Some("IX")),
+            ("\u{aa}", Some("a")),
+            ("\u{2168}", Some("IX")),
+            ("USER", None),
+            ("gr\u{fc}n", None),
+            ("\u{627}1", None),
+            ("\u{ad}", None),
+        ] {
+            let forms = [password].into_iter().chain(mapped);
+            let expected = forms.map(|form| Keys::derive(form.as_bytes(), salt(4_096)));
+            assert!(Keys::among(&make(password, &salt(4_096))).eq(expected), "{password:?}");
+        }
+    }
+
+    #[test]
+    fn keys_with_more_rounds_than_clients_do_are_lacking() {
+        let mut keys = make("pencil", &salt(4_096));
+        assert!(!lacks_keys(&keys) && !lacks_keys(&[]));
+        keys[0].value = keys[0].value.replace("4096:", "100000:");
+        assert!(lacks_keys(&keys));
+        assert_eq!(Salt::for_keys_beside(&keys).iterations.get(), SCRAM_ITERATIONS);
+    }
+
+    #[test]
+    fn broken_values_do_not_count() {
+        let good = of_the_rfc().to_value();
+        let keys = good.split_once('$').expect("two halves").1;
+        for value in [
+            String::new(),
+            "4096".to_owned(),
+            good.replace("4096:", "0:"),
+            good.replace("4096:", "1000:"),
+            good.replace("4096:", "99999999:"),
+            format!("4096:$${keys}"),
+            format!("4096:{SALT}$AAAA:AAAA"),
+        ] {
+            assert_eq!(Keys::read(&value), None, "{value}");
+        }
+    }
+}

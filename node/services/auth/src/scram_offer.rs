@@ -1,0 +1,131 @@
+//! Whether SCRAM may be offered: only while every active account has keys for it (incident i20).
+//!
+//! From [`Level::APP_PASSWORDS`] on, every program makes such keys with each password. So a node reads all accounts once, and then
+//! follows only those that lacked keys. A connection reads one flag.
+
+use std::sync::atomic::{AtomicBool, Ordering};
+use std::sync::{Arc, OnceLock};
+
+use directory::{AccountState, AccountSummary, Directory, Read, Unavailable};
+use mail_model::{AccountId, Level};
+use node_base::worker::Worker;
+use tokio::time::sleep;
+
+use super::limits::{SCRAM_FIRST_LOOK_EVERY, SCRAM_LOOK_EVERY};
+use super::scram::{Salt, lacks_keys};
+use crate::Authenticator;
+
+/// See the module.
+#[derive(Default)]
+pub(super) struct ScramOffer {
+    /// What every node knows and no client does. It is set once the cluster is at the level.
+    secret: OnceLock<String>,
+    is_open: AtomicBool,
+}
+
+impl ScramOffer {
+    pub(super) fn is_open(&self) -> bool {
+        self.is_open.load(Ordering::Relaxed)
+    }
+
+    /// Whether the directory takes new keys for an old password.
+    pub(super) fn is_at_level(&self) -> bool {
+        self.secret.get().is_some()
+    }
+
+    /// A salt for a name without keys: the same at every node and at every time, as a real one is.
+    pub(super) fn invented_salt(&self, name: &str) -> Salt {
+        let secret = self.secret.get().map_or("", String::as_str);
+        Salt::derived(format!("{secret}\0{name}").as_bytes())
+    }
+
+    /// Brings the flag up to date. `lacking` has the accounts without keys from one call to the next. Returns whether the cluster
+    /// is founded.
+    pub(super) async fn look(
+        &self,
+        directory: &Directory,
+        lacking: &mut Option<Vec<AccountId>>,
+    ) -> Result<bool, Unavailable> {
+        if lacking.is_none() {
+            let topology = directory.topology(Read::Local).await?;
+            let Some(cluster) = topology.map(|topology| topology.cluster) else {
+                return Ok(false);
+            };
+            if cluster.level < Level::APP_PASSWORDS {
+                return Ok(true);
+            }
+            // It is sealed with random bytes, and never changes.
+            let sealed = directory.sealed_authority_key(Read::Local).await?.unwrap_or_default();
+            self.secret.get_or_init(|| format!("{}{sealed}", cluster.id));
+            *lacking = Some(all_without_scram(directory).await?);
+        }
+        let is_held_back = has_active(directory, lacking.get_or_insert_default()).await?;
+        self.is_open.store(!is_held_back, Ordering::Relaxed);
+        Ok(true)
+    }
+}
+
+/// Whether one of `lacking` is active and still lacks keys. Forgets those on the way that have keys by now, or are gone.
+async fn has_active(directory: &Directory, lacking: &mut Vec<AccountId>) -> Result<bool, Unavailable> {
+    for at in (0..lacking.len()).rev() {
+        let account = directory.account(lacking[at], Read::Local).await?;
+        match account.filter(|account| lacks_keys(&account.credentials)) {
+            Some(account) if account.state == AccountState::Active => return Ok(true),
+            Some(_) => {}
+            None => {
+                lacking.swap_remove(at);
+            }
+        }
+    }
+    Ok(false)
+}
+
+async fn all_without_scram(directory: &Directory) -> Result<Vec<AccountId>, Unavailable> {
+    let (mut all, mut after) = (Vec::new(), None);
+    loop {
+        let (found, next) = without_scram(directory, after, Read::Local).await?;
+        all.extend(found.iter().map(|summary| summary.account));
+        after = next;
+        if after.is_none() {
+            return Ok(all);
+        }
+    }
+}
+
+/// The accounts without keys in the page of accounts that follows `after`, and what the next page follows.
+pub async fn without_scram(
+    directory: &Directory,
+    after: Option<AccountId>,
+    read: Read,
+) -> Result<(Vec<AccountSummary>, Option<AccountId>), Unavailable> {
+    let page = directory.accounts(after, read).await?;
+    let next = page.rows.last().filter(|_| page.more).map(|last| last.account);
+    let mut found = Vec::new();
+    for summary in page.rows {
+        let account = directory.account(summary.account, Read::Local).await?;
+        if account.is_some_and(|account| lacks_keys(&account.credentials)) {
+            found.push(summary);
+        }
+    }
+    Ok((found, next))
+}
+
+/// Keeps the flag of a node up to date.
+pub struct ScramWatch(pub Arc<Authenticator>, pub Directory);
+
+impl Worker for ScramWatch {
+    const NAME: &'static str = "scram";
+
+    async fn work(&self) {
+        let (offer, directory, mut lacking) = (&self.0.scram, &self.1, None);
+        while offer.look(directory, &mut lacking).await != Ok(true) {
+            sleep(SCRAM_FIRST_LOOK_EVERY).await;
+        }
+        loop {
+            sleep(SCRAM_LOOK_EVERY).await;
+            if let Err(error) = offer.look(directory, &mut lacking).await {
+                tracing::debug!(%error, "the offer of SCRAM stays as it is");
+            }
+        }
+    }
+}

@@ -1,0 +1,163 @@
+//! What the tests of authentication share: a directory in memory with one account.
+
+use std::net::{IpAddr, Ipv4Addr};
+use std::sync::atomic::{AtomicU64, Ordering};
+
+use directory::testing::{SystemGroup, address, empty_group};
+use directory::{
+    ActivateAccount, AddAccount, AddDomain, Credential, Directory, DirectoryCommand, Found, NewNode, NewReplica,
+    NewShelf, SetCredentials,
+};
+use jsonwebtoken::jwk::Jwk;
+use jsonwebtoken::{Algorithm, EncodingKey, Header};
+use mail_model::{AccountId, ClusterId, Domain, GroupId, LevelMark, NodeId, ReplicaId, Secret, ShelfId};
+use serde_json::{Value, json};
+
+use super::authenticator::{Authenticator, LoggedIn, LoginError};
+
+#[cfg(test)]
+pub(super) const HOME: IpAddr = IpAddr::V4(Ipv4Addr::new(192, 0, 2, 1));
+#[cfg(test)]
+pub(super) const TRAIN: IpAddr = IpAddr::V4(Ipv4Addr::new(198, 51, 100, 7));
+
+pub(super) fn secret(text: &str) -> Secret {
+    Secret::new(text.to_owned())
+}
+
+/// A wrong password that nobody has tried yet.
+#[cfg(test)]
+pub(super) fn another_guess() -> Secret {
+    static NEXT: AtomicU64 = AtomicU64::new(0);
+    Secret::new(NEXT.fetch_add(1, Ordering::Relaxed).to_string())
+}
+
+/// A private key of an issuer of tokens.
+pub struct Signer {
+    id: &'static str,
+    key: EncodingKey,
+}
+
+impl Signer {
+    pub fn new(id: &'static str) -> Self {
+        let key = EncodingKey::from_ec_der(&rcgen::KeyPair::generate().expect("a key").serialize_der());
+        Self { id, key }
+    }
+
+    /// The claims of a valid token for the audience `mail`.
+    pub fn claims(issuer: &str, email: &str) -> Value {
+        let exp = jsonwebtoken::get_current_timestamp() + 3_600;
+        json!({ "iss": issuer, "aud": "mail", "exp": exp, "email": email })
+    }
+
+    pub fn jwk(&self) -> Value {
+        let mut jwk = Jwk::from_encoding_key(&self.key, Algorithm::ES256).expect("a public key");
+        jwk.common.key_id = Some(self.id.to_owned());
+        json!(jwk)
+    }
+
+    pub fn sign(&self, claims: &Value) -> String {
+        let mut header = Header::new(Algorithm::ES256);
+        header.kid = Some(self.id.to_owned());
+        jsonwebtoken::encode(&header, claims, &self.key).expect("signs")
+    }
+}
+
+impl Authenticator {
+    /// Does what the worker for SCRAM does, once. `lacking` is what that keeps between its looks.
+    pub async fn look_for_scram(&self, directory: &Directory, lacking: &mut Option<Vec<AccountId>>) {
+        assert_eq!(self.scram.look(directory, lacking).await, Ok(true));
+    }
+
+    /// Waits until what log-ins have left to be stored is stored.
+    pub async fn errands_done(&self) {
+        let mut running = self.errands.running.subscribe();
+        running.wait_for(|running| running.is_empty()).await.expect("it lives");
+    }
+}
+
+/// A cluster of one node whose one account is Ann's.
+pub struct Cluster {
+    #[cfg_attr(not(test), expect(dead_code, reason = "only the tests of this crate read it"))]
+    pub(super) client: SystemGroup,
+    pub(super) directory: Directory,
+    pub authenticator: Authenticator,
+    pub(super) ann: AccountId,
+}
+
+impl Cluster {
+    pub async fn with_ann(password: &str) -> Self {
+        let client = empty_group();
+        let directory = Directory::new(client.clone());
+        let authenticator = Authenticator::new(directory.clone()).expect("random");
+        let mut cluster = Self {
+            client,
+            directory,
+            authenticator,
+            ann: AccountId(0),
+        };
+        cluster.change(founding()).await;
+        let domain = Domain::new("a.org").expect("a domain");
+        cluster.change(AddDomain { domain }).await;
+        let account = cluster.add_unfinished("ann@a.org", password).await;
+        cluster.change(ActivateAccount { account }).await;
+        cluster.ann = account;
+        cluster
+    }
+
+    async fn make(&self, password: &str) -> Vec<Credential> {
+        let password = secret(password);
+        self.authenticator.make_credentials(&password).await.expect("made")
+    }
+
+    pub(super) async fn change(&self, command: impl Into<DirectoryCommand>) {
+        self.directory.change(command).await.expect("taken");
+    }
+
+    pub(super) async fn add_unfinished(&self, name: &str, password: &str) -> AccountId {
+        let command = AddAccount {
+            address: address(name),
+            credentials: self.make(password).await,
+            quota_bytes: None,
+        };
+        self.directory.add_account(command).await.expect("added").account
+    }
+
+    pub async fn set_password(&self, password: &str) {
+        let (account, credentials) = (self.ann, self.make(password).await);
+        self.change(SetCredentials { account, credentials }).await;
+    }
+
+    #[cfg(test)]
+    pub(super) async fn log_in(&self, name: &str, password: &str) -> Result<LoggedIn, LoginError> {
+        self.authenticator.log_in(name, &secret(password), HOME).await
+    }
+}
+
+/// One node with one shelf, and a mail group beside the system group.
+pub fn founding() -> Found {
+    let (node, shelf) = (NodeId([1; 16]), ShelfId([2; 16]));
+    let replica = |group: u32| NewReplica {
+        id: ReplicaId(u64::from(group) + 1),
+        group: GroupId(group),
+        shelf,
+        learner: false,
+    };
+    Found {
+        cluster: ClusterId([7; 16]),
+        version: 1,
+        nodes: vec![NewNode {
+            id: node,
+            name: "n1".to_owned(),
+        }],
+        shelves: vec![NewShelf {
+            id: shelf,
+            node,
+            name: "shelf1".to_owned(),
+        }],
+        groups: vec![GroupId(0), GroupId(1)],
+        replicas: vec![replica(0), replica(1)],
+        sealed_authority_key: Some("sealed".to_owned()),
+        level: LevelMark::default(),
+        policy: None,
+    }
+}

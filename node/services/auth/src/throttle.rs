@@ -1,0 +1,328 @@
+//! Slows the guessing of passwords, and stops it. Pure: the caller passes the time.
+//!
+//! | what is counted | for how long | what it leads to |
+//! |---|---|---|
+//! | failures of a network, and of an account | minutes | a delay; a second at most for a known client |
+//! | failures of a network at one account | a day | no more attempts from there at that account |
+//! | failures of a network, and of an account | a day | clients that are not known reach that stop sooner |
+//!
+//! Invariants
+//! - Only failures at the same account from the same network stop an attempt. So a guesser locks out no neighbour, and no owner who
+//!   is elsewhere. A new password ends the stop.
+//! - Networks count at three sizes. One that is over its own allowance adds nothing more to the wider ones.
+//! - The same wrong password counts once a day: a forgotten phone is no guesser.
+
+use std::collections::HashMap;
+use std::hash::Hash;
+use std::time::{Duration, Instant};
+
+use mail_model::AccountId;
+use net::client_network::ClientNetwork;
+
+use super::limits::{
+    ACCOUNT_DAILY_FAILURES, ACCOUNT_DELAY_MAX, ACCOUNT_FAILURES_FREE, DELAY_FIRST, FAILURE_DECAY, FAILURES_MAX,
+    GUESSES_MAX, KNOWN_DELAY_MAX, KNOWN_GUESSES_MAX, METERS_MAX, NETWORK_DAILY_FAILURES, NETWORK_DELAY_MAX,
+    NETWORK_FAILURES_FREE, SUSPECT_GUESSES_MAX, WIDER_FACTOR,
+};
+use super::tally::{Tally, keep_higher_half};
+
+/// Whom an attempt is aimed at.
+#[derive(Clone, Copy, Debug, PartialEq, Eq, Hash)]
+pub(super) enum Aim {
+    /// By whichever of its names, with the version of its credentials.
+    Account(AccountId, u64),
+    /// A name of nobody, as a hash: names come from strangers and have no bound worth the memory.
+    Unknown(u64),
+}
+
+/// How far whoever attempts to log in is to be trusted. Those of one standing wait among themselves, and no crowd of another
+/// is in their way.
+#[derive(Clone, Copy, Debug, PartialEq, Eq)]
+pub(super) enum Standing {
+    /// Has logged in to this account from this network lately.
+    Known,
+    /// From a network with few failures.
+    Unremarkable,
+    /// From a network with more.
+    Conspicuous,
+}
+
+/// One attempt to log in.
+#[derive(Clone, Copy)]
+pub(super) struct Attempt {
+    /// Where it comes from, the narrowest first.
+    pub(super) networks: [ClientNetwork; 3],
+    pub(super) aim: Aim,
+    /// A keyed hash of aim, name and password.
+    pub(super) guess: u64,
+    /// Whether the account has logged in from there lately.
+    pub(super) is_known: bool,
+}
+
+impl Attempt {
+    /// Each network with its allowance, if that of the narrowest one is `narrowest`.
+    fn allowances(&self, narrowest: u32) -> impl Iterator<Item = (ClientNetwork, u32)> {
+        let allowances = (0..).map(move |size| narrowest * WIDER_FACTOR.pow(size));
+        self.networks.into_iter().zip(allowances)
+    }
+
+    /// Calls `add` for each network, up to the first whose sum is then over its allowance.
+    fn count(&self, narrowest: u32, mut add: impl FnMut(ClientNetwork) -> u32) {
+        for (network, allowance) in self.allowances(narrowest) {
+            if add(network) > allowance {
+                break;
+            }
+        }
+    }
+}
+
+#[derive(Default)]
+pub(super) struct Throttle {
+    networks: Meters<ClientNetwork>,
+    aims: Meters<Aim>,
+    networks_today: Tally<ClientNetwork>,
+    aims_today: Tally<Aim>,
+    pairs_today: Tally<(ClientNetwork, Aim)>,
+    wrong: Tally<u64>,
+}
+
+impl Throttle {
+    pub(super) fn standing(&self, attempt: &Attempt, now: Instant) -> Standing {
+        if attempt.is_known {
+            Standing::Known
+        } else if self.network_delay(attempt, now).is_zero() {
+            Standing::Unremarkable
+        } else {
+            Standing::Conspicuous
+        }
+    }
+
+    /// How long an attempt waits before its password is checked.
+    pub(super) fn delay(&self, attempt: &Attempt, now: Instant) -> Duration {
+        let by_aim = delay(
+            self.aims.level(&attempt.aim, now),
+            ACCOUNT_FAILURES_FREE,
+            ACCOUNT_DELAY_MAX,
+        );
+        let most = if attempt.is_known {
+            KNOWN_DELAY_MAX
+        } else {
+            NETWORK_DELAY_MAX
+        };
+        self.network_delay(attempt, now).max(by_aim).min(most)
+    }
+
+    fn network_delay(&self, attempt: &Attempt, now: Instant) -> Duration {
+        let of = |(network, free)| delay(self.networks.level(&network, now), free, NETWORK_DELAY_MAX);
+        attempt
+            .allowances(NETWORK_FAILURES_FREE)
+            .map(of)
+            .max()
+            .unwrap_or_default()
+    }
+
+    /// Whether this very password was wrong before.
+    pub(super) fn is_repetition(&self, attempt: &Attempt, now: Instant) -> bool {
+        self.wrong.get(&attempt.guess, now) > 0
+    }
+
+    /// Whether the guesses from there at that account are used up for today.
+    pub(super) fn is_stopped(&self, attempt: &Attempt, now: Instant) -> bool {
+        let is_used_up = |(network, most)| self.pairs_today.get(&(network, attempt.aim), now) >= most;
+        if attempt.is_known {
+            return is_used_up((attempt.networks[0], KNOWN_GUESSES_MAX));
+        }
+        let is_over = |(network, most)| self.networks_today.get(&network, now) >= most;
+        let is_suspect = self.aims_today.get(&attempt.aim, now) >= ACCOUNT_DAILY_FAILURES
+            || attempt.allowances(NETWORK_DAILY_FAILURES).any(is_over);
+        let most = if is_suspect { SUSPECT_GUESSES_MAX } else { GUESSES_MAX };
+        attempt.allowances(most).any(is_used_up)
+    }
+
+    /// Counts a wrong password. Returns true once a day for an account at which somebody guesses. No success takes a failure back:
+    /// else whoever has one account could clear the way to another.
+    pub(super) fn failed(&mut self, attempt: &Attempt, now: Instant) -> bool {
+        if self.wrong.add(attempt.guess, now) > 1 {
+            return false;
+        }
+        let aim = attempt.aim;
+        attempt.count(NETWORK_FAILURES_FREE, |network| self.networks.add(network, now));
+        attempt.count(NETWORK_DAILY_FAILURES, |network| self.networks_today.add(network, now));
+        attempt.count(GUESSES_MAX, |network| self.pairs_today.add((network, aim), now));
+        self.aims.add(aim, now);
+        self.aims_today.add(aim, now) == GUESSES_MAX
+    }
+}
+
+fn delay(level: u32, free: u32, most: Duration) -> Duration {
+    let Some(over) = level.checked_sub(free + 1) else {
+        return Duration::ZERO;
+    };
+    let factor = 1u32.checked_shl(over).unwrap_or(u32::MAX);
+    DELAY_FIRST.checked_mul(factor).map_or(most, |delay| delay.min(most))
+}
+
+/// Failures that leak away, one per [`FAILURE_DECAY`].
+struct Meters<K> {
+    meters: HashMap<K, Meter>,
+}
+
+#[derive(Clone, Copy)]
+struct Meter {
+    failures: u32,
+    /// When `failures` was right.
+    at: Instant,
+}
+
+impl Meter {
+    fn level(&self, now: Instant) -> u32 {
+        let forgotten = now.saturating_duration_since(self.at).as_secs() / FAILURE_DECAY.as_secs();
+        self.failures
+            .saturating_sub(u32::try_from(forgotten).unwrap_or(u32::MAX))
+    }
+}
+
+impl<K> Default for Meters<K> {
+    fn default() -> Self {
+        Self { meters: HashMap::new() }
+    }
+}
+
+impl<K: Copy + Eq + Hash> Meters<K> {
+    fn level(&self, key: &K, now: Instant) -> u32 {
+        self.meters.get(key).map_or(0, |meter| meter.level(now))
+    }
+
+    /// Counts one more, and returns the level.
+    fn add(&mut self, key: K, now: Instant) -> u32 {
+        if self.meters.len() >= METERS_MAX && !self.meters.contains_key(&key) {
+            keep_higher_half(&mut self.meters, |meter| meter.level(now));
+        }
+        let failures = self.level(&key, now).saturating_add(1).min(FAILURES_MAX);
+        self.meters.insert(key, Meter { failures, at: now });
+        failures
+    }
+}
+
+#[cfg(test)]
+mod tests {
+    use super::super::limits::TALLY_AGE;
+    use super::*;
+
+    const ANN: Aim = Aim::Account(AccountId(1), 1);
+    const BOB: Aim = Aim::Account(AccountId(2), 1);
+
+    fn from(address: &str, aim: Aim) -> Attempt {
+        Attempt {
+            networks: ClientNetwork::all_of(address.parse().expect("an address")),
+            aim,
+            guess: 0,
+            is_known: false,
+        }
+    }
+
+    fn known(attempt: Attempt) -> Attempt {
+        Attempt {
+            is_known: true,
+            ..attempt
+        }
+    }
+
+    /// A throttle whose time stands still.
+    struct Rig {
+        throttle: Throttle,
+        now: Instant,
+        guesses: u64,
+    }
+
+    impl Rig {
+        fn new() -> Self {
+            Self {
+                throttle: Throttle::default(),
+                now: Instant::now(),
+                guesses: 0,
+            }
+        }
+
+        /// Tries different passwords, and returns how many were checked.
+        fn guess(&mut self, mut attempt: Attempt, times: u32) -> u32 {
+            for checked in 0..times {
+                if self.throttle.is_stopped(&attempt, self.now) {
+                    return checked;
+                }
+                self.guesses += 1;
+                attempt.guess = self.guesses;
+                self.throttle.failed(&attempt, self.now);
+            }
+            times
+        }
+
+        /// The delay, unless the attempt is stopped.
+        fn wait(&self, attempt: Attempt) -> Option<Duration> {
+            (!self.throttle.is_stopped(&attempt, self.now)).then(|| self.throttle.delay(&attempt, self.now))
+        }
+    }
+
+    #[test]
+    fn a_few_mistakes_cost_nothing_then_each_doubles_the_delay_and_time_takes_them_back() {
+        let (mut rig, home) = (Rig::new(), from("192.0.2.1", ANN));
+        let rising = [ACCOUNT_FAILURES_FREE, 1, 1, 1, 1, 1].map(|times| {
+            rig.guess(home, times);
+            rig.wait(home).unwrap().as_millis()
+        });
+        assert_eq!(rising, [0, 250, 500, 1_000, 2_000, 2_000]);
+        let later = |times| rig.throttle.delay(&home, rig.now + FAILURE_DECAY * times).as_millis();
+        assert_eq!([3, 4, 5].map(later), [500, 250, 0]);
+    }
+
+    #[test]
+    fn a_guesser_is_stopped_for_a_day_or_until_there_is_a_new_password() {
+        let (mut rig, guesser) = (Rig::new(), from("192.0.2.1", ANN));
+        assert_eq!(rig.guess(guesser, 86_400), GUESSES_MAX);
+        assert!(rig.wait(from("192.0.2.1", BOB)).is_some(), "a neighbour");
+        assert_eq!(rig.wait(from("192.0.2.2", ANN)), Some(ACCOUNT_DELAY_MAX));
+        assert!(rig.wait(from("192.0.2.1", Aim::Account(AccountId(1), 2))).is_some());
+        assert_eq!(rig.guess(known(guesser), 86_400), KNOWN_GUESSES_MAX - GUESSES_MAX);
+        rig.now += TALLY_AGE;
+        assert_eq!(rig.wait(guesser), Some(Duration::ZERO));
+    }
+
+    #[test]
+    fn a_site_with_many_networks_gains_little() {
+        let mut rig = Rig::new();
+        let guesses = (0..1_000).map(|net| rig.guess(from(&format!("2001:db8:1:{net}::1"), ANN), 1));
+        assert_eq!(guesses.sum::<u32>(), WIDER_FACTOR * GUESSES_MAX);
+        assert_eq!(rig.wait(from("2001:db8:1:ffff::1", BOB)), Some(NETWORK_DELAY_MAX));
+        assert_eq!(rig.wait(from("2001:db8:2::1", BOB)), Some(Duration::ZERO));
+    }
+
+    #[test]
+    fn guessers_from_everywhere_get_few_tries_each_and_do_not_stop_the_owner() {
+        let (mut rig, home) = (Rig::new(), from("192.0.2.1", ANN));
+        let guesses: Vec<_> = (0..200)
+            .map(|net| rig.guess(from(&format!("10.{net}.0.1"), ANN), 100))
+            .collect();
+        assert_eq!(guesses.last(), Some(&SUSPECT_GUESSES_MAX));
+        assert_eq!(rig.wait(home), Some(ACCOUNT_DELAY_MAX));
+        assert_eq!(rig.wait(known(home)), Some(KNOWN_DELAY_MAX));
+        assert_eq!(rig.wait(from("192.0.2.1", BOB)), Some(Duration::ZERO));
+    }
+
+    #[test]
+    fn a_network_that_tries_many_names_gets_few_tries_at_each_and_pushes_out_no_count() {
+        let (mut rig, bad) = (Rig::new(), |aim| from("203.0.113.1", aim));
+        rig.guess(bad(ANN), 10);
+        for name in 0..METERS_MAX as u64 + 50 {
+            rig.guess(bad(Aim::Unknown(name)), 1);
+        }
+        assert!(rig.throttle.aims.meters.len() <= METERS_MAX);
+        assert_eq!(rig.throttle.aims.level(&ANN, rig.now), 10);
+        let attempts = [bad(BOB), known(bad(BOB)), from("203.0.113.2", BOB)];
+        let standings = attempts.map(|attempt| rig.throttle.standing(&attempt, rig.now));
+        assert_eq!(
+            standings,
+            [Standing::Conspicuous, Standing::Known, Standing::Unremarkable]
+        );
+        assert_eq!(rig.guess(bad(BOB), 100), SUSPECT_GUESSES_MAX);
+    }
+}

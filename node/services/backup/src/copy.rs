@@ -1,0 +1,97 @@
+//! Copies the history of a group from a replica of this node into an archive.
+
+use archive::limits::SEGMENT_BYTES;
+use archive::{ArchiveError, BaseStart, SegmentName, Writer};
+use mail_model::{GroupId, LogPosition};
+use replication::{Frozen, ShelfError, Tap, TapError};
+
+use super::limits::BASE_BLOBS_AT_ONCE;
+
+/// Why something was not archived.
+#[derive(Clone, Debug, thiserror::Error)]
+pub enum CopyError {
+    /// The replica did not give it.
+    #[error(transparent)]
+    Tap(#[from] TapError),
+    /// The archive did not take it.
+    #[error(transparent)]
+    Archive(#[from] ArchiveError),
+}
+
+impl From<ShelfError> for CopyError {
+    fn from(error: ShelfError) -> Self {
+        Self::Tap(error.into())
+    }
+}
+
+/// Archives the next segment after a position. Returns the new position and the bytes added, or `None` if no entry follows.
+///
+/// # Errors
+/// See [`CopyError`].
+pub async fn archive_entries(
+    tap: &Tap,
+    writer: &Writer,
+    after: LogPosition,
+) -> Result<Option<(LogPosition, u64)>, CopyError> {
+    let Some(next) = tap.entries_after(after, SEGMENT_BYTES).await? else {
+        return Ok(None);
+    };
+    let name = SegmentName {
+        last: next.last,
+        after: after.entry,
+        first_ms: next.first_ms,
+    };
+    Ok(Some((
+        next.last,
+        writer.segment(tap.group(), name, next.entries).await?,
+    )))
+}
+
+/// Archives a frozen state as a base, and returns the bytes added. `groups` and `ends_gap` are those of [`BaseStart`].
+/// After each step it tells `progress` the bytes added so far.
+///
+/// # Errors
+/// See [`CopyError`].
+pub async fn archive_base(
+    tap: &Tap,
+    writer: &Writer,
+    mut state: Frozen,
+    groups: Vec<GroupId>,
+    ends_gap: bool,
+    progress: impl Fn(u64) + Sync,
+) -> Result<u64, CopyError> {
+    let start = BaseStart {
+        group: tap.group(),
+        position: state.position,
+        level: state.level.clone(),
+        groups,
+        ends_gap,
+    };
+    let mut base = writer.base(start, &|| progress(0)).await?;
+    while let Some(rows) = state.next_rows().await? {
+        base.add_rows(rows).await?;
+        progress(base.added_bytes());
+    }
+    let lacking = base.add_known_blobs(&state.blobs().await?);
+    let (lost, lacking): (Vec<_>, Vec<_>) = lacking.into_iter().partition(|index| base.was_lost(*index));
+    let mut is_replica_away = false;
+    for index in lost {
+        // Every replica has answered for it once. So one that is away now does not hold up the base.
+        let records = match is_replica_away {
+            true => Err(TapError::Unreachable(index)),
+            false => tap.blobs(&state, &[index]).await,
+        };
+        is_replica_away = matches!(records, Err(TapError::Unreachable(_)));
+        let records = if is_replica_away { vec![(index, None)] } else { records? };
+        base.add_blobs(records).await?;
+        progress(base.added_bytes());
+    }
+    let mut left = &lacking[..];
+    while !left.is_empty() {
+        let records = tap.blobs(&state, &left[..left.len().min(BASE_BLOBS_AT_ONCE)]).await?;
+        left = &left[records.len()..];
+        base.add_blobs(records).await?;
+        progress(base.added_bytes());
+    }
+    Ok(base.finish().await?)
+}

@@ -1,0 +1,313 @@
+//! The tasks that write to the archive for one group.
+//!
+//! Invariants
+//! - A job shows a position or a base only once its file is durable. The exception is a position that the directory has taken by
+//!   [`ResumeBackupLog`], and so knows to need a base.
+//! - The log up to a base is archived before that base, or the base says that it ends a gap.
+//! - A job may be dropped at any moment.
+
+use std::sync::Arc;
+
+use archive::{ArchiveError, Writer};
+use directory::{BackupBase, ChangeError, Directory, GroupBackup, ResumeBackupLog};
+use mail_model::{GroupId, LogPosition, ReplicaId};
+use membership::context::NodeContext;
+use node_base::clock::now_ms;
+use node_base::events::EventKind;
+use replication::{Frozen, GroupClient, Tap, TapError};
+use tokio::sync::{Notify, watch};
+use tokio::time::{Instant, sleep, timeout};
+use tokio_util::task::AbortOnDropHandle;
+
+use super::limits::{BACKUP_CATCH_UP_WITHIN, BACKUP_PAUSE};
+use super::plan::Lost;
+use super::{CopyError, Target, archive_base, archive_entries};
+
+/// What all jobs for one place share.
+pub(super) struct Site {
+    pub(super) local: Arc<NodeContext>,
+    pub(super) directory: Directory,
+    pub(super) epoch_ms: u64,
+    /// Or why this node has none.
+    pub(super) target: Result<Target, String>,
+    /// Tells the worker that a job has ended.
+    pub(super) ended: Arc<Notify>,
+}
+
+/// What a job is to do.
+pub(super) enum Task {
+    /// Archive the entries that follow a position.
+    Log {
+        after: LogPosition,
+        /// Whether the attempt before has failed.
+        is_retry: bool,
+    },
+    /// Archive the log up to now, and then a base.
+    Base(Box<BaseTask>),
+    /// Find out whether an earlier failure is over.
+    Probe,
+}
+
+/// See [`Task::Base`].
+pub(super) struct BaseTask {
+    pub(super) row: GroupBackup,
+    pub(super) groups: Vec<GroupId>,
+    pub(super) accepts_gap: bool,
+}
+
+/// Why a job has not done its task.
+#[derive(Clone, Debug)]
+pub(super) enum Stop {
+    /// The entries after this position are not here.
+    Lost(Lost, LogPosition),
+    /// In words for an administrator.
+    Failed(String),
+}
+
+impl From<CopyError> for Stop {
+    fn from(error: CopyError) -> Self {
+        match error {
+            CopyError::Archive(error) => error.into(),
+            CopyError::Tap(error) => Self::Failed(error.to_string()),
+        }
+    }
+}
+
+impl From<ArchiveError> for Stop {
+    fn from(error: ArchiveError) -> Self {
+        Self::Failed(match error {
+            ArchiveError::NoArchive => format!("{error}: is its disk mounted?"),
+            ArchiveError::Fault(_) => format!("{error}: holdfast backup check says what to do"),
+            _ => error.to_string(),
+        })
+    }
+}
+
+/// How far a job is.
+#[derive(Clone, Debug)]
+pub(super) struct Progress {
+    pub(super) archived: Option<LogPosition>,
+    pub(super) base: Option<BackupBase>,
+    pub(super) added_bytes: u64,
+    /// Whether it may still write segments.
+    pub(super) writes_log: bool,
+    /// Whether it has begun the log anew. Then its base is needed, whatever the directory showed last.
+    pub(super) has_resumed: bool,
+    /// When it last got further.
+    pub(super) stepped: Instant,
+    pub(super) outcome: Option<Result<(), Stop>>,
+}
+
+/// A running task. Dropping it ends the task, and lets go of its replicas.
+pub(super) struct Job {
+    pub(super) began: Instant,
+    /// The latest run then.
+    pub(super) run_ms: u64,
+    pub(super) is_probe: bool,
+    pub(super) replicas: Vec<ReplicaId>,
+    progress: watch::Receiver<Progress>,
+    task: AbortOnDropHandle<()>,
+}
+
+impl Job {
+    /// `taps` are the replicas of one group on this node, by rank, and at least one.
+    pub(super) fn start(site: Arc<Site>, taps: Vec<Tap>, run_ms: u64, task: Task) -> Self {
+        let (began, is_probe) = (Instant::now(), matches!(task, Task::Probe));
+        let (sender, progress) = watch::channel(Progress {
+            archived: None,
+            base: None,
+            added_bytes: 0,
+            writes_log: !is_probe,
+            has_resumed: false,
+            stepped: began,
+            outcome: None,
+        });
+        let replicas = taps.iter().map(Tap::replica).collect();
+        let work = Work {
+            site,
+            taps,
+            run_ms,
+            progress: sender,
+        };
+        let task = AbortOnDropHandle::new(tokio::spawn(async move {
+            let outcome = Box::pin(work.run(task)).await;
+            work.step(|progress| progress.outcome = Some(outcome));
+            work.site.ended.notify_one();
+        }));
+        Self {
+            began,
+            run_ms,
+            is_probe,
+            replicas,
+            progress,
+            task,
+        }
+    }
+
+    pub(super) fn progress(&self) -> Progress {
+        let has_ended = self.task.is_finished();
+        let mut progress = self.progress.borrow().clone();
+        if has_ended && progress.outcome.is_none() {
+            progress.outcome = Some(Err(Stop::Failed("a task of the backup has panicked".to_owned())));
+        }
+        progress
+    }
+}
+
+struct Work {
+    site: Arc<Site>,
+    taps: Vec<Tap>,
+    run_ms: u64,
+    progress: watch::Sender<Progress>,
+}
+
+impl Work {
+    async fn run(&self, task: Task) -> Result<(), Stop> {
+        let target = self.site.target.as_ref().map_err(|why| Stop::Failed(why.clone()))?;
+        match task {
+            Task::Probe => Ok(target.prove().await?),
+            Task::Base(task) => self.base(target, *task).await,
+            Task::Log { after, is_retry } => {
+                let (writer, applied) = (target.writer().await?.1, self.taps[0].applied());
+                let outcome = self.log(&writer, after, |last| last.entry.index >= applied).await;
+                if is_retry && matches!(outcome, Err(Stop::Failed(_))) {
+                    self.note_stall(&writer, after).await;
+                }
+                outcome
+            }
+        }
+    }
+
+    /// Records in the archive that the log of this group ends early. If the cluster is lost now, nothing else shows that.
+    async fn note_stall(&self, writer: &Writer, after: LogPosition) {
+        let end = self.progress.borrow().archived.unwrap_or(after);
+        if let Err(error) = writer.note_stall(self.taps[0].group(), end).await {
+            tracing::debug!(%error, "failed to record a stalled log in the archive, will retry");
+        }
+    }
+
+    fn step(&self, change: impl FnOnce(&mut Progress)) {
+        self.progress.send_modify(|progress| {
+            progress.stepped = Instant::now();
+            change(progress);
+        });
+    }
+
+    /// Archives segments until one is far enough, or no entry follows.
+    async fn log(
+        &self,
+        writer: &Writer,
+        mut after: LogPosition,
+        is_far: impl Fn(LogPosition) -> bool,
+    ) -> Result<(), Stop> {
+        let mut taps = self.taps.iter().peekable();
+        while let Some(&tap) = taps.peek() {
+            match archive_entries(tap, writer, after).await {
+                Ok(None) => return Ok(()),
+                Ok(Some((last, bytes))) => {
+                    after = last;
+                    self.step(|it| (it.archived, it.added_bytes) = (Some(last), it.added_bytes + bytes));
+                    if is_far(last) {
+                        return Ok(());
+                    }
+                }
+                Err(CopyError::Tap(TapError::Purged)) => _ = taps.next(),
+                Err(CopyError::Tap(TapError::Recovered)) => return Err(Stop::Lost(Lost::Recovered, after)),
+                Err(error) => return Err(error.into()),
+            }
+        }
+        Err(Stop::Lost(Lost::Purged, after))
+    }
+
+    async fn base(&self, target: &Target, task: BaseTask) -> Result<(), Stop> {
+        let (tap, row, began_ms) = (&self.taps[0], &task.row, now_ms());
+        let (archive, writer) = target.writer().await?;
+        // An archive that the cluster has written before goes on where it ends.
+        let after = match row.archived {
+            None => archive.history(tap.group()).await?.latest(),
+            known => known,
+        };
+        // That also writes a copy of the label that is lost. While the place takes nothing, neither an entry nor a gap is of use.
+        target.prove().await?;
+        let state = self.freeze(row).await?;
+        let (position, level) = (state.position, state.level.level);
+        let broken = match after {
+            None => Some(None),
+            Some(after) if after >= position => None,
+            Some(after) => match self.log(&writer, after, |last| last >= position).await {
+                Ok(()) => None,
+                Err(Stop::Lost(lost, end)) if lost == Lost::Recovered || task.accepts_gap || row.archived.is_none() => {
+                    Some(Some((lost, end)))
+                }
+                Err(stop) => return Err(stop),
+            },
+        };
+        if let Some(gap) = broken
+            && !self.resume(gap, row, position).await?
+        {
+            return Ok(());
+        }
+        self.step(|it| (it.archived, it.writes_log) = (it.archived.max(after), false));
+        let log_bytes = self.progress.borrow().added_bytes;
+        let ends_gap = row.has_open_gap() || broken.flatten().is_some();
+        let told = |bytes| self.step(|it| it.added_bytes = log_bytes + bytes);
+        let base = BackupBase {
+            added_bytes: log_bytes + archive_base(tap, &writer, state, task.groups, ends_gap, told).await?,
+            position,
+            level,
+            run_ms: self.run_ms,
+            began_ms,
+        };
+        self.step(|it| it.base = Some(base));
+        Ok(())
+    }
+
+    /// A state with all that was acknowledged until now. A group without a leader is backed up as this replica has it.
+    async fn freeze(&self, row: &GroupBackup) -> Result<Frozen, Stop> {
+        let (tap, replicator) = (&self.taps[0], &self.site.local.replicator);
+        let behind = || Stop::Failed("the replica here is behind its group".to_owned());
+        // A base is named by its position, and no file can be replaced. So an idle group needs a new position for a new base.
+        if !replicator.propose_nothing(tap.group(), BACKUP_CATCH_UP_WITHIN).await {
+            tracing::debug!(group = %tap.group(), "failed to append an empty entry before a base");
+        }
+        if let Ok(token) = replicator.read_index(tap.group(), BACKUP_CATCH_UP_WITHIN).await {
+            let caught_up = async {
+                while tap.applied().0 < token.0 {
+                    sleep(BACKUP_PAUSE).await;
+                }
+            };
+            timeout(BACKUP_CATCH_UP_WITHIN, caught_up).await.map_err(|_| behind())?;
+        }
+        let least = row.needs_base.max(row.base.map(|base| base.position.entry));
+        let state = tap.freeze().await.map_err(CopyError::from)?;
+        state
+            .filter(|state| Some(state.position.entry) >= least)
+            .ok_or_else(behind)
+    }
+
+    /// Has the log go on at a state. Returns false if another node has got further meanwhile.
+    async fn resume(&self, gap: Option<(Lost, LogPosition)>, row: &GroupBackup, at: LogPosition) -> Result<bool, Stop> {
+        let group = self.taps[0].group();
+        let command = ResumeBackupLog {
+            epoch_ms: self.site.epoch_ms,
+            group,
+            after: gap.map(|(_, end)| end),
+            at,
+        };
+        self.step(|it| it.has_resumed = true);
+        match self.site.directory.change(command).await {
+            Ok(_) => self.step(|it| it.archived = Some(at)),
+            Err(ChangeError::Rejected(_)) => return Ok(false),
+            Err(error) => return Err(Stop::Failed(error.to_string())),
+        }
+        if let Some((lost, _)) = gap.filter(|_| !row.has_open_gap()) {
+            let line = match lost {
+                Lost::Purged => format!("group {group}: its replicas no longer have the log"),
+                Lost::Recovered => format!("group {group}: it was recovered from an older replica"),
+            };
+            let text = "the archived log has a gap, which a new base will end".to_owned();
+            self.site.local.journal.note_in_series(EventKind::BackupGap, text, line);
+        }
+        Ok(true)
+    }
+}

@@ -1,0 +1,45 @@
+//! Backups of the groups, and restores from them (DESIGN D31). `docs/developer/backup.md` has the design.
+
+use std::sync::Arc;
+
+use cluster_config::limits::DELETED_TEXT_CHARS_MAX;
+use tokio::sync::watch;
+mod copy;
+mod duty;
+mod job;
+mod keeper;
+pub mod limits;
+mod missing;
+mod past;
+mod plan;
+mod readback;
+mod replay;
+mod report;
+mod restore;
+mod schedule;
+mod scratch;
+mod seed;
+mod survey;
+mod target;
+
+pub use self::copy::{CopyError, archive_base, archive_entries};
+pub use self::keeper::BackupKeeper;
+pub use self::past::{Past, PastError, PastGroup};
+pub use self::replay::check_by_replay;
+pub use self::report::{Seen, without_the_absent};
+pub use self::restore::{Job, LiveArchive, Restores};
+pub use self::schedule::{BackupScheduler, next_run_ms};
+pub use self::seed::Seeder;
+pub use self::survey::survey;
+pub use self::target::{Target, configured, wrappers};
+
+/// The latest state of the backup that this node has seen.
+pub type BackupStatus = watch::Sender<Arc<Seen>>;
+
+/// A header field as a report has it.
+pub fn one_line(text: &str) -> String {
+    let letters = text.chars().take(DELETED_TEXT_CHARS_MAX);
+    letters
+        .map(|letter| if letter.is_whitespace() { ' ' } else { letter })
+        .collect()
+}

@@ -1,0 +1,89 @@
+//! Reads the bodies of a past state, and finds out which the backup lacks and whose messages they are.
+//!
+//! Invariant: a damaged file costs only the pieces that are damaged.
+
+use std::sync::Arc;
+
+use archive::ArchiveError;
+use bytes::Bytes;
+use cluster_config::restored::Loss;
+use directory::AccountSummary;
+use futures::{StreamExt, TryStreamExt, stream};
+use mail_model::{GroupId, LogIndex, MailboxId};
+use mailstore::{Mailstore, Rejection};
+use replication::piece;
+
+use super::limits::{LACKING_NAMED_MAX, SEED_BLOBS_AT_ONCE, SEED_READS_AT_ONCE};
+use super::{Past, PastError, PastGroup};
+use crate::one_line;
+
+/// The records of some blobs.
+pub(super) struct Records {
+    /// `None` for one that the backup does not have whole.
+    pub(super) records: Vec<(LogIndex, Option<Bytes>)>,
+    /// Whether a file of the archive has a fault.
+    has_fault: bool,
+}
+
+/// Reads and checks the records of blobs.
+pub(super) async fn whole_records(past: &PastGroup, indexes: &[LogIndex]) -> Result<Records, PastError> {
+    let read = async |indexes: &[LogIndex]| match past.records(indexes).await {
+        Err(PastError::Archive(ArchiveError::Fault(_))) => Ok(None),
+        other => other.map(Some),
+    };
+    let mut records = read(indexes).await?.unwrap_or_default();
+    let has_fault = records.len() < indexes.len();
+    for index in &indexes[records.len()..] {
+        records.push(read(&[*index]).await?.and_then(|mut one| one.pop().flatten()));
+    }
+    let whole = |record: Option<Bytes>| record.filter(|record| piece::verify(record).is_ok());
+    let records = indexes.iter().copied().zip(records.into_iter().map(whole)).collect();
+    Ok(Records { records, has_fault })
+}
+
+/// Reads every body that the state of a mail group refers to. The loss says nothing of the group's log.
+pub(super) async fn lost_bodies(
+    group: GroupId,
+    past: &Arc<PastGroup>,
+    accounts: &[AccountSummary],
+) -> anyhow::Result<Loss> {
+    let blobs = past.state().freeze().await?.blobs().await?;
+    let reads = stream::iter(blobs.chunks(SEED_BLOBS_AT_ONCE)).map(|some| whole_records(past, some));
+    let (mut reads, mut loss) = (reads.buffered(SEED_READS_AT_ONCE), Loss::default());
+    while let Some(read) = reads.try_next().await? {
+        loss.missing_pieces += read.records.iter().filter(|(_, record)| record.is_none()).count() as u64;
+        loss.has_lost_files |= read.has_fault;
+    }
+    if loss.missing_pieces > 0 {
+        loss.has_lost_files |= past.lacking() > 0;
+        let store = Mailstore::new(Arc::new(Past::new([past.clone()])));
+        for account in accounts.iter().filter(|account| account.group == group) {
+            Box::pin(name_unreadable(&store, account, &mut loss.unreadable)).await?;
+        }
+        loss.unreadable.truncate(LACKING_NAMED_MAX);
+    }
+    Ok(loss)
+}
+
+/// Adds the unreadable messages of an account, until there are enough names.
+async fn name_unreadable(store: &Mailstore, of: &AccountSummary, names: &mut Vec<String>) -> anyhow::Result<()> {
+    let account = store.account(of.account, of.group);
+    let address = of.addresses.first().map(ToString::to_string).unwrap_or_default();
+    let mut next = Some((MailboxId(0), 1));
+    while let Some(from) = next.filter(|_| names.len() < LACKING_NAMED_MAX) {
+        let found = match account.find_unreadable(from).await {
+            // The directory may be archived further than this group.
+            Err(error) if error.rejection() == Some(Rejection::NoSuchAccount) => break,
+            found => found?,
+        };
+        for (folder, message) in found.messages {
+            let headline = account.headline_if_known(message.hot.body).await;
+            let (uid, from, subject) = (message.uid, one_line(&headline.from), one_line(&headline.subject));
+            names.push(format!(
+                "{address}: UID {uid} in {folder} cannot be read, from {from}: {subject}"
+            ));
+        }
+        next = found.next;
+    }
+    Ok(())
+}

@@ -1,0 +1,329 @@
+//! Groups as they were at a moment, made of an archive on a scratch shelf.
+//!
+//! The scratch shelf gets the rows of a base and the log after it. The bodies of the base stay in the archive until they are read.
+//! [`Past`] is a [`GroupClient`] that takes no change, so the usual handles of mail store and directory read it.
+
+use std::collections::BTreeMap;
+use std::io;
+use std::path::Path;
+use std::sync::Arc;
+use std::time::Duration;
+
+use archive::{ArchiveError, BaseReader, Gap, Reader, Route, Step};
+use bytes::Bytes;
+use directory::{AccountState, AccountSummary, Directory, DirectoryMachine, Read, Unavailable};
+use futures::{StreamExt, TryStreamExt, stream};
+use mail_model::{BlobId, ClusterId, GroupId, Level, LogIndex, LogPosition, NodeId, ReplicaId, ShelfId};
+use mailstore::MailMachine;
+use replication::{
+    Applied, BoxFuture, CheckedPiece, Command, Feed, GroupClient, Loading, ProposeError, QueryReply, ReadError, Replay,
+    ReplayError, ShelfError, StateMachine, Token, piece,
+};
+use shelf::{Opened, SharedPool, Shelf, ShelfConfig, ShelfIdentity};
+use tempfile::TempDir;
+
+use super::limits::{SCRATCH_CLOSED_WITHIN, SEGMENTS_AHEAD};
+
+/// How the name of a scratch directory begins.
+pub(super) const SCRATCH_PREFIX: &str = "scratch-shelf-";
+
+/// Why a past state cannot be had.
+#[derive(Debug, thiserror::Error)]
+pub enum PastError {
+    /// The archive does not give it.
+    #[error(transparent)]
+    Archive(#[from] ArchiveError),
+    /// Its rows and entries make no state.
+    #[error(transparent)]
+    Replay(#[from] ReplayError),
+    /// The scratch shelf failed.
+    #[error(transparent)]
+    Shelf(#[from] ShelfError),
+    /// There is no scratch shelf.
+    #[error("make a scratch directory: {0}")]
+    Scratch(#[from] io::Error),
+}
+
+impl PastError {
+    /// Whether the archive is at fault, so that trying again does not help.
+    pub(super) fn is_of_archive(&self) -> bool {
+        matches!(
+            self,
+            Self::Archive(ArchiveError::Fault(_) | ArchiveError::TooEarly { .. }) | Self::Replay(ReplayError::Unfit(_))
+        )
+    }
+}
+
+/// The accounts of a directory that have their mailboxes.
+pub(super) async fn finished_accounts(directory: &Directory) -> Result<Vec<AccountSummary>, Unavailable> {
+    let mut all: Vec<AccountSummary> = Vec::new();
+    loop {
+        let page = directory
+            .accounts(all.last().map(|last| last.account), Read::Fresh)
+            .await?;
+        all.extend(page.rows);
+        if !page.more {
+            all.retain(|account| account.state != AccountState::Creating);
+            return Ok(all);
+        }
+    }
+}
+
+/// One group at a moment. Dropping it removes its scratch shelf.
+pub struct PastGroup {
+    group: GroupId,
+    replay: Replay,
+    base: BaseReader,
+    gap: Option<Gap>,
+    _scratch: Scratch,
+}
+
+impl PastGroup {
+    /// Makes the state of a group at `moment_ms`, in milliseconds since 1970, in a new directory within `scratch`. It tells
+    /// `progress` how many of how many steps are done.
+    ///
+    /// # Errors
+    /// See [`PastError`].
+    pub async fn open(
+        reader: &Reader,
+        (group, moment_ms): (GroupId, u64),
+        within: (&Path, &SharedPool),
+        progress: impl Fn(usize, usize),
+    ) -> Result<Self, PastError> {
+        let way = reader.route(group, moment_ms).await?;
+        Self::replay(reader, (group, moment_ms), way, within, progress).await
+    }
+
+    /// The same for exactly this state, whatever was archived since.
+    ///
+    /// # Errors
+    /// See [`PastError`]. [`ReplayError::Unfit`] if the archive no longer leads there.
+    pub(crate) async fn open_at(
+        reader: &Reader,
+        (group, position): (GroupId, LogPosition),
+        within: (&Path, &SharedPool),
+    ) -> Result<Self, PastError> {
+        let way = reader.route_to(group, position.entry).await?;
+        let past = Self::replay(reader, (group, u64::MAX), way, within, |_, _| {}).await?;
+        match past.replay.position() == position {
+            true => Ok(past),
+            false => Err(ReplayError::Unfit(format!("it no longer leads to entry {}", position.entry)).into()),
+        }
+    }
+
+    async fn replay(
+        reader: &Reader,
+        (group, moment_ms): (GroupId, u64),
+        (route, base): (Route, BaseReader),
+        (scratch, pool): (&Path, &SharedPool),
+        progress: impl Fn(usize, usize),
+    ) -> Result<Self, PastError> {
+        let (dir, pool) = (scratch.to_owned(), pool.clone());
+        let open = tokio::task::spawn_blocking(move || {
+            let scratch = Scratch::new(&dir, &pool)?;
+            let store = scratch.shelf.create_replica(ReplicaId(1), group)?;
+            Ok::<_, PastError>((scratch, store))
+        });
+        let (scratch, store) = open.await.map_err(io::Error::from)??;
+        let (loading, steps) = (Loading::new(store), base.pages() + route.steps.len());
+        for page in 0..base.pages() {
+            loading.add_rows(base.rows(page).await?).await?;
+            progress(page + 1, steps);
+        }
+        let app: Arc<dyn StateMachine> = match group {
+            GroupId::SYSTEM => Arc::new(DirectoryMachine),
+            _ => Arc::new(MailMachine),
+        };
+        let mut replay = loading.finish(route.base, app).await?;
+        let read = |Step { segment, upto }| async move { reader.segment(group, segment).await.map(|all| (all, upto)) };
+        let mut segments = stream::iter(route.steps).map(read).buffered(SEGMENTS_AHEAD).boxed();
+        let mut done = base.pages();
+        while let Some((entries, upto)) = segments.try_next().await? {
+            replay.apply(entries, upto, moment_ms).await?;
+            done += 1;
+            progress(done, steps);
+        }
+        Ok(Self {
+            group,
+            replay,
+            base,
+            gap: route.gap,
+            _scratch: scratch,
+        })
+    }
+
+    /// Its state.
+    #[must_use]
+    pub fn state(&self) -> &Replay {
+        &self.replay
+    }
+
+    /// The same, to be changed.
+    pub(super) fn state_mut(&mut self) -> &mut Replay {
+        &mut self.replay
+    }
+
+    /// The gap in which the moment lies. Then this is the last state before the gap.
+    #[must_use]
+    pub fn gap(&self) -> Option<Gap> {
+        self.gap
+    }
+
+    /// How many pieces of bodies of its base the archive has lost.
+    #[must_use]
+    pub fn lacking(&self) -> usize {
+        self.base.lacking()
+    }
+
+    /// The records of blobs, in the order of `indexes`. `None` for one that the backup does not have. Many at once cost few requests.
+    ///
+    /// # Errors
+    /// A fault of the archive; what its place or the scratch shelf reports.
+    pub async fn records(&self, indexes: &[LogIndex]) -> Result<Vec<Option<Bytes>>, PastError> {
+        let of_log = self.replay.blobs(indexes.to_vec()).await?;
+        let of_base = self.base.blobs(indexes).await?;
+        Ok(of_log
+            .into_iter()
+            .zip(of_base)
+            .map(|(log, base)| log.or(base))
+            .collect())
+    }
+
+    fn token(&self) -> Token {
+        Token(self.replay.position().entry.index.0)
+    }
+}
+
+/// A shelf in a directory that goes with it.
+struct Scratch {
+    shelf: Shelf,
+    dir: Option<TempDir>,
+}
+
+impl Scratch {
+    /// Blocks.
+    fn new(within: &Path, pool: &SharedPool) -> Result<Self, PastError> {
+        let dir = tempfile::Builder::new().prefix(SCRATCH_PREFIX).tempdir_in(within)?;
+        let (cluster, node, shelf) = (ClusterId::default(), NodeId::default(), ShelfId::default());
+        let config = ShelfConfig {
+            name: "scratch".to_owned(),
+            dir: dir.path().join("shelf"),
+            cluster,
+            node,
+            state_dir: dir.path().to_owned(),
+            siblings: Vec::new(),
+            epoch: 1,
+            knows: Level::KNOWN,
+        };
+        std::fs::create_dir(&config.dir)?;
+        shelf::init(&config.name, &config.dir, &ShelfIdentity { cluster, node, shelf }, pool)?;
+        let shelf = match shelf::open(&config, pool)? {
+            Opened::Sound(shelf, _) => shelf,
+            Opened::Doubtful(doubtful) => doubtful.doubt_replicas()?,
+        };
+        let dir = Some(dir);
+        Ok(Self { shelf, dir })
+    }
+}
+
+impl Drop for Scratch {
+    fn drop(&mut self) {
+        let (shelf, dir) = (self.shelf.clone(), self.dir.take());
+        let remove = move || drop((shelf.close(SCRATCH_CLOSED_WITHIN), dir));
+        match tokio::runtime::Handle::try_current() {
+            Ok(runtime) => drop(runtime.spawn_blocking(remove)),
+            Err(_) => remove(),
+        }
+    }
+}
+
+/// Some groups at one moment, for readers.
+pub struct Past(BTreeMap<GroupId, Arc<PastGroup>>);
+
+impl Past {
+    /// A client of these groups.
+    pub fn new(groups: impl IntoIterator<Item = Arc<PastGroup>>) -> Self {
+        Self(groups.into_iter().map(|past| (past.group, past)).collect())
+    }
+
+    fn group(&self, group: GroupId) -> Result<&PastGroup, ReadError> {
+        let found = self.0.get(&group).map(Arc::as_ref);
+        found.ok_or_else(|| unavailable(group, "it was not read from the backup"))
+    }
+}
+
+fn unavailable(group: GroupId, reason: impl ToString) -> ReadError {
+    let reason = reason.to_string();
+    ReadError::Unavailable { group, reason }
+}
+
+impl GroupClient for Past {
+    fn propose(&self, group: GroupId, _: Command, _: Duration) -> BoxFuture<'_, Result<Applied, ProposeError>> {
+        let reason = "a backup does not change".to_owned();
+        Box::pin(std::future::ready(Err(ProposeError::NotDone { group, reason })))
+    }
+
+    fn read_index(&self, group: GroupId, _: Duration) -> BoxFuture<'_, Result<Token, ReadError>> {
+        Box::pin(std::future::ready(self.group(group).map(PastGroup::token)))
+    }
+
+    fn query(
+        &self,
+        group: GroupId,
+        _: Token,
+        request: Bytes,
+        _: Duration,
+    ) -> BoxFuture<'_, Result<QueryReply, ReadError>> {
+        Box::pin(async move {
+            let reply = self.group(group)?.replay.query(request).await;
+            reply.map_err(|error| unavailable(group, error))
+        })
+    }
+
+    fn read_blob(&self, id: BlobId, _: Duration) -> BoxFuture<'_, Result<CheckedPiece, ReadError>> {
+        Box::pin(async move {
+            let record = match self.group(id.group)?.records(&[id.index]).await {
+                Ok(mut records) => records.pop().flatten(),
+                Err(error) if error.is_of_archive() => None,
+                Err(error) => return Err(unavailable(id.group, error)),
+            };
+            let piece = record.and_then(|record| piece::decode(&record).ok());
+            piece.ok_or(ReadError::Damaged(id))
+        })
+    }
+
+    fn read_blobs(&self, group: GroupId, indexes: Vec<LogIndex>) -> BoxFuture<'_, Vec<Option<CheckedPiece>>> {
+        Box::pin(async move {
+            let records = match self.group(group) {
+                Ok(past) => past.records(&indexes).await.ok(),
+                Err(_) => None,
+            };
+            let records = records.unwrap_or_else(|| vec![None; indexes.len()]).into_iter();
+            records.map(|record| piece::decode(&record?).ok()).collect()
+        })
+    }
+
+    fn subscribe(&self, _: GroupId, _: u64) -> Feed {
+        Feed::new().1
+    }
+
+    fn mail_groups(&self) -> Vec<GroupId> {
+        self.0
+            .keys()
+            .copied()
+            .filter(|group| *group != GroupId::SYSTEM)
+            .collect()
+    }
+
+    fn leads(&self, _: GroupId) -> bool {
+        false
+    }
+
+    fn level(&self, group: GroupId) -> Level {
+        self.group(group).map_or(Level::FIRST, |past| past.replay.level())
+    }
+
+    fn applied_here(&self, group: GroupId) -> Option<Token> {
+        self.group(group).ok().map(PastGroup::token)
+    }
+}

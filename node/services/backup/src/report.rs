@@ -1,0 +1,278 @@
+//! How the backup is, as this node sees it: for administrators and for the metrics.
+
+use std::collections::{BTreeMap, BTreeSet};
+use std::time::Duration;
+
+use cluster_config::admin::{
+    BackupBaseRow, BackupErrorRow, BackupGapRow, BackupGroupRow, BackupRunningRow, group_list,
+};
+use directory::{BackupState, GroupBackup};
+use mail_model::{GroupId, LogPosition};
+use membership::context::NodeContext;
+use metrics::gauge;
+use node_base::names::Names;
+
+use super::limits::{BACKUP_CLAIM_LASTS, BACKUP_LOG_LATE, BACKUP_RUN_LATE};
+use super::readback::Readings;
+
+/// See the module.
+#[derive(Clone, Debug, Default)]
+pub struct Seen {
+    pub state: BackupState,
+    /// For how long entries of the replicas here have waited to be archived, in seconds.
+    pub behind_s: BTreeMap<GroupId, u64>,
+    /// What this node has last found in the files of the bases.
+    pub(super) readings: Readings,
+    /// Since when this node has seen a group without a base, in milliseconds since 1970.
+    lacks_base_since_ms: Option<u64>,
+}
+
+/// Leaves out what nodes have said that are silent or removed: they cannot take it back.
+pub fn without_the_absent(local: &NodeContext, mut state: BackupState, now_ms: u64) -> BackupState {
+    let (health, inventory) = (local.replicator.health(), local.machines.now());
+    let is_absent = |node| health.dead.contains(&node) || inventory.has_removed(node);
+    let is_old = |told_ms| Duration::from_millis(now_ms.saturating_sub(told_ms)) >= BACKUP_CLAIM_LASTS;
+    for row in state.groups.values_mut() {
+        row.error.take_if(|error| is_absent(error.node));
+        row.running
+            .take_if(|running| is_absent(running.node) || is_old(running.told_ms));
+    }
+    state
+}
+
+impl Seen {
+    /// What is seen next.
+    pub fn then(&self, state: BackupState, behind_s: BTreeMap<GroupId, u64>, now_ms: u64) -> Self {
+        let lacks_base = state.groups.values().any(|row| row.base.is_none());
+        let since_ms = self.lacks_base_since_ms.unwrap_or(now_ms).max(state.backup.epoch_ms);
+        Self {
+            state,
+            behind_s,
+            readings: self.readings.clone(),
+            lacks_base_since_ms: lacks_base.then_some(since_ms),
+        }
+    }
+
+    /// How many pieces of bodies the latest base of a group lacks, or why it cannot be read. `None` until this node has tried.
+    fn reading(&self, group: GroupId) -> Option<&Result<u64, String>> {
+        let (reading, base) = (self.readings.get(&group)?, self.state.groups.get(&group)?.base?);
+        (reading.base == base).then_some(&reading.missing_pieces)
+    }
+
+    /// Whether this node has tried to read back the bases that `state` names, or later ones.
+    pub fn has_read_back(&self, state: &BackupState) -> bool {
+        state.groups.iter().all(|(group, row)| {
+            let read = self.readings.get(group).map(|reading| reading.base);
+            read.map(|base| (base.position, base.run_ms)) >= row.base.map(|base| (base.position, base.run_ms))
+        })
+    }
+
+    /// What is wrong with the latest bases.
+    fn base_troubles(&self) -> impl Iterator<Item = String> {
+        let readings = || {
+            self.state
+                .groups
+                .keys()
+                .filter_map(|group| Some((group.0, self.reading(*group)?)))
+        };
+        let unreadable = readings().find_map(|(group, reading)| {
+            let why = reading.as_ref().err()?;
+            Some(format!("the latest backup of group {group} fails verification: {why}"))
+        });
+        let lacking = readings().filter(|(_, reading)| matches!(reading, Ok(1..)));
+        let lacking = Vec::from_iter(lacking.map(|(group, _)| group));
+        let lacking = (!lacking.is_empty()).then(|| {
+            format!(
+                "the backup of {} lacks message bodies that no replica has whole: holdfast check --mail names the messages",
+                group_list(lacking)
+            )
+        });
+        unreadable.into_iter().chain(lacking)
+    }
+
+    /// The groups whose archived log is much later than the schedule says.
+    pub fn late(&self) -> BTreeSet<GroupId> {
+        let allowed_s = self.log_every_s() + BACKUP_LOG_LATE.as_secs();
+        let late = self.behind_s.iter().filter(|(_, behind_s)| **behind_s > allowed_s);
+        late.map(|(group, _)| *group).collect()
+    }
+
+    /// The last archived state of each group that has later entries waiting, or a log that cannot be written.
+    pub fn stalled(&self) -> BTreeMap<GroupId, LogPosition> {
+        let (late, rows) = (self.late(), self.state.groups.iter());
+        let stalled = rows.filter(|(group, row)| late.contains(group) || row.error.is_some());
+        stalled
+            .filter_map(|(group, row)| Some((*group, row.archived?)))
+            .collect()
+    }
+
+    /// What is wrong, a sentence each. Nodes that see the same say it in the same words.
+    pub fn troubles(&self, names: &Names, now_ms: u64) -> Vec<String> {
+        let rows = || self.state.groups.values();
+        let failing = rows()
+            .filter_map(|row| row.error.as_ref())
+            .max_by_key(|error| error.run_ms);
+        let failing = failing.map(|error| {
+            format!(
+                "node {} cannot write the backup: {}",
+                names.node(error.node),
+                error.text
+            )
+        });
+        let others = [
+            (
+                self.age_s(now_ms) > self.run_every_s() + BACKUP_RUN_LATE.as_secs(),
+                "the backup is older than its schedule allows",
+            ),
+            (!self.late().is_empty(), "the backup lacks the latest changes"),
+            (
+                rows().any(GroupBackup::has_open_gap),
+                "the backup has a gap that no base has ended yet",
+            ),
+        ];
+        let others = others.into_iter().filter(|(is_so, _)| *is_so);
+        failing
+            .into_iter()
+            .chain(self.base_troubles())
+            .chain(others.map(|(_, text)| text.to_owned()))
+            .collect()
+    }
+
+    /// One row for each group.
+    pub fn rows(&self, names: &Names) -> Vec<BackupGroupRow> {
+        let row = |(group, row): (&GroupId, &GroupBackup)| BackupGroupRow {
+            group: group.0,
+            archived_index: row.archived.map(|position| position.entry.index.0),
+            archived_ms: row.archived.map(|position| position.time_ms),
+            behind_s: self.behind_s.get(group).copied().unwrap_or(0),
+            base: row.base.map(|base| BackupBaseRow {
+                began_ms: base.began_ms,
+                run_ms: base.run_ms,
+                added_bytes: base.added_bytes,
+                missing_pieces: self.reading(*group).and_then(|read| read.clone().ok()).unwrap_or(0),
+                is_unverified: Some(!matches!(self.reading(*group), Some(Ok(_)))),
+            }),
+            gap: row.gap.map(|gap| BackupGapRow {
+                after_ms: gap.after_ms,
+                until_ms: gap.until_ms,
+            }),
+            running: row.running.map(|running| BackupRunningRow {
+                node: names.node(running.node),
+                added_bytes: running.added_bytes,
+            }),
+            error: row.error.as_ref().map(|error| BackupErrorRow {
+                node: names.node(error.node),
+                run_ms: error.run_ms,
+                text: error.text.clone(),
+            }),
+        };
+        self.state.groups.iter().map(row).collect()
+    }
+
+    /// Sets the gauges. All are 0 without a backup.
+    #[allow(clippy::cast_precision_loss, reason = "a level is shown, not counted with")]
+    pub fn show(&self, now_ms: u64) {
+        let rows = || self.state.groups.values();
+        let is_set_up = u64::from(self.state.backup.place.is_some());
+        gauge!("holdfast_backup_age_seconds").set(self.age_s(now_ms) as f64);
+        gauge!("holdfast_backup_every_seconds").set((is_set_up * self.run_every_s()) as f64);
+        gauge!("holdfast_backup_log_behind_seconds").set(self.log_behind_s() as f64);
+        gauge!("holdfast_backup_log_every_seconds").set((is_set_up * self.log_every_s()) as f64);
+        gauge!("holdfast_backup_groups_failing").set(rows().filter(|row| row.error.is_some()).count() as f64);
+        gauge!("holdfast_backup_gaps_open").set(rows().filter(|row| row.has_open_gap()).count() as f64);
+        // By the last readings, so that a new base does not end an alert before it is read.
+        let readings = || self.readings.values().map(|reading| &reading.missing_pieces);
+        gauge!("holdfast_backup_missing_pieces").set(readings().flatten().sum::<u64>() as f64);
+        gauge!("holdfast_backup_bases_unreadable").set(readings().filter(|read| read.is_err()).count() as f64);
+    }
+
+    /// The age of the oldest among the groups' latest bases. A group that has none yet counts from when this node saw
+    /// that, or from the set-up if no group has one.
+    fn age_s(&self, now_ms: u64) -> u64 {
+        let (backup, rows) = (&self.state.backup, || self.state.groups.values());
+        let is_first = rows().all(|row| row.base.is_none());
+        let lacking_since_ms = self
+            .lacks_base_since_ms
+            .filter(|_| !is_first)
+            .unwrap_or(backup.epoch_ms);
+        let oldest_ms = rows().map(|row| row.base.map_or(lacking_since_ms, |base| base.began_ms));
+        now_ms.saturating_sub(oldest_ms.min().unwrap_or(now_ms)) / 1_000
+    }
+
+    fn log_behind_s(&self) -> u64 {
+        self.behind_s.values().copied().max().unwrap_or(0)
+    }
+
+    fn run_every_s(&self) -> u64 {
+        u64::from(self.state.backup.schedule.every_days) * 86_400
+    }
+
+    fn log_every_s(&self) -> u64 {
+        self.state.backup.schedule.log_every_s.into()
+    }
+}
+
+#[cfg(test)]
+mod tests {
+    use directory::BackupBase;
+    use mail_model::Level;
+
+    use super::*;
+    use crate::readback::Reading;
+
+    const DAY_MS: u64 = 86_400_000;
+
+    /// Group 0 has a base of the run at this time, and group 1 has none.
+    fn after_run(run_ms: u64) -> BackupState {
+        let (mut state, mut row) = (BackupState::default(), GroupBackup::default());
+        let base = BackupBase {
+            position: LogPosition::default(),
+            level: Level::BACKUP,
+            run_ms,
+            began_ms: run_ms,
+            added_bytes: 0,
+        };
+        row.advance(Some(base.position), Some(base));
+        state.backup.run_ms = run_ms;
+        state.groups = [(GroupId(0), row), (GroupId(1), GroupBackup::default())].into();
+        state
+    }
+
+    #[test]
+    fn a_group_that_never_gets_a_base_grows_old_from_run_to_run() {
+        let mut seen = Seen::default();
+        for days in 0..3 {
+            let now_ms = (10 + days) * DAY_MS;
+            seen = seen.then(after_run(now_ms), BTreeMap::new(), now_ms);
+            assert_eq!(seen.age_s(now_ms), days * 86_400);
+        }
+    }
+
+    #[test]
+    fn a_reading_is_trouble_only_for_the_base_that_was_read() {
+        let (state, later) = (after_run(1), after_run(2));
+        let base = state.groups[&GroupId(0)].base.unwrap();
+        for (found, words) in [
+            (Ok(2), "the backup of group 0 lacks message bodies"),
+            (
+                Err("a is damaged".to_owned()),
+                "the latest backup of group 0 fails verification: a is damaged",
+            ),
+        ] {
+            let mut seen = Seen::default().then(state.clone(), BTreeMap::new(), 0);
+            assert!(!seen.has_read_back(&state));
+            seen.readings.insert(GroupId(0), Reading::new(base, found));
+            assert!(seen.has_read_back(&state) && !seen.has_read_back(&later));
+            assert!(seen.base_troubles().collect::<String>().starts_with(words));
+            assert_eq!(seen.then(later.clone(), BTreeMap::new(), 0).base_troubles().count(), 0);
+        }
+    }
+
+    #[test]
+    fn a_log_is_late_some_minutes_after_its_schedule() {
+        let state = after_run(0);
+        let allowed_s = u64::from(state.backup.schedule.log_every_s) + BACKUP_LOG_LATE.as_secs();
+        let seen = |behind_s| Seen::default().then(state.clone(), [(GroupId(0), behind_s)].into(), 0);
+        assert_eq!([allowed_s, allowed_s + 1].map(|s| seen(s).stalled().len()), [0, 1]);
+    }
+}

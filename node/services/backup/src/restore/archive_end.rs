@@ -1,0 +1,51 @@
+//! Tells a moment that the archive does not have yet from one after which nothing has happened. The files alone cannot: an idle
+//! group writes none.
+
+use directory::BackupState;
+use mail_model::{GroupId, LogPosition};
+use mailstore::limits::READ_WITHIN;
+use node_base::clock::now_ms;
+use node_base::replicator::NodeReplicator;
+use replication::GroupClient;
+
+use super::job::exactly;
+use crate::limits::BACKUP_LOG_LATE;
+
+/// The archive to which the cluster writes, as the directory had it when the job was ordered.
+pub struct LiveArchive {
+    pub state: BackupState,
+    pub replicator: NodeReplicator,
+}
+
+impl LiveArchive {
+    /// Whether a mail group has changed between its archived `state` and the moment.
+    pub(super) async fn lacks_changes(&self, group: GroupId, state: LogPosition, moment_ms: u64) -> bool {
+        let archived = self.state.groups.get(&group).and_then(|row| row.archived);
+        if archived.is_some_and(|archived| archived.entry > state.entry) {
+            return false;
+        }
+        // Without a majority the restore fails later, and says why.
+        let latest = self.replicator.read_index(group, READ_WITHIN).await;
+        if !latest.is_ok_and(|latest| latest.0 > state.entry.index.0) {
+            return false;
+        }
+        for tap in self.replicator.taps(group) {
+            if let Ok(Some(next)) = tap.entries_after(state, 1).await {
+                return next.first_ms <= moment_ms;
+            }
+        }
+        // No replica here can tell the time of the next change. An old one would be archived by now.
+        let wait_ms = 1_000 * (self.interval_s() + BACKUP_LOG_LATE.as_secs());
+        now_ms() < moment_ms.saturating_add(wait_ms)
+    }
+
+    fn interval_s(&self) -> u64 {
+        self.state.backup.schedule.log_every_s.into()
+    }
+}
+
+/// Says where an archive ends, and when it has more if the cluster writes to it.
+pub(super) fn ends_at(end_ms: u64, live: Option<&LiveArchive>) -> String {
+    let advice = live.map(|live| format!("; try again in {} s", live.interval_s()));
+    format!("the archive ends at {}{}", exactly(end_ms), advice.unwrap_or_default())
+}

@@ -1,0 +1,66 @@
+//! Asks the nodes of a group how much their shelves can take before groups drop deleted mail.
+
+use std::sync::Arc;
+
+use anyhow::Context;
+use cluster_config::admin::{GetNode, ShelfRow};
+use futures::future::join_all;
+use mail_model::GroupId;
+use membership::context::NodeContext;
+use membership::node_calls::NodeCalls;
+use membership::shelves::bytes_before_drops;
+use replication::{ReplicaPlace, Room};
+use tokio::time::timeout;
+
+use super::room::{Gauge, Reading};
+use crate::limits::RESTORE_SPACE_TIMEOUT;
+
+/// The shelves of the running cluster.
+#[derive(Clone)]
+pub(super) struct ClusterGauge {
+    pub(super) local: Arc<NodeContext>,
+    pub(super) calls: NodeCalls,
+}
+
+impl Gauge for ClusterGauge {
+    async fn read(&self, group: GroupId) -> Vec<Reading> {
+        let groups = self.local.known.borrow().groups.clone();
+        let rows = groups.get(&group).into_iter().flatten().filter(|row| !row.retired);
+        let readings: Vec<_> = rows.map(|row| self.reading(row.place)).collect();
+        join_all(readings).await.into_iter().flatten().collect()
+    }
+}
+
+impl ClusterGauge {
+    /// `None` if nothing is known of the shelf: a node that is down holds up no restore, unless it has said that the shelf is full.
+    async fn reading(&self, place: ReplicaPlace) -> Option<Reading> {
+        let (health, shelf) = (self.local.replicator.health(), self.local.names.place(place.shelf));
+        if health.room(place) >= Room::NoLeaders {
+            return Some(Reading { shelf, room_bytes: 0 });
+        }
+        if health.dead.contains(&place.node) {
+            return None;
+        }
+        let row = timeout(RESTORE_SPACE_TIMEOUT, Box::pin(self.row(place))).await;
+        let row = row.context("timeout").flatten();
+        let row = row.inspect_err(|error| tracing::debug!(shelf, %error, "failed to get the free space of a shelf"));
+        let (row, full_percent) = (row.ok()?, self.local.config.limits.shelf_full_percent);
+        // Some file systems report no sizes.
+        let total = row.total_bytes.filter(|total| *total > 0)?;
+        let room_bytes = bytes_before_drops(row.free_bytes?, total, full_percent);
+        Some(Reading { shelf, room_bytes })
+    }
+
+    async fn row(&self, place: ReplicaPlace) -> anyhow::Result<ShelfRow> {
+        let (local, name) = (&self.local, self.local.names.shelf(place.shelf));
+        let shelves = if place.node == local.id {
+            local.shelf_rows()
+        } else {
+            let cluster = local.cluster();
+            let node = cluster.node(&local.names.node(place.node)).context("unknown node")?;
+            self.calls.ask(node, &GetNode {}).await?.shelves
+        };
+        let row = shelves.into_iter().find(|row| row.name == name);
+        row.context("its node does not list it")
+    }
+}

@@ -1,0 +1,398 @@
+//! One restore: finds accounts in the directory as it was, opens each of their groups once, and brings their mail back.
+//!
+//! Invariants
+//! - Mail goes to the account that had it. Only if that is gone, and an administrator names its address, it goes to the account
+//!   that has it as its first address today.
+//! - Trouble with one account or group does not stop the others.
+
+use std::collections::BTreeMap;
+use std::sync::Arc;
+
+use anyhow::{Context, anyhow, bail, ensure};
+use archive::{ArchiveError, Gap, Reader};
+use cluster_config::admin::{LackingRow, RestoreOrder, RestoredAccount, RestoredFolder, StillThereRow};
+use directory::{Directory, Read};
+use inspect::amounts::bytes;
+use mail_model::{AccountId, Address, GroupId, Level, LogPosition};
+use mailstore::front::{Freshness, RestoreError, RestoreFilter, RestoreMode, RestoreProgress, RestoreSelection};
+use mailstore::{Account, Mailstore};
+
+use super::Board;
+use super::archive_end::{LiveArchive, ends_at};
+use super::gauge::ClusterGauge;
+use super::room::RoomGuard;
+use crate::limits::LACKING_NAMED_MAX;
+use crate::scratch::ScratchDisks;
+use crate::{Past, PastError};
+
+/// See the module.
+pub struct Job {
+    /// The accounts of today.
+    pub directory: Directory,
+    /// Receives the restored mail.
+    pub store: Mailstore,
+    pub reader: Reader,
+    pub order: RestoreOrder,
+    /// What the order says, checked.
+    pub accounts: Option<Vec<Address>>,
+    pub to: Option<Address>,
+    pub filter: RestoreFilter,
+    /// Where the archive ends of groups that the cluster cannot write there now. No file shows that gap yet.
+    pub stalled: BTreeMap<GroupId, LogPosition>,
+    /// If the cluster writes to this archive.
+    pub live: Option<LiveArchive>,
+}
+
+/// A group as the archive has it at the moment.
+struct Opened {
+    past: Arc<Past>,
+    state: LogPosition,
+    /// The running group has changes from before the moment that are not archived yet.
+    is_behind: bool,
+}
+
+/// An account of the past.
+struct Source {
+    address: Address,
+    id: AccountId,
+    group: GroupId,
+    created_ms: u64,
+}
+
+impl Job {
+    pub(super) async fn run(
+        &self,
+        disks: &ScratchDisks,
+        mut room: RoomGuard<ClusterGauge>,
+        board: &Board,
+    ) -> anyhow::Result<()> {
+        let names = self.open(GroupId::SYSTEM, disks, board).await?;
+        let mut groups = BTreeMap::<GroupId, BTreeMap<AccountId, Source>>::new();
+        for source in self.sources(Directory::new(names.past), names.state.time_ms).await? {
+            groups.entry(source.group).or_default().insert(source.id, source);
+        }
+        for (group, sources) in groups {
+            let opened = self.open(group, disks, board).await;
+            let opened = opened.map(|opened| (Mailstore::new(opened.past.clone()), opened));
+            for source in sources.values() {
+                let mut row = RestoredAccount {
+                    address: source.address.to_string(),
+                    ..RestoredAccount::default()
+                };
+                row.trouble = match &opened {
+                    Ok((past, opened)) => {
+                        let past = past.account(source.id, group);
+                        let outcome = Box::pin(self.restore(source, (&past, opened), &mut room, &mut row, board)).await;
+                        outcome.err().map(|error| error.to_string())
+                    }
+                    Err(error) => Some(error.to_string()),
+                };
+                board.finished(row);
+            }
+        }
+        Ok(())
+    }
+
+    fn moment_ms(&self) -> u64 {
+        self.order.at_ms.unwrap_or(u64::MAX)
+    }
+
+    /// Whether the order names a moment, and takes no earlier state for it.
+    fn is_exact(&self) -> bool {
+        self.order.at_ms.is_some() && !self.order.accept_gap
+    }
+
+    async fn open(&self, group: GroupId, disks: &ScratchDisks, board: &Board) -> anyhow::Result<Opened> {
+        board.say(format!("reading group {group} from the backup"));
+        let progress = |done, all| board.say(format!("reading group {group} from the backup: step {done} of {all}"));
+        let moment_ms = self.moment_ms();
+        let past = disks.open(&self.reader, (group, moment_ms), progress).await;
+        let past = past.map_err(|error| match error.downcast_ref() {
+            Some(PastError::Archive(ArchiveError::TooEarly {
+                oldest_ms: Some(oldest_ms),
+                ..
+            })) => anyhow!("{error}: the oldest is --at {}", exactly(*oldest_ms)),
+            _ => error,
+        })?;
+        let history = self.reader.archive().history(group).await?;
+        let recorded = history.latest().filter(|latest| history.is_stalled_after(*latest));
+        let end = self.stalled.get(&group).copied().or(recorded);
+        let end = end.filter(|end| self.order.at_ms.is_some_and(|at_ms| end.time_ms < at_ms));
+        if let Some(gap) = past.gap().or(end.map(|after| Gap { after, until_ms: None })) {
+            ensure!(self.order.accept_gap, in_a_gap(group, gap));
+        }
+        let state = past.state().position();
+        let is_behind = match &self.live {
+            // The system group is always ahead, by its reports of the backup. `sources` looks for new accounts instead.
+            Some(live) if group != GroupId::SYSTEM => live.lacks_changes(group, state, moment_ms).await,
+            _ => false,
+        };
+        ensure!(!(is_behind && self.is_exact()), self.ends_at(state.time_ms));
+        let past = Arc::new(Past::new([Arc::new(past)]));
+        Ok(Opened { past, state, is_behind })
+    }
+
+    fn ends_at(&self, end_ms: u64) -> String {
+        ends_at(end_ms, self.live.as_ref())
+    }
+
+    /// `state_ms` is the log time of `then`.
+    async fn sources(&self, then: Directory, state_ms: u64) -> anyhow::Result<Vec<Source>> {
+        let is_too_new = |created_ms| state_ms < created_ms && created_ms <= self.moment_ms();
+        let Some(addresses) = &self.accounts else {
+            if self.is_exact() && self.live.is_some() {
+                let today = all_accounts(&self.directory).await?;
+                ensure!(
+                    !today.iter().any(|one| is_too_new(one.created_ms)),
+                    self.ends_at(state_ms)
+                );
+            }
+            return all_accounts(&then).await;
+        };
+        let mut sources = Vec::new();
+        for address in addresses {
+            let found = match find(&then, address).await? {
+                Some(found) => Some(found),
+                // The account may have got the address later.
+                None => match find(&self.directory, address).await? {
+                    Some((_, today)) if is_too_new(today.created_ms) => {
+                        bail!("found no account {address}: {}", self.ends_at(state_ms))
+                    }
+                    Some((id, today)) => same(&then, id, today.created_ms).await?.map(|was| (id, was)),
+                    None => None,
+                },
+            };
+            let (id, was) = found.with_context(|| {
+                format!("no account had the address {address} at that time; for a removed one, give an earlier --at")
+            })?;
+            sources.push(Source {
+                address: address.clone(),
+                id,
+                group: was.group,
+                created_ms: was.created_ms,
+            });
+        }
+        Ok(sources)
+    }
+
+    /// The account that gets the mail, and its address.
+    async fn target(&self, source: &Source) -> anyhow::Result<(Account, Option<String>)> {
+        let directory = &self.directory;
+        let (id, account) = match (&self.to, same(directory, source.id, source.created_ms).await?) {
+            (Some(to), _) => (find(directory, to).await?).with_context(|| format!("no account has the address {to}"))?,
+            (None, Some(account)) => (source.id, account),
+            (None, None) => (find(directory, &source.address).await?)
+                .filter(|(_, today)| self.accounts.is_some() && today.primary() == Some(&source.address))
+                .context(
+                    "the account is gone: make it again with holdfast account add and name it with --account, or give its \
+                     mail to another one with --to",
+                )?,
+        };
+        let (store, group) = (&self.store, account.group);
+        ensure!(
+            store.has_restore(group),
+            "group {group} has not taken up level {} yet",
+            Level::BACKUP
+        );
+        Ok((store.account(id, group), account.primary().map(ToString::to_string)))
+    }
+
+    fn mode(&self, state_ms: u64) -> RestoreMode {
+        let order = &self.order;
+        match order.in_place {
+            true => RestoreMode::InPlace {
+                with_copies: order.copies,
+            },
+            // Some mail programs keep folders as files, whose names may have no colon.
+            false => RestoreMode::Beside {
+                top: shown(order.at_ms.unwrap_or(state_ms), "Restored %Y-%m-%d %H.%M.%S"),
+                kept_ms: u64::from(order.keep_days) * 86_400_000,
+                is_shown: order.show,
+            },
+        }
+    }
+
+    async fn restore(
+        &self,
+        source: &Source,
+        (past, opened): (&Account, &Opened),
+        room: &mut RoomGuard<ClusterGauge>,
+        row: &mut RestoredAccount,
+        board: &Board,
+    ) -> anyhow::Result<()> {
+        board.say(format!("{}: comparing", source.address));
+        let (account, to) = self.target(source).await?;
+        (row.to, row.state_ms) = (to, Some(opened.state.time_ms));
+        let selection = self.select(&account, past, opened).await?;
+        self.check_quota(&account, &selection).await?;
+        let size = account.bytes_to_restore(past, &selection).await?;
+        let estimate = room.estimate(account.group(), size).await;
+        row.needed_bytes = Some(estimate.needed_bytes);
+        row.room_bytes = estimate.tightest.as_ref().map(|(_, left)| *left);
+        estimate.check().map_err(anyhow::Error::msg)?;
+        describe(&selection, self.order.dry_run, row);
+        if self.order.dry_run {
+            room.subtract(size);
+            return Ok(());
+        }
+        let (all, mut done, mut lacking) = (selection.amount().messages, 0, Vec::new());
+        let progress = |step: RestoreProgress| {
+            let folder = &mut row.folders[step.folder];
+            folder.messages += step.done.messages;
+            folder.bytes += step.done.bytes;
+            row.has_changed = true;
+            row.lacking += step.lacking.len() as u64;
+            let named = step.lacking.into_iter().take(LACKING_NAMED_MAX - lacking.len());
+            lacking.extend(named.map(|message| (folder.name.clone(), message.summary)));
+            done += step.done.messages;
+            board.say(format!("{}: {done} of {all} messages", source.address));
+        };
+        let outcome = account.restore(past, &selection, room, progress).await;
+        for (folder, message) in lacking {
+            let headline = past.headline_if_known(message.hot.body).await;
+            let (uid, from, subject) = (message.uid.get(), headline.from, headline.subject);
+            row.lacking_first.push(LackingRow {
+                folder,
+                uid,
+                from: crate::one_line(&from),
+                subject: crate::one_line(&subject),
+            });
+        }
+        outcome?;
+        if selection.entries > 0 {
+            board.say(format!("{}: metadata", source.address));
+            row.has_changed = true;
+            let entries = account.restore_metadata(past, &selection).await?;
+            (row.metadata_entries, row.metadata_left_out) = (entries.done, entries.left_out);
+        }
+        Ok(())
+    }
+
+    async fn select(&self, account: &Account, past: &Account, opened: &Opened) -> anyhow::Result<RestoreSelection> {
+        let filter = RestoreFilter {
+            is_for_another: self.to.is_some() && account.id() != past.id(),
+            ..self.filter.clone()
+        };
+        let mode = self.mode(opened.state.time_ms);
+        let selected = account.select_to_restore(past, &filter, &mode).await;
+        if let Err(RestoreError::NoSuchFolder(name)) = &selected
+            && self.may_end_early(past.group(), opened).await?
+        {
+            bail!(
+                "found no folder {:?}: {}",
+                name.as_str(),
+                self.ends_at(opened.state.time_ms)
+            );
+        }
+        Ok(selected?)
+    }
+
+    /// Whether a group may have changed between the end of the archive and the moment.
+    async fn may_end_early(&self, group: GroupId, opened: &Opened) -> anyhow::Result<bool> {
+        if self.live.is_some() {
+            return Ok(opened.is_behind);
+        }
+        Ok(self.reader.archive().history(group).await?.latest() == Some(opened.state))
+    }
+
+    /// No quota counts restored mailboxes, so only a restore in place can fill an account.
+    async fn check_quota(&self, account: &Account, selection: &RestoreSelection) -> anyhow::Result<()> {
+        if !self.order.in_place || self.order.over_quota {
+            return Ok(());
+        }
+        let quota = account.quota(Freshness::Seen).await?;
+        if let Some((limit, needed)) = quota.quota_bytes.zip(quota.lacks_room_for(selection.amount())) {
+            bail!(
+                "this mail takes {}, and the account uses {} of its {}. Select less, raise the quota with holdfast account \
+                 quota, or leave out --in-place. With --over-quota it comes back anyway, and the account takes no new mail \
+                 until it has room",
+                bytes(needed),
+                bytes(quota.used_bytes),
+                bytes(limit)
+            );
+        }
+        Ok(())
+    }
+}
+
+fn describe(selection: &RestoreSelection, as_done: bool, row: &mut RestoredAccount) {
+    let folders = selection.folders.iter().map(|folder| RestoredFolder {
+        name: folder.name.clone(),
+        into: folder.into.to_string(),
+        messages: if as_done { folder.missing.messages } else { 0 },
+        bytes: if as_done { folder.missing.bytes } else { 0 },
+        present: folder.present,
+    });
+    row.folders = folders.collect();
+    row.metadata_entries = if as_done { selection.entries } else { 0 };
+    let moved = selection.moved.iter().map(|(folder, messages)| StillThereRow {
+        folder: folder.clone(),
+        messages: *messages,
+    });
+    row.still_there = moved.collect();
+}
+
+async fn all_accounts(then: &Directory) -> anyhow::Result<Vec<Source>> {
+    let source = |summary: directory::AccountSummary| {
+        Some(Source {
+            address: summary.addresses.into_iter().next()?,
+            id: summary.account,
+            group: summary.group,
+            created_ms: summary.created_ms,
+        })
+    };
+    let all = crate::past::finished_accounts(then).await?;
+    Ok(all.into_iter().filter_map(source).collect())
+}
+
+async fn find(directory: &Directory, address: &Address) -> anyhow::Result<Option<(AccountId, directory::Account)>> {
+    let Some(id) = directory.account_of(address, Read::Fresh).await? else {
+        return Ok(None);
+    };
+    Ok(directory.account(id, Read::Fresh).await?.map(|account| (id, account)))
+}
+
+/// The account with an id, if it is the one that was made then. In the archive of another cluster the id means another account.
+async fn same(directory: &Directory, id: AccountId, created_ms: u64) -> anyhow::Result<Option<directory::Account>> {
+    let account = directory.account(id, Read::Fresh).await?;
+    Ok(account.filter(|account| account.created_ms == created_ms))
+}
+
+fn in_a_gap(group: GroupId, gap: Gap) -> String {
+    let before = exactly(gap.after.time_ms);
+    let nearest = match gap.until_ms {
+        Some(until_ms) => format!("The nearest moments are --at {before} and --at {}", exactly(until_ms)),
+        None => format!("The last moment before it is --at {before}"),
+    };
+    format!(
+        "the archive has a gap in group {group} at that time. {nearest}; --accept-gap takes the state before the gap"
+    )
+}
+
+/// A moment as `--at` takes it.
+pub(super) fn exactly(ms: u64) -> String {
+    shown(ms, "%Y-%m-%dT%H:%M:%S%.3fZ")
+}
+
+fn shown(ms: u64, format: &str) -> String {
+    let time = i64::try_from(ms).ok();
+    let time = time.and_then(|ms| jiff::Timestamp::from_millisecond(ms).ok());
+    time.unwrap_or(jiff::Timestamp::MAX).strftime(format).to_string()
+}
+
+#[cfg(test)]
+mod tests {
+    use mail_model::{EntryId, LogIndex, ReplicaId};
+
+    use super::*;
+
+    #[test]
+    fn a_gap_is_told_with_moments_that_lie_outside_it() {
+        let (term, leader, index) = (1, ReplicaId(1), LogIndex(1));
+        let (entry, time_ms) = (EntryId { term, leader, index }, 1_000);
+        let (after, until_ms) = (LogPosition { entry, time_ms }, Some(61_250));
+        let text = in_a_gap(GroupId(2), Gap { after, until_ms });
+        let moments = "--at 1970-01-01T00:00:01.000Z and --at 1970-01-01T00:01:01.250Z;";
+        assert!(text.contains(moments), "{text}");
+    }
+}

@@ -1,0 +1,178 @@
+//! Restores of accounts into the running cluster, as jobs that the tool follows. [`job`] has the work of one.
+//!
+//! Invariants
+//! - A node works on one job at a time. The others wait.
+//! - A job ends when nobody asks after it, and with the node. It leaves nothing to clean up but its scratch shelves.
+//! - The backup key is in the memory of its job, and nowhere else.
+
+mod archive_end;
+mod gauge;
+mod job;
+mod room;
+
+use std::collections::{BTreeMap, VecDeque};
+use std::path::PathBuf;
+use std::sync::{Arc, Mutex, MutexGuard, PoisonError};
+
+use cluster_config::admin::{GetRestore, RestoreReport, RestoredAccount};
+use membership::context::NodeContext;
+use membership::node_calls::NodeCalls;
+use tokio::sync::Semaphore;
+use tokio::time::{Instant, sleep_until};
+
+pub use self::archive_end::LiveArchive;
+use self::gauge::ClusterGauge;
+pub use self::job::Job;
+use self::room::RoomGuard;
+use super::limits::{RESTORE_JOBS_MAX, RESTORE_UNASKED_FOR, RESTORED_FOLDERS_PER_REPLY};
+use super::scratch::ScratchDisks;
+
+/// The jobs of this node.
+pub struct Restores {
+    disks: ScratchDisks,
+    gauge: ClusterGauge,
+    turn: Semaphore,
+    jobs: Mutex<BTreeMap<u64, Arc<Board>>>,
+}
+
+/// What a job has to tell.
+struct Board(Mutex<News>);
+
+struct News {
+    doing: String,
+    /// Finished accounts that the tool may not have yet, and how many came before them.
+    accounts: VecDeque<RestoredAccount>,
+    forgotten: usize,
+    outcome: Option<Result<(), String>>,
+    asked: Instant,
+}
+
+impl Restores {
+    pub fn new(local: Arc<NodeContext>, calls: NodeCalls, state_dir: PathBuf) -> Self {
+        Self {
+            disks: ScratchDisks::new(local.clone(), state_dir),
+            gauge: ClusterGauge { local, calls },
+            turn: Semaphore::new(1),
+            jobs: Mutex::default(),
+        }
+    }
+
+    fn jobs(&self) -> MutexGuard<'_, BTreeMap<u64, Arc<Board>>> {
+        self.jobs.lock().unwrap_or_else(PoisonError::into_inner)
+    }
+
+    /// Returns the number of the job, or `None` if too many wait.
+    pub fn start(self: &Arc<Self>, job: Job) -> Option<u64> {
+        let (number, board) = (rand::random(), Arc::new(Board::new()));
+        let mut jobs = self.jobs();
+        if jobs.values().filter(|other| other.news().outcome.is_none()).count() >= RESTORE_JOBS_MAX {
+            return None;
+        }
+        jobs.insert(number, board.clone());
+        let (restores, working) = (self.clone(), board.clone());
+        let work = tokio::spawn(async move {
+            let _turn = restores.turn.acquire().await;
+            let room = RoomGuard::new(restores.gauge.clone());
+            Box::pin(job.run(&restores.disks, room, &working)).await
+        });
+        let (restores, abort) = (self.clone(), work.abort_handle());
+        tokio::spawn(async move {
+            let follow = async {
+                let outcome = work.await.unwrap_or_else(|error| Err(error.into()));
+                board.news().outcome = Some(outcome.map_err(|error| error.to_string()));
+            };
+            let forget = async {
+                board.unasked().await;
+                abort.abort();
+            };
+            tokio::join!(follow, forget);
+            restores.jobs().remove(&number);
+        });
+        Some(number)
+    }
+
+    /// `None` if there is no such job.
+    pub fn report(&self, call: GetRestore) -> Option<RestoreReport> {
+        let board = self.jobs().get(&call.job)?.clone();
+        Some(board.report(call.known))
+    }
+}
+
+impl Board {
+    fn new() -> Self {
+        Self(Mutex::new(News {
+            doing: "waiting for another restore".to_owned(),
+            accounts: VecDeque::new(),
+            forgotten: 0,
+            outcome: None,
+            asked: Instant::now(),
+        }))
+    }
+
+    fn news(&self) -> MutexGuard<'_, News> {
+        self.0.lock().unwrap_or_else(PoisonError::into_inner)
+    }
+
+    fn say(&self, doing: String) {
+        self.news().doing = doing;
+    }
+
+    fn finished(&self, account: RestoredAccount) {
+        self.news().accounts.push_back(account);
+    }
+
+    fn report(&self, known: usize) -> RestoreReport {
+        let mut news = self.news();
+        news.asked = Instant::now();
+        while news.forgotten < known && news.accounts.pop_front().is_some() {
+            news.forgotten += 1;
+        }
+        let mut folders = 0;
+        let fits = |account: &&RestoredAccount| {
+            let before = folders;
+            folders += 1 + account.folders.len();
+            before < RESTORED_FOLDERS_PER_REPLY
+        };
+        let accounts: Vec<_> = news.accounts.iter().take_while(fits).cloned().collect();
+        RestoreReport {
+            doing: news.doing.clone(),
+            is_over: news.outcome.is_some() && accounts.len() == news.accounts.len(),
+            accounts,
+            trouble: news.outcome.clone().and_then(Result::err),
+        }
+    }
+
+    /// Ends when nobody has asked for a while.
+    async fn unasked(&self) {
+        loop {
+            let end = self.news().asked + RESTORE_UNASKED_FOR;
+            if Instant::now() >= end {
+                return;
+            }
+            sleep_until(end).await;
+        }
+    }
+}
+
+#[cfg(test)]
+mod tests {
+    use super::*;
+
+    #[tokio::test(start_paused = true)]
+    async fn a_report_may_be_lost_and_each_question_keeps_the_job_alive() {
+        let (board, began) = (Board::new(), Instant::now());
+        (0..=RESTORED_FOLDERS_PER_REPLY).for_each(|_| board.finished(RestoredAccount::default()));
+        board.news().outcome = Some(Ok(()));
+        let told = |known| {
+            let report = board.report(known);
+            (report.accounts.len(), report.is_over)
+        };
+        assert_eq!([told(0), told(0)], [(RESTORED_FOLDERS_PER_REPLY, false); 2]);
+        let ask_later = async {
+            tokio::time::sleep(RESTORE_UNASKED_FOR / 2).await;
+            assert_eq!(told(RESTORED_FOLDERS_PER_REPLY), (1, true));
+        };
+        tokio::join!(board.unasked(), ask_later);
+        assert_eq!(began.elapsed(), RESTORE_UNASKED_FOR * 3 / 2);
+    }
+}

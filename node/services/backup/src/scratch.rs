@@ -1,0 +1,87 @@
+//! Where a running node keeps the scratch shelves of restores: in its state directory or on the disk of a shelf, wherever it has
+//! most room.
+//!
+//! Invariant: a restore ends before its scratch shelf makes a shelf refuse mail.
+
+use std::fs;
+use std::path::{Path, PathBuf};
+use std::sync::Arc;
+
+use anyhow::{Context, anyhow};
+use archive::Reader;
+use mail_model::GroupId;
+use membership::context::NodeContext;
+use membership::shelves::free_bytes;
+use replication::Room;
+use tokio::task::spawn_blocking;
+use tokio::time::sleep;
+
+use super::limits::SCRATCH_LOOKED_AT_EVERY;
+use super::past::{PastGroup, SCRATCH_PREFIX};
+
+/// See the module.
+pub(super) struct ScratchDisks {
+    local: Arc<NodeContext>,
+    state_dir: PathBuf,
+}
+
+impl ScratchDisks {
+    /// Also removes what a crash has left.
+    pub(super) fn new(local: Arc<NodeContext>, state_dir: PathBuf) -> Self {
+        let shelves = local.shelves.iter().map(|shelf| shelf.dir().to_owned());
+        for dir in shelves.chain([state_dir.clone()]) {
+            // One task each, since a disk may hang.
+            spawn_blocking(move || remove_left_overs(&dir));
+        }
+        Self { local, state_dir }
+    }
+
+    /// As [`PastGroup::open`].
+    pub(super) async fn open(
+        &self,
+        reader: &Reader,
+        which: (GroupId, u64),
+        progress: impl Fn(usize, usize),
+    ) -> anyhow::Result<PastGroup> {
+        // From this mark on, groups drop deleted mail.
+        let shelves = self.local.shelves.iter().filter(|shelf| shelf.is_in_use());
+        let mut disks: Vec<_> = shelves.map(|shelf| (shelf.dir().to_owned(), Room::NoLeaders)).collect();
+        disks.push((self.state_dir.clone(), Room::NoGrowth));
+        let mut roomy = Vec::new();
+        for (dir, mark) in disks {
+            roomy.extend(self.free_bytes(&dir, mark).await.map(|free| (free, dir, mark)));
+        }
+        let roomiest = roomy.into_iter().max_by_key(|(free, ..)| *free);
+        let node = &self.local.name;
+        let (_, dir, mark) = roomiest.with_context(|| {
+            format!("node {node} has no room to replay the backup: make room in its state directory or on a shelf")
+        })?;
+        let filled = async {
+            while self.free_bytes(&dir, mark).await.is_some() {
+                sleep(SCRATCH_LOOKED_AT_EVERY).await;
+            }
+        };
+        tokio::select! {
+            opened = Box::pin(PastGroup::open(reader, which, (&dir, &self.local.pool), progress)) => Ok(opened?),
+            () = filled => Err(anyhow!("{} on node {node} has too little room to replay group {}", dir.display(), which.0)),
+        }
+    }
+
+    async fn free_bytes(&self, dir: &Path, mark: Room) -> Option<u64> {
+        let (dir, full_percent) = (dir.to_owned(), self.local.config.limits.shelf_full_percent);
+        spawn_blocking(move || free_bytes(&dir, full_percent, mark))
+            .await
+            .ok()?
+    }
+}
+
+fn remove_left_overs(dir: &Path) {
+    let entries = fs::read_dir(dir).into_iter().flatten().flatten();
+    let left = entries.filter(|entry| entry.file_name().to_string_lossy().starts_with(SCRATCH_PREFIX));
+    // All names first: a restore may begin meanwhile.
+    for path in left.map(|entry| entry.path()).collect::<Vec<_>>() {
+        if let Err(error) = fs::remove_dir_all(&path) {
+            tracing::warn!(path = %path.display(), %error, "the scratch shelf of an earlier restore stays: remove it");
+        }
+    }
+}

@@ -1,0 +1,186 @@
+//! Fills the founding replicas of a node from a backup, before its first start. `docs/developer/backup.md` has the steps.
+//!
+//! Invariant: a replica's rows follow from the plan and the backup alone, so they are the same on every node.
+
+use std::collections::BTreeMap;
+use std::path::Path;
+use std::sync::Arc;
+
+use anyhow::{Context, anyhow, bail, ensure};
+use archive::Reader;
+use base64::Engine;
+use base64::engine::general_purpose::STANDARD;
+use bytes::Bytes;
+use cluster_config::restored::{BackupSource, Restored, RestoredGroup};
+use directory::{ChangeReply, Directory, DirectoryCommand, Event, Found, NoteEvents, Read, Refound, Subject};
+use futures::{StreamExt, TryStreamExt, stream};
+use mail_model::{GroupId, Level, LevelMark};
+use mailstore::command::{EnsureAccount, Reopen, Reopened};
+use node_base::events::EventKind;
+use node_base::limits::BLOCK_CACHE_BYTES;
+use replication::{GroupPlan, Refounding, Seeding, piece};
+use shelf::{ReplicaStore, SharedPool};
+
+use super::limits::{SEED_BLOBS_AT_ONCE, SEED_READS_AT_ONCE};
+use super::missing::{Records, whole_records};
+use super::past::finished_accounts;
+use super::survey::reader_of;
+use super::{Past, PastGroup};
+
+/// See the module.
+pub struct Seeder<'a> {
+    restored: &'a Restored,
+    found: Found,
+    reader: Reader,
+    scratch: &'a Path,
+    pool: SharedPool,
+    /// By their groups, as the restored directory has them.
+    accounts: BTreeMap<GroupId, Vec<EnsureAccount>>,
+}
+
+impl<'a> Seeder<'a> {
+    /// Opens the backup, and reads its directory. `found` is the new cluster.
+    pub async fn open(
+        source: &BackupSource,
+        (restored, found): (&'a Restored, Found),
+        scratch: &'a Path,
+    ) -> anyhow::Result<Self> {
+        let reader = reader_of(source).await?;
+        let (writer, wanted) = (reader.archive().label().cluster, restored.former_cluster);
+        ensure!(
+            writer == wanted,
+            "{} has the backup of cluster {writer}, not of {wanted}",
+            source.place
+        );
+        let mut seeder = Self {
+            restored,
+            found,
+            reader,
+            scratch,
+            pool: SharedPool::new(1, BLOCK_CACHE_BYTES)?,
+            accounts: BTreeMap::new(),
+        };
+        let (past, _) = seeder.past(GroupId::SYSTEM).await.context("read the directory")?;
+        seeder.accounts = accounts_of(&Directory::new(Arc::new(Past::new([Arc::new(past)])))).await?;
+        Ok(seeder)
+    }
+
+    /// Fills replicas of one group.
+    pub async fn seed(&self, members: GroupPlan, stores: Vec<ReplicaStore>) -> anyhow::Result<()> {
+        let group = members.group;
+        let (mut past, pinned) = self.past(group).await?;
+        let commands = match group {
+            GroupId::SYSTEM => self.first_of_directory()?,
+            _ => {
+                let (skipped, accounts) = (pinned.skipped, self.accounts.get(&group).cloned().unwrap_or_default());
+                vec![Reopen { skipped, accounts }.into_payload()]
+            }
+        };
+        let count = commands.len();
+        let first = Refounding {
+            members,
+            level: LevelMark::of(Level::BACKUP),
+            time_ms: self.restored.time_ms,
+            commands,
+        };
+        let replies = past.state_mut().refound(first).await?;
+        ensure!(
+            replies.len() == count,
+            "the group has left out one of its first commands"
+        );
+        replies.iter().try_for_each(|reply| expect_done(group, reply))?;
+
+        let mut state = past.state().freeze().await?;
+        let seeding = Seeding::begin(&mut state, stores).await?;
+        let (blobs, mut lost) = (state.blobs().await?, 0);
+        let reads = stream::iter(blobs.chunks(SEED_BLOBS_AT_ONCE)).map(|some| whole_records(&past, some));
+        let mut reads = reads.buffered(SEED_READS_AT_ONCE);
+        while let Some(Records { records, .. }) = reads.try_next().await? {
+            lost += records.iter().filter(|(_, record)| record.is_none()).count();
+            let records = records.into_iter();
+            let records = records.map(|(index, record)| (index, record.unwrap_or_else(piece::lost)));
+            seeding.add_blobs(records.collect()).await?;
+        }
+        seeding.finish().await?;
+        if lost > 0 {
+            tracing::error!(%group, lost, "the backup lacks pieces of messages: holdfast check --mail will name them");
+        }
+        tracing::info!(%group, pieces = blobs.len(), "group restored");
+        Ok(())
+    }
+
+    async fn past(&self, group: GroupId) -> anyhow::Result<(PastGroup, RestoredGroup)> {
+        let pinned = self.restored.groups.iter().find(|pinned| pinned.id == group);
+        let pinned = *pinned.context("the plan names no state of it")?;
+        let open = PastGroup::open_at(&self.reader, (group, pinned.position()), (self.scratch, &self.pool));
+        Ok((Box::pin(open).await?, pinned))
+    }
+
+    fn first_of_directory(&self) -> anyhow::Result<Vec<Bytes>> {
+        let Restored {
+            former_cluster,
+            time_ms,
+            key_commands,
+            ..
+        } = self.restored;
+        let event = Event {
+            time_ms: *time_ms,
+            node: self.found.nodes.first().context("the plan has no node")?.id,
+            kind: EventKind::ClusterRestored.as_str().to_owned(),
+            subject: Subject::Group(GroupId::SYSTEM),
+            text: format!("the cluster was restored from the backup of cluster {former_cluster}"),
+            evidence: Vec::new(),
+        };
+        let refound = Refound {
+            found: self.found.clone(),
+            keeps_keys: !key_commands.is_empty(),
+        };
+        let own: [DirectoryCommand; 2] = [refound.into(), NoteEvents { events: vec![event] }.into()];
+        let mut payloads = Vec::from_iter(own.iter().map(|command| Bytes::from(command.to_payload())));
+        for command in key_commands {
+            payloads.push(STANDARD.decode(command).context("the plan is damaged")?.into());
+        }
+        Ok(payloads)
+    }
+}
+
+/// The accounts that their groups have to have, each with the quota that counts.
+async fn accounts_of(directory: &Directory) -> anyhow::Result<BTreeMap<GroupId, Vec<EnsureAccount>>> {
+    let default_bytes = directory.policy(Read::Local).await?.default_quota_bytes;
+    let mut accounts: BTreeMap<GroupId, Vec<EnsureAccount>> = BTreeMap::new();
+    let mut add = |group, account, own_bytes: Option<u64>| {
+        let quota_bytes = own_bytes.or(default_bytes).filter(|bytes| *bytes > 0);
+        accounts
+            .entry(group)
+            .or_default()
+            .push(EnsureAccount { account, quota_bytes });
+    };
+    for row in finished_accounts(directory).await? {
+        add(row.group, row.account, row.quota_bytes);
+    }
+    let (mut after, mut more) = (None, true);
+    while more {
+        let page = directory.removed(after, Read::Local).await?;
+        let kept = page.rows.iter().filter(|row| !row.record.is_erased);
+        kept.for_each(|row| add(row.record.group, row.account, row.record.quota_bytes));
+        (after, more) = (page.rows.last().map(|row| row.account), page.more);
+    }
+    Ok(accounts)
+}
+
+fn expect_done(group: GroupId, reply: &[u8]) -> anyhow::Result<()> {
+    if group == GroupId::SYSTEM {
+        return match ChangeReply::from_reply(reply).map_err(|error| anyhow!(error))? {
+            ChangeReply::Rejected(rejection) => bail!("the directory refuses the plan: {rejection}"),
+            _ => Ok(()),
+        };
+    }
+    let Reopened { made, erased } = Reopened::from_reply(reply).context("the group refuses its first command")?;
+    for account in made {
+        tracing::warn!(%group, %account, "the account is newer than the backup of its group, and begins without mail");
+    }
+    for account in erased {
+        tracing::warn!(%group, %account, "the backup of its group has the account as erased: remove it again");
+    }
+    Ok(())
+}

@@ -1,0 +1,138 @@
+//! Reads a backup once before a cluster is founded from it, and decides what all nodes have to agree on. It writes only scratch files.
+
+use std::fs::Permissions;
+use std::os::unix::fs::PermissionsExt;
+use std::path::Path;
+use std::sync::Arc;
+
+use anyhow::Context;
+use archive::Reader;
+use archive::place::{Credential, connect};
+use base64::Engine;
+use base64::engine::general_purpose::STANDARD;
+use cluster_config::restored::{BackupSource, Loss, Restored, RestoredGroup, Survey, SurveyRequest};
+use directory::{Directory, Read, SecretName};
+use mail_model::{GroupId, LogPosition, ReplicaId};
+use mailstore::limits::NUMBERS_SKIPPED;
+use membership::keys::inherit;
+use node_base::clock::now_ms;
+use node_base::limits::BLOCK_CACHE_BYTES;
+use replication::timeline_of;
+use shelf::SharedPool;
+
+use super::missing::lost_bodies;
+use super::past::finished_accounts;
+use super::{Past, PastGroup};
+
+/// Replays every group up to the wanted moment and reads its bodies, so what a backup lacks is known before anything is founded.
+/// The rows lie in the directory for temporary files meanwhile. Blocks.
+///
+/// # Errors
+/// When the backup cannot be read, or lacks a group.
+pub fn survey(request: &SurveyRequest) -> anyhow::Result<Survey> {
+    let private = Permissions::from_mode(0o700);
+    let scratch = tempfile::Builder::new().permissions(private).tempdir();
+    let scratch = scratch.context("make a scratch directory in $TMPDIR or /tmp")?;
+    let runtime = tokio::runtime::Runtime::new()?;
+    runtime.block_on(read(request, scratch.path()))
+}
+
+async fn read(request: &SurveyRequest, scratch: &Path) -> anyhow::Result<Survey> {
+    let reader = reader_of(&request.source).await?;
+    let (former_cluster, time_ms) = (reader.archive().label().cluster, now_ms());
+    let pool = SharedPool::new(1, BLOCK_CACHE_BYTES)?;
+    let open = async |group: GroupId| {
+        let moment_ms = request.moment_ms.unwrap_or(u64::MAX);
+        let past = PastGroup::open(&reader, (group, moment_ms), (scratch, &pool), |_, _| {}).await;
+        let past = past.with_context(|| format!("read group {group}"))?;
+        let (position, history) = (past.state().position(), reader.archive().history(group).await?);
+        let is_stalled = position.time_ms < moment_ms && history.is_stalled_after(position);
+        let ends_early = is_stalled || past.gap().is_some_and(|gap| gap.until_ms.is_none());
+        let pinned = RestoredGroup {
+            id: group,
+            entry: [position.entry.term, position.entry.leader.0, position.entry.index.0],
+            time_ms: position.time_ms,
+            skipped: skipped(position, history.latest().unwrap_or(position), time_ms),
+            is_in_gap: is_stalled || past.gap().is_some(),
+        };
+        anyhow::Ok((Arc::new(past), pinned, ends_early))
+    };
+    let (past, system, ends_early) = Box::pin(open(GroupId::SYSTEM)).await?;
+    let directory = Directory::new(Arc::new(Past::new([past])));
+    let topology = directory.topology(Read::Local).await?;
+    let topology = topology.context("the directory of the backup is empty")?;
+    let secret = directory
+        .keyring(SecretName::CertificateKeys, Read::Local)
+        .await?
+        .secret;
+    let key_commands = match secret.as_ref().zip(request.former_authority.as_deref()) {
+        Some((secret, authority)) => inherit(secret, (former_cluster, authority), &request.heir)?,
+        None => Vec::new(),
+    };
+    let accounts = finished_accounts(&directory).await?;
+    let (mut groups, mut losses) = (
+        vec![system],
+        vec![Loss {
+            ends_early,
+            ..Loss::default()
+        }],
+    );
+    for group in topology.groups.iter().map(|info| info.id) {
+        if group != GroupId::SYSTEM && !topology.seats.forming.contains(&group) {
+            let (past, pinned, ends_early) = Box::pin(open(group)).await?;
+            let loss = Box::pin(lost_bodies(group, &past, &accounts)).await;
+            let loss = loss.with_context(|| format!("read the bodies of group {group}"))?;
+            losses.push(Loss { ends_early, ..loss });
+            groups.push(pinned);
+        }
+    }
+    let key_commands = key_commands.iter().map(|command| STANDARD.encode(command.to_payload()));
+    Ok(Survey {
+        restored: Restored {
+            former_cluster,
+            time_ms,
+            key_commands: key_commands.collect(),
+            groups,
+        },
+        losses,
+        first_replica: ReplicaId(topology.cluster.next_replica.0 + u64::from(directory::limits::NUMBERS_SKIPPED)),
+    })
+}
+
+/// Opens a backup.
+pub(super) async fn reader_of(source: &BackupSource) -> anyhow::Result<Reader> {
+    let credential = STANDARD.decode(&source.credential).ok();
+    let credential = credential.and_then(|bytes| Credential::from_bytes(&bytes));
+    let credential = credential.context("the credential for the place is damaged")?;
+    let open = async {
+        let archive = archive::Archive::open(connect(&source.place.parse()?, &credential)?).await?;
+        anyhow::Ok(Reader::new(archive, source.key.parse()?)?)
+    };
+    open.await
+        .with_context(|| format!("open the backup in {}", source.place))
+}
+
+/// How many numbers a group leaves out that is restored to `position` at `now_ms`. The backup goes on up to `latest`.
+fn skipped(position: LogPosition, latest: LogPosition, now_ms: u64) -> u32 {
+    // Each later recovery has skipped numbers, too.
+    let recoveries = timeline_of(latest.entry).saturating_sub(timeline_of(position.entry));
+    // An old backup is far behind. And a second restore from one backup gets above the numbers of the first.
+    let seconds = now_ms.saturating_sub(position.time_ms) / 1_000;
+    u32::try_from((recoveries + 1) * u64::from(NUMBERS_SKIPPED) + seconds).unwrap_or(u32::MAX)
+}
+
+#[cfg(test)]
+mod tests {
+    use replication::limits::TERMS_SKIPPED;
+
+    use super::*;
+
+    #[test]
+    fn more_numbers_are_left_out_after_a_recovery_and_after_a_long_time() {
+        let position = LogPosition::default();
+        let mut recovered = position;
+        recovered.entry.term += TERMS_SKIPPED;
+        assert_eq!(skipped(position, position, 0), NUMBERS_SKIPPED);
+        assert_eq!(skipped(position, recovered, 60_000), 2 * NUMBERS_SKIPPED + 60);
+    }
+}

@@ -1,0 +1,88 @@
+//! The place that the cluster writes to, with what a node needs for it, and how the directory keeps that.
+
+use std::sync::Arc;
+
+use anyhow::Context;
+use archive::place::{Address, Credential, connect};
+use archive::{Archive, ArchiveError, Place, SealingKey, Writer};
+use directory::{BackupPlace, Directory, Read, SecretName};
+use mail_model::Level;
+use membership::context::NodeContext;
+use membership::keys::Wrappers;
+use minicbor::bytes::ByteVec;
+
+/// See the module.
+pub struct Target {
+    pub address: Address,
+    pub credential: Credential,
+    key: SealingKey,
+    place: Arc<dyn Place>,
+}
+
+impl Target {
+    /// Does no I/O.
+    pub fn new(address: Address, credential: Credential, key: SealingKey) -> anyhow::Result<Self> {
+        Ok(Self {
+            place: connect(&address, &credential)?,
+            address,
+            credential,
+            key,
+        })
+    }
+
+    /// Reads what [`Target::wrap`] has made.
+    pub(super) fn open(place: &BackupPlace, wrappers: &Wrappers) -> anyhow::Result<Self> {
+        let secrets = wrappers.open_key(&place.wrapped).and_then(|plain| {
+            let (key, credential): (ByteVec, ByteVec) = minicbor::decode(&plain).ok()?;
+            SealingKey::from_bytes(&key).zip(Credential::from_bytes(&credential))
+        });
+        let (key, credential) = secrets.context(
+            "this node cannot open the key and the credential of the backup; holdfast backup run --to PLACE enters them again",
+        )?;
+        Self::new(place.address.parse()?, credential, key)
+    }
+
+    /// What the directory keeps of it.
+    pub fn wrap(&self, wrappers: &Wrappers) -> anyhow::Result<BackupPlace> {
+        let secrets = (
+            ByteVec::from(self.key.to_bytes()),
+            ByteVec::from(self.credential.to_bytes()),
+        );
+        Ok(BackupPlace {
+            address: self.address.to_string(),
+            wrapped: wrappers.wrap(&minicbor::to_vec(secrets)?)?,
+        })
+    }
+
+    /// Reads the label anew each time: somebody may have mounted another disk.
+    pub async fn writer(&self) -> Result<(Archive, Writer), ArchiveError> {
+        let archive = Archive::open(self.place.clone()).await?;
+        Ok((archive.clone(), Writer::new(archive, self.key.clone())?))
+    }
+
+    /// Shows that this node can write to the archive, and adds at most a lost copy of its label.
+    pub async fn prove(&self) -> Result<(), ArchiveError> {
+        let (archive, _) = self.writer().await?;
+        Archive::create(self.place.clone(), archive.label().clone()).await?;
+        Ok(())
+    }
+}
+
+/// The keys that wrap the secrets of the backup.
+pub async fn wrappers(local: &NodeContext, directory: &Directory, read: Read) -> anyhow::Result<Wrappers> {
+    let secret = directory.keyring(SecretName::CertificateKeys, read).await?.secret;
+    let opened = secret.and_then(|secret| Wrappers::open(&secret, local.plan.cluster, &local.key));
+    opened.context("this node does not have the secrets of the cluster yet")
+}
+
+/// The place that the cluster writes to, if it has one.
+pub async fn configured(local: &NodeContext, directory: &Directory) -> anyhow::Result<Option<(Address, Credential)>> {
+    if directory.level(Read::Fresh).await? < Level::BACKUP {
+        return Ok(None);
+    }
+    let Some(place) = directory.backup(Read::Fresh).await?.backup.place else {
+        return Ok(None);
+    };
+    let target = Target::open(&place, &wrappers(local, directory, Read::Fresh).await?)?;
+    Ok(Some((target.address, target.credential)))
+}

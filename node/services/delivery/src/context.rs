@@ -1,0 +1,30 @@
+//! What a delivery uses to resolve, screen, store and queue a message.
+
+use directory::Directory;
+use dkim::Dkim;
+use mailstore::Mailstore;
+use node_base::settings::Settings;
+use node_base::time_zone::ClusterZone;
+use screening::Screening;
+
+use crate::WayOut;
+use crate::log::DeliveryLog;
+/// What a delivery uses to resolve, screen, store and queue a message.
+pub struct DeliveryContext {
+    /// Mailboxes and messages.
+    pub store: Mailstore,
+    /// Domains, addresses and accounts.
+    pub directory: Directory,
+    /// The time zone for dates.
+    pub zone: ClusterZone,
+    /// Signs outgoing mail.
+    pub dkim: Dkim,
+    /// Who may send to other sites.
+    pub way_out: WayOut,
+    /// Checks and filters incoming mail.
+    pub screening: Screening,
+    /// One line per accepted or refused recipient.
+    pub delivery_log: DeliveryLog,
+    /// What the cluster file says.
+    pub settings: Settings,
+}

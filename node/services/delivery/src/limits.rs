@@ -1,0 +1,71 @@
+//! Every bound of deliveries on this node, in one place, with the relations between them proved.
+
+use std::time::Duration;
+
+use directory::limits::EXPANSION_RECIPIENTS_MAX;
+use mail_message::limits::TRACE_NAME_BYTES_MAX;
+use mail_model::{DOMAIN_BYTES_MAX, LOCAL_BYTES_MAX};
+use mailstore::limits::{COMMAND_WITHIN, PATH_BYTES_MAX, PREFIX_BYTES_MAX, STORED_SENDER_MS};
+use net::limits::ADMIN_CALL_WITHIN;
+
+/// Accounts that the recipients of one message stand for. Each gets trace headers of its own, some 500 bytes, so that one
+/// message needs 2 MiB for them; a recipient that would lead past it is refused, over SMTP with 452 4.5.3.
+pub const ACCOUNTS_MAX: usize = 4_000;
+
+/// Time to learn how full the accounts of one recipient are, or whether a group can queue. Without an answer the recipient is taken: the delivery decides,
+/// and a group that stands still makes no sender wait for long.
+pub const QUOTA_WITHIN: Duration = Duration::from_secs(2);
+/// Accounts that are asked at a time.
+pub const QUOTAS_AT_ONCE: usize = 16;
+
+/// By when a message is stored, or its sender is told to try again.
+pub const STORED_WITHIN: Duration = Duration::from_secs(28);
+
+/// Bytes of the fields Message-ID and Delivered-To that are looked at, for the delivery log and for loops.
+pub const FIELDS_READ_BYTES: usize = 16 << 10;
+
+/// Days for which a bounce of forwarded mail finds its way back. Servers try for five days, and there may be several.
+pub const SRS_DAYS: u64 = 21;
+/// Longest local part of an SRS address: every server takes so many octets (RFC 5321 4.5.3.1.1).
+pub const SRS_LOCAL_BYTES_MAX: usize = 64;
+/// Time that mail waits for the SRS key on a node that has just started, before it is deferred.
+pub const SRS_KEY_TIMEOUT: Duration = Duration::from_secs(5);
+/// Longest ORCPT that forwarded mail gets, as xtext (RFC 3461 4.2).
+pub const ORCPT_BYTES_MAX: usize = 500;
+
+/// How often a node counts the undeliverable mail of the groups that it leads.
+pub const UNDELIVERABLE_COUNT_INTERVAL: Duration = Duration::from_secs(2);
+/// How often it applies the policy to that mail.
+pub const UNDELIVERABLE_EXPIRY_INTERVAL: Duration = Duration::from_secs(10);
+
+/// Time that a submission waits for the note about its foreign From field.
+pub const FOREIGN_FROM_NOTED_WITHIN: Duration = Duration::from_secs(2);
+
+/// How often the groups led here are looked at for queued deliveries that are due.
+pub const QUEUE_EVERY: Duration = Duration::from_secs(2);
+/// Pages of one group's queue that are worked off, before the next turn.
+pub const QUEUE_PAGES_PER_TURN: usize = 20;
+/// Groups whose queues are worked off at a time.
+pub const QUEUES_AT_ONCE: usize = 8;
+/// Turns of the queue's worker after which it counts what waits.
+pub const QUEUE_COUNT_TURNS: u32 = 15;
+/// Time after which an administrator's change to one of the two queues of a group begins no further delivery.
+pub const QUEUE_CHANGED_WITHIN: Duration = Duration::from_secs(30);
+
+// An address is valid until the end of its last day, and clocks may differ by a day.
+const _: () = assert!((SRS_DAYS + 2) * 86_400_000 <= STORED_SENDER_MS);
+const _: () = assert!(SRS_KEY_TIMEOUT.as_secs() < STORED_WITHIN.as_secs() && ORCPT_BYTES_MAX <= PATH_BYTES_MAX);
+const _: () = assert!(ACCOUNTS_MAX >= EXPANSION_RECIPIENTS_MAX);
+const _: () = assert!(COMMAND_WITHIN.as_secs() < STORED_WITHIN.as_secs());
+const _: () = assert!(2 * QUEUE_CHANGED_WITHIN.as_secs() + 2 * COMMAND_WITHIN.as_secs() < ADMIN_CALL_WITHIN.as_secs());
+const _: () = assert!(2 * LOCAL_BYTES_MAX + DOMAIN_BYTES_MAX + 4 < PATH_BYTES_MAX);
+// Return-Path, Delivered-To and `for` with every byte of a local part quoted, the client's two names, and what is ours.
+const _: () =
+    assert!(3 * (2 * LOCAL_BYTES_MAX + DOMAIN_BYTES_MAX) + 2 * TRACE_NAME_BYTES_MAX + 1_024 < PREFIX_BYTES_MAX);
+
+mail_model::limits_table!("node: delivery":
+    ACCOUNTS_MAX, QUOTA_WITHIN, QUOTAS_AT_ONCE, STORED_WITHIN, FIELDS_READ_BYTES, SRS_DAYS, QUEUE_EVERY, QUEUE_PAGES_PER_TURN,
+    SRS_LOCAL_BYTES_MAX, SRS_KEY_TIMEOUT, ORCPT_BYTES_MAX, UNDELIVERABLE_COUNT_INTERVAL, UNDELIVERABLE_EXPIRY_INTERVAL,
+    QUEUES_AT_ONCE, QUEUE_COUNT_TURNS, QUEUE_CHANGED_WITHIN,
+    FOREIGN_FROM_NOTED_WITHIN,
+);

@@ -1,0 +1,224 @@
+//! One line of the log.
+//!
+//! Invariant: fields are only added, and with a default, so that every line ever written can be read.
+
+use mail_model::AccountId;
+use mailstore::front::Placed;
+use serde::{Deserialize, Serialize};
+
+use super::limits::{ACCOUNTS_PER_RECORD_MAX, MESSAGE_ID_BYTES_MAX, NAME_BYTES_MAX, TEXT_BYTES_MAX};
+
+/// What became of one recipient of one message.
+#[derive(Clone, Debug, PartialEq, Eq, Serialize, Deserialize)]
+pub struct DeliveryRecord {
+    /// When that was settled, in milliseconds since 1970, UTC.
+    pub time_ms: u64,
+    /// The id of the mail transaction: what the client's `250` and the Received field name.
+    pub id: String,
+    /// The node that the client was connected to; for what comes from the queue, the one that led it.
+    pub node: String,
+    /// How the message came, as a Received field names it (RFC 3848), such as `ESMTPS`.
+    pub protocol: String,
+    /// The client's address; `local` over a unix socket.
+    pub peer: String,
+    /// Whether under TLS.
+    pub tls: bool,
+    /// What the client called itself.
+    #[serde(default, skip_serializing_if = "Option::is_none")]
+    pub helo: Option<String>,
+    /// The reverse path without brackets; empty for `<>`.
+    pub sender: String,
+    /// The forward path without brackets, as the client gave it.
+    pub recipient: String,
+    /// The accounts that a refused or deferred message was for, if the recipient stands for any.
+    #[serde(default, skip_serializing_if = "Vec::is_empty")]
+    pub accounts: Vec<u64>,
+    /// The Message-ID without brackets; absent where there is none, or the message never came.
+    #[serde(default, skip_serializing_if = "Option::is_none")]
+    pub message_id: Option<String>,
+    /// Bytes of the message as received; zero where it never came whole.
+    pub bytes: u64,
+    /// The verdict of screening, and what each step has found; absent if the message was not screened.
+    #[serde(default, skip_serializing_if = "Option::is_none")]
+    pub screened: Option<String>,
+    /// What became of it.
+    #[serde(flatten)]
+    pub outcome: LoggedOutcome,
+}
+
+/// Whether the recipient has the message, or why not.
+#[derive(Clone, Debug, PartialEq, Eq, Serialize, Deserialize)]
+#[serde(tag = "outcome", rename_all = "lowercase")]
+pub enum LoggedOutcome {
+    /// Committed: in a mailbox, or in a queue from where it will get there.
+    Accepted {
+        /// The id of the account.
+        account: u64,
+        /// The id of the mailbox; absent while queued.
+        #[serde(default, skip_serializing_if = "Option::is_none")]
+        mailbox: Option<u64>,
+        /// The message's UID there; absent while queued.
+        #[serde(default, skip_serializing_if = "Option::is_none")]
+        uid: Option<u32>,
+        /// Its EMAILID; absent while queued.
+        #[serde(default, skip_serializing_if = "Option::is_none")]
+        email: Option<String>,
+        /// Whether it waits in a queue.
+        #[serde(default)]
+        queued: bool,
+        /// The id of the earlier transaction that put it there, where this one brought the same message again.
+        #[serde(default, skip_serializing_if = "Option::is_none")]
+        first: Option<String>,
+    },
+    /// Committed to the queue for other sites.
+    Queued {
+        /// The address there.
+        to: String,
+        /// Whether an allowance holds it.
+        held: bool,
+        /// As in [`Self::Accepted`].
+        #[serde(default, skip_serializing_if = "Option::is_none")]
+        first: Option<String>,
+    },
+    /// This node has tried to send it to another site.
+    Attempted {
+        /// How that ended.
+        result: AttemptResult,
+        /// Counts the attempts, from 1.
+        attempt: u32,
+        /// The enhanced code.
+        enhanced: String,
+        /// The last reply of the far side, or our reason.
+        text: String,
+        /// Name, address and protection of the last host that was tried.
+        #[serde(default, skip_serializing_if = "Option::is_none")]
+        remote: Option<String>,
+    },
+    /// A permanent no.
+    Refused {
+        /// The reply code, 5xx.
+        code: u16,
+        /// The enhanced code, as in `5.1.1`.
+        #[serde(default, skip_serializing_if = "Option::is_none")]
+        enhanced: Option<String>,
+        /// The text of the reply.
+        text: String,
+    },
+    /// Not now; the client keeps the message.
+    Deferred {
+        /// The reply code, 4xx.
+        code: u16,
+        /// The enhanced code.
+        #[serde(default, skip_serializing_if = "Option::is_none")]
+        enhanced: Option<String>,
+        /// The text of the reply.
+        text: String,
+    },
+}
+
+/// How an attempt at a recipient of another site has ended.
+#[derive(Clone, Copy, Debug, PartialEq, Eq, Serialize, Deserialize)]
+#[serde(rename_all = "lowercase")]
+pub enum AttemptResult {
+    /// The far side has taken the message.
+    Sent,
+    /// Another attempt follows.
+    Deferred,
+    /// Another attempt would end the same way.
+    Failed,
+    /// It was the last attempt.
+    Expired,
+}
+
+impl AttemptResult {
+    pub const ALL: [Self; 4] = [Self::Sent, Self::Deferred, Self::Failed, Self::Expired];
+
+    /// As the log and the metrics have it.
+    pub fn name(self) -> &'static str {
+        match self {
+            Self::Sent => "sent",
+            Self::Deferred => "deferred",
+            Self::Failed => "failed",
+            Self::Expired => "expired",
+        }
+    }
+}
+
+impl LoggedOutcome {
+    /// In the mailbox of `account`; `first` is the id of the transaction that this one repeats.
+    #[must_use]
+    pub fn placed(account: AccountId, placed: &Placed, first: Option<String>) -> Self {
+        Self::Accepted {
+            account: account.0,
+            mailbox: Some(placed.mailbox.0),
+            uid: Some(placed.uid.get()),
+            email: Some(placed.email.to_string()),
+            queued: false,
+            first,
+        }
+    }
+}
+
+impl DeliveryRecord {
+    /// Whether the message was refused or deferred.
+    pub(super) fn is_refusal(&self) -> bool {
+        matches!(
+            self.outcome,
+            LoggedOutcome::Refused { .. } | LoggedOutcome::Deferred { .. }
+        )
+    }
+
+    /// Whether the message was for this account, by whatever address.
+    pub(super) fn is_for(&self, AccountId(wanted): AccountId) -> bool {
+        match self.outcome {
+            LoggedOutcome::Accepted { account, .. } => account == wanted,
+            _ => self.accounts.contains(&wanted),
+        }
+    }
+
+    /// Cuts what clients can make as long as they like, so that a line stays within what is read.
+    pub(super) fn clip(&mut self) {
+        for name in [
+            &mut self.id,
+            &mut self.node,
+            &mut self.protocol,
+            &mut self.peer,
+            &mut self.sender,
+            &mut self.recipient,
+        ] {
+            clip(name, NAME_BYTES_MAX);
+        }
+        self.accounts.truncate(ACCOUNTS_PER_RECORD_MAX);
+        clip_some(&mut self.helo, NAME_BYTES_MAX);
+        clip_some(&mut self.message_id, MESSAGE_ID_BYTES_MAX);
+        clip_some(&mut self.screened, TEXT_BYTES_MAX);
+        match &mut self.outcome {
+            LoggedOutcome::Accepted { email, first, .. } => {
+                clip_some(email, NAME_BYTES_MAX);
+                clip_some(first, NAME_BYTES_MAX);
+            }
+            LoggedOutcome::Attempted { text, remote, .. } => {
+                clip(text, TEXT_BYTES_MAX);
+                clip_some(remote, NAME_BYTES_MAX);
+            }
+            LoggedOutcome::Queued { to, first, .. } => {
+                clip(to, NAME_BYTES_MAX);
+                clip_some(first, NAME_BYTES_MAX);
+            }
+            LoggedOutcome::Refused { enhanced, text, .. } | LoggedOutcome::Deferred { enhanced, text, .. } => {
+                clip_some(enhanced, NAME_BYTES_MAX);
+                clip(text, TEXT_BYTES_MAX);
+            }
+        }
+    }
+}
+
+fn clip_some(text: &mut Option<String>, bytes_max: usize) {
+    if let Some(text) = text {
+        clip(text, bytes_max);
+    }
+}
+
+fn clip(text: &mut String, bytes_max: usize) {
+    text.truncate(text.floor_char_boundary(bytes_max));
+}

@@ -1,0 +1,173 @@
+//! The thread that writes the log.
+//!
+//! Invariant: a line is written whole with its line feed; after a crash in the middle of one the next begins on a line of its own.
+
+use std::fs::{DirBuilder, File, OpenOptions};
+use std::io::{self, Read, Seek, SeekFrom, Write};
+use std::os::unix::fs::{DirBuilderExt, OpenOptionsExt};
+use std::path::Path;
+use std::sync::mpsc::{Receiver, RecvTimeoutError, SyncSender};
+use std::thread;
+use std::time::Instant;
+
+use jiff::Timestamp;
+use jiff::civil::Date;
+use jiff::tz::TimeZone;
+use node_base::clock::now_ms;
+
+use super::files::Files;
+use super::limits::{GATHER, RECORDS_PER_WRITE, TENDED_EVERY};
+use super::record::DeliveryRecord;
+use super::repeats::{Line, Repeats};
+
+/// What the writer is asked.
+pub(super) enum Order {
+    /// To write a record.
+    Write(Box<DeliveryRecord>),
+    /// To say when everything before is written.
+    Flush(SyncSender<()>),
+}
+
+/// Owner of the files.
+pub(super) struct Writer {
+    files: Files,
+    repeats: Repeats,
+    /// The file of the day that was last written.
+    open: Option<(Date, File)>,
+    is_failing: bool,
+}
+
+impl Writer {
+    pub(super) fn open(dir: &Path, days: u32) -> io::Result<Self> {
+        DirBuilder::new().recursive(true).mode(0o700).create(dir)?;
+        Ok(Self {
+            files: Files::open(dir, days),
+            repeats: Repeats::default(),
+            open: None,
+            is_failing: false,
+        })
+    }
+
+    /// Works until the last handle is gone and everything is written.
+    pub(super) fn run(mut self, orders: &Receiver<Order>) {
+        let mut lines = Vec::new();
+        let mut flushes = Vec::new();
+        let mut tended = Instant::now();
+        loop {
+            if tended.elapsed() >= TENDED_EVERY {
+                tended = Instant::now();
+                self.write_repeats();
+                self.files.tend(day_at(now_ms()), tended);
+            }
+            let first = match orders.recv_timeout(TENDED_EVERY) {
+                Ok(first) => first,
+                Err(RecvTimeoutError::Timeout) => continue,
+                Err(RecvTimeoutError::Disconnected) => return self.write_repeats(),
+            };
+            let mut taken = 0;
+            for order in std::iter::once(first).chain(orders.try_iter()).take(RECORDS_PER_WRITE) {
+                taken += 1;
+                match order {
+                    Order::Write(record) => lines.extend(self.repeats.pass(*record)),
+                    Order::Flush(done) => flushes.push(done),
+                }
+            }
+            self.write(&lines);
+            lines.clear();
+            let is_asked = !flushes.is_empty();
+            if is_asked {
+                self.write_repeats();
+            }
+            for done in flushes.drain(..) {
+                // Who asked may have stopped waiting.
+                let _ = done.send(());
+            }
+            if taken < RECORDS_PER_WRITE && !is_asked {
+                thread::sleep(GATHER);
+            }
+        }
+    }
+
+    fn write_repeats(&mut self) {
+        let lines = self.repeats.take();
+        self.write(&lines);
+    }
+
+    /// Writes lines, those of one day at a time.
+    fn write(&mut self, lines: &[Line]) {
+        let day_of = |line: &Line| day_at(line.record.time_ms);
+        for same_day in lines.chunk_by(|one, next| day_of(one) == day_of(next)) {
+            match self.write_day(day_of(&same_day[0]), same_day) {
+                Ok(()) => self.is_failing = false,
+                Err(error) => {
+                    self.open = None;
+                    count_lost(same_day.len() as u64);
+                    // Said once, until it works again: a full disk would fill the trace as well.
+                    if !std::mem::replace(&mut self.is_failing, true) {
+                        tracing::warn!(dir = %self.files.dir.display(), %error, "the delivery log cannot be written");
+                    }
+                }
+            }
+        }
+    }
+
+    fn write_day(&mut self, day: Date, lines: &[Line]) -> io::Result<()> {
+        let mut bytes = Vec::new();
+        for line in lines {
+            let before = bytes.len();
+            serde_json::to_writer(&mut bytes, line)?;
+            bytes.push(b'\n');
+            if !self
+                .files
+                .take(day, (bytes.len() - before) as u64, line.record.is_refusal())
+            {
+                bytes.truncate(before);
+                count_lost(1);
+            }
+        }
+        self.file_of(day)?.write_all(&bytes)
+    }
+
+    fn file_of(&mut self, day: Date) -> io::Result<&mut File> {
+        let open = match self.open.take() {
+            Some(open) if open.0 == day => open,
+            _ => {
+                let file = open_day(&self.files.path(day))?;
+                self.files.expire(day, Instant::now());
+                (day, file)
+            }
+        };
+        Ok(&mut self.open.insert(open).1)
+    }
+}
+
+/// The file of one day, ready to be appended to at the start of a line.
+fn open_day(path: &Path) -> io::Result<File> {
+    let mut file = OpenOptions::new()
+        .read(true)
+        .append(true)
+        .create(true)
+        .mode(0o600)
+        .open(path)?;
+    if file.seek(SeekFrom::End(0))? > 0 {
+        let mut last = [0];
+        file.seek(SeekFrom::End(-1))?;
+        file.read_exact(&mut last)?;
+        if last != *b"\n" {
+            file.write_all(b"\n")?;
+        }
+    }
+    Ok(file)
+}
+
+fn day_at(time_ms: u64) -> Date {
+    let time = i64::try_from(time_ms)
+        .ok()
+        .and_then(|ms| Timestamp::from_millisecond(ms).ok());
+    time.unwrap_or(Timestamp::MAX).to_zoned_datetime(TimeZone::UTC).date()
+}
+
+/// Counts records that are in no file.
+pub(super) fn count_lost(records: u64) {
+    metrics::counter!("holdfast_delivery_log_lost_total").increment(records);
+}

@@ -1,0 +1,230 @@
+//! A message on its way in: its bytes go to the groups of its recipients as they come.
+//!
+//! Invariant: what was uploaded of a message that is given up is freed, if its groups can be reached, and nobody waits for
+//! it.
+
+use dkim::Signing;
+use mail_message::limits::NOTICE_HEADER_BYTES_MAX;
+use mail_message::{Author, Field, FieldReader, HeaderFilter};
+use mail_model::Address;
+use mailstore::StoreError;
+use mailstore::front::{BodyWriter, Footprint};
+use screening::{ContentWriter, Forgeries};
+
+use super::Refusal;
+use super::limits::FIELDS_READ_BYTES;
+use super::submission::Submission;
+
+const MESSAGE_ID: &str = "Message-ID";
+const FIELDS: &[&str] = &[MESSAGE_ID, "Delivered-To"];
+/// Removed from every message: only the final delivery writes it (RFC 5321 4.4).
+const REMOVED: &[&str] = &["Return-Path"];
+/// Removed from the messages of the site's own clients.
+const REMOVED_FROM_OURS: &[&str] = &["Return-Path", "Bcc", "Resent-Bcc"];
+
+/// A message that arrives.
+pub struct Message {
+    /// Where it goes, or why it goes nowhere any more.
+    pub(super) body: Result<BodyWriter, StoreError>,
+    /// Until its header is over.
+    fields: Option<FieldReader<'static>>,
+    message_id: Option<String>,
+    delivered_to: Vec<Address>,
+    /// Its first bytes, if a notice of success will quote its header.
+    pub(super) beginning: Option<Vec<u8>>,
+    /// Of a message that may get a DKIM signature.
+    pub(super) signing: Option<Box<Signing>>,
+    /// Of a stranger's message that is screened: the octets as they came.
+    pub(super) content: Option<Box<ContentWriter>>,
+    /// Until the message is whole, if the site writes Authentication-Results.
+    pub(super) forgeries: Option<Box<Forgeries>>,
+    /// Until the body has begun.
+    removal: Option<Box<HeaderFilter>>,
+    /// Of a submitted message, until it is whole.
+    submission: Option<Box<Submission>>,
+}
+
+impl Message {
+    /// `is_from_relayer` says that the client may send anywhere.
+    pub(super) fn new(
+        writer: BodyWriter,
+        submission: Option<Box<Submission>>,
+        is_from_relayer: bool,
+        keeps_beginning: bool,
+    ) -> Self {
+        let removed = if is_from_relayer { REMOVED_FROM_OURS } else { REMOVED };
+        Self {
+            body: Ok(writer),
+            fields: Some(FieldReader::new(FIELDS, FIELDS_READ_BYTES)),
+            message_id: None,
+            delivered_to: Vec::new(),
+            beginning: keeps_beginning.then(Vec::new),
+            signing: None,
+            content: None,
+            forgeries: None,
+            removal: Some(Box::new(HeaderFilter::removing(removed))),
+            submission,
+        }
+    }
+
+    /// Takes the next bytes. After a fault it takes the rest, too, and drops it.
+    pub async fn push(&mut self, bytes: &[u8]) {
+        if let Some(content) = &mut self.content {
+            content.push(bytes).await;
+        }
+        let completed = self.submission.as_mut().map(|submission| submission.push(bytes));
+        self.store(completed.as_deref().unwrap_or(bytes)).await;
+    }
+
+    /// Whether it still needs [`Self::end_submission`].
+    pub(super) fn is_submitted(&self) -> bool {
+        self.submission.is_some()
+    }
+
+    /// Stores the rest of a submitted message, and returns its authors.
+    pub(super) async fn end_submission(&mut self) -> Result<Vec<Author>, Refusal> {
+        let Some(submission) = self.submission.take() else {
+            return Ok(Vec::new());
+        };
+        let submitted = submission.finish()?;
+        self.store(&submitted.rest).await;
+        self.flush().await;
+        if let Ok(writer) = &mut self.body {
+            writer.set_sent_hash(submitted.sent_hash);
+        }
+        Ok(submitted.authors)
+    }
+
+    /// The message is whole: stores what was held back of its header. For a submitted one, [`Self::end_submission`] does.
+    pub(super) async fn flush(&mut self) {
+        if self.is_submitted() {
+            return;
+        }
+        if let Some(removal) = self.removal.take() {
+            let mut rest = Vec::new();
+            removal.finish(&mut |kept| rest.extend_from_slice(kept));
+            self.remove_forgeries(&rest).await;
+        }
+        if let Some(forgeries) = self.forgeries.take() {
+            self.keep(&forgeries.finish()).await;
+        }
+    }
+
+    async fn store(&mut self, bytes: &[u8]) {
+        let mut kept = Vec::new();
+        let bytes = match &mut self.removal {
+            Some(removal) => {
+                kept.reserve(bytes.len());
+                let body = removal.push_message(bytes, &mut |header| kept.extend_from_slice(header));
+                kept.extend_from_slice(body);
+                self.removal.take_if(|_| !body.is_empty());
+                &kept[..]
+            }
+            None => bytes,
+        };
+        self.remove_forgeries(bytes).await;
+    }
+
+    async fn remove_forgeries(&mut self, bytes: &[u8]) {
+        let kept = self.forgeries.as_mut().map(|forgeries| forgeries.push(bytes));
+        self.keep(kept.as_deref().unwrap_or(bytes)).await;
+    }
+
+    async fn keep(&mut self, bytes: &[u8]) {
+        if let Some(beginning) = &mut self.beginning {
+            beginning.extend(bytes.iter().take(NOTICE_HEADER_BYTES_MAX - beginning.len()));
+        }
+        if let Some(signing) = &mut self.signing {
+            signing.push(bytes);
+        }
+        if self.fields.as_mut().is_some_and(|fields| fields.push(bytes)) {
+            self.end_header();
+        }
+        let Ok(writer) = &mut self.body else {
+            return;
+        };
+        if let Err(error) = writer.push(bytes).await
+            && let Ok(writer) = std::mem::replace(&mut self.body, Err(error))
+        {
+            abort(writer);
+        }
+    }
+
+    fn end_header(&mut self) {
+        let Some(reader) = self.fields.take() else { return };
+        let is_id = |field: &Field| field.name.eq_ignore_ascii_case(MESSAGE_ID.as_bytes());
+        let (ids, delivered_to): (Vec<_>, Vec<_>) = reader.finish().into_iter().partition(is_id);
+        self.message_id = ids.first().and_then(|field| message_id(&field.text()));
+        let address = |field: &Field| Address::new(field.text().trim_matches(['<', '>'])).ok();
+        self.delivered_to = delivered_to.iter().filter_map(address).collect();
+    }
+
+    /// The Message-ID without its brackets, once the message is whole.
+    pub(super) fn message_id(&mut self) -> Option<String> {
+        self.end_header();
+        self.message_id.clone()
+    }
+
+    /// The addresses that it has passed, once it is whole.
+    pub(super) fn delivered_to(&mut self) -> &[Address] {
+        self.end_header();
+        &self.delivered_to
+    }
+
+    /// What it holds now.
+    pub fn footprint(&self) -> Footprint {
+        let mut footprint = self.body.as_ref().map(BodyWriter::footprint).unwrap_or_default();
+        footprint.memory_bytes += self.submission.as_deref().map_or(0, Submission::held_bytes);
+        footprint.memory_bytes += self.signing.as_deref().map_or(0, Signing::held_bytes);
+        let content = self
+            .content
+            .as_deref()
+            .map(ContentWriter::footprint)
+            .unwrap_or_default();
+        footprint.memory_bytes += content.memory_bytes;
+        footprint.disk_bytes += content.disk_bytes;
+        footprint
+    }
+
+    /// Gives it up.
+    pub fn abort(self) {
+        if let Ok(writer) = self.body {
+            abort(writer);
+        }
+    }
+}
+
+/// Frees what was uploaded. In a task of its own: groups that are out of reach take their time.
+fn abort(writer: BodyWriter) {
+    if writer.size() > 0 {
+        tokio::spawn(writer.abort());
+    }
+}
+
+/// The id in a Message-ID field; where it has no brackets, its first word.
+fn message_id(value: &str) -> Option<String> {
+    let inside = value.split_once('<').and_then(|(_, rest)| rest.split_once('>'));
+    let id = match inside {
+        Some((id, _)) => id,
+        None => value.split_whitespace().next()?,
+    };
+    (!id.is_empty()).then(|| id.to_owned())
+}
+
+#[cfg(test)]
+mod tests {
+    use super::*;
+
+    #[test]
+    fn a_message_id_is_what_stands_in_the_brackets() {
+        for (value, expected) in [
+            ("<a@b>", Some("a@b")),
+            ("(comment) <a@b> more", Some("a@b")),
+            ("a@b more", Some("a@b")),
+            ("<>", None),
+            ("", None),
+        ] {
+            assert_eq!(message_id(value).as_deref(), expected, "{value}");
+        }
+    }
+}

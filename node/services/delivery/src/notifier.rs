@@ -1,0 +1,167 @@
+//! Brings a notice to whoever may get it, here or at another site.
+//!
+//! Invariants
+//! - A notice comes from `<>`, so that nothing answers it.
+//! - No notice goes to another site on the word of a stranger, unless SPF or DKIM confirms the domain: that would be backscatter.
+//! - Sent again under its key, and by way of the same group, a notice arrives once (DESIGN D17).
+//!
+//! Must not know: what a notice says, and when one is owed.
+
+use directory::{Directory, Forward, Read, Recipient, Unavailable, Unresolved};
+use dkim::{Dkim, NotReady};
+use mail_message::{delivered_to_field, return_path_field};
+use mail_model::{GroupId, Mailbox, MessageDsn, RecipientDsn, ReversePath};
+use mailstore::command::{OutgoingTo, SomeRecipients};
+use mailstore::front::{OwnMessage, OwnOutgoing, OwnRecipient};
+use mailstore::record::{Forwarded, LocalCopy, NoticesTo, Originator, OutboundEnvelope};
+use mailstore::{Mailstore, StoreError};
+
+use super::WayOut;
+use crate::DeliveryContext;
+
+/// See the module. Cheap to clone.
+#[derive(Clone)]
+pub struct Notifier {
+    pub store: Mailstore,
+    pub directory: Directory,
+    pub way_out: WayOut,
+    pub dkim: Dkim,
+}
+
+/// Everybody who gets one notice.
+pub struct Readers {
+    accounts: Vec<Recipient>,
+    elsewhere: Vec<Mailbox>,
+}
+
+impl Readers {
+    /// Without those at other sites; `None` if nobody is left.
+    pub fn here(mut self) -> Option<Self> {
+        self.elsewhere.clear();
+        (!self.accounts.is_empty()).then_some(self)
+    }
+}
+
+/// Why a notice is not placed yet.
+#[derive(Debug, thiserror::Error)]
+pub enum Untold {
+    #[error(transparent)]
+    Unresolved(#[from] Unresolved),
+    #[error(transparent)]
+    Directory(#[from] Unavailable),
+    #[error(transparent)]
+    Store(#[from] StoreError),
+    #[error(transparent)]
+    Dkim(#[from] NotReady),
+    #[error("its readers are at other sites, and the cluster file has no [outbound]")]
+    NoWayOut,
+}
+
+impl Notifier {
+    pub fn new(context: &DeliveryContext) -> Self {
+        Self {
+            store: context.store.clone(),
+            directory: context.directory.clone(),
+            way_out: context.way_out.clone(),
+            dkim: context.dkim.clone(),
+        }
+    }
+
+    /// Those who read the mail of a sender; `None` if the sender cannot or must not be told.
+    pub async fn sender(&self, to: &NoticesTo) -> Result<Option<Readers>, Untold> {
+        let (NoticesTo::Known(sender) | NoticesTo::Unproven(sender)) = to else {
+            return Ok(None);
+        };
+        let Some(address) = sender.address() else {
+            return Ok(None);
+        };
+        match self.directory.resolve(&address).await {
+            Ok(route) => self.readers(route).await.map(Some),
+            Err(Unresolved::NoSuchDomain) if matches!(to, NoticesTo::Known(_)) && self.may_leave().await? => {
+                let (accounts, elsewhere) = (Vec::new(), vec![sender.clone()]);
+                Ok(Some(Readers { accounts, elsewhere }))
+            }
+            Err(error) if error.is_permanent() => Ok(None),
+            Err(error) => Err(error.into()),
+        }
+    }
+
+    /// Those who read the mail of the postmaster.
+    pub async fn postmaster(&self) -> Result<Readers, Untold> {
+        self.readers(self.directory.resolve_postmaster().await?).await
+    }
+
+    /// Places a notice in the mailboxes here, whatever their quota, and queues it in `group` for the readers elsewhere.
+    pub async fn send(&self, readers: &Readers, notice: &OwnMessage<'_>, group: GroupId) -> Result<(), Untold> {
+        self.send_bounce(readers, notice, group, None).await
+    }
+
+    /// The same for a bounce. `lost` are recipients in the outbound queue of `group` for whom no mailbox has the message. It is
+    /// kept for them if the bounce reaches no mailbox here, and fails at another site.
+    pub async fn send_bounce(
+        &self,
+        readers: &Readers,
+        notice: &OwnMessage<'_>,
+        group: GroupId,
+        lost: Option<SomeRecipients>,
+    ) -> Result<(), Untold> {
+        self.store
+            .place_own(notice, readers.accounts.iter().map(addressed))
+            .await?;
+        if readers.elsewhere.is_empty() {
+            return Ok(());
+        }
+        let envelope = OutboundEnvelope {
+            sender: ReversePath::Null,
+            dsn: MessageDsn::default(),
+            is_utf8: readers.elsewhere.iter().any(|to| !to.local().is_ascii()),
+            prefix: self.dkim.sign_whole(notice.bytes).await?.into_bytes(),
+            originator: Originator::Cluster,
+            notices_to: NoticesTo::Nobody,
+        };
+        let bounces = lost.filter(|_| readers.accounts.is_empty());
+        let to = |mailbox: &Mailbox| OutgoingTo {
+            mailbox: mailbox.clone(),
+            dsn: RecipientDsn::default(),
+            node: self.way_out.node_for(mailbox.host()),
+            forwarded: bounces.as_ref().map(|_| Forwarded {
+                copy: LocalCopy::Missing,
+                account: None,
+            }),
+        };
+        let recipients = readers.elsewhere.iter().map(to).collect();
+        let outgoing = OwnOutgoing {
+            envelope,
+            recipients,
+            bounces,
+        };
+        Ok(self.store.send_own(group, notice, outgoing).await?)
+    }
+
+    async fn readers(&self, route: directory::Route) -> Result<Readers, Untold> {
+        let may_leave = !route.elsewhere.is_empty() && self.may_leave().await?;
+        let forwards = route.elsewhere.iter().filter(|_| may_leave);
+        let elsewhere = forwards.filter_map(Forward::mailbox);
+        if route.accounts.is_empty() && !may_leave {
+            return Err(Untold::NoWayOut);
+        }
+        Ok(Readers {
+            elsewhere: elsewhere.collect(),
+            accounts: route.accounts,
+        })
+    }
+
+    async fn may_leave(&self) -> Result<bool, Unavailable> {
+        self.way_out.is_open(&self.directory, Read::Local).await
+    }
+}
+
+fn addressed(to: &Recipient) -> OwnRecipient {
+    let mut prefix = return_path_field(&ReversePath::Null);
+    prefix.push_str(&delivered_to_field(&to.address));
+    OwnRecipient {
+        account: to.account,
+        group: to.group,
+        prefix: prefix.into_bytes(),
+    }
+}

@@ -1,0 +1,250 @@
+//! The part of a message that leaves for other sites: which group queues it, with which sender, and whose allowance it counts for
+//! (DESIGN D28).
+//!
+//! | the recipients elsewhere | reverse path | allowance |
+//! |---|---|---|
+//! | the client has named some | its own | the client's, one for each that it named |
+//! | all come by aliases and forwarding | a person's own; any other is [rewritten](super::srs) | that of the address that forwards, or of its domain if there are several: one for the message |
+//!
+//! So mail for somebody never uses up what they may send themselves, and a flood for one address holds only its own mail.
+
+use std::collections::BTreeSet;
+
+use directory::Read;
+use dkim::Signing;
+use mail_message::delivered_to_field;
+use mail_model::{Address, GroupId, InternalDate, Mailbox, ReversePath};
+use mailstore::Allowance;
+use mailstore::command::OutgoingTo;
+use mailstore::front::Outgoing;
+use mailstore::limits::SOURCES_TRIED;
+use mailstore::record::{Forwarded, LocalCopy, NoticesTo, Originator, OutboundEnvelope, StoredSender};
+use replication::PIECE_BYTES;
+use screening::JUNK_FIELD;
+use tokio::time::timeout;
+
+use super::check::Room;
+use super::limits::QUOTA_WITHIN;
+use super::resolve::{Destination, Way};
+use super::screen::is_junk;
+use super::transaction::Taken;
+use super::{Refusal, Relayer, Transaction};
+
+impl Transaction {
+    /// The recipients elsewhere, once for each recipient that leads there.
+    pub(super) fn elsewhere(&self) -> impl Iterator<Item = (&Taken, &Mailbox, &Way)> {
+        self.addressees().filter_map(|(taken, destination)| match destination {
+            Destination::Account(_) => None,
+            Destination::Elsewhere(mailbox, way) => Some((taken, mailbox, way)),
+        })
+    }
+
+    /// The client, if it has named a recipient elsewhere.
+    fn relayer(&self) -> Option<Relayer> {
+        let has_named = self.elsewhere().any(|(.., way)| *way == Way::Named);
+        self.origin.relayer.filter(|_| has_named)
+    }
+
+    /// Whether the site answers for the message. What a host of `relay_from` only hands in for addresses here may be a stranger's.
+    pub(super) fn is_own(&self) -> bool {
+        self.origin.submitter.is_some() || self.relayer().is_some()
+    }
+
+    /// `None` if no signature will leave. A stranger's message gets none: its From field may be forged.
+    pub(super) fn begin_signing(&self) -> Option<Box<Signing>> {
+        let may_sign = self.queueing.is_some() && self.is_own();
+        may_sign.then(|| self.context.dkim.begin())?.map(Box::new)
+    }
+
+    /// The addresses here by which the message leaves.
+    fn forwarders(&self) -> BTreeSet<&Address> {
+        self.elsewhere().filter_map(|(.., way)| way.by()).collect()
+    }
+
+    /// `None` if nothing leaves.
+    fn originator(&self) -> Option<Originator> {
+        Some(match (self.relayer(), self.forwarders()) {
+            (Some(Relayer::Account(account, _)), _) => Originator::Account(account),
+            (Some(Relayer::Host(address)), _) => Originator::Host(address),
+            (None, only) if only.len() == 1 => Originator::Forwarding(only.first()?.to_string()),
+            (None, several) => Originator::Forwarding(several.first()?.domain().to_string()),
+        })
+    }
+
+    /// The group that queues what leaves, if anything does. It is always the same for one originator, since it counts the allowance.
+    ///
+    /// The store turns to another group by itself only with a message of one piece. A larger one goes to its groups while it
+    /// arrives, so for that one a group with a majority is found now.
+    pub(super) async fn queueing_group(&self) -> Option<GroupId> {
+        let (originator, store) = (self.originator()?, &self.context.store);
+        let groups = store.outbound_groups();
+        let own = match self.relayer() {
+            Some(Relayer::Account(_, group)) => group,
+            _ => *groups.iter().max_by_key(|group| weight(&originator, **group))?,
+        };
+        if self.declared_bytes.is_some_and(|bytes| bytes < PIECE_BYTES as u64 / 2) {
+            return Some(own);
+        }
+        let mut others: Vec<_> = groups.into_iter().filter(|group| *group != own).collect();
+        others.sort_by_key(|group| !store.outbound(*group).is_led_here());
+        for group in [own].into_iter().chain(others).take(1 + SOURCES_TRIED) {
+            if let Ok(Ok(())) = timeout(QUOTA_WITHIN, store.outbound(group).catch_up()).await {
+                return Some(group);
+            }
+        }
+        Some(own)
+    }
+
+    /// What the store queues for other sites; `None` if nothing leaves. `rooms` are those of the accounts, in their order.
+    pub(super) async fn outgoing(
+        &self,
+        date: InternalDate,
+        signatures: &str,
+        rooms: &[Room],
+    ) -> Result<Option<Outgoing>, Refusal> {
+        let Some(originator) = self.originator() else {
+            return Ok(None);
+        };
+        let group = self.queueing.ok_or(Refusal::Later)?;
+        let knows_forwarding = self.context.store.outbound(group).knows_forwarding();
+        let (sender, stored_sender) = self.outgoing_sender(knows_forwarding).await?;
+        let envelope = OutboundEnvelope {
+            sender,
+            dsn: self.dsn.clone(),
+            is_utf8: self.origin.is_utf8(),
+            prefix: [signatures, self.junk_mark(), &self.outgoing_prefix(date)]
+                .concat()
+                .into_bytes(),
+            originator,
+            notices_to: self.notices_to(),
+        };
+        Ok(Some(Outgoing {
+            group,
+            envelope,
+            recipients: self.outgoing_recipients(rooms, knows_forwarding),
+            allowance: Some(self.allowance().await?),
+            stored_sender,
+            has_alias_members: self.has_alias_members(),
+        }))
+    }
+
+    fn outgoing_recipients(&self, rooms: &[Room], knows_forwarding: bool) -> Vec<OutgoingTo> {
+        // A copy that waits for room may never arrive.
+        let with_room = self.accounts().zip(rooms).filter(|(_, room)| **room == Room::Left);
+        let mut with_room = BTreeSet::from_iter(with_room.map(|((_, to), _)| to.account));
+        // Nobody reads a copy in Junk.
+        let in_junk = self.screened().filter(|(.., verdict)| verdict.is_some_and(is_junk));
+        for to in in_junk.filter_map(|(_, to, _)| to.account()) {
+            with_room.remove(&to.account);
+        }
+        let has_copy = |to: &Destination| to.account().is_some_and(|to| with_room.contains(&to.account));
+        let to = |(taken, mailbox, way): (&Taken, &Mailbox, &Way)| {
+            let (dsn, forwarded) = match way {
+                Way::Named | Way::Returned(_) => (taken.passed_on(), None),
+                Way::Forwarded(_, through) => {
+                    let copy = match taken.destinations.iter().any(has_copy) {
+                        true => LocalCopy::InMailbox,
+                        false => LocalCopy::Missing,
+                    };
+                    let account = through.first().map(|by| by.account);
+                    (taken.forwarded_dsn(), Some(Forwarded { copy, account }))
+                }
+            };
+            OutgoingTo {
+                mailbox: mailbox.clone(),
+                dsn,
+                node: self.context.way_out.node_for(mailbox.host()),
+                forwarded: forwarded.filter(|_| knows_forwarding),
+            }
+        };
+        let mut recipients = Vec::from_iter(self.elsewhere().map(to));
+        // Of an address that is named twice the first counts, and that must not be the one with a copy.
+        recipients.sort_by_key(|to| {
+            to.forwarded
+                .is_some_and(|forwarded| forwarded.copy == LocalCopy::InMailbox)
+        });
+        recipients
+    }
+
+    pub(super) fn notices_to(&self) -> NoticesTo {
+        match (&self.sender, self.origin.relayer.is_some() || self.is_sender_confirmed) {
+            (ReversePath::Null, _) => NoticesTo::Nobody,
+            (ReversePath::Mailbox(sender), true) => NoticesTo::Known(sender.clone()),
+            (ReversePath::Mailbox(sender), false) => NoticesTo::Unproven(sender.clone()),
+        }
+    }
+
+    /// A stranger's is rewritten even if it is in one of our domains: forged, it would otherwise pass SPF.
+    async fn outgoing_sender(&self, may_store: bool) -> Result<(ReversePath, Option<StoredSender>), Refusal> {
+        let is_own = self.is_own();
+        let (ReversePath::Mailbox(sender), Some(by), false) = (&self.sender, self.forwarders().pop_first(), is_own)
+        else {
+            return Ok((self.sender.clone(), None));
+        };
+        let rewritten = self.context.way_out.rewrite(sender, by.domain(), may_store);
+        rewritten.await.ok_or(Refusal::Later)
+    }
+
+    /// Tells the next site that we take the message for Junk.
+    fn junk_mark(&self) -> &'static str {
+        let mut leaving = self.screened().filter(|(_, to, _)| to.account().is_none());
+        match leaving.all(|(.., verdict)| verdict.is_some_and(is_junk)) {
+            true => JUNK_FIELD,
+            false => "",
+        }
+    }
+
+    /// Delivered-To shows a loop. All recipients elsewhere get the same prefix, and none may learn of another recipient. So the
+    /// field is there only if they all come by one address.
+    fn outgoing_prefix(&self, date: InternalDate) -> String {
+        let mut ways = self.elsewhere().map(|(.., way)| way);
+        let delivered_to = match ways.next() {
+            Some(Way::Forwarded(by, _)) if ways.all(|way| matches!(way, Way::Forwarded(other, _) if other == by)) => {
+                delivered_to_field(by)
+            }
+            _ => String::new(),
+        };
+        let received = self.received(date);
+        match self.origin.submitter {
+            Some(_) => delivered_to + &received.field_without_client(),
+            None => delivered_to + &received.field(),
+        }
+    }
+
+    async fn allowance(&self) -> Result<Allowance, Refusal> {
+        let own = match self.relayer() {
+            Some(Relayer::Account(account, _)) => {
+                let outward = self.context.directory.outward(account, Read::Local).await;
+                outward.map_err(|_| Refusal::Later)?.allowance
+            }
+            Some(Relayer::Host(_)) | None => None,
+        };
+        let directory::Allowance { per_hour, per_day } = own.unwrap_or(self.context.way_out.allowance());
+        let named = self.elsewhere().filter(|(.., way)| **way == Way::Named).count();
+        let cost = u32::try_from(named.max(1)).unwrap_or(u32::MAX);
+        Ok(Allowance {
+            cost,
+            per_hour,
+            per_day,
+        })
+    }
+
+    /// Whether every recipient has forwarded this message before, as its Delivered-To fields say. If only some have, it goes on,
+    /// since the others must get it: the count of Received fields ends that loop.
+    pub(super) fn is_looping(&self, delivered_to: &[Address]) -> bool {
+        let has_forwarded = |destination: &Destination| matches!(destination, Destination::Elsewhere(_, Way::Forwarded(by, _)) if delivered_to.contains(by));
+        self.recipients
+            .iter()
+            .all(|taken| taken.destinations.iter().any(has_forwarded))
+    }
+}
+
+/// Rendezvous hashing: a new group takes few originators from the others.
+fn weight(originator: &Originator, group: GroupId) -> [u8; 32] {
+    let name = match originator {
+        Originator::Host(address) => address.to_string(),
+        Originator::Forwarding(name) => name.clone(),
+        Originator::Account(_) | Originator::Cluster => String::new(),
+    };
+    blake3::hash(format!("{name} {group}").as_bytes()).into()
+}

@@ -1,0 +1,158 @@
+//! An administrator retries or removes queued deliveries. Any node does that, with the steps of the queue's worker.
+//!
+//! Invariants
+//! - A delivery is removed only after the notice about it is committed (DESIGN M13).
+//! - A retry that fails leaves the delivery and its schedule as they were.
+//! - The leader's worker may make an attempt at the same time. The message is then placed once, even if it is being removed.
+
+use std::collections::BTreeSet;
+
+use cluster_config::admin::{QueueAction, QueueChanged, QueueFilter, QueueReason, QueueRow};
+use mail_model::GroupId;
+use mailstore::StoreError;
+use mailstore::front::{GroupQueue, QueueBatch, QueuedDelivery};
+use tokio::time::Instant;
+
+use super::attempt::{Attempts, Done, Occasion};
+use super::{QueueWorker, Settled, Undeliverable};
+use crate::limits::QUEUE_CHANGED_WITHIN;
+
+/// One pass over the queue of a group.
+struct Change<'w> {
+    worker: &'w QueueWorker,
+    queue: GroupQueue,
+    filter: &'w QueueFilter,
+    deadline: Instant,
+    /// Groups that took no delivery. The pass waits for each only once.
+    out_of_reach: BTreeSet<GroupId>,
+    /// Senders whose notice failed. The pass waits for each only once.
+    untold: BTreeSet<String>,
+    changed: QueueChanged,
+}
+
+/// A delivery that waits in `group`, as administrators see it.
+pub fn listed(group: GroupId, delivery: &QueuedDelivery) -> QueueRow {
+    let row = delivery.row();
+    QueueRow {
+        id: delivery.id_text(),
+        sender: row.sender.clone(),
+        recipient: row.recipient.clone(),
+        message_id: row.message_id.clone(),
+        group: group.0,
+        target: row.group.0,
+        queued_ms: row.queued_ms,
+        attempts: row.attempts,
+        next_ms: row.next_ms,
+        is_full: row.heeds_quota,
+        reason: Some(if row.heeds_quota {
+            QueueReason::Full
+        } else {
+            QueueReason::Group
+        }),
+        charged_to: None,
+        last: None,
+        original_recipient: None,
+        expires_ms: None,
+    }
+}
+
+impl QueueWorker {
+    /// Retries or removes what `filter` selects. Cancel safe: every step may be repeated.
+    pub async fn change(
+        &self,
+        group: GroupId,
+        action: QueueAction,
+        filter: &QueueFilter,
+    ) -> Result<QueueChanged, StoreError> {
+        let mut change = Change {
+            worker: self,
+            queue: self.store.queue(group),
+            filter,
+            deadline: Instant::now() + QUEUE_CHANGED_WITHIN,
+            out_of_reach: BTreeSet::new(),
+            untold: BTreeSet::new(),
+            changed: QueueChanged::default(),
+        };
+        change.queue.catch_up().await?;
+        // From here on, a message or a notice may be placed before an error.
+        match change.run(action).await {
+            Ok(()) => Ok(change.changed),
+            Err(error) => Err(StoreError::Uncertain(error.to_string())),
+        }
+    }
+}
+
+impl Change<'_> {
+    async fn run(&mut self, action: QueueAction) -> Result<(), StoreError> {
+        let mut after = None;
+        while let Some(page) = self.next_page(&mut after).await? {
+            let done = match action {
+                QueueAction::Retry => self.retry(&page).await,
+                QueueAction::Bounce | QueueAction::Remove => self.give_up(&page).await,
+                QueueAction::Hold | QueueAction::Release => Vec::new(),
+            };
+            self.worker.settle(&mut self.queue, &done).await?;
+            for (_, how) in done {
+                match how {
+                    Settled::Placed(_) => self.changed.delivered += 1,
+                    Settled::Undeliverable(_) => self.changed.removed += 1,
+                }
+            }
+        }
+        // The leader's worker may have delivered some meanwhile, so the queue says what is left.
+        self.queue.catch_up().await?;
+        let mut after = None;
+        while let Some(page) = self.next_page(&mut after).await? {
+            self.changed.waiting += page.len();
+        }
+        if self.changed.waiting > 0 && self.is_late() {
+            let trouble = "the time for one call ran out: give the command again";
+            self.changed.troubles.push(trouble.to_owned());
+        }
+        Ok(())
+    }
+
+    /// What the filter selects of the page behind `after`; `None` at the end of the queue.
+    async fn next_page(&self, after: &mut Option<QueuedDelivery>) -> Result<Option<Vec<QueuedDelivery>>, StoreError> {
+        let mut page = self.queue.page(after.as_ref()).await?;
+        *after = page.last().cloned();
+        page.retain(|delivery| self.filter.selects(&listed(self.queue.group(), delivery)));
+        Ok(after.is_some().then_some(page))
+    }
+
+    fn is_late(&self) -> bool {
+        Instant::now() >= self.deadline
+    }
+
+    async fn retry<'q>(&mut self, page: &'q [QueuedDelivery]) -> Done<'q> {
+        let mut done = Vec::new();
+        for batch in QueueBatch::all_of(page) {
+            if self.is_late() {
+                break;
+            }
+            let mut attempts = Attempts::new(self.worker, &self.queue, Occasion::Asked, &mut self.out_of_reach);
+            attempts.make(batch).await;
+            done.extend(attempts.end().0);
+        }
+        done
+    }
+
+    async fn give_up<'q>(&mut self, page: &'q [QueuedDelivery]) -> Done<'q> {
+        let (mut done, how) = (Vec::new(), Settled::Undeliverable(Undeliverable::Removed));
+        for delivery in page {
+            let sender = &delivery.row().sender;
+            if self.is_late() || self.untold.contains(sender) {
+                continue;
+            }
+            match self.worker.notify(&self.queue, delivery, how).await {
+                Ok(()) => done.push((delivery, how)),
+                Err(reason) => {
+                    self.untold.insert(sender.clone());
+                    let trouble = format!("mail from <{sender}> stays, because the notice about it failed: {reason}");
+                    self.changed.troubles.push(trouble);
+                }
+            }
+        }
+        done
+    }
+}

@@ -1,0 +1,190 @@
+//! The worker of the queues that this node leads (DESIGN M13): delivers what is due, puts off what cannot be delivered yet,
+//! and tells senders what cannot be delivered at all. `docs/developer/delivery.md` has the states.
+//!
+//! Invariant: a delivery leaves the queue only after its message, or the notice about it, is committed where it belongs.
+//!
+//! Must not know: how a queue is stored.
+
+mod attempt;
+mod change;
+mod notice;
+#[cfg(test)]
+mod tests;
+
+use std::collections::BTreeSet;
+
+use attempt::Attempts;
+use directory::Directory;
+use futures::StreamExt;
+use mail_model::GroupId;
+use mailstore::front::{GroupQueue, LedQueues, Placed, QueueBatch, QueuedDelivery};
+use mailstore::{Mailstore, StoreError};
+use node_base::clock::now_ms;
+use node_base::settings::Settings;
+use node_base::time_zone::ClusterZone;
+use node_base::worker::Worker;
+
+use super::Notifier;
+use super::limits::{QUEUE_COUNT_TURNS, QUEUE_EVERY, QUEUE_PAGES_PER_TURN, QUEUES_AT_ONCE};
+use crate::DeliveryContext;
+use crate::log::{DeliveryLog, DeliveryRecord, LoggedOutcome};
+pub use change::listed;
+
+/// What the delivery log calls the way of a message that comes from the queue.
+const PROTOCOL: &str = "queue";
+
+/// Why a delivery is given up.
+#[derive(Clone, Copy, Debug, PartialEq, Eq)]
+enum Undeliverable {
+    /// The directory says that the account is removed.
+    NoSuchAccount,
+    /// Its group could not be reached for [`QUEUED_MS`](mailstore::limits::QUEUED_MS).
+    Expired,
+    /// It had no room for so long.
+    Full,
+    /// An administrator removed it.
+    Removed,
+}
+
+/// How a delivery leaves the queue.
+#[derive(Clone, Copy, Debug, PartialEq, Eq)]
+enum Settled {
+    /// It is in the mailbox.
+    Placed(Placed),
+    /// It is given up; its sender is told, unless the message was such a notice itself.
+    Undeliverable(Undeliverable),
+}
+
+/// Works the queues off until it is dropped.
+pub struct QueueWorker {
+    store: Mailstore,
+    directory: Directory,
+    notifier: Notifier,
+    queues: LedQueues,
+    delivery_log: DeliveryLog,
+    settings: Settings,
+    zone: ClusterZone,
+}
+
+impl Worker for QueueWorker {
+    const NAME: &'static str = "queue";
+
+    /// Runs for ever. Cancel safe: every step may be repeated.
+    async fn work(&self) {
+        let mut turns = tokio::time::interval(QUEUE_EVERY);
+        turns.set_missed_tick_behavior(tokio::time::MissedTickBehavior::Delay);
+        for turn in 0_u32.. {
+            turns.tick().await;
+            self.turn(now_ms()).await;
+            if turn % QUEUE_COUNT_TURNS == 0 {
+                self.count().await;
+            }
+        }
+    }
+}
+
+impl QueueWorker {
+    /// For the groups that this node leads at each time.
+    pub fn new(context: &DeliveryContext) -> Self {
+        Self::over(
+            Notifier::new(context),
+            context.delivery_log.clone(),
+            context.settings.clone(),
+            context.zone.clone(),
+        )
+    }
+
+    fn over(notifier: Notifier, delivery_log: DeliveryLog, settings: Settings, zone: ClusterZone) -> Self {
+        Self {
+            queues: LedQueues::new(notifier.store.clone()),
+            store: notifier.store.clone(),
+            directory: notifier.directory.clone(),
+            notifier,
+            delivery_log,
+            settings,
+            zone,
+        }
+    }
+
+    /// One turn over all groups that this node leads.
+    async fn turn(&self, now_ms: u64) {
+        let work = |group| async move {
+            if let Err(error) = self.work_off(group, now_ms).await {
+                tracing::debug!(%group, %error, "the queue is worked off later");
+            }
+        };
+        futures::stream::iter(self.queues.groups().into_iter().map(work))
+            .buffer_unordered(QUEUES_AT_ONCE)
+            .collect::<()>()
+            .await;
+    }
+
+    #[expect(clippy::cast_precision_loss, reason = "a gauge is a float, and the count is bounded")]
+    async fn count(&self) {
+        let waiting = self.queues.count().await;
+        metrics::gauge!("holdfast_queue_deliveries").set(waiting as f64);
+    }
+
+    /// Every delivery that is due leaves the queue or is put off.
+    async fn work_off(&self, group: GroupId, now_ms: u64) -> Result<(), StoreError> {
+        let mut queue = self.store.queue(group);
+        // A group out of reach is waited for once in a turn.
+        let mut out_of_reach = BTreeSet::new();
+        for _ in 0..QUEUE_PAGES_PER_TURN {
+            let page = queue.due(now_ms).await?;
+            if page.is_empty() {
+                break;
+            }
+            let mut attempts = Attempts::new(self, &queue, attempt::Occasion::Due { now_ms }, &mut out_of_reach);
+            for batch in QueueBatch::all_of(&page) {
+                attempts.make(batch).await;
+            }
+            let (done, put_off) = attempts.end();
+            queue.put_off(&put_off).await?;
+            self.settle(&mut queue, &done).await?;
+        }
+        Ok(())
+    }
+
+    /// Writes deliveries into the delivery log, and takes them out of the queue.
+    async fn settle(&self, queue: &mut GroupQueue, done: &[(&QueuedDelivery, Settled)]) -> Result<(), StoreError> {
+        for (delivery, how) in done {
+            self.record(delivery, *how);
+        }
+        let done: Vec<_> = done.iter().map(|(delivery, _)| *delivery).collect();
+        queue.complete(&done).await
+    }
+
+    /// A delivery is about to leave the queue. Its line is there twice when something fails in between.
+    fn record(&self, delivery: &QueuedDelivery, how: Settled) {
+        let row = delivery.row();
+        let (outcome, label) = match how {
+            Settled::Placed(placed) => (LoggedOutcome::placed(row.account, &placed, None), "delivered"),
+            Settled::Undeliverable(why) => {
+                let (enhanced, text) = notice::status(why);
+                let (code, enhanced, text) = (550, Some(enhanced.to_string()), text.to_owned());
+                (LoggedOutcome::Refused { code, enhanced, text }, "failed")
+            }
+        };
+        metrics::counter!("holdfast_queue_settled_total", "outcome" => label).increment(1);
+        self.delivery_log.record(DeliveryRecord {
+            time_ms: now_ms(),
+            id: delivery.id_text(),
+            node: self.settings.node.clone(),
+            protocol: PROTOCOL.to_owned(),
+            peer: "local".to_owned(),
+            tls: false,
+            helo: None,
+            sender: row.sender.clone(),
+            recipient: row.recipient.clone(),
+            accounts: match how {
+                Settled::Placed(_) => Vec::new(),
+                Settled::Undeliverable(_) => vec![row.account.0],
+            },
+            message_id: row.message_id.clone(),
+            bytes: 0,
+            screened: None,
+            outcome,
+        });
+    }
+}

@@ -1,0 +1,144 @@
+//! Notices about the end of queued mail: who is told, and what.
+
+use mail_message::{Notice, NoticeAction, Reported, was_authenticated};
+use mail_model::{Mailbox, StatusCode};
+use mailstore::front::{GroupQueue, OwnMessage, QueuedDelivery};
+use mailstore::record::{AskedNotices, NoticesTo, QueuedRow};
+use mailstore::{DeliveryKey, StoreError};
+
+use super::{QueueWorker, Settled, Undeliverable};
+use crate::Untold;
+use crate::notifier::Readers;
+use crate::success::SUCCESS;
+
+/// The enhanced status code (RFC 3463), and the reason in words.
+pub(super) fn status(why: Undeliverable) -> (StatusCode, &'static str) {
+    match why {
+        Undeliverable::NoSuchAccount => (StatusCode(5, 1, 1), "the account has been removed"),
+        Undeliverable::Expired => (StatusCode(4, 4, 7), "its mailbox could not be reached for five days"),
+        Undeliverable::Full => (StatusCode(5, 2, 2), "its mailbox has been full for five days"),
+        Undeliverable::Removed => (StatusCode(5, 0, 0), "an administrator removed it from the queue"),
+    }
+}
+
+impl QueueWorker {
+    /// Sends the notice that is owed when a delivery ends so, if one is. Sent again, it is there once.
+    pub(super) async fn notify(
+        &self,
+        queue: &GroupQueue,
+        delivery: &QueuedDelivery,
+        how: Settled,
+    ) -> Result<(), Untold> {
+        let Some((readers, key)) = self.readers(delivery, how).await? else {
+            return Ok(());
+        };
+        let (row, date) = (delivery.row(), self.zone.now());
+        let AskedNotices { message, recipient } = row.asked.clone().unwrap_or_default();
+        let (action, status, words) = match how {
+            Settled::Placed(_) => (NoticeAction::Delivered, SUCCESS, String::new()),
+            Settled::Undeliverable(why) => {
+                let (status, reason) = status(why);
+                // An alias has several accounts.
+                (
+                    NoticeAction::Failed,
+                    status,
+                    format!("{reason} (account {})", row.account),
+                )
+            }
+        };
+        let notice = Notice {
+            host: self.settings.host.as_str(),
+            id: &delivery.id_text(),
+            mark: &row.account.to_string(),
+            to: &row.sender,
+            dsn: &message,
+            arrived: row.date,
+            date,
+            action,
+            recipients: &[Reported {
+                address: &row.recipient,
+                original: recipient.original.as_deref(),
+                has_copy: false,
+                status,
+                words: &words,
+                is_reply: false,
+                remote: None,
+            }],
+            remark: remark(how, key == delivery.daily_key()),
+        };
+        let beginning = match queue.beginning_of(delivery, notice.wanted_bytes()).await {
+            // No copy of it is whole: that is why it was not delivered.
+            Err(StoreError::Damaged(_)) => Vec::new(),
+            beginning => beginning?,
+        };
+        let bytes = &notice.message(&beginning);
+        self.notifier
+            .send(&readers, &OwnMessage { bytes, date, key }, queue.group())
+            .await
+    }
+
+    /// The sender, or for a failure the postmaster where the sender cannot be told; and the key of the notice.
+    async fn readers(&self, delivery: &QueuedDelivery, how: Settled) -> Result<Option<(Readers, DeliveryKey)>, Untold> {
+        let row = delivery.row();
+        let wanted = row.asked.clone().unwrap_or_default().recipient.wanted();
+        let is_owed = match how {
+            Settled::Placed(_) => wanted.success,
+            Settled::Undeliverable(Undeliverable::Full | Undeliverable::Removed) => wanted.failure,
+            // Nobody is told of a notice, but the postmaster of a mailbox that stays full, and of a removal.
+            Settled::Undeliverable(_) => wanted.failure && !row.sender.is_empty(),
+        };
+        if !is_owed {
+            return Ok(None);
+        }
+        let sender = sender_of(row);
+        let mut readers = self.notifier.sender(&sender).await?;
+        if row.is_restored {
+            // Another site may have had this notice from the former cluster.
+            readers = readers.and_then(Readers::here);
+        }
+        Ok(Some(match (readers, how) {
+            (Some(readers), _) if matches!(sender, NoticesTo::Known(_)) => (readers, delivery.notice_key()),
+            // Anybody can name a sender, and notices pass the quota.
+            (Some(readers), _) => (readers, delivery.daily_key()),
+            (None, Settled::Placed(_)) => return Ok(None),
+            // The postmaster hears of a mailbox, and not of each message.
+            (None, Settled::Undeliverable(Undeliverable::Full)) => {
+                (self.notifier.postmaster().await?, delivery.full_key())
+            }
+            (None, Settled::Undeliverable(_)) => (self.notifier.postmaster().await?, delivery.notice_key()),
+        }))
+    }
+}
+
+fn sender_of(row: &QueuedRow) -> NoticesTo {
+    match Mailbox::parse(&row.sender) {
+        Some(sender) if row.asked.is_some() || was_authenticated(&row.prefix) => NoticesTo::Known(sender),
+        Some(sender) => NoticesTo::Unproven(sender),
+        None => NoticesTo::Nobody,
+    }
+}
+
+fn remark(how: Settled, is_daily: bool) -> Option<&'static str> {
+    match how {
+        _ if is_daily => {
+            Some("The sender had not logged in. You get one such notice a day: other messages may have failed too.")
+        }
+        Settled::Undeliverable(Undeliverable::Full) => {
+            Some("The postmaster hears of a full mailbox once in some days, not for each message.")
+        }
+        Settled::Undeliverable(Undeliverable::Removed) => {
+            Some("An attempt that had already begun may still have delivered it.")
+        }
+        Settled::Undeliverable(_) | Settled::Placed(_) => None,
+    }
+}
+
+#[cfg(test)]
+mod tests {
+    use super::*;
+
+    #[test]
+    fn a_mailbox_out_of_reach_is_a_temporary_fault_that_lasted_too_long() {
+        assert_eq!(status(Undeliverable::Expired).0, StatusCode(4, 4, 7));
+    }
+}

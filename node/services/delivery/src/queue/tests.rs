@@ -1,0 +1,761 @@
+//! The queue (DESIGN M13, D17): what one group cannot take now is taken once, however the steps fail or repeat.
+
+mod asked;
+mod change;
+mod forged;
+
+use std::time::Duration;
+
+use auth::testing::founding;
+use directory::testing::{address, empty_group};
+use directory::{ActivateAccount, AddAccount, AddDomain, Credential, Directory, RemoveAccount};
+use mail_model::{AccountId, Domain, GroupId, ReplicaId};
+use mailstore::command::EnqueueFor;
+use mailstore::front::{
+    Accepted, Account, DeliverRecipient, Deliveries, Delivery, DeliveryCloser, ErrorClass, Freshness, StoreError,
+};
+use mailstore::limits::{QUEUE_RETRY_MS_MAX, QUEUE_RETRY_MS_MIN, QUEUED_MS};
+use mailstore::record::AskedNotices;
+use mailstore::testing::{ANN, BOB, Cluster, DATE, Fault, ONE, TWO, message, name, noise, uid};
+use mailstore::{DeliveryId, DeliveryKey, Mailstore};
+use node_base::testing::settings;
+use node_base::time_zone::ClusterZone;
+use proptest::prelude::*;
+
+use super::QueueWorker;
+use crate::log::{DeliveryLog, LoggedOutcome, Query};
+use crate::{Notifier, WayOut};
+
+const THREE: GroupId = GroupId(3);
+const CAT: AccountId = AccountId(13);
+const CARL: &str = "carl@test.example";
+
+fn to(account: AccountId, group: GroupId) -> DeliverRecipient {
+    DeliverRecipient {
+        account,
+        group,
+        prefix: format!("Delivered-To: {account}\r\n").into_bytes(),
+        path: format!("{account}@test.example"),
+        has_room: true,
+        asked: None,
+        is_junk: false,
+    }
+}
+
+fn transaction(received_ms: u64) -> Delivery {
+    Delivery {
+        id: DeliveryId::random(),
+        date: DATE,
+        received_ms,
+        sender: Some(CARL.to_owned()),
+        message_id: Some("m@test.example".to_owned()),
+        may_queue: true,
+        outgoing: None,
+    }
+}
+
+/// A cluster whose groups hold an account each, with a directory of its own.
+struct World {
+    cluster: Cluster,
+    accounts: Vec<Account>,
+    directory: Directory,
+    delivery_log: DeliveryLog,
+    worker: QueueWorker,
+    _dir: tempfile::TempDir,
+}
+
+impl World {
+    async fn new(accounts: &[(AccountId, GroupId)]) -> Self {
+        Self::with_directory(accounts, founded().await).await
+    }
+
+    async fn with_directory(accounts: &[(AccountId, GroupId)], directory: Directory) -> Self {
+        let cluster = Cluster::new(&[ONE, TWO, THREE]);
+        let mut handles = Vec::new();
+        for (account, group) in accounts {
+            let account = cluster.mailstore().account(*account, *group);
+            account.ensure(None).await.unwrap();
+            handles.push(account);
+        }
+        let dir = tempfile::tempdir().unwrap();
+        let delivery_log = DeliveryLog::open(dir.path(), 30).unwrap();
+        let notifier = Notifier {
+            dkim: dkim::Dkim::default(),
+            store: cluster.mailstore().clone(),
+            directory: directory.clone(),
+            way_out: WayOut::default(),
+        };
+        let worker = QueueWorker::over(notifier, delivery_log.clone(), settings(), ClusterZone::default());
+        Self {
+            cluster,
+            accounts: handles,
+            directory,
+            delivery_log,
+            worker,
+            _dir: dir,
+        }
+    }
+
+    fn recipients(&self) -> Vec<DeliverRecipient> {
+        self.accounts
+            .iter()
+            .map(|account| to(account.id(), account.group()))
+            .collect()
+    }
+
+    async fn send(&self, store: &Mailstore, bytes: &[u8]) -> Deliveries {
+        let recipients = self.recipients();
+        let mut writer = store.body_writer(recipients.iter().map(|to| to.group));
+        if let Err(error) = writer.push(bytes).await {
+            let answers = vec![Err(error); recipients.len()];
+            writer.abort().await;
+            let open = store
+                .deliver(self.cluster.body(&[ONE], b"").await, &transaction(0), &[])
+                .await
+                .open;
+            return Deliveries {
+                answers,
+                outgoing: None,
+                open,
+            };
+        }
+        let delivery = transaction(self.now_ms());
+        match writer.finish().await {
+            Ok(body) => store.deliver(body, &delivery, &recipients).await,
+            Err(error) => Deliveries {
+                answers: vec![Err(error); recipients.len()],
+                outgoing: None,
+                open: store
+                    .deliver(self.cluster.body(&[ONE], b"").await, &delivery, &[])
+                    .await
+                    .open,
+            },
+        }
+    }
+
+    fn now_ms(&self) -> u64 {
+        self.cluster.now_ms(ONE)
+    }
+
+    fn pass(&self, time: Duration) {
+        for group in [ONE, TWO, THREE] {
+            self.cluster.pass(group, time);
+        }
+    }
+
+    async fn work(&self) {
+        self.worker.turn(self.now_ms()).await;
+    }
+
+    /// Works on until nothing waits.
+    async fn work_off(&self) {
+        for _ in 0..4 {
+            self.pass(Duration::from_millis(QUEUE_RETRY_MS_MAX));
+            self.work().await;
+        }
+        for group in [ONE, TWO, THREE] {
+            assert!(
+                self.cluster
+                    .mailstore()
+                    .queued(group, u64::MAX, None)
+                    .await
+                    .unwrap()
+                    .is_empty()
+            );
+        }
+    }
+
+    /// What the delivery log has of a recipient.
+    async fn logged(&self, recipient: &str) -> Vec<LoggedOutcome> {
+        let found = self.delivery_log.search(Query::new(recipient, 100)).await.unwrap();
+        found.records.into_iter().map(|record| record.outcome).collect()
+    }
+
+    async fn count(&self, at: usize) -> u64 {
+        self.accounts[at].quota(Freshness::Latest).await.unwrap().messages
+    }
+
+    fn check(&self) {
+        for group in [ONE, TWO, THREE] {
+            let of_group = self.accounts.iter().filter(|account| account.group() == group);
+            self.cluster
+                .check(group, &of_group.map(Account::id).collect::<Vec<_>>());
+        }
+    }
+}
+
+fn is_queued(answer: &Result<Accepted, StoreError>) -> bool {
+    matches!(answer, Ok(Accepted::Queued(_)))
+}
+
+async fn bytes_of(account: &Account, at: u32) -> Vec<u8> {
+    let inbox = account.mailbox(name("INBOX"), Freshness::Latest).await.unwrap().info.id;
+    let (details, _) = account.details(inbox, &[uid(at)], false).await.unwrap();
+    let mut reader = account.read(&details[0], 0..u64::MAX);
+    let mut bytes = Vec::new();
+    while let Some(part) = reader.next().await.unwrap() {
+        bytes.extend_from_slice(&part);
+    }
+    bytes
+}
+
+#[tokio::test]
+async fn mail_with_smtputf8_gets_its_downgraded_form_through_the_queue_too() {
+    for (protocol, has_downgrade) in [("UTF8SMTPS", true), ("ESMTPS", false)] {
+        let world = World::new(&[(ANN, ONE), (BOB, TWO)]).await;
+        world
+            .cluster
+            .groups
+            .inner()
+            .replica(TWO, |replica| replica.level = mail_model::Level::ACCOUNT_RULES);
+        let mut recipients = world.recipients();
+        recipients[1]
+            .prefix
+            .extend(format!("Received: from with by b with {protocol}\r\n\tid 1; now\r\n").bytes());
+        let body = world.cluster.body(&[ONE, TWO], "Subject: ä\r\n\r\n".as_bytes()).await;
+        let mut delivery = transaction(world.now_ms());
+        delivery.sender = Some("jörg@a.example".to_owned());
+        world.cluster.groups.plan(TWO, [Some(Fault::NotDone)]);
+        let delivered = world.cluster.mailstore().deliver(body, &delivery, &recipients).await;
+        assert!(is_queued(&delivered.answers[1]));
+        world.work_off().await;
+        let bob = &world.accounts[1];
+        let inbox = bob.mailbox(name("INBOX"), Freshness::Latest).await.unwrap().info.id;
+        let (found, _) = bob.summaries(inbox, &[uid(1)], false).await.unwrap();
+        assert_eq!(found[0].hot.has_downgrade, has_downgrade, "{protocol}");
+    }
+}
+
+#[tokio::test]
+async fn m13_what_one_group_cannot_take_waits_in_another_and_arrives_as_it_was_sent() {
+    let cases = [
+        (message(1), Fault::NotDone),
+        (noise(600_000), Fault::NotDone),
+        (message(1), Fault::NoSpace),
+    ];
+    for (bytes, fault) in cases {
+        let world = World::new(&[(ANN, ONE), (BOB, TWO)]).await;
+        let store = world.cluster.mailstore();
+        let body = world.cluster.body(&[ONE, TWO], &bytes).await;
+        world.cluster.groups.plan(TWO, [Some(fault)]);
+        let delivered = store
+            .deliver(body, &transaction(world.now_ms()), &world.recipients())
+            .await;
+        assert!(matches!(delivered.answers[0], Ok(Accepted::Placed(_))));
+        assert!(is_queued(&delivered.answers[1]));
+        let waiting = store.queued(ONE, u64::MAX, None).await.unwrap();
+        assert_eq!(waiting.len(), 1);
+        let row = waiting[0].row();
+        assert_eq!((row.sender.as_str(), row.account, row.group), (CARL, BOB, TWO));
+        // Not before its time, and then once.
+        world.work().await;
+        assert_eq!(world.count(1).await, 0);
+        world.pass(Duration::from_millis(QUEUE_RETRY_MS_MIN));
+        world.work().await;
+        assert_eq!(world.count(1).await, 1);
+        assert_eq!(
+            bytes_of(&world.accounts[1], 1).await,
+            [b"Delivered-To: 12\r\n", &*bytes].concat()
+        );
+        world.work_off().await;
+        assert_eq!((world.count(0).await, world.count(1).await), (1, 1));
+        let logged = world.logged("12@test.example").await;
+        assert!(
+            matches!(
+                logged.as_slice(),
+                [LoggedOutcome::Accepted {
+                    account: 12,
+                    queued: false,
+                    ..
+                }]
+            ),
+            "{logged:?}"
+        );
+        world.check();
+    }
+}
+
+#[tokio::test]
+async fn m13_nothing_is_queued_where_nothing_is_committed_or_somebody_is_refused() {
+    let world = World::new(&[(ANN, ONE), (BOB, TWO), (CAT, THREE)]).await;
+    let store = world.cluster.mailstore();
+    for fault in [Fault::NotDone, Fault::NoSpace] {
+        for group in [ONE, TWO, THREE] {
+            world.cluster.groups.plan(group, [Some(fault)]);
+        }
+        let delivered = world.send(store, &message(1)).await;
+        assert!(delivered.answers.iter().all(|answer| {
+            answer
+                .as_ref()
+                .is_err_and(|error| error.class() == ErrorClass::Temporary)
+        }));
+    }
+    // One is not there: the client is told so and keeps the message for all of them.
+    world.cluster.groups.plan(TWO, [Some(Fault::NotDone)]);
+    let body = world.cluster.body(&[ONE, TWO, THREE], &message(2)).await;
+    let mut recipients = world.recipients();
+    recipients[0].account = AccountId(99);
+    let delivered = store.deliver(body, &transaction(world.now_ms()), &recipients).await;
+    assert!(delivered.answers[0].is_err() && delivered.answers[1].is_err() && delivered.answers[2].is_ok());
+    // And LMTP has an answer for each.
+    world.cluster.groups.plan(TWO, [Some(Fault::NotDone)]);
+    let body = world.cluster.body(&[ONE, TWO, THREE], &message(3)).await;
+    let mut lmtp = transaction(world.now_ms());
+    lmtp.may_queue = false;
+    let delivered = store.deliver(body, &lmtp, &world.recipients()).await;
+    assert!(delivered.answers[0].is_ok() && delivered.answers[1].is_err());
+    world.work_off().await;
+    assert_eq!(world.count(1).await, 0);
+    world.check();
+}
+
+#[tokio::test]
+async fn m13_a_queued_message_is_delivered_beyond_the_quota() {
+    let world = World::new(&[(ANN, ONE), (BOB, TWO)]).await;
+    world.cluster.groups.plan(TWO, [Some(Fault::NotDone)]);
+    let delivered = world.send(world.cluster.mailstore(), &message(1)).await;
+    assert!(is_queued(&delivered.answers[1]));
+    world.accounts[1].set_quota(Some(0)).await.unwrap();
+    world.work_off().await;
+    assert_eq!(world.count(1).await, 1, "nothing bounces after 250");
+    world.check();
+}
+
+#[tokio::test]
+async fn a_group_in_which_nothing_waits_is_read_again_once_something_changes() {
+    let world = World::new(&[(ANN, ONE), (BOB, TWO)]).await;
+    world.worker.count().await;
+    let before = world.cluster.groups.counts(ONE).queries;
+    world.work().await;
+    assert_eq!(world.cluster.groups.counts(ONE).queries, before);
+    world.cluster.groups.plan(TWO, [Some(Fault::NotDone)]);
+    let delivered = world.send(world.cluster.mailstore(), &message(1)).await;
+    assert!(is_queued(&delivered.answers[1]));
+    world.work_off().await;
+    assert_eq!(world.count(1).await, 1);
+}
+
+#[tokio::test]
+async fn a_target_out_of_reach_is_tried_again_later_and_later() {
+    let world = World::new(&[(ANN, ONE), (BOB, TWO)]).await;
+    world.cluster.groups.plan(TWO, [Some(Fault::NotDone)]);
+    drop(world.send(world.cluster.mailstore(), &message(1)).await);
+    let store = world.cluster.mailstore();
+    for (attempts, pause_ms) in (1..).zip([10_000, 20_000, 40_000]) {
+        let due_ms = store.queued(ONE, u64::MAX, None).await.unwrap()[0].row().next_ms;
+        world.pass(Duration::from_millis(due_ms - world.now_ms()));
+        world.cluster.groups.plan(TWO, [Some(Fault::NotDone)]);
+        world.work().await;
+        let row = store.queued(ONE, u64::MAX, None).await.unwrap()[0].row().clone();
+        assert_eq!((row.attempts, row.next_ms - world.now_ms()), (attempts, pause_ms));
+    }
+    world.work_off().await;
+    assert_eq!(world.count(1).await, 1);
+    world.check();
+}
+
+#[tokio::test]
+async fn the_queue_takes_a_message_once_and_shares_its_body() {
+    let world = World::new(&[(ANN, ONE), (BOB, TWO), (CAT, TWO)]).await;
+    world.cluster.groups.plan(TWO, [Some(Fault::NotDone)]);
+    let delivered = world.send(world.cluster.mailstore(), &message(1)).await;
+    assert!(is_queued(&delivered.answers[1]) && is_queued(&delivered.answers[2]));
+    assert_eq!(world.cluster.live_blobs(ONE), 1);
+    world.work_off().await;
+    assert_eq!((world.count(1).await, world.count(2).await), (1, 1));
+    assert_eq!(world.cluster.live_blobs(TWO), 1);
+    world.check();
+}
+
+#[tokio::test]
+async fn m13_a_large_message_is_queued_also_where_everybody_else_has_it_already() {
+    let world = World::new(&[(ANN, ONE), (BOB, TWO)]).await;
+    for _ in 0..2 {
+        // Its piece, and the delivery; our reply is lost both times.
+        world.cluster.groups.plan(TWO, [Some(Fault::NotDone)]);
+        let delivered = world.send(world.cluster.mailstore(), &noise(600_000)).await;
+        assert!(matches!(delivered.answers[0], Ok(Accepted::Placed(_))));
+        assert!(is_queued(&delivered.answers[1]));
+        world.pass(Duration::from_millis(10));
+    }
+    world.work_off().await;
+    assert_eq!((world.count(0).await, world.count(1).await), (1, 1));
+}
+
+/// A directory that knows the groups `ONE` and `TWO`.
+async fn founded() -> Directory {
+    let mut found = founding();
+    let mut second = found.replicas.last().unwrap().clone();
+    (second.id, second.group) = (ReplicaId(3), TWO);
+    found.groups.push(TWO);
+    found.replicas.push(second);
+    let directory = Directory::new(empty_group());
+    directory.change(found).await.unwrap();
+    directory
+}
+
+/// A directory with postmaster@a.org and bob@a.org, and their accounts in the groups that it gave them.
+async fn with_names() -> (World, AccountId) {
+    let directory = founded().await;
+    let domain = Domain::new("a.org").unwrap();
+    directory.change(AddDomain { domain }).await.unwrap();
+    let mut accounts = Vec::new();
+    for name in ["postmaster@a.org", "bob@a.org"] {
+        let credential = Credential {
+            scheme: "TEST".to_owned(),
+            value: "secret".to_owned(),
+        };
+        let command = AddAccount {
+            address: address(name),
+            credentials: vec![credential],
+            quota_bytes: None,
+        };
+        let added = directory.add_account(command).await.unwrap();
+        let account = added.account;
+        directory.change(ActivateAccount { account }).await.unwrap();
+        accounts.push((account, added.group));
+    }
+    let bob = accounts[1].0;
+    (World::with_directory(&accounts, directory).await, bob)
+}
+
+/// Queues a message in group 3 for an account that group `TWO` does not have.
+fn enqueue(world: &World, sender: &str, account: AccountId) {
+    enqueue_with(world, sender, account, "", None);
+}
+
+fn enqueue_with(world: &World, sender: &str, account: AccountId, prefix: &str, asked: Option<AskedNotices>) {
+    let to = EnqueueFor {
+        account,
+        group: TWO,
+        prefix: prefix.into(),
+        key: DeliveryKey([u8::try_from(account.0).unwrap(); 16]),
+        recipient: "gone@a.org".to_owned(),
+        heeds_quota: false,
+        asked,
+        is_junk: false,
+    };
+    world.cluster.enqueue(THREE, &message(7), sender, to);
+}
+
+/// Whether the delivery log says that the account was removed.
+fn is_gone(outcome: &LoggedOutcome) -> bool {
+    matches!(outcome, LoggedOutcome::Refused { code: 550, enhanced: Some(status), .. } if status == "5.1.1")
+}
+
+#[tokio::test]
+async fn m13_the_sender_is_told_once_of_what_cannot_be_delivered_and_nobody_of_a_notice() {
+    let nobody = AccountId(99);
+    for (sender, teller) in [
+        ("bob@a.org", 1),
+        ("carl@elsewhere.org", 0),
+        ("not an address", 0),
+        ("", 2),
+    ] {
+        let (world, _) = with_names().await;
+        enqueue(&world, sender, nobody);
+        // The answer of the group that takes the notice is lost, and the source does not hear that it is done.
+        for group in [ONE, TWO] {
+            let clean = [None; 3];
+            world
+                .cluster
+                .groups
+                .plan(group, clean.into_iter().chain([Some(Fault::LostAnswer)]));
+        }
+        world
+            .cluster
+            .groups
+            .plan(THREE, [Some(Fault::NotDone), Some(Fault::LostAnswer)]);
+        world.pass(Duration::from_millis(QUEUE_RETRY_MS_MIN));
+        world.work().await;
+        world.work_off().await;
+        let counts = (world.count(0).await, world.count(1).await);
+        assert_eq!(counts, [(1, 0), (0, 1), (0, 0)][teller], "{sender}");
+        if teller < 2 {
+            let text = String::from_utf8(bytes_of(&world.accounts[teller], 1).await).unwrap();
+            assert!(text.starts_with("Return-Path: <>\r\nDelivered-To: "), "{text}");
+            assert!(
+                text.contains("Subject: Your message was not delivered to gone@a.org\r\n")
+                    && text.contains("Status: 5.1.1\r\n")
+                    && text.contains("\r\n\r\nMessage-ID: <7@"),
+                "{text}"
+            );
+        }
+        let logged = world.logged("gone@a.org").await;
+        assert!(!logged.is_empty() && logged.iter().all(is_gone), "{logged:?}");
+        world.check();
+    }
+}
+
+#[tokio::test]
+async fn m13_a_removed_account_counts_as_gone_only_by_the_word_of_the_directory() {
+    let (world, bob) = with_names().await;
+    let postmaster = &world.accounts[0];
+    // It is in another group than the queue believes: that group has no such account, and the directory knows better.
+    assert_ne!(postmaster.group(), TWO);
+    enqueue(&world, CARL, postmaster.id());
+    world.work_off().await;
+    let logged = world.logged("gone@a.org").await;
+    assert!(
+        matches!(logged.as_slice(), [LoggedOutcome::Accepted { .. }]),
+        "{logged:?}"
+    );
+    assert_eq!(world.count(0).await, 1, "it follows the account");
+    world.directory.change(RemoveAccount { account: bob }).await.unwrap();
+    enqueue(&world, "bob@a.org", AccountId(98));
+    world.work_off().await;
+    assert_eq!(
+        world.count(0).await,
+        2,
+        "a removed sender has no account: the postmaster is told"
+    );
+    world.check();
+}
+
+#[tokio::test]
+async fn m13_after_five_days_the_sender_is_told() {
+    let (world, _) = with_names().await;
+    let bob = to(world.accounts[1].id(), world.accounts[1].group());
+    let store = world.cluster.mailstore();
+    let other = if bob.group == ONE { TWO } else { ONE };
+    let carl = world.cluster.mailstore().account(CAT, other);
+    carl.ensure(None).await.unwrap();
+    for is_back in [false, true] {
+        let body = world.cluster.body(&[ONE, TWO], &message(u64::from(is_back))).await;
+        world.cluster.groups.plan(bob.group, [Some(Fault::NotDone)]);
+        let mut delivery = transaction(world.now_ms());
+        delivery.sender = Some("postmaster@a.org".to_owned());
+        let delivered = store.deliver(body, &delivery, &[to(CAT, other), bob.clone()]).await;
+        assert!(is_queued(&delivered.answers[1]));
+        // Nothing runs for all that time. Then there are two more attempts, since the group may be about to return as well.
+        world.pass(Duration::from_millis(QUEUED_MS));
+        for _ in 0..2 {
+            if !is_back {
+                world.cluster.groups.plan(bob.group, [Some(Fault::NotDone)]);
+            }
+            world.work().await;
+            world.pass(Duration::from_millis(QUEUE_RETRY_MS_MAX));
+        }
+        world.work().await;
+        assert_eq!((world.count(0).await, world.count(1).await), (1, u64::from(is_back)));
+    }
+    let text = String::from_utf8(bytes_of(&world.accounts[0], 1).await).unwrap();
+    assert!(text.contains("Status: 4.4.7\r\n"), "{text}");
+}
+
+#[tokio::test]
+async fn i19_a_queued_delivery_goes_to_a_junk_that_is_made_for_it() {
+    let (world, _) = &with_names().await;
+    let (first, bob) = (&world.accounts[0], &world.accounts[1]);
+    bob.delete(name("Junk")).await.unwrap();
+    let body = world.cluster.body(&[ONE, TWO, THREE], &message(1)).await;
+    let waiting = DeliverRecipient {
+        has_room: false,
+        is_junk: true,
+        ..to(bob.id(), bob.group())
+    };
+    let (delivery, both) = (transaction(world.now_ms()), [to(first.id(), first.group()), waiting]);
+    let delivered = world.cluster.mailstore().deliver(body, &delivery, &both).await;
+    assert!(is_queued(&delivered.answers[1]));
+    world.work_off().await;
+    let junk = bob.mailbox(name("Junk"), Freshness::Latest).await.unwrap().info;
+    assert_eq!((junk.messages, world.count(1).await), (1, 1));
+}
+
+#[tokio::test]
+async fn m13_a_full_mailbox_gets_what_others_have_once_there_is_room_or_the_sender_is_told() {
+    let (world, _) = &with_names().await;
+    let store = world.cluster.mailstore();
+    let (first, bob) = (&world.accounts[0], &world.accounts[1]);
+    let send = |number: u64| async move {
+        let body = world.cluster.body(&[ONE, TWO, THREE], &message(number)).await;
+        let full = DeliverRecipient {
+            has_room: false,
+            ..to(bob.id(), bob.group())
+        };
+        let mut delivery = transaction(world.now_ms());
+        delivery.sender = Some("postmaster@a.org".to_owned());
+        // Over LMTP nobody is queued for being out of reach, and this is another matter.
+        delivery.may_queue = number == 1;
+        store
+            .deliver(body, &delivery, &[to(first.id(), first.group()), full])
+            .await
+    };
+    bob.set_quota(Some(0)).await.unwrap();
+    for number in 1..=2 {
+        let delivered = send(number).await;
+        assert!(matches!(delivered.answers[0], Ok(Accepted::Placed(_))));
+        assert!(is_queued(&delivered.answers[1]));
+        delivered.open.close();
+        DeliveryCloser::new(store.clone()).turn().await;
+        world.pass(Duration::from_millis(QUEUE_RETRY_MS_MAX));
+        world.work().await;
+        assert_eq!((world.count(0).await, world.count(1).await), (number, number - 1));
+        if number == 1 {
+            bob.set_quota(None).await.unwrap();
+            world.work_off().await;
+            assert_eq!(world.count(1).await, 1);
+            bob.set_quota(Some(0)).await.unwrap();
+        }
+    }
+    world.pass(Duration::from_millis(QUEUED_MS));
+    for _ in 0..3 {
+        world.work().await;
+        world.pass(Duration::from_millis(QUEUE_RETRY_MS_MAX));
+    }
+    assert_eq!((world.count(0).await, world.count(1).await), (3, 1));
+    let text = String::from_utf8(bytes_of(first, 3).await).unwrap();
+    assert!(text.contains("Status: 5.2.2\r\n"), "{text}");
+    // Where nobody has room, the client is told.
+    let body = world.cluster.body(&[ONE, TWO, THREE], &message(3)).await;
+    let full = DeliverRecipient {
+        has_room: false,
+        ..to(bob.id(), bob.group())
+    };
+    let refused = store.deliver(body, &transaction(world.now_ms()), &[full]).await;
+    let error = refused.answers[0].as_ref().unwrap_err();
+    assert_eq!(error.rejection(), Some(mailstore::Rejection::OverQuota));
+    world.check();
+}
+
+fn fault() -> impl Strategy<Value = Option<Fault>> {
+    prop_oneof![
+        5 => Just(None),
+        2 => Just(Some(Fault::NotDone)),
+        2 => Just(Some(Fault::LostAnswer)),
+        1 => Just(Some(Fault::Twice)),
+        2 => Just(Some(Fault::Slow)),
+    ]
+}
+
+#[derive(Clone, Debug)]
+enum Step {
+    /// The client sends a message, at a node, and gets our reply or not.
+    Send {
+        message: usize,
+        node: usize,
+        heard: bool,
+    },
+    /// The queue's worker has its turn.
+    Work,
+    /// The closers have theirs.
+    Close,
+    /// Both at once.
+    WorkAndClose,
+    Pass {
+        seconds: u64,
+    },
+}
+
+fn steps() -> impl Strategy<Value = Vec<(Step, [Vec<Option<Fault>>; 3])>> {
+    let step = prop_oneof![
+        4 => (0_usize..2, 0_usize..2, any::<bool>())
+            .prop_map(|(message, node, heard)| Step::Send { message, node, heard }),
+        3 => Just(Step::Work),
+        1 => Just(Step::Close),
+        2 => Just(Step::WorkAndClose),
+        2 => (1_u64..60).prop_map(|seconds| Step::Pass { seconds }),
+    ];
+    let faults = || proptest::collection::vec(fault(), 0..4);
+    proptest::collection::vec((step, [faults(), faults(), faults()]), 1..14)
+}
+
+/// A client that sends each of its messages until it hears of a `250`, and then sometimes the same again on purpose.
+struct Client {
+    nodes: Vec<Mailstore>,
+    closers: Vec<DeliveryCloser>,
+    /// Per message: how often it was meant to be sent, and whether the client waits for our reply.
+    meant: [(u64, bool); 2],
+}
+
+impl Client {
+    fn new(cluster: &Cluster) -> Self {
+        let nodes = vec![cluster.mailstore().clone(), cluster.other_node()];
+        let closers = nodes.iter().cloned().map(DeliveryCloser::new).collect();
+        Self {
+            nodes,
+            closers,
+            meant: [(0, false); 2],
+        }
+    }
+
+    /// Closing is told from node to node within its second: sooner the same message, sent on purpose, is a repetition.
+    async fn close(&self) {
+        for closer in &self.closers {
+            closer.turn().await;
+            closer.turn().await;
+            closer.turn().await;
+        }
+    }
+
+    async fn send(&mut self, world: &World, message: usize, node: usize, heard: bool) {
+        let (meant, waits) = &mut self.meant[message];
+        if !*waits {
+            (*meant, *waits) = (*meant + 1, true);
+        }
+        let bytes = if message == 0 {
+            mailstore::testing::message(1)
+        } else {
+            noise(300_000)
+        };
+        let delivered = world.send(&self.nodes[node], &bytes).await;
+        world.pass(Duration::from_millis(10));
+        if heard && delivered.answers.iter().all(Result::is_ok) {
+            *waits = false;
+            delivered.open.close();
+        }
+    }
+}
+
+async fn history(steps: Vec<(Step, [Vec<Option<Fault>>; 3])>) {
+    let world = World::new(&[(ANN, ONE), (BOB, TWO), (CAT, THREE)]).await;
+    let mut client = Client::new(&world.cluster);
+    let mut last_node = 0;
+    for (step, faults) in steps {
+        if let Step::Send { node, .. } = step
+            && node != last_node
+        {
+            world.cluster.groups.heal();
+            client.close().await;
+            last_node = node;
+        }
+        for (group, faults) in [ONE, TWO, THREE].into_iter().zip(faults) {
+            world.cluster.groups.plan(group, faults);
+        }
+        match step {
+            Step::Send { message, node, heard } => client.send(&world, message, node, heard).await,
+            Step::Work => world.work().await,
+            Step::Close => client.close().await,
+            Step::WorkAndClose => {
+                tokio::join!(world.work(), client.close());
+            }
+            Step::Pass { seconds } => world.pass(Duration::from_secs(seconds)),
+        }
+    }
+    world.cluster.groups.heal();
+    client.close().await;
+    for message in 0..2 {
+        while client.meant[message].1 {
+            client.send(&world, message, last_node, true).await;
+            client.close().await;
+        }
+    }
+    world.work_off().await;
+    client.close().await;
+    let meant = client.meant[0].0 + client.meant[1].0;
+    for at in 0..3 {
+        assert_eq!(world.count(at).await, meant, "account {at}");
+    }
+    world.cluster.assert_uploads_end().await;
+    world.check();
+}
+
+proptest! {
+    #![proptest_config(ProptestConfig { max_shrink_iters: 4_000, ..ProptestConfig::with_cases(200) })]
+
+    #[test]
+    fn m13_m14_however_steps_fail_each_message_arrives_as_often_as_it_was_meant(steps in steps()) {
+        let runtime = tokio::runtime::Builder::new_current_thread().enable_time().build().unwrap();
+        runtime.block_on(history(steps));
+    }
+}

@@ -1,0 +1,118 @@
+//! Lines of the delivery log: one for each recipient that is refused when it is named, and one for each addressee of those
+//! whose message came to its end.
+
+use mail_model::{ForwardPath, ReversePath};
+use mailstore::DeliveryId;
+use mailstore::command::Enqueued;
+use mailstore::front::Accepted;
+use net::connection::Peer;
+use node_base::clock::now_ms;
+use screening::Verdict;
+
+use super::Transaction;
+use super::outcome::{Kept, Outcome};
+use super::resolve::Destination;
+use crate::log::{DeliveryRecord, LoggedOutcome};
+
+/// The enhanced code of a recipient whose quota is used up (RFC 3463).
+const MAILBOX_FULL: &str = "4.2.2";
+
+/// What is known of the message itself.
+#[derive(Default)]
+pub(super) struct Facts {
+    pub(super) message_id: Option<String>,
+    /// Zero where it never came whole.
+    pub(super) bytes: u64,
+}
+
+impl Transaction {
+    /// What became of the addressees of a message that was whole, in their order.
+    pub(super) fn record_settled(&self, facts: &Facts, outcomes: &[Outcome]) {
+        for ((taken, destination, verdict), outcome) in self.screened().zip(outcomes) {
+            let outcome = match outcome {
+                Ok(kept) => accepted_as(destination, kept, self.id),
+                Err(failure) => (self.origin.words)(failure.refusal()),
+            };
+            self.record(facts, &taken.given, std::slice::from_ref(destination), outcome, verdict);
+        }
+    }
+
+    /// What became of one recipient, at these of its destinations.
+    pub(super) fn record(
+        &self,
+        facts: &Facts,
+        given: &ForwardPath,
+        destinations: &[Destination],
+        outcome: LoggedOutcome,
+        verdict: Option<&Verdict>,
+    ) {
+        metrics::counter!(
+            "holdfast_recipients_total",
+            "protocol" => self.origin.service,
+            "outcome" => match &outcome {
+                LoggedOutcome::Accepted { .. } | LoggedOutcome::Queued { .. } => "accepted",
+                LoggedOutcome::Attempted { result, .. } => result.name(),
+                LoggedOutcome::Refused { .. } => "refused",
+                // No fault of the cluster, and tried again and again.
+                LoggedOutcome::Deferred { enhanced: Some(code), .. } if code == MAILBOX_FULL => "full",
+                LoggedOutcome::Deferred { .. } => "deferred",
+            }
+        )
+        .increment(1);
+        self.context.delivery_log.record(DeliveryRecord {
+            time_ms: now_ms(),
+            id: self.id_text.clone(),
+            node: self.context.settings.node.clone(),
+            protocol: self.origin.protocol.clone(),
+            peer: match self.origin.peer {
+                Peer::Ip(ip) => ip.to_canonical().to_string(),
+                Peer::Local => "local".to_owned(),
+            },
+            tls: self.origin.is_secure,
+            helo: self.origin.hello.clone(),
+            sender: text_of(&self.sender),
+            recipient: given.to_string(),
+            accounts: match outcome {
+                LoggedOutcome::Accepted { .. } => Vec::new(),
+                _ => destinations
+                    .iter()
+                    .filter_map(|to| Some(to.account()?.account.0))
+                    .collect(),
+            },
+            message_id: facts.message_id.clone(),
+            bytes: facts.bytes,
+            screened: verdict.map(|verdict| verdict.summary.clone()),
+            outcome,
+        });
+    }
+}
+
+/// Without brackets; empty for `<>`.
+pub(super) fn text_of(sender: &ReversePath) -> String {
+    match sender {
+        ReversePath::Null => String::new(),
+        ReversePath::Mailbox(mailbox) => mailbox.to_string(),
+    }
+}
+
+fn accepted_as(destination: &Destination, kept: &Kept, own: DeliveryId) -> LoggedOutcome {
+    let first = kept.brought_before(own).map(|first| first.to_string());
+    match (destination, kept) {
+        (Destination::Account(to), Kept::Here(Accepted::Placed(placed))) => {
+            LoggedOutcome::placed(to.account, placed, first)
+        }
+        (Destination::Account(to), _) => LoggedOutcome::Accepted {
+            account: to.account.0,
+            mailbox: None,
+            uid: None,
+            email: None,
+            queued: true,
+            first,
+        },
+        (Destination::Elsewhere(to, _), _) => LoggedOutcome::Queued {
+            to: to.to_string(),
+            held: matches!(kept, Kept::Outbound(Enqueued::Held(_))),
+            first,
+        },
+    }
+}

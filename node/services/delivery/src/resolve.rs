@@ -1,0 +1,178 @@
+//! Whom a recipient stands for: accounts here, and addresses at other sites.
+//!
+//! Invariants
+//! - A recipient is elsewhere only on the word of a fresh read of the directory (DESIGN D16).
+//! - Only its domain decides that. A local part is never read as a route, except one that [`srs`](super::srs) has made.
+//! - A stranger reaches only addresses elsewhere that an administrator has named, and by a bounce the sender of forwarded mail.
+//! - A valid SRS address is accepted from any sender, since other sites verify it. Only a bounce is accepted after the data.
+
+use std::collections::BTreeSet;
+
+use directory::{Forward, Forwarder, Read, Route, Unresolved};
+use mail_model::{Address, ForwardPath, Host, Mailbox, ReversePath};
+use node_base::clock::now_ms;
+
+use super::{Refusal, Transaction, is_site, srs};
+
+/// Where the mail of a recipient goes. Every step looks at the kind, so that the compiler shows what a further one needs.
+#[derive(Clone, Debug, PartialEq, Eq)]
+pub(super) enum Destination {
+    /// An account of this cluster.
+    Account(directory::Recipient),
+    /// An address at another site.
+    Elsewhere(Mailbox, Way),
+}
+
+/// Why a message goes to an address elsewhere.
+#[derive(Clone, Debug, PartialEq, Eq)]
+pub(super) enum Way {
+    /// The client has named it.
+    Named,
+    /// This address here leads there, through these accounts.
+    Forwarded(Address, Vec<Forwarder>),
+    /// The message is a bounce of forwarded mail, and came to a rewritten sender. This address stands for all those of its domain.
+    Returned(Address),
+}
+
+impl Way {
+    /// The address here by which the message leaves.
+    pub(super) fn by(&self) -> Option<&Address> {
+        match self {
+            Self::Named => None,
+            Self::Forwarded(by, _) | Self::Returned(by) => Some(by),
+        }
+    }
+}
+
+impl Destination {
+    pub(super) fn account(&self) -> Option<&directory::Recipient> {
+        match self {
+            Self::Account(account) => Some(account),
+            Self::Elsewhere(..) => None,
+        }
+    }
+
+    /// The address here that leads there.
+    pub(super) fn by(&self) -> Option<&Address> {
+        match self {
+            Self::Account(account) => Some(&account.address),
+            Self::Elsewhere(_, way) => way.by(),
+        }
+    }
+
+    /// The accounts that forward the message there.
+    pub(super) fn through(&self) -> &[Forwarder] {
+        match self {
+            Self::Account(directory::Recipient { through, .. }) | Self::Elsewhere(_, Way::Forwarded(_, through)) => {
+                through
+            }
+            Self::Elsewhere(..) => &[],
+        }
+    }
+}
+
+/// Whether these destinations of one recipient are accounts, and also an address elsewhere that none of these accounts forwards to.
+pub(super) fn has_members_elsewhere(destinations: &[Destination]) -> bool {
+    let accounts = BTreeSet::from_iter(destinations.iter().filter_map(|to| Some(to.account()?.account)));
+    let is_member =
+        |to: &Destination| to.account().is_none() && !to.through().iter().any(|by| accounts.contains(&by.account));
+    !accounts.is_empty() && destinations.iter().any(is_member)
+}
+
+impl Transaction {
+    /// All destinations of `given`, one at least.
+    pub(super) async fn resolve(&mut self, given: &ForwardPath) -> Result<Vec<Destination>, Refusal> {
+        // One answer stands for all recipients, so a message that is going to be refused gets no others.
+        let is_first = self.recipients.is_empty();
+        self.only_verifies &= !is_first;
+        if self.only_verifies {
+            return Err(Refusal::TooManyRecipients);
+        }
+        let ForwardPath::Mailbox(mailbox) = given else {
+            return self.along(self.context.directory.resolve_postmaster().await).await;
+        };
+        let is_bounce = self.sender == ReversePath::Null;
+        if is_bounce && let Some(destinations) = self.way_back(mailbox).await? {
+            return Ok(destinations);
+        }
+        let found = self.find(mailbox, self.origin.relayer.map(|_| Way::Named)).await;
+        if is_bounce || found != Err(Refusal::NoSuchRecipient) {
+            return found;
+        }
+        let destinations = self.way_back(mailbox).await?.ok_or(Refusal::NoSuchRecipient)?;
+        self.only_verifies = is_first;
+        is_first.then_some(destinations).ok_or(Refusal::TooManyRecipients)
+    }
+
+    /// The destinations of `mailbox`. With a `way`, it may itself be elsewhere.
+    async fn find(&self, mailbox: &Mailbox, way: Option<Way>) -> Result<Vec<Destination>, Refusal> {
+        let resolved = match mailbox.address() {
+            Some(address) => self.context.directory.resolve(&address).await,
+            // An address literal: the domain is none of ours.
+            None => Err(Unresolved::NoSuchDomain),
+        };
+        let (Err(Unresolved::NoSuchDomain), Some(way)) = (&resolved, way) else {
+            return self.along(resolved).await;
+        };
+        if !self.is_way_out_open().await? {
+            return Err(Refusal::NoWayOut);
+        }
+        match mailbox.host() {
+            Host::Domain(domain) if is_site(domain) => Ok(vec![Destination::Elsewhere(mailbox.clone(), way)]),
+            Host::Domain(_) | Host::Literal(_) => Err(Refusal::NoSuchSite),
+        }
+    }
+
+    async fn along(&self, route: Result<Route, Unresolved>) -> Result<Vec<Destination>, Refusal> {
+        let Route { accounts, elsewhere } = route.map_err(|error| refusal(&error))?;
+        if !elsewhere.is_empty() && !self.is_way_out_open().await? {
+            tracing::warn!("a recipient is deferred: it leads to another site, and the cluster file has no [outbound]");
+            return Err(Refusal::Later);
+        }
+        let forwarded = |to: Forward| Some(Destination::Elsewhere(to.mailbox()?, Way::Forwarded(to.by, to.through)));
+        let forwarded = elsewhere.into_iter().filter_map(forwarded);
+        Ok(accounts
+            .into_iter()
+            .map(Destination::Account)
+            .chain(forwarded)
+            .collect())
+    }
+
+    /// The destinations of the first sender of forwarded mail, if `recipient` is the address that stood in for it.
+    async fn way_back(&self, recipient: &Mailbox) -> Result<Option<Vec<Destination>>, Refusal> {
+        if !srs::is_rewritten(recipient.local()) || !self.is_way_out_open().await? {
+            return Ok(None);
+        }
+        let keys = self.context.way_out.srs_keys().await.ok_or(Refusal::Later)?;
+        let by = recipient
+            .address()
+            .and_then(|address| Address::of("srs", address.domain().clone()).ok());
+        let mut sender = keys.way_back(recipient, now_ms());
+        if let Some(token) = sender.as_ref().and_then(srs::token_in) {
+            let stored = Box::pin(self.context.store.stored_sender(token)).await;
+            sender = stored.map_err(|_| Refusal::Later)?;
+        }
+        match sender.zip(by) {
+            Some((sender, by)) => self.find(&sender, Some(Way::Returned(by))).await.map(Some),
+            None => Ok(None),
+        }
+    }
+
+    async fn is_way_out_open(&self) -> Result<bool, Refusal> {
+        let is_open = self.context.way_out.is_open(&self.context.directory, Read::Fresh);
+        is_open.await.map_err(|error| refusal(&error.into()))
+    }
+}
+
+fn refusal(error: &Unresolved) -> Refusal {
+    match error {
+        Unresolved::NoSuchUser => Refusal::NoSuchRecipient,
+        Unresolved::NoSuchDomain => Refusal::NotOurDomain,
+        Unresolved::Disabled => Refusal::RecipientDisabled,
+        Unresolved::NotReady => Refusal::Later,
+        Unresolved::TooMany | Unresolved::NoPostmaster | Unresolved::Unavailable(_) => {
+            tracing::warn!(%error, "a recipient is deferred");
+            Refusal::Later
+        }
+    }
+}

@@ -1,0 +1,146 @@
+//! As whom an account may send, in the envelope and in the From field: as its own addresses (incident i31), as those of its
+//! send-as rights, and as anybody from a host that the policy lists. The envelope may also be `<>`, as in notices of mail programs
+//! (RFC 8098 3).
+//!
+//! Invariant: a refusal for good rests on a fresh read of the directory (DESIGN D16).
+
+use std::net::IpAddr;
+
+use cluster_config::Network;
+use directory::limits::FOREIGN_FROM_BYTES_MAX;
+use directory::{Directory, NoteForeignFrom, Policy, Read, Unavailable};
+use mail_message::Author;
+use mail_model::{AccountId, Level, ReversePath};
+use node_base::clock::now_ms;
+use tokio::time::timeout;
+
+use super::Refusal;
+use super::limits::FOREIGN_FROM_NOTED_WITHIN;
+
+/// Whether every account may send as anybody from `peer`.
+pub fn is_send_as_host(policy: &Policy, peer: IpAddr) -> bool {
+    let mut networks = policy
+        .send_as_hosts
+        .iter()
+        .filter_map(|text| text.parse::<Network>().ok());
+    networks.any(|network| network.contains(peer))
+}
+
+/// Whether `account` may send a message from `sender`.
+///
+/// # Errors
+/// Why not, or not now.
+pub async fn check_sender(
+    directory: &Directory,
+    account: AccountId,
+    peer: IpAddr,
+    sender: &ReversePath,
+) -> Result<(), Refusal> {
+    let ReversePath::Mailbox(mailbox) = sender else {
+        return Ok(());
+    };
+    let address = mailbox.address().ok_or(Refusal::SenderNotOwned)?;
+    let may = is_send_as_host(&directory.policy(Read::Local).await.map_err(later)?, peer)
+        || directory.may_send_as(account, &address).await.map_err(later)?
+        || is_send_as_host(&directory.policy(Read::Fresh).await.map_err(later)?, peer);
+    if may { Ok(()) } else { Err(Refusal::SenderNotOwned) }
+}
+
+/// Whether `account` may send a message with these authors. A foreign one is noted, whether the policy refuses it or not.
+pub(super) async fn check_authors(
+    directory: &Directory,
+    account: AccountId,
+    peer: IpAddr,
+    authors: Vec<Author>,
+) -> Result<(), Refusal> {
+    let local = directory.policy(Read::Local).await.map_err(later)?;
+    if is_send_as_host(&local, peer) {
+        return Ok(());
+    }
+    let (mut from, policy) = match first_foreign(directory, account, authors).await {
+        Ok(Some((from, policy))) if !is_send_as_host(&policy, peer) => (from, policy),
+        Err(error) if local.refuses_foreign_from => return Err(later(error)),
+        Ok(_) | Err(_) => return Ok(()),
+    };
+    from.truncate(from.floor_char_boundary(FOREIGN_FROM_BYTES_MAX));
+    let command = NoteForeignFrom {
+        account,
+        from,
+        peer: peer.to_string(),
+    };
+    let noting = tokio::spawn(note(directory.clone(), command));
+    if let Ok(Ok(Err(error))) = timeout(FOREIGN_FROM_NOTED_WITHIN, noting).await {
+        tracing::debug!(%account, %error, "a foreign From field is not noted");
+    }
+    if policy.refuses_foreign_from {
+        Err(Refusal::FromNotOwned)
+    } else {
+        Ok(())
+    }
+}
+
+/// The first author whom the account may not send as, and the latest policy.
+async fn first_foreign(
+    directory: &Directory,
+    account: AccountId,
+    authors: Vec<Author>,
+) -> Result<Option<(String, Policy)>, Unavailable> {
+    for author in authors {
+        let from = match author {
+            Author::Address(address) if directory.may_send_as(account, &address).await? => continue,
+            Author::Address(address) => address.to_string(),
+            Author::NameOnly(text) | Author::Unreadable(text) => text.replace(char::is_control, " "),
+        };
+        return Ok(Some((from, directory.policy(Read::Fresh).await?)));
+    }
+    Ok(None)
+}
+
+async fn note(directory: Directory, command: NoteForeignFrom) -> anyhow::Result<()> {
+    if directory.level(Read::Local).await? >= Level::ACCOUNT_RULES {
+        let sending = directory.sending(command.account, Read::Local).await?;
+        if sending.takes_note(&command.from, now_ms()) {
+            directory.change(command).await?;
+        }
+    }
+    Ok(())
+}
+
+fn later(error: Unavailable) -> Refusal {
+    tracing::warn!(%error, "a sender cannot be checked");
+    Refusal::Later
+}
+
+#[cfg(test)]
+mod tests {
+    use directory::testing::{Replica, address};
+    use directory::{PolicyChange, SetPolicy};
+    use mail_model::GroupId;
+    use replication::testing::Fault;
+
+    use super::*;
+
+    #[tokio::test]
+    async fn without_a_leader_a_foreign_from_is_never_refused_for_good() {
+        for (refuses, peer, with_leader, without) in [
+            (true, [192, 0, 2, 7], Err(Refusal::FromNotOwned), Err(Refusal::Later)),
+            (true, [10, 1, 2, 3], Ok(()), Ok(())),
+            (false, [192, 0, 2, 7], Ok(()), Ok(())),
+        ] {
+            let mut replica = Replica::with_domain("a.org");
+            replica.memory.level = Level::ACCOUNT_RULES;
+            let group = replica.into_group();
+            let directory = Directory::new(group.clone());
+            let changes = vec![
+                PolicyChange::RefusesForeignFrom(refuses),
+                PolicyChange::SendAsHosts(vec!["10.0.0.0/8".to_owned()]),
+            ];
+            directory.change(SetPolicy { changes }).await.unwrap();
+            let boss = Author::Address(address("boss@a.org"));
+            let check = || check_authors(&directory, AccountId(1), peer.into(), vec![boss.clone()]);
+            assert_eq!(check().await, with_leader);
+            group.set(GroupId::SYSTEM, Fault::NoLeader);
+            assert_eq!(check().await, without);
+        }
+    }
+}

@@ -1,0 +1,72 @@
+//! Completes a message that the site answers for (RFC 6409 section 8): that of a person who has logged in, and that which a host
+//! of `relay_from` sends to other sites.
+//!
+//! Invariant: a repetition is recognized by the bytes that the client sent (DESIGN M14). Our Date and Message-ID differ with each
+//! attempt.
+
+use mail_message::{Additions, Author, Completion, HeaderTooLarge};
+use mail_model::ReversePath;
+
+use super::{Refusal, Transaction};
+
+/// A submitted message on its way.
+pub(super) struct Submission {
+    completion: Completion,
+    sent: blake3::Hasher,
+}
+
+/// The end of a submitted message.
+pub(super) struct Submitted {
+    /// The last bytes to be stored.
+    pub(super) rest: Vec<u8>,
+    pub(super) sent_hash: [u8; 32],
+    pub(super) authors: Vec<Author>,
+}
+
+impl Submission {
+    pub(super) fn new(transaction: &Transaction, may_be_signed: bool) -> Self {
+        let Transaction {
+            context,
+            sender,
+            id_text,
+            ..
+        } = transaction;
+        let additions = Additions {
+            date: context.zone.now(),
+            message_id: format!("<{id_text}@{}>", context.settings.host),
+            from: matches!(sender, ReversePath::Mailbox(_)).then(|| sender.to_string()),
+        };
+        Self {
+            completion: match may_be_signed {
+                true => Completion::for_signing(additions),
+                false => Completion::new(additions),
+            },
+            sent: blake3::Hasher::new(),
+        }
+    }
+
+    /// Takes the client's next bytes, and returns those that are ready to be stored.
+    pub(super) fn push(&mut self, bytes: &[u8]) -> Vec<u8> {
+        let mut ready = Vec::with_capacity(bytes.len());
+        self.sent.update(bytes);
+        self.completion.push(bytes, &mut ready);
+        ready
+    }
+
+    pub(super) fn held_bytes(&self) -> u64 {
+        self.completion.held_bytes() as u64
+    }
+
+    pub(super) fn finish(self) -> Result<Submitted, Refusal> {
+        let mut rest = Vec::new();
+        let authors = self
+            .completion
+            .finish(&mut rest)
+            .map_err(|HeaderTooLarge| Refusal::HeaderTooLarge)?;
+        Ok(Submitted {
+            rest,
+            sent_hash: self.sent.finalize().into(),
+            authors,
+        })
+    }
+}

@@ -1,0 +1,151 @@
+//! NOTIFY=SUCCESS for recipients here (RFC 3461 6.2.3, 6.2.7).
+//!
+//! | the recipient stands for | who tells the sender |
+//! |---|---|
+//! | one account, which has the message | this transaction: "delivered" |
+//! | one account, for which it is queued | the queue, when the account has it |
+//! | anything else here | this transaction: "expanded". Those behind it report only trouble |
+//!
+//! Invariant: the notice is placed before the `250`. A message that is sent again leads to the same notice, which is there once.
+
+use mail_message::{Notice, NoticeAction, Reported};
+use mail_model::{MessageDsn, Notify, RecipientDsn, StatusCode, typed_address};
+use mailstore::front::{Accepted, OwnMessage};
+use mailstore::record::AskedNotices;
+use mailstore::{DeliveryId, DeliveryKey};
+use tokio::time::{Instant, timeout_at};
+
+use super::limits::ORCPT_BYTES_MAX;
+use super::outcome::{Kept, Outcome};
+use super::record::text_of;
+use super::resolve::{Destination, Way};
+use super::transaction::Taken;
+use super::{Answer, Notifier, Transaction, Untold};
+
+/// The status of every success.
+pub(super) const SUCCESS: StatusCode = StatusCode(2, 0, 0);
+
+impl Taken {
+    /// Whether it stands for others than itself or one account.
+    fn is_expanded(&self) -> bool {
+        !matches!(
+            self.destinations[..],
+            [Destination::Account(_) | Destination::Elsewhere(_, Way::Named)]
+        )
+    }
+
+    /// The parameters with which the message goes on to one of its destinations.
+    pub(super) fn passed_on(&self) -> RecipientDsn {
+        let mut dsn = self.dsn.clone();
+        if self.is_expanded() {
+            dsn.notify = dsn.notify.map(|notify| Notify {
+                success: false,
+                ..notify
+            });
+        }
+        dsn
+    }
+
+    /// The same for a forwarded destination. They name this recipient, since the sender knows no other (RFC 3461 5.2.1).
+    pub(super) fn forwarded_dsn(&self) -> RecipientDsn {
+        let (kind, address) = typed_address(&self.given.to_string());
+        let escaped = address.matches(['+', '=', ' ']).count();
+        let own = Some(format!("{kind};{address}")).filter(|own| own.len() + 2 * escaped <= ORCPT_BYTES_MAX);
+        let dsn = self.passed_on();
+        RecipientDsn {
+            original: dsn.original.or(own),
+            ..dsn
+        }
+    }
+}
+
+impl Transaction {
+    /// What a queued delivery to an account of `taken` has to remember, if anything. The queue believes the sender of one that has it.
+    pub(super) fn asked(&self, taken: &Taken) -> Option<AskedNotices> {
+        let has_any = self.dsn != MessageDsn::default() || taken.dsn != RecipientDsn::default();
+        (has_any || self.is_sender_confirmed).then(|| AskedNotices {
+            message: self.dsn.clone(),
+            recipient: taken.passed_on(),
+        })
+    }
+
+    /// Sends the notices of success that are due now. The message is taken whether or not that works.
+    pub(super) async fn confirm(&self, outcomes: &[Outcome], answers: &[Answer], beginning: &[u8], deadline: Instant) {
+        // Clients that are offered DSN get one answer for all.
+        let id = match answers {
+            [Answer::Delivered(id) | Answer::DeliveredBefore(id) | Answer::Queued(id)] => *id,
+            _ => return,
+        };
+        let (mut delivered, mut expanded) = (Vec::new(), Vec::new());
+        let mut left = outcomes;
+        for taken in &self.recipients {
+            let Some((own, others)) = left.split_at_checked(taken.destinations.len()) else {
+                break;
+            };
+            left = others;
+            match own {
+                _ if !taken.dsn.wanted().success => {}
+                _ if taken.is_expanded() => expanded.push(taken),
+                [Ok(Kept::Here(Accepted::Placed(_)))] => delivered.push(taken),
+                _ => {}
+            }
+        }
+        let notices = [(NoticeAction::Delivered, delivered), (NoticeAction::Expanded, expanded)];
+        for (action, recipients) in notices {
+            if recipients.is_empty() {
+                continue;
+            }
+            match timeout_at(deadline, self.tell(id, action, &recipients, beginning)).await {
+                Ok(Ok(())) => {}
+                Ok(Err(error)) => tracing::warn!(id = self.id_text, %error, "a notice of success is lost"),
+                Err(_) => tracing::warn!(id = self.id_text, "a notice of success was not placed in time"),
+            }
+        }
+    }
+
+    async fn tell(
+        &self,
+        id: DeliveryId,
+        action: NoticeAction,
+        recipients: &[&Taken],
+        beginning: &[u8],
+    ) -> Result<(), Untold> {
+        let notifier = Notifier::new(&self.context);
+        let here = self.accounts().map(|(_, account)| account.group).next();
+        let (Some(readers), Some(group)) = (notifier.sender(&self.notices_to()).await?, self.queueing.or(here)) else {
+            return Ok(());
+        };
+        let addresses: Vec<_> = recipients.iter().map(|taken| taken.given.to_string()).collect();
+        let reported = recipients.iter().zip(&addresses).map(|(taken, address)| Reported {
+            address,
+            original: taken.dsn.original.as_deref(),
+            has_copy: false,
+            status: SUCCESS,
+            words: "",
+            is_reply: false,
+            remote: None,
+        });
+        let mark = if action == NoticeAction::Delivered {
+            "delivered"
+        } else {
+            "expanded"
+        };
+        let date = self.context.zone.now();
+        let notice = Notice {
+            host: self.context.settings.host.as_str(),
+            id: &id.to_string(),
+            mark,
+            to: &text_of(&self.sender),
+            dsn: &self.dsn,
+            arrived: date,
+            date,
+            action,
+            recipients: &reported.collect::<Vec<_>>(),
+            remark: None,
+        };
+        let bytes = &notice.message(beginning);
+        let hash = blake3::derive_key(mark, &id.0);
+        let key = DeliveryKey(std::array::from_fn(|at| hash[at]));
+        notifier.send(&readers, &OwnMessage { bytes, date, key }, group).await
+    }
+}

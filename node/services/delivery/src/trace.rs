@@ -1,0 +1,48 @@
+//! The trace headers of a delivery, which stand before the message for one account (RFC 5321 4.4; DESIGN M1).
+
+use mail_message::{Received, delivered_to_field, return_path_field};
+use mail_model::{Address, InternalDate};
+use net::connection::Peer;
+use screening::Verdict;
+
+use super::Transaction;
+
+impl Transaction {
+    /// The Received field, which all recipients have in common.
+    pub(super) fn received(&self, date: InternalDate) -> Received<'_> {
+        Received {
+            hello: self.origin.hello.as_deref().unwrap_or("unknown"),
+            peer: match self.origin.peer {
+                Peer::Ip(ip) => Some(ip.to_canonical()),
+                Peer::Local => None,
+            },
+            peer_name: self.client_name.as_ref(),
+            by: self.context.settings.host.as_str(),
+            protocol: &self.origin.protocol,
+            id: &self.id_text,
+            only_recipient: match self.recipients.as_slice() {
+                [only] => Some(&only.given),
+                _ => None,
+            },
+            date,
+        }
+    }
+
+    /// Everything for one account, whole lines; `received` is the field of [`Self::received`].
+    pub(super) fn prefix(&self, received: &str, account: &directory::Recipient, verdict: Option<&Verdict>) -> Vec<u8> {
+        let mut prefix = return_path_field(&self.sender);
+        prefix.push_str(&delivered_to_field(&delivered_to(account)));
+        prefix.extend(verdict.map(|verdict| verdict.fields.as_str()));
+        prefix.push_str(received);
+        prefix.into_bytes()
+    }
+}
+
+/// The address that matched, with what followed its `+`: filters of users go by that.
+fn delivered_to(account: &directory::Recipient) -> Address {
+    let with_detail = account.detail.as_ref().and_then(|detail| {
+        let local = format!("{}+{detail}", account.address.local());
+        Address::of(&local, account.address.domain().clone()).ok()
+    });
+    with_detail.unwrap_or_else(|| account.address.clone())
+}

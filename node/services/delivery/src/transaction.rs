@@ -1,0 +1,436 @@
+//! One message on its way, from an accepted sender to its last answer: the steps in their order.
+
+use std::collections::BTreeSet;
+use std::sync::Arc;
+
+use directory::Read;
+use mail_model::{AccountId, ForwardPath, GroupId, Level, MessageDsn, RecipientDsn, ReversePath};
+use mailstore::DeliveryId;
+use mailstore::front::{BodyWriter, DeliverRecipient, Delivery};
+use mailstore::limits::OUTBOUND_RECIPIENTS_MAX;
+use net::connection::Peer;
+use node_base::clock::now_ms;
+use screening::{Fate, Pending, Verdict};
+use tokio::time::{Instant, timeout_at};
+
+use super::check::{Room, rooms};
+use super::limits::{ACCOUNTS_MAX, STORED_WITHIN};
+use super::outcome::{Failure, Outcome};
+use super::place::place;
+use super::record::{Facts, text_of};
+use super::resolve::{Destination, has_members_elsewhere};
+use super::screen::with_refusals;
+use super::sender::check_authors;
+use super::submission::Submission;
+use super::{Answer, Message, OpenDeliveries, Refusal, Relayer};
+use crate::{DeliveryContext, log as delivery_log};
+
+/// How a message comes in.
+pub struct Origin {
+    /// What metrics call it, such as `submission`.
+    pub service: &'static str,
+    /// As a Received field names it (RFC 3848), such as `ESMTPS`.
+    pub protocol: String,
+    /// Whoever hands it over.
+    pub peer: Peer,
+    /// The account that has logged in. Its messages are completed, and their From fields checked.
+    pub submitter: Option<AccountId>,
+    /// The client, if it may name recipients at other sites.
+    pub relayer: Option<Relayer>,
+    /// Whether nobody between can read along.
+    pub is_secure: bool,
+    /// What the client calls itself.
+    pub hello: Option<String>,
+    /// Whether the sender hears of each recipient by itself. If not, one answer stands for all of them, and those whose groups are
+    /// out of reach may be queued.
+    pub answers_each: bool,
+    /// The words for a refusal there, as the delivery log has them.
+    pub words: fn(Refusal) -> delivery_log::LoggedOutcome,
+}
+
+impl Origin {
+    /// Whether the client has announced UTF-8 in addresses and headers.
+    pub(super) fn is_utf8(&self) -> bool {
+        mail_message::Received::is_utf8(&self.protocol)
+    }
+}
+
+/// See the module.
+pub struct Transaction {
+    pub(super) context: Arc<DeliveryContext>,
+    pub(super) origin: Origin,
+    pub(super) id: DeliveryId,
+    /// The id as traces, replies and the delivery log have it: 32 hexadecimal digits.
+    pub(super) id_text: String,
+    /// In milliseconds since 1970.
+    began_ms: u64,
+    pub(super) sender: ReversePath,
+    pub(super) dsn: MessageDsn,
+    pub(super) declared_bytes: Option<u64>,
+    pub(super) recipients: Vec<Taken>,
+    /// The group that queues the message for other sites, once that has begun.
+    pub(super) queueing: Option<GroupId>,
+    /// The checks of a stranger's host, from the start of the message to its end.
+    pub(super) checks: Pending,
+    /// The name that these checks have confirmed for the host.
+    pub(super) client_name: Option<mail_model::Domain>,
+    /// Whether a stranger may get notices: SPF or DKIM confirms the sender's domain, and the message is not Junk.
+    pub(super) is_sender_confirmed: bool,
+    /// Some of its accounts are members of an alias, and have no room.
+    has_full_members: bool,
+    /// The directory is at the level at which it says who forwards. Asked only where that decides who may wait for room.
+    knows_forwarders: bool,
+    /// Its one recipient is an SRS address, and it is no bounce.
+    pub(super) only_verifies: bool,
+    /// Groups that could not say in time how full their accounts are.
+    mute: BTreeSet<GroupId>,
+}
+
+/// A recipient that was accepted.
+pub(super) struct Taken {
+    /// As the client gave it.
+    pub(super) given: ForwardPath,
+    /// The notices that the client asks for.
+    pub(super) dsn: RecipientDsn,
+    /// Where its mail goes; never empty.
+    pub(super) destinations: Vec<Destination>,
+    /// One for each of them once the message is screened, else none.
+    pub(super) verdicts: Vec<Verdict>,
+}
+
+/// What became of a message.
+pub struct Delivered {
+    /// One for all recipients, or one for each in their order: see [`Origin::answers_each`].
+    pub answers: Vec<Answer>,
+    /// To be closed once the client is known to have heard that the message was taken; dropped if it never is (DESIGN M14).
+    pub open: Option<OpenDeliveries>,
+    /// Without a Message-ID of the client's own, the answer counts as heard as soon as it is sent.
+    pub has_message_id: bool,
+}
+
+impl Delivered {
+    fn refused(answers: Vec<Answer>) -> Self {
+        Self {
+            answers,
+            open: None,
+            has_message_id: true,
+        }
+    }
+}
+
+impl Transaction {
+    /// For a message from `sender`, who may send it; the client may have said how large it is.
+    pub fn new(
+        context: Arc<DeliveryContext>,
+        origin: Origin,
+        sender: ReversePath,
+        dsn: MessageDsn,
+        declared_bytes: Option<u64>,
+    ) -> Self {
+        let id = DeliveryId::random();
+        Self {
+            context,
+            origin,
+            id,
+            id_text: id.to_string(),
+            began_ms: now_ms(),
+            sender,
+            dsn,
+            declared_bytes,
+            recipients: Vec::new(),
+            queueing: None,
+            checks: Pending::default(),
+            client_name: None,
+            is_sender_confirmed: false,
+            has_full_members: false,
+            knows_forwarders: false,
+            only_verifies: false,
+            mute: BTreeSet::new(),
+        }
+    }
+
+    /// Adds a recipient.
+    ///
+    /// # Errors
+    /// Why the message cannot go there; the others stay.
+    pub async fn take(&mut self, given: ForwardPath, dsn: RecipientDsn) -> Result<(), Refusal> {
+        let (admitted, destinations) = match self.resolve(&given).await {
+            Ok(destinations) => (self.admit(&destinations).await, destinations),
+            Err(refusal) => (Err(refusal), Vec::new()),
+        };
+        match admitted {
+            Ok(()) => self.recipients.push(Taken {
+                given,
+                dsn,
+                destinations,
+                verdicts: Vec::new(),
+            }),
+            Err(refusal) => self.record(
+                &Facts::default(),
+                &given,
+                &destinations,
+                (self.origin.words)(refusal),
+                None,
+            ),
+        }
+        admitted
+    }
+
+    async fn admit(&mut self, destinations: &[Destination]) -> Result<(), Refusal> {
+        let accounts: Vec<_> = destinations.iter().filter_map(Destination::account).cloned().collect();
+        if self.accounts().count() + accounts.len() > ACCOUNTS_MAX
+            || self.elsewhere().count() + destinations.len() - accounts.len() > OUTBOUND_RECIPIENTS_MAX
+        {
+            return Err(Refusal::TooManyRecipients);
+        }
+        // Without a word about its size a message still has one byte.
+        let bytes = self.declared_bytes.unwrap_or(1);
+        let rooms = rooms(&self.context.store, &accounts, bytes, &mut self.mute).await;
+        let has_others = has_members_elsewhere(destinations);
+        // Screening may turn an account that only forwards into one that gets the message in Junk.
+        self.knows_forwarders |= destinations.iter().any(|to| !to.through().is_empty());
+        if has_others && !self.knows_forwarders {
+            let level = self.context.directory.level(Read::Local).await;
+            self.knows_forwarders = level.is_ok_and(|level| level >= Level::FORWARDING);
+        }
+        // Of an alias, those with room and those elsewhere have the mail at once; for the others it waits until they have room.
+        if rooms.is_empty() || rooms.contains(&Room::Left) || has_others && self.knows_forwarders {
+            self.has_full_members |= rooms.iter().any(|room| *room != Room::Left);
+            return Ok(());
+        }
+        Err(match rooms.contains(&Room::Full) {
+            true => Refusal::Full,
+            false => Refusal::TooLarge,
+        })
+    }
+
+    /// See [`mailstore::front::Outgoing::has_alias_members`].
+    pub(super) fn has_alias_members(&self) -> bool {
+        self.knows_forwarders
+            && self
+                .recipients
+                .iter()
+                .any(|taken| has_members_elsewhere(&taken.destinations))
+    }
+
+    /// Everybody who gets the message, once for each recipient that leads there.
+    pub(super) fn addressees(&self) -> impl Iterator<Item = (&Taken, &Destination)> {
+        let taken = self.recipients.iter();
+        taken.flat_map(|taken| taken.destinations.iter().map(move |destination| (taken, destination)))
+    }
+
+    /// The same, each with the verdict of screening if there is one.
+    pub(super) fn screened(&self) -> impl Iterator<Item = (&Taken, &Destination, Option<&Verdict>)> {
+        self.recipients.iter().flat_map(|taken| {
+            let destinations = taken.destinations.iter().enumerate();
+            destinations.map(move |(at, destination)| (taken, destination, taken.verdicts.get(at)))
+        })
+    }
+
+    /// Those of them who are here.
+    pub(super) fn accounts(&self) -> impl Iterator<Item = (&Taken, &directory::Recipient)> {
+        self.addressees()
+            .filter_map(|(taken, destination)| Some((taken, destination.account()?)))
+    }
+
+    /// Takes the message of these recipients; no others come.
+    pub async fn start_message(&mut self) -> Message {
+        self.queueing = self.queueing_group().await;
+        let groups = self.accounts().map(|(_, account)| account.group).chain(self.queueing);
+        let groups = groups.chain(self.groups_for_junk());
+        let writer = self.context.store.body_writer(groups).with_utf8(self.origin.is_utf8());
+        let signing = self.begin_signing();
+        let submission = self
+            .is_own()
+            .then(|| Box::new(Submission::new(self, signing.is_some())));
+        let wants_success = self.recipients.iter().any(|taken| taken.dsn.wanted().success);
+        let mut message = Message::new(writer, submission, self.origin.relayer.is_some(), wants_success);
+        message.signing = signing;
+        message.content = self.begin_screening();
+        message.forgeries = self.context.screening.forgeries().map(Box::new);
+        message
+    }
+
+    /// The message was refused for its form, with `words`.
+    pub fn refuse(self, mut message: Option<Message>, words: &delivery_log::LoggedOutcome) {
+        let message_id = message.as_mut().and_then(Message::message_id);
+        let facts = Facts { message_id, bytes: 0 };
+        for taken in &self.recipients {
+            self.record(&facts, &taken.given, &taken.destinations, words.clone(), None);
+        }
+        if let Some(message) = message {
+            message.abort();
+        }
+    }
+
+    /// The message is whole: it has so many bytes.
+    pub async fn deliver(mut self, mut message: Message, bytes: u64) -> Delivered {
+        if self.only_verifies {
+            return self.refuse_message(message, Refusal::OnlyBounces);
+        }
+        Box::pin(message.flush()).await;
+        let Some(content) = message.content.take().filter(|_| message.body.is_ok()) else {
+            return self.accept(message, bytes).await;
+        };
+        let message_id = message.message_id();
+        let refusals = Box::pin(self.screen(*content, &Facts { message_id, bytes })).await;
+        let mut delivered = if self.recipients.is_empty() {
+            message.abort();
+            Delivered::refused(Vec::new())
+        } else {
+            Box::pin(self.accept(message, bytes)).await
+        };
+        delivered.answers = with_refusals(delivered.answers, &refusals);
+        delivered
+    }
+
+    /// Takes a message for all recipients that screening has left.
+    async fn accept(mut self, mut message: Message, bytes: u64) -> Delivered {
+        let deadline = Instant::now() + STORED_WITHIN;
+        if message.is_submitted() {
+            let checked = Box::pin(timeout_at(deadline, self.end_submission(&mut message)));
+            if let Err(refusal) = checked.await.unwrap_or(Err(Refusal::Later)) {
+                return self.refuse_message(message, refusal);
+            }
+        }
+        if self.is_looping(message.delivered_to()) {
+            return self.refuse_message(message, Refusal::Loop);
+        }
+        let signatures = match message.signing.take() {
+            Some(signing) => Box::pin(self.context.dkim.sign(*signing)).await,
+            None => Ok(String::new()),
+        };
+        let Ok(signatures) = signatures else {
+            return self.refuse_message(message, Refusal::Later);
+        };
+        // Completing changes the size.
+        let bytes = message.body.as_ref().map_or(bytes, BodyWriter::size);
+        let message_id = message.message_id();
+        let facts = Facts { message_id, bytes };
+        let (outcomes, open) = match message.body {
+            Ok(body) => self.settle(body, &facts, &signatures, deadline).await,
+            Err(error) => (self.outcomes([], &Err(Failure::Store(error))), None),
+        };
+        if let Some(failure) = outcomes.iter().find_map(|outcome| outcome.as_ref().err()) {
+            failure.trace(&self.id_text);
+        }
+        self.record_settled(&facts, &outcomes);
+        let answers = self.answers(&outcomes);
+        Box::pin(self.confirm(&outcomes, &answers, &message.beginning.unwrap_or_default(), deadline)).await;
+        let open = open.map(|mut open| {
+            let told = self.told(&answers);
+            open.retain(|account| told.contains(&account));
+            open
+        });
+        Delivered {
+            answers,
+            open,
+            // One that submission has added begins with the id of the transaction.
+            has_message_id: facts.message_id.is_some_and(|id| !id.starts_with(&*self.id_text)),
+        }
+    }
+
+    async fn end_submission(&self, message: &mut Message) -> Result<(), Refusal> {
+        let authors = message.end_submission().await?;
+        match self.origin.submitter {
+            Some(account) => check_authors(&self.context.directory, account, self.origin.peer.ip(), authors).await,
+            // A host of `relay_from` sends as anybody.
+            None => Ok(()),
+        }
+    }
+
+    fn refuse_message(self, message: Message, refusal: Refusal) -> Delivered {
+        let words = (self.origin.words)(refusal);
+        let count = if self.origin.answers_each {
+            self.recipients.len()
+        } else {
+            1
+        };
+        self.refuse(Some(message), &words);
+        Delivered::refused(vec![Answer::Refused(refusal); count])
+    }
+
+    /// What becomes of a message that is whole, and in no mailbox yet. The outcomes are those of the addressees, in their order.
+    async fn settle(
+        &mut self,
+        body: BodyWriter,
+        facts: &Facts,
+        signatures: &str,
+        deadline: Instant,
+    ) -> (Vec<Outcome>, Option<OpenDeliveries>) {
+        let rooms = self.rooms_for(facts.bytes).await;
+        // With one answer for all, nothing leaves unless those here have the message, or it can wait for them.
+        let may_leave =
+            self.queueing.is_some() && (rooms.is_empty() || self.origin.answers_each || self.has_alias_members());
+        if !rooms.contains(&Room::Left) && !may_leave {
+            tokio::spawn(body.abort());
+            let failure = |room| match room {
+                Room::TooSmall => Failure::TooSmall,
+                Room::Left | Room::Full => Failure::Full,
+            };
+            let first = rooms.first().copied().map_or(Failure::Late, failure);
+            let here = rooms.into_iter().map(|room| Err(failure(room)));
+            return (self.outcomes(here, &Err(first)), None);
+        }
+        let Ok((delivery, recipients)) = self.delivery(&rooms, facts, signatures).await else {
+            tokio::spawn(body.abort());
+            return (self.outcomes([], &Err(Failure::Late)), None);
+        };
+        let placed = place(self.context.store.clone(), body, delivery, recipients, deadline).await;
+        (self.outcomes(placed.here, &placed.others), placed.open)
+    }
+
+    /// The outcomes of the addressees: those of the accounts in their order, and one for all others.
+    fn outcomes(&self, here: impl IntoIterator<Item = Outcome>, others: &Outcome) -> Vec<Outcome> {
+        let mut here = here.into_iter();
+        let of = |(_, destination): (_, &Destination)| destination.account().and_then(|_| here.next());
+        self.addressees()
+            .map(of)
+            .map(|own| own.unwrap_or_else(|| others.clone()))
+            .collect()
+    }
+
+    /// What each account can take, now that the size is known. It was asked for already where the client declared as much.
+    async fn rooms_for(&mut self, bytes: u64) -> Vec<Room> {
+        let accounts: Vec<_> = self.accounts().map(|(_, account)| account.clone()).collect();
+        let was_asked = self.declared_bytes.is_some_and(|declared| declared >= bytes);
+        if was_asked && !self.has_full_members {
+            return vec![Room::Left; accounts.len()];
+        }
+        rooms(&self.context.store, &accounts, bytes, &mut self.mute).await
+    }
+
+    /// The delivery to all addressees. Each account has room or not.
+    async fn delivery(
+        &self,
+        rooms: &[Room],
+        facts: &Facts,
+        signatures: &str,
+    ) -> Result<(Delivery, Vec<DeliverRecipient>), Refusal> {
+        let date = self.context.zone.now();
+        let delivery = Delivery {
+            id: self.id,
+            date,
+            received_ms: self.began_ms,
+            sender: Some(text_of(&self.sender)),
+            message_id: facts.message_id.clone(),
+            may_queue: !self.origin.answers_each,
+            outgoing: self.outgoing(date, signatures, rooms).await?,
+        };
+        let received = self.received(date).field();
+        let recipients = self
+            .screened()
+            .filter_map(|(taken, destination, verdict)| Some((taken, destination.account()?, verdict)))
+            .zip(rooms)
+            .map(|((taken, account, verdict), room)| DeliverRecipient {
+                account: account.account,
+                group: account.group,
+                prefix: self.prefix(&received, account, verdict),
+                path: taken.given.to_string(),
+                has_room: *room == Room::Left,
+                asked: self.asked(taken),
+                is_junk: verdict.is_some_and(|verdict| verdict.fate == Fate::Junk),
+            });
+        Ok((delivery, recipients.collect()))
+    }
+}

@@ -1,0 +1,248 @@
+//! The worker that counts the undeliverable mail of the groups that this node leads, and removes what the policy no longer keeps.
+//!
+//! Invariants
+//! - Only a fresh read of the policy removes mail, and log time decides its age.
+//! - Beyond the size limit the groups with the most mail lose some, and in them the forwarding targets with the most lose their oldest.
+//!   So a flood for one address does not remove the mail of another.
+
+use std::collections::HashMap;
+use std::sync::Arc;
+
+use cluster_config::admin::UndeliverableMail;
+use directory::{Read, Subject};
+use futures::future::join_all;
+use mail_model::NodeId;
+use mailstore::StoreError;
+use mailstore::front::OutboundQueue;
+use mailstore::record::Undeliverable;
+use metrics::{counter, describe_counter, describe_gauge, gauge};
+use node_base::clock::now_ms;
+use node_base::events::{EventKind, Journal};
+use node_base::limits::DROPPED_TOLD_EVERY;
+use node_base::worker::Worker;
+use tokio::sync::watch;
+use tokio::time::{Instant, sleep};
+
+use super::{Retention, remove};
+use crate::DeliveryContext;
+use crate::limits::{UNDELIVERABLE_COUNT_INTERVAL, UNDELIVERABLE_EXPIRY_INTERVAL};
+
+const DROPPED: &str = "holdfast_undeliverable_dropped_total";
+
+/// The worker.
+pub struct UndeliverableExpiry {
+    /// The groups and the policy.
+    pub context: Arc<DeliveryContext>,
+    /// This node.
+    pub node: NodeId,
+    /// Gets an event when mail is removed early.
+    pub journal: Journal,
+    /// Receives the count, for the status.
+    pub total: watch::Sender<UndeliverableMail>,
+}
+
+impl Worker for UndeliverableExpiry {
+    const NAME: &'static str = "undeliverable-mail";
+
+    /// Runs for ever. Cancel safe: every step may be repeated.
+    async fn work(&self) {
+        describe_metrics();
+        tokio::join!(self.keep_counting(), self.keep_expiring());
+    }
+}
+
+impl UndeliverableExpiry {
+    #[expect(clippy::cast_precision_loss, reason = "a gauge is a float")]
+    async fn keep_counting(&self) {
+        loop {
+            let mut total = UndeliverableMail::default();
+            for group in self.context.store.led_groups() {
+                let own = self
+                    .context
+                    .store
+                    .outbound(group)
+                    .undeliverable_total()
+                    .await
+                    .unwrap_or_default();
+                total.messages += own.messages;
+                total.bytes += own.bytes;
+            }
+            gauge!("holdfast_undeliverable_messages").set(total.messages as f64);
+            gauge!("holdfast_undeliverable_bytes").set(total.bytes as f64);
+            self.total.send_replace(total);
+            sleep(UNDELIVERABLE_COUNT_INTERVAL).await;
+        }
+    }
+
+    async fn keep_expiring(&self) {
+        let (mut unreported, mut reported_at) = (0, None::<Instant>);
+        loop {
+            sleep(UNDELIVERABLE_EXPIRY_INTERVAL).await;
+            if self.total.borrow().messages > 0 {
+                unreported += expire(&self.context, now_ms()).await;
+            }
+            if unreported > 0 && reported_at.is_none_or(|at| at.elapsed() >= DROPPED_TOLD_EVERY) {
+                let text = format!(
+                    "undeliverable mail exceeded its size limit, so the oldest was removed early (messages: {unreported})"
+                );
+                let subject = Subject::Node(self.node);
+                self.journal.note(EventKind::UndeliverableDropped, subject, text);
+                (unreported, reported_at) = (0, Some(Instant::now()));
+            }
+        }
+    }
+}
+
+/// Applies the policy in the groups that this node leads. Returns how many messages went for the size limit.
+pub async fn expire(context: &DeliveryContext, now_ms: u64) -> u64 {
+    let Ok(policy) = context.directory.policy(Read::Fresh).await else {
+        return 0;
+    };
+    let (retention, groups) = (Retention::of(&policy), context.store.outbound_groups());
+    let queues = Vec::from_iter(groups.into_iter().map(|group| context.store.outbound(group)));
+    // A group that does not answer counts as empty, so the others keep more for a while.
+    let sizes = join_all(queues.iter().map(size)).await;
+    let sizes = Vec::from_iter(sizes.into_iter().map(Result::unwrap_or_default));
+    let bytes_max = retention.bytes.map_or(u64::MAX, |bytes| share(sizes.clone(), bytes));
+    let mut early = 0;
+    for (queue, _) in queues
+        .iter()
+        .zip(sizes)
+        .filter(|(queue, size)| queue.is_led_here() && *size > 0)
+    {
+        let expired = async {
+            remove_old(context, queue, retention.kept_ms(), now_ms).await?;
+            remove_surplus(context, queue, bytes_max, &mut early).await
+        };
+        if let Err(error) = expired.await {
+            tracing::debug!(group = %queue.group(), %error, "failed to expire undeliverable mail, will retry");
+        }
+    }
+    early
+}
+
+async fn size(queue: &OutboundQueue) -> Result<u64, StoreError> {
+    if queue.undeliverable_total().await?.messages == 0 {
+        return Ok(0);
+    }
+    queue.catch_up().await?;
+    Ok(queue.undeliverable_total().await?.bytes)
+}
+
+/// The most that one group or target may keep, so that those of these sizes keep `bytes` together.
+fn share(mut sizes: Vec<u64>, mut bytes: u64) -> u64 {
+    sizes.sort_unstable();
+    for (left, size) in (1..=sizes.len() as u64).rev().zip(sizes) {
+        if size > bytes / left {
+            return bytes / left;
+        }
+        bytes -= size;
+    }
+    u64::MAX
+}
+
+async fn remove_old(
+    context: &DeliveryContext,
+    queue: &OutboundQueue,
+    kept_ms: u64,
+    now_ms: u64,
+) -> Result<(), StoreError> {
+    loop {
+        let page = queue.undeliverable(None).await?;
+        let old = page
+            .iter()
+            .filter(|entry| now_ms.saturating_sub(entry.name.queued_ms) >= kept_ms);
+        let old = Vec::from_iter(old.map(|entry| (entry, entry.select(|_| true))));
+        let removed = remove(context, queue, &old, (kept_ms, "it was undeliverable, and has expired")).await?;
+        if removed.messages == 0 {
+            return Ok(());
+        }
+        counter!(DROPPED, "reason" => "age").increment(removed.messages);
+    }
+}
+
+/// Brings a group down to `bytes_max`. A message that alone exceeds it goes, and the oldest of the targets with the most.
+async fn remove_surplus(
+    context: &DeliveryContext,
+    queue: &OutboundQueue,
+    bytes_max: u64,
+    count: &mut u64,
+) -> Result<(), StoreError> {
+    if queue.undeliverable_total().await?.bytes <= bytes_max {
+        return Ok(());
+    }
+    let mut sizes = sizes_by_target(queue, bytes_max).await?;
+    let each_max = share(sizes.values().copied().collect(), bytes_max);
+    let mut total: u64 = sizes.values().sum();
+    let mut page = queue.undeliverable(None).await?;
+    while let Some(last) = page.last().map(|entry| entry.name) {
+        let mut surplus = Vec::new();
+        for entry in &page {
+            let bytes = entry.message.bytes;
+            if bytes <= bytes_max {
+                let own = sizes.get_mut(&target(&entry.message));
+                let Some(own) = own.filter(|own| **own > each_max && total > bytes_max) else {
+                    continue;
+                };
+                (*own, total) = (own.saturating_sub(bytes), total.saturating_sub(bytes));
+            }
+            surplus.push((entry, entry.select(|_| true)));
+        }
+        let why = "it was undeliverable, and was removed early for the size limit";
+        let removed = remove(context, queue, &surplus, (0, why)).await?;
+        counter!(DROPPED, "reason" => "size").increment(removed.messages);
+        *count += removed.messages;
+        page = queue.undeliverable(Some(last)).await?;
+    }
+    Ok(())
+}
+
+/// The bytes that each target has in messages of at most `bytes_max`.
+async fn sizes_by_target(queue: &OutboundQueue, bytes_max: u64) -> Result<HashMap<Option<String>, u64>, StoreError> {
+    let (mut sizes, mut page) = (HashMap::new(), queue.undeliverable(None).await?);
+    while let Some(last) = page.last().map(|entry| entry.name) {
+        for entry in page.into_iter().filter(|entry| entry.message.bytes <= bytes_max) {
+            *sizes.entry(target(&entry.message)).or_default() += entry.message.bytes;
+        }
+        page = queue.undeliverable(Some(last)).await?;
+    }
+    Ok(sizes)
+}
+
+/// The address whose share a message counts for. The originator would not do: at a catch-all the sender chooses it.
+fn target(message: &Undeliverable) -> Option<String> {
+    message.recipients.first().map(|to| to.mailbox.to_string())
+}
+
+fn describe_metrics() {
+    describe_gauge!(
+        "holdfast_undeliverable_messages",
+        "undeliverable forwarded messages that are kept in the groups that this node leads"
+    );
+    describe_gauge!("holdfast_undeliverable_bytes", "the size of those messages");
+    describe_counter!(
+        "holdfast_undeliverable_kept_total",
+        "forwarded messages that this node has kept as undeliverable"
+    );
+    describe_counter!(
+        DROPPED,
+        "undeliverable messages that the policy has removed, for their age or for the size limit"
+    );
+    counter!("holdfast_undeliverable_kept_total").increment(0);
+    for reason in ["age", "size"] {
+        counter!(DROPPED, "reason" => reason).increment(0);
+    }
+}
+
+#[cfg(test)]
+mod tests {
+    use super::*;
+
+    #[test]
+    fn only_the_largest_groups_lose_mail() {
+        assert_eq!(share(vec![10, 0, 90], 100), u64::MAX);
+        assert_eq!(share(vec![10, 0, 500], 100), 90);
+        assert_eq!(share(vec![300, 10, 500], 100), 45);
+        assert_eq!(share(Vec::new(), 0), u64::MAX);
+    }
+}

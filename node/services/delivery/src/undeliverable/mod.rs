@@ -1,0 +1,104 @@
+//! Forwarded mail that could be neither delivered nor bounced (DESIGN M16). `outbound` keeps it, `expiry` removes it by
+//! the policy, and `release` sends it on for an administrator.
+
+mod expiry;
+mod release;
+
+use cluster_config::limits::{UNDELIVERABLE_BYTES_DEFAULT, UNDELIVERABLE_DAYS_DEFAULT};
+use directory::Policy;
+use mailstore::StoreError;
+use mailstore::command::SomeRecipients;
+use mailstore::front::OutboundQueue;
+use mailstore::query::UndeliverableEntry;
+use mailstore::record::{NoticesTo, Undeliverable};
+
+pub use self::expiry::UndeliverableExpiry;
+#[cfg(any(test, feature = "testing"))]
+pub use self::expiry::expire;
+pub use self::release::{NotReleased, Recipients, release};
+use node_base::clock::now_ms;
+
+use crate::DeliveryContext;
+use crate::log::{DeliveryRecord, LoggedOutcome};
+
+/// What the policy says about such mail.
+#[derive(Clone, Copy, Debug)]
+pub struct Retention {
+    pub days: u32,
+    /// For all groups together; `None` is no limit.
+    pub bytes: Option<u64>,
+}
+
+impl Retention {
+    pub fn of(policy: &Policy) -> Self {
+        let bytes = policy.undeliverable_bytes.unwrap_or(UNDELIVERABLE_BYTES_DEFAULT);
+        Self {
+            days: policy.undeliverable_days.unwrap_or(UNDELIVERABLE_DAYS_DEFAULT),
+            bytes: (bytes > 0).then_some(bytes),
+        }
+    }
+
+    pub fn kept_ms(self) -> u64 {
+        u64::from(self.days) * 86_400_000
+    }
+}
+
+/// Removes recipients of messages that are at least `kept_ms` old, with `why` in the delivery log. Returns how many went.
+pub async fn remove(
+    context: &DeliveryContext,
+    queue: &OutboundQueue,
+    chosen: &[(&UndeliverableEntry, SomeRecipients)],
+    (kept_ms, why): (u64, &str),
+) -> Result<Removed, StoreError> {
+    let names = Vec::from_iter(chosen.iter().map(|(_, selected)| selected.clone()));
+    let answers = queue.remove_undeliverable(&names, kept_ms).await?;
+    let mut removed = Removed::default();
+    for ((entry, selected), _) in chosen.iter().zip(answers).filter(|(_, is_removed)| *is_removed) {
+        removed.messages += 1;
+        for to in entry
+            .message
+            .recipients
+            .iter()
+            .filter(|to| selected.places.contains(&to.place))
+        {
+            removed.recipients += 1;
+            let outcome = LoggedOutcome::Refused {
+                code: 550,
+                enhanced: Some("5.0.0".to_owned()),
+                text: why.to_owned(),
+            };
+            record(context, &entry.message, to.mailbox.to_string(), outcome);
+        }
+    }
+    Ok(removed)
+}
+
+/// See [`remove`].
+#[derive(Default)]
+pub struct Removed {
+    messages: u64,
+    pub recipients: usize,
+}
+
+/// Writes a line of the delivery log.
+fn record(context: &DeliveryContext, message: &Undeliverable, recipient: String, outcome: LoggedOutcome) {
+    context.delivery_log.record(DeliveryRecord {
+        time_ms: now_ms(),
+        id: message.queued_as.delivery.to_string(),
+        node: context.settings.node.clone(),
+        protocol: "queue".to_owned(),
+        peer: "local".to_owned(),
+        tls: false,
+        helo: None,
+        sender: match &message.envelope.notices_to {
+            NoticesTo::Known(sender) | NoticesTo::Unproven(sender) => sender.to_string(),
+            NoticesTo::Nobody => String::new(),
+        },
+        recipient,
+        accounts: Vec::new(),
+        message_id: message.message_id.clone(),
+        bytes: message.bytes,
+        screened: None,
+        outcome,
+    });
+}

@@ -1,0 +1,140 @@
+//! The canonical forms of header fields and of a body (RFC 6376 section 3.4), for signing and for verifying. Pure.
+//!
+//! Those of `mail_auth` 0.13 are not used. It hashes lines of white space at the end of a body, and takes a form feed for a blank.
+
+use std::mem::take;
+
+use aws_lc_rs::digest::{Context, SHA256};
+
+use super::limits::HASHED_AT_ONCE_BYTES;
+
+pub const CRLF: &[u8] = b"\r\n";
+
+/// How much of the white space a signature covers.
+#[derive(Clone, Copy, Debug, PartialEq, Eq, PartialOrd, Ord)]
+pub enum Form {
+    Simple,
+    Relaxed,
+}
+
+/// A header field as it is written.
+#[derive(Clone, Copy, Debug)]
+pub struct Field<'a> {
+    /// All before the colon.
+    pub name: &'a [u8],
+    /// All behind it, with every line end.
+    pub value: &'a [u8],
+}
+
+impl Field<'_> {
+    pub fn is(&self, name: &str) -> bool {
+        self.name.trim_ascii_end().eq_ignore_ascii_case(name.as_bytes())
+    }
+
+    pub fn canonical(&self, form: Form) -> Vec<u8> {
+        if form == Form::Simple {
+            return [self.name, b":", self.value].concat();
+        }
+        let words = self.value.split(|byte| is_blank(byte) || CRLF.contains(byte));
+        let words = Vec::from_iter(words.filter(|word| !word.is_empty()));
+        let name = self.name.trim_ascii_end().to_ascii_lowercase();
+        [&name[..], b":", &words.join(&b' '), CRLF].concat()
+    }
+}
+
+/// The fields of a header, from the top. Lines without a colon are left out.
+pub fn fields(mut header: &[u8]) -> Vec<Field<'_>> {
+    let mut fields = Vec::new();
+    while !header.is_empty() {
+        let end = header.windows(2).position(|two| two[0] == b'\n' && !is_blank(&two[1]));
+        let (field, rest) = header.split_at(end.map_or(header.len(), |end| end + 1));
+        fields.extend(field.iter().position(|byte| *byte == b':').map(|colon| Field {
+            name: &field[..colon],
+            value: &field[colon + 1..],
+        }));
+        header = rest;
+    }
+    fields
+}
+
+pub fn is_blank(byte: &u8) -> bool {
+    matches!(byte, b' ' | b'\t')
+}
+
+/// Hashes a body line by line. White space and line ends wait until text follows them.
+pub struct Body {
+    form: Form,
+    hash: Context,
+    ready: Vec<u8>,
+    line_ends: u64,
+    has_blank: bool,
+    has_text: bool,
+}
+
+impl Body {
+    pub fn new(form: Form) -> Self {
+        Self {
+            form,
+            hash: Context::new(&SHA256),
+            ready: Vec::new(),
+            line_ends: 0,
+            has_blank: false,
+            has_text: false,
+        }
+    }
+
+    /// Takes the next bytes, with CR and LF only as a pair.
+    pub fn push(&mut self, bytes: &[u8]) {
+        for piece in bytes.split_inclusive(|byte| matches!(byte, b'\r' | b'\n')) {
+            match piece {
+                [text @ .., b'\n'] => {
+                    self.text(text);
+                    self.end_line();
+                }
+                [text @ .., b'\r'] | text => self.text(text),
+            }
+        }
+    }
+
+    /// Takes more of the present line.
+    fn text(&mut self, text: &[u8]) {
+        let is_relaxed = self.form == Form::Relaxed;
+        for (at, word) in text.split(|byte| is_relaxed && is_blank(byte)).enumerate() {
+            self.has_blank |= at > 0;
+            if word.is_empty() {
+                continue;
+            }
+            for _ in 0..take(&mut self.line_ends) {
+                self.write(CRLF);
+            }
+            if take(&mut self.has_blank) {
+                self.write(b" ");
+            }
+            self.write(word);
+            self.has_text = true;
+        }
+    }
+
+    fn end_line(&mut self) {
+        self.line_ends += 1;
+        self.has_blank = false;
+    }
+
+    /// Its SHA-256.
+    pub fn finish(mut self) -> Vec<u8> {
+        if self.has_text || self.form == Form::Simple {
+            self.write(CRLF);
+        }
+        self.hash.update(&self.ready);
+        self.hash.finish().as_ref().to_vec()
+    }
+
+    fn write(&mut self, bytes: &[u8]) {
+        if self.ready.len() + bytes.len() <= HASHED_AT_ONCE_BYTES {
+            return self.ready.extend_from_slice(bytes);
+        }
+        self.hash.update(&self.ready);
+        self.hash.update(bytes);
+        self.ready.clear();
+    }
+}

@@ -1,0 +1,77 @@
+//! The worker by which every node gets the DKIM keys from the directory.
+
+use std::collections::BTreeMap;
+use std::sync::Arc;
+
+use cluster_config::sending::Algorithm;
+use directory::{Directory, DkimDomain, DkimKeys, Read, SecretName};
+use mail_model::{Domain, GroupId, Level};
+use membership::context::NodeContext;
+use membership::keys::Wrappers;
+use node_base::worker::Worker;
+use tokio::task::spawn_blocking;
+use tokio::time::timeout;
+
+use super::key::Signer;
+use super::limits::DKIM_EVERY;
+use super::{Dkim, Known};
+
+/// See the module.
+pub struct DkimFollower(pub Arc<NodeContext>, pub Directory, pub Dkim);
+
+impl Worker for DkimFollower {
+    const NAME: &'static str = "dkim";
+
+    async fn work(&self) {
+        self.0.machines.reached(Level::MAIL_OUT).await;
+        let replicator = &self.0.replicator;
+        loop {
+            let applied = replicator.applied(GroupId::SYSTEM);
+            if let Err(error) = self.round().await {
+                tracing::debug!(%error, "the DKIM keys wait for the directory");
+            }
+            let _ = timeout(DKIM_EVERY, replicator.applied_beyond(GroupId::SYSTEM, applied)).await;
+        }
+    }
+}
+
+impl DkimFollower {
+    /// Reads the keys first, so that no domain is older than their count of steps, and the secret has the wrapper of each.
+    async fn round(&self) -> anyhow::Result<()> {
+        let Self(local, directory, dkim) = self;
+        let keys = directory.dkim_keys(Read::Local).await?;
+        let keyring = directory.keyring(SecretName::CertificateKeys, Read::Local).await?;
+        let open = |secret| Wrappers::open(&secret, local.plan.cluster, &local.key);
+        let wrappers = keyring.secret.and_then(open);
+        let is_known = |old: &Known| old.keys == keys && old.wrappers == wrappers;
+        // A node that has just joined lets mail wait for the secret, and does not send it unsigned.
+        if (wrappers.is_none() && !keys.pairs.is_empty()) || dkim.0.borrow().as_deref().is_some_and(is_known) {
+            return Ok(());
+        }
+        let domains = directory.dkim_domains(Read::Local).await?;
+        let known = spawn_blocking(move || Known::open(keys, domains, wrappers)).await?;
+        dkim.0.send_replace(Some(Arc::new(known)));
+        Ok(())
+    }
+}
+
+impl Known {
+    /// Blocks while it checks the RSA keys.
+    pub(super) fn open(keys: DkimKeys, domains: BTreeMap<Domain, DkimDomain>, wrappers: Option<Wrappers>) -> Self {
+        let signers = keys.pairs.iter().flat_map(|pair| {
+            let open = |algorithm| {
+                Some((
+                    (pair.number, algorithm),
+                    Signer::open(pair, algorithm, wrappers.as_ref()?)?,
+                ))
+            };
+            Algorithm::ALL.map(open)
+        });
+        Self {
+            signers: signers.flatten().collect(),
+            keys,
+            domains,
+            wrappers,
+        }
+    }
+}

@@ -1,0 +1,175 @@
+//! The worker that makes and withdraws keys, and says which of them sign, while this node leads the system group.
+//!
+//! Invariant: each round works its step out anew from the directory and the DNS. So the next leader goes on where this one ended.
+
+use std::collections::{BTreeMap, BTreeSet};
+use std::sync::Arc;
+use std::time::Duration;
+
+use anyhow::Context;
+use cluster_config::sending::Algorithm;
+use directory::{AdvanceDkim, Directory, DkimDomain, DkimPair, DkimStep, Read, Subject};
+use futures::future::{join, join_all};
+use mail_model::{Domain, GroupId};
+use membership::contact::limits::CONTACT_LASTS;
+use membership::context::NodeContext;
+use net::resolver::Resolver;
+use node_base::clock::now_ms;
+use node_base::events::EventKind;
+use node_base::worker::Worker;
+use replication::GroupClient;
+use tokio::task::spawn_blocking;
+use tokio::time::{Instant, sleep_until, timeout};
+
+use super::limits::{DKIM_DOMAINS_AT_ONCE, DKIM_EVERY, DKIM_LACKING_EVERY, DKIM_SIGNING_EVERY};
+use super::plan::{self, Next, Presence};
+use super::report::selectors;
+use super::{Dkim, Known, key, published};
+
+/// See the module.
+pub struct DkimKeeper {
+    pub local: Arc<NodeContext>,
+    /// The keys in use.
+    pub dkim: Dkim,
+    pub directory: Directory,
+    pub resolver: Resolver,
+}
+
+/// When to look at each domain again. It only saves work: a new leader, and a new pair, begin without it.
+#[derive(Default)]
+struct Schedule {
+    last_number: u64,
+    /// With the pause that ends then.
+    due: BTreeMap<Domain, (Instant, Duration)>,
+}
+
+impl Worker for DkimKeeper {
+    const NAME: &'static str = "dkim-keys";
+
+    async fn work(&self) {
+        let (mut news, mut schedule) = (self.dkim.0.subscribe(), Schedule::default());
+        loop {
+            let known = news.borrow_and_update().clone();
+            match known.filter(|_| self.local.replicator.leads(GroupId::SYSTEM)) {
+                Some(known) => match self.round(&known, &mut schedule).await {
+                    Ok(()) => {}
+                    Err(error) => tracing::debug!(%error, "the DKIM keys wait for the next round"),
+                },
+                None => schedule = Schedule::default(),
+            }
+            let _ = timeout(DKIM_EVERY, news.changed()).await;
+        }
+    }
+}
+
+impl DkimKeeper {
+    /// Takes at most one step.
+    async fn round(&self, known: &Known, schedule: &mut Schedule) -> anyhow::Result<()> {
+        let wrappers = known.wrappers.clone().context("the secret is not there yet")?;
+        let has_zone = self.local.config.service.zone.is_some();
+        let text = match plan::next(&known.keys, |pair| known.is_secret(pair), has_zone, now_ms()) {
+            None => return self.look(known, schedule).await,
+            Some(Next::Make) => {
+                let keys = spawn_blocking(move || key::make(&wrappers)).await??;
+                self.step(known, DkimStep::Make(keys)).await?;
+                "the cluster has made new DKIM keys; they sign for a domain once its name servers have their records"
+                    .to_owned()
+            }
+            Some(Next::Withdraw(number)) => {
+                self.step(known, DkimStep::Withdraw(number)).await?;
+                let [rsa, ed25519] = Algorithm::ALL.map(|algorithm| algorithm.selector(number));
+                format!("the DKIM keys {rsa} and {ed25519} are withdrawn: no mail needs them any more")
+            }
+        };
+        let this = Subject::Node(self.local.id);
+        self.local.journal.note(EventKind::DkimChanged, this, text);
+        Ok(())
+    }
+
+    /// Asks the name servers of the domains that are due, and forgets those that the cluster no longer has.
+    async fn look(&self, known: &Known, schedule: &mut Schedule) -> anyhow::Result<()> {
+        let domains = BTreeSet::from_iter(self.directory.domain_names(Read::Local).await?);
+        let (read_at, none) = (Instant::now(), DkimDomain::default());
+        let old = |domain: &Domain| known.domains.get(domain).unwrap_or(&none);
+        let due = schedule.due(known.keys.last_number, &domains);
+        let looks = due
+            .iter()
+            .map(|domain| self.signing(&known.keys.pairs, domain, old(domain)));
+        let found = Vec::from_iter(due.iter().cloned().zip(join_all(looks).await));
+
+        let gone = known.domains.keys().filter(|domain| !domains.contains(domain));
+        let gone = gone.map(|domain| (domain.clone(), none.clone()));
+        let changed = found.iter().filter(|(domain, new)| old(domain) != new).cloned();
+        let changes = Vec::from_iter(changed.chain(gone).take(DKIM_DOMAINS_AT_ONCE));
+        let switched = Vec::from_iter(changes.iter().filter(|(domain, new)| old(domain).pairs != new.pairs));
+        if self.local.config.service.zone.is_some() && !switched.is_empty() {
+            // From then on a node either serves the records, or answers SERVFAIL.
+            sleep_until(read_at + CONTACT_LASTS).await;
+        }
+        if !changes.is_empty() {
+            self.step(known, DkimStep::Sign(changes.clone())).await?;
+        }
+        for (domain, new) in switched {
+            let line = match selectors(&known.keys, new).join(" and ") {
+                none if none.is_empty() => format!("{domain}: unsigned"),
+                some => format!("{domain}: {some}"),
+            };
+            let text = "other DKIM keys sign for some domains".to_owned();
+            self.local.journal.note_in_series(EventKind::DkimChanged, text, line);
+        }
+        found
+            .into_iter()
+            .for_each(|(domain, new)| schedule.looked(domain, &new));
+        Ok(())
+    }
+
+    async fn signing(&self, pairs: &[DkimPair], domain: &Domain, old: &DkimDomain) -> DkimDomain {
+        let config = &self.local.config;
+        let (zone, wanted) = (config.service.zone.as_ref(), config.signatures());
+        let skipped = config
+            .outbound
+            .as_ref()
+            .map_or(&[][..], |it| &it.dkim.skipped_name_servers);
+        let mut presence = Vec::new();
+        for pair in pairs {
+            let [rsa, ed25519] = Algorithm::ALL.map(|algorithm| async move {
+                if !wanted.has(algorithm) {
+                    return Presence::Nowhere(String::new());
+                }
+                let (selector, record) = (algorithm.selector(pair.number), key::record(pair, algorithm));
+                published::presence(&self.resolver, skipped, zone, (&selector, domain), &record).await
+            });
+            presence.push(join(rsa, ed25519).await.into());
+        }
+        plan::signing(wanted, pairs, old, &presence)
+    }
+
+    async fn step(&self, known: &Known, step: DkimStep) -> anyhow::Result<()> {
+        let after = known.keys.steps;
+        self.directory.change(AdvanceDkim { after, step }).await?;
+        Ok(())
+    }
+}
+
+impl Schedule {
+    /// The next few of `domains`, those first that have waited longest.
+    fn due(&mut self, last_number: u64, domains: &BTreeSet<Domain>) -> Vec<Domain> {
+        let is_current = std::mem::replace(&mut self.last_number, last_number) == last_number;
+        self.due.retain(|domain, _| is_current && domains.contains(domain));
+        let with_time = domains
+            .iter()
+            .map(|domain| (self.due.get(domain).map(|(at, _)| *at), domain));
+        let due = BTreeSet::from_iter(with_time.filter(|(at, _)| *at <= Some(Instant::now())));
+        let first = due.into_iter().take(DKIM_DOMAINS_AT_ONCE);
+        first.map(|(_, domain)| domain.clone()).collect()
+    }
+
+    fn looked(&mut self, domain: Domain, found: &DkimDomain) {
+        let pause = match self.due.get(&domain) {
+            _ if found.lack.is_none() => DKIM_SIGNING_EVERY,
+            Some((_, pause)) if *pause < DKIM_SIGNING_EVERY => DKIM_LACKING_EVERY.min(2 * *pause),
+            _ => DKIM_EVERY,
+        };
+        self.due.insert(domain, (Instant::now() + pause, pause));
+    }
+}

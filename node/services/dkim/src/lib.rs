@@ -1,0 +1,133 @@
+//! Signs outgoing mail (RFC 6376, RFC 8463) with keys that the cluster makes. `docs/developer/dkim.md` has the states.
+//!
+//! On the node that leads the system group, `plan` decides and `keeper` acts; `published` asks the name servers. On every node
+//! `follower` reads the directory, `signing` and `canonical` digest a message, `key` signs it, and `report` tells administrators.
+//! `prefix` finds the signatures again when the message leaves.
+//!
+//! Invariants
+//! - A key signs for a domain only after each authoritative server of that domain has shown its record, except those that
+//!   the cluster file skips.
+//! - A private key leaves a node only wrapped.
+//!
+//! Must not know: who sent a message. Callers pass only mail for whose From field the site answers.
+
+pub mod canonical;
+mod follower;
+mod keeper;
+mod key;
+pub mod limits;
+mod plan;
+mod prefix;
+mod published;
+mod report;
+mod signing;
+#[cfg(any(test, feature = "testing"))]
+mod testing;
+#[cfg(test)]
+mod tests;
+
+use std::collections::BTreeMap;
+use std::sync::Arc;
+
+use cluster_config::sending::{Algorithm, with_parents};
+use directory::{DkimDomain, DkimKeys};
+use mail_model::Domain;
+use membership::keys::Wrappers;
+use node_base::clock::now_ms;
+use tokio::sync::watch;
+use tokio::task::spawn_blocking;
+use tokio::time::timeout;
+
+pub use self::follower::DkimFollower;
+pub use self::keeper::DkimKeeper;
+use self::key::Signer;
+pub use self::key::records;
+use self::limits::DKIM_READY_WITHIN;
+pub use self::prefix::Prefix;
+pub use self::report::report;
+pub use self::signing::Signing;
+
+/// What this node signs with. Cheap to clone. The default signs nothing, and waits for nothing.
+#[derive(Clone)]
+pub struct Dkim(watch::Sender<Option<Arc<Known>>>);
+
+/// What this node has last read in the directory.
+#[derive(Default)]
+struct Known {
+    keys: DkimKeys,
+    domains: BTreeMap<Domain, DkimDomain>,
+    /// `None` until the secret is sealed to this node.
+    wrappers: Option<Wrappers>,
+    /// The keys that these open, by the number of their pair.
+    signers: BTreeMap<(u64, Algorithm), Signer>,
+}
+
+/// The message may need a signature, and this node cannot make one now. Always temporary.
+#[derive(Clone, Copy, Debug, PartialEq, Eq, thiserror::Error)]
+#[error("this node has not got the DKIM keys yet")]
+pub struct NotReady;
+
+impl Default for Dkim {
+    fn default() -> Self {
+        Self(watch::Sender::new(Some(Arc::default())))
+    }
+}
+
+impl Dkim {
+    /// For a node whose [`DkimFollower`] will read the keys.
+    pub fn awaited() -> Self {
+        Self(watch::Sender::new(None))
+    }
+
+    /// Begins to digest a message. `None` if no domain signs.
+    pub fn begin(&self) -> Option<Signing> {
+        let is_in_use = |known: &Known| known.keys.pairs.iter().any(|pair| pair.domains != [0; 2]);
+        self.0.borrow().as_deref().is_none_or(is_in_use).then(Signing::new)
+    }
+
+    /// The `DKIM-Signature` fields of a whole message, to stand above all its other fields. Empty if its author is of no domain
+    /// that signs. Cancel safe.
+    ///
+    /// # Errors
+    /// If the keys have not come within [`DKIM_READY_WITHIN`].
+    pub async fn sign(&self, signing: Signing) -> Result<String, NotReady> {
+        let known = timeout(DKIM_READY_WITHIN, self.known()).await.map_err(|_| NotReady)?;
+        // An RSA signature takes about a millisecond.
+        let signed = spawn_blocking(move || known.sign(signing, now_ms() / 1_000));
+        signed.await.map_err(|_| NotReady)
+    }
+
+    /// The same for a message in memory.
+    pub async fn sign_whole(&self, message: &[u8]) -> Result<String, NotReady> {
+        let Some(mut signing) = self.begin() else {
+            return Ok(String::new());
+        };
+        signing.push(message);
+        self.sign(signing).await
+    }
+
+    async fn known(&self) -> Arc<Known> {
+        let mut news = self.0.subscribe();
+        // This value holds the sender.
+        let known = news.wait_for(Option::is_some).await;
+        known.ok().and_then(|known| known.clone()).unwrap_or_default()
+    }
+}
+
+impl Known {
+    /// Mail from a subdomain, such as a notice or that of a server, is signed by the nearest domain above it.
+    fn sign(&self, signing: Signing, now_s: u64) -> String {
+        let Some(digest) = signing.finish() else {
+            return String::new();
+        };
+        let fields_of = |name| {
+            let (domain, record) = self.domains.get_key_value(&Domain::new(name).ok()?)?;
+            let keys = record.pairs.into_iter().zip(Algorithm::ALL);
+            let signers = keys.filter_map(|(pair, algorithm)| self.signers.get(&(pair?, algorithm)));
+            let fields: String = signers.filter_map(|key| key.sign(&digest, domain, now_s)).collect();
+            (!fields.is_empty()).then_some(fields)
+        };
+        let fields = with_parents(digest.author.as_str()).find_map(fields_of);
+        fields.unwrap_or_default()
+    }
+}

@@ -1,0 +1,40 @@
+//! Our signatures in the prefix of a queued message, where they stand above all other fields. Pure.
+
+use cluster_config::sending::{Algorithm, Signatures, tag};
+
+const FIELD_START: &[u8] = b"DKIM-Signature:";
+
+/// The fields that this site has put before a message.
+pub struct Prefix<'a> {
+    signatures: Vec<&'a [u8]>,
+    /// The fields below the signatures.
+    pub rest: &'a [u8],
+}
+
+impl<'a> Prefix<'a> {
+    pub fn split(mut rest: &'a [u8]) -> Self {
+        let mut signatures = Vec::new();
+        while rest.starts_with(FIELD_START) {
+            let ends_field = |pair: &[u8]| pair[0] == b'\n' && !matches!(pair[1], b' ' | b'\t');
+            let field;
+            (field, rest) = rest.split_at(rest.windows(2).position(ends_field).map_or(rest.len(), |end| end + 1));
+            signatures.push(field);
+        }
+        Self { signatures, rest }
+    }
+
+    pub fn is_signed(&self) -> bool {
+        !self.signatures.is_empty()
+    }
+
+    /// The prefix without the signatures that are not `wanted`.
+    pub fn with(&self, wanted: Signatures) -> Vec<u8> {
+        let is_wanted = |field: &&[u8]| {
+            let used = tag(&String::from_utf8_lossy(&field[FIELD_START.len()..]), "a").unwrap_or_default();
+            let is_it = |algorithm: Algorithm| wanted.has(algorithm) && used.starts_with(algorithm.name());
+            Algorithm::ALL.into_iter().any(is_it)
+        };
+        let kept = self.signatures.iter().copied().filter(is_wanted);
+        Vec::from_iter(kept.chain([self.rest])).concat()
+    }
+}

@@ -1,0 +1,196 @@
+//! Finds out which authoritative servers have the record of a key.
+//!
+//! The resolver only names the servers. It is not asked for the record: it would ask one server, and remember a "no".
+
+use std::collections::BTreeSet;
+use std::net::IpAddr;
+
+use cluster_config::Listener;
+use cluster_config::dns::is_inside;
+use cluster_config::sending::{dkim_name, has_key, with_parents};
+use futures::future::{join_all, select_ok};
+use hickory_proto::rr::{RData, RecordType};
+use mail_model::Domain;
+use net::resolver::{Resolver, text_of};
+
+use super::limits::{DKIM_ALIASES_MAX, DKIM_SERVERS_MAX};
+use super::plan::Presence;
+
+/// What a server has at a name.
+#[derive(Clone, Debug, PartialEq, Eq)]
+pub(super) enum Held {
+    /// Maybe none.
+    Texts(Vec<String>),
+    Alias(String),
+}
+
+/// The DNS. An error says in words that nobody knows.
+pub(super) trait Servers: Sync {
+    /// The names of the authoritative servers for `name`.
+    fn of(&self, name: &str) -> impl Future<Output = Result<BTreeSet<String>, String>> + Send;
+    /// What one of them has there.
+    fn ask(&self, server: &str, name: &str) -> impl Future<Output = Result<Held, String>> + Send;
+}
+
+/// Where the record of `selector` is for `domain`. The cluster's own `zone` is not asked: it serves what the directory has. Nor
+/// are the `skipped` servers, but one server of each name has to remain.
+pub(super) async fn presence(
+    servers: &impl Servers,
+    skipped: &[Domain],
+    zone: Option<&Domain>,
+    (selector, domain): (&str, &Domain),
+    record: &str,
+) -> Presence {
+    let first = dkim_name(selector, domain);
+    let (mut left, mut asked) = (vec![first.clone()], 0);
+    let (mut is_somewhere, mut lacks, mut doubts) = (false, Vec::new(), Vec::new());
+    while let Some(name) = left.pop() {
+        if let Some(zone) = zone.filter(|zone| is_inside(&name, zone)) {
+            match dkim_name(selector, zone) {
+                own if name == own || name == first => is_somewhere = true,
+                own => lacks.push(format!("{first} leads to {name}, and not to {own}")),
+            }
+            continue;
+        }
+        if asked > DKIM_ALIASES_MAX {
+            return Presence::Nowhere(format!("{first} leads through too many aliases"));
+        }
+        asked += 1;
+        let mut of_name = match servers.of(&name).await {
+            Ok(of_name) => of_name,
+            Err(why) => return Presence::Unsure(why),
+        };
+        of_name.retain(|server| !skipped.iter().any(|skipped| skipped.as_str() == server));
+        if of_name.is_empty() {
+            return Presence::Unsure(format!("dkim_skip_name_servers lists every name server of {name}"));
+        }
+        let answers = join_all(of_name.iter().map(|server| servers.ask(server, &name))).await;
+        for (server, answer) in of_name.iter().zip(answers) {
+            match answer {
+                Ok(Held::Alias(target)) if left.contains(&target) => {}
+                Ok(Held::Alias(target)) => left.push(target),
+                Ok(Held::Texts(texts)) if has_key(&texts, record) => is_somewhere = true,
+                Ok(Held::Texts(texts)) if texts.is_empty() => lacks.push(format!("{server} has no record {name}")),
+                Ok(Held::Texts(_)) => lacks.push(format!("{server} has another text at {name}")),
+                Err(why) => doubts.push(format!("{server} cannot be asked: {why}")),
+            }
+        }
+    }
+    match (lacks.into_iter().next(), doubts.into_iter().next()) {
+        (None, None) => Presence::Everywhere,
+        (Some(why), None) if !is_somewhere => Presence::Nowhere(why),
+        (Some(why), _) | (None, Some(why)) => Presence::Unsure(why),
+    }
+}
+
+impl Servers for Resolver {
+    async fn of(&self, name: &str) -> Result<BTreeSet<String>, String> {
+        for above in with_parents(name).skip(1) {
+            let answer = self.ask(above, RecordType::NS).await.map_err(|why| why.to_string())?;
+            let servers = answer.records.iter().filter_map(|record| match record {
+                RData::NS(server) => Some(text_of(server)),
+                _ => None,
+            });
+            let servers = BTreeSet::from_iter(servers.take(DKIM_SERVERS_MAX));
+            // The answer for an alias is about another name.
+            if !servers.is_empty() && answer.alias_of.is_none() {
+                return Ok(servers);
+            }
+        }
+        Err(format!("the DNS has no name server for {name}"))
+    }
+
+    /// One address speaks for the server: this machine may lack a route to the others.
+    async fn ask(&self, server: &str, name: &str) -> Result<Held, String> {
+        let kinds = [RecordType::A, RecordType::AAAA].map(|kind| Self::ask(self, server, kind));
+        let found = join_all(kinds).await.into_iter().flatten();
+        let addresses = Vec::from_iter(found.flat_map(|answer| Vec::from_iter(answer.addresses())));
+        if addresses.is_empty() {
+            return Err("the resolver has no address for it".to_owned());
+        }
+        let at = |address: IpAddr| {
+            let server = Self::authoritative((address, Listener::Dns.standard_port()).into());
+            Box::pin(async move { Self::ask(&server, name, RecordType::TXT).await })
+        };
+        let first = select_ok(addresses.into_iter().take(DKIM_SERVERS_MAX).map(at)).await;
+        let (answer, _) = first.map_err(|why| why.to_string())?;
+        Ok(match &answer.alias_of {
+            Some(target) => Held::Alias(target.clone()),
+            None => Held::Texts(answer.texts().collect()),
+        })
+    }
+}
+
+#[cfg(test)]
+mod tests {
+    use directory::testing::domain;
+    use futures::executor::block_on;
+
+    use super::*;
+
+    const RECORD: &str = "v=DKIM1; k=rsa; p=AAAA";
+
+    /// What the servers `a` and `b` say of `example.org`, and `c` of all other names.
+    struct Table([&'static str; 3]);
+
+    impl Servers for Table {
+        async fn of(&self, name: &str) -> Result<BTreeSet<String>, String> {
+            let servers = if name.ends_with(".example.org") { "ab" } else { "c" };
+            Ok(servers.chars().map(String::from).collect())
+        }
+
+        async fn ask(&self, server: &str, _: &str) -> Result<Held, String> {
+            match self.0["abc".find(server).unwrap()] {
+                "silent" => Err("no answer".to_owned()),
+                "" => Ok(Held::Texts(Vec::new())),
+                text if text.contains('=') => Ok(Held::Texts(vec![text.to_owned()])),
+                target => Ok(Held::Alias(target.to_owned())),
+            }
+        }
+    }
+
+    #[test]
+    fn a_skipped_server_does_not_count_but_another_one_has_to_show_the_record() {
+        for (table, skipped, expected) in [
+            ([RECORD, "silent", ""], &["b"][..], "Everywhere"),
+            ([RECORD, "p=old", ""], &["b"], "Everywhere"),
+            (["", RECORD, ""], &["b"], "Nowhere(\"a has no record"),
+            (
+                [RECORD, RECORD, ""],
+                &["a", "b"],
+                "Unsure(\"dkim_skip_name_servers lists every",
+            ),
+        ] {
+            let skipped = Vec::from_iter(skipped.iter().map(|name| domain(name)));
+            let key = ("s", &domain("example.org"));
+            let found = format!("{:?}", block_on(presence(&Table(table), &skipped, None, key, RECORD)));
+            assert!(found.starts_with(expected), "{table:?}: {found}");
+        }
+    }
+
+    #[test]
+    fn a_record_is_everywhere_only_if_each_server_on_the_way_has_it() {
+        let (own, other) = ("s._domainkey.mail.example.org", "key.example.net");
+        for (table, expected) in [
+            ([RECORD, RECORD, ""], "Everywhere"),
+            ([RECORD, "", ""], "Unsure(\"b has no record s._domainkey.example.org"),
+            (["p=old", RECORD, ""], "Unsure(\"a has another text at"),
+            ([RECORD, "silent", ""], "Unsure(\"b cannot be asked: no answer"),
+            (["", "silent", ""], "Unsure(\"a has no record"),
+            (["", "p=", ""], "Nowhere(\"a has no record"),
+            ([own, own, ""], "Everywhere"),
+            ([own, "", ""], "Unsure(\"b has no record"),
+            (
+                ["t._domainkey.mail.example.org"; 3],
+                "Nowhere(\"s._domainkey.example.org leads to t.",
+            ),
+            ([other, RECORD, RECORD], "Everywhere"),
+            ([other, other, ""], "Nowhere(\"c has no record key.example.net"),
+            ([other; 3], "Nowhere(\"s._domainkey.example.org leads through too many"),
+        ] {
+            let (zone, key) = (domain("mail.example.org"), ("s", &domain("example.org")));
+            let found = format!("{:?}", block_on(presence(&Table(table), &[], Some(&zone), key, RECORD)));
+            assert!(found.starts_with(expected), "{table:?}: {found}");
+        }
+    }
+}

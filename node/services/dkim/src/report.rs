@@ -1,0 +1,79 @@
+//! What administrators are told of the DKIM keys.
+
+use std::collections::BTreeMap;
+
+use cluster_config::admin::{DkimDomainRow, DkimKeyRow, DkimReport};
+use cluster_config::sending::{Algorithm, Signatures};
+use directory::{DkimDomain, DkimKeys, DkimPair};
+use mail_model::Domain;
+
+use super::{Dkim, Known, key};
+
+/// Of all keys, and of these domains. Only a `wanted` signature can lack.
+pub fn report(
+    wanted: Signatures,
+    keys: &DkimKeys,
+    records: &BTreeMap<Domain, DkimDomain>,
+    domains: &[Domain],
+) -> DkimReport {
+    let newest = keys.pairs.last().map(|pair| pair.number);
+    let key_rows = keys.pairs.iter().flat_map(|pair| {
+        let is_newest = Some(pair.number) == newest;
+        Algorithm::ALL.map(|algorithm| DkimKeyRow {
+            selector: algorithm.selector(pair.number),
+            algorithm,
+            record: key::record(pair, algorithm),
+            is_newest,
+            made_ms: pair.made_ms,
+            domains: pair.domains[algorithm as usize],
+            end_ms: pair.free_ms().filter(|_| !is_newest),
+        })
+    });
+    let domain_row = |domain: &Domain| {
+        let record = records.get(domain).cloned().unwrap_or_default();
+        let is_behind = Algorithm::ALL
+            .into_iter()
+            .any(|algorithm| wanted.has(algorithm) && (newest.is_none() || record.pairs[algorithm as usize] != newest));
+        let unseen = || "the cluster has not seen the records of the newest keys yet".to_owned();
+        DkimDomainRow {
+            domain: domain.to_string(),
+            selectors: selectors(keys, &record),
+            lack: is_behind.then(|| record.lack.unwrap_or_else(unseen)),
+        }
+    };
+    DkimReport {
+        keys: key_rows.collect(),
+        is_asked: keys.is_asked,
+        domains: domains.iter().map(domain_row).collect(),
+    }
+}
+
+/// The keys that sign for a domain.
+pub(super) fn selectors(keys: &DkimKeys, domain: &DkimDomain) -> Vec<String> {
+    let is_there = |number: &u64| keys.pairs.iter().any(|pair| pair.number == *number);
+    let named = domain.pairs.into_iter().zip(Algorithm::ALL);
+    let selectors = named.filter_map(|(number, algorithm)| Some(algorithm.selector(number.filter(is_there)?)));
+    selectors.collect()
+}
+
+impl Dkim {
+    /// What somebody has to look at, as far as this node knows. A domain without records is not such a thing: it may send no mail.
+    pub fn trouble(&self) -> Option<String> {
+        let known = self.0.borrow().clone()?;
+        let mut in_use = known.keys.pairs.iter().filter(|pair| pair.domains != [0; 2]);
+        let is_lost = |pair: &DkimPair| !known.signers.contains_key(&(pair.number, Algorithm::Rsa));
+        if in_use.clone().any(is_lost) {
+            return Some("a DKIM key cannot be opened, so mail leaves unsigned: see holdfast dkim show".to_owned());
+        }
+        let is_exposed = in_use.any(|pair| !known.is_secret(pair));
+        is_exposed.then(|| "a removed node knows a DKIM key that still signs: see holdfast dkim show".to_owned())
+    }
+}
+
+impl Known {
+    /// Whether the pair opens, and no removed node knows it.
+    pub(super) fn is_secret(&self, pair: &DkimPair) -> bool {
+        let wrappers = self.wrappers.as_ref();
+        wrappers.is_some_and(|wrappers| wrappers.is_present(&pair.keys[0].wrapped))
+    }
+}

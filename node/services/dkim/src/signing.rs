@@ -1,0 +1,140 @@
+//! Digests a message while it streams by: the fields to sign, their author, and the hash of the body. Pure.
+//!
+//! Invariant: how the message is cut into pieces never shows.
+
+use std::mem::replace;
+
+use mail_message::{Author, HeaderFilter, authors};
+use mail_model::Domain;
+
+use super::canonical::{Body, CRLF, Form, fields};
+use super::limits::{SIGNED_FIELDS_BYTES_MAX, SIGNED_FIELDS_MAX};
+
+/// Fields that a signature names once more than the message has them, so that nobody can add one (RFC 6376 section 8.15).
+const OVERSIGNED: [&str; 10] = [
+    "From",
+    "Reply-To",
+    "To",
+    "Cc",
+    "Subject",
+    "Date",
+    "Message-ID",
+    "MIME-Version",
+    "Content-Type",
+    "Content-Transfer-Encoding",
+];
+/// Fields that are signed if they are there. A mailing list may add them. RFC 8058 demands the last two.
+const SIGNED: [&str; 7] = [
+    "Sender",
+    "In-Reply-To",
+    "References",
+    "Auto-Submitted",
+    "List-Id",
+    "List-Unsubscribe",
+    "List-Unsubscribe-Post",
+];
+
+/// A message that is to be signed.
+pub struct Signing {
+    /// Until the header is over.
+    filter: Option<HeaderFilter>,
+    /// The fields that it has let through, or `None` if they are too large.
+    header: Option<Vec<u8>>,
+    body: Body,
+    is_line_empty: bool,
+}
+
+/// All that a signature covers.
+pub(super) struct Digest {
+    /// The domain of the From field.
+    pub(super) author: Domain,
+    /// For the tag `h=`.
+    pub(super) names: Vec<&'static str>,
+    /// The fields that these name, canonical and in that order.
+    pub(super) fields: Vec<u8>,
+    pub(super) body_hash: Vec<u8>,
+}
+
+impl Signing {
+    pub(super) fn new() -> Self {
+        Self {
+            filter: Some(HeaderFilter::new(&[&OVERSIGNED[..], &SIGNED].concat(), false)),
+            header: Some(Vec::new()),
+            body: Body::new(Form::Relaxed),
+            is_line_empty: true,
+        }
+    }
+
+    /// Takes the next bytes of the message as it is stored and leaves, with CR and LF only as a pair.
+    pub fn push(&mut self, bytes: &[u8]) {
+        let mut rest = bytes;
+        while self.filter.is_some() {
+            let end = rest.iter().position(|byte| CRLF.contains(byte));
+            let (text, later) = rest.split_at(end.unwrap_or(rest.len()));
+            self.is_line_empty &= text.is_empty();
+            self.filter_header(text);
+            let Some((end, later)) = later.split_first() else {
+                return;
+            };
+            if *end == b'\n' {
+                self.end_line();
+            }
+            rest = later;
+        }
+        self.body.push(rest);
+    }
+
+    /// The memory that grows with the message, in bytes.
+    pub fn held_bytes(&self) -> u64 {
+        self.header.as_ref().map_or(0, Vec::capacity) as u64
+    }
+
+    fn end_line(&mut self) {
+        match replace(&mut self.is_line_empty, true) {
+            true => self.filter = None,
+            false => self.filter_header(CRLF),
+        }
+    }
+
+    fn filter_header(&mut self, bytes: &[u8]) {
+        if let (Some(filter), Some(header)) = (&mut self.filter, &mut self.header) {
+            filter.push(bytes, &mut |kept| header.extend_from_slice(kept));
+        }
+        self.header.take_if(|header| header.len() > SIGNED_FIELDS_BYTES_MAX);
+    }
+
+    /// `None` if the message is not to be signed: it has not exactly one From field, with authors of one domain, or too many
+    /// fields.
+    pub(super) fn finish(self) -> Option<Digest> {
+        let header = self.header?;
+        let found = fields(&header);
+        let called = |name: &'static str| found.iter().filter(move |field| field.is(name));
+        if found.len() > SIGNED_FIELDS_MAX || called("From").count() != 1 {
+            return None;
+        }
+        let (mut names, mut fields) = (Vec::new(), Vec::new());
+        for name in OVERSIGNED.into_iter().chain(SIGNED) {
+            // A verifier takes fields of one name from the bottom up (RFC 6376 section 5.4.2).
+            for field in called(name).rev() {
+                names.push(name);
+                fields.extend(field.canonical(Form::Relaxed));
+            }
+        }
+        names.extend(OVERSIGNED);
+        Some(Digest {
+            author: author(&header)?,
+            names,
+            fields,
+            body_hash: self.body.finish(),
+        })
+    }
+}
+
+fn author(header: &[u8]) -> Option<Domain> {
+    let mut domains = authors(header).into_iter().map(|author| match author {
+        Author::Address(address) => Some(address.domain().clone()),
+        Author::NameOnly(_) | Author::Unreadable(_) => None,
+    });
+    let first = domains.next()?;
+    domains.all(|other| other == first).then_some(first)?
+}

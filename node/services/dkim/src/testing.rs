@@ -1,0 +1,36 @@
+//! Keys for tests.
+
+use std::sync::Arc;
+
+use directory::testing::domain;
+use directory::{DkimDomain, DkimKeys, DkimPair};
+use membership::keys::Wrappers;
+use tokio::sync::watch;
+
+use crate::{Dkim, Known, key};
+
+impl Dkim {
+    /// With new keys that sign for these domains.
+    pub fn signing_for(names: &[&str]) -> Self {
+        let wrappers = Wrappers::fresh();
+        let pair = DkimPair {
+            number: 1,
+            made_ms: 0,
+            keys: key::make(&wrappers).unwrap(),
+            domains: [names.len() as u64; 2],
+            left_ms: None,
+        };
+        let keys = DkimKeys {
+            pairs: vec![pair],
+            ..DkimKeys::default()
+        };
+        let (pairs, lack) = ([Some(1); 2], None);
+        let record = DkimDomain { pairs, lack };
+        let domains = names.iter().map(|name| (domain(name), record.clone())).collect();
+        Self(watch::Sender::new(Some(Arc::new(Known::open(
+            keys,
+            domains,
+            Some(wrappers),
+        )))))
+    }
+}

@@ -1,0 +1,39 @@
+//! CAPABILITY (RFC 3501, section 6.1.1), and what decides over the capabilities: a password may be sent over TLS, and in
+//! clear from the networks that the operator named (DESIGN D22); what cannot succeed is not offered.
+
+use imap_wire::limits::AppendLimit;
+use imap_wire::response::{Capabilities, write_capability};
+use mail_session::login;
+
+use super::outcome::{CommandResult, Done};
+use super::session::Session;
+
+impl Session {
+    /// What can be had on this connection now.
+    pub(super) fn capabilities(&self) -> Capabilities {
+        Capabilities {
+            authenticated: self.account.is_some(),
+            starttls: self.channel.connection.can_start_tls(),
+            mechanisms: if self.takes_passwords() {
+                self.applicant().mechanisms()
+            } else {
+                &[]
+            },
+            create_uses: self.account().is_ok_and(mailstore::Account::has_account_rules),
+            condstore: self.offers_condstore(),
+            metadata: self.offers_metadata(),
+            append_limit: AppendLimit(self.context.session.settings.message_bytes_max),
+        }
+    }
+
+    /// Whether a password may be sent on this connection.
+    pub(super) fn takes_passwords(&self) -> bool {
+        login::takes_passwords(&self.channel.connection, &self.context.session)
+    }
+
+    pub(super) fn capability(&mut self) -> CommandResult {
+        let capabilities = self.capabilities();
+        write_capability(&mut self.channel.out, &capabilities);
+        Ok(Done::new("that is all"))
+    }
+}

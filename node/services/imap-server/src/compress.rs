@@ -1,0 +1,29 @@
+//! COMPRESS DEFLATE (RFC 4978, section 3). A client that is refused goes on without.
+
+use imap_wire::Tag;
+use imap_wire::response::Code;
+use mail_session::deflate::Deflate;
+use net::budget::Reached;
+
+use super::error::Failure;
+use super::outcome::Done;
+use super::session::Session;
+
+impl Session {
+    /// Answers, and compresses all that follows.
+    pub(super) async fn compress(&mut self, tag: &Tag) -> Result<(), Failure> {
+        if self.channel.deflate.is_some() {
+            return Err(Failure::no(
+                Code::CompressionActive,
+                "the connection is compressed already",
+            ));
+        }
+        let Some(place) = self.context.budgets.compressed.take() else {
+            return Err(self.refusal(Reached::CompressedConnections, "too many connections are compressed"));
+        };
+        self.complete(tag, Ok(Done::new("begin to compress")))?;
+        self.channel.flush().await?;
+        self.channel.deflate = Some(Box::new(Deflate::new(&self.machine.take_input(), place)));
+        Ok(())
+    }
+}

@@ -1,0 +1,148 @@
+//! BINARY and BINARY.SIZE (RFC 3516, section 4.2): a part without its transfer encoding.
+//!
+//! A literal begins with its length, so a large section is decoded twice and never held. The whole message, and a part that has parts, are
+//! sent as they are stored.
+
+use std::ops::Range;
+
+use imap_wire::command::{FetchItem, Section, SectionForm, SectionItem};
+use imap_wire::response::{Code, FetchReply};
+use mail_message::{PartKind, Structure, TransferEncoding};
+use mail_session::channel::Channel;
+use mailstore::StoreError;
+
+use super::super::error::Failure;
+use super::super::limits::BINARY_BYTES_KEPT;
+use super::decoder::{Checkpoints, Decoder, Part};
+use super::octets::{Octets, slice};
+use super::section::{Cut, cut, send_part};
+
+const ENCODINGS: [&[u8]; 5] = [b"7bit", b"8bit", b"binary", b"base64", b"quoted-printable"];
+
+/// The part that an item wants decoded.
+pub(super) fn section_of(item: &FetchItem) -> Option<&Section> {
+    match item {
+        FetchItem::Section(item) if item.form == SectionForm::Binary => Some(&item.section),
+        FetchItem::BinarySize(section) => Some(section),
+        _ => None,
+    }
+}
+
+/// Refuses the command if one of its parts cannot be decoded (section 4.3).
+pub(super) fn check_encodings(items: &[FetchItem], structure: Option<&Structure>) -> Result<(), Failure> {
+    let mut written = items
+        .iter()
+        .filter_map(|item| encoding_of(structure?, index_of(section_of(item)?, structure?)?));
+    if written.all(|name| ENCODINGS.iter().any(|known| known.eq_ignore_ascii_case(name))) {
+        return Ok(());
+    }
+    Err(Failure::no(
+        Code::UnknownCte,
+        "a part has a transfer encoding that is unknown here",
+    ))
+}
+
+fn index_of(section: &Section, structure: &Structure) -> Option<usize> {
+    let path: Vec<u32> = section.part.iter().map(|number| number.get()).collect();
+    structure.part_at(&path).flatten()
+}
+
+fn encoding_of(structure: &Structure, index: usize) -> Option<&[u8]> {
+    let part = structure.parts.get(index)?;
+    part.mime
+        .encoding
+        .as_deref()
+        .filter(|_| matches!(part.kind, PartKind::Text | PartKind::Basic) || part.mime.is_global_message())
+}
+
+/// The decoded size in octets; zero where the message has no such part.
+pub(super) async fn size(
+    section: &Section,
+    structure: Option<&Structure>,
+    octets: &Octets,
+    checkpoints: &mut Checkpoints,
+) -> Result<u64, StoreError> {
+    let Some(part) = part_of(section, structure, octets) else {
+        return Ok(0);
+    };
+    let (mut decoder, mut size) = (Decoder::new(octets, &part, u64::MAX, checkpoints), 0);
+    while let Some((at, decoded)) = decoder.next(u64::MAX).await? {
+        size = at + decoded.len() as u64;
+    }
+    Ok(size)
+}
+
+/// Writes the literal of a part, or NIL where the message has no such part.
+pub(super) async fn write(
+    channel: &mut Channel,
+    reply: &mut FetchReply,
+    item: &SectionItem,
+    structure: Option<&Structure>,
+    octets: &Octets,
+    checkpoints: &mut Checkpoints,
+) -> Result<(), Cut> {
+    let Some(part) = part_of(&item.section, structure, octets) else {
+        reply.section_nil(&mut channel.out, item);
+        return Ok(());
+    };
+    let wanted = cut(&(0..u64::MAX), item.partial);
+    let counted = Counted::of(Decoder::new(octets, &part, wanted.start, checkpoints), &wanted).await;
+    let Counted { len, has_nul, kept } = counted.map_err(Cut::Before)?;
+    if has_nul {
+        reply.section_with_nul(&mut channel.out, item, len);
+    } else {
+        reply.section(&mut channel.out, item, len);
+    }
+    if let Some(kept) = kept {
+        return Ok(channel.send(&kept).await?);
+    }
+    let (wanted, mut left) = (wanted.start..wanted.start + len, len);
+    let mut decoder = Decoder::new(octets, &part, wanted.start, checkpoints);
+    while left > 0 {
+        let next = decoder.next(wanted.end).await.map_err(Cut::Within)?;
+        let (mut at, decoded) = next.ok_or_else(|| Cut::Within(StoreError::Broken("a part ended early".to_owned())))?;
+        left -= send_part(channel, &decoded, &mut at, &wanted).await?;
+    }
+    Ok(())
+}
+
+fn part_of(section: &Section, structure: Option<&Structure>, octets: &Octets) -> Option<Part> {
+    let (range, written) = if section.part.is_empty() {
+        (0..octets.len(), None)
+    } else {
+        let (structure, index) = (structure?, index_of(section, structure?)?);
+        (
+            structure.body_range(index, octets.prefix_len())?,
+            encoding_of(structure, index),
+        )
+    };
+    Some(Part {
+        body: octets.summary().hot.body,
+        path: section.part.iter().map(|number| number.get()).collect(),
+        range,
+        encoding: TransferEncoding::of(written),
+    })
+}
+
+/// The decoded octets in a range: how many, whether NUL is among them, and themselves unless they are many.
+struct Counted {
+    len: u64,
+    has_nul: bool,
+    kept: Option<Vec<u8>>,
+}
+
+impl Counted {
+    async fn of(mut decoder: Decoder<'_>, wanted: &Range<u64>) -> Result<Self, StoreError> {
+        let (mut len, mut has_nul, mut kept) = (0, false, Some(Vec::new()));
+        while let Some((at, decoded)) = decoder.next(wanted.end).await? {
+            let inside = slice(&decoded, at, wanted);
+            len += inside.len() as u64;
+            has_nul |= inside.contains(&0);
+            match &mut kept {
+                Some(kept) if len <= BINARY_BYTES_KEPT as u64 => kept.extend_from_slice(inside),
+                _ => kept = None,
+            }
+        }
+        Ok(Self { len, has_nul, kept })
+    }
+}

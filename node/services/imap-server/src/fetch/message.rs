@@ -1,0 +1,317 @@
+//! The answer about one message.
+//!
+//! Invariants
+//! - An answer about an unreadable message is taken back. If a part of it has left already, it ends in order without the items that
+//!   cannot be read.
+//! - Only a read that fails inside a literal, after it has succeeded a moment before, ends the connection: nothing else would tell
+//!   the client that the literal is cut short.
+
+use bytes::BytesMut;
+use imap_wire::command::{FetchItem, SectionForm, SectionText};
+use imap_wire::response::FetchReply;
+use mail_message::{Structure, StructureReader, StructureRow, append_body, append_body_structure};
+use mail_session::channel::Channel;
+use mailstore::front::FieldList;
+use mailstore::query::Summary;
+use mailstore::record::{ColdRow, HotRow};
+use mailstore::{Account, StoreError};
+
+use super::super::error::{End, Failure};
+use super::super::selected::Selected;
+use super::super::selection::seq_at;
+use super::decoder::Checkpoints;
+use super::octets::Octets;
+use super::section::{self, Cut};
+use super::{binary, preview, rev2};
+
+/// What has to be read of a message; the view has the rest.
+#[derive(Clone, Copy, Debug, PartialEq, Eq)]
+pub(super) struct Needs {
+    /// Date, size and modseq.
+    pub(super) row: bool,
+    /// Ids, and when it came into the mailbox.
+    pub(super) cold_row: bool,
+    /// What its header says.
+    pub(super) envelope: bool,
+    /// Of which parts it is made.
+    pub(super) parts: bool,
+    /// How they are encoded.
+    pub(super) encodings: bool,
+    /// The message itself.
+    pub(super) octets: bool,
+}
+
+impl Needs {
+    /// What `items` need.
+    pub(super) fn of(items: &[FetchItem]) -> Self {
+        let any = |is: fn(&FetchItem) -> bool| items.iter().any(is);
+        Self {
+            row: any(|item| matches!(item, FetchItem::InternalDate | FetchItem::Size | FetchItem::ModSeq)),
+            cold_row: any(|item| matches!(item, FetchItem::EmailId | FetchItem::ThreadId | FetchItem::SaveDate)),
+            envelope: any(|item| matches!(item, FetchItem::Envelope)),
+            parts: any(|item| match item {
+                FetchItem::Body | FetchItem::BodyStructure | FetchItem::Preview | FetchItem::BinarySize(_) => true,
+                FetchItem::Section(item) => !item.section.part.is_empty() || item.section.text != SectionText::Whole,
+                _ => false,
+            }),
+            encodings: any(|item| {
+                matches!(item, FetchItem::Body | FetchItem::BodyStructure) || binary::section_of(item).is_some()
+            }),
+            octets: any(|item| {
+                matches!(
+                    item,
+                    FetchItem::Section(_) | FetchItem::Preview | FetchItem::BinarySize(_)
+                )
+            }),
+        }
+    }
+
+    /// Whether the stored structure is needed.
+    pub(super) fn structure(self) -> bool {
+        self.envelope || self.parts
+    }
+}
+
+/// Where a FETCH leaves its work for later ones.
+pub(super) struct Caches<'a> {
+    /// If the only section is a choice of header fields.
+    pub(super) fields: Option<&'a FieldList>,
+    pub(super) checkpoints: &'a mut Checkpoints,
+}
+
+/// What was read of a message, but for its body.
+pub(super) struct Known<'a> {
+    hot: &'a HotRow,
+    /// If it is needed.
+    pub(super) cold: Option<&'a ColdRow>,
+    /// Ready to send, if it is needed.
+    envelope: Vec<u8>,
+    /// If its parts are needed.
+    structure: Option<Structure>,
+    /// The only section, if the node has kept it.
+    pub(super) fields: Option<&'a [u8]>,
+}
+
+impl<'a> Known<'a> {
+    /// Reads what is needed out of `summary`, in the form that the client of `selected` expects.
+    pub(super) async fn read_for(
+        selected: &Selected,
+        items: &[FetchItem],
+        summary: &'a Summary,
+        needs: Needs,
+    ) -> Result<Self, StoreError> {
+        let account = selected.view.account();
+        let mut known = Self::read(account, summary, needs).await?;
+        if let Some(structure) = known.structure.as_mut().filter(|_| selected.is_rev2) {
+            rev2::adapt(structure, account, summary.hot.body, items).await?;
+        }
+        Ok(known)
+    }
+
+    async fn read(account: &Account, summary: &'a Summary, needs: Needs) -> Result<Self, StoreError> {
+        let mut known = Self {
+            hot: &summary.hot,
+            cold: None,
+            envelope: Vec::new(),
+            structure: None,
+            fields: None,
+        };
+        if needs.structure() {
+            let row = account.structure(summary).await?;
+            if needs.envelope {
+                // About as long, so that it need not grow.
+                known.envelope.reserve(row.len());
+                StructureRow::append_envelope(&row, &mut known.envelope)?;
+            }
+            if needs.parts {
+                let mut row = StructureRow::decode(&row)?;
+                if needs.encodings && row.may_lack_encoding() {
+                    let again = Box::pin(account.read_structure(summary.hot.body, StructureReader::new()));
+                    row = StructureRow::decode(&again.await?)?;
+                }
+                known.structure = Some(row.structure);
+            }
+        }
+        Ok(known)
+    }
+}
+
+/// Writes an answer that needs no body.
+pub(super) fn write_small(
+    selected: &Selected,
+    out: &mut BytesMut,
+    position: usize,
+    items: &[FetchItem],
+    known: Option<&Known<'_>>,
+) {
+    let mut reply = FetchReply::begin(out, seq_at(position));
+    for item in items {
+        write_small_item(&mut reply, selected, out, position, item, known);
+    }
+    reply.finish(out);
+}
+
+fn write_small_item(
+    reply: &mut FetchReply,
+    selected: &Selected,
+    out: &mut BytesMut,
+    position: usize,
+    item: &FetchItem,
+    known: Option<&Known<'_>>,
+) {
+    let Some(entry) = selected.view.entries().get(position) else {
+        return;
+    };
+    let structure = known.and_then(|known| known.structure.as_ref());
+    match (item, known, structure) {
+        (FetchItem::Flags, ..) => reply.flags(out, &selected.flags_of(entry), selected.view.is_recent(entry.uid)),
+        (FetchItem::Uid, ..) => reply.uid(out, entry.uid),
+        (FetchItem::InternalDate, Some(known), _) => reply.internal_date(out, known.hot.date),
+        (FetchItem::Size, Some(known), _) => reply.size(out, known.hot.size.into()),
+        (FetchItem::ModSeq, Some(known), _) => reply.modseq(out, selected.view.modseq(known.hot.modseq)),
+        (FetchItem::EmailId, Some(Known { cold: Some(cold), .. }), _) => reply.email_id(out, cold.email),
+        (FetchItem::ThreadId, Some(Known { cold: Some(cold), .. }), _) => reply.thread_id(out, cold.thread),
+        (FetchItem::SaveDate, Some(Known { cold: Some(cold), .. }), _) => {
+            reply.save_date(out, selected.zone.date_of(cold.saved_ms))
+        }
+        (FetchItem::Envelope, Some(known), _) => reply.envelope(out, &known.envelope),
+        (FetchItem::Body, _, Some(structure)) => {
+            let mut text = Vec::new();
+            append_body(structure, &mut text);
+            reply.body(out, &text);
+        }
+        (FetchItem::BodyStructure, _, Some(structure)) => {
+            let mut text = Vec::new();
+            append_body_structure(structure, &mut text);
+            reply.body_structure(out, &text);
+        }
+        (
+            FetchItem::Section(item),
+            Some(Known {
+                fields: Some(fields), ..
+            }),
+            _,
+        ) => section::write_kept(out, reply, item, fields),
+        _ => {}
+    }
+}
+
+/// Writes any answer. What was not yet sent of one that fails is taken back.
+pub(super) async fn write(
+    channel: &mut Channel,
+    selected: &Selected,
+    position: usize,
+    items: &[FetchItem],
+    needs: Needs,
+    octets: &Octets,
+    caches: Caches<'_>,
+) -> Result<(), Failure> {
+    let mut known = Known::read_for(selected, items, octets.summary(), needs).await?;
+    known.cold = Some(octets.cold_row());
+    binary::check_encodings(items, known.structure.as_ref())?;
+    let (mark, sent) = (channel.out.len(), channel.sent());
+    match write_items(channel, selected, position, items, &known, octets, caches).await {
+        Ok(()) => Ok(()),
+        Err(Cut::Gone(gone)) => Err(gone.into()),
+        Err(Cut::Before(error)) => {
+            if channel.sent() == sent {
+                channel.out.truncate(mark);
+            }
+            Err(error.into())
+        }
+        Err(Cut::Within(error)) => {
+            tracing::warn!(%error, "a message could not be read while it was sent");
+            Err(End::Silent.into())
+        }
+    }
+}
+
+/// After [`Cut::Before`] the answer is well-formed if any of it has left.
+async fn write_items(
+    channel: &mut Channel,
+    selected: &Selected,
+    position: usize,
+    items: &[FetchItem],
+    known: &Known<'_>,
+    octets: &Octets,
+    caches: Caches<'_>,
+) -> Result<(), Cut> {
+    let mut reply = FetchReply::begin(&mut channel.out, seq_at(position));
+    let (structure, sent, mut failure) = (known.structure.as_ref(), channel.sent(), None);
+    for item in items {
+        // Boxed, so that the usual FETCH needs no room for the decoders.
+        let written = match item {
+            FetchItem::Section(item) if item.form == SectionForm::Binary => {
+                Box::pin(binary::write(
+                    channel,
+                    &mut reply,
+                    item,
+                    structure,
+                    octets,
+                    caches.checkpoints,
+                ))
+                .await
+            }
+            FetchItem::Section(item) => {
+                section::write(channel, &mut reply, item, structure, octets, caches.fields).await
+            }
+            FetchItem::BinarySize(section) => Box::pin(binary::size(section, structure, octets, caches.checkpoints))
+                .await
+                .map(|size| reply.binary_size(&mut channel.out, section, size))
+                .map_err(Cut::Before),
+            FetchItem::Preview => Box::pin(preview::read(structure, octets))
+                .await
+                .map(|text| reply.preview(&mut channel.out, &text))
+                .map_err(Cut::Before),
+            _ => {
+                write_small_item(&mut reply, selected, &mut channel.out, position, item, Some(known));
+                Ok(())
+            }
+        };
+        match written {
+            Err(Cut::Before(error)) if channel.sent() != sent => failure = Some(error),
+            written => written?,
+        }
+    }
+    reply.finish(&mut channel.out);
+    failure.map(Cut::Before).map_or(Ok(()), Err)
+}
+
+#[cfg(test)]
+mod tests {
+    use mail_model::Uid;
+    use mailstore::front::Freshness;
+
+    use super::super::super::tests::harness::{account, node_and_client};
+    use super::*;
+
+    #[tokio::test]
+    async fn an_attachment_gets_the_encoding_that_an_older_reader_missed() {
+        let (node, mut client) = node_and_client().await;
+        client
+            .append(
+                "INBOX",
+                b"Content-Type: image/png\r\nContent-Transfer-Encoding: \"base64\"\r\n\r\nAAAA",
+            )
+            .await;
+        let account = account(&node).await;
+        let inbox = account
+            .mailbox(mail_model::MailboxName::inbox(), Freshness::Latest)
+            .await
+            .unwrap()
+            .info
+            .id;
+        let mut summary = account.summaries(inbox, &[Uid::MIN], true).await.unwrap().0.remove(0);
+        let stored = summary.structure.as_mut().unwrap();
+        let mut old = StructureRow::decode(&stored.bytes).unwrap();
+        (old.parser_version, old.structure.parts[0].mime.encoding) = (3, None);
+        stored.bytes = old.encode();
+        let known = Known::read(&account, &summary, Needs::of(&[FetchItem::BodyStructure]))
+            .await
+            .unwrap();
+        assert_eq!(
+            known.structure.unwrap().parts[0].mime.encoding.as_deref(),
+            Some(&b"base64"[..])
+        );
+    }
+}

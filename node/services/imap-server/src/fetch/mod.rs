@@ -1,0 +1,440 @@
+//! FETCH (RFC 3501, section 6.4.5), in pages of rows, message by message.
+//!
+//! | what is asked for | what is read |
+//! |---|---|
+//! | FLAGS, UID | the view |
+//! | INTERNALDATE, RFC822.SIZE, MODSEQ | hot rows |
+//! | EMAILID, THREADID, SAVEDATE | cold rows |
+//! | ENVELOPE, BODY, BODYSTRUCTURE | structure rows |
+//! | header fields that this node has kept | hot rows |
+//! | other octets, BINARY.SIZE, PREVIEW | structure rows where a part is named, and the message |
+//!
+//! `\Seen` is set when everything was sent, of all messages by one command, and committed before OK (DESIGN M8); a client
+//! that breaks off in between has not seen them.
+//!
+//! A client without UTF8=ACCEPT or IMAP4rev2 gets the downgraded form of a message that has one, in every item (RFC 6858).
+//!
+//! Messages that another session expunged are sent as long as they are kept; for those that are not there is `NO
+//! [EXPUNGEISSUED]` when all others were sent (DESIGN M11).
+
+mod binary;
+mod decoder;
+mod fields;
+mod message;
+mod octets;
+mod preview;
+mod rev2;
+mod section;
+
+use std::collections::VecDeque;
+use std::slice;
+
+use futures::future::join_all;
+use futures::join;
+use futures::stream::{self, StreamExt as _};
+use imap_wire::command::{Fetch, FetchItem};
+use imap_wire::response::Code;
+use imap_wire::{Encoding, Numbering};
+use mail_model::{SystemFlags, Uid};
+use mail_session::channel::Channel;
+use mailstore::StoreError;
+use mailstore::command::StoreMode;
+use mailstore::front::{FieldList, Fields, MailboxView};
+use mailstore::query::{Details, Summary};
+use mailstore::record::ColdRow;
+use message::{Caches, Known, Needs};
+use octets::Octets;
+
+use super::error::Failure;
+use super::limits::{BATCH_BYTES, BATCH_MESSAGES, BATCHES_AT_ONCE, MESSAGES_PER_TURN, MESSAGES_READ_AHEAD};
+use super::outcome::{CommandResult, Done, DoneCode};
+use super::rows::{Page, Pages};
+use super::selected::{Selected, Telling};
+use super::selection::positions;
+use super::session::Session;
+use super::unreadable;
+pub(super) use decoder::Checkpoints;
+
+/// What became of the messages of one FETCH.
+#[derive(Default)]
+pub(super) struct Sent {
+    /// What was sent and is not `\Seen`.
+    unseen: Vec<Uid>,
+    /// What was sent in its downgraded form.
+    downgraded: Vec<Uid>,
+    /// Some messages are gone for good.
+    gone: bool,
+    /// Some are there, and no copy is whole. The others are sent all the same.
+    damaged: bool,
+}
+
+impl Session {
+    pub(super) async fn fetch(&mut self, mut command: Fetch) -> CommandResult {
+        require_uid(&mut command);
+        let positions = self.asked_for(&command).await?;
+        let sent = self.send_answers(&command.items, &positions).await?;
+        if command.sets_seen() && self.selected()?.is_writable() {
+            self.set_seen(&sent.unseen, Telling::during(command.numbering)).await?;
+        }
+        if sent.damaged {
+            let text = "some of the messages are damaged, the administrator has been told";
+            return Err(Failure::no(Code::Corruption, text));
+        }
+        if sent.gone {
+            return Err(Failure::no(Code::ExpungeIssued, "some of the messages were expunged"));
+        }
+        if !sent.downgraded.is_empty() {
+            return Ok(Done::with(DoneCode::Downgraded(sent.downgraded), "that is all"));
+        }
+        Ok(Done::new("that is all"))
+    }
+
+    /// The positions that the set and the modifiers leave. PARTIAL counts before CHANGEDSINCE does (RFC 9394, section 3.4).
+    async fn asked_for(&mut self, command: &Fetch) -> Result<Vec<usize>, Failure> {
+        let selected = self.selected()?;
+        let mut positions = positions(selected, command.numbering, &command.set)?;
+        if let Some(window) = command.window {
+            positions = window.of(&positions).to_vec();
+        }
+        if let Some(since) = command.changed_since {
+            // For VANISHED, `*` also reaches what is gone from the end of the mailbox.
+            let asked = if command.set.is_saved() {
+                selected.saved.clone()
+            } else {
+                command.set.resolve(u32::MAX)
+            };
+            let changed = Box::pin(self.changed_since(since, command.vanished.then_some(&asked))).await?;
+            let entries = self.selected()?.view.entries();
+            positions.retain(|at| entries.get(*at).is_some_and(|entry| changed.contains(entry.uid.get())));
+        }
+        Ok(positions)
+    }
+
+    /// Sends `items` of the messages at `positions`, which ascend.
+    pub(super) async fn send_answers(&mut self, items: &[FetchItem], positions: &[usize]) -> Result<Sent, Failure> {
+        let selected = self.selected.as_ref().ok_or(Failure::Bad("no mailbox is selected"))?;
+        let downgrades = self.machine.encoding() == Encoding::Ascii;
+        let field_list = fields::list(&selected.view, items, downgrades);
+        let mut answers = Answers {
+            channel: &mut self.channel,
+            selected,
+            items,
+            needs: Needs::of(items),
+            field_list: field_list.as_ref(),
+            checkpoints: &mut self.checkpoints,
+            downgrades,
+            sent: Sent::default(),
+        };
+        answers.write(positions).await?;
+        Ok(answers.sent)
+    }
+
+    async fn set_seen(&mut self, uids: &[Uid], telling: Telling) -> Result<(), Failure> {
+        let Some(selected) = self.selected.as_mut().filter(|_| !uids.is_empty()) else {
+            return Ok(());
+        };
+        let view = &selected.view;
+        let seen = SystemFlags::SEEN.into();
+        let stored = view
+            .account()
+            .store_flags(view.mailbox(), uids, StoreMode::Add, &seen)
+            .await;
+        stored.map_err(Failure::of_selected)?;
+        let channel = &mut self.channel;
+        Ok(selected.tell_soon(channel, telling).await?)
+    }
+}
+
+/// The answers of one FETCH.
+struct Answers<'a> {
+    channel: &'a mut Channel,
+    selected: &'a Selected,
+    items: &'a [FetchItem],
+    needs: Needs,
+    /// Where the only section is kept, if it is a choice of header fields.
+    field_list: Option<&'a FieldList>,
+    checkpoints: &'a mut Checkpoints,
+    /// The client expects ASCII in headers.
+    downgrades: bool,
+    sent: Sent,
+}
+
+impl Answers<'_> {
+    async fn write(&mut self, positions: &[usize]) -> Result<(), Failure> {
+        if let Some(list) = self.field_list {
+            Box::pin(self.write_fields(positions, list)).await
+        } else if self.needs.octets {
+            self.write_messages(positions).await
+        } else if self.needs.cold_row {
+            Box::pin(self.write_cold_rows(positions)).await
+        } else if self.needs.row || self.needs.structure() {
+            self.write_rows(positions, self.needs, &[]).await
+        } else {
+            self.write_from_view(positions).await
+        }
+    }
+
+    async fn write_from_view(&mut self, positions: &[usize]) -> Result<(), Failure> {
+        for turn in positions.chunks(MESSAGES_PER_TURN) {
+            self.channel.check()?;
+            for at in turn {
+                message::write_small(self.selected, &mut self.channel.out, *at, self.items, None);
+                self.channel.relieve().await?;
+            }
+            if turn.len() == MESSAGES_PER_TURN {
+                tokio::task::yield_now().await;
+            }
+        }
+        Ok(())
+    }
+
+    /// `kept` has the header fields for each position, or is empty if the command has no section.
+    async fn write_rows(&mut self, positions: &[usize], needs: Needs, kept: &[Fields]) -> Result<(), Failure> {
+        let (structure, mut kept) = (needs.structure(), kept.iter());
+        let mut pages = Pages::new(&self.selected.view, positions);
+        let mut page = pages.summaries(structure).await?;
+        while !page.is_empty() {
+            // The next page is read while this one is sent; it comes first, so that it is asked for before a write waits.
+            let (next, written) = join!(pages.summaries(structure), self.write_page(page, needs, &mut kept, &[]));
+            written?;
+            page = next?;
+        }
+        Ok(())
+    }
+
+    async fn write_cold_rows(&mut self, positions: &[usize]) -> Result<(), Failure> {
+        let mut pages = Pages::new(&self.selected.view, positions);
+        while !pages.is_over() {
+            let page = pages.details(self.needs.structure()).await?.into_iter();
+            let (page, cold): (Vec<_>, Vec<_>) = page
+                .map(|(at, details)| {
+                    let (summary, cold) = details.map(|details| (details.summary, details.cold)).unzip();
+                    ((at, summary), cold)
+                })
+                .unzip();
+            self.write_page(page, self.needs, &mut [].iter(), &cold).await?;
+        }
+        Ok(())
+    }
+
+    /// `cold` has a row for each message of the page, or is empty if the command needs none.
+    async fn write_page(
+        &mut self,
+        page: Page<Summary>,
+        needs: Needs,
+        kept: &mut slice::Iter<'_, Fields>,
+        cold: &[Option<ColdRow>],
+    ) -> Result<(), Failure> {
+        for (nth, (at, summary)) in page.into_iter().enumerate() {
+            // A page is long for a client that reads slowly.
+            self.channel.check()?;
+            let kept = kept.next();
+            let Some(mut summary) = summary else {
+                self.sent.gone = true;
+                continue;
+            };
+            let fields = kept.and_then(|kept| kept.checked(&summary));
+            if kept.is_some() && fields.is_none() {
+                tracing::warn!("header fields in memory failed their check and are read again");
+                Box::pin(self.write_messages(&[at])).await?;
+                continue;
+            }
+            if self.downgrades && summary.hot.has_downgrade {
+                match downgraded(&self.selected.view, summary.uid).await {
+                    Ok(details) => summary = details.summary,
+                    Err(error) => {
+                        self.pass_over(at, error).await?;
+                        continue;
+                    }
+                }
+                self.sent.downgraded.push(summary.uid);
+            }
+            match Known::read_for(self.selected, self.items, &summary, needs).await {
+                Ok(mut known) => {
+                    known.fields = fields;
+                    known.cold = cold.get(nth).and_then(Option::as_ref);
+                    let items = self.items;
+                    message::write_small(self.selected, &mut self.channel.out, at, items, Some(&known));
+                    if fields.is_some() {
+                        self.note_sent(at);
+                    }
+                    self.channel.relieve().await?;
+                }
+                Err(error) => self.pass_over(at, error).await?,
+            }
+        }
+        Ok(())
+    }
+
+    async fn write_messages(&mut self, positions: &[usize]) -> Result<(), Failure> {
+        let mut reader = Reader {
+            pages: Pages::new(&self.selected.view, positions),
+            view: &self.selected.view,
+            downgrades: self.downgrades,
+            structure: self.needs.structure(),
+            batches: VecDeque::new(),
+        };
+        let mut messages = reader.next().await?;
+        while !messages.is_empty() {
+            // The same with messages.
+            let (next, written) = join!(reader.next(), self.write_some(messages));
+            written?;
+            messages = next?;
+        }
+        Ok(())
+    }
+
+    async fn write_some(&mut self, messages: Vec<Message>) -> Result<(), Failure> {
+        for (at, octets) in messages {
+            self.channel.check()?;
+            let written = match octets {
+                Ok(octets) => {
+                    if self.downgrades && octets.summary().hot.has_downgrade {
+                        self.sent.downgraded.push(octets.summary().uid);
+                    }
+                    let items = self.items;
+                    let caches = Caches {
+                        fields: self.field_list,
+                        checkpoints: self.checkpoints,
+                    };
+                    message::write(self.channel, self.selected, at, items, self.needs, &octets, caches).await
+                }
+                Err(error) => Err(error.into()),
+            };
+            match written {
+                Ok(()) => {
+                    self.note_sent(at);
+                    self.channel.relieve().await?;
+                }
+                Err(Failure::Store(error)) => self.pass_over(at, error).await?,
+                Err(failure) => return Err(failure),
+            }
+        }
+        Ok(())
+    }
+
+    /// A section of this message was sent.
+    fn note_sent(&mut self, at: usize) {
+        let entry = self.selected.view.entries().get(at);
+        let unseen = entry.filter(|entry| !entry.flags.contains(SystemFlags::SEEN));
+        self.sent.unseen.extend(unseen.map(|entry| entry.uid));
+    }
+
+    /// Goes on without a message, if only that is the matter.
+    async fn pass_over(&mut self, at: usize, error: StoreError) -> Result<(), Failure> {
+        match error {
+            StoreError::Expunged => self.sent.gone = true,
+            error if error.is_unreadable() => {
+                Box::pin(unreadable::report(self.channel, &self.selected.view, at, &error)).await?;
+                self.sent.damaged = true;
+            }
+            error => return Err(error.into()),
+        }
+        Ok(())
+    }
+}
+
+/// A position, and the message there; one that is gone for good is [`StoreError::Expunged`].
+type Message = (usize, Result<Octets, StoreError>);
+
+/// Reads messages, a few at a time. What it has begun it ends before it returns: nothing waits for a slow client with its
+/// time running.
+struct Reader<'a> {
+    pages: Pages<'a>,
+    view: &'a MailboxView,
+    downgrades: bool,
+    structure: bool,
+    /// Of the last page, what was not read yet.
+    batches: VecDeque<Page<Details>>,
+}
+
+impl Reader<'_> {
+    /// The next messages; empty when there is none left.
+    async fn next(&mut self) -> Result<Vec<Message>, Failure> {
+        if self.batches.is_empty() && !self.pages.is_over() {
+            self.batches = batches(self.pages.details(self.structure).await?);
+        }
+        let count = self.batches.len().min(BATCHES_AT_ONCE);
+        let loads = self
+            .batches
+            .drain(..count)
+            .map(|batch| load(self.view, batch, self.downgrades));
+        Ok(join_all(loads).await.into_iter().flatten().collect())
+    }
+}
+
+/// Cuts a page into batches that are read at once: of one message, or of small ones.
+fn batches(page: Page<Details>) -> VecDeque<Page<Details>> {
+    let mut batches: VecDeque<Page<Details>> = VecDeque::new();
+    let mut room = 0;
+    for (at, details) in page {
+        let size = details.as_ref().map_or(0, |details| details.body.facts.size);
+        match batches
+            .back_mut()
+            .filter(|batch| size <= room && batch.len() < BATCH_MESSAGES)
+        {
+            Some(batch) => batch.push((at, details)),
+            None => {
+                batches.push_back(vec![(at, details)]);
+                room = BATCH_BYTES;
+            }
+        }
+        room = room.saturating_sub(size);
+    }
+    batches
+}
+
+/// Boxed, so that other messages need no room for it.
+async fn downgraded(view: &MailboxView, uid: Uid) -> Result<Details, StoreError> {
+    Box::pin(view.account().downgraded(view.mailbox(), uid)).await
+}
+
+async fn load(view: &MailboxView, batch: Page<Details>, downgrades: bool) -> Vec<Message> {
+    let account = view.account();
+    let listed: Vec<&Details> = batch.iter().filter_map(|(_, details)| details.as_ref()).collect();
+    let bodies = if listed.len() > 1 {
+        account.read_bodies(&listed).await
+    } else {
+        Vec::new()
+    };
+    let is_here = listed.len() > 1 && bodies.iter().all(Option::is_some);
+    let mut bodies = bodies.into_iter();
+    let loads = batch.into_iter().map(|(at, details)| {
+        let body = details.as_ref().and_then(|_| bodies.next().flatten());
+        (at, details, body)
+    });
+    let load = |(at, details, body): (_, Option<Details>, _)| async move {
+        let octets = match details {
+            Some(details) if downgrades && details.summary.hot.has_downgrade => {
+                match downgraded(view, details.summary.uid).await {
+                    Ok(details) => Octets::load(account.clone(), details, None).await,
+                    Err(error) => Err(error),
+                }
+            }
+            Some(details) => Octets::load(account.clone(), details, body).await,
+            None => Err(StoreError::Expunged),
+        };
+        (at, octets)
+    };
+    if !is_here {
+        let loads: Vec<_> = loads.collect();
+        return stream::iter(loads)
+            .map(load)
+            .buffered(MESSAGES_READ_AHEAD)
+            .collect()
+            .await;
+    }
+    // Nobody has to be asked any more, so none of them waits.
+    let mut loaded = Vec::with_capacity(loads.len());
+    for message in loads {
+        loaded.push(load(message).await);
+    }
+    loaded
+}
+
+/// Every answer to UID FETCH has the UID, asked for or not (RFC 3501, section 6.4.8).
+fn require_uid(command: &mut Fetch) {
+    if command.numbering == Numbering::Uid && !command.items.contains(&FetchItem::Uid) {
+        command.items.insert(0, FetchItem::Uid);
+    }
+}

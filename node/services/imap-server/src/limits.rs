@@ -1,0 +1,137 @@
+//! Every bound of an IMAP session beyond those of the wire, in one place, with the relations between them proved.
+
+use std::time::Duration;
+
+use imap_wire::limits::{
+    APPEND_MESSAGES_MAX, AUTOLOGOUT, AUTOLOGOUT_BEFORE_LOGIN, IDLE_KEEPALIVE, INPUT_KEEP_BYTES, LINE_BYTES_MAX,
+    LITERAL_BYTES_MAX, SETMETADATA_BYTES_MAX,
+};
+use mail_message::limits::SEARCH_KEY_BYTES_MAX;
+use mail_session::limits as common;
+use mailstore::limits::{MESSAGES_PER_APPEND, UPLOAD_IDLE_MS};
+
+/// Bytes of replies after which they are sent before the next one is made: what a client that does not read can make us
+/// hold.
+pub const OUTPUT_BYTES: usize = common::OUTPUT_BYTES;
+/// An output buffer that has grown beyond this is given back once everything is said, so that idle sessions stay small.
+pub const OUTPUT_KEEP_BYTES: usize = 4 << 10;
+/// Bytes that are written under one time limit.
+pub const WRITE_BYTES: usize = common::WRITE_BYTES;
+/// How long the client may take for them: over two minutes of a dead radio link, and 182 octets a second.
+pub const WRITE_WITHIN: Duration = common::WRITE_WITHIN;
+
+/// Bytes that are read at a time from a client that says little.
+pub const READ_BYTES_QUIET: usize = 2 << 10;
+/// The same during IDLE: room for DONE and a usual command behind it.
+pub const READ_BYTES_IDLE: usize = 128;
+/// The same from a client that has filled that.
+pub const READ_BYTES_BUSY: usize = common::READ_BYTES_BUSY;
+
+/// When a session in IDLE, or with NOTIFY, looks again for changes that it could not read: a failover is over by then.
+pub const IDLE_RETRY: Duration = Duration::from_secs(2);
+
+/// New messages of which NOTIFY sends FETCH items at once; with more the client gets NOTIFICATIONOVERFLOW.
+pub const NOTIFIED_MESSAGES_MAX: usize = 10_000;
+
+/// How long a TLS handshake may take.
+pub const TLS_HANDSHAKE_WITHIN: Duration = common::START_TLS_WITHIN;
+
+/// By when a client has to have logged in: before that a connection costs nothing but its place.
+pub const LOGIN_WITHIN: Duration = Duration::from_secs(15 * 60);
+/// Wrong passwords on one connection, after which it ends. Some programs try one that was mistyped in three ways. Delays between them are
+/// the authenticator's.
+pub const LOGIN_FAILURES_MAX: u32 = 10;
+
+/// Messages up to this size are read whole, once for all sections that a FETCH wants of them: one piece of a body.
+pub const SMALL_MESSAGE_BYTES: u64 = 256 << 10;
+/// Bytes of the messages that FETCH BODY asks for at once; a larger message is read alone.
+pub const BATCH_BYTES: u64 = 128 << 10;
+/// Messages of one such batch.
+pub const BATCH_MESSAGES: usize = 64;
+/// Batches that FETCH BODY reads side by side, while it sends as many: unpacking and checking take longer than sending.
+pub const BATCHES_AT_ONCE: usize = 2;
+/// Messages that are read side by side where they cannot be read at once.
+pub const MESSAGES_READ_AHEAD: usize = 4;
+/// Of chosen header fields so much is kept between counting and sending; longer ones are read twice.
+pub const FILTERED_BYTES_KEPT: usize = 64 << 10;
+/// Of a BINARY section so much is kept between counting and sending; a longer one is decoded twice.
+pub const BINARY_BYTES_KEPT: usize = 1 << 20;
+/// Encoded bytes that BINARY decodes in one step. The next chunk of a part repeats one step at most.
+pub const BINARY_STEP_BYTES: usize = 16 << 10;
+/// Encoded bytes between the positions in a part at which a session can resume decoding, in any order.
+pub const BINARY_CHECKPOINT_BYTES: u64 = 256 << 10;
+/// Where the kept header fields have a gap, a command reads at least so many messages: small gaps then share their queries.
+pub const FIELDS_READ_MESSAGES_MIN: usize = 16;
+/// Literals from this size on are sent from where they are, without being copied into the output buffer.
+pub const SENT_IN_PLACE_BYTES: usize = 8 << 10;
+
+/// A page of rows is read as one range when it holds at most so many messages per message that is wanted.
+pub const ROWS_READ_PER_WANTED: usize = 8;
+
+/// Messages whose flags are looked at before others have their turn.
+pub const MESSAGES_PER_TURN: usize = 4_096;
+
+/// Names of mailboxes that are held against a pattern before others have their turn.
+pub const NAMES_PER_TURN: usize = 16;
+
+/// How long one SEARCH may take; then `NO [LIMIT]`. It reads some gigabytes of text in that time.
+pub const SEARCH_WITHIN: Duration = Duration::from_secs(10 * 60);
+/// How often a long SEARCH says that it is still at work: less than clients and address translators wait.
+pub const SEARCH_PROGRESS: Duration = Duration::from_secs(15);
+/// Strings of one SEARCH that are looked for in messages: each costs time for every octet read.
+pub const SEARCH_STRINGS_MAX: usize = 64;
+/// Bytes of chosen header fields that SEARCH keeps of one message.
+pub const SEARCH_FIELD_BYTES_MAX: usize = 256 << 10;
+/// Octets that SEARCH looks at before others have their turn: less than a millisecond.
+pub const SEARCH_BYTES_PER_TURN: usize = 64 << 10;
+
+/// Bytes of a subject or name that SORT compares.
+pub const SORT_TEXT_BYTES_MAX: usize = 256;
+/// Bytes that one SORT may hold; then `NO [LIMIT]`. That is enough for the dates of a full mailbox, or 500,000 usual subjects.
+pub const SORT_BYTES_MAX: usize = 64 << 20;
+/// Messages of one THREAD; then `NO [LIMIT]`. Each takes about 150 bytes.
+pub const THREAD_MESSAGES_MAX: usize = 500_000;
+/// Messages that THREAD knows only from references; references to further ones are passed over.
+pub const THREAD_MISSING_MAX: usize = 250_000;
+/// Steps that one THREAD takes to see that links make no loop; a link that needs more is not made. Only forged references need many.
+pub const THREAD_STEPS_MAX: usize = 20_000_000;
+
+/// How long a client may take for the message of one APPEND: as long as over SMTP.
+pub const APPEND_WITHIN: Duration = smtp_wire::limits::MESSAGE_TIMEOUT;
+/// How long it may take for further messages of the same command, all together: an idle upload of the first one is swept
+/// later.
+pub const MULTIAPPEND_WITHIN: Duration = Duration::from_mins(45);
+
+/// SORT, THREAD, COPY and MOVE of more messages than this are heavy commands.
+pub const LIGHT_MESSAGES_MAX: usize = 1_000;
+/// How long a heavy command waits for its turn; then `NO [UNAVAILABLE]`.
+pub const TURN_WITHIN: Duration = Duration::from_mins(5);
+/// How often it checks meanwhile whether its session has to end.
+pub const TURN_CHECKED_EVERY: Duration = Duration::from_secs(1);
+
+const _: () = assert!(TURN_WITHIN.as_secs() < SEARCH_WITHIN.as_secs());
+const _: () = assert!(OUTPUT_KEEP_BYTES <= OUTPUT_BYTES);
+const _: () = assert!(SENT_IN_PLACE_BYTES <= OUTPUT_BYTES);
+const _: () = assert!(WRITE_BYTES >= OUTPUT_BYTES, "a full buffer is one write");
+const _: () = assert!(READ_BYTES_QUIET <= READ_BYTES_BUSY && READ_BYTES_QUIET <= INPUT_KEEP_BYTES);
+const _: () = assert!(WRITE_WITHIN.as_secs() < AUTOLOGOUT.as_secs());
+const _: () = assert!(WRITE_WITHIN.as_secs() > IDLE_KEEPALIVE.as_secs());
+const _: () = assert!(TLS_HANDSHAKE_WITHIN.as_secs() <= AUTOLOGOUT_BEFORE_LOGIN.as_secs());
+const _: () = assert!(SEARCH_PROGRESS.as_secs() < SEARCH_WITHIN.as_secs());
+const _: () = assert!(SEARCH_WITHIN.as_secs() < AUTOLOGOUT.as_secs());
+const _: () = assert!(SEARCH_KEY_BYTES_MAX <= LITERAL_BYTES_MAX);
+const _: () = assert!(APPEND_WITHIN.as_secs() > AUTOLOGOUT.as_secs());
+const _: () = assert!(MULTIAPPEND_WITHIN.as_millis() < UPLOAD_IDLE_MS as u128);
+// A SETMETADATA is one entry of a log.
+const _: () = assert!(SETMETADATA_BYTES_MAX + 2 * LINE_BYTES_MAX <= replication::limits::PAYLOAD_BYTES_MAX);
+const _: () = assert!(APPEND_MESSAGES_MAX <= MESSAGES_PER_APPEND);
+
+mail_model::limits_table!("node: imap":
+    OUTPUT_BYTES, OUTPUT_KEEP_BYTES, WRITE_BYTES, WRITE_WITHIN, READ_BYTES_QUIET, READ_BYTES_IDLE, READ_BYTES_BUSY, IDLE_RETRY,
+    TLS_HANDSHAKE_WITHIN, LOGIN_WITHIN, LOGIN_FAILURES_MAX, SMALL_MESSAGE_BYTES, BATCH_BYTES, BATCH_MESSAGES, BATCHES_AT_ONCE,
+    MESSAGES_READ_AHEAD, FILTERED_BYTES_KEPT, SENT_IN_PLACE_BYTES, ROWS_READ_PER_WANTED, MESSAGES_PER_TURN, NAMES_PER_TURN,
+    SEARCH_WITHIN, SEARCH_PROGRESS, SEARCH_STRINGS_MAX, SEARCH_FIELD_BYTES_MAX, SEARCH_BYTES_PER_TURN, APPEND_WITHIN,
+    MULTIAPPEND_WITHIN, LIGHT_MESSAGES_MAX, TURN_WITHIN, TURN_CHECKED_EVERY, FIELDS_READ_MESSAGES_MIN,
+    BINARY_BYTES_KEPT, BINARY_STEP_BYTES, BINARY_CHECKPOINT_BYTES,
+    SORT_TEXT_BYTES_MAX, SORT_BYTES_MAX, THREAD_MESSAGES_MAX, THREAD_MISSING_MAX, THREAD_STEPS_MAX, NOTIFIED_MESSAGES_MAX,
+);

@@ -1,0 +1,73 @@
+//! LOGIN (RFC 3501, section 6.2.3), and what it has in common with AUTHENTICATE: whoever proves a password gets the
+//! account (RFC 5530 for the codes).
+
+use auth::LoginError;
+use imap_wire::SessionState;
+use imap_wire::command::Login;
+use imap_wire::response::Code;
+use mail_model::PlainCredentials;
+use mail_session::login::{Admitted, Applicant, IMAP};
+
+use super::error::{End, Failure};
+use super::limits::LOGIN_FAILURES_MAX;
+use super::outcome::{CommandResult, Done, DoneCode};
+use super::session::Session;
+
+impl Session {
+    pub(super) async fn login(&mut self, command: Login) -> CommandResult {
+        self.check_privacy()?;
+        let credentials = PlainCredentials {
+            authzid: String::new(),
+            authcid: command.name,
+            password: command.password,
+        };
+        let checked = self.applicant().log_in(&credentials).await;
+        self.end_log_in(checked)
+    }
+
+    pub(super) fn applicant(&self) -> Applicant<'_> {
+        Applicant {
+            context: &self.context.session,
+            protocol: IMAP,
+            connection: &self.channel.connection,
+        }
+    }
+
+    /// Refuses passwords where anybody could read along.
+    pub(super) fn check_privacy(&self) -> Result<(), Failure> {
+        if self.takes_passwords() {
+            return Ok(());
+        }
+        let text = "passwords are taken over TLS only";
+        Err(Failure::no(Code::PrivacyRequired, text))
+    }
+
+    /// Takes the account up, or says why not.
+    pub(super) fn end_log_in(&mut self, checked: Result<Admitted, LoginError>) -> CommandResult {
+        let (user, pass) = checked.map_err(|error| self.login_failed(&error))?;
+        self.channel.admit(pass);
+        self.account = Some(self.context.store.account(user.account, user.group));
+        self.machine.set_state(SessionState::Authenticated);
+        Ok(Done::with(DoneCode::Capability(self.capabilities()), "logged in"))
+    }
+
+    fn login_failed(&mut self, error: &LoginError) -> Failure {
+        let code = match error {
+            LoginError::TooManyConnections | LoginError::NoIssuerKeys => Code::Unavailable,
+            LoginError::Denied | LoginError::BadToken(_) | LoginError::BadBinding => Code::AuthenticationFailed,
+            // Said to those only who know the password.
+            LoginError::Disabled => Code::ContactAdmin,
+            LoginError::NotReady | LoginError::Busy | LoginError::Stopped | LoginError::Unavailable(_) => {
+                Code::Unavailable
+            }
+        };
+        self.login_failures += u32::from(error.is_permanent());
+        if self.login_failures >= LOGIN_FAILURES_MAX {
+            return End::Bye(Some(code), "too many failed attempts to log in".into()).into();
+        }
+        match error {
+            LoginError::Unavailable(_) => Failure::no(code, "log-in is not possible at the moment, try again later"),
+            _ => Failure::no(code, error.to_string()),
+        }
+    }
+}

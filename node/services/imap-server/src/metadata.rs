@@ -1,0 +1,142 @@
+//! GETMETADATA and SETMETADATA (RFC 5464). Accounts share nothing, so each one has its own `/shared` entries.
+//!
+//! | an entry that is not stored | of | value | SETMETADATA |
+//! |---|---|---|---|
+//! | `/shared/admin` | the server | the postmaster of the account's domain | refused |
+//! | `/shared/comment` | the server | NIL | refused |
+//! | `/private/specialuse` | a mailbox | its special uses (RFC 6154, section 4) | chooses them |
+
+use std::collections::{BTreeSet, HashSet};
+
+use directory::Read;
+use imap_wire::command::{EntryRequest, GetMetadata, SetMetadata};
+use imap_wire::response::{Code, write_metadata};
+use mail_model::{EntryName, MailboxId, MailboxName, SpecialUse};
+use mailstore::front::Freshness;
+use mailstore::record::EntryValue;
+use mailstore::{Account, StoreError};
+
+use super::error::Failure;
+use super::outcome::{CommandResult, Done, DoneCode};
+use super::session::Session;
+
+impl Session {
+    pub(super) fn offers_metadata(&self) -> bool {
+        self.account().is_ok_and(Account::has_metadata)
+    }
+
+    pub(super) fn check_metadata(&self) -> Result<(), Failure> {
+        if self.offers_metadata() {
+            return Ok(());
+        }
+        let text = "METADATA needs an upgrade of the server: holdfast upgrade finish";
+        Err(Failure::no(Code::Cannot, text))
+    }
+
+    pub(super) async fn set_metadata(&mut self, SetMetadata { mailbox, mut entries }: SetMetadata) -> CommandResult {
+        self.check_metadata()?;
+        let is_read_only = |name: &EntryName| *name == EntryName::admin() || name.as_str() == "/shared/comment";
+        let uses = match mailbox {
+            Some(_) => entries.remove(&EntryName::special_use()),
+            None if entries.keys().any(is_read_only) => {
+                let text = "/shared/admin and /shared/comment of the server are read-only";
+                return Err(Failure::no(Code::NoPerm, text));
+            }
+            None => None,
+        };
+        let uses = uses.map(|value| read_uses(&value.unwrap_or_default())).transpose()?;
+        let entries = entries.into_iter().map(|(name, value)| (name, value.map(EntryValue)));
+        self.account()?.set_metadata(mailbox, entries.collect(), uses).await?;
+        Ok(Done::new("stored"))
+    }
+
+    pub(super) async fn get_metadata(&mut self, GetMetadata { mailbox, request }: GetMetadata) -> CommandResult {
+        self.check_metadata()?;
+        let account = self.account()?;
+        // Either reading brings this node up to date for those that follow (DESIGN D6).
+        let owner = match &mailbox {
+            Some(name) => Some((name, account.mailbox(name.clone(), Freshness::Latest).await?.info.id)),
+            None => account.quota(Freshness::Latest).await.map(|_| None)?,
+        };
+        let stored = match request.depth {
+            0 => Vec::new(),
+            _ => account.entry_names(owner.map(|(_, id)| id), Freshness::Seen).await?,
+        };
+        Ok(match self.tell_entries(owner, &request, &stored).await? {
+            Some(octets) => Done::with(DoneCode::LongEntries(octets), "that is all"),
+            None => Done::new("that is all"),
+        })
+    }
+
+    /// Sends the entries of a mailbox, or of the server. DEPTH looks among `stored`. Returns the size of the largest value that was
+    /// left out.
+    pub(super) async fn tell_entries(
+        &mut self,
+        owner: Option<(&MailboxName, MailboxId)>,
+        request: &EntryRequest,
+        stored: &[EntryName],
+    ) -> Result<Option<usize>, Failure> {
+        let (mailbox, id) = owner.unzip();
+        let computed = mailbox.map_or_else(EntryName::admin, |_| EntryName::special_use());
+        let names = wanted(request, stored.iter().chain([&computed]));
+        let (mut rest, mut longest) = (names.as_slice(), None);
+        while !rest.is_empty() {
+            let values = self.account()?.entry_values(id, rest).await?;
+            let page;
+            (page, rest) = rest.split_at(values.len().clamp(1, rest.len()));
+            let mut entries = Vec::new();
+            for (name, value) in page.iter().zip(values) {
+                let value = match *name == computed {
+                    true => computed_value(self.account()?, &self.context.directory, mailbox).await?,
+                    false => value.map(|value| value.0),
+                };
+                let octets = value.as_ref().map(Vec::len);
+                if request.value_bytes_max.is_some_and(|most| octets > Some(most as usize)) {
+                    longest = longest.max(octets);
+                } else if value.is_some() || request.depth == 0 {
+                    entries.push((name, value));
+                }
+            }
+            write_metadata(&mut self.channel.out, mailbox, &entries, self.machine.encoding());
+            self.channel.relieve().await?;
+        }
+        Ok(longest)
+    }
+}
+
+/// The names of a request, and then those of `known` that its DEPTH reaches.
+fn wanted<'a>(request: &EntryRequest, known: impl Iterator<Item = &'a EntryName>) -> Vec<EntryName> {
+    let named: HashSet<&str> = request.names.iter().map(EntryName::as_str).collect();
+    let below = known.filter(|name| {
+        !named.contains(name.as_str()) && name.above().take(request.depth).any(|above| named.contains(above))
+    });
+    let mut names = request.names.clone();
+    names.extend(below.cloned());
+    names
+}
+
+/// `/private/specialuse` of a mailbox, or `/shared/admin` of the server.
+async fn computed_value(
+    account: &Account,
+    directory: &directory::Directory,
+    mailbox: Option<&MailboxName>,
+) -> Result<Option<Vec<u8>>, StoreError> {
+    if let Some(name) = mailbox {
+        let uses = account.listing(name).await?.uses;
+        let names: Vec<_> = uses.into_iter().map(SpecialUse::attribute).collect();
+        return Ok((!names.is_empty()).then(|| names.join(" ").into_bytes()));
+    }
+    let record = directory.account(account.id(), Read::Local).await;
+    let record = record.map_err(|error| StoreError::Unavailable(error.to_string()))?;
+    let address = record.as_ref().and_then(|record| record.addresses.first());
+    Ok(address.map(|address| format!("mailto:postmaster@{}", address.domain()).into_bytes()))
+}
+
+fn read_uses(value: &[u8]) -> Result<BTreeSet<SpecialUse>, Failure> {
+    let text = String::from_utf8_lossy(value);
+    let uses: Option<_> = text.split_ascii_whitespace().map(SpecialUse::by_attribute).collect();
+    uses.ok_or_else(|| {
+        let known = SpecialUse::ALL.map(SpecialUse::attribute).join(" ");
+        Failure::no(Code::UseAttr, format!("the special uses here are {known}"))
+    })
+}

@@ -1,0 +1,143 @@
+//! How a command ends well: what its tagged OK says.
+
+use imap_wire::response::{Capabilities, Code, MailboxObjectId};
+use mail_model::{ModSeq, Uid, UidValidity};
+use mailstore::UidSet;
+use mailstore::command::Copied;
+
+use super::error::Failure;
+
+/// A command's end: an acknowledgement, or why there is none.
+pub(super) type CommandResult = Result<Done, Failure>;
+
+/// See the module.
+#[derive(Debug)]
+pub(super) struct Done {
+    pub(super) code: DoneCode,
+    pub(super) text: &'static str,
+}
+
+/// A response code with what it is made of.
+#[derive(Debug)]
+pub(super) enum DoneCode {
+    None,
+    ReadOnly,
+    ReadWrite,
+    ExpungeIssued,
+    Capability(Capabilities),
+    AppendUid(UidValidity, Vec<Uid>),
+    CopyUid(CopyUid),
+    Downgraded(Vec<Uid>),
+    HighestModSeq(ModSeq),
+    Modified(Vec<u32>),
+    MailboxId(MailboxObjectId),
+    LongEntries(usize),
+}
+
+/// COPYUID (RFC 4315, section 3): messages and their copies, in the same order.
+#[derive(Clone, Debug, PartialEq, Eq)]
+pub(super) struct CopyUid {
+    validity: UidValidity,
+    source: Vec<Uid>,
+    target: Vec<Uid>,
+}
+
+impl Done {
+    /// An OK without a code.
+    pub(super) const fn new(text: &'static str) -> Self {
+        let code = DoneCode::None;
+        Self { code, text }
+    }
+
+    /// An OK with a code.
+    pub(super) const fn with(code: DoneCode, text: &'static str) -> Self {
+        Self { code, text }
+    }
+}
+
+impl DoneCode {
+    /// The messages that the command has put into the mailbox with this UIDVALIDITY, ascending. No two mailboxes of an account
+    /// have the same.
+    pub(super) fn added_to(&self, mailbox: UidValidity) -> &[Uid] {
+        match self {
+            Self::AppendUid(validity, uids) if *validity == mailbox => uids,
+            Self::CopyUid(copy) if copy.validity == mailbox => &copy.target,
+            _ => &[],
+        }
+    }
+
+    /// As the wire has it.
+    pub(super) fn code(&self) -> Option<Code<'_>> {
+        Some(match self {
+            Self::None => return None,
+            Self::ReadOnly => Code::ReadOnly,
+            Self::ReadWrite => Code::ReadWrite,
+            Self::ExpungeIssued => Code::ExpungeIssued,
+            Self::Capability(capabilities) => Code::Capability(*capabilities),
+            Self::AppendUid(validity, uids) => Code::AppendUid(*validity, uids),
+            Self::CopyUid(copy) => copy.code(),
+            Self::Downgraded(uids) => Code::Downgraded(uids),
+            Self::HighestModSeq(modseq) => Code::HighestModSeq(*modseq),
+            Self::Modified(numbers) => Code::Modified(numbers),
+            Self::LongEntries(octets) => Code::MetadataLongEntries(*octets),
+            Self::MailboxId(id) => Code::MailboxId(*id),
+        })
+    }
+}
+
+impl CopyUid {
+    /// Of the entries of one command. `None` when no message was copied.
+    pub(super) fn new(steps: &[Copied]) -> Option<Self> {
+        let validity = steps.first()?.uid_validity;
+        let source: Vec<_> = steps.iter().flat_map(|step| step.source.iter()).collect();
+        let ranges = steps.iter().filter_map(|step| step.target);
+        let target = UidSet::of_ranges(ranges.map(|range| (range.first, range.last)));
+        let target: Vec<_> = target.iter().collect();
+        (!target.is_empty()).then_some(Self {
+            validity,
+            source,
+            target,
+        })
+    }
+
+    /// As the wire has it.
+    pub(super) fn code(&self) -> Code<'_> {
+        Code::CopyUid(self.validity, &self.source, &self.target)
+    }
+}
+
+#[cfg(test)]
+mod tests {
+    use mailstore::UidRange;
+
+    use super::*;
+
+    fn uid(number: u32) -> Uid {
+        Uid::new(number).unwrap()
+    }
+
+    fn copied(source: &[u32], first: u32) -> Copied {
+        let last = first + u32::try_from(source.len()).unwrap() - 1;
+        Copied {
+            uid_validity: UidValidity::MIN,
+            source: source.iter().map(|number| uid(*number)).collect(),
+            target: Some(UidRange {
+                first: uid(first),
+                last: uid(last),
+            }),
+        }
+    }
+
+    #[test]
+    fn copyuid_names_each_message_and_its_copy() {
+        let code = CopyUid::new(&[copied(&[3, 7, 8], 20), copied(&[11], 30)]).unwrap();
+        let uids = |numbers: &[u32]| numbers.iter().map(|number| uid(*number)).collect::<Vec<_>>();
+        let (from, to) = (uids(&[3, 7, 8, 11]), uids(&[20, 21, 22, 30]));
+        assert_eq!(code.code(), Code::CopyUid(UidValidity::MIN, &from, &to));
+        let nothing = Copied {
+            target: None,
+            ..copied(&[1], 1)
+        };
+        assert_eq!(CopyUid::new(&[nothing]), None);
+    }
+}

@@ -1,0 +1,83 @@
+//! SELECT and EXAMINE (RFC 3501, sections 6.3.1 and 6.3.2; MAILBOXID, RFC 8474; RFC 7162; RFC 9051, section 6.3.2).
+
+use imap_wire::command::Select;
+use imap_wire::response::{self, Code, MailboxObjectId, Status};
+use imap_wire::{GivenName, SessionState};
+use mail_model::Uid;
+use mailstore::front::SelectMode;
+
+use super::condstore::Tracking;
+use super::error::Failure;
+use super::list::write_listing;
+use super::outcome::{CommandResult, Done, DoneCode};
+use super::selected::Selected;
+use super::session::Session;
+
+impl Session {
+    pub(super) async fn select(&mut self, command: Select) -> CommandResult {
+        self.open(command, SelectMode::ReadWrite).await?;
+        Ok(Done::with(DoneCode::ReadWrite, "selected"))
+    }
+
+    pub(super) async fn examine(&mut self, command: Select) -> CommandResult {
+        self.open(command, SelectMode::ReadOnly).await?;
+        Ok(Done::with(DoneCode::ReadOnly, "open for reading"))
+    }
+
+    /// Leaves the mailbox that was selected before, also if the next one cannot be opened.
+    pub(super) fn leave_for_next(&mut self) {
+        if self.selected.is_some() && (self.is_rev2 || self.tracking != Tracking::Off) {
+            response::write_untagged(
+                &mut self.channel.out,
+                Status::Ok,
+                Some(&Code::Closed),
+                "the last mailbox is closed",
+            );
+        }
+        self.leave();
+    }
+
+    async fn open(&mut self, command: Select, mode: SelectMode) -> Result<(), Failure> {
+        self.leave_for_next();
+        let GivenName { name, spelling } = command.mailbox;
+        let (account, zone) = (self.account()?, self.context.zone.clone());
+        let mut selected = Selected::open(account, name.clone(), mode, zone, self.is_rev2).await?;
+        let listing = match self.is_rev2 {
+            true => Some(account.listing(&name).await?),
+            false => None,
+        };
+        selected.track(self.tracking);
+        selected.names_uids |= self.notifying.is_some();
+        let out = &mut self.channel.out;
+        let view = &selected.view;
+        selected.write_flags(out);
+        response::write_exists(out, view.exists());
+        if let Some(listing) = listing {
+            write_listing(out, &listing, &name, spelling.as_deref(), self.machine.encoding());
+        } else {
+            response::write_recent(out, view.recent());
+            if let Some(first) = view.first_unseen() {
+                response::write_untagged(out, Status::Ok, Some(&Code::Unseen(first)), "the first one not seen");
+            }
+        }
+        let validity = Code::UidValidity(view.selected().info.uid_validity);
+        response::write_untagged(out, Status::Ok, Some(&validity), "UIDs hold as long as this");
+        // There is none once all UIDs are given.
+        if let Some(next) = u32::try_from(view.uid_next()).ok().and_then(Uid::new) {
+            response::write_untagged(out, Status::Ok, Some(&Code::UidNext(next)), "the next UID");
+        }
+        let id = Code::MailboxId(MailboxObjectId(view.account().id(), view.mailbox()));
+        response::write_untagged(out, Status::Ok, Some(&id), "it stays through RENAME");
+        self.selected = Some(Box::new(selected));
+        self.machine.set_state(SessionState::Selected);
+        if let Some(known) = &command.qresync {
+            Box::pin(self.resync(known)).await.inspect_err(|_| self.leave())?;
+        }
+        // It comes last, so that a client that loses its connection before has nothing wrong to keep.
+        // Clients that have not asked get it, too: Thunderbird uses CONDSTORE only once it has seen this code.
+        if self.offers_condstore() {
+            self.write_highest_modseq();
+        }
+        Ok(())
+    }
+}

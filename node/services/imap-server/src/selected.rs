@@ -1,0 +1,322 @@
+//! The selected mailbox: the view that the client has been shown, and news of what others do to it.
+//!
+//! Invariants
+//! - The feed began before the view was opened, so that no change falls between them.
+//! - A look that failed is made up for: `stale` stays set until one succeeds.
+
+use bytes::BytesMut;
+use imap_wire::response::{self, Code, FetchReply, Status};
+use imap_wire::{NumberRanges, Numbering};
+use mail_model::{FlagSet, MailboxId, MailboxName, ModSeq, SeqNum, SystemFlags, Uid};
+use mail_session::channel::Channel;
+use mailstore::Account;
+use mailstore::front::{
+    AccountFeed, Expunges, FeedNews, Freshness, MailboxView, SelectMode, Update, Updates, ViewEntry,
+};
+use mailstore::limits::KEYWORDS_PER_MAILBOX;
+use node_base::time_zone::ClusterZone;
+
+use super::condstore::Tracking;
+use super::error::{End, Failure};
+use super::rows::modseqs;
+use super::selection::{positions_in, ranges_of, seq_at};
+
+/// See the module.
+pub(super) struct Selected {
+    pub(super) view: MailboxView,
+    /// How the client hears of changes.
+    pub(super) tracking: Tracking,
+    /// Whether the client has enabled IMAP4rev2.
+    pub(super) is_rev2: bool,
+    /// Whether every FETCH of changed flags has the UID.
+    pub(super) names_uids: bool,
+    /// Messages from this UID on are new for NOTIFY.
+    pub(super) unfetched_from: u64,
+    /// The UIDs of `$`. Those that have left the view do not count.
+    pub(super) saved: NumberRanges,
+    /// For SAVEDATE and WITHIN.
+    pub(super) zone: ClusterZone,
+    feed: AccountFeed,
+    /// Something happened that the view may not have.
+    stale: bool,
+    /// Expunges may be held back.
+    owes_expunges: bool,
+    /// UIDs of which the client may assume other flags than they have, since its STORE.
+    owed_flags: NumberRanges,
+}
+
+/// What may be told, and how.
+#[derive(Clone, Copy, Debug, PartialEq, Eq)]
+pub(super) struct Telling {
+    pub(super) expunges: Expunges,
+    /// Whether FETCH has the UID, as in answers to UID commands (RFC 3501, section 6.4.8).
+    pub(super) uids: bool,
+    /// Whether changes of flags are told at all.
+    pub(super) flags: bool,
+}
+
+impl Telling {
+    /// Everything.
+    pub(super) const ALL: Self = Self {
+        expunges: Expunges::Tell,
+        uids: false,
+        flags: true,
+    };
+    /// Everything but expunges.
+    pub(super) const NO_EXPUNGES: Self = Self {
+        expunges: Expunges::HoldBack,
+        uids: false,
+        flags: true,
+    };
+    /// Everything, under UIDs.
+    pub(super) const ALL_BY_UID: Self = Self {
+        expunges: Expunges::Tell,
+        uids: true,
+        flags: true,
+    };
+
+    /// During FETCH, STORE and SEARCH, or their forms with UID (RFC 3501, section 7.4.1).
+    pub(super) fn during(numbering: Numbering) -> Self {
+        match numbering {
+            Numbering::Sequence => Self::NO_EXPUNGES,
+            Numbering::Uid => Self::ALL_BY_UID,
+        }
+    }
+}
+
+impl Selected {
+    /// Opens a mailbox.
+    pub(super) async fn open(
+        account: &Account,
+        name: MailboxName,
+        mode: SelectMode,
+        zone: ClusterZone,
+        is_rev2: bool,
+    ) -> Result<Self, Failure> {
+        let feed = account.follow();
+        let view = if is_rev2 {
+            account.select_without_recent(name, mode).await?
+        } else {
+            account.select(name, mode).await?
+        };
+        Ok(Self {
+            unfetched_from: view.uid_next(),
+            view,
+            tracking: Tracking::Off,
+            is_rev2,
+            names_uids: is_rev2,
+            saved: NumberRanges::default(),
+            zone,
+            feed,
+            stale: false,
+            owes_expunges: false,
+            owed_flags: NumberRanges::default(),
+        })
+    }
+
+    pub(super) fn enable_rev2(&mut self) {
+        (self.is_rev2, self.names_uids) = (true, true);
+        self.view.forget_recent();
+    }
+
+    pub(super) fn track(&mut self, tracking: Tracking) {
+        self.tracking = tracking;
+        if tracking != Tracking::Off {
+            self.view.tell_modseqs();
+        }
+    }
+
+    /// Whether flags and messages may be changed.
+    pub(super) fn is_writable(&self) -> bool {
+        self.view.mode() == SelectMode::ReadWrite
+    }
+
+    /// Whether there may be something to tell.
+    pub(super) fn has_news(&mut self, telling: Telling) -> bool {
+        while let Some(news) = self.feed.try_next() {
+            self.stale |= self.concerns(&news);
+        }
+        self.stale || !self.owed_flags.is_empty() || (self.owes_expunges && telling.expunges == Expunges::Tell)
+    }
+
+    /// This session itself changed a mailbox: if it is this one, there is something to tell, whether or not the feed has
+    /// it already.
+    pub(super) fn changed(&mut self, mailbox: MailboxId) {
+        self.stale |= mailbox == self.view.mailbox();
+    }
+
+    /// The flags of these messages go out with the next news, even if the view finds no change in them.
+    pub(super) fn owe_flags(&mut self, uids: impl Iterator<Item = Uid>) {
+        let more = uids.map(|uid| uid.get()..=uid.get());
+        self.owed_flags = self.owed_flags.iter().chain(more).collect();
+    }
+
+    /// Waits until there may be something to tell. Cancel safe.
+    pub(super) async fn news(&mut self, telling: Telling) {
+        while !self.has_news(telling) {
+            match self.feed.next().await {
+                Some(news) => self.stale |= self.concerns(&news),
+                // The node shuts down, and says so in another way.
+                None => std::future::pending().await,
+            }
+        }
+    }
+
+    fn concerns(&self, news: &FeedNews) -> bool {
+        match news {
+            FeedNews::Anything => true,
+            FeedNews::Changed(event) => {
+                event.mailboxes.contains(&self.view.mailbox()) && event.modseq > self.view.known()
+            }
+        }
+    }
+
+    /// Brings the view up to date; what it returns is to be told.
+    pub(super) async fn sync(&mut self, freshness: Freshness, expunges: Expunges) -> Result<Updates, Failure> {
+        self.stale = true;
+        let updates = self
+            .view
+            .sync(freshness, expunges)
+            .await
+            .map_err(Failure::of_selected)?;
+        self.stale = false;
+        self.owes_expunges = expunges == Expunges::HoldBack;
+        Ok(updates)
+    }
+
+    /// Brings the view up to date and tells the client.
+    pub(super) async fn tell(
+        &mut self,
+        channel: &mut Channel,
+        freshness: Freshness,
+        telling: Telling,
+    ) -> Result<(), Failure> {
+        let updates = self.sync(freshness, telling.expunges).await?;
+        // Boxed, so that an idle session does not hold the room for it.
+        Box::pin(self.send(channel, &updates, telling)).await?;
+        if !self.owed_flags.is_empty() {
+            Box::pin(self.send_owed_flags(channel, telling.uids)).await?;
+        }
+        Ok(())
+    }
+
+    async fn send_owed_flags(&mut self, channel: &mut Channel, uids: bool) -> Result<(), Failure> {
+        let positions = positions_in(self.view.entries(), Numbering::Uid, &self.owed_flags);
+        if self.tracking == Tracking::Off {
+            for at in positions {
+                self.write_flags_of(&mut channel.out, seq_at(at), uids, None);
+                channel.relieve().await?;
+            }
+        } else {
+            self.send_flags_with_modseqs(channel, &positions).await?;
+        }
+        self.owed_flags = NumberRanges::default();
+        Ok(())
+    }
+
+    /// FETCH of the flags at `positions`, which ascend, for a client of CONDSTORE.
+    pub(super) async fn send_flags_with_modseqs(
+        &self,
+        channel: &mut Channel,
+        positions: &[usize],
+    ) -> Result<(), Failure> {
+        for (at, modseq) in modseqs(&self.view, positions).await? {
+            self.write_flags_of(&mut channel.out, seq_at(at), true, Some(modseq));
+            channel.relieve().await?;
+        }
+        Ok(())
+    }
+
+    /// Writes updates, and sends them whenever the buffer is full.
+    pub(super) async fn send(&self, channel: &mut Channel, updates: &Updates, telling: Telling) -> Result<(), Failure> {
+        if self.tracking == Tracking::Qresync {
+            send_vanished(channel, false, &ranges_of(updates.vanished().map(Uid::get))).await?;
+        }
+        for update in updates.iter() {
+            match update {
+                Update::Expunged(_) if self.tracking == Tracking::Qresync => {}
+                Update::Flags(_) if !telling.flags => {}
+                Update::Flags(seq) if self.tracking != Tracking::Off => {
+                    let modseq = self.view.entry(seq).and_then(|entry| updates.modseq_of(entry.uid));
+                    self.write_flags_of(&mut channel.out, seq, true, modseq);
+                }
+                _ => self.write(&mut channel.out, &update, telling.uids),
+            }
+            channel.relieve().await?;
+        }
+        Ok(())
+    }
+
+    /// The same where a failure must not take back what is done: what cannot be read now is told later.
+    pub(super) async fn tell_soon(&mut self, channel: &mut Channel, telling: Telling) -> Result<(), End> {
+        self.tell(channel, Freshness::Seen, telling)
+            .await
+            .or_else(Failure::put_off)
+    }
+
+    /// Writes one update as RFC 3501 has it.
+    pub(super) fn write(&self, out: &mut BytesMut, update: &Update, uids: bool) {
+        match update {
+            Update::Expunged(seq) => response::write_expunge(out, *seq),
+            Update::Exists(messages) => response::write_exists(out, *messages),
+            Update::Recent(messages) => response::write_recent(out, *messages),
+            Update::Keywords => self.write_flags(out),
+            Update::Flags(seq) => self.write_flags_of(out, *seq, uids, None),
+        }
+    }
+
+    /// FETCH of the flags of one message.
+    pub(super) fn write_flags_of(&self, out: &mut BytesMut, seq: SeqNum, uids: bool, modseq: Option<ModSeq>) {
+        let Some(entry) = self.view.entry(seq) else { return };
+        let mut reply = FetchReply::begin(out, seq);
+        if uids || self.names_uids {
+            reply.uid(out, entry.uid);
+        }
+        reply.flags(out, &self.flags_of(entry), self.view.is_recent(entry.uid));
+        if let Some(modseq) = modseq {
+            reply.modseq(out, modseq);
+        }
+        reply.finish(out);
+    }
+
+    /// FLAGS and PERMANENTFLAGS.
+    pub(super) fn write_flags(&self, out: &mut BytesMut) {
+        let keywords = self.view.keywords();
+        let mut flags = FlagSet::from(
+            SystemFlags::NAMED
+                .iter()
+                .fold(SystemFlags::NONE, |all, (flag, _)| all | *flag),
+        );
+        flags.keywords = keywords.to_vec();
+        response::write_flags(out, &flags);
+        let (flags, more, text) = if self.is_writable() {
+            (flags, keywords.len() < KEYWORDS_PER_MAILBOX, "flags that are kept")
+        } else {
+            (FlagSet::default(), false, "nothing can be changed")
+        };
+        let code = Code::PermanentFlags { flags: &flags, more };
+        response::write_untagged(out, Status::Ok, Some(&code), text);
+    }
+
+    /// The flags of a message, keywords by name.
+    pub(super) fn flags_of(&self, entry: ViewEntry<'_>) -> FlagSet {
+        let known = self.view.keywords();
+        FlagSet {
+            system: entry.flags,
+            keywords: entry
+                .keywords
+                .iter()
+                .filter_map(|number| known.get(number).cloned())
+                .collect(),
+        }
+    }
+}
+
+/// Sends VANISHED, in as many lines as it takes.
+pub(super) async fn send_vanished(channel: &mut Channel, earlier: bool, uids: &NumberRanges) -> Result<(), Failure> {
+    let mut ranges = uids.iter();
+    while response::write_vanished(&mut channel.out, earlier, &mut ranges) {
+        channel.relieve().await?;
+    }
+    Ok(())
+}

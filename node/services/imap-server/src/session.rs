@@ -1,0 +1,405 @@
+//! The loop of a session: wait, take events from the wire machine, do what each asks for, answer.
+//!
+//! Invariants
+//! - A command is answered before the next one is looked at, so pipelined commands take effect in order.
+//! - [`Session::complete`] alone sends tagged replies.
+//! - The machine's state and `account` and `selected` agree: with an account it is authenticated, with a mailbox selected.
+
+use std::future::pending;
+use std::sync::Arc;
+
+use bytes::BytesMut;
+use imap_wire::command::Tagged;
+use imap_wire::limits::{AUTOLOGOUT, AUTOLOGOUT_BEFORE_LOGIN, AppendLimit};
+use imap_wire::response::{self, Code, Status};
+use imap_wire::{Command, Event, ImapServer, NumberRanges, Numbering, Rejected, SessionState, Tag};
+use mail_session::channel::{Channel, Heard, Pace};
+use mail_session::sasl::Exchange;
+use mailstore::Account;
+use mailstore::front::Freshness;
+use net::budget::Reached;
+use net::connection::Connection;
+use tokio::time::{Instant, sleep_until};
+
+use super::append::Incoming;
+use super::condstore::Tracking;
+use super::error::{End, Failure};
+use super::fetch::Checkpoints;
+use super::limits::{
+    LOGIN_WITHIN, OUTPUT_KEEP_BYTES, READ_BYTES_IDLE, READ_BYTES_QUIET, SENT_IN_PLACE_BYTES, TLS_HANDSHAKE_WITHIN,
+};
+use super::notify::Notifying;
+use super::outcome::{CommandResult, Done};
+use super::selected::{Selected, Telling};
+use crate::ImapContext;
+
+static PACE: Pace = Pace {
+    output_keep_bytes: OUTPUT_KEEP_BYTES,
+    sent_in_place_bytes: SENT_IN_PLACE_BYTES,
+    read_bytes_quiet: READ_BYTES_QUIET,
+    close_within: TLS_HANDSHAKE_WITHIN,
+    // Who idles may do so for ever, as some clients do.
+    connection_within: None,
+};
+
+/// See the module.
+pub(super) struct Session {
+    pub(super) channel: Channel,
+    pub(super) machine: ImapServer,
+    pub(super) context: Arc<ImapContext>,
+    /// Whose session it is, after log-in.
+    pub(super) account: Option<Account>,
+    /// Boxed, since the future of a session has room for the session twice.
+    pub(super) selected: Option<Box<Selected>>,
+    pub(super) doing: Doing,
+    pub(super) tracking: Tracking,
+    /// Whether the client has enabled IMAP4rev2.
+    pub(super) is_rev2: bool,
+    /// `None` until the first NOTIFY.
+    pub(super) notifying: Option<Box<Notifying>>,
+    /// Where BINARY can go on in the part that it has decoded last.
+    pub(super) checkpoints: Checkpoints,
+    /// When to look again for news that could not be read.
+    pub(super) retry: Option<Instant>,
+    /// Wrong passwords so far.
+    pub(super) login_failures: u32,
+    /// When the session ends unless the client says something.
+    deadline: Instant,
+    login_by: Instant,
+}
+
+/// What takes more than one event.
+pub(super) enum Doing {
+    Nothing,
+    /// AUTHENTICATE, between its lines.
+    Exchange(Tag, Exchange),
+    /// APPEND, while its messages come.
+    Append(Box<Incoming>),
+    /// IDLE.
+    Idle {
+        /// When the client is to be sent something.
+        keep_alive: Instant,
+    },
+}
+
+/// What a session waited for.
+enum Action {
+    Heard(Heard),
+    News,
+    KeepAlive,
+    Timeout,
+}
+
+impl Session {
+    pub(super) fn new(connection: Connection, context: Arc<ImapContext>) -> Self {
+        let append_limit = AppendLimit(context.session.settings.message_bytes_max);
+        let stopping = context.session.stopping.clone();
+        Self {
+            channel: Channel::new(connection, &PACE, stopping),
+            machine: ImapServer::new(append_limit),
+            context,
+            account: None,
+            selected: None,
+            doing: Doing::Nothing,
+            tracking: Tracking::Off,
+            is_rev2: false,
+            notifying: None,
+            checkpoints: Checkpoints::default(),
+            retry: None,
+            login_failures: 0,
+            deadline: Instant::now() + AUTOLOGOUT_BEFORE_LOGIN,
+            login_by: Instant::now() + LOGIN_WITHIN,
+        }
+    }
+
+    /// From the greeting to the good-bye.
+    pub(super) async fn run(mut self) {
+        self.greet();
+        let end = loop {
+            if let Err(end) = self.step().await {
+                break end;
+            }
+        };
+        if let End::Bye(code, text) = &end {
+            response::write_bye(&mut self.channel.out, code.as_ref(), text);
+            self.channel.close().await;
+        }
+        self.abandon().await;
+    }
+
+    fn greet(&mut self) {
+        let code = Code::Capability(self.capabilities());
+        let text = format!("{} Holdfast is ready", self.context.session.settings.host);
+        response::write_greeting(&mut self.channel.out, Some(&code), &text);
+    }
+
+    /// Does everything that has come, then waits for more.
+    async fn step(&mut self) -> Result<(), End> {
+        while let Some(event) = self.machine.poll() {
+            self.channel.check()?;
+            self.on_event(event).await?;
+            self.renew_deadline();
+            self.channel.relieve().await?;
+        }
+        self.channel.flush().await?;
+        match self.wait().await? {
+            Action::Heard(Heard::Client(input)) => {
+                self.machine.handle_input(&input);
+                Ok(())
+            }
+            Action::Heard(Heard::Halt(halt)) => Err(halt.into()),
+            // Who idles may do so for ever, as some clients do; one that is gone takes nothing of what it is sent.
+            Action::News => {
+                if matches!(self.doing, Doing::Idle { .. }) {
+                    self.renew_deadline();
+                }
+                Box::pin(self.on_news()).await
+            }
+            Action::KeepAlive => {
+                self.renew_deadline();
+                self.keep_alive();
+                Ok(())
+            }
+            Action::Timeout if matches!(self.doing, Doing::Append(_)) => {
+                let client = self.channel.connection.peer().ip();
+                self.context.session.refusals.report(Reached::UploadTime, client);
+                Err(End::Bye(None, "the message arrives too slowly".into()))
+            }
+            Action::Timeout => Err(End::Bye(None, "no command for too long".into())),
+        }
+    }
+
+    /// Everything has to be sent before. Cancel safe in all its parts.
+    async fn wait(&mut self) -> Result<Action, End> {
+        let keep_alive_at = match self.doing {
+            Doing::Idle { keep_alive } => Some(keep_alive),
+            _ => None,
+        };
+        // Most sessions idle for hours, so they hold no buffers meanwhile.
+        let mut bytes_max = usize::MAX;
+        if keep_alive_at.is_some() {
+            self.channel.out = BytesMut::new();
+            bytes_max = READ_BYTES_IDLE;
+        }
+        let wake = self.wake();
+        let watch = self.notifying.as_deref_mut().and_then(Notifying::watch);
+        let selected = self.selected.as_deref_mut();
+        let keep_alive = async {
+            match keep_alive_at {
+                Some(at) => sleep_until(at).await,
+                None => pending().await,
+            }
+        };
+        tokio::select! {
+            // A client that talks without pause does not hold up the end.
+            biased;
+            heard = self.channel.hear(bytes_max) => Ok(Action::Heard(heard?)),
+            () = wake.wait(selected, watch) => Ok(Action::News),
+            () = sleep_until(self.deadline) => Ok(Action::Timeout),
+            () = keep_alive => Ok(Action::KeepAlive),
+        }
+    }
+
+    fn renew_deadline(&mut self) {
+        let deadline = match self.account {
+            Some(_) => Instant::now() + AUTOLOGOUT,
+            None => self.login_by.min(Instant::now() + AUTOLOGOUT_BEFORE_LOGIN),
+        };
+        self.deadline = match &self.doing {
+            Doing::Append(incoming) => deadline.min(incoming.ends_at()),
+            _ => deadline,
+        };
+    }
+
+    async fn on_event(&mut self, event: Event) -> Result<(), End> {
+        match event {
+            // Boxed, so that a session that waits does not hold the room of the largest command.
+            Event::Command(command) => Box::pin(self.on_command(command)).await,
+            Event::Continue => {
+                response::write_continuation(&mut self.channel.out, "go on");
+                Ok(self.channel.flush().await?)
+            }
+            Event::Append(append) => Box::pin(self.append_offered(*append)).await,
+            Event::AppendNext { tag, message } => Box::pin(self.append_next(&tag, message)).await,
+            Event::AppendChunk(octets) => {
+                self.append_octets(&octets).await;
+                Ok(())
+            }
+            Event::AppendEnd { tag } => {
+                let outcome = Box::pin(self.append_end()).await;
+                Box::pin(self.end_command(&tag, outcome, Some(Telling::ALL))).await
+            }
+            Event::Rejected(rejected) => {
+                self.on_rejected(&rejected).await;
+                Ok(())
+            }
+            Event::AuthLine(line) => Box::pin(self.auth_line(line)).await,
+            Event::IdleDone { tag } => {
+                self.doing = Doing::Nothing;
+                self.complete(&tag, Ok(Done::new("no longer idle")))
+            }
+            Event::Fatal { text } => Err(End::Bye(None, text.into())),
+        }
+    }
+
+    /// A command that the machine refuses; with it goes what was under way under its tag.
+    async fn on_rejected(&mut self, rejected: &Rejected) {
+        if rejected.refusal.closes_mailbox {
+            self.leave_for_next();
+        }
+        response::write_rejected(&mut self.channel.out, rejected);
+        if let Some(selected) = self.selected.as_mut().filter(|_| rejected.refusal.empties_saved) {
+            selected.saved = NumberRanges::default();
+        }
+        self.abandon().await;
+    }
+
+    /// Drops what is under way; the bytes of messages that were not appended are freed.
+    async fn abandon(&mut self) {
+        if let Doing::Append(incoming) = std::mem::replace(&mut self.doing, Doing::Nothing) {
+            Box::pin(incoming.abort()).await;
+        }
+    }
+
+    async fn on_command(&mut self, Tagged { tag, command }: Tagged) -> Result<(), End> {
+        let telling = telling_after(&command, self.tracking);
+        let own = self.foresee(&command);
+        let outcome = self.execute(&tag, command).await;
+        if let (Some(own), Ok(_)) = (own, &outcome) {
+            self.note_own(own);
+        }
+        match outcome.transpose() {
+            Some(outcome) => self.end_command(&tag, outcome, telling).await,
+            // IDLE and AUTHENTICATE go on with the next line.
+            None => Ok(()),
+        }
+    }
+
+    /// Runs a command; `None` when its answer comes with a later event.
+    async fn execute(&mut self, tag: &Tag, command: Command) -> Result<Option<Done>, Failure> {
+        self.track_for(&command)?;
+        let _turn = self.turn_if(self.is_bulk(&command)).await?;
+        let done = match command {
+            Command::Authenticate(command) => return self.authenticate(tag, command).await,
+            Command::Idle => return self.idle(tag).await.map(|()| None),
+            Command::Logout => return self.logout(tag).await,
+            Command::StartTls => return self.start_tls(tag).await.map(|()| None),
+            Command::Compress => return self.compress(tag).await.map(|()| None),
+            Command::Capability => self.capability(),
+            Command::Noop | Command::Check => self.noop().await,
+            Command::Login(command) => self.login(command).await,
+            Command::Select(command) => self.select(command).await,
+            Command::Examine(command) => self.examine(command).await,
+            Command::Create(name, uses) => self.create(name, uses).await,
+            Command::Delete(name) => self.delete(name).await,
+            Command::Rename(command) => self.rename(command).await,
+            Command::Subscribe(name) => self.subscribe(name).await,
+            Command::Unsubscribe(name) => self.unsubscribe(name).await,
+            Command::List(command) => self.list(command).await,
+            Command::Lsub(target) => self.lsub(target).await,
+            Command::Status(command) => self.status(command).await,
+            Command::Close => self.close().await,
+            Command::Unselect => self.unselect(),
+            Command::Expunge => self.expunge(None).await,
+            Command::UidExpunge(set) => self.expunge(Some(&set)).await,
+            Command::Search(command) => self.search(tag, command).await,
+            Command::Sort(command) => Box::pin(self.sort(tag, command)).await,
+            Command::Thread(command) => Box::pin(self.thread(command)).await,
+            Command::Quota(command) => self.quota(command).await,
+            Command::GetMetadata(command) => self.get_metadata(command).await,
+            Command::SetMetadata(command) => self.set_metadata(command).await,
+            Command::Notify(command) => Box::pin(self.notify(*command)).await,
+            Command::Fetch(command) => self.fetch(command).await,
+            Command::Store(command) => self.store(command).await,
+            Command::Copy(command) => self.copy(command).await,
+            Command::Move(command) => self.move_messages(command).await,
+            Command::Enable(command) => self.enable(command),
+            Command::Namespace => self.namespace(),
+            Command::Id(pairs) => self.id(&pairs),
+        };
+        done.map(Some)
+    }
+
+    /// Tells what else has happened, if that may be told now, and answers.
+    pub(super) async fn end_command(
+        &mut self,
+        tag: &Tag,
+        mut outcome: CommandResult,
+        telling: Option<Telling>,
+    ) -> Result<(), End> {
+        let told = match (&outcome, telling) {
+            (Err(Failure::End(_)), _) | (_, None) => Ok(()),
+            (_, Some(telling)) => self.tell_news(telling, outcome.as_ref().ok()).await,
+        };
+        self.lower_highest_modseq(&mut outcome);
+        self.complete(tag, outcome)?;
+        told
+    }
+
+    /// Tells the client what others did to the selected mailbox. What cannot be read now is told later.
+    async fn tell_news(&mut self, telling: Telling, done: Option<&Done>) -> Result<(), End> {
+        let Some(selected) = &self.selected else {
+            return Ok(());
+        };
+        let validity = selected.view.selected().info.uid_validity;
+        let own = done.map_or(&[][..], |done| done.code.added_to(validity));
+        let told = self.tell_selected(Freshness::Seen, telling, own).await;
+        told.or_else(Failure::put_off)
+    }
+
+    /// The one function that answers a command (DESIGN P1): OK for what is committed and applied, NO or BAD for what has
+    /// not happened. For what is uncertain there is no answer, but an end.
+    pub(super) fn complete(&mut self, tag: &Tag, outcome: CommandResult) -> Result<(), End> {
+        let out = &mut self.channel.out;
+        match outcome {
+            Ok(done) => response::write_tagged(out, tag, Status::Ok, done.code.code().as_ref(), done.text),
+            Err(failure) => {
+                let (status, code, text) = failure.into_reply()?;
+                response::write_tagged(out, tag, status, code.as_ref(), &text);
+            }
+        }
+        Ok(())
+    }
+
+    /// The account; commands that need it come after log-in only.
+    pub(super) fn account(&self) -> Result<&Account, Failure> {
+        self.account.as_ref().ok_or(Failure::Bad("log in first"))
+    }
+
+    /// The mailbox; commands that need it come after SELECT only.
+    pub(super) fn selected(&self) -> Result<&Selected, Failure> {
+        self.selected.as_deref().ok_or(Failure::Bad("no mailbox is selected"))
+    }
+
+    /// Leaves the selected mailbox, if there is one.
+    pub(super) fn leave(&mut self) {
+        if self.selected.take().is_some() {
+            self.machine.set_state(SessionState::Authenticated);
+        }
+    }
+}
+
+/// What may be told before the answer to a command (RFC 3501, section 7.4.1); `None` before those that change the state
+/// of the connection, and where it would be lost.
+fn telling_after(command: &Command, tracking: Tracking) -> Option<Telling> {
+    if let Some(search) = command.search() {
+        // RFC 7162, section 3.2.10.2.
+        let keeps_numbers = tracking == Tracking::Qresync && search.key.has_sequence_numbers();
+        return Some(if keeps_numbers {
+            Telling::NO_EXPUNGES
+        } else {
+            Telling::during(search.numbering)
+        });
+    }
+    match command {
+        Command::Fetch(fetch) => Some(Telling::during(fetch.numbering)),
+        Command::Store(store) => Some(Telling::during(store.numbering)),
+        Command::Copy(copy) | Command::Move(copy) if copy.numbering == Numbering::Uid => Some(Telling::ALL_BY_UID),
+        Command::UidExpunge(_) => Some(Telling::ALL_BY_UID),
+        // Programs that look at one mailbox while another is selected pass over what they are told of that one then, for good.
+        Command::Status(_) => None,
+        Command::List(list) if !list.options.status.is_empty() => None,
+        Command::StartTls | Command::Authenticate(_) | Command::Login(_) | Command::Logout => None,
+        _ => Some(Telling::ALL),
+    }
+}

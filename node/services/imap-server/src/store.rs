@@ -1,0 +1,220 @@
+//! STORE (RFC 3501, section 6.4.6). With `.SILENT` the client is not told what it did itself; where the flags came out
+//! otherwise, because somebody else changed them too, it is.
+//!
+//! A client of CONDSTORE is told every change, since it needs the new MODSEQ (RFC 7162, section 3.1.3).
+
+use imap_wire::Numbering;
+use imap_wire::command::{Store, StoreAction};
+use mail_model::{Keyword, ModSeq, SystemFlags, Uid};
+use mail_session::channel::Channel;
+use mailstore::command::StoreMode;
+use mailstore::front::{Freshness, MailboxView, MessageList, Update, Updates, ViewEntry};
+use mailstore::record::KeywordBits;
+
+use super::condstore::Tracking;
+use super::error::{End, Failure};
+use super::limits::MESSAGES_PER_TURN;
+use super::outcome::{CommandResult, Done, DoneCode};
+use super::selected::{Selected, Telling};
+use super::selection::{numbers, positions, uids};
+use super::session::Session;
+
+impl Session {
+    pub(super) async fn store(&mut self, mut command: Store) -> CommandResult {
+        let selected = self.selected.as_mut().ok_or(Failure::Bad("no mailbox is selected"))?;
+        if !selected.is_writable() {
+            return Err(Failure::read_only());
+        }
+        let view = &selected.view;
+        let uids = uids(view, &positions(selected, command.numbering, &command.set)?);
+        let telling = Telling::during(command.numbering);
+        if let Some(since) = command.unchanged_since {
+            return Box::pin(self.store_unchanged(command, &uids, since)).await;
+        }
+        // Mail programs often store what is there already. Confirming that is much cheaper than an entry in the log.
+        if changes_nothing(&command, view, &uids) {
+            selected.tell(&mut self.channel, Freshness::Latest, telling).await?;
+            if changes_nothing(&command, &selected.view, &uids) {
+                self.tell_stored(&command, &Updates::default(), &uids, &MessageList::default())
+                    .await?;
+                return Ok(self.stored(&command, &uids));
+            }
+            // The client has just been told other flags, so it has to hear the result.
+            command.silent = false;
+        }
+        let view = &selected.view;
+        let before = view.entries().clone();
+        let mode = mode_of(command.action);
+        let stored = view
+            .account()
+            .store_flags(view.mailbox(), &uids, mode, &command.flags)
+            .await;
+        stored.map_err(Failure::of_selected)?;
+        self.tell_result(&command, &uids, &before).await?;
+        Ok(self.stored(&command, &uids))
+    }
+
+    /// The group decides, since the view may be behind. Every named message is told, with `.SILENT` too.
+    async fn store_unchanged(&mut self, mut command: Store, uids: &[Uid], since: ModSeq) -> CommandResult {
+        let (view, mode) = (&self.selected()?.view, mode_of(command.action));
+        let stored = view
+            .account()
+            .store_unchanged(view.mailbox(), uids, mode, &command.flags, since);
+        let modified = stored.await.map_err(Failure::of_selected)?;
+        let positions: Vec<_> = modified.iter().filter_map(|uid| view.entries().position(uid)).collect();
+        let modified = numbers(view, command.numbering, &positions);
+        command.silent = false;
+        self.tell_result(&command, uids, &MessageList::default()).await?;
+        if modified.is_empty() {
+            return Ok(self.stored(&command, uids));
+        }
+        Ok(Done::with(
+            DoneCode::Modified(modified),
+            "some of the messages have changed",
+        ))
+    }
+
+    /// The flags are stored. What cannot be read of them now is told later.
+    async fn tell_result(&mut self, command: &Store, uids: &[Uid], before: &MessageList) -> Result<(), End> {
+        let Some(selected) = &mut self.selected else {
+            return Ok(());
+        };
+        let told = match selected
+            .sync(Freshness::Seen, Telling::during(command.numbering).expunges)
+            .await
+        {
+            Ok(updates) => self.tell_stored(command, &updates, uids, before).await,
+            Err(failure) => Err(failure),
+        };
+        if let Some(selected) = &mut self.selected {
+            if told.is_err() {
+                selected.owe_flags(uids.iter().copied());
+            } else if command.silent {
+                let undone = undone(command, &selected.view, uids, before);
+                selected.owe_flags(undone.into_iter());
+            }
+        }
+        told.or_else(Failure::put_off)
+    }
+
+    async fn tell_stored(
+        &mut self,
+        command: &Store,
+        updates: &Updates,
+        uids: &[Uid],
+        before: &MessageList,
+    ) -> Result<(), Failure> {
+        let Some(selected) = &self.selected else { return Ok(()) };
+        if selected.tracking != Tracking::Off {
+            let asked = if command.silent { &[] } else { uids };
+            return Box::pin(tell_with_modseqs(selected, &mut self.channel, updates, asked)).await;
+        }
+        let by_uid = command.numbering == Numbering::Uid;
+        for update in updates.iter() {
+            let is_told_otherwise = match update {
+                Update::Flags(seq) => selected.view.entry(seq).is_some_and(|after| {
+                    let is_foreseen = || {
+                        let before = before.position(after.uid).and_then(|at| before.get(at));
+                        before.is_some_and(|before| is_expected(command, before, after, selected.view.keywords()))
+                    };
+                    uids.binary_search(&after.uid).is_ok() && (!command.silent || is_foreseen())
+                }),
+                _ => false,
+            };
+            if !is_told_otherwise {
+                selected.write(&mut self.channel.out, &update, by_uid);
+                self.channel.relieve().await?;
+            }
+        }
+        if !command.silent {
+            let view = &selected.view;
+            let there = uids.iter().filter(|uid| !view.is_held_back(**uid));
+            for seq in there.filter_map(|uid| view.seq_of(*uid)) {
+                selected.write_flags_of(&mut self.channel.out, seq, by_uid, None);
+                self.channel.relieve().await?;
+            }
+        }
+        Ok(())
+    }
+
+    /// Messages that were expunged meanwhile have no flags any more, and that is no error. RFC 2180, section 4.2.3, suggests NO,
+    /// but the other messages have their flags, and mail programs show a NO as a failure.
+    fn stored(&self, command: &Store, uids: &[Uid]) -> Done {
+        let is_gone = |selected: &Selected| uids.iter().any(|uid| selected.view.is_held_back(*uid));
+        if command.numbering == Numbering::Sequence && self.selected.as_deref().is_some_and(is_gone) {
+            Done::with(DoneCode::ExpungeIssued, "stored")
+        } else {
+            Done::new("stored")
+        }
+    }
+}
+
+/// Sends the updates, and then those of `asked` that have none.
+async fn tell_with_modseqs(
+    selected: &Selected,
+    channel: &mut Channel,
+    updates: &Updates,
+    asked: &[Uid],
+) -> Result<(), Failure> {
+    selected.send(channel, updates, Telling::ALL_BY_UID).await?;
+    let view = &selected.view;
+    let untold = asked
+        .iter()
+        .filter(|uid| updates.modseq_of(**uid).is_none() && !view.is_held_back(**uid));
+    let positions: Vec<_> = untold.filter_map(|uid| view.entries().position(*uid)).collect();
+    selected.send_flags_with_modseqs(channel, &positions).await
+}
+
+/// The messages whose flags somebody has changed back since the STORE. The view finds no change in them, but the client of a silent
+/// STORE assumes one (RFC 3501, section 6.4.6).
+fn undone(command: &Store, view: &MailboxView, uids: &[Uid], before: &MessageList) -> Vec<Uid> {
+    let is_undone = |uid: &Uid| {
+        let (before, after) = (before.get(before.position(*uid)?)?, view.entry(view.seq_of(*uid)?)?);
+        let is_same = (before.flags, before.keywords) == (after.flags, after.keywords);
+        Some(is_same && !view.is_held_back(*uid) && !is_expected(command, before, after, view.keywords()))
+    };
+    uids.iter()
+        .copied()
+        .filter(|uid| is_undone(uid) == Some(true))
+        .collect()
+}
+
+fn mode_of(action: StoreAction) -> StoreMode {
+    match action {
+        StoreAction::Replace => StoreMode::Replace,
+        StoreAction::Add => StoreMode::Add,
+        StoreAction::Remove => StoreMode::Remove,
+    }
+}
+
+/// Whether the messages have the flags already, as far as the view knows. Keywords are left to the group, which numbers them.
+fn changes_nothing(command: &Store, view: &MailboxView, uids: &[Uid]) -> bool {
+    let mut entries = uids.iter().filter_map(|uid| view.entry(view.seq_of(*uid)?));
+    uids.len() <= MESSAGES_PER_TURN
+        && command.flags.keywords.is_empty()
+        && entries.all(|entry| is_expected(command, entry, entry, &[]))
+}
+
+/// Whether the flags are what the command alone would have made of them.
+fn is_expected(command: &Store, before: ViewEntry<'_>, after: ViewEntry<'_>, known: &[Keyword]) -> bool {
+    let mut keywords = match command.action {
+        StoreAction::Replace => KeywordBits::default(),
+        StoreAction::Add | StoreAction::Remove => before.keywords.clone(),
+    };
+    let named = known
+        .iter()
+        .enumerate()
+        .filter(|(_, keyword)| command.flags.keywords.contains(keyword));
+    for (number, _) in named {
+        match command.action {
+            StoreAction::Remove => keywords.remove(number),
+            StoreAction::Replace | StoreAction::Add => keywords.insert(number),
+        }
+    }
+    let system: SystemFlags = match command.action {
+        StoreAction::Replace => command.flags.system,
+        StoreAction::Add => before.flags | command.flags.system,
+        StoreAction::Remove => before.flags.without(command.flags.system),
+    };
+    (system, &keywords) == (after.flags, after.keywords)
+}

@@ -1,0 +1,71 @@
+//! What the filters learn from a person's moves.
+
+use std::collections::HashMap;
+
+use node_testing::node_that_screens;
+use screening::filters::testing::{FakeSpamd, Mood, inbound_with};
+use screening::learning::Teacher;
+use screening::learning::limits::{ACCOUNT_LESSONS_MAX, LEARN_AFTER};
+use tokio::time::Instant;
+
+use super::harness::Client;
+
+#[tokio::test]
+async fn only_a_move_into_junk_or_out_of_it_teaches_and_only_later() {
+    let spamd = FakeSpamd::start(Mood::Well).await;
+    let node = node_that_screens(inbound_with(&[&spamd], &format!("learn_hosts = [{}]", spamd.host())), 1).await;
+    let (teacher, mut given) = (
+        Teacher(node.services.screening.clone(), node.services.directory.clone()),
+        HashMap::new(),
+    );
+    let mut client = Client::logged_in(&node.services).await;
+    for mailbox in ["Spam", "Trash/Old", "\"Deleted Items\""] {
+        client.command(&format!("CREATE {mailbox}")).await;
+    }
+    let cases = [
+        ("INBOX", "MOVE * Junk", "spam"),
+        ("Trash", "MOVE * Spam", "spam"),
+        ("Junk", "MOVE * INBOX", "ham"),
+        ("Junk", "COPY * Archive|STORE * +FLAGS (\\Deleted)|EXPUNGE", "ham"),
+        ("INBOX", "COPY * Junk|STORE * +FLAGS (\\Deleted)", "spam"),
+        (
+            "INBOX",
+            "MOVE * Junk|SELECT Junk|STORE * +FLAGS (\\Deleted)|EXPUNGE",
+            "spam",
+        ),
+        ("INBOX", "MOVE * Junk|SELECT Junk|MOVE * INBOX", "spam ham"),
+        ("Junk", "COPY * Archive", ""),
+        ("Junk", "MOVE * Trash", ""),
+        ("Junk", "MOVE * Trash/Old", ""),
+        ("Junk", "MOVE * \"Deleted Items\"", ""),
+        ("Junk", "MOVE * Spam", ""),
+        ("INBOX", "MOVE * Archive", ""),
+    ];
+    for (number, (from, commands, expected)) in cases.into_iter().enumerate() {
+        let (message, began) = (format!("Subject: {number}\r\n\r\ntext\r\n"), Instant::now());
+        client.append(from, message.as_bytes()).await;
+        for command in format!("SELECT {from}|{commands}").split('|') {
+            client.command(command).await;
+        }
+        teacher.round(began + LEARN_AFTER / 2, &mut given).await;
+        assert!(spamd.asked.lock().unwrap().is_empty());
+        teacher.round(Instant::now() + LEARN_AFTER, &mut given).await;
+        let asked = std::mem::take(&mut *spamd.asked.lock().unwrap());
+        assert!(asked.iter().all(|question| question.ends_with(&message)), "{asked:?}");
+        let classes = asked
+            .iter()
+            .flat_map(|question| question.lines().find_map(|line| line.strip_prefix("Message-class: ")));
+        assert_eq!(Vec::from_iter(classes).join(" "), expected, "{from}: {commands}");
+    }
+
+    given
+        .values_mut()
+        .for_each(|lessons| *lessons = ACCOUNT_LESSONS_MAX - 1);
+    client.command("MOVE 1:* Junk").await;
+    teacher.round(Instant::now() + LEARN_AFTER, &mut given).await;
+    assert_eq!(
+        spamd.asked.lock().unwrap().len(),
+        1,
+        "the account has taught enough for today"
+    );
+}

@@ -1,0 +1,21 @@
+//! A message that cannot be read: the command names it and goes on with the others.
+
+use imap_wire::response::{Code, Status, write_untagged};
+use mail_session::channel::{Channel, Gone};
+use mailstore::StoreError;
+use mailstore::front::MailboxView;
+
+/// Logs the message at `position`, and warns the client that the answer lacks it (RFC 9051, section 7.1.2).
+pub(super) async fn report(
+    channel: &mut Channel,
+    view: &MailboxView,
+    position: usize,
+    error: &StoreError,
+) -> Result<(), Gone> {
+    let uid = view.entries().get(position).map_or(0, |entry| entry.uid.get());
+    let account = view.account().id();
+    tracing::error!(%account, mailbox = %view.mailbox(), uid, %error, "failed to read a message");
+    let text = format!("the message with UID {uid} is damaged and cannot be read");
+    write_untagged(&mut channel.out, Status::No, Some(&Code::Corruption), &text);
+    channel.relieve().await
+}

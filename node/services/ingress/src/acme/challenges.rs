@@ -1,0 +1,53 @@
+//! Answers the challenges of the order that is under way.
+//!
+//! Invariant: a stranger's request reads memory only.
+
+use std::sync::Arc;
+
+use axum::Router;
+use axum::extract::{Path, State};
+use axum::http::StatusCode;
+use axum::routing::get;
+use directory::Challenge;
+use mail_model::Domain;
+
+use super::{Acme, Known};
+use crate::dns::Texts;
+
+/// The route of http-01 (RFC 8555 section 8.3).
+pub fn routes(acme: &Acme) -> Router {
+    let router = Router::new().route("/.well-known/acme-challenge/{token}", get(answer));
+    router.with_state(acme.clone())
+}
+
+async fn answer(State(acme): State<Acme>, Path(asked): Path<String>) -> Result<String, StatusCode> {
+    let found = acme.challenges().into_iter().find_map(|challenge| match challenge {
+        Challenge::Http { token, answer } if token == asked => Some(answer),
+        _ => None,
+    });
+    found.ok_or(StatusCode::NOT_FOUND)
+}
+
+impl Acme {
+    /// The records of dns-01 (RFC 8555 section 8.4), for the cluster's zone.
+    pub fn texts(&self) -> Texts {
+        self.texts.subscribe()
+    }
+
+    /// From now on this node answers the challenges in `known`, and no others.
+    pub(super) fn publish(&self, known: Arc<Known>) {
+        self.known.send_replace(Some(known));
+        let record = |challenge| match challenge {
+            Challenge::Dns { name, answer } => Some((Domain::new(&format!("_acme-challenge.{name}")).ok()?, answer)),
+            Challenge::Http { .. } => None,
+        };
+        self.texts
+            .send_replace(self.challenges().into_iter().filter_map(record).collect());
+    }
+
+    fn challenges(&self) -> Vec<Challenge> {
+        let known = self.known();
+        let order = known.as_ref().and_then(|known| known.orders.order.as_ref());
+        order.map(|order| order.challenges.clone()).unwrap_or_default()
+    }
+}

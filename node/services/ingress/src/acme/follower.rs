@@ -1,0 +1,144 @@
+//! The worker by which every node gets certificates and challenges from the directory.
+//!
+//! Invariant: a node says that it holds challenges only after it answers them.
+
+use std::path::PathBuf;
+use std::sync::Arc;
+
+use directory::{Directory, HoldChallenges, Read, SecretName};
+use mail_model::{GroupId, Level};
+use membership::context::NodeContext;
+use membership::keys::Wrappers;
+use net::certificate::ServiceCertificate;
+use node_base::clock::now_ms;
+use node_base::worker::Worker;
+use tokio::sync::Mutex;
+use tokio::task::spawn_blocking;
+use tokio::time::timeout;
+
+use super::kept::Kept;
+use super::limits::ORDERS_EVERY;
+use super::{Acme, Known};
+
+/// See the module.
+pub struct CertificateFollower {
+    local: Arc<NodeContext>,
+    acme: Acme,
+    certificate: Arc<ServiceCertificate>,
+    directory: Directory,
+    state_dir: PathBuf,
+    /// What this node shows.
+    kept: Mutex<Arc<Kept>>,
+}
+
+/// How the file is, beside what this node shows.
+#[derive(Clone, Copy, PartialEq, Eq)]
+enum Saved {
+    Yes,
+    No,
+    /// The last attempt has failed, and the log says so.
+    Failed,
+}
+
+impl Worker for CertificateFollower {
+    const NAME: &'static str = "certificates";
+
+    async fn work(&self) {
+        self.local.machines.reached(Level::ONE_NAME).await;
+        let (replicator, mut saved) = (&self.local.replicator, Saved::Yes);
+        loop {
+            let applied = replicator.applied(GroupId::SYSTEM);
+            if let Err(error) = self.round(&mut saved).await {
+                tracing::debug!(%error, "certificates wait for the directory");
+            }
+            let _ = timeout(ORDERS_EVERY, replicator.applied_beyond(GroupId::SYSTEM, applied)).await;
+        }
+    }
+}
+
+impl CertificateFollower {
+    /// Has the node show the certificates that it had before its start. Blocks.
+    pub fn new(
+        local: Arc<NodeContext>,
+        acme: Acme,
+        certificate: Arc<ServiceCertificate>,
+        directory: Directory,
+        state_dir: PathBuf,
+    ) -> Self {
+        let kept = Kept::read(&state_dir);
+        certificate.set_ordered(kept.identities());
+        Self {
+            local,
+            acme,
+            certificate,
+            directory,
+            state_dir,
+            kept: Mutex::new(Arc::new(kept)),
+        }
+    }
+
+    async fn round(&self, saved: &mut Saved) -> anyhow::Result<()> {
+        let before = self.acme.known();
+        let known = Arc::new(self.read(before.as_deref()).await?);
+        let has_same_names = |old: &Known| Arc::ptr_eq(&old.names, &known.names) && old.wrappers == known.wrappers;
+        let before = before.filter(|old| has_same_names(old));
+        if before.is_none() && self.install(known.clone()).await? {
+            *saved = Saved::No;
+        }
+        if before.is_none_or(|old| old.orders != known.orders) {
+            self.acme.publish(known.clone());
+        }
+        if *saved != Saved::Yes {
+            *saved = self.save(*saved).await;
+        }
+        let (node, after) = (self.local.id, known.orders.steps);
+        let order = known.orders.order.as_ref();
+        if order.is_some_and(|order| !order.challenges.is_empty() && !order.holders.contains(&node)) {
+            self.directory.change(HoldChallenges { after, node }).await?;
+        }
+        Ok(())
+    }
+
+    /// Reads the secret last, so that it has the wrapper of every key.
+    async fn read(&self, before: Option<&Known>) -> anyhow::Result<Known> {
+        let orders = self.directory.orders(Read::Local).await?;
+        let names = match before.filter(|old| old.names.changes == orders.name_changes) {
+            Some(old) => old.names.clone(),
+            None => Arc::new(self.directory.certified_names(Read::Local).await?),
+        };
+        let keyring = self.directory.keyring(SecretName::CertificateKeys, Read::Local).await?;
+        let open = |secret| Wrappers::open(&secret, self.local.plan.cluster, &self.local.key);
+        Ok(Known {
+            orders,
+            names,
+            wrappers: keyring.secret.and_then(open),
+        })
+    }
+
+    /// Has the node show what is new. Returns whether anything is.
+    async fn install(&self, known: Arc<Known>) -> anyhow::Result<bool> {
+        let (old, certificate) = (self.kept.lock().await.clone(), self.certificate.clone());
+        let install = move || {
+            let new = old.merged(&known.names.records, known.wrappers.as_ref()?, now_ms());
+            (new != *old).then(|| {
+                certificate.set_ordered(new.identities());
+                Arc::new(new)
+            })
+        };
+        let Some(new) = spawn_blocking(install).await? else {
+            return Ok(false);
+        };
+        *self.kept.lock().await = new;
+        Ok(true)
+    }
+
+    async fn save(&self, before: Saved) -> Saved {
+        let (kept, dir) = (self.kept.lock().await.clone(), self.state_dir.clone());
+        let written = async { spawn_blocking(move || kept.write(&dir)).await? };
+        let Err(error) = written.await else { return Saved::Yes };
+        if before != Saved::Failed {
+            tracing::warn!("the node shows its new certificates, but cannot store them yet: {error:#}");
+        }
+        Saved::Failed
+    }
+}

@@ -1,0 +1,141 @@
+//! The ordered certificates that this node has, and their file in the state directory. With that file a node shows them from its
+//! first connection on, whether or not it can read the directory.
+//!
+//! Invariants
+//! - A name never goes back to an earlier certificate, and loses its certificate only after that has ended. So a replica that is
+//!   behind, or a directory that has forgotten something, takes nothing away.
+//! - Only the owner can read the file. The keys in it are in clear, as is the node's own key, which unwraps them.
+
+use std::collections::BTreeMap;
+use std::path::Path;
+use std::{fs, io};
+
+use base64::Engine;
+use base64::engine::general_purpose::STANDARD;
+use directory::NameRecord;
+use mail_model::Domain;
+use membership::keys::{Wrappers, write_private};
+use net::certificate::Identity;
+use serde::{Deserialize, Serialize};
+
+const FILE: &str = "certificates.json";
+
+/// See the module. By name.
+#[derive(Clone, Default, PartialEq, Eq, Serialize, Deserialize)]
+pub(super) struct Kept(BTreeMap<String, Entry>);
+
+#[derive(Clone, PartialEq, Eq, Serialize, Deserialize)]
+struct Entry {
+    issued_ms: u64,
+    end_ms: u64,
+    /// PEM.
+    chain: String,
+    /// PKCS #8 in base 64.
+    key: String,
+}
+
+impl Kept {
+    /// A file that cannot be read counts as empty: the directory has the same. Blocks.
+    pub(super) fn read(dir: &Path) -> Self {
+        let path = dir.join(FILE);
+        match fs::read(&path).and_then(|text| Ok(serde_json::from_slice(&text)?)) {
+            Ok(kept) => return kept,
+            Err(error) if error.kind() == io::ErrorKind::NotFound => {}
+            Err(error) => tracing::warn!(path = %path.display(), %error, "the node waits for its certificates"),
+        }
+        Self::default()
+    }
+
+    /// Blocks.
+    pub(super) fn write(&self, dir: &Path) -> anyhow::Result<()> {
+        write_private(dir, FILE, &serde_json::to_string_pretty(self)?)
+    }
+
+    /// These certificates, with what is new in the directory.
+    pub(super) fn merged(&self, records: &BTreeMap<Domain, NameRecord>, wrappers: &Wrappers, now_ms: u64) -> Self {
+        let mut entries = self.0.clone();
+        entries.retain(|_, entry| now_ms < entry.end_ms);
+        for (name, record) in records {
+            let is_earlier = entries
+                .get(name.as_str())
+                .is_some_and(|own| record.issued_ms < own.issued_ms);
+            if let Some(certificate) = record.certificate.as_ref().filter(|_| !is_earlier)
+                && let Some(key) = wrappers.open_key(&certificate.key)
+            {
+                let entry = Entry {
+                    issued_ms: record.issued_ms,
+                    end_ms: certificate.end_ms,
+                    chain: certificate.chain.clone(),
+                    key: STANDARD.encode(key),
+                };
+                entries.insert(name.to_string(), entry);
+            }
+        }
+        Self(entries)
+    }
+
+    /// What TLS can use, by name.
+    pub(super) fn identities(&self) -> BTreeMap<String, Identity> {
+        let identity = |(name, entry): (&String, &Entry)| {
+            let identity = Identity::of_pem(&entry.chain, STANDARD.decode(&entry.key).ok()?);
+            Some((name.clone(), identity.ok()?))
+        };
+        self.0.iter().filter_map(identity).collect()
+    }
+}
+
+#[cfg(test)]
+mod tests {
+    use std::os::unix::fs::PermissionsExt;
+
+    use directory::Certificate;
+    use directory::testing::domain;
+
+    use super::*;
+
+    const END_MS: u64 = 100;
+
+    fn directory(wrappers: &Wrappers, issued_ms: u64) -> BTreeMap<Domain, NameRecord> {
+        let made = rcgen::generate_simple_self_signed(["a.org".to_owned()]).unwrap();
+        let certificate = Certificate {
+            authority: String::new(),
+            chain: made.cert.pem(),
+            key: wrappers.wrap(made.signing_key.serialized_der()).unwrap(),
+            renew_ms: 0,
+            end_ms: END_MS,
+        };
+        let record = NameRecord {
+            certificate: Some(certificate),
+            issued_ms,
+            ..NameRecord::default()
+        };
+        [(domain("a.org"), record)].into()
+    }
+
+    #[test]
+    fn a_directory_that_is_behind_takes_nothing_away() {
+        let wrappers = Wrappers::fresh();
+        let kept = Kept::default().merged(&directory(&wrappers, 2), &wrappers, 0);
+        let unreadable = directory(&Wrappers::fresh(), 3);
+        for records in [directory(&wrappers, 1), BTreeMap::new(), unreadable] {
+            assert!(kept.merged(&records, &wrappers, END_MS - 1) == kept);
+        }
+        assert_eq!(
+            kept.merged(&directory(&wrappers, 3), &wrappers, 0).0["a.org"].issued_ms,
+            3
+        );
+        assert!(kept.merged(&BTreeMap::new(), &wrappers, END_MS).0.is_empty());
+    }
+
+    #[test]
+    fn the_file_is_private_and_a_damaged_one_stops_no_node() {
+        let (dir, wrappers) = (tempfile::tempdir().unwrap(), Wrappers::fresh());
+        let kept = Kept::default().merged(&directory(&wrappers, 1), &wrappers, 0);
+        kept.write(dir.path()).unwrap();
+        assert!(Kept::read(dir.path()).identities()["a.org"].covers("a.org"));
+        let path = dir.path().join(FILE);
+        assert_eq!(fs::metadata(&path).unwrap().permissions().mode() & 0o777, 0o600);
+        fs::write(path, "{").unwrap();
+        assert!(Kept::read(dir.path()).0.is_empty());
+    }
+}

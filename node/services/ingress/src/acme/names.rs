@@ -1,0 +1,78 @@
+//! The names that the cluster wants certificates for: those of the service, those at which mail clients look for settings,
+//! and the hosts of the MTA-STS policy.
+
+use std::collections::BTreeSet;
+use std::net::IpAddr;
+
+use cluster_config::ClusterConfig;
+use cluster_config::dns::SETTINGS_HOSTS;
+use directory::limits::ORDER_NAMES_MAX;
+use directory::{Directory, Read, Unavailable};
+use futures::future::join_all;
+use mail_model::Domain;
+use tokio::net::lookup_host;
+use tokio::time::timeout;
+
+use super::limits::{CERTIFIED_DOMAINS_MAX, NAME_RESOLVED_WITHIN};
+use super::plan::Bundle;
+
+/// The names of the service share one certificate, since a client without SNI gets that of the first. Each domain has its own.
+pub(super) async fn bundles(
+    config: &ClusterConfig,
+    directory: &Directory,
+    read: Read,
+) -> Result<Vec<Bundle>, Unavailable> {
+    let service = config.service.certificate_names();
+    let required = service.chunks(ORDER_NAMES_MAX).map(|names| Bundle {
+        names: names.to_vec(),
+        is_optional: false,
+    });
+    let mut domains: Vec<Domain> = Vec::new();
+    loop {
+        let page = directory.domains(domains.last().cloned(), read).await?;
+        domains.extend(page.rows.into_iter().map(|row| row.domain));
+        if !page.more || domains.len() >= CERTIFIED_DOMAINS_MAX {
+            break;
+        }
+    }
+    let optional = domains.iter().take(CERTIFIED_DOMAINS_MAX).map(|domain| {
+        let names = SETTINGS_HOSTS.map(|label| Domain::new(&format!("{label}.{domain}")));
+        Bundle {
+            names: names
+                .into_iter()
+                .flatten()
+                .filter(|name| !service.contains(name))
+                .collect(),
+            is_optional: true,
+        }
+    });
+    let policy_hosts = config.service.policy_hosts().into_iter().map(|host| Bundle {
+        names: vec![host],
+        is_optional: true,
+    });
+    Ok(required.chain(policy_hosts).chain(optional).collect())
+}
+
+/// Whether the cluster would order a certificate for this name.
+pub async fn is_wanted(name: &Domain, config: &ClusterConfig, directory: &Directory) -> Result<bool, Unavailable> {
+    let bundles = bundles(config, directory, Read::Fresh).await?;
+    Ok(bundles.iter().any(|bundle| bundle.names.contains(name)))
+}
+
+/// Whether the name has an address of the service or of a node. The CA is asked for no other: its refusals count against limits.
+pub(super) async fn leads_here(name: &Domain, config: &ClusterConfig) -> bool {
+    let its = addresses(name.as_str()).await;
+    if its.is_empty() {
+        return false;
+    }
+    let service = config.service.all_names();
+    let hosts = config.nodes.iter().map(|node| node.host.as_str());
+    let ours = join_all(service.iter().map(Domain::as_str).chain(hosts).map(addresses)).await;
+    ours.iter().any(|ours| !ours.is_disjoint(&its))
+}
+
+/// None if the resolver of this machine does not find them in time.
+async fn addresses(host: &str) -> BTreeSet<IpAddr> {
+    let found = timeout(NAME_RESOLVED_WITHIN, lookup_host((host, 0))).await;
+    found.into_iter().flatten().flatten().map(|at| at.ip()).collect()
+}

@@ -1,0 +1,380 @@
+//! The worker that orders certificates while this node leads the system group.
+//!
+//! Invariants
+//! - Each round works its step out anew from the directory. So the next leader goes on where this one ended.
+//! - The CA hears nothing from a node that cannot reach a majority.
+//! - Every order ends, with a certificate or with a wait.
+
+use std::collections::BTreeMap;
+use std::sync::Arc;
+use std::time::Duration;
+
+use anyhow::Context;
+use cluster_config::AcmeConfig;
+use directory::{
+    AcmeAccount, AdvanceOrder, Certificate, ChangeError, Directory, Order, OrderStep, Read, Rejection, Subject,
+};
+use instant_acme::{Account, ExternalAccountKey};
+use mail_model::{Domain, GroupId};
+use membership::context::NodeContext;
+use membership::keys::Wrappers;
+use net::certificate::Identity;
+use net::http::download;
+use node_base::clock::now_ms;
+use node_base::events::EventKind;
+use node_base::worker::Worker;
+use rcgen::{KeyPair, PKCS_ECDSA_P256_SHA256};
+use replication::GroupClient;
+use tokio::task::spawn_blocking;
+use tokio::time::{Instant, sleep, timeout};
+
+use super::ca::{self, Progress};
+use super::limits::{
+    CA_ANSWER_BYTES_MAX, CA_ANSWERS_WITHIN, ISSUED_WITHIN, NAMES_RESOLVED_EVERY, ORDER_ERROR_PAUSE, ORDER_ERRORS_MAX,
+    ORDER_POLL_MAX, ORDER_POLL_MIN, ORDERS_EVERY,
+};
+use super::plan::{Next, Planner, Setback, renewal_ms, waits_for_nodes};
+use super::renewal::{RenewalAdvice, identifier};
+use super::transport::Transport;
+use super::{Acme, Known, names};
+
+/// See the module.
+pub struct Orderer {
+    pub local: Arc<NodeContext>,
+    /// What the directory says about certificates.
+    pub acme: Acme,
+    pub directory: Directory,
+    pub config: AcmeConfig,
+}
+
+/// What only saves work. A new leader begins without it.
+#[derive(Default)]
+struct Memory {
+    /// Whether optional names lead to the cluster, and since when that is known.
+    leads: BTreeMap<Domain, bool>,
+    resolved_at: Option<Instant>,
+    talk: Talk,
+    advice: RenewalAdvice,
+}
+
+/// This node's talk with the CA about one step of an order.
+#[derive(Default)]
+struct Talk {
+    after: u64,
+    transport: Option<Transport>,
+    account: Option<Account>,
+    /// Whether the CA knows that it can check the challenges.
+    is_invited: bool,
+    errors: u32,
+}
+
+impl Worker for Orderer {
+    const NAME: &'static str = "acme";
+
+    async fn work(&self) {
+        let (mut news, mut memory) = (self.acme.known.subscribe(), Memory::default());
+        loop {
+            let known = news.borrow_and_update().clone();
+            let known = known.filter(|_| self.local.replicator.leads(GroupId::SYSTEM));
+            let pause = match known.as_deref().and_then(|known| Round::new(self, known)) {
+                Some(round) => round.run(&mut memory).await.unwrap_or_else(|error| {
+                    tracing::debug!(%error, "the order of certificates waits for the next round");
+                    ORDERS_EVERY
+                }),
+                None => ORDERS_EVERY,
+            };
+            let _ = timeout(pause, news.changed()).await;
+        }
+    }
+}
+
+/// One look at the directory, and at most one step.
+struct Round<'a> {
+    local: &'a NodeContext,
+    directory: &'a Directory,
+    config: &'a AcmeConfig,
+    known: &'a Known,
+    wrappers: &'a Wrappers,
+}
+
+impl<'a> Round<'a> {
+    /// `None` until the secret is sealed to this node.
+    fn new(orderer: &'a Orderer, known: &'a Known) -> Option<Self> {
+        Some(Self {
+            local: &orderer.local,
+            directory: &orderer.directory,
+            config: &orderer.config,
+            known,
+            wrappers: known.wrappers.as_ref()?,
+        })
+    }
+
+    /// Returns how long to wait for news before the next round.
+    async fn run(&self, memory: &mut Memory) -> anyhow::Result<Duration> {
+        let after = self.known.orders.steps;
+        if memory.talk.after != after {
+            memory.talk = Talk {
+                after,
+                ..Talk::default()
+            };
+        }
+        match &self.known.orders.order {
+            Some(order) => Box::pin(self.go_on(order, memory)).await,
+            None if now_ms() < self.known.orders.paused_until_ms => Ok(ORDERS_EVERY),
+            None => self.begin(memory).await,
+        }
+    }
+
+    fn planner<'p>(&'p self, advice: &'p RenewalAdvice) -> Planner<'p> {
+        Planner {
+            records: &self.known.names.records,
+            authority: &self.config.directory,
+            wrappers: self.wrappers,
+            advice,
+            now_ms: now_ms(),
+        }
+    }
+
+    async fn begin(&self, memory: &mut Memory) -> anyhow::Result<Duration> {
+        let bundles = names::bundles(&self.local.config, self.directory, Read::Local).await?;
+        match self.planner(&memory.advice).next(&bundles, &memory.leads) {
+            Next::Order(names) => {
+                let key = KeyPair::generate_for(&PKCS_ECDSA_P256_SHA256)?;
+                let key = self.wrappers.wrap(key.serialized_der())?;
+                self.take(OrderStep::Begin { names, key }).await?;
+            }
+            Next::Forget(name) => self.take(OrderStep::Forget(name)).await?,
+            Next::Resolve(name) => {
+                let leads = names::leads_here(&name, &self.local.config).await;
+                memory.leads.insert(name, leads);
+                memory.resolved_at.get_or_insert_with(Instant::now);
+                return Ok(Duration::ZERO);
+            }
+            Next::Rest => {
+                let is_old = |at: &mut Instant| at.elapsed() >= NAMES_RESOLVED_EVERY;
+                if memory.resolved_at.take_if(is_old).is_some() {
+                    memory.leads.clear();
+                }
+                Box::pin(self.ask_when_to_renew(&mut memory.advice)).await;
+            }
+        }
+        Ok(ORDERS_EVERY)
+    }
+
+    async fn ask_when_to_renew(&self, advice: &mut RenewalAdvice) {
+        let get = |url: String| {
+            let root = self.config.root.clone();
+            async move { timeout(CA_ANSWERS_WITHIN, download(&url, root, CA_ANSWER_BYTES_MAX)).await? }
+        };
+        let records = &self.known.names.records;
+        advice.update(records, &self.config.directory, now_ms(), get).await;
+    }
+
+    async fn go_on(&self, order: &Order, Memory { talk, advice, .. }: &mut Memory) -> anyhow::Result<Duration> {
+        if !self.wrappers.is_present(&order.key) || (order.url.is_some() && self.account().is_none()) {
+            // A node was removed, or the cluster file names another CA. No name is to blame, so the next order follows at once.
+            let dropped = OrderStep::Failed {
+                failures: BTreeMap::new(),
+                paused_until_ms: 0,
+                is_account_gone: false,
+            };
+            self.take(dropped).await?;
+            return Ok(ORDERS_EVERY);
+        }
+        let age = Duration::from_millis(now_ms().saturating_sub(order.since_ms));
+        let (inventory, dead) = (self.local.machines.now(), self.local.replicator.health().dead);
+        let answering = inventory
+            .nodes
+            .iter()
+            .map(|node| node.id)
+            .filter(|node| !dead.contains(node));
+        if waits_for_nodes(order, age, answering) || self.directory.orders(Read::Fresh).await?.steps != talk.after {
+            return Ok(ORDERS_EVERY);
+        }
+        let mut setback = match self.ask_ca(order, talk, advice).await {
+            Ok(Some(step)) => return self.record(order, step, advice).await,
+            Ok(None) if age >= ISSUED_WITHIN => Setback::ending("the CA does not finish the order"),
+            Ok(None) => {
+                talk.errors = 0;
+                return Ok((age / 4).clamp(ORDER_POLL_MIN, ORDER_POLL_MAX));
+            }
+            Err(setback) => setback,
+        };
+        talk.errors += 1;
+        // The CA may have issued the certificate, and counts it against its limits.
+        if order.url.is_some() && !setback.is_final && talk.errors < ORDER_ERRORS_MAX {
+            sleep(ORDER_ERROR_PAUSE).await;
+            return Ok(Duration::ZERO);
+        }
+        // An order that the CA has taken counts against its limits, so the next one must not come early.
+        setback.is_outage &= order.url.is_none();
+        let failed = self.planner(advice).failed(&order.names, &setback);
+        self.record(order, failed, advice).await
+    }
+
+    /// The account, if it is fit for use.
+    fn account(&self) -> Option<&AcmeAccount> {
+        self.known.orders.account.as_ref().filter(|account| {
+            (&account.authority, &account.contact) == (&self.config.directory, &self.config.contact)
+                && self.wrappers.is_present(&account.key)
+        })
+    }
+
+    /// The step that the CA's answer allows. `None` while the CA is at work.
+    async fn ask_ca(
+        &self,
+        order: &Order,
+        talk: &mut Talk,
+        advice: &RenewalAdvice,
+    ) -> Result<Option<OrderStep>, Setback> {
+        match self.converse(order, talk, advice).await {
+            Ok(outcome) => outcome,
+            Err(error) => {
+                let mut setback = ca::setback(&error, &order.names);
+                setback.retry_after = talk.transport.as_ref().and_then(Transport::retry_after);
+                setback.is_final |= setback.retry_after.is_some_and(|wait| wait > ORDER_ERROR_PAUSE);
+                Err(setback)
+            }
+        }
+    }
+
+    async fn converse(
+        &self,
+        order: &Order,
+        talk: &mut Talk,
+        advice: &RenewalAdvice,
+    ) -> anyhow::Result<Result<Option<OrderStep>, Setback>> {
+        let transport = match &talk.transport {
+            Some(transport) => transport,
+            None => {
+                let root = self.config.root.clone();
+                let transport = spawn_blocking(move || Transport::new(root.as_deref()));
+                talk.transport.insert(transport.await??)
+            }
+        };
+        let account = match (&talk.account, self.account()) {
+            (Some(account), _) => account,
+            (None, Some(stored)) => talk.account.insert(self.sign_in(transport, stored).await?),
+            (None, None) => return Ok(Ok(Some(self.register(transport).await?))),
+        };
+        let Some(url) = &order.url else {
+            let is_in_zone = |name: &Domain| self.local.config.service.is_in_zone(name);
+            let planner = self.planner(advice);
+            let replaces = planner.replaced(&order.names).and_then(|old| identifier(&old.chain));
+            let (url, challenges) = ca::place(account, &order.names, replaces, is_in_zone).await?;
+            return Ok(Ok(Some(OrderStep::Placed { url, challenges })));
+        };
+        if !talk.is_invited {
+            ca::invite(account, url, &order.challenges).await?;
+            talk.is_invited = true;
+        }
+        let key = self
+            .wrappers
+            .open_key(&order.key)
+            .context("the key of the order is damaged")?;
+        Ok(match ca::pursue(account, url, &order.names, &key).await? {
+            Progress::Pending => Ok(None),
+            Progress::Issued(chain) => self.accept(order, chain, key).map(Some),
+            Progress::Refused(setback) => Err(setback),
+        })
+    }
+
+    async fn sign_in(&self, transport: &Transport, account: &AcmeAccount) -> anyhow::Result<Account> {
+        let key = self
+            .wrappers
+            .open_key(&account.key)
+            .context("the key of the account is lost")?;
+        ca::sign_in(transport, &account.authority, &account.url, key).await
+    }
+
+    async fn register(&self, transport: &Transport) -> anyhow::Result<OrderStep> {
+        let (authority, contact) = (self.config.directory.clone(), self.config.contact.clone());
+        let binding = self.config.binding.clone();
+        let read = move || binding.map(|it| it.key().map(|key| ExternalAccountKey::new(it.key_id, &key)));
+        let binding = spawn_blocking(read).await?.transpose()?;
+        // The CA remembers the names that the former account has proved. A removed node could get certificates with it.
+        if let Some(former) = self
+            .known
+            .orders
+            .account
+            .as_ref()
+            .filter(|former| former.authority == authority)
+        {
+            let closed = async { anyhow::Ok(self.sign_in(transport, former).await?.deactivate().await?) };
+            if let Err(error) = closed.await {
+                tracing::warn!(%error, account = former.url, "the former account at the CA may still be open");
+            }
+        }
+        let (url, key) = ca::register(transport, &authority, contact.as_deref(), binding.as_ref()).await?;
+        Ok(OrderStep::Registered(AcmeAccount {
+            authority,
+            url,
+            contact,
+            key: self.wrappers.wrap(&key)?,
+        }))
+    }
+
+    /// Checks what the CA has sent, before it replaces a certificate that works.
+    fn accept(&self, order: &Order, chain: String, key: Vec<u8>) -> Result<OrderStep, Setback> {
+        let unusable = |what: String| Setback::ending(format!("the CA has sent a certificate that {what}"));
+        let identity = Identity::of_pem(&chain, key).map_err(|error| unusable(format!("is unusable: {error:#}")))?;
+        if let Some(name) = order.names.iter().find(|name| !identity.covers(name.as_str())) {
+            return Err(unusable(format!("does not cover {name}")));
+        }
+        let (now_ms, end_ms) = (now_ms(), identity.end_ms);
+        if end_ms <= now_ms {
+            return Err(unusable("has expired".to_owned()));
+        }
+        Ok(OrderStep::Issued(Certificate {
+            authority: self.config.directory.clone(),
+            chain,
+            key: order.key.clone(),
+            renew_ms: renewal_ms(now_ms, end_ms),
+            end_ms,
+        }))
+    }
+
+    /// Takes a step of an order. If the directory will never take it, the order fails.
+    async fn record(&self, order: &Order, step: OrderStep, advice: &RenewalAdvice) -> anyhow::Result<Duration> {
+        let step = match self.take(step.clone()).await {
+            Err(ChangeError::Rejected(rejection)) if rejection != Rejection::OrderChanged => {
+                let setback = Setback::ending(format!("the directory refuses what the CA has sent: {rejection}"));
+                let failed = self.planner(advice).failed(&order.names, &setback);
+                self.take(failed.clone()).await.map(|()| failed)
+            }
+            taken => taken.map(|()| step),
+        };
+        self.tell(order, &step?);
+        Ok(ORDERS_EVERY)
+    }
+
+    async fn take(&self, step: OrderStep) -> Result<(), ChangeError> {
+        let after = self.known.orders.steps;
+        self.directory.change(AdvanceOrder { after, step }).await.map(drop)
+    }
+
+    fn tell(&self, order: &Order, step: &OrderStep) {
+        let listed = |names: Vec<&Domain>| Vec::from_iter(names.into_iter().map(Domain::as_str)).join(", ");
+        let (journal, subject) = (&self.local.journal, Subject::Group(GroupId::SYSTEM));
+        match step {
+            OrderStep::Issued(_) => {
+                let text = format!(
+                    "the cluster has a new certificate for {}",
+                    listed(order.names.iter().collect())
+                );
+                journal.note(EventKind::CertificateIssued, subject, text);
+            }
+            OrderStep::Failed { failures, .. } if !failures.is_empty() => {
+                let text = format!(
+                    "the cluster got no certificate for {}",
+                    listed(failures.keys().collect())
+                );
+                let reasons = failures
+                    .iter()
+                    .map(|(name, failure)| format!("{name}: {}", failure.reason));
+                journal.note_with(EventKind::CertificateFailed, subject, text, reasons.collect());
+            }
+            _ => {}
+        }
+    }
+}

@@ -1,0 +1,464 @@
+//! Decides which names to order next, and how long they wait after a failure.
+//!
+//! Invariants
+//! - A name that waits is in no order, unless an administrator asks for it.
+//! - A name that fails costs no other name its certificate.
+//!
+//! Must not know: the network, the clock.
+
+use std::collections::{BTreeMap, BTreeSet};
+use std::time::Duration;
+
+use directory::{Certificate, NameRecord, Order, OrderFailure, OrderStep};
+use mail_model::{Domain, NodeId};
+use membership::keys::Wrappers;
+
+use super::limits::{
+    CHALLENGES_HELD_WITHIN, ORDER_REASON_BYTES_MAX, ORDER_RETRY_FACTOR, ORDER_RETRY_MAX, ORDER_RETRY_MIN,
+    ORDERED_APART_AFTER, OUTAGE_RETRIES_MIN, RENEWED_AT_PERCENT, RETRY_AFTER_MAX,
+};
+use super::renewal::RenewalAdvice;
+
+/// Names that share a certificate.
+#[derive(Clone, Debug, PartialEq, Eq)]
+pub(super) struct Bundle {
+    pub(super) names: Vec<Domain>,
+    /// Whether a name is wanted only if it leads to the cluster.
+    pub(super) is_optional: bool,
+}
+
+/// What to do while there is no order.
+#[derive(Clone, Debug, PartialEq, Eq)]
+pub(super) enum Next {
+    /// Nothing.
+    Rest,
+    /// Find out whether this name leads to the cluster.
+    Resolve(Domain),
+    /// Order a certificate for these names.
+    Order(Vec<Domain>),
+    /// Delete the row of this name.
+    Forget(Domain),
+}
+
+/// Why an order has brought no certificate.
+#[derive(Clone, Debug, Default, PartialEq, Eq)]
+pub(super) struct Setback {
+    /// What went wrong, in words.
+    pub(super) reason: String,
+    /// The names that the CA has refused, each with its reason.
+    pub(super) refused: BTreeMap<Domain, String>,
+    /// How long the CA wants to be left alone.
+    pub(super) retry_after: Option<Duration>,
+    /// Whether the CA no longer knows the account.
+    pub(super) is_account_gone: bool,
+    /// Whether it is no use to ask about this order again.
+    pub(super) is_final: bool,
+    /// Whether the CA was out of reach or out of order. Such a try counts against none of its limits.
+    pub(super) is_outage: bool,
+}
+
+impl Setback {
+    pub(super) fn ending(reason: impl Into<String>) -> Self {
+        Self {
+            reason: reason.into(),
+            is_final: true,
+            ..Self::default()
+        }
+    }
+}
+
+/// What decisions go by.
+pub(super) struct Planner<'a> {
+    pub(super) records: &'a BTreeMap<Domain, NameRecord>,
+    /// The URL of the CA's directory.
+    pub(super) authority: &'a str,
+    pub(super) wrappers: &'a Wrappers,
+    pub(super) advice: &'a RenewalAdvice,
+    pub(super) now_ms: u64,
+}
+
+impl Planner<'_> {
+    /// Earlier bundles come first. `leads` says of optional names whether they lead to the cluster, as far as that is known.
+    pub(super) fn next(&self, bundles: &[Bundle], leads: &BTreeMap<Domain, bool>) -> Next {
+        let wanted: BTreeSet<&Domain> = bundles.iter().flat_map(|bundle| &bundle.names).collect();
+        let mut unwanted = self.records.keys().filter(|name| !wanted.contains(name));
+        let next = bundles.iter().find_map(|bundle| self.next_of(bundle, leads));
+        next.or_else(|| unwanted.find(|name| self.is_spent(name)).cloned().map(Next::Forget))
+            .unwrap_or(Next::Rest)
+    }
+
+    fn next_of(&self, bundle: &Bundle, leads: &BTreeMap<Domain, bool>) -> Option<Next> {
+        let free = || bundle.names.iter().filter(|name| !self.waits(name));
+        free().find(|name| self.is_due(name))?;
+        let mut names = Vec::new();
+        for name in free() {
+            match leads.get(name) {
+                _ if !bundle.is_optional || self.is_asked(name) => names.push(name),
+                Some(true) => names.push(name),
+                Some(false) if self.is_spent(name) => return Some(Next::Forget(name.clone())),
+                Some(false) => {}
+                None => return Some(Next::Resolve(name.clone())),
+            }
+        }
+        let first = *names.iter().find(|name| self.is_due(name))?;
+        // A CA may refuse an order without saying for which name. Then only separate orders show it.
+        let is_suspect = |name| self.failures(name) >= ORDERED_APART_AFTER;
+        names.retain(|name| *name == first || self.failures(name) == 0 || !(is_suspect(first) || is_suspect(*name)));
+        Some(Next::Order(names.into_iter().cloned().collect()))
+    }
+
+    /// The step that ends an order of these names.
+    pub(super) fn failed(&self, names: &[Domain], setback: &Setback) -> OrderStep {
+        let is_general = setback.refused.is_empty();
+        let asked_for = setback.retry_after.unwrap_or_default().min(RETRY_AFTER_MAX);
+        let failure = |name: &Domain| {
+            let general = (is_general && self.is_due(name)).then_some(&setback.reason);
+            let reason = one_line(setback.refused.get(name).or(general)?);
+            let count = self.failures(name).saturating_add(1);
+            let wait = match self.certificate(name).filter(|_| setback.is_outage) {
+                Some(old) => {
+                    let share = Duration::from_millis(old.end_ms.saturating_sub(self.now_ms) / OUTAGE_RETRIES_MIN);
+                    share.clamp(ORDER_RETRY_MIN, back_off(count))
+                }
+                None => back_off(count),
+            };
+            let retry_ms = later(self.now_ms, wait.max(asked_for));
+            let failure = OrderFailure {
+                count,
+                retry_ms,
+                reason,
+            };
+            Some((name.clone(), failure))
+        };
+        OrderStep::Failed {
+            failures: names.iter().filter_map(failure).collect(),
+            // The orders of other bundles would fail alike.
+            paused_until_ms: if is_general {
+                later(self.now_ms, ORDER_RETRY_MIN)
+            } else {
+                0
+            },
+            is_account_gone: setback.is_account_gone,
+        }
+    }
+
+    /// The certificate that an order of these names replaces (RFC 9773 section 5). After a failure it names none, in case that was
+    /// the reason.
+    pub(super) fn replaced(&self, names: &[Domain]) -> Option<&Certificate> {
+        let old = names.iter().find_map(|name| self.certificate(name))?;
+        (old.authority == self.authority && names.iter().all(|name| self.failures(name) == 0)).then_some(old)
+    }
+
+    fn is_due(&self, name: &Domain) -> bool {
+        let is_good = |certificate: &Certificate| {
+            self.now_ms < self.advice.renew_ms(certificate)
+                && certificate.authority == self.authority
+                && self.wrappers.is_present(&certificate.key)
+        };
+        self.is_asked(name) || self.failures(name) > 0 || !self.certificate(name).is_some_and(is_good)
+    }
+
+    fn waits(&self, name: &Domain) -> bool {
+        !self.is_asked(name) && self.failure(name).is_some_and(|failure| self.now_ms < failure.retry_ms)
+    }
+
+    /// Whether a name that is not wanted has a row that is of no more use. A good certificate stays: the next leader may have
+    /// another cluster file.
+    fn is_spent(&self, name: &Domain) -> bool {
+        let has_ended = self.certificate(name).is_none_or(|old| old.end_ms <= self.now_ms);
+        self.records.contains_key(name) && (has_ended || self.is_asked(name) || self.failures(name) > 0)
+    }
+
+    fn is_asked(&self, name: &Domain) -> bool {
+        self.records.get(name).is_some_and(|record| record.is_asked)
+    }
+
+    fn failures(&self, name: &Domain) -> u32 {
+        self.failure(name).map_or(0, |failure| failure.count)
+    }
+
+    fn failure(&self, name: &Domain) -> Option<&OrderFailure> {
+        self.records.get(name)?.failure.as_ref()
+    }
+
+    fn certificate(&self, name: &Domain) -> Option<&Certificate> {
+        self.records.get(name)?.certificate.as_ref()
+    }
+}
+
+/// Whether the CA might ask one of these nodes for a challenge that it does not have yet. `age` counts from the order's last step.
+pub(super) fn waits_for_nodes(order: &Order, age: Duration, mut nodes: impl Iterator<Item = NodeId>) -> bool {
+    !order.challenges.is_empty() && age < CHALLENGES_HELD_WITHIN && nodes.any(|node| !order.holders.contains(&node))
+}
+
+/// When to renew a certificate that has just come. Its own first day does not count: CAs date it back.
+pub(super) fn renewal_ms(now_ms: u64, end_ms: u64) -> u64 {
+    now_ms + end_ms.saturating_sub(now_ms) / 100 * RENEWED_AT_PERCENT
+}
+
+/// How long a name waits after so many failures in a row.
+fn back_off(failures: u32) -> Duration {
+    let factor = ORDER_RETRY_FACTOR.saturating_pow(failures.saturating_sub(1));
+    ORDER_RETRY_MIN.saturating_mul(factor).min(ORDER_RETRY_MAX)
+}
+
+fn later(now_ms: u64, by: Duration) -> u64 {
+    now_ms + by.as_secs() * 1_000
+}
+
+/// A CA's words, made fit for a row, the journal and a terminal.
+fn one_line(text: &str) -> String {
+    let mut line = text.replace(char::is_control, " ");
+    line.truncate(line.floor_char_boundary(ORDER_REASON_BYTES_MAX));
+    line
+}
+
+#[cfg(test)]
+mod tests {
+    use directory::testing::domain;
+
+    use super::*;
+
+    const CA: &str = "https://ca.test/directory";
+    const MINUTE_MS: u64 = 60_000;
+    const DAY_MS: u64 = 1_440 * MINUTE_MS;
+
+    /// A cluster with the names `a`, `b` and `c` for its service, and the optional `x` and `y`.
+    struct Site {
+        records: BTreeMap<Domain, NameRecord>,
+        authority: &'static str,
+        wrappers: Wrappers,
+        advice: RenewalAdvice,
+        leads: BTreeMap<Domain, bool>,
+        now_ms: u64,
+    }
+
+    fn names(letters: &str) -> Vec<Domain> {
+        letters.chars().map(|letter| domain(&letter.to_string())).collect()
+    }
+
+    fn order(letters: &str) -> Next {
+        Next::Order(names(letters))
+    }
+
+    fn refusing(letter: &str) -> Setback {
+        Setback {
+            refused: [(domain(letter), "no".to_owned())].into(),
+            ..Setback::default()
+        }
+    }
+
+    impl Site {
+        fn new() -> Self {
+            Self {
+                records: BTreeMap::new(),
+                authority: CA,
+                wrappers: Wrappers::fresh(),
+                advice: RenewalAdvice::default(),
+                leads: names("xy").into_iter().map(|name| (name, false)).collect(),
+                now_ms: 0,
+            }
+        }
+
+        fn planner(&self) -> Planner<'_> {
+            Planner {
+                records: &self.records,
+                authority: self.authority,
+                wrappers: &self.wrappers,
+                advice: &self.advice,
+                now_ms: self.now_ms,
+            }
+        }
+
+        fn next(&self) -> Next {
+            let bundles = [("abc", false), ("xy", true)].map(|(letters, is_optional)| Bundle {
+                names: names(letters),
+                is_optional,
+            });
+            self.planner().next(&bundles, &self.leads)
+        }
+
+        fn issue(&mut self, names: &[Domain]) {
+            let end_ms = self.now_ms + 90 * DAY_MS;
+            let certificate = Certificate {
+                authority: self.authority.to_owned(),
+                chain: String::new(),
+                key: self.wrappers.wrap(b"key").unwrap(),
+                renew_ms: renewal_ms(self.now_ms, end_ms),
+                end_ms,
+            };
+            let record = NameRecord {
+                certificate: Some(certificate),
+                ..NameRecord::default()
+            };
+            self.records
+                .extend(names.iter().map(|name| (name.clone(), record.clone())));
+        }
+
+        fn fail(&mut self, names: &[Domain], setback: &Setback) {
+            let OrderStep::Failed { failures, .. } = self.planner().failed(names, setback) else {
+                panic!("it has failed");
+            };
+            for (name, failure) in failures {
+                let record = self.records.entry(name).or_default();
+                (record.failure, record.is_asked) = (Some(failure), false);
+            }
+        }
+
+        /// Lets time pass with a CA that refuses every order with `b`. Returns the minutes of refusals and of certificates.
+        fn run(&mut self, minutes: u64, setback: &Setback) -> (Vec<u64>, Vec<u64>) {
+            let (mut refusals, mut certificates) = (Vec::new(), Vec::new());
+            for minute in 0..minutes {
+                self.now_ms = minute * MINUTE_MS;
+                while let Next::Order(names) = self.next() {
+                    if names.contains(&domain("b")) {
+                        self.fail(&names, setback);
+                        refusals.push(minute);
+                    } else {
+                        self.issue(&names);
+                        certificates.push(minute);
+                    }
+                    assert!(refusals.len() + certificates.len() < 100, "orders never end");
+                }
+            }
+            (refusals, certificates)
+        }
+
+        fn certified(&self) -> Vec<Domain> {
+            let certified = self.records.iter().filter(|(_, record)| record.certificate.is_some());
+            certified.map(|(name, _)| name.clone()).collect()
+        }
+    }
+
+    #[test]
+    fn a_certificate_is_renewed_in_time_for_another_ca_and_after_a_removal() {
+        let mut site = Site::new();
+        assert_eq!(site.next(), order("abc"));
+        site.issue(&names("abc"));
+        site.now_ms = 59 * DAY_MS;
+        assert_eq!(site.next(), Next::Rest);
+        site.now_ms = 60 * DAY_MS;
+        assert_eq!(site.next(), order("abc"));
+        site.issue(&names("abc"));
+        site.authority = "https://other.test/directory";
+        assert_eq!(site.next(), order("abc"));
+        site.issue(&names("abc"));
+        assert_eq!(site.next(), Next::Rest);
+        site.wrappers = site.wrappers.after_a_removal();
+        assert_eq!(site.next(), order("abc"));
+    }
+
+    #[test]
+    fn the_cas_advice_makes_a_renewal_earlier_and_never_later() {
+        let mut site = Site::new();
+        site.issue(&names("abc"));
+        let certificate = site.planner().replaced(&names("abc")).unwrap().clone();
+        for (advised_day, due_day) in [(5, 5), (80, 60)] {
+            site.advice
+                .note(&certificate, Some(advised_day * DAY_MS..advised_day * DAY_MS + 1), 0);
+            site.now_ms = (due_day - 1) * DAY_MS;
+            assert_eq!(site.next(), Next::Rest);
+            site.now_ms = due_day * DAY_MS;
+            assert_eq!(site.next(), order("abc"));
+        }
+        site.fail(&names("abc"), &Setback::ending("no"));
+        assert!(site.planner().replaced(&names("abc")).is_none());
+    }
+
+    #[test]
+    fn a_ca_that_is_down_is_tried_more_often_as_the_certificate_runs_out() {
+        let mut site = Site::new();
+        site.issue(&names("abc"));
+        let outage = Setback {
+            is_outage: true,
+            ..Setback::default()
+        };
+        site.now_ms = 60 * DAY_MS;
+        (0..9).for_each(|_| site.fail(&names("abc"), &outage));
+        let mut wait_minutes = |minutes_left: u64, setback: &Setback| {
+            site.now_ms = 90 * DAY_MS - minutes_left * MINUTE_MS;
+            site.fail(&names("abc"), setback);
+            (site.planner().failure(&domain("a")).unwrap().retry_ms - site.now_ms) / MINUTE_MS
+        };
+        assert_eq!(
+            [40_000, 480, 5, 0].map(|left| wait_minutes(left, &outage)),
+            [1_440, 48, 1, 1]
+        );
+        assert_eq!(wait_minutes(480, &Setback::ending("no")), 1_440);
+    }
+
+    #[test]
+    fn a_refused_name_waits_ever_longer_and_the_others_get_one_certificate_at_once() {
+        let mut site = Site::new();
+        let (refusals, certificates) = site.run(3 * 1_440, &refusing("b"));
+        assert_eq!(refusals, [0, 1, 5, 21, 85, 341, 1_365, 2_805, 4_245]);
+        assert_eq!((certificates, site.certified()), (vec![0], names("ac")));
+    }
+
+    #[test]
+    fn a_name_that_spoils_orders_without_being_named_is_found_out() {
+        let mut site = Site::new();
+        let (_, certificates) = site.run(3 * 1_440, &Setback::ending("no"));
+        assert_eq!((certificates, site.certified()), (vec![21, 21], names("ac")));
+    }
+
+    #[test]
+    fn a_name_waits_as_long_as_the_ca_asks_unless_an_administrator_asks() {
+        let mut site = Site::new();
+        let limited = Setback {
+            retry_after: Some(Duration::MAX),
+            ..Setback::ending("too\nmany \u{1b}é".repeat(100))
+        };
+        site.fail(&names("abc"), &limited);
+        let reason = &site.records[&domain("a")].failure.as_ref().unwrap().reason;
+        assert!(reason.len() <= ORDER_REASON_BYTES_MAX && !reason.contains(char::is_control));
+        site.now_ms = 7 * DAY_MS - 1;
+        assert_eq!(site.next(), Next::Rest);
+        site.records.get_mut(&domain("b")).unwrap().is_asked = true;
+        assert_eq!(site.next(), order("b"));
+        site.now_ms += 1;
+        assert_eq!(site.next(), order("abc"));
+    }
+
+    #[test]
+    fn an_optional_name_is_ordered_while_it_leads_here() {
+        let mut site = Site::new();
+        site.leads.clear();
+        site.issue(&names("abc"));
+        assert_eq!(site.next(), Next::Resolve(domain("x")));
+        site.leads = [(domain("x"), false), (domain("y"), true)].into();
+        assert_eq!(site.next(), order("y"));
+        site.fail(&names("y"), &refusing("y"));
+        site.leads.insert(domain("y"), false);
+        assert_eq!(site.next(), Next::Rest);
+        site.now_ms = MINUTE_MS;
+        assert_eq!(site.next(), Next::Forget(domain("y")));
+    }
+
+    #[test]
+    fn the_ca_is_asked_once_all_nodes_hold_the_challenges_or_one_takes_too_long() {
+        let (name, answer) = (domain("a"), String::new());
+        let order = Order {
+            names: names("a"),
+            key: Vec::new(),
+            since_ms: 0,
+            url: Some(String::new()),
+            challenges: vec![directory::Challenge::Dns { name, answer }],
+            holders: [1, 2].map(|node| NodeId([node; 16])).into(),
+        };
+        let waits = |nodes, age| waits_for_nodes(&order, age, (1..=nodes).map(|node| NodeId([node; 16])));
+        assert!(waits(3, Duration::ZERO));
+        assert!(!waits(2, Duration::ZERO) && !waits(3, CHALLENGES_HELD_WITHIN));
+    }
+
+    #[test]
+    fn a_former_name_keeps_its_certificate_until_that_ends() {
+        let mut site = Site::new();
+        site.issue(&names("z"));
+        site.now_ms = 89 * DAY_MS;
+        site.issue(&names("abc"));
+        assert_eq!(site.next(), Next::Rest);
+        site.now_ms = 90 * DAY_MS;
+        assert_eq!(site.next(), Next::Forget(domain("z")));
+    }
+}

@@ -1,0 +1,64 @@
+//! Every bound of the zone and the floating addresses, with the relations between them proved.
+
+use std::time::Duration;
+
+use cluster_config::limits::ZONE_TTL_S;
+use membership::contact::limits::{CONTACT_EVERY, CONTACT_LASTS, CONTACT_WITHIN};
+use replication::limits::{DEAD_AFTER_MS, ELECTION_TIMEOUT_MS_MAX};
+
+/// After a node goes silent, new connections reach a healthy one within this time.
+pub const FAILOVER_WITHIN: Duration = Duration::from_secs(40);
+
+/// Largest query, in bytes.
+pub const DNS_QUERY_BYTES_MAX: usize = 1_232;
+/// Largest answer over UDP, in bytes: it passes any IPv6 link in one piece.
+pub const DNS_DATAGRAM_BYTES_MAX: u16 = 1_232;
+/// Bytes that one address gets over UDP in a second; a site gets 4 times as many, a provider 16 times. Beyond that, answers
+/// only say "use TCP", so a forged sender gains nothing.
+pub const DNS_BYTES_PER_SECOND: u64 = 16 << 10;
+/// Connections to the listener `dns` that are open at once.
+pub const DNS_CONNECTIONS_MAX: usize = 256;
+/// Those of one client.
+pub const DNS_CONNECTIONS_PER_CLIENT_MAX: usize = 16;
+/// How long one of them may last.
+pub const DNS_CONNECTION_WITHIN: Duration = Duration::from_secs(10);
+
+/// How long the holder of the floating addresses may be silent before it loses its turn.
+pub const HOLDER_SILENT_AFTER: Duration = Duration::from_secs(2);
+/// How long the next holder then waits. The kernel drops an address up to two seconds late.
+pub const OVERLAP_ENDS_AFTER: Duration = Duration::from_secs(10);
+/// How long a drained or unhealthy node leaves a free turn to the others.
+pub const RELUCTANT_FOR: Duration = Duration::from_secs(3);
+/// How long a node takes no turn after the kernel has refused it an address.
+pub const UNFIT_FOR: Duration = Duration::from_secs(30);
+/// How many times in a row a new holder tells its neighbours, and prompts the clients of the last one: a frame may get lost.
+pub const FIRST_ANNOUNCEMENTS: u64 = 5;
+/// After so many renewals it tells them again.
+pub const RENEWALS_PER_ANNOUNCEMENT: u64 = 30;
+/// How often the holder lists its connections for one of the other nodes, which ask in turn.
+pub const LISTED_EVERY: Duration = Duration::from_secs(1);
+/// How long a node that stops takes to pass its turn on.
+pub const TURN_END_WITHIN: Duration = Duration::from_secs(1);
+
+// An election in the system group costs neither answers nor addresses.
+const _: () = assert!(
+    (CONTACT_EVERY.as_secs() + CONTACT_WITHIN.as_secs()) * 1_000 + 2 * ELECTION_TIMEOUT_MS_MAX
+        < CONTACT_LASTS.as_secs() * 1_000
+);
+const _: () =
+    assert!(DEAD_AFTER_MS / 1_000 + 1 + CONTACT_LASTS.as_secs() + (ZONE_TTL_S as u64) < FAILOVER_WITHIN.as_secs());
+const _: () = assert!(CONTACT_LASTS.as_secs() + 2 <= OVERLAP_ENDS_AFTER.as_secs());
+const _: () = assert!(
+    CONTACT_LASTS.as_secs() + HOLDER_SILENT_AFTER.as_secs() + RELUCTANT_FOR.as_secs() + OVERLAP_ENDS_AFTER.as_secs()
+        < FAILOVER_WITHIN.as_secs()
+);
+// The addresses outlast the good-bye of the sessions.
+const _: () =
+    assert!(node_base::limits::SESSIONS_END_WITHIN.as_secs() + CONTACT_EVERY.as_secs() < CONTACT_LASTS.as_secs());
+
+mail_model::limits_table!("node: dns":
+    FAILOVER_WITHIN, DNS_QUERY_BYTES_MAX, DNS_DATAGRAM_BYTES_MAX,
+    DNS_BYTES_PER_SECOND, DNS_CONNECTIONS_MAX, DNS_CONNECTIONS_PER_CLIENT_MAX, DNS_CONNECTION_WITHIN, HOLDER_SILENT_AFTER,
+    OVERLAP_ENDS_AFTER, RELUCTANT_FOR, UNFIT_FOR, FIRST_ANNOUNCEMENTS, RENEWALS_PER_ANNOUNCEMENT, LISTED_EVERY,
+    TURN_END_WITHIN,
+);

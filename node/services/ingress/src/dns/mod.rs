@@ -1,0 +1,118 @@
+//! The name server for the zone that a site delegates to its nodes (DESIGN D27). `zone` and `answer` decide, without sockets
+//! and clock; `udp` and `tcp` carry the bytes.
+//!
+//! Invariants
+//! - The zone is made only right after a majority of the system group has answered. So a node that is cut off never tells
+//!   clients that all others are dead: it repeats what it knew, and then answers SERVFAIL.
+//! - No query waits for the directory, and none makes the node ask another server.
+//!
+//! Must not know: what the TXT records of ACME are for, how a DKIM key signs.
+
+mod answer;
+pub mod limits;
+mod public;
+mod tcp;
+#[cfg(test)]
+mod tests;
+mod udp;
+mod zone;
+
+use std::sync::Arc;
+
+use directory::{Directory, Read, Unavailable};
+use hickory_proto::op::Message;
+use mail_model::{Domain, Level};
+use membership::contact::Contact;
+use membership::context::NodeContext;
+use node_base::clock::now_ms;
+use node_base::worker::Worker;
+use tokio::sync::watch;
+use tokio::time::Instant;
+
+pub use self::public::{Publisher, public_nodes};
+use self::udp::Allowance;
+pub use self::udp::Datagrams;
+use self::zone::{Facts, Zone};
+
+/// TXT records for the zone, as name and text. Each query sees the latest value. Names outside the zone are not served.
+pub type Texts = watch::Receiver<Vec<(Domain, String)>>;
+
+/// See the module. Cheap to clone.
+#[derive(Clone)]
+pub struct NameServer {
+    origin: Domain,
+    local: Arc<NodeContext>,
+    directory: Directory,
+    texts: Texts,
+    allowance: Allowance,
+    /// The zone, and until when it counts.
+    zone: watch::Sender<Option<(Arc<Zone>, Instant)>>,
+}
+
+impl NameServer {
+    /// `None` if the cluster file names no zone.
+    pub fn new(local: &Arc<NodeContext>, directory: &Directory, texts: Texts) -> Option<Self> {
+        Some(Self {
+            origin: local.config.service.zone.clone()?,
+            local: local.clone(),
+            directory: directory.clone(),
+            texts,
+            allowance: Allowance::default(),
+            zone: watch::Sender::default(),
+        })
+    }
+
+    /// The reply to the bytes of a query, and the most bytes that its sender takes over UDP.
+    fn reply(&self, query: &[u8]) -> Option<(Message, usize)> {
+        let zone = self.zone.borrow().clone();
+        let zone = zone.filter(|(_, until)| Instant::now() < *until).map(|(zone, _)| zone);
+        let reply = answer::reply(&self.origin, zone.as_deref(), &self.texts.borrow(), query)?;
+        metrics::counter!("holdfast_dns_answers_total", "code" => answer::code_name(&reply.0)).increment(1);
+        Some(reply)
+    }
+
+    /// The mail domains that lie in the zone, and the DKIM records.
+    async fn read(&self, level: Level) -> Result<(Vec<Domain>, Vec<(String, String)>), Unavailable> {
+        let mut domains = self.directory.domain_names(Read::Fresh).await?;
+        domains.retain(|domain| cluster_config::dns::is_inside(domain.as_str(), &self.origin));
+        let dkim = match level >= Level::MAIL_OUT {
+            true => dkim::records(&self.directory.dkim_keys(Read::Fresh).await?),
+            false => Vec::new(),
+        };
+        Ok((domains, dkim))
+    }
+}
+
+impl Worker for NameServer {
+    const NAME: &'static str = "zone";
+
+    async fn work(&self) {
+        let mut contact = Contact::new(&self.local.replicator);
+        let (mut domains, mut dkim, mut read_at) = (Vec::new(), Vec::new(), None);
+        let exits = self.local.config.exits().unwrap_or_default();
+        loop {
+            let Some(confirmed) = contact.next().await else {
+                continue;
+            };
+            let nodes = public_nodes(&confirmed.topology, &self.local.replicator.health());
+            if read_at != Some(confirmed.token) {
+                let Ok(read) = self.read(confirmed.topology.cluster.level).await else {
+                    continue;
+                };
+                ((domains, dkim), read_at) = (read, Some(confirmed.token));
+            }
+            let zone = Zone::of(&Facts {
+                origin: &self.origin,
+                service: &self.local.config.service,
+                nodes: &nodes,
+                domains: &domains,
+                dkim: &dkim,
+                exits: &exits,
+                serial: confirmed.token.0,
+                day: now_ms() / 86_400_000,
+            });
+            self.zone
+                .send_replace(zone.map(|zone| (Arc::new(zone), confirmed.until())));
+        }
+    }
+}

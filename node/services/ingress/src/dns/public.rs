@@ -1,0 +1,107 @@
+//! Where clients reach the nodes: each node enters that into the directory, and all read it there.
+
+use std::net::IpAddr;
+use std::sync::Arc;
+
+use anyhow::Context;
+use cluster_config::dns::PublicNode;
+use cluster_config::limits::PUBLIC_ADDRESSES_MAX;
+use cluster_config::{Listener, MailRole, NodeConfig};
+use directory::{Directory, NodeInfo, Public, Read, SetPublic, Topology};
+use mail_model::Level;
+use membership::context::NodeContext;
+use membership::limits::{INVENTORY_EVERY, PEERS_EVERY};
+use node_base::worker::Worker;
+use replication::{Health, ReplicaPlace};
+use tokio::net::lookup_host;
+use tokio::time::sleep;
+
+/// All nodes, by name.
+pub fn public_nodes(topology: &Topology, health: &Health) -> Vec<PublicNode> {
+    let public_node = |NodeInfo { id, record }: &NodeInfo| {
+        let shelves = || topology.shelves.iter().filter(|shelf| shelf.record.node == *id);
+        let Public { addresses, ports } = record.public.clone().unwrap_or_default();
+        let is_bad = |shelf| health.is_bad(ReplicaPlace { node: *id, shelf });
+        PublicNode {
+            name: record.name.clone(),
+            addresses,
+            ports,
+            is_healthy: shelves().any(|shelf| !is_bad(shelf.id)),
+            is_drained: shelves().all(|shelf| shelf.record.drained),
+        }
+    };
+    let mut nodes: Vec<PublicNode> = topology.nodes.iter().map(public_node).collect();
+    nodes.sort_by(|one, other| one.name.cmp(&other.name));
+    nodes
+}
+
+/// Keeps this node's public addresses and ports in the directory. Its host may get another address, and a recovered directory may
+/// have forgotten them.
+pub struct Publisher(pub Arc<NodeContext>, pub Directory);
+
+impl Worker for Publisher {
+    const NAME: &'static str = "public-addresses";
+
+    async fn work(&self) {
+        self.0.machines.reached(Level::ONE_NAME).await;
+        loop {
+            let published = self.publish().await;
+            if let Err(error) = &published {
+                tracing::debug!(%error, "the directory may lack this node's public addresses");
+            }
+            sleep(published.map_or(INVENTORY_EVERY, |()| PEERS_EVERY)).await;
+        }
+    }
+}
+
+impl Publisher {
+    async fn publish(&self) -> anyhow::Result<()> {
+        let Self(local, directory) = self;
+        let own = local.config.node(&local.name).context("the cluster file lacks it")?;
+        let mut addresses = own.public_addresses.clone();
+        if addresses.is_empty() {
+            // While the host cannot be looked up, the directory keeps what it has.
+            let found = lookup_host((own.host.as_str(), 0)).await?;
+            addresses = usable(own, found.map(|at| at.ip()).collect());
+        }
+        let is_public =
+            |listener: Listener| !listener.is_local() && ![Listener::Quic, Listener::Admin].contains(&listener);
+        let listeners = own.listeners.iter().filter(|(listener, _)| is_public(**listener));
+        let ports = listeners
+            .map(|(listener, at)| (listener.standard_port(), at.port))
+            .collect();
+        let public = Public { addresses, ports };
+        let topology = directory.topology(Read::Local).await?.context("it is not founded")?;
+        let is_entered = |info: &NodeInfo| info.id == local.id && info.record.public.as_ref() == Some(&public);
+        if topology.nodes.iter().any(is_entered) {
+            return Ok(());
+        }
+        if public.addresses.is_empty() && local.config.service.zone.is_some() {
+            tracing::warn!(
+                host = own.host,
+                "the zone leaves this node out: its host has no address for clients; set public_addresses"
+            );
+        }
+        directory.change(SetPublic { node: local.id, public }).await?;
+        Ok(())
+    }
+}
+
+/// Those addresses of a node's host that clients can use: the node has to take mail clients in their family. Debian gives the
+/// machine's own name the address 127.0.1.1, so loopback counts only where the cluster file writes it out.
+pub(super) fn usable(node: &NodeConfig, mut found: Vec<IpAddr>) -> Vec<IpAddr> {
+    let listeners = node
+        .listeners
+        .iter()
+        .filter(|(listener, _)| MailRole::of(**listener).is_some());
+    let bound: Vec<IpAddr> = listeners.flat_map(|(_, at)| at.bind.iter().copied()).collect();
+    found.retain(|address| {
+        let is_local = address.is_loopback() || matches!(address, IpAddr::V6(v6) if v6.is_unicast_link_local());
+        let is_heard = bound.iter().any(|bound| bound.is_ipv4() == address.is_ipv4());
+        is_heard && (!is_local || node.host == address.to_string())
+    });
+    found.sort_unstable();
+    found.dedup();
+    found.truncate(PUBLIC_ADDRESSES_MAX);
+    found
+}

@@ -1,0 +1,177 @@
+//! Queries over UDP, whose sender anybody can forge.
+//!
+//! Invariants
+//! - A network that has used up its allowance gets no more bytes than the query had.
+//! - A reply leaves from the address that its query came to, also on a machine with several.
+
+use std::io::{self, IoSlice, IoSliceMut};
+use std::net::{IpAddr, SocketAddr};
+use std::os::fd::AsRawFd;
+use std::sync::{Arc, Mutex, PoisonError};
+use std::time::Duration;
+
+use cluster_config::Networks;
+use hickory_proto::op::Message;
+use net::budget::{Client, Rate};
+use net::limits::ACCEPT_PAUSE;
+use nix::libc::{in_pktinfo, in6_pktinfo};
+use nix::sys::socket::{
+    AddressFamily, ControlMessage, ControlMessageOwned, MsgFlags, SockFlag, SockType, SockaddrStorage, bind, recvmsg,
+    sendmsg, setsockopt, socket, sockopt,
+};
+use tokio::io::Interest;
+use tokio::net::UdpSocket;
+use tokio::time::sleep;
+
+use super::limits::{DNS_BYTES_PER_SECOND, DNS_QUERY_BYTES_MAX};
+use super::{NameServer, answer};
+
+/// A UDP port.
+pub struct Datagrams(UdpSocket);
+
+/// A query that came in.
+struct Received {
+    bytes: usize,
+    from: Option<SockaddrStorage>,
+    /// Says which local address it came to.
+    to: Option<ControlMessageOwned>,
+}
+
+impl Datagrams {
+    /// Takes it.
+    pub fn bind(address: SocketAddr) -> io::Result<Self> {
+        let family = if address.is_ipv4() {
+            AddressFamily::Inet
+        } else {
+            AddressFamily::Inet6
+        };
+        let socket = socket(
+            family,
+            SockType::Datagram,
+            SockFlag::SOCK_NONBLOCK | SockFlag::SOCK_CLOEXEC,
+            None,
+        )?;
+        if address.is_ipv4() {
+            setsockopt(&socket, sockopt::Ipv4PacketInfo, &true)?;
+        } else {
+            setsockopt(&socket, sockopt::Ipv6V6Only, &true)?;
+            setsockopt(&socket, sockopt::Ipv6RecvPacketInfo, &true)?;
+        }
+        bind(socket.as_raw_fd(), &SockaddrStorage::from(address))?;
+        UdpSocket::from_std(socket.into()).map(Self)
+    }
+
+    /// Cancel safe.
+    async fn receive(&self, buffer: &mut [u8]) -> io::Result<Received> {
+        let receive = || {
+            let (mut parts, mut control) = ([IoSliceMut::new(buffer)], nix::cmsg_space!(in6_pktinfo));
+            let message = recvmsg(self.0.as_raw_fd(), &mut parts, Some(&mut control), MsgFlags::empty())?;
+            Ok(Received {
+                bytes: message.bytes,
+                from: message.address,
+                to: message.cmsgs()?.next(),
+            })
+        };
+        self.0.async_io(Interest::READABLE, receive).await
+    }
+
+    /// Never waits: a reply for which the system has no room is lost, as any datagram may be.
+    fn send(&self, reply: &[u8], query: &Received) {
+        let send = |source: &[ControlMessage<'_>]| {
+            let parts = [IoSlice::new(reply)];
+            sendmsg(
+                self.0.as_raw_fd(),
+                &parts,
+                source,
+                MsgFlags::empty(),
+                query.from.as_ref(),
+            )
+        };
+        // Without an interface, the routing table chooses the way back.
+        let sent = match query.to {
+            Some(ControlMessageOwned::Ipv4PacketInfo(info)) => {
+                send(&[ControlMessage::Ipv4PacketInfo(&in_pktinfo { ipi_ifindex: 0, ..info })])
+            }
+            Some(ControlMessageOwned::Ipv6PacketInfo(info)) => send(&[ControlMessage::Ipv6PacketInfo(&in6_pktinfo {
+                ipi6_ifindex: 0,
+                ..info
+            })]),
+            _ => send(&[]),
+        };
+        if let Err(error) = sent {
+            tracing::debug!(%error, "a DNS reply was not sent");
+        }
+    }
+}
+
+impl Received {
+    fn sender(&self) -> Option<IpAddr> {
+        let from = self.from.as_ref()?;
+        let v4 = from.as_sockaddr_in().map(|v4| v4.ip().into());
+        v4.or_else(|| from.as_sockaddr_in6().map(|v6| v6.ip().into()))
+    }
+}
+
+/// The bytes that each network may still get. Clones count together.
+#[derive(Clone)]
+pub(super) struct Allowance(Arc<Mutex<Rate>>);
+
+impl Default for Allowance {
+    fn default() -> Self {
+        Self(Arc::new(Mutex::new(Rate::new(
+            DNS_BYTES_PER_SECOND,
+            Duration::from_secs(1),
+        ))))
+    }
+}
+
+impl Allowance {
+    /// The datagram for a reply. A real resolver that is told to use TCP does so, and gets its answer all the same.
+    pub(super) fn datagram(
+        &self,
+        to: IpAddr,
+        query_bytes: usize,
+        reply: &Message,
+        bytes_max: usize,
+    ) -> Option<Vec<u8>> {
+        // `trusted_from` does not count here: such an address is forged as easily as any other.
+        let client = Client::at(to, &Networks::default());
+        let mut rate = self.0.lock().unwrap_or_else(PoisonError::into_inner);
+        if !rate.wait(client).is_zero() {
+            metrics::counter!("holdfast_dns_limited_total").increment(1);
+            return answer::encode(reply, query_bytes);
+        }
+        let datagram = answer::encode(reply, bytes_max)?;
+        rate.charge(client, datagram.len() as u64);
+        Some(datagram)
+    }
+}
+
+impl NameServer {
+    /// Answers on one UDP port until the node stops.
+    pub async fn run_udp(self, port: Datagrams) {
+        let (mut stopping, mut buffer) = (self.local.stopping.clone(), vec![0; DNS_QUERY_BYTES_MAX]);
+        loop {
+            let received = tokio::select! {
+                biased;
+                _ = stopping.wait_for(|stopping| *stopping) => return,
+                received = port.receive(&mut buffer) => received,
+            };
+            match received {
+                Ok(query) => {
+                    if let Some((to, (reply, bytes_max))) = query.sender().zip(self.reply(&buffer[..query.bytes]))
+                        && let Some(datagram) = self.allowance.datagram(to, query.bytes, &reply, bytes_max)
+                    {
+                        port.send(&datagram, &query);
+                    }
+                }
+                Err(error) => {
+                    tracing::warn!(%error, "a DNS query cannot be received");
+                    sleep(ACCEPT_PAUSE).await;
+                }
+            }
+            // A flood must not keep the thread from other tasks.
+            tokio::task::consume_budget().await;
+        }
+    }
+}

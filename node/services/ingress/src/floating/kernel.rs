@@ -1,0 +1,176 @@
+//! What floating addresses need of the kernel: it finds their interface, adds and removes them over netlink, and sends packets.
+//!
+//! Invariant: an address is added without a network and as deprecated. So no route changes, and the machine's own connections
+//! never leave from it.
+
+use std::collections::BTreeSet;
+use std::io;
+use std::net::{IpAddr, SocketAddr};
+use std::os::fd::{AsRawFd, OwnedFd};
+
+use anyhow::{Context, ensure};
+use cluster_config::admin::FloatingConnection;
+use nix::errno::Errno;
+use nix::ifaddrs::{InterfaceAddress, getifaddrs};
+use nix::net::if_::InterfaceFlags;
+use nix::sys::socket::{
+    AddressFamily, LinkAddr, MsgFlags, SockFlag, SockProtocol, SockType, SockaddrStorage, bind, sendto, socket,
+};
+use rtnetlink::packet_route::address::{AddressAttribute, AddressFlags, CacheInfo};
+use rtnetlink::{AddressAddRequest, Handle};
+use tokio::time::Instant;
+
+use super::frames::{Prompt, announcement, segment};
+
+/// See the module.
+pub struct Kernel {
+    netlink: Handle,
+    /// Only sends.
+    frames: OwnedFd,
+}
+
+/// An address with its interface.
+#[derive(Clone, Debug, PartialEq, Eq)]
+pub(super) struct Placed {
+    address: IpAddr,
+    link: LinkAddr,
+}
+
+impl Kernel {
+    /// `None` if there are no addresses. Fails if the process may not add them, or may not send frames.
+    pub async fn for_addresses(addresses: &[IpAddr]) -> anyhow::Result<Option<Self>> {
+        let Some(sample) = addresses.first() else {
+            return Ok(None);
+        };
+        let open = async {
+            let flags = SockFlag::SOCK_NONBLOCK | SockFlag::SOCK_CLOEXEC;
+            let frames = socket(AddressFamily::Packet, SockType::Raw, flags, None)?;
+            let (connection, netlink, _) = rtnetlink::new_connection()?;
+            tokio::spawn(connection);
+            let kernel = Self { netlink, frames };
+            // No interface has the index 0, and the kernel checks the capability first.
+            kernel.delete(*sample, 0).await.map(|()| Some(kernel))
+        };
+        open.await.with_context(|| {
+            let page = cluster_config::page("docs/admin/names.md");
+            format!("floating_addresses need CAP_NET_ADMIN, CAP_NET_RAW and packet sockets, as {page} says")
+        })
+    }
+
+    /// The interface for each address: the one that has another address of the same network.
+    pub(super) fn places(addresses: &[IpAddr]) -> anyhow::Result<Vec<Placed>> {
+        let all: Vec<InterfaceAddress> = getifaddrs().context("list the interfaces")?.collect();
+        let place = |address: &IpAddr| {
+            let neighbour = all.iter().find(|own| is_in_network(*address, own));
+            let own = neighbour.with_context(|| format!("no interface is in the network of {address}"))?;
+            // An address of IPv4 may have a label, as in eth0:1.
+            let name = own.interface_name.split(':').next().unwrap_or_default();
+            let is_own = own.address.and_then(ip) == Some(*address);
+            ensure!(
+                !is_own,
+                "{name} has {address} for good; take it out of the machine's configuration"
+            );
+            ensure!(own.flags.contains(InterfaceFlags::IFF_RUNNING), "{name} has no link");
+            let mut entries = all.iter().filter(|entry| entry.interface_name == name);
+            let link = entries.find_map(|entry| entry.address?.as_link_addr().copied());
+            let link = link.filter(|link| link.hatype() == nix::libc::ARPHRD_ETHER);
+            let link = link.with_context(|| format!("{name} is no Ethernet interface"))?;
+            Ok(Placed {
+                address: *address,
+                link,
+            })
+        };
+        addresses.iter().map(place).collect()
+    }
+
+    /// Adds an address, or renews it. The kernel drops it at `until`.
+    pub(super) async fn add(&self, place: &Placed, until: Instant) -> anyhow::Result<()> {
+        let mut lifetime = CacheInfo::default();
+        lifetime.ifa_valid = until.saturating_duration_since(Instant::now()).as_secs().try_into()?;
+        ensure!(lifetime.ifa_valid > 0, "the directory has answered too slowly");
+        let mut request = self.request(place.address, place.link.ifindex().try_into()?).replace();
+        // The turn rules out a duplicate, and looking for one would take a second.
+        let flags = AddressAttribute::Flags(AddressFlags::Nodad | AddressFlags::Noprefixroute);
+        request
+            .message_mut()
+            .attributes
+            .extend([AddressAttribute::CacheInfo(lifetime), flags]);
+        let added = request.execute().await.map_err(io_error);
+        added.with_context(|| format!("add {}", place.address))
+    }
+
+    /// Removes an address, if it is still there.
+    pub(super) async fn remove(&self, place: &Placed) -> anyhow::Result<()> {
+        let removed = self.delete(place.address, place.link.ifindex().try_into()?).await;
+        removed.with_context(|| format!("remove {}", place.address))
+    }
+
+    /// Tells the neighbours that an address is here.
+    pub(super) fn announce(&self, Placed { address, link }: &Placed) -> anyhow::Result<()> {
+        let frame = announcement(*address, link.addr().context("the interface has no address")?);
+        match sendto(self.frames.as_raw_fd(), &frame, link, MsgFlags::empty()) {
+            // A full queue loses this frame, and more will follow.
+            Ok(_) | Err(Errno::EAGAIN | Errno::ENOBUFS) => Ok(()),
+            Err(error) => Err(error).with_context(|| format!("announce {address}")),
+        }
+    }
+
+    fn request(&self, address: IpAddr, interface: u32) -> AddressAddRequest {
+        let bits = if address.is_ipv4() { 32 } else { 128 };
+        self.netlink.address().add(interface, address, bits)
+    }
+
+    async fn delete(&self, address: IpAddr, interface: u32) -> io::Result<()> {
+        let message = self.request(address, interface).message_mut().clone();
+        let deleted = self.netlink.address().del(message).execute().await.map_err(io_error);
+        deleted.or_else(|error| match error.raw_os_error().map(Errno::from_raw) {
+            Some(Errno::EADDRNOTAVAIL | Errno::ENODEV | Errno::ENXIO) => Ok(()),
+            _ => Err(error),
+        })
+    }
+}
+
+/// Sends one segment on each connection. This machine has to have their floating addresses. Blocks.
+pub(super) fn prompt(connections: &[FloatingConnection], prompt: Prompt) -> io::Result<()> {
+    let without_port = |end: SocketAddr| SockaddrStorage::from(SocketAddr::new(end.ip(), 0));
+    let servers = BTreeSet::from_iter(connections.iter().map(|connection| connection.server));
+    for server in servers {
+        let family = match server {
+            SocketAddr::V4(_) => AddressFamily::Inet,
+            SocketAddr::V6(_) => AddressFamily::Inet6,
+        };
+        let raw = socket(family, SockType::Raw, SockFlag::SOCK_CLOEXEC, SockProtocol::Tcp)?;
+        bind(raw.as_raw_fd(), &without_port(server))?;
+        for connection in connections.iter().filter(|connection| connection.server == server) {
+            let (segment, client) = (segment(*connection, prompt), without_port(connection.client));
+            // A client without a route must not keep the others waiting. A full queue loses this segment, and more will follow.
+            let _ = sendto(raw.as_raw_fd(), &segment, &client, MsgFlags::empty());
+        }
+    }
+    Ok(())
+}
+
+fn io_error(error: rtnetlink::Error) -> io::Error {
+    match error {
+        rtnetlink::Error::NetlinkError(message) => message.to_io(),
+        other => io::Error::other(other),
+    }
+}
+
+fn ip(address: SockaddrStorage) -> Option<IpAddr> {
+    let v4 = address.as_sockaddr_in().map(|v4| v4.ip().into());
+    v4.or_else(|| address.as_sockaddr_in6().map(|v6| v6.ip().into()))
+}
+
+/// An address without a network, as a floating one is, has no neighbours.
+fn is_in_network(address: IpAddr, own: &InterfaceAddress) -> bool {
+    match (address, own.address.and_then(ip), own.netmask.and_then(ip)) {
+        (IpAddr::V4(address), Some(IpAddr::V4(own)), Some(IpAddr::V4(mask))) => {
+            mask.to_bits() != u32::MAX && address & mask == own & mask
+        }
+        (IpAddr::V6(address), Some(IpAddr::V6(own)), Some(IpAddr::V6(mask))) => {
+            mask.to_bits() != u128::MAX && address & mask == own & mask
+        }
+        _ => false,
+    }
+}

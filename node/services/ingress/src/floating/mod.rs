@@ -1,0 +1,222 @@
+//! Floating addresses: one node has them on its network interface, and another one takes over when that node is gone.
+//! `docs/developer/directory.md` has the states of a turn.
+//!
+//! Invariants
+//! - No two machines have the addresses at once. A node gives them a lifetime that ends [`CONTACT_LASTS`] after it last asked a
+//!   majority whose turn it is. So the kernel drops them if the node is cut off, hangs, or is killed, and the next holder waits
+//!   longer than that. No clocks are compared.
+//! - A holder keeps them as long as it can, also while it is drained: every move breaks connections.
+//!
+//! [`CONTACT_LASTS`]: membership::contact::limits::CONTACT_LASTS
+
+mod connections;
+mod frames;
+mod kernel;
+mod orphans;
+mod turns;
+
+use std::net::IpAddr;
+use std::sync::Arc;
+
+use cluster_config::MailRole;
+use directory::{Directory, PassTurn, Read, Subject, Turn};
+use mail_model::{GroupId, Level, NodeId};
+use membership::contact::{Confirmed, Contact};
+use membership::context::NodeContext;
+use membership::node_calls::NodeCalls;
+use node_base::events::EventKind;
+use node_base::worker::Worker;
+use replication::GroupClient;
+use tokio::sync::{Mutex, watch};
+use tokio::time::{Instant, timeout};
+
+pub use self::connections::connections;
+pub use self::kernel::Kernel;
+use self::kernel::Placed;
+use self::orphans::Orphans;
+use self::turns::{Fitness, Sight, Step, Turns};
+use crate::dns::limits::{FIRST_ANNOUNCEMENTS, RENEWALS_PER_ANNOUNCEMENT, TURN_END_WITHIN, UNFIT_FOR};
+use crate::dns::public_nodes;
+
+/// See the module.
+pub struct Floating {
+    local: Arc<NodeContext>,
+    directory: Directory,
+    kernel: Kernel,
+    orphans: Orphans,
+    /// The worker holds this lock until it is aborted.
+    state: Mutex<State>,
+}
+
+struct State {
+    turns: Turns,
+    /// What this node has given its interfaces, and not taken away again. The kernel may have.
+    placed: Vec<Placed>,
+    /// Until when it has them, and how often it has renewed them without a gap.
+    lease: Option<(Instant, u64)>,
+    /// Why this node last could not hold them.
+    trouble: Option<String>,
+    refused_at: Option<Instant>,
+}
+
+impl Floating {
+    pub fn new(kernel: Kernel, local: &Arc<NodeContext>, directory: &Directory, calls: NodeCalls) -> Arc<Self> {
+        Arc::new(Self {
+            local: local.clone(),
+            directory: directory.clone(),
+            kernel,
+            orphans: Orphans::new(local, calls),
+            state: Mutex::new(State {
+                turns: Turns::new(local.id),
+                placed: Vec::new(),
+                lease: None,
+                trouble: None,
+                refused_at: None,
+            }),
+        })
+    }
+
+    /// Drops the addresses and ends this node's turn, so that the next holder need not wait. The worker has to be aborted first.
+    pub async fn leave(&self) {
+        let leave = async {
+            let state = &mut *self.state.lock().await;
+            let is_gone = self.drop_addresses(state).await;
+            let turn = self.directory.topology(Read::Fresh).await.ok()??.turn?;
+            self.pass(state.turns.leave(turn, Instant::now()).filter(|_| is_gone)?)
+                .await;
+            Some(())
+        };
+        // If this fails, the others take over as after a crash.
+        let _ = timeout(TURN_END_WITHIN, leave).await;
+    }
+
+    fn addresses(&self) -> &[IpAddr] {
+        &self.local.config.service.floating_addresses
+    }
+
+    /// Acts on each answer of a majority, and tells whose turn it is. Never ends.
+    async fn take_turns(&self, holder: watch::Sender<Option<NodeId>>) {
+        let (state, mut contact) = (&mut *self.state.lock().await, Contact::new(&self.local.replicator));
+        loop {
+            if let Some(confirmed) = contact.next().await {
+                holder.send_replace(confirmed.topology.turn.and_then(|turn| turn.holder));
+                self.step(state, &confirmed).await;
+            }
+            let holds = state.lease.is_some_and(|(until, _)| Instant::now() < until);
+            metrics::gauge!("holdfast_floating_addresses_held").set(f64::from(u8::from(holds)));
+        }
+    }
+
+    async fn step(&self, state: &mut State, confirmed: &Confirmed) {
+        let places = self.places(state);
+        let sight = self.sight(confirmed, places.is_some());
+        match (state.turns.step(&sight, Instant::now()), places) {
+            (Step::Hold, Some(places)) => self.hold(state, places, confirmed.until()).await,
+            (step, _) => {
+                if let (true, Step::Pass(next)) = (self.drop_addresses(state).await, step) {
+                    self.pass(next).await;
+                }
+            }
+        }
+    }
+
+    /// Where the addresses would go; `None` if this node cannot hold them now.
+    fn places(&self, state: &mut State) -> Option<Vec<Placed>> {
+        let mut listeners = self.local.config.node(&self.local.name)?.listeners.keys();
+        let takes_clients = listeners.any(|listener| MailRole::of(*listener).is_some());
+        if !takes_clients || state.refused_at.is_some_and(|at| at.elapsed() < UNFIT_FOR) {
+            return None;
+        }
+        let places = Kernel::places(self.addresses());
+        match &places {
+            Ok(_) => state.trouble = None,
+            Err(error) => self.complain(state, error),
+        }
+        places.ok()
+    }
+
+    fn sight(&self, Confirmed { topology, .. }: &Confirmed, can_hold: bool) -> Sight {
+        let (health, turn) = (self.local.replicator.health(), topology.turn.unwrap_or_default());
+        let mut nodes = public_nodes(topology, &health).into_iter();
+        let is_well = nodes.any(|node| node.name == self.local.name && node.is_healthy && !node.is_drained);
+        let is_gone = |holder| health.dead.contains(&holder) || topology.nodes.iter().all(|node| node.id != holder);
+        Sight {
+            turn,
+            fitness: match (can_hold, is_well) {
+                (false, _) => Fitness::Unable,
+                (true, false) => Fitness::Reluctant,
+                (true, true) => Fitness::Willing,
+            },
+            // Only the leader judges. Two nodes that cannot reach each other would take the turn from each other for ever.
+            is_holder_silent: self.local.replicator.leads(GroupId::SYSTEM) && turn.holder.is_some_and(is_gone),
+        }
+    }
+
+    async fn hold(&self, state: &mut State, places: Vec<Placed>, until: Instant) {
+        if state.placed != places && !self.drop_addresses(state).await {
+            return;
+        }
+        let unbroken = state.lease.filter(|(end, _)| Instant::now() < *end);
+        let renewals = unbroken.map_or(0, |(_, renewals)| renewals + 1);
+        let is_news = renewals < FIRST_ANNOUNCEMENTS || renewals.is_multiple_of(RENEWALS_PER_ANNOUNCEMENT);
+        state.placed.clone_from(&places);
+        for place in &places {
+            let added = self.kernel.add(place, until).await;
+            if let Err(error) = added.and_then(|()| if is_news { self.kernel.announce(place) } else { Ok(()) }) {
+                state.refused_at = Some(Instant::now());
+                return self.complain(state, &error);
+            }
+        }
+        state.lease = Some((until, renewals));
+        self.orphans.prompt(renewals);
+        if renewals == 0 {
+            let addresses = Vec::from_iter(self.addresses().iter().map(ToString::to_string)).join(" and ");
+            self.note(
+                EventKind::AddressTaken,
+                format!("node {} holds {addresses}", self.local.name),
+            );
+        }
+    }
+
+    /// Returns whether this machine certainly has none of them any more.
+    async fn drop_addresses(&self, state: &mut State) -> bool {
+        state.lease = None;
+        while let Some(place) = state.placed.last() {
+            if let Err(error) = self.kernel.remove(place).await {
+                self.complain(state, &error);
+                return false;
+            }
+            state.placed.pop();
+        }
+        true
+    }
+
+    async fn pass(&self, next: Turn) {
+        // The next look shows who has won.
+        if let Err(error) = self.directory.change(PassTurn { next }).await {
+            tracing::debug!(%error, "the turn of the floating addresses was not passed");
+        }
+    }
+
+    /// One event for each new reason.
+    fn complain(&self, state: &mut State, error: &anyhow::Error) {
+        let text = format!("node {} cannot hold the floating addresses: {error:#}", self.local.name);
+        if state.trouble.replace(text.clone()).as_ref() != Some(&text) {
+            self.note(EventKind::AddressFailed, text);
+        }
+    }
+
+    fn note(&self, kind: EventKind, text: String) {
+        self.local.journal.note(kind, Subject::Node(self.local.id), text);
+    }
+}
+
+impl Worker for Floating {
+    const NAME: &'static str = "floating-addresses";
+
+    async fn work(&self) {
+        self.local.machines.reached(Level::ONE_NAME).await;
+        let (tell, holder) = watch::channel(None);
+        tokio::join!(self.take_turns(tell), self.orphans.follow(holder));
+    }
+}

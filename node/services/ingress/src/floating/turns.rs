@@ -1,0 +1,227 @@
+//! Decides what a node does about the floating addresses. Pure: what it sees and the time go in, a step comes out.
+//!
+//! Invariant: a turn begins with `may_overlap` unless every earlier holder is known to have dropped the addresses.
+
+use directory::Turn;
+use mail_model::NodeId;
+use tokio::time::Instant;
+
+use crate::dns::limits::{HOLDER_SILENT_AFTER, OVERLAP_ENDS_AFTER, RELUCTANT_FOR};
+
+/// Whether a node should hold the addresses.
+#[derive(Clone, Copy, Debug, PartialEq, Eq)]
+pub(super) enum Fitness {
+    Willing,
+    /// It is drained, or has no shelf in use. It still serves, so it is better than nobody.
+    Reluctant,
+    /// Clients would not reach it there.
+    Unable,
+}
+
+/// What a node sees right after a majority has answered.
+#[derive(Clone, Copy)]
+pub(super) struct Sight {
+    pub(super) turn: Turn,
+    pub(super) fitness: Fitness,
+    pub(super) is_holder_silent: bool,
+}
+
+/// What it does. Unless it holds the addresses, it first drops them.
+#[derive(Clone, Copy, Debug, PartialEq, Eq)]
+pub(super) enum Step {
+    Wait,
+    Hold,
+    /// It proposes the next turn.
+    Pass(Turn),
+}
+
+/// What one node remembers.
+pub(super) struct Turns {
+    node: NodeId,
+    /// The last turn, and when this node first saw it. The turn began before that.
+    seen: Option<(Turn, Instant)>,
+    silent_since: Option<Instant>,
+    /// When this process began, if it was the turn of its node already.
+    found_own_at: Option<Instant>,
+}
+
+impl Turns {
+    pub(super) fn new(node: NodeId) -> Self {
+        Self {
+            node,
+            seen: None,
+            silent_since: None,
+            found_own_at: None,
+        }
+    }
+
+    pub(super) fn step(&mut self, sight: &Sight, now: Instant) -> Step {
+        let (turn, since) = (sight.turn, self.see(sight.turn, now));
+        self.silent_since = sight.is_holder_silent.then(|| self.silent_since.unwrap_or(now));
+        let is_lost = self
+            .silent_since
+            .is_some_and(|since| now >= since + HOLDER_SILENT_AFTER);
+        let is_own = turn.holder == Some(self.node);
+        match (turn.holder, sight.fitness) {
+            (_, Fitness::Unable) if is_own => self.leave(turn, now).map_or(Step::Wait, Step::Pass),
+            _ if is_own && !may_overlap(turn, since, now) => Step::Hold,
+            (Some(_), _) if is_lost => Step::Pass(after(turn, None, true)),
+            (Some(_), _) | (None, Fitness::Unable) => Step::Wait,
+            (None, Fitness::Reluctant) if now < since + RELUCTANT_FOR => Step::Wait,
+            (None, _) => Step::Pass(after(turn, Some(self.node), may_overlap(turn, since, now))),
+        }
+    }
+
+    /// The turn that follows when this node has dropped the addresses; `None` if it is not their holder.
+    pub(super) fn leave(&mut self, turn: Turn, now: Instant) -> Option<Turn> {
+        let since = self.see(turn, now);
+        // A process that was killed a moment ago may have left them on this machine.
+        let is_unsure =
+            may_overlap(turn, since, now) || self.found_own_at.is_some_and(|at| now < at + OVERLAP_ENDS_AFTER);
+        (turn.holder == Some(self.node)).then(|| after(turn, None, is_unsure))
+    }
+
+    /// Since when this node has known of a turn.
+    fn see(&mut self, turn: Turn, now: Instant) -> Instant {
+        match self.seen {
+            Some((seen, since)) if seen == turn => return since,
+            None if turn.holder == Some(self.node) => self.found_own_at = Some(now),
+            _ => {}
+        }
+        (self.seen, self.silent_since) = (Some((turn, now)), None);
+        now
+    }
+}
+
+/// Whether an earlier holder may still have the addresses.
+fn may_overlap(turn: Turn, since: Instant, now: Instant) -> bool {
+    turn.may_overlap && now < since + OVERLAP_ENDS_AFTER
+}
+
+fn after(turn: Turn, holder: Option<NodeId>, may_overlap: bool) -> Turn {
+    Turn {
+        number: turn.number + 1,
+        holder,
+        may_overlap,
+    }
+}
+
+#[cfg(test)]
+mod tests {
+    use std::time::Duration;
+
+    use membership::contact::limits::CONTACT_LASTS;
+    use proptest::prelude::*;
+
+    use super::*;
+    use crate::dns::limits::FAILOVER_WITHIN;
+
+    const SECOND: Duration = Duration::from_secs(1);
+
+    /// Three machines and their directory.
+    struct Site {
+        now: Instant,
+        turn: Turn,
+        machines: [Machine; 3],
+    }
+
+    struct Machine {
+        turns: Turns,
+        /// The process has added the addresses, and would remove them.
+        has_added: bool,
+        /// When the kernel drops them.
+        until: Instant,
+    }
+
+    fn id(node: usize) -> NodeId {
+        NodeId([u8::try_from(node).unwrap(); 16])
+    }
+
+    impl Site {
+        fn new() -> Self {
+            let now = Instant::now();
+            let machines = [0, 1, 2].map(|node| Machine {
+                turns: Turns::new(id(node)),
+                has_added: false,
+                until: now,
+            });
+            let turn = Turn::default();
+            Self { now, turn, machines }
+        }
+
+        fn look(&mut self, node: usize, fitness: Fitness, is_holder_silent: bool) {
+            let (turn, machine) = (self.turn, &mut self.machines[node]);
+            let is_holder_silent = is_holder_silent && turn.holder.is_some_and(|holder| holder != id(node));
+            let sight = Sight {
+                turn,
+                fitness,
+                is_holder_silent,
+            };
+            match machine.turns.step(&sight, self.now) {
+                Step::Hold => (machine.has_added, machine.until) = (true, self.now + CONTACT_LASTS + SECOND),
+                step => {
+                    if std::mem::take(&mut machine.has_added) {
+                        machine.until = self.now;
+                    }
+                    if let Step::Pass(next) = step {
+                        self.turn = next;
+                    }
+                }
+            }
+        }
+
+        fn holders(&self) -> Vec<usize> {
+            (0..3).filter(|node| self.now < self.machines[*node].until).collect()
+        }
+
+        /// Seconds until `node` holds the addresses, if it looks once a second.
+        fn seconds_until_held(&mut self, node: usize, fitness: Fitness, is_holder_silent: bool) -> u64 {
+            let found = (0..FAILOVER_WITHIN.as_secs()).find(|_| {
+                self.now += SECOND;
+                self.look(node, fitness, is_holder_silent);
+                self.holders() == [node]
+            });
+            found.expect("it takes over in time")
+        }
+    }
+
+    #[test]
+    fn i17_a_silent_holder_is_waited_out_and_one_that_leaves_is_not() {
+        let mut site = Site::new();
+        assert_eq!(site.seconds_until_held(0, Fitness::Willing, false), 1);
+        assert_eq!(site.seconds_until_held(1, Fitness::Willing, true), 14);
+        site.look(1, Fitness::Unable, false);
+        assert_eq!(site.seconds_until_held(2, Fitness::Willing, false), 1);
+    }
+
+    #[test]
+    fn a_drained_node_comes_last_and_keeps_what_it_has() {
+        let mut site = Site::new();
+        assert_eq!(site.seconds_until_held(0, Fitness::Reluctant, false), 4);
+        for _ in 0..60 {
+            site.now += SECOND;
+            site.look(0, Fitness::Reluctant, false);
+            site.look(1, Fitness::Willing, false);
+        }
+        assert_eq!((site.holders(), site.turn.number), (vec![0], 1));
+    }
+
+    proptest! {
+        /// Nodes look when they please, judge each other wrongly, lose their links, and are killed and started again.
+        #[test]
+        fn no_two_machines_have_the_addresses_at_once(
+            looks in prop::collection::vec((0..3_usize, 0..8_u8, prop::bool::weighted(0.8), 0..1_500_u64), 0..400),
+        ) {
+            let mut site = Site::new();
+            for (node, luck, is_holder_silent, pause_ms) in looks {
+                site.now += Duration::from_millis(pause_ms);
+                if luck == 0 {
+                    (site.machines[node].turns, site.machines[node].has_added) = (Turns::new(id(node)), false);
+                    continue;
+                }
+                site.look(node, if luck == 1 { Fitness::Unable } else { Fitness::Willing }, is_holder_silent);
+                prop_assert!(site.holders().len() <= 1, "{:?} in {:?}", site.holders(), site.turn);
+            }
+        }
+    }
+}

@@ -1,0 +1,21 @@
+//! What the sessions of all protocols need to log a client in.
+
+use std::sync::Arc;
+
+use auth::{Access, Authenticator};
+use net::refusals::Refusals;
+use node_base::settings::Settings;
+use tokio::sync::watch;
+/// What the sessions of all protocols need to log a client in.
+pub struct SessionContext {
+    /// Checks passwords and tokens.
+    pub auth: Arc<Authenticator>,
+    /// Ends the sessions of accounts that are locked out.
+    pub access: Access,
+    /// Limits how often refusals are logged.
+    pub refusals: Arc<Refusals>,
+    /// What the cluster file says.
+    pub settings: Settings,
+    /// Turns true when the node stops.
+    pub stopping: watch::Receiver<bool>,
+}

@@ -1,0 +1,90 @@
+//! Both directions of a connection as streams of DEFLATE (RFC 1951, RFC 4978).
+//!
+//! Invariants
+//! - A read gives no more than its caller asks for, however well the input is compressed.
+//! - Each write ends on a byte and leaves the stream open, so a new compressor can go on. A session that waits holds none.
+
+use std::io;
+
+use bytes::{Buf as _, BytesMut};
+use flate2::{Compress, Compression, Decompress, FlushCompress, FlushDecompress, Status};
+use net::connection::Connection;
+use tokio::sync::OwnedSemaphorePermit;
+use tokio::task::yield_now;
+
+use super::limits::{DEFLATE_LEVEL, DEFLATE_PLAIN_BYTES_MAX};
+
+/// See the module.
+pub struct Deflate {
+    inflater: Decompress,
+    /// What was read and is not inflated yet.
+    input: BytesMut,
+    deflater: Option<Compress>,
+    _place: OwnedSemaphorePermit,
+}
+
+impl Deflate {
+    /// `input` is what was read ahead.
+    pub fn new(input: &[u8], place: OwnedSemaphorePermit) -> Self {
+        Self {
+            inflater: Decompress::new(false),
+            input: input.into(),
+            deflater: None,
+            _place: place,
+        }
+    }
+
+    /// As [`Connection::read`], into an empty `buffer`. Cancel safe.
+    pub async fn read(
+        &mut self,
+        connection: &mut Connection,
+        buffer: &mut BytesMut,
+        limit: usize,
+    ) -> io::Result<usize> {
+        self.deflater = None;
+        if !self.input.is_empty() {
+            // A few bytes can stand for many reads, none of which would wait.
+            yield_now().await;
+        }
+        loop {
+            buffer.resize(limit, 0);
+            let (taken, given) = (self.inflater.total_in(), self.inflater.total_out());
+            let status = self.inflater.decompress(&self.input, buffer, FlushDecompress::None)?;
+            let taken = (self.inflater.total_in() - taken) as usize;
+            self.input.advance(taken);
+            buffer.truncate((self.inflater.total_out() - given) as usize);
+            if !buffer.is_empty() || status == Status::StreamEnd {
+                return Ok(buffer.len());
+            }
+            if self.input.is_empty() {
+                (self.input, *buffer) = (BytesMut::new(), BytesMut::new());
+                if connection.read(&mut self.input, limit).await? == 0 {
+                    return Ok(0);
+                }
+            } else if taken == 0 {
+                return Err(io::ErrorKind::InvalidData.into());
+            }
+        }
+    }
+
+    /// What to send for `bytes`, so that the client can read all of them at once.
+    pub fn pack(&mut self, mut bytes: &[u8]) -> io::Result<Vec<u8>> {
+        if self.deflater.is_none() && bytes.len() <= DEFLATE_PLAIN_BYTES_MAX {
+            // A stored block (RFC 1951, section 3.2.4).
+            let len = bytes.len() as u16;
+            return Ok([&[0][..], &len.to_le_bytes(), &(!len).to_le_bytes(), bytes].concat());
+        }
+        let deflater = self
+            .deflater
+            .get_or_insert_with(|| Compress::new(Compression::new(DEFLATE_LEVEL), false));
+        let mut packed = Vec::new();
+        // The flush is whole only if it leaves room.
+        while !bytes.is_empty() || packed.len() == packed.capacity() {
+            packed.reserve(bytes.len() + DEFLATE_PLAIN_BYTES_MAX);
+            let taken = deflater.total_in();
+            deflater.compress_vec(bytes, &mut packed, FlushCompress::Sync)?;
+            bytes = &bytes[(deflater.total_in() - taken) as usize..];
+        }
+        Ok(packed)
+    }
+}

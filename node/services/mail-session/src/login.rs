@@ -1,0 +1,115 @@
+//! Passwords: over which connections they are taken, and whom they let in.
+//!
+//! Invariant: nobody logs in to act for somebody else.
+
+use std::net::IpAddr;
+
+use auth::{LoggedIn, LoginError, Pass, report_denial};
+use line_wire::{AuthPolicy, Tls};
+use mail_model::{Address, PlainCredentials};
+use net::budget::Reached;
+use net::connection::Connection;
+
+use crate::SessionContext;
+
+/// Whether a client may send a password over this connection now, nobody being able to read along or the operator having
+/// named its network (DESIGN D22).
+pub fn takes_passwords(connection: &Connection, context: &SessionContext) -> bool {
+    let from = &context.settings.plaintext_passwords_from;
+    connection.is_secure() || from.contains(connection.peer().ip())
+}
+
+/// What a connection has of TLS when it begins.
+pub fn tls_of(connection: &Connection) -> Tls {
+    match (connection.is_secure(), connection.can_start_tls()) {
+        (true, _) => Tls::Active,
+        (false, true) => Tls::Offered,
+        (false, false) => Tls::Absent,
+    }
+}
+
+/// Log-ins are offered where they can succeed (incident i20): where a password is taken, or will be under TLS.
+pub fn auth_policy(connection: &Connection, context: &SessionContext) -> AuthPolicy {
+    if takes_passwords(connection, context) {
+        AuthPolicy::Offered
+    } else if connection.can_start_tls() {
+        AuthPolicy::AfterTls
+    } else {
+        AuthPolicy::Hidden
+    }
+}
+
+/// [`Applicant::protocol`] at the ports of IMAP.
+pub const IMAP: &str = "imap";
+
+/// A client that wants to log in.
+#[derive(Clone, Copy)]
+pub struct Applicant<'a> {
+    pub context: &'a SessionContext,
+    /// What the log and the list of sessions call it.
+    pub protocol: &'static str,
+    pub connection: &'a Connection,
+}
+
+/// Who has logged in. The session goes on as long as the pass is good.
+pub type Admitted = (LoggedIn, Pass);
+
+impl Applicant<'_> {
+    pub fn peer(self) -> IpAddr {
+        self.connection.peer().ip()
+    }
+
+    /// Checks a name and a password.
+    pub async fn log_in(self, credentials: &PlainCredentials) -> Result<Admitted, LoginError> {
+        let PlainCredentials {
+            authzid,
+            authcid,
+            password,
+        } = credentials;
+        let user = self.context.auth.log_in(authcid, password, self.peer()).await;
+        self.admit(authcid, user.and_then(|user| acting_as(authzid, authcid, user)))
+    }
+
+    /// Ends every log-in: gives the pass if the account may have another connection, and logs a refusal. `name` is what the client
+    /// has called itself.
+    pub fn admit(self, name: &str, user: Result<LoggedIn, LoginError>) -> Result<Admitted, LoginError> {
+        let (context, peer) = (self.context, self.peer());
+        let user = user.inspect_err(|error| report_denial(&context.refusals, self.protocol, peer, name, error))?;
+        if !self.connection.count_for(user.account) {
+            context.refusals.report(Reached::AccountConnections, peer);
+            return Err(LoginError::TooManyConnections);
+        }
+        let pass = context.access.admit(&user, self.protocol, peer);
+        Ok((user, pass))
+    }
+}
+
+/// `user`, who has proved the password of `authcid`, unless they want to act as somebody else.
+pub(crate) fn acting_as(authzid: &str, authcid: &str, user: LoggedIn) -> Result<LoggedIn, LoginError> {
+    match is_same(authzid, authcid, &user.address) {
+        true => Ok(user),
+        false => Err(LoginError::Denied),
+    }
+}
+
+/// Whether `authzid` (RFC 4616) means the one who logs in.
+fn is_same(authzid: &str, authcid: &str, address: &Address) -> bool {
+    let is_address = || Address::new(authzid).is_ok_and(|named| named == *address);
+    authzid.is_empty() || authzid.eq_ignore_ascii_case(authcid) || is_address()
+}
+
+#[cfg(test)]
+mod tests {
+    use super::*;
+
+    #[test]
+    fn who_logs_in_acts_for_nobody_else() {
+        let address = Address::new("ann@a.org").unwrap();
+        for own in ["", "Ann", "ann@A.org"] {
+            assert!(is_same(own, "ann", &address), "{own}");
+        }
+        for other in ["bob", "bob@a.org", "ann@b.org"] {
+            assert!(!is_same(other, "ann", &address), "{other}");
+        }
+    }
+}

@@ -1,0 +1,280 @@
+//! The loop of sessions whose machine asks questions (SMTP, POP3): sends what it says, gives it what the client sends, and
+//! returns with its next event.
+//!
+//! IMAP has a loop of its own over the same [`Channel`]: its machine asks nothing, its replies are written by the session,
+//! and in IDLE it waits for news of a mailbox besides.
+//!
+//! Invariants
+//! - Nothing is read while a reply waits to be sent, so what arrives after a reply was written after it could be seen.
+//! - At most [`OUTPUT_BYTES`] of replies and one piece of a message wait here; a client that does not take them in time
+//!   is gone.
+//! - What was read in clear and not understood yet is dropped before TLS.
+//!
+//! Must not know: what is said.
+
+use std::time::Instant;
+
+use line_wire::{Machine, WrongAnswer};
+use net::connection::Connection;
+use tokio::sync::watch;
+use tokio::time::sleep_until;
+
+use super::channel::{Channel, Gone, Halt, Heard, Pace, now};
+use super::limits::{CLOSE_WITHIN, CONNECTION_WITHIN, OUTPUT_BYTES, OUTPUT_KEEP_BYTES, READ_BYTES_QUIET};
+
+static PACE: Pace = Pace {
+    output_keep_bytes: OUTPUT_KEEP_BYTES,
+    sent_in_place_bytes: OUTPUT_BYTES,
+    read_bytes_quiet: READ_BYTES_QUIET,
+    close_within: CLOSE_WITHIN,
+    connection_within: Some(CONNECTION_WITHIN),
+};
+
+/// The session is over.
+#[derive(Clone, Copy, Debug, PartialEq, Eq)]
+pub struct End;
+
+impl From<Gone> for End {
+    fn from(Gone: Gone) -> Self {
+        Self
+    }
+}
+
+impl From<WrongAnswer> for End {
+    fn from(error: WrongAnswer) -> Self {
+        tracing::error!(%error, "a session answered what was not asked");
+        Self
+    }
+}
+
+/// See the module.
+pub struct Pump<M> {
+    pub channel: Channel,
+    pub machine: M,
+    /// When the session times out, whatever the client says until then.
+    pub due: Option<Instant>,
+}
+
+impl<M: Machine> Pump<M> {
+    /// Joins a machine to its client.
+    pub fn new(connection: Connection, machine: M, stopping: watch::Receiver<bool>) -> Self {
+        let channel = Channel::new(connection, &PACE, stopping);
+        Self {
+            channel,
+            machine,
+            due: None,
+        }
+    }
+
+    /// What the machine tells or asks next; sends and reads until there is something. Not cancel safe.
+    pub async fn next(&mut self) -> Result<M::Event, Gone> {
+        loop {
+            let event = self.machine.next_event();
+            let said = self.machine.take_output();
+            self.channel.send(&said).await?;
+            if let Some(event) = event {
+                return Ok(event);
+            }
+            if !said.is_empty() || !self.channel.out.is_empty() {
+                // It may have paused for want of room, and have more to say before the client has.
+                self.flush().await?;
+            } else {
+                self.listen().await?;
+            }
+        }
+    }
+
+    /// Moves the machine's output to the send buffer, which is written once it is full. A short reply thus leaves in one
+    /// write, however many parts it has. Not cancel safe.
+    pub async fn buffer_output(&mut self) -> Result<(), Gone> {
+        let output = self.machine.take_output();
+        self.channel.send(&output).await
+    }
+
+    /// Sends everything that the machine has to say. Not cancel safe.
+    pub async fn flush(&mut self) -> Result<(), Gone> {
+        self.buffer_output().await?;
+        self.channel.flush().await
+    }
+
+    /// Waits for the client, for its time to be over, or for the session to be ended.
+    async fn listen(&mut self) -> Result<(), Gone> {
+        let room = self.machine.room();
+        if room == 0 {
+            // The session left a question open. It must not wait for ever.
+            tracing::error!("a session waits for a client that waits for the session");
+            return Err(Gone);
+        }
+        let (since, ends_at) = (now(), self.due.into_iter().chain(self.channel.ends_at).min());
+        // The timer below never fires for a client that talks without a pause.
+        if ends_at.is_some_and(|ends_at| ends_at <= since) {
+            self.machine.time_out();
+            return Ok(());
+        }
+        let deadline = self.machine.deadline(since);
+        let deadline = ends_at.map_or(deadline, |ends_at| deadline.min(ends_at));
+        tokio::select! {
+            biased;
+            heard = self.channel.hear(room) => match heard? {
+                Heard::Client(input) => {
+                    let taken = self.machine.receive(&input, now());
+                    assert_eq!(taken, input.len(), "no more was read than there is room");
+                }
+                Heard::Halt(Halt::Stopping) => self.machine.shut_down(),
+                Heard::Halt(Halt::LockedOut) => self.machine.lock_out(),
+            },
+            () = sleep_until(deadline.into()) => self.machine.time_out(),
+        }
+        Ok(())
+    }
+
+    /// Takes TLS up, after the machine was told that it can be.
+    pub async fn start_tls(&mut self) -> Result<(), End> {
+        self.flush().await?;
+        self.channel.start_tls().await?;
+        Ok(self.machine.tls_started(now())?)
+    }
+
+    /// Sends what there is left to say, and ends the connection.
+    pub async fn close(mut self) {
+        if self.flush().await.is_ok() {
+            self.channel.close().await;
+        }
+    }
+}
+
+#[cfg(test)]
+mod tests {
+    use std::net::Ipv4Addr;
+    use std::time::Duration;
+
+    use net::connection::Peer;
+    use node_testing::transcript::{Client, pair};
+    use pop3_wire::Maildrop;
+    use smtp_wire::{AuthPolicy, Profile};
+
+    use super::*;
+    use crate::limits::WRITE_WITHIN;
+
+    const PEER: Peer = Peer::Ip(std::net::IpAddr::V4(Ipv4Addr::LOCALHOST));
+
+    fn smtp() -> (Client, Pump<smtp_wire::Server>, watch::Sender<bool>) {
+        let config = smtp_wire::Config {
+            profile: Profile::Smtp,
+            host: "mail.demo.test".to_owned(),
+            message_bytes_max: 1 << 20,
+            tls: smtp_wire::Tls::Absent,
+            auth: AuthPolicy::Hidden,
+        };
+        let (client, connection) = pair(PEER, None);
+        let (stop, stopping) = watch::channel(false);
+        let machine = smtp_wire::Server::new(config, now());
+        (client, Pump::new(connection, machine, stopping), stop)
+    }
+
+    fn pop3() -> (Client, Pump<pop3_wire::Server>, watch::Sender<bool>) {
+        let config = pop3_wire::Config {
+            host: "mail.demo.test".to_owned(),
+            tls: pop3_wire::Tls::Absent,
+            passwords: AuthPolicy::Offered,
+        };
+        let (client, connection) = pair(PEER, None);
+        let (stop, stopping) = watch::channel(false);
+        let machine = pop3_wire::Server::new(config, now());
+        (client, Pump::new(connection, machine, stopping), stop)
+    }
+
+    #[tokio::test(start_paused = true)]
+    async fn a_silent_client_is_told_that_its_time_is_over() {
+        let (mut client, mut pump, _stop) = smtp();
+        let begun = now();
+        let event = pump.next().await;
+        assert_eq!(event, Ok(smtp_wire::Event::Closed(smtp_wire::CloseReason::TimedOut)));
+        assert_eq!(now() - begun, smtp_wire::limits::COMMAND_TIMEOUT);
+        tokio::spawn(pump.close());
+        client
+            .run("S: 220 …\nS: 421 4.4.2 the client was silent or too slow\nS!")
+            .await;
+    }
+
+    #[tokio::test(start_paused = true)]
+    async fn a_client_that_takes_no_replies_is_gone() {
+        let (mut client, mut pump, _stop) = smtp();
+        let sending = tokio::spawn(async move { while client.try_send(b"HELP\r\n").await.is_ok() {} });
+        let begun = now();
+        assert_eq!(pump.next().await, Err(Gone));
+        assert_eq!(now() - begun, WRITE_WITHIN);
+        drop(pump);
+        sending.await.expect("the client sees the end");
+    }
+
+    #[tokio::test(start_paused = true)]
+    async fn no_connection_lasts_for_ever() {
+        let (mut client, mut pump, _stop) = pop3();
+        let begun = now();
+        client.send(b"USER a\r\nPASS b\r\n").await;
+        let Ok(pop3_wire::Event::Auth(_)) = pump.next().await else {
+            panic!("no log-in");
+        };
+        pump.machine.log_in(Maildrop::new()).expect("was asked");
+        tokio::spawn(async move {
+            client.run("S: +OK …\nS: +OK …\nS: +OK 0 messages (0 octets)").await;
+            loop {
+                tokio::time::sleep(Duration::from_mins(5)).await;
+                client.run("C: NOOP\nS: +OK").await;
+            }
+        });
+        let event = pump.next().await;
+        assert_eq!(event, Ok(pop3_wire::Event::Closed(pop3_wire::CloseReason::TimedOut)));
+        assert_eq!(now() - begun, CONNECTION_WITHIN);
+    }
+
+    #[tokio::test(start_paused = true)]
+    async fn waiting_input_does_not_hold_off_the_deadline_of_a_message() {
+        let (mut client, mut pump, _stop) = smtp();
+        client.send(b"HELO a\r\n").await;
+        pump.due = Some(now());
+        let event = pump.next().await;
+        assert_eq!(event, Ok(smtp_wire::Event::Closed(smtp_wire::CloseReason::TimedOut)));
+    }
+
+    #[tokio::test(start_paused = true)]
+    async fn a_node_that_stops_is_felt_at_once() {
+        let (_client, mut pump, stop) = smtp();
+        let begun = now();
+        stop.send_replace(true);
+        let event = pump.next().await;
+        assert_eq!(
+            event,
+            Ok(smtp_wire::Event::Closed(smtp_wire::CloseReason::ShuttingDown))
+        );
+        assert_eq!(now(), begun);
+    }
+
+    #[tokio::test(start_paused = true)]
+    async fn a_long_list_is_told_to_its_end_while_the_client_says_nothing() {
+        const MESSAGES: u32 = 20_000;
+        let (mut client, mut pump, _stop) = pop3();
+        let begun = now();
+        client.send(b"USER a\r\nPASS b\r\nUIDL\r\n").await;
+        let Ok(pop3_wire::Event::Auth(_)) = pump.next().await else {
+            panic!("no log-in");
+        };
+        let mut maildrop = Maildrop::new();
+        (0..MESSAGES).for_each(|number| maildrop.push(1, &number.to_string()).expect("a legal id"));
+        pump.machine.log_in(maildrop).expect("was asked");
+        let telling = tokio::spawn(async move { pump.next().await });
+        client.run("S: +OK …\nS: +OK …\nS: +OK …\nS: +OK …").await;
+        client.run(&format!("S# {MESSAGES}\nS: .")).await;
+        assert_eq!(now(), begun);
+        drop(client);
+        assert_eq!(telling.await.expect("it ends"), Err(Gone));
+    }
+
+    #[tokio::test]
+    async fn a_client_that_has_left_is_gone() {
+        let (client, mut pump, _stop) = smtp();
+        drop(client);
+        assert_eq!(pump.next().await, Err(Gone));
+    }
+}

@@ -1,0 +1,201 @@
+//! SASL (RFC 4422) for IMAP, POP3 and submission: which mechanisms a connection has, and what each response leads to.
+//!
+//! `scram` and `bearer` read the messages of their mechanisms; `mail_model` reads PLAIN and LOGIN.
+//!
+//! Invariants
+//! - A mechanism is offered only where it can succeed (incident i20), and only where a password would be taken (incident i32).
+//! - Nobody is logged in before the last response of an exchange. So a client that cancels leaves nothing behind.
+//!
+//! Must not know: how a protocol writes challenges and refusals.
+
+mod bearer;
+mod gs2;
+mod scram;
+#[cfg(test)]
+mod tests;
+
+use auth::limits::SCRAM_NONCE_BYTES;
+use auth::{LoggedIn, LoginError, counted};
+use base64::Engine;
+use base64::engine::general_purpose::STANDARD;
+use directory::Read;
+use line_wire::SaslStep;
+use mail_model::{LoginExchange, LoginStep, SaslError, read_plain};
+
+use self::bearer::Bearer;
+use self::gs2::Binding;
+use self::scram::{ClientFirst, ServerFirst};
+use super::login::{Admitted, Applicant, IMAP, acting_as};
+
+const OAUTHBEARER: &str = "OAUTHBEARER";
+const XOAUTH2: &str = "XOAUTH2";
+const PLAIN: &str = "PLAIN";
+const LOGIN: &str = "LOGIN";
+const SCRAM: &str = "SCRAM-SHA-256";
+const SCRAM_PLUS: &str = "SCRAM-SHA-256-PLUS";
+
+/// In such an order that every offer is one piece of it. Clients choose by their own order.
+const MECHANISMS: &[&str] = &[OAUTHBEARER, XOAUTH2, PLAIN, LOGIN, SCRAM, SCRAM_PLUS];
+
+/// An exchange that waits for a response. Boxed, so that sessions keep no room for it.
+pub struct Exchange(Box<Awaited>);
+
+/// What the client sends next.
+enum Awaited {
+    Plain,
+    Login(LoginExchange),
+    ScramFirst {
+        is_plus: bool,
+    },
+    ScramFinal(ServerFirst),
+    /// An empty response to the server's signature: these protocols send no data with a success (RFC 4422 section 3.6).
+    ScramEnd {
+        name: String,
+        user: LoggedIn,
+    },
+    OauthBearer,
+    Xoauth2,
+    /// Any response to an error challenge (RFC 7628 section 3.2.3).
+    Refusal(LoginError),
+}
+
+/// What a step of the client leads to.
+pub enum Outcome {
+    /// The exchange goes on with this challenge.
+    Challenge(Vec<u8>, Exchange),
+    /// It is over.
+    Ended(Result<Admitted, LoginError>),
+    /// It is over, since the response does not have the form of its mechanism.
+    Malformed(SaslError),
+}
+
+fn challenge(text: impl Into<Vec<u8>>, awaited: Awaited) -> Outcome {
+    Outcome::Challenge(text.into(), Exchange(Box::new(awaited)))
+}
+
+impl Applicant<'_> {
+    /// The names of the mechanisms, for when this connection takes passwords.
+    pub fn mechanisms(self) -> &'static [&'static str] {
+        let auth = &self.context.auth;
+        let start = if auth.issuer().is_some() { 0 } else { 2 };
+        let end = match (auth.offers_scram(), self.can_bind()) {
+            (false, _) => 4,
+            (true, false) => 5,
+            (true, true) => 6,
+        };
+        &MECHANISMS[start..end]
+    }
+
+    /// A balancer may end the client's TLS and begin its own. Every client that prefers a binding would then fail.
+    ///
+    /// Only IMAP binds. With GNU SASL, mutt and neomutt choose SCRAM-SHA-256-PLUS and cannot finish it. Their IMAP then falls back
+    /// to LOGIN, but their SMTP and POP3 fail.
+    fn can_bind(self) -> bool {
+        let has_balancer = self.context.settings.proxy_from.iter().next().is_some();
+        self.connection.bindings().is_some() && !has_balancer && self.protocol == IMAP
+    }
+
+    /// Takes the next step of a client. `exchange` is what the last challenge came with.
+    pub async fn step(self, exchange: Option<Exchange>, step: SaslStep) -> Outcome {
+        let (awaited, response) = match (step, exchange) {
+            (SaslStep::Begin(mechanism, initial), _) => {
+                let awaited = match mechanism {
+                    OAUTHBEARER => Awaited::OauthBearer,
+                    XOAUTH2 => Awaited::Xoauth2,
+                    LOGIN => Awaited::Login(LoginExchange::new()),
+                    SCRAM => Awaited::ScramFirst { is_plus: false },
+                    SCRAM_PLUS => Awaited::ScramFirst { is_plus: true },
+                    _ => Awaited::Plain,
+                };
+                match (initial, &awaited) {
+                    (Some(initial), _) => (awaited, initial),
+                    (None, Awaited::Login(login)) => return challenge(login.challenge(), awaited),
+                    (None, _) => return challenge("", awaited),
+                }
+            }
+            (SaslStep::Response(response), Some(Exchange(awaited))) => (*awaited, response),
+            (SaslStep::Response(_), None) => return Outcome::Malformed(SaslError::Over),
+        };
+        // Boxed, so that a session does not hold this room for as long as it lives.
+        let outcome = Box::pin(self.take(awaited, &response.0)).await;
+        outcome.unwrap_or_else(Outcome::Malformed)
+    }
+
+    async fn take(self, awaited: Awaited, response: &[u8]) -> Result<Outcome, SaslError> {
+        Ok(match awaited {
+            Awaited::Plain => Outcome::Ended(self.log_in(&read_plain(response)?).await),
+            Awaited::Login(mut login) => match login.answer(response)? {
+                LoginStep::Challenge => challenge(login.challenge(), Awaited::Login(login)),
+                LoginStep::Done(credentials) => Outcome::Ended(self.log_in(&credentials).await),
+            },
+            Awaited::ScramFirst { is_plus } => self.scram_first(ClientFirst::read(response)?, is_plus).await,
+            Awaited::ScramFinal(first) => self.scram_final(first, response).await?,
+            Awaited::ScramEnd { .. } if !response.is_empty() => return Err(SaslError::Form),
+            Awaited::ScramEnd { name, user } => {
+                // The client may have taken minutes for this response.
+                let confirmed = self.context.auth.confirm(&user, Read::Local).await;
+                Outcome::Ended(self.admit(&name, confirmed.map(|_| user)))
+            }
+            Awaited::OauthBearer => self.token(Bearer::of_oauthbearer(response)?).await,
+            Awaited::Xoauth2 => self.token(Bearer::of_xoauth2(response)?).await,
+            Awaited::Refusal(error) => Outcome::Ended(Err(error)),
+        })
+    }
+
+    /// Ends an exchange whose proof nobody has looked at.
+    fn refuse(self, name: &str, error: LoginError) -> Outcome {
+        Outcome::Ended(self.admit(name, counted(Err(error))))
+    }
+
+    async fn scram_first(self, first: ClientFirst, is_plus: bool) -> Outcome {
+        // RFC 5802 section 6.
+        let binding = match (&first.header.binding, is_plus) {
+            (Binding::Used(kind), true) => self.connection.bindings().and_then(|bindings| bindings.data(kind)),
+            (Binding::Unsupported, false) => Some(Vec::new()),
+            // If it is offered, somebody has taken it out of the list that the client saw.
+            (Binding::NotOffered, false) => (!self.can_bind()).then(Vec::new),
+            _ => None,
+        };
+        let Some(binding) = binding else {
+            return self.refuse(&first.name, LoginError::BadBinding);
+        };
+        match self.context.auth.salt(&first.name).await {
+            Ok(salt) => {
+                let nonce = STANDARD.encode(rand::random::<[u8; SCRAM_NONCE_BYTES]>());
+                let ours = ServerFirst::new(first, &binding, &nonce, salt);
+                challenge(ours.message.clone(), Awaited::ScramFinal(ours))
+            }
+            Err(error) => self.refuse(&first.name, error.into()),
+        }
+    }
+
+    async fn scram_final(self, first: ServerFirst, response: &[u8]) -> Result<Outcome, SaslError> {
+        let ClientFirst { header, name, .. } = &first.client;
+        let Some(proof) = first.read_final(response)? else {
+            return Ok(self.refuse(name, LoginError::BadBinding));
+        };
+        let proved = self.context.auth.log_in_by_scram(name, proof, self.peer()).await;
+        let proved = proved.and_then(|(user, signature)| Ok((acting_as(&header.authzid, name, user)?, signature)));
+        Ok(match proved {
+            Ok((user, signature)) => {
+                let name = name.clone();
+                challenge(
+                    format!("v={}", STANDARD.encode(signature)),
+                    Awaited::ScramEnd { name, user },
+                )
+            }
+            Err(error) => Outcome::Ended(self.admit(name, Err(error))),
+        })
+    }
+
+    async fn token(self, Bearer { name, token }: Bearer) -> Outcome {
+        let auth = &self.context.auth;
+        let user = auth.log_in_by_token(&name, &token, self.peer()).await;
+        match (self.admit(&name, user), auth.issuer()) {
+            (Err(error @ LoginError::BadToken(_)), Some(issuer)) => {
+                challenge(issuer.error_challenge(), Awaited::Refusal(error))
+            }
+            (outcome, _) => Outcome::Ended(outcome),
+        }
+    }
+}

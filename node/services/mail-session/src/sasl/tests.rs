@@ -1,0 +1,68 @@
+//! The example of RFC 7677. The tests of whole log-ins are in the `node` crate, which has all protocols.
+
+use directory::{Credential, SetCredentials};
+use line_wire::Response;
+use net::connection::Peer;
+use node_testing::transcript::pair;
+use node_testing::{PASSWORD, node_with_scram};
+
+use super::*;
+use crate::SessionContext;
+
+/// Those of "pencil" with the salt of RFC 7677 section 3.
+const KEYS_OF_THE_RFC: &str = "4096:W22ZaJ0SNY7soEsUEjb6gQ==$WG5d8oPm3OtcPnkdi4Uo7BkeZkBFzpcXkuLmtbsT4qY=:\
+                               wfPLwcE6nTWhTAmQ7tl2KeoiWGPlZqQxSrmfPwDl2dU=";
+
+#[tokio::test]
+async fn rfc_7677_3_the_example_logs_in() {
+    let node = node_with_scram(1).await;
+    let services = &node.services;
+    let password = mail_model::Secret::new(PASSWORD.to_owned());
+    let user = services
+        .auth
+        .log_in("user1@demo.test", &password, [127, 0, 0, 1].into())
+        .await;
+    let account = user.unwrap().account;
+    let address = directory::testing::address("user@demo.test");
+    services
+        .directory
+        .change(directory::AddAddress { account, address })
+        .await
+        .unwrap();
+    let credentials = vec![Credential {
+        scheme: SCRAM.to_owned(),
+        value: KEYS_OF_THE_RFC.to_owned(),
+    }];
+    services
+        .directory
+        .change(SetCredentials { account, credentials })
+        .await
+        .unwrap();
+    let first = ClientFirst::read(b"n,,n=user,r=rOprNGfwEbeRWgbNEkqO").unwrap();
+    let salt = services.auth.salt("user").await.unwrap();
+    let ours = ServerFirst::new(first, &[], "%hvYDpWUa2RaTCAfuxFIlj)hNlF$k0", salt);
+    let nonce = "r=rOprNGfwEbeRWgbNEkqO%hvYDpWUa2RaTCAfuxFIlj)hNlF$k0";
+    assert_eq!(ours.message, format!("{nonce},s=W22ZaJ0SNY7soEsUEjb6gQ==,i=4096"));
+    let (_client, connection) = pair(Peer::Local, None);
+    let shared = &services.session;
+    let context = SessionContext {
+        auth: shared.auth.clone(),
+        access: shared.access.clone(),
+        refusals: shared.refusals.clone(),
+        settings: shared.settings.clone(),
+        stopping: shared.stopping.clone(),
+    };
+    let applicant = Applicant {
+        context: &context,
+        protocol: "imap",
+        connection: &connection,
+    };
+    let respond = |exchange, text: String| applicant.step(Some(exchange), SaslStep::Response(Response(text.into())));
+    let last = format!("c=biws,{nonce},p=dHzbZapWIk4jUhN+Ute9ytag9zjfMHgsqmmiz7AndVQ=");
+    let Outcome::Challenge(signature, exchange) = respond(Exchange(Box::new(Awaited::ScramFinal(ours))), last).await
+    else {
+        panic!("the proof is right");
+    };
+    assert_eq!(signature, b"v=6rriTRBi23WpRR/wtup+mMhUZUn/dB5nLTJRsjl95G4=");
+    assert!(matches!(respond(exchange, String::new()).await, Outcome::Ended(Ok(_))));
+}

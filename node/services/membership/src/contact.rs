@@ -1,0 +1,79 @@
+//! Asks a majority of the system group, again and again, what the cluster consists of. The zone and the floating addresses
+//! rest on the answers.
+//!
+//! Invariant: an answer covers every change that was committed before [`Confirmed::asked_at`].
+
+pub mod limits;
+
+use std::future::pending;
+use std::sync::Arc;
+
+use directory::{Directory, Read, Topology};
+use mail_model::GroupId;
+use node_base::replicator::NodeReplicator;
+use replication::{GroupClient, Token};
+use tokio::time::{Instant, sleep, timeout_at};
+
+use crate::contact::limits::{CONTACT_EVERY, CONTACT_LASTS, CONTACT_WITHIN};
+use crate::limits::PLACEMENT_PAUSE;
+
+/// What a majority has confirmed.
+#[derive(Clone)]
+pub struct Confirmed {
+    asked_at: Instant,
+    /// The position of the directory's log.
+    pub token: Token,
+    pub topology: Arc<Topology>,
+}
+
+impl Confirmed {
+    /// Until when the node may act on it.
+    pub fn until(&self) -> Instant {
+        self.asked_at + CONTACT_LASTS
+    }
+}
+
+/// See the module.
+pub struct Contact {
+    replicator: NodeReplicator,
+    last: Option<Confirmed>,
+    due: Instant,
+}
+
+impl Contact {
+    pub fn new(replicator: &NodeReplicator) -> Self {
+        Self {
+            replicator: replicator.clone(),
+            last: None,
+            due: Instant::now(),
+        }
+    }
+
+    /// Asks when that is due, or the directory has changed. `None` if no majority answers in time. Cancel safe.
+    pub async fn next(&mut self) -> Option<Confirmed> {
+        let change = async {
+            let Some(last) = &self.last else { return pending().await };
+            // One change seldom comes alone.
+            sleep(PLACEMENT_PAUSE).await;
+            self.replicator.applied_beyond(GroupId::SYSTEM, Some(last.token)).await;
+        };
+        let _ = timeout_at(self.due, change).await;
+        let asked_at = Instant::now();
+        self.due = asked_at + CONTACT_EVERY;
+        let token = self.replicator.read_index(GroupId::SYSTEM, CONTACT_WITHIN).await.ok()?;
+        // The topology is large, so it is read only after a change. After a gap, a recovered directory may repeat a token.
+        let topology = match self.last.take() {
+            Some(last) if last.token == token && asked_at < last.until() => last.topology,
+            _ => {
+                let directory = Directory::new(Arc::new(self.replicator.clone()));
+                Arc::new(directory.topology(Read::Fresh).await.ok()??)
+            }
+        };
+        self.last = Some(Confirmed {
+            asked_at,
+            token,
+            topology,
+        });
+        self.last.clone()
+    }
+}

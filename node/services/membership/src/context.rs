@@ -1,0 +1,186 @@
+//! The identity of this node and its view of the cluster, for the services that need them.
+
+use std::collections::BTreeSet;
+use std::sync::Arc;
+use std::time::Instant;
+
+use cluster_config::admin::{MemberRow, NodeReport, ReplicaRow, ShelfRow};
+use cluster_config::{ClusterConfig, FoundingPlan};
+use mail_model::{Level, NodeId, ShelfId, is_majority};
+use node_base::events::{AllowedLevel, Journal};
+use node_base::names::Names;
+use node_base::replicator::NodeReplicator;
+use placement::will_crowd;
+use replication::{ClockStatus, Health, ReplicaStatus};
+use shelf::SharedPool;
+use tokio::sync::watch;
+
+use crate::keys::OwnKey;
+use crate::machines::Machines;
+use crate::shelves::{KeptShelf, Shelves};
+use crate::upkeep::Known;
+
+/// Builds the status report of this node. The `node` crate provides it, since only that knows all services.
+pub type ReportFn = Arc<dyn Fn() -> NodeReport + Send + Sync>;
+
+/// The local node as a member of the cluster.
+pub struct NodeContext {
+    /// What the cluster was founded as.
+    pub plan: FoundingPlan,
+    pub id: NodeId,
+    /// Its name.
+    pub name: String,
+    /// What it was started with.
+    pub config: ClusterConfig,
+    pub started: Instant,
+    pub names: Arc<Names>,
+    pub machines: Arc<Machines>,
+    pub shelves: Arc<Shelves>,
+    /// What those share.
+    pub pool: SharedPool,
+    /// The key that other nodes and administrators see.
+    pub key: Arc<OwnKey>,
+    pub replicator: NodeReplicator,
+    pub journal: Journal,
+    /// Where replicas belong, as the directory said last.
+    pub known: watch::Sender<Known>,
+    /// The shelves of the cluster that were nearly full lately.
+    pub filled: watch::Sender<BTreeSet<ShelfId>>,
+    /// The highest level that this program knows.
+    pub knows: Level,
+    /// The level that the cluster may use.
+    pub allowed: AllowedLevel,
+    pub stopping: watch::Receiver<bool>,
+}
+
+impl NodeContext {
+    /// The cluster file with the nodes that the cluster has now.
+    pub fn cluster(&self) -> ClusterConfig {
+        self.machines.now().complete(&self.config)
+    }
+
+    /// The status of each shelf of this node.
+    pub fn shelf_rows(&self) -> Vec<ShelfRow> {
+        self.shelves.iter().map(|shelf| self.shelf_row(&shelf)).collect()
+    }
+
+    /// The status of each replica of this node, without the idle ones.
+    pub fn replica_rows(&self) -> Vec<ReplicaRow> {
+        let (all, health) = (self.replicator.status(), self.replicator.health());
+        let known = self.known.borrow().clone();
+        let active = all.iter().filter(|status| !known.is_idle(status.group, status.replica));
+        active.map(|status| self.replica(status, &health)).collect()
+    }
+
+    /// See [`NodeReport::crowding`].
+    pub fn crowding(&self) -> Vec<(u32, String)> {
+        let groups = self.known.borrow().groups.clone();
+        let crowded = groups.iter().flat_map(|(group, rows)| {
+            let nodes = will_crowd(rows, self.machines.now().nodes.len()).into_iter();
+            nodes.map(|node| (group.0, self.names.node(node)))
+        });
+        crowded.collect()
+    }
+
+    /// How a shelf of this node is.
+    pub fn shelf_row(&self, shelf: &KeptShelf) -> ShelfRow {
+        let groups = self.known.borrow().groups.clone();
+        let mut rows = groups.values().flatten();
+        shelf.row(rows.all(|row| row.retired || row.place.shelf != shelf.id))
+    }
+
+    /// The replicas that run on a shelf of this node.
+    pub fn replicas_on(&self, shelf: ShelfId) -> Vec<ReplicaRow> {
+        let (all, health) = (self.replicator.status(), self.replicator.health());
+        let here = all.iter().filter(|status| {
+            let mut members = status.members.iter();
+            members.any(|(replica, place, _)| *replica == status.replica && place.shelf == shelf)
+        });
+        here.map(|status| self.replica(status, &health)).collect()
+    }
+
+    /// What is wrong with the clock of this node, in words.
+    pub fn clock_ailment(&self) -> Option<String> {
+        clock_ailment(self.replicator.clock())
+    }
+
+    fn replica(&self, status: &ReplicaStatus, health: &Health) -> ReplicaRow {
+        // A leader without a majority takes no changes, though Raft still calls it the leader.
+        let reached = status
+            .members
+            .iter()
+            .map(|(_, place, votes)| (*votes, !health.is_bad(*place)));
+        let groups = self.known.borrow().groups.clone();
+        let rows = || groups.get(&status.group).into_iter().flatten();
+        let members = status.members.iter().map(|(replica, place, votes)| MemberRow {
+            replica: replica.0,
+            node: self.names.node(place.node),
+            shelf: self.names.shelf(place.shelf),
+            votes: votes.new,
+            voted: votes.old,
+            given_up: rows().any(|row| row.replica == *replica && row.retired),
+        });
+        ReplicaRow {
+            replica: status.replica.0,
+            group: status.group.0,
+            leads: status.leads && is_majority(reached),
+            term: status.term,
+            committed_index: status.committed_index,
+            applied_index: status.applied_index,
+            members: members.collect(),
+            stopped: status.stopped.clone(),
+        }
+    }
+
+    /// Why no client should be sent here, if there is a reason.
+    pub fn ailment(&self) -> Option<&'static str> {
+        if *self.stopping.borrow() {
+            return Some("stopping");
+        }
+        let any_in_use = self.shelves.iter().any(|shelf| shelf.is_in_use());
+        (!any_in_use).then_some("no shelf is in use")
+    }
+}
+
+/// What is wrong with a clock, in words.
+fn clock_ailment(clock: ClockStatus) -> Option<String> {
+    let seconds = |ms: i64| {
+        let way = if ms < 0 { "behind" } else { "ahead" };
+        format!("{} s {way}", ms.unsigned_abs() / 1_000)
+    };
+    if let Some(jumped_ms) = clock.jumped_ms {
+        let by = seconds(jumped_ms);
+        return Some(format!(
+            "its clock has jumped {by}; nothing expires by that until it is shown to be right"
+        ));
+    }
+    let by = seconds(clock.ahead_ms);
+    clock
+        .is_off
+        .then(|| format!("its clock is {by} next to the other nodes'; it does not lead until it is set right"))
+}
+
+#[cfg(test)]
+mod tests {
+    use super::*;
+
+    #[test]
+    fn a_wrong_clock_is_told_in_words() {
+        assert_eq!(clock_ailment(ClockStatus::default()), None);
+        let off = ClockStatus {
+            ahead_ms: -7_400,
+            is_off: true,
+            jumped_ms: None,
+        };
+        let told = clock_ailment(off).unwrap();
+        assert!(
+            told.starts_with("its clock is 7 s behind next to the other nodes'"),
+            "{told}"
+        );
+        let jumped = ClockStatus {
+            jumped_ms: Some(7_200_000),
+            ..ClockStatus::default()
+        };
+        assert!(clock_ailment(jumped).unwrap().contains("jumped 7200 s ahead"));
+    }
+}

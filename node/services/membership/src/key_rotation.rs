@@ -1,0 +1,313 @@
+//! The worker that enters and renews the key of this node, and looks after the secrets of the cluster.
+//!
+//! Invariant: each round works its step out anew from the key file and the directory. So it can end at any point.
+
+use std::collections::BTreeSet;
+use std::sync::Arc;
+use std::time::Duration;
+
+use cluster_config::{Inventory, tls};
+use directory::{Directory, Keyring, Read, SecretName, SetNodeKey, SetSecret, Subject};
+use mail_model::{Level, NodeId};
+use node_base::clock::now_ms;
+use node_base::events::EventKind;
+use node_base::worker::Worker;
+use tokio::task::spawn_blocking;
+use tokio::time::{Instant, timeout};
+
+use crate::context::NodeContext;
+use crate::keys::own::Keys;
+use crate::keys::plan::{self, Fit, KeyStep, Outlook, SecretStep};
+use crate::keys::seal::{Opener, Recipients, Seal};
+use crate::keys::{Tickets, remedy, tickets, wrappers};
+use crate::limits::{KEY_ENTERED_WITHIN, KEYS_EVERY, SECRET_SEAL_TIMEOUT};
+
+/// Receives the SRS secret, and when it was made in milliseconds since 1970.
+pub type SrsKeySink = Box<dyn Fn(&[u8], u64) + Send + Sync>;
+
+/// The worker that rotates keys and secrets.
+pub struct KeyKeeper {
+    local: Arc<NodeContext>,
+    directory: Directory,
+    tickets: Arc<Tickets>,
+    srs_keys: SrsKeySink,
+    /// The public key of the CA.
+    authority: Vec<u8>,
+    /// How far the clock by which this node's key ages is ahead. Tests set it.
+    ahead: Duration,
+}
+
+/// A secret, as this node has read it.
+struct Opened {
+    name: SecretName,
+    keyring: Keyring,
+    /// `None` if this node cannot open it.
+    content: Option<Vec<u8>>,
+}
+
+impl Opened {
+    /// Empty if this node cannot open it.
+    fn bytes(&self) -> &[u8] {
+        self.content.as_deref().unwrap_or_default()
+    }
+
+    fn made_ms(&self) -> u64 {
+        self.keyring.secret.as_ref().map_or(0, |secret| secret.made_ms)
+    }
+}
+
+/// Since when something has been unfinished, as far as this node has seen.
+#[derive(Default)]
+struct Since {
+    /// Its key is not entered.
+    entering: Option<Instant>,
+    /// A secret is not sealed to exactly the present keys.
+    unsealed: Option<Instant>,
+    stable: Stability,
+}
+
+/// Measures for how long the absent nodes and the keys have been the same. A node that returns needs time to pass a secret on.
+#[derive(Default)]
+pub(super) struct Stability(Option<(BTreeSet<NodeId>, Vec<Recipients>, Instant)>);
+
+impl Stability {
+    pub(super) fn update(&mut self, dead: &BTreeSet<NodeId>, keys: Vec<Recipients>, now: Instant) -> Duration {
+        self.0.take_if(|last| (&last.0, &last.1) != (dead, &keys));
+        now - self.0.get_or_insert_with(|| (dead.clone(), keys, now)).2
+    }
+}
+
+impl Worker for KeyKeeper {
+    const NAME: &'static str = "keys";
+
+    async fn work(&self) {
+        let machines = &self.local.machines;
+        machines.reached(Level::NODE_KEYS).await;
+        let (mut news, mut since) = (machines.subscribe(), Since::default());
+        loop {
+            if let Err(error) = self.round(&mut since).await {
+                tracing::debug!(%error, "keys and secrets wait for the next round");
+            }
+            let _ = timeout(KEYS_EVERY, news.changed()).await;
+        }
+    }
+}
+
+impl KeyKeeper {
+    /// Reads the certificate of the CA. Blocks.
+    pub fn new(
+        local: Arc<NodeContext>,
+        directory: Directory,
+        srs_keys: SrsKeySink,
+        tickets: Arc<Tickets>,
+        ahead: Duration,
+    ) -> anyhow::Result<Self> {
+        let authority = tls::authority_key(&local.key.state_dir().join(tls::AUTHORITY_FILE))?;
+        Ok(Self {
+            local,
+            directory,
+            tickets,
+            srs_keys,
+            authority,
+            ahead,
+        })
+    }
+
+    async fn round(&self, since: &mut Since) -> anyhow::Result<()> {
+        // The inventory first: it is then ahead only of a directory that has forgotten something.
+        let inventory = self.local.machines.now();
+        let keys = self.local.key.keys();
+        let openers = keys.openers()?;
+        let wrappers = match self.local.machines.has_reached(Level::ONE_NAME) {
+            true => Some(self.open(SecretName::CertificateKeys, &openers).await?),
+            false => None,
+        };
+        let srs = match self.local.machines.has_reached(Level::MAIL_OUT) {
+            true => Some(self.open(SecretName::SrsKeys, &openers).await?),
+            false => None,
+        };
+        if let Some(srs) = &srs {
+            (self.srs_keys)(srs.bytes(), srs.made_ms());
+        }
+        let tickets = self.open(SecretName::TicketKeys, &openers).await?;
+        self.tickets.set(tickets.bytes(), tickets.made_ms());
+        let secrets = Vec::from_iter([tickets].into_iter().chain(wrappers).chain(srs));
+        let keyrings = Vec::from_iter(secrets.iter().map(|secret| &secret.keyring));
+
+        let now_s = now_ms() / 1_000 + self.ahead.as_secs();
+        let former = openers.get(1).map(|former| former.public);
+        let step = plan::key_step(
+            &keys.lineage(),
+            former,
+            (&keyrings, inventory.key(self.local.id)),
+            now_s,
+        );
+        let entering = since.entering.take().unwrap_or_else(Instant::now);
+        let (name, dir) = (&self.local.name, self.local.key.state_dir());
+        let trouble = match step {
+            KeyStep::Wait => None,
+            KeyStep::Enter => {
+                *since = Since {
+                    entering: Some(entering),
+                    ..Since::default()
+                };
+                let failure = self.enter(&keys, &openers[0], keyrings[0]).await.err();
+                let lasting = failure.filter(|_| entering.elapsed() >= KEY_ENTERED_WITHIN);
+                lasting.map(|error| {
+                    format!("the directory does not take its key, so the former one still counts: {error}")
+                })
+            }
+            KeyStep::Forget | KeyStep::Renew => {
+                let failure = self.replace(keys, step, now_s).await.err();
+                failure.map(|error| format!("it cannot renew its key, and tries again: {error:#}"))
+            }
+            KeyStep::Outdated => {
+                self.warn(Some(format!("its key no longer counts: {}", remedy(name, dir))));
+                return Ok(());
+            }
+            KeyStep::Exhausted => Some(format!("it cannot renew its key once more: {}", remedy(name, dir))),
+        };
+        let (steps, waited) = self.plan_secrets(&secrets, &inventory, since);
+        let lacking = steps.iter().find_map(|(.., step)| match step {
+            SecretStep::Await(holders) if waited >= SECRET_SEAL_TIMEOUT => Some(self.lacks_secrets(holders)),
+            _ => None,
+        });
+        self.warn(trouble.or(lacking));
+        for (secret, to, step) in &steps {
+            self.tend_secret(secret, to, step).await?;
+        }
+        Ok(())
+    }
+
+    /// The recipients and the step for each secret, and for how long one of them has not fitted its recipients.
+    fn plan_secrets<'s>(
+        &self,
+        secrets: &'s [Opened],
+        inventory: &Inventory,
+        Since { unsealed, stable, .. }: &mut Since,
+    ) -> (Vec<(&'s Opened, Recipients, SecretStep)>, Duration) {
+        let recipients = |secret: &Opened| plan::recipients(&secret.keyring, inventory);
+        let is_unsealed = secrets.iter().any(|secret| {
+            let sealed = secret.keyring.secret.as_ref();
+            sealed.is_some_and(|sealed| plan::fit(sealed, &recipients(secret)) != Fit::Whole)
+        });
+        *unsealed = is_unsealed.then(|| unsealed.unwrap_or_else(Instant::now));
+        let waited = unsealed.map_or(Duration::ZERO, |since| since.elapsed());
+        let dead = self.local.replicator.health().dead;
+        let keys = secrets.iter().map(recipients).collect();
+        let stable = stable.update(&dead, keys, Instant::now()).min(waited);
+        let planned = secrets.iter().map(|secret| {
+            let outlook = Outlook {
+                own: self.local.id,
+                can_open: secret.content.is_some(),
+                is_lasting: secret.name != SecretName::TicketKeys,
+                dead: &dead,
+                waited,
+                stable,
+            };
+            let to = recipients(secret);
+            let step = plan::secret_step(&secret.keyring, &to, outlook);
+            (secret, to, step)
+        });
+        (planned.collect(), waited)
+    }
+
+    fn lacks_secrets(&self, holders: &[NodeId]) -> String {
+        let holders = Vec::from_iter(holders.iter().map(|node| self.local.names.node(*node))).join(" or ");
+        format!(
+            "it does not have the secrets for certificates, DKIM and the backup, which only {holders} can pass on: start or \
+             restart that node, or restore or replace it if it is lost"
+        )
+    }
+
+    fn seal(&self, name: SecretName) -> Seal {
+        Seal::new(self.local.plan.cluster, name, self.authority.clone())
+    }
+
+    async fn open(&self, name: SecretName, openers: &[Opener]) -> anyhow::Result<Opened> {
+        let keyring = self.directory.keyring(name, Read::Local).await?;
+        let content = keyring
+            .secret
+            .as_ref()
+            .and_then(|secret| self.seal(name).open(secret, openers));
+        Ok(Opened { name, keyring, content })
+    }
+
+    /// A series of failures makes one event.
+    fn warn(&self, trouble: Option<String>) {
+        let NodeContext {
+            key,
+            journal,
+            name: node,
+            id,
+            ..
+        } = &*self.local;
+        if let Some(trouble) = trouble.as_ref().filter(|_| key.trouble().is_none()) {
+            journal.note(
+                EventKind::KeyFailed,
+                Subject::Node(*id),
+                format!("node {node}: {trouble}"),
+            );
+        }
+        key.set_trouble(trouble);
+    }
+
+    async fn enter(&self, keys: &Keys, opener: &Opener, keyring: &Keyring) -> anyhow::Result<()> {
+        let (node, key) = keys.to_enter(opener);
+        let replaces = keyring.keys.get(&node).copied();
+        self.directory.change(SetNodeKey { node, replaces, key }).await?;
+        if replaces.is_some() {
+            let text = format!(
+                "node {} has a new key, and its former one no longer counts",
+                self.local.name
+            );
+            self.local
+                .journal
+                .note(EventKind::KeyRenewed, Subject::Node(node), text);
+        }
+        Ok(())
+    }
+
+    /// Renews the key, or forgets the former one.
+    async fn replace(&self, keys: Arc<Keys>, step: KeyStep, now_s: u64) -> anyhow::Result<()> {
+        let local = self.local.clone();
+        let replace = move || {
+            if step == KeyStep::Forget {
+                return local.key.replace(keys.without_former());
+            }
+            local.key.replace(keys.renewed(now_s)?)?;
+            local.machines.peers.own_key_changed();
+            Ok(())
+        };
+        spawn_blocking(replace).await?
+    }
+
+    /// Makes, replaces or seals a secret anew, if that is up to this node.
+    async fn tend_secret(&self, secret: &Opened, to: &Recipients, step: &SecretStep) -> anyhow::Result<()> {
+        let (name, old) = (secret.name, secret.keyring.secret.as_ref());
+        if matches!(step, SecretStep::Rest | SecretStep::Await(_)) {
+            return Ok(());
+        }
+        let opened = old.zip(secret.content.as_deref());
+        let opened = opened.map(|(old, content)| (plan::fit(old, to), content, old.made_ms));
+        let next = match name {
+            SecretName::TicketKeys => tickets::next_secret(opened, now_ms())?,
+            SecretName::CertificateKeys | SecretName::SrsKeys => wrappers::next_secret(opened, now_ms())?,
+        };
+        let Some((content, made_ms)) = next else {
+            return Ok(());
+        };
+        let version = old.map_or(0, |old| old.version) + 1;
+        let secret = self.seal(name).seal(&content, to, version, made_ms)?;
+        self.directory.change(SetSecret { name, secret }).await?;
+        if (name, step) == (SecretName::CertificateKeys, &SecretStep::Replace) {
+            let text = "no node can open the secrets of the cluster, so it has made new ones. Certificates and DKIM keys are \
+                        replaced, and a backup needs holdfast backup run --to PLACE again";
+            let subject = Subject::Node(self.local.id);
+            self.local
+                .journal
+                .note(EventKind::SecretsLost, subject, text.to_owned());
+        }
+        Ok(())
+    }
+}

@@ -1,0 +1,38 @@
+//! Hands the secret for certificates and DKIM from a former cluster to the one that is restored from its backup.
+
+use anyhow::Context;
+use cluster_config::restored::Heir;
+use directory::{DirectoryCommand, SealedSecret, SecretName, SetNodeKey, SetSecret};
+use mail_model::ClusterId;
+use rustls::pki_types::pem::PemObject;
+use rustls::pki_types::{CertificateDer, PrivateKeyDer};
+
+use super::own::Keys;
+use super::seal::{Opener, Recipients, Seal};
+
+/// The commands that give `heir` the secret, which the key of the former CA (PKCS #8) opens.
+///
+/// They enter the keys of all nodes first. An envelope for a key that is not entered would count as a leak, and every certificate
+/// and DKIM key would be replaced.
+pub fn inherit(
+    secret: &SealedSecret,
+    (former, authority): (ClusterId, &[u8]),
+    heir: &Heir,
+) -> anyhow::Result<Vec<DirectoryCommand>> {
+    let name = SecretName::CertificateKeys;
+    let content = Seal::new(former, name, Vec::new()).recover(secret, authority);
+    let content = content.context("the recovery key does not open the keys of certificates and DKIM")?;
+    let (mut commands, mut to) = (Vec::new(), Recipients::new());
+    for (certificate, key) in &heir.nodes {
+        let chain = vec![CertificateDer::from_pem_slice(certificate.as_bytes())?];
+        let private = PrivateKeyDer::from_pem_slice(key.as_bytes())?;
+        let opener = Opener::of(&private)?;
+        let (node, key) = Keys::new(chain, private, None)?.to_enter(&opener);
+        to.insert(node, key.encryption);
+        let replaces = None;
+        commands.push(SetNodeKey { node, replaces, key }.into());
+    }
+    let secret = Seal::new(heir.cluster, name, heir.authority.clone()).seal(&content, &to, 1, secret.made_ms)?;
+    commands.push(SetSecret { name, secret }.into());
+    Ok(commands)
+}

@@ -1,0 +1,180 @@
+//! The key that this node shows in handshakes. Every TLS set-up of the node asks here, so a renewal needs no restart.
+//!
+//! Invariant: `node.pem` says which admission counts. The node ignores a renewed key that comes from another one.
+
+use std::fmt;
+use std::path::{Path, PathBuf};
+use std::sync::{Arc, PoisonError, RwLock};
+use std::time::Duration;
+
+use anyhow::{Context, ensure};
+use cluster_config::keys::Lineage;
+use cluster_config::tls::{self, CertificateFiles};
+use directory::NodeKey;
+use mail_model::NodeId;
+use rcgen::{CertificateParams, DistinguishedName, DnType, Issuer, KeyPair, PKCS_ECDSA_P256_SHA256, date_time_ymd};
+use rustls::SignatureScheme;
+use rustls::client::ResolvesClientCert;
+use rustls::crypto::aws_lc_rs::default_provider;
+use rustls::pki_types::{CertificateDer, PrivateKeyDer};
+use rustls::server::{ClientHello, ResolvesServerCert};
+use rustls::sign::CertifiedKey;
+
+use super::seal::Opener;
+use super::{file, remedy};
+
+/// The private keys of this node at one time, with its lineage.
+pub struct Keys {
+    shown: Arc<CertifiedKey>,
+    key: PrivateKeyDer<'static>,
+    /// The key before, while a secret may still be sealed to it.
+    former: Option<PrivateKeyDer<'static>>,
+}
+
+impl Keys {
+    pub fn new(
+        mut chain: Vec<CertificateDer<'static>>,
+        key: PrivateKeyDer<'static>,
+        former: Option<PrivateKeyDer<'static>>,
+    ) -> anyhow::Result<Self> {
+        let renewals = Lineage::of(&chain)
+            .context("it has no certificate of a node")?
+            .renewals();
+        chain.truncate(renewals as usize + 1);
+        let shown = Arc::new(CertifiedKey::from_der(chain, key.clone_key(), &default_provider())?);
+        Ok(Self { shown, key, former })
+    }
+
+    /// Newest first.
+    pub fn chain(&self) -> &[CertificateDer<'static>] {
+        &self.shown.cert
+    }
+
+    pub(crate) fn lineage(&self) -> Lineage<'_> {
+        Lineage::of(self.chain()).expect("it was read when these keys were made")
+    }
+
+    /// The present key, and then the former one.
+    pub fn private(&self) -> impl Iterator<Item = &PrivateKeyDer<'static>> {
+        [&self.key].into_iter().chain(&self.former)
+    }
+
+    /// The encryption keys that belong to these, in the same order.
+    pub(crate) fn openers(&self) -> anyhow::Result<Vec<Opener>> {
+        self.private().map(Opener::of).collect()
+    }
+
+    /// This node, and what the directory enters of its present key.
+    pub(crate) fn to_enter(&self, opener: &Opener) -> (NodeId, NodeKey) {
+        let entry = self.lineage().entry();
+        let key = NodeKey {
+            admission: entry.admission,
+            renewals: entry.renewals,
+            fingerprint: entry.fingerprint,
+            encryption: opener.public,
+        };
+        (entry.node, key)
+    }
+
+    /// A new key, signed by the present one.
+    pub fn renewed(&self, now_s: u64) -> anyhow::Result<Self> {
+        let entry = self.lineage().entry();
+        let mut params = CertificateParams::new([tls::node_name(entry.node)])?;
+        params.distinguished_name = DistinguishedName::new();
+        params.distinguished_name.push(DnType::CommonName, "node");
+        params.serial_number = Some((u64::from(entry.renewals) + 1).into());
+        params.not_before = date_time_ymd(1970, 1, 1) + Duration::from_secs(now_s);
+        let next = KeyPair::generate_for(&PKCS_ECDSA_P256_SHA256)?;
+        let issuer = Issuer::from_params(&params, KeyPair::try_from(&self.key)?);
+        let chain = [&[params.signed_by(&next, &issuer)?.into()], self.chain()].concat();
+        let key = PrivateKeyDer::Pkcs8(next.serialize_der().into());
+        let keys = Self::new(chain, key, Some(self.key.clone_key()))?;
+        ensure!(keys.lineage().is_unbroken(), "its key is not one of P-256");
+        Ok(keys)
+    }
+
+    pub(crate) fn without_former(&self) -> Self {
+        Self {
+            shown: self.shown.clone(),
+            key: self.key.clone_key(),
+            former: None,
+        }
+    }
+}
+
+/// See the module.
+pub struct OwnKey {
+    state_dir: PathBuf,
+    keys: RwLock<Arc<Keys>>,
+    /// What is wrong with it, in words.
+    trouble: RwLock<Option<String>>,
+}
+
+impl OwnKey {
+    /// Reads the key of node `name`. Blocks.
+    pub fn load(name: &str, state_dir: &Path) -> anyhow::Result<Arc<Self>> {
+        let files = CertificateFiles::named(state_dir, "node");
+        let (chain, key) = files.read()?;
+        let admitted = Keys::new(chain, key, None)
+            .with_context(|| format!("use {} with {}", files.chain.display(), files.key.display()))?;
+        let renewed = file::read(state_dir).map_err(|error| {
+            let (path, remedy) = (state_dir.join(file::FILE), remedy(name, state_dir));
+            anyhow::anyhow!(
+                "read {}: {error:#}; if it is damaged, delete it, {remedy}",
+                path.display()
+            )
+        })?;
+        let renewed = renewed.filter(|renewed| renewed.chain().last() == admitted.chain().last());
+        Ok(Arc::new(Self {
+            state_dir: state_dir.to_owned(),
+            keys: RwLock::new(Arc::new(renewed.unwrap_or(admitted))),
+            trouble: RwLock::default(),
+        }))
+    }
+
+    pub fn keys(&self) -> Arc<Keys> {
+        self.keys.read().unwrap_or_else(PoisonError::into_inner).clone()
+    }
+
+    pub fn state_dir(&self) -> &Path {
+        &self.state_dir
+    }
+
+    /// Makes these keys durable, and then uses them. Blocks.
+    pub fn replace(&self, keys: Keys) -> anyhow::Result<()> {
+        file::write(&self.state_dir, &keys)?;
+        *self.keys.write().unwrap_or_else(PoisonError::into_inner) = Arc::new(keys);
+        Ok(())
+    }
+
+    /// What is wrong with the key, and what to do about it.
+    pub fn trouble(&self) -> Option<String> {
+        self.trouble.read().unwrap_or_else(PoisonError::into_inner).clone()
+    }
+
+    pub(crate) fn set_trouble(&self, trouble: Option<String>) {
+        *self.trouble.write().unwrap_or_else(PoisonError::into_inner) = trouble;
+    }
+}
+
+impl fmt::Debug for OwnKey {
+    fn fmt(&self, f: &mut fmt::Formatter<'_>) -> fmt::Result {
+        f.write_str("OwnKey(…)")
+    }
+}
+
+impl ResolvesServerCert for OwnKey {
+    fn resolve(&self, _: ClientHello<'_>) -> Option<Arc<CertifiedKey>> {
+        Some(self.keys().shown.clone())
+    }
+}
+
+impl ResolvesClientCert for OwnKey {
+    fn resolve(&self, _: &[&[u8]], _: &[SignatureScheme]) -> Option<Arc<CertifiedKey>> {
+        Some(self.keys().shown.clone())
+    }
+
+    fn has_certs(&self) -> bool {
+        true
+    }
+}

@@ -1,0 +1,163 @@
+//! Decides the next step for the key of this node, and for a secret.
+//!
+//! Must not know: files, the network, the clock.
+
+use std::collections::BTreeSet;
+use std::time::Duration;
+
+use cluster_config::Inventory;
+use cluster_config::keys::{KeyEntry, Lineage};
+use cluster_config::limits::KEY_RENEWALS_MAX;
+use directory::{Envelope, Keyring, SealedSecret};
+use mail_model::NodeId;
+
+use super::seal::Recipients;
+use crate::limits::{KEY_RENEWED_AFTER, SECRET_LOST_AFTER, SECRET_SEAL_TIMEOUT};
+use crate::machines::key_entry;
+
+/// What a node does with its key.
+#[derive(Clone, Copy, Debug, PartialEq, Eq)]
+pub(crate) enum KeyStep {
+    /// Nothing.
+    Wait,
+    /// It has the directory enter the key.
+    Enter,
+    /// It deletes the former key.
+    Forget,
+    /// It makes the next key.
+    Renew,
+    /// It warns: the key no longer counts.
+    Outdated,
+    /// It warns: the key is due, and cannot be renewed once more.
+    Exhausted,
+}
+
+/// `former` is the encryption key that the node still has from before its last renewal. `known` is its entry in the inventory,
+/// which is later than that of the directory if the directory has continued from an old replica. `keyrings` has one for each
+/// secret, the latest read first.
+pub(crate) fn key_step(
+    own: &Lineage<'_>,
+    former: Option<[u8; 32]>,
+    (keyrings, known): (&[&Keyring], Option<&KeyEntry>),
+    now_s: u64,
+) -> KeyStep {
+    let present = own.entry();
+    let entered = keyrings.first().and_then(|keyring| keyring.keys.get(&present.node));
+    let entered = entered.map(|key| key_entry(present.node, key));
+    if entered.iter().chain(known).any(|entry| !own.counts(entry)) {
+        return KeyStep::Outdated;
+    }
+    if entered != Some(present) {
+        return KeyStep::Enter;
+    }
+    let secrets = keyrings.iter().flat_map(|keyring| &keyring.secret);
+    let mut envelopes = secrets.flat_map(|secret| &secret.envelopes);
+    match former {
+        Some(former) if envelopes.any(|envelope| envelope.key == former) => KeyStep::Wait,
+        Some(_) => KeyStep::Forget,
+        // A key from the future comes from a wrong clock, and must not last until then.
+        None if now_s.abs_diff(own.made_s()) < KEY_RENEWED_AFTER.as_secs() => KeyStep::Wait,
+        None if present.renewals >= KEY_RENEWALS_MAX => KeyStep::Exhausted,
+        None => KeyStep::Renew,
+    }
+}
+
+/// Who is to get secrets. A recovered directory may list a node or a key that the inventory knows to be gone.
+pub(crate) fn recipients(keyring: &Keyring, inventory: &Inventory) -> Recipients {
+    let present = keyring.keys.iter().filter(|(node, key)| {
+        let is_outranked = |known: &KeyEntry| known.rank() > key_entry(**node, key).rank();
+        !inventory.has_removed(**node) && !inventory.key(**node).is_some_and(is_outranked)
+    });
+    present.map(|(node, key)| (*node, key.encryption)).collect()
+}
+
+/// The first node to look after a secret: of those that answer, the one that is most likely to open it.
+pub(crate) fn sealer(secret: Option<&SealedSecret>, to: &Recipients, dead: &BTreeSet<NodeId>) -> Option<NodeId> {
+    let rank = |node: &NodeId| {
+        let mut envelopes = secret.iter().flat_map(|secret| &secret.envelopes);
+        let own = envelopes.find(|envelope| envelope.node == *node);
+        (own.is_none_or(|own| own.key != to[node]), own.is_none(), *node)
+    };
+    to.keys().copied().filter(|node| !dead.contains(node)).min_by_key(rank)
+}
+
+/// What a node knows when it decides about a secret.
+#[derive(Clone, Copy)]
+pub(crate) struct Outlook<'a> {
+    pub(crate) own: NodeId,
+    pub(crate) can_open: bool,
+    /// Whether anything is lost when a node replaces the secret without having opened it.
+    pub(crate) is_lasting: bool,
+    pub(crate) dead: &'a BTreeSet<NodeId>,
+    /// For how long some node has lacked an envelope, or had one that it must not have.
+    pub(crate) waited: Duration,
+    /// For how much of that time no node has come, gone or entered a key.
+    pub(crate) stable: Duration,
+}
+
+/// What a node does with a secret.
+#[derive(Clone, Debug, PartialEq, Eq)]
+pub(crate) enum SecretStep {
+    /// Nothing.
+    Rest,
+    /// It makes the secret, or writes the next version if one is due.
+    Tend,
+    /// It waits for these nodes, which may be able to open the secret.
+    Await(Vec<NodeId>),
+    /// It replaces the secret, which no node can open any more.
+    Replace,
+}
+
+/// A lasting secret is given up only when no other node can open it, however long that node is away.
+pub(crate) fn secret_step(keyring: &Keyring, to: &Recipients, outlook: Outlook<'_>) -> SecretStep {
+    let Outlook { own, dead, waited, .. } = outlook;
+    let is_sealer = sealer(keyring.secret.as_ref(), to, dead) == Some(own);
+    let lacking = keyring
+        .secret
+        .as_ref()
+        .filter(|_| outlook.is_lasting && !outlook.can_open);
+    let Some(secret) = lacking else {
+        // The sealer may answer its peers and yet be unable to change the directory.
+        let takes_over = outlook.can_open && waited >= SECRET_SEAL_TIMEOUT;
+        return if is_sealer || takes_over {
+            SecretStep::Tend
+        } else {
+            SecretStep::Rest
+        };
+    };
+    let may_open = |envelope: &&Envelope| {
+        let node = envelope.node;
+        // A renewal keeps the former key; a new admission has none. A node that runs and can open it would have taken over.
+        let has_renewed = keyring.keys.get(&node).is_some_and(|key| key.renewals > 0);
+        let may_have_former = has_renewed && (dead.contains(&node) || outlook.stable < SECRET_LOST_AFTER);
+        node != own && to.get(&node).is_some_and(|key| *key == envelope.key || may_have_former)
+    };
+    let holders = Vec::from_iter(secret.envelopes.iter().filter(may_open).map(|envelope| envelope.node));
+    match (holders.is_empty(), is_sealer) {
+        (false, _) => SecretStep::Await(holders),
+        (true, true) => SecretStep::Replace,
+        (true, false) => SecretStep::Rest,
+    }
+}
+
+/// How the envelopes of a secret fit its recipients.
+#[derive(Clone, Copy, Debug, PartialEq, Eq)]
+pub(crate) enum Fit {
+    /// Each has one for its present key.
+    Whole,
+    /// One has joined, or has another key: the secret is sealed anew.
+    Lacking,
+    /// A node knows it that must not: the secret is replaced.
+    Leaked,
+}
+
+pub(crate) fn fit(secret: &SealedSecret, to: &Recipients) -> Fit {
+    let sealed = secret.envelopes.iter().map(|envelope| (&envelope.node, &envelope.key));
+    if sealed.clone().any(|(node, _)| !to.contains_key(node)) {
+        Fit::Leaked
+    } else if sealed.eq(to) {
+        Fit::Whole
+    } else {
+        Fit::Lacking
+    }
+}

@@ -1,0 +1,111 @@
+//! Seals secrets with HPKE (RFC 9180) and AES-256-GCM: to nodes with X25519, and to the key of the CA with P-256.
+//!
+//! A sealed secret is the encapsulated key, followed by the cipher text.
+//!
+//! Invariant: it opens only in its cluster, and only under its name.
+
+use std::collections::BTreeMap;
+
+use anyhow::Context;
+use aws_lc_rs::agreement::{ECDH_P256, PrivateKey, X25519};
+use aws_lc_rs::encoding::{AsBigEndian, EcPrivateKeyBin};
+use directory::{Envelope, SealedSecret, SecretName};
+use mail_model::{ClusterId, NodeId};
+use rustls::crypto::aws_lc_rs::hpke::{DH_KEM_P256_HKDF_SHA256_AES_256, DH_KEM_X25519_HKDF_SHA256_AES_256};
+use rustls::crypto::hpke::{EncapsulatedSecret, Hpke, HpkePrivateKey, HpkePublicKey};
+use rustls::pki_types::PrivateKeyDer;
+
+/// What the encryption key of a node is derived for.
+const CONTEXT: &str = "holdfast 2026-12 encryption key of a node";
+
+/// The public encryption key of each node that is to get a secret.
+pub(crate) type Recipients = BTreeMap<NodeId, [u8; 32]>;
+
+/// An encryption key of this node. It is derived from the key for handshakes, so one write renews both.
+pub(crate) struct Opener {
+    pub(crate) public: [u8; 32],
+    private: HpkePrivateKey,
+}
+
+impl Opener {
+    pub(crate) fn of(key: &PrivateKeyDer<'_>) -> anyhow::Result<Self> {
+        let private = blake3::derive_key(CONTEXT, key.secret_der());
+        let public = PrivateKey::from_private_key(&X25519, &private)?.compute_public_key()?;
+        Ok(Self {
+            public: public.as_ref().try_into()?,
+            private: private.to_vec().into(),
+        })
+    }
+}
+
+/// Seals and opens one secret.
+pub(crate) struct Seal {
+    /// Cluster and name, which HPKE binds the secret to.
+    pub(crate) info: Vec<u8>,
+    /// The public key of the CA, if the recovery key is to open the secret.
+    authority: Option<Vec<u8>>,
+}
+
+impl Seal {
+    pub(crate) fn new(cluster: ClusterId, name: SecretName, authority: Vec<u8>) -> Self {
+        let info = [b"holdfast secret 1".as_slice(), &cluster.0, &[name as u8]].concat();
+        let authority = match name {
+            // The key of the CA lasts for twenty years, and would open every recorded session of TLS 1.2.
+            SecretName::TicketKeys => None,
+            // Without them only bounces of the last days are lost.
+            SecretName::SrsKeys => None,
+            SecretName::CertificateKeys => Some(authority),
+        };
+        Self { info, authority }
+    }
+
+    /// Seals `content` to nodes, and to the key of the CA if the recovery key is to open it.
+    pub(crate) fn seal(
+        &self,
+        content: &[u8],
+        to: &Recipients,
+        version: u64,
+        made_ms: u64,
+    ) -> anyhow::Result<SealedSecret> {
+        let seal = |suite: &dyn Hpke, key: &[u8]| {
+            let (head, text) = suite.seal(&self.info, &[], content, &HpkePublicKey(key.to_vec()))?;
+            anyhow::Ok([head.0, text].concat())
+        };
+        let envelope = |(&node, &key): (&NodeId, &[u8; 32])| {
+            let sealed = seal(DH_KEM_X25519_HKDF_SHA256_AES_256, &key)?;
+            anyhow::Ok(Envelope { node, key, sealed })
+        };
+        let for_recovery = self
+            .authority
+            .as_ref()
+            .map(|key| seal(DH_KEM_P256_HKDF_SHA256_AES_256, key));
+        Ok(SealedSecret {
+            version,
+            made_ms,
+            envelopes: to.iter().map(envelope).collect::<Result<_, _>>()?,
+            for_recovery: for_recovery.transpose().context("seal to the CA")?.unwrap_or_default(),
+        })
+    }
+
+    /// The content, if this key of a CA (PKCS #8) opens it.
+    pub(crate) fn recover(&self, secret: &SealedSecret, authority: &[u8]) -> Option<Vec<u8>> {
+        let private = PrivateKey::from_private_key_der(&ECDH_P256, authority).ok()?;
+        let point = private.compute_public_key().ok()?;
+        let scalar: EcPrivateKeyBin<'_> = private.as_be_bytes().ok()?;
+        let (head, text) = secret.for_recovery.split_at_checked(point.as_ref().len())?;
+        let (head, private) = (EncapsulatedSecret(head.to_vec()), scalar.as_ref().to_vec().into());
+        let opened = DH_KEM_P256_HKDF_SHA256_AES_256.open(&head, &self.info, &[], text, &private);
+        opened.ok()
+    }
+
+    /// The content, if one of these keys opens it.
+    pub(crate) fn open(&self, secret: &SealedSecret, openers: &[Opener]) -> Option<Vec<u8>> {
+        openers.iter().find_map(|opener| {
+            let envelope = secret.envelopes.iter().find(|envelope| envelope.key == opener.public)?;
+            let (head, text) = envelope.sealed.split_at_checked(opener.public.len())?;
+            let head = EncapsulatedSecret(head.to_vec());
+            let opened = DH_KEM_X25519_HKDF_SHA256_AES_256.open(&head, &self.info, &[], text, &opener.private);
+            opened.ok()
+        })
+    }
+}

@@ -1,0 +1,537 @@
+//! Keys are renewed, shown and refused; secrets are sealed, and make tickets.
+
+use std::collections::BTreeSet;
+use std::fs;
+use std::os::unix::fs::PermissionsExt;
+use std::sync::Arc;
+use std::time::Duration;
+
+use aws_lc_rs::encoding::AsBigEndian;
+use aws_lc_rs::signature::{ECDSA_P256_SHA256_ASN1_SIGNING, EcdsaKeyPair};
+use bytes::Bytes;
+use cluster_config::keys::{KeyEntry, KnownKeys};
+use cluster_config::limits::KEY_RENEWALS_MAX;
+use cluster_config::tls::{self, CertificateFiles, Credentials};
+use cluster_config::{FormerNode, Inventory};
+use directory::{Keyring, NodeKey, SealedSecret, SecretName};
+use mail_model::{ClusterId, NodeId};
+use node_base::clock::now_ms;
+use rcgen::{BasicConstraints, CertificateParams, CertifiedIssuer, IsCa, Issuer, KeyPair, date_time_ymd};
+use replication::quic::{PeerTable, QuicConfig, QuicTransport, Waits};
+use replication::{BoxFuture, Class, Handler, Transport};
+use rustls::crypto::aws_lc_rs::Ticketer;
+use rustls::crypto::aws_lc_rs::hpke::DH_KEM_P256_HKDF_SHA256_AES_256;
+use rustls::crypto::hpke::{EncapsulatedSecret, Hpke};
+use rustls::pki_types::PrivateKeyDer;
+use rustls::server::ProducesTickets;
+use tempfile::TempDir;
+use tokio_rustls::{TlsAcceptor, TlsConnector};
+
+use super::own::Keys;
+use super::plan::{Fit, KeyStep, Outlook, SecretStep, fit, key_step, recipients, sealer, secret_step};
+use super::seal::{Recipients, Seal};
+use super::tickets::next_secret;
+use super::{OwnKey, Tickets, Wrappers, file};
+use crate::key_rotation::Stability;
+use crate::limits::{KEY_RENEWED_AFTER, SECRET_LOST_AFTER, SECRET_SEAL_TIMEOUT, TICKET_KEY_RENEWED_AFTER};
+
+const MONTH_S: u64 = KEY_RENEWED_AFTER.as_secs();
+const PERIOD_MS: u64 = TICKET_KEY_RENEWED_AFTER.as_secs() * 1_000;
+const CLUSTER: ClusterId = ClusterId([9; 16]);
+
+fn id(node: u8) -> NodeId {
+    NodeId([node; 16])
+}
+
+struct Ca(CertifiedIssuer<'static, KeyPair>);
+
+/// The state directory of a node, and its key.
+struct Member(TempDir, Arc<OwnKey>);
+
+impl Ca {
+    fn new() -> Self {
+        let mut params = CertificateParams::default();
+        params.is_ca = IsCa::Ca(BasicConstraints::Constrained(0));
+        Self(CertifiedIssuer::self_signed(params, KeyPair::generate().unwrap()).unwrap())
+    }
+
+    fn admit(&self, node: u8, admission: u64) -> Member {
+        self.admit_until(node, admission, 4000)
+    }
+
+    fn admit_until(&self, node: u8, admission: u64, year: i32) -> Member {
+        let (dir, key) = (tempfile::tempdir().unwrap(), KeyPair::generate().unwrap());
+        let mut params = CertificateParams::new([tls::node_name(id(node))]).unwrap();
+        (params.serial_number, params.not_after) = (Some(admission.into()), date_time_ymd(year, 1, 1));
+        let certificate = params.signed_by(&key, &self.0).unwrap();
+        for (name, text) in [
+            ("node.pem", certificate.pem()),
+            ("node.key", key.serialize_pem()),
+            (tls::AUTHORITY_FILE, self.0.pem()),
+        ] {
+            fs::write(dir.path().join(name), text).unwrap();
+        }
+        let own = OwnKey::load("n1", dir.path()).unwrap();
+        Member(dir, own)
+    }
+
+    fn seal(&self, cluster: ClusterId) -> Seal {
+        self.seal_of(cluster, SecretName::CertificateKeys)
+    }
+
+    fn seal_of(&self, cluster: ClusterId, name: SecretName) -> Seal {
+        let key = tls::authority_key(&self.admit(1, 1).0.path().join(tls::AUTHORITY_FILE));
+        Seal::new(cluster, name, key.unwrap())
+    }
+}
+
+impl Member {
+    fn renew(&self, times: u32) {
+        let renewed = |keys: Keys, _| keys.renewed(MONTH_S).unwrap();
+        let keys = (0..times).fold(self.1.keys().without_former(), renewed);
+        self.1.replace(keys).unwrap();
+    }
+
+    /// What a thief or a backup has.
+    fn copy(&self) -> Self {
+        let dir = tempfile::tempdir().unwrap();
+        for file in fs::read_dir(self.0.path()).unwrap().map(Result::unwrap) {
+            fs::copy(file.path(), dir.path().join(file.file_name())).unwrap();
+        }
+        let own = OwnKey::load("n1", dir.path()).unwrap();
+        Self(dir, own)
+    }
+
+    fn entry(&self) -> KeyEntry {
+        self.1.keys().lineage().entry()
+    }
+
+    fn row(&self) -> (NodeId, NodeKey) {
+        let entry = self.entry();
+        let key = NodeKey {
+            admission: entry.admission,
+            renewals: entry.renewals,
+            fingerprint: entry.fingerprint,
+            encryption: self.1.keys().openers().unwrap()[0].public,
+        };
+        (entry.node, key)
+    }
+
+    fn credentials(&self) -> Credentials {
+        let files = CertificateFiles::named(self.0.path(), "node");
+        Credentials::load(&files, &self.0.path().join(tls::AUTHORITY_FILE)).unwrap()
+    }
+
+    /// Whether this member takes `other` for its node if it knows these keys. It must not matter who calls.
+    async fn takes(&self, other: &Self, knows: &[KeyEntry]) -> bool {
+        let calling = self.meets(other, knows, true).await;
+        assert_eq!(self.meets(other, knows, false).await, calling);
+        calling
+    }
+
+    async fn meets(&self, other: &Self, knows: &[KeyEntry], calls: bool) -> bool {
+        let (own, others) = (self.credentials(), other.credentials());
+        let known: &KnownKeys = own.known_keys();
+        known.set(knows);
+        let (mut caller, mut called) = ((self, &own), (other, &others));
+        if !calls {
+            std::mem::swap(&mut caller, &mut called);
+        }
+        let mut client = tls::node_client_config(caller.1).unwrap();
+        let mut server = tls::node_server_config(called.1).unwrap();
+        client.client_auth_cert_resolver = caller.0.1.clone();
+        server.cert_resolver = called.0.1.clone();
+        let (near, far) = tokio::io::duplex(1 << 18);
+        let connect = TlsConnector::from(Arc::new(client)).connect(tls::server_name(called.0.entry().node), near);
+        let (Ok(client), Ok(server)) = tokio::join!(connect, TlsAcceptor::from(Arc::new(server)).accept(far)) else {
+            return false;
+        };
+        let shown = match calls {
+            true => client.get_ref().1.peer_certificates(),
+            false => server.get_ref().1.peer_certificates(),
+        };
+        known.counts(shown.unwrap())
+    }
+
+    fn step(&self, keyring: &Keyring, known: Option<KeyEntry>, now_s: u64) -> KeyStep {
+        let keys = self.1.keys();
+        let former = keys.openers().unwrap().get(1).map(|former| former.public);
+        key_step(&keys.lineage(), former, (&[keyring], known.as_ref()), now_s)
+    }
+
+    fn open(&self, seal: &Seal, secret: &SealedSecret) -> Option<Vec<u8>> {
+        seal.open(secret, &self.1.keys().openers().unwrap())
+    }
+}
+
+fn keyring(members: &[&Member]) -> Keyring {
+    let keys = members.iter().map(|member| member.row()).collect();
+    Keyring { keys, secret: None }
+}
+
+fn to(members: &[&Member]) -> Recipients {
+    let rows = members.iter().map(|member| member.row());
+    rows.map(|(node, key)| (node, key.encryption)).collect()
+}
+
+#[tokio::test]
+async fn a_peer_that_missed_every_renewal_takes_the_present_key() {
+    let ca = Ca::new();
+    let (peer, node) = (ca.admit(1, 1), ca.admit(2, 1));
+    let first = node.entry();
+    node.renew(KEY_RENEWALS_MAX);
+    for knows in [&[][..], &[first], &[node.entry()]] {
+        assert!(peer.takes(&node, knows).await);
+    }
+    assert_eq!(node.copy().1.keys().chain(), node.1.keys().chain());
+    node.1.replace(node.1.keys().without_former()).unwrap();
+    assert_eq!(node.step(&keyring(&[&node]), None, 2 * MONTH_S), KeyStep::Exhausted);
+}
+
+struct Echo;
+
+impl Handler for Echo {
+    fn handle(&self, _: NodeId, request: Bytes) -> BoxFuture<'_, Bytes> {
+        Box::pin(async { request })
+    }
+}
+
+#[tokio::test]
+async fn the_longest_lineages_pass_between_nodes() {
+    const LONG: Duration = Duration::from_secs(40);
+    let (ca, peers) = (Ca::new(), PeerTable::new());
+    let [caller, called] = [1, 2].map(|node| {
+        let member = ca.admit(node, 1);
+        member.renew(KEY_RENEWALS_MAX);
+        let mut config = QuicConfig {
+            node: id(node),
+            bind: ([127, 0, 0, 1], 0).into(),
+            peers: peers.clone(),
+            server: tls::node_server_config(&member.credentials()).unwrap(),
+            client: tls::node_client_config(&member.credentials()).unwrap(),
+            reset_key: [node; 32],
+            waits: Waits {
+                dial: LONG,
+                handshake: LONG,
+                idle: LONG,
+            },
+        };
+        config.server.cert_resolver = member.1.clone();
+        config.client.client_auth_cert_resolver = member.1;
+        QuicTransport::bind(config, Arc::new(Echo)).unwrap()
+    });
+    peers.set(id(2), vec![called.local_addr()]);
+    assert_eq!(caller.call(id(2), Class::Vote, "a".into(), LONG).await, Ok("a".into()));
+}
+
+#[tokio::test]
+async fn a_former_key_opens_nothing_however_often_its_thief_renews_it() {
+    let ca = Ca::new();
+    let (peer, node) = (ca.admit(1, 1), ca.admit(2, 1));
+    let thief = node.copy();
+    node.renew(1);
+    for _ in 0..3 {
+        assert!(!peer.takes(&thief, &[node.entry()]).await);
+        thief.renew(1);
+    }
+}
+
+#[tokio::test]
+async fn a_new_admission_is_let_in_and_then_ends_all_keys_of_the_old_one() {
+    let ca = Ca::new();
+    let (peer, old, restored) = (ca.admit(1, 1), ca.admit(2, 1), ca.admit(2, 2));
+    old.renew(2);
+    assert!(peer.takes(&restored, &[old.entry()]).await);
+    assert!(!peer.takes(&old, &[restored.entry()]).await);
+    assert!(!peer.takes(&Ca::new().admit(2, 3), &[restored.entry()]).await);
+}
+
+#[tokio::test]
+async fn nobody_renews_the_key_of_another_node() {
+    let ca = Ca::new();
+    let (peer, victim, thief) = (ca.admit(1, 1), ca.admit(2, 1), ca.admit(3, 1));
+    let signer = KeyPair::try_from(thief.1.keys().private().next().unwrap()).unwrap();
+    let params = CertificateParams::new([tls::node_name(id(2))]).unwrap();
+    let key = KeyPair::generate().unwrap();
+    let forged = params.signed_by(&key, &Issuer::from_params(&params, signer)).unwrap();
+    for rest in [victim.1.keys(), thief.1.keys()] {
+        let chain = [&[forged.der().clone()], rest.chain()].concat();
+        let keys = Keys::new(chain, PrivateKeyDer::Pkcs8(key.serialize_der().into()), None);
+        thief.1.replace(keys.unwrap()).unwrap();
+        assert!(!peer.takes(&thief, &[victim.entry()]).await);
+        assert!(!peer.takes(&thief, &[]).await);
+    }
+}
+
+#[tokio::test]
+async fn dates_count_only_until_the_cluster_has_seen_the_admission() {
+    let ca = Ca::new();
+    let (peer, node) = (ca.admit(1, 1), ca.admit_until(2, 2, 2000));
+    assert!(!peer.takes(&node, &[]).await);
+    assert!(!peer.takes(&node, &[ca.admit(2, 1).entry()]).await);
+    assert!(peer.takes(&node, &[node.entry()]).await);
+}
+
+#[test]
+fn a_key_is_used_only_once_it_is_on_the_disk_and_gives_way_to_a_new_certificate() {
+    let ca = Ca::new();
+    let node = ca.admit(1, 1);
+    let (first, path) = (node.entry(), node.0.path().join(file::FILE));
+    fs::create_dir(&path).unwrap();
+    assert!(node.1.replace(node.1.keys().renewed(0).unwrap()).is_err());
+    assert_eq!(node.entry(), first);
+    fs::remove_dir(&path).unwrap();
+    node.renew(1);
+    assert_eq!(fs::metadata(&path).unwrap().permissions().mode() & 0o777, 0o600);
+
+    let restored = ca.admit(1, 2);
+    fs::copy(&path, restored.0.path().join(file::FILE)).unwrap();
+    assert_eq!(restored.copy().entry(), restored.entry());
+    fs::write(&path, "").unwrap();
+    let error = OwnKey::load("n1", node.0.path()).unwrap_err().to_string();
+    assert!(error.contains("delete it, run holdfast ca issue --node n1"), "{error}");
+}
+
+#[test]
+fn a_renewal_goes_on_from_each_of_its_steps() {
+    let ca = Ca::new();
+    let (node, seal) = (ca.admit(1, 1), ca.seal(CLUSTER));
+    // Each step is that of a node that has just started.
+    let step = |keyring: &Keyring, now_s| node.copy().step(keyring, None, now_s);
+    let made_s = node.1.keys().lineage().made_s();
+    assert_eq!(step(&Keyring::default(), made_s + MONTH_S), KeyStep::Enter);
+    let mut ring = keyring(&[&node]);
+    ring.secret = Some(seal.seal(b"secret", &to(&[&node]), 1, 0).unwrap());
+    assert_eq!(step(&ring, made_s + MONTH_S - 1), KeyStep::Wait);
+    assert_eq!(step(&ring, made_s + MONTH_S), KeyStep::Renew);
+    assert_eq!(step(&ring, made_s - MONTH_S), KeyStep::Renew, "its clock was ahead");
+    node.renew(1);
+    assert_eq!(step(&ring, 9 * MONTH_S), KeyStep::Enter);
+    ring.keys = keyring(&[&node]).keys;
+    assert_eq!(step(&ring, 9 * MONTH_S), KeyStep::Wait);
+    assert_eq!(
+        node.copy().open(&seal, ring.secret.as_ref().unwrap()).unwrap(),
+        b"secret"
+    );
+    let old = ring.secret.replace(seal.seal(b"secret", &to(&[&node]), 2, 0).unwrap());
+    assert_eq!(step(&ring, MONTH_S), KeyStep::Forget);
+    node.1.replace(node.1.keys().without_former()).unwrap();
+    assert_eq!(node.copy().open(&seal, &old.unwrap()), None);
+    assert_eq!(step(&ring, MONTH_S), KeyStep::Wait);
+}
+
+#[test]
+fn a_recovered_directory_gets_the_present_key_again_and_seals_nothing_to_what_it_has_forgotten() {
+    let ca = Ca::new();
+    let (node, refused, other) = (ca.admit(1, 1), ca.admit(2, 1), ca.admit(3, 1));
+    let (recovered, thief) = (keyring(&[&node, &refused, &other]), node.copy());
+    node.renew(3);
+    assert_eq!(node.step(&recovered, Some(node.entry()), 0), KeyStep::Enter);
+    assert_eq!(thief.step(&recovered, Some(node.entry()), 0), KeyStep::Outdated);
+    assert_eq!(thief.step(&keyring(&[&node]), None, 0), KeyStep::Outdated);
+    let inventory = Inventory {
+        cluster: CLUSTER,
+        revision: (1, 0),
+        is_as_founded: false,
+        nodes: Vec::new(),
+        removed: vec![FormerNode {
+            id: id(2),
+            name: "n2".to_owned(),
+            is_refused: true,
+        }],
+        keys: vec![node.entry()],
+    };
+    assert_eq!(recipients(&recovered, &inventory), to(&[&other]));
+}
+
+#[test]
+fn a_secret_opens_for_its_nodes_and_for_the_key_of_the_ca_in_its_cluster_only() {
+    let ca = Ca::new();
+    let (node, stranger, seal) = (ca.admit(1, 1), ca.admit(2, 1), ca.seal(CLUSTER));
+    let secret = seal.seal(b"secret", &to(&[&node]), 1, 0).unwrap();
+    assert_eq!(node.open(&seal, &secret).unwrap(), b"secret");
+    assert_eq!(stranger.open(&seal, &secret), None);
+    assert_eq!(node.open(&ca.seal(ClusterId([8; 16])), &secret), None);
+
+    let key = EcdsaKeyPair::from_pkcs8(&ECDSA_P256_SHA256_ASN1_SIGNING, ca.0.key().serialized_der()).unwrap();
+    let key = key.private_key().as_be_bytes().unwrap().as_ref().to_vec();
+    let (head, text) = secret.for_recovery.split_at(65);
+    let head = EncapsulatedSecret(head.to_vec());
+    let opened = DH_KEM_P256_HKDF_SHA256_AES_256.open(&head, &seal.info, &[], text, &key.into());
+    assert_eq!(opened.unwrap(), b"secret");
+}
+
+#[test]
+fn a_node_that_can_open_the_secret_seals_it_anew_and_replaces_it_after_a_removal() {
+    let ca = Ca::new();
+    let (new, a, b) = (ca.admit(1, 1), ca.admit(2, 1), ca.admit(3, 1));
+    let secret = ca.seal(CLUSTER).seal(b"secret", &to(&[&a, &b]), 1, 0).unwrap();
+    assert_eq!(fit(&secret, &to(&[&a, &b])), Fit::Whole);
+    assert_eq!(fit(&secret, &to(&[&new, &a, &b])), Fit::Lacking);
+    assert_eq!(fit(&secret, &to(&[&new, &a])), Fit::Leaked);
+    a.renew(1);
+    assert_eq!(fit(&secret, &to(&[&a, &b])), Fit::Lacking);
+    let all = to(&[&new, &a, &b]);
+    let without = |dead: &[u8]| sealer(Some(&secret), &all, &BTreeSet::from_iter(dead.iter().copied().map(id)));
+    assert_eq!(
+        [without(&[]), without(&[3]), without(&[2, 3])],
+        [3, 2, 1].map(|n| Some(id(n)))
+    );
+}
+
+/// What each of these members does with a lasting secret.
+fn secret_steps(ca: &Ca, secret: &SealedSecret, members: &[&Member], dead: &[u8], waited: Duration) -> Vec<SecretStep> {
+    let (mut ring, dead) = (keyring(members), BTreeSet::from_iter(dead.iter().copied().map(id)));
+    ring.secret = Some(secret.clone());
+    let running = members.iter().filter(|member| !dead.contains(&member.entry().node));
+    let step = |member: &&Member| {
+        let outlook = Outlook {
+            own: member.entry().node,
+            can_open: member.open(&ca.seal(CLUSTER), secret).is_some(),
+            is_lasting: true,
+            dead: &dead,
+            waited,
+            stable: waited,
+        };
+        secret_step(&ring, &to(members), outlook)
+    };
+    running.map(step).collect()
+}
+
+#[test]
+fn a_restored_node_waits_for_the_last_node_that_can_open_the_secret() {
+    use SecretStep::{Await, Replace, Rest, Tend};
+    let ca = Ca::new();
+    let (lost, holder) = (ca.admit(1, 1), ca.admit(2, 1));
+    let secret = ca.seal(CLUSTER).seal(b"secret", &to(&[&lost, &holder]), 1, 0).unwrap();
+    let restored = ca.admit(1, 2);
+    let steps = |other: &Member, dead: &[u8], waited| secret_steps(&ca, &secret, &[&restored, other], dead, waited);
+    let waits = || Await(vec![id(2)]);
+    assert_eq!(steps(&holder, &[], Duration::ZERO), [waits(), Tend]);
+    assert_eq!(steps(&holder, &[2], Duration::MAX), [waits()]);
+    assert_eq!(steps(&ca.admit(2, 2), &[], Duration::ZERO), [Replace, Rest]);
+    assert_eq!(secret_steps(&ca, &secret, &[&restored], &[], Duration::ZERO), [Replace]);
+
+    // Only its former key opens the secret now.
+    holder.renew(1);
+    assert_eq!(steps(&holder, &[2], Duration::MAX), [waits()]);
+    assert_eq!(steps(&holder, &[], SECRET_SEAL_TIMEOUT), [waits(), Tend]);
+    // As when the directory has gone back to a secret for keys that nobody has any more.
+    holder.renew(1);
+    assert_eq!(steps(&holder, &[], SECRET_LOST_AFTER), [Replace, Rest]);
+}
+
+#[test]
+fn a_node_that_returns_or_renews_its_key_gets_the_whole_time_to_pass_the_secret_on() {
+    let ca = Ca::new();
+    let (lost, holder, restored) = (ca.admit(1, 1), ca.admit(2, 1), ca.admit(1, 2));
+    let secret = ca.seal(CLUSTER).seal(b"secret", &to(&[&lost, &holder]), 1, 0).unwrap();
+    let (mut stability, start) = (Stability::default(), tokio::time::Instant::now());
+    let mut step_after = |periods: u32, dead: &[NodeId]| {
+        let (members, dead) = ([&restored, &holder], BTreeSet::from_iter(dead.iter().copied()));
+        let (mut ring, waited) = (keyring(&members), SECRET_LOST_AFTER * periods);
+        ring.secret = Some(secret.clone());
+        let outlook = Outlook {
+            own: id(1),
+            can_open: false,
+            is_lasting: true,
+            dead: &dead,
+            waited,
+            stable: stability.update(&dead, vec![to(&members)], start + waited),
+        };
+        secret_step(&ring, &to(&members), outlook)
+    };
+    let waits = SecretStep::Await(vec![id(2)]);
+    assert_eq!(step_after(0, &[]), waits);
+    holder.renew(1);
+    assert_eq!(step_after(2, &[]), waits);
+    assert_eq!(step_after(2, &[id(2)]), waits);
+    assert_eq!(step_after(4, &[]), waits);
+    assert_eq!(step_after(5, &[]), SecretStep::Replace);
+}
+
+#[test]
+fn another_node_seals_the_secret_if_the_first_one_does_not() {
+    use SecretStep::{Await, Rest, Tend};
+    let ca = Ca::new();
+    let (first, second, new) = (ca.admit(1, 1), ca.admit(2, 1), ca.admit(3, 1));
+    let secret = ca.seal(CLUSTER).seal(b"secret", &to(&[&first, &second]), 1, 0).unwrap();
+    let steps = |waited| secret_steps(&ca, &secret, &[&first, &second, &new], &[], waited);
+    assert_eq!(steps(Duration::ZERO), [Tend, Rest, Await(vec![id(1), id(2)])]);
+    assert_eq!(steps(SECRET_SEAL_TIMEOUT)[..2], [Tend, Tend]);
+}
+
+#[test]
+fn the_key_of_the_ca_opens_no_ticket_keys() {
+    let ca = Ca::new();
+    let (node, seal) = (ca.admit(1, 1), ca.seal_of(CLUSTER, SecretName::TicketKeys));
+    let secret = seal.seal(b"secret", &to(&[&node]), 1, 0).unwrap();
+    assert_eq!(node.open(&seal, &secret).unwrap(), b"secret");
+    assert!(secret.for_recovery.is_empty());
+}
+
+#[test]
+fn a_former_key_stays_until_every_secret_is_sealed_anew() {
+    let ca = Ca::new();
+    let (node, seal) = (ca.admit(1, 1), ca.seal(CLUSTER));
+    let secret = Some(seal.seal(b"secret", &to(&[&node]), 1, 0).unwrap());
+    node.renew(1);
+    let (done, keys) = (keyring(&[&node]), node.1.keys());
+    let behind = Keyring { secret, ..done.clone() };
+    let former = Some(keys.openers().unwrap()[1].public);
+    let step = |keyrings: &[&Keyring]| key_step(&keys.lineage(), former, (keyrings, None), MONTH_S);
+    assert_eq!(step(&[&done, &behind]), KeyStep::Wait);
+    assert_eq!(step(&[&done, &done]), KeyStep::Forget);
+}
+
+#[test]
+fn after_a_removal_old_keys_are_still_unwrapped_and_the_removed_node_unwraps_no_new_one() {
+    let before = Wrappers::fresh();
+    let after = before.after_a_removal();
+    let (old, new) = (before.wrap(b"old").unwrap(), after.wrap(b"new").unwrap());
+    assert_eq!(after.open_key(&old).unwrap(), b"old");
+    assert_eq!(before.open_key(&new), None);
+    assert!(after.is_present(&new) && !after.is_present(&old));
+    assert!((0..new.len()).all(|len| after.open_key(&new[..len]).is_none()));
+}
+
+fn tickets((secret, made_ms): &(Vec<u8>, u64)) -> Arc<Tickets> {
+    let tickets = Tickets::new(Ticketer::new().unwrap());
+    tickets.set(secret, *made_ms);
+    tickets
+}
+
+#[test]
+fn a_ticket_outlasts_one_rotation_and_no_refusal() {
+    let now = now_ms();
+    let next = |fit, old: &(Vec<u8>, u64), age_ms| next_secret(Some((fit, &old.0, now - age_ms)), now).unwrap();
+    let first = next_secret(None, now).unwrap().unwrap();
+    let ticket = tickets(&first).encrypt(b"session").unwrap();
+    let opens = |secret: &(Vec<u8>, u64)| {
+        tickets(secret)
+            .decrypt(&ticket)
+            .is_some_and(|plain| plain == b"session")
+    };
+    assert_eq!(next(Fit::Whole, &first, PERIOD_MS - 1), None);
+    assert_eq!(next(Fit::Lacking, &first, 7), Some((first.0.clone(), now - 7)));
+    let second = next(Fit::Whole, &first, PERIOD_MS).unwrap();
+    assert!(opens(&first) && opens(&second));
+    assert_eq!(
+        tickets(&first).decrypt(&tickets(&second).encrypt(b"later").unwrap()),
+        None
+    );
+    assert!(!opens(&next(Fit::Whole, &second, PERIOD_MS).unwrap()));
+    assert!(!opens(&next(Fit::Whole, &first, 2 * PERIOD_MS).unwrap()));
+    assert!(!opens(&next(Fit::Leaked, &first, 0).unwrap()));
+    assert!((0..ticket.len()).all(|len| tickets(&first).decrypt(&ticket[..len]).is_none()));
+}
+
+#[test]
+fn a_secret_that_nobody_has_rotated_gives_way_to_a_key_of_the_node() {
+    let then = now_ms() - 2 * PERIOD_MS;
+    let old = next_secret(None, then).unwrap().unwrap();
+    let (here, there) = (tickets(&old), tickets(&old));
+    let ticket = here.encrypt(b"session").unwrap();
+    assert!(here.decrypt(&ticket).is_some() && there.decrypt(&ticket).is_none());
+    assert!(Duration::from_secs(here.lifetime().into()) >= TICKET_KEY_RENEWED_AFTER);
+}

@@ -1,0 +1,102 @@
+//! TLS session tickets that every node opens, so that a mail program resumes at any of them.
+//!
+//! The secret is the present key, followed by the one before if there is one. A ticket is a random nonce and the cipher text
+//! (AES-256-GCM).
+//!
+//! Invariants
+//! - Each key is random: none tells anything about an earlier one.
+//! - A node uses no secret that is older than two periods. It then makes tickets with a key of its own.
+
+use std::fmt;
+use std::sync::{Arc, PoisonError, RwLock};
+
+use aws_lc_rs::aead::{AES_256_GCM, Aad, NONCE_LEN, Nonce, RandomizedNonceKey};
+use node_base::clock::now_ms;
+use rustls::server::ProducesTickets;
+
+use super::plan::Fit;
+use crate::limits::TICKET_KEY_RENEWED_AFTER;
+
+const KEY_LEN: usize = 32;
+
+/// How many whole periods lie between a time and now. A wrong clock may have put it into the future.
+fn periods(made_ms: u64, now_ms: u64) -> u64 {
+    made_ms.abs_diff(now_ms) / 1_000 / TICKET_KEY_RENEWED_AFTER.as_secs()
+}
+
+/// The next content of the secret and when it was made, if the secret has to change. `old` is what this node could open.
+///
+/// New keys cost each client one full handshake and no more. So nobody waits for a node that could open the old ones.
+pub(crate) fn next_secret(old: Option<(Fit, &[u8], u64)>, now_ms: u64) -> anyhow::Result<Option<(Vec<u8>, u64)>> {
+    let kept = match old.map(|(fit, content, made_ms)| (fit, periods(made_ms, now_ms), content, made_ms)) {
+        None | Some((Fit::Leaked, ..) | (_, 2.., ..)) => &[][..],
+        Some((_, 1, content, _)) => content.get(..KEY_LEN).unwrap_or_default(),
+        Some((Fit::Lacking, 0, content, made_ms)) => return Ok(Some((content.to_vec(), made_ms))),
+        Some((Fit::Whole, 0, ..)) => return Ok(None),
+    };
+    let mut key = [0; KEY_LEN];
+    aws_lc_rs::rand::fill(&mut key)?;
+    Ok(Some(([&key, kept].concat(), now_ms)))
+}
+
+/// See the module.
+pub struct Tickets {
+    local: Arc<dyn ProducesTickets>,
+    /// The keys of the secret, and when it was made.
+    shared: RwLock<(Vec<RandomizedNonceKey>, u64)>,
+}
+
+impl Tickets {
+    /// Uses `local` until it gets a secret.
+    pub fn new(local: Arc<dyn ProducesTickets>) -> Arc<Self> {
+        let shared = RwLock::default();
+        Arc::new(Self { local, shared })
+    }
+
+    /// Uses this secret from now on, and no earlier one. It may be empty.
+    pub fn set(&self, secret: &[u8], made_ms: u64) {
+        let keys = secret.chunks(KEY_LEN);
+        let keys = keys.filter_map(|key| RandomizedNonceKey::new(&AES_256_GCM, key).ok());
+        *self.shared.write().unwrap_or_else(PoisonError::into_inner) = (keys.collect(), made_ms);
+    }
+
+    /// What the first shared key makes of something, of those that can.
+    fn with_shared(&self, work: impl Fn(&RandomizedNonceKey) -> Option<Vec<u8>>) -> Option<Vec<u8>> {
+        let (keys, made_ms) = &*self.shared.read().unwrap_or_else(PoisonError::into_inner);
+        keys.iter().filter(|_| periods(*made_ms, now_ms()) < 2).find_map(work)
+    }
+}
+
+impl ProducesTickets for Tickets {
+    fn enabled(&self) -> bool {
+        true
+    }
+
+    fn lifetime(&self) -> u32 {
+        self.local.lifetime()
+    }
+
+    fn encrypt(&self, plain: &[u8]) -> Option<Vec<u8>> {
+        let ticket = self.with_shared(|key| {
+            let mut text = plain.to_vec();
+            let nonce = key.seal_in_place_append_tag(Aad::empty(), &mut text).ok()?;
+            Some([nonce.as_ref().as_slice(), &text].concat())
+        });
+        ticket.or_else(|| self.local.encrypt(plain))
+    }
+
+    fn decrypt(&self, ticket: &[u8]) -> Option<Vec<u8>> {
+        let plain = self.with_shared(|key| {
+            let (nonce, text) = ticket.split_first_chunk::<NONCE_LEN>()?;
+            let (nonce, mut text) = (Nonce::from(nonce), text.to_vec());
+            Some(key.open_in_place(nonce, Aad::empty(), &mut text).ok()?.to_vec())
+        });
+        plain.or_else(|| self.local.decrypt(ticket))
+    }
+}
+
+impl fmt::Debug for Tickets {
+    fn fmt(&self, f: &mut fmt::Formatter<'_>) -> fmt::Result {
+        f.write_str("Tickets(…)")
+    }
+}

@@ -1,0 +1,94 @@
+//! The keys that encrypt the private keys of ordered certificates, of the ACME account, and of DKIM.
+//!
+//! The secret is the present key, followed by former ones. A wrapped key is the mark of its wrapper, a random nonce and the cipher
+//! text (AES-256-GCM).
+//!
+//! Invariants
+//! - Only the present key wraps. No removed node has seen it.
+//! - Former keys still unwrap, so certificates stay in use until their successors are there.
+
+use anyhow::Context;
+use aws_lc_rs::aead::{AES_256_GCM, Aad, NONCE_LEN, Nonce, RandomizedNonceKey};
+use directory::{SealedSecret, SecretName};
+use mail_model::ClusterId;
+
+use super::OwnKey;
+use super::plan::Fit;
+use super::seal::Seal;
+use crate::limits::WRAPPERS_KEPT;
+
+const KEY_LEN: usize = 32;
+const MARK_LEN: usize = 8;
+/// What the mark of a wrapper is derived for.
+const CONTEXT: &str = "holdfast 2026-12 mark of a key that wraps keys";
+
+/// The next content of the secret and when it was made, if the secret has to change. `old` is what this node could open.
+pub(crate) fn next_secret(old: Option<(Fit, &[u8], u64)>, now_ms: u64) -> anyhow::Result<Option<(Vec<u8>, u64)>> {
+    let former = match old {
+        None => &[][..],
+        Some((Fit::Leaked, content, _)) => content,
+        Some((Fit::Lacking, content, made_ms)) => return Ok(Some((content.to_vec(), made_ms))),
+        Some((Fit::Whole, ..)) => return Ok(None),
+    };
+    let mut content = vec![0; KEY_LEN];
+    aws_lc_rs::rand::fill(&mut content)?;
+    content.extend(former);
+    content.truncate(WRAPPERS_KEPT * KEY_LEN);
+    Ok(Some((content, now_ms)))
+}
+
+/// See the module.
+#[derive(Clone, PartialEq, Eq)]
+pub struct Wrappers(Vec<u8>);
+
+impl Wrappers {
+    /// `None` if the secret is not sealed to this node yet.
+    pub fn open(secret: &SealedSecret, cluster: ClusterId, own: &OwnKey) -> Option<Self> {
+        // Only sealing needs the key of the CA.
+        let seal = Seal::new(cluster, SecretName::CertificateKeys, Vec::new());
+        seal.open(secret, &own.keys().openers().ok()?).map(Self)
+    }
+
+    /// Encrypts a private key.
+    pub fn wrap(&self, private: &[u8]) -> anyhow::Result<Vec<u8>> {
+        let wrapper = self.0.get(..KEY_LEN).context("the secret has no key")?;
+        let mut text = private.to_vec();
+        let cipher = RandomizedNonceKey::new(&AES_256_GCM, wrapper)?;
+        let nonce = cipher.seal_in_place_append_tag(Aad::empty(), &mut text)?;
+        Ok([mark(wrapper).as_slice(), nonce.as_ref(), &text].concat())
+    }
+
+    /// The private key, if one of these keys has wrapped it.
+    pub fn open_key(&self, wrapped: &[u8]) -> Option<Vec<u8>> {
+        let (marked, rest) = wrapped.split_first_chunk::<MARK_LEN>()?;
+        let (nonce, text) = rest.split_first_chunk::<NONCE_LEN>()?;
+        let wrapper = self.0.chunks(KEY_LEN).find(|wrapper| mark(wrapper) == *marked)?;
+        let (cipher, mut text) = (RandomizedNonceKey::new(&AES_256_GCM, wrapper).ok()?, text.to_vec());
+        let private = cipher.open_in_place(Nonce::from(nonce), Aad::empty(), &mut text);
+        Some(private.ok()?.to_vec())
+    }
+
+    /// Whether the present key has wrapped it. Any other private key is lost, or known to a node that was removed.
+    pub fn is_present(&self, wrapped: &[u8]) -> bool {
+        let wrapper = self.0.get(..KEY_LEN);
+        wrapper.is_some_and(|wrapper| wrapped.starts_with(&mark(wrapper)))
+    }
+}
+
+#[cfg(any(test, feature = "testing"))]
+impl Wrappers {
+    /// Those of a new cluster.
+    pub fn fresh() -> Self {
+        Self(next_secret(None, 0).unwrap().unwrap().0)
+    }
+
+    /// What follows these when a node is removed.
+    pub fn after_a_removal(&self) -> Self {
+        Self(next_secret(Some((Fit::Leaked, &self.0, 0)), 0).unwrap().unwrap().0)
+    }
+}
+
+fn mark(wrapper: &[u8]) -> [u8; MARK_LEN] {
+    let hash = blake3::derive_key(CONTEXT, wrapper);
+    std::array::from_fn(|at| hash[at])
+}

@@ -1,0 +1,13 @@
+//! This node as a member of the cluster: its shelves and keys, the other nodes, and the placement of replicas.
+//!
+//! Must not know: clients and their protocols.
+
+pub mod contact;
+pub mod context;
+pub mod key_rotation;
+pub mod keys;
+pub mod limits;
+pub mod machines;
+pub mod node_calls;
+pub mod shelves;
+pub mod upkeep;

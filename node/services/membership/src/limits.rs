@@ -1,0 +1,128 @@
+//! Limits of shelves, placement and keys.
+
+use std::time::Duration;
+
+/// Block cache while new shelves are made, in bytes: they hold next to nothing.
+pub const NEW_SHELVES_CACHE_BYTES: usize = 1 << 20;
+/// A call into a shelf's disk that takes this long is a warning.
+pub const SLOW_AFTER: Duration = Duration::from_secs(1);
+/// So many slow calls within [`SLOW_CALLS_FOR`] take leadership from a shelf, too.
+pub const SLOW_CALLS_MAX: usize = 5;
+/// See [`SLOW_CALLS_MAX`].
+pub const SLOW_CALLS_FOR: Duration = Duration::from_secs(30);
+/// A call into a shelf's disk that takes this long takes leadership from that shelf (DESIGN D11).
+pub const UNFIT_AFTER: Duration = Duration::from_secs(3);
+/// A call into a shelf's disk that takes this long ends the use of that shelf (DESIGN D11).
+pub const STALLED_AFTER: Duration = Duration::from_secs(10);
+/// A shelf that is not open after this long is reported as stalled.
+pub const SHELF_OPEN_TIMEOUT: Duration = Duration::from_secs(60);
+/// How long a shelf may take to be probed for an administrator: its log is read twice when it is not in use.
+pub const PROBED_WITHIN: Duration = Duration::from_secs(60);
+/// Time between looks at the calls in flight.
+pub const WATCH_EVERY: Duration = Duration::from_millis(250);
+/// Misreads within [`MISREADS_FOR`] that take leadership from a shelf: single ones happen to good disks.
+pub const MISREADS_MAX: usize = 10;
+/// See [`MISREADS_MAX`].
+pub const MISREADS_FOR: Duration = Duration::from_secs(60);
+/// For so long `holdfast shelf explain` tells of a misread of a shelf that is well.
+pub const MISREADS_SHOWN_FOR: Duration = Duration::from_secs(86_400);
+/// A shelf that is in trouble again within this time has to be well for twice as long before it leads.
+pub const RELAPSE_WITHIN: Duration = Duration::from_secs(3_600);
+/// The longest that this becomes, in times of the shortest.
+pub const PROBATION_TIMES_MAX: u32 = 16;
+/// Time until a shelf that cannot be used is tried again, the first time; it doubles up to [`LOOK_AGAIN_MAX`].
+pub const LOOK_AGAIN_MIN: Duration = Duration::from_secs(1);
+/// See [`LOOK_AGAIN_MIN`].
+pub const LOOK_AGAIN_MAX: Duration = Duration::from_secs(15);
+/// What is remembered of attempts with a shelf that is in trouble: its judgement rests on the last ones.
+pub const TRIALS_MAX: usize = 50;
+/// Of these, and of misreads, the last ones are shown as evidence.
+pub const EVIDENCE_SHOWN: usize = 4;
+/// After this time everything on a shelf is read again, so that rot is found while other copies are good.
+pub const SCRUB_EVERY: Duration = Duration::from_secs(7 * 86_400);
+/// How often is looked whether it is time for that.
+pub const SCRUB_LOOK_EVERY: Duration = Duration::from_secs(3_600);
+/// When a shelf that was opened goes on with a scrub that was interrupted.
+pub const SCRUB_RESUMED_AFTER: Duration = Duration::from_secs(60);
+/// How fast that reads, at most: a shelf of ten terabytes in less than a week.
+pub const SCRUB_BYTES_PER_SECOND: u64 = 20 << 20;
+/// How fast garbage collection copies bodies, at most. The disk reads them once and writes them twice.
+pub const GARBAGE_BYTES_PER_SECOND: u64 = 20 << 20;
+/// How long garbage collection pauses after an error.
+pub const GARBAGE_RETRY_AFTER: Duration = Duration::from_secs(60);
+/// Least time between two events about pieces of one shelf that were replaced outside of a scrub.
+pub const MENDS_TOLD_EVERY: Duration = Duration::from_secs(60);
+/// How long other replicas may take to hand over a good copy of a damaged piece.
+pub const MEND_WITHIN: Duration = Duration::from_secs(10);
+/// Time between checks of the permissions of a shelf in use.
+pub const ACCESS_EVERY: Duration = Duration::from_secs(2);
+/// Time between looks at the free space of a shelf.
+pub const SPACE_EVERY: Duration = Duration::from_secs(2);
+/// A shelf whose file system cannot be asked for its room so many times in a row is cut off.
+pub const SPACE_UNANSWERED_MAX: u32 = 2;
+/// A shelf that is damaged again within this time after it began anew is left to a human.
+pub const RENEWED_WITHIN: Duration = Duration::from_secs(24 * 3_600);
+/// Time between looks at whether every replica is where it ought to be, while the directory stays as it is.
+pub const PLACEMENT_EVERY: Duration = Duration::from_secs(1);
+/// Pause between two such looks in any case: each asks all nodes, and reads the directory when that has changed.
+pub const PLACEMENT_PAUSE: Duration = Duration::from_millis(100);
+/// When a group is seen to again whose members are changing.
+pub const MENDED_AGAIN_AFTER: Duration = Duration::from_millis(100);
+/// Groups that one node compares at once because it is time for it: shelves keep a view of each until its turn comes.
+pub const COMPARED_AT_ONCE: usize = 8;
+/// The replicas of a group are compared this often, each time at one entry of its log.
+pub const COMPARED_EVERY: Duration = Duration::from_secs(86_400);
+/// The first time after this, once a node leads the group: it has other things to do just then.
+pub const COMPARED_FIRST_AFTER: Duration = Duration::from_secs(3_600);
+/// When replicas of a group were found to differ, they are compared again after this time.
+pub const COMPARED_AGAIN_AFTER: Duration = Duration::from_secs(600);
+/// Time between looks for replicas that have stopped by themselves: each is started anew.
+pub const RESTARTED_EVERY: Duration = Duration::from_secs(10);
+/// What is left of a disk for a shelf to go on with: for its log, for what waits in memory, and for merging files.
+pub const WORKING_BYTES: u64 = 8 << 30;
+/// Time between looking up the addresses of the other nodes.
+pub const PEERS_EVERY: Duration = Duration::from_secs(60);
+/// Time between checks of which nodes to watch, while the directory stays as it is. Each lists the members of all groups.
+pub const WATCHED_NODES_EVERY: Duration = Duration::from_secs(10);
+/// Time between attempts to save the inventory, and to open the shelves that it names.
+pub const INVENTORY_EVERY: Duration = Duration::from_secs(2);
+/// The age at which a node renews its key. A key never expires: the cluster may be down for longer.
+pub const KEY_RENEWED_AFTER: Duration = Duration::from_secs(30 * 86_400);
+/// How often a node looks at its key and at the secrets of the cluster.
+pub const KEYS_EVERY: Duration = Duration::from_secs(1);
+/// How long the directory may fail to take a node's key before the node warns.
+pub const KEY_ENTERED_WITHIN: Duration = Duration::from_secs(600);
+/// How long one node may take to seal a secret for all. Then every node that can open it does so, and those without it warn.
+pub const SECRET_SEAL_TIMEOUT: Duration = Duration::from_secs(10);
+/// How long a running node that has renewed its key gets to show that it can open a secret, before the secret counts as lost.
+pub const SECRET_LOST_AFTER: Duration = Duration::from_secs(60);
+/// The age at which the cluster makes a new key for TLS session tickets. A key opens tickets for as long again.
+pub const TICKET_KEY_RENEWED_AFTER: Duration = Duration::from_secs(6 * 3_600);
+/// Keys for the keys of ordered certificates that the cluster keeps, the present one included. Each removal of a node adds one.
+pub const WRAPPERS_KEPT: usize = 16;
+/// How long a shelf gets to write what is queued and to close.
+pub const SHELF_END_WITHIN: Duration = Duration::from_secs(8);
+
+// The renewals last longer than the ten years of a node's certificate.
+const _: () = assert!(KEY_RENEWED_AFTER.as_secs() * cluster_config::limits::KEY_RENEWALS_MAX as u64 > 3_653 * 86_400);
+const _: () = assert!(WATCH_EVERY.as_millis() < SLOW_AFTER.as_millis());
+// Calls that follow on each other can be slow so often.
+const _: () = assert!(SLOW_CALLS_MAX as u64 * UNFIT_AFTER.as_secs() < SLOW_CALLS_FOR.as_secs());
+const _: () = assert!(SLOW_AFTER.as_millis() < UNFIT_AFTER.as_millis());
+const _: () = assert!(shelf::limits::FIRST_MARK_WAIT.as_secs() < SHELF_OPEN_TIMEOUT.as_secs());
+const _: () = assert!(UNFIT_AFTER.as_millis() < STALLED_AFTER.as_millis());
+const _: () = assert!(10_000_000_000_000 / SCRUB_BYTES_PER_SECOND < SCRUB_EVERY.as_secs());
+const _: () = assert!(LOOK_AGAIN_MIN.as_millis() < LOOK_AGAIN_MAX.as_millis());
+const _: () = assert!(2 * SECRET_SEAL_TIMEOUT.as_secs() < SECRET_LOST_AFTER.as_secs());
+
+mail_model::limits_table!("node":
+    NEW_SHELVES_CACHE_BYTES, SLOW_AFTER, SLOW_CALLS_MAX, SLOW_CALLS_FOR, UNFIT_AFTER, STALLED_AFTER,
+    SHELF_OPEN_TIMEOUT, PROBED_WITHIN, WATCH_EVERY, MISREADS_MAX, MISREADS_FOR, MISREADS_SHOWN_FOR, RELAPSE_WITHIN,
+    PROBATION_TIMES_MAX, LOOK_AGAIN_MIN, LOOK_AGAIN_MAX, TRIALS_MAX, EVIDENCE_SHOWN, SCRUB_EVERY, SCRUB_LOOK_EVERY,
+    SCRUB_RESUMED_AFTER, SCRUB_BYTES_PER_SECOND, GARBAGE_BYTES_PER_SECOND, GARBAGE_RETRY_AFTER, MENDS_TOLD_EVERY,
+    MEND_WITHIN, ACCESS_EVERY, SPACE_EVERY, SPACE_UNANSWERED_MAX, RENEWED_WITHIN, PLACEMENT_EVERY, PLACEMENT_PAUSE,
+    MENDED_AGAIN_AFTER, COMPARED_AT_ONCE, COMPARED_EVERY, COMPARED_FIRST_AFTER, COMPARED_AGAIN_AFTER,
+    RESTARTED_EVERY, WORKING_BYTES, PEERS_EVERY, WATCHED_NODES_EVERY, INVENTORY_EVERY, KEY_RENEWED_AFTER,
+    KEYS_EVERY, KEY_ENTERED_WITHIN, SECRET_SEAL_TIMEOUT, SECRET_LOST_AFTER, TICKET_KEY_RENEWED_AFTER, WRAPPERS_KEPT,
+    SHELF_END_WITHIN,
+);

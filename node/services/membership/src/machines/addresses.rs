@@ -1,0 +1,65 @@
+//! Looks up the addresses of the other nodes. Both the directory and the cluster file may be out of date, so both are tried.
+
+use std::sync::Arc;
+
+use cluster_config::{NodeEntry, Peer};
+use futures::future::join_all;
+use node_base::worker::Worker;
+use tokio::net::lookup_host;
+use tokio::time::timeout;
+
+use super::Machines;
+use crate::limits::PEERS_EVERY;
+
+/// See the module.
+pub struct PeerAddresses {
+    pub machines: Arc<Machines>,
+    /// What the cluster file says.
+    pub written: Vec<Peer>,
+}
+
+impl Worker for PeerAddresses {
+    const NAME: &'static str = "peer-addresses";
+
+    async fn work(&self) {
+        let mut inventory = self.machines.inventory.subscribe();
+        loop {
+            self.find_all().await;
+            let _ = timeout(PEERS_EVERY, inventory.changed()).await;
+        }
+    }
+}
+
+impl PeerAddresses {
+    /// An address that cannot be found stays as it was.
+    pub async fn find_all(&self) {
+        let inventory = self.machines.now();
+        let others = inventory.nodes.iter().filter(|node| node.id != self.machines.id);
+        join_all(others.map(|node| self.find(node))).await;
+    }
+
+    async fn find(&self, node: &NodeEntry) {
+        let written = self.written.iter().find(|peer| peer.name.as_str() == node.name);
+        let mut hosts = Vec::from_iter(written.map(|peer| (peer.host.as_str(), peer.port)));
+        hosts.extend(
+            node.reach
+                .as_ref()
+                .and_then(|at| Some((at.host.as_str(), at.node_port?))),
+        );
+        hosts.dedup();
+        if self.machines.founded.nodes.iter().all(|founder| founder.id != node.id) {
+            // The file may mean an earlier machine of this name.
+            hosts.reverse();
+        }
+        let mut found = Vec::new();
+        for (host, port) in hosts {
+            match lookup_host((host, port)).await {
+                Ok(addresses) => found.extend(addresses),
+                Err(error) => tracing::warn!(node = %node.name, host, %error, "the address of a node cannot be found"),
+            }
+        }
+        if !found.is_empty() {
+            self.machines.peers.set(node.id, found);
+        }
+    }
+}

@@ -1,0 +1,158 @@
+//! Follows the inventory: saves it, opens and closes the shelves of this node, and warns where the cluster file differs.
+//!
+//! Invariant: a shelf is used only after the saved inventory names it. Else the next start would not find its replicas.
+
+use std::collections::{BTreeMap, BTreeSet};
+use std::io;
+use std::path::{Path, PathBuf};
+use std::sync::Arc;
+
+use cluster_config::{ClusterConfig, INVENTORY_FILE, Inventory};
+use mail_model::ShelfId;
+use node_base::worker::Worker;
+use tokio::task::{JoinHandle, spawn_blocking};
+use tokio::time::timeout;
+
+use super::Machines;
+use crate::limits::INVENTORY_EVERY;
+use crate::shelves::{Shelves, ToKeep};
+
+/// See the module.
+pub struct Follower {
+    pub machines: Arc<Machines>,
+    pub shelves: Arc<Shelves>,
+    /// The cluster file.
+    pub file: PathBuf,
+}
+
+/// For each shelf: the revision of the inventory and the opening of the shelf that the last copy was for, and its writer.
+type Copies = BTreeMap<ShelfId, (((u64, u64), u64), JoinHandle<()>)>;
+
+/// Why a turn has opened no shelf.
+#[derive(Debug, thiserror::Error)]
+enum Obstacle {
+    #[error("it cannot save its inventory: {0}")]
+    Unsaved(io::Error),
+    #[error("it cannot read its cluster file: {0:#}")]
+    File(anyhow::Error),
+}
+
+/// The cluster file as it is now.
+pub async fn read_file(file: &Path) -> anyhow::Result<ClusterConfig> {
+    let file = file.to_owned();
+    Ok(spawn_blocking(move || ClusterConfig::load(&file)).await??)
+}
+
+impl Worker for Follower {
+    const NAME: &'static str = "inventory";
+
+    async fn work(&self) {
+        let mut news = self.machines.inventory.subscribe();
+        let (mut warned, mut copies, mut is_due) = (Vec::new(), Copies::new(), true);
+        loop {
+            if is_due {
+                let inventory = self.machines.now();
+                let followed = self.follow().await;
+                let trouble = self.trouble(&inventory, followed.as_ref().err());
+                let is_done = followed.is_ok() && trouble.is_none();
+                let warnings = followed.unwrap_or_else(|obstacle| {
+                    vec![format!(
+                        "this node does not bring its nodes and shelves up to date: {obstacle}"
+                    )]
+                });
+                self.machines.trouble.send_replace(trouble);
+                for line in warnings.iter().filter(|line| !warned.contains(*line)) {
+                    tracing::warn!("{line}");
+                }
+                (is_due, warned) = (!is_done, warnings);
+            }
+            self.copy_to_shelves(&mut copies);
+            is_due |= timeout(INVENTORY_EVERY, news.changed()).await.is_ok();
+        }
+    }
+}
+
+impl Follower {
+    /// Returns the warnings.
+    async fn follow(&self) -> Result<Vec<String>, Obstacle> {
+        let Self {
+            machines,
+            shelves,
+            file,
+        } = self;
+        if let Some(wanted) = self.own_shelves(&machines.now()) {
+            shelves.want(&wanted).await;
+        }
+        let inventory = machines.save().await.map_err(Obstacle::Unsaved)?;
+        let config = read_file(file).await.map_err(Obstacle::File)?;
+        if let Some((entry, node)) = machines
+            .own_entry(&inventory)
+            .zip(config.node(machines.own.name.as_str()))
+        {
+            for dir in &node.shelves {
+                if let Some(shelf) = entry.shelf(dir.name.as_str()) {
+                    shelves.keep(ToKeep {
+                        id: shelf.id,
+                        config: machines.shelf_config(node, dir),
+                    });
+                }
+            }
+        }
+        let warnings = inventory
+            .differences(&config)
+            .into_iter()
+            .map(|line| format!("the cluster file differs from the cluster: {line}"));
+        Ok(warnings.collect())
+    }
+
+    /// What `holdfast status` says after a turn that has followed `inventory`. A shelf that is not opened has no row there.
+    fn trouble(&self, inventory: &Inventory, obstacle: Option<&Obstacle>) -> Option<String> {
+        let listed = &self.machines.own_entry(inventory)?.shelves;
+        let unused = listed
+            .iter()
+            .filter(|shelf| self.shelves.iter().all(|kept| kept.id != shelf.id));
+        let unused = Vec::from_iter(unused.map(|shelf| format!("shelf {}", shelf.name))).join(" and ");
+        match (unused.is_empty(), obstacle) {
+            (true, Some(unsaved @ Obstacle::Unsaved(_))) => Some(unsaved.to_string()),
+            (true, _) => None,
+            (false, Some(obstacle)) => Some(format!("it does not use {unused}, because {obstacle}")),
+            (false, None) => Some(format!(
+                "it does not use {unused}, which {} on its machine lacks: add it there, or use holdfast shelf remove",
+                self.file.display()
+            )),
+        }
+    }
+
+    fn own_shelves(&self, inventory: &Inventory) -> Option<BTreeSet<ShelfId>> {
+        Some(
+            self.machines
+                .own_entry(inventory)?
+                .shelves
+                .iter()
+                .map(|shelf| shelf.id)
+                .collect(),
+        )
+    }
+
+    /// For `holdfast node restore`. Nobody waits for it, since a disk may hang.
+    fn copy_to_shelves(&self, copies: &mut Copies) {
+        let inventory = self.machines.now();
+        for kept in self.shelves.iter().filter(|_| inventory.needs_file()) {
+            let Some(opened) = kept.in_use() else { continue };
+            let (id, wanted, inventory) = (kept.id, (inventory.revision, opened.label().epoch), inventory.clone());
+            if copies
+                .get(&id)
+                .is_some_and(|(last, writer)| *last == wanted || !writer.is_finished())
+            {
+                continue;
+            }
+            let write = move || anyhow::Ok(kept.keep_copy(INVENTORY_FILE, inventory.to_toml()?.as_bytes())?);
+            let writer = spawn_blocking(move || {
+                if let Err(error) = write() {
+                    tracing::warn!(%error, "a shelf lacks the newest inventory");
+                }
+            });
+            copies.insert(id, (wanted, writer));
+        }
+    }
+}

@@ -1,0 +1,298 @@
+//! The nodes and shelves of the cluster, as this node knows them: first from its inventory file, then from the directory.
+//! `docs/developer/directory.md` has the states.
+//!
+//! Invariants
+//! - A removed node is barred before anybody here can see that it is removed. The same holds for a former key.
+//! - The inventory has this node and its shelves until the directory says that they are removed.
+//!
+//! Must not know: where replicas belong, what administrators ask.
+
+mod addresses;
+mod follow;
+mod introduce;
+mod rows;
+
+use std::collections::BTreeSet;
+use std::io;
+use std::sync::Arc;
+
+use cluster_config::keys::KnownKeys;
+use cluster_config::{FoundingPlan, INVENTORY_FILE, Inventory, NodeConfig, NodeEntry, ShelfDir, tls};
+use directory::{RemovedShelf, Topology};
+use mail_model::{GroupId, Level, NodeId};
+use node_base::names::Names;
+use replication::quic::{PeerTable, Refusal};
+use rustls::pki_types::CertificateDer;
+use shelf::ShelfConfig;
+use tokio::sync::{Mutex, watch};
+use tokio::task::spawn_blocking;
+
+pub use self::addresses::PeerAddresses;
+pub use self::follow::{Follower, read_file};
+pub use self::introduce::Introducer;
+pub use self::rows::{added_shelf, address, key_entry};
+
+/// See the module.
+pub struct Machines {
+    id: NodeId,
+    /// This node's table in the cluster file, at the start.
+    own: NodeConfig,
+    knows: Level,
+    founded: Inventory,
+    inventory: watch::Sender<Arc<Inventory>>,
+    /// What the next start would find.
+    saved: Arc<Mutex<Arc<Inventory>>>,
+    /// The level that is in force in the system group.
+    level: watch::Sender<Level>,
+    /// The keys of the inventory, for TLS.
+    keys: KnownKeys,
+    /// Why the inventory is not saved, or a shelf of it is not opened.
+    pub trouble: watch::Sender<Option<String>>,
+    pub names: Arc<Names>,
+    pub peers: PeerTable,
+}
+
+/// Whether the system group takes commands about nodes and shelves.
+pub fn can_change(topology: &Topology) -> bool {
+    system_level(topology) >= Level::GROWTH
+}
+
+fn system_level(topology: &Topology) -> Level {
+    let system = topology.groups.iter().find(|info| info.id == GroupId::SYSTEM);
+    system.map_or(Level::FIRST, |info| info.record.level)
+}
+
+/// Has handshakes and connections go by the keys of an inventory.
+fn check_keys(inventory: &Inventory, keys: &KnownKeys, peers: &PeerTable) {
+    keys.set(&inventory.keys);
+    let keys = keys.clone();
+    peers.check_keys(move |chain| keys.counts(chain));
+}
+
+/// Puts this node and its shelves back where `next` lacks them: the directory may have continued from an old replica. Each goes
+/// before any other of its name, so that the name still finds it.
+fn keep_own(next: &mut Inventory, own: &NodeEntry, removed: &[RemovedShelf]) {
+    if next.has_removed(own.id) {
+        return;
+    }
+    let Some(entry) = next.nodes.iter_mut().find(|node| node.id == own.id) else {
+        let at = next.nodes.iter().take_while(|node| node.name != own.name).count();
+        return next.nodes.insert(at, own.clone());
+    };
+    for shelf in &own.shelves {
+        let is_listed = entry.shelves.iter().any(|other| other.id == shelf.id);
+        if !is_listed && removed.iter().all(|other| other.id != shelf.id) {
+            let at = entry
+                .shelves
+                .iter()
+                .take_while(|other| other.name != shelf.name)
+                .count();
+            entry.shelves.insert(at, shelf.clone());
+        }
+    }
+}
+
+impl Machines {
+    /// Begins with the inventory of the state directory.
+    pub fn new(
+        id: NodeId,
+        own: NodeConfig,
+        knows: Level,
+        plan: &FoundingPlan,
+        saved: Inventory,
+        keys: KnownKeys,
+    ) -> Self {
+        let (names, peers, saved) = (Arc::new(Names::default()), PeerTable::new(), Arc::new(saved));
+        names.learn(&saved, &[]);
+        saved.removed.iter().for_each(|former| peers.bar(former.id));
+        check_keys(&saved, &keys, &peers);
+        Self {
+            id,
+            own,
+            knows,
+            founded: Inventory::of(plan),
+            inventory: watch::Sender::new(saved.clone()),
+            saved: Arc::new(Mutex::new(saved)),
+            level: watch::Sender::default(),
+            keys,
+            trouble: watch::Sender::default(),
+            names,
+            peers,
+        }
+    }
+
+    /// The newest inventory.
+    pub fn now(&self) -> Arc<Inventory> {
+        self.inventory.borrow().clone()
+    }
+
+    /// Tells of each newer inventory.
+    pub fn subscribe(&self) -> watch::Receiver<Arc<Inventory>> {
+        self.inventory.subscribe()
+    }
+
+    /// Waits until a level is in force in the system group. Cancel safe.
+    pub async fn reached(&self, level: Level) {
+        // This value holds the sender.
+        let _ = self.level.subscribe().wait_for(|now| *now >= level).await;
+    }
+
+    /// Whether a level is in force in the system group.
+    pub fn has_reached(&self, level: Level) -> bool {
+        *self.level.borrow() >= level
+    }
+
+    /// Whether a chain that TLS has verified is that of a node which is not removed, with a key that counts.
+    pub fn is_member(&self, chain: &[CertificateDer<'_>]) -> bool {
+        tls::peer_node(chain).is_ok_and(|node| !self.now().has_removed(node)) && self.keys.counts(chain)
+    }
+
+    fn own_entry<'i>(&self, inventory: &'i Inventory) -> Option<&'i NodeEntry> {
+        inventory.nodes.iter().find(|node| node.id == self.id)
+    }
+
+    /// Takes note of what the directory says, unless that is old.
+    pub fn learn(&self, topology: &Topology) {
+        let heard = rows::inventory(topology, &self.founded);
+        self.inventory.send_if_modified(|known| {
+            let mut next = known.merged(&heard);
+            if let Some(own) = self.own_entry(known) {
+                keep_own(&mut next, own, &topology.removed_shelves);
+            }
+            self.names.learn(&next, &topology.removed_shelves);
+            let is_news = next != **known;
+            if is_news {
+                next.removed.iter().for_each(|former| self.peers.bar(former.id));
+                if next.keys != known.keys {
+                    check_keys(&next, &self.keys, &self.peers);
+                }
+                *known = Arc::new(next);
+            }
+            is_news
+        });
+        self.level.send_replace(system_level(topology));
+    }
+
+    /// Makes the newest inventory durable, and returns it. Cancel safe.
+    pub async fn save(&self) -> io::Result<Arc<Inventory>> {
+        let mut saved = self.saved.clone().lock_owned().await;
+        let (now, dir) = (self.now(), self.own.state_dir.clone());
+        if !now.needs_file() || Arc::ptr_eq(&saved, &now) {
+            return Ok(now);
+        }
+        let write = move || {
+            let written = shelf::write_file(&dir, INVENTORY_FILE, now.to_toml()?.as_bytes());
+            written
+                .map_err(|error| io::Error::other(format!("write {}: {error}", dir.join(INVENTORY_FILE).display())))?;
+            *saved = now.clone();
+            Ok(now)
+        };
+        spawn_blocking(write).await?
+    }
+
+    /// Waits until this node hears that it is removed, or refused for its key. Names the peer if only a peer says so. Cancel safe.
+    pub async fn removed(&self, is_silent: impl Fn(NodeId) -> bool) -> Option<(String, Refusal)> {
+        let mut inventory = self.inventory.subscribe();
+        tokio::select! {
+            // This is not saved: the next start asks again.
+            (peer, why) = self.shut_out(is_silent) => return Some((self.names.node(peer), why)),
+            _ = inventory.wait_for(|inventory| inventory.has_removed(self.id)) => {}
+        }
+        // Without the file, the peers say it at the next start.
+        let _ = self.save().await;
+        None
+    }
+
+    /// Waits until a peer bars this node while no other peer answers. One peer alone may be in the wrong hands.
+    async fn shut_out(&self, is_silent: impl Fn(NodeId) -> bool) -> (NodeId, Refusal) {
+        let mut warned = BTreeSet::new();
+        loop {
+            let (peer, why) = self.peers.barred_by().await;
+            let is_alone = self
+                .now()
+                .nodes
+                .iter()
+                .all(|node| [self.id, peer].contains(&node.id) || is_silent(node.id));
+            if is_alone {
+                return (peer, why);
+            }
+            if warned.insert(peer) {
+                let peer = self.names.node(peer);
+                let what = match why {
+                    Refusal::Removed => "this node is removed",
+                    Refusal::FormerKey => "the key of this node no longer counts",
+                };
+                tracing::warn!(%peer, "a peer says that {what}; it runs while another peer answers");
+            }
+        }
+    }
+
+    /// How a shelf is opened for the first time. `node` is this node in the cluster file that names the shelf.
+    pub fn shelf_config(&self, node: &NodeConfig, dir: &ShelfDir) -> ShelfConfig {
+        let siblings = node.shelves.iter().filter(|other| other.name != dir.name);
+        ShelfConfig {
+            name: dir.name.to_string(),
+            dir: dir.path.clone(),
+            cluster: self.founded.cluster,
+            node: self.id,
+            state_dir: self.own.state_dir.clone(),
+            siblings: siblings.map(|other| other.path.clone()).collect(),
+            epoch: 0,
+            knows: self.knows,
+        }
+    }
+}
+
+#[cfg(test)]
+mod tests {
+    use cluster_config::ShelfEntry;
+    use mail_model::{ClusterId, ShelfId};
+    use placement::Labels;
+
+    use super::*;
+
+    fn n4(id: u8, shelves: &[u8]) -> NodeEntry {
+        let shelf = |n: &u8| ShelfEntry {
+            id: ShelfId([*n; 16]),
+            name: format!("s{n}"),
+            weight: 100,
+            labels: Labels::default(),
+        };
+        NodeEntry {
+            id: NodeId([id; 16]),
+            name: "n4".to_owned(),
+            reach: None,
+            shelves: shelves.iter().map(shelf).collect(),
+        }
+    }
+
+    fn listing(node: NodeEntry) -> Inventory {
+        Inventory {
+            cluster: ClusterId([1; 16]),
+            revision: (1, 0),
+            is_as_founded: false,
+            nodes: vec![node],
+            removed: Vec::new(),
+            keys: Vec::new(),
+        }
+    }
+
+    #[test]
+    fn a_forgotten_shelf_stays_and_a_removed_one_goes() {
+        let (mut next, own) = (listing(n4(4, &[1])), n4(4, &[1, 2, 3]));
+        let removed = RemovedShelf {
+            id: ShelfId([3; 16]),
+            node: own.id,
+            name: "s3".to_owned(),
+        };
+        keep_own(&mut next, &own, &[removed]);
+        assert_eq!(next.nodes, [n4(4, &[1, 2])]);
+    }
+
+    #[test]
+    fn a_forgotten_node_finds_itself_although_another_has_its_name() {
+        let (mut next, own) = (listing(n4(5, &[2])), n4(4, &[1]));
+        keep_own(&mut next, &own, &[]);
+        assert_eq!((next.node("n4"), next.nodes.len()), (Some(&own), 2));
+    }
+}

@@ -1,0 +1,100 @@
+//! Translates between the rows of the directory and the inventory.
+
+use std::collections::HashMap;
+
+use cluster_config::keys::KeyEntry;
+use cluster_config::limits::SHELF_WEIGHT_DEFAULT;
+use cluster_config::{FormerNode, Inventory, NodeEntry, Reach, ShelfEntry};
+use directory::{AddedShelf, NodeAddress, NodeInfo, NodeKey, ShelfInfo, ShelfTraits, Topology};
+use mail_model::NodeId;
+
+/// What the directory says. The founding gives the order, and the labels that no node has entered yet.
+pub(super) fn inventory(topology: &Topology, founded: &Inventory) -> Inventory {
+    let mut shelves: HashMap<NodeId, Vec<&ShelfInfo>> = HashMap::new();
+    for info in &topology.shelves {
+        shelves.entry(info.record.node).or_default().push(info);
+    }
+    let place = |id| founded.nodes.iter().position(|node| node.id == id);
+    let entry = |info: &NodeInfo| {
+        let first = place(info.id).map_or(&[][..], |at| &founded.nodes[at].shelves);
+        node(info, &shelves.remove(&info.id).unwrap_or_default(), first)
+    };
+    let mut nodes: Vec<NodeEntry> = topology.nodes.iter().map(entry).collect();
+    nodes.sort_by_cached_key(|node| (place(node.id).unwrap_or(usize::MAX), node.name.clone()));
+    let removed = topology.removed_nodes.iter().map(|node| FormerNode {
+        id: node.id,
+        name: node.name.clone(),
+        is_refused: node.is_refused,
+    });
+    let keys = topology
+        .nodes
+        .iter()
+        .filter_map(|info| Some(key_entry(info.id, info.record.key.as_ref()?)));
+    let has_same_shelves = nodes
+        .iter()
+        .map(|node| &node.shelves)
+        .eq(founded.nodes.iter().map(|node| &node.shelves));
+    Inventory {
+        cluster: topology.cluster.id,
+        revision: (
+            topology.cluster.recovered_ms.unwrap_or(0),
+            topology.machine_changes.unwrap_or(0),
+        ),
+        is_as_founded: has_same_shelves && topology.removed_shelves.is_empty(),
+        nodes,
+        removed: removed.collect(),
+        keys: keys.collect(),
+    }
+}
+
+fn node(info: &NodeInfo, shelves: &[&ShelfInfo], founded: &[ShelfEntry]) -> NodeEntry {
+    let place = |id| founded.iter().position(|shelf| shelf.id == id);
+    let entry = |ShelfInfo { id, record }: &ShelfInfo| {
+        let ShelfTraits { labels, weight } = record.traits.clone().unwrap_or_else(|| ShelfTraits {
+            labels: place(*id).map(|at| founded[at].labels.clone()).unwrap_or_default(),
+            weight: SHELF_WEIGHT_DEFAULT,
+        });
+        ShelfEntry {
+            id: *id,
+            name: record.name.clone(),
+            weight,
+            labels,
+        }
+    };
+    let mut shelves: Vec<ShelfEntry> = shelves.iter().copied().map(entry).collect();
+    shelves.sort_by_cached_key(|shelf| (place(shelf.id).unwrap_or(usize::MAX), shelf.name.clone()));
+    let reach = |at: NodeAddress| Reach {
+        host: at.host,
+        node_port: at.node_port,
+        admin_port: at.admin_port,
+    };
+    NodeEntry {
+        id: info.id,
+        name: info.record.name.clone(),
+        reach: info.record.address.clone().map(reach),
+        shelves,
+    }
+}
+
+pub fn key_entry(node: NodeId, key: &NodeKey) -> KeyEntry {
+    KeyEntry {
+        node,
+        admission: key.admission,
+        renewals: key.renewals,
+        fingerprint: key.fingerprint,
+    }
+}
+
+pub fn address(at: Reach) -> NodeAddress {
+    NodeAddress {
+        host: at.host,
+        node_port: at.node_port,
+        admin_port: at.admin_port,
+    }
+}
+
+pub fn added_shelf(shelf: ShelfEntry) -> AddedShelf {
+    let (id, name, labels, weight) = (shelf.id, shelf.name, shelf.labels, shelf.weight);
+    let traits = ShelfTraits { labels, weight };
+    AddedShelf { id, name, traits }
+}

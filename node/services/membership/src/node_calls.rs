@@ -1,0 +1,52 @@
+//! Asks another node at its port for administrators. This node shows its own key there, which opens only a few calls.
+
+use std::sync::Arc;
+
+use anyhow::{Context, bail, ensure};
+use cluster_config::admin::Call;
+use cluster_config::tls::{self, Credentials};
+use cluster_config::{Listener, NodeConfig};
+use tokio::net::TcpStream;
+use tokio_rustls::TlsConnector;
+
+use crate::context::NodeContext;
+use crate::machines::Machines;
+
+/// See the module. Cheap to clone.
+#[derive(Clone)]
+pub struct NodeCalls {
+    machines: Arc<Machines>,
+    tls: TlsConnector,
+}
+
+impl NodeCalls {
+    pub fn new(credentials: &Credentials, local: &NodeContext) -> anyhow::Result<Self> {
+        let mut config = tls::admin_client_config(credentials)?;
+        config.client_auth_cert_resolver = local.key.clone();
+        // A resumed session would stand for the key of its first handshake, which may have been renewed since.
+        config.resumption = rustls::client::Resumption::disabled();
+        let (machines, tls) = (local.machines.clone(), Arc::new(config).into());
+        Ok(Self { machines, tls })
+    }
+
+    /// The caller bounds the time.
+    ///
+    /// # Errors
+    /// When the node is not reached, is no member of the cluster, or says no.
+    pub async fn ask<C: Call>(&self, node: &NodeConfig, call: &C) -> anyhow::Result<C::Reply> {
+        let entry = self.machines.now().node(node.name.as_str()).map(|entry| entry.id);
+        let id = entry.context("it is only in the cluster file")?;
+        let at = node
+            .listeners
+            .get(&Listener::Admin)
+            .context("its admin listener is off")?;
+        let stream = TcpStream::connect((node.host.as_str(), at.port)).await?;
+        let stream = self.tls.connect(tls::server_name(id), stream).await?;
+        let chain = stream.get_ref().1.peer_certificates().unwrap_or_default();
+        ensure!(self.machines.is_member(chain), "its key no longer counts");
+        match inspect::call::post(&node.host, stream, call).await? {
+            Ok(reply) => Ok(reply),
+            Err(failure) => bail!(failure.error),
+        }
+    }
+}

@@ -1,0 +1,41 @@
+//! Runs the garbage collection of a shelf, and replaces the damaged pieces that it meets.
+
+use std::sync::Arc;
+
+use node_base::replicator::NodeReplicator;
+use shelf::limits::GARBAGE_LOOK_EVERY;
+use shelf::{Collected, ErrorClass, Shelf, ShelfError};
+use tokio::time::sleep;
+
+use super::scrub::{Scrubs, mend, on_a_thread};
+use super::space::Marks;
+use crate::limits::{GARBAGE_BYTES_PER_SECOND, GARBAGE_RETRY_AFTER};
+
+/// Collects until the shelf is closed or fails, and returns the error that says so.
+pub(super) async fn run(
+    shelf: Shelf,
+    replicator: NodeReplicator,
+    scrubs: Arc<Scrubs>,
+    marks: Marks,
+) -> Result<(), ShelfError> {
+    let mut collector = shelf.collector(GARBAGE_BYTES_PER_SECOND, marks.tight_permille);
+    loop {
+        let collected;
+        (collected, collector) = on_a_thread(&shelf, move || Ok((collector.step(), collector))).await?;
+        match collected {
+            Ok(Collected::More) => {}
+            Ok(Collected::Damaged(piece)) => {
+                if !mend(&shelf, &replicator, piece).await {
+                    // A scrub tries again, and tells the administrator what has no good copy.
+                    scrubs.ask(&shelf).await?;
+                }
+            }
+            Ok(Collected::Idle) => sleep(GARBAGE_LOOK_EVERY).await,
+            Err(error) if error.class() == ErrorClass::Closed || shelf.failure().is_some() => return Err(error),
+            Err(error) => {
+                tracing::warn!(%error, "garbage collection pauses");
+                sleep(GARBAGE_RETRY_AFTER).await;
+            }
+        }
+    }
+}

@@ -1,0 +1,524 @@
+//! The owner of one shelf: it alone opens and closes it, watches it, and has [`Health`] decide what to do.
+//!
+//! Invariants
+//! - It waits for no disk. What may hang is done by tasks and threads of its own, one at a time; everybody else asks its
+//!   picture.
+//! - Whatever changes in the picture is told: to the groups at once, to the journal with the reasons.
+
+use std::future::pending;
+use std::sync::{Arc, Mutex, MutexGuard, PoisonError};
+use std::time::{Instant, SystemTime};
+
+use directory::Subject;
+use mail_model::ShelfId;
+use node_base::clock::now_ms;
+use node_base::events::Journal;
+use replication::Room;
+use shelf::limits::MENDED_PER_DAY_MAX;
+use shelf::{ErrorClass, Incident, ScrubReport, Shelf, ShelfConfig, Trial, Verdict};
+use tokio::sync::{mpsc, oneshot, watch};
+use tokio::task::{JoinHandle, spawn_blocking};
+use tokio::time::{MissedTickBehavior, interval, timeout};
+
+use super::calls::{Calls, Pace};
+use super::case::Case;
+use super::health::{Action, Event, Health, State};
+use super::look::{InUse, Looker, Trouble, no_room};
+use super::scrub::{self, Scrubs};
+use super::space::Space;
+use super::standing::Standing;
+use super::{Retire, access, garbage, mends, story};
+use crate::limits::{
+    SHELF_END_WITHIN, SHELF_OPEN_TIMEOUT, SLOW_AFTER, SLOW_CALLS_FOR, SLOW_CALLS_MAX, SPACE_EVERY,
+    SPACE_UNANSWERED_MAX, WATCH_EVERY,
+};
+
+/// Between what is wrong with a shelf and why it does not begin anew.
+const KEPT: &str = "; it does not begin anew yet: ";
+
+/// How a shelf is, for whoever asks.
+#[derive(Clone)]
+pub struct Picture {
+    pub state: State,
+    /// Since when, in milliseconds since 1970.
+    pub since_ms: u64,
+    /// Why it is so, in words; empty for a shelf that was never in trouble.
+    pub reason: String,
+    /// What was seen that says so, a line each.
+    pub evidence: Vec<String>,
+    /// What that evidence comes to.
+    pub(super) verdict: Option<Verdict>,
+    /// What it had lost when it was opened last: the replicas that it had then are doubtful.
+    pub doubt: Option<String>,
+    /// When a suspect shelf is trusted again, if it stays well.
+    pub(crate) trusted_at: Option<Instant>,
+    pub space: Option<Space>,
+    pub room: Room,
+    /// Its last opening, which may have failed.
+    pub(super) opened: Option<Shelf>,
+}
+
+/// What a keeper is asked.
+pub(super) enum Order {
+    /// To look at the shelf now, if it is not in use. Answered when that has begun.
+    Look(oneshot::Sender<()>),
+    /// To end its probation, if it is suspect. Answered when that is done.
+    Trust(oneshot::Sender<()>),
+    /// To close the shelf and to end. Answered when that is done, or has taken its time.
+    End(oneshot::Sender<()>),
+}
+
+/// What was being done has come to its end.
+enum Done {
+    Released,
+    Looked(Result<InUse, Trouble>),
+    GivenUp(Result<(), String>),
+}
+
+/// What a keeper waits for.
+enum News {
+    Done(Done),
+    Space(Option<Space>),
+    Misread(Vec<Incident>),
+    Order(Order),
+    /// Nobody is left who could order anything.
+    Abandoned,
+    Turn,
+}
+
+/// See the module.
+pub(super) struct Keeper {
+    pub(super) id: ShelfId,
+    /// As `node/shelf`.
+    pub(super) name: String,
+    pub(super) config: ShelfConfig,
+    pub(super) looker: Looker,
+    pub(super) standing: Arc<Standing>,
+    pub(super) journal: Journal,
+    pub(super) retire: Retire,
+    pub(super) health: Health,
+    pub(super) case: Arc<Mutex<Case>>,
+    pub(super) picture: watch::Sender<Picture>,
+    pub(super) orders: mpsc::Receiver<Order>,
+    pub(super) scrubs: Arc<Scrubs>,
+}
+
+impl Picture {
+    pub(super) fn starting() -> Self {
+        Self {
+            state: State::Starting,
+            since_ms: now_ms(),
+            reason: String::new(),
+            evidence: Vec::new(),
+            verdict: None,
+            doubt: None,
+            trusted_at: None,
+            space: None,
+            room: Room::Enough,
+            opened: None,
+        }
+    }
+}
+
+/// What is remembered between two turns.
+struct Watching {
+    doing: Option<JoinHandle<Done>>,
+    /// When that began.
+    began: Instant,
+    calls: Calls,
+    /// The last misread of this opening that is known here.
+    misread: u64,
+    space: mpsc::Receiver<Option<Space>>,
+    /// How often its file system could not be asked for its room, in a row.
+    unanswered: u32,
+}
+
+impl Keeper {
+    /// Keeps the shelf until it is told to end. `first` is what its health wants done first.
+    pub(super) async fn run(mut self, first: Action) {
+        let mut watching = Watching {
+            doing: Some(self.begin(first)),
+            began: Instant::now(),
+            calls: Calls::new(Instant::now()),
+            misread: 0,
+            space: watch_space(&self.config),
+            unanswered: 0,
+        };
+        let mut turns = interval(WATCH_EVERY);
+        turns.set_missed_tick_behavior(MissedTickBehavior::Delay);
+        loop {
+            let in_use = self.in_use();
+            let news = tokio::select! {
+                done = end_of(&mut watching.doing) => News::Done(done),
+                order = self.orders.recv() => order.map_or(News::Abandoned, News::Order),
+                Some(space) = watching.space.recv() => News::Space(space),
+                incidents = misreads(in_use, watching.misread) => News::Misread(incidents),
+                _ = turns.tick() => News::Turn,
+            };
+            let (event, reason) = match news {
+                News::Done(done) => {
+                    watching.misread = 0;
+                    self.take(done)
+                }
+                News::Space(space) => {
+                    watching.unanswered = space.map_or(watching.unanswered + 1, |_| 0);
+                    if let Some(shelf) = self.in_use().filter(|_| watching.unanswered >= SPACE_UNANSWERED_MAX) {
+                        // Nobody else may ask anything of it.
+                        shelf.fail(ErrorClass::Link, "its file system cannot be asked for its room");
+                    }
+                    self.look_at_space(space);
+                    continue;
+                }
+                News::Misread(incidents) => {
+                    watching.misread = incidents.last().map_or(watching.misread, |last| last.number);
+                    let reason = incidents.last().map(|last| format!("it misreads: {}", last.error));
+                    let reason = reason.unwrap_or_default();
+                    if let Some(shelf) = self.in_use() {
+                        self.case().set_misread(shelf.incidents());
+                    }
+                    for _ in 1..incidents.len() {
+                        self.step(Event::Misread, reason.clone());
+                    }
+                    (Event::Misread, reason)
+                }
+                News::Order(Order::End(done)) => {
+                    self.end(watching.doing).await;
+                    // Who ordered it may have stopped waiting.
+                    let _ = done.send(());
+                    return;
+                }
+                News::Order(Order::Look(begun)) => {
+                    let _ = begun.send(());
+                    // Somebody has seen to it. What was wrong before would keep a shelf closed for ever that may not begin anew.
+                    if self.in_use().is_none() && !self.health.may_begin_anew() {
+                        *self.case() = Case::default();
+                    }
+                    (Event::Asked, String::new())
+                }
+                News::Order(Order::Trust(done)) => {
+                    self.trust();
+                    let _ = done.send(());
+                    continue;
+                }
+                News::Abandoned => return self.end(watching.doing).await,
+                News::Turn if self.is_overdue(watching.began) => self.time_out(),
+                News::Turn => self.look_around(&mut watching.calls),
+            };
+            if let Some(action) = self.step(event, reason) {
+                (watching.doing, watching.began) = (Some(self.begin(action)), Instant::now());
+            }
+        }
+    }
+
+    /// Has its health decide, and tells what has changed.
+    fn step(&mut self, event: Event, reason: String) -> Option<Action> {
+        let action = self.health.step(event, Instant::now());
+        let before = self.picture.borrow().clone();
+        let (state, trusted_at) = (self.health.state(), self.health.trusted_at());
+        if state == State::Healthy && before.state != state {
+            self.case().close(SystemTime::now());
+        }
+        if state != before.state {
+            let verdict = self.case().verdict();
+            let now = Picture {
+                state,
+                since_ms: now_ms(),
+                reason,
+                evidence: self.case().evidence(),
+                verdict,
+                trusted_at,
+                ..before.clone()
+            };
+            self.standing.tell(self.id, state, now.room);
+            let told = match event {
+                Event::Trusted => Some(story::of_trust(&self.name)),
+                _ => story::of_change(&self.name, before.state, &now, Instant::now()),
+            };
+            if let Some((kind, text)) = told {
+                let evidence = now.evidence.clone();
+                self.journal.note_with(kind, Subject::Shelf(self.id), text, evidence);
+            }
+            self.picture.send_replace(now);
+        } else if state != State::Healthy
+            && (trusted_at != before.trusted_at || (!reason.is_empty() && reason != before.reason))
+        {
+            // Of one that is healthy nothing is kept: single misreads happen to good disks, and who asks is shown the last.
+            let evidence = self.case().evidence();
+            let verdict = self.case().verdict();
+            self.picture.send_modify(|picture| {
+                (picture.trusted_at, picture.evidence, picture.verdict) = (trusted_at, evidence, verdict);
+                if !reason.is_empty() {
+                    picture.reason = reason;
+                }
+            });
+        }
+        action
+    }
+
+    /// Ends a probation.
+    fn trust(&mut self) {
+        if let Some(shelf) = self.in_use().filter(|_| self.health.state() == State::Suspect) {
+            // Or the pieces that were repaired today would start the next probation at once.
+            shelf.reset_mended();
+            self.step(Event::Trusted, String::new());
+        }
+    }
+
+    fn case(&self) -> MutexGuard<'_, Case> {
+        self.case.lock().unwrap_or_else(PoisonError::into_inner)
+    }
+
+    /// What is open, while it is in use.
+    fn in_use(&self) -> Option<Shelf> {
+        let picture = self.picture.borrow();
+        picture.opened.clone().filter(|_| picture.state.is_in_use())
+    }
+
+    fn begin(&mut self, action: Action) -> JoinHandle<Done> {
+        match action {
+            Action::Release => {
+                let opened = self.picture.borrow().opened.clone();
+                // However long that takes: until then nothing else may open this shelf.
+                let release = move || while opened.as_ref().is_some_and(|shelf| !shelf.close(SHELF_END_WITHIN)) {};
+                tokio::spawn(async move {
+                    // Should it panic, the database itself still refuses to be opened twice.
+                    let _ = spawn_blocking(release).await;
+                    Done::Released
+                })
+            }
+            Action::Look => {
+                self.config.epoch += 1;
+                let anew = self.health.may_begin_anew();
+                let looking = tokio::spawn(self.looker.clone().look(self.config.clone(), self.case.clone(), anew));
+                tokio::spawn(async move { Done::Looked(looking.await.unwrap_or_else(|error| Err(error.into()))) })
+            }
+            Action::GiveUp => give_up(&self.retire, self.id),
+        }
+    }
+
+    fn take(&mut self, done: Done) -> (Event, String) {
+        match done {
+            Done::Released => (Event::Released, self.picture.borrow().reason.clone()),
+            Done::Looked(Ok(InUse { shelf, doubt })) => {
+                if self.health.state() == State::Stalled {
+                    // The timeout may have come after the opening said so.
+                    self.looker.replicator.shelf_is_back(self.id);
+                }
+                self.begin_upkeep(shelf.clone());
+                self.picture.send_modify(|picture| {
+                    (picture.opened, picture.doubt) = (Some(shelf), doubt.clone());
+                });
+                if let Some(lost) = doubt {
+                    let (kind, text) = story::of_doubt(&self.name, &lost);
+                    let evidence = self.case().evidence();
+                    self.journal.note_with(kind, Subject::Shelf(self.id), text, evidence);
+                    return (
+                        Event::OpenedInDoubt,
+                        format!("{lost}; the replicas that it had do not run"),
+                    );
+                }
+                let reason = self.picture.borrow().reason.clone();
+                match reason.is_empty() {
+                    true => (Event::Opened, reason),
+                    false => (Event::Opened, format!("it is back after this: {reason}")),
+                }
+            }
+            Done::GivenUp(Ok(())) => (Event::GivenUp, self.picture.borrow().reason.clone()),
+            Done::GivenUp(Err(why)) => {
+                let before = self.picture.borrow().reason.clone();
+                let (damage, _) = before.split_once(KEPT).unwrap_or((&before, ""));
+                (Event::Kept, format!("{damage}{KEPT}{why}. {}", story::WAY_OUT))
+            }
+            Done::Looked(Err(trouble)) => {
+                self.looker.replicator.shelf_is_away(self.id);
+                (Event::NotOpened(trouble.finding), trouble.reason)
+            }
+        }
+    }
+
+    /// Starts the background work on a shelf in use. It ends with the opening.
+    fn begin_upkeep(&self, shelf: Shelf) {
+        tokio::spawn(access::run(shelf.clone()));
+        let replicator = self.looker.replicator.clone();
+        tokio::spawn(garbage::run(
+            shelf.clone(),
+            replicator,
+            self.scrubs.clone(),
+            self.looker.marks,
+        ));
+        let (name, id, journal) = (self.name.clone(), self.id, self.journal.clone());
+        tokio::spawn(mends::run(shelf.mended_in_use(), move |pieces| {
+            let (kind, text) = story::of_mends(&name, pieces);
+            journal.note(kind, Subject::Shelf(id), text);
+        }));
+        let (name, id, journal) = (self.name.clone(), self.id, self.journal.clone());
+        let tell = move |report: &ScrubReport| {
+            let (kind, text) = story::of_scrub(&name, report);
+            journal.note(kind, Subject::Shelf(id), text);
+        };
+        tokio::spawn(scrub::run(
+            shelf,
+            self.looker.replicator.clone(),
+            self.scrubs.clone(),
+            tell,
+        ));
+    }
+
+    /// Whether an opening that `began` then is past its time limit, and that is not reported yet.
+    fn is_overdue(&self, began: Instant) -> bool {
+        self.health.is_opening() && self.health.state() != State::Stalled && began.elapsed() >= SHELF_OPEN_TIMEOUT
+    }
+
+    /// Reports an opening that hangs. Its thread cannot be stopped, and the other shelves go on.
+    fn time_out(&self) -> (Event, String) {
+        let reason = format!("opening it has not finished after {} s", SHELF_OPEN_TIMEOUT.as_secs());
+        self.looker.replicator.shelf_is_away(self.id);
+        (Event::OpenTimedOut, reason)
+    }
+
+    /// One look at what is in use.
+    fn look_around(&self, calls: &mut Calls) -> (Event, String) {
+        let Some(shelf) = self.in_use() else {
+            return (Event::Tick, String::new());
+        };
+        let name = &self.name;
+        match calls.look(shelf.oldest_in_flight(), Instant::now()) {
+            Pace::Hangs(call) => {
+                let detail = format!("{} has not returned for {} s", call.operation, call.age.as_secs());
+                shelf.fail(ErrorClass::Stalled, &detail);
+            }
+            Pace::TooSlow(call) => {
+                // Whoever is better now, a shelf on probation too, leads in its place.
+                self.looker.replicator.shelf_is_away(self.id);
+                let reason = format!("{} took over {} s", call.operation, call.age.as_secs());
+                return (Event::Unfit, reason);
+            }
+            Pace::OftenSlow(call) => {
+                let (times, within, operation) = (SLOW_CALLS_MAX, SLOW_CALLS_FOR.as_secs(), call.operation);
+                let each = SLOW_AFTER.as_secs();
+                let reason =
+                    format!("{times} calls within {within} s took over {each} s each, the last one: {operation}");
+                return (Event::Unfit, reason);
+            }
+            Pace::Slow(call) => {
+                let (operation, age_ms) = (call.operation, call.age.as_millis());
+                tracing::warn!(shelf = name, operation, age_ms, "disk is slow");
+            }
+            Pace::Recovered if shelf.failure().is_none() => self.looker.replicator.shelf_is_back(self.id),
+            Pace::Recovered | Pace::Well => {}
+        }
+        let mended = shelf.mended_lately();
+        match shelf.failure() {
+            Some(error) => {
+                let hangs = error.class() == ErrorClass::Stalled;
+                let mut case = self.case();
+                case.set_misread(shelf.incidents());
+                let judged = case.note(Trial::Failed(error));
+                (Event::Ended { hangs }, judged.because)
+            }
+            None if mended > MENDED_PER_DAY_MAX => {
+                let reason = format!("its disk rots: {mended} pieces were replaced by good copies within a day");
+                (Event::Unfit, reason)
+            }
+            None => (Event::Tick, String::new()),
+        }
+    }
+
+    /// Takes note of how much room there is, and ends the use of a shelf that has none.
+    fn look_at_space(&self, space: Option<Space>) {
+        let before = self.picture.borrow().clone();
+        let room = space.map_or(Room::Enough, |space| self.looker.marks.room(space, before.room));
+        if let (Some(space), Room::Nothing, Some(shelf)) = (space, room, &before.opened)
+            && before.state.is_in_use()
+        {
+            shelf.fail(ErrorClass::Full, &no_room(space));
+        }
+        if room != before.room {
+            self.standing.tell(self.id, before.state, room);
+            if let Some((kind, text)) = story::of_room(&self.name, before.room, room) {
+                self.journal.note(kind, Subject::Shelf(self.id), text);
+            }
+        }
+        self.picture
+            .send_modify(|picture| (picture.space, picture.room) = (space, room));
+    }
+
+    /// Closes what is open. A disk that hangs is left behind.
+    async fn end(&self, doing: Option<JoinHandle<Done>>) {
+        let closing = async {
+            let being_opened = match doing {
+                Some(doing) => match doing.await {
+                    Ok(Done::Looked(Ok(in_use))) => Some(in_use.shelf),
+                    _ => None,
+                },
+                None => None,
+            };
+            let opened = being_opened.or_else(|| self.picture.borrow().opened.clone());
+            let Some(shelf) = opened else { return true };
+            spawn_blocking(move || shelf.close(SHELF_END_WITHIN))
+                .await
+                .unwrap_or(false)
+        };
+        if !timeout(SHELF_END_WITHIN, closing).await.unwrap_or(false) {
+            tracing::warn!(shelf = %self.name, "shelf did not close in order; nothing is lost by that");
+        }
+    }
+}
+
+/// Has the replicas of a shelf retired. A panic counts as a refusal, so the keeper tries again.
+fn give_up(retire: &Retire, shelf: ShelfId) -> JoinHandle<Done> {
+    let retiring = tokio::spawn(retire(shelf));
+    tokio::spawn(async move { Done::GivenUp(retiring.await.unwrap_or_else(|error| Err(error.to_string()))) })
+}
+
+/// The end of what is being done, if anything is. Cancel safe.
+async fn end_of(doing: &mut Option<JoinHandle<Done>>) -> Done {
+    let done = match doing {
+        Some(doing) => doing.await.ok(),
+        None => None,
+    };
+    // A handle panics if it is polled after its end.
+    *doing = None;
+    match done {
+        Some(done) => done,
+        // It was cancelled, as everything is when the process ends.
+        None => pending().await,
+    }
+}
+
+/// What a shelf in use misreads after the incident `seen`. Cancel safe.
+async fn misreads(shelf: Option<Shelf>, seen: u64) -> Vec<Incident> {
+    match shelf {
+        Some(shelf) => shelf.incidents_after(seen).await,
+        None => pending().await,
+    }
+}
+
+/// Asks the file system for its room, again and again, on a thread that may hang with it and ends with the receiver.
+fn watch_space(config: &ShelfConfig) -> mpsc::Receiver<Option<Space>> {
+    let (sender, receiver) = mpsc::channel(1);
+    let (dir, name) = (config.dir.clone(), format!("{}-space", config.name));
+    let look = move || {
+        while sender.blocking_send(Space::of(&dir)).is_ok() {
+            std::thread::sleep(SPACE_EVERY);
+        }
+    };
+    if let Err(error) = std::thread::Builder::new().name(name).spawn(look) {
+        tracing::error!(%error, "no thread to look at the room of a shelf");
+    }
+    receiver
+}
+
+#[cfg(test)]
+mod tests {
+    use super::*;
+
+    #[tokio::test(start_paused = true)]
+    async fn a_panic_while_replicas_are_retired_is_a_refusal() {
+        let retire: Retire = Arc::new(|_| Box::pin(async { panic!("a mistake") }));
+        let mut doing = Some(give_up(&retire, ShelfId([1; 16])));
+        let done = timeout(WATCH_EVERY, end_of(&mut doing)).await;
+        assert!(matches!(done, Ok(Done::GivenUp(Err(why))) if why.contains("a mistake")));
+        assert!(doing.is_none());
+    }
+}

@@ -1,0 +1,291 @@
+//! The shelves of this node. Each has a [`keeper`] that opens and closes it, and decides by the table of
+//! `docs/developer/shelves.md` ([`health`]); everybody else has the handles that are here.
+//!
+//! Invariants
+//! - A shelf that is missing, foreign, damaged or doubtful is left as it is; the others go on (P4).
+//! - A disk that hangs holds up its own shelf alone.
+//!
+//! Must not know: where replicas ought to be, what administrators ask.
+
+mod access;
+mod calls;
+mod case;
+mod garbage;
+mod health;
+mod keeper;
+mod look;
+mod mends;
+mod mount;
+mod replace;
+mod scrub;
+mod set;
+mod space;
+mod standing;
+mod story;
+
+use std::sync::Arc;
+use std::time::{Duration, Instant};
+
+use cluster_config::admin::{ShelfRow, ShelfState};
+use futures::future::{BoxFuture, join_all};
+use mail_model::{NodeId, ShelfId};
+use node_base::events::Journal;
+use node_base::replicator::NodeReplicator;
+use replication::Room;
+use shelf::{Examination, SharedPool, Shelf, ShelfConfig, ShelfError};
+use tokio::sync::{Semaphore, mpsc, oneshot, watch};
+use tokio::task::spawn_blocking;
+use tokio::time::timeout;
+
+use self::case::Case;
+use self::health::{Health, State};
+pub use self::keeper::Picture;
+use self::keeper::{Keeper, Order};
+use self::look::Looker;
+pub use self::look::machine_of;
+use self::scrub::Scrubs;
+pub use self::set::Shelves;
+use self::space::Marks;
+pub use self::space::{bytes_before_drops, free_bytes};
+use self::standing::Standing;
+pub use self::story::explain;
+use crate::limits::PROBED_WITHIN;
+
+/// A shelf that is to be kept.
+pub struct ToKeep {
+    pub id: ShelfId,
+    /// How it is opened; the epoch is that of the time before.
+    pub config: ShelfConfig,
+}
+
+/// Small files of which each shelf keeps a copy, by their names.
+pub type Copies = Arc<[(&'static str, Vec<u8>)]>;
+
+/// Retires all replicas of a shelf in the cluster's directory, or says why that is not possible now.
+pub type Retire = Arc<dyn Fn(ShelfId) -> BoxFuture<'static, Result<(), String>> + Send + Sync>;
+
+/// What all shelves of a node have in common.
+pub struct Common {
+    pub node: NodeId,
+    pub node_name: String,
+    pub pool: SharedPool,
+    pub replicator: NodeReplicator,
+    pub journal: Journal,
+    pub retire: Retire,
+    /// How full a shelf may be, in hundredths.
+    pub full_percent: u32,
+    /// How long a shelf has to be well after trouble, the first time.
+    pub probation: Duration,
+    pub copies: Copies,
+}
+
+/// One shelf of this node, for whoever asks about it.
+pub struct KeptShelf {
+    pub name: String,
+    pub id: ShelfId,
+    /// How it was opened first.
+    config: ShelfConfig,
+    picture: watch::Receiver<Picture>,
+    orders: mpsc::Sender<Order>,
+    scrubs: Arc<Scrubs>,
+    standing: Arc<Standing>,
+    /// Has one permit, for the replacement that is under way.
+    replacing: Semaphore,
+}
+
+/// Starts to keep a shelf.
+fn keep(to_keep: ToKeep, common: &Common, standing: &Arc<Standing>) -> KeptShelf {
+    let ToKeep { id, config } = to_keep;
+    let (picture, shown) = watch::channel(Picture::starting());
+    let (sender, orders) = mpsc::channel(1);
+    let (health, first) = Health::new(common.probation, Instant::now());
+    let (name, scrubs) = (config.name.clone(), Arc::new(Scrubs::default()));
+    let keeper = Keeper {
+        id,
+        name: format!("{}/{name}", common.node_name),
+        config: config.clone(),
+        looker: Looker {
+            node: common.node,
+            id,
+            marks: Marks::of(common.full_percent),
+            pool: common.pool.clone(),
+            replicator: common.replicator.clone(),
+            copies: common.copies.clone(),
+        },
+        standing: standing.clone(),
+        journal: common.journal.clone(),
+        retire: common.retire.clone(),
+        health,
+        case: Arc::default(),
+        picture,
+        orders,
+        scrubs: scrubs.clone(),
+    };
+    tokio::spawn(keeper.run(first));
+    KeptShelf {
+        name,
+        id,
+        config,
+        picture: shown,
+        orders: sender,
+        replacing: Semaphore::new(1),
+        scrubs,
+        standing: standing.clone(),
+    }
+}
+
+/// Waits until every shelf is in use or known not to be, or until `within` has passed.
+pub async fn looked_at(shelves: &Shelves, within: Duration) {
+    let looks = shelves.iter().map(|shelf| async move {
+        let mut picture = shelf.picture.clone();
+        // A keeper ends with the process only.
+        let _ = picture.wait_for(|picture| picture.state != State::Starting).await;
+    });
+    if timeout(within, join_all(looks)).await.is_err() {
+        tracing::warn!("some shelves are still being opened");
+    }
+}
+
+/// Whether some shelf is in use before the time is up.
+pub async fn any_opens(shelves: &Shelves, within: Duration) -> bool {
+    let deadline = tokio::time::Instant::now() + within;
+    while !shelves.iter().any(|shelf| shelf.is_in_use()) {
+        if tokio::time::Instant::now() >= deadline {
+            return false;
+        }
+        tokio::time::sleep(crate::limits::WATCH_EVERY).await;
+    }
+    true
+}
+
+/// Closes all shelves, each in its own time.
+pub async fn close(shelves: &Shelves) {
+    join_all(shelves.iter().map(|shelf| async move { shelf.order(Order::End).await })).await;
+}
+
+impl KeptShelf {
+    pub fn dir(&self) -> &std::path::Path {
+        &self.config.dir
+    }
+
+    /// How it is now.
+    pub fn picture(&self) -> Picture {
+        self.picture.borrow().clone()
+    }
+
+    /// What was seen that says why it is as it is, a line each. Of one that is well, what it misread within a day.
+    pub fn evidence(&self) -> Vec<String> {
+        let picture = self.picture();
+        match (picture.state, picture.opened) {
+            (State::Healthy, Some(shelf)) => Case::lately(&shelf).evidence(),
+            _ => picture.evidence,
+        }
+    }
+
+    /// Whether it takes part.
+    pub fn is_in_use(&self) -> bool {
+        self.picture.borrow().state.is_in_use()
+    }
+
+    /// Whether it was looked at and takes no part.
+    pub fn is_out_of_use(&self) -> bool {
+        let state = self.picture.borrow().state;
+        !state.is_in_use() && state != State::Starting
+    }
+
+    /// The shelf, while it is in use.
+    pub fn in_use(&self) -> Option<Shelf> {
+        let picture = self.picture.borrow();
+        picture.opened.clone().filter(|_| picture.state.is_in_use())
+    }
+
+    /// Says whether an administrator wants it empty: then it leads nothing.
+    pub(crate) fn set_drained(&self, is_drained: bool) {
+        self.standing.set_drained(self.id, is_drained);
+    }
+
+    /// See [`KeptShelf::set_drained`].
+    pub fn is_drained(&self) -> bool {
+        self.standing.is_drained(self.id)
+    }
+
+    /// Has it looked at now, if it is not in use.
+    pub async fn look_now(&self) {
+        self.order(Order::Look).await;
+    }
+
+    /// Ends its probation, if it is suspect.
+    pub async fn trust(&self) {
+        self.order(Order::Trust).await;
+    }
+
+    /// Writes a small file beside its database. Blocks.
+    pub(crate) fn keep_copy(&self, name: &str, bytes: &[u8]) -> Result<(), ShelfError> {
+        shelf::keep_copy(&self.config, name, bytes)
+    }
+
+    /// Waits until it is closed for good. Cancel safe.
+    pub async fn ended(&self) {
+        self.orders.closed().await;
+    }
+
+    /// Tries its disk, in use or not.
+    pub async fn probe(&self) -> Examination {
+        let (config, is_open) = (self.config.clone(), self.is_in_use());
+        let probing = spawn_blocking(move || shelf::probe(&config, is_open));
+        match timeout(PROBED_WITHIN, probing).await {
+            Ok(Ok(found)) => found,
+            _ => Examination::hanging(),
+        }
+    }
+
+    /// Has everything on it read from its disk, beginning now unless that is going on; `None` when it is not in use.
+    pub async fn scrub_now(&self) -> Option<Result<(), ShelfError>> {
+        Some(self.scrubs.ask(&self.in_use()?).await)
+    }
+
+    async fn order(&self, order: fn(oneshot::Sender<()>) -> Order) {
+        let (done, is_done) = oneshot::channel();
+        if self.orders.send(order(done)).await.is_ok() {
+            // A keeper that has ended has nothing left to do.
+            let _ = is_done.await;
+        }
+    }
+
+    /// Memory, in bytes, that holds what is written to it and not yet in a file of its own.
+    pub fn write_buffer_bytes(&self) -> u64 {
+        self.in_use().map_or(0, |shelf| shelf.write_buffer_bytes())
+    }
+
+    /// How it is, for administrators. It `is_empty` if the directory has no replica on it.
+    pub fn row(&self, is_empty: bool) -> ShelfRow {
+        let picture = self.picture();
+        let reason = match picture.state {
+            State::Healthy if self.is_drained() && is_empty => Some(story::EMPTIED.to_owned()),
+            State::Healthy if self.is_drained() => Some(story::DRAINED.to_owned()),
+            State::Healthy if picture.room >= Room::NoLeaders => Some(story::of_little_room(picture.room).to_owned()),
+            _ => Some(picture.reason).filter(|reason| !reason.is_empty()),
+        };
+        ShelfRow {
+            name: self.name.clone(),
+            state: shown(picture.state),
+            reason,
+            free_bytes: picture.space.map(|space| space.free),
+            total_bytes: picture.space.map(|space| space.total),
+            scrubbed_ms: self.scrubs.ended_ms(),
+        }
+    }
+}
+
+fn shown(state: State) -> ShelfState {
+    match state {
+        State::Starting => ShelfState::Starting,
+        State::Healthy => ShelfState::Healthy,
+        State::Suspect => ShelfState::Suspect,
+        State::Failed => ShelfState::Failed,
+        State::Stalled => ShelfState::Stalled,
+        State::LinkDown => ShelfState::LinkDown,
+        State::Full => ShelfState::Full,
+        State::Damaged => ShelfState::Damaged,
+    }
+}

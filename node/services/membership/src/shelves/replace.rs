@@ -1,0 +1,52 @@
+//! Makes a new shelf in the place of a lost one. Every refusal comes before the first write, so it has no later effect.
+
+use anyhow::{Context, bail};
+use nix::unistd::{AccessFlags, access};
+use shelf::{ShelfConfig, ShelfLabel};
+use tokio::sync::SemaphorePermit;
+use tokio::task::spawn_blocking;
+
+use super::{KeptShelf, mount};
+
+/// A directory that was found fit for a new shelf. Nothing is written yet.
+pub struct Replacement<'a> {
+    shelf: &'a KeptShelf,
+    _turn: SemaphorePermit<'a>,
+}
+
+impl KeptShelf {
+    /// Checks its directory, after any other replacement has ended. `None` if a new shelf is being made there already.
+    ///
+    /// # Errors
+    /// When the directory is not empty or not writable, or no disk seems to be mounted and that risk is not accepted.
+    pub async fn prepare_replacement(&self, accept_risk: bool) -> anyhow::Result<Option<Replacement<'_>>> {
+        let _turn = self.replacing.acquire().await?;
+        let config = self.config.clone();
+        let checking = spawn_blocking(move || match shelf::is_reserved(&config.dir) {
+            true => Ok(false),
+            false => check(&config, &[], accept_risk).map(|()| true),
+        });
+        Ok(checking.await??.then_some(Replacement { shelf: self, _turn }))
+    }
+}
+
+impl Replacement<'_> {
+    /// Notes in the directory that a new shelf is wanted. The keeper makes it at its next look.
+    pub async fn reserve(self) -> anyhow::Result<()> {
+        let (label, dir) = (ShelfLabel::new(&self.shelf.name, 0), self.shelf.config.dir.clone());
+        Ok(spawn_blocking(move || shelf::reserve(&label, &dir)).await??)
+    }
+}
+
+/// Whether a new shelf may be made in this directory. It should not share a file system with the shelves named in `others`.
+pub(super) fn check(config: &ShelfConfig, others: &[String], accept_risk: bool) -> anyhow::Result<()> {
+    let ShelfConfig { name, dir, .. } = config;
+    shelf::may_reserve(&ShelfLabel::new(name, 0), dir)?;
+    if let Some(doubt) = mount::doubt(config, others).filter(|_| !accept_risk) {
+        bail!(
+            "shelf {name}: {doubt}; is its disk mounted? Nothing was changed. To make it there anyway, add --accept-risk"
+        );
+    }
+    let written = dir.parent().filter(|_| !dir.exists()).unwrap_or(dir);
+    access(written, AccessFlags::W_OK).with_context(|| format!("the node cannot write to {}", written.display()))
+}

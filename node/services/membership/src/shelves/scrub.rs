@@ -1,0 +1,209 @@
+//! Has everything on a shelf read from its disk about once a week, and what is damaged replaced by good copies (DESIGN D14).
+//!
+//! Invariants
+//! - One scrub of a shelf at a time. It ends with the opening, and the next opening goes on where it was.
+//! - Whoever is told that a scrub is wanted may believe it: that is noted on the shelf first.
+//! - A piece counts as mended when that of the very replica that has it damaged was replaced.
+
+use std::sync::Arc;
+use std::sync::atomic::{AtomicU64, Ordering};
+use std::time::UNIX_EPOCH;
+
+use node_base::replicator::NodeReplicator;
+use shelf::{DamagedPiece, ErrorClass, ScrubReport, Scrubbed, Shelf, ShelfError};
+use tokio::sync::Notify;
+use tokio::task::spawn_blocking;
+use tokio::time::sleep;
+
+use crate::limits::{MEND_WITHIN, SCRUB_BYTES_PER_SECOND, SCRUB_EVERY, SCRUB_LOOK_EVERY, SCRUB_RESUMED_AFTER};
+
+/// What the scrubs of a shelf have in common, over all its openings.
+#[derive(Default)]
+pub(super) struct Scrubs {
+    /// Wakes who scrubs: there may be something to do.
+    asked: Notify,
+    /// When the last whole one ended, in milliseconds since 1970; 0 while none is known.
+    ended_ms: AtomicU64,
+}
+
+impl Scrubs {
+    /// Has everything on the shelf read, beginning now unless that is going on.
+    pub(super) async fn ask(&self, shelf: &Shelf) -> Result<(), ShelfError> {
+        let of_call = shelf.clone();
+        shelf.run_io(move || of_call.ask_for_scrub()).await?;
+        self.asked.notify_one();
+        Ok(())
+    }
+
+    /// When everything had last been read, in milliseconds since 1970, if that is known.
+    pub(super) fn ended_ms(&self) -> Option<u64> {
+        Some(self.ended_ms.load(Ordering::Relaxed)).filter(|ms| *ms > 0)
+    }
+
+    fn note(&self, report: &ScrubReport) {
+        let since = report.ended.duration_since(UNIX_EPOCH).unwrap_or_default();
+        let ms = u64::try_from(since.as_millis()).unwrap_or(u64::MAX);
+        self.ended_ms.store(ms, Ordering::Relaxed);
+    }
+}
+
+/// Scrubs when it is time, or when somebody asks, until the shelf is closed or fails. Tells what each whole scrub came to.
+pub(super) async fn run(
+    shelf: Shelf,
+    replicator: NodeReplicator,
+    scrubs: Arc<Scrubs>,
+    tell: impl Fn(&ScrubReport) + Send,
+) {
+    let of_call = shelf.clone();
+    if let Ok(Some(last)) = shelf.run_io(move || of_call.last_scrub()).await {
+        scrubs.note(&last);
+    }
+    // One that was interrupted goes on soon. To begin one, who has just started has other things to do.
+    let mut pause = SCRUB_RESUMED_AFTER;
+    loop {
+        let may_begin = tokio::select! {
+            // The failure comes first, or this would take the call that is meant for the next opening.
+            biased;
+            _ = shelf.failed() => return,
+            () = scrubs.asked.notified() => false,
+            () = sleep(pause) => pause == SCRUB_LOOK_EVERY,
+        };
+        pause = SCRUB_LOOK_EVERY;
+        let of_call = shelf.clone();
+        let look = move || Ok(of_call.is_scrub_under_way()? || (may_begin && is_due(&of_call)?));
+        match shelf.run_io(look).await {
+            Ok(true) => {}
+            Ok(false) => continue,
+            Err(_) => return,
+        }
+        match scrub(&shelf, &replicator).await {
+            Ok(report) => {
+                // In this order: who sees that it has ended finds the event.
+                tell(&report);
+                scrubs.note(&report);
+            }
+            // The keeper sees to a shelf that has failed.
+            Err(error) => return tracing::info!(%error, "a scrub has ended early"),
+        }
+    }
+}
+
+fn is_due(shelf: &Shelf) -> Result<bool, ShelfError> {
+    let last = shelf.last_scrub()?;
+    let is_recent = last.is_some_and(|last| last.ended.elapsed().is_ok_and(|age| age < SCRUB_EVERY));
+    Ok(!is_recent)
+}
+
+async fn scrub(shelf: &Shelf, replicator: &NodeReplicator) -> Result<ScrubReport, ShelfError> {
+    let of_thread = shelf.clone();
+    let mut scrub = on_a_thread(shelf, move || of_thread.scrub(SCRUB_BYTES_PER_SECOND)).await?;
+    loop {
+        let step = move || scrub.step().map(|scrubbed| (scrub, scrubbed));
+        let scrubbed;
+        (scrub, scrubbed) = on_a_thread(shelf, step).await?;
+        let found = match scrubbed {
+            Scrubbed::Page(found) => found,
+            Scrubbed::Whole(report) => return Ok(report),
+        };
+        for piece in found {
+            if mend(shelf, replicator, piece).await {
+                scrub.note_mended();
+            }
+        }
+    }
+}
+
+/// Runs what reads for long, away from the threads of the shelf.
+pub(super) async fn on_a_thread<T: Send + 'static>(
+    shelf: &Shelf,
+    call: impl FnOnce() -> Result<T, ShelfError> + Send + 'static,
+) -> Result<T, ShelfError> {
+    let failed = |error| ShelfError::new(shelf.label(), ErrorClass::Bug, "run background work", error);
+    spawn_blocking(call).await.unwrap_or_else(|error| Err(failed(error)))
+}
+
+/// Has a good copy take the place of a damaged piece. Returns whether the damage is gone.
+pub(super) async fn mend(shelf: &Shelf, replicator: &NodeReplicator, piece: DamagedPiece) -> bool {
+    let DamagedPiece { replica, index } = piece;
+    let mended = replicator.mend_piece(replica, index, MEND_WITHIN).await;
+    if let Err(error) = &mended {
+        let shelf = &shelf.label().name;
+        tracing::error!(%shelf, %replica, %index, %error, "a damaged piece of a body has no good copy now");
+    }
+    mended.is_ok()
+}
+
+#[cfg(test)]
+mod tests {
+    use std::collections::BTreeSet;
+    use std::time::Duration;
+
+    use mail_model::{Level, NodeId};
+    use replication::{Incarnation, Replicator, ReplicatorConfig, SystemClock};
+    use shelf::{MemDisk, ShelfLabel};
+    use tokio::sync::mpsc;
+    use tokio::time::{Instant, timeout};
+
+    use super::*;
+
+    fn open(disk: &MemDisk) -> Shelf {
+        Shelf::start(ShelfLabel::new("a", 1), Arc::new(disk.open())).unwrap()
+    }
+
+    /// Has an opening scrubbed, and says when everything was read.
+    fn keep(shelf: &Shelf, scrubs: &Arc<Scrubs>) -> mpsc::UnboundedReceiver<ScrubReport> {
+        let replicator = Replicator::new(ReplicatorConfig {
+            node: NodeId([1; 16]),
+            incarnation: Incarnation {
+                started_ms: 1,
+                random: 1,
+            },
+            groups: Vec::new(),
+            shelves: BTreeSet::new(),
+            clock: Arc::new(SystemClock),
+            knows: Level::KNOWN,
+        });
+        let (sender, told) = mpsc::unbounded_channel();
+        let tell = move |report: &ScrubReport| {
+            // Not every test waits for it.
+            let _ = sender.send(*report);
+        };
+        tokio::spawn(run(shelf.clone(), replicator, scrubs.clone(), tell));
+        told
+    }
+
+    #[tokio::test]
+    async fn a_scrub_that_somebody_asks_for_is_done_by_the_opening_that_there_is() {
+        // A random choice between the failure and the call would not be right so often.
+        for _ in 0..20 {
+            let (disk, scrubs) = (MemDisk::new("a"), Arc::default());
+            let failed = open(&disk);
+            let mut told = keep(&failed, &scrubs);
+            // After one scrub it waits for the next call.
+            scrubs.ask(&failed).await.unwrap();
+            assert!(told.recv().await.is_some() && scrubs.ended_ms().is_some());
+            failed.fail(ErrorClass::Link, "it was away for a moment");
+            let shelf = open(&disk);
+            let mut told = keep(&shelf, &scrubs);
+            // No task runs in between, so the failed opening wakes to both.
+            shelf.ask_for_scrub().unwrap();
+            scrubs.asked.notify_one();
+            let report = timeout(SCRUB_RESUMED_AFTER / 2, told.recv()).await;
+            assert!(report.expect("somebody does it").is_some());
+        }
+    }
+
+    #[tokio::test(start_paused = true)]
+    async fn a_scrub_that_was_interrupted_does_not_wait_for_the_weekly_one() {
+        let disk = MemDisk::new("a");
+        let before = open(&disk);
+        let mut whole = before.scrub(u64::MAX).unwrap();
+        while let Scrubbed::Page(_) = whole.step().unwrap() {}
+        before.ask_for_scrub().unwrap();
+        assert!(before.close(Duration::from_secs(60)));
+        let began = Instant::now();
+        let mut told = keep(&open(&disk), &Arc::default());
+        assert!(told.recv().await.is_some());
+        assert!(began.elapsed() < SCRUB_LOOK_EVERY, "{:?}", began.elapsed());
+    }
+}

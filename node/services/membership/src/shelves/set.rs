@@ -1,0 +1,112 @@
+//! The shelves that this node keeps. They come and go while it runs.
+
+use std::collections::BTreeSet;
+use std::sync::{Arc, Mutex, PoisonError};
+
+use mail_model::ShelfId;
+use shelf::{ShelfConfig, ShelfIdentity, ShelfLabel};
+use tokio::sync::{Semaphore, watch};
+use tokio::task::spawn_blocking;
+
+use super::keeper::Order;
+use super::standing::Standing;
+use super::{Common, KeptShelf, ToKeep, replace};
+
+/// See the module.
+pub struct Shelves {
+    common: Common,
+    standing: Arc<Standing>,
+    kept: watch::Sender<Vec<Arc<KeptShelf>>>,
+    /// The shelves that the cluster expects here.
+    wanted: Mutex<BTreeSet<ShelfId>>,
+    /// Has one permit, for the shelf that is being made.
+    making: Arc<Semaphore>,
+}
+
+impl Shelves {
+    /// None yet.
+    pub fn new(common: Common) -> Self {
+        Self {
+            standing: Arc::new(Standing::new(common.replicator.clone())),
+            common,
+            kept: watch::Sender::default(),
+            wanted: Mutex::default(),
+            making: Arc::new(Semaphore::new(1)),
+        }
+    }
+
+    /// Those that are kept now.
+    pub fn iter(&self) -> std::vec::IntoIter<Arc<KeptShelf>> {
+        self.kept.borrow().clone().into_iter()
+    }
+
+    /// Tells of each change.
+    pub fn subscribe(&self) -> watch::Receiver<Vec<Arc<KeptShelf>>> {
+        self.kept.subscribe()
+    }
+
+    /// Starts to keep a shelf, unless it is kept already.
+    pub fn keep(&self, shelf: ToKeep) {
+        self.kept.send_if_modified(|kept| {
+            let is_new = kept.iter().all(|other| other.id != shelf.id);
+            if is_new {
+                self.common.pool.resize(kept.len() + 1);
+                kept.push(Arc::new(super::keep(shelf, &self.common, &self.standing)));
+            }
+            is_new
+        });
+    }
+
+    /// Closes the shelves that are not `wanted`, and leaves their files. A wanted one counts as away until it is kept.
+    pub(crate) async fn want(&self, wanted: &BTreeSet<ShelfId>) {
+        let replicator = &self.common.replicator;
+        let mut before = std::mem::replace(
+            &mut *self.wanted.lock().unwrap_or_else(PoisonError::into_inner),
+            wanted.clone(),
+        );
+        let kept: BTreeSet<ShelfId> = self.iter().map(|shelf| shelf.id).collect();
+        wanted
+            .difference(&kept)
+            .for_each(|shelf| replicator.shelf_is_away(*shelf));
+        for shelf in self.iter().filter(|shelf| !wanted.contains(&shelf.id)) {
+            replicator.end_replicas_on(shelf.id).await;
+            shelf.order(Order::End).await;
+            self.kept.send_modify(|kept| kept.retain(|other| other.id != shelf.id));
+            tracing::info!(shelf = %shelf.name, "the shelf is removed, and closed");
+        }
+        before.extend(kept);
+        for shelf in before.difference(wanted) {
+            self.standing.forget(*shelf);
+            replicator.shelf_is_back(*shelf);
+        }
+    }
+
+    /// Makes an empty shelf and returns its id, or returns that of the shelf of this node that is there.
+    ///
+    /// # Errors
+    /// When the directory is not empty or not writable, or no disk seems to be mounted and that risk is not accepted.
+    pub async fn make(&self, config: ShelfConfig, accept_risk: bool) -> anyhow::Result<ShelfId> {
+        let (turn, pool) = (self.making.clone().acquire_owned().await?, self.common.pool.clone());
+        let others = Vec::from_iter(self.iter().map(|shelf| shelf.name.clone()));
+        let make = move || {
+            let _turn = turn;
+            let (label, cluster, node) = (ShelfLabel::new(&config.name, 0), config.cluster, config.node);
+            if let Ok(found) = shelf::read_identity(&label, &config.dir)
+                && (found.cluster, found.node) == (cluster, node)
+            {
+                return Ok(found.shelf);
+            }
+            replace::check(&config, &others, accept_risk)?;
+            let shelf = ShelfId(rand::random());
+            shelf::reserve(&label, &config.dir)?;
+            shelf::init(
+                &config.name,
+                &config.dir,
+                &ShelfIdentity { cluster, node, shelf },
+                &pool,
+            )?;
+            Ok(shelf)
+        };
+        spawn_blocking(make).await?
+    }
+}

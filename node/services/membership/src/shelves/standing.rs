@@ -1,0 +1,86 @@
+//! What the groups are told of the shelves of this node: which had better not lead, and which are short of room.
+
+use std::collections::BTreeMap;
+use std::sync::{Mutex, MutexGuard, PoisonError};
+
+use mail_model::ShelfId;
+use node_base::replicator::NodeReplicator;
+use replication::Room;
+
+use super::health::State;
+
+/// See the module. Shared by the keepers of all shelves.
+pub(super) struct Standing {
+    replicator: NodeReplicator,
+    shelves: Mutex<BTreeMap<ShelfId, How>>,
+}
+
+/// How a shelf is, as far as groups go.
+#[derive(Clone, Copy)]
+struct How {
+    state: State,
+    room: Room,
+    /// An administrator wants it empty.
+    is_drained: bool,
+}
+
+impl Standing {
+    pub(super) fn new(replicator: NodeReplicator) -> Self {
+        let shelves = Mutex::default();
+        Self { replicator, shelves }
+    }
+
+    /// Says how a shelf is now.
+    pub(super) fn tell(&self, shelf: ShelfId, state: State, room: Room) {
+        self.change(shelf, |how| (how.state, how.room) = (state, room));
+    }
+
+    /// Says whether a shelf is to be empty.
+    pub(super) fn set_drained(&self, shelf: ShelfId, is_drained: bool) {
+        if self.is_drained(shelf) != is_drained {
+            self.change(shelf, |how| how.is_drained = is_drained);
+        }
+    }
+
+    /// Whether a shelf is to be empty.
+    pub(super) fn is_drained(&self, shelf: ShelfId) -> bool {
+        self.lock().get(&shelf).is_some_and(|how| how.is_drained)
+    }
+
+    /// The groups hear nothing more of a shelf.
+    pub(super) fn forget(&self, shelf: ShelfId) {
+        let mut shelves = self.lock();
+        shelves.remove(&shelf);
+        self.publish(&shelves);
+    }
+
+    fn lock(&self) -> MutexGuard<'_, BTreeMap<ShelfId, How>> {
+        self.shelves.lock().unwrap_or_else(PoisonError::into_inner)
+    }
+
+    fn change(&self, shelf: ShelfId, change: impl FnOnce(&mut How)) {
+        // Told under the lock, so that the last word is the newest.
+        let mut shelves = self.lock();
+        change(shelves.entry(shelf).or_insert(How {
+            state: State::Starting,
+            room: Room::Enough,
+            is_drained: false,
+        }));
+        self.publish(&shelves);
+    }
+
+    fn publish(&self, shelves: &BTreeMap<ShelfId, How>) {
+        let short = shelves.iter().filter(|(_, how)| how.room > Room::Enough);
+        self.replicator
+            .set_short_of_room(short.map(|(shelf, how)| (*shelf, how.room)).collect());
+        let unfit = shelves.iter().filter(|(_, how)| how.had_better_not_lead());
+        self.replicator
+            .set_unfit_shelves(unfit.map(|(shelf, _)| *shelf).collect());
+    }
+}
+
+impl How {
+    fn had_better_not_lead(self) -> bool {
+        self.state != State::Healthy || self.room >= Room::NoLeaders || self.is_drained
+    }
+}

@@ -1,0 +1,330 @@
+//! What is told of a shelf: events for the journal, and an explanation for whoever asks. Asks no disk.
+
+use std::time::{Duration, Instant};
+
+use node_base::events::EventKind;
+use replication::Room;
+use shelf::{ScrubReport, Verdict};
+
+use super::case::Case;
+use super::health::State;
+use super::keeper::Picture;
+
+/// The event that a change of state is; none for a start in order, nor for a step on the way.
+pub(super) fn of_change(name: &str, before: State, now: &Picture, at: Instant) -> Option<(EventKind, String)> {
+    let reason = &now.reason;
+    let told = match now.state {
+        State::Starting => return None,
+        State::Healthy if before == State::Starting => return None,
+        State::Healthy => (
+            EventKind::ShelfHealthy,
+            format!("shelf {name} has been well for a while, and may lead again"),
+        ),
+        State::Suspect if before.is_in_use() => (
+            EventKind::ShelfSuspect,
+            format!("shelf {name} goes on and leads nothing for now: {reason}"),
+        ),
+        State::Suspect => {
+            let minutes = minutes_until(now.trusted_at, at);
+            let text = format!("shelf {name} is in use again, and leads nothing for {minutes}");
+            (EventKind::ShelfBack, text)
+        }
+        State::Failed if before == State::Stalled => return None,
+        State::Failed => (EventKind::ShelfFailed, format!("shelf {name} has failed: {reason}")),
+        State::Stalled => (EventKind::ShelfStalled, format!("shelf {name} hangs: {reason}")),
+        State::LinkDown => (
+            EventKind::ShelfLinkDown,
+            format!("shelf {name} cannot be used, and is tried again and again: {reason}"),
+        ),
+        State::Full => (
+            EventKind::ShelfFull,
+            format!("shelf {name} does not work for want of room: {reason}"),
+        ),
+        State::Damaged => (EventKind::ShelfDamaged, format!("shelf {name} is damaged: {reason}")),
+    };
+    Some(told)
+}
+
+/// The event for a probation that an administrator has ended.
+pub(super) fn of_trust(name: &str) -> (EventKind, String) {
+    let text = format!("shelf {name} may lead again: an administrator has ended its probation");
+    (EventKind::ShelfHealthy, text)
+}
+
+/// The event that it is when a shelf has lost something that it had acknowledged, or may have.
+pub(super) fn of_doubt(name: &str, lost: &str) -> (EventKind, String) {
+    let text =
+        format!("shelf {name} may lack writes that it had acknowledged, so the replicas on it do not run: {lost}");
+    (EventKind::ShelfDamaged, text)
+}
+
+/// The event that a change of room is.
+pub(super) fn of_room(name: &str, before: Room, now: Room) -> Option<(EventKind, String)> {
+    if now < before && now < Room::NoLeaders {
+        let was_told = before >= Room::NoLeaders;
+        return was_told.then(|| (EventKind::ShelfRoom, format!("shelf {name} has room again")));
+    }
+    (now > before && now >= Room::NoLeaders).then(|| {
+        (
+            EventKind::ShelfFull,
+            format!("shelf {name} fills up: {}", of_little_room(now)),
+        )
+    })
+}
+
+/// The event that the end of a scrub is.
+pub(super) fn of_scrub(name: &str, report: &ScrubReport) -> (EventKind, String) {
+    let read = format!("all {} MiB on shelf {name} were read from its disk", report.bytes >> 20);
+    match (report.damaged, report.damaged.saturating_sub(report.mended)) {
+        (0, _) => (EventKind::ShelfScrubbed, format!("{read}, and nothing is damaged")),
+        (damaged, 0) => {
+            let text = format!("{read}, and {damaged} damaged pieces of bodies were replaced by good copies");
+            (EventKind::ShelfMended, text)
+        }
+        (damaged, left) => {
+            let text = format!(
+                "{read}, and {damaged} pieces of bodies are damaged: {left} of them have no good copy on any shelf in reach"
+            );
+            (EventKind::ShelfUnmended, text)
+        }
+    }
+}
+
+/// The event for pieces that were replaced outside of a scrub.
+pub(super) fn of_mends(name: &str, pieces: u64) -> (EventKind, String) {
+    let text = match pieces {
+        1 => format!("a damaged piece of a body on shelf {name} was replaced by a good copy"),
+        _ => format!("{pieces} damaged pieces of bodies on shelf {name} were replaced by good copies"),
+    };
+    (EventKind::ShelfMended, text)
+}
+
+/// Of a damaged shelf that other replicas cannot replace.
+pub(super) const WAY_OUT: &str = "No file was deleted. If no other replica comes back, put back a good copy of the damaged \
+                                  file and run holdfast shelf reopen, or run holdfast backup restore --cluster";
+
+/// Of a shelf that an administrator wants empty.
+pub(super) const DRAINED: &str = "it is drained: its replicas move to other shelves";
+/// The same when its last replica has left.
+pub(super) const EMPTIED: &str = "it is drained and empty: its disk may be taken out";
+
+/// What a shelf does not do for want of room.
+pub(super) fn of_little_room(room: Room) -> &'static str {
+    match room {
+        Room::Enough => "there is room",
+        Room::NoReplicas => "nearly full: it gets no new replicas",
+        Room::NoLeaders => "nearly full: it leads nothing, and replicas move to other shelves",
+        Room::NoGrowth => "full: groups with most replicas on such shelves take no more mail until there is room",
+        Room::Nothing => "full: it stops before its disk does",
+    }
+}
+
+fn minutes_until(then: Option<Instant>, now: Instant) -> String {
+    let left = then.map_or(Duration::ZERO, |then| then.saturating_duration_since(now));
+    match left.as_millis().div_ceil(1_000) {
+        seconds @ 0..100 => format!("{seconds} s"),
+        seconds => format!("{} min", seconds.div_ceil(60)),
+    }
+}
+
+/// A state in words.
+#[derive(Clone, Debug, PartialEq, Eq)]
+pub struct Explanation {
+    /// What the state means.
+    pub means: String,
+    /// What happens next by itself.
+    pub next: String,
+    /// What is left for a human.
+    pub advice: String,
+}
+
+/// What was wrong lately with a shelf that is in use.
+fn last_trouble(picture: &Picture) -> Option<Verdict> {
+    let Some(shelf) = &picture.opened else {
+        return picture.verdict;
+    };
+    let verdict = match picture.state {
+        State::Healthy => Case::lately(shelf).verdict(),
+        _ => picture.verdict,
+    };
+    // A piece may be damaged although the database read it without an error.
+    verdict.or((shelf.mended_lately() > 0).then_some(Verdict::MediaDamage))
+}
+
+/// What is left for a human when a shelf is in use after this trouble.
+fn advice_after(trouble: Option<Verdict>) -> &'static str {
+    match trouble {
+        Some(Verdict::MediaDamage) => {
+            "Check the disk with smartctl -a, and replace it if it reports errors or if damage comes again. \
+             holdfast shelf scrub looks for more damage."
+        }
+        Some(Verdict::DamagedInFlight) => {
+            "Check cable, controller and network first: a bad link may have written the wrong bytes. Then check the disk \
+             with smartctl -a. holdfast shelf scrub looks for more damage."
+        }
+        Some(Verdict::TransientLink | Verdict::LinkDown) => {
+            "If this comes again and again, look at cable, controller or network first: what is wrong with a disk \
+             itself shows as damage."
+        }
+        Some(Verdict::Hanging) => "Read in the kernel's log why the disk did not answer.",
+        Some(Verdict::NoSpace) => "Find out what filled its file system, and keep room there.",
+        Some(Verdict::NoPermission) => "Find out what changed its permissions, or made its file system read-only.",
+        Some(Verdict::NewerProgram | Verdict::Unknown) | None => {
+            "Nothing, unless this comes again. A disk that is often slow is overloaded or about to fail."
+        }
+    }
+}
+
+/// Explains how a shelf is.
+pub fn explain(picture: &Picture, now: Instant) -> Explanation {
+    let trouble = last_trouble(picture);
+    let (means, next, advice) = match picture.state {
+        State::Starting => (
+            "It is being opened for the first time since the node started.",
+            "It is used as soon as its log is read and its replicas run. No other shelf waits for it.",
+            "Nothing, unless this takes minutes: then look at the disk.",
+        ),
+        State::Healthy if picture.room >= Room::NoLeaders => (
+            "It is in use, and short of room.",
+            "It takes up all its work again by itself once there is room.",
+            "Make room on its file system, or let users delete mail: that is taken however full it is.",
+        ),
+        State::Healthy => match trouble {
+            None => (
+                "It is in use, and nothing is known to be wrong with it.",
+                "",
+                "Nothing.",
+            ),
+            Some(Verdict::TransientLink) => (
+                "It is in use. Within the last day it misread, and read the right bytes at another try.",
+                "",
+                advice_after(trouble),
+            ),
+            Some(_) => (
+                "It is in use. Damage was found on it within the last day. Nobody was served a wrong byte.",
+                "Good copies from other shelves replace damaged pieces of messages. holdfast events shows what was replaced.",
+                advice_after(trouble),
+            ),
+        },
+        State::Suspect => (
+            "It is in use and leads nothing, since it was in trouble lately.",
+            "",
+            advice_after(trouble),
+        ),
+        State::Failed => (
+            "It has ended its work. Its groups are served by their other replicas.",
+            "It is looked at, and used again if it is sound.",
+            "Nothing yet.",
+        ),
+        State::Stalled => (
+            "Calls into its disk have not returned. Its groups are served by their other replicas; nobody waits for it.",
+            "Once the last of these calls returns it is looked at, and used again if it is sound.",
+            "Look at the disk and at the way to it: what the kernel says, whether the storage answers. If the calls \
+             never return, only a restart of the node frees it.",
+        ),
+        State::LinkDown => (
+            "It cannot be reached or read as it should. Not a byte of it is known to be damaged, and nothing is \
+             rebuilt for that, unless it stays away for long.",
+            "It is tried again every few seconds, and used as soon as it is there: the same replicas, which catch up.",
+            "Mend what the reason names: mount the disk, give the permissions back, reset the link. The node need not \
+             be restarted; holdfast shelf reopen has the shelf tried at once. If it needs a newer release, install that \
+             and restart the node. If the disk is lost, mount an empty one in its place: holdfast shelf replace makes a \
+             new shelf there.",
+        ),
+        State::Full => (
+            "It has stopped before its disk ran out of room.",
+            "It is used again by itself once there is room.",
+            "Make room on its file system. Nothing of the shelf itself may be removed.",
+        ),
+        State::Damaged => (
+            "Its bytes are wrong at every reading, or it has less than it had acknowledged. Nothing of it is used or \
+             deleted; its groups are served by their other replicas.",
+            "",
+            "Look at the disk. If it reports errors, mount an empty one in its place, and holdfast shelf replace makes a \
+             new shelf there. If the reason has gone, holdfast shelf reopen has the shelf looked at again. If no other \
+             shelf has its groups, first copy its directory. Then put back a good copy of the file that the reason names, \
+             or run holdfast backup restore --cluster.",
+        ),
+    };
+    let next = match picture.state {
+        State::Suspect => format!(
+            "It may lead again in {}, if it stays well until then. holdfast shelf trust ends this probation now.",
+            minutes_until(picture.trusted_at, now)
+        ),
+        State::Damaged => {
+            "Its database is put aside, and it begins anew with new replicas, as soon as no group needs it for a \
+                           majority; at most once a day."
+                .to_owned()
+        }
+        State::Healthy if next.is_empty() => "Nothing.".to_owned(),
+        _ => next.to_owned(),
+    };
+    Explanation {
+        means: means.to_owned(),
+        next,
+        advice: advice.to_owned(),
+    }
+}
+
+#[cfg(test)]
+mod tests {
+    use super::*;
+
+    fn picture(state: State, reason: &str) -> Picture {
+        let reason = reason.to_owned();
+        Picture {
+            state,
+            reason,
+            ..Picture::starting()
+        }
+    }
+
+    #[test]
+    fn a_start_in_order_is_no_event_and_a_return_says_for_how_long_nothing_is_led() {
+        let now = Instant::now();
+        let told = |before, picture: &Picture| of_change("n1/a", before, picture, now);
+        assert_eq!(told(State::Starting, &picture(State::Healthy, "")), None);
+        let back = Picture {
+            trusted_at: Some(now + Duration::from_secs(240)),
+            ..picture(State::Suspect, "")
+        };
+        let (kind, text) = told(State::LinkDown, &back).unwrap();
+        assert_eq!(
+            (kind, text.ends_with("leads nothing for 4 min")),
+            (EventKind::ShelfBack, true),
+            "{text}"
+        );
+        let (kind, text) = told(State::Healthy, &picture(State::Failed, "sync log: no such device")).unwrap();
+        assert_eq!(kind, EventKind::ShelfFailed);
+        assert!(text.ends_with("no such device"), "{text}");
+    }
+
+    #[test]
+    fn room_is_told_when_it_changes_what_a_shelf_does() {
+        let kind = |before, now| of_room("n1/a", before, now).map(|(kind, _)| kind);
+        assert_eq!(kind(Room::Enough, Room::NoReplicas), None);
+        assert_eq!(kind(Room::NoReplicas, Room::NoGrowth), Some(EventKind::ShelfFull));
+        assert_eq!(kind(Room::NoGrowth, Room::NoLeaders), None);
+        assert_eq!(kind(Room::NoLeaders, Room::NoReplicas), Some(EventKind::ShelfRoom));
+        assert_eq!(kind(Room::NoReplicas, Room::Enough), None);
+    }
+
+    #[test]
+    fn the_advice_for_a_shelf_that_is_back_fits_what_happened() {
+        for (verdict, word) in [
+            (Some(Verdict::TransientLink), "cable"),
+            (Some(Verdict::MediaDamage), "smartctl"),
+            (Some(Verdict::NoSpace), "room"),
+            (Some(Verdict::NoPermission), "permissions"),
+            (None, "slow"),
+        ] {
+            let back = Picture {
+                verdict,
+                ..picture(State::Suspect, "")
+            };
+            let advice = explain(&back, Instant::now()).advice;
+            assert!(advice.contains(word), "{advice}");
+            assert_eq!(advice.contains("cable"), word == "cable", "{advice}");
+        }
+    }
+}

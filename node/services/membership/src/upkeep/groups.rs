@@ -1,0 +1,199 @@
+//! Changes the members of the groups that this node leads, and compares their replicas.
+
+use std::collections::{BTreeMap, BTreeSet};
+use std::sync::Arc;
+use std::time::Instant;
+
+use directory::{AdvanceReplica, Read, Subject};
+use futures::stream::{FuturesUnordered, StreamExt};
+use mail_model::{GroupId, ShelfId};
+use node_base::events::EventKind;
+use placement::{Assignment, Members, SeatStep, Stage, wanted_members, wanted_votes};
+use replication::{Comparison, GroupClient, MendError, Mending};
+use tokio::sync::{OwnedSemaphorePermit, Semaphore, watch};
+use tokio::time::sleep;
+
+use super::retire::retire;
+use super::{Known, Upkeep};
+use crate::limits::{COMPARED_AGAIN_AFTER, COMPARED_AT_ONCE, COMPARED_EVERY, COMPARED_FIRST_AFTER, MENDED_AGAIN_AFTER};
+
+/// The result of one turn of a group.
+enum Found {
+    /// Its members are changing. The next step may be due soon.
+    Changing,
+    /// No comparison was due, or it is not finished.
+    NotCompared,
+    /// The replicas are equal, or those that differed are retired.
+    Alike,
+    /// The replicas differ, and stay so for now.
+    Differ,
+}
+
+impl Upkeep {
+    /// Gives each group that this node leads its turns. A long turn, such as a comparison, holds up no other group.
+    pub(super) async fn tend_groups(&self, mut known: watch::Receiver<Known>) {
+        // Comparing reads whole groups, and replicas that differ do so the next time, too.
+        let mut differed: BTreeMap<GroupId, Instant> = BTreeMap::new();
+        let mut compared_next: BTreeMap<GroupId, Instant> = BTreeMap::new();
+        let turns = Arc::new(Semaphore::new(COMPARED_AT_ONCE));
+        let (mut at_work, mut tended) = (BTreeSet::new(), FuturesUnordered::new());
+        loop {
+            tokio::select! {
+                Some((group, found)) = tended.next() => {
+                    match found {
+                        Found::Changing => {
+                            let now = known.borrow().clone();
+                            tended.push(self.tend_group(now, group, None));
+                            continue;
+                        }
+                        Found::Alike => drop(compared_next.insert(group, Instant::now() + COMPARED_EVERY)),
+                        Found::Differ => drop(differed.insert(group, Instant::now())),
+                        Found::NotCompared => {}
+                    }
+                    at_work.remove(&group);
+                }
+                changed = known.changed() => {
+                    if changed.is_err() {
+                        return;
+                    }
+                    let said = known.borrow_and_update().clone();
+                    differed.retain(|_, at| at.elapsed() < COMPARED_AGAIN_AFTER);
+                    let led = said.groups.keys().copied();
+                    let led: BTreeSet<GroupId> = led.filter(|group| self.replicator.leads(*group)).collect();
+                    compared_next.retain(|group, _| led.contains(group));
+                    let now = Instant::now();
+                    for group in led.into_iter().filter(|group| !differed.contains_key(group)) {
+                        let next = *compared_next.entry(group).or_insert(now + COMPARED_FIRST_AFTER);
+                        if at_work.insert(group) {
+                            let is_due = next <= now;
+                            let turn = if is_due { turns.clone().try_acquire_owned().ok() } else { None };
+                            tended.push(self.tend_group(said.clone(), group, turn));
+                        }
+                    }
+                }
+            }
+        }
+    }
+
+    /// Does the next step for the members of a group that is led from here, and compares them when nothing is to be done and they
+    /// have a `turn`.
+    async fn tend_group(&self, known: Known, group: GroupId, turn: Option<OwnedSemaphorePermit>) -> (GroupId, Found) {
+        let Some(rows) = known.groups.get(&group) else {
+            return (group, Found::NotCompared);
+        };
+        self.take_up_level(group, &known.levels).await;
+        let wanted = wanted_members(rows, group);
+        self.note_caught_up(rows, group).await;
+        let (votes, is_current) = (wanted_votes(rows, group), self.are_current(rows, group));
+        let mended = match &votes {
+            Some(votes) => self.replicator.change_votes(group, votes, is_current).await,
+            None => self.replicator.mend_members(group, &wanted, is_current).await,
+        };
+        let compared = match mended {
+            Ok(Mending::Voting(number, voters)) => {
+                self.take_seat_step(group, SeatStep::End(number, voters)).await;
+                Ok(None)
+            }
+            Ok(Mending::Done) => {
+                self.note_joined(rows, group, &wanted).await;
+                match turn.is_some() {
+                    true => self.replicator.compare(group).await,
+                    false => Ok(None),
+                }
+            }
+            Ok(Mending::UnderWay) => {
+                sleep(MENDED_AGAIN_AFTER).await;
+                return (group, Found::Changing);
+            }
+            Ok(Mending::Elsewhere) => Ok(None),
+            Err(MendError::Differ { comparison, .. }) => Ok(Some(comparison)),
+            Err(error @ MendError::NotTaken { .. }) => Err(error.to_string()),
+        };
+        let found = match compared {
+            Ok(None) => Found::NotCompared,
+            // It goes on at the next look.
+            Ok(Some(comparison)) if !comparison.is_finished() => Found::NotCompared,
+            Ok(Some(comparison)) if comparison.is_equal() => Found::Alike,
+            Ok(Some(comparison)) => self.settle(group, &comparison).await,
+            Err(error) => {
+                tracing::warn!(%group, %error, "members stay as they are for now");
+                Found::NotCompared
+            }
+        };
+        (group, found)
+    }
+
+    /// Retires the replicas that differ from most of their group, so that they get successors.
+    async fn settle(&self, group: GroupId, comparison: &Comparison) -> Found {
+        tracing::error!(%group, ?comparison, "replicas of a group differ");
+        let subject = Subject::Group(group);
+        let Some(odd_ones) = comparison.odd_ones() else {
+            let text = format!("the replicas of group {group} differ, and no majority agrees: somebody has to look");
+            self.journal.note(EventKind::CopiesDiffer, subject, text);
+            return Found::Differ;
+        };
+        let mut found = Found::Alike;
+        for (odd, place) in odd_ones {
+            let place = self.names.place(place.shelf);
+            let given_up = match retire(&self.directory, odd).await {
+                Ok(()) => "it is given up".to_owned(),
+                Err(error) => {
+                    found = Found::Differ;
+                    format!("it stays for now: {error}")
+                }
+            };
+            let text = format!("the replica of group {group} on {place} differs from the others: {given_up}");
+            self.journal.note(EventKind::CopyDiffers, subject, text);
+        }
+        found
+    }
+
+    /// Tells the directory which replicas on new seats have caught up. Until then they count against the limit of their shelves.
+    async fn note_caught_up(&self, rows: &[Assignment], group: GroupId) {
+        for row in rows.iter().filter(|row| row.is_on_new_seat()) {
+            let (replica, stage) = (row.replica, Stage::Member);
+            if self.replicator.caught_up(group).contains(&replica)
+                && let Err(error) = self.directory.change(AdvanceReplica { replica, stage }).await
+            {
+                tracing::warn!(%group, %replica, %error, "a new member is not noted yet");
+            }
+        }
+    }
+
+    /// Tells the directory which successors have taken their places.
+    async fn note_joined(&self, rows: &[Assignment], group: GroupId, wanted: &Members) {
+        let joined = rows
+            .iter()
+            .filter(|row| wanted.contains_key(&row.replica) && row.stage == Stage::Joining && !row.is_on_new_seat());
+        for row in joined {
+            let (replica, stage) = (row.replica, Stage::Member);
+            match self.directory.change(AdvanceReplica { replica, stage }).await {
+                Ok(_) => {
+                    let place = self.names.place(row.place.shelf);
+                    let text = format!("group {group} has all its replicas: the new one on {place} is complete");
+                    self.journal.note(EventKind::GroupWhole, Subject::Group(group), text);
+                    let before = rows.iter().find(|before| Some(before.replica) == row.succeeds);
+                    if let Some(before) = before.filter(|before| !before.retired) {
+                        self.note_emptied(before.place.shelf).await;
+                    }
+                }
+                Err(error) => tracing::warn!(%group, %replica, %error, "a new member is not noted yet"),
+            }
+        }
+    }
+
+    /// Notes an event when the last replica has left a drained shelf.
+    pub(super) async fn note_emptied(&self, shelf: ShelfId) {
+        let Ok(Some(topology)) = self.directory.topology(Read::Fresh).await else {
+            return;
+        };
+        let mut replicas = topology.replicas.iter().map(|info| &info.record);
+        if topology.is_drained(shelf) && replicas.all(|row| row.retired || row.shelf != shelf) {
+            let text = format!(
+                "{} is empty: its disk may be taken out, after umount -l",
+                self.names.place(shelf)
+            );
+            self.journal.note(EventKind::ShelfEmpty, Subject::Shelf(shelf), text);
+        }
+    }
+}

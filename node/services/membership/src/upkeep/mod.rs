@@ -1,0 +1,188 @@
+//! Keeps every group complete (DESIGN D7, D15). The crate `placement` decides, the directory records the decisions, and this
+//! module carries them out. `docs/developer/shelves.md` has the stages of a replica, and what each crash leaves behind.
+//!
+//! Invariants
+//! - Every step may be repeated, and is, until the directory says that it is done.
+//! - A replica runs only after it is durable on its shelf.
+//! - Where the system group has no majority, nothing changes; groups go on with the members that they have.
+
+mod groups;
+mod levels;
+mod moves;
+mod retire;
+mod seats;
+mod shelves;
+
+use std::collections::BTreeSet;
+use std::sync::Arc;
+use std::time::{Duration, Instant};
+
+use directory::{Directory, Read, Subject, Topology};
+use mail_model::{GroupId, Level, NodeId, ReplicaId, ShelfId};
+use node_base::events::{AllowedLevel, EventKind, Journal};
+use node_base::names::Names;
+use node_base::replicator::NodeReplicator;
+use node_base::worker::Worker;
+use placement::{Assignment, Gone, Groups, Planner, SeatPlanner, Seats, by_group, group_plan};
+use replication::GroupClient;
+use tokio::sync::watch;
+use tokio::time::{sleep, timeout};
+
+use self::levels::Levels;
+pub use self::retire::{RetireError, retire_all_but, retire_shelf};
+use crate::limits::{PLACEMENT_EVERY, PLACEMENT_PAUSE, WATCHED_NODES_EVERY};
+use crate::machines::Machines;
+use crate::shelves::Shelves;
+
+/// See the module.
+pub struct Upkeep {
+    pub node: NodeId,
+    /// The highest level that this program knows.
+    pub knows: Level,
+    pub names: Arc<Names>,
+    pub machines: Arc<Machines>,
+    pub directory: Directory,
+    pub replicator: NodeReplicator,
+    pub shelves: Arc<Shelves>,
+    pub journal: Journal,
+    /// Where it publishes what the directory says.
+    pub known: watch::Sender<Known>,
+    /// Where it publishes which shelves were nearly full lately.
+    pub filled: watch::Sender<BTreeSet<ShelfId>>,
+    /// Takes note of the level that the cluster may use.
+    pub allowed: AllowedLevel,
+    /// How long a shelf or node may be away before its replicas are made elsewhere.
+    pub replace_after: Duration,
+}
+
+/// What the directory said at the last look.
+#[derive(Clone, Default)]
+pub struct Known {
+    /// Every replica.
+    rows: Arc<[Assignment]>,
+    /// The same by group: there may be hundreds, and each is looked at every second.
+    pub groups: Arc<Groups>,
+    levels: Arc<Levels>,
+    pub seats: Arc<Seats>,
+    gone: Arc<Gone>,
+    /// How far this node had applied the directory's log.
+    pub as_of: u64,
+}
+
+impl Known {
+    /// All groups but those that are still forming.
+    pub fn open_groups(&self) -> impl Iterator<Item = GroupId> {
+        self.groups
+            .keys()
+            .copied()
+            .filter(|group| !self.seats.forming.contains(group))
+    }
+
+    /// Whether a replica serves nobody: its group is still forming, or its seat is gone.
+    pub fn is_idle(&self, group: GroupId, replica: ReplicaId) -> bool {
+        self.seats.forming.contains(&group) || self.gone.contains(replica)
+    }
+}
+
+impl Worker for Upkeep {
+    const NAME: &'static str = "upkeep";
+
+    /// Goes on until it is aborted.
+    async fn work(&self) {
+        let (tell, known) = (self.known.clone(), self.known.subscribe());
+        let shelves = self.tend_shelves(known.clone());
+        // A disk that hangs holds up its own shelf alone, and nothing waits for members that take long to compare.
+        tokio::join!(self.look(tell), shelves, self.tend_groups(known.clone()));
+    }
+}
+
+impl Upkeep {
+    /// Reads the directory whenever it changes, and wakes shelves and groups at least every second. Plans successors while this
+    /// node leads the system group.
+    async fn look(&self, tell: watch::Sender<Known>) {
+        let started = Instant::now();
+        let mut planner = Planner::new(self.replace_after, started.elapsed());
+        let mut seat_planner = SeatPlanner::default();
+        let (mut topology, mut read_at) = (None, None);
+        let (mut watched, mut watched_at) = (self.machines.now(), started);
+        loop {
+            // One change seldom comes alone.
+            sleep(PLACEMENT_PAUSE).await;
+            let changed = self.replicator.applied_beyond(GroupId::SYSTEM, read_at);
+            let _ = timeout(PLACEMENT_EVERY, changed).await;
+            // Replicas of the directory among them, or this node would go by what an old one says.
+            self.replicator.end_given_up().await;
+            // The topology is large, so it is read only after a change.
+            let applied = self.replicator.applied(GroupId::SYSTEM);
+            let is_another = applied.is_none()
+                || applied != read_at
+                || !topology.as_ref().is_some_and(|known| self.is_newest(known));
+            if is_another {
+                (topology, read_at) = (self.read_directory(&tell).await, applied);
+            } else {
+                // Shelves and groups repeat the steps that failed.
+                tell.send_modify(|_| {});
+            }
+            let inventory = self.machines.now();
+            if is_another || !Arc::ptr_eq(&inventory, &watched) || watched_at.elapsed() >= WATCHED_NODES_EVERY {
+                self.replicator
+                    .set_nodes(inventory.nodes.iter().map(|node| node.id).collect());
+                (watched, watched_at) = (inventory, Instant::now());
+            }
+            if let Some(topology) = &topology {
+                self.announce(topology).await;
+                self.plan(&mut planner, &mut seat_planner, topology, started.elapsed())
+                    .await;
+            }
+            if !self.replicator.leads(GroupId::SYSTEM) {
+                planner.stand_down(started.elapsed());
+            }
+        }
+    }
+
+    /// Whether no newer directory is known: one that was left behind knows nothing of what was decided since.
+    fn is_newest(&self, topology: &Topology) -> bool {
+        let recovered_ms = topology.cluster.recovered_ms.unwrap_or(0);
+        self.replicator.is_newest_directory(recovered_ms)
+    }
+
+    /// Reads what the directory says, and tells it to everybody here.
+    async fn read_directory(&self, tell: &watch::Sender<Known>) -> Option<Topology> {
+        let as_of = self.replicator.applied(GroupId::SYSTEM).map_or(0, |token| token.0);
+        let topology = match self.directory.topology(Read::Local).await {
+            Ok(topology) => topology.filter(|topology| self.is_newest(topology))?,
+            Err(error) => {
+                tracing::debug!(%error, "placement waits for the directory");
+                return None;
+            }
+        };
+        self.machines.learn(&topology);
+        // Every node hears of it, and one tells.
+        let news = self.allowed.hear(&topology.cluster.mark());
+        if let Some(news) = news.filter(|_| self.replicator.leads(GroupId::SYSTEM)) {
+            let subject = Subject::Group(GroupId::SYSTEM);
+            self.journal.note(EventKind::LevelRaised, subject, news);
+        }
+        let rows = topology.assignments();
+        let groups = by_group(&rows);
+        let levels = Levels::of(&topology);
+        let plans = groups
+            .iter()
+            // No request may reach a group that can still be discarded.
+            .filter(|(group, _)| !topology.seats.forming.contains(group))
+            .map(|(group, rows)| group_plan(rows, *group, levels.of_group(*group)));
+        self.replicator.set_placement(plans.collect(), topology.given_up());
+        for shelf in self.shelves.iter() {
+            shelf.set_drained(topology.is_drained(shelf.id));
+        }
+        tell.send_replace(Known {
+            rows: rows.into(),
+            groups: groups.into(),
+            levels: levels.into(),
+            seats: topology.seats.clone().into(),
+            gone: topology.gone.clone().into(),
+            as_of,
+        });
+        Some(topology)
+    }
+}

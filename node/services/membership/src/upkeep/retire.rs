@@ -1,0 +1,50 @@
+//! Asks the directory to retire replicas. It refuses if a group would lose its majority, unless an administrator accepts that.
+
+use directory::{ChangeError, Directory, Read, RetireReplicas, Unavailable};
+use mail_model::{GroupId, ReplicaId, ShelfId};
+use placement::Assignment;
+
+/// Why replicas were not retired.
+#[derive(Debug, thiserror::Error)]
+pub enum RetireError {
+    /// The directory cannot be read now.
+    #[error(transparent)]
+    Read(#[from] Unavailable),
+    /// It refused the change, or did not commit it in time.
+    #[error(transparent)]
+    Change(#[from] ChangeError),
+}
+
+/// Retires all replicas of a shelf, or none.
+pub async fn retire_shelf(directory: &Directory, shelf: ShelfId) -> Result<(), RetireError> {
+    retire_those(directory, false, |row| row.place.shelf == shelf).await
+}
+
+/// Retires all replicas of a group but the one from which an administrator lets it continue.
+pub async fn retire_all_but(directory: &Directory, group: GroupId, left: ReplicaId) -> Result<(), RetireError> {
+    retire_those(directory, true, |row| row.group == group && row.replica != left).await
+}
+
+async fn retire_those(
+    directory: &Directory,
+    accept_data_loss: bool,
+    is_meant: impl Fn(&Assignment) -> bool,
+) -> Result<(), RetireError> {
+    let topology = directory.topology(Read::Fresh).await?;
+    let mut rows = topology.map(|topology| topology.assignments()).unwrap_or_default();
+    rows.retain(|row| !row.retired && is_meant(row));
+    let command = RetireReplicas {
+        replicas: rows.iter().map(|row| row.replica).collect(),
+        accept_data_loss,
+    };
+    directory.change(command).await?;
+    Ok(())
+}
+
+pub(super) async fn retire(directory: &Directory, replica: ReplicaId) -> Result<(), ChangeError> {
+    let command = RetireReplicas {
+        replicas: vec![replica],
+        accept_data_loss: false,
+    };
+    directory.change(command).await.map(drop)
+}

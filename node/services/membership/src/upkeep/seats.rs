@@ -1,0 +1,84 @@
+//! Takes the steps that change seats and add groups. `docs/developer/seats.md` has the states.
+
+use std::collections::BTreeSet;
+use std::time::Duration;
+
+use directory::{ChangeSeats, Read, Subject, Topology};
+use mail_model::{GroupId, Level};
+use node_base::clock::now_ms;
+use node_base::events::EventKind;
+use placement::{Assignment, SeatPlanner, SeatStep, Situation};
+use replication::GroupClient;
+
+use super::Upkeep;
+
+impl Upkeep {
+    /// Takes the steps that are due. Returns the groups whose rows have changed by that.
+    pub(super) async fn plan_seats(
+        &self,
+        planner: &mut SeatPlanner,
+        situation: &Situation<'_>,
+        topology: &Topology,
+        now: Duration,
+    ) -> BTreeSet<GroupId> {
+        let mut changed = BTreeSet::new();
+        if self.replicator.level(GroupId::SYSTEM) < Level::GROWTH {
+            return changed;
+        }
+        let seats = &topology.seats;
+        for (group, step) in planner.plan(situation, seats, topology.cluster.next_group, now, now_ms()) {
+            if step == SeatStep::Open && topology.behind().contains(&group) {
+                continue;
+            }
+            let mut rows = situation.groups.get(&group).into_iter().flatten();
+            let dropped = rows.find(|row| step == SeatStep::Drop(row.replica) && topology.is_drained(row.place.shelf));
+            if !self.take_seat_step(group, step).await {
+                // The rows were old, or the directory takes nothing now.
+                break;
+            }
+            if let Some(row) = dropped {
+                self.note_emptied(row.place.shelf).await;
+            }
+            changed.insert(group);
+        }
+        changed
+    }
+
+    /// Enters a step into the directory and the journal. Returns whether it was taken.
+    pub(super) async fn take_seat_step(&self, group: GroupId, step: SeatStep) -> bool {
+        let is_forming = self.known.borrow().seats.forming.contains(&group);
+        let news = match &step {
+            SeatStep::Open => Some("is added, and takes new accounts".to_owned()),
+            SeatStep::Discard => Some("did not get its replicas: another group is added in its place".to_owned()),
+            _ if is_forming => None,
+            SeatStep::Add(place) => Some(format!("gets another replica on {}", self.names.place(place.shelf))),
+            SeatStep::End(_, voters) if voters.len() == 1 => Some("has one voter".to_owned()),
+            SeatStep::End(_, voters) => Some(format!("has {} voters", voters.len())),
+            _ => None,
+        };
+        let command = ChangeSeats {
+            group,
+            step: step.clone(),
+        };
+        if let Err(error) = self.directory.change(command).await {
+            tracing::info!(%group, ?step, %error, "a step for seats is not taken");
+            return false;
+        }
+        if let Some(news) = news {
+            self.journal.note(
+                EventKind::SeatsChanged,
+                Subject::Group(group),
+                format!("group {group} {news}"),
+            );
+        }
+        true
+    }
+
+    /// Whether these are the latest rows of a group. This node's replica of the directory may be far behind.
+    pub(super) async fn are_current(&self, rows: &[Assignment], group: GroupId) -> bool {
+        let Ok(Some(topology)) = self.directory.topology(Read::Fresh).await else {
+            return false;
+        };
+        topology.assignments().iter().filter(|row| row.group == group).eq(rows)
+    }
+}

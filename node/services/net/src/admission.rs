@@ -1,0 +1,305 @@
+//! Which connections get a place. A stranger is a client that has not logged in and is not trusted.
+//!
+//! | what is full | a further connection |
+//! |---|---|
+//! | the rate of a host, site or provider; the places of a host | is refused |
+//! | the places of a site or provider | displaces the oldest stranger of that network |
+//! | the places of the node | displaces the oldest stranger, and is refused if there is none |
+//! | the places of an account | cannot log in |
+//!
+//! Invariants
+//! - A connection counts until its ticket is dropped or it is displaced. Only strangers are displaced.
+//! - A refused connection costs its client nothing, and displaces nobody.
+//! - A log-in frees the place and the rate of the client's networks: many people can share one address.
+
+#[cfg(test)]
+mod tests;
+
+use std::collections::{BTreeSet, HashMap, VecDeque};
+use std::sync::{Arc, Mutex, MutexGuard, PoisonError};
+use std::time::Duration;
+
+use cluster_config::{ClusterConfig, Networks};
+use mail_model::AccountId;
+
+use crate::budget::{Client, Payer, Rate};
+use crate::connection::Peer;
+use crate::cut::{Cuttable, Cutter};
+use crate::limits::{
+    ACCOUNT_CONNECTIONS_MAX, ACCOUNT_CONNECTIONS_PER_CLIENT_MAX, ADMIN_CONNECTIONS_MAX,
+    ADMIN_CONNECTIONS_PER_CLIENT_MAX, VOUCHED_HOSTS_MAX,
+};
+
+/// What is allowed.
+#[derive(Clone, Debug)]
+pub struct AdmissionLimits {
+    pub total_max: usize,
+    pub client_max: usize,
+    /// Time after which a client may make one more connection.
+    pub client_every: Duration,
+    /// Whether the two limits of a client count connections that have logged in, too.
+    pub counts_logged_in: bool,
+    pub trusted: Networks,
+}
+
+impl AdmissionLimits {
+    /// For mail clients, as the cluster file says.
+    pub fn of(config: &ClusterConfig) -> Self {
+        let limits = &config.limits;
+        let count = |number: u32| usize::try_from(number).unwrap_or(usize::MAX);
+        Self {
+            total_max: count(limits.connections_max),
+            client_max: count(limits.connections_per_client_max),
+            client_every: Duration::from_secs(1) / limits.connections_per_client_per_second.max(1),
+            counts_logged_in: limits.is_per_client_written,
+            trusted: config.service.trusted_from.clone(),
+        }
+    }
+
+    /// For administrators.
+    pub fn admin() -> Self {
+        Self::total(ADMIN_CONNECTIONS_MAX).with_client_max(ADMIN_CONNECTIONS_PER_CLIENT_MAX)
+    }
+
+    pub fn with_client_max(self, client_max: usize) -> Self {
+        Self { client_max, ..self }
+    }
+
+    /// For a port where clients are not told apart.
+    pub fn total(total_max: usize) -> Self {
+        Self {
+            total_max,
+            client_max: total_max,
+            client_every: Duration::ZERO,
+            counts_logged_in: false,
+            trusted: Networks::default(),
+        }
+    }
+}
+
+/// Connections that are counted together.
+#[derive(Clone, Copy, PartialEq, Eq, Hash)]
+enum Set {
+    Of(Payer),
+    /// Those of an account from one host.
+    AccountAt(AccountId, Payer),
+}
+
+const STRANGERS: Set = Set::Of(Payer::Strangers);
+
+/// One connection.
+struct Place {
+    /// Who it was before any log-in. A balancer is trusted until it has named its client.
+    client: Client,
+    /// Whether its networks are still charged for it in the rate.
+    is_charged: bool,
+    sets: Vec<Set>,
+    cutter: Arc<Cutter>,
+}
+
+struct Counts {
+    /// By their numbers, which rise.
+    places: HashMap<u64, Place>,
+    next: u64,
+    /// Includes those of displaced connections whose sessions have not ended yet.
+    tickets: usize,
+    /// Has no empty sets.
+    members: HashMap<Set, BTreeSet<u64>>,
+    rate: Rate,
+    /// See [`Ticket::vouch`]. The latest host comes first.
+    vouched: VecDeque<Payer>,
+}
+
+struct Inner {
+    limits: AdmissionLimits,
+    counts: Mutex<Counts>,
+}
+
+impl Inner {
+    fn counts(&self) -> MutexGuard<'_, Counts> {
+        self.counts.lock().unwrap_or_else(PoisonError::into_inner)
+    }
+}
+
+/// See the module. Cheap to clone; clones count together.
+#[derive(Clone)]
+pub struct Admission {
+    inner: Arc<Inner>,
+}
+
+/// The right to one connection.
+pub struct Ticket {
+    inner: Arc<Inner>,
+    number: u64,
+    cutter: Arc<Cutter>,
+}
+
+impl Admission {
+    pub fn new(limits: AdmissionLimits) -> Self {
+        let at_once = u32::try_from(limits.client_max).unwrap_or(u32::MAX);
+        let counts = Mutex::new(Counts {
+            places: HashMap::new(),
+            next: 0,
+            tickets: 0,
+            members: HashMap::new(),
+            rate: Rate::new(at_once.into(), limits.client_every * at_once),
+            vouched: VecDeque::new(),
+        });
+        Self {
+            inner: Arc::new(Inner { limits, counts }),
+        }
+    }
+
+    /// Takes a connection in, or not.
+    pub fn admit(&self, peer: Peer) -> Option<Ticket> {
+        self.admit_unnamed().filter(|ticket| ticket.name(peer))
+    }
+
+    /// Takes a connection in whose client is not known yet, or not.
+    pub fn admit_unnamed(&self) -> Option<Ticket> {
+        let (mut counts, total_max) = (self.inner.counts(), self.inner.limits.total_max);
+        // The node has two file descriptors for each place.
+        if counts.places.len() - counts.len(STRANGERS) >= total_max || counts.tickets / 2 >= total_max {
+            return None;
+        }
+        let (number, cutter) = (counts.next, Arc::<Cutter>::default());
+        counts.next += 1;
+        counts.tickets += 1;
+        let place = Place {
+            client: Client::Trusted,
+            is_charged: false,
+            sets: Vec::new(),
+            cutter: cutter.clone(),
+        };
+        counts.places.insert(number, place);
+        let inner = self.inner.clone();
+        Some(Ticket { inner, number, cutter })
+    }
+}
+
+impl Ticket {
+    /// Counts the connection for its client, once. Returns whether that client may have one more.
+    pub fn name(&self, peer: Peer) -> bool {
+        let (mut counts, limits) = (self.inner.counts(), &self.inner.limits);
+        let client = Client::at(peer.ip(), &limits.trusted);
+        let mut sets = Vec::new();
+        if let Some(host) = client.payers().next() {
+            if counts.len(Set::Of(host)) >= limits.client_max || !counts.rate.wait(client).is_zero() {
+                return false;
+            }
+            sets.push(Set::Of(host));
+            if !counts.vouched.contains(&host) {
+                for network in client.payers().skip(1) {
+                    if counts.len(Set::Of(network)) >= limits.client_max * network.hosts() as usize {
+                        counts.displace_oldest(Set::Of(network));
+                    }
+                    sets.push(Set::Of(network));
+                }
+                sets.push(STRANGERS);
+            }
+        }
+        if counts.places.len() > limits.total_max && !counts.displace_oldest(STRANGERS) {
+            return false;
+        }
+        counts.rate.charge(client, 1);
+        if let Some(place) = counts.places.get_mut(&self.number) {
+            (place.client, place.is_charged) = (client, true);
+        }
+        counts.move_to(self.number, sets);
+        true
+    }
+
+    /// The client has proved the password of `account`. Returns whether the account may have one more connection.
+    pub fn log_in(&self, account: AccountId) -> bool {
+        let (mut counts, counts_host) = (self.inner.counts(), self.inner.limits.counts_logged_in);
+        let Some(place) = counts.places.get_mut(&self.number) else {
+            return false;
+        };
+        let client = place.client;
+        let Some(host) = client.payers().next() else {
+            return true;
+        };
+        // Also before a refusal: a program that tries again and again must not use up the rate of its neighbours.
+        if std::mem::take(&mut place.is_charged) {
+            counts.rate.refund(client.payers().skip(usize::from(counts_host)));
+        }
+        let (here, anywhere) = (Set::AccountAt(account, host), Set::Of(Payer::Account(account)));
+        // An operator who allows one client more may have done so for one account.
+        let is_full = |set, most: usize| counts.len(set) >= most.max(self.inner.limits.client_max);
+        if is_full(here, ACCOUNT_CONNECTIONS_PER_CLIENT_MAX) || is_full(anywhere, ACCOUNT_CONNECTIONS_MAX) {
+            return false;
+        }
+        let mut sets = vec![here, anywhere];
+        sets.extend(counts_host.then_some(Set::Of(host)));
+        counts.move_to(self.number, sets);
+        true
+    }
+
+    /// The client is known without an account, by its certificate for example. Its connection is never displaced, and
+    /// neither are later ones of its host. The limits of one host still apply.
+    pub fn vouch(&self) {
+        let mut counts = self.inner.counts();
+        let place = counts.places.get(&self.number);
+        let Some(host) = place.and_then(|place| place.client.payers().next()) else {
+            return;
+        };
+        counts.move_to(self.number, vec![Set::Of(host)]);
+        counts.vouched.retain(|known| *known != host);
+        counts.vouched.push_front(host);
+        counts.vouched.truncate(VOUCHED_HOSTS_MAX);
+    }
+
+    /// Makes the stream of the connection fail when it is displaced.
+    pub fn guard<S>(&self, stream: S) -> Cuttable<S> {
+        let cutter = self.cutter.clone();
+        Cuttable { stream, cutter }
+    }
+}
+
+impl Drop for Ticket {
+    fn drop(&mut self) {
+        let mut counts = self.inner.counts();
+        counts.tickets -= 1;
+        counts.remove(self.number);
+    }
+}
+
+impl Counts {
+    fn len(&self, set: Set) -> usize {
+        self.members.get(&set).map_or(0, BTreeSet::len)
+    }
+
+    /// Makes a connection a member of these sets and no others.
+    fn move_to(&mut self, number: u64, sets: Vec<Set>) {
+        let Some(place) = self.places.get_mut(&number) else {
+            return;
+        };
+        for set in std::mem::replace(&mut place.sets, sets) {
+            if let Some(members) = self.members.get_mut(&set) {
+                members.remove(&number);
+                if members.is_empty() {
+                    self.members.remove(&set);
+                }
+            }
+        }
+        for set in &place.sets {
+            self.members.entry(*set).or_default().insert(number);
+        }
+    }
+
+    fn remove(&mut self, number: u64) -> Option<Place> {
+        self.move_to(number, Vec::new());
+        self.places.remove(&number)
+    }
+
+    /// Returns whether the set had a member.
+    fn displace_oldest(&mut self, set: Set) -> bool {
+        let oldest = self.members.get(&set).and_then(BTreeSet::first).copied();
+        let Some(place) = oldest.and_then(|number| self.remove(number)) else {
+            return false;
+        };
+        place.cutter.cut();
+        metrics::counter!("holdfast_connections_displaced_total").increment(1);
+        true
+    }
+}

@@ -1,0 +1,202 @@
+//! Who gets a place, and who loses one.
+
+use crate::admission::*;
+
+fn from(address: &str) -> Peer {
+    Peer::Ip(address.parse().unwrap())
+}
+
+fn admission(total_max: usize, client_max: usize) -> Admission {
+    Admission::new(AdmissionLimits {
+        client_max,
+        ..AdmissionLimits::total(total_max)
+    })
+}
+
+#[tokio::test]
+async fn one_client_cannot_take_the_places_of_all() {
+    let admission = admission(4, 2);
+    let first = admission.admit(from("192.0.2.1")).unwrap();
+    let _second = admission.admit(from("::ffff:192.0.2.1")).unwrap();
+    assert!(admission.admit(from("192.0.2.1")).is_none());
+    let _other = admission.admit(from("192.0.2.2")).unwrap();
+    drop(first);
+    assert!(admission.admit(from("192.0.2.1")).is_some());
+}
+
+#[tokio::test]
+async fn the_addresses_of_one_ipv6_host_count_together() {
+    let admission = admission(4, 1);
+    let _first = admission.admit(from("2001:db8::1")).unwrap();
+    assert!(admission.admit(from("2001:db8::2")).is_none());
+    assert!(admission.admit(from("2001:db8:0:1::1")).is_some());
+}
+
+#[tokio::test]
+async fn who_comes_by_way_of_a_balancer_counts_as_itself() {
+    let admission = admission(4, 1);
+    let first = admission.admit_unnamed().unwrap();
+    let second = admission.admit_unnamed().unwrap();
+    assert!(first.name(from("192.0.2.1")));
+    assert!(!second.name(from("192.0.2.1")), "it has one");
+    drop(second);
+    let third = admission.admit_unnamed().unwrap();
+    assert!(third.name(from("192.0.2.2")));
+    drop((first, third));
+    assert!(admission.inner.counts().members.is_empty());
+    let _all: Vec<_> = (0..4).map(|_| admission.admit_unnamed().unwrap()).collect();
+    assert!(admission.admit_unnamed().is_none(), "unnamed ones count in the total");
+}
+
+#[tokio::test]
+async fn the_machine_itself_counts_in_the_total_alone() {
+    let admission = admission(3, 1);
+    let _first = admission.admit(from("127.0.0.1")).unwrap();
+    let _second = admission.admit(from("::1")).unwrap();
+    let third = admission.admit(Peer::Local).unwrap();
+    assert!(admission.admit(Peer::Local).is_none());
+    drop(third);
+    let _other = admission.admit(from("127.0.0.2")).unwrap();
+    assert!(admission.admit(from("127.0.0.2")).is_none());
+}
+
+#[tokio::test(start_paused = true)]
+async fn a_client_that_connects_again_and_again_is_held_to_its_rate_and_nobody_else_is() {
+    let limits = AdmissionLimits {
+        client_max: 10,
+        client_every: Duration::from_millis(100),
+        ..AdmissionLimits::total(1_000)
+    };
+    let admission = Admission::new(limits);
+    let admitted = |from_address: &str, times: usize| {
+        let tries = (0..times).filter(|_| admission.admit(from(from_address)).is_some());
+        tries.count()
+    };
+    assert_eq!(admitted("192.0.2.1", 100), 10);
+    assert_eq!(admitted("192.0.2.2", 5), 5);
+    tokio::time::sleep(Duration::from_millis(350)).await;
+    assert_eq!(
+        admitted("192.0.2.1", 100),
+        3,
+        "what was refused meanwhile costs nothing"
+    );
+    tokio::time::sleep(Duration::from_mins(1)).await;
+    assert_eq!(
+        admitted("192.0.2.1", 100),
+        10,
+        "and no more than before however long it waits"
+    );
+}
+
+/// With a cluster file that has these lines below `[service]`.
+fn configured(lines: &str) -> Admission {
+    let text = format!(
+        "[cluster]\nname = 'c'\n[service]\nnames = ['mail.example.org']\n{lines}\n\
+         [[node]]\nname = 'n'\nhost = 'n.example.org'\nstate_dir = 'n'\nshelf = [{{ name = 'a', path = 'a' }}]\n"
+    );
+    let dir = tempfile::tempdir().unwrap();
+    let path = dir.path().join("cluster.toml");
+    std::fs::write(&path, text).unwrap();
+    Admission::new(AdmissionLimits::of(&ClusterConfig::load(&path).unwrap()))
+}
+
+fn numbered(provider: u16, site: u16, host: u16) -> Peer {
+    Peer::Ip([0x3fff, provider, site, host, 0, 0, 0, 1].into())
+}
+
+fn logged_in(admission: &Admission, peer: Peer, account: u16) -> Option<Ticket> {
+    admission
+        .admit(peer)
+        .filter(|ticket| ticket.log_in(AccountId(account.into())))
+}
+
+/// How many of 3,000 connections are open in the end.
+fn open(connect: impl Fn(u16) -> Option<Ticket>) -> usize {
+    let tickets: Vec<_> = (0..3_000).filter_map(connect).collect();
+    tickets.iter().filter(|ticket| !ticket.cutter.is_cut()).count()
+}
+
+#[test]
+fn a_full_site_or_provider_loses_its_own_oldest_stranger() {
+    let admission = admission(10_000, 10);
+    let elsewhere = admission.admit(numbered(1, 0, 0)).unwrap();
+    let neighbour = logged_in(&admission, numbered(0, 0, 0), 1).unwrap();
+    assert_eq!(open(|host| Some(admission.admit(numbered(0, 0, host)).unwrap())), 40);
+    assert_eq!(open(|site| Some(admission.admit(numbered(0, site, 0)).unwrap())), 160);
+    assert!(!elsewhere.cutter.is_cut() && !neighbour.cutter.is_cut());
+    drop((elsewhere, neighbour));
+    let counts = admission.inner.counts();
+    assert!(counts.members.is_empty() && counts.places.is_empty() && counts.tickets == 0);
+}
+
+#[test]
+fn a_full_node_drops_the_oldest_stranger_and_nobody_who_has_logged_in() {
+    let admission = admission(3, 1);
+    let user = logged_in(&admission, numbered(0, 0, 0), 1).unwrap();
+    let [old, young] = [1, 2].map(|provider| admission.admit(numbered(provider, 0, 0)).unwrap());
+    assert!(admission.admit(numbered(2, 0, 0)).is_none());
+    assert!(!old.cutter.is_cut(), "a refused connection displaces nobody");
+    let _new = logged_in(&admission, numbered(3, 0, 0), 2).unwrap();
+    assert_eq!(
+        [&user, &old, &young].map(|one| one.cutter.is_cut()),
+        [false, true, false]
+    );
+    assert!(!old.log_in(AccountId(3)) && young.log_in(AccountId(3)));
+    assert!(admission.admit(numbered(4, 0, 0)).is_none());
+}
+
+#[test]
+fn displaced_sessions_that_are_slow_to_end_are_bounded_too() {
+    let admission = admission(10, 1);
+    let tickets: Vec<_> = (0..100)
+        .filter_map(|provider| admission.admit(numbered(provider, 0, 0)))
+        .collect();
+    assert_eq!(tickets.len(), 20);
+}
+
+#[tokio::test(start_paused = true)]
+async fn a_conference_hall_and_a_webmail_server_need_no_setting() {
+    let admission = configured("");
+    assert_eq!(
+        open(|number| logged_in(&admission, from("192.0.2.1"), number / 3)),
+        3_000
+    );
+    // Webmail logs in for each click.
+    assert!((0..3_000).all(|number| logged_in(&admission, from("192.0.2.2"), number % 5).is_some()));
+    assert_eq!(open(|_| admission.admit(from("192.0.2.3"))), 256);
+}
+
+#[tokio::test(start_paused = true)]
+async fn a_limit_that_the_operator_wrote_counts_all_connections_except_those_of_trusted_hosts() {
+    let admission = configured("trusted_from = ['192.0.2.9']\n[limits]\nconnections_per_client_max = 20");
+    assert_eq!(open(|number| logged_in(&admission, from("192.0.2.1"), number)), 20);
+    assert_eq!(open(|host| logged_in(&admission, numbered(0, 0, host), host)), 3_000);
+    assert_eq!(open(|_| logged_in(&admission, from("192.0.2.9"), 1)), 3_000);
+}
+
+#[tokio::test(start_paused = true)]
+async fn an_account_has_so_many_connections_from_one_address_and_in_all() {
+    let admission = configured("");
+    assert_eq!(open(|_| logged_in(&admission, from("192.0.2.1"), 1)), 256);
+    assert!(logged_in(&admission, from("192.0.2.1"), 2).is_some());
+    assert_eq!(
+        open(|provider| logged_in(&admission, numbered(provider, 0, 0), 1)),
+        2_048
+    );
+    let raised = configured("[limits]\nconnections_per_client_max = 2500");
+    assert_eq!(open(|_| logged_in(&raised, from("192.0.2.1"), 1)), 2_500);
+}
+
+#[test]
+fn strangers_do_not_displace_the_handshake_of_a_known_administrator() {
+    let admission = Admission::new(AdmissionLimits::admin());
+    admission.admit(from("192.0.2.1")).unwrap().vouch();
+    let waiting = ["192.0.2.1", "127.0.0.1", "192.0.2.2"].map(|peer| admission.admit(from(peer)).unwrap());
+    let crowd = (0..1_100).map(|provider| admission.admit(numbered(provider, 0, 0)).unwrap());
+    let _crowd: Vec<_> = crowd.collect();
+    assert_eq!(waiting.each_ref().map(|one| one.cutter.is_cut()), [false, false, true]);
+    assert!(
+        admission.admit(from("192.0.2.3")).is_some(),
+        "a new administrator gets a place"
+    );
+}

@@ -1,0 +1,79 @@
+//! Who is charged for what a client uses.
+
+use std::net::{IpAddr, Ipv4Addr, Ipv6Addr};
+
+use cluster_config::Networks;
+use mail_model::AccountId;
+
+use super::limits::{HOSTS_PER_PROVIDER, HOSTS_PER_SITE};
+use crate::client_network::{ClientNetwork, NetworkSize};
+
+/// A client as limits see it.
+#[derive(Clone, Copy, Debug, PartialEq, Eq)]
+pub enum Client {
+    /// It has not logged in. Its networks are charged.
+    Stranger(IpAddr),
+    /// It has logged in. Its account is charged, and its neighbours are not.
+    Account(AccountId),
+    /// The machine itself, or a host that the operator named. Only the limits of the node apply.
+    Trusted,
+}
+
+/// The owner of a share or an allowance.
+#[derive(Clone, Copy, Debug, PartialEq, Eq, Hash)]
+pub enum Payer {
+    Network(ClientNetwork),
+    Account(AccountId),
+    Strangers,
+    Node,
+}
+
+impl Client {
+    /// A client that has not logged in. Of the loopback addresses only the two usual ones are trusted.
+    pub fn at(address: IpAddr, trusted: &Networks) -> Self {
+        let address = address.to_canonical();
+        if address == Ipv4Addr::LOCALHOST || address == Ipv6Addr::LOCALHOST || trusted.contains(address) {
+            Self::Trusted
+        } else {
+            Self::Stranger(address)
+        }
+    }
+
+    /// Its account, or its networks from the smallest on. A loopback address belongs to no site and no provider.
+    pub(crate) fn payers(self) -> impl Iterator<Item = Payer> {
+        let payers = match self {
+            Self::Stranger(address) => ClientNetwork::all_of(address).map(|network| {
+                (network.size() == NetworkSize::Host || !address.is_loopback()).then_some(Payer::Network(network))
+            }),
+            Self::Account(account) => [Some(Payer::Account(account)), None, None],
+            Self::Trusted => [None; 3],
+        };
+        payers.into_iter().flatten()
+    }
+
+    /// The same, and then the totals that it counts in.
+    pub(crate) fn payers_and_totals(self) -> impl Iterator<Item = Payer> {
+        let strangers = matches!(self, Self::Stranger(_)).then_some(Payer::Strangers);
+        self.payers().chain(strangers).chain([Payer::Node])
+    }
+}
+
+impl Payer {
+    /// It has the connections and rates of so many hosts.
+    pub fn hosts(self) -> u32 {
+        let Self::Network(network) = self else { return 1 };
+        match network.size() {
+            NetworkSize::Host => 1,
+            NetworkSize::Site => HOSTS_PER_SITE,
+            NetworkSize::Provider => HOSTS_PER_PROVIDER,
+        }
+    }
+}
+
+#[cfg(test)]
+impl Client {
+    /// A stranger in IPv6, by the numbers of its three networks.
+    pub(super) fn numbered(provider: u16, site: u16, host: u16) -> Self {
+        Self::Stranger([0x3fff, provider, site, host, 0, 0, 0, 1].into())
+    }
+}

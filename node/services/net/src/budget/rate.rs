@@ -1,0 +1,105 @@
+//! An allowance for each network or account that fills up again at a steady rate (a token bucket).
+//!
+//! Invariant: payers with a full allowance are forgotten, so the table grows only with what the node did lately.
+
+use std::collections::HashMap;
+use std::time::Duration;
+
+// Stops with the clock of a test.
+use tokio::time::Instant;
+
+use super::{Client, Payer};
+use crate::limits::CLIENTS_SWEPT_AT;
+
+/// See the module.
+pub struct Rate {
+    /// The full allowance of one host or account.
+    at_once: u64,
+    refilled_after: Duration,
+    /// When each allowance is full again.
+    full_at: HashMap<Payer, Instant>,
+    swept_at: usize,
+}
+
+impl Rate {
+    pub fn new(at_once: u64, refilled_after: Duration) -> Self {
+        Self {
+            at_once: at_once.max(1),
+            refilled_after,
+            full_at: HashMap::new(),
+            swept_at: 0,
+        }
+    }
+
+    /// Time until all payers of the client can afford one more. Zero if they can now.
+    pub fn wait(&self, client: Client) -> Duration {
+        let waits = client.payers().filter_map(|payer| {
+            let full_at = *self.full_at.get(&payer)? + self.cost(payer, 1);
+            Some(full_at.saturating_duration_since(Instant::now() + self.refilled_after))
+        });
+        waits.max().unwrap_or_default()
+    }
+
+    /// Charges all payers of the client, also beyond their allowance.
+    pub fn charge(&mut self, client: Client, amount: u64) {
+        for payer in client.payers() {
+            let (now, cost) = (Instant::now(), self.cost(payer, amount));
+            self.sweep(now);
+            let full_at = self.full_at.entry(payer).or_insert(now);
+            *full_at = now.max(*full_at) + cost;
+        }
+    }
+
+    /// Takes a charge of one back.
+    pub(crate) fn refund(&mut self, payers: impl Iterator<Item = Payer>) {
+        for payer in payers {
+            let cost = self.cost(payer, 1);
+            if let Some(full_at) = self.full_at.get_mut(&payer) {
+                *full_at = full_at.checked_sub(cost).unwrap_or(*full_at);
+            }
+        }
+    }
+
+    /// Time in which the payer earns `amount`.
+    fn cost(&self, payer: Payer, amount: u64) -> Duration {
+        let allowance = u128::from(self.at_once) * u128::from(payer.hosts());
+        let nanos = self.refilled_after.as_nanos() * u128::from(amount) / allowance;
+        Duration::from_nanos(u64::try_from(nanos).unwrap_or(u64::MAX))
+    }
+
+    /// Runs only when the table has doubled, so that it costs little for each charge.
+    fn sweep(&mut self, now: Instant) {
+        if self.full_at.len() >= self.swept_at.max(CLIENTS_SWEPT_AT) {
+            self.full_at.retain(|_, full_at| *full_at > now);
+            self.swept_at = 2 * self.full_at.len();
+        }
+    }
+}
+
+#[cfg(test)]
+mod tests {
+    use super::*;
+
+    #[tokio::test(start_paused = true)]
+    async fn more_addresses_give_no_more_than_the_allowance_of_their_network() {
+        let mut rate = Rate::new(10, Duration::from_secs(1));
+        let mut granted = |client: fn(u16) -> Client| {
+            let grant = |client| rate.wait(client).is_zero().then(|| rate.charge(client, 1));
+            (0..1_000).map(client).filter_map(grant).count()
+        };
+        assert_eq!(granted(|_| Client::numbered(1, 0, 0)), 10);
+        assert_eq!(granted(|host| Client::numbered(2, 0, host)), 40);
+        assert_eq!(granted(|site| Client::numbered(3, site, 0)), 160);
+        assert_eq!(granted(|_| Client::Trusted), 1_000);
+    }
+
+    #[tokio::test(start_paused = true)]
+    async fn clients_that_came_once_are_forgotten() {
+        let mut rate = Rate::new(10, Duration::from_secs(1));
+        for provider in 0..4_000 {
+            rate.charge(Client::numbered(provider, 0, 0), 1);
+            tokio::time::advance(Duration::from_millis(1)).await;
+        }
+        assert!(rate.full_at.len() <= CLIENTS_SWEPT_AT);
+    }
+}

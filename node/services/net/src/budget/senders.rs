@@ -1,0 +1,104 @@
+//! How much mail one network or account may send over time, and how fast it may try addresses that do not exist.
+
+use std::sync::{Mutex, MutexGuard, PoisonError};
+use std::time::Duration;
+
+use super::limits::{
+    REFUSED_AT_ONCE, REFUSED_PAUSE_MAX, REFUSED_REFILLED_AFTER, SENT_BYTES_MAX, SENT_MESSAGES_MAX, SENT_REFILLED_AFTER,
+};
+use super::{Client, Rate, Reached};
+
+/// See the module.
+pub struct Senders(Mutex<Rates>);
+
+struct Rates {
+    messages: Rate,
+    bytes: Rate,
+    refused: Rate,
+}
+
+impl Default for Senders {
+    fn default() -> Self {
+        Self(Mutex::new(Rates {
+            messages: Rate::new(SENT_MESSAGES_MAX, SENT_REFILLED_AFTER),
+            bytes: Rate::new(SENT_BYTES_MAX, SENT_REFILLED_AFTER),
+            refused: Rate::new(REFUSED_AT_ONCE, REFUSED_REFILLED_AFTER),
+        }))
+    }
+}
+
+impl Senders {
+    /// Counts a message that begins, or refuses it. A refusal costs the client nothing.
+    pub fn begin_message(&self, client: Client) -> Result<(), Reached> {
+        let mut rates = self.rates();
+        if !rates.messages.wait(client).is_zero() {
+            return Err(Reached::Messages);
+        }
+        if !rates.bytes.wait(client).is_zero() {
+            return Err(Reached::MessageBytes);
+        }
+        rates.messages.charge(client, 1);
+        Ok(())
+    }
+
+    /// Counts bytes of a message. A message that has begun may overdraw the allowance.
+    pub fn count_bytes(&self, client: Client, bytes: u64) {
+        self.rates().bytes.charge(client, bytes);
+    }
+
+    /// Counts a refused recipient, and returns the pause of its session. The pauses of a network add up, so more
+    /// connections make it no faster.
+    pub fn count_refused(&self, client: Client) -> Duration {
+        let mut rates = self.rates();
+        let pause = rates.refused.wait(client);
+        if pause < REFUSED_PAUSE_MAX {
+            rates.refused.charge(client, 1);
+        }
+        pause.min(REFUSED_PAUSE_MAX)
+    }
+
+    fn rates(&self) -> MutexGuard<'_, Rates> {
+        self.0.lock().unwrap_or_else(PoisonError::into_inner)
+    }
+}
+
+#[cfg(test)]
+mod tests {
+    use mail_model::AccountId;
+    use tokio::time::advance;
+
+    use super::*;
+
+    #[tokio::test(start_paused = true)]
+    async fn an_import_passes_at_once_and_a_flood_has_to_wait() {
+        let (senders, client) = (Senders::default(), Client::Account(AccountId(1)));
+        senders.count_bytes(client, 200_000 * (100 << 10));
+        let sent = (0..300_000).take_while(|_| senders.begin_message(client).is_ok());
+        assert_eq!(sent.count(), 250_000);
+        assert_eq!(senders.begin_message(client), Err(Reached::Messages));
+        assert_eq!(senders.begin_message(Client::Account(AccountId(2))), Ok(()));
+        advance(Duration::from_secs(1)).await;
+        assert_eq!(senders.begin_message(client), Ok(()));
+    }
+
+    #[tokio::test(start_paused = true)]
+    async fn a_relay_that_nobody_named_brings_two_gigabytes_an_hour_for_a_week() {
+        let (senders, relay) = (Senders::default(), Client::numbered(0, 0, 0));
+        for _ in 0..7 * 24 * 6 {
+            assert_eq!(senders.begin_message(relay), Ok(()));
+            senders.count_bytes(relay, (2 << 30) / 6);
+            assert!((0..20).all(|_| senders.count_refused(relay).is_zero()));
+            advance(Duration::from_mins(10)).await;
+        }
+    }
+
+    #[tokio::test(start_paused = true)]
+    async fn refused_recipients_of_all_connections_share_one_pace_that_is_soon_forgotten() {
+        let (senders, client) = (Senders::default(), Client::numbered(0, 0, 0));
+        let pauses: Vec<_> = (0..5_000).map(|_| senders.count_refused(client).as_millis()).collect();
+        assert_eq!([99, 100, 199, 4_999].map(|at| pauses[at]), [0, 100, 10_000, 30_000]);
+        assert!(senders.count_refused(Client::numbered(0, 1, 0)).is_zero());
+        advance(REFUSED_PAUSE_MAX).await;
+        assert!(senders.count_refused(client).is_zero());
+    }
+}

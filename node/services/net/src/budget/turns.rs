@@ -1,0 +1,73 @@
+//! Turns for heavy commands: a few at a time for each account and for the node, in the order of their arrival.
+//!
+//! Invariant: a command waits for its account first. So one account has only a few places in the node's queue.
+
+use std::collections::HashMap;
+use std::sync::{Arc, Mutex, PoisonError, Weak};
+
+use mail_model::AccountId;
+use tokio::sync::{OwnedSemaphorePermit, Semaphore};
+
+use super::limits::{HEAVY_PER_ACCOUNT, HEAVY_PER_NODE};
+
+/// See the module.
+pub struct Turns {
+    node: Arc<Semaphore>,
+    accounts: Mutex<HashMap<AccountId, Weak<Semaphore>>>,
+}
+
+/// The right to run one heavy command, until it is dropped.
+pub struct Turn {
+    _permits: [OwnedSemaphorePermit; 2],
+}
+
+impl Default for Turns {
+    fn default() -> Self {
+        Self {
+            node: Arc::new(Semaphore::new(HEAVY_PER_NODE)),
+            accounts: Mutex::default(),
+        }
+    }
+}
+
+impl Turns {
+    /// Waits for a turn. Cancelling it loses only the place in the queue.
+    pub async fn take(&self, account: AccountId) -> Turn {
+        let own = self.of(account).acquire_owned().await;
+        let common = self.node.clone().acquire_owned().await;
+        Turn {
+            _permits: [own, common].map(|permit| permit.expect("nobody closes the semaphores")),
+        }
+    }
+
+    fn of(&self, account: AccountId) -> Arc<Semaphore> {
+        let mut accounts = self.accounts.lock().unwrap_or_else(PoisonError::into_inner);
+        if let Some(turns) = accounts.get(&account).and_then(Weak::upgrade) {
+            return turns;
+        }
+        accounts.retain(|_, turns| turns.strong_count() > 0);
+        let turns = Arc::new(Semaphore::new(HEAVY_PER_ACCOUNT));
+        accounts.insert(account, Arc::downgrade(&turns));
+        turns
+    }
+}
+
+#[cfg(test)]
+mod tests {
+    use futures::FutureExt;
+
+    use super::*;
+
+    #[test]
+    fn the_waiting_commands_of_one_account_take_no_turns_from_others() {
+        let turns = Turns::default();
+        let mut greedy: Vec<_> = (0..100).map(|_| turns.take(AccountId(1)).boxed()).collect();
+        let running: Vec<_> = greedy.iter_mut().filter_map(FutureExt::now_or_never).collect();
+        assert_eq!(running.len(), HEAVY_PER_ACCOUNT);
+        let others = (2..100).filter_map(|account| turns.take(AccountId(account)).now_or_never());
+        let others: Vec<_> = others.collect();
+        assert_eq!(others.len(), HEAVY_PER_NODE - HEAVY_PER_ACCOUNT);
+        drop(running);
+        assert!(greedy.remove(HEAVY_PER_ACCOUNT).now_or_never().is_some());
+    }
+}

@@ -1,0 +1,336 @@
+//! Memory, disk and time of unfinished messages.
+//!
+//! Invariants
+//! - A message is charged for what it holds, not for what its client announces. Dropping the [`Upload`] ends the charge.
+//! - A message may grow while the other messages of each of its payers stay below that payer's share. So a share is
+//!   exceeded by one message at most, and no message is too large to ever pass.
+
+use std::collections::HashMap;
+use std::sync::{Arc, Mutex, MutexGuard, PoisonError};
+use std::time::Duration;
+
+use mailstore::front::Footprint;
+// Stops with the clock of a test.
+use tokio::time::Instant;
+
+use super::limits::{
+    CROWDED_DIVISOR, CROWDED_PERCENT, HOST_PERCENT, PROVIDER_PERCENT, ROOM_PER_UPLOAD_BYTE, SITE_PERCENT,
+    STRANGERS_PERCENT, UPLOAD_BUFFER_BYTES, UPLOAD_BYTES_PER_SECOND_MIN, UPLOAD_DISK_BYTES_MAX, UPLOAD_DISK_BYTES_MIN,
+    UPLOAD_LAG_MAX, UPLOAD_MEMORY_BYTES,
+};
+use super::{Client, Payer, Reached};
+use crate::client_network::NetworkSize;
+
+/// The unfinished messages of a node. Clones count together.
+#[derive(Clone)]
+pub struct Uploads(Arc<Mutex<Pools>>);
+
+struct Pools {
+    memory: Pool,
+    disk: Pool,
+}
+
+/// One budget.
+struct Pool {
+    bytes_max: u64,
+    /// Has no zeros.
+    held: HashMap<Payer, u64>,
+}
+
+/// The charge and the deadline of one unfinished message, or of all messages of a MULTIAPPEND.
+pub struct Upload {
+    uploads: Uploads,
+    client: Client,
+    /// What the message that arrives is charged.
+    current: Footprint,
+    /// What the messages before it are charged.
+    earlier: Footprint,
+    /// When it is too far behind the least rate.
+    too_slow_at: Instant,
+    ends_at: Instant,
+}
+
+impl Default for Uploads {
+    fn default() -> Self {
+        let [memory, disk] = [UPLOAD_MEMORY_BYTES, UPLOAD_DISK_BYTES_MAX].map(|bytes_max| Pool {
+            bytes_max,
+            held: HashMap::new(),
+        });
+        Self(Arc::new(Mutex::new(Pools { memory, disk })))
+    }
+}
+
+impl Uploads {
+    /// Begins a message that has to be whole `within` this time, or refuses it.
+    pub fn begin(&self, client: Client, within: Duration) -> Result<Upload, Reached> {
+        let now = Instant::now();
+        let mut upload = Upload {
+            uploads: self.clone(),
+            client,
+            current: Footprint::default(),
+            earlier: Footprint::default(),
+            too_slow_at: now + UPLOAD_LAG_MAX,
+            ends_at: now + within,
+        };
+        upload.hold(Footprint::default())?;
+        Ok(upload)
+    }
+
+    /// Sets the disk budget from the bytes that the node's shelves can take before they count as full.
+    pub fn set_room(&self, room_bytes: u64) {
+        let bytes = room_bytes / ROOM_PER_UPLOAD_BYTE;
+        self.pools().disk.bytes_max = bytes.clamp(UPLOAD_DISK_BYTES_MIN, UPLOAD_DISK_BYTES_MAX);
+    }
+
+    /// What all messages are charged.
+    pub fn held(&self) -> Footprint {
+        let pools = self.pools();
+        Footprint {
+            memory_bytes: pools.memory.held_by(Payer::Node),
+            disk_bytes: pools.disk.held_by(Payer::Node),
+        }
+    }
+
+    fn pools(&self) -> MutexGuard<'_, Pools> {
+        self.0.lock().unwrap_or_else(PoisonError::into_inner)
+    }
+}
+
+impl Upload {
+    /// So many more bytes have arrived. They earn the message time.
+    pub fn count_arrived(&mut self, bytes: usize) {
+        let earned = Duration::from_secs(bytes as u64) / UPLOAD_BYTES_PER_SECOND_MIN;
+        self.too_slow_at = (self.too_slow_at + earned).min(Instant::now() + UPLOAD_LAG_MAX);
+    }
+
+    /// Charges what the message holds now. After a refusal the caller gives the message up.
+    pub fn hold(&mut self, footprint: Footprint) -> Result<(), Reached> {
+        let mut pools = self.uploads.pools();
+        let memory_bytes = footprint.memory_bytes + UPLOAD_BUFFER_BYTES;
+        if !pools
+            .memory
+            .grow(self.client, &mut self.current.memory_bytes, memory_bytes)
+        {
+            return Err(Reached::UploadMemory);
+        }
+        if !pools
+            .disk
+            .grow(self.client, &mut self.current.disk_bytes, footprint.disk_bytes)
+        {
+            return Err(Reached::UploadDisk);
+        }
+        Ok(())
+    }
+
+    /// The message is whole and waits for another one. It stays charged with `kept`.
+    pub fn next_message(&mut self, kept: Footprint) -> Result<(), Reached> {
+        self.hold(kept)?;
+        let current = std::mem::take(&mut self.current);
+        let freed = current.memory_bytes - kept.memory_bytes;
+        self.uploads.pools().memory.release(self.client, freed);
+        self.earlier.memory_bytes += kept.memory_bytes;
+        self.earlier.disk_bytes += current.disk_bytes;
+        Ok(())
+    }
+
+    /// The message that arrives is given up. The messages before it stay charged.
+    pub fn release_message(&mut self) {
+        let charged = std::mem::take(&mut self.current);
+        self.uploads.pools().release(self.client, charged);
+    }
+
+    /// Shortens the time for the whole.
+    pub fn end_within(&mut self, within: Duration) {
+        self.ends_at = self.ends_at.min(Instant::now() + within);
+    }
+
+    /// When the session ends, unless more of the message arrives.
+    pub fn deadline(&self) -> Instant {
+        self.too_slow_at.min(self.ends_at)
+    }
+}
+
+impl Drop for Upload {
+    fn drop(&mut self) {
+        let mut pools = self.uploads.pools();
+        pools.release(self.client, self.current);
+        pools.release(self.client, self.earlier);
+    }
+}
+
+impl Pools {
+    fn release(&mut self, client: Client, charged: Footprint) {
+        self.memory.release(client, charged.memory_bytes);
+        self.disk.release(client, charged.disk_bytes);
+    }
+}
+
+impl Pool {
+    fn held_by(&self, payer: Payer) -> u64 {
+        self.held.get(&payer).copied().unwrap_or(0)
+    }
+
+    fn percent(&self, percent: u64) -> u64 {
+        self.bytes_max * percent / 100
+    }
+
+    fn share(&self, payer: Payer, is_crowded: bool) -> u64 {
+        let percent = match payer {
+            Payer::Node => return self.bytes_max,
+            Payer::Strangers => return self.percent(STRANGERS_PERCENT),
+            Payer::Account(_) => HOST_PERCENT,
+            Payer::Network(network) => match network.size() {
+                NetworkSize::Host => HOST_PERCENT,
+                NetworkSize::Site => SITE_PERCENT,
+                NetworkSize::Provider => PROVIDER_PERCENT,
+            },
+        };
+        self.percent(percent) / if is_crowded { CROWDED_DIVISOR } else { 1 }
+    }
+
+    /// Raises the charge of one message to `wanted`. Returns whether there was room.
+    fn grow(&mut self, client: Client, charged: &mut u64, wanted: u64) -> bool {
+        if wanted <= *charged {
+            return true;
+        }
+        let others = |payer| self.held_by(payer) - *charged;
+        let is_crowded = others(Payer::Node) >= self.percent(CROWDED_PERCENT);
+        let is_full = |payer| others(payer) >= self.share(payer, is_crowded);
+        if client.payers_and_totals().any(is_full) {
+            return false;
+        }
+        for payer in client.payers_and_totals() {
+            *self.held.entry(payer).or_default() += wanted - *charged;
+        }
+        *charged = wanted;
+        true
+    }
+
+    fn release(&mut self, client: Client, bytes: u64) {
+        if bytes == 0 {
+            return;
+        }
+        for payer in client.payers_and_totals() {
+            match self.held_by(payer) - bytes {
+                0 => self.held.remove(&payer),
+                left => self.held.insert(payer, left),
+            };
+        }
+    }
+}
+
+#[cfg(any(test, feature = "testing"))]
+impl Uploads {
+    /// A message of `client` that holds so much.
+    pub fn occupy(&self, client: Client, memory_bytes: u64, disk_bytes: u64) -> Upload {
+        let mut upload = self.begin(client, Duration::ZERO).unwrap();
+        upload
+            .hold(Footprint {
+                memory_bytes,
+                disk_bytes,
+            })
+            .unwrap();
+        upload
+    }
+}
+
+#[cfg(test)]
+mod tests {
+    use mail_model::AccountId;
+    use smtp_wire::limits::MESSAGE_TIMEOUT;
+    use tokio::time::advance;
+
+    use super::*;
+
+    const ANN: Client = Client::Account(AccountId(1));
+
+    /// A message with 1 MiB in memory.
+    fn open(uploads: &Uploads, client: Client, disk_bytes: u64) -> Result<Upload, Reached> {
+        let mut upload = uploads.begin(client, MESSAGE_TIMEOUT)?;
+        let memory_bytes = (1 << 20) - UPLOAD_BUFFER_BYTES;
+        upload.hold(Footprint {
+            memory_bytes,
+            disk_bytes,
+        })?;
+        Ok(upload)
+    }
+
+    fn fill(uploads: &Uploads, client: impl Fn(u16) -> Client) -> Vec<Upload> {
+        (0..2_000)
+            .map_while(|number| open(uploads, client(number), 0).ok())
+            .collect()
+    }
+
+    #[test]
+    fn each_payer_has_its_share_of_the_memory_and_gets_it_back() {
+        let uploads = Uploads::default();
+        assert_eq!(fill(&uploads, |_| ANN).len(), 154);
+        assert_eq!(fill(&uploads, |_| Client::numbered(0, 0, 0)).len(), 154);
+        assert_eq!(fill(&uploads, |host| Client::numbered(0, 0, host)).len(), 205);
+        assert_eq!(fill(&uploads, |site| Client::numbered(0, site, 0)).len(), 256);
+        assert_eq!(fill(&uploads, |provider| Client::numbered(provider, 0, 0)).len(), 768);
+        assert_eq!(fill(&uploads, |_| Client::Trusted).len(), 1_024);
+        assert!(uploads.pools().memory.held.is_empty());
+    }
+
+    #[test]
+    fn thirty_providers_leave_room_for_other_senders_and_all_strangers_for_accounts() {
+        let uploads = Uploads::default();
+        let greedy = |provider| fill(&uploads, |site| Client::numbered(provider, site, 0));
+        let _held: Vec<_> = (0..30).map(greedy).collect();
+        let others = fill(&uploads, |provider| Client::numbered(30 + provider, 0, 0));
+        assert_eq!(others.len(), 32);
+        let hall = fill(&uploads, |number| Client::Account(AccountId(number.into())));
+        assert_eq!(hall.len(), 256);
+    }
+
+    #[test]
+    fn the_disk_budget_follows_the_room_and_lets_one_message_of_any_size_pass() {
+        let (uploads, client) = (Uploads::default(), Client::numbered(0, 0, 0));
+        let mut to_all = open(&uploads, client, 1 << 30).unwrap();
+        assert!(open(&uploads, client, 1).is_ok());
+        uploads.set_room(20 << 30);
+        assert_eq!(open(&uploads, client, 1).err(), Some(Reached::UploadDisk));
+        assert!(open(&uploads, Client::numbered(1, 0, 0), 1).is_ok());
+        let huge = Footprint {
+            memory_bytes: 0,
+            disk_bytes: 64 << 30,
+        };
+        assert_eq!(to_all.hold(huge), Ok(()));
+        assert!(open(&uploads, client, 0).is_ok(), "a small message needs no upload");
+    }
+
+    #[test]
+    fn the_messages_of_one_command_add_up() {
+        let uploads = Uploads::default();
+        let mut upload = open(&uploads, ANN, 0).unwrap();
+        let kept = Footprint {
+            memory_bytes: 100,
+            disk_bytes: 64 << 20,
+        };
+        assert_eq!((0..500).take_while(|_| upload.next_message(kept).is_ok()).count(), 77);
+        drop(upload);
+        assert_eq!(uploads.held(), Footprint::default());
+    }
+
+    /// Minutes until a message is too late, if so many bytes of it arrive in each minute.
+    async fn minutes(bytes: fn(usize) -> usize) -> usize {
+        let mut upload = open(&Uploads::default(), ANN, 0).unwrap();
+        let mut minute = 0;
+        while Instant::now() < upload.deadline() {
+            upload.count_arrived(bytes(minute));
+            advance(Duration::from_mins(1)).await;
+            minute += 1;
+        }
+        minute
+    }
+
+    #[tokio::test(start_paused = true)]
+    async fn a_throttled_phone_has_time_for_the_largest_message_and_a_drip_has_not() {
+        // 32 kbit/s, and five minutes of each hour in a tunnel.
+        let phone = |minute| if minute % 60 < 5 { 0 } else { 60 * 4_000 };
+        assert_eq!(minutes(phone).await, 360);
+        assert!((0..360).map(phone).sum::<usize>() > 64 << 20);
+        assert_eq!(minutes(|minute| if minute == 0 { 60 << 20 } else { 60 }).await, 11);
+    }
+}

@@ -1,0 +1,251 @@
+//! The certificates that mail programs and browsers see, and which of them a client gets for the name that it asks for (SNI).
+//!
+//! One is in files: the site's own, or else that of the cluster's CA. The node reads it at its start and at each SIGHUP. The others
+//! were ordered by ACME, and come first.
+//!
+//! Invariant: a new certificate ends no session, and a reload that fails changes nothing.
+//!
+//! Must not know: how certificates are ordered.
+
+use std::collections::BTreeMap;
+use std::sync::{Arc, PoisonError, RwLock, RwLockReadGuard, RwLockWriteGuard};
+use std::time::{Duration, SystemTime, UNIX_EPOCH};
+
+use anyhow::Context;
+use cluster_config::tls::{self, CertificateFiles};
+use cluster_config::{check_service_certificate, end_of};
+use mail_model::Domain;
+use node_base::clock::now_ms;
+use rustls::ServerConfig;
+use rustls::client::verify_server_name;
+use rustls::crypto::aws_lc_rs::default_provider;
+use rustls::pki_types::pem::PemObject;
+use rustls::pki_types::{CertificateDer, PrivateKeyDer, ServerName};
+use rustls::server::{ClientHello, ParsedCertificate, ResolvesServerCert};
+use rustls::sign::CertifiedKey;
+
+/// A certificate with its chain and its key. Cheap to clone.
+#[derive(Clone, Debug)]
+pub struct Identity {
+    pub certified: Arc<CertifiedKey>,
+    /// When it ends, in milliseconds since 1970.
+    pub end_ms: u64,
+}
+
+impl Identity {
+    fn new(chain: Vec<CertificateDer<'static>>, key: PrivateKeyDer<'static>) -> anyhow::Result<Self> {
+        let end = chain.first().and_then(end_of).context("it has no certificate")?;
+        Ok(Self {
+            certified: Arc::new(CertifiedKey::from_der(chain, key, &default_provider())?),
+            end_ms: end.duration_since(UNIX_EPOCH)?.as_secs() * 1_000,
+        })
+    }
+
+    /// From a chain in PEM and a key in PKCS #8.
+    ///
+    /// # Errors
+    /// When one cannot be read, or the key is not that of the certificate.
+    pub fn of_pem(chain: &str, key: Vec<u8>) -> anyhow::Result<Self> {
+        let chain = CertificateDer::pem_slice_iter(chain.as_bytes()).collect::<Result<_, _>>()?;
+        Self::new(chain, PrivateKeyDer::Pkcs8(key.into()))
+    }
+
+    /// Whether clients take it for this name.
+    pub fn covers(&self, name: &str) -> bool {
+        let leaf = self.certified.end_entity_cert().and_then(ParsedCertificate::try_from);
+        let asked = leaf.ok().zip(ServerName::try_from(name).ok());
+        asked.is_some_and(|(leaf, name)| verify_server_name(&leaf, &name).is_ok())
+    }
+}
+
+/// See the module.
+#[derive(Debug)]
+pub struct ServiceCertificate {
+    files: CertificateFiles,
+    /// The names of the service. A client that asks for none of the cluster's names is taken to mean the first.
+    names: Vec<Domain>,
+    /// Whether the cluster orders certificates. The files then need not cover these names.
+    is_ordering: bool,
+    choice: RwLock<Choice>,
+}
+
+#[derive(Debug)]
+struct Choice {
+    from_files: Identity,
+    /// By name.
+    ordered: BTreeMap<String, Identity>,
+}
+
+impl Choice {
+    /// `None` if no certificate covers the name. One that has ended is the last resort.
+    fn covering(&self, name: &str, now_ms: u64) -> Option<&Identity> {
+        let ordered = self.ordered.get(name);
+        let is_valid = |identity: &&Identity| now_ms < identity.end_ms;
+        ordered.filter(is_valid).or_else(|| {
+            let from_files = Some(&self.from_files).filter(|own| own.covers(name));
+            from_files.filter(is_valid).or(ordered).or(from_files)
+        })
+    }
+}
+
+impl ServiceCertificate {
+    /// Reads the files. Blocks.
+    ///
+    /// # Errors
+    /// When they allow no TLS.
+    pub fn load(files: CertificateFiles, names: Vec<Domain>, is_ordering: bool) -> anyhow::Result<Arc<Self>> {
+        let choice = RwLock::new(Choice {
+            from_files: read(&files, &names, is_ordering)?,
+            ordered: BTreeMap::new(),
+        });
+        Ok(Arc::new(Self {
+            files,
+            names,
+            is_ordering,
+            choice,
+        }))
+    }
+
+    /// Reads them again. Blocks.
+    ///
+    /// # Errors
+    /// As [`Self::load`].
+    pub fn reload(&self) -> anyhow::Result<()> {
+        let identity = read(&self.files, &self.names, self.is_ordering)?;
+        self.choice_mut().from_files = identity;
+        Ok(())
+    }
+
+    /// Shows these ordered certificates from now on, each for its name, and no others.
+    pub fn set_ordered(&self, ordered: BTreeMap<String, Identity>) {
+        self.choice_mut().ordered = ordered;
+    }
+
+    /// TLS that always shows the current certificates. Blocks.
+    ///
+    /// # Errors
+    /// As [`Self::load`].
+    pub fn tls(self: &Arc<Self>) -> anyhow::Result<ServerConfig> {
+        let mut config = tls::service_config(&self.files)?;
+        config.cert_resolver = self.clone();
+        Ok(config)
+    }
+
+    /// What a client gets that asks for this name, in lower case, or for none.
+    pub fn for_name(&self, name: Option<&str>) -> Identity {
+        let (choice, now_ms) = (self.choice(), now_ms());
+        if choice.ordered.is_empty() {
+            return choice.from_files.clone();
+        }
+        let mut names = name.into_iter().chain(self.names.first().map(Domain::as_str));
+        let found = names.find_map(|name| choice.covering(name, now_ms));
+        found.unwrap_or(&choice.from_files).clone()
+    }
+
+    /// When the first of the certificates ends that clients get for the names of the service.
+    pub fn end(&self) -> SystemTime {
+        let ends = self.names.iter().map(|name| self.for_name(Some(name.as_str())).end_ms);
+        UNIX_EPOCH + Duration::from_millis(ends.min().unwrap_or(0))
+    }
+
+    /// Whether every name of the service has an ordered certificate.
+    pub fn is_ordered(&self) -> bool {
+        let choice = self.choice();
+        self.names.iter().all(|name| choice.ordered.contains_key(name.as_str()))
+    }
+
+    fn choice(&self) -> RwLockReadGuard<'_, Choice> {
+        self.choice.read().unwrap_or_else(PoisonError::into_inner)
+    }
+
+    fn choice_mut(&self) -> RwLockWriteGuard<'_, Choice> {
+        self.choice.write().unwrap_or_else(PoisonError::into_inner)
+    }
+}
+
+impl ResolvesServerCert for ServiceCertificate {
+    fn resolve(&self, hello: ClientHello<'_>) -> Option<Arc<CertifiedKey>> {
+        let name = hello.server_name().map(|name| name.trim_end_matches('.'));
+        Some(self.for_name(name).certified)
+    }
+}
+
+/// Takes a certificate even if mail programs will complain about it: other servers deliver without looking.
+fn read(files: &CertificateFiles, names: &[Domain], is_ordering: bool) -> anyhow::Result<Identity> {
+    let checked = check_service_certificate(files, names, SystemTime::now());
+    for problem in checked.err().into_iter().flatten() {
+        if problem.is_fatal() {
+            return Err(problem.into());
+        } else if !is_ordering {
+            tracing::error!(%problem, "mail programs will not trust this node");
+        }
+    }
+    let (chain, key) = files.read()?;
+    Identity::new(chain, key).with_context(|| format!("use {}", files.chain.display()))
+}
+
+#[cfg(test)]
+mod tests {
+    use rustls::{ClientConfig, RootCertStore};
+    use tokio_rustls::{TlsAcceptor, TlsConnector};
+
+    use super::*;
+
+    const NAME: &str = "mail.a.org";
+
+    fn renew(files: &CertificateFiles) -> CertificateDer<'static> {
+        let made = rcgen::generate_simple_self_signed([NAME.to_owned()]).unwrap();
+        std::fs::write(&files.chain, made.cert.pem()).unwrap();
+        std::fs::write(&files.key, made.signing_key.serialize_pem()).unwrap();
+        made.cert.der().clone()
+    }
+
+    async fn shows(server: &TlsAcceptor, certificate: &CertificateDer<'static>) -> bool {
+        let mut roots = RootCertStore::empty();
+        roots.add(certificate.clone()).unwrap();
+        let client = ClientConfig::builder()
+            .with_root_certificates(roots)
+            .with_no_client_auth();
+        let (near, far) = tokio::io::duplex(1 << 16);
+        let connect = TlsConnector::from(Arc::new(client)).connect(NAME.try_into().unwrap(), near);
+        tokio::join!(connect, server.accept(far)).0.is_ok()
+    }
+
+    #[tokio::test]
+    async fn a_reload_shows_the_new_certificate_and_half_a_renewal_keeps_the_old_one() {
+        let dir = tempfile::tempdir().unwrap();
+        let files = CertificateFiles::named(dir.path(), "service");
+        let old = renew(&files);
+        let old_key = std::fs::read(&files.key).unwrap();
+        let certificate = ServiceCertificate::load(files.clone(), vec![Domain::new(NAME).unwrap()], false).unwrap();
+        let server = TlsAcceptor::from(Arc::new(certificate.tls().unwrap()));
+        renew(&files);
+        std::fs::write(&files.key, old_key).unwrap();
+        assert!(certificate.reload().is_err() && shows(&server, &old).await);
+        let new = renew(&files);
+        certificate.reload().unwrap();
+        assert!(shows(&server, &new).await && !shows(&server, &old).await);
+    }
+
+    fn ordered(name: &str, end_ms: u64) -> (String, Identity) {
+        let made = rcgen::generate_simple_self_signed([name.to_owned()]).unwrap();
+        let identity = Identity::of_pem(&made.cert.pem(), made.signing_key.serialize_der()).unwrap();
+        (name.to_owned(), Identity { end_ms, ..identity })
+    }
+
+    #[test]
+    fn a_client_gets_the_ordered_certificate_of_its_name_and_the_files_when_that_has_ended() {
+        let dir = tempfile::tempdir().unwrap();
+        let files = CertificateFiles::named(dir.path(), "service");
+        let own = renew(&files);
+        let certificate = ServiceCertificate::load(files, vec![Domain::new(NAME).unwrap()], true).unwrap();
+        let shown = |name| certificate.for_name(name).certified.cert[0].clone();
+        let leaf = |(_, identity): &(String, Identity)| identity.certified.cert[0].clone();
+        let (main, other) = (ordered(NAME, u64::MAX), ordered("autoconfig.a.org", 1));
+        certificate.set_ordered([main.clone(), other.clone()].into());
+        assert_eq!([Some(NAME), Some("strange.org"), None].map(shown), [&main; 3].map(leaf));
+        assert_eq!(shown(Some("autoconfig.a.org")), leaf(&other));
+        certificate.set_ordered([ordered(NAME, 1)].into());
+        assert_eq!(shown(Some(NAME)), own);
+    }
+}

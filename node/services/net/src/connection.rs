@@ -1,0 +1,262 @@
+//! A client's connection: TCP or a unix socket, in clear or under TLS, which it may take up in the middle.
+//!
+//! Invariant: after [`Connection::start_tls`] nothing that was read in clear is left to be read.
+//!
+//! Must not know: what is said on it.
+
+mod binding;
+mod ending;
+pub mod limits;
+
+use std::future::poll_fn;
+use std::io;
+use std::net::IpAddr;
+use std::pin::pin;
+use std::sync::Arc;
+
+use bytes::BytesMut;
+use mail_model::AccountId;
+use rustls::ServerConfig;
+use rustls::server::Acceptor;
+use tokio::io::{AsyncRead, AsyncReadExt, AsyncWrite, AsyncWriteExt};
+use tokio_rustls::LazyConfigAcceptor;
+
+use crate::admission::Ticket;
+use crate::limits::SOCKET_READ_BYTES;
+pub use binding::Bindings;
+pub use ending::{OnSocket, Socket};
+
+/// Both directions of a stream.
+trait Duplex: OnSocket + AsyncRead + AsyncWrite + Send + Sync + Unpin {}
+
+impl<S: OnSocket + AsyncRead + AsyncWrite + Send + Sync + Unpin> Duplex for S {}
+
+/// Who is at the other end.
+#[derive(Clone, Copy, Debug, PartialEq, Eq)]
+pub enum Peer {
+    /// A client over TCP.
+    Ip(IpAddr),
+    /// A process of this machine, over a unix socket.
+    Local,
+}
+
+impl Peer {
+    /// The address by which limits count the client; a unix socket counts as loopback.
+    #[must_use]
+    pub fn ip(self) -> IpAddr {
+        match self {
+            Self::Ip(ip) => ip.to_canonical(),
+            Self::Local => IpAddr::from([127, 0, 0, 1]),
+        }
+    }
+}
+
+/// See the module.
+pub struct Connection {
+    /// Its place at the listener. The first field: the place is free before the client sees the stream end.
+    ticket: Option<Ticket>,
+    /// `None` only while TLS is being taken up.
+    stream: Option<Box<dyn Duplex>>,
+    peer: Peer,
+    tls: Option<Arc<ServerConfig>>,
+    is_secure: bool,
+    bindings: Option<Box<Bindings>>,
+    /// A read or write has failed. The system reports a reset only once, and later reads look like an orderly end.
+    is_broken: bool,
+    /// Bytes have come since the last write, so TCP may hold back their ACK until there is a reply to carry it.
+    owes_ack: bool,
+}
+
+impl Connection {
+    /// A connection in clear. `tls` is what [`Connection::start_tls`] will offer; `None` where it must not.
+    #[must_use]
+    pub fn plain<S>(stream: S, peer: Peer, tls: Option<Arc<ServerConfig>>) -> Self
+    where
+        S: OnSocket + AsyncRead + AsyncWrite + Send + Sync + Unpin + 'static,
+    {
+        Self {
+            ticket: None,
+            stream: Some(Box::new(stream)),
+            peer,
+            tls,
+            is_secure: false,
+            bindings: None,
+            is_broken: false,
+            owes_ack: false,
+        }
+    }
+
+    /// A connection that speaks TLS from its first byte on. Whoever calls bounds the time.
+    ///
+    /// # Errors
+    /// When the handshake fails.
+    pub async fn secure<S>(stream: S, peer: Peer, tls: Arc<ServerConfig>) -> io::Result<Self>
+    where
+        S: OnSocket + AsyncRead + AsyncWrite + Send + Sync + Unpin + 'static,
+    {
+        let mut connection = Self::plain(stream, peer, Some(tls));
+        connection.start_tls().await?;
+        Ok(connection)
+    }
+
+    /// Who is at the other end.
+    #[must_use]
+    pub fn peer(&self) -> Peer {
+        self.peer
+    }
+
+    /// Whether nobody between can read along.
+    #[must_use]
+    pub fn is_secure(&self) -> bool {
+        self.is_secure
+    }
+
+    /// The channel bindings of its TLS session, if that has any.
+    pub fn bindings(&self) -> Option<&Bindings> {
+        self.bindings.as_deref()
+    }
+
+    /// Holds a place for as long as the connection lives.
+    pub fn with_ticket(mut self, ticket: Ticket) -> Self {
+        self.ticket = Some(ticket);
+        self
+    }
+
+    /// Counts the connection for an account that has logged in. Returns whether the account may have one more.
+    pub fn count_for(&self, account: AccountId) -> bool {
+        self.ticket.as_ref().is_none_or(|ticket| ticket.log_in(account))
+    }
+
+    /// Whether STARTTLS may be offered now.
+    #[must_use]
+    pub fn can_start_tls(&self) -> bool {
+        self.tls.is_some() && !self.is_secure
+    }
+
+    /// Takes TLS up. The caller has sent everything, and drops what it has read.
+    ///
+    /// # Errors
+    /// When there is no certificate to offer, or the handshake fails; the connection is of no use then.
+    pub async fn start_tls(&mut self) -> io::Result<()> {
+        let tls = self
+            .tls
+            .clone()
+            .filter(|_| !self.is_secure)
+            .ok_or(io::ErrorKind::Unsupported)?;
+        let stream = self.stream.take().ok_or(io::ErrorKind::NotConnected)?;
+        let handshake = async {
+            let begun = LazyConfigAcceptor::new(Acceptor::default(), stream).await?;
+            // A finished session does not tell which certificate it has shown.
+            let certificate = tls.cert_resolver.resolve(begun.client_hello());
+            let stream = begun.into_stream(tls).await?;
+            let bindings = Bindings::of(stream.get_ref().1, certificate);
+            io::Result::Ok((Box::new(stream), bindings))
+        };
+        // Boxed, so that the task does not keep the room of the handshake for as long as it lives.
+        let (stream, bindings) = Box::pin(handshake).await?;
+        self.stream = Some(stream);
+        self.bindings = bindings.map(Box::new);
+        self.is_secure = true;
+        // The client may have had the last word of the handshake.
+        self.owes_ack = true;
+        Ok(())
+    }
+
+    fn stream(&mut self) -> io::Result<&mut Box<dyn Duplex>> {
+        self.stream.as_mut().ok_or_else(|| io::ErrorKind::NotConnected.into())
+    }
+
+    /// Appends what the client sent to `buffer`, at most `limit` bytes; zero at its end. Cancel safe.
+    ///
+    /// # Errors
+    /// When the connection is broken.
+    pub async fn read(&mut self, buffer: &mut BytesMut, limit: usize) -> io::Result<usize> {
+        buffer.reserve(limit.min(SOCKET_READ_BYTES));
+        let mut some = bytes::BufMut::limit(buffer, limit.min(SOCKET_READ_BYTES));
+        let stream = self.stream.as_mut().ok_or(io::ErrorKind::NotConnected)?;
+        let read = poll_fn(|context| {
+            let read = pin!(stream.read_buf(&mut some)).poll(context);
+            if read.is_pending() && std::mem::take(&mut self.owes_ack) {
+                acknowledge_now(stream.socket());
+            }
+            read
+        })
+        .await;
+        self.owes_ack = true;
+        // Many clients end TLS without its closing alert.
+        self.is_broken |= read
+            .as_ref()
+            .is_err_and(|error| error.kind() != io::ErrorKind::UnexpectedEof);
+        read
+    }
+
+    /// Sends all of `bytes`. Not cancel safe: a part may be sent.
+    ///
+    /// # Errors
+    /// When the connection is broken.
+    pub async fn write_all(&mut self, bytes: &[u8]) -> io::Result<()> {
+        // It stays broken if this fails or is cancelled.
+        let was_broken = std::mem::replace(&mut self.is_broken, true);
+        let stream = self.stream()?;
+        stream.write_all(bytes).await?;
+        stream.flush().await?;
+        self.is_broken = was_broken;
+        self.owes_ack = false;
+        Ok(())
+    }
+
+    /// Ends it in order, so that the client gets what was sent.
+    pub async fn close(&mut self) {
+        if let Ok(stream) = self.stream() {
+            // It may be broken already; there is nobody left to tell.
+            let _ = stream.shutdown().await;
+        }
+    }
+}
+
+/// The session waits for the rest of a command. A client that uses Nagle's algorithm sends that rest only after our ACK, which
+/// Linux delays by 40 ms.
+fn acknowledge_now(socket: Option<Socket<'_>>) {
+    #[cfg(target_os = "linux")]
+    if let Some(Socket::Tcp(tcp)) = socket {
+        // If this fails, the ACK only comes later.
+        let _ = tcp.set_quickack(true);
+    }
+    #[cfg(not(target_os = "linux"))]
+    let _ = socket;
+}
+
+#[cfg(test)]
+#[cfg(target_os = "linux")]
+mod tests {
+    use futures::FutureExt;
+    use tokio::net::{TcpListener, TcpStream};
+
+    use super::*;
+
+    fn tcp(connection: &Connection) -> &TcpStream {
+        match connection.stream.as_ref().unwrap().socket() {
+            Some(Socket::Tcp(tcp)) => tcp,
+            _ => panic!("no TCP"),
+        }
+    }
+
+    #[tokio::test]
+    async fn the_first_half_of_a_command_is_acknowledged_at_once_and_a_whole_one_by_its_reply() {
+        let listener = TcpListener::bind("127.0.0.1:0").await.unwrap();
+        let mut client = TcpStream::connect(listener.local_addr().unwrap()).await.unwrap();
+        let (stream, from) = listener.accept().await.unwrap();
+        let (mut connection, mut input) = (Connection::plain(stream, Peer::Ip(from.ip()), None), BytesMut::new());
+        // As after some commands and replies.
+        tcp(&connection).set_quickack(false).unwrap();
+        client.write_all(b"a").await.unwrap();
+        assert_eq!(connection.read(&mut input, 9).await.unwrap(), 1);
+        assert!(connection.read(&mut input, 9).now_or_never().is_none());
+        assert!(tcp(&connection).quickack().unwrap());
+
+        client.write_all(b"b").await.unwrap();
+        assert_eq!(connection.read(&mut input, 9).await.unwrap(), 1);
+        connection.write_all(b"OK").await.unwrap();
+        assert!(!connection.owes_ack);
+    }
+}

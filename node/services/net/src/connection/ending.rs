@@ -1,0 +1,171 @@
+//! Finds out whether the peer had received everything when it ended the connection.
+//!
+//! After the peer's FIN we send our own. TCP acknowledges in order, so the socket reaches the state CLOSED without an error only
+//! if every octet before our FIN was acknowledged. A peer that closed before it had read everything sends a reset.
+
+use std::os::fd::AsRawFd;
+
+use bytes::BytesMut;
+use nix::errno::Errno;
+use nix::sys::socket::{MsgFlags, Shutdown, recv, shutdown};
+use tokio::io::DuplexStream;
+use tokio::net::{TcpStream, UnixStream};
+use tokio::time::{sleep, timeout};
+use tokio_rustls::server::TlsStream;
+
+use super::{Connection, Duplex};
+use crate::connection::limits::{
+    ACKNOWLEDGED_PAUSE_MIN, ACKNOWLEDGED_WITHIN, CLIENT_ENDS_WITHIN, FIN_AFTER_ALERT_WITHIN,
+};
+
+/// A socket of the system.
+pub enum Socket<'a> {
+    /// TCP.
+    Tcp(&'a TcpStream),
+    /// A unix socket.
+    Unix(&'a UnixStream),
+}
+
+/// A stream that can name the socket below it.
+pub trait OnSocket {
+    /// `None` for a stream in memory.
+    fn socket(&self) -> Option<Socket<'_>>;
+}
+
+impl OnSocket for TcpStream {
+    fn socket(&self) -> Option<Socket<'_>> {
+        Some(Socket::Tcp(self))
+    }
+}
+
+impl OnSocket for UnixStream {
+    fn socket(&self) -> Option<Socket<'_>> {
+        Some(Socket::Unix(self))
+    }
+}
+
+impl OnSocket for TlsStream<Box<dyn Duplex>> {
+    fn socket(&self) -> Option<Socket<'_>> {
+        self.get_ref().0.socket()
+    }
+}
+
+impl OnSocket for DuplexStream {
+    fn socket(&self) -> Option<Socket<'_>> {
+        None
+    }
+}
+
+impl Connection {
+    fn socket(&self) -> Option<Socket<'_>> {
+        self.stream.as_ref()?.socket()
+    }
+
+    /// Whether nothing has come from the peer since the last read: no bytes, no end and no reset.
+    pub fn is_peer_waiting(&self) -> bool {
+        let socket = self.socket().map(|socket| match socket {
+            Socket::Tcp(tcp) => tcp.as_raw_fd(),
+            Socket::Unix(unix) => unix.as_raw_fd(),
+        });
+        let flags = MsgFlags::MSG_PEEK | MsgFlags::MSG_DONTWAIT;
+        socket.is_some_and(|socket| recv(socket, &mut [0], flags) == Err(Errno::EAGAIN))
+    }
+
+    /// Whether the peer ends the connection now, and has received all that was sent. Nothing can be sent afterwards.
+    pub async fn ends_in_order(&mut self) -> bool {
+        let read = timeout(CLIENT_ENDS_WITHIN, self.read(&mut BytesMut::new(), 1)).await;
+        if self.is_broken || !matches!(read, Ok(Ok(0) | Err(_))) {
+            return false;
+        }
+        timeout(ACKNOWLEDGED_WITHIN, self.end_our_side()).await == Ok(true)
+    }
+
+    async fn end_our_side(&mut self) -> bool {
+        if let Some(Socket::Tcp(tcp)) = self.socket() {
+            match timeout(FIN_AFTER_ALERT_WITHIN, tcp.peek(&mut [0])).await {
+                Ok(Ok(0)) => {}
+                Ok(_) => return false,
+                // The peer has ended only TLS, and waits for our closing alert.
+                Err(_) => self.close().await,
+            }
+        }
+        match self.socket() {
+            Some(Socket::Tcp(tcp)) => closes_without_error(tcp).await,
+            // Here the read fails if the peer has left bytes unread.
+            Some(Socket::Unix(_)) => true,
+            None => false,
+        }
+    }
+}
+
+async fn closes_without_error(tcp: &TcpStream) -> bool {
+    // Below TLS: a peer that has closed would answer an alert with a reset. This fails only if the socket is CLOSED already.
+    let _ = shutdown(tcp.as_raw_fd(), Shutdown::Write);
+    // A socket has a peer until it is CLOSED. No event announces that state.
+    let mut pause = ACKNOWLEDGED_PAUSE_MIN;
+    while tcp.peer_addr().is_ok() {
+        sleep(pause).await;
+        pause *= 2;
+    }
+    matches!(tcp.take_error(), Ok(None))
+}
+
+#[cfg(test)]
+mod tests {
+    use std::io::Read;
+
+    use tokio::net::TcpListener;
+
+    use super::*;
+    use crate::connection::Peer;
+
+    async fn pair() -> (std::net::TcpStream, Connection) {
+        let listener = TcpListener::bind("127.0.0.1:0").await.unwrap();
+        let client = std::net::TcpStream::connect(listener.local_addr().unwrap()).unwrap();
+        let (stream, from) = listener.accept().await.unwrap();
+        (client, Connection::plain(stream, Peer::Ip(from.ip()), None))
+    }
+
+    #[tokio::test]
+    async fn only_a_peer_that_has_read_everything_ends_in_order() {
+        for (read, expected) in [(3, true), (2, false)] {
+            let (theirs, ours) = std::os::unix::net::UnixStream::pair().unwrap();
+            ours.set_nonblocking(true).unwrap();
+            let local = Connection::plain(UnixStream::from_std(ours).unwrap(), Peer::Local, None);
+            let (client, remote) = pair().await;
+            let both: [(Box<dyn Read>, _); 2] = [(Box::new(client), remote), (Box::new(theirs), local)];
+            for (mut client, mut connection) in both {
+                assert!(connection.is_peer_waiting());
+                connection.write_all(b"250").await.unwrap();
+                client.read_exact(&mut vec![0; read]).unwrap();
+                drop(client);
+                assert_eq!(connection.read(&mut BytesMut::new(), 1).await.is_ok(), expected);
+                assert_eq!(connection.ends_in_order().await, expected);
+            }
+        }
+    }
+
+    #[tokio::test]
+    async fn an_end_before_the_reply_is_not_in_order() {
+        let (client, mut connection) = pair().await;
+        drop(client);
+        assert_eq!(connection.read(&mut BytesMut::new(), 1).await.unwrap(), 0);
+        assert!(!connection.is_peer_waiting());
+        connection.write_all(b"250").await.unwrap();
+        assert!(!connection.ends_in_order().await);
+    }
+
+    #[tokio::test]
+    async fn an_end_with_unacknowledged_octets_is_not_in_order() {
+        let (client, mut connection) = pair().await;
+        connection.write_all(b"250").await.unwrap();
+        let Some(Socket::Tcp(tcp)) = connection.socket() else {
+            panic!("no TCP")
+        };
+        while tcp.try_write(&[0; 1 << 16]).is_ok() {}
+        client.shutdown(std::net::Shutdown::Write).unwrap();
+        assert_eq!(connection.read(&mut BytesMut::new(), 1).await.unwrap(), 0);
+        tokio::time::pause();
+        assert!(!connection.ends_in_order().await);
+    }
+}

@@ -1,0 +1,114 @@
+//! HTTP/1.1: one connection with one request, for the admin API and the metrics; and the client for URLs of the cluster file.
+
+use std::fmt::Write;
+use std::path::{Path, PathBuf};
+use std::sync::Arc;
+
+use anyhow::{Context, ensure};
+use axum::Router;
+use bytes::Bytes;
+use http_body_util::{BodyExt, Empty, Full, Limited};
+use hyper::body::Body;
+use hyper::header::{ACCEPT, CONTENT_TYPE, USER_AGENT};
+use hyper::server::conn::http1;
+use hyper::{HeaderMap, Request, StatusCode};
+use hyper_rustls::{HttpsConnector, HttpsConnectorBuilder};
+use hyper_util::client::legacy::Client;
+use hyper_util::client::legacy::connect::HttpConnector;
+use hyper_util::rt::{TokioExecutor, TokioIo, TokioTimer};
+use hyper_util::service::TowerToHyperService;
+use rustls::ClientConfig;
+use rustls::crypto::aws_lc_rs::default_provider;
+use tokio::io::{AsyncRead, AsyncWrite};
+use tokio::task::spawn_blocking;
+use tokio::time::timeout;
+
+use crate::limits::{ADMIN_CALL_WITHIN, ADMIN_HEAD_WITHIN};
+
+/// What our requests say in User-Agent. Web firewalls refuse requests without one.
+pub const PRODUCT: &str = concat!("holdfast/", env!("CARGO_PKG_VERSION"));
+
+/// Answers the request of a connection. Ends in time whatever the client does.
+pub async fn serve<S>(stream: S, router: Router)
+where
+    S: AsyncRead + AsyncWrite + Unpin + Send + 'static,
+{
+    let connection = http1::Builder::new()
+        .timer(TokioTimer::new())
+        .header_read_timeout(ADMIN_HEAD_WITHIN)
+        .keep_alive(false)
+        .serve_connection(TokioIo::new(stream), TowerToHyperService::new(router));
+    match timeout(ADMIN_CALL_WITHIN, connection).await {
+        Ok(Ok(())) => {}
+        Ok(Err(error)) => tracing::debug!(%error, "an HTTP connection broke off"),
+        Err(_) => tracing::debug!("an HTTP connection took too long and was cut off"),
+    }
+}
+
+/// Sends requests with bodies of the type `B`, by HTTPS only.
+pub type HttpsClient<B> = Client<HttpsConnector<HttpConnector>, B>;
+
+/// Trusts the certificates in `root` and no others. Without that file it trusts those of the machine. Blocks.
+pub fn https_client<B: Body<Data: Send> + Send>(root: Option<&Path>) -> anyhow::Result<HttpsClient<B>> {
+    let (builder, provider) = (HttpsConnectorBuilder::new(), Arc::new(default_provider()));
+    let builder = match root {
+        Some(root) => builder.with_tls_config(
+            ClientConfig::builder_with_provider(provider)
+                .with_safe_default_protocol_versions()?
+                .with_root_certificates(cluster_config::tls::roots(root)?)
+                .with_no_client_auth(),
+        ),
+        None => builder
+            .with_provider_and_native_roots(provider)
+            .context("read the CA certificates of this machine (package ca-certificates)")?,
+    };
+    Ok(Client::builder(TokioExecutor::new()).build(builder.https_only().enable_http1().build()))
+}
+
+/// Header fields and body of the document at `url`, by [`https_client`]. It follows no redirect. Whoever calls bounds the time.
+pub async fn download(url: &str, root: Option<PathBuf>, bytes_max: usize) -> anyhow::Result<(HeaderMap, Bytes)> {
+    let client = spawn_blocking(move || https_client(root.as_deref())).await??;
+    let request = Request::get(url).header(USER_AGENT, PRODUCT);
+    let response = client.request(request.body(Empty::<Bytes>::new())?).await;
+    let (head, body) = response.context("ask its server")?.into_parts();
+    ensure!(head.status == StatusCode::OK, "its server answers {}", head.status);
+    let body = Limited::new(body, bytes_max).collect().await;
+    let body = body.map_err(anyhow::Error::from_boxed).context("download it")?;
+    Ok((head.headers, body.to_bytes()))
+}
+
+/// Posts a form to `url`, by [`https_client`], and returns the status and the JSON body of the answer. Whoever calls bounds the time.
+pub async fn post_form(
+    url: &str,
+    root: Option<PathBuf>,
+    form: &[(&str, &str)],
+    bytes_max: usize,
+) -> anyhow::Result<(StatusCode, Bytes)> {
+    let client = spawn_blocking(move || https_client(root.as_deref())).await??;
+    let pairs = Vec::from_iter(
+        form.iter()
+            .map(|(name, value)| format!("{name}={}", percent_encoded(value))),
+    );
+    let request = Request::post(url)
+        .header(USER_AGENT, PRODUCT)
+        .header(ACCEPT, "application/json")
+        .header(CONTENT_TYPE, "application/x-www-form-urlencoded");
+    let response = client
+        .request(request.body(Full::new(Bytes::from(pairs.join("&"))))?)
+        .await;
+    let (head, body) = response.context("ask its server")?.into_parts();
+    let body = Limited::new(body, bytes_max).collect().await;
+    let body = body.map_err(anyhow::Error::from_boxed).context("read the answer")?;
+    Ok((head.status, body.to_bytes()))
+}
+
+fn percent_encoded(text: &str) -> String {
+    let mut encoded = String::with_capacity(text.len());
+    for byte in text.bytes() {
+        match byte.is_ascii_alphanumeric() || b"-._~".contains(&byte) {
+            true => encoded.push(char::from(byte)),
+            false => write!(encoded, "%{byte:02X}").expect("writing to a string succeeds"),
+        }
+    }
+    encoded
+}

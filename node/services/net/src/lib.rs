@@ -1,0 +1,17 @@
+//! Connections and their limits, TLS certificates, HTTP and DNS queries.
+//!
+//! Must not know: mail protocols, accounts' passwords, the nodes of the cluster.
+
+pub mod accept;
+pub mod admission;
+pub mod budget;
+pub mod certificate;
+pub mod client_network;
+pub mod connection;
+pub mod cut;
+pub mod http;
+pub mod limits;
+pub mod proxy;
+pub mod refusals;
+pub mod resolver;
+pub mod unix;

@@ -1,0 +1,94 @@
+//! Which refusals of clients are told in the trace: enough of them to act on, however many there are.
+//!
+//! Invariant: of each kind, one a minute for each network, and no more networks than [`REFUSALS_NETWORKS_MAX`].
+
+use std::collections::HashMap;
+use std::net::IpAddr;
+use std::sync::{Mutex, PoisonError};
+
+// Stops with the clock of a test.
+use tokio::time::Instant;
+
+use crate::budget::Reached;
+use crate::client_network::{ClientNetwork, NetworkSize};
+use crate::limits::{REFUSALS_NETWORKS_MAX, REFUSALS_TOLD_EVERY};
+
+/// What was refused.
+#[derive(Clone, Copy, Debug, PartialEq, Eq, Hash)]
+pub enum Refused {
+    Connection,
+    Limit(Reached),
+    LogIn,
+    /// With the right password, to an account that is disabled.
+    Disabled,
+}
+
+struct Told {
+    at: Instant,
+    /// Refusals since, of which nothing was told.
+    untold: u64,
+}
+
+/// See the module.
+#[derive(Default)]
+pub struct Refusals {
+    told: Mutex<HashMap<(Refused, ClientNetwork), Told>>,
+}
+
+impl Refusals {
+    /// A client has reached a limit. Counts that in the metrics, and tells it in the trace if it is due.
+    pub fn report(&self, limit: Reached, client: IpAddr) {
+        metrics::counter!("holdfast_limit_reached_total", "limit" => limit.as_str()).increment(1);
+        if let Some(untold) = self.count(Refused::Limit(limit), client) {
+            tracing::warn!(%client, limit = limit.as_str(), untold, "limit reached");
+        }
+    }
+
+    /// Counts a refusal. When it is to be told: how many before it were not.
+    pub fn count(&self, refused: Refused, client: IpAddr) -> Option<u64> {
+        let (key, now) = ((refused, ClientNetwork::of(client, NetworkSize::Host)), Instant::now());
+        let is_recent = |told: &Told| now.saturating_duration_since(told.at) < REFUSALS_TOLD_EVERY;
+        let mut all = self.told.lock().unwrap_or_else(PoisonError::into_inner);
+        if let Some(told) = all.get_mut(&key).filter(|told| is_recent(told)) {
+            told.untold += 1;
+            return None;
+        }
+        let untold = all.remove(&key).map_or(0, |told| told.untold);
+        if all.len() >= REFUSALS_NETWORKS_MAX {
+            all.retain(|_, told| is_recent(told));
+        }
+        if all.len() >= REFUSALS_NETWORKS_MAX {
+            return None;
+        }
+        all.insert(key, Told { at: now, untold: 0 });
+        Some(untold)
+    }
+}
+
+#[cfg(test)]
+mod tests {
+    use super::*;
+
+    #[tokio::test(start_paused = true)]
+    async fn a_network_is_told_of_once_a_minute_with_how_many_there_were() {
+        let (refusals, client) = (Refusals::default(), IpAddr::from([192, 0, 2, 1]));
+        let counted = [(); 3].map(|()| refusals.count(Refused::LogIn, client));
+        assert_eq!(counted, [Some(0), None, None]);
+        assert_eq!(refusals.count(Refused::Connection, client), Some(0));
+        assert_eq!(refusals.count(Refused::LogIn, IpAddr::from([192, 0, 2, 2])), Some(0));
+        tokio::time::advance(REFUSALS_TOLD_EVERY).await;
+        assert_eq!(refusals.count(Refused::LogIn, client), Some(2));
+    }
+
+    #[tokio::test(start_paused = true)]
+    async fn a_crowd_of_networks_does_not_fill_the_memory() {
+        let refusals = Refusals::default();
+        let crowd = (0_u32..)
+            .take(REFUSALS_NETWORKS_MAX + 1)
+            .map(|bits| IpAddr::from(bits.to_be_bytes()));
+        let told = crowd.filter(|client| refusals.count(Refused::LogIn, *client).is_some());
+        assert_eq!(told.count(), REFUSALS_NETWORKS_MAX);
+        tokio::time::advance(REFUSALS_TOLD_EVERY).await;
+        assert_eq!(refusals.count(Refused::LogIn, IpAddr::from([192, 0, 2, 1])), Some(0));
+    }
+}

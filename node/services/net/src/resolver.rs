@@ -1,0 +1,237 @@
+//! The one way in which a node asks the DNS. It has no cache and no search list, and it validates nothing itself.
+//!
+//! Invariants
+//! - "There are no such records" is an [`Answer`]. "Nobody knows" is a [`NoAnswer`]. The second never becomes the first.
+//! - An answer is secure only if a resolver says so (the AD bit) that the cluster file names, or that is on this machine.
+
+use std::net::{IpAddr, Ipv4Addr, SocketAddr};
+use std::pin::pin;
+use std::sync::Arc;
+use std::time::Duration;
+
+use cluster_config::Listener;
+use dns_client::{Client, Config, Failure, Transport};
+use hickory_proto::op::{DnsResponse, Query, ResponseCode};
+use hickory_proto::rr::{Name, RData, RecordType};
+use hickory_resolver::{Hosts, system_conf};
+use tokio::sync::Semaphore;
+use tokio::time::timeout;
+
+use crate::limits::{QUESTION_SLOW_AFTER, QUESTION_WITHIN, QUESTIONS_FRESH_MAX, QUESTIONS_MAX};
+
+/// See the module. Cheap to clone.
+#[derive(Clone)]
+pub struct Resolver(Arc<Inner>);
+
+struct Inner {
+    servers: Client,
+    is_recursive: bool,
+    /// Whether the AD bit of the servers counts.
+    is_believed: bool,
+    hosts_file: Hosts,
+    open: Semaphore,
+    fresh: Semaphore,
+}
+
+/// What the DNS has for one name and type.
+#[derive(Clone, Debug)]
+pub struct Answer {
+    /// The records of that type, behind any aliases. Maybe none.
+    pub records: Vec<RData>,
+    /// The name to which CNAME records lead, as [`text_of`] writes it.
+    pub alias_of: Option<String>,
+    /// False for NXDOMAIN.
+    pub name_exists: bool,
+    /// Whether DNSSEC vouches for the records and the aliases. False if there are neither.
+    pub is_secure: bool,
+    /// How long it may be kept.
+    pub ttl: Duration,
+}
+
+/// Nobody knows. Ask again later.
+#[derive(Clone, Debug, PartialEq, Eq, thiserror::Error)]
+pub enum NoAnswer {
+    /// The resolver has records, and their signatures are wrong or missing.
+    #[error("the {kind} records of {name} are bogus: they fail the check of DNSSEC")]
+    Bogus { name: String, kind: RecordType },
+    /// Anything else.
+    #[error("look up the {kind} records of {name}: {why}")]
+    Failed {
+        name: String,
+        kind: RecordType,
+        why: String,
+    },
+}
+
+impl Resolver {
+    /// Asks `named`, or else the resolvers of the machine. Blocks while it reads the machine's files.
+    pub fn new(named: &[SocketAddr]) -> Self {
+        let hosts_file = Hosts::from_system().unwrap_or_default();
+        if !named.is_empty() {
+            return Self::of(named, true, true, hosts_file);
+        }
+        let addresses = match system_conf::read_system_conf() {
+            Ok((config, _)) => Vec::from_iter(config.name_servers.iter().map(|server| server.ip)),
+            // As the C library does.
+            Err(_) => vec![Ipv4Addr::LOCALHOST.into()],
+        };
+        let is_local = addresses.iter().all(IpAddr::is_loopback);
+        let at_port = |address| SocketAddr::new(address, Listener::Dns.standard_port());
+        Self::of(
+            &Vec::from_iter(addresses.into_iter().map(at_port)),
+            true,
+            is_local,
+            hosts_file,
+        )
+    }
+
+    /// Asks one name server, which is to answer from its own zones.
+    pub fn authoritative(server: SocketAddr) -> Self {
+        Self::of(&[server], false, false, Hosts::default())
+    }
+
+    fn of(servers: &[SocketAddr], is_recursive: bool, is_believed: bool, hosts_file: Hosts) -> Self {
+        let servers = Client::new(Config {
+            servers: servers.to_vec(),
+            transport: Transport::Any,
+            is_recursive,
+            wants_authentic_data: is_believed,
+            timeout: QUESTION_WITHIN,
+        });
+        Self(Arc::new(Inner {
+            servers,
+            is_recursive,
+            is_believed,
+            hosts_file,
+            open: Semaphore::new(QUESTIONS_MAX),
+            fresh: Semaphore::new(QUESTIONS_FRESH_MAX),
+        }))
+    }
+
+    /// Looks up the records of `name`, which is absolute with or without its final dot. Cancel safe.
+    ///
+    /// # Errors
+    /// When no server answers within [`QUESTION_WITHIN`], or all report a failure.
+    pub async fn ask(&self, name: &str, kind: RecordType) -> Result<Answer, NoAnswer> {
+        // Such as one that a prefix has made too long.
+        let Some(query) = query(name, kind) else {
+            return Ok(Answer::none(false, None));
+        };
+        let mut response = self.exchange(&query, false).await;
+        if self.0.is_recursive && is_server_failure(&response) && self.answers_unchecked(&query).await {
+            // The failure may just have passed.
+            response = self.exchange(&query, false).await;
+            if is_server_failure(&response) {
+                metrics::counter!("holdfast_dns_bogus_total").increment(1);
+                let name = name.to_owned();
+                return Err(NoAnswer::Bogus { name, kind });
+            }
+        }
+        match response {
+            Ok(response) => Ok(self.answer(&query, &response)),
+            Err(failure) => Err(NoAnswer::Failed {
+                name: name.to_owned(),
+                kind,
+                why: failure.to_string(),
+            }),
+        }
+    }
+
+    /// The addresses that the machine's hosts file has for `name`.
+    pub fn in_hosts_file(&self, name: &str) -> Vec<IpAddr> {
+        let queries = [RecordType::A, RecordType::AAAA].map(|kind| query(name, kind));
+        let found = queries
+            .iter()
+            .flatten()
+            .filter_map(|query| self.0.hosts_file.lookup_static_host(query));
+        found
+            .flat_map(|found| Vec::from_iter(found.answers().iter().filter_map(|record| record.data.ip_addr())))
+            .collect()
+    }
+
+    /// A resolver that validates fails for bogus records, and answers once it is told not to check. That answer is thrown away.
+    async fn answers_unchecked(&self, query: &Query) -> bool {
+        self.exchange(query, true).await.is_ok()
+    }
+
+    async fn exchange(&self, query: &Query, is_unchecked: bool) -> Result<DnsResponse, Failure> {
+        let _open = self.0.open.acquire().await;
+        let fresh = self.0.fresh.acquire().await;
+        let mut response = pin!(self.0.servers.ask(query, is_unchecked));
+        if let Ok(response) = timeout(QUESTION_SLOW_AFTER, &mut response).await {
+            return response;
+        }
+        drop(fresh);
+        response.await
+    }
+
+    fn answer(&self, query: &Query, response: &DnsResponse) -> Answer {
+        let name_exists = response.response_code == ResponseCode::NoError;
+        if response.answers.is_empty() {
+            return Answer::none(name_exists, response.negative_ttl());
+        }
+        let of = |owner: Name| response.answers.iter().filter(move |record| record.name == owner);
+        let mut owner = query.name().clone();
+        // A chain has no more links than the answer has records. This ends a loop.
+        for _ in response
+            .answers
+            .iter()
+            .filter(|_| query.query_type() != RecordType::CNAME)
+        {
+            let next = of(owner.clone()).find_map(|record| match &record.data {
+                RData::CNAME(alias) => Some(alias.0.clone()),
+                _ => None,
+            });
+            let Some(next) = next else { break };
+            owner = next;
+        }
+        let records = of(owner.clone()).filter(|record| record.record_type() == query.query_type());
+        let ttls = response.answers.iter().map(|record| record.ttl);
+        Answer {
+            records: records.map(|record| record.data.clone()).collect(),
+            alias_of: (owner != *query.name()).then(|| text_of(&owner)),
+            name_exists,
+            is_secure: self.0.is_believed && response.authentic_data,
+            ttl: Duration::from_secs(ttls.chain(response.negative_ttl()).min().unwrap_or(0).into()),
+        }
+    }
+}
+
+impl Answer {
+    fn none(name_exists: bool, ttl_s: Option<u32>) -> Self {
+        Self {
+            records: Vec::new(),
+            alias_of: None,
+            name_exists,
+            is_secure: false,
+            ttl: Duration::from_secs(ttl_s.unwrap_or(0).into()),
+        }
+    }
+
+    /// Its A and AAAA records.
+    pub fn addresses(&self) -> impl Iterator<Item = IpAddr> {
+        self.records.iter().filter_map(RData::ip_addr)
+    }
+
+    /// Its TXT records, each with its strings joined.
+    pub fn texts(&self) -> impl Iterator<Item = String> {
+        self.records.iter().filter_map(|record| match record {
+            RData::TXT(text) => Some(String::from_utf8_lossy(&text.txt_data.concat()).into_owned()),
+            _ => None,
+        })
+    }
+}
+
+/// A name in lower case, without its final dot. The root is empty.
+pub fn text_of(name: &Name) -> String {
+    name.to_lowercase().to_ascii().trim_end_matches('.').to_owned()
+}
+
+fn is_server_failure(response: &Result<DnsResponse, Failure>) -> bool {
+    matches!(response, Err(Failure::Code(ResponseCode::ServFail)))
+}
+
+fn query(name: &str, kind: RecordType) -> Option<Query> {
+    let name = Name::from_labels(name.split_terminator('.').map(str::as_bytes)).ok()?;
+    Some(Query::query(name, kind))
+}

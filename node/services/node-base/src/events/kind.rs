@@ -1,0 +1,286 @@
+//! What kinds of events there are. `docs/admin/events.md` has a part for each; a test holds it to this list.
+
+/// The kind of an event, as programs know it. A name is never given another meaning.
+#[derive(Clone, Copy, Debug, PartialEq, Eq, Hash)]
+pub enum EventKind {
+    /// A node serves.
+    NodeStarted,
+    /// A node was told to stop.
+    NodeStops,
+    /// A node does not answer another one.
+    NodeSilent,
+    /// It does again.
+    NodeBack,
+    /// The clock of a node is wrong.
+    ClockOff,
+    /// It is right again.
+    ClockRight,
+    /// A machine has no data for the time zone of the cluster.
+    TimeZoneMissing,
+    /// A node has begun to hold the floating addresses.
+    AddressTaken,
+    /// A node cannot hold them.
+    AddressFailed,
+    /// A background worker has panicked.
+    WorkerFailed,
+    /// Somebody has tried many passwords at an account.
+    PasswordGuessing,
+    /// An allowance holds mail for other sites.
+    MailHeld,
+    /// A node could not read its certificate again, and keeps the old one.
+    ReloadFailed,
+    /// A node has read its certificate for mail programs again.
+    NodeReloaded,
+    /// A CA has issued a certificate that the cluster ordered.
+    CertificateIssued,
+    /// An order has brought no certificate.
+    CertificateFailed,
+    /// The cluster has made or withdrawn DKIM keys, or other ones sign for a domain.
+    DkimChanged,
+    /// A node does not use one of its sender addresses.
+    SenderUnfit,
+    /// A host of a filter gives a node no verdicts.
+    FilterFailed,
+    /// It does again.
+    FilterBack,
+    /// A node cannot write the backup.
+    BackupFailed,
+    /// It can again.
+    BackupBack,
+    /// The archived log of some groups has a gap.
+    BackupGap,
+    /// The directory has a later key for a node.
+    KeyRenewed,
+    /// A node cannot renew its key, has one that no longer counts, or lacks the secrets of the cluster.
+    KeyFailed,
+    /// No node could open the secrets of the cluster, and they were replaced.
+    SecretsLost,
+    /// An administrator has changed something.
+    AdminChange,
+    /// A shelf ended its work.
+    ShelfFailed,
+    /// Calls into it have not returned.
+    ShelfStalled,
+    /// It cannot be reached or read.
+    ShelfLinkDown,
+    /// It is damaged, or has lost what it acknowledged.
+    ShelfDamaged,
+    /// It has little room or none.
+    ShelfFull,
+    /// It has room again.
+    ShelfRoom,
+    /// Groups have dropped deleted mail before its time, since their shelves fill up.
+    DeletedDropped,
+    /// Undeliverable mail was removed before its time, since it exceeded its size limit.
+    UndeliverableDropped,
+    /// All that it has was read, and nothing is damaged.
+    ShelfScrubbed,
+    /// Damaged pieces were replaced by good ones.
+    ShelfMended,
+    /// A scrub found damaged pieces, and not all of them could be replaced.
+    ShelfUnmended,
+    /// It is in use again, and leads nothing yet.
+    ShelfBack,
+    /// It was drained, and has nothing left.
+    ShelfEmpty,
+    /// It goes on, and leads nothing for now.
+    ShelfSuspect,
+    /// It has been well for a while, and may lead.
+    ShelfHealthy,
+    /// A lost replica gets a successor.
+    ReplicaPlanned,
+    /// It has taken the place.
+    GroupWhole,
+    /// A group is added, or its number of replicas changes.
+    SeatsChanged,
+    /// A group goes on from one replica, as an administrator wants.
+    GroupRecovered,
+    /// The cluster was founded from the backup of another one.
+    ClusterRestored,
+    /// A replica has another state than most of its group.
+    CopyDiffers,
+    /// No majority of a group's replicas has the same state.
+    CopiesDiffer,
+    /// Too many shelves were lost at once for anything to be replaced.
+    Losses,
+    /// A rebalance has nothing more to move.
+    Rebalanced,
+    /// The cluster may use another level.
+    LevelRaised,
+}
+
+impl EventKind {
+    /// All of them.
+    pub const ALL: &[Self] = &[
+        Self::NodeStarted,
+        Self::NodeStops,
+        Self::NodeSilent,
+        Self::NodeBack,
+        Self::ClockOff,
+        Self::ClockRight,
+        Self::TimeZoneMissing,
+        Self::AddressTaken,
+        Self::AddressFailed,
+        Self::WorkerFailed,
+        Self::PasswordGuessing,
+        Self::MailHeld,
+        Self::ReloadFailed,
+        Self::NodeReloaded,
+        Self::CertificateIssued,
+        Self::CertificateFailed,
+        Self::DkimChanged,
+        Self::SenderUnfit,
+        Self::FilterFailed,
+        Self::FilterBack,
+        Self::BackupFailed,
+        Self::BackupBack,
+        Self::BackupGap,
+        Self::KeyRenewed,
+        Self::KeyFailed,
+        Self::SecretsLost,
+        Self::AdminChange,
+        Self::ShelfFailed,
+        Self::ShelfStalled,
+        Self::ShelfLinkDown,
+        Self::ShelfDamaged,
+        Self::ShelfFull,
+        Self::ShelfRoom,
+        Self::DeletedDropped,
+        Self::UndeliverableDropped,
+        Self::ShelfScrubbed,
+        Self::ShelfMended,
+        Self::ShelfUnmended,
+        Self::ShelfBack,
+        Self::ShelfEmpty,
+        Self::ShelfSuspect,
+        Self::ShelfHealthy,
+        Self::ReplicaPlanned,
+        Self::GroupWhole,
+        Self::SeatsChanged,
+        Self::GroupRecovered,
+        Self::ClusterRestored,
+        Self::CopyDiffers,
+        Self::CopiesDiffer,
+        Self::Losses,
+        Self::Rebalanced,
+        Self::LevelRaised,
+    ];
+
+    /// Its name.
+    pub fn as_str(self) -> &'static str {
+        match self {
+            Self::NodeStarted => "node-started",
+            Self::NodeStops => "node-stops",
+            Self::NodeSilent => "node-silent",
+            Self::NodeBack => "node-back",
+            Self::ClockOff => "clock-off",
+            Self::ClockRight => "clock-right",
+            Self::TimeZoneMissing => "time-zone-missing",
+            Self::AddressTaken => "address-taken",
+            Self::AddressFailed => "address-failed",
+            Self::WorkerFailed => "worker-failed",
+            Self::PasswordGuessing => "password-guessing",
+            Self::MailHeld => "mail-held",
+            Self::ReloadFailed => "reload-failed",
+            Self::NodeReloaded => "node-reloaded",
+            Self::CertificateIssued => "certificate-issued",
+            Self::CertificateFailed => "certificate-failed",
+            Self::DkimChanged => "dkim-changed",
+            Self::SenderUnfit => "sender-unfit",
+            Self::FilterFailed => "filter-failed",
+            Self::FilterBack => "filter-back",
+            Self::BackupFailed => "backup-failed",
+            Self::BackupBack => "backup-back",
+            Self::BackupGap => "backup-gap",
+            Self::KeyRenewed => "key-renewed",
+            Self::KeyFailed => "key-failed",
+            Self::SecretsLost => "secrets-lost",
+            Self::AdminChange => "admin-change",
+            Self::ShelfFailed => "shelf-failed",
+            Self::ShelfStalled => "shelf-stalled",
+            Self::ShelfLinkDown => "shelf-link-down",
+            Self::ShelfDamaged => "shelf-damaged",
+            Self::ShelfFull => "shelf-full",
+            Self::ShelfRoom => "shelf-room",
+            Self::DeletedDropped => "deleted-dropped",
+            Self::UndeliverableDropped => "undeliverable-dropped",
+            Self::ShelfScrubbed => "shelf-scrubbed",
+            Self::ShelfMended => "shelf-mended",
+            Self::ShelfUnmended => "shelf-unmended",
+            Self::ShelfBack => "shelf-back",
+            Self::ShelfEmpty => "shelf-empty",
+            Self::ShelfSuspect => "shelf-suspect",
+            Self::ShelfHealthy => "shelf-healthy",
+            Self::ReplicaPlanned => "replica-planned",
+            Self::GroupWhole => "group-whole",
+            Self::SeatsChanged => "seats-changed",
+            Self::GroupRecovered => "group-recovered",
+            Self::ClusterRestored => "cluster-restored",
+            Self::CopyDiffers => "copy-differs",
+            Self::CopiesDiffer => "copies-differ",
+            Self::Losses => "losses",
+            Self::Rebalanced => "rebalanced",
+            Self::LevelRaised => "level-raised",
+        }
+    }
+
+    /// Whether it is bad news.
+    pub(crate) fn is_trouble(self) -> bool {
+        matches!(
+            self,
+            Self::NodeSilent
+                | Self::ClockOff
+                | Self::TimeZoneMissing
+                | Self::AddressFailed
+                | Self::WorkerFailed
+                | Self::PasswordGuessing
+                | Self::MailHeld
+                | Self::ReloadFailed
+                | Self::CertificateFailed
+                | Self::SenderUnfit
+                | Self::FilterFailed
+                | Self::BackupFailed
+                | Self::BackupGap
+                | Self::KeyFailed
+                | Self::SecretsLost
+                | Self::ShelfFailed
+                | Self::ShelfStalled
+                | Self::ShelfLinkDown
+                | Self::ShelfDamaged
+                | Self::ShelfFull
+                | Self::DeletedDropped
+                | Self::UndeliverableDropped
+                | Self::ShelfMended
+                | Self::ShelfUnmended
+                | Self::ShelfSuspect
+                | Self::CopyDiffers
+                | Self::CopiesDiffer
+                | Self::Losses
+        )
+    }
+}
+
+#[cfg(test)]
+mod tests {
+    use directory::limits::EVENT_KIND_BYTES_MAX;
+
+    use super::*;
+
+    #[test]
+    fn each_kind_is_told_to_administrators_and_no_other() {
+        let page = std::path::Path::new(env!("CARGO_MANIFEST_DIR")).join("../../../docs/admin/events.md");
+        let page = std::fs::read_to_string(page).unwrap();
+        let told = page
+            .lines()
+            .filter_map(|line| line.strip_prefix("### `")?.strip_suffix('`'));
+        let told: std::collections::BTreeSet<_> = told.collect();
+        assert_eq!(told, EventKind::ALL.iter().map(|kind| kind.as_str()).collect());
+    }
+
+    #[test]
+    fn names_are_short_and_each_its_own() {
+        let names: std::collections::BTreeSet<_> = EventKind::ALL.iter().map(|kind| kind.as_str()).collect();
+        assert_eq!(names.len(), EventKind::ALL.len());
+        assert!(names.iter().all(|name| name.len() <= EVENT_KIND_BYTES_MAX));
+    }
+}

@@ -1,0 +1,285 @@
+//! What this node has to tell the journal of the cluster, until the system group has taken it.
+//!
+//! Invariants
+//! - To note something never waits and never fails; what there is no room for any more is counted, and is in the trace.
+//! - Events are told in the order in which they were noted, each once: what may have been taken is told again as it was,
+//!   and the directory knows it by that.
+//! - What waits is also in a file, so that a restart does not lose it. A file that cannot be written or read costs that
+//!   alone.
+
+mod kind;
+mod level;
+
+use std::collections::VecDeque;
+use std::io;
+use std::path::{Path, PathBuf};
+use std::sync::{Arc, Mutex, MutexGuard, PoisonError};
+
+use directory::limits::{EVENT_EVIDENCE_MAX, EVENTS_AT_ONCE_MAX};
+use directory::{ChangeError, Directory, Event, NoteEvents, Rejection, Subject};
+use mail_model::NodeId;
+use tokio::sync::watch;
+use tokio::task::{JoinHandle, spawn_blocking};
+use tokio::time::{sleep, timeout};
+
+pub use self::kind::EventKind;
+pub use self::level::AllowedLevel;
+use crate::clock::now_ms;
+use crate::limits::{EVENTS_RETRY_EVERY, EVENTS_SAVED_WITHIN, EVENTS_SERIES_WITHIN, EVENTS_WAITING_MAX};
+
+/// Its file in the state directory.
+const FILE: &str = "untold-events";
+
+/// A cheap handle to what waits to be told.
+#[derive(Clone)]
+pub struct Journal {
+    inner: Arc<Inner>,
+}
+
+struct Inner {
+    node: NodeId,
+    file: PathBuf,
+    /// An event that waits for more lines. Lock it before `queue`.
+    series: Mutex<Option<Event>>,
+    queue: Mutex<VecDeque<Event>>,
+    /// Its length, for who waits for news, or for the end of them.
+    waiting: watch::Sender<usize>,
+}
+
+impl Journal {
+    /// Begins with what an earlier process of this node did not come to tell.
+    pub fn open(state_dir: &Path, node: NodeId) -> Self {
+        let file = state_dir.join(FILE);
+        let queue = VecDeque::from(read(&file));
+        let waiting = watch::Sender::new(queue.len());
+        let queue = Mutex::new(queue);
+        Self {
+            inner: Arc::new(Inner {
+                node,
+                file,
+                series: Mutex::default(),
+                queue,
+                waiting,
+            }),
+        }
+    }
+
+    /// Notes what happened to `subject`, in a line for people.
+    pub fn note(&self, kind: EventKind, subject: Subject, text: impl Into<String>) {
+        self.note_with(kind, subject, text, Vec::new());
+    }
+
+    /// The same with what was seen that says so, a line each.
+    pub fn note_with(&self, kind: EventKind, subject: Subject, text: impl Into<String>, evidence: Vec<String>) {
+        self.end_series();
+        self.enqueue(self.event(kind, subject, text.into(), evidence));
+    }
+
+    /// Notes one line about this node. Lines that follow soon under the same text join its event, so that a script with thousands of
+    /// changes does not push all else out of the journal.
+    pub fn note_in_series(&self, kind: EventKind, text: String, line: String) {
+        let event = self.event(kind, Subject::Node(self.inner.node), text, vec![line]);
+        let mut series = self.series();
+        if let Some(open) = series.as_mut()
+            && open.text == event.text
+            && open.evidence.len() < EVENT_EVIDENCE_MAX
+        {
+            open.evidence.extend(event.evidence);
+        } else if let Some(before) = series.replace(event) {
+            self.enqueue(before);
+        } else {
+            let journal = self.clone();
+            tokio::spawn(async move {
+                sleep(EVENTS_SERIES_WITHIN).await;
+                journal.end_series();
+            });
+        }
+    }
+
+    /// Waits for no more lines.
+    pub fn end_series(&self) {
+        if let Some(event) = self.series().take() {
+            self.enqueue(event);
+        }
+    }
+
+    fn series(&self) -> MutexGuard<'_, Option<Event>> {
+        self.inner.series.lock().unwrap_or_else(PoisonError::into_inner)
+    }
+
+    /// Makes an event, counts it, and writes it into the trace.
+    fn event(&self, kind: EventKind, subject: Subject, text: String, evidence: Vec<String>) -> Event {
+        let name = kind.as_str();
+        metrics::counter!("holdfast_events_total", "kind" => name).increment(1);
+        if kind.is_trouble() {
+            tracing::warn!(kind = name, ?evidence, "{text}");
+        } else {
+            tracing::info!(kind = name, ?evidence, "{text}");
+        }
+        Event {
+            time_ms: now_ms(),
+            node: self.inner.node,
+            kind: name.to_owned(),
+            subject,
+            text,
+            evidence,
+        }
+    }
+
+    fn enqueue(&self, event: Event) {
+        let mut queue = self.queue();
+        if queue.len() >= EVENTS_WAITING_MAX {
+            // The first ones say how it began.
+            metrics::counter!("holdfast_events_lost_total").increment(1);
+            return;
+        }
+        queue.push_back(event.cut_to_fit());
+        self.inner.waiting.send_replace(queue.len());
+    }
+
+    /// Tells the directory, again and again until it has taken everything; never ends.
+    pub async fn run(self, directory: Directory) {
+        let mut news = self.inner.waiting.subscribe();
+        let mut saving = None;
+        loop {
+            // The sender lives in `self`.
+            let _ = news.wait_for(|waiting| *waiting > 0).await;
+            self.save(&mut saving).await;
+            while let Some(command) = self.first() {
+                let taken = command.events.len();
+                match directory.change(command).await {
+                    Ok(_) => self.forget(taken),
+                    Err(ChangeError::Rejected(rejection)) if rejection != Rejection::NotFounded => {
+                        tracing::error!(%rejection, "events that the journal does not take");
+                        self.forget(taken);
+                    }
+                    Err(error) => {
+                        tracing::debug!(%error, "the journal takes no events yet");
+                        sleep(EVENTS_RETRY_EVERY).await;
+                        self.save(&mut saving).await;
+                    }
+                }
+            }
+            self.save(&mut saving).await;
+        }
+    }
+
+    /// What the journal has not taken yet, the oldest first.
+    pub fn untold(&self) -> Vec<Event> {
+        self.queue().iter().cloned().collect()
+    }
+
+    /// Waits until everything noted is in the journal. Cancel safe.
+    pub async fn told(&self) {
+        self.end_series();
+        let _ = self.inner.waiting.subscribe().wait_for(|waiting| *waiting == 0).await;
+    }
+
+    fn queue(&self) -> MutexGuard<'_, VecDeque<Event>> {
+        self.inner.queue.lock().unwrap_or_else(PoisonError::into_inner)
+    }
+
+    fn first(&self) -> Option<NoteEvents> {
+        let events: Vec<Event> = self.queue().iter().take(EVENTS_AT_ONCE_MAX).cloned().collect();
+        (!events.is_empty()).then_some(NoteEvents { events })
+    }
+
+    fn forget(&self, taken: usize) {
+        let mut queue = self.queue();
+        queue.drain(..taken);
+        self.inner.waiting.send_replace(queue.len());
+    }
+
+    /// Puts into the file what waits now. A state directory that hangs holds up one thread, and no event for long.
+    async fn save(&self, before: &mut Option<JoinHandle<()>>) {
+        if before.as_ref().is_some_and(|saving| !saving.is_finished()) {
+            return;
+        }
+        let journal = self.clone();
+        let saving = before.insert(spawn_blocking(move || {
+            let events = journal.untold();
+            let file = &journal.inner.file;
+            if let Err(error) = write(file, events) {
+                tracing::warn!(file = %file.display(), %error, "events that wait cannot be kept over a restart");
+            }
+        }));
+        let _ = timeout(EVENTS_SAVED_WITHIN, saving).await;
+    }
+}
+
+/// One that is cut short by a crash does not read, and is as good as none.
+fn write(file: &Path, events: Vec<Event>) -> io::Result<()> {
+    if !events.is_empty() {
+        return std::fs::write(file, NoteEvents { events }.to_bytes());
+    }
+    match std::fs::remove_file(file) {
+        Err(error) if error.kind() != io::ErrorKind::NotFound => Err(error),
+        _ => Ok(()),
+    }
+}
+
+fn read(file: &Path) -> Vec<Event> {
+    let read = match std::fs::read(file) {
+        Ok(bytes) => NoteEvents::from_bytes(&bytes),
+        Err(error) if error.kind() == io::ErrorKind::NotFound => return Vec::new(),
+        Err(error) => Err(error.to_string()),
+    };
+    match read {
+        Ok(waiting) => waiting.events,
+        Err(error) => {
+            tracing::warn!(file = %file.display(), error, "events of before the restart cannot be read");
+            Vec::new()
+        }
+    }
+}
+
+#[cfg(test)]
+mod tests {
+    use mail_model::GroupId;
+
+    use super::*;
+
+    fn texts(journal: &Journal) -> Vec<String> {
+        journal.untold().into_iter().map(|event| event.text).collect()
+    }
+
+    fn note(journal: &Journal, text: &str) {
+        journal.note(EventKind::NodeStarted, Subject::Group(GroupId(1)), text);
+    }
+
+    #[tokio::test]
+    async fn what_was_not_told_is_there_after_a_restart_in_its_order() {
+        let dir = tempfile::tempdir().unwrap();
+        let open = || Journal::open(dir.path(), NodeId([1; 16]));
+        let first = open();
+        note(&first, "one");
+        note(&first, "two");
+        first.save(&mut None).await;
+        let second = open();
+        assert_eq!(texts(&second), ["one", "two"]);
+        second.forget(1);
+        second.save(&mut None).await;
+        assert_eq!(texts(&open()), ["two"]);
+        second.forget(1);
+        second.save(&mut None).await;
+        second.told().await;
+        assert!(!dir.path().join(FILE).exists() && texts(&open()).is_empty());
+    }
+
+    #[test]
+    fn a_file_that_was_cut_short_is_as_good_as_none() {
+        let dir = tempfile::tempdir().unwrap();
+        let file = dir.path().join(FILE);
+        std::fs::write(&file, [1, 0x81, 0x82]).unwrap();
+        assert!(read(&file).is_empty());
+    }
+
+    #[test]
+    fn without_room_the_first_events_stay() {
+        let dir = tempfile::tempdir().unwrap();
+        let journal = Journal::open(dir.path(), NodeId([1; 16]));
+        (0..EVENTS_WAITING_MAX + 5).for_each(|number| note(&journal, &number.to_string()));
+        let texts = texts(&journal);
+        assert_eq!((texts.len(), texts[0].as_str()), (EVENTS_WAITING_MAX, "0"));
+    }
+}

@@ -1,0 +1,15 @@
+//! What every service uses: the clock, the journal of events, supervised workers and the node's settings.
+//!
+//! Must not know: connections, shelves, mail.
+
+pub mod clock;
+pub mod events;
+pub mod limits;
+pub mod names;
+pub mod replicator;
+pub mod settings;
+pub mod systemd;
+#[cfg(feature = "testing")]
+pub mod testing;
+pub mod time_zone;
+pub mod worker;

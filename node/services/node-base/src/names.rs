@@ -1,0 +1,63 @@
+//! What the operator calls nodes and shelves, by their ids. Removed ones keep their names; a node is then `former:NAME`,
+//! since another one may have taken the name.
+
+use std::collections::HashMap;
+use std::sync::{PoisonError, RwLock, RwLockReadGuard};
+
+use cluster_config::Inventory;
+use directory::RemovedShelf;
+use mail_model::{NodeId, ShelfId};
+
+/// See the module.
+#[derive(Debug, Default)]
+pub struct Names(RwLock<Tables>);
+
+#[derive(Debug, Default)]
+struct Tables {
+    nodes: HashMap<NodeId, String>,
+    shelves: HashMap<ShelfId, (NodeId, String)>,
+}
+
+impl Names {
+    pub fn learn(&self, inventory: &Inventory, removed: &[RemovedShelf]) {
+        let Tables { nodes, shelves } = &mut *self.0.write().unwrap_or_else(PoisonError::into_inner);
+        for node in &inventory.nodes {
+            nodes.insert(node.id, node.name.clone());
+            shelves.extend(
+                node.shelves
+                    .iter()
+                    .map(|shelf| (shelf.id, (node.id, shelf.name.clone()))),
+            );
+        }
+        nodes.extend(
+            inventory
+                .removed
+                .iter()
+                .map(|node| (node.id, format!("former:{}", node.name))),
+        );
+        shelves.extend(removed.iter().map(|shelf| (shelf.id, (shelf.node, shelf.name.clone()))));
+    }
+
+    fn read(&self) -> RwLockReadGuard<'_, Tables> {
+        self.0.read().unwrap_or_else(PoisonError::into_inner)
+    }
+
+    /// The node's name; its id where it has none here.
+    pub fn node(&self, id: NodeId) -> String {
+        self.read().nodes.get(&id).cloned().unwrap_or_else(|| id.to_string())
+    }
+
+    /// The shelf's name on its node; its id where it has none here.
+    pub fn shelf(&self, id: ShelfId) -> String {
+        self.read()
+            .shelves
+            .get(&id)
+            .map_or_else(|| id.to_string(), |(_, name)| name.clone())
+    }
+
+    /// The same as `node/shelf`, which is one shelf of the cluster.
+    pub fn place(&self, id: ShelfId) -> String {
+        let found = self.read().shelves.get(&id).cloned();
+        found.map_or_else(|| id.to_string(), |(node, name)| format!("{}/{name}", self.node(node)))
+    }
+}

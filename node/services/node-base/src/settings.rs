@@ -1,0 +1,23 @@
+//! The part of the cluster file that sessions and deliveries use.
+
+use cluster_config::Networks;
+use mail_model::Domain;
+
+/// What the operator set, as far as sessions care.
+#[derive(Clone, Debug)]
+pub struct Settings {
+    /// Name of this node, for traces and Received fields.
+    pub node: String,
+    /// The name in greetings.
+    pub host: Domain,
+    /// Largest message taken, in bytes, without the headers that the delivery adds.
+    pub message_bytes_max: u64,
+    /// Clients that may send a password in clear.
+    pub plaintext_passwords_from: Networks,
+    /// Clients that may speak LMTP over TCP.
+    pub lmtp_from: Networks,
+    /// Balancers: their connections start with a PROXY header that says for whom they are.
+    pub proxy_from: Networks,
+    /// Relays and webmail servers: the limits for one network do not apply to them.
+    pub trusted_from: Networks,
+}

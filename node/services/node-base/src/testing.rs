@@ -1,0 +1,25 @@
+//! Helpers for the tests of services.
+
+use cluster_config::Networks;
+use mail_model::Domain;
+
+use crate::settings::Settings;
+use crate::worker::Worker;
+
+/// The settings of a test node.
+pub fn settings() -> Settings {
+    Settings {
+        node: "n1".to_owned(),
+        host: Domain::new("mail.demo.test").expect("a domain"),
+        message_bytes_max: 64 << 20,
+        plaintext_passwords_from: Networks::loopback(),
+        lmtp_from: Networks::loopback(),
+        proxy_from: Networks::default(),
+        trusted_from: Networks::default(),
+    }
+}
+
+/// Runs a worker without a supervisor.
+pub fn spawn(worker: impl Worker) -> tokio::task::JoinHandle<()> {
+    tokio::spawn(async move { worker.work().await })
+}

@@ -1,0 +1,143 @@
+//! The time zone of the cluster, in which this node dates new mail.
+//!
+//! Invariant: a message gets its offset once, when it arrives, and the offset is stored with the instant. So FETCH and SEARCH
+//! need no zone data, all nodes name the same day, and no INTERNALDATE ever changes (RFC 3501 2.3.1.1).
+
+pub mod limits;
+
+use directory::{Directory, Read, Subject};
+use jiff::tz::TimeZone;
+use jiff::{Timestamp, ZonedDateTime};
+use mail_model::{InternalDate, NodeId};
+use tokio::sync::watch;
+use tokio::task::spawn_blocking;
+use tokio::time::sleep;
+
+use crate::events::{EventKind, Journal};
+use crate::time_zone::limits::{TIME_ZONE_EVERY, TIME_ZONE_FIRST_EVERY};
+use crate::worker::Worker;
+
+/// A cheap handle to the zone. It is UTC until the node has read the policy.
+#[derive(Clone)]
+pub struct ClusterZone(watch::Sender<TimeZone>);
+
+impl Default for ClusterZone {
+    fn default() -> Self {
+        Self(watch::Sender::new(TimeZone::UTC))
+    }
+}
+
+impl ClusterZone {
+    /// The date of a message that arrives now.
+    pub fn now(&self) -> InternalDate {
+        self.date_at(Timestamp::now())
+    }
+
+    /// A time in milliseconds since 1970, in this zone.
+    pub fn at(&self, time_ms: u64) -> ZonedDateTime {
+        instant_of(time_ms).to_zoned_datetime(self.0.borrow().clone())
+    }
+
+    /// The same as a date of IMAP.
+    pub fn date_of(&self, time_ms: u64) -> InternalDate {
+        self.date_at(instant_of(time_ms))
+    }
+
+    fn date_at(&self, instant: Timestamp) -> InternalDate {
+        let offset = self.0.borrow().to_offset(instant);
+        InternalDate {
+            utc_seconds: instant.as_second(),
+            offset_minutes: i16::try_from(offset.seconds() / 60).unwrap_or_default(),
+        }
+    }
+}
+
+fn instant_of(time_ms: u64) -> Timestamp {
+    let instant = i64::try_from(time_ms)
+        .ok()
+        .and_then(|ms| Timestamp::from_millisecond(ms).ok());
+    instant.unwrap_or_default()
+}
+
+/// Finds a zone in the zone data of this machine.
+pub async fn look_up(name: &str) -> Option<TimeZone> {
+    let name = name.to_owned();
+    let zone = spawn_blocking(move || TimeZone::get(&name)).await.ok()?.ok()?;
+    (!zone.is_unknown()).then_some(zone)
+}
+
+/// Follows the policy, and updates of the machine's zone data.
+pub struct ZoneFollower {
+    pub zone: ClusterZone,
+    pub directory: Directory,
+    pub journal: Journal,
+    pub node: NodeId,
+}
+
+impl Worker for ZoneFollower {
+    const NAME: &'static str = "time-zone";
+
+    async fn work(&self) {
+        while !matches!(self.directory.topology(Read::Local).await, Ok(Some(_))) {
+            sleep(TIME_ZONE_FIRST_EVERY).await;
+        }
+        let mut missing = None;
+        loop {
+            if let Ok(policy) = self.directory.policy(Read::Local).await {
+                self.follow(policy.time_zone, &mut missing).await;
+            }
+            sleep(TIME_ZONE_EVERY).await;
+        }
+    }
+}
+
+impl ZoneFollower {
+    /// `reported` is the missing zone that the journal knows of.
+    async fn follow(&self, name: Option<String>, reported: &mut Option<String>) {
+        let zone = match &name {
+            Some(name) => look_up(name).await,
+            None => None,
+        };
+        let missing = name.filter(|_| zone.is_none());
+        if let Some(name) = missing.as_ref().filter(|_| missing != *reported) {
+            let text = format!("this machine lacks the time zone {name}, and dates new mail in UTC: install tzdata");
+            self.journal
+                .note(EventKind::TimeZoneMissing, Subject::Node(self.node), text);
+        }
+        *reported = missing;
+        self.zone.0.send_replace(zone.unwrap_or(TimeZone::UTC));
+    }
+}
+
+#[cfg(test)]
+mod tests {
+    use directory::testing::empty_group;
+
+    use super::*;
+
+    #[tokio::test]
+    async fn the_offset_is_that_of_the_instant_and_a_missing_zone_is_reported_once() {
+        let (dir, node) = (tempfile::tempdir().unwrap(), NodeId([1; 16]));
+        let follower = ZoneFollower {
+            zone: ClusterZone::default(),
+            directory: Directory::new(empty_group()),
+            journal: Journal::open(dir.path(), node),
+            node,
+        };
+        let mut reported = None;
+        for (name, offsets, events) in [
+            (Some("America/New_York"), [-300, -240], 0),
+            (None, [0, 0], 0),
+            (Some("Asia/Kathmandu"), [345, 345], 0),
+            (Some("Mars/Olympus"), [0, 0], 1),
+            (Some("Mars/Olympus"), [0, 0], 1),
+        ] {
+            follower.follow(name.map(str::to_owned), &mut reported).await;
+            let dates = ["2024-03-10T06:59:59Z", "2024-03-10T07:00:00Z"]
+                .map(|instant| follower.zone.date_at(instant.parse().unwrap()));
+            assert_eq!(dates.map(|date| date.offset_minutes), offsets, "{name:?}");
+            assert_eq!(dates[1].utc_seconds, 1_710_054_000);
+            assert_eq!(follower.journal.untold().len(), events);
+        }
+    }
+}

@@ -1,0 +1,174 @@
+//! Runs the background work of a node, and starts a worker again after a panic.
+//!
+//! Invariants
+//! - Each worker has a task of its own. A panic stops no other worker.
+//! - Each worker has a status row, which `holdfast status` shows.
+//!
+//! Must not know: what workers do.
+
+use std::any::Any;
+use std::panic::AssertUnwindSafe;
+use std::sync::{Arc, Mutex, MutexGuard, PoisonError};
+
+use cluster_config::admin::{WorkerRow, WorkerState};
+use directory::Subject;
+use futures::FutureExt;
+use mail_model::NodeId;
+use tokio::task::AbortHandle;
+use tokio::time::{Instant, sleep};
+
+use crate::events::{EventKind, Journal};
+use crate::limits::{WORKER_FAILING_FOR, WORKER_PAUSE};
+
+/// Work that no client waits for.
+pub trait Worker: Send + Sync + 'static {
+    /// The name of its status row.
+    const NAME: &'static str;
+
+    /// Does the work, and returns only if none will ever be left. It must be cancel safe. After a panic the supervisor calls it
+    /// again, so it must not rely on what an earlier call kept in its variables.
+    fn work(&self) -> impl Future<Output = ()> + Send;
+}
+
+impl<W: Worker> Worker for Arc<W> {
+    const NAME: &'static str = W::NAME;
+
+    fn work(&self) -> impl Future<Output = ()> + Send {
+        W::work(self)
+    }
+}
+
+/// A cheap handle to all workers of a node.
+#[derive(Clone)]
+pub struct Supervisor {
+    node: NodeId,
+    journal: Journal,
+    records: Arc<Mutex<Vec<Record>>>,
+}
+
+/// What happened to one worker.
+#[derive(Default)]
+struct Record {
+    name: &'static str,
+    is_done: bool,
+    panics: u64,
+    last_panic: Option<(Instant, String)>,
+}
+
+impl Record {
+    fn state(&self) -> WorkerState {
+        match &self.last_panic {
+            _ if self.is_done => WorkerState::Done,
+            Some((at, _)) if at.elapsed() < WORKER_FAILING_FOR => WorkerState::Failing,
+            _ => WorkerState::Running,
+        }
+    }
+}
+
+impl Supervisor {
+    pub fn new(node: NodeId, journal: Journal) -> Self {
+        let records = Arc::default();
+        Self { node, journal, records }
+    }
+
+    /// Runs a worker until it is done or aborted.
+    pub fn start<W: Worker>(&self, worker: W) -> AbortHandle {
+        let mut records = self.records();
+        let (supervisor, at) = (self.clone(), records.len());
+        records.push(Record {
+            name: W::NAME,
+            ..Record::default()
+        });
+        let task = tokio::spawn(async move {
+            while let Err(panic) = AssertUnwindSafe(worker.work().boxed()).catch_unwind().await {
+                supervisor.note_panic(at, message(panic.as_ref()));
+                sleep(WORKER_PAUSE).await;
+            }
+            supervisor.records()[at].is_done = true;
+        });
+        task.abort_handle()
+    }
+
+    /// How each worker is, in the order of their start.
+    pub fn rows(&self) -> Vec<WorkerRow> {
+        let row = |record: &Record| WorkerRow {
+            name: record.name.to_owned(),
+            state: record.state(),
+            panics: record.panics,
+            last_panic: record.last_panic.as_ref().map(|(_, message)| message.clone()),
+        };
+        self.records().iter().map(row).collect()
+    }
+
+    /// A series of panics makes one event.
+    fn note_panic(&self, at: usize, message: String) {
+        let record = &mut self.records()[at];
+        if record.state() != WorkerState::Failing {
+            let text = format!("worker {} has panicked, and starts again: {message}", record.name);
+            self.journal
+                .note(EventKind::WorkerFailed, Subject::Node(self.node), text);
+        }
+        record.panics += 1;
+        record.last_panic = Some((Instant::now(), message));
+    }
+
+    fn records(&self) -> MutexGuard<'_, Vec<Record>> {
+        self.records.lock().unwrap_or_else(PoisonError::into_inner)
+    }
+}
+
+/// The text of a panic, on one line. It may quote a message, so control characters go.
+fn message(panic: &(dyn Any + Send)) -> String {
+    let formatted = panic.downcast_ref::<String>().map(String::as_str);
+    let text = formatted.or_else(|| panic.downcast_ref::<&str>().copied());
+    text.unwrap_or("no message").replace(char::is_control, " ")
+}
+
+#[cfg(test)]
+mod tests {
+    use std::future::pending;
+    use std::sync::atomic::{AtomicU32, Ordering};
+
+    use super::*;
+
+    /// Panics so many times, and then works for ever.
+    struct Clumsy(AtomicU32);
+
+    impl Worker for Clumsy {
+        const NAME: &'static str = "clumsy";
+
+        async fn work(&self) {
+            let left = self.0.fetch_sub(1, Ordering::Relaxed);
+            assert!(left == 0, "{left}\nleft");
+            pending::<()>().await;
+        }
+    }
+
+    /// Ends while the other one panics.
+    struct Brief;
+
+    impl Worker for Brief {
+        const NAME: &'static str = "brief";
+
+        async fn work(&self) {
+            sleep(2 * WORKER_PAUSE).await;
+        }
+    }
+
+    #[tokio::test(start_paused = true)]
+    async fn a_worker_that_panics_starts_again_shows_it_and_stops_no_other() {
+        let (dir, node) = (tempfile::tempdir().unwrap(), NodeId([1; 16]));
+        let journal = Journal::open(dir.path(), node);
+        let supervisor = Supervisor::new(node, journal.clone());
+        supervisor.start(Clumsy(3.into()));
+        supervisor.start(Brief);
+        let states = || Vec::from_iter(supervisor.rows().iter().map(|row| (row.state, row.panics)));
+        sleep(4 * WORKER_PAUSE).await;
+        assert_eq!(states(), [(WorkerState::Failing, 3), (WorkerState::Done, 0)]);
+        assert_eq!(supervisor.rows()[0].last_panic.as_deref(), Some("1 left"));
+        let told = Vec::from_iter(journal.untold().into_iter().map(|event| event.text));
+        assert_eq!(told, ["worker clumsy has panicked, and starts again: 3 left"]);
+        sleep(WORKER_FAILING_FOR).await;
+        assert_eq!(states()[0], (WorkerState::Running, 3));
+    }
+}

@@ -1,0 +1,44 @@
+//! A node that works, with injected faults between its sessions and its mail groups.
+
+use std::sync::Arc;
+
+use mail_model::{MailboxName, Uid};
+use mailstore::Account;
+use mailstore::front::Freshness;
+use replication::testing::FaultyGroups;
+use replication::{Replicator, TokioTypes};
+
+use crate::{OtherNode, TestNode, TestServices, node_with_accounts};
+pub use replication::testing::Fault;
+
+/// See the module.
+pub struct FaultyNode {
+    /// Sessions with the services of this node meet no faults.
+    pub node: TestNode,
+    pub groups: Arc<FaultyGroups<Replicator<TokioTypes>>>,
+    /// Sessions with these services do.
+    pub services: Arc<TestServices>,
+    _front: OtherNode,
+}
+
+impl FaultyNode {
+    /// Makes one piece of a message in the INBOX of `account` unreadable in all replicas.
+    pub async fn damage(&self, account: &Account, uid: Uid, piece: usize) {
+        let inbox = account.mailbox(MailboxName::inbox(), Freshness::Latest).await;
+        let found = account.details(inbox.expect("it answers").info.id, &[uid], false).await;
+        let blob = found.expect("it answers").0[0].body.pieces[piece].blob;
+        self.groups.set(account.group(), Fault::BlobDamaged(blob));
+    }
+}
+
+pub async fn faulty_node(accounts: usize) -> FaultyNode {
+    let node = node_with_accounts(accounts).await;
+    let groups = Arc::new(FaultyGroups::new(node.replicator.clone()));
+    let front = OtherNode::over(&node, groups.clone());
+    FaultyNode {
+        node,
+        groups,
+        services: front.services.clone(),
+        _front: front,
+    }
+}

@@ -1,0 +1,329 @@
+//! A node in memory for tests of sessions: real Raft groups of one voter each, on a memory shelf.
+
+pub mod faults;
+pub mod transcript;
+
+use std::sync::Arc;
+use std::time::Duration;
+
+use auth::{Access, Authenticator};
+use cluster_config::{DkimConfig, InboundConfig, Networks, OutboundConfig};
+use delivery::log::DeliveryLog;
+use delivery::{DeliveryContext, WayOut};
+use directory::{AddDomain, Directory, DirectoryMachine, Found, NewNode, NewReplica, NewShelf};
+use dkim::Dkim;
+use mail_model::{Address, ClusterId, Domain, GroupId, Level, LevelMark, NodeId, ReplicaId, Secret, ShelfId};
+use mail_session::SessionContext;
+use mailstore::{MailMachine, Mailstore};
+use net::budget::Budgets;
+use net::refusals::Refusals;
+use node_base::testing::{settings, spawn};
+use node_base::time_zone::ClusterZone;
+use replication::{
+    GroupClient, GroupPlan, Incarnation, ReplicaPlace, Replicator, ReplicatorConfig, StateMachine, SystemClock,
+    TokioTypes,
+};
+use screening::Screening;
+use screening::senders::Senders;
+use shelf::{MemDisk, Shelf};
+use tokio::sync::watch;
+use tokio::task::JoinHandle;
+
+/// Mail groups of the test node.
+pub const MAIL_GROUPS: u32 = 2;
+/// The password of every test account.
+pub const PASSWORD: &str = "demo";
+/// Time for the node to be ready.
+const READY: Duration = Duration::from_secs(120);
+
+/// The node; everything ends when it is dropped.
+pub struct TestNode {
+    pub services: Arc<TestServices>,
+    pub replicator: Replicator<TokioTypes>,
+    /// Turns `services.session.stopping` true.
+    pub stop: watch::Sender<bool>,
+    _following: AbortOnDrop,
+    _dir: tempfile::TempDir,
+}
+
+/// The services of a test node. Each test builds the context of its own service from them.
+pub struct TestServices {
+    /// Mailboxes and messages.
+    pub store: Mailstore,
+    /// Domains, addresses and accounts.
+    pub directory: Directory,
+    /// Checks passwords and tokens.
+    pub auth: Arc<Authenticator>,
+    /// Checks and filters incoming mail.
+    pub screening: Screening,
+    /// Limits how often refusals are logged.
+    pub refusals: Arc<Refusals>,
+    /// What one network or account may use.
+    pub budgets: Arc<Budgets>,
+    /// What the sessions of all protocols share.
+    pub session: Arc<SessionContext>,
+    /// What delivers and queues mail.
+    pub delivery: Arc<DeliveryContext>,
+}
+
+impl TestServices {
+    fn new(delivery: DeliveryContext, auth: Authenticator, access: Access, stopping: watch::Receiver<bool>) -> Self {
+        let (auth, refusals) = (Arc::new(auth), Arc::<Refusals>::default());
+        let session = SessionContext {
+            auth: auth.clone(),
+            access,
+            refusals: refusals.clone(),
+            settings: delivery.settings.clone(),
+            stopping,
+        };
+        Self {
+            store: delivery.store.clone(),
+            directory: delivery.directory.clone(),
+            auth,
+            screening: delivery.screening.clone(),
+            refusals,
+            budgets: Arc::default(),
+            session: Arc::new(session),
+            delivery: Arc::new(delivery),
+        }
+    }
+}
+
+/// A task that ends with the node.
+struct AbortOnDrop(JoinHandle<()>);
+
+impl Drop for AbortOnDrop {
+    fn drop(&mut self) {
+        self.0.abort();
+    }
+}
+
+const NODE: NodeId = NodeId([1; 16]);
+const SHELF: ShelfId = ShelfId([2; 16]);
+
+fn groups(level: Level) -> Vec<GroupPlan> {
+    let place = ReplicaPlace {
+        node: NODE,
+        shelf: SHELF,
+    };
+    let plan = |group| GroupPlan {
+        group: GroupId(group),
+        voters: vec![(ReplicaId(u64::from(group) + 1), place)],
+        learners: Vec::new(),
+        level,
+    };
+    (0..=MAIL_GROUPS).map(plan).collect()
+}
+
+/// A node with the domain `demo.test` and the accounts `user1@demo.test` to `userN@demo.test`.
+pub async fn node_with_accounts(accounts: usize) -> TestNode {
+    node_at(LevelMark::default(), WayOut::default(), Dkim::default(), None, accounts).await
+}
+
+/// The same at the level of the allow and deny lists.
+pub async fn node_with_lists(accounts: usize) -> TestNode {
+    let level = directory::testing::mark(Level::SCREENING.0);
+    node_at(level, WayOut::default(), Dkim::default(), None, accounts).await
+}
+
+/// The same at the level of app passwords. It offers SCRAM.
+pub async fn node_with_scram(accounts: usize) -> TestNode {
+    let level = directory::testing::mark(Level::APP_PASSWORDS.0);
+    let node = node_at(level, WayOut::default(), Dkim::default(), None, accounts).await;
+    let TestServices { auth, directory, .. } = &*node.services;
+    auth.look_for_scram(directory, &mut None).await;
+    node
+}
+
+/// The same with `[inbound]`, at its level.
+pub async fn node_that_screens(inbound: InboundConfig, accounts: usize) -> TestNode {
+    let level = directory::testing::mark(Level::SCREENING.0);
+    node_at(level, WayOut::default(), Dkim::default(), Some((inbound, "")), accounts).await
+}
+
+/// The same with `[inbound]` and `[outbound]`. `zone` has all records of the DNS.
+pub async fn node_that_checks_senders(zone: &str, accounts: usize) -> TestNode {
+    let level = directory::testing::mark(Level::SCREENING.0);
+    let inbound = Some((InboundConfig::default(), zone));
+    node_at(level, way_out(), Dkim::default(), inbound, accounts).await
+}
+
+/// The same with `[outbound]`, at its level. `10.1.0.0/16` may relay, `10.1.0.9` is a balancer, and an hour has 5 recipients.
+/// Nothing sends what is queued.
+pub async fn node_with_way_out(accounts: usize) -> TestNode {
+    node_that_signs(Dkim::default(), accounts).await
+}
+
+/// The same at the level that keeps undeliverable mail.
+pub async fn node_at_forwarding_level(accounts: usize) -> TestNode {
+    let level = directory::testing::mark(Level::FORWARDING.0);
+    node_at(level, way_out(), Dkim::default(), None, accounts).await
+}
+
+/// The same with DKIM keys.
+pub async fn node_that_signs(dkim: Dkim, accounts: usize) -> TestNode {
+    let level = directory::testing::mark(Level::MAIL_OUT.0);
+    node_at(level, way_out(), dkim, None, accounts).await
+}
+
+fn way_out() -> WayOut {
+    let networks = |text: &str| Networks::new(vec![text.parse().expect("a network")]).expect("leaves others out");
+    let config = OutboundConfig {
+        relay_from: networks("10.1.0.0/16"),
+        resolvers: Vec::new(),
+        recipients_per_hour: 5,
+        recipients_per_day: 50,
+        smarthosts: Vec::new(),
+        dkim: DkimConfig::default(),
+    };
+    let way_out = WayOut::new(Some(config), networks("10.1.0.9"), NODE, true);
+    way_out.set_srs_keys(&[7; 32], 0);
+    way_out
+}
+
+async fn node_at(
+    level: LevelMark,
+    way_out: WayOut,
+    dkim: Dkim,
+    inbound: Option<(InboundConfig, &str)>,
+    accounts: usize,
+) -> TestNode {
+    let senders = inbound
+        .as_ref()
+        .map(|(config, zone)| Senders::in_zone(zone, config, settings().host));
+    let groups = || groups(level.level);
+    let replicator = Replicator::<TokioTypes>::new(ReplicatorConfig {
+        node: NODE,
+        incarnation: Incarnation {
+            started_ms: 1,
+            random: 1,
+        },
+        groups: groups(),
+        shelves: std::collections::BTreeSet::new(),
+        clock: Arc::new(SystemClock),
+        knows: Level::KNOWN,
+    });
+    let engine = MemDisk::new("test").open();
+    let shelf = Shelf::start(engine.label().clone(), Arc::new(engine)).expect("starts");
+    for plan in groups() {
+        let (replica, place) = plan.voters[0];
+        let store = shelf.create_replica(replica, plan.group).expect("creates");
+        let app: Arc<dyn StateMachine> = match plan.group {
+            GroupId::SYSTEM => Arc::new(DirectoryMachine),
+            _ => Arc::new(MailMachine),
+        };
+        replicator.start_replica(store, place, app).await.expect("runs");
+    }
+    replicator.found().await.expect("founds");
+    for plan in groups() {
+        replicator.read_index(plan.group, READY).await.expect("leads");
+    }
+    let client: Arc<dyn GroupClient> = Arc::new(replicator.clone());
+    let directory = Directory::new(client.clone());
+    let found = Found {
+        cluster: ClusterId([3; 16]),
+        version: 1,
+        nodes: vec![NewNode {
+            id: NODE,
+            name: "n1".to_owned(),
+        }],
+        shelves: vec![NewShelf {
+            id: SHELF,
+            node: NODE,
+            name: "shelf1".to_owned(),
+        }],
+        groups: groups().iter().map(|plan| plan.group).collect(),
+        replicas: groups()
+            .iter()
+            .map(|plan| NewReplica {
+                id: plan.voters[0].0,
+                group: plan.group,
+                shelf: SHELF,
+                learner: false,
+            })
+            .collect(),
+        sealed_authority_key: Some("sealed".to_owned()),
+        level: level.clone(),
+        policy: None,
+    };
+    directory.change(found).await.expect("founds");
+    for plan in groups() {
+        while replicator.take_up_level(plan.group, level.level).await.expect("rises") < Some(level.level) {}
+    }
+    let domain = Domain::new("demo.test").expect("a domain");
+    directory
+        .change(AddDomain { domain: domain.clone() })
+        .await
+        .expect("adds");
+    let store = Mailstore::new(client);
+    let auth = Authenticator::new(directory.clone()).expect("random bytes");
+    for number in 1..=accounts {
+        let address = Address::of(&format!("user{number}"), domain.clone()).expect("an address");
+        let password = Secret::new(PASSWORD.to_owned());
+        accounts::create(&directory, &store, &auth, address, &password, None)
+            .await
+            .expect("creates");
+    }
+    let dir = tempfile::tempdir().expect("a directory");
+    let (stop, stopping) = watch::channel(false);
+    let delivery_log = DeliveryLog::open(dir.path(), 30).expect("opens");
+    let access = Access::new(directory.clone());
+    let following = spawn(access.clone());
+    let delivery = DeliveryContext {
+        zone: ClusterZone::default(),
+        dkim,
+        way_out,
+        screening: Screening::new(inbound.map(|(config, _)| config), senders, dir.path().to_owned()),
+        store,
+        directory,
+        delivery_log,
+        settings: settings(),
+    };
+    let services = TestServices::new(delivery, auth, access, stopping);
+    TestNode {
+        services: Arc::new(services),
+        replicator,
+        stop,
+        _following: AbortOnDrop(following),
+        _dir: dir,
+    }
+}
+
+/// A second front node over the same groups: it knows nothing of what the first one has seen.
+pub struct OtherNode {
+    pub services: Arc<TestServices>,
+    _dir: tempfile::TempDir,
+}
+
+impl OtherNode {
+    pub fn of(node: &TestNode) -> Self {
+        Self::over(node, Arc::new(node.replicator.clone()))
+    }
+
+    /// The same with another way to the groups. The directory is there in any case.
+    pub fn over(node: &TestNode, client: Arc<dyn GroupClient>) -> Self {
+        let directory = node.services.directory.clone();
+        let dir = tempfile::tempdir().expect("a directory");
+        let TestServices {
+            delivery: first,
+            session,
+            ..
+        } = &*node.services;
+        let auth = Authenticator::new(directory.clone()).expect("random bytes");
+        let delivery = DeliveryContext {
+            zone: first.zone.clone(),
+            dkim: first.dkim.clone(),
+            way_out: first.way_out.clone(),
+            screening: first.screening.clone(),
+            store: Mailstore::new(client),
+            directory,
+            delivery_log: DeliveryLog::open(dir.path(), 30).expect("opens"),
+            settings: first.settings.clone(),
+        };
+        let services = TestServices::new(delivery, auth, session.access.clone(), session.stopping.clone());
+        Self {
+            services: Arc::new(services),
+            _dir: dir,
+        }
+    }
+}

@@ -1,0 +1,240 @@
+//! The bytes of a queued message, in the form that the next server takes.
+//!
+//! | message | what changes on the way out |
+//! |---|---|
+//! | has 8-bit text, and the server lacks 8BITMIME | the text is encoded; if we have signed the message, we sign the result |
+//! | forwarded, without a DKIM signature | long lines are encoded |
+//! | signed by us | signatures that this way out does not want are left out |
+//!
+//! Invariants
+//! - The stored message never changes. Each attempt converts it again.
+//! - A signature of ours leaves only with the bytes that it was made for.
+
+use std::io;
+use std::sync::Arc;
+
+use bytes::Bytes;
+use cluster_config::sending::Signatures;
+use dkim::{Dkim, Prefix};
+use futures::future::ready;
+use futures::stream::{self, BoxStream};
+use futures::{StreamExt, TryStreamExt};
+use mail_message::{Completion, HeaderFilter};
+use mail_model::LogIndex;
+use mailstore::front::{BodyReader, OutboundQueue};
+
+use super::parcel::{Content, Form};
+
+type Pieces = BoxStream<'static, io::Result<Bytes>>;
+
+/// Streams a message without its prefix, from the start at each call.
+pub(super) type Body = Arc<dyn Fn() -> Pieces + Send + Sync>;
+
+/// A message in the queue.
+#[derive(Clone)]
+pub(super) struct Queued {
+    pub(super) prefix: Bytes,
+    pub(super) body: Body,
+    /// Whether it leaves by an alias or forwarding. Other messages were completed when they came in.
+    pub(super) is_forwarded: bool,
+    /// Whether it came with SMTPUTF8.
+    pub(super) is_utf8: bool,
+    pub(super) dkim: Dkim,
+}
+
+pub(super) fn stored_body(queue: OutboundQueue, body: LogIndex) -> Body {
+    Arc::new(move || {
+        let queue = queue.clone();
+        let next = |mut reader: BodyReader| async move { Ok(reader.next().await?.map(|bytes| (bytes, reader))) };
+        let opened = stream::once(async move { queue.read(Bytes::new(), body).await });
+        let pieces = opened
+            .map_ok(move |reader| stream::try_unfold(reader, next))
+            .try_flatten();
+        pieces
+            .map_err(|error: mailstore::StoreError| io::Error::other(error))
+            .boxed()
+    })
+}
+
+impl Content for Queued {
+    fn open(&self, form: Form) -> Pieces {
+        stream::once(self.clone().prepare(form)).try_flatten().boxed()
+    }
+}
+
+impl Queued {
+    async fn prepare(self, form: Form) -> io::Result<Pieces> {
+        let stored = Prefix::split(&self.prefix);
+        let (prefix, body) = if form.is_seven_bit && self.needs_conversion().await? {
+            let signatures = match stored.is_signed() && form.signatures != Signatures::None {
+                true => self.sign(self.rewritten(Completion::for_seven_bits())).await?,
+                false => String::new(),
+            };
+            let prefix = Prefix::split(&[signatures.as_bytes(), stored.rest].concat()).with(form.signatures);
+            (prefix, self.rewritten(Completion::for_seven_bits()))
+        } else if self.is_forwarded && !stored.is_signed() {
+            (stored.rest.to_vec(), self.rewritten(Completion::for_short_lines()))
+        } else {
+            (stored.with(form.signatures), (self.body)())
+        };
+        Ok(stream::once(ready(Ok(prefix.into()))).chain(body).boxed())
+    }
+
+    /// Whether it has 8-bit text that can be encoded. The UTF-8 header of a message that came with SMTPUTF8 cannot: it may have
+    /// addresses without an ASCII form. Such a message fails at a server without SMTPUTF8.
+    async fn needs_conversion(&self) -> io::Result<bool> {
+        let (mut pieces, mut header) = ((self.body)(), HeaderFilter::new::<&str>(&[], true));
+        while let Some(piece) = pieces.try_next().await? {
+            let mut is_header_ascii = true;
+            header.push(&piece, &mut |field| is_header_ascii &= field.is_ascii());
+            if !piece.is_ascii() {
+                return Ok(is_header_ascii || !self.is_utf8);
+            }
+        }
+        Ok(false)
+    }
+
+    fn rewritten(&self, completion: Completion) -> Pieces {
+        let next = |state: Option<(Pieces, Completion)>| async move {
+            let Some((mut pieces, mut completion)) = state else {
+                return io::Result::Ok(None);
+            };
+            let mut out = Vec::new();
+            let state = if let Some(piece) = pieces.try_next().await? {
+                completion.push(&piece, &mut out);
+                Some((pieces, completion))
+            } else {
+                completion.finish(&mut out).map_err(io::Error::other)?;
+                None
+            };
+            Ok(Some((Bytes::from(out), state)))
+        };
+        stream::try_unfold(Some(((self.body)(), completion)), next).boxed()
+    }
+
+    async fn sign(&self, mut pieces: Pieces) -> io::Result<String> {
+        let Some(mut signing) = self.dkim.begin() else {
+            return Ok(String::new());
+        };
+        while let Some(piece) = pieces.try_next().await? {
+            signing.push(&piece);
+        }
+        self.dkim.sign(signing).await.map_err(io::Error::other)
+    }
+}
+
+#[cfg(test)]
+mod tests {
+    use cluster_config::sending::tag;
+
+    use super::*;
+
+    const RECEIVED: &str = "Received: by a.org;\r\n\tnow\r\n";
+    const UMLAUTS: &str = "From: ann@a.org\r\nContent-Type: text/plain; charset=utf-8\r\n\r\nGrüße\r\n";
+    const SEVEN_BIT: Form = Form {
+        signatures: Signatures::Both,
+        is_seven_bit: true,
+    };
+
+    /// Signed by `dkim`.
+    async fn queued(dkim: &Dkim, message: &str) -> Queued {
+        let pieces = Vec::from_iter(message.as_bytes().chunks(5).map(Bytes::copy_from_slice));
+        Queued {
+            prefix: (dkim.sign_whole(message.as_bytes()).await.unwrap() + RECEIVED).into(),
+            body: Arc::new(move || stream::iter(pieces.clone()).map(Ok).boxed()),
+            is_forwarded: false,
+            is_utf8: false,
+            dkim: dkim.clone(),
+        }
+    }
+
+    /// The signatures, and the message below the prefix.
+    async fn sent(queued: &Queued, form: Form) -> (String, String) {
+        let pieces: Vec<_> = queued.open(form).try_collect().await.unwrap();
+        let text = String::from_utf8(pieces.concat()).unwrap();
+        let (signatures, message) = text.split_once(RECEIVED).unwrap();
+        (signatures.to_owned(), message.to_owned())
+    }
+
+    fn tags(signatures: &str, name: &str) -> Vec<String> {
+        let fields = signatures.split("DKIM-Signature:").skip(1);
+        fields.map(|field| tag(field, name).unwrap()).collect()
+    }
+
+    #[tokio::test]
+    async fn a_way_out_gets_only_the_signatures_that_it_wants() {
+        let queued = queued(&Dkim::signing_for(&["a.org"]), UMLAUTS).await;
+        for (signatures, expected) in [
+            (Signatures::Both, &["rsa-sha256", "ed25519-sha256"][..]),
+            (Signatures::Rsa, &["rsa-sha256"]),
+            (Signatures::None, &[]),
+        ] {
+            for is_seven_bit in [false, true] {
+                let (fields, message) = sent(
+                    &queued,
+                    Form {
+                        signatures,
+                        is_seven_bit,
+                    },
+                )
+                .await;
+                assert_eq!(tags(&fields, "a"), expected);
+                assert_eq!(message == UMLAUTS, !is_seven_bit);
+            }
+        }
+    }
+
+    #[tokio::test]
+    async fn converted_text_is_signed_again_but_only_if_we_had_signed_it() {
+        let dkim = Dkim::signing_for(&["a.org"]);
+        let (fields, message) = sent(&queued(&dkim, UMLAUTS).await, SEVEN_BIT).await;
+        assert!(
+            message.ends_with("quoted-printable\r\n\r\nGr=C3=BC=C3=9Fe\r\n"),
+            "{message}"
+        );
+        let fresh = dkim.sign_whole(message.as_bytes()).await.unwrap();
+        assert_eq!(
+            [tags(&fields, "bh"), tags(&fields, "h")],
+            [tags(&fresh, "bh"), tags(&fresh, "h")]
+        );
+
+        // A stranger can write our domain into From.
+        let forwarded = Queued {
+            is_forwarded: true,
+            dkim,
+            ..queued(&Dkim::default(), UMLAUTS).await
+        };
+        assert_eq!(sent(&forwarded, SEVEN_BIT).await, (String::new(), message));
+    }
+
+    #[tokio::test]
+    async fn ascii_and_a_header_that_needs_smtputf8_are_not_converted() {
+        let labelled = "DKIM-Signature: v=1\r\nContent-Transfer-Encoding: 8bit\r\n\r\ntext\r\n";
+        for (message, is_converted) in [
+            (labelled, false),
+            ("To: jörg@b.org\r\n\r\nä\r\n", false),
+            (UMLAUTS, true),
+        ] {
+            let queued = Queued {
+                is_utf8: true,
+                ..queued(&Dkim::default(), message).await
+            };
+            assert_eq!(sent(&queued, SEVEN_BIT).await.1 != message, is_converted, "{message}");
+        }
+    }
+
+    #[tokio::test]
+    async fn forwarded_mail_leaves_without_long_lines() {
+        let queued = Queued {
+            is_forwarded: true,
+            ..queued(
+                &Dkim::default(),
+                &format!("Subject: x\r\n\r\n{}\r\n", "x".repeat(3_000)),
+            )
+            .await
+        };
+        let (_, message) = sent(&queued, Form::default()).await;
+        assert!(message.lines().all(|line| line.len() <= 76), "{message}");
+        assert!(message.replace("=\r\n", "").contains(&"x".repeat(3_000)));
+    }
+}

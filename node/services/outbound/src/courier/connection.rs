@@ -1,0 +1,396 @@
+//! One connection to another site: moves bytes between its socket and the client of `smtp-wire`.
+//!
+//! Invariants
+//! - A connection that exists has met its [`Terms`]. Only [`Demand::Opportunistic`] falls back to clear text.
+//! - Nothing of a transaction is written after the end of its claim.
+
+use std::fmt::Display;
+use std::future::poll_fn;
+use std::io;
+use std::net::{IpAddr, SocketAddr};
+use std::pin::pin;
+use std::task::Poll;
+
+use cluster_config::sending::Signatures;
+use cluster_config::text::read_password;
+use cluster_config::{Smarthost, SmarthostSecret, SmarthostTls};
+use futures::{FutureExt, StreamExt};
+use mail_model::Domain;
+use nix::sys::socket::{setsockopt, sockopt};
+use smtp_wire::client::{self, Client, Envelope, Failure, Login, Outcome, Step};
+use tokio::io::{AsyncReadExt, AsyncWriteExt};
+use tokio::net::{TcpSocket, TcpStream};
+use tokio::sync::watch;
+use tokio::task::unconstrained;
+use tokio::time::{Instant, timeout, timeout_at};
+use tokio_rustls::client::TlsStream;
+use tokio_util::either::Either;
+
+use super::limits::{CONNECT_SLOW_AFTER, CONNECT_WITHIN, PIECE_WITHIN, READ_BYTES, REPLY_SLOW_AFTER, TRANSACTIONS_MAX};
+use super::scheduler::Turn;
+use super::tls::{Demand, Tls};
+use super::tokens::Tokens;
+use super::trouble::{Cause, Trouble};
+use crate::parcel::{Form, Parcel, Protection};
+
+const CLAIM_ENDED: &str = "the claim on the message has ended";
+
+type Stream = Either<TcpStream, Box<TlsStream<TcpStream>>>;
+
+/// What a parcel asks of its connection to an address.
+#[derive(Clone, Debug, PartialEq, Eq, Hash)]
+pub(super) struct Terms {
+    /// The name of the host.
+    pub(super) name: String,
+    pub(super) demand: Demand,
+    pub(super) way: Way,
+}
+
+#[derive(Clone, Copy, Debug, PartialEq, Eq, Hash)]
+pub(super) enum Way {
+    /// To an MX host, from this address.
+    From(IpAddr),
+    /// To the smarthost with this place in the cluster file.
+    Smarthost(usize),
+}
+
+/// How a connection is made.
+pub(super) struct Opening<'a> {
+    pub(super) address: SocketAddr,
+    pub(super) terms: &'a Terms,
+    pub(super) helo: &'a Domain,
+    pub(super) smarthost: Option<&'a Smarthost>,
+    pub(super) tls: &'a Tls,
+    /// Those of all smarthosts.
+    pub(super) tokens: &'a [Tokens],
+}
+
+/// See the module. It says QUIT when it is dropped.
+pub(super) struct Connection {
+    stream: Stream,
+    client: Client,
+    terms: Terms,
+    transactions: u32,
+}
+
+/// Why a connection did not get ready.
+enum Unopened {
+    Handshake(String),
+    /// The server has closed the connection instead of answering EHLO.
+    AtEhlo(Trouble),
+    Other(Trouble),
+}
+
+impl Opening<'_> {
+    pub(super) async fn open(&self, turn: &mut Turn<'_>) -> Result<Connection, Trouble> {
+        let (Way::Smarthost(place), Some(smarthost)) = (self.terms.way, self.smarthost) else {
+            return self.open_as(None, self.tls, turn).await;
+        };
+        // The files are read each time, so that a new password needs no restart.
+        let tls = match smarthost.root.clone() {
+            Some(root) => self
+                .tls
+                .trusting(read(Cause::Tls, move || cluster_config::tls::roots(&root)).await?),
+            None => self.tls.clone(),
+        };
+        let Some(login) = &smarthost.login else {
+            return self.open_as(None, &tls, turn).await;
+        };
+        let oauth = match &login.secret {
+            SmarthostSecret::Oauth(oauth) => oauth,
+            SmarthostSecret::PasswordFile(file) => {
+                let file = file.clone();
+                let password = read(Cause::LogIn, move || read_password(&file)).await?;
+                return self
+                    .open_as(Some(Login::Password(login.user.clone(), password)), &tls, turn)
+                    .await;
+            }
+        };
+        let (tokens, mut may_retry) = (&self.tokens[place], true);
+        loop {
+            let token = turn.wait(REPLY_SLOW_AFTER, tokens.get(oauth)).await;
+            let token = token.map_err(|error| Trouble::new(Cause::LogIn, format!("{error:#}")))?;
+            let login = Login::Token(login.user.clone(), token.secret.clone());
+            let opened = self.open_as(Some(login), &tls, turn).await;
+            let is_refused = opened.as_ref().is_err_and(|trouble| trouble.cause == Cause::LogIn);
+            if is_refused {
+                tokens.discard(&token.secret).await;
+            }
+            if !(is_refused && token.is_cached && std::mem::take(&mut may_retry)) {
+                return opened;
+            }
+        }
+    }
+
+    /// Where TLS is optional, it falls back to clear text and then to HELO, each on a new connection.
+    async fn open_as(&self, login: Option<Login>, tls: &Tls, turn: &mut Turn<'_>) -> Result<Connection, Trouble> {
+        let is_implicit = self
+            .smarthost
+            .is_some_and(|smarthost| smarthost.tls == SmarthostTls::Implicit);
+        let mut way_in = match self.terms.demand {
+            _ if is_implicit => client::Tls::Active,
+            Demand::Opportunistic => client::Tls::IfOffered,
+            _ => client::Tls::Required,
+        };
+        let mut says_ehlo = true;
+        loop {
+            let config = client::Config {
+                helo: self.helo.clone(),
+                tls: way_in,
+                login: login.clone(),
+            };
+            let client = if says_ehlo {
+                Client::new(config)
+            } else {
+                Client::without_ehlo(config)
+            };
+            match self.open_once(client, way_in, tls, turn).await {
+                Ok(connection) => return Ok(connection),
+                Err(Unopened::Handshake(_)) if way_in == client::Tls::IfOffered => way_in = client::Tls::Never,
+                Err(Unopened::AtEhlo(_)) if says_ehlo && self.terms.demand == Demand::Opportunistic => {
+                    says_ehlo = false
+                }
+                Err(Unopened::Handshake(words)) => return Err(self.explained(Trouble::new(Cause::Tls, words))),
+                Err(Unopened::AtEhlo(trouble) | Unopened::Other(trouble)) => return Err(self.explained(trouble)),
+            }
+        }
+    }
+
+    async fn open_once(
+        &self,
+        mut client: Client,
+        way_in: client::Tls,
+        tls: &Tls,
+        turn: &mut Turn<'_>,
+    ) -> Result<Connection, Unopened> {
+        let Terms { name, demand, way } = self.terms;
+        let source = match way {
+            Way::From(source) => Some(*source),
+            Way::Smarthost(_) => None,
+        };
+        let tcp = turn.wait(CONNECT_SLOW_AFTER, connect(self.address, source)).await;
+        let unreachable = |error| Trouble::new(Cause::Unreachable, format!("connect to {}: {error}", self.address));
+        let tcp = tcp.map_err(|error| Unopened::Other(unreachable(error)))?;
+        let secure = async |tcp, turn: &mut Turn<'_>| {
+            let secured = turn.wait(REPLY_SLOW_AFTER, tls.connect(tcp, name, demand)).await;
+            secured
+                .map(|stream| Stream::Right(Box::new(stream)))
+                .map_err(Unopened::Handshake)
+        };
+        let mut stream = match way_in {
+            client::Tls::Active => secure(tcp, turn).await?,
+            _ => Stream::Left(tcp),
+        };
+        loop {
+            match (converse(&mut stream, &mut client, turn, None).await, stream) {
+                (Step::StartTls, Stream::Left(tcp)) => {
+                    stream = secure(tcp, turn).await?;
+                    client.tls_started();
+                }
+                (Step::Ready, stream) => {
+                    return Ok(Connection {
+                        stream,
+                        client,
+                        terms: self.terms.clone(),
+                        transactions: 0,
+                    });
+                }
+                // Under TLS 1.3 a server refuses a handshake after the client has finished it.
+                (Step::Failed(failure), Stream::Right(_))
+                    if client.is_lost_at_ehlo() && way_in == client::Tls::IfOffered =>
+                {
+                    return Err(Unopened::Handshake(failure.to_string()));
+                }
+                (Step::Failed(failure), _) if client.is_lost_at_ehlo() => return Err(Unopened::AtEhlo(failure.into())),
+                (Step::Failed(failure), _) => return Err(Unopened::Other(failure.into())),
+                (step, _) => unreachable!("{step:?} while a connection opens"),
+            }
+        }
+    }
+
+    /// Says who demands the TLS that cannot be had.
+    fn explained(&self, trouble: Trouble) -> Trouble {
+        let who = match (&self.terms.demand, self.terms.way) {
+            _ if trouble.cause != Cause::Tls => return trouble,
+            (_, Way::Smarthost(_)) => "the cluster file",
+            (Demand::Verified, _) => "MTA-STS",
+            _ => "DANE",
+        };
+        Trouble::new(Cause::Tls, format!("{who} demands TLS, and {}", trouble.attempt.words))
+    }
+}
+
+/// Reads a file of a smarthost on a thread that may block.
+async fn read<T: Send + 'static, E: Display>(
+    cause: Cause,
+    read: impl FnOnce() -> Result<T, E> + Send + 'static,
+) -> Result<T, Trouble> {
+    let read = tokio::task::spawn_blocking(move || read().map_err(|error| Trouble::new(cause, error)));
+    read.await.map_err(|error| Trouble::new(cause, error))?
+}
+
+/// Makes a TCP connection within [`CONNECT_WITHIN`].
+pub(super) async fn connect(address: SocketAddr, source: Option<IpAddr>) -> io::Result<TcpStream> {
+    let socket = if address.is_ipv4() {
+        TcpSocket::new_v4()?
+    } else {
+        TcpSocket::new_v6()?
+    };
+    if let Some(source) = source {
+        // Otherwise each connection of the last minute keeps a port for itself, and a busy node runs out of them.
+        setsockopt(&socket, sockopt::IpBindAddressNoPort, &true)?;
+        socket.bind(SocketAddr::new(source, 0))?;
+    }
+    socket.set_nodelay(true)?;
+    let connected = timeout(CONNECT_WITHIN, socket.connect(address)).await;
+    connected.map_err(|_| io::Error::new(io::ErrorKind::TimedOut, "there is no answer"))?
+}
+
+impl Connection {
+    pub(super) fn protection(&self) -> Protection {
+        match self.stream {
+            Stream::Left(_) => Protection::Clear,
+            Stream::Right(_) => self.terms.demand.protection(),
+        }
+    }
+
+    pub(super) fn has_dsn(&self) -> bool {
+        self.client.has_dsn()
+    }
+
+    pub(super) fn is_ready(&self) -> bool {
+        self.client.is_ready()
+    }
+
+    /// Whether it was opened without EHLO. The server may then have extensions that the next connection will see.
+    pub(super) fn skips_ehlo(&self) -> bool {
+        self.client.skips_ehlo()
+    }
+
+    /// Whether it may be kept for another parcel.
+    pub(super) fn is_reusable(&self) -> bool {
+        self.is_ready() && !self.skips_ehlo() && self.transactions < TRANSACTIONS_MAX
+    }
+
+    /// Whether it will do for a parcel with these terms. In clear text, the server was never told a name.
+    pub(super) fn meets(&self, terms: &Terms) -> bool {
+        let Terms { name, demand, way } = &self.terms;
+        (demand, way) == (&terms.demand, &terms.way) && (*name == terms.name || self.protection() == Protection::Clear)
+    }
+
+    /// Whether the server has neither closed the connection nor said anything while it was idle.
+    pub(super) fn is_quiet(&mut self) -> bool {
+        unconstrained(self.stream.read(&mut [0])).now_or_never().is_none()
+    }
+
+    /// One transaction with the content of `parcel`, and these of its `signatures`. The error says why that could not be read.
+    pub(super) async fn transact(
+        &mut self,
+        envelope: &Envelope<'_>,
+        parcel: &Parcel,
+        signatures: Signatures,
+        turn: &mut Turn<'_>,
+    ) -> io::Result<Vec<Outcome>> {
+        self.transactions += 1;
+        self.client.begin(envelope);
+        let is_seven_bit = !self.client.has_eight_bit();
+        let (form, mut content) = (
+            Form {
+                signatures,
+                is_seven_bit,
+            },
+            None,
+        );
+        loop {
+            match converse(&mut self.stream, &mut self.client, turn, Some(&parcel.claim)).await {
+                Step::Content => {
+                    turn.resume().await;
+                    let pieces = content.get_or_insert_with(|| parcel.content.open(form));
+                    match timeout(PIECE_WITHIN, pieces.next()).await?.transpose()? {
+                        Some(piece) => self.client.content(&piece),
+                        None if has_ended(&parcel.claim) => self.client.fail(Failure::Lost(CLAIM_ENDED.to_owned())),
+                        None => {
+                            content = None;
+                            self.client.end_content();
+                        }
+                    }
+                }
+                Step::Done(outcomes) => return Ok(outcomes),
+                step => unreachable!("{step:?} within a transaction"),
+            }
+        }
+    }
+}
+
+impl Drop for Connection {
+    fn drop(&mut self) {
+        let quit = self.client.quit();
+        // In any other state this could flush the end of a message that has been given up.
+        if !quit.is_empty() {
+            let leave = async {
+                self.stream.write_all(quit).await?;
+                self.stream.shutdown().await
+            };
+            let _ = unconstrained(leave).now_or_never();
+        }
+    }
+}
+
+/// Writes and reads until the client has another step.
+async fn converse(
+    stream: &mut Stream,
+    client: &mut Client,
+    turn: &mut Turn<'_>,
+    claim: Option<&watch::Receiver<Instant>>,
+) -> Step {
+    let lost = |error: io::Error| match error.kind() {
+        io::ErrorKind::TimedOut => Failure::TimedOut,
+        io::ErrorKind::UnexpectedEof => Failure::Lost("the server has closed the connection".to_owned()),
+        _ => Failure::Lost(format!("the connection is lost: {error}")),
+    };
+    let (mut input, mut since) = (Vec::new(), Instant::now());
+    loop {
+        let output = client.take_output();
+        if !output.is_empty() {
+            if let Err(error) = write(stream, &output, claim).await {
+                client.fail(lost(error));
+            }
+            since = Instant::now();
+        }
+        drop(output);
+        let patience = match client.step() {
+            Step::Read(patience) => patience,
+            other => return other,
+        };
+        input.clear();
+        input.reserve(READ_BYTES);
+        let read = timeout_at(since + patience, stream.read_buf(&mut input));
+        match turn
+            .wait(REPLY_SLOW_AFTER, read)
+            .await
+            .map_err(io::Error::from)
+            .flatten()
+        {
+            Ok(0) => client.fail(lost(io::ErrorKind::UnexpectedEof.into())),
+            Ok(_) => client.receive(&input),
+            Err(error) => client.fail(lost(error)),
+        }
+    }
+}
+
+async fn write(stream: &mut Stream, bytes: &[u8], claim: Option<&watch::Receiver<Instant>>) -> io::Result<()> {
+    let mut write = pin!(async {
+        stream.write_all(bytes).await?;
+        stream.flush().await
+    });
+    // By the clock, before each try: a timer may fire late in a process that has been stopped.
+    let claimed = poll_fn(|context| match claim.is_some_and(has_ended) {
+        true => Poll::Ready(Err(io::Error::other(CLAIM_ENDED))),
+        false => write.as_mut().poll(context),
+    });
+    timeout(PIECE_WITHIN, claimed).await?
+}
+
+pub(super) fn has_ended(claim: &watch::Receiver<Instant>) -> bool {
+    *claim.borrow() <= Instant::now()
+}

@@ -1,0 +1,592 @@
+//! Decides which parcel gets a connection, and when. A host is one address and port here, so that all domains and names that
+//! lead there share its limit, its connections and its failures.
+//!
+//! A parcel needs three things, and waits for each in the order of arrival:
+//!
+//! | what | how many | why |
+//! |---|---|---|
+//! | a *lane* of its host | one at first, more with each connection that the host takes | A host's backlog waits here and nowhere else. So hosts take turns, and a dead one costs one connection. |
+//! | a *place* | [`CONNECTIONS_MAX`]; fewer for hosts that are unknown or dead | It bounds descriptors. |
+//! | a *turn* | [`TURNS_MAX`] | It bounds work and memory. A connection gives it up while the far side keeps it waiting, so that thousands of silent hosts delay nobody. |
+//!
+//! A host that has failed *rests*: its parcels get the same failure at once. After the rest, one of them tries again.
+//!
+//! Must not know: what a connection is, what a parcel is.
+
+use std::collections::HashMap;
+use std::net::SocketAddr;
+use std::pin::pin;
+use std::sync::{Arc, Mutex, MutexGuard, PoisonError};
+use std::time::Duration;
+
+use tokio::sync::{OwnedSemaphorePermit, Semaphore, SemaphorePermit};
+use tokio::time::{Instant, timeout};
+
+use super::connection::Terms;
+use super::limits::{
+    CONNECT_WITHIN, CONNECTIONS_MAX, HOST_AWAITED, HOST_KEPT, HOST_WAITING_MAX, HOSTS_KEPT_MAX, IDLE_KEPT, IDLE_MAX,
+    NARROWED_FOR, PUT_OFF_MAX, PUT_OFF_MIN, REST_MAX, REST_MIN, RETRIALS_MAX, SILENT_AFTER, SILENT_WAITING_MAX,
+    TRIALS_MAX, TURNS_MAX, WIDENED_BY,
+};
+use super::trouble::Trouble;
+
+/// See the module. `C` is a connection.
+pub(super) struct Scheduler<C> {
+    hosts: Mutex<HashMap<SocketAddr, Arc<Host<C>>>>,
+    places: Semaphore,
+    trials: Semaphore,
+    retrials: Semaphore,
+    turns: Semaphore,
+    /// Parcels ask for their first turn one at a time. So connections that want theirs back come first.
+    entrance: Semaphore,
+    idle: Arc<Semaphore>,
+    waiting_for_silent: Semaphore,
+}
+
+/// How much one host gets of this node.
+#[derive(Clone, Copy)]
+pub(super) struct Share {
+    pub(super) connections: usize,
+    /// Whether all mail goes there. Its backlog then keeps no other host waiting.
+    pub(super) is_for_all: bool,
+}
+
+struct Host<C> {
+    lanes: Arc<Semaphore>,
+    waiting: Semaphore,
+    state: Mutex<HostState<C>>,
+}
+
+struct HostState<C> {
+    /// Its lanes, free or not.
+    width: usize,
+    width_max: usize,
+    narrowed_until: Instant,
+    /// Leases whose connection is open.
+    talking: usize,
+    /// The oldest first.
+    idle: Vec<Idle<C>>,
+    /// Whether the last connection to it got ready.
+    is_proven: bool,
+    /// Since when a parcel is trying it, while it is not proven.
+    tried_since: Option<Instant>,
+    leased_at: Instant,
+    /// How long the last parcel has waited for its lane.
+    waited: Duration,
+    /// When the parcels that were put off will have had their turn.
+    put_off_until: Instant,
+    /// After a failure that all its mail would meet.
+    rest: Option<Rest>,
+    /// After failures that only mail on these terms would meet.
+    rests: HashMap<Terms, Rest>,
+}
+
+struct Idle<C> {
+    connection: C,
+    since: Instant,
+    _permit: OwnedSemaphorePermit,
+}
+
+struct Rest {
+    trouble: Trouble,
+    length: Duration,
+    until: Instant,
+}
+
+/// Why a parcel gets no lease.
+#[derive(Debug, PartialEq, Eq)]
+pub(super) enum Denied {
+    Resting(Trouble),
+    /// Too many wait, or they wait for too long. The parcel may come back after this time.
+    Busy(Duration),
+}
+
+/// The right to one connection to one host.
+pub(super) struct Lease<'a, C> {
+    pub(super) turn: Turn<'a>,
+    scheduler: &'a Scheduler<C>,
+    host: Arc<Host<C>>,
+    terms: &'a Terms,
+    lane: Option<OwnedSemaphorePermit>,
+    /// Held until the host has answered.
+    trial: Vec<SemaphorePermit<'a>>,
+    is_talking: bool,
+    _place: SemaphorePermit<'a>,
+}
+
+/// The right to work.
+pub(super) struct Turn<'a> {
+    turns: &'a Semaphore,
+    held: Option<SemaphorePermit<'a>>,
+}
+
+impl<C> Scheduler<C> {
+    pub(super) fn new() -> Self {
+        Self {
+            hosts: Mutex::default(),
+            places: Semaphore::new(CONNECTIONS_MAX),
+            trials: Semaphore::new(TRIALS_MAX),
+            retrials: Semaphore::new(RETRIALS_MAX),
+            turns: Semaphore::new(TURNS_MAX),
+            entrance: Semaphore::new(1),
+            idle: Arc::new(Semaphore::new(IDLE_MAX)),
+            waiting_for_silent: Semaphore::new(SILENT_WAITING_MAX),
+        }
+    }
+
+    /// Waits until a parcel may talk to `address`. Cancel safe.
+    pub(super) async fn lease<'a>(
+        &'a self,
+        address: SocketAddr,
+        terms: &'a Terms,
+        share: Share,
+    ) -> Result<Lease<'a, C>, Denied> {
+        let host = lock(&self.hosts)
+            .entry(address)
+            .or_insert_with(|| Host::new(share))
+            .clone();
+        let lane = self.lane(&host, terms).await?;
+        let (is_proven, is_dead) = {
+            let state = lock(&host.state);
+            (state.is_proven, state.rest.is_some())
+        };
+        let mut trial = Vec::new();
+        if is_dead {
+            match timeout(SILENT_AFTER, permit(&self.retrials)).await {
+                Ok(permit) => trial.push(permit),
+                // Other dead hosts have them all. Its parcels must not pile up here.
+                Err(_) => lock(&host.state).rest_on()?,
+            }
+        }
+        if !is_proven {
+            trial.push(permit(&self.trials).await);
+        }
+        let place = permit(&self.places).await;
+        let _entrance = permit(&self.entrance).await;
+        let (turns, held) = (&self.turns, Some(permit(&self.turns).await));
+        if !is_proven {
+            lock(&host.state).tried_since = Some(Instant::now());
+        }
+        Ok(Lease {
+            turn: Turn { turns, held },
+            scheduler: self,
+            host,
+            terms,
+            lane: Some(lane),
+            trial,
+            is_talking: false,
+            _place: place,
+        })
+    }
+
+    async fn lane(&self, host: &Host<C>, terms: &Terms) -> Result<OwnedSemaphorePermit, Denied> {
+        let since = Instant::now();
+        let _waiting = host.waiting.try_acquire().map_err(|_| lock(&host.state).put_off())?;
+        let (mut lane, mut waiting_for_silent) = (pin!(host.lanes.clone().acquire_owned()), None);
+        loop {
+            {
+                let mut state = lock(&host.state);
+                state.admits(terms)?;
+                if HOST_AWAITED <= since.elapsed() {
+                    state.waited = HOST_AWAITED;
+                    return Err(state.put_off());
+                }
+                if state.is_silent() && waiting_for_silent.is_none() {
+                    let permit = self.waiting_for_silent.try_acquire();
+                    waiting_for_silent = Some(permit.map_err(|_| Denied::Busy(CONNECT_WITHIN))?);
+                }
+            }
+            if let Ok(lane) = timeout(SILENT_AFTER, &mut lane).await {
+                let mut state = lock(&host.state);
+                state.admits(terms)?;
+                (state.leased_at, state.waited) = (Instant::now(), since.elapsed());
+                return Ok(lane.expect("nobody closes the semaphore"));
+            }
+        }
+    }
+
+    /// Closes connections that have been idle for too long, and forgets hosts that get no mail.
+    pub(super) fn tidy(&self) {
+        let (now, mut closed, mut resting) = (Instant::now(), Vec::new(), 0);
+        let mut hosts = lock(&self.hosts);
+        let kept = if hosts.len() > HOSTS_KEPT_MAX {
+            Duration::ZERO
+        } else {
+            HOST_KEPT
+        };
+        hosts.retain(|_, host| {
+            let mut state = lock(&host.state);
+            closed.extend(state.idle.extract_if(.., |idle| idle.since + IDLE_KEPT <= now));
+            state.rests.retain(|_, rest| now < rest.until + HOST_KEPT);
+            resting += u32::from(
+                state
+                    .rest
+                    .iter()
+                    .chain(state.rests.values())
+                    .any(|rest| now < rest.until),
+            );
+            Arc::strong_count(host) > 1 || !state.idle.is_empty() || now < state.leased_at + kept
+        });
+        // Closing takes system calls.
+        drop(hosts);
+        drop(closed);
+        metrics::gauge!("holdfast_outbound_hosts_resting").set(resting);
+    }
+}
+
+impl<C> Host<C> {
+    fn new(share: Share) -> Arc<Self> {
+        let now = Instant::now();
+        Arc::new(Self {
+            lanes: Arc::new(Semaphore::new(1)),
+            waiting: Semaphore::new(if share.is_for_all {
+                Semaphore::MAX_PERMITS
+            } else {
+                HOST_WAITING_MAX
+            }),
+            state: Mutex::new(HostState {
+                width: 1,
+                width_max: share.connections,
+                narrowed_until: now,
+                talking: 0,
+                idle: Vec::new(),
+                is_proven: false,
+                tried_since: None,
+                leased_at: now,
+                waited: Duration::ZERO,
+                put_off_until: now,
+                rest: None,
+                rests: HashMap::new(),
+            }),
+        })
+    }
+}
+
+impl<C> HostState<C> {
+    fn is_silent(&self) -> bool {
+        self.tried_since.is_some_and(|since| SILENT_AFTER <= since.elapsed())
+    }
+
+    /// The rest of a host goes on while it is silent again.
+    fn admits(&self, terms: &Terms) -> Result<(), Denied> {
+        let now = Instant::now();
+        let of_host = self.rest.as_ref().filter(|rest| now < rest.until || self.is_silent());
+        match of_host.or_else(|| self.rests.get(terms).filter(|rest| now < rest.until)) {
+            Some(rest) => Err(Denied::Resting(rest.trouble.clone())),
+            None => Ok(()),
+        }
+    }
+
+    /// Lets a host rest a little longer, unless it has come back.
+    fn rest_on(&mut self) -> Result<(), Denied> {
+        let Some(rest) = &mut self.rest else { return Ok(()) };
+        rest.until = Instant::now() + REST_MIN;
+        Err(Denied::Resting(rest.trouble.clone()))
+    }
+
+    /// Spreads the parcels of a backlog out at the pace of their host, so that the queue claims each of them only a few times.
+    fn put_off(&mut self) -> Denied {
+        let (now, pace) = (Instant::now(), self.waited / HOST_WAITING_MAX as u32);
+        self.put_off_until = (self.put_off_until + pace).clamp(now + PUT_OFF_MIN, now + PUT_OFF_MAX);
+        Denied::Busy(self.put_off_until - now)
+    }
+}
+
+impl Rest {
+    /// The rest after `trouble`. Connections that fail together count once.
+    fn after(earlier: Option<Self>, trouble: &Trouble) -> Self {
+        let length = match earlier {
+            Some(earlier) if Instant::now() < earlier.until => return earlier,
+            Some(earlier) => REST_MAX.min(2 * earlier.length),
+            None => REST_MIN,
+        };
+        Self {
+            trouble: trouble.clone(),
+            length,
+            until: Instant::now() + length,
+        }
+    }
+}
+
+impl<C> Lease<'_, C> {
+    /// An idle connection that `fits`. Otherwise the holder opens one.
+    pub(super) fn reuse(&mut self, fits: impl Fn(&C) -> bool) -> Option<C> {
+        let mut state = lock(&self.host.state);
+        let Some(at) = state.idle.iter().rposition(|idle| fits(&idle.connection)) else {
+            // The new connection must not be one too many.
+            let is_full = state.idle.len() > self.host.lanes.available_permits();
+            let closed = is_full.then(|| state.idle.remove(0));
+            drop(state);
+            drop(closed);
+            return None;
+        };
+        state.talking += usize::from(!std::mem::replace(&mut self.is_talking, true));
+        Some(state.idle.remove(at).connection)
+    }
+
+    /// A new connection has got ready.
+    pub(super) fn opened(&mut self) {
+        self.trial.clear();
+        let mut state = lock(&self.host.state);
+        state.talking += usize::from(!std::mem::replace(&mut self.is_talking, true));
+        (state.is_proven, state.tried_since, state.rest) = (true, None, None);
+        state.rests.remove(self.terms);
+        if state.narrowed_until <= Instant::now() {
+            let more = WIDENED_BY.min(state.width_max - state.width);
+            state.width += more;
+            self.host.lanes.add_permits(more);
+        }
+    }
+
+    /// The connection did not get ready, or the server has sent it away. Returns whether the host only has enough connections:
+    /// the parcel can then wait for one of those.
+    pub(super) fn failed(mut self, trouble: &Trouble) -> bool {
+        let mut state = lock(&self.host.state);
+        state.talking -= usize::from(std::mem::take(&mut self.is_talking));
+        if !trouble.cause.is_of_host() {
+            let rest = Rest::after(state.rests.remove(self.terms), trouble);
+            state.rests.insert(self.terms.clone(), rest);
+            return false;
+        }
+        let has_enough = state.width > 1 && state.talking + state.idle.len() > 0;
+        if let Some(lane) = self.lane.take_if(|_| state.width > 1) {
+            lane.forget();
+            state.width -= 1;
+        }
+        state.width -= self.host.lanes.forget_permits(state.width - 1);
+        if has_enough {
+            state.narrowed_until = Instant::now() + NARROWED_FOR;
+        } else {
+            (state.is_proven, state.rest) = (false, Some(Rest::after(state.rest.take(), trouble)));
+        }
+        has_enough
+    }
+
+    /// Keeps `connection` for the next parcel, if there is room.
+    pub(super) fn keep(self, connection: C) {
+        if let Ok(permit) = self.scheduler.idle.clone().try_acquire_owned() {
+            lock(&self.host.state).idle.push(Idle {
+                connection,
+                since: Instant::now(),
+                _permit: permit,
+            });
+        }
+    }
+}
+
+impl<C> Drop for Lease<'_, C> {
+    fn drop(&mut self) {
+        let mut state = lock(&self.host.state);
+        state.talking -= usize::from(self.is_talking);
+        if !self.trial.is_empty() {
+            state.tried_since = None;
+        }
+    }
+}
+
+impl Turn<'_> {
+    /// Waits for the far side. If that takes longer than `patience`, another connection gets the turn.
+    pub(super) async fn wait<T>(&mut self, patience: Duration, far_side: impl Future<Output = T>) -> T {
+        let mut far_side = pin!(far_side);
+        if self.held.is_some() {
+            if let Ok(done) = timeout(patience, &mut far_side).await {
+                return done;
+            }
+            self.held = None;
+        }
+        far_side.await
+    }
+
+    /// Gets the turn back, if it was given up.
+    pub(super) async fn resume(&mut self) {
+        if self.held.is_none() {
+            self.held = Some(permit(self.turns).await);
+        }
+    }
+}
+
+async fn permit(semaphore: &Semaphore) -> SemaphorePermit<'_> {
+    semaphore.acquire().await.expect("nobody closes the semaphore")
+}
+
+fn lock<T>(mutex: &Mutex<T>) -> MutexGuard<'_, T> {
+    mutex.lock().unwrap_or_else(PoisonError::into_inner)
+}
+
+#[cfg(test)]
+mod tests {
+    use std::net::Ipv4Addr;
+    use std::sync::atomic::AtomicUsize;
+    use std::sync::atomic::Ordering::Relaxed;
+
+    use futures::future::join_all;
+    use tokio::time::sleep;
+
+    use super::*;
+    use crate::courier::connection::Way;
+    use crate::courier::limits::{CONNECT_SLOW_AFTER, HOST_CONNECTIONS_MAX};
+    use crate::courier::tls::Demand;
+    use crate::courier::trouble::Cause;
+
+    const ROUND_TRIP: Duration = Duration::from_millis(10);
+    const SHARE: Share = Share {
+        connections: HOST_CONNECTIONS_MAX,
+        is_for_all: false,
+    };
+
+    /// A host that takes so many connections, and refuses the next. With none it drops packets.
+    #[derive(Default)]
+    struct Far {
+        number: u32,
+        room: usize,
+        tried: AtomicUsize,
+        /// Each open connection has a clone.
+        open: Arc<()>,
+    }
+
+    fn far(number: u32, room: usize) -> Far {
+        Far {
+            number,
+            room,
+            ..Far::default()
+        }
+    }
+
+    fn terms(name: &str) -> Terms {
+        Terms {
+            name: name.to_owned(),
+            demand: Demand::Opportunistic,
+            way: Way::Smarthost(0),
+        }
+    }
+
+    impl Far {
+        fn address(&self) -> SocketAddr {
+            (Ipv4Addr::from(self.number), 25).into()
+        }
+
+        /// Whether the parcel was sent, and how long that took.
+        async fn send(&self, scheduler: &Scheduler<Arc<()>>) -> (bool, Duration) {
+            let (terms, begun) = (terms("mx"), Instant::now());
+            while let Ok(mut lease) = scheduler.lease(self.address(), &terms, SHARE).await {
+                let connection = match lease.reuse(|_| true) {
+                    Some(connection) => connection,
+                    None => {
+                        self.tried.fetch_add(1, Relaxed);
+                        let takes = if self.room == 0 { CONNECT_WITHIN } else { ROUND_TRIP };
+                        lease.turn.wait(CONNECT_SLOW_AFTER, sleep(takes)).await;
+                        if Arc::strong_count(&self.open) > self.room {
+                            match lease.failed(&Trouble::new(Cause::Unreachable, "no")) {
+                                true => continue,
+                                false => break,
+                            }
+                        }
+                        lease.opened();
+                        self.open.clone()
+                    }
+                };
+                sleep(ROUND_TRIP).await;
+                lease.keep(connection);
+                return (true, begun.elapsed());
+            }
+            (false, begun.elapsed())
+        }
+
+        async fn send_many(&self, scheduler: &Scheduler<Arc<()>>, parcels: usize) -> usize {
+            let all = join_all((0..parcels).map(|_| self.send(scheduler))).await;
+            all.iter().filter(|(is_sent, _)| *is_sent).count()
+        }
+    }
+
+    #[tokio::test(start_paused = true)]
+    async fn hosts_that_drop_packets_cost_one_connection_each_and_do_not_delay_the_living() {
+        let scheduler = Scheduler::new();
+        let dead = Vec::from_iter((0..1_600).map(|number| far(number, 0)));
+        let living = far(9_999, 100);
+        let parcels = dead.iter().cycle().take(3 * dead.len());
+        let (others, (is_sent, took)) = tokio::join!(join_all(parcels.map(|host| host.send(&scheduler))), async {
+            sleep(ROUND_TRIP).await;
+            living.send(&scheduler).await
+        });
+        assert!(is_sent && took < Duration::from_secs(1), "{took:?}");
+        assert!(dead.iter().all(|host| host.tried.load(Relaxed) == 1));
+        let kept = others.iter().filter(|(_, took)| *took > 3 * SILENT_AFTER);
+        assert_eq!(kept.count(), dead.len() + SILENT_WAITING_MAX);
+    }
+
+    #[tokio::test(start_paused = true)]
+    async fn any_number_of_unknown_hosts_leaves_places_for_a_known_one() {
+        let (scheduler, known) = (Scheduler::new(), far(9_999, 100));
+        known.send(&scheduler).await;
+        let dead = Vec::from_iter((0..=CONNECTIONS_MAX as u32).map(|number| far(number, 0)));
+        let (_, sent) = tokio::join!(join_all(dead.iter().map(|host| host.send(&scheduler))), async {
+            sleep(CONNECT_WITHIN / 2).await;
+            known.send(&scheduler).await
+        });
+        assert_eq!(sent, (true, ROUND_TRIP));
+    }
+
+    #[tokio::test(start_paused = true)]
+    async fn dead_hosts_beyond_their_part_of_the_connections_keep_no_parcel_waiting() {
+        let scheduler = Scheduler::new();
+        let dead = Vec::from_iter((0..RETRIALS_MAX as u32 + 100).map(|number| far(number, 0)));
+        join_all(dead.iter().map(|host| host.send(&scheduler))).await;
+        sleep(REST_MIN).await;
+        let again = join_all(dead.iter().map(|host| host.send(&scheduler))).await;
+        assert_eq!(again.iter().filter(|(_, took)| *took == SILENT_AFTER).count(), 100);
+    }
+
+    #[tokio::test(start_paused = true)]
+    async fn a_backlog_shares_the_connections_of_its_host_and_delays_no_other() {
+        let (scheduler, busy, other) = (Scheduler::new(), far(1, 100), far(2, 100));
+        let (sent, beside) = tokio::join!(busy.send_many(&scheduler, HOST_WAITING_MAX + 10), async {
+            sleep(10 * ROUND_TRIP).await;
+            other.send(&scheduler).await
+        });
+        assert_eq!((sent, beside), (HOST_WAITING_MAX + 1, (true, 2 * ROUND_TRIP)));
+        assert_eq!(busy.tried.load(Relaxed), HOST_CONNECTIONS_MAX);
+        sleep(IDLE_KEPT).await;
+        scheduler.tidy();
+        assert_eq!(Arc::strong_count(&busy.open), 1, "idle connections are closed");
+        sleep(HOST_KEPT).await;
+        scheduler.tidy();
+        assert!(lock(&scheduler.hosts).is_empty());
+    }
+
+    #[tokio::test(start_paused = true)]
+    async fn a_host_that_takes_few_connections_gets_all_its_mail_over_those() {
+        let (scheduler, small) = (Scheduler::new(), far(1, 2));
+        assert_eq!(small.send_many(&scheduler, 500).await, 500);
+        assert!(small.tried.load(Relaxed) < 10);
+    }
+
+    #[tokio::test(start_paused = true)]
+    async fn a_dead_host_rests_longer_each_time_and_gets_all_that_waits_when_it_is_back() {
+        let (scheduler, dead) = (Scheduler::new(), far(1, 0));
+        assert_eq!(dead.send(&scheduler).await, (false, CONNECT_WITHIN));
+        assert_eq!(dead.send(&scheduler).await, (false, Duration::ZERO));
+        sleep(REST_MIN).await;
+        let (first, late) = tokio::join!(dead.send(&scheduler), async {
+            sleep(SILENT_AFTER).await;
+            dead.send(&scheduler).await
+        });
+        assert_eq!((first, late), ((false, CONNECT_WITHIN), (false, Duration::ZERO)));
+        let back = far(1, 100);
+        sleep(REST_MIN).await;
+        assert_eq!(back.send_many(&scheduler, 50).await, 0);
+        sleep(REST_MIN).await;
+        assert_eq!(back.send_many(&scheduler, 50).await, 50);
+    }
+
+    #[tokio::test(start_paused = true)]
+    async fn a_wrong_certificate_for_one_name_stops_no_other_name_at_that_address() {
+        let (scheduler, address) = (Scheduler::<()>::new(), far(1, 1).address());
+        let (wrong, right, trouble) = (terms("wrong"), terms("right"), Trouble::new(Cause::Tls, "no"));
+        assert!(!scheduler.lease(address, &wrong, SHARE).await.unwrap().failed(&trouble));
+        assert_eq!(
+            scheduler.lease(address, &wrong, SHARE).await.err(),
+            Some(Denied::Resting(trouble))
+        );
+        assert!(scheduler.lease(address, &right, SHARE).await.is_ok());
+    }
+}

@@ -1,0 +1,125 @@
+//! Access tokens for a smarthost that takes XOAUTH2: gets them from the token endpoint, and caches them (RFC 6749 4.4 and 6).
+//!
+//! Invariants
+//! - A node has one request under way for a smarthost. Its connections share the token.
+//! - Tokens are in memory only, and no error quotes a token or a secret.
+
+use std::path::PathBuf;
+use std::time::Duration;
+
+use anyhow::{Context, bail};
+use cluster_config::SmarthostOauth;
+use cluster_config::text::read_password;
+use mail_model::Secret;
+use net::http::post_form;
+use serde_json::Value;
+use tokio::sync::Mutex;
+use tokio::task::spawn_blocking;
+use tokio::time::{Instant, timeout};
+
+use super::limits::{TOKEN_ANSWER_BYTES_MAX, TOKEN_EXPIRY_MARGIN, TOKEN_LIFETIME_MAX, TOKEN_TIMEOUT};
+
+/// The error codes that are quoted (RFC 6749 5.2 and 4.1.2.1). Any other text of the endpoint may repeat a secret.
+const ERRORS: [&str; 9] = [
+    "invalid_request",
+    "invalid_client",
+    "invalid_grant",
+    "invalid_scope",
+    "unauthorized_client",
+    "unsupported_grant_type",
+    "access_denied",
+    "server_error",
+    "temporarily_unavailable",
+];
+
+/// The tokens of one smarthost.
+#[derive(Default)]
+pub(super) struct Tokens(Mutex<Cache>);
+
+#[derive(Default)]
+struct Cache {
+    /// With the time at which it is replaced.
+    access: Option<(Secret, Instant)>,
+    /// The refresh token in the file, and the one that the endpoint has issued in its place.
+    rotated: Option<(Secret, Secret)>,
+}
+
+/// An access token.
+pub(super) struct Token {
+    pub(super) secret: Secret,
+    /// Whether it was issued before this call, and so may have been revoked since.
+    pub(super) is_cached: bool,
+}
+
+impl Tokens {
+    /// A token that has not expired. Cancel safe.
+    pub(super) async fn get(&self, oauth: &SmarthostOauth) -> anyhow::Result<Token> {
+        let get = async {
+            let mut cache = self.0.lock().await;
+            let cached = cache.access.clone().filter(|(_, end)| Instant::now() < *end);
+            let is_cached = cached.is_some();
+            let secret = match cached {
+                Some((secret, _)) => secret,
+                None => cache.renew(oauth).await?,
+            };
+            anyhow::Ok(Token { secret, is_cached })
+        };
+        let got = timeout(TOKEN_TIMEOUT, get).await.context("timeout").flatten();
+        got.with_context(|| format!("failed to get a token from {}", oauth.token_url))
+    }
+
+    /// The smarthost has refused `token`, so the next call gets another one.
+    pub(super) async fn discard(&self, token: &Secret) {
+        self.0.lock().await.access.take_if(|(cached, _)| cached == token);
+    }
+}
+
+impl Cache {
+    async fn renew(&mut self, oauth: &SmarthostOauth) -> anyhow::Result<Secret> {
+        let client_secret = read(oauth.client_secret_file.clone()).await?;
+        let in_file = read(oauth.refresh_token_file.clone()).await?;
+        // A new token in the file comes first.
+        self.rotated
+            .take_if(|(replaced, _)| Some(&*replaced) != in_file.as_ref());
+        let refresh_token = self.rotated.as_ref().map(|(_, issued)| issued).or(in_file.as_ref());
+        let grant = refresh_token.map_or("client_credentials", |_| "refresh_token");
+        let form = [
+            ("grant_type", Some(grant)),
+            ("client_id", Some(oauth.client_id.as_str())),
+            ("client_secret", client_secret.as_ref().map(Secret::expose)),
+            ("refresh_token", refresh_token.map(Secret::expose)),
+            ("scope", oauth.scope.as_deref()),
+        ];
+        let form = Vec::from_iter(form.into_iter().filter_map(|(name, value)| Some((name, value?))));
+        let asked_at = Instant::now();
+        let (status, body) = post_form(&oauth.token_url, oauth.root.clone(), &form, TOKEN_ANSWER_BYTES_MAX).await?;
+        let answer: Value = serde_json::from_slice(&body).unwrap_or_default();
+        let text = |name: &str| answer[name].as_str().filter(|text| !text.is_empty());
+        if !status.is_success() {
+            self.rotated.take_if(|_| text("error") == Some("invalid_grant"));
+            let code = text("error").filter(|code| ERRORS.contains(code));
+            let why = code.map(|code| format!(": {code}")).unwrap_or_default();
+            bail!("it answers {status}{why}");
+        }
+        let secret = |name: &str| text(name).map(|token| Secret::new(token.to_owned()));
+        let access = secret("access_token").filter(|token| token.expose().bytes().all(|byte| byte.is_ascii_graphic()));
+        let access = access.context("its answer has no access token")?;
+        if let Some(rotated) = in_file.zip(secret("refresh_token")) {
+            self.rotated = Some(rotated);
+        }
+        // Some endpoints write the number as a string.
+        let seconds = answer["expires_in"]
+            .as_u64()
+            .or_else(|| text("expires_in")?.parse().ok());
+        let lifetime = seconds
+            .map_or(TOKEN_LIFETIME_MAX, Duration::from_secs)
+            .min(TOKEN_LIFETIME_MAX);
+        self.access = Some((access.clone(), asked_at + lifetime.saturating_sub(TOKEN_EXPIRY_MARGIN)));
+        Ok(access)
+    }
+}
+
+/// Reads a file at each request, so that a new secret needs no restart.
+async fn read(file: Option<PathBuf>) -> anyhow::Result<Option<Secret>> {
+    Ok(spawn_blocking(move || file.as_deref().map(read_password).transpose()).await??)
+}

@@ -1,0 +1,167 @@
+//! Puts what happened into the words and codes of an [`Attempt`] (RFC 3463), and says whose fault it is.
+
+use std::fmt::Display;
+
+use mail_model::StatusCode;
+use net::resolver::NoAnswer;
+use smtp_wire::client::{Failure, Lack, Reply};
+use smtp_wire::limits::REPLY_KEPT_BYTES_MAX;
+
+use crate::parcel::{Attempt, Verdict};
+
+/// Why a connection did not get ready, or did not stay so.
+#[derive(Clone, Debug, PartialEq, Eq)]
+pub(super) struct Trouble {
+    pub(super) cause: Cause,
+    /// Always deferred.
+    pub(super) attempt: Attempt,
+}
+
+#[derive(Clone, Copy, Debug, PartialEq, Eq)]
+pub(super) enum Cause {
+    Unreachable,
+    /// The server does not serve us, or does not speak SMTP.
+    Refused,
+    /// TLS is not to be had as it is demanded.
+    Tls,
+    LogIn,
+}
+
+impl Cause {
+    pub(super) const ALL: [Self; 4] = [Self::Unreachable, Self::Refused, Self::Tls, Self::LogIn];
+
+    pub(super) fn name(self) -> &'static str {
+        match self {
+            Self::Unreachable => "unreachable",
+            Self::Refused => "refused",
+            Self::Tls => "tls",
+            Self::LogIn => "login",
+        }
+    }
+
+    /// Whether all mail for the host would meet it. Otherwise only mail on the same terms would.
+    pub(super) fn is_of_host(self) -> bool {
+        matches!(self, Self::Unreachable | Self::Refused)
+    }
+}
+
+impl Trouble {
+    pub(super) fn new(cause: Cause, words: impl Display) -> Self {
+        let (subject, detail) = match cause {
+            Cause::Unreachable => (4, 1),
+            Cause::Refused => (5, 0),
+            Cause::Tls => (7, 5),
+            Cause::LogIn => (7, 8),
+        };
+        let attempt = ours(StatusCode(4, subject, detail), words);
+        Self { cause, attempt }
+    }
+
+    /// The failure, if the server has said that it never takes mail (RFC 7504 3). With x.7.x it refuses only our address.
+    pub(super) fn as_no_mail(&self) -> Option<Attempt> {
+        let is_of_policy = self.attempt.status.1 == 7;
+        (self.attempt.is_reply && self.attempt.words.starts_with("521") && !is_of_policy).then(|| Attempt {
+            verdict: Verdict::Failed,
+            status: StatusCode(5, 3, 2),
+            ..self.attempt.clone()
+        })
+    }
+}
+
+impl From<Failure> for Trouble {
+    fn from(failure: Failure) -> Self {
+        match &failure {
+            // A no to the connection says nothing about the recipient.
+            Failure::Refused(reply) => Self {
+                cause: Cause::Refused,
+                attempt: theirs(Verdict::Deferred, reply),
+            },
+            Failure::Lost(_) | Failure::TimedOut => Self {
+                cause: Cause::Unreachable,
+                attempt: ours(StatusCode(4, 4, 2), &failure),
+            },
+            Failure::NoTls | Failure::TlsRefused(_) => Self::new(Cause::Tls, failure),
+            Failure::NoMechanism | Failure::NoTokenMechanism | Failure::LogIn(_) => Self::new(Cause::LogIn, failure),
+            Failure::Garbled(_) | Failure::EndlessReply | Failure::OutOfTurn(_) => Self::new(Cause::Refused, failure),
+        }
+    }
+}
+
+/// An attempt in our own words. The class of `status` gives the verdict.
+pub(super) fn ours(status: StatusCode, words: impl Display) -> Attempt {
+    // They may quote a certificate, or the DNS.
+    let mut words = words.to_string().replace(|letter| !matches!(letter, ' '..='~'), "?");
+    words.truncate(REPLY_KEPT_BYTES_MAX);
+    Attempt {
+        verdict: if status.0 == 5 {
+            Verdict::Failed
+        } else {
+            Verdict::Deferred
+        },
+        status,
+        words,
+        is_reply: false,
+        remote: None,
+    }
+}
+
+/// An attempt in the words of the far side.
+pub(super) fn theirs(verdict: Verdict, reply: &Reply) -> Attempt {
+    let StatusCode(class, subject, detail) = reply.status();
+    Attempt {
+        verdict,
+        status: StatusCode(if verdict == Verdict::Deferred { 4 } else { class }, subject, detail),
+        words: reply.to_string(),
+        is_reply: true,
+        remote: None,
+    }
+}
+
+pub(super) fn refused(reply: &Reply) -> Attempt {
+    // 530 asks for a log-in or for TLS. The administrator can mend that, and the sender cannot.
+    // RFC 5321 4.5.3.1.10: old servers say 552 for too many recipients, where 452 is meant.
+    let is_too_many = (reply.code(), reply.status()) == (552, StatusCode(5, 5, 3));
+    let is_lasting = reply.code() >= 500 && reply.code() != 530 && !is_too_many;
+    theirs(if is_lasting { Verdict::Failed } else { Verdict::Deferred }, reply)
+}
+
+pub(super) fn lacking(lack: Lack) -> Attempt {
+    let (subject, detail) = match lack {
+        Lack::Room(_) => (3, 4),
+        Lack::Utf8Address => (6, 7),
+        Lack::Utf8Header => (6, 9),
+    };
+    ours(StatusCode(5, subject, detail), lack)
+}
+
+impl From<NoAnswer> for Attempt {
+    fn from(failure: NoAnswer) -> Self {
+        match failure {
+            NoAnswer::Bogus { .. } => ours(StatusCode(4, 7, 5), failure),
+            NoAnswer::Failed { .. } => ours(StatusCode(4, 4, 3), failure),
+        }
+    }
+}
+
+#[cfg(test)]
+mod tests {
+    use super::*;
+
+    #[test]
+    fn a_521_that_blocks_our_address_only_defers() {
+        for (status, words, expected) in [
+            (StatusCode(4, 0, 0), "521 far.test", Some(Verdict::Failed)),
+            (StatusCode(4, 3, 2), "521 5.3.2 no mail here", Some(Verdict::Failed)),
+            (StatusCode(4, 7, 1), "521 5.7.1 blocked using list.test", None),
+        ] {
+            let trouble = Trouble {
+                cause: Cause::Refused,
+                attempt: Attempt {
+                    is_reply: true,
+                    ..ours(status, words)
+                },
+            };
+            assert_eq!(trouble.as_no_mail().map(|attempt| attempt.verdict), expected, "{words}");
+        }
+    }
+}

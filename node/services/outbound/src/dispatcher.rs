@@ -1,0 +1,172 @@
+//! The worker of the outbound queues on this node: it runs a [`Shift`] for each group, and tells them who can send.
+//!
+//! Invariant: all shifts share [`CLAIMED_RECIPIENTS_MAX`] places, first come, first served.
+
+use std::collections::BTreeSet;
+use std::sync::Arc;
+
+use delivery::log::{AttemptResult, DeliveryLog};
+use delivery::{DeliveryContext, Notifier};
+use membership::context::NodeContext;
+use metrics::{counter, describe_counter, describe_gauge, gauge};
+use node_base::settings::Settings;
+use node_base::time_zone::ClusterZone;
+use node_base::worker::Worker;
+use tokio::sync::{Semaphore, watch};
+use tokio::task::JoinSet;
+use tokio::time::{sleep, timeout};
+use tokio_util::task::task_tracker::TaskTrackerToken;
+
+use super::Fitness;
+use super::courier::Courier;
+use super::limits::{CLAIMED_RECIPIENTS_MAX, CLAIMS_END_WITHIN, COUNTED_EVERY, NOTICES_AT_ONCE, ROSTER_EVERY};
+use super::post::{NodePost, Post};
+use super::shift::Shift;
+
+/// What the shifts of a node share.
+pub(super) struct Office<P> {
+    pub(super) post: P,
+    pub(super) notifier: Notifier,
+    pub(super) delivery_log: DeliveryLog,
+    pub(super) settings: Settings,
+    pub(super) zone: ClusterZone,
+    /// Turns true when the node stops.
+    pub(super) stopping: watch::Receiver<bool>,
+    /// One permit for each recipient under a claim.
+    pub(super) places: Arc<Semaphore>,
+    /// One permit for each notice that is being written.
+    pub(super) desks: Semaphore,
+}
+
+/// See the module. It ends by itself when the node stops.
+pub(super) struct Dispatcher<P> {
+    pub(super) office: Arc<Office<P>>,
+    /// The node waits for it as for a session: groups are needed to give claims back.
+    pub(super) _session: TaskTrackerToken,
+}
+
+/// The worker of a node from which mail leaves.
+pub fn dispatcher(
+    delivery: &DeliveryContext,
+    local: Arc<NodeContext>,
+    (courier, fitness): (Courier, Fitness),
+    session: TaskTrackerToken,
+) -> impl Worker + use<> {
+    let office = Office {
+        post: NodePost::new(local.clone(), fitness, delivery.directory.clone(), courier),
+        notifier: Notifier::new(delivery),
+        delivery_log: delivery.delivery_log.clone(),
+        settings: delivery.settings.clone(),
+        zone: delivery.zone.clone(),
+        stopping: local.stopping.clone(),
+        places: Arc::new(Semaphore::new(CLAIMED_RECIPIENTS_MAX)),
+        desks: Semaphore::new(NOTICES_AT_ONCE),
+    };
+    Dispatcher {
+        office: Arc::new(office),
+        _session: session,
+    }
+}
+
+impl<P: Post> Worker for Dispatcher<P> {
+    const NAME: &'static str = "outbound";
+
+    async fn work(&self) {
+        describe_metrics();
+        let mut shifts = JoinSet::new();
+        tokio::select! {
+            () = self.office.stopped() => {}
+            () = self.staff(&mut shifts) => {}
+            () = self.count() => {}
+        }
+        if timeout(CLAIMS_END_WITHIN, shifts.join_all()).await.is_err() {
+            tracing::warn!("some mail for other sites waits until the claims of this node end");
+        }
+    }
+}
+
+impl<P: Post> Dispatcher<P> {
+    /// Starts a shift for each group that has none, and keeps the roster up to date. Runs for ever.
+    async fn staff(&self, shifts: &mut JoinSet<()>) {
+        let Office { post, notifier, .. } = &*self.office;
+        let roster = loop {
+            match post.roster().await {
+                Some(first) => break watch::Sender::new(first),
+                None => sleep(ROSTER_EVERY).await,
+            }
+        };
+        let mut staffed = BTreeSet::new();
+        loop {
+            for group in notifier.store.outbound_groups() {
+                if staffed.insert(group) {
+                    let shift = Shift::new(self.office.clone(), notifier.store.outbound(group));
+                    shifts.spawn(shift.run(roster.subscribe()));
+                }
+            }
+            sleep(ROSTER_EVERY).await;
+            if let Some(Err(error)) = shifts.try_join_next() {
+                // The supervisor shows it, and starts all shifts again.
+                std::panic::resume_unwind(
+                    error
+                        .try_into_panic()
+                        .unwrap_or_else(|error| Box::new(error.to_string())),
+                );
+            }
+            if let Some(new) = post.roster().await.filter(|new| *new != *roster.borrow()) {
+                roster.send_replace(new);
+            }
+        }
+    }
+
+    /// Shows the queues that this node leads, so that a sum over all nodes counts each once. Runs for ever.
+    #[expect(clippy::cast_precision_loss, reason = "a gauge is a float")]
+    async fn count(&self) {
+        let Office { post, notifier, .. } = &*self.office;
+        loop {
+            let (mut rows, mut held, mut age_ms) = (0, 0, 0);
+            let queues = notifier
+                .store
+                .outbound_groups()
+                .into_iter()
+                .map(|group| notifier.store.outbound(group));
+            for queue in queues.filter(|queue| queue.is_led_here()) {
+                let summary = queue.summary().await.unwrap_or_default();
+                rows += summary.rows;
+                held += summary.held;
+                age_ms = age_ms.max(
+                    summary
+                        .oldest_ms
+                        .map_or(0, |oldest| post.now_ms().saturating_sub(oldest)),
+                );
+            }
+            gauge!("holdfast_outbound_queued").set(rows as f64);
+            gauge!("holdfast_outbound_held").set(held as f64);
+            gauge!("holdfast_outbound_oldest_seconds").set((age_ms / 1_000) as f64);
+            sleep(COUNTED_EVERY).await;
+        }
+    }
+}
+
+impl<P> Office<P> {
+    /// Waits until the node stops. Cancel safe.
+    pub(super) async fn stopped(&self) {
+        // Without its sender the node is gone.
+        let _ = self.stopping.clone().wait_for(|is_stopping| *is_stopping).await;
+    }
+}
+
+fn describe_metrics() {
+    describe_gauge!(
+        "holdfast_outbound_queued",
+        "messages for other sites in the groups that this node leads, once for each domain"
+    );
+    describe_gauge!("holdfast_outbound_held", "those of them that wait for an administrator");
+    describe_gauge!("holdfast_outbound_oldest_seconds", "the age of the oldest of them");
+    describe_counter!(
+        "holdfast_outbound_attempts_total",
+        "attempts at recipients of other sites, by result"
+    );
+    for result in AttemptResult::ALL {
+        counter!("holdfast_outbound_attempts_total", "result" => result.name()).increment(0);
+    }
+}

@@ -1,0 +1,165 @@
+//! One row under one claim: the notices that it owes, then the attempt, then what the group has to hear of both.
+
+use std::sync::Arc;
+
+use bytes::Bytes;
+use delivery::log::{AttemptResult, DeliveryRecord, LoggedOutcome};
+use mail_model::{DOMAIN_BYTES_MAX, Host, NodeId, ReversePath, StatusCode};
+use mailstore::command::{RecipientResult, Settlement, Verdict};
+use mailstore::front::OutboundQueue;
+use mailstore::limits::LAST_WORDS_BYTES_MAX;
+use mailstore::query::OutboundEntry;
+use mailstore::record::{Lane, LastWords, Originator, OutboundRecipient, Purpose};
+
+use super::claims::Held;
+use super::content::{Queued, stored_body};
+use super::dispatcher::Office;
+use super::parcel::{Attempt, NotTried, Parcel, Protection};
+use super::post::Post;
+
+/// What the delivery log calls the way of a message that leaves.
+const PROTOCOL: &str = "outbound";
+
+/// See the module.
+pub(super) struct Errand<P> {
+    pub(super) office: Arc<Office<P>>,
+    pub(super) queue: OutboundQueue,
+    pub(super) own: NodeId,
+    /// Where the row was claimed from.
+    pub(super) lane: Lane,
+    pub(super) entry: OutboundEntry,
+}
+
+impl<P: Post> Errand<P> {
+    pub(super) async fn run(self, held: &Held) -> Settlement {
+        let row = &self.entry.row;
+        let owes_notice = row.recipients.iter().any(|to| to.owed.is_some());
+        // Boxed, so that the thousands of errands that wait for a connection need no room for it.
+        let told = if owes_notice {
+            Box::pin(self.tell()).await
+        } else {
+            Vec::new()
+        };
+        let host = row.waiting().next().map(|(_, to)| to.mailbox.host());
+        let reaches = host.is_none_or(|host| self.office.post.reaches(host));
+        let attempts = match host.filter(|_| self.purpose() != Purpose::Notices) {
+            Some(host) if reaches => self.office.post.send(self.parcel(host, held)).await,
+            // No sender has come for it. As an attempt, that shows in the queue and leads to notices.
+            Some(_) if self.lane == Lane::AnySender => Ok(row.waiting().map(|_| without_sender()).collect()),
+            Some(_) | None => Ok(Vec::new()),
+        };
+        let pause = attempts
+            .as_ref()
+            .err()
+            .map(|NotTried { retry_after }| retry_after.as_millis());
+        let results = row
+            .waiting()
+            .zip(attempts.unwrap_or_default())
+            .map(|((place, to), attempt)| {
+                self.record(to, &attempt);
+                result(place, attempt)
+            });
+        Settlement {
+            name: held.name.0,
+            claim: held.name.1,
+            node: reaches.then_some(self.own),
+            told,
+            results: results.collect(),
+            pause_ms: pause.unwrap_or(0).try_into().unwrap_or(u32::MAX),
+        }
+    }
+
+    fn purpose(&self) -> Purpose {
+        self.entry.row.claim.map_or(Purpose::Notices, |claim| claim.purpose)
+    }
+
+    fn parcel(&self, host: &Host, held: &Held) -> Parcel {
+        let OutboundEntry { message, row, .. } = &self.entry;
+        let envelope = &message.envelope;
+        Parcel {
+            host: host.clone(),
+            sender: envelope.sender.clone(),
+            dsn: envelope.dsn.clone(),
+            recipients: row
+                .waiting()
+                .map(|(_, to)| (to.mailbox.clone(), to.dsn.clone()))
+                .collect(),
+            is_utf8: envelope.is_utf8,
+            bytes: message.bytes,
+            content: Arc::new(Queued {
+                prefix: Bytes::copy_from_slice(&envelope.prefix),
+                body: stored_body(self.queue.clone(), message.body),
+                is_forwarded: matches!(envelope.originator, Originator::Forwarding(_)),
+                is_utf8: envelope.is_utf8,
+                dkim: self.office.notifier.dkim.clone(),
+            }),
+            claim: held.end(),
+        }
+    }
+
+    /// Counts an attempt, and writes its line of the delivery log.
+    fn record(&self, to: &OutboundRecipient, attempt: &Attempt) {
+        let OutboundEntry { name, message, row } = &self.entry;
+        let result = match attempt.verdict {
+            Verdict::Sent { .. } => AttemptResult::Sent,
+            Verdict::Deferred if self.purpose() == Purpose::LastAttempt => AttemptResult::Expired,
+            Verdict::Deferred => AttemptResult::Deferred,
+            Verdict::Failed => AttemptResult::Failed,
+        };
+        metrics::counter!("holdfast_outbound_attempts_total", "result" => result.name()).increment(1);
+        let remote = attempt.remote.as_ref();
+        self.office.delivery_log.record(DeliveryRecord {
+            time_ms: self.office.post.now_ms(),
+            id: name.delivery.to_string(),
+            node: self.office.settings.node.clone(),
+            protocol: PROTOCOL.to_owned(),
+            peer: remote.map_or_else(|| "local".to_owned(), |remote| remote.address.to_string()),
+            tls: remote.is_some_and(|remote| remote.protection != Protection::Clear),
+            helo: None,
+            sender: match &message.envelope.sender {
+                ReversePath::Null => String::new(),
+                ReversePath::Mailbox(sender) => sender.to_string(),
+            },
+            recipient: to.mailbox.to_string(),
+            accounts: Vec::new(),
+            message_id: message.message_id.clone(),
+            bytes: message.bytes,
+            screened: None,
+            outcome: LoggedOutcome::Attempted {
+                result,
+                attempt: row.attempts.saturating_add(1),
+                enhanced: attempt.status.to_string(),
+                text: attempt.words.clone(),
+                remote: remote.map(ToString::to_string),
+            },
+        });
+    }
+}
+
+fn without_sender() -> Attempt {
+    Attempt {
+        verdict: Verdict::Deferred,
+        status: StatusCode(4, 3, 5),
+        words: "no node can send to this domain: none has a sender address that passes its check".to_owned(),
+        is_reply: false,
+        remote: None,
+    }
+}
+
+/// What the queue keeps of an attempt.
+fn result(recipient: u16, attempt: Attempt) -> RecipientResult {
+    let clipped = |mut text: String, bytes_max| {
+        text.truncate(text.floor_char_boundary(bytes_max));
+        text
+    };
+    RecipientResult {
+        recipient,
+        verdict: attempt.verdict,
+        words: LastWords {
+            status: attempt.status,
+            text: clipped(attempt.words, LAST_WORDS_BYTES_MAX),
+            is_reply: attempt.is_reply,
+            remote: attempt.remote.map(|remote| clipped(remote.name, DOMAIN_BYTES_MAX)),
+        },
+    }
+}

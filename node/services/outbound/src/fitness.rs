@@ -1,0 +1,206 @@
+//! Which sender addresses of this node may be used: those whose PTR record names the HELO name, which leads back to them. Large
+//! providers refuse mail from any other address, and remember it.
+//!
+//! Invariant: an address is used only after the DNS has confirmed it. A resolver that fails changes no verdict.
+
+pub mod limits;
+
+use std::collections::BTreeMap;
+use std::net::{IpAddr, UdpSocket};
+use std::sync::Arc;
+
+use cluster_config::sending::Sender;
+use directory::Subject;
+use futures::future::{join, join_all};
+use hickory_proto::rr::{Name, RData, RecordType};
+use membership::context::NodeContext;
+use net::resolver::{NoAnswer, Resolver, text_of};
+use node_base::events::EventKind;
+use node_base::worker::Worker;
+use tokio::sync::watch;
+use tokio::time::sleep;
+
+use crate::fitness::limits::{FIT_SENDERS_EVERY, UNFIT_SENDERS_EVERY};
+
+/// What is known of one address. A text says what to mend.
+#[derive(Clone, Debug, PartialEq, Eq)]
+enum Verdict {
+    Fit,
+    Unfit(String),
+    /// The resolver has not answered since the node started.
+    Unknown(String),
+}
+
+/// The verdict on each sender address of this node. Cheap to clone.
+#[derive(Clone, Default)]
+pub struct Fitness(watch::Sender<BTreeMap<IpAddr, Verdict>>);
+
+impl Fitness {
+    /// The addresses from which this node may send by MX. None on a node that is no sender, and before the first check.
+    pub fn addresses(&self) -> Vec<IpAddr> {
+        let verdicts = self.0.borrow();
+        let fit = verdicts.iter().filter(|(_, verdict)| **verdict == Verdict::Fit);
+        fit.map(|(address, _)| *address).collect()
+    }
+
+    /// One sentence for each address that `node` does not use.
+    pub fn troubles(&self, node: &str) -> Vec<String> {
+        let verdicts = self.0.borrow();
+        let troubles = verdicts
+            .iter()
+            .map(|(address, verdict)| verdict.trouble(node, *address));
+        troubles.flatten().collect()
+    }
+
+    /// Takes the result of a check. Returns the verdict if it is another one now.
+    fn learn(&self, address: IpAddr, found: Verdict) -> Option<Verdict> {
+        let is_news = match (self.0.borrow().get(&address), &found) {
+            (Some(_), Verdict::Unknown(_)) => false,
+            (old, _) => old != Some(&found),
+        };
+        is_news.then(|| {
+            self.0.send_modify(|all| drop(all.insert(address, found.clone())));
+            found
+        })
+    }
+}
+
+impl Verdict {
+    fn trouble(&self, node: &str, address: IpAddr) -> Option<String> {
+        match self {
+            Self::Fit => None,
+            Self::Unfit(why) | Self::Unknown(why) => Some(format!("node {node} sends no mail from {address}: {why}")),
+        }
+    }
+
+    /// `names` are those of the PTR records, `addresses` those of the HELO name.
+    fn of(sender: &Sender, names: Result<Vec<String>, NoAnswer>, addresses: Result<Vec<IpAddr>, NoAnswer>) -> Self {
+        let ptr = names.map(|names| sender.ptr_flaw(&names));
+        match (ptr, addresses.map(|addresses| sender.helo_flaw(&addresses))) {
+            (Ok(Some(flaw)), _) | (_, Ok(Some(flaw))) => Self::Unfit(flaw),
+            (Err(error), _) | (_, Err(error)) => Self::Unknown(error.to_string()),
+            (Ok(None), Ok(None)) => Self::Fit,
+        }
+    }
+}
+
+/// The worker that checks the addresses of a sender.
+pub struct SenderCheck {
+    pub local: Arc<NodeContext>,
+    /// Receives the results.
+    pub fitness: Fitness,
+    pub resolver: Resolver,
+}
+
+impl Worker for SenderCheck {
+    const NAME: &'static str = "sender-check";
+
+    async fn work(&self) {
+        let NodeContext { config, name: node, .. } = &*self.local;
+        let fitness = &self.fitness;
+        let senders = config.node(node).map(|own| own.senders()).unwrap_or_default();
+        while !senders.is_empty() {
+            let verdicts = join_all(senders.iter().map(|sender| self.check(sender))).await;
+            for (sender, found) in senders.iter().zip(verdicts) {
+                let news = fitness.learn(sender.local, found);
+                if let Some(text) = news.and_then(|verdict| verdict.trouble(node, sender.local)) {
+                    let this = Subject::Node(self.local.id);
+                    self.local.journal.note(EventKind::SenderUnfit, this, text);
+                }
+            }
+            let is_fit = fitness.addresses().len() == senders.len();
+            sleep(if is_fit { FIT_SENDERS_EVERY } else { UNFIT_SENDERS_EVERY }).await;
+        }
+    }
+}
+
+impl SenderCheck {
+    async fn check(&self, sender: &Sender) -> Verdict {
+        if UdpSocket::bind((sender.local, 0)).is_err_and(|error| error.kind() == std::io::ErrorKind::AddrNotAvailable) {
+            return Verdict::Unfit("its machine does not have this address".to_owned());
+        }
+        let reverse = text_of(&Name::from(sender.public));
+        let kind = if sender.public.is_ipv4() {
+            RecordType::A
+        } else {
+            RecordType::AAAA
+        };
+        let (names, addresses) = join(
+            self.resolver.ask(&reverse, RecordType::PTR),
+            self.resolver.ask(sender.helo.as_str(), kind),
+        )
+        .await;
+        let name = |record: &RData| match record {
+            RData::PTR(name) => Some(text_of(name)),
+            _ => None,
+        };
+        let names = names.map(|answer| answer.records.iter().filter_map(name).collect());
+        Verdict::of(sender, names, addresses.map(|answer| answer.addresses().collect()))
+    }
+}
+
+#[cfg(test)]
+impl Fitness {
+    /// With these addresses, all of them fit.
+    pub fn of(addresses: &[IpAddr]) -> Self {
+        let fit = addresses.iter().map(|address| (*address, Verdict::Fit));
+        Self(watch::Sender::new(fit.collect()))
+    }
+}
+
+#[cfg(test)]
+mod tests {
+    use directory::testing::domain;
+
+    use super::*;
+
+    #[test]
+    fn an_address_is_used_while_the_last_answers_confirm_it() {
+        let (address, other) = (IpAddr::from([192, 0, 2, 7]), IpAddr::from([192, 0, 2, 8]));
+        let sender = Sender {
+            node: "n1".to_owned(),
+            local: address,
+            public: address,
+            helo: domain("out.a.org"),
+        };
+        let silence = || NoAnswer::Bogus {
+            name: "a.org".to_owned(),
+            kind: RecordType::A,
+        };
+        let fitness = Fitness::of(&[]);
+        // One check after the other. `None` is a resolver that fails.
+        for (names, addresses, trouble) in [
+            (None, Some(address), Some("bogus")),
+            (Some(&["out.a.org"][..]), Some(address), None),
+            (None, None, None),
+            (Some(&["out.a.org"]), None, None),
+            (
+                Some(&[]),
+                None,
+                Some("192.0.2.7 has no PTR record, and needs one that names out.a.org"),
+            ),
+            (None, Some(address), Some("has no PTR record")),
+            (
+                Some(&["pool.b.org"]),
+                Some(address),
+                Some("names pool.b.org, and not out.a.org"),
+            ),
+            (
+                Some(&["out.a.org"]),
+                Some(other),
+                Some("out.a.org has no A record for 192.0.2.7"),
+            ),
+            (Some(&["pool.b.org", "out.a.org"]), Some(address), None),
+        ] {
+            let names = names.map(|names| names.iter().map(ToString::to_string).collect());
+            let addresses = addresses.map(|one| vec![one]).ok_or_else(silence);
+            fitness.learn(address, Verdict::of(&sender, names.ok_or_else(silence), addresses));
+            let told = fitness.troubles("n1").concat();
+            assert!(told.contains(trouble.unwrap_or_default()), "{told}");
+            assert_eq!(
+                (fitness.addresses() == [address], told.is_empty()),
+                (trouble.is_none(), trouble.is_none())
+            );
+        }
+    }
+}

@@ -1,0 +1,12 @@
+//! Limits for checking the sender addresses.
+
+use std::time::Duration;
+
+/// How often a node checks PTR and HELO name of its sender addresses.
+pub const FIT_SENDERS_EVERY: Duration = Duration::from_secs(300);
+/// The same while it does not use one of them.
+pub const UNFIT_SENDERS_EVERY: Duration = Duration::from_secs(5);
+
+mail_model::limits_table!("node":
+    FIT_SENDERS_EVERY, UNFIT_SENDERS_EVERY,
+);

@@ -1,0 +1,104 @@
+//! What the worker of the outbound queues needs of the world around it: the courier, the other nodes, the time of day.
+
+use std::collections::BTreeSet;
+use std::sync::Arc;
+
+use directory::{Directory, Read, Topology};
+use mail_model::{GroupId, Host, NodeId};
+use membership::context::NodeContext;
+use replication::{GroupClient, Token};
+use tokio::sync::Mutex;
+
+use super::Fitness;
+use super::courier::Courier;
+use super::limits::FIRST_CHECK_AWAITED;
+use super::parcel::{Attempt, NotTried, Parcel};
+use super::roster::Roster;
+
+/// See the module.
+pub(super) trait Post: Send + Sync + 'static {
+    /// See [`Courier::send`].
+    fn send(&self, parcel: Parcel) -> impl Future<Output = Result<Vec<Attempt>, NotTried>> + Send;
+
+    /// Whether this node can send to `host`.
+    fn reaches(&self, host: &Host) -> bool;
+
+    /// `None` until this node knows whether it can send.
+    fn roster(&self) -> impl Future<Output = Option<Roster>> + Send;
+
+    /// Milliseconds since 1970. They say when to ask a group; log time decides what is due.
+    fn now_ms(&self) -> u64;
+}
+
+/// That of a real node.
+pub(super) struct NodePost {
+    local: Arc<NodeContext>,
+    fitness: Fitness,
+    directory: Directory,
+    courier: Courier,
+    /// The nodes that are not drained, and the position of the directory that says so. The topology is large.
+    undrained: Mutex<(Option<Token>, BTreeSet<NodeId>)>,
+}
+
+impl NodePost {
+    pub(super) fn new(local: Arc<NodeContext>, fitness: Fitness, directory: Directory, courier: Courier) -> Self {
+        Self {
+            local,
+            fitness,
+            directory,
+            courier,
+            undrained: Mutex::default(),
+        }
+    }
+
+    fn has_fit_address(&self) -> bool {
+        !self.fitness.addresses().is_empty()
+    }
+
+    /// A sender that has just started must not hand its mail to others: that would change the address of retries.
+    fn awaits_check(&self) -> bool {
+        let NodeContext {
+            config,
+            name: node,
+            started,
+            ..
+        } = &*self.local;
+        let is_sender = config.node(node).is_some_and(|own| own.sender.is_some());
+        is_sender && !self.has_fit_address() && started.elapsed() < FIRST_CHECK_AWAITED
+    }
+}
+
+impl Post for NodePost {
+    async fn send(&self, parcel: Parcel) -> Result<Vec<Attempt>, NotTried> {
+        self.courier.send(parcel).await
+    }
+
+    fn reaches(&self, host: &Host) -> bool {
+        !self.courier.is_by_mx(host) || self.has_fit_address()
+    }
+
+    async fn roster(&self) -> Option<Roster> {
+        let replicator = &self.local.replicator;
+        let (as_of, undrained) = &mut *self.undrained.lock().await;
+        let applied = replicator.applied_here(GroupId::SYSTEM);
+        if applied.is_none() || applied != *as_of {
+            let topology = self.directory.topology(Read::Local).await.ok()??;
+            (*as_of, *undrained) = (applied, undrained_in(&topology));
+        }
+        let relays_all = !self.courier.has_mx_routes();
+        (relays_all || !self.awaits_check()).then(|| Roster {
+            own: self.local.id,
+            well: &*undrained - &replicator.health().dead,
+            reaches_all: relays_all || self.has_fit_address(),
+        })
+    }
+
+    fn now_ms(&self) -> u64 {
+        node_base::clock::now_ms()
+    }
+}
+
+fn undrained_in(topology: &Topology) -> BTreeSet<NodeId> {
+    let shelves = topology.shelves.iter().filter(|shelf| !shelf.record.drained);
+    shelves.map(|shelf| shelf.record.node).collect()
+}

@@ -1,0 +1,290 @@
+//! The worker of the outbound queues (DESIGN D28): who sends when, and what a sender hears.
+
+mod undeliverable;
+mod world;
+
+use std::time::Duration;
+
+use delivery::log::{AttemptResult, LoggedOutcome, Query};
+use mail_model::{Notify, ReversePath};
+use mailstore::command::OutboundChange;
+use mailstore::front::Outgoing;
+use mailstore::limits::{CLAIM_MS, DELAY_TOLD_AFTER_MS, NOTICE_RETRY_MS, OUTBOUND_RETRY_MS_MIN, QUEUED_MS};
+use mailstore::record::NoticesTo;
+use mailstore::testing::{Fault, N1, N2, ONE, TWO, mailbox, message, outgoing};
+
+use self::world::{PLACES, World, inbox};
+use super::limits::{CLAIM_USED_FOR, STALLED_AFTER_MS, TAKEN_OVER_AFTER_MS};
+use super::parcel::NotTried;
+
+fn mail() -> Outgoing {
+    outgoing(&["x@a.org"])
+}
+
+fn mail_with(notices_to: NoticesTo) -> Outgoing {
+    let mut mail = mail();
+    mail.envelope.notices_to = notices_to;
+    mail
+}
+
+#[tokio::test(start_paused = true)]
+async fn a_message_leaves_at_once_in_three_entries_and_an_idle_node_proposes_nothing() {
+    let mut world = World::new().await;
+    let _nodes = (world.sender(N1), world.sender(N2));
+    world.pass(100).await;
+    world.send(mail()).await;
+    let call = world.call().await;
+    assert_eq!(call.node, N1);
+    assert_eq!(call.content().await, [mail().envelope.prefix, message(1)].concat());
+    assert_eq!(call.parcel.bytes, call.content().await.len() as u64);
+    call.reply("250 2.0.0 queued as 7");
+    assert_eq!(world.queued().await, []);
+    world.pass(100).await;
+    assert_eq!(world.cluster.groups.counts(TWO).proposals, 3);
+    let found = world.delivery_log.search(Query::new("x@a.org", 9)).await.unwrap();
+    let logged = LoggedOutcome::Attempted {
+        result: AttemptResult::Sent,
+        attempt: 1,
+        enhanced: "2.1.1".to_owned(),
+        text: "250 2.0.0 queued as 7".to_owned(),
+        remote: Some("mx.a.org (192.0.2.1, encrypted)".to_owned()),
+    };
+    assert_eq!(
+        Vec::from_iter(found.records.into_iter().map(|record| record.outcome)),
+        [logged]
+    );
+}
+
+#[tokio::test(start_paused = true)]
+async fn a_deep_queue_takes_bounded_memory_and_few_entries() {
+    let mut world = World::new().await;
+    let many = Vec::from_iter((0..1_000).map(|number| format!("x@{number}.org")));
+    world
+        .send(outgoing(&Vec::from_iter(many.iter().map(String::as_str))))
+        .await;
+    let _node = world.sender(N1);
+    let mut sent = 0;
+    while sent < many.len() {
+        let calls = world.calls().await;
+        assert!((1..=PLACES).contains(&calls.len()), "{}", calls.len());
+        sent += calls.len();
+        calls.into_iter().for_each(|call| call.reply("250 ok"));
+    }
+    assert_eq!((sent, world.queued().await), (many.len(), Vec::new()));
+    assert!(world.cluster.groups.counts(TWO).proposals < 40);
+}
+
+#[tokio::test(start_paused = true)]
+async fn retries_stay_with_their_node_until_it_is_gone() {
+    let mut world = World::new().await;
+    let (first, _second) = (world.sender(N1), world.sender(N2));
+    world.send(mail()).await;
+    let retry_after = Duration::from_secs(7);
+    world.call().await.answer.send(Err(NotTried { retry_after })).unwrap();
+    assert_eq!(world.queued().await[0].row.attempts, 0);
+    for wait_s in [retry_after.as_secs(), OUTBOUND_RETRY_MS_MIN / 1_000] {
+        world.pass(wait_s - 1).await;
+        assert!(world.calls().await.is_empty());
+        world.pass(3).await;
+        let call = world.call().await;
+        assert_eq!(call.node, N1);
+        call.reply("451 greylisted");
+        world.queued().await;
+    }
+    drop(first);
+    world
+        .pass((2 * OUTBOUND_RETRY_MS_MIN + TAKEN_OVER_AFTER_MS) / 1_000)
+        .await;
+    assert!(world.calls().await.is_empty(), "it seems well");
+    world.well.lock().unwrap().remove(&N1);
+    world.pass(2).await;
+    assert_eq!(world.call().await.node, N2);
+}
+
+#[tokio::test(start_paused = true)]
+async fn a_node_that_cannot_send_hands_its_mail_on_and_without_any_sender_the_queue_says_why() {
+    let mut world = World::new().await;
+    let _front = world.node(N1, false);
+    world.send(mail()).await;
+    let row = world.queued().await.remove(0).row;
+    assert_eq!((row.node, row.attempts), (None, 0));
+    world.pass(STALLED_AFTER_MS / 1_000 + 2).await;
+    let last = world.queued().await.remove(0).row.recipients.remove(0).last;
+    assert!(last.unwrap().text.starts_with("no node can send"));
+    let _sender = world.sender(N2);
+    world.pass(OUTBOUND_RETRY_MS_MIN / 1_000 + 2).await;
+    world.call().await.reply("451 greylisted");
+    assert_eq!(world.queued().await[0].row.node, Some(N2));
+}
+
+#[tokio::test(start_paused = true)]
+async fn a_claim_lasts_as_long_as_its_holder_works_and_another_node_sends_after_a_kill() {
+    let mut world = World::new().await;
+    let (first, _second) = (world.sender(N1), world.sender(N2));
+    world.send(mail()).await;
+    let slow = world.call().await;
+    world.pass(600).await;
+    assert!(slow.may_finish() && world.calls().await.is_empty());
+    drop(first);
+    world.pass(CLAIM_MS / 1_000 + 1).await;
+    assert_eq!(world.call().await.node, N2);
+}
+
+#[tokio::test(start_paused = true)]
+async fn a_holder_counts_from_before_it_asked_and_stops_when_it_is_cut_off() {
+    let mut world = World::new().await;
+    world.send(mail()).await;
+    world.cluster.groups.set(TWO, Fault::Held);
+    let _node = world.sender(N1);
+    assert!(world.calls().await.is_empty());
+    world.pass(7).await;
+    world.cluster.groups.set(TWO, Fault::NoLeader);
+    world.cluster.groups.release_one();
+    let call = world.call().await;
+    world.pass(CLAIM_USED_FOR.as_secs() - 8).await;
+    assert!(call.may_finish());
+    world.pass(1).await;
+    assert!(!call.may_finish());
+}
+
+#[tokio::test(start_paused = true)]
+async fn what_was_sent_during_an_outage_of_its_group_is_not_sent_again() {
+    // Both nodes ask again and again. Either may be the first to find the group back.
+    for phase_ms in [100, 300] {
+        let mut world = World::new().await;
+        let _nodes = (world.sender(N1), world.sender(N2));
+        world.send(mail()).await;
+        let call = world.call().await;
+        world.cluster.groups.set(TWO, Fault::NoLeader);
+        tokio::time::sleep(Duration::from_millis(phase_ms)).await;
+        call.reply("250 ok");
+        world.pass(100).await;
+        assert!(world.calls().await.is_empty());
+        world.cluster.groups.heal();
+        world.pass(10).await;
+        assert!(world.calls().await.is_empty() && world.queued().await.is_empty());
+    }
+}
+
+#[tokio::test(start_paused = true)]
+async fn a_node_gives_its_claims_back_when_it_stops_or_starts_again() {
+    let mut world = World::new().await;
+    let killed = world.sender(N1);
+    world.send(outgoing(&["x@a.org", "x@b.org"])).await;
+    assert_eq!(world.calls().await.len(), 2);
+    drop(killed);
+    let mut node = world.sender(N1);
+    let mut calls = world.calls().await;
+    node.stop.send_replace(true);
+    assert!(world.calls().await.is_empty() && !calls[1].may_finish());
+    calls.remove(0).reply("250 just in time");
+    (&mut node.task).await.unwrap();
+    let [left] = world.queued().await.try_into().unwrap();
+    assert_eq!((left.row.claim, left.row.attempts), (None, 0));
+}
+
+#[tokio::test(start_paused = true)]
+async fn a_holder_stops_for_an_administrator_and_the_sender_hears_of_a_bounce() {
+    let mut world = World::new().await;
+    let _node = world.sender(N1);
+    world.send(mail()).await;
+    let (call, queue) = (world.call().await, world.cluster.mailstore().outbound(TWO));
+    queue
+        .change(OutboundChange::Bounce, &[world.queued().await[0].name])
+        .await
+        .unwrap();
+    world.pass(26).await;
+    assert!(!call.may_finish());
+    call.answer
+        .send(Err(NotTried {
+            retry_after: Duration::ZERO,
+        }))
+        .unwrap();
+    world.pass(NOTICE_RETRY_MS / 1_000 + 2).await;
+    let [notice] = inbox(&world.ann).await.try_into().unwrap();
+    assert!(
+        notice.contains("Status: 5.0.0") && notice.contains("an administrator"),
+        "{notice}"
+    );
+}
+
+#[tokio::test(start_paused = true)]
+async fn d17_a_row_leaves_only_after_its_notice_which_is_there_once() {
+    let mut world = World::new().await;
+    let _node = world.sender(N1);
+    world.send(mail()).await;
+    world
+        .cluster
+        .groups
+        .plan(ONE, [Fault::NotDone, Fault::LostAnswer].map(Some));
+    world.call().await.reply("550 5.1.1 no such user");
+    for placed in [0, 1] {
+        assert_eq!((world.queued().await.len(), inbox(&world.ann).await.len()), (1, placed));
+        world.pass(NOTICE_RETRY_MS / 1_000 + 2).await;
+    }
+    assert_eq!(world.queued().await, []);
+    let [notice] = inbox(&world.ann).await.try_into().unwrap();
+    for part in [
+        "Return-Path: <>",
+        "Action: failed",
+        "smtp; 550 5.1.1 no such user",
+        "mx.a.org",
+        "Subject: number 1",
+    ] {
+        assert!(notice.contains(part), "{part} in {notice}");
+    }
+}
+
+#[tokio::test(start_paused = true)]
+async fn a_sender_hears_of_relay_delay_and_the_end_of_attempts() {
+    let mut world = World::new().await;
+    let _node = world.sender(N1);
+    let mut asked = mail();
+    asked.recipients[0].dsn.notify = Some(Notify {
+        success: true,
+        ..Notify::default()
+    });
+    world.send(asked).await;
+    world.call().await.reply("250 ok");
+    world.send(mail()).await;
+    for wait_ms in [DELAY_TOLD_AFTER_MS, DELAY_TOLD_AFTER_MS, QUEUED_MS, QUEUED_MS] {
+        world.call().await.reply("451 busy");
+        world.queued().await;
+        world.skip(Duration::from_millis(wait_ms)).await;
+    }
+    assert_eq!(world.queued().await, []);
+    let notices = inbox(&world.ann).await;
+    let actions = notices
+        .iter()
+        .flat_map(|text| text.lines().filter_map(|line| line.strip_prefix("Action: ")));
+    assert_eq!(Vec::from_iter(actions), ["relayed", "delayed", "failed"]);
+}
+
+#[tokio::test(start_paused = true)]
+async fn no_notice_leaves_for_a_stranger_or_about_a_notice() {
+    let mut world = World::new().await;
+    let _node = world.sender(N1);
+    let (carl, ann) = (mailbox("carl@c.org"), mailbox("ann@test.example"));
+    for sender in [&carl, &carl, &ann, &ann] {
+        world.send(mail_with(NoticesTo::Unproven(sender.clone()))).await;
+        world.call().await.reply("550 no");
+    }
+    assert_eq!(world.queued().await, []);
+    assert_eq!(
+        (inbox(&world.postmaster).await.len(), inbox(&world.ann).await.len()),
+        (1, 1),
+        "one a day"
+    );
+
+    world.send(mail_with(NoticesTo::Known(carl.clone()))).await;
+    world.call().await.reply("550 no");
+    world.queued().await;
+    let notice = world.call().await;
+    assert_eq!(
+        (&notice.parcel.sender, &notice.parcel.recipients[0].0),
+        (&ReversePath::Null, &carl)
+    );
+    notice.reply("550 no");
+    assert_eq!(world.queued().await, []);
+    assert_eq!(inbox(&world.postmaster).await.len(), 1);
+}

@@ -1,0 +1,283 @@
+//! Nodes with real workers over groups in memory. The clock stands still, and the test plays the courier.
+
+use std::collections::BTreeSet;
+use std::sync::{Arc, Mutex};
+use std::time::Duration;
+
+use auth::testing::founding;
+use cluster_config::{DkimConfig, Networks, OutboundConfig};
+use delivery::log::DeliveryLog;
+use delivery::{Notifier, WayOut};
+use directory::testing::{address, empty_group, mark};
+use directory::{ActivateAccount, AddAccount, AddDomain, Credential, Directory, Found};
+use futures::TryStreamExt;
+use mail_model::{Domain, Host, Level, NodeId, StatusCode};
+use mailstore::Account;
+use mailstore::front::{Freshness, Outgoing};
+use mailstore::query::OutboundEntry;
+use mailstore::testing::{Cluster, N1, N2, ONE, TWO, message, name, uid};
+use node_base::testing::{settings, spawn};
+use node_base::time_zone::ClusterZone;
+use tokio::sync::{Semaphore, mpsc, oneshot, watch};
+use tokio::task::JoinHandle;
+use tokio::time::sleep;
+use tokio_util::task::TaskTracker;
+
+use crate::dispatcher::{Dispatcher, Office};
+use crate::limits::{GATHER_FOR, SLEEP_MAX};
+use crate::parcel::{Attempt, Form, NotTried, Parcel, Protection, Remote, Verdict};
+use crate::post::Post;
+use crate::roster::Roster;
+
+/// Recipients that each node works on at a time.
+pub(super) const PLACES: usize = 600;
+
+/// A node asks its courier to send a parcel.
+pub(super) struct Call {
+    pub(super) node: NodeId,
+    pub(super) parcel: Parcel,
+    pub(super) answer: oneshot::Sender<Result<Vec<Attempt>, NotTried>>,
+}
+
+impl Call {
+    /// The far side says this to all recipients.
+    pub(super) fn reply(self, words: &str) {
+        let (class, verdict) = match &words[..1] {
+            "2" => (
+                2,
+                Verdict::Sent {
+                    far_side_notifies: false,
+                },
+            ),
+            "4" => (4, Verdict::Deferred),
+            _ => (5, Verdict::Failed),
+        };
+        let attempt = Attempt {
+            verdict,
+            status: StatusCode(class, 1, 1),
+            words: words.to_owned(),
+            is_reply: true,
+            remote: Some(Remote {
+                name: "mx.a.org".to_owned(),
+                address: [192, 0, 2, 1].into(),
+                protection: Protection::Encrypted,
+            }),
+        };
+        self.answer
+            .send(Ok(vec![attempt; self.parcel.recipients.len()]))
+            .unwrap();
+    }
+
+    pub(super) async fn content(&self) -> Vec<u8> {
+        let pieces: Vec<_> = self.parcel.content.open(Form::default()).try_collect().await.unwrap();
+        pieces.concat()
+    }
+
+    pub(super) fn may_finish(&self) -> bool {
+        tokio::time::Instant::now() < *self.parcel.claim.borrow()
+    }
+}
+
+struct Scripted {
+    own: NodeId,
+    is_sender: bool,
+    well: Arc<Mutex<BTreeSet<NodeId>>>,
+    cluster: Cluster,
+    calls: mpsc::UnboundedSender<Call>,
+}
+
+impl Post for Scripted {
+    async fn send(&self, parcel: Parcel) -> Result<Vec<Attempt>, NotTried> {
+        let (node, (answer, answered)) = (self.own, oneshot::channel());
+        self.calls.send(Call { node, parcel, answer }).ok().unwrap();
+        match answered.await {
+            Ok(answer) => answer,
+            Err(_) => std::future::pending().await,
+        }
+    }
+
+    fn reaches(&self, _: &Host) -> bool {
+        self.is_sender
+    }
+
+    async fn roster(&self) -> Option<Roster> {
+        Some(Roster {
+            own: self.own,
+            well: self.well.lock().unwrap().clone(),
+            reaches_all: self.is_sender,
+        })
+    }
+
+    fn now_ms(&self) -> u64 {
+        self.cluster.now_ms(ONE)
+    }
+}
+
+/// A worker that runs. To drop it kills its node.
+pub(super) struct Node {
+    pub(super) task: JoinHandle<()>,
+    pub(super) stop: watch::Sender<bool>,
+}
+
+impl Drop for Node {
+    fn drop(&mut self) {
+        self.task.abort();
+    }
+}
+
+pub(super) struct World {
+    pub(super) cluster: Cluster,
+    pub(super) well: Arc<Mutex<BTreeSet<NodeId>>>,
+    pub(super) delivery_log: DeliveryLog,
+    /// `postmaster@test.example`.
+    pub(super) postmaster: Account,
+    /// `ann@test.example`.
+    pub(super) ann: Account,
+    directory: Directory,
+    calls: (mpsc::UnboundedSender<Call>, mpsc::UnboundedReceiver<Call>),
+    sent: u64,
+    _dir: tempfile::TempDir,
+}
+
+impl World {
+    /// The accounts are in group `ONE`.
+    pub(super) async fn new() -> Self {
+        let (cluster, directory) = (Cluster::new(&[ONE, TWO]), Directory::new(empty_group()));
+        let level = mark(Level::MAIL_OUT.0);
+        directory.change(Found { level, ..founding() }).await.unwrap();
+        let domain = Domain::new("test.example").unwrap();
+        directory.change(AddDomain { domain }).await.unwrap();
+        let add = async |name| {
+            let credential = Credential {
+                scheme: "TEST".to_owned(),
+                value: "secret".to_owned(),
+            };
+            let command = AddAccount {
+                address: address(name),
+                credentials: vec![credential],
+                quota_bytes: None,
+            };
+            let added = directory.add_account(command).await.unwrap();
+            directory
+                .change(ActivateAccount { account: added.account })
+                .await
+                .unwrap();
+            let account = cluster.mailstore().account(added.account, added.group);
+            account.ensure(None).await.unwrap();
+            account
+        };
+        let (postmaster, ann) = (add("postmaster@test.example").await, add("ann@test.example").await);
+        let dir = tempfile::tempdir().unwrap();
+        Self {
+            cluster,
+            well: Arc::new(Mutex::new(BTreeSet::from([N1, N2]))),
+            delivery_log: DeliveryLog::open(dir.path(), 30).unwrap(),
+            postmaster,
+            ann,
+            directory,
+            calls: mpsc::unbounded_channel(),
+            sent: 0,
+            _dir: dir,
+        }
+    }
+
+    pub(super) fn sender(&self, own: NodeId) -> Node {
+        self.node(own, true)
+    }
+
+    pub(super) fn node(&self, own: NodeId, is_sender: bool) -> Node {
+        let (stop, stopping) = watch::channel(false);
+        let config = OutboundConfig {
+            relay_from: Networks::default(),
+            resolvers: Vec::new(),
+            recipients_per_hour: 1,
+            recipients_per_day: 1,
+            smarthosts: Vec::new(),
+            dkim: DkimConfig::default(),
+        };
+        let office = Office {
+            post: Scripted {
+                own,
+                is_sender,
+                well: self.well.clone(),
+                cluster: self.cluster.clone(),
+                calls: self.calls.0.clone(),
+            },
+            notifier: Notifier {
+                dkim: dkim::Dkim::default(),
+                store: self.cluster.other_node(),
+                directory: self.directory.clone(),
+                way_out: WayOut::new(Some(config), Networks::default(), own, is_sender),
+            },
+            delivery_log: self.delivery_log.clone(),
+            settings: settings(),
+            zone: ClusterZone::default(),
+            stopping,
+            places: Arc::new(Semaphore::new(PLACES)),
+            desks: Semaphore::new(1),
+        };
+        let task = spawn(Dispatcher {
+            office: Arc::new(office),
+            _session: TaskTracker::new().token(),
+        });
+        Node { task, stop }
+    }
+
+    /// Queues a new message in group `TWO`.
+    pub(super) async fn send(&mut self, outgoing: Outgoing) {
+        self.sent += 1;
+        self.cluster
+            .send_out(&message(self.sent), Outgoing { group: TWO, ..outgoing })
+            .await;
+    }
+
+    /// The calls that have come by now, or come within some milliseconds.
+    pub(super) async fn calls(&mut self) -> Vec<Call> {
+        sleep(3 * GATHER_FOR).await;
+        std::iter::from_fn(|| self.calls.1.try_recv().ok()).collect()
+    }
+
+    pub(super) async fn call(&mut self) -> Call {
+        let mut calls = self.calls().await;
+        assert_eq!(calls.len(), 1);
+        calls.remove(0)
+    }
+
+    /// Log time and the clocks of the nodes go on together.
+    pub(super) async fn pass(&self, seconds: u64) {
+        for _ in 0..seconds {
+            self.pass_log_time(Duration::from_secs(1));
+            sleep(Duration::from_secs(1)).await;
+        }
+    }
+
+    /// A long time in which nothing happens.
+    pub(super) async fn skip(&self, time: Duration) {
+        sleep(3 * GATHER_FOR).await;
+        self.pass_log_time(time);
+        sleep(SLEEP_MAX).await;
+    }
+
+    fn pass_log_time(&self, time: Duration) {
+        self.cluster.pass(ONE, time);
+        self.cluster.pass(TWO, time);
+    }
+
+    /// What is in the queue once the nodes have settled what they know.
+    pub(super) async fn queued(&self) -> Vec<OutboundEntry> {
+        sleep(10 * GATHER_FOR).await;
+        self.cluster.check(TWO, &[]);
+        self.cluster.mailstore().outbound(TWO).page(None).await.unwrap()
+    }
+}
+
+pub(super) async fn inbox(account: &Account) -> Vec<String> {
+    let inbox = account.mailbox(name("INBOX"), Freshness::Latest).await.unwrap().info;
+    let uids: Vec<_> = (1..=inbox.messages).map(uid).collect();
+    let mut texts = Vec::new();
+    for details in account.details(inbox.id, &uids, false).await.unwrap().0 {
+        let bytes = account.read(&details, 0..u64::MAX).beginning(usize::MAX).await;
+        texts.push(String::from_utf8(bytes.unwrap()).unwrap());
+    }
+    texts
+}

@@ -1,0 +1,98 @@
+//! USER and PASS, AUTH (RFC 1939 7, RFC 5034): who logs in gets the maildrop, if nobody else has it.
+
+use auth::{LoginError, Pass};
+use mail_model::PlainCredentials;
+use mail_session::login::{Admitted, Applicant};
+use mail_session::sasl::Outcome;
+use mailstore::{Rejection, StoreError};
+use pop3_wire::{Machine, Maildrop, Refusal, SaslStep};
+
+use super::lock::LockedMaildrop;
+use super::session::{End, Session};
+
+impl Session {
+    fn applicant(&self) -> Applicant<'_> {
+        Applicant {
+            context: &self.context.session,
+            protocol: "pop3",
+            connection: &self.pump.channel.connection,
+        }
+    }
+
+    /// Tells the machine which mechanisms the connection has now.
+    pub(super) fn offer_mechanisms(&mut self) {
+        let mechanisms = self.applicant().mechanisms();
+        self.pump.machine.offer_mechanisms(mechanisms);
+    }
+
+    pub(super) async fn sasl_step(&mut self, step: SaslStep) -> Result<(), End> {
+        let exchange = self.exchange.take();
+        match self.applicant().step(exchange, step).await {
+            Outcome::Challenge(challenge, exchange) => {
+                self.exchange = Some(exchange);
+                Ok(self.pump.machine.challenge(&challenge)?)
+            }
+            Outcome::Ended(checked) => self.end_log_in(checked).await,
+            Outcome::Malformed(_) => Ok(self.pump.machine.reject_response()?),
+        }
+    }
+
+    pub(super) async fn auth(&mut self, credentials: &PlainCredentials) -> Result<(), End> {
+        let checked = self.applicant().log_in(credentials).await;
+        self.end_log_in(checked).await
+    }
+
+    async fn end_log_in(&mut self, checked: Result<Admitted, LoginError>) -> Result<(), End> {
+        match self.open(checked).await {
+            Ok((locked, listed, pass)) => {
+                self.maildrop = Some(locked);
+                self.pump.channel.admit(pass);
+                Ok(self.pump.machine.log_in(listed)?)
+            }
+            Err(refusal) => Ok(self.pump.machine.refuse(refusal)?),
+        }
+    }
+
+    async fn open(&self, checked: Result<Admitted, LoginError>) -> Result<(LockedMaildrop, Maildrop, Pass), Refusal> {
+        let (user, pass) = checked.map_err(|error| match error {
+            LoginError::TooManyConnections => Refusal::TooManyConnections,
+            LoginError::Denied => Refusal::Credentials,
+            LoginError::BadToken(_) => Refusal::Token,
+            LoginError::BadBinding => Refusal::Binding,
+            LoginError::Disabled => Refusal::AccountDisabled,
+            LoginError::NotReady
+            | LoginError::Busy
+            | LoginError::Stopped
+            | LoginError::NoIssuerKeys
+            | LoginError::Unavailable(_) => Refusal::Temporary,
+        })?;
+        let account = self.context.store.account(user.account, user.group);
+        let locked = LockedMaildrop::open(account).await.map_err(|error| refusal(&error))?;
+        match list(&locked) {
+            Ok(listed) => Ok((locked, listed, pass)),
+            Err(error) => {
+                tracing::error!(account = %locked.account.id(), %error, "a maildrop cannot be listed");
+                locked.release().await;
+                Err(Refusal::Temporary)
+            }
+        }
+    }
+}
+
+fn refusal(error: &StoreError) -> Refusal {
+    match error.rejection() {
+        Some(Rejection::MaildropInUse) => Refusal::InUse,
+        _ => {
+            tracing::debug!(%error, "a maildrop cannot be opened");
+            Refusal::Temporary
+        }
+    }
+}
+
+fn list(locked: &LockedMaildrop) -> Result<Maildrop, pop3_wire::InvalidUidl> {
+    let mut listed = Maildrop::new();
+    for item in locked.maildrop().items() {
+        listed.push(u64::from(item.size), &item.uidl)?;
+    }
+    Ok(listed)
+}

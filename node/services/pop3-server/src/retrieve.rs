@@ -1,0 +1,101 @@
+//! RETR and TOP (RFC 1939 5, 7): a message on its way out.
+//!
+//! Invariant: all bytes of a reply have been read once before `+OK`, since POP3 cannot report an error after it.
+
+use bytes::Bytes;
+use mail_session::limits::TOP_BYTES;
+use mailstore::StoreError;
+use mailstore::front::BodyReader;
+use pop3_wire::{Flow, Refusal, TopEnd};
+
+use super::lock::LockedMaildrop;
+use super::session::{End, Session};
+
+impl Session {
+    pub(super) async fn retrieve(&mut self, index: usize, lines: Option<u64>) -> Result<(), End> {
+        let locked = self.maildrop.as_ref().ok_or(End)?;
+        let mut message = match Outgoing::begin(locked, index, lines).await {
+            Ok(message) => message,
+            Err(error) => return Ok(self.pump.machine.refuse(refusal(locked, index, &error))?),
+        };
+        self.pump.machine.begin_message()?;
+        loop {
+            let bytes = match message.next().await {
+                Ok(Some(bytes)) => bytes,
+                Ok(None) => break,
+                Err(error) => {
+                    tracing::warn!(%error, "a message broke off on its way to a POP3 client");
+                    self.pump.machine.hang_up();
+                    return Ok(());
+                }
+            };
+            let flow = self.pump.machine.push_message(&bytes)?;
+            self.pump.buffer_output().await?;
+            if flow == Flow::Enough {
+                break;
+            }
+        }
+        let octets = self.pump.machine.end_message()?;
+        metrics::counter!("holdfast_pop3_sent_bytes_total").increment(octets);
+        Ok(())
+    }
+}
+
+/// A message that is being sent.
+struct Outgoing {
+    /// Its first bytes, if they are in memory.
+    start: Option<Bytes>,
+    rest: BodyReader,
+}
+
+impl Outgoing {
+    /// Fails if a part of the message that the reply needs cannot be read.
+    async fn begin(locked: &LockedMaildrop, index: usize, lines: Option<u64>) -> Result<Self, StoreError> {
+        let (maildrop, account) = (locked.maildrop(), &locked.account);
+        let item = maildrop.items().get(index).ok_or(StoreError::Expunged)?;
+        let (found, _) = account.details(maildrop.mailbox(), &[item.uid], false).await?;
+        let mut details = found.into_iter().next().ok_or(StoreError::Expunged)?;
+        if details.summary.hot.has_downgrade {
+            details = account.downgraded(maildrop.mailbox(), item.uid).await?;
+        }
+        let Some(mut end) = lines.map(TopEnd::new) else {
+            let rest = account.read_checked(&details, 0..u64::MAX).await?;
+            return Ok(Self { start: None, rest });
+        };
+        let start = account.read(&details, 0..TOP_BYTES).beginning(usize::MAX).await?;
+        let mut rest = start.len() as u64..start.len() as u64;
+        let (mut reader, mut is_enough) = (account.read(&details, rest.start..u64::MAX), end.is_in(&start));
+        while !is_enough && let Some(bytes) = reader.next().await? {
+            rest.end += bytes.len() as u64;
+            is_enough = end.is_in(&bytes);
+        }
+        Ok(Self {
+            start: Some(start.into()),
+            rest: account.read(&details, rest),
+        })
+    }
+
+    async fn next(&mut self) -> Result<Option<Bytes>, StoreError> {
+        match self.start.take() {
+            Some(bytes) => Ok(Some(bytes)),
+            None => self.rest.next().await,
+        }
+    }
+}
+
+fn refusal(locked: &LockedMaildrop, index: usize, error: &StoreError) -> Refusal {
+    match error {
+        StoreError::Expunged => Refusal::Gone,
+        error if error.is_unreadable() => {
+            let maildrop = locked.maildrop();
+            let uid = maildrop.items().get(index).map_or(0, |item| item.uid.get());
+            let account = locked.account.id();
+            tracing::error!(%account, mailbox = %maildrop.mailbox(), uid, %error, "failed to read a message");
+            Refusal::Damaged
+        }
+        error => {
+            tracing::warn!(%error, "a message cannot be sent to a POP3 client");
+            Refusal::Temporary
+        }
+    }
+}

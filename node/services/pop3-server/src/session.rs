@@ -1,0 +1,90 @@
+//! The session itself: what it knows of its client, and which file answers which event.
+
+use std::sync::Arc;
+
+use mail_session::channel::now;
+use mail_session::login::{auth_policy, tls_of};
+use mail_session::pump::Pump;
+use mail_session::sasl::Exchange;
+use net::connection::Connection;
+use pop3_wire::{Config, Event, Refusal, Server};
+
+use super::lock::LockedMaildrop;
+use crate::Pop3Context;
+pub(super) use mail_session::pump::End;
+
+/// See the module.
+pub(super) struct Session {
+    pub(super) pump: Pump<Server>,
+    pub(super) context: Arc<Pop3Context>,
+    /// AUTH, between its lines.
+    pub(super) exchange: Option<Exchange>,
+    /// From log-in until QUIT.
+    pub(super) maildrop: Option<LockedMaildrop>,
+}
+
+impl Session {
+    pub(super) fn new(connection: Connection, context: Arc<Pop3Context>) -> Self {
+        let config = Config {
+            host: context.session.settings.host.to_string(),
+            tls: tls_of(&connection),
+            passwords: auth_policy(&connection, &context.session),
+        };
+        let stopping = context.session.stopping.clone();
+        Self {
+            pump: Pump::new(connection, Server::new(config, now()), stopping),
+            context,
+            exchange: None,
+            maildrop: None,
+        }
+    }
+
+    /// Goes on until somebody ends it.
+    pub(super) async fn run(mut self) {
+        self.offer_mechanisms();
+        while let Ok(event) = self.pump.next().await {
+            if self.take(event).await.is_err() {
+                break;
+            }
+        }
+        // Before the good-bye: a client that has read it may come back at once.
+        if let Some(maildrop) = self.maildrop.take() {
+            maildrop.release().await;
+        }
+        self.pump.close().await;
+    }
+
+    async fn take(&mut self, event: Event) -> Result<(), End> {
+        match event {
+            Event::Auth(credentials) => self.auth(&credentials).await,
+            Event::Sasl(step) => self.sasl_step(step).await,
+            Event::Retrieve { .. } | Event::Commit(_) if self.has_lost_lock() => {
+                self.pump.machine.hang_up();
+                Ok(())
+            }
+            Event::Retrieve { index, lines } => self.retrieve(index, lines).await,
+            Event::Commit(indexes) => self.commit(&indexes).await,
+            Event::StartTls => self.start_tls().await,
+            Event::Quit => Err(End),
+            Event::Closed(reason) => {
+                tracing::debug!(?reason, "POP3 connection closed");
+                Err(End)
+            }
+        }
+    }
+
+    /// Whether another session may have the maildrop by now: this one is of no more use.
+    fn has_lost_lock(&self) -> bool {
+        self.maildrop.as_ref().is_none_or(LockedMaildrop::is_lost)
+    }
+
+    async fn start_tls(&mut self) -> Result<(), End> {
+        if !self.pump.channel.connection.can_start_tls() {
+            return Ok(self.pump.machine.refuse(Refusal::TlsUnavailable)?);
+        }
+        self.pump.machine.accept_tls()?;
+        self.pump.start_tls().await?;
+        self.offer_mechanisms();
+        Ok(())
+    }
+}

@@ -1,0 +1,226 @@
+//! The octets of a message as they were received, for steps that read them again and again.
+//!
+//! Invariants
+//! - The first [`FRONT_BYTES`] are in memory. The rest is in a file without a name, which ends with its last reader or with the process.
+//! - That file never takes the last [`SPOOL_ROOM_BYTES_MIN`] of its file system: the node keeps its own state there.
+
+use std::fs::File;
+use std::io::{self, Write};
+use std::os::unix::fs::FileExt;
+use std::path::{Path, PathBuf};
+use std::sync::Arc;
+
+use bytes::Bytes;
+use futures::stream::{self, BoxStream, StreamExt};
+use mailstore::front::Footprint;
+use nix::sys::statvfs::statvfs;
+use tokio::task::spawn_blocking;
+
+use super::limits::{FRONT_BYTES, SPOOL_CHUNK_BYTES, SPOOL_ROOM_BYTES_MIN};
+
+/// A message that is whole. Cheap to clone.
+#[derive(Clone)]
+pub struct Content {
+    front: Bytes,
+    rest: Option<Arc<File>>,
+    size: u64,
+    /// `None` if the header does not end within `front`.
+    header_bytes: Option<usize>,
+}
+
+impl Content {
+    /// A message that is in memory already.
+    pub fn of(message: Bytes) -> Self {
+        Self {
+            header_bytes: header_end(&message, 0),
+            size: message.len() as u64,
+            front: message,
+            rest: None,
+        }
+    }
+
+    /// In bytes.
+    pub fn size(&self) -> u64 {
+        self.size
+    }
+
+    /// The header with the empty line that ends it, or as much of it as is in memory.
+    pub fn header(&self) -> &[u8] {
+        &self.front[..self.header_bytes.unwrap_or(self.front.len())]
+    }
+
+    /// Whether the header goes on beyond [`Self::header`].
+    pub(crate) fn is_header_cut(&self) -> bool {
+        self.header_bytes.is_none() && self.size > self.front.len() as u64
+    }
+
+    /// The octets from `offset` on. The body begins at the length of [`Self::header`].
+    pub fn chunks(&self, offset: usize) -> BoxStream<'static, io::Result<Bytes>> {
+        let front = self.front.slice(offset.min(self.front.len())..);
+        let (file, rest_bytes) = (self.rest.clone(), self.size - self.front.len() as u64);
+        let starts = (offset.saturating_sub(self.front.len()) as u64..rest_bytes).step_by(SPOOL_CHUNK_BYTES);
+        let rest = stream::iter(starts).then(move |start| read(file.clone(), start, rest_bytes));
+        stream::iter((!front.is_empty()).then_some(Ok(front)))
+            .chain(rest)
+            .boxed()
+    }
+}
+
+async fn read(file: Option<Arc<File>>, start: u64, end: u64) -> io::Result<Bytes> {
+    let file = file.ok_or_else(|| io::Error::other("only the header of the message was kept"))?;
+    let mut chunk = vec![
+        0;
+        usize::try_from(end - start)
+            .unwrap_or(usize::MAX)
+            .min(SPOOL_CHUNK_BYTES)
+    ];
+    spawn_blocking(move || file.read_exact_at(&mut chunk, start).map(|()| chunk.into())).await?
+}
+
+/// Where the first empty line ends. No line end before `from` is that of an empty line.
+fn header_end(message: &[u8], from: usize) -> Option<usize> {
+    let ends_empty_line = |at: &usize| {
+        matches!(
+            &message[..=*at],
+            [.., b'\n', b'\r', b'\n'] | [.., b'\n', b'\n'] | b"\r\n" | b"\n"
+        )
+    };
+    (from..message.len()).find(ends_empty_line).map(|at| at + 1)
+}
+
+/// Takes the octets of a message as they come.
+pub struct ContentWriter {
+    /// Where the file is made. `None` if only the header is wanted.
+    dir: Option<PathBuf>,
+    front: Vec<u8>,
+    header_bytes: Option<usize>,
+    size: u64,
+    /// What is not in the file yet.
+    waiting: Vec<u8>,
+    rest: io::Result<Option<File>>,
+}
+
+impl ContentWriter {
+    pub(super) fn new(dir: Option<PathBuf>) -> Self {
+        Self {
+            dir,
+            front: Vec::new(),
+            header_bytes: None,
+            size: 0,
+            waiting: Vec::new(),
+            rest: Ok(None),
+        }
+    }
+
+    /// Takes the next bytes. After a fault it drops them, and [`Self::finish`] tells of it. Not cancel safe.
+    pub async fn push(&mut self, bytes: &[u8]) {
+        self.size += bytes.len() as u64;
+        if self.dir.is_none() && self.header_bytes.is_some() {
+            return;
+        }
+        let had = self.front.len();
+        let (front, rest) = bytes.split_at(bytes.len().min(FRONT_BYTES - had));
+        self.front.extend_from_slice(front);
+        self.header_bytes = self.header_bytes.or_else(|| header_end(&self.front, had));
+        if self.dir.is_some() {
+            self.waiting.extend_from_slice(rest);
+        }
+        if self.waiting.len() >= SPOOL_CHUNK_BYTES {
+            self.spool().await;
+        }
+    }
+
+    async fn spool(&mut self) {
+        let bytes = std::mem::take(&mut self.waiting);
+        if let (Some(dir), Ok(file), false) = (self.dir.clone(), &mut self.rest, bytes.is_empty()) {
+            let file = file.take();
+            let written = spawn_blocking(move || append(file, &dir, &bytes).map(Some)).await;
+            self.rest = written.unwrap_or_else(|error| Err(error.into()));
+        }
+    }
+
+    /// What it holds now.
+    pub fn footprint(&self) -> Footprint {
+        Footprint {
+            memory_bytes: (self.front.len() + self.waiting.len()) as u64,
+            disk_bytes: self.dir.as_ref().map_or(0, |_| self.size - self.front.len() as u64),
+        }
+    }
+
+    /// The message is whole.
+    ///
+    /// # Errors
+    /// When its file could not be written.
+    pub async fn finish(mut self) -> io::Result<Content> {
+        self.spool().await;
+        Ok(Content {
+            front: self.front.into(),
+            rest: self.rest?.map(Arc::new),
+            size: self.size,
+            header_bytes: self.header_bytes,
+        })
+    }
+}
+
+/// Blocks.
+fn append(file: Option<File>, dir: &Path, bytes: &[u8]) -> io::Result<File> {
+    let space = statvfs(dir)?;
+    if space.blocks_available().saturating_mul(space.fragment_size()) < SPOOL_ROOM_BYTES_MIN {
+        let text = format!("the file system of {} is nearly full", dir.display());
+        return Err(io::Error::new(io::ErrorKind::StorageFull, text));
+    }
+    let mut file = file.map_or_else(|| tempfile::tempfile_in(dir), Ok)?;
+    file.write_all(bytes)?;
+    Ok(file)
+}
+
+#[cfg(test)]
+mod tests {
+    use futures::TryStreamExt;
+
+    use super::*;
+
+    async fn written(dir: Option<&Path>, message: &[u8], chunk_bytes: usize) -> io::Result<Content> {
+        let mut writer = ContentWriter::new(dir.map(Path::to_owned));
+        for chunk in message.chunks(chunk_bytes) {
+            writer.push(chunk).await;
+            assert!(writer.footprint().memory_bytes < (FRONT_BYTES + SPOOL_CHUNK_BYTES) as u64);
+        }
+        writer.finish().await
+    }
+
+    #[tokio::test]
+    async fn a_message_of_any_size_is_read_again_as_it_came() {
+        let dir = tempfile::tempdir().unwrap();
+        for size in [8, FRONT_BYTES, FRONT_BYTES + 1, FRONT_BYTES + 2 * SPOOL_CHUNK_BYTES + 7] {
+            let message = Vec::from_iter(b"A: b\r\n\r\n".iter().copied().chain((0..251).cycle()).take(size));
+            let content = written(Some(dir.path()), &message, 4_099).await.unwrap();
+            assert_eq!((content.header(), content.size()), (&message[..8], size as u64));
+            for offset in [0, 8] {
+                let chunks: Vec<Bytes> = content.chunks(offset).try_collect().await.unwrap();
+                assert!(chunks.concat() == message[offset..], "{size} from {offset}");
+            }
+            assert_eq!(dir.path().read_dir().unwrap().count(), 0);
+        }
+    }
+
+    #[tokio::test]
+    async fn the_header_ends_at_the_first_empty_line_or_at_its_bound() {
+        for (message, header) in [
+            ("A: b\r\n\r\nc\r\n\r\n", "A: b\r\n\r\n"),
+            ("\r\nc", "\r\n"),
+            ("A: b", "A: b"),
+        ] {
+            let content = written(None, message.as_bytes(), 1).await.unwrap();
+            assert_eq!((content.header(), content.is_header_cut()), (header.as_bytes(), false));
+        }
+        let endless = written(None, &vec![b'a'; FRONT_BYTES + 1], 4_099).await.unwrap();
+        assert_eq!((endless.header().len(), endless.is_header_cut()), (FRONT_BYTES, true));
+    }
+
+    #[tokio::test]
+    async fn a_message_that_cannot_be_kept_whole_is_not_judged_by_a_part() {
+        let gone = tempfile::tempdir().unwrap().path().to_owned();
+        assert!(written(Some(&gone), &vec![b'a'; 3 * FRONT_BYTES], 4_099).await.is_err());
+    }
+}

@@ -1,0 +1,43 @@
+//! The protocol of clamd: `INSTREAM` and `PING`, as its manual page has them.
+
+use bytes::Bytes;
+use cluster_config::FilterHost;
+use futures::{StreamExt, TryStreamExt};
+
+use super::link::{exchange, nonsense, piece};
+use super::{Opinion, Said};
+use crate::{Action, Content, Envelope, Ground};
+
+/// ClamAV guesses the type of a stream from its first bytes, and unpacks attachments only if it sees mail. Our trace fields come
+/// first, so that the sender has no say in that guess.
+pub(super) async fn scan(host: &FilterHost, envelope: &Envelope, content: &Content) -> anyhow::Result<Said> {
+    let chunks = piece(envelope.trace_fields())
+        .chain(content.chunks(0))
+        .map_ok(|chunk| framed(&chunk));
+    let question = piece("zINSTREAM\0").chain(chunks).chain(piece(framed(b"")));
+    let answer = exchange(host, question).await?;
+    said(&answer).ok_or_else(|| nonsense(&answer))
+}
+
+pub(super) async fn ping(host: &FilterHost) -> anyhow::Result<()> {
+    let answer = exchange(host, piece("zPING\0")).await?;
+    (answer == "PONG\0").then_some(()).ok_or_else(|| nonsense(&answer))
+}
+
+fn framed(chunk: &[u8]) -> Bytes {
+    let length = u32::try_from(chunk.len()).unwrap_or(u32::MAX);
+    [&length.to_be_bytes(), chunk].concat().into()
+}
+
+pub(super) fn said(answer: &str) -> Option<Said> {
+    let (line, _) = answer.split_once('\0')?;
+    if line.starts_with("INSTREAM size limit exceeded") {
+        return Some(Said::TooLarge);
+    }
+    let (action, words) = match line.strip_prefix("stream: ")? {
+        "OK" => (Action::Pass, "no virus".to_owned()),
+        other => (Action::Refuse, format!("virus {}", other.strip_suffix(" FOUND")?)),
+    };
+    let ground = Ground::Virus;
+    Some(Said::Opinion(Opinion { action, ground, words }))
+}

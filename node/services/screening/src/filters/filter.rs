@@ -1,0 +1,141 @@
+//! One filter at its hosts: which of them is asked, and how each has answered lately.
+//!
+//! Invariants
+//! - A question ends within the filter's time, whatever its hosts do.
+//! - A host in trouble is asked last, but it is asked: no message passes unchecked because of another one.
+
+use std::sync::{Mutex, PoisonError};
+use std::time::Duration;
+
+use anyhow::anyhow;
+use cluster_config::{FilterConfig, FilterHost, FilterKind};
+use futures::StreamExt;
+use futures::future::join_all;
+use futures::stream::FuturesUnordered;
+use mail_model::Address;
+use tokio::sync::Semaphore;
+use tokio::time::{Instant, timeout, timeout_at};
+
+use super::{Said, clamd, rspamd, spamd};
+use crate::limits::FILTERED_AT_ONCE;
+use crate::{Content, Envelope};
+
+/// See the module.
+pub(super) struct Filter {
+    pub(super) config: FilterConfig,
+    pub(super) hosts: Vec<Host>,
+    places: Semaphore,
+}
+
+/// One of its hosts.
+pub(super) struct Host {
+    pub(super) address: FilterHost,
+    trouble: Mutex<Option<String>>,
+}
+
+impl Host {
+    /// Why its last answer was none, if it was none.
+    pub(super) fn trouble(&self) -> Option<String> {
+        self.trouble.lock().unwrap_or_else(PoisonError::into_inner).clone()
+    }
+
+    pub(super) fn note<T>(&self, answer: &anyhow::Result<T>) {
+        let trouble = answer.as_ref().err().map(|error| format!("{error:#}"));
+        *self.trouble.lock().unwrap_or_else(PoisonError::into_inner) = trouble;
+    }
+}
+
+impl Filter {
+    pub(super) fn new(config: FilterConfig) -> Self {
+        let host = |address: &FilterHost| Host {
+            address: address.clone(),
+            trouble: Mutex::default(),
+        };
+        Self {
+            hosts: config.hosts.iter().map(host).collect(),
+            places: Semaphore::new(FILTERED_AT_ONCE),
+            config,
+        }
+    }
+
+    pub(super) fn is_for(&self, address: &Address) -> bool {
+        self.config.domains.is_empty() || self.config.domains.contains(address.domain())
+    }
+
+    /// The first verdict of any host. The next host is asked when one fails, or has used its share of the time; that one may still answer.
+    pub(super) async fn ask(&self, envelope: &Envelope, content: &Content) -> Option<Said> {
+        let end = Instant::now() + self.config.timeout;
+        let _place = timeout_at(end, self.places.acquire()).await.ok()?;
+        let (well, troubled): (Vec<_>, Vec<_>) = self.hosts.iter().partition(|host| host.trouble().is_none());
+        let order = [well, troubled].concat();
+        let share = self.config.timeout / u32::try_from(order.len()).unwrap_or(u32::MAX);
+        let scan = |at: usize| {
+            let host = order[at];
+            async move { (at, self.scan(&host.address, envelope, content).await) }
+        };
+        let (mut scans, mut silent, mut unasked) = (FuturesUnordered::new(), Vec::new(), 0..order.len());
+        let mut verdict = None;
+        while verdict.is_none() && Instant::now() < end {
+            if let Some(at) = unasked.next() {
+                scans.push(scan(at));
+                silent.push(at);
+            }
+            match timeout_at(end.min(Instant::now() + share), scans.next()).await {
+                Ok(Some((at, answer))) => {
+                    order[at].note(&answer);
+                    // A host that was asked after the one with the verdict has had less time.
+                    silent.retain(|other| *other < at || *other > at && answer.is_err());
+                    verdict = answer.ok();
+                }
+                Ok(None) => break,
+                Err(_) => {}
+            }
+        }
+        for at in silent {
+            order[at].note::<()>(&Err(anyhow!(LATE)));
+        }
+        verdict
+    }
+
+    pub(super) async fn scan(&self, host: &FilterHost, envelope: &Envelope, content: &Content) -> anyhow::Result<Said> {
+        match self.config.kind {
+            FilterKind::Rspamd => rspamd::scan(host, envelope, content).await,
+            FilterKind::Spamd => spamd::scan(host, envelope, content, self.config.refuse_score).await,
+            FilterKind::Clamd => clamd::scan(host, envelope, content).await,
+        }
+    }
+
+    pub(super) async fn ping(&self, host: &FilterHost) -> anyhow::Result<()> {
+        match self.config.kind {
+            FilterKind::Rspamd => rspamd::ping(host).await,
+            FilterKind::Spamd => spamd::ping(host).await,
+            FilterKind::Clamd => clamd::ping(host).await,
+        }
+    }
+
+    /// Teaches each of `learn_hosts`, and returns what went wrong.
+    pub(super) async fn learn(&self, content: &Content, is_spam: bool, address: &Address) -> Vec<String> {
+        let config = &self.config;
+        let lessons = config.learn_hosts.iter().map(|host| async move {
+            let lesson = async {
+                match config.kind {
+                    FilterKind::Rspamd => {
+                        rspamd::learn(host, config.password_file.clone(), content, is_spam, address).await
+                    }
+                    FilterKind::Spamd => spamd::learn(host, content, is_spam).await,
+                    FilterKind::Clamd => Ok(()),
+                }
+            };
+            let error = within(config.timeout, lesson).await.err()?;
+            Some(format!("{} at {host}: {error:#}", config.name))
+        });
+        join_all(lessons).await.into_iter().flatten().collect()
+    }
+}
+
+const LATE: &str = "no answer in time";
+
+/// The answer of a host, unless it takes longer than `time`.
+pub(super) async fn within<T>(time: Duration, answer: impl Future<Output = anyhow::Result<T>>) -> anyhow::Result<T> {
+    timeout(time, answer).await.map_err(|_| anyhow!(LATE))?
+}

@@ -1,0 +1,56 @@
+//! A connection to the host of a filter, for one question.
+
+use std::io;
+
+use anyhow::{Context, anyhow, ensure};
+use bytes::Bytes;
+use cluster_config::FilterHost;
+use futures::{Stream, StreamExt, stream};
+use tokio::io::{AsyncReadExt, AsyncWriteExt};
+use tokio::net::{TcpStream, UnixStream};
+use tokio_util::either::Either;
+
+use crate::limits::{FILTER_ANSWER_BYTES_MAX, FILTER_QUOTED_MAX};
+
+pub(super) async fn connect(host: &FilterHost) -> anyhow::Result<Either<TcpStream, UnixStream>> {
+    Ok(match host {
+        FilterHost::Tcp(address) => {
+            let stream = TcpStream::connect(address).await.context("connect")?;
+            stream.set_nodelay(true)?;
+            Either::Left(stream)
+        }
+        FilterHost::Unix(path) => Either::Right(UnixStream::connect(path).await.context("connect")?),
+    })
+}
+
+/// A piece of a question.
+pub(super) fn piece(bytes: impl Into<Bytes>) -> impl Stream<Item = io::Result<Bytes>> + Unpin {
+    stream::iter([Ok(bytes.into())])
+}
+
+/// Sends a question, and returns all that the host says before it closes the connection.
+pub(super) async fn exchange(
+    host: &FilterHost,
+    mut question: impl Stream<Item = io::Result<Bytes>> + Unpin,
+) -> anyhow::Result<String> {
+    let mut link = connect(host).await?;
+    while let Some(bytes) = question.next().await {
+        // A host that refuses the question says why, and closes before its end.
+        if link.write_all(&bytes.context("read the message")?).await.is_err() {
+            break;
+        }
+    }
+    let mut answer = Vec::new();
+    let read = link.take(FILTER_ANSWER_BYTES_MAX as u64).read_to_end(&mut answer).await;
+    if answer.is_empty() {
+        read.context("read its answer")?;
+    }
+    ensure!(!answer.is_empty(), "it closes the connection without an answer");
+    Ok(String::from_utf8_lossy(&answer).into_owned())
+}
+
+/// The error for an answer that the protocol does not have at that point.
+pub(super) fn nonsense(answer: &str) -> anyhow::Error {
+    let beginning: String = answer.trim().chars().take(FILTER_QUOTED_MAX).collect();
+    anyhow!("it answers {beginning:?}")
+}

@@ -1,0 +1,156 @@
+//! Spam filters and virus scanners: other programs that are asked about each message.
+//!
+//! `filter` asks the hosts of one filter, and `watch` probes them. `rspamd`, `spamd` and `clamd` have the protocols, over `link`.
+//!
+//! Invariants
+//! - Only an answer that its protocol allows is a verdict. Silence, errors and nonsense are all absence.
+//! - Each filter that is for a recipient leaves one header field, also if it has not seen the message.
+
+mod clamd;
+mod filter;
+mod link;
+mod rspamd;
+mod spamd;
+#[cfg(any(test, feature = "testing"))]
+pub mod testing;
+#[cfg(test)]
+mod tests;
+mod watch;
+
+use std::collections::BTreeSet;
+
+use cluster_config::admin::FilterRow;
+use cluster_config::{AtMost, FilterConfig, FilterKind, WhenAbsent};
+use futures::future::join_all;
+use mail_model::Address;
+
+use self::filter::Filter;
+pub use self::watch::FilterWatch;
+use super::{Action, Content, Envelope, Finding, Ground, Scope, field};
+
+/// What a filter says of a message.
+#[derive(Clone, Debug, PartialEq, Eq)]
+struct Opinion {
+    action: Action,
+    ground: Ground,
+    /// Its score and rules, or the name of the virus.
+    words: String,
+}
+
+/// What comes of asking a filter.
+#[derive(Clone, Debug, PartialEq, Eq)]
+enum Said {
+    Opinion(Opinion),
+    /// It does not look at so large a message.
+    TooLarge,
+}
+
+/// The filters of the cluster file, as this node reaches them.
+#[derive(Default)]
+pub struct Filters(Vec<Filter>);
+
+impl Filters {
+    pub(super) fn new<'a>(configs: impl Iterator<Item = &'a FilterConfig>) -> Self {
+        Self(configs.cloned().map(Filter::new).collect())
+    }
+
+    /// Asks all filters that are for any recipient, side by side.
+    pub(super) async fn judge(&self, envelope: &Envelope, content: &Content) -> Vec<Finding> {
+        let asked = self.0.iter().map(|filter| judge(filter, envelope, content));
+        join_all(asked).await.into_iter().flatten().collect()
+    }
+
+    /// Whether any filter has `learn_hosts`.
+    pub fn can_learn(&self) -> bool {
+        self.0.iter().any(|filter| !filter.config.learn_hosts.is_empty())
+    }
+
+    /// Teaches a message to every host that learns for the owner of `address`. It takes as long as the slowest filter may. A host that
+    /// knows the message already says so, and that is no error.
+    ///
+    /// # Errors
+    /// Which hosts have not learned it, and why. The others have.
+    pub async fn learn(&self, content: &Content, is_spam: bool, address: &Address) -> Result<(), String> {
+        let takes = |filter: &&Filter| filter.is_for(address) && content.size() <= filter.config.message_bytes_max;
+        let lessons = self
+            .0
+            .iter()
+            .filter(takes)
+            .map(|filter| filter.learn(content, is_spam, address));
+        let troubles = join_all(lessons).await.concat();
+        match troubles.is_empty() {
+            true => Ok(()),
+            false => Err(troubles.join("; ")),
+        }
+    }
+
+    /// How each host of each filter is, for the node with this name.
+    pub fn rows(&self, node: &str) -> Vec<FilterRow> {
+        let rows = self.0.iter().flat_map(|filter| {
+            filter.hosts.iter().map(|host| FilterRow {
+                node: node.to_owned(),
+                filter: filter.config.name.to_string(),
+                is_scanner: filter.config.kind == FilterKind::Clamd,
+                defers: filter.config.when_absent == WhenAbsent::Defer,
+                host: host.address.to_string(),
+                trouble: host.trouble(),
+            })
+        });
+        rows.collect()
+    }
+}
+
+/// `None` if the filter is for none of the recipients.
+async fn judge(filter: &Filter, envelope: &Envelope, content: &Content) -> Option<Finding> {
+    let config = &filter.config;
+    let places = envelope.recipients.iter().enumerate();
+    let places = places.filter_map(|(at, recipient)| filter.is_for(&recipient.address).then_some(at));
+    let places: BTreeSet<usize> = places.collect();
+    if places.is_empty() {
+        return None;
+    }
+    let said = match content.size() > config.message_bytes_max {
+        true => Some(Said::TooLarge),
+        false => filter.ask(envelope, content).await,
+    };
+    let (result, Opinion { action, ground, words }) = by_policy(config, said);
+    if !envelope.is_trial {
+        let name = config.name.to_string();
+        metrics::counter!("holdfast_filtered_total", "filter" => name, "result" => result).increment(1);
+    }
+    Some(Finding {
+        step: config.name.to_string(),
+        action,
+        ground,
+        fields: field("X-Holdfast-Filter", &format!("{}; {result}; {words}", config.name)),
+        reason: words,
+        scope: Scope::Only(places),
+    })
+}
+
+/// One word for what a filter has said, and what the cluster file makes of it.
+fn by_policy(config: &FilterConfig, said: Option<Said>) -> (&'static str, Opinion) {
+    let without = |action, words: &str| Opinion {
+        action,
+        ground: match config.kind {
+            FilterKind::Clamd => Ground::Virus,
+            FilterKind::Rspamd | FilterKind::Spamd => Ground::Spam,
+        },
+        words: words.to_owned(),
+    };
+    let opinion = match (said, config.when_absent) {
+        (Some(Said::Opinion(opinion)), _) => opinion,
+        (Some(Said::TooLarge), _) => return ("too-large", without(Action::Pass, "not checked, it is too large")),
+        (None, WhenAbsent::Deliver) => return ("absent", without(Action::Pass, ABSENT)),
+        (None, WhenAbsent::Defer) => return ("absent", without(Action::Defer, ABSENT)),
+    };
+    let action = match (config.at_most, opinion.action) {
+        (AtMost::Mark, _) => Action::Pass,
+        (AtMost::Junk, Action::Refuse) => Action::Junk,
+        (AtMost::Junk | AtMost::Refuse, action) => action,
+    };
+    (opinion.action.name(), Opinion { action, ..opinion })
+}
+
+/// Recipients read this, so it names no host. `holdfast status` has the cause.
+const ABSENT: &str = "not checked, the filter gave no verdict";

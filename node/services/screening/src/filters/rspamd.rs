@@ -1,0 +1,136 @@
+//! The protocol of rspamd, over HTTP: `/checkv2` and `/ping` of a scanner, `/learnspam` and `/learnham` of a controller.
+
+use std::collections::{BTreeMap, BTreeSet};
+use std::path::PathBuf;
+
+use anyhow::{Context, anyhow};
+use bytes::Bytes;
+use cluster_config::{FilterHost, text};
+use futures::TryStreamExt;
+use http_body_util::{BodyExt, Limited, StreamBody};
+use hyper::body::Frame;
+use hyper::client::conn::http1;
+use hyper::header::{CONTENT_LENGTH, HOST, HeaderValue};
+use hyper::http::request::Builder;
+use hyper::{Request, StatusCode};
+use hyper_util::rt::TokioIo;
+use mail_model::{Address, ReversePath};
+use serde::Deserialize;
+use tokio::task::spawn_blocking;
+
+use super::link::{connect, nonsense};
+use super::{Opinion, Said};
+use crate::limits::{FILTER_ANSWER_BYTES_MAX, FILTER_RECIPIENTS_MAX};
+use crate::{Action, Content, Envelope, Ground};
+
+#[derive(Deserialize)]
+struct Report {
+    action: String,
+    score: f64,
+    #[serde(default)]
+    symbols: BTreeMap<String, Symbol>,
+}
+
+#[derive(Deserialize)]
+struct Symbol {
+    #[serde(default)]
+    score: f64,
+}
+
+pub(super) async fn scan(host: &FilterHost, envelope: &Envelope, content: &Content) -> anyhow::Result<Said> {
+    let sender = match &envelope.sender {
+        ReversePath::Null => "<>".to_owned(),
+        ReversePath::Mailbox(mailbox) => format!("<{mailbox}>"),
+    };
+    let mut fields = vec![("Queue-Id", envelope.id.clone()), ("From", sender)];
+    // Without these, rspamd takes the client from the first Received field, which the relay in front has written.
+    if envelope.is_direct {
+        fields.extend(envelope.client.map(|client| ("IP", client.to_string())));
+        fields.extend(envelope.client_name.as_ref().map(|name| ("Hostname", name.to_string())));
+        fields.extend(envelope.hello.clone().map(|hello| ("Helo", hello)));
+    }
+    let recipients = BTreeSet::from_iter(envelope.recipients.iter().map(|recipient| &recipient.address));
+    let named = recipients.iter().take(FILTER_RECIPIENTS_MAX);
+    fields.extend(named.map(|address| ("Rcpt", format!("<{address}>"))));
+    let only = recipients.first().filter(|_| recipients.len() == 1);
+    fields.extend(only.map(|address| ("Deliver-To", address.to_string())));
+    // A field with a control character is left out. As an error it would take the message past the filter.
+    let values = fields
+        .into_iter()
+        .filter_map(|(name, value)| Some((name, HeaderValue::try_from(value).ok()?)));
+    let request = values.fold(Request::post("/checkv2"), |request, (name, value)| {
+        request.header(name, value)
+    });
+    let (status, answer) = send(host, request, content).await?;
+    let said = said(&answer).filter(|_| status == StatusCode::OK);
+    said.ok_or_else(|| nonsense(&format!("{} {answer}", status.as_u16())))
+}
+
+pub(super) async fn learn(
+    host: &FilterHost,
+    password_file: Option<PathBuf>,
+    content: &Content,
+    is_spam: bool,
+    address: &Address,
+) -> anyhow::Result<()> {
+    let mut request = Request::post(if is_spam { "/learnspam" } else { "/learnham" });
+    if let Some(file) = password_file {
+        let password = spawn_blocking(move || text::read_password(&file)).await??;
+        request = request.header("Password", password.expose());
+    }
+    let (status, answer) = send(host, request.header("Deliver-To", address.to_string()), content).await?;
+    // 204: the message is too short to learn from. 208, and 404 in some versions: it was learned before.
+    let is_done = status.is_success() || answer.contains("has been already learned");
+    is_done
+        .then_some(())
+        .ok_or_else(|| nonsense(&format!("{} {answer}", status.as_u16())))
+}
+
+pub(super) async fn ping(host: &FilterHost) -> anyhow::Result<()> {
+    let (_, answer) = send(host, Request::get("/ping"), &Content::of(Bytes::new())).await?;
+    (answer.trim() == "pong").then_some(()).ok_or_else(|| nonsense(&answer))
+}
+
+async fn send(host: &FilterHost, request: Builder, content: &Content) -> anyhow::Result<(StatusCode, String)> {
+    let request = request.header(HOST, "rspamd").header(CONTENT_LENGTH, content.size());
+    let request = request.body(StreamBody::new(content.chunks(0).map_ok(Frame::data)).boxed_unsync())?;
+    let (mut sender, connection) = http1::handshake(TokioIo::new(connect(host).await?)).await?;
+    // The connection ends when this drops its sender.
+    let answer = async move {
+        let (head, body) = sender.send_request(request).await.context("ask it")?.into_parts();
+        let body = Limited::new(body, FILTER_ANSWER_BYTES_MAX).collect().await;
+        let body = body.map_err(|error| anyhow!("read its answer: {error}"))?.to_bytes();
+        Ok((head.status, String::from_utf8_lossy(&body).into_owned()))
+    };
+    tokio::join!(answer, connection).0
+}
+
+pub(super) fn said(answer: &str) -> Option<Said> {
+    let report: Report = serde_json::from_str(answer).ok()?;
+    let mut words = format!("score {:.1}", report.score);
+    let action = match report.action.as_str() {
+        // "greylist" is advice. Rspamd's own greylisting says "soft reject".
+        "no action" | "greylist" => Action::Pass,
+        "soft reject" => Action::Defer,
+        "reject" => Action::Refuse,
+        // No message is dropped, and none is changed.
+        "add header" | "rewrite subject" | "quarantine" | "discard" => Action::Junk,
+        "" => return None,
+        // One that the site has defined in `actions.conf`.
+        own => {
+            words = format!("action {own}, {words}");
+            Action::Junk
+        }
+    };
+    let is_virus = action != Action::Pass && report.symbols.keys().any(|name| name.ends_with("_VIRUS"));
+    let mut symbols = Vec::from_iter(report.symbols);
+    symbols.sort_by(|(_, one), (_, other)| other.score.abs().total_cmp(&one.score.abs()));
+    let symbols = symbols
+        .iter()
+        .map(|(name, symbol)| format!(" {name}({:.1})", symbol.score));
+    Some(Said::Opinion(Opinion {
+        action,
+        ground: if is_virus { Ground::Virus } else { Ground::Spam },
+        words: words + &String::from_iter(symbols),
+    }))
+}

@@ -1,0 +1,65 @@
+//! The protocol of spamd (SPAMC/1.5): `SYMBOLS`, `TELL` and `PING`.
+
+use cluster_config::FilterHost;
+use futures::StreamExt;
+
+use super::link::{exchange, nonsense, piece};
+use super::{Opinion, Said};
+use crate::{Action, Content, Envelope, Ground};
+
+/// The protocol has no envelope. spamd reads sender and client from our trace fields.
+pub(super) async fn scan(
+    host: &FilterHost,
+    envelope: &Envelope,
+    content: &Content,
+    refuse_score: Option<u32>,
+) -> anyhow::Result<Said> {
+    let answer = send(host, "SYMBOLS SPAMC/1.5\r\n", &envelope.trace_fields(), content).await?;
+    said(&answer, refuse_score).ok_or_else(|| nonsense(&answer))
+}
+
+pub(super) async fn learn(host: &FilterHost, content: &Content, is_spam: bool) -> anyhow::Result<()> {
+    let class = if is_spam { "spam" } else { "ham" };
+    let head = format!("TELL SPAMC/1.5\r\nMessage-class: {class}\r\nSet: local\r\n");
+    let answer = send(host, &head, "", content).await?;
+    after_success(&answer).map(drop).ok_or_else(|| nonsense(&answer))
+}
+
+pub(super) async fn ping(host: &FilterHost) -> anyhow::Result<()> {
+    let answer = exchange(host, piece("PING SPAMC/1.5\r\n\r\n")).await?;
+    after_success(&answer).map(drop).ok_or_else(|| nonsense(&answer))
+}
+
+async fn send(host: &FilterHost, head: &str, trace: &str, content: &Content) -> anyhow::Result<String> {
+    let length = trace.len() as u64 + content.size();
+    let front = format!("{head}Content-length: {length}\r\n\r\n{trace}");
+    exchange(host, piece(front).chain(content.chunks(0))).await
+}
+
+/// What follows a first line such as `SPAMD/1.1 0 EX_OK`.
+fn after_success(answer: &str) -> Option<&str> {
+    let (status, rest) = answer.strip_prefix("SPAMD/")?.split_once("\r\n")?;
+    (status.split(' ').nth(1)? == "0").then_some(rest)
+}
+
+pub(super) fn said(answer: &str, refuse_score: Option<u32>) -> Option<Said> {
+    let (fields, rules) = after_success(answer)?.split_once("\r\n\r\n")?;
+    // Spam: True ; 15.0 / 5.0
+    let line = fields.lines().find_map(|line| line.strip_prefix("Spam: "))?;
+    let (is_spam, scores) = line.split_once(';')?;
+    let (score, required) = scores.split_once('/')?;
+    let number = |text: &str| text.trim().parse().ok().filter(|number: &f64| number.is_finite());
+    let (score, required) = (number(score)?, number(required)?);
+    let action = match is_spam.trim() {
+        "True" | "Yes" if refuse_score.is_some_and(|least| score >= least.into()) => Action::Refuse,
+        "True" | "Yes" => Action::Junk,
+        "False" | "No" => Action::Pass,
+        _ => return None,
+    };
+    let words = format!("score {score:.1} of {required:.1} {}", rules.replace(',', " "));
+    Some(Said::Opinion(Opinion {
+        action,
+        ground: Ground::Spam,
+        words: words.trim_end().to_owned(),
+    }))
+}

@@ -1,0 +1,88 @@
+//! A stand-in for spamd on a port of its own. A message is what its text says: `SPAM` has 7 points, `WORST` has 20.
+
+use std::fmt::Write;
+use std::path::Path;
+use std::sync::{Arc, Mutex};
+
+use cluster_config::{ClusterConfig, InboundConfig};
+use tokio::io::{AsyncBufReadExt, AsyncReadExt, AsyncWriteExt, BufReader};
+use tokio::net::{TcpListener, TcpStream};
+
+/// How the stand-in behaves.
+#[derive(Clone, Copy, Debug, PartialEq, Eq)]
+pub enum Mood {
+    Well,
+    /// It closes each connection at once.
+    Dead,
+    Hung,
+    /// It answers pings as it should, and nothing else.
+    Raving,
+}
+
+/// See the module.
+#[derive(Clone)]
+pub struct FakeSpamd {
+    port: u16,
+    pub(crate) mood: Arc<Mutex<Mood>>,
+    /// Every question, with its message.
+    pub asked: Arc<Mutex<Vec<String>>>,
+}
+
+impl FakeSpamd {
+    pub async fn start(mood: Mood) -> Self {
+        let listener = TcpListener::bind("127.0.0.1:0").await.expect("binds");
+        let fake = Self {
+            port: listener.local_addr().expect("is bound").port(),
+            mood: Arc::new(mood.into()),
+            asked: Arc::default(),
+        };
+        let server = fake.clone();
+        tokio::spawn(async move {
+            while let Ok((stream, _)) = listener.accept().await {
+                tokio::spawn(server.clone().serve(BufReader::new(stream)));
+            }
+        });
+        fake
+    }
+
+    async fn serve(self, mut stream: BufReader<TcpStream>) -> std::io::Result<()> {
+        let mut question = String::new();
+        while !question.ends_with("\r\n\r\n") && stream.read_line(&mut question).await? > 0 {}
+        let length = question
+            .lines()
+            .find_map(|line| line.strip_prefix("Content-length: ")?.parse().ok());
+        (&mut stream)
+            .take(length.unwrap_or(0))
+            .read_to_string(&mut question)
+            .await?;
+        self.asked.lock().expect("locks").push(question.clone());
+        let mood = *self.mood.lock().expect("locks");
+        let verdict = match mood {
+            Mood::Dead => return Ok(()),
+            Mood::Hung => std::future::pending().await,
+            Mood::Raving => "Perhaps",
+            Mood::Well if question.contains("WORST") => "True ; 20 / 5",
+            Mood::Well if question.contains("\nSPAM") => "True ; 7 / 5",
+            Mood::Well => "False ; 0 / 5",
+        };
+        let answer = format!("SPAMD/1.1 0 EX_OK\r\nSpam: {verdict}\r\n\r\nA_RULE");
+        stream.write_all(answer.as_bytes()).await
+    }
+
+    /// Its address, as the cluster file has it.
+    pub fn host(&self) -> String {
+        format!("'127.0.0.1:{}'", self.port)
+    }
+}
+
+/// `[inbound]` with one filter at these hosts, which refuses from 15 points on. `lines` are further keys of that filter.
+pub fn inbound_with(hosts: &[&FakeSpamd], lines: &str) -> InboundConfig {
+    let mut text = "[cluster]\nname = 'c'\n[service]\nnames = ['mail.demo.test']\n[[node]]\nname = 'n1'\nhost = 'h'\n\
+                    state_dir = 's'\n[[node.shelf]]\nname = 'a'\npath = 'a'\n[inbound]\nresolvers = ['127.0.0.1:9']\n\
+                    trusted_relays = ['192.0.2.0/24']\n[[inbound.filter]]\nkind = 'spamd'\nrefuse_score = 15\n"
+        .to_owned();
+    let hosts = Vec::from_iter(hosts.iter().map(|host| host.host())).join(", ");
+    write!(text, "hosts = [{hosts}]\n{lines}").expect("writes");
+    let config = ClusterConfig::parse(Path::new("/d/cluster.toml"), &text);
+    config.expect("is legal").inbound.expect("is there")
+}

@@ -1,0 +1,205 @@
+//! Answers of the three programs, and hosts that fail.
+
+use std::time::Duration;
+
+use cluster_config::FilterHost;
+use mail_model::{Domain, ReversePath};
+use tokio::io::AsyncReadExt;
+use tokio::net::TcpListener;
+
+use super::testing::{FakeSpamd, Mood, inbound_with};
+use super::*;
+use crate::Recipient;
+
+fn told(said: Option<Said>) -> String {
+    match said {
+        Some(Said::Opinion(Opinion { action, ground, words })) => format!("{action:?} {ground:?}: {words}"),
+        other => format!("{other:?}"),
+    }
+}
+
+#[test]
+fn only_what_a_protocol_has_is_a_verdict() {
+    let spamd = |rest: &str| spamd::said(&format!("SPAMD/1.1 {rest}"), Some(15));
+    let rspamd = |action: &str, symbol: &str| {
+        let symbols = format!(r#"{{"A": {{"score": 0.5}}, "{symbol}": {{"score": -2}}}}"#);
+        rspamd::said(&format!(
+            r#"{{"action": "{action}", "score": 7, "symbols": {symbols}}}"#
+        ))
+    };
+    for (said, expected) in [
+        (clamd::said("stream: OK\0"), "Pass Virus: no virus"),
+        (clamd::said("stream: A.B FOUND\0"), "Refuse Virus: virus A.B"),
+        (clamd::said("INSTREAM size limit exceeded. ERROR\0"), "Some(TooLarge)"),
+        (clamd::said("stream: Can't allocate memory ERROR\0"), "None"),
+        (clamd::said("stream: OK"), "None"),
+        (
+            spamd("0 EX_OK\r\nSpam: False ; -1 / 5\r\n\r\n"),
+            "Pass Spam: score -1.0 of 5.0",
+        ),
+        (
+            spamd("0 EX_OK\r\nSpam: True ; 14.9 / 5\r\n\r\nA,B"),
+            "Junk Spam: score 14.9 of 5.0 A B",
+        ),
+        (
+            spamd("0 EX_OK\r\nSpam: True ; 15 / 5\r\n\r\n"),
+            "Refuse Spam: score 15.0 of 5.0",
+        ),
+        (spamd("0 EX_OK\r\nSpam: True ; inf / 5\r\n\r\n"), "None"),
+        (spamd("76 Bad header\r\nSpam: False ; 0 / 5\r\n\r\n"), "None"),
+        (rspamd("greylist", "B"), "Pass Spam: score 7.0 B(-2.0) A(0.5)"),
+        (rspamd("discard", "B"), "Junk Spam: score 7.0 B(-2.0) A(0.5)"),
+        (rspamd("soft reject", "B"), "Defer Spam: score 7.0 B(-2.0) A(0.5)"),
+        (
+            rspamd("reject", "CLAM_VIRUS"),
+            "Refuse Virus: score 7.0 CLAM_VIRUS(-2.0) A(0.5)",
+        ),
+        (rspamd("hold", "B"), "Junk Spam: action hold, score 7.0 B(-2.0) A(0.5)"),
+        (rspamd("", "B"), "None"),
+        (rspamd::said(r#"{"error": "no"}"#), "None"),
+    ] {
+        assert_eq!(told(said), expected);
+    }
+}
+
+fn filters(hosts: &[&FakeSpamd], lines: &str) -> Filters {
+    let mut config = inbound_with(hosts, lines).filters;
+    // Only a test that wants the end of this time waits for it.
+    config[0].timeout = Duration::from_secs(if lines.contains("timeout_s") { 1 } else { 100 });
+    Filters::new(config.iter())
+}
+
+fn ann() -> Address {
+    Address::new("ann@demo.test").unwrap()
+}
+
+fn envelope() -> Envelope {
+    let (address, account) = (ann(), None);
+    Envelope {
+        id: "id".to_owned(),
+        client: None,
+        is_direct: false,
+        client_name: None,
+        hello: None,
+        sender: ReversePath::Null,
+        recipients: vec![Recipient {
+            address,
+            account,
+            through: Vec::new(),
+        }],
+        received: String::new(),
+        is_trial: false,
+    }
+}
+
+async fn judged(filters: &Filters, message: &'static str) -> Vec<Action> {
+    let findings = filters.judge(&envelope(), &Content::of(message.into())).await;
+    findings.iter().map(|finding| finding.action).collect()
+}
+
+fn troubled(filters: &Filters) -> Vec<bool> {
+    filters.rows("n1").iter().map(|row| row.trouble.is_some()).collect()
+}
+
+#[tokio::test]
+async fn the_cluster_file_bounds_what_a_filter_sees_and_does() {
+    let host = FakeSpamd::start(Mood::Well).await;
+    for (lines, expected) in [
+        ("", &[Action::Refuse][..]),
+        ("at_most = 'junk'", &[Action::Junk]),
+        ("at_most = 'mark'", &[Action::Pass]),
+        ("message_bytes_max = 4", &[Action::Pass]),
+        ("domains = ['Demo.Test.']", &[Action::Refuse]),
+        ("domains = ['other.test']", &[]),
+    ] {
+        assert_eq!(judged(&filters(&[&host], lines), "WORST").await, expected, "{lines}");
+    }
+}
+
+#[tokio::test]
+async fn a_host_that_fails_is_passed_over_until_it_gives_a_verdict_again() {
+    for mood in [Mood::Dead, Mood::Raving] {
+        let (first, second) = (FakeSpamd::start(mood).await, FakeSpamd::start(Mood::Well).await);
+        let filters = filters(&[&first, &second], "");
+        for _ in 0..2 {
+            assert_eq!(judged(&filters, "SPAM").await, [Action::Junk]);
+        }
+        assert_eq!(first.asked.lock().unwrap().len(), 1);
+        let filter = &filters.0[0];
+        watch::probe(filter, &filter.hosts[0]).await.unwrap_err();
+        assert_eq!(troubled(&filters), [true, false]);
+        *first.mood.lock().unwrap() = Mood::Well;
+        watch::probe(filter, &filter.hosts[0]).await.unwrap();
+        assert_eq!(troubled(&filters), [false, false]);
+    }
+}
+
+#[tokio::test]
+async fn hosts_that_hang_share_the_time_of_their_filter() {
+    let (first, second) = (FakeSpamd::start(Mood::Hung).await, FakeSpamd::start(Mood::Hung).await);
+    let filters = filters(&[&first, &second], "timeout_s = 1\nwhen_absent = 'defer'");
+    assert_eq!(judged(&filters, "SPAM").await, [Action::Defer]);
+    assert_eq!(troubled(&filters), [true, true]);
+}
+
+#[tokio::test]
+async fn every_host_that_learns_gets_the_lesson_and_one_that_fails_is_named() {
+    let (well, dead) = (FakeSpamd::start(Mood::Well).await, FakeSpamd::start(Mood::Dead).await);
+    assert!(!filters(&[&well], "").can_learn());
+    let filters = filters(&[&well], &format!("learn_hosts = [{}, {}]", dead.host(), well.host()));
+    let error = filters
+        .learn(&Content::of("text".into()), false, &ann())
+        .await
+        .unwrap_err();
+    assert!(
+        error.contains(dead.host().trim_matches('\'')) && !error.contains(';'),
+        "{error}"
+    );
+    assert_eq!(
+        *well.asked.lock().unwrap(),
+        ["TELL SPAMC/1.5\r\nMessage-class: ham\r\nSet: local\r\nContent-length: 4\r\n\r\ntext"]
+    );
+}
+
+/// What a filter of this kind is sent for a stranger's message, up to the end of that message.
+async fn question(kind: FilterKind) -> String {
+    const MESSAGE: &str = "X-Mailer: a\r\n\r\ntext\r\n";
+    let listener = TcpListener::bind("127.0.0.1:0").await.unwrap();
+    let host = FilterHost::Tcp(listener.local_addr().unwrap().to_string());
+    let envelope = Envelope {
+        client: Some([192, 0, 2, 1].into()),
+        is_direct: true,
+        client_name: Domain::new("out.far.test").ok(),
+        received: "Received: by us\r\n".to_owned(),
+        ..envelope()
+    };
+    let config = inbound_with(&[&FakeSpamd::start(Mood::Well).await], "")
+        .filters
+        .remove(0);
+    let (filter, content) = (
+        Filter::new(FilterConfig { kind, ..config }),
+        Content::of(MESSAGE.into()),
+    );
+    let listen = async {
+        let (mut stream, mut heard) = (listener.accept().await.unwrap().0, Vec::new());
+        while !heard.ends_with(MESSAGE.as_bytes()) {
+            heard.push(stream.read_u8().await.unwrap());
+        }
+        String::from_utf8(heard).unwrap()
+    };
+    tokio::join!(listen, filter.scan(&host, &envelope, &content)).0
+}
+
+#[tokio::test]
+async fn rspamd_is_told_the_confirmed_name_of_the_client() {
+    let question = question(FilterKind::Rspamd).await;
+    assert!(question.contains("\r\nhostname: out.far.test\r\n"), "{question}");
+}
+
+#[tokio::test]
+async fn clamd_gets_our_trace_fields_before_the_message() {
+    assert_eq!(
+        question(FilterKind::Clamd).await,
+        "zINSTREAM\0\0\0\0\x22Return-Path: <>\r\nReceived: by us\r\n\0\0\0\x15X-Mailer: a\r\n\r\ntext\r\n"
+    );
+}

@@ -1,0 +1,97 @@
+//! Probes the hosts of all filters, so that one that fails shows before a message needs it, and one that is back is used again.
+//!
+//! Invariant: only a verdict ends the trouble of a host. A program may answer pings, and still fail at every message.
+
+use bytes::Bytes;
+use cluster_config::WhenAbsent;
+use directory::Subject;
+use futures::future::join_all;
+use mail_model::{NodeId, ReversePath};
+use node_base::events::{EventKind, Journal};
+use node_base::worker::Worker;
+use tokio::time::sleep;
+
+use super::filter::{Filter, Host, within};
+use crate::limits::{FILTER_PONG_WITHIN, FILTER_PROBED_EVERY};
+use crate::{Content, Envelope, Screening};
+
+/// It names no domain, so the filter looks nothing up.
+const PROBE: &[u8] = b"Subject: Holdfast probes this filter\r\n\r\nNobody gets this message.\r\n";
+
+/// See the module.
+pub struct FilterWatch {
+    pub screening: Screening,
+    pub journal: Journal,
+    pub node: NodeId,
+    /// The name of that node.
+    pub name: String,
+}
+
+impl Worker for FilterWatch {
+    const NAME: &'static str = "filter-watch";
+
+    async fn work(&self) {
+        let filters = self.screening.filters().0.iter();
+        join_all(filters.flat_map(|filter| filter.hosts.iter().map(move |host| self.watch(filter, host)))).await;
+    }
+}
+
+impl FilterWatch {
+    async fn watch(&self, filter: &Filter, host: &Host) {
+        let mut is_told = false;
+        let mut probed = scan(filter, host).await;
+        loop {
+            if probed.is_err() != is_told {
+                is_told = probed.is_err();
+                self.tell(filter, host, probed.err());
+            }
+            sleep(FILTER_PROBED_EVERY).await;
+            probed = probe(filter, host).await;
+        }
+    }
+
+    fn tell(&self, filter: &Filter, host: &Host, error: Option<anyhow::Error>) {
+        let what = format!("filter {} at {}", filter.config.name, host.address);
+        let (name, node) = (&self.name, Subject::Node(self.node));
+        let Some(error) = error else {
+            return (self.journal).note(EventKind::FilterBack, node, format!("{what} answers node {name} again"));
+        };
+        let then = match filter.config.when_absent {
+            _ if filter.hosts.iter().any(|host| host.trouble().is_none()) => "Another host is asked",
+            WhenAbsent::Deliver => "Mail is delivered unchecked",
+            WhenAbsent::Defer => "Mail is deferred",
+        };
+        let text = format!("{what} fails node {name}: {error:#}. {then}");
+        self.journal.note(EventKind::FilterFailed, node, text);
+    }
+}
+
+/// Pings a host that is well, and gives one in trouble a message.
+pub(super) async fn probe(filter: &Filter, host: &Host) -> anyhow::Result<()> {
+    if host.trouble().is_some() {
+        return scan(filter, host).await;
+    }
+    let pong = within(FILTER_PONG_WITHIN, filter.ping(&host.address)).await;
+    if pong.is_err() {
+        host.note(&pong);
+    }
+    pong
+}
+
+async fn scan(filter: &Filter, host: &Host) -> anyhow::Result<()> {
+    let envelope = Envelope {
+        id: "probe".to_owned(),
+        client: None,
+        is_direct: false,
+        client_name: None,
+        hello: None,
+        sender: ReversePath::Null,
+        recipients: Vec::new(),
+        received: String::new(),
+        is_trial: true,
+    };
+    let content = Content::of(Bytes::from_static(PROBE));
+    let answer = within(filter.config.timeout, filter.scan(&host.address, &envelope, &content)).await;
+    host.note(&answer);
+    answer.map(drop)
+}

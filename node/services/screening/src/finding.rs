@@ -1,0 +1,125 @@
+//! What one step of screening says of a message.
+
+use std::collections::BTreeSet;
+
+use mail_model::AccountId;
+
+use super::limits::{FIELD_LINE_BYTES, FIELD_TEXT_BYTES_MAX};
+
+/// See the module.
+#[derive(Clone, Debug, PartialEq, Eq)]
+pub struct Finding {
+    /// Who says it, such as the name of a filter.
+    pub step: String,
+    pub action: Action,
+    pub ground: Ground,
+    /// For recipients and administrators. A sender learns only the ground.
+    pub reason: String,
+    /// Whole header lines that stand before the message, maybe none.
+    pub fields: String,
+    pub scope: Scope,
+}
+
+/// What a step wants done. Of two actions the later one counts, unless [`Action::Allow`] overrides it.
+#[derive(Clone, Copy, Debug, PartialEq, Eq, PartialOrd, Ord)]
+pub enum Action {
+    /// Overrides all findings except those about viruses.
+    Allow,
+    Pass,
+    Junk,
+    Defer,
+    Refuse,
+}
+
+/// What a finding is about.
+#[derive(Clone, Copy, Debug, PartialEq, Eq)]
+pub enum Ground {
+    /// Whether the sender is who the message says.
+    Forgery,
+    /// Whether a DNS block list has the client.
+    BlockList,
+    /// A rule of the site, or a subscribed list.
+    Rule,
+    /// A rule of this account, which gets the message or forwards it.
+    OwnRule(AccountId),
+    Spam,
+    Virus,
+}
+
+/// The recipients for whom a finding counts.
+#[derive(Clone, Debug, PartialEq, Eq)]
+pub enum Scope {
+    All,
+    /// By their places in the envelope.
+    Only(BTreeSet<usize>),
+}
+
+impl Finding {
+    /// For a message that the node itself cannot screen. It may have a virus, so no rule lets it pass.
+    pub fn failure(error: &anyhow::Error) -> Self {
+        Self {
+            step: "node".to_owned(),
+            action: Action::Defer,
+            ground: Ground::Virus,
+            reason: format!("{error:#}"),
+            fields: String::new(),
+            scope: Scope::All,
+        }
+    }
+}
+
+impl Scope {
+    pub fn has(&self, recipient: usize) -> bool {
+        match self {
+            Self::All => true,
+            Self::Only(places) => places.contains(&recipient),
+        }
+    }
+}
+
+impl Action {
+    /// As header fields, metrics and the delivery log have it.
+    pub fn name(self) -> &'static str {
+        match self {
+            Self::Allow => "allow",
+            Self::Pass => "pass",
+            Self::Junk => "junk",
+            Self::Defer => "defer",
+            Self::Refuse => "refuse",
+        }
+    }
+}
+
+/// A header field, folded at spaces. `text` may come from anybody: it is cut at [`FIELD_TEXT_BYTES_MAX`], and only printable ASCII stays.
+pub fn field(name: &str, text: &str) -> String {
+    let plain = |letter: char| match letter {
+        _ if letter.is_whitespace() => ' ',
+        _ if letter.is_ascii_graphic() => letter,
+        _ => '?',
+    };
+    let text: String = text.chars().take(FIELD_TEXT_BYTES_MAX).map(plain).collect();
+    let (mut field, mut line_start) = (format!("{name}:"), 0);
+    for word in text.split_ascii_whitespace() {
+        if field.len() - line_start + 1 + word.len() > FIELD_LINE_BYTES {
+            field.push_str("\r\n");
+            line_start = field.len();
+        }
+        field.push(' ');
+        field.push_str(word);
+    }
+    field + "\r\n"
+}
+
+#[cfg(test)]
+mod tests {
+    use super::*;
+
+    #[test]
+    fn what_a_filter_says_stays_one_field() {
+        assert_eq!(field("X", "a\r\n\r\nBcc: é\0"), "X: a Bcc: ??\r\n");
+        let long = field("X", &"word ".repeat(1_000));
+        assert!(long.len() < 2 * FIELD_TEXT_BYTES_MAX);
+        assert!(long.lines().all(|line| line.len() <= FIELD_LINE_BYTES));
+        assert!(long.lines().skip(1).all(|line| line.starts_with(" word")));
+    }
+}

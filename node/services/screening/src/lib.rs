@@ -1,0 +1,249 @@
+//! Screens mail from strangers: each step says what it finds, and a verdict for each recipient follows from that (DESIGN D29).
+//!
+//! | step | what it asks |
+//! |---|---|
+//! | `senders` | SPF, DKIM, DMARC, ARC, PTR, HELO and DNS block lists |
+//! | `lists` | the allow and deny rules of the recipient and of the site, and subscribed lists |
+//! | `filters` | rspamd, spamd and clamd |
+//!
+//! `learning` tells the filters what people move into Junk and out of it.
+//!
+//! Invariants
+//! - Nothing is screened before [`Level::SCREENING`]. Without `[inbound]` no step asks another machine.
+//! - Each step ends within its own time. A step that cannot answer says so in a finding, whose action is its policy.
+//! - No verdict drops a message: it is refused while its sender is connected, or stored.
+//!
+//! Must not know: protocols of mail, transactions, and how a message is stored.
+
+mod content;
+pub mod filters;
+mod finding;
+mod forwarding;
+pub mod learning;
+pub mod limits;
+pub mod lists;
+pub mod senders;
+mod verdict;
+
+use std::net::IpAddr;
+use std::path::PathBuf;
+use std::sync::Arc;
+use std::sync::atomic::{AtomicBool, Ordering};
+
+use cluster_config::InboundConfig;
+use directory::{Directory, Read, Unavailable};
+use futures::future::join;
+use mail_message::{Received, return_path_field};
+use mail_model::{AccountId, Address, Domain, Level, ReversePath};
+
+pub use self::content::{Content, ContentWriter};
+use self::filters::Filters;
+pub use self::finding::{Action, Finding, Ground, Scope, field};
+use self::learning::Moves;
+use self::lists::Lists;
+use self::senders::{BlockListProbe, Identity, Senders};
+pub use self::senders::{Forgeries, Pending};
+pub use self::verdict::{Fate, JUNK_FIELD, Verdict, verdicts};
+
+/// What is known of a message besides its octets.
+#[derive(Clone, Debug)]
+pub struct Envelope {
+    /// The id of the transaction.
+    pub id: String,
+    /// Who hands it over; `None` over a unix socket.
+    pub client: Option<IpAddr>,
+    /// Whether the client is the sender's own host: no relay or host of the site, and not over LMTP.
+    pub is_direct: bool,
+    /// The name that the DNS confirms for the client: see [`Pending::client_name`]. Only the filters get it.
+    pub client_name: Option<Domain>,
+    /// What the client calls itself.
+    pub hello: Option<String>,
+    pub sender: ReversePath,
+    /// One for each account and each address elsewhere that gets the message. Empty until the message is whole.
+    pub recipients: Vec<Recipient>,
+    /// Our Received field. Only the filters get it.
+    pub received: String,
+    /// Whether an administrator only asks what would happen. Nothing is counted then.
+    pub is_trial: bool,
+}
+
+impl Envelope {
+    /// Return-Path and Received, as they stand before the message in a mailbox.
+    fn trace_fields(&self) -> String {
+        return_path_field(&self.sender) + &self.received
+    }
+}
+
+/// Somebody who gets a message.
+#[derive(Clone, Debug)]
+pub struct Recipient {
+    /// The address of the site that leads there.
+    pub address: Address,
+    /// `None` if the message is forwarded to another site.
+    pub account: Option<AccountId>,
+    /// The accounts that forward the message there.
+    pub through: Vec<AccountId>,
+}
+
+impl Recipient {
+    /// The accounts whose own lists count.
+    fn owners(&self) -> impl Iterator<Item = AccountId> {
+        self.through.iter().copied().chain(self.account)
+    }
+}
+
+/// What all steps have found in a message.
+#[derive(Default)]
+pub struct Judged {
+    pub findings: Vec<Finding>,
+    /// Whether SPF or DKIM confirms the domain of the reverse path.
+    pub is_sender_confirmed: bool,
+    /// The name that the DNS confirms for the client.
+    pub client_name: Option<Domain>,
+}
+
+/// What the checks of the sender give.
+type SenderChecks = (Identity, Vec<Finding>);
+
+/// All steps of one node. Cheap to clone.
+#[derive(Clone, Default)]
+pub struct Screening(Arc<Steps>);
+
+#[derive(Default)]
+struct Steps {
+    config: Option<InboundConfig>,
+    /// Where large messages wait while they are screened.
+    spool_dir: PathBuf,
+    /// The directory has said that the level is reached. A level never falls.
+    has_level: AtomicBool,
+    /// `None` without `[inbound]`.
+    senders: Option<Senders>,
+    lists: Lists,
+    filters: Filters,
+    moves: Moves,
+}
+
+impl Screening {
+    /// Blocks while it reads the subscribed lists.
+    pub fn new(config: Option<InboundConfig>, senders: Option<Senders>, state_dir: PathBuf) -> Self {
+        Self(Arc::new(Steps {
+            filters: Filters::new(config.iter().flat_map(|config| &config.filters)),
+            lists: Lists::open(config.iter().flat_map(|config| &config.subscriptions), &state_dir),
+            moves: Moves::default(),
+            senders,
+            config,
+            spool_dir: state_dir,
+            has_level: AtomicBool::new(false),
+        }))
+    }
+
+    pub fn filters(&self) -> &Filters {
+        &self.0.filters
+    }
+
+    pub fn lists(&self) -> &Lists {
+        &self.0.lists
+    }
+
+    /// The worker that probes the block lists. `None` without any.
+    pub fn block_list_probe(&self) -> Option<BlockListProbe> {
+        let has_lists = self.0.config.iter().any(|config| !config.block_lists.is_empty());
+        self.0.senders.clone().filter(|_| has_lists).map(BlockListProbe)
+    }
+
+    /// Whether any step wants to see messages.
+    pub fn has_steps(&self) -> bool {
+        self.0.config.is_some() || !self.0.lists.is_idle()
+    }
+
+    /// What an administrator has to look at, besides the hosts of filters. `level` is the one that the cluster may use.
+    pub fn troubles(&self, node: &str, level: Option<Level>) -> Vec<String> {
+        let is_early = self.0.config.is_some() && level.is_some_and(|level| level < Level::SCREENING);
+        let mut troubles =
+            Vec::from_iter(is_early.then(|| "no mail is screened until holdfast upgrade finish".to_owned()));
+        troubles.extend(self.0.senders.iter().flat_map(Senders::troubles));
+        troubles.extend(self.0.lists.troubles(node));
+        troubles
+    }
+
+    /// Whether the level is reached.
+    pub async fn has_level(&self, directory: &Directory) -> Result<bool, Unavailable> {
+        let has_level = &self.0.has_level;
+        if !has_level.load(Ordering::Relaxed) && directory.level(Read::Local).await? >= Level::SCREENING {
+            has_level.store(true, Ordering::Relaxed);
+        }
+        Ok(has_level.load(Ordering::Relaxed))
+    }
+
+    /// Whether `client` is one of `trusted_relays`.
+    pub fn is_trusted_relay(&self, client: IpAddr) -> bool {
+        let config = self.0.config.as_ref();
+        config.is_some_and(|config| config.trusted_relays.contains(client))
+    }
+
+    /// Takes what the steps read of a message. Without `[inbound]` that is its header.
+    pub fn content_writer(&self) -> ContentWriter {
+        ContentWriter::new(self.0.config.as_ref().map(|_| self.0.spool_dir.clone()))
+    }
+
+    /// What removes foreign results that bear our name from a message. `None` if we write no results.
+    pub fn forgeries(&self) -> Option<Forgeries> {
+        self.0.senders.as_ref().map(Senders::forgeries)
+    }
+
+    /// Begins the checks that need only the client and the sender.
+    pub fn begin(&self, envelope: &Envelope) -> Pending {
+        let senders = self.0.senders.as_ref();
+        senders.map(|senders| senders.begin(envelope)).unwrap_or_default()
+    }
+
+    /// What all steps find in a message that is whole. `pending` is what [`Self::begin`] gave for it. `received` is our
+    /// Received field, still without the name of the client.
+    pub async fn judge(
+        &self,
+        directory: &Directory,
+        pending: Pending,
+        envelope: &Envelope,
+        received: &Received<'_>,
+        content: &Content,
+    ) -> Judged {
+        let (checked, (client_name, filtered)) = self.check_and_filter(pending, envelope, received, content).await;
+        let (identity, findings) = checked.unzip();
+        let mut findings = findings.unwrap_or_default();
+        findings.extend(
+            self.0
+                .lists
+                .judge(directory, envelope, content.header(), identity.as_ref())
+                .await,
+        );
+        findings.extend(filtered);
+        findings.extend(forwarding::refusals(&findings, &envelope.recipients));
+        Judged {
+            findings,
+            is_sender_confirmed: identity.is_some_and(|identity| identity.is_sender_confirmed),
+            client_name,
+        }
+    }
+
+    /// Runs the checks of the sender and the filters side by side. Only the filters wait for the name of the client: spam filters add
+    /// points for a client without one.
+    async fn check_and_filter(
+        &self,
+        mut pending: Pending,
+        envelope: &Envelope,
+        received: &Received<'_>,
+        content: &Content,
+    ) -> (Option<SenderChecks>, (Option<Domain>, Vec<Finding>)) {
+        let client_name = pending.client_name();
+        let filters = async {
+            let mut named = envelope.clone();
+            named.client_name = client_name.await;
+            let peer_name = named.client_name.as_ref();
+            named.received = Received { peer_name, ..*received }.field();
+            let findings = self.0.filters.judge(&named, content).await;
+            (named.client_name, findings)
+        };
+        let senders = async { Some(self.0.senders.as_ref()?.judge(pending, envelope, content).await) };
+        join(senders, filters).await
+    }
+}

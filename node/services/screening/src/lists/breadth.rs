@@ -1,0 +1,152 @@
+//! Refuses patterns that match everybody, or so many that nobody can have meant them (incident i25).
+
+use std::net::IpAddr;
+
+use directory::RuleEffect;
+use mail_model::Domain;
+
+use super::Pattern;
+use super::limits::{LIST_IPV4_ADDRESSES_MAX, LIST_IPV6_SITES_MAX, RULE_LETTERS_MIN};
+
+/// Fields that most messages have, each with what it says in most of them.
+const ORDINARY: &[(&str, &str)] = &[
+    ("received", "from by with esmtps id for tls"),
+    ("from", "@ .com .net .org"),
+    ("to", "@ .com .net .org"),
+    ("subject", ""),
+    ("date", "+0000"),
+    ("message-id", "@ .com .net .org"),
+    ("mime-version", "1.0"),
+    (
+        "content-type",
+        "text/plain; charset=utf-8 text/html multipart/alternative; boundary= multipart/mixed",
+    ),
+    ("content-transfer-encoding", "7bit 8bit quoted-printable base64"),
+    ("dkim-signature", "v=1; a=rsa-sha256; c=relaxed/relaxed;"),
+];
+
+/// Why patterns match too many.
+#[derive(Clone, Debug, PartialEq, Eq, thiserror::Error)]
+pub enum TooBroad {
+    #[error("{0} would match nearly everybody")]
+    Pattern(Pattern),
+    #[error("the networks of the list would cover too much of {0}: more than {1}")]
+    Networks(&'static str, &'static str),
+}
+
+/// Checks one pattern. `own` are the names that mail for this site has in its header.
+pub(super) fn check_one(pattern: &Pattern, effect: RuleEffect, own: &[Domain]) -> Result<(), TooBroad> {
+    let is_too_broad = match pattern {
+        Pattern::Address(_) | Pattern::Network(_) => false,
+        Pattern::Domain(domain) if effect == RuleEffect::Allow => is_registry(domain),
+        Pattern::Domain(domain) => matches!(domain.as_str(), "com" | "net" | "org"),
+        Pattern::Field { name, text } => ORDINARY.iter().any(|(field, usual)| {
+            let letters = text
+                .bytes()
+                .filter(|byte| byte.is_ascii_alphanumeric() || !byte.is_ascii());
+            let names_us = || own.iter().any(|domain| format!("@{domain}>").contains(text));
+            field == name
+                && (letters.count() < RULE_LETTERS_MIN
+                    || usual.contains(text)
+                    || matches!(*field, "to" | "received") && names_us())
+        }),
+    };
+    match is_too_broad {
+        true => Err(TooBroad::Pattern(pattern.clone())),
+        false => Ok(()),
+    }
+}
+
+/// Whether anybody can get a domain below this one, as below `com` and `co.uk`.
+fn is_registry(domain: &Domain) -> bool {
+    domain.as_str().split_once('.').is_none_or(|(first, top)| {
+        top.len() == 2 && matches!(first, "ac" | "co" | "com" | "edu" | "gov" | "ne" | "net" | "or" | "org")
+    })
+}
+
+/// Checks the networks among the patterns that have one effect in one list. Only addresses that hosts can have count: lists of
+/// bogons cover the rest.
+pub(super) fn check_together<'p>(patterns: impl Iterator<Item = &'p Pattern>) -> Result<(), TooBroad> {
+    let (mut v4, mut v6) = (Vec::new(), Vec::new());
+    for pattern in patterns {
+        let Pattern::Network(network) = pattern else { continue };
+        match network.parts() {
+            (IpAddr::V4(first), prefix) => v4.push((first.to_bits().into(), 1 << (32 - prefix))),
+            (IpAddr::V6(first), prefix) => v6.push((first.to_bits() >> 80, 1 << 48_u8.saturating_sub(prefix))),
+        }
+    }
+    // 1.0.0.0 up to multicast, and 2000::/3.
+    if covered(v4, 1 << 24, 224 << 24) > LIST_IPV4_ADDRESSES_MAX.into() {
+        return Err(TooBroad::Networks("IPv4", "an eighth"));
+    }
+    if covered(v6, 1 << 45, 2 << 45) > LIST_IPV6_SITES_MAX.into() {
+        return Err(TooBroad::Networks("IPv6", "a /14"));
+    }
+    Ok(())
+}
+
+/// How many numbers from `start` up to `end` lie in these ranges. Each is its first number and its length.
+fn covered(mut ranges: Vec<(u128, u128)>, mut start: u128, end: u128) -> u128 {
+    ranges.sort_unstable();
+    let mut sum = 0;
+    for (first, length) in ranges {
+        let after = (first + length).min(end);
+        sum += after.saturating_sub(first.max(start));
+        start = start.max(after);
+    }
+    sum
+}
+
+#[cfg(test)]
+mod tests {
+    use super::*;
+
+    fn passes(effect: RuleEffect, texts: &str) -> bool {
+        let patterns = Vec::from_iter(texts.split('|').map(|text| text.parse().unwrap()));
+        let own = [Domain::new("demo.test").unwrap()];
+        patterns.iter().all(|pattern| check_one(pattern, effect, &own).is_ok())
+            && check_together(patterns.iter()).is_ok()
+    }
+
+    #[test]
+    fn i25_nothing_matches_everybody_however_it_is_put_together() {
+        let eights = |count| Vec::from_iter((1..=count).map(|first| format!("{first}.0.0.0/8"))).join("|");
+        let broad = [
+            "0.0.0.0/0",
+            "::/0",
+            "128.0.0.0/1",
+            "2000::/3",
+            "2a00::/12",
+            "2400::/14|2600::/14",
+            &eights(33),
+            ".com",
+            "From: @",
+            "Subject:",
+            "Subject: e",
+            "Received: from",
+            "To: @demo.test",
+            "MIME-Version: 1.0",
+            "Content-Type: text",
+        ];
+        let narrow = [
+            &eights(32),
+            "0.0.0.0/8|224.0.0.0/3|64.0.0.0/3|64.0.0.0/4",
+            "8000::/1|2001:db8::/32|2001:db8::1",
+            "example.co.uk",
+            "To: info@demo.test",
+            "X-Campaign:",
+            "Subject: 发票",
+        ];
+        for effect in [RuleEffect::Allow, RuleEffect::Deny] {
+            broad
+                .iter()
+                .for_each(|texts| assert!(!passes(effect, texts), "{texts}"));
+            narrow
+                .iter()
+                .for_each(|texts| assert!(passes(effect, texts), "{texts}"));
+            for registry in [".top", "co.uk"] {
+                assert_eq!(passes(effect, registry), effect == RuleEffect::Deny);
+            }
+        }
+    }
+}

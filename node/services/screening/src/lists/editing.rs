@@ -1,0 +1,77 @@
+//! Sets a rule, if its list stays within its bounds and leaves somebody out.
+
+use directory::{
+    ChangeError, Directory, ListRule, Read, Rejection, RuleName, RuleTerms, SetListRule, Unavailable, WhichLists,
+};
+use mail_model::AccountId;
+
+use super::Pattern;
+use super::breadth::{TooBroad, check_one, check_together};
+use super::limits::{ACCOUNT_RULES_MAX, FIELD_RULES_MAX, RULE_ATTEMPTS, SITE_RULES_MAX};
+
+/// Why a rule is not set, or may not be.
+#[derive(Debug, thiserror::Error)]
+pub enum NotSet {
+    #[error(transparent)]
+    TooBroad(#[from] TooBroad),
+    #[error("the list has {0} {1} already: remove some")]
+    Full(usize, &'static str),
+    #[error(transparent)]
+    Unavailable(#[from] Unavailable),
+    #[error(transparent)]
+    Change(#[from] ChangeError),
+}
+
+/// Adds a rule to the list of an account or of the site, or replaces the one with its pattern.
+pub async fn set_rule(
+    directory: &Directory,
+    owner: Option<AccountId>,
+    pattern: &Pattern,
+    terms: RuleTerms,
+) -> Result<(), NotSet> {
+    let own = match pattern {
+        Pattern::Field { .. } => directory.domain_names(Read::Fresh).await?,
+        _ => Vec::new(),
+    };
+    check_one(pattern, terms.effect, &own)?;
+    let name = RuleName {
+        owner,
+        pattern: pattern.to_string(),
+    };
+    for _ in 0..RULE_ATTEMPTS {
+        let mut list = directory.list_rules(WhichLists::Of(owner), Read::Fresh).await?;
+        list.rules.retain(|(other, _)| *other != name);
+        check_beside(&list.rules, owner, pattern, &terms)?;
+        let command = SetListRule {
+            name: name.clone(),
+            terms: terms.clone(),
+            seen_changes: list.changes,
+        };
+        match directory.change(command).await {
+            Err(ChangeError::Rejected(Rejection::ListsChanged)) => {}
+            outcome => return Ok(outcome.map(drop)?),
+        }
+    }
+    Err(ChangeError::Rejected(Rejection::ListsChanged).into())
+}
+
+/// Checks a new rule together with the others of its list.
+fn check_beside(
+    others: &[(RuleName, ListRule)],
+    owner: Option<AccountId>,
+    pattern: &Pattern,
+    terms: &RuleTerms,
+) -> Result<(), NotSet> {
+    let rules_max = owner.map_or(SITE_RULES_MAX, |_| ACCOUNT_RULES_MAX);
+    if others.len() >= rules_max {
+        return Err(NotSet::Full(rules_max, "rules"));
+    }
+    let read = |(name, rule): &(RuleName, ListRule)| Some((name.pattern.parse().ok()?, rule.terms.effect));
+    let others: Vec<(Pattern, _)> = others.iter().filter_map(read).collect();
+    let is_field = |pattern: &Pattern| matches!(pattern, Pattern::Field { .. });
+    if is_field(pattern) && others.iter().filter(|(other, _)| is_field(other)).count() >= FIELD_RULES_MAX {
+        return Err(NotSet::Full(FIELD_RULES_MAX, "rules for header fields"));
+    }
+    let alike = others.iter().filter(|(_, effect)| *effect == terms.effect);
+    Ok(check_together(alike.map(|(other, _)| other).chain([pattern]))?)
+}

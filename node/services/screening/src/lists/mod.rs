@@ -1,0 +1,226 @@
+//! The allow and deny lists: those of each person, that of the site, and those that the site subscribes to.
+//!
+//! Invariants
+//! - For each recipient the first list with a matching rule decides, in that order. Only that rule counts a hit, one for a message.
+//! - No list matches everybody (incident i25).
+
+mod breadth;
+mod editing;
+pub mod limits;
+mod pattern;
+mod reading;
+mod rules;
+mod subscribed;
+mod table;
+
+use std::collections::BTreeSet;
+use std::path::Path;
+use std::sync::Arc;
+use std::sync::atomic::Ordering;
+use std::time::SystemTime;
+
+use cluster_config::Subscription;
+use cluster_config::admin::{Effect, SubscriptionRow};
+use directory::{Directory, RuleEffect};
+use futures::future::join_all;
+use mail_message::{Author, authors};
+use mail_model::{AccountId, ReversePath};
+use metrics::counter;
+use node_base::clock::now_ms;
+use node_base::worker::Worker;
+
+pub use self::editing::{NotSet, set_rule};
+pub use self::pattern::Pattern;
+pub use self::rules::RuleFollower;
+use self::rules::{Rules, Tables};
+use self::subscribed::Subscribed;
+use self::table::{Table, Traits};
+use super::senders::Identity;
+use super::{Action, Envelope, Finding, Ground, Scope};
+use crate::Screening;
+
+/// All lists of one node.
+#[derive(Default)]
+pub struct Lists {
+    pub rules: Rules,
+    /// In the order of the cluster file.
+    subscribed: Vec<Arc<Subscribed>>,
+}
+
+/// Which list a rule is in.
+#[derive(Clone, Copy)]
+enum Source<'l> {
+    /// That of an account, or of the site.
+    Own(Option<AccountId>),
+    Subscribed(&'l Subscribed),
+}
+
+impl Lists {
+    /// Blocks.
+    pub fn open<'c>(subscriptions: impl Iterator<Item = &'c Subscription>, state_dir: &Path) -> Self {
+        let dir = &state_dir.join("lists");
+        let open = |config: &Subscription| Arc::new(Subscribed::open(config.clone(), dir));
+        Self {
+            rules: Rules::default(),
+            subscribed: subscriptions.map(open).collect(),
+        }
+    }
+
+    /// Whether it is certain that no message matches anything.
+    pub(super) fn is_idle(&self) -> bool {
+        self.subscribed.is_empty() && self.rules.are_none()
+    }
+
+    /// At most one finding for each recipient. Without an `identity` nothing was checked, and every sender is believed.
+    pub(super) async fn judge(
+        &self,
+        directory: &Directory,
+        envelope: &Envelope,
+        header: &[u8],
+        identity: Option<&Identity>,
+    ) -> Vec<Finding> {
+        match self.rules.now(directory).await {
+            Ok(tables) => self.judge_by(&tables, envelope, header, identity),
+            Err(error) => vec![finding(Action::Defer, error.to_string(), Scope::All)],
+        }
+    }
+
+    fn judge_by(
+        &self,
+        tables: &Tables,
+        envelope: &Envelope,
+        header: &[u8],
+        identity: Option<&Identity>,
+    ) -> Vec<Finding> {
+        let own = |owner| Some((Source::Own(owner), tables.by_owner.get(&owner)?));
+        let accounts = BTreeSet::from_iter(envelope.recipients.iter().flat_map(super::Recipient::owners));
+        let entries = Vec::from_iter(self.subscribed.iter().map(|list| list.entries()));
+        let subscribed = self.subscribed.iter().zip(&entries);
+        let lists: Vec<(Source<'_>, &Table)> = (accounts.into_iter().map(Some).chain([None]).filter_map(own))
+            .chain(subscribed.map(|(list, entries)| (Source::Subscribed(list), &entries.table)))
+            .collect();
+        let names = BTreeSet::from_iter(lists.iter().flat_map(|(_, table)| table.field_names()));
+        let traits = traits(envelope, header, &Vec::from_iter(names), identity);
+        let (mut open, now_ms) = (BTreeSet::from_iter(0..envelope.recipients.len()), now_ms());
+        let mut findings = Vec::new();
+        let decisions = lists
+            .iter()
+            .filter_map(|(source, table)| Some((*source, table.decide(&traits, now_ms)?)));
+        let mut decisions = Vec::from_iter(decisions);
+        // Personal lists come first. Forwarded mail passes several of them, and the strictest decides.
+        decisions.sort_by_key(|(source, (_, effect))| match (source, effect) {
+            (Source::Own(Some(_)), RuleEffect::Deny) => 0,
+            (Source::Own(Some(_)), RuleEffect::Junk) => 1,
+            (Source::Own(Some(_)), RuleEffect::Allow) => 2,
+            (Source::Own(None) | Source::Subscribed(_), _) => 3,
+        });
+        for (source, (pattern, effect)) in decisions {
+            let is_reached = |place: &usize| match source {
+                Source::Own(Some(owner)) => envelope.recipients[*place].owners().any(|own| own == owner),
+                Source::Own(None) | Source::Subscribed(_) => true,
+            };
+            let places = BTreeSet::from_iter(open.extract_if(.., is_reached));
+            if places.is_empty() {
+                continue;
+            }
+            if !envelope.is_trial {
+                self.count(source, pattern, effect);
+            }
+            findings.push(source.finding(pattern, effect, Scope::Only(places)));
+        }
+        findings
+    }
+
+    fn count(&self, source: Source<'_>, pattern: &Pattern, effect: RuleEffect) {
+        match source {
+            Source::Own(owner) => self.rules.hit(owner, pattern),
+            Source::Subscribed(list) => drop(list.hits.fetch_add(1, Ordering::Relaxed)),
+        }
+        counter!("holdfast_list_hits_total", "effect" => shown_effect(effect).to_string()).increment(1);
+    }
+
+    /// How the subscribed lists are at the node of this name.
+    pub fn subscriptions(&self, node: &str) -> Vec<SubscriptionRow> {
+        let now = SystemTime::now();
+        self.subscribed.iter().map(|list| list.row(node, now)).collect()
+    }
+
+    /// The warnings among that, as sentences.
+    pub(super) fn troubles(&self, node: &str) -> impl Iterator<Item = String> {
+        let said = |row: SubscriptionRow| Some(format!("at {} the list {} {}", row.node, row.name, row.warning?));
+        self.subscriptions(node).into_iter().filter_map(said)
+    }
+}
+
+impl Source<'_> {
+    fn finding(self, pattern: &Pattern, effect: RuleEffect, scope: Scope) -> Finding {
+        let list = match self {
+            Self::Own(Some(_)) => "the recipient's list".to_owned(),
+            Self::Own(None) => "the site's list".to_owned(),
+            Self::Subscribed(list) => format!("the list {}", list.config.name),
+        };
+        let action = match effect {
+            RuleEffect::Allow => Action::Allow,
+            RuleEffect::Junk => Action::Junk,
+            RuleEffect::Deny => Action::Refuse,
+        };
+        let mut finding = finding(action, format!("{list} says {} {pattern}", shown_effect(effect)), scope);
+        if let Self::Own(Some(owner)) = self {
+            finding.ground = Ground::OwnRule(owner);
+        }
+        finding
+    }
+}
+
+fn finding(action: Action, reason: String, scope: Scope) -> Finding {
+    Finding {
+        step: "lists".to_owned(),
+        action,
+        ground: Ground::Rule,
+        reason,
+        fields: String::new(),
+        scope,
+    }
+}
+
+fn traits(envelope: &Envelope, header: &[u8], names: &[&str], identity: Option<&Identity>) -> Traits {
+    let mut traits = Traits::default();
+    if let ReversePath::Mailbox(sender) = &envelope.sender
+        && let Some(sender) = sender.address()
+    {
+        traits.add_sender(&sender, identity.is_none_or(|identity| identity.is_sender_confirmed));
+    }
+    for author in authors(header) {
+        if let Author::Address(author) = author {
+            let confirms =
+                |identity: &Identity| identity.is_author_confirmed && identity.author.as_ref() == Some(&author);
+            traits.add_sender(&author, identity.is_none_or(confirms));
+        }
+    }
+    if let Some(client) = envelope.client.filter(|_| envelope.is_direct) {
+        traits.add_client(client);
+    }
+    traits.add_fields(header, names);
+    traits
+}
+
+/// As administrators read it.
+pub fn shown_effect(effect: RuleEffect) -> Effect {
+    match effect {
+        RuleEffect::Allow => Effect::Allow,
+        RuleEffect::Junk => Effect::Junk,
+        RuleEffect::Deny => Effect::Deny,
+    }
+}
+
+/// Keeps the subscribed lists up to date.
+pub struct Subscriber(pub Screening);
+
+impl Worker for Subscriber {
+    const NAME: &'static str = "subscriptions";
+
+    async fn work(&self) {
+        let lists = &self.0.lists().subscribed;
+        join_all(lists.iter().cloned().map(Subscribed::follow)).await;
+    }
+}

@@ -1,0 +1,177 @@
+//! What a rule matches, as people write it.
+//!
+//! Invariant: all spellings of a pattern give the same text, and that text reads back as the same pattern.
+
+use std::fmt;
+use std::str::FromStr;
+
+use cluster_config::text::{lookalike, trimmed};
+use cluster_config::{InvalidNetwork, Network};
+use mail_message::fold;
+use mail_model::{Address, Domain};
+
+/// See the module.
+#[derive(Clone, Debug, PartialEq, Eq, Hash)]
+pub enum Pattern {
+    /// The sender or an author is this address, with any `+detail`.
+    Address(Address),
+    /// The sender or an author is in this domain, or in one below it.
+    Domain(Domain),
+    /// The sender's own host connects from there.
+    Network(Network),
+    /// A header field of this name contains the text. Both are in lower case; the text may be empty.
+    Field { name: String, text: String },
+}
+
+/// Why a text is no pattern.
+#[derive(Clone, Debug, PartialEq, Eq, thiserror::Error)]
+pub enum InvalidPattern {
+    #[error("{0:?} would match everybody")]
+    Everybody(String),
+    #[error("{0:?} has {1}: type it again")]
+    Lookalike(String, String),
+    #[error(transparent)]
+    Network(#[from] InvalidNetwork),
+    #[error(
+        "{0:?} is no address, domain or network: write ann@example.org, example.org, .top, 192.0.2.0/24, or 'Subject: text'"
+    )]
+    Other(String),
+}
+
+impl Pattern {
+    /// Of several patterns that match, the one with the highest rank says most about the message.
+    pub(super) fn rank(&self) -> (u8, usize) {
+        match self {
+            Self::Address(address) => (3, address.local().len()),
+            Self::Domain(domain) => (2, domain.as_str().split('.').count()),
+            Self::Network(network) => (1, network.parts().1.into()),
+            Self::Field { .. } => (0, 0),
+        }
+    }
+
+    /// Reads a word that names senders: no header field.
+    pub(super) fn of_word(word: &str) -> Result<Self, InvalidPattern> {
+        let other = || InvalidPattern::Other(word.to_owned());
+        if let Some(odd) = lookalike(word) {
+            return Err(InvalidPattern::Lookalike(word.to_owned(), odd));
+        }
+        if word.contains('*') && word.chars().all(|letter| matches!(letter, '*' | '@' | '.')) {
+            return Err(InvalidPattern::Everybody(word.to_owned()));
+        }
+        let bare = word
+            .strip_prefix("mailto:")
+            .unwrap_or(word)
+            .trim_matches(['<', '>', '[', ']']);
+        let name = ["*@*.", "*@", "@", "*.", "."]
+            .iter()
+            .find_map(|any| bare.strip_prefix(any));
+        if name
+            .unwrap_or(bare)
+            .contains(['*', ' ', '<', '>', ',', ';', char::REPLACEMENT_CHARACTER])
+        {
+            return Err(other());
+        }
+        if name.is_none() && bare.contains('@') {
+            return Address::new(bare).map(Self::Address).map_err(|_| other());
+        }
+        match bare.parse() {
+            Ok(network) => return Ok(Self::Network(network)),
+            Err(InvalidNetwork::Syntax(_)) => {}
+            Err(error) => return Err(error.into()),
+        }
+        let domain = Domain::new(name.unwrap_or(bare)).map_err(|_| other())?;
+        let top = domain.as_str().rsplit('.').next().unwrap_or_default();
+        // A date, a mistyped IP address and any single word are domains by their syntax.
+        let is_meant = top.starts_with(char::is_alphabetic) && (name.is_some() || top != domain.as_str());
+        is_meant.then_some(Self::Domain(domain)).ok_or_else(other)
+    }
+}
+
+impl FromStr for Pattern {
+    type Err = InvalidPattern;
+
+    fn from_str(text: &str) -> Result<Self, InvalidPattern> {
+        let text = trimmed(text);
+        let is_name = |name: &str| {
+            !name.is_empty()
+                && name
+                    .bytes()
+                    .all(|byte| byte.is_ascii_alphanumeric() || b"-_".contains(&byte))
+        };
+        match text.split_once(':') {
+            Some((name, rest)) if is_name(name) && (rest.is_empty() || rest.starts_with(char::is_whitespace)) => {
+                if rest.contains(char::is_control) {
+                    return Err(InvalidPattern::Other(text.to_owned()));
+                }
+                Ok(Self::Field {
+                    name: name.to_ascii_lowercase(),
+                    text: fold(rest).trim().to_owned(),
+                })
+            }
+            _ => Self::of_word(text),
+        }
+    }
+}
+
+impl fmt::Display for Pattern {
+    fn fmt(&self, f: &mut fmt::Formatter<'_>) -> fmt::Result {
+        match self {
+            Self::Address(address) => f.write_str(&address.quoted()),
+            Self::Domain(domain) if domain.as_str().contains('.') => domain.fmt(f),
+            Self::Domain(top) => write!(f, ".{top}"),
+            Self::Network(network) => network.fmt(f),
+            Self::Field { name, text } if text.is_empty() => write!(f, "{name}:"),
+            Self::Field { name, text } => write!(f, "{name}: {text}"),
+        }
+    }
+}
+
+#[cfg(test)]
+mod tests {
+    use super::*;
+
+    #[test]
+    fn all_spellings_give_one_text() {
+        for (text, spellings) in [
+            (
+                "ann@example.org",
+                &[" Ann@Example.ORG.", "<ann@example.org>", "mailto:ann@example.org"][..],
+            ),
+            (
+                "example.org",
+                &[
+                    "@Example.org.",
+                    "*@example.org",
+                    "*.example.org",
+                    "*@*.example.org",
+                    ".example.org",
+                ],
+            ),
+            ("xn--bcher-kva.example", &["Bücher.example"]),
+            (".top", &["*.TOP"]),
+            ("192.0.2.7/32", &["192.0.2.7", "[192.0.2.7]"]),
+            ("2001:db8::/32", &["2001:DB8:0::/32"]),
+            ("subject: you have won", &["Subject:  You  have WON "]),
+            ("x-campaign:", &["X-Campaign: "]),
+        ] {
+            for spelling in spellings.iter().chain([&text]) {
+                assert_eq!(spelling.parse::<Pattern>().unwrap().to_string(), text);
+            }
+        }
+    }
+
+    #[test]
+    fn what_could_be_misread_is_refused() {
+        for (text, why) in [
+            ("*@*", "everybody"),
+            ("192.0.2.7/24", "the network is 192.0.2.0/24"),
+            ("my\u{2013}shop.example", "typographic dash"),
+        ] {
+            assert!(text.parse::<Pattern>().unwrap_err().to_string().contains(why), "{text}");
+        }
+        let others = "|spam|192.0.2|192.0.2.256|192.0.2.*|spam*@example.org|::ffff:0:0/96|a@b.org, c@d.org|Ann <a@b.org>|X: \u{1b}";
+        for text in others.split('|') {
+            assert_eq!(text.parse::<Pattern>(), Err(InvalidPattern::Other(text.to_owned())));
+        }
+    }
+}

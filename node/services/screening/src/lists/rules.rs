@@ -1,0 +1,139 @@
+//! The rules of the site and of its people: the copy that a node keeps of the directory's rows, and the hits that it reports back.
+//!
+//! Invariants
+//! - A message costs no read of the directory and no entry of its log. Hits go there every [`HITS_EVERY`], all in one entry.
+//! - A hit is counted at most once. Those of a report that fails, or of a node that crashes, are lost.
+
+use std::collections::HashMap;
+use std::sync::{Arc, Mutex, PoisonError};
+
+use directory::limits::LIST_HITS_AT_ONCE_MAX;
+use directory::{CountListHits, Directory, ListRules, Read, RuleName, Unavailable, WhichLists};
+use mail_model::{AccountId, GroupId, Level};
+use node_base::replicator::NodeReplicator;
+use node_base::worker::Worker;
+use tokio::sync::watch;
+use tokio::time::{Instant, sleep, timeout};
+
+use super::Pattern;
+use super::limits::HITS_EVERY;
+use super::table::{Entry, Table};
+use crate::Screening;
+
+/// All lists of the directory at one moment.
+pub struct Tables {
+    /// How often they had changed by then.
+    changes: u64,
+    /// `None` is the site. No table is empty.
+    pub(super) by_owner: HashMap<Option<AccountId>, Table>,
+}
+
+/// See the module.
+#[derive(Default)]
+pub struct Rules {
+    /// `None` before the first read.
+    copy: watch::Sender<Option<Arc<Tables>>>,
+    /// One task reads at a time, so that the copy never goes back.
+    reading: tokio::sync::Mutex<()>,
+    /// What is not reported yet.
+    hits: Mutex<HashMap<RuleName, u64>>,
+}
+
+impl Rules {
+    /// Whether the copy says that there is no rule.
+    pub(super) fn are_none(&self) -> bool {
+        self.copy
+            .borrow()
+            .as_ref()
+            .is_some_and(|tables| tables.by_owner.is_empty())
+    }
+
+    /// The copy. The first message after a start may have to read it.
+    pub(super) async fn now(&self, directory: &Directory) -> Result<Arc<Tables>, Unavailable> {
+        let known = self.copy.borrow().clone();
+        match known {
+            Some(tables) => Ok(tables),
+            None => self.refresh(directory).await,
+        }
+    }
+
+    /// Reads the rules again if they have changed.
+    pub async fn refresh(&self, directory: &Directory) -> Result<Arc<Tables>, Unavailable> {
+        let _reading = self.reading.lock().await;
+        let changes = match directory.level(Read::Local).await? >= Level::SCREENING {
+            true => directory.list_changes(Read::Local).await?,
+            false => 0,
+        };
+        if let Some(known) = self.copy.borrow().clone().filter(|known| known.changes == changes) {
+            return Ok(known);
+        }
+        let all = match changes {
+            0 => ListRules::default(),
+            _ => directory.list_rules(WhichLists::All, Read::Local).await?,
+        };
+        let mut by_owner: HashMap<_, Table> = HashMap::new();
+        for (name, rule) in all.rules {
+            let (effect, expires_ms) = (rule.terms.effect, rule.terms.expires_ms);
+            match name.pattern.parse() {
+                Ok(pattern) => by_owner
+                    .entry(name.owner)
+                    .or_default()
+                    .insert(pattern, Entry { effect, expires_ms }),
+                Err(error) => tracing::warn!(%error, "a rule of a list cannot be read, and matches nothing"),
+            }
+            // There may be a hundred thousand.
+            tokio::task::consume_budget().await;
+        }
+        let changes = all.changes;
+        let tables = Arc::new(Tables { changes, by_owner });
+        self.copy.send_replace(Some(tables.clone()));
+        Ok(tables)
+    }
+
+    /// A rule has decided a message.
+    pub(super) fn hit(&self, owner: Option<AccountId>, pattern: &Pattern) {
+        let pattern = pattern.to_string();
+        let mut hits = self.hits.lock().unwrap_or_else(PoisonError::into_inner);
+        *hits.entry(RuleName { owner, pattern }).or_default() += 1;
+    }
+
+    /// Tells the directory of the hits since the last report.
+    pub async fn report_hits(&self, directory: &Directory) {
+        let hits = Vec::from_iter(self.hits.lock().unwrap_or_else(PoisonError::into_inner).drain());
+        for hits in hits.chunks(LIST_HITS_AT_ONCE_MAX).map(<[_]>::to_vec) {
+            if let Err(error) = directory.change(CountListHits { hits }).await {
+                return tracing::debug!(%error, "some hits of rules may not be counted");
+            }
+        }
+    }
+}
+
+/// Keeps the copy up to date, and reports the hits.
+pub struct RuleFollower(pub Screening, pub Directory, pub NodeReplicator);
+
+impl Worker for RuleFollower {
+    const NAME: &'static str = "lists";
+
+    async fn work(&self) {
+        let Self(screening, directory, replicator) = self;
+        let rules = &screening.lists().rules;
+        let follow = async {
+            loop {
+                let (applied, began) = (replicator.applied(GroupId::SYSTEM), Instant::now());
+                if let Err(error) = rules.refresh(directory).await {
+                    tracing::debug!(%error, "the lists wait for the directory");
+                }
+                // A script that adds rule after rule gets half of a core at most.
+                sleep(began.elapsed()).await;
+                let _ = timeout(HITS_EVERY, replicator.applied_beyond(GroupId::SYSTEM, applied)).await;
+            }
+        };
+        let report = async {
+            loop {
+                sleep(HITS_EVERY).await;
+                rules.report_hits(directory).await;
+            }
+        };
+        tokio::join!(follow, report);
+    }
+}

@@ -1,0 +1,276 @@
+//! A list that somebody else keeps. Each node reads it by itself, from a file or from a web server.
+//!
+//! Invariants
+//! - What cannot be read replaces nothing: the entries that the node has stay in use, also when they are stale.
+//! - A list that is missing, empty or stale is a warning (incident i28).
+//! - The last good download is a file in the state directory. So a node has the list after a start, although its server is down.
+
+use std::fs::{self, File};
+use std::io::{Read, Write};
+use std::path::{Path, PathBuf};
+use std::sync::Arc;
+use std::sync::atomic::{AtomicU64, Ordering};
+use std::time::SystemTime;
+
+use anyhow::{Context, ensure};
+use bytes::Bytes;
+use cluster_config::admin::SubscriptionRow;
+use cluster_config::limits::FILE_BYTES_MAX;
+use cluster_config::{ListKind, ListSource, Subscription};
+use directory::RuleEffect;
+use hyper::header::LAST_MODIFIED;
+use inspect::amounts;
+use jiff::fmt::rfc2822::DateTimeParser;
+use net::http;
+use tokio::sync::watch;
+use tokio::task::spawn_blocking;
+use tokio::time::{sleep, timeout};
+
+use super::limits::{LIST_DOWNLOAD_EVERY, LIST_DOWNLOAD_RETRY, LIST_DOWNLOAD_WITHIN, LIST_FILE_EVERY};
+use super::reading::{self, Entries};
+use super::shown_effect;
+
+/// See the module.
+pub(super) struct Subscribed {
+    pub(super) config: Subscription,
+    /// The list itself, or the copy of its download.
+    file: PathBuf,
+    state: watch::Sender<State>,
+    pub(super) hits: AtomicU64,
+}
+
+#[derive(Default)]
+struct State {
+    entries: Arc<Entries>,
+    /// When their publisher changed them; `None` before any were read.
+    changed: Option<SystemTime>,
+    /// Time and size of the file when it was last read, and what was wrong with it.
+    seen: Option<((SystemTime, u64), Result<(), String>)>,
+    /// Why the last look or download has failed.
+    failure: Option<String>,
+}
+
+impl Subscribed {
+    /// Reads what is on this machine, so that the first message meets it. Downloads go into `dir`. Blocks.
+    pub(super) fn open(config: Subscription, dir: &Path) -> Self {
+        let file = match &config.source {
+            ListSource::File(file) => file.clone(),
+            ListSource::Url { url, .. } => {
+                dir.join(format!("{}-{:.16}", config.name, blake3::hash(url.as_bytes()).to_hex()))
+            }
+        };
+        let list = Self {
+            config,
+            file,
+            state: watch::Sender::default(),
+            hits: AtomicU64::new(0),
+        };
+        let looked = list.look();
+        if matches!(list.config.source, ListSource::File(_)) {
+            list.note(looked);
+        }
+        list
+    }
+
+    pub(super) fn entries(&self) -> Arc<Entries> {
+        self.state.borrow().entries.clone()
+    }
+
+    fn effect(&self) -> RuleEffect {
+        match self.config.kind {
+            ListKind::Allow => RuleEffect::Allow,
+            ListKind::Deny => RuleEffect::Deny,
+        }
+    }
+
+    /// Keeps the list up to date, for ever.
+    pub(super) async fn follow(self: Arc<Self>) {
+        loop {
+            self.refresh().await;
+            let pause = match self.config.source {
+                ListSource::File(_) => LIST_FILE_EVERY,
+                ListSource::Url { .. } if self.state.borrow().failure.is_some() => LIST_DOWNLOAD_RETRY,
+                ListSource::Url { .. } => LIST_DOWNLOAD_EVERY,
+            };
+            sleep(pause).await;
+        }
+    }
+
+    /// Gets the list from its source.
+    pub(super) async fn refresh(self: &Arc<Self>) {
+        let list = self.clone();
+        let outcome = async {
+            let ListSource::Url { url, root } = &self.config.source else {
+                return spawn_blocking(move || list.look()).await?;
+            };
+            let download = timeout(LIST_DOWNLOAD_WITHIN, download(url, root.clone())).await;
+            let (bytes, changed) = download.context("the download takes too long")??;
+            spawn_blocking(move || list.keep(&bytes, changed)).await?
+        };
+        self.note(outcome.await);
+    }
+
+    fn note(&self, outcome: anyhow::Result<()>) {
+        let failure = outcome
+            .err()
+            .map(|error| format!("{error:#}").replace(char::is_control, " "));
+        self.state.send_modify(|state| state.failure = failure);
+    }
+
+    /// Reads the file, unless it is as at the last look. Blocks.
+    fn look(&self) -> anyhow::Result<()> {
+        let at = || format!("read {}", self.file.display());
+        let facts = fs::metadata(&self.file).with_context(at)?;
+        ensure!(facts.is_file(), "{} is no file", self.file.display());
+        let seen = (facts.modified()?, facts.len());
+        if let Some((_, outcome)) = self.state.borrow().seen.clone().filter(|(before, _)| *before == seen) {
+            return outcome.map_err(anyhow::Error::msg);
+        }
+        let mut bytes = Vec::new();
+        let file = File::open(&self.file).with_context(at)?;
+        file.take(FILE_BYTES_MAX + 1).read_to_end(&mut bytes).with_context(at)?;
+        let outcome = self.take(&bytes, seen.0).map_err(|error| error.to_string());
+        self.state
+            .send_modify(|state| state.seen = Some((seen, outcome.clone())));
+        outcome.map_err(anyhow::Error::msg)
+    }
+
+    fn take(&self, bytes: &[u8], changed: SystemTime) -> anyhow::Result<()> {
+        let entries = Arc::new(reading::read(bytes, self.effect())?);
+        self.state
+            .send_modify(|state| (state.entries, state.changed) = (entries, Some(changed)));
+        Ok(())
+    }
+
+    /// Uses a download, and saves it. The copy is not synced: each start downloads the list again. Blocks.
+    fn keep(&self, bytes: &[u8], changed: SystemTime) -> anyhow::Result<()> {
+        self.take(bytes, changed)?;
+        let save = || {
+            let new = self.file.with_extension("new");
+            self.file.parent().map_or(Ok(()), fs::create_dir_all)?;
+            let mut file = File::create(&new)?;
+            file.write_all(bytes)?;
+            file.set_modified(changed)?;
+            fs::rename(new, &self.file)
+        };
+        save().with_context(|| format!("save it as {}", self.file.display()))
+    }
+
+    /// How it is at the node of this name.
+    pub(super) fn row(&self, node: &str, now: SystemTime) -> SubscriptionRow {
+        let state = self.state.borrow();
+        let age = state
+            .changed
+            .map(|changed| now.duration_since(changed).unwrap_or_default());
+        let entries = state.entries.table.len() as u64;
+        let lack = match age {
+            None => Some("is missing".to_owned()),
+            Some(_) if entries == 0 => Some("is empty".to_owned()),
+            Some(age) if age > self.config.max_age => {
+                Some(format!("is stale, {} old", amounts::duration(age.as_secs())))
+            }
+            Some(_) => None,
+        };
+        let warning = match (lack, &state.failure) {
+            (Some(lack), Some(failure)) => Some(format!("{lack}: {failure}")),
+            (None, Some(failure)) => Some(format!("keeps its former entries: {failure}")),
+            (lack, None) => lack,
+        };
+        SubscriptionRow {
+            node: node.to_owned(),
+            name: self.config.name.to_string(),
+            effect: shown_effect(self.effect()),
+            entries,
+            age_s: age.map(|age| age.as_secs()),
+            hits: self.hits.load(Ordering::Relaxed),
+            skipped: state.entries.skipped.clone(),
+            warning,
+        }
+    }
+}
+
+/// The list at `url`, and when it changed: now, unless its server says otherwise.
+async fn download(url: &str, root: Option<PathBuf>) -> anyhow::Result<(Bytes, SystemTime)> {
+    let (fields, body) = http::download(url, root, FILE_BYTES_MAX as usize).await?;
+    let changed = fields.get(LAST_MODIFIED);
+    let changed = changed.and_then(|date| DateTimeParser::new().parse_timestamp(date.as_bytes()).ok());
+    let (changed, now) = (
+        changed.and_then(|date| SystemTime::try_from(date).ok()),
+        SystemTime::now(),
+    );
+    Ok((body, changed.unwrap_or(now).min(now)))
+}
+
+#[cfg(test)]
+mod tests {
+    use std::time::Duration;
+
+    use tokio::net::TcpListener;
+
+    use super::*;
+
+    const DAY: Duration = Duration::from_hours(24);
+
+    fn open(source: ListSource, dir: &Path) -> Arc<Subscribed> {
+        let config = Subscription {
+            name: "central".parse().unwrap(),
+            kind: ListKind::Allow,
+            source,
+            max_age: 3 * DAY,
+        };
+        Arc::new(Subscribed::open(config, dir))
+    }
+
+    /// Entries and warning, so many days from now.
+    fn shown(list: &Subscribed, days: u32) -> String {
+        let row = list.row("n1", SystemTime::now() + days * DAY);
+        format!("{} {}", row.entries, row.warning.unwrap_or_default())
+    }
+
+    #[tokio::test]
+    async fn i28_a_list_that_is_missing_empty_or_stale_is_a_warning_on_every_day_of_a_week() {
+        let dir = tempfile::tempdir().unwrap();
+        let file = dir.path().join("list");
+        let list = open(ListSource::File(file.clone()), dir.path());
+        assert!(shown(&list, 0).starts_with("0 is missing: read "));
+        let save = async |text: &str| {
+            fs::write(&file, text).unwrap();
+            list.refresh().await;
+        };
+        save("# Put the partners here.\n").await;
+        assert!((0..=7).all(|day| shown(&list, day) == "0 is empty"));
+        save("a.example\n192.0.2.0/24\n").await;
+        assert_eq!(
+            [2, 4, 7].map(|day| shown(&list, day)),
+            ["2 ", "2 is stale, 4 d old", "2 is stale, 7 d old"]
+        );
+        save("0.0.0.0/0\n").await;
+        list.refresh().await;
+        assert!(shown(&list, 0).starts_with("2 keeps its former entries: the networks of the list would cover"));
+        save("b.example\n").await;
+        assert_eq!(shown(&list, 0), "1 ");
+    }
+
+    #[tokio::test]
+    async fn the_last_good_download_outlasts_a_restart_and_its_server() {
+        let (dir, server) = (
+            tempfile::tempdir().unwrap(),
+            TcpListener::bind("127.0.0.1:0").await.unwrap(),
+        );
+        let source = |path: &str| ListSource::Url {
+            url: format!("https://{}/{path}", server.local_addr().unwrap()),
+            root: None,
+        };
+        let list = open(source("a"), dir.path());
+        list.keep(b"a.example", SystemTime::now() - 5 * DAY).unwrap();
+        list.keep(b"<html>", SystemTime::now()).unwrap_err();
+        assert_eq!(shown(&open(source("b"), dir.path()), 0), "0 is missing");
+        let list = open(source("a"), dir.path());
+        assert_eq!(shown(&list, 0), "1 is stale, 5 d old");
+        tokio::select! {
+            () = list.refresh() => {}
+            () = async { while server.accept().await.is_ok() {} } => {}
+        }
+        assert!(shown(&list, 0).starts_with("1 is stale, 5 d old: "));
+    }
+}

@@ -1,0 +1,138 @@
+//! ARC (RFC 8617): whether a forwarder that the site lists has seen the message pass DMARC, before it changed the message or
+//! the sender.
+//!
+//! Invariants
+//! - A forwarder is believed only if the whole chain is valid, and all who had the message after it are listed too.
+//! - A chain whose newest seal is not of a listed forwarder costs nothing: it is not verified, and has no result.
+
+use dkim::canonical::{Field, Form};
+use futures::{StreamExt, TryStreamExt, stream};
+use mail_model::Domain;
+
+use super::limits::{ARC_SETS_MAX, KEYS_AT_ONCE};
+use super::lookups::Lookups;
+use super::outcome::{Checked, Outcome};
+use super::results::statements;
+use super::signature::{BodyClaim, BodyHashes, Signature};
+
+/// The fields of a set, in the order in which a seal covers them.
+const SET: [&str; 3] = ["ARC-Authentication-Results", "ARC-Message-Signature", SEAL];
+const SEAL: &str = "ARC-Seal";
+
+/// The result of a chain.
+#[derive(Clone, Debug)]
+pub(super) struct Chain {
+    pub(super) checked: Checked,
+    /// The domain of the newest seal.
+    pub(super) forwarder: Domain,
+    /// Whether listed forwarders say that the author's domain has passed DMARC. It counts only if the chain passes.
+    pub(super) is_author_claimed: bool,
+}
+
+/// A chain of which all but the body is checked.
+pub(super) struct Begun {
+    claim: Result<BodyClaim, Checked>,
+    forwarder: Domain,
+    is_author_claimed: bool,
+}
+
+/// Checks the chain in `header`, if one of `listed` has sealed it last.
+pub(super) async fn begin(
+    lookups: Lookups<'_>,
+    header: &[Field<'_>],
+    listed: &[Domain],
+    author: Option<&Domain>,
+    now_s: u64,
+) -> Option<Begun> {
+    let is_listed = |seal: &Signature<'_>| listed.contains(&seal.domain);
+    let seals = header.iter().filter(|field| !listed.is_empty() && field.is(SEAL));
+    let newest = seals.take(ARC_SETS_MAX + 1).max_by_key(|field| instance(field))?;
+    let forwarder = Signature::read(*newest).filter(is_listed)?.domain;
+    let sets = sets(header).unwrap_or_default();
+    let newest_first = sets.iter().rev();
+    let is_author_claimed = newest_first
+        .take_while(|[.., seal]| Signature::read(*seal).as_ref().is_some_and(is_listed))
+        .any(|[results, ..]| author.is_some_and(|author| has_passed_dmarc(results.value, author)));
+    Some(Begun {
+        claim: verify(lookups, header, &sets, now_s).await,
+        forwarder,
+        is_author_claimed,
+    })
+}
+
+impl Begun {
+    /// The form in which it needs the hash of the body, if it still does.
+    pub(super) fn form(&self) -> Option<Form> {
+        Some(self.claim.as_ref().ok()?.form)
+    }
+
+    pub(super) fn finish(self, hashes: &BodyHashes) -> Chain {
+        Chain {
+            checked: self.claim.map_or_else(|flaw| flaw, |claim| claim.check(hashes)),
+            forwarder: self.forwarder,
+            is_author_claimed: self.is_author_claimed,
+        }
+    }
+}
+
+/// Section 5.2. The signatures of the message in older sets do not count.
+async fn verify(
+    lookups: Lookups<'_>,
+    header: &[Field<'_>],
+    sets: &[[Field<'_>; 3]],
+    now_s: u64,
+) -> Result<BodyClaim, Checked> {
+    let signature = sets.last().and_then(|[_, signature, _]| Signature::read(*signature));
+    let signature = signature.ok_or(BROKEN)?;
+    let claim = signature.verify_header(lookups, header, false, now_s).await?;
+    let seals = Vec::from_iter((1..=sets.len()).map(|count| verify_seal(lookups, &sets[..count])));
+    stream::iter(seals).buffered(KEYS_AT_ONCE).try_collect::<()>().await?;
+    Ok(claim)
+}
+
+/// Verifies the seal of the last of `sets`.
+async fn verify_seal(lookups: Lookups<'_>, sets: &[[Field<'_>; 3]]) -> Result<(), Checked> {
+    let (seal, sealed) = sets.as_flattened().split_last().ok_or(BROKEN)?;
+    let seal = Signature::read(*seal).ok_or(BROKEN)?;
+    let before = if sets.len() == 1 { "none" } else { "pass" };
+    if seal.tag("h").is_some() || !seal.tag("cv").is_some_and(|cv| cv.eq_ignore_ascii_case(before)) {
+        return Err(BROKEN);
+    }
+    seal.verify(&seal.key(lookups, false).await?, sealed, Form::Relaxed)
+}
+
+const BROKEN: Checked = Checked {
+    outcome: Outcome::Fail,
+    reason: "the chain is broken or too long",
+};
+
+/// The sets, the oldest first. `None` unless each instance from 1 on has each field once.
+fn sets<'a>(header: &[Field<'a>]) -> Option<Vec<[Field<'a>; 3]>> {
+    let [results, signatures, seals] = SET.map(|name| {
+        let called = header.iter().filter(|field| field.is(name));
+        let mut fields = Vec::from_iter(called.take(ARC_SETS_MAX + 1).copied());
+        fields.sort_by_cached_key(instance);
+        fields
+    });
+    let is_whole = |fields: &&Vec<Field<'_>>| fields.iter().map(instance).eq((1..=seals.len()).map(Some));
+    let is_chain = seals.len() <= ARC_SETS_MAX && [&results, &signatures, &seals].iter().all(is_whole);
+    let set = |at: usize| [results[at], signatures[at], seals[at]];
+    is_chain.then(|| (0..seals.len()).map(set).collect())
+}
+
+fn instance(field: &Field<'_>) -> Option<usize> {
+    let tags = String::from_utf8_lossy(field.value);
+    cluster_config::sending::tag(&tags, "i")?.parse().ok()
+}
+
+fn has_passed_dmarc(results: &[u8], author: &Domain) -> bool {
+    let is_author = |word: &String| {
+        let domain = word.strip_prefix("header.from=").map(Domain::new);
+        domain.is_some_and(|domain| domain.as_ref() == Ok(author))
+    };
+    let is_pass = |words: &Vec<String>| words.first().is_some_and(|first| first == "dmarc=pass");
+    let statements = statements(results);
+    statements
+        .iter()
+        .any(|words| is_pass(words) && words.iter().any(is_author))
+}

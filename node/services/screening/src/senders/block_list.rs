@@ -1,0 +1,119 @@
+//! Asks DNS block lists about a client, and probes their test entries (RFC 5782).
+//!
+//! Invariants
+//! - Only an answer that the site has named is a hit.
+//! - A hit counts only if the list then denies 127.0.0.1. So a list that begins to answer every question blocks nobody, not even
+//!   until its next probe.
+//! - No list is told a private address.
+
+use std::net::{IpAddr, Ipv4Addr};
+
+use cluster_config::BlockList;
+use cluster_config::sending::is_private;
+use futures::future::join_all;
+use hickory_proto::rr::Name;
+use net::resolver::text_of;
+use node_base::worker::Worker;
+use tokio::time::sleep;
+
+use super::Senders;
+use super::limits::{BLOCK_LIST_PROBE_INTERVAL, BLOCK_LIST_RETRY_INTERVAL, CLIENT_CHECKED_WITHIN};
+use super::lookups::{Lookups, Unknown};
+
+/// The test entries of section 5.
+const ALWAYS_LISTED: Ipv4Addr = Ipv4Addr::new(127, 0, 0, 2);
+const NEVER_LISTED: Ipv4Addr = Ipv4Addr::LOCALHOST;
+
+/// What a block list says of a client.
+#[derive(Clone, Copy, Debug, PartialEq, Eq)]
+pub(super) enum Listing {
+    Miss,
+    Hit(IpAddr),
+    /// An answer that is no hit, or none at all.
+    Error(Option<IpAddr>),
+}
+
+impl Listing {
+    pub(super) fn name(self) -> &'static str {
+        match self {
+            Self::Miss => "miss",
+            Self::Hit(_) => "hit",
+            Self::Error(_) => "error",
+        }
+    }
+}
+
+pub(super) async fn listing(lookups: Lookups<'_>, list: &BlockList, client: IpAddr) -> Listing {
+    let is_link_local = match client {
+        IpAddr::V4(client) => client.is_link_local(),
+        IpAddr::V6(client) => client.is_unicast_link_local(),
+    };
+    if is_private(client) || is_link_local {
+        return Listing::Miss;
+    }
+    let Ok(codes) = codes(lookups, list, client).await else {
+        return Listing::Error(None);
+    };
+    // With 127.0.0.1 lists say that they refuse the question.
+    let is_hit = |code: &&IpAddr| list.hits.contains(**code) && **code != NEVER_LISTED;
+    let Some(hit) = codes.iter().find(is_hit) else {
+        return codes.first().map_or(Listing::Miss, |code| Listing::Error(Some(*code)));
+    };
+    match self::codes(lookups, list, NEVER_LISTED.into()).await.as_deref() {
+        Ok([]) => Listing::Hit(*hit),
+        Ok(_) => Listing::Error(Some(*hit)),
+        Err(Unknown) => Listing::Error(None),
+    }
+}
+
+/// What the list answers for an address (sections 2.1 and 2.4).
+async fn codes(lookups: Lookups<'_>, list: &BlockList, address: IpAddr) -> Result<Vec<IpAddr>, Unknown> {
+    let reverse = text_of(&Name::from(address));
+    let digits = reverse.trim_end_matches("in-addr.arpa").trim_end_matches("ip6.arpa");
+    lookups.addresses(&format!("{digits}{}", list.zone), false).await
+}
+
+/// What is wrong with the test entries of a list, as the end of a sentence.
+async fn probe(lookups: Lookups<'_>, list: &BlockList) -> Result<Option<String>, Unknown> {
+    if let Some(code) = codes(lookups, list, NEVER_LISTED.into()).await?.first() {
+        return Ok(Some(format!(
+            "answers {code} for {NEVER_LISTED}, which no list may have: its hits are ignored"
+        )));
+    }
+    // A list of IPv6 addresses has only the second form.
+    for entry in [IpAddr::V4(ALWAYS_LISTED), IpAddr::V6(ALWAYS_LISTED.to_ipv6_mapped())] {
+        if !codes(lookups, list, entry).await?.is_empty() {
+            return Ok(None);
+        }
+    }
+    Ok(Some(format!(
+        "lacks the test entry {ALWAYS_LISTED}: check its zone, and whether it serves your resolver"
+    )))
+}
+
+/// Probes each block list, so that `holdfast status` names one that is broken.
+pub struct BlockListProbe(pub Senders);
+
+impl Worker for BlockListProbe {
+    const NAME: &'static str = "block-list-probe";
+
+    async fn work(&self) {
+        join_all((0..self.0.0.lists.len()).map(|at| self.watch(at))).await;
+    }
+}
+
+impl BlockListProbe {
+    async fn watch(&self, at: usize) {
+        let site = &*self.0.0;
+        loop {
+            let probed = probe(Lookups::new(&*site.dns, CLIENT_CHECKED_WITHIN), &site.lists[at]).await;
+            let fault = probed.unwrap_or_else(|Unknown| Some("gives no answer for its test entries".to_owned()));
+            let pause = match fault {
+                Some(_) => BLOCK_LIST_RETRY_INTERVAL,
+                None => BLOCK_LIST_PROBE_INTERVAL,
+            };
+            site.health.note_probe(at, fault);
+            sleep(pause).await;
+        }
+    }
+}

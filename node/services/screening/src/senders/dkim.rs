@@ -1,0 +1,80 @@
+//! Verifies the DKIM signatures of a message (RFC 6376 section 6): first their header, and then the body for those that are left.
+
+use dkim::canonical::{Field, Form};
+use futures::{StreamExt, stream};
+use mail_model::Domain;
+
+use super::limits::{KEYS_AT_ONCE, SIGNATURES_MAX};
+use super::lookups::{Lookups, is_within};
+use super::outcome::{Checked, Outcome};
+use super::signature::{BodyClaim, BodyHashes, MALFORMED, Signature};
+
+/// The result of one signature.
+#[derive(Clone, Debug)]
+pub(super) struct Signed {
+    pub(super) checked: Checked,
+    /// Domain and selector; `None` if the field does not give them.
+    pub(super) by: Option<(Domain, Domain)>,
+}
+
+/// A signature whose header is checked.
+pub(super) struct Begun {
+    claim: Result<BodyClaim, Checked>,
+    by: Option<(Domain, Domain)>,
+}
+
+/// Checks the header for the first [`SIGNATURES_MAX`] signatures.
+pub(super) async fn begin(lookups: Lookups<'_>, header: &[Field<'_>], now_s: u64) -> Vec<Begun> {
+    let fields = header.iter().filter(|field| field.is("DKIM-Signature"));
+    let begin = |field| Begun::of(lookups, field, header, now_s);
+    let checks = Vec::from_iter(fields.take(SIGNATURES_MAX).copied().map(begin));
+    stream::iter(checks).buffer_unordered(KEYS_AT_ONCE).collect().await
+}
+
+impl Begun {
+    async fn of(lookups: Lookups<'_>, field: Field<'_>, header: &[Field<'_>], now_s: u64) -> Self {
+        let Some(signature) = Signature::read(field) else {
+            let claim = Err(MALFORMED);
+            return Self { claim, by: None };
+        };
+        let claim = match is_of_subdomain(&signature) {
+            Ok(is_of_subdomain) => signature.verify_header(lookups, header, is_of_subdomain, now_s).await,
+            Err(flaw) => Err(flaw),
+        };
+        let by = Some((signature.domain, signature.selector));
+        Self { claim, by }
+    }
+
+    /// The form in which it needs the hash of the body, if it still does.
+    pub(super) fn form(&self) -> Option<Form> {
+        Some(self.claim.as_ref().ok()?.form)
+    }
+
+    pub(super) fn finish(self, hashes: &BodyHashes) -> Signed {
+        let checked = self.claim.map_or_else(|flaw| flaw, |claim| claim.check(hashes));
+        Signed { checked, by: self.by }
+    }
+}
+
+impl Signed {
+    /// Its domain, if its result is `outcome`.
+    pub(super) fn domain_if(&self, outcome: Outcome) -> Option<&Domain> {
+        let (domain, _) = self.by.as_ref()?;
+        (self.checked.outcome == outcome).then_some(domain)
+    }
+}
+
+/// Checks the tags `v=` and `i=`, which ARC does not have in this sense.
+fn is_of_subdomain(signature: &Signature<'_>) -> Result<bool, Checked> {
+    if signature.tag("v").as_deref() != Some("1") {
+        return Err(MALFORMED);
+    }
+    let Some(identity) = signature.tag("i") else {
+        return Ok(false);
+    };
+    let domain = identity.rsplit_once('@').and_then(|(_, it)| Domain::new(it).ok());
+    match domain.filter(|domain| is_within(domain.as_str(), signature.domain.as_str())) {
+        Some(domain) => Ok(domain != signature.domain),
+        None => Err(Outcome::PermError.because("its identity is of another domain")),
+    }
+}

@@ -1,0 +1,195 @@
+//! Runs the checks that need the message, and holds the results of all.
+
+use ::dkim::canonical::{Body, Field, Form, fields};
+use futures::TryStreamExt;
+use futures::future::join;
+use mail_message::authors;
+use mail_model::{Address, Domain};
+use node_base::clock::now_ms;
+
+use super::arc::{self, Chain};
+use super::client::Client;
+use super::dkim::{self, Signed};
+use super::dmarc::{self, Dmarc, Identifier, Method, Policy};
+use super::limits::RECORDS_FOUND_WITHIN;
+use super::lookups::{Dns, Lookups};
+use super::outcome::{Checked, Outcome};
+use super::signature::{BodyHashes, SECOND_SUBJECT};
+use crate::Content;
+
+/// The results of all checks of one message.
+#[derive(Clone, Debug)]
+pub(super) struct Evidence {
+    /// `None` if the client is not the sender's own host.
+    pub(super) client: Option<Client>,
+    pub(super) author: Author,
+    /// Those that pass come first.
+    pub(super) signatures: Vec<Signed>,
+    /// `None` unless a listed forwarder has sealed the message.
+    pub(super) chain: Option<Chain>,
+    pub(super) dmarc: Dmarc,
+}
+
+/// What the From field says.
+#[derive(Clone, Debug, PartialEq, Eq)]
+pub(super) enum Author {
+    /// The first of addresses that have one domain.
+    Address(Address),
+    /// It is missing, or names no domain, as in `From: Mail Delivery System`.
+    Nobody,
+    /// A mail program may show a domain that we have not checked. The text says why.
+    Unclear(&'static str),
+}
+
+impl Author {
+    fn of(content: &Content, header: &[Field<'_>]) -> Self {
+        if content.is_header_cut() {
+            return Self::Unclear("the header is too large");
+        }
+        let from = match Vec::from_iter(header.iter().filter(|field| field.is("From")))[..] {
+            [] => return Self::Nobody,
+            [from] => from,
+            _ => return Self::Unclear("there are several From fields"),
+        };
+        let readable = |author| match author {
+            mail_message::Author::Address(address) => Some(address),
+            mail_message::Author::NameOnly(_) | mail_message::Author::Unreadable(_) => None,
+        };
+        let authors = authors(&[b"From:", from.value].concat());
+        if let [mail_message::Author::NameOnly(_)] = authors[..] {
+            return Self::Nobody;
+        }
+        match &Vec::from_iter(authors.into_iter().filter_map(readable))[..] {
+            [] => Self::Unclear("From is malformed"),
+            [first, others @ ..] if others.iter().all(|it| it.domain() == first.domain()) => {
+                Self::Address(first.clone())
+            }
+            _ => Self::Unclear("From has several domains"),
+        }
+    }
+
+    pub(super) fn address(&self) -> Option<&Address> {
+        match self {
+            Self::Address(address) => Some(address),
+            Self::Nobody | Self::Unclear(_) => None,
+        }
+    }
+
+    pub(super) fn domain(&self) -> Option<&Domain> {
+        self.address().map(Address::domain)
+    }
+}
+
+impl Evidence {
+    /// Checks a message, while the checks of its `client` may still run.
+    pub(super) async fn gather(
+        dns: &dyn Dns,
+        forwarders: &[Domain],
+        client: impl Future<Output = Option<Client>>,
+        content: &Content,
+    ) -> Self {
+        let header = fields(content.header());
+        let author = Author::of(content, &header);
+        let signed = signatures(dns, forwarders, &author, &header, content);
+        let (client, (signatures, chain)) = join(client, signed).await;
+        // As with a second From, the reader would see something that the domain has not signed.
+        let author = match signatures.iter().any(|signed| signed.checked == SECOND_SUBJECT) {
+            true => Author::Unclear(SECOND_SUBJECT.reason),
+            false => author,
+        };
+        let dmarc = dmarc(dns, &author, client.as_ref(), &signatures).await;
+        Self {
+            client,
+            author,
+            signatures,
+            chain,
+            dmarc,
+        }
+    }
+
+    /// Whether a signature of exactly this domain passes.
+    pub(super) fn is_signed_by(&self, domain: &Domain) -> bool {
+        let mut signatures = self.signatures.iter();
+        signatures.any(|signed| signed.domain_if(Outcome::Pass) == Some(domain))
+    }
+
+    /// The result of SPF, if it was checked for exactly this domain.
+    pub(super) fn spf_of(&self, domain: &Domain) -> Option<Outcome> {
+        let client = self.client.as_ref()?;
+        (client.spf_of.domain() == Some(domain)).then_some(client.spf.outcome)
+    }
+
+    /// The listed forwarder by whose word the message has passed DMARC, if its chain has this result.
+    pub(super) fn voucher_if(&self, outcome: Outcome) -> Option<&Domain> {
+        let chain = self.chain.as_ref()?;
+        (chain.is_author_claimed && chain.checked.outcome == outcome).then_some(&chain.forwarder)
+    }
+}
+
+async fn signatures(
+    dns: &dyn Dns,
+    forwarders: &[Domain],
+    author: &Author,
+    header: &[Field<'_>],
+    content: &Content,
+) -> (Vec<Signed>, Option<Chain>) {
+    if content.is_header_cut() {
+        return (Vec::new(), None);
+    }
+    let (lookups, now_s) = (Lookups::new(dns, RECORDS_FOUND_WITHIN), now_ms() / 1_000);
+    let chain = arc::begin(lookups, header, forwarders, author.domain(), now_s);
+    let (begun, chain) = join(dkim::begin(lookups, header, now_s), chain).await;
+    let is_needed = |form: &Form| {
+        begun.iter().any(|it| it.form() == Some(*form)) || chain.iter().any(|it| it.form() == Some(*form))
+    };
+    let forms = Vec::from_iter([Form::Simple, Form::Relaxed].into_iter().filter(is_needed));
+    let hashes = body_hashes(content, forms).await.unwrap_or_else(|error| {
+        tracing::warn!(%error, "a message could not be read again to verify its signatures");
+        BodyHashes::new()
+    });
+    let mut signatures = Vec::from_iter(begun.into_iter().map(|begun| begun.finish(&hashes)));
+    signatures.sort_by_cached_key(|signed| (signed.checked.outcome != Outcome::Pass, signed.by.clone()));
+    (signatures, chain.map(|chain| chain.finish(&hashes)))
+}
+
+/// Reads the body once, however many signatures there are, and not at all without one.
+async fn body_hashes(content: &Content, forms: Vec<Form>) -> std::io::Result<BodyHashes> {
+    if forms.is_empty() {
+        return Ok(BodyHashes::new());
+    }
+    let mut bodies = Vec::from_iter(forms.into_iter().map(|form| (form, Body::new(form))));
+    let mut chunks = content.chunks(content.header().len());
+    while let Some(chunk) = chunks.try_next().await? {
+        bodies.iter_mut().for_each(|(_, body)| body.push(&chunk));
+    }
+    Ok(bodies.into_iter().map(|(form, body)| (form, body.finish())).collect())
+}
+
+async fn dmarc(dns: &dyn Dns, author: &Author, client: Option<&Client>, signatures: &[Signed]) -> Dmarc {
+    let without_policy = |checked: Checked| Dmarc {
+        checked,
+        policy: Policy::None,
+    };
+    let author = match author {
+        Author::Address(address) => address.domain(),
+        Author::Nobody => return without_policy(Outcome::None.because("From has no domain")),
+        Author::Unclear(reason) => return without_policy(Outcome::PermError.because(reason)),
+    };
+    let spf = client.and_then(|client| Some((client.spf_of.domain()?, Method::Spf, client.spf.outcome)));
+    let dkim = signatures.iter();
+    let dkim = dkim.filter_map(|signed| Some((&signed.by.as_ref()?.0, Method::Dkim, signed.checked.outcome)));
+    let identifiers = Vec::from_iter(dkim.chain(spf).filter_map(|(domain, method, outcome)| {
+        matches!(outcome, Outcome::Pass | Outcome::TempError).then_some(Identifier {
+            domain,
+            method,
+            is_confirmed: outcome == Outcome::Pass,
+        })
+    }));
+    let dmarc = dmarc::check(Lookups::new(dns, RECORDS_FOUND_WITHIN), author, &identifiers).await;
+    // Behind a relay no policy applies: SPF might have passed.
+    match (client, dmarc.checked.outcome) {
+        (None, Outcome::Fail) => without_policy(Outcome::None.because("SPF cannot be checked behind a relay")),
+        (None, Outcome::TempError) => without_policy(dmarc.checked),
+        _ => dmarc,
+    }
+}

@@ -1,0 +1,115 @@
+//! Removes the Authentication-Results fields that bear our name from a message that streams in (RFC 8601 section 5). Mail
+//! programs and scripts believe such a field, and only we may write one.
+//!
+//! Invariants
+//! - Every other byte passes as it came, however the message is cut into pieces.
+//! - It holds back at most [`RESULTS_NAMED_WITHIN_BYTES`].
+
+use std::borrow::Cow;
+
+use dkim::canonical::{CRLF, is_blank};
+use mail_message::decode_text;
+use mail_model::Domain;
+
+use super::limits::RESULTS_NAMED_WITHIN_BYTES;
+use super::results::{NAME, statements};
+
+/// See the module.
+pub struct Forgeries {
+    our_name: Domain,
+    at: At,
+    is_line_start: bool,
+    /// The beginning of the present field, until its fate is known.
+    held: Vec<u8>,
+}
+
+#[derive(Clone, Copy, PartialEq, Eq)]
+enum At {
+    Undecided,
+    Kept,
+    Removed,
+    Body,
+}
+
+impl Forgeries {
+    pub(super) fn new(our_name: Domain) -> Self {
+        Self {
+            our_name,
+            at: At::Undecided,
+            is_line_start: true,
+            held: Vec::new(),
+        }
+    }
+
+    /// Takes the next bytes, with CR and LF only as a pair, and gives those that are known to stay.
+    pub fn push<'a>(&mut self, bytes: &'a [u8]) -> Cow<'a, [u8]> {
+        if self.at == At::Body {
+            return Cow::Borrowed(bytes);
+        }
+        let mut kept = Vec::with_capacity(bytes.len());
+        let mut rest = bytes;
+        while let Some(first) = rest.first() {
+            if self.is_line_start && !is_blank(first) {
+                self.decide(&mut kept);
+                self.at = if CRLF.contains(first) { At::Body } else { At::Undecided };
+            }
+            let line_bytes = || {
+                rest.iter()
+                    .position(|byte| *byte == b'\n')
+                    .map_or(rest.len(), |end| end + 1)
+            };
+            let (piece, later) = rest.split_at(match self.at {
+                At::Body => rest.len(),
+                At::Undecided => line_bytes().min(RESULTS_NAMED_WITHIN_BYTES - self.held.len()),
+                At::Kept | At::Removed => line_bytes(),
+            });
+            match self.at {
+                At::Undecided => self.held.extend_from_slice(piece),
+                At::Kept | At::Body => kept.extend_from_slice(piece),
+                At::Removed => {}
+            }
+            if self.held.len() == RESULTS_NAMED_WITHIN_BYTES {
+                self.decide(&mut kept);
+            }
+            self.is_line_start = piece.ends_with(b"\n");
+            rest = later;
+        }
+        Cow::Owned(kept)
+    }
+
+    /// What stays of the last field of a message without a body.
+    pub fn finish(mut self) -> Vec<u8> {
+        let mut kept = Vec::new();
+        self.decide(&mut kept);
+        kept
+    }
+
+    fn decide(&mut self, kept: &mut Vec<u8>) {
+        if self.at != At::Undecided {
+            return;
+        }
+        self.at = if self.is_forged() { At::Removed } else { At::Kept };
+        if self.at == At::Kept {
+            kept.extend_from_slice(&self.held);
+        }
+        self.held.clear();
+    }
+
+    fn is_forged(&self) -> bool {
+        let mut parts = self.held.splitn(2, |byte| *byte == b':');
+        let (name, value) = (parts.next().unwrap_or_default(), parts.next().unwrap_or_default());
+        if !name.trim_ascii().eq_ignore_ascii_case(NAME.as_bytes()) {
+            return false;
+        }
+        let is_cut = self.held.len() == RESULTS_NAMED_WITHIN_BYTES;
+        // Some programs decode a field before they read it.
+        [value, decode_text(value).as_bytes()].into_iter().any(|value| {
+            let statements = statements(value);
+            let first = statements.iter().flatten().next();
+            let is_named = statements.iter().rev().skip(1).any(|words| !words.is_empty());
+            // OpenDKIM puts the id of the transaction behind a slash.
+            let name = first.and_then(|word| Domain::new(word.split('/').next()?.trim()).ok());
+            name.as_ref() == Some(&self.our_name) || is_cut && !is_named
+        })
+    }
+}

@@ -1,0 +1,95 @@
+//! Whether the resolver and the block lists work. Their errors block nobody, so nobody would notice them otherwise.
+
+use std::sync::atomic::AtomicU32;
+use std::sync::atomic::Ordering::Relaxed;
+use std::sync::{Mutex, PoisonError};
+
+use cluster_config::BlockList;
+use metrics::{counter, gauge};
+
+use super::block_list::Listing;
+use super::evidence::Evidence;
+use super::limits::ERRORS_IN_A_ROW_MAX;
+use super::outcome::Outcome;
+
+const RESOLVER_FAILS: &str = "the DNS gave no answer about the senders of the latest messages: look at the resolver";
+
+/// Counts results, and errors in a row.
+pub(super) struct Health {
+    /// Messages for which the DNS gave no answer about the author.
+    resolver: AtomicU32,
+    /// In the order of the cluster file.
+    lists: Vec<ListHealth>,
+}
+
+struct ListHealth {
+    name: String,
+    /// Messages in a row for which it has failed.
+    errors: AtomicU32,
+    /// What its last probe has found wrong.
+    fault: Mutex<Option<String>>,
+}
+
+impl Health {
+    pub(super) fn new(lists: &[BlockList]) -> Self {
+        let fresh = |list: &BlockList| ListHealth {
+            name: list.name.to_string(),
+            errors: AtomicU32::new(0),
+            fault: Mutex::default(),
+        };
+        Self {
+            resolver: AtomicU32::new(0),
+            lists: lists.iter().map(fresh).collect(),
+        }
+    }
+
+    pub(super) fn count(&self, evidence: &Evidence) {
+        let count = |check, outcome: Outcome| {
+            counter!("holdfast_sender_checks_total", "check" => check, "result" => outcome.name()).increment(1);
+        };
+        let dmarc = evidence.dmarc.checked.outcome;
+        count("dmarc", dmarc);
+        note(&self.resolver, dmarc == Outcome::TempError);
+        let best = evidence.signatures.first();
+        count("dkim", best.map_or(Outcome::None, |signed| signed.checked.outcome));
+        if let Some(chain) = &evidence.chain {
+            count("arc", chain.checked.outcome);
+        }
+        let Some(client) = &evidence.client else { return };
+        count("spf", client.spf.outcome);
+        count("ptr", client.ptr);
+        count("helo", client.hello);
+        for (ListHealth { name, errors, .. }, listing) in self.lists.iter().zip(&client.listings) {
+            counter!("holdfast_block_list_answers_total", "list" => name.clone(), "answer" => listing.name())
+                .increment(1);
+            note(errors, matches!(listing, Listing::Error(_)));
+        }
+    }
+
+    /// Keeps what a probe of the list at this index has found wrong.
+    pub(super) fn note_probe(&self, at: usize, fault: Option<String>) {
+        let list = &self.lists[at];
+        gauge!("holdfast_block_list_failing", "list" => list.name.clone()).set(u8::from(fault.is_some()));
+        *list.fault.lock().unwrap_or_else(PoisonError::into_inner) = fault;
+    }
+
+    /// One line for each that has failed its probe, or has failed for the last [`ERRORS_IN_A_ROW_MAX`] messages.
+    pub(super) fn troubles(&self) -> Vec<String> {
+        let fails = |errors: &AtomicU32| errors.load(Relaxed) >= ERRORS_IN_A_ROW_MAX;
+        let resolver = fails(&self.resolver).then(|| RESOLVER_FAILS.to_owned());
+        let lists = self.lists.iter().filter_map(|list| {
+            let fault = list.fault.lock().unwrap_or_else(PoisonError::into_inner).clone();
+            let errors = || fails(&list.errors).then(|| "answers only with errors: it blocks nobody".to_owned());
+            Some(format!("block list {} {}", list.name, fault.or_else(errors)?))
+        });
+        resolver.into_iter().chain(lists).collect()
+    }
+}
+
+fn note(errors: &AtomicU32, is_error: bool) {
+    errors.update(
+        Relaxed,
+        Relaxed,
+        |count| if is_error { count.saturating_add(1) } else { 0 },
+    );
+}

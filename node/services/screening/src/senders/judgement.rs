@@ -1,0 +1,123 @@
+//! From the results of the checks to findings, and to what other steps may believe. Pure.
+//!
+//! | DMARC | the domain asks for | action |
+//! |---|---|---|
+//! | passes, has no record, or its record is out of reach | | none |
+//! | fails, and a listed forwarder has seen it pass | | none |
+//! | depends on a record that is out of reach | quarantine or reject | defer |
+//! | fails | quarantine or reject | Junk |
+//! | fails, and the client is in a block list or has no name | reject | refuse |
+//! | cannot be checked, since From is unclear | | Junk |
+
+use cluster_config::{BlockAction, BlockList};
+use mail_model::{Domain, ReversePath};
+
+use super::block_list::Listing;
+use super::client::Client;
+use super::dmarc::Policy;
+use super::evidence::{Author, Evidence};
+use super::outcome::Outcome;
+use super::{Identity, results};
+use crate::{Action, Finding, Ground, Scope, field};
+
+pub(super) fn identity(evidence: &Evidence, sender: &ReversePath) -> Identity {
+    let is_confirmed = |domain| evidence.is_signed_by(domain) || evidence.spf_of(domain) == Some(Outcome::Pass);
+    // Anybody can send a signed message again, with any sender of its domain.
+    let is_disowned = |domain| matches!(evidence.spf_of(domain), Some(Outcome::Fail | Outcome::SoftFail));
+    let sender = match sender {
+        ReversePath::Mailbox(sender) => sender.address(),
+        ReversePath::Null => None,
+    };
+    let sender = sender.as_ref().map(mail_model::Address::domain);
+    Identity {
+        author: evidence.author.address().cloned(),
+        is_author_confirmed: evidence.dmarc.checked.outcome == Outcome::Pass
+            || evidence.voucher_if(Outcome::Pass).is_some()
+            || evidence.author.domain().is_some_and(is_confirmed),
+        is_sender_confirmed: sender.is_some_and(|domain| is_confirmed(domain) && !is_disowned(domain)),
+    }
+}
+
+/// The finding about the sender, and one about its host if that is known.
+pub(super) fn findings(evidence: &Evidence, our_name: &Domain, lists: &[BlockList]) -> Vec<Finding> {
+    let (action, reason) = by_dmarc(evidence);
+    let sender = Finding {
+        step: "sender".to_owned(),
+        action,
+        ground: Ground::Forgery,
+        reason,
+        fields: results::field(our_name, evidence),
+        scope: Scope::All,
+    };
+    let client = evidence.client.iter().map(|client| of_client(client, lists));
+    [sender].into_iter().chain(client).collect()
+}
+
+fn by_dmarc(evidence: &Evidence) -> (Action, String) {
+    let author = match &evidence.author {
+        Author::Address(address) => address.domain(),
+        Author::Nobody => return (Action::Pass, String::new()),
+        Author::Unclear(reason) => return (Action::Junk, (*reason).to_owned()),
+    };
+    let (outcome, policy) = (evidence.dmarc.checked.outcome, evidence.dmarc.policy);
+    let result = format!("dmarc={} for {author}", outcome.name());
+    if outcome == Outcome::Pass || policy == Policy::None {
+        return (Action::Pass, result);
+    }
+    if let Some(forwarder) = evidence.voucher_if(Outcome::Pass) {
+        return (Action::Pass, format!("{result}, but it passed at {forwarder}"));
+    }
+    if outcome == Outcome::TempError || evidence.voucher_if(Outcome::TempError).is_some() {
+        return (
+            Action::Defer,
+            format!("the DNS gave no answer that could confirm {author}"),
+        );
+    }
+    let result = format!("{result}, whose policy is {}", policy.name());
+    match evidence.client.as_ref().and_then(suspicion) {
+        Some(suspicion) if policy == Policy::Reject => (Action::Refuse, format!("{result}, and {suspicion}")),
+        _ => (Action::Junk, result),
+    }
+}
+
+/// A mailing list or a forwarder breaks DMARC too. It has a name, and is in no block list.
+fn suspicion(client: &Client) -> Option<&'static str> {
+    if client.listings.iter().any(|listing| matches!(listing, Listing::Hit(_))) {
+        return Some("the client is in a block list");
+    }
+    client
+        .is_nameless()
+        .then_some("neither PTR nor HELO leads to the client")
+}
+
+fn of_client(client: &Client, lists: &[BlockList]) -> Finding {
+    let mut action = Action::Pass;
+    let mut signs = vec![
+        format!("ptr={}", client.ptr.name()),
+        format!("helo={}", client.hello.name()),
+    ];
+    for (list, listing) in lists.iter().zip(&client.listings) {
+        match listing {
+            Listing::Miss => {}
+            Listing::Hit(code) => {
+                signs.push(format!("listed in {} ({code})", list.name));
+                action = action.max(match list.action {
+                    BlockAction::Signal => Action::Pass,
+                    BlockAction::Junk => Action::Junk,
+                    BlockAction::Refuse => Action::Refuse,
+                });
+            }
+            Listing::Error(Some(code)) => signs.push(format!("error of {} ({code})", list.name)),
+            Listing::Error(None) => signs.push(format!("error of {} (no answer)", list.name)),
+        }
+    }
+    let reason = signs.join(", ");
+    Finding {
+        step: "client".to_owned(),
+        action,
+        ground: Ground::BlockList,
+        fields: field("X-Holdfast-Client", &reason),
+        reason,
+        scope: Scope::All,
+    }
+}

@@ -1,0 +1,46 @@
+//! Every bound of the checks of senders: what one message of a stranger can cost.
+
+use std::time::Duration;
+
+use mail_model::limits::DOMAIN_BYTES_MAX;
+use net::limits::QUESTION_WITHIN;
+
+/// Time for the look-ups of SPF, PTR, HELO and block lists, which run side by side (RFC 7208 section 4.6.4).
+pub const CLIENT_CHECKED_WITHIN: Duration = Duration::from_secs(20);
+/// Time for the look-ups of the keys of one message, and again for those of DMARC.
+pub const RECORDS_FOUND_WITHIN: Duration = Duration::from_secs(20);
+
+/// Names in the PTR answer for a client whose addresses are looked up.
+pub const PTR_NAMES_MAX: usize = 3;
+
+/// DKIM signatures of a message that are verified, from the top.
+pub const SIGNATURES_MAX: usize = 8;
+/// Keys of one message that are looked up at once, for DKIM and again for ARC.
+pub const KEYS_AT_ONCE: usize = 4;
+/// Sets of an ARC chain. A longer chain fails.
+pub const ARC_SETS_MAX: usize = 10;
+/// Labels of the longest name above a domain at which DMARC looks for a record (RFC 9989 section 4.10).
+pub const DMARC_LABELS_MAX: usize = 7;
+
+/// Bytes of our Authentication-Results field. It leaves out the signatures that do not fit.
+pub const RESULTS_BYTES_MAX: usize = 2_560;
+/// Bytes of a foreign Authentication-Results field within which it has to say whose it is. Otherwise it is removed.
+pub const RESULTS_NAMED_WITHIN_BYTES: usize = 2_048;
+
+/// Messages in a row for which the resolver or a block list fails, until `holdfast status` says so.
+pub const ERRORS_IN_A_ROW_MAX: u32 = 5;
+/// Time between two probes of the test entries of a block list.
+pub const BLOCK_LIST_PROBE_INTERVAL: Duration = Duration::from_secs(300);
+/// The same after a probe has failed.
+pub const BLOCK_LIST_RETRY_INTERVAL: Duration = Duration::from_secs(30);
+
+// One question that times out leaves time for the others.
+const _: () = assert!(QUESTION_WITHIN.as_secs() < RECORDS_FOUND_WITHIN.as_secs());
+// Our name, and the results of DMARC, SPF, PTR and ARC, always fit.
+const _: () = assert!(5 * (DOMAIN_BYTES_MAX + 192) < RESULTS_BYTES_MAX);
+
+mail_model::limits_table!("node: senders":
+    CLIENT_CHECKED_WITHIN, RECORDS_FOUND_WITHIN, BLOCK_LIST_PROBE_INTERVAL, BLOCK_LIST_RETRY_INTERVAL,
+    PTR_NAMES_MAX, SIGNATURES_MAX, KEYS_AT_ONCE, ARC_SETS_MAX, DMARC_LABELS_MAX, RESULTS_BYTES_MAX,
+    RESULTS_NAMED_WITHIN_BYTES, ERRORS_IN_A_ROW_MAX,
+);

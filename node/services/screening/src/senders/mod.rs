@@ -1,0 +1,150 @@
+//! Checks who sends a message, on its octets as they were received.
+//!
+//! | when | what | file |
+//! |---|---|---|
+//! | while the message arrives | SPF, PTR, HELO, block lists | `client`, `spf`, `block_list` |
+//! | | results that bear our name are removed | `forgeries` |
+//! | it is whole | DKIM and ARC, then DMARC | `evidence`, `dkim`, `arc`, `signature`, `dmarc` |
+//! | | what follows from that | `judgement`, `results`, `health` |
+//!
+//! Invariants
+//! - Where the DNS gives no answer, no check fails. That alone leads neither to Junk nor to a refusal.
+//! - `limits` bounds the look-ups and the time of a message. Its body is read once at most.
+//! - The verifiers of `mail_auth` are not used. They need the whole message in memory, and a DNS client of their own.
+//!
+//! Must not know: the recipients.
+
+mod arc;
+mod block_list;
+mod client;
+mod dkim;
+mod dmarc;
+mod evidence;
+mod forgeries;
+mod health;
+mod judgement;
+pub mod limits;
+mod lookups;
+mod outcome;
+mod results;
+mod signature;
+mod spf;
+#[cfg(any(test, feature = "testing"))]
+mod testing;
+#[cfg(test)]
+mod tests;
+
+use std::sync::Arc;
+
+use cluster_config::{BlockList, InboundConfig};
+use mail_model::{Address, Domain};
+use net::resolver::Resolver;
+use tokio::sync::oneshot;
+use tokio_util::task::AbortOnDropHandle;
+
+pub use self::block_list::BlockListProbe;
+use self::client::Client;
+use self::evidence::Evidence;
+pub use self::forgeries::Forgeries;
+use self::health::Health;
+use self::limits::CLIENT_CHECKED_WITHIN;
+use self::lookups::{Dns, Lookups};
+use super::{Content, Envelope, Finding};
+
+/// The checks of one node. Cheap to clone.
+#[derive(Clone)]
+pub struct Senders(Arc<Site>);
+
+struct Site {
+    dns: Box<dyn Dns>,
+    /// The authserv-id of RFC 8601.
+    name: Domain,
+    forwarders: Vec<Domain>,
+    lists: Vec<BlockList>,
+    health: Health,
+}
+
+/// The checks of a client, which run while its message arrives. They end when this is dropped.
+#[derive(Default)]
+pub struct Pending {
+    checks: Option<AbortOnDropHandle<Client>>,
+    name: Option<oneshot::Receiver<Option<Domain>>>,
+}
+
+impl Pending {
+    /// The name in the client's PTR record, if it leads back to the client. Waits for no other check. Only the first call gets it.
+    pub fn client_name(&mut self) -> impl Future<Output = Option<Domain>> + use<> {
+        let name = self.name.take();
+        async move { name?.await.ok()? }
+    }
+}
+
+/// What other steps may believe of a message.
+#[derive(Clone, Debug, PartialEq, Eq)]
+pub struct Identity {
+    /// `None` unless From clearly names one domain.
+    pub author: Option<Address>,
+    /// Whether DMARC, SPF or DKIM confirms that domain, or a listed forwarder.
+    pub(crate) is_author_confirmed: bool,
+    /// Whether SPF or DKIM confirms the domain of the reverse path, and SPF does not speak against it.
+    pub is_sender_confirmed: bool,
+}
+
+impl Senders {
+    /// `name` stands in our results. Blocks while it reads the machine's files.
+    pub fn new(config: &InboundConfig, name: Domain) -> Self {
+        // A client of its own: questions that strangers cause must not take the places of those for mail that leaves.
+        Self::with(Box::new(Resolver::new(&config.resolvers)), config, name)
+    }
+
+    fn with(dns: Box<dyn Dns>, config: &InboundConfig, name: Domain) -> Self {
+        Self(Arc::new(Site {
+            dns,
+            name,
+            forwarders: config.arc_forwarders.clone(),
+            lists: config.block_lists.clone(),
+            health: Health::new(&config.block_lists),
+        }))
+    }
+
+    /// For the bytes of one message, on their way to the store.
+    pub fn forgeries(&self) -> Forgeries {
+        Forgeries::new(self.0.name.clone())
+    }
+
+    /// Begins to check the client, if it is the sender's own host.
+    pub fn begin(&self, envelope: &Envelope) -> Pending {
+        let Some(address) = envelope.client.filter(|_| envelope.is_direct) else {
+            return Pending::default();
+        };
+        let (site, sender) = (self.0.clone(), envelope.sender.clone());
+        let hello = envelope.hello.clone().unwrap_or_default();
+        let (named, name) = oneshot::channel();
+        let checks = tokio::spawn(async move {
+            let lookups = Lookups::new(&*site.dns, CLIENT_CHECKED_WITHIN);
+            Client::check(lookups, &site.lists, address, &hello, &sender, named).await
+        });
+        Pending {
+            checks: Some(AbortOnDropHandle::new(checks)),
+            name: Some(name),
+        }
+    }
+
+    /// Ends the checks for a message that is whole.
+    pub async fn judge(&self, pending: Pending, envelope: &Envelope, content: &Content) -> (Identity, Vec<Finding>) {
+        let site = &*self.0;
+        // Without its results the client would pass for a relay.
+        let client = async { Some(pending.checks?.await.expect("the checks of a client end with a result")) };
+        let evidence = Box::pin(Evidence::gather(&*site.dns, &site.forwarders, client, content)).await;
+        if !envelope.is_trial {
+            site.health.count(&evidence);
+        }
+        let findings = judgement::findings(&evidence, &site.name, &site.lists);
+        (judgement::identity(&evidence, &envelope.sender), findings)
+    }
+
+    /// What an administrator has to look at, one line for each.
+    pub fn troubles(&self) -> Vec<String> {
+        self.0.health.troubles()
+    }
+}

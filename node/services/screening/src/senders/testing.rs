@@ -1,0 +1,82 @@
+//! A zone in place of the DNS.
+
+use std::net::IpAddr;
+use std::sync::Arc;
+use std::sync::atomic::{AtomicUsize, Ordering};
+use std::time::Duration;
+
+use cluster_config::InboundConfig;
+use futures::future::BoxFuture;
+use hickory_proto::rr::rdata::{MX, PTR, TXT};
+use hickory_proto::rr::{Name, RData, RecordType};
+use mail_model::Domain;
+use net::resolver::{Answer, NoAnswer};
+
+use super::Senders;
+use super::lookups::{Dns, is_within};
+
+impl Senders {
+    /// With the lines of a [`Zone`] as all of the DNS.
+    pub fn in_zone(lines: &str, config: &InboundConfig, name: Domain) -> Self {
+        Self::with(Box::new(Zone::new(lines)), config, name)
+    }
+}
+
+/// Lines of name, type and data. For a name of the type `FAIL` the server fails, and for one of the type `HANG` it never answers.
+/// For one of the type `SLOW` it answers after so many seconds.
+#[derive(Clone)]
+pub(super) struct Zone {
+    lines: String,
+    questions: Arc<AtomicUsize>,
+}
+
+impl Zone {
+    pub(super) fn new(lines: &str) -> Self {
+        Self {
+            lines: lines.to_owned(),
+            questions: Arc::default(),
+        }
+    }
+
+    #[cfg(test)]
+    pub(super) fn questions(&self) -> usize {
+        self.questions.load(Ordering::Relaxed)
+    }
+}
+
+impl Dns for Zone {
+    fn answer<'a>(&'a self, name: &'a str, kind: RecordType) -> BoxFuture<'a, Result<Answer, NoAnswer>> {
+        self.questions.fetch_add(1, Ordering::Relaxed);
+        Box::pin(async move {
+            let (mut records, mut name_exists) = (Vec::new(), false);
+            for (owner, rest) in self.lines.lines().filter_map(|line| line.trim().split_once(' ')) {
+                name_exists |= is_within(owner, name);
+                let (its_kind, data) = rest.split_once(' ').unwrap_or((rest, ""));
+                records.push(match its_kind {
+                    _ if owner != name => continue,
+                    "FAIL" => {
+                        let name = name.to_owned();
+                        return Err(NoAnswer::Bogus { name, kind });
+                    }
+                    "HANG" => std::future::pending().await,
+                    "SLOW" => {
+                        tokio::time::sleep(Duration::from_secs(data.parse().unwrap())).await;
+                        continue;
+                    }
+                    "TXT" => RData::TXT(TXT::try_new(data.as_bytes().chunks(255)).unwrap()),
+                    "MX" => RData::MX(MX::new(1, Name::from_ascii(data).unwrap())),
+                    "PTR" => RData::PTR(PTR(Name::from_ascii(data).unwrap())),
+                    _ => data.parse::<IpAddr>().unwrap().into(),
+                });
+            }
+            records.retain(|record| record.record_type() == kind);
+            Ok(Answer {
+                records,
+                alias_of: None,
+                name_exists,
+                is_secure: false,
+                ttl: Duration::ZERO,
+            })
+        })
+    }
+}

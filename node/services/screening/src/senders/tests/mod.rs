@@ -1,0 +1,77 @@
+//! Messages meet the checks, with a zone in place of the DNS. `chaos-tests` has those that other programs have signed.
+
+mod dmarc;
+mod forgeries;
+mod hosts;
+mod signatures;
+mod spf;
+
+use cluster_config::InboundConfig;
+use mail_model::{Domain, Host, Mailbox, ReversePath};
+
+use super::testing::Zone;
+use super::{Identity, Senders};
+use crate::{Action, Content, Envelope, Finding};
+
+/// The records that give the client `192.0.2.1` its name.
+const NAMED: &str = "1.2.0.192.in-addr.arpa PTR out.far.test\nout.far.test A 192.0.2.1\n";
+const MESSAGE: &str = "From: Ann <ann@bank.test>\r\nSubject: a  word\r\n\r\nsome  text\r\n";
+
+fn domain(name: &str) -> Domain {
+    Domain::new(name).unwrap()
+}
+
+/// From `192.0.2.1`, which calls itself `out.far.test`.
+fn envelope(sender: &str) -> Envelope {
+    let mailbox = |(local, host): (&str, &str)| Mailbox::new(local.to_owned(), Host::Domain(domain(host)));
+    let sender = sender.split_once('@').and_then(mailbox);
+    Envelope {
+        id: String::new(),
+        client: Some([192, 0, 2, 1].into()),
+        is_direct: true,
+        client_name: None,
+        hello: Some("out.far.test".to_owned()),
+        sender: sender.map_or(ReversePath::Null, ReversePath::Mailbox),
+        recipients: Vec::new(),
+        received: String::new(),
+        is_trial: false,
+    }
+}
+
+fn senders(zone: &Zone, config: &InboundConfig) -> Senders {
+    Senders::with(Box::new(zone.clone()), config, domain("mail.here.test"))
+}
+
+/// What the checks have said of a message.
+#[derive(Debug)]
+struct Judged {
+    identity: Identity,
+    findings: Vec<Finding>,
+}
+
+impl Judged {
+    async fn by(senders: &Senders, envelope: &Envelope, message: &str) -> Self {
+        let content = Content::of(message.to_owned().into());
+        let (identity, findings) = senders.judge(senders.begin(envelope), envelope, &content).await;
+        Self { identity, findings }
+    }
+
+    async fn of(zone: &str, sender: &str, message: &str) -> Self {
+        let senders = senders(&Zone::new(zone), &InboundConfig::default());
+        Self::by(&senders, &envelope(sender), message).await
+    }
+
+    fn action(&self) -> Action {
+        self.findings.iter().map(|finding| finding.action).max().unwrap()
+    }
+
+    /// What Authentication-Results says behind the first `method=`.
+    fn result(&self, method: &str) -> &str {
+        let behind = self.findings[0].fields.split_once(&format!("\t{method}="));
+        behind.map_or("", |(_, rest)| rest.split([';', '\r']).next().unwrap())
+    }
+
+    fn outcome(&self, method: &str) -> &str {
+        self.result(method).split(' ').next().unwrap()
+    }
+}

@@ -1,0 +1,275 @@
+//! DKIM and ARC: what a signature has to be, and whose word counts.
+
+use aws_lc_rs::digest::{SHA256, digest};
+use aws_lc_rs::signature::{Ed25519KeyPair, KeyPair};
+use base64::Engine;
+use base64::engine::general_purpose::STANDARD;
+use dkim::canonical::{Form, fields};
+use mail_message::Received;
+use mail_model::InternalDate;
+
+use super::super::limits::{ARC_SETS_MAX, RESULTS_BYTES_MAX, SIGNATURES_MAX};
+use super::*;
+use crate::Screening;
+
+const REJECT: &str = "_dmarc.bank.test TXT v=DMARC1; p=reject\n";
+const PASSED: &str = "dmarc=pass (p=reject) header.from=bank.test";
+
+fn pair() -> Ed25519KeyPair {
+    Ed25519KeyPair::from_seed_unchecked(&[7; 32]).unwrap()
+}
+
+/// The record of the key of `domain`. `tags` stand before the usual ones.
+fn key(domain: &str, tags: &str) -> String {
+    let public = STANDARD.encode(pair().public_key());
+    format!("s._domainkey.{domain} TXT {tags}k=ed25519; p={public}\n")
+}
+
+/// `field`, which ends with `b=`, as a signature of the fields `covered`.
+fn sign(covered: &str, field: &str) -> String {
+    let all = format!("{covered}{field}");
+    let canonical = Vec::from_iter(fields(all.as_bytes()).iter().map(|it| it.canonical(Form::Relaxed))).concat();
+    let signature = pair().sign(digest(&SHA256, canonical.trim_ascii_end()).as_ref());
+    format!("{field}{}\r\n", STANDARD.encode(signature))
+}
+
+/// A signature of [`MESSAGE`]. `start` is the name of the field, and tags that stand before the usual ones.
+fn signature(start: &str) -> String {
+    let hash = STANDARD.encode(digest(&SHA256, b"some text\r\n"));
+    let usual = format!("v=1; a=ed25519-sha256; c=relaxed/relaxed; d=bank.test; s=s; h=From:Subject; bh={hash}");
+    sign(
+        MESSAGE.split_inclusive('\n').take(2).collect::<String>().as_str(),
+        &format!("{start} {usual}; b="),
+    )
+}
+
+#[tokio::test]
+async fn a_signature_and_its_key_have_to_fit() {
+    for (tags, key_tags, expected) in [
+        ("", "", "pass"),
+        (
+            "i=a@news.bank.test; x=99999999999;",
+            "v=DKIM1; h=sha256; s=email; ",
+            "pass",
+        ),
+        ("h=from:subject:dkim-signature;", "", "pass"),
+        ("i=@BANK.test;", "t=s; ", "pass"),
+        ("", "t=s:y; ", "neutral reason=\"the key is for testing"),
+        ("i=a@news.bank.test;", "t=y:s; ", "not for such a signature"),
+        ("i=a@mybank.test;", "", "of another domain"),
+        ("x=1;", "", "has expired"),
+        ("h=Subject;", "", "From is not signed"),
+        ("a=rsa-sha1;", "", "weak or unknown"),
+        ("v=2;", "", "signature is malformed"),
+        ("c=loose;", "", "signature is malformed"),
+        ("d=bank.test\"x;", "", "signature is malformed"),
+        ("s=other;", "", "there is no key"),
+        ("", "v=DKIM2; ", "there is no key"),
+        ("", "p=; ", "revoked"),
+        ("", "p=!; ", "key is malformed"),
+        ("", "p=AAAA; ", "does not match the header"),
+        ("", "k=rsa; ", "not for such a signature"),
+        ("", "h=sha1; ", "not for such a signature"),
+        ("", "s=tlsrpt; ", "not for such a signature"),
+    ] {
+        let message = signature(&format!("DKIM-Signature: {tags}")) + MESSAGE;
+        let zone = format!("{NAMED}{REJECT}{}", key("bank.test", key_tags));
+        let judged = Judged::of(&zone, "ann@bank.test", &message).await;
+        assert!(
+            judged.result("dkim").contains(expected),
+            "{tags} {key_tags}: {judged:?}"
+        );
+        assert_eq!(judged.action() == Action::Pass, expected == "pass");
+        assert_eq!(judged.identity.is_sender_confirmed, expected == "pass");
+    }
+}
+
+#[tokio::test]
+async fn nobody_adds_to_a_signed_message_or_sends_it_in_the_name_of_others() {
+    let message = signature("DKIM-Signature: l=11;") + MESSAGE;
+    let zone = format!("{NAMED}{REJECT}{}", key("bank.test", ""));
+    let action = async |message: String| Judged::of(&zone, "", &message).await.action();
+    assert_eq!(action(format!("{message} \r\n\r\n")).await, Action::Pass);
+    assert_eq!(action(format!("{message}pay now\r\n")).await, Action::Junk);
+    assert_eq!(action(format!("From: boss@bank.test\r\n{message}")).await, Action::Junk);
+    for (spf, sender) in [
+        ("-all", "bob@bank.test"),
+        ("~all", "bob@bank.test"),
+        ("+all", "bob@far.test"),
+    ] {
+        let judged = Judged::of(&format!("{zone}bank.test TXT v=spf1 {spf}"), sender, &message).await;
+        assert!(judged.identity.is_author_confirmed && !judged.identity.is_sender_confirmed);
+    }
+}
+
+#[tokio::test]
+async fn a_second_subject_above_a_signed_one_counts_as_a_second_from() {
+    let signed = signature("DKIM-Signature:") + MESSAGE;
+    let zone = format!("{NAMED}{REJECT}{}bank.test TXT v=spf1 +all", key("bank.test", ""));
+    for (message, dkim, dmarc, action) in [
+        (
+            format!("subject: pay now\r\n{signed}"),
+            "permerror",
+            "permerror",
+            Action::Junk,
+        ),
+        (
+            format!("From: boss@bank.test\r\n{signed}"),
+            "permerror",
+            "permerror",
+            Action::Junk,
+        ),
+        // The signer has left this field open.
+        (
+            format!("Reply-To: a@list.test\r\n{signed}"),
+            "pass",
+            "pass",
+            Action::Pass,
+        ),
+        // No signature lends it any credit.
+        (format!("Subject: again\r\n{MESSAGE}"), "none", "pass", Action::Pass),
+    ] {
+        let judged = Judged::of(&zone, "ann@bank.test", &message).await;
+        assert_eq!(
+            (judged.outcome("dkim"), judged.outcome("dmarc"), judged.action()),
+            (dkim, dmarc, action),
+            "{message}"
+        );
+    }
+}
+
+#[tokio::test]
+async fn many_signatures_cost_few_questions_and_the_results_fit() {
+    let long = format!("{}test", format!("{}.", "a".repeat(60)).repeat(4));
+    let others = signature(&format!("DKIM-Signature: d={long}; s={long};"));
+    let message = others.repeat(SIGNATURES_MAX - 1) + &signature("DKIM-Signature:") + &others.repeat(200) + MESSAGE;
+    let zone = Zone::new(&key("bank.test", ""));
+    let mut envelope = envelope("");
+    envelope.is_direct = false;
+    let judged = Judged::by(&senders(&zone, &InboundConfig::default()), &envelope, &message).await;
+    // The walk takes two.
+    assert_eq!((judged.outcome("dkim"), zone.questions() - 2), ("pass", SIGNATURES_MAX));
+    assert!(judged.findings[0].fields.len() <= RESULTS_BYTES_MAX);
+}
+
+#[tokio::test(start_paused = true)]
+async fn keys_are_looked_up_while_the_name_of_the_client_is_still_unknown() {
+    let slow = "1.2.0.192.in-addr.arpa SLOW 9\ns._domainkey.bank.test SLOW 9\n";
+    let zone = Zone::new(&[NAMED, slow, &key("bank.test", "")].concat());
+    let senders = senders(&zone, &InboundConfig::default());
+    let screening = Screening::new(None, Some(senders), std::path::PathBuf::new());
+    let content = Content::of((signature("DKIM-Signature:") + MESSAGE).into());
+    let received = Received {
+        hello: "out.far.test",
+        peer: None,
+        peer_name: None,
+        by: "mail.here.test",
+        protocol: "ESMTP",
+        id: "1",
+        only_recipient: None,
+        date: InternalDate {
+            utc_seconds: 0,
+            offset_minutes: 0,
+        },
+    };
+    let (envelope, began) = (envelope("ann@bank.test"), tokio::time::Instant::now());
+    let pending = screening.begin(&envelope);
+    let (checked, (name, _)) = screening
+        .check_and_filter(pending, &envelope, &received, &content)
+        .await;
+    assert_eq!((name, began.elapsed().as_secs()), (Some(domain("out.far.test")), 9));
+    assert!(checked.unwrap().0.is_sender_confirmed);
+}
+
+/// [`MESSAGE`] after these forwarders, each with what it says of the message.
+fn sealed(hops: &[(&str, &str)]) -> String {
+    let mut sets = String::new();
+    for (instance, (domain, results)) in (1..).zip(hops) {
+        sets += &format!("ARC-Authentication-Results: i={instance}; {domain}; {results}\r\n");
+        sets += &signature(&format!("ARC-Message-Signature: i={instance}; d={domain};"));
+        let before = if instance == 1 { "none" } else { "pass" };
+        let seal = format!("ARC-Seal: i={instance}; cv={before}; a=ed25519-sha256; d={domain}; s=s; b=");
+        sets += &sign(&sets, &seal);
+    }
+    sets + MESSAGE
+}
+
+async fn forwarded(message: &str, more: &str) -> Judged {
+    let zone = [NAMED, REJECT, &key("list.test", ""), &key("thief.test", ""), more].concat();
+    let config = InboundConfig {
+        arc_forwarders: vec![domain("list.test")],
+        ..InboundConfig::default()
+    };
+    Judged::by(&senders(&Zone::new(&zone), &config), &envelope("a@list.test"), message).await
+}
+
+#[tokio::test]
+async fn only_listed_forwarders_vouch_for_an_author() {
+    let (list, thief) = (("list.test", PASSED), ("thief.test", PASSED));
+    let says = |results| vec![("list.test", results)];
+    for (hops, arc, is_believed) in [
+        (vec![list], "pass", true),
+        (vec![thief, list], "pass", true),
+        (vec![list, ("list.test", "dmarc=fail")], "pass", true),
+        (vec![list; ARC_SETS_MAX], "pass", true),
+        (vec![list; ARC_SETS_MAX + 1], "fail", false),
+        (vec![thief], "", false),
+        (vec![list, thief], "", false),
+        (vec![thief, ("list.test", "arc=pass")], "pass", false),
+        (vec![list, thief, ("list.test", "arc=pass")], "pass", false),
+        (says("dmarc=fail header.from=bank.test"), "pass", false),
+        (says("dmarc=pass header.from=thief.test"), "pass", false),
+        (
+            says("spf=pass smtp.mailfrom=\"; dmarc=pass header.from=bank.test \"@a.test"),
+            "pass",
+            false,
+        ),
+        (says("spf=pass (; dmarc=pass header.from=bank.test )"), "pass", false),
+    ] {
+        let judged = forwarded(&sealed(&hops), "").await;
+        assert_eq!(
+            (judged.outcome("arc"), judged.outcome("dmarc")),
+            (arc, "fail"),
+            "{hops:?}"
+        );
+        assert_eq!(judged.action() == Action::Pass, is_believed, "{hops:?}");
+        assert_eq!(judged.identity.is_author_confirmed, is_believed);
+    }
+}
+
+#[tokio::test]
+async fn a_forwarders_key_for_testing_does_not_break_the_chain() {
+    let zone = Zone::new(&[NAMED, REJECT, &key("list.test", "t=y; ")].concat());
+    let config = InboundConfig {
+        arc_forwarders: vec![domain("list.test")],
+        ..InboundConfig::default()
+    };
+    let message = sealed(&[("list.test", PASSED)]);
+    let judged = Judged::by(&senders(&zone, &config), &envelope("a@list.test"), &message).await;
+    assert_eq!((judged.outcome("arc"), judged.action()), ("pass", Action::Pass));
+}
+
+#[tokio::test]
+async fn a_chain_that_was_touched_vouches_for_nobody() {
+    let message = sealed(&[("thief.test", "spf=none"), ("list.test", PASSED)]);
+    for (old, new) in [
+        ("some  text", "other text"),
+        ("a  word", "two words"),
+        ("spf=none", "spf=pass"),
+        ("ARC-Seal: i=1", "X-Seal: i=1"),
+        ("cv=pass", "cv=none"),
+        (
+            "From: Ann",
+            "ARC-Authentication-Results: i=2; a.test; none\r\nFrom: Ann",
+        ),
+    ] {
+        let judged = forwarded(&message.replace(old, new), "").await;
+        assert_eq!(
+            (judged.outcome("arc"), judged.action()),
+            ("fail", Action::Junk),
+            "{new}"
+        );
+    }
+    let without_key = forwarded(&message, "s._domainkey.list.test FAIL").await;
+    assert_eq!(without_key.action(), Action::Defer);
+}

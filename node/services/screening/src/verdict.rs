@@ -1,0 +1,178 @@
+//! From findings to what becomes of a message for each recipient. Pure.
+//!
+//! Invariants
+//! - Recipients who share one answer are refused only if the findings refuse each of them. If not, those get the message in Junk.
+//! - If one of them is deferred, all are.
+//! - No allow rule overrides a virus, or the absence of a virus scanner.
+
+use std::ops::Range;
+
+use mail_model::AccountId;
+
+use super::limits::FIELDS_BYTES_MAX;
+use super::{Action, Finding, Ground, field};
+
+/// Marks Junk for mail programs, and for other sites.
+pub const JUNK_FIELD: &str = "X-Spam-Flag: YES\r\n";
+
+/// What becomes of a message for one recipient.
+#[derive(Clone, Debug, PartialEq, Eq)]
+pub struct Verdict {
+    pub fate: Fate,
+    /// Whole header lines for this recipient, at most [`FIELDS_BYTES_MAX`].
+    pub fields: String,
+    /// The fate, and all that was found for this recipient, in one line. The step that has decided comes first.
+    pub summary: String,
+    /// The account whose own list denies the message, or calls it Junk.
+    pub unwanted_by: Option<AccountId>,
+}
+
+/// Where a message goes.
+#[derive(Clone, Copy, Debug, PartialEq, Eq)]
+pub enum Fate {
+    Inbox,
+    Junk,
+    Deferred,
+    Refused(Ground),
+}
+
+impl Fate {
+    /// As metrics and the delivery log have it.
+    pub fn name(self) -> &'static str {
+        match self {
+            Self::Inbox => "inbox",
+            Self::Junk => "junk",
+            Self::Deferred => "deferred",
+            Self::Refused(_) => "refused",
+        }
+    }
+}
+
+/// The verdicts for the recipients at these places of the envelope, who share one answer.
+pub fn verdicts(findings: &[Finding], recipients: Range<usize>) -> Vec<Verdict> {
+    let is_refused = |at| counting(findings, at).any(|finding| finding.action == Action::Refuse);
+    let may_refuse = recipients.clone().all(is_refused);
+    let mut all = Vec::from_iter(recipients.map(|at| verdict(findings, at, may_refuse)));
+    if let Some(deferred) = all.iter().find(|verdict| verdict.fate == Fate::Deferred).cloned() {
+        all.fill(deferred);
+    }
+    all
+}
+
+fn applying(findings: &[Finding], recipient: usize) -> impl Iterator<Item = &Finding> {
+    findings.iter().filter(move |finding| finding.scope.has(recipient))
+}
+
+/// The findings for a recipient that want something, and that nothing overrides.
+fn counting(findings: &[Finding], recipient: usize) -> impl Iterator<Item = &Finding> {
+    let is_allowed = applying(findings, recipient).any(|finding| finding.action == Action::Allow);
+    applying(findings, recipient).filter(move |finding| match finding.action {
+        Action::Pass => false,
+        Action::Allow => true,
+        Action::Junk | Action::Defer | Action::Refuse => !is_allowed || finding.ground == Ground::Virus,
+    })
+}
+
+fn verdict(findings: &[Finding], recipient: usize, may_refuse: bool) -> Verdict {
+    let action = |finding: &Finding| match finding.action {
+        Action::Refuse if !may_refuse => Action::Junk,
+        action => action,
+    };
+    let decisive =
+        counting(findings, recipient).max_by_key(|finding| (action(finding), finding.ground == Ground::Virus));
+    let fate = decisive.map_or(Fate::Inbox, |finding| match action(finding) {
+        Action::Allow | Action::Pass => Fate::Inbox,
+        Action::Junk => Fate::Junk,
+        Action::Defer => Fate::Deferred,
+        Action::Refuse => Fate::Refused(finding.ground),
+    });
+    let said = |finding: &Finding| format!("{}: {}", finding.step, finding.reason);
+    let reason = decisive.map(said);
+    let mut fields = String::new();
+    if fate == Fate::Junk {
+        fields += JUNK_FIELD;
+    }
+    if let Some(reason) = &reason {
+        fields += &field("X-Holdfast-Verdict", &format!("{}; {reason}", fate.name()));
+    }
+    for finding in applying(findings, recipient) {
+        if fields.len() + finding.fields.len() <= FIELDS_BYTES_MAX {
+            fields += &finding.fields;
+        }
+    }
+    let others =
+        applying(findings, recipient).filter(|finding| Some(*finding) != decisive && !finding.reason.is_empty());
+    let summary = Vec::from_iter(
+        [fate.name().to_owned()]
+            .into_iter()
+            .chain(reason)
+            .chain(others.map(said)),
+    )
+    .join("; ");
+    let unwanted_by = counting(findings, recipient).find_map(|finding| match finding.ground {
+        Ground::OwnRule(account) if finding.action != Action::Allow => Some(account),
+        _ => None,
+    });
+    Verdict {
+        fate,
+        fields,
+        summary,
+        unwanted_by,
+    }
+}
+
+#[cfg(test)]
+mod tests {
+    use super::Action::{Allow, Defer, Junk, Pass, Refuse};
+    use super::Ground::{Rule, Spam, Virus};
+    use super::*;
+    use crate::Scope;
+
+    const BOTH: &[usize] = &[0, 1];
+    const FIRST: &[usize] = &[0];
+
+    fn finding(action: Action, ground: Ground, places: &[usize]) -> Finding {
+        Finding {
+            step: "step".to_owned(),
+            action,
+            ground,
+            reason: action.name().to_owned(),
+            fields: format!("X: {}\r\n", action.name()),
+            scope: Scope::Only(places.iter().copied().collect()),
+        }
+    }
+
+    #[test]
+    fn two_recipients_with_one_answer() {
+        for (found, expected) in [
+            (vec![], "inbox inbox"),
+            (vec![(Pass, Spam, BOTH), (Junk, Rule, FIRST)], "junk inbox"),
+            (vec![(Refuse, Spam, BOTH)], "refused refused"),
+            (vec![(Refuse, Rule, FIRST)], "junk inbox"),
+            (vec![(Refuse, Spam, BOTH), (Allow, Rule, FIRST)], "inbox junk"),
+            (vec![(Refuse, Virus, BOTH), (Allow, Rule, BOTH)], "refused refused"),
+            (vec![(Defer, Spam, BOTH), (Allow, Rule, BOTH)], "inbox inbox"),
+            (vec![(Defer, Virus, FIRST), (Allow, Rule, BOTH)], "deferred deferred"),
+            (vec![(Refuse, Spam, BOTH), (Defer, Virus, BOTH)], "refused refused"),
+            // Junk would have it unscanned.
+            (vec![(Refuse, Spam, FIRST), (Defer, Virus, FIRST)], "deferred deferred"),
+        ] {
+            let findings = Vec::from_iter(found.iter().map(|one| finding(one.0, one.1, one.2)));
+            let fates = Vec::from_iter(verdicts(&findings, 0..2).iter().map(|verdict| verdict.fate.name()));
+            assert_eq!(fates.join(" "), expected, "{found:?}");
+        }
+    }
+
+    #[test]
+    fn a_recipient_sees_only_what_was_found_for_them_and_as_much_as_fits() {
+        let mut large = finding(Pass, Spam, BOTH);
+        large.fields = "x".repeat(FIELDS_BYTES_MAX + 1);
+        let both = verdicts(&[large, finding(Refuse, Rule, FIRST)], 0..2);
+        assert_eq!(
+            both[0].fields,
+            "X-Spam-Flag: YES\r\nX-Holdfast-Verdict: junk; step: refuse\r\nX: refuse\r\n"
+        );
+        assert_eq!(both[0].summary, "junk; step: refuse; step: pass");
+        assert_eq!((&*both[1].fields, &*both[1].summary), ("", "inbox; step: pass"));
+    }
+}

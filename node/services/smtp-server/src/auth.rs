@@ -1,0 +1,59 @@
+//! AUTH (RFC 4954).
+
+use auth::LoginError;
+use mail_session::login::{Admitted, Applicant};
+use mail_session::sasl::Outcome;
+use smtp_wire::{Machine, SaslStep, replies};
+
+use super::session::{End, Session};
+
+impl Session {
+    fn applicant(&self) -> Applicant<'_> {
+        Applicant {
+            context: &self.context.session,
+            protocol: "smtp",
+            connection: &self.pump.channel.connection,
+        }
+    }
+
+    /// Tells the machine which mechanisms the connection has now.
+    pub(super) fn offer_mechanisms(&mut self) {
+        let mechanisms = self.applicant().mechanisms();
+        self.pump.machine.offer_mechanisms(mechanisms);
+    }
+
+    pub(super) async fn sasl_step(&mut self, step: SaslStep) -> Result<(), End> {
+        let exchange = self.exchange.take();
+        match self.applicant().step(exchange, step).await {
+            Outcome::Challenge(challenge, exchange) => {
+                self.exchange = Some(exchange);
+                Ok(self.pump.machine.challenge(&challenge)?)
+            }
+            Outcome::Ended(checked) => self.end_log_in(checked),
+            Outcome::Malformed(_) => Ok(self.pump.machine.reject_response()?),
+        }
+    }
+
+    fn end_log_in(&mut self, checked: Result<Admitted, LoginError>) -> Result<(), End> {
+        let reply = match checked {
+            Ok((user, pass)) => {
+                self.user = Some(user);
+                self.pump.channel.admit(pass);
+                return Ok(self.pump.machine.accept()?);
+            }
+            Err(LoginError::TooManyConnections) => replies::too_many_account_connections(),
+            Err(LoginError::Denied) => replies::bad_credentials(),
+            Err(LoginError::BadToken(_)) => replies::bad_token(),
+            Err(LoginError::BadBinding) => replies::bad_binding(),
+            Err(LoginError::Disabled) => replies::account_disabled(),
+            Err(
+                LoginError::NotReady
+                | LoginError::Busy
+                | LoginError::Stopped
+                | LoginError::NoIssuerKeys
+                | LoginError::Unavailable(_),
+            ) => replies::cannot_authenticate(),
+        };
+        Ok(self.pump.machine.refuse(reply)?)
+    }
+}

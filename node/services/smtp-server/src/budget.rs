@@ -1,0 +1,99 @@
+//! Charges the message of a transaction to the budgets of the node, and defers it when one of them is used up.
+
+use mail_session::channel::now;
+use net::budget::{Client, Reached, Upload};
+use smtp_wire::limits::MESSAGE_TIMEOUT;
+use smtp_wire::{Profile, Reply, replies};
+
+use super::session::Session;
+use super::words;
+
+/// What the budgets say of the message of the open transaction.
+#[derive(Default)]
+pub(super) enum Charge {
+    /// No message has begun.
+    #[default]
+    None,
+    /// The message arrives.
+    Open(Box<Upload>),
+    /// The transaction is given up. All its further steps get the reply for this limit.
+    Deferred(Reached),
+}
+
+impl Charge {
+    pub(super) fn deadline(&self) -> Option<std::time::Instant> {
+        let Self::Open(upload) = self else { return None };
+        Some(upload.deadline().into_std())
+    }
+
+    pub(super) fn refusal(&self) -> Option<Reply> {
+        let Self::Deferred(limit) = self else { return None };
+        Some(reply(*limit))
+    }
+}
+
+fn reply(limit: Reached) -> Reply {
+    match limit {
+        Reached::Messages | Reached::MessageBytes => replies::too_much_mail(),
+        _ => replies::too_many_messages_at_once(),
+    }
+}
+
+impl Session {
+    /// Who is charged. Only hosts that the operator named can speak LMTP.
+    pub(super) fn client(&self) -> Client {
+        match (&self.user, self.profile) {
+            (Some(user), _) => Client::Account(user.account),
+            (None, Profile::Lmtp) => Client::Trusted,
+            (None, _) => Client::at(
+                self.pump.channel.connection.peer().ip(),
+                &self.context.session.settings.trusted_from,
+            ),
+        }
+    }
+
+    /// A message begins.
+    pub(super) fn charge_start(&mut self) {
+        if !matches!(self.charge, Charge::None) {
+            return;
+        }
+        let (budgets, client) = (&self.context.budgets, self.client());
+        let upload = budgets.uploads.begin(client, MESSAGE_TIMEOUT);
+        match upload.and_then(|upload| budgets.senders.begin_message(client).map(|()| upload)) {
+            Ok(upload) => self.charge = Charge::Open(Box::new(upload)),
+            Err(limit) => self.defer(limit),
+        }
+    }
+
+    /// The message has taken so many more bytes.
+    pub(super) fn charge_chunk(&mut self, bytes: usize) {
+        let client = self.client();
+        let (Charge::Open(upload), Some(message)) = (&mut self.charge, &self.message) else {
+            return;
+        };
+        self.context.budgets.senders.count_bytes(client, bytes as u64);
+        upload.count_arrived(bytes);
+        if let Err(limit) = upload.hold(message.footprint()) {
+            self.defer(limit);
+        }
+    }
+
+    /// The node ends the connection. Reports a message whose time is over.
+    pub(super) fn charge_end(&mut self) {
+        if self.charge.deadline().is_some_and(|deadline| deadline <= now()) {
+            let client = self.pump.channel.connection.peer().ip();
+            self.context.session.refusals.report(Reached::UploadTime, client);
+        }
+    }
+
+    fn defer(&mut self, limit: Reached) {
+        self.context
+            .session
+            .refusals
+            .report(limit, self.pump.channel.connection.peer().ip());
+        self.charge = Charge::Deferred(limit);
+        if let Some(transaction) = self.transaction.take() {
+            transaction.refuse(self.message.take(), &words::logged(&reply(limit)));
+        }
+    }
+}

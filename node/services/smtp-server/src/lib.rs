@@ -1,0 +1,34 @@
+//! SMTP, LMTP and submission sessions (RFC 5321, RFC 2033, RFC 6409): one task per connection joins the wire machine to
+//! [deliveries](delivery). One file per command; `words` has the replies.
+//!
+//! Invariant: one function acknowledges a message, [`Session::acknowledge`], after the groups of its recipients have committed
+//! and applied it (DESIGN P1). What is uncertain is 451 (DESIGN P6).
+//!
+//! Must not know: the grammar of commands, where mail goes and why, consensus, databases. Who may connect is decided by the
+//! listener.
+
+mod auth;
+mod budget;
+mod context;
+mod data;
+mod mail;
+mod rcpt;
+#[allow(clippy::module_inception)]
+mod session;
+#[cfg(test)]
+mod tests;
+mod words;
+
+use std::sync::Arc;
+
+use net::connection::Connection;
+use session::Session;
+use smtp_wire::Profile;
+
+pub use self::context::SmtpContext;
+
+/// Speaks SMTP, LMTP or submission with one client until it leaves, breaks off, stays silent for too long, or the node
+/// stops.
+pub async fn serve(connection: Connection, context: Arc<SmtpContext>, profile: Profile) {
+    Session::new(connection, context, profile).run().await;
+}

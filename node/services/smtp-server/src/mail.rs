@@ -1,0 +1,74 @@
+//! MAIL (RFC 5321 3.3): a transaction begins.
+
+use delivery::{Origin, Refusal, Relayer, Transaction, check_sender};
+use mail_model::ReversePath;
+use smtp_wire::{MailRequest, Profile};
+
+use super::budget::Charge;
+use super::session::{End, Session};
+use super::words;
+
+impl Session {
+    pub(super) async fn mail(&mut self, request: MailRequest) -> Result<(), End> {
+        let MailRequest {
+            reverse_path: sender,
+            declared_bytes,
+            dsn,
+            ..
+        } = request;
+        if let Err(refusal) = self.check_sender(&sender).await {
+            return Ok(self.pump.machine.refuse(words::refusal(refusal))?);
+        }
+        let transaction = Transaction::new(
+            self.context.delivery.clone(),
+            self.origin(),
+            sender,
+            dsn,
+            declared_bytes,
+        );
+        self.transaction = Some(transaction);
+        // A message that was deferred at its first BDAT has ended without an event.
+        self.charge = Charge::None;
+        Ok(self.pump.machine.accept()?)
+    }
+
+    /// Who has logged in sends under addresses of their own.
+    async fn check_sender(&self, sender: &ReversePath) -> Result<(), Refusal> {
+        let peer = self.pump.channel.connection.peer().ip();
+        match (self.profile, &self.user) {
+            (Profile::Smtp | Profile::Lmtp, _) => Ok(()),
+            (Profile::Submission, None) => Err(Refusal::SenderNotOwned),
+            (Profile::Submission, Some(user)) => {
+                check_sender(&self.context.delivery.directory, user.account, peer, sender).await
+            }
+        }
+    }
+
+    /// The client, if it may send anywhere. LMTP is for last deliveries.
+    pub(super) fn relayer(&self) -> Option<Relayer> {
+        match (self.profile, &self.user) {
+            (Profile::Submission, Some(user)) => Some(Relayer::Account(user.account, user.group)),
+            (Profile::Smtp, _) => self.context.delivery.way_out.host(self.pump.channel.connection.peer()),
+            (Profile::Submission, None) | (Profile::Lmtp, _) => None,
+        }
+    }
+
+    fn origin(&self) -> Origin {
+        let (machine, connection) = (&self.pump.machine, &self.pump.channel.connection);
+        Origin {
+            service: match self.profile {
+                Profile::Smtp => "smtp",
+                Profile::Lmtp => "lmtp",
+                Profile::Submission => "submission",
+            },
+            protocol: machine.protocol().to_string(),
+            peer: connection.peer(),
+            submitter: self.user.as_ref().map(|user| user.account),
+            relayer: self.relayer(),
+            is_secure: connection.is_secure(),
+            hello: machine.hello().map(|hello| hello.name.clone()),
+            answers_each: self.profile == Profile::Lmtp,
+            words: |refusal| words::logged(&words::refusal(refusal)),
+        }
+    }
+}

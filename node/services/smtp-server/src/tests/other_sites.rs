@@ -1,0 +1,440 @@
+//! Mail for other sites: who may send it, and what is queued.
+
+use directory::{AddAlias, Allowance, SetAllowance, SetCatchAll, SetForwarding, SetQuota};
+use dkim::Dkim;
+use mail_model::{AccountId, Domain};
+use mailstore::query::OutboundEntry;
+use mailstore::record::{NoticesTo, Originator};
+use node_testing::{TestNode, node_that_signs, node_with_way_out};
+
+use super::submission::plain;
+use super::*;
+
+const NOT_RELAYED: &str = "550 5.7.1 mail to other sites is not accepted here";
+const STRANGER: &str = "192.0.2.7";
+
+/// A client that has said its name, and what it was offered. For submission it has logged in as `user1`.
+async fn client(node: &TestNode, profile: Profile, from: &str) -> (Client, String) {
+    let mut client = connect_from(&node.services, profile, Peer::Ip(from.parse().unwrap()), None);
+    client.run("S: 220 …").await;
+    let verb = if profile == Profile::Lmtp { "LHLO" } else { "EHLO" };
+    let mut offered = client.ask(&format!("{verb} laptop.example")).await;
+    while !offered.lines().last().unwrap().starts_with("250 ") {
+        offered += &format!("\n{}", client.line().await.unwrap());
+    }
+    if profile == Profile::Submission {
+        let log_in = format!("AUTH PLAIN {}", plain("", "user1@demo.test", PASSWORD));
+        assert!(client.ask(&log_in).await.starts_with("235 "));
+    }
+    (client, offered)
+}
+
+pub(super) async fn person(node: &TestNode) -> Client {
+    client(node, Profile::Submission, "127.0.0.1").await.0
+}
+
+pub(super) async fn stranger(node: &TestNode) -> Client {
+    client(node, Profile::Smtp, STRANGER).await.0
+}
+
+pub(super) async fn reply_to_rcpt(client: &mut Client, sender: &str, recipient: &str) -> String {
+    client
+        .run(&format!("C: RSET\nS: 250 …\nC: MAIL FROM:<{sender}>\nS: 250 …"))
+        .await;
+    client.ask(&format!("RCPT TO:<{recipient}>")).await
+}
+
+/// The reply to a message. Each path has its brackets and parameters.
+pub(super) async fn send(client: &mut Client, sender: &str, recipients: &[&str], header: &str) -> String {
+    client.run(&format!("C: MAIL FROM:{sender}\nS: 250 …")).await;
+    for recipient in recipients {
+        client.run(&format!("C: RCPT TO:{recipient}\nS: 250 …")).await;
+    }
+    client.run("C: DATA\nS: 354 …").await;
+    client.ask(&format!("{header}\r\n\r\ntext\r\n.")).await
+}
+
+/// The rows of the message that a reply names.
+pub(super) async fn queued(node: &TestNode, reply: &str) -> Vec<OutboundEntry> {
+    assert!(reply.starts_with("250 2.0.0 queued as "), "{reply}");
+    let mut rows = all_queued(node).await;
+    rows.retain(|entry| entry.name.delivery.to_string() == id_of(reply));
+    rows
+}
+
+pub(super) async fn all_queued(node: &TestNode) -> Vec<OutboundEntry> {
+    let (store, mut rows) = (&node.services.store, Vec::new());
+    for group in store.outbound_groups() {
+        let queue = store.outbound(group);
+        queue.catch_up().await.unwrap();
+        rows.extend(queue.page(None).await.unwrap());
+    }
+    rows
+}
+
+pub(super) fn recipients(rows: &[OutboundEntry]) -> Vec<String> {
+    let all = rows.iter().flat_map(|entry| &entry.row.recipients);
+    all.map(|to| to.mailbox.to_string()).collect()
+}
+
+pub(super) fn prefix(rows: &[OutboundEntry]) -> &str {
+    str::from_utf8(&rows[0].message.envelope.prefix).unwrap()
+}
+
+pub(super) async fn id(node: &TestNode, name: &str) -> AccountId {
+    let found = node.services.directory.account_of(&address(name), Read::Fresh).await;
+    found.unwrap().unwrap()
+}
+
+async fn node_that_forwards() -> TestNode {
+    with_forwards(node_with_way_out(2).await).await
+}
+
+/// `user1` is forwarded to `one@far.example` with a copy, and `team` leads to `two@far.example`.
+pub(super) async fn with_forwards(node: TestNode) -> TestNode {
+    let far = |text| vec![Target::Elsewhere(address(text))];
+    let forwarding = SetForwarding {
+        account: id(&node, "user1@demo.test").await,
+        targets: far("one@far.example"),
+        keeps_copy: true,
+    };
+    let (address, targets) = (address("team@demo.test"), far("two@far.example"));
+    node.services.directory.change(forwarding).await.unwrap();
+    node.services
+        .directory
+        .change(AddAlias { address, targets })
+        .await
+        .unwrap();
+    node
+}
+
+#[tokio::test]
+async fn only_people_and_named_hosts_send_anywhere_and_are_offered_dsn() {
+    let node = node_with_way_out(1).await;
+    for (profile, from, may) in [
+        (Profile::Submission, "127.0.0.1", true),
+        (Profile::Smtp, "10.1.2.3", true),
+        (Profile::Smtp, "::ffff:10.1.2.3", true),
+        (Profile::Smtp, STRANGER, false),
+        (Profile::Smtp, "127.0.0.1", false),
+        (Profile::Smtp, "::ffff:192.0.2.7", false),
+        (Profile::Smtp, "::10.1.2.3", false),
+        (Profile::Smtp, "64:ff9b::10.1.2.3", false),
+        // A balancer that names no client.
+        (Profile::Smtp, "10.1.0.9", false),
+        (Profile::Smtp, "::ffff:10.1.0.9", false),
+        (Profile::Lmtp, "10.1.2.3", false),
+    ] {
+        let (mut client, offered) = client(&node, profile, from).await;
+        let reply = reply_to_rcpt(&mut client, "user1@demo.test", "eve@far.example").await;
+        let expected = if may { "250 2.1.5 recipient ok" } else { NOT_RELAYED };
+        assert_eq!(
+            (reply.as_str(), offered.contains("DSN")),
+            (expected, may),
+            "{profile:?} {from}"
+        );
+    }
+}
+
+#[tokio::test]
+async fn no_local_part_leads_a_stranger_elsewhere() {
+    let node = node_that_forwards().await;
+    let mut client = stranger(&node).await;
+    for elsewhere in [
+        "@demo.test:eve@far.example",
+        "\"user1@demo.test\"@far.example",
+        "user1%demo.test@far.example",
+        "eve@demo.test.far.example",
+        "eve@[192.0.2.1]",
+    ] {
+        assert_eq!(
+            reply_to_rcpt(&mut client, "user1@demo.test", elsewhere).await,
+            NOT_RELAYED
+        );
+    }
+    client.run("C: RSET\nS: 250 …").await;
+    let (domain, target) = (
+        Domain::new("demo.test").unwrap(),
+        Some(Target::Address(address("team@demo.test"))),
+    );
+    node.services
+        .directory
+        .change(SetCatchAll { domain, target })
+        .await
+        .unwrap();
+    for (local, reached) in [
+        ("eve%far.example", "two@far.example"),
+        ("far.example!eve", "two@far.example"),
+        ("\"eve@far.example\"", "two@far.example"),
+        ("SRS0=aaaaaaaa=aa=far.example=eve", "two@far.example"),
+        ("team+eve%far.example", "two@far.example"),
+        ("\"user1+eve@far.example\"", "one@far.example"),
+    ] {
+        let reply = send(&mut client, "<>", &[&format!("<{local}@demo.test>")], "Subject: x").await;
+        assert_eq!(recipients(&queued(&node, &reply).await), [reached], "{local}");
+    }
+}
+
+#[tokio::test]
+async fn nobody_sends_into_our_own_network() {
+    let node = node_with_way_out(1).await;
+    let mut client = person(&node).await;
+    for host in [
+        "[127.0.0.1]",
+        "[IPv6:::1]",
+        "10.0.0.1",
+        "0x7f.0x1",
+        "localhost",
+        "db.localhost",
+        "intranet",
+    ] {
+        let reply = reply_to_rcpt(&mut client, "user1@demo.test", &format!("root@{host}")).await;
+        assert!(reply.starts_with("550 5.1.2 "), "{host}: {reply}");
+    }
+}
+
+#[tokio::test]
+async fn submitted_mail_leaves_with_its_sender_and_does_not_show_the_client() {
+    let node = node_with_way_out(2).await;
+    let to = [
+        "<Eve@Far.example> NOTIFY=SUCCESS",
+        "<user2@demo.test>",
+        "<joe@b.example>",
+    ];
+    let reply = send(
+        &mut person(&node).await,
+        "<user1@demo.test> RET=FULL",
+        &to,
+        "Subject: x",
+    )
+    .await;
+    let rows = queued(&node, &reply).await;
+    assert_eq!(recipients(&rows), ["Eve@far.example", "joe@b.example"]);
+    let envelope = &rows[0].message.envelope;
+    assert_eq!(envelope.sender.to_string(), "<user1@demo.test>");
+    assert_eq!(
+        envelope.originator,
+        Originator::Account(id(&node, "user1@demo.test").await)
+    );
+    assert!(envelope.dsn.returned.is_some() && rows[0].row.recipients[0].dsn.wanted().success);
+    assert!(prefix(&rows).starts_with("Received: by mail.demo.test with ESMTPA"));
+    assert!(!prefix(&rows).contains("laptop") && !prefix(&rows).contains('@'));
+    assert_eq!(inbox(&node.services, "user2").await.len(), 1);
+    assert_eq!(logged(&node.services, id_of(&reply)).await.len(), 3);
+}
+
+#[tokio::test]
+async fn forwarded_mail_gets_a_sender_of_ours_to_which_only_bounces_go_back() {
+    let node = node_that_forwards().await;
+    let mut client = stranger(&node).await;
+    let reply = send(&mut client, "<Ann@a.example>", &["<user1@demo.test>"], "Subject: x").await;
+    let rows = queued(&node, &reply).await;
+    let envelope = &rows[0].message.envelope;
+    assert!(matches!(envelope.notices_to, NoticesTo::Unproven(_)));
+    assert!(prefix(&rows).starts_with("Delivered-To: user1@demo.test\r\nReceived: from laptop.example"));
+    assert_eq!(inbox(&node.services, "user1").await.len(), 1);
+    assert_eq!(logged(&node.services, "one@far.example").await.len(), 1);
+    let rewritten = envelope.sender.to_string().to_lowercase();
+    assert!(rewritten.starts_with("<srs0=") && rewritten.ends_with("=a.example=ann@demo.test>"));
+
+    let reply = send(&mut client, "<>", &[&rewritten], "Subject: failed").await;
+    assert_eq!(recipients(&queued(&node, &reply).await), ["ann@a.example"]);
+    let rewritten = rewritten.trim_matches(['<', '>']);
+    for sender in ["eve@far.example", ""] {
+        assert!(
+            reply_to_rcpt(&mut client, sender, &rewritten.replace("=ann@", "=eve@"))
+                .await
+                .starts_with("550 5.1.1 ")
+        );
+    }
+
+    // A forged sender of ours does not pass as such, and one recipient does not learn of the other.
+    let both = ["<user1@demo.test>", "<team@demo.test>"];
+    let reply = send(&mut stranger(&node).await, "<user2@demo.test>", &both, "Subject: y").await;
+    let rows = queued(&node, &reply).await;
+    assert!(rows[0].message.envelope.sender.to_string().starts_with("<SRS0="));
+    assert!(!prefix(&rows).contains('@'));
+}
+
+#[tokio::test]
+async fn only_mail_for_which_the_site_answers_is_signed() {
+    let node = node_that_signs(Dkim::signing_for(&["demo.test"]), 1).await;
+    let (address, targets) = (
+        address("team@demo.test"),
+        vec![Target::Elsewhere(address("two@far.example"))],
+    );
+    node.services
+        .directory
+        .change(AddAlias { address, targets })
+        .await
+        .unwrap();
+    for (profile, from, to, signatures) in [
+        (Profile::Submission, "127.0.0.1", "<eve@far.example>", 2),
+        (Profile::Submission, "127.0.0.1", "<team@demo.test>", 2),
+        (Profile::Smtp, "10.1.2.3", "<eve@far.example>", 2),
+        // A gateway, which passes on what strangers send.
+        (Profile::Smtp, "10.1.2.3", "<team@demo.test>", 0),
+        (Profile::Smtp, STRANGER, "<team@demo.test>", 0),
+    ] {
+        let (mut client, header) = (
+            client(&node, profile, from).await.0,
+            format!("From: user1@demo.test\r\nX: {from}{to}"),
+        );
+        let rows = queued(&node, &send(&mut client, "<user1@demo.test>", &[to], &header).await).await;
+        assert_eq!(
+            prefix(&rows).matches("DKIM-Signature:").count(),
+            signatures,
+            "{from} {to}"
+        );
+    }
+}
+
+#[tokio::test]
+async fn mail_that_was_forwarded_before_ends_here() {
+    let node = node_that_forwards().await;
+    let passed = "Delivered-To: Team@demo.test\r\nDelivered-To: user2@demo.test";
+    let mut client = stranger(&node).await;
+    let reply = send(&mut client, "<a@a.example>", &["<team+x@demo.test>"], passed).await;
+    assert!(reply.starts_with("554 5.4.6 "), "{reply}");
+    let reply = send(&mut client, "<a@a.example>", &["<user2@demo.test>"], passed).await;
+    assert!(reply.starts_with("250 "), "{reply}");
+
+    let (mut lmtp, _) = self::client(&node, Profile::Lmtp, "127.0.0.1").await;
+    let twice = ["<team@demo.test>", "<team+x@demo.test>"];
+    assert!(
+        send(&mut lmtp, "<a@a.example>", &twice, passed)
+            .await
+            .starts_with("554 5.4.6 ")
+    );
+    assert!(lmtp.line().await.unwrap().starts_with("554 5.4.6 "));
+    assert!(all_queued(&node).await.is_empty());
+}
+
+#[tokio::test]
+async fn a_flood_for_a_person_is_held_and_leaves_their_own_allowance_alone() {
+    let node = node_that_forwards().await;
+    let is_held = async |client: &mut Client, sender: &str, to: &[&str], number: usize| {
+        let reply = send(client, sender, to, &format!("Subject: {number}")).await;
+        queued(&node, &reply).await[0].row.hold.is_some()
+    };
+    let (mut stranger, mut person) = (stranger(&node).await, person(&node).await);
+    for number in 1..=6 {
+        assert_eq!(
+            is_held(&mut stranger, "<a@a.example>", &["<user1@demo.test>"], number).await,
+            number == 6
+        );
+    }
+    assert!(!is_held(&mut stranger, "<a@a.example>", &["<team@demo.test>"], 7).await);
+    let three = ["<a@far.example>", "<b@far.example>", "<c@far.example>"];
+    assert!(!is_held(&mut person, "<user1@demo.test>", &three, 1).await);
+    assert!(is_held(&mut person, "<>", &three, 2).await);
+    let more = SetAllowance {
+        account: id(&node, "user1@demo.test").await,
+        allowance: Some(Allowance {
+            per_hour: 6,
+            per_day: 6,
+        }),
+    };
+    node.services.directory.change(more).await.unwrap();
+    assert!(!is_held(&mut person, "<user1@demo.test>", &three, 3).await);
+}
+
+#[tokio::test]
+async fn nothing_leaves_while_the_mailbox_that_keeps_a_copy_is_full() {
+    let node = node_that_forwards().await;
+    let (account, quota_bytes) = (id(&node, "user1@demo.test").await, Some(5));
+    node.services
+        .directory
+        .change(SetQuota { account, quota_bytes })
+        .await
+        .unwrap();
+    let reply = send(
+        &mut stranger(&node).await,
+        "<a@a.example>",
+        &["<user1@demo.test>"],
+        "Subject: x",
+    )
+    .await;
+    assert!(reply.starts_with("552 5.2.2 "), "{reply}");
+    assert!(all_queued(&node).await.is_empty());
+}
+
+#[tokio::test]
+async fn success_here_is_confirmed_if_asked_for() {
+    let node = node_that_forwards().await;
+    let to = [
+        "<user2@demo.test> NOTIFY=SUCCESS ORCPT=rfc822;User2@demo.test",
+        "<team@demo.test> NOTIFY=SUCCESS,FAILURE",
+        "<user1@demo.test> NOTIFY=NEVER",
+    ];
+    let (mut host, _) = client(&node, Profile::Smtp, "10.1.2.3").await;
+    let reply = send(&mut host, "<user2@demo.test> ENVID=e1", &to, "Subject: x").await;
+    let wanted = queued(&node, &reply).await[0].row.recipients[0].dsn.wanted();
+    assert!(wanted.failure && !wanted.success);
+    let messages = inbox(&node.services, "user2").await;
+    let [_, delivered, expanded] = &messages[..] else {
+        panic!("{messages:?}")
+    };
+    assert!(delivered.contains("User2@demo.test\r\nFinal-Recipient: rfc822; user2@demo.test\r\nAction: delivered"));
+    assert!(delivered.contains("Original-Envelope-Id: e1\r\n") && delivered.contains("\r\n\r\nSubject: x\r\n"));
+    assert!(expanded.contains("team@demo.test\r\nAction: expanded") && !expanded.contains("user1"));
+
+    send(&mut host, "<app@b.example>", &to[..1], "Subject: y").await;
+    assert!(recipients(&all_queued(&node).await).contains(&"app@b.example".to_owned()));
+}
+
+#[tokio::test]
+async fn what_a_named_host_sends_elsewhere_is_completed_before_it_is_signed() {
+    let dkim = Dkim::signing_for(&["demo.test"]);
+    let node = node_that_signs(dkim.clone(), 1).await;
+    let header = format!(
+        "From 0123abc Mon Sep 17 00:00:00 2001\r\nReturn-Path: <old@a.example>\r\nFrom: Shop @ Demo <shop@demo.test>\r\n\
+         Bcc: carol@b.example\r\nIn-Reply-To: <{0}>\r\n\r\n{0}",
+        "x".repeat(3_000)
+    );
+    let (mut host, _) = client(&node, Profile::Smtp, "10.1.2.3").await;
+    let to = ["<eve@far.example>", "<user1@demo.test>"];
+    let rows = queued(&node, &send(&mut host, "<shop@demo.test>", &to, &header).await).await;
+    let copy = inbox(&node.services, "user1").await.remove(0);
+    let message = &copy[copy.find("X-Mailbox-Line: From 0123abc").unwrap()..];
+    for (field, count) in [
+        ("\nReturn-Path:", 0),
+        ("\nBcc:", 0),
+        ("\nDate:", 1),
+        ("\nMessage-ID:", 1),
+    ] {
+        assert_eq!(message.matches(field).count(), count, "{field} in {message}");
+    }
+    assert!(message.lines().all(|line| line.len() <= 998), "{message}");
+    let fresh = dkim.sign_whole(message.as_bytes()).await.unwrap();
+    for name in ["bh", "h"] {
+        let tag = |fields| cluster_config::sending::tag(fields, name).unwrap();
+        assert_eq!(tag(prefix(&rows)), tag(&fresh));
+    }
+}
+
+#[tokio::test]
+async fn mail_for_a_mailbox_loses_its_old_return_path_and_that_of_a_named_host_its_bcc() {
+    let node = node_with_way_out(1).await;
+    let header = "Return-Path:\r\n <old@a.example>\r\nBcc: user1@demo.test\r\nSubject: x\r\n\r\nReturn-Path: quoted";
+    for (profile, from, kept) in [
+        (Profile::Smtp, STRANGER, "Bcc: user1@demo.test\r\n"),
+        (Profile::Lmtp, "127.0.0.1", "Bcc: user1@demo.test\r\n"),
+        (Profile::Smtp, "10.1.2.3", ""),
+    ] {
+        let (mut client, _) = client(&node, profile, from).await;
+        send(&mut client, "<ann@a.example>", &["<user1@demo.test>"], header).await;
+        let copy = inbox(&node.services, "user1").await.pop().unwrap();
+        assert!(
+            copy.starts_with("Return-Path: <ann@a.example>\r\n") && !copy.contains("old@"),
+            "{copy}"
+        );
+        assert_eq!(copy.contains("Bcc:"), !kept.is_empty(), "{copy}");
+        assert!(
+            copy.ends_with(&format!(
+                "\r\n{kept}Subject: x\r\n\r\nReturn-Path: quoted\r\n\r\ntext\r\n"
+            )),
+            "{copy}"
+        );
+    }
+}

@@ -1,0 +1,83 @@
+//! What follows from the checks of senders for mail that goes on: no forwarded Junk, and notices only to confirmed senders.
+
+use mailstore::record::NoticesTo;
+use node_testing::{TestNode, node_that_checks_senders};
+
+use super::other_sites::{all_queued, prefix, queued, recipients, send, stranger, with_forwards};
+use super::*;
+
+const FORGED: &str = "From: a@bank.example";
+
+async fn node() -> TestNode {
+    let zone = "7.2.0.192.in-addr.arpa PTR out.far.example\nout.far.example A 192.0.2.7\n\
+                laptop.example A 192.0.2.7\nfar.example TXT v=spf1 ip4:192.0.2.7 -all\n\
+                _dmarc.bank.example TXT v=DMARC1; p=quarantine";
+    with_forwards(node_that_checks_senders(zone, 2).await).await
+}
+
+#[tokio::test]
+async fn junk_is_kept_or_refused_and_leaves_only_if_it_would_be_lost() {
+    let node = node().await;
+    let mut client = stranger(&node).await;
+    let mut reply = async |to| send(&mut client, "<a@far.example>", to, FORGED).await;
+    assert!(reply(&["<user1@demo.test>"]).await.starts_with("250 2.0.0 delivered "));
+    assert!(reply(&["<team@demo.test>"]).await.starts_with("550 5.7."));
+    assert!(all_queued(&node).await.is_empty());
+
+    let rows = queued(&node, &reply(&["<user1@demo.test>", "<team@demo.test>"]).await).await;
+    assert_eq!(recipients(&rows), ["two@far.example"]);
+    assert!(prefix(&rows).contains("X-Spam-Flag: YES\r\n"));
+    assert!(matches!(rows[0].message.envelope.notices_to, NoticesTo::Unproven(_)));
+}
+
+#[tokio::test]
+async fn a_stranger_gets_notices_only_if_the_domain_is_confirmed() {
+    let node = node().await;
+    let mut client = stranger(&node).await;
+    for (sender, is_known) in [("<a@far.example>", true), ("<a@other.example>", false)] {
+        let reply = send(&mut client, sender, &["<user1@demo.test>"], "From: a@far.example").await;
+        let rows = queued(&node, &reply).await;
+        assert_eq!(
+            matches!(rows[0].message.envelope.notices_to, NoticesTo::Known(_)),
+            is_known
+        );
+        assert!(!prefix(&rows).contains("X-Spam-Flag"));
+    }
+}
+
+#[tokio::test]
+async fn nobody_else_writes_our_results_not_even_a_person_of_the_site() {
+    let node = node().await;
+    let header = format!(
+        "Authentication-Results: {}; dkim=pass",
+        node.services.delivery.settings.host
+    );
+    for mut client in [stranger(&node).await, super::other_sites::person(&node).await] {
+        let reply = send(&mut client, "<user1@demo.test>", &["<user2@demo.test>"], &header).await;
+        assert!(reply.starts_with("250 "), "{reply}");
+    }
+    let messages = inbox(&node.services, "user2@demo.test").await;
+    assert!(
+        messages.iter().all(|message| !message.contains("dkim=pass")),
+        "{messages:?}"
+    );
+    assert!(messages[0].contains("dkim=none") && messages[1].ends_with("\r\n\r\ntext\r\n"));
+}
+
+#[tokio::test]
+async fn the_received_field_has_the_confirmed_name_of_the_client() {
+    let node = node().await;
+    let mut client = stranger(&node).await;
+    send(
+        &mut client,
+        "<a@far.example>",
+        &["<user2@demo.test>"],
+        "From: a@far.example",
+    )
+    .await;
+    let messages = inbox(&node.services, "user2@demo.test").await;
+    assert!(
+        messages[0].contains("Received: from laptop.example (out.far.example [192.0.2.7])"),
+        "{messages:?}"
+    );
+}

@@ -1,0 +1,232 @@
+//! The page on which owners change their password, and make and take back app passwords.
+//!
+//! Invariants
+//! - Every form carries the account's own password, which is checked and throttled as any log-in. There is no cookie and no
+//!   session. So every node can take the next request, and a form on another site has nothing to ride on.
+//! - Nothing is shown or changed before ReadIndex has confirmed that password.
+//! - No answer repeats a password that was typed.
+
+mod change;
+#[cfg(test)]
+mod tests;
+
+use std::net::IpAddr;
+use std::sync::Arc;
+
+use askama::Template;
+use auth::{LoggedIn, LoginError, report_denial};
+use axum::extract::State;
+use axum::extract::rejection::FormRejection;
+use axum::http::{HeaderMap, StatusCode, Uri};
+use axum::response::{Html, IntoResponse, Response};
+use axum::routing::get;
+use axum::{Extension, Form, Router};
+use directory::{Account, AppPassword, Read};
+use mail_model::{Level, SASL_TEXT_BYTES_MAX, Secret};
+use serde::Deserialize;
+
+use self::change::Owner;
+use super::server::Visitor;
+use super::{Refusal, rendered};
+use crate::WebContext;
+
+/// What the page works with.
+#[derive(Clone)]
+struct Desk {
+    context: Arc<WebContext>,
+    refuses_weak: bool,
+}
+
+/// `refuses_weak` is `refuse_weak_passwords` of the cluster file.
+pub(super) fn routes<S>(context: Arc<WebContext>, refuses_weak: bool) -> Router<S> {
+    let routes = Router::new().route("/account", get(sign_in).post(submit));
+    routes.with_state(Desk { context, refuses_weak })
+}
+
+/// The fields of all forms.
+#[derive(Default, Deserialize)]
+#[serde(default)]
+struct Fields {
+    action: Action,
+    address: String,
+    password: String,
+    new: String,
+    again: String,
+    /// Of an app password that is to be made.
+    name: String,
+    /// Of one that is to be taken back.
+    id: u64,
+}
+
+#[derive(Clone, Copy, Default, Deserialize)]
+#[serde(rename_all = "kebab-case")]
+enum Action {
+    #[default]
+    Show,
+    ChangePassword,
+    Make,
+    TakeBack,
+}
+
+/// What came of a form.
+struct Notice {
+    status: StatusCode,
+    text: String,
+    /// An app password that was just made.
+    made: Option<Secret>,
+}
+
+impl Notice {
+    fn new(status: StatusCode, text: impl Into<String>) -> Self {
+        let (text, made) = (text.into(), None);
+        Self { status, text, made }
+    }
+}
+
+#[derive(Template)]
+#[template(path = "account.html")]
+struct Page {
+    host: String,
+    address: String,
+    notice: Option<Notice>,
+    /// Whether some people may have no password.
+    has_issuer: bool,
+    /// `None` for the form that signs in.
+    signed_in: Option<SignedIn>,
+}
+
+struct SignedIn {
+    /// Whether the cluster is at the level of app passwords.
+    has_app_passwords: bool,
+    rows: Vec<Row>,
+}
+
+/// One app password.
+struct Row {
+    id: u64,
+    name: String,
+    made: String,
+    used: String,
+}
+
+impl IntoResponse for Page {
+    fn into_response(self) -> Response {
+        let status = self.notice.as_ref().map_or(StatusCode::OK, |notice| notice.status);
+        (status, Html(rendered(&self))).into_response()
+    }
+}
+
+async fn sign_in(State(desk): State<Desk>) -> Page {
+    desk.page(String::new(), None, None)
+}
+
+/// Browsers that send no `Sec-Fetch-Site` send `Origin`. A request with neither is no browser's.
+fn is_from_another_site(headers: &HeaderMap, uri: &Uri) -> bool {
+    if let Some(site) = headers.get("sec-fetch-site") {
+        return site != "same-origin" && site != "none";
+    }
+    let host = uri.authority().map(|authority| authority.as_str().as_bytes());
+    let host = host.or(headers.get("host").map(|host| host.as_bytes()));
+    headers.get("origin").is_some_and(|origin| {
+        let both = origin.as_bytes().strip_prefix(b"https://").zip(host);
+        !both.is_some_and(|(origin, host)| origin.eq_ignore_ascii_case(host))
+    })
+}
+
+async fn submit(
+    State(desk): State<Desk>,
+    Extension(Visitor(client)): Extension<Visitor>,
+    uri: Uri,
+    headers: HeaderMap,
+    form: Result<Form<Fields>, FormRejection>,
+) -> Result<Page, Refusal> {
+    // Another site could use up the guesses of its visitor's network.
+    if is_from_another_site(&headers, &uri) {
+        return Err(Refusal::new(
+            StatusCode::FORBIDDEN,
+            "This form came from another site. Nothing was changed.",
+        ));
+    }
+    let Form(mut fields) = form.map_err(|error| Refusal::new(error.status(), "This form cannot be read."))?;
+    if fields.address.len().max(fields.password.len()) > SASL_TEXT_BYTES_MAX {
+        return Ok(desk.page(String::new(), Some(refusal(&LoginError::Denied)), None));
+    }
+    let password = Secret::new(std::mem::take(&mut fields.password));
+    let (user, account, level) = match desk.check(&fields.address, &password, client).await {
+        Ok(checked) => checked,
+        Err(error) => {
+            report_denial(&desk.context.refusals, "https", client, &fields.address, &error);
+            return Ok(desk.page(fields.address, Some(refusal(&error)), None));
+        }
+    };
+    let owner = Owner {
+        desk,
+        user,
+        account,
+        client,
+        has_app_passwords: level >= Level::APP_PASSWORDS,
+    };
+    // A task of its own: the log has the change, even if the client hangs up.
+    let failed = |_| {
+        Refusal::new(
+            StatusCode::INTERNAL_SERVER_ERROR,
+            "Something went wrong on this server.",
+        )
+    };
+    tokio::spawn(owner.serve(fields)).await.map_err(failed)
+}
+
+impl Desk {
+    async fn check(
+        &self,
+        name: &str,
+        password: &Secret,
+        client: IpAddr,
+    ) -> Result<(LoggedIn, Account, Level), LoginError> {
+        let user = self.context.auth.log_in_owner(name, password, client).await?;
+        let account = self.context.auth.confirm(&user, Read::Fresh).await?;
+        Ok((user, account, self.context.directory.level(Read::Local).await?))
+    }
+
+    fn page(&self, address: String, notice: Option<Notice>, signed_in: Option<SignedIn>) -> Page {
+        Page {
+            host: self.context.settings.host.to_string(),
+            address,
+            notice,
+            has_issuer: self.context.auth.issuer().is_some(),
+            signed_in,
+        }
+    }
+
+    fn row(&self, app: AppPassword) -> Row {
+        let day = |time_ms| self.context.zone.at(time_ms).strftime("%-d %B %Y").to_string();
+        Row {
+            id: app.id,
+            name: app.name,
+            made: day(app.made_ms),
+            used: app.used_ms.map_or_else(|| "never".to_owned(), day),
+        }
+    }
+}
+
+/// Why somebody is not let in.
+fn refusal(error: &LoginError) -> Notice {
+    match error {
+        LoginError::Denied => Notice::new(
+            StatusCode::FORBIDDEN,
+            "The address or the password is wrong. App passwords do not work on this page.",
+        ),
+        LoginError::Disabled => Notice::new(
+            StatusCode::FORBIDDEN,
+            "This account is disabled. Ask your administrator.",
+        ),
+        LoginError::Stopped => Notice::new(
+            StatusCode::TOO_MANY_REQUESTS,
+            "Too many wrong passwords came from your network. Try again tomorrow, or from another network.",
+        ),
+        _ => Notice::new(
+            StatusCode::SERVICE_UNAVAILABLE,
+            "Your password cannot be checked at the moment. Nothing was changed. Try again later.",
+        ),
+    }
+}

@@ -1,0 +1,185 @@
+//! What an owner does who has shown the account's own password, and the words for what came of it.
+
+use std::net::IpAddr;
+
+use auth::{LoggedIn, MakeError};
+use axum::http::StatusCode;
+use cluster_config::{text, weakness};
+use directory::limits::{APP_PASSWORD_NAME_BYTES_MAX, APP_PASSWORDS_MAX};
+use directory::{
+    Account, AddAppPassword, ChangeError, ChangePassword, DirectoryCommand, Read, Rejection, RemoveAppPasswords,
+    SetCredentials,
+};
+use mail_model::Secret;
+use replication::ProposeError;
+use tokio::task::spawn_blocking;
+use tokio::time::timeout;
+
+use super::{Action, Desk, Fields, Notice, Page, SignedIn, refusal};
+use crate::limits::{OWNERS_CHANGE_WITHIN, OWNERS_LIST_WITHIN};
+
+/// See the module.
+pub(super) struct Owner {
+    pub(super) desk: Desk,
+    pub(super) user: LoggedIn,
+    /// As it was before the change.
+    pub(super) account: Account,
+    pub(super) client: IpAddr,
+    /// Whether the cluster is at the level of app passwords.
+    pub(super) has_app_passwords: bool,
+}
+
+impl Owner {
+    /// Does what the form says, and shows the account as it is then.
+    pub(super) async fn serve(self, fields: Fields) -> Page {
+        let done = match fields.action {
+            Action::Show => return self.page(None, Some(self.account.clone())),
+            Action::ChangePassword => self.change_password(fields.new, &fields.again).await,
+            Action::Make | Action::TakeBack if !self.has_app_passwords => Err(refused(
+                "App passwords come when your administrator runs holdfast upgrade finish.",
+            )),
+            Action::Make => self.make(text::trimmed(&fields.name)).await,
+            Action::TakeBack => self.take_back(fields.id).await,
+        };
+        let notice = done.unwrap_or_else(|notice| notice);
+        let read = self.desk.context.directory.account(self.user.account, Read::Fresh);
+        let account = timeout(OWNERS_LIST_WITHIN, read)
+            .await
+            .ok()
+            .and_then(Result::ok)
+            .flatten();
+        self.page(Some(notice), account)
+    }
+
+    /// Without the account, the notice stands above the form that signs in.
+    fn page(&self, notice: Option<Notice>, account: Option<Account>) -> Page {
+        let signed_in = account.map(|account| SignedIn {
+            has_app_passwords: self.has_app_passwords,
+            rows: Vec::from_iter(account.app_passwords.into_iter().map(|app| self.desk.row(app))),
+        });
+        self.desk.page(self.user.address.to_string(), notice, signed_in)
+    }
+
+    async fn change_password(&self, new: String, again: &str) -> Result<Notice, Notice> {
+        if new != again {
+            return Err(refused("The two new passwords differ."));
+        }
+        let (auth, new) = (&self.desk.context.auth, Secret::new(new));
+        let credentials = auth.make_credentials(&new).await?;
+        let address = self.user.address.to_string();
+        let weak = spawn_blocking(move || weakness(new.expose(), &address)).await;
+        let advice = match weak.map_err(|_| busy())? {
+            Some(why) if self.desk.refuses_weak => {
+                return Err(refused(&format!("The new password {why}. Try some unrelated words.")));
+            }
+            Some(why) => format!(" It {why}: some unrelated words would be safer."),
+            None => String::new(),
+        };
+        let (account, version) = (self.user.account, self.user.credential_version);
+        let command: DirectoryCommand = if self.has_app_passwords {
+            ChangePassword {
+                account,
+                version,
+                credentials,
+            }
+            .into()
+        } else {
+            // This command would overwrite a reset that came while the password was hashed.
+            auth.confirm(&self.user, Read::Fresh)
+                .await
+                .map_err(|error| refusal(&error))?;
+            SetCredentials { account, credentials }.into()
+        };
+        self.commit(command, "password set by its owner", None).await?;
+        let apps = match self.account.app_passwords.len() {
+            0 => "",
+            _ => " Your app passwords no longer work: make new ones.",
+        };
+        let text = format!("Your password is changed.{advice} Your mail programs will ask for a password again.{apps}");
+        Ok(Notice::new(StatusCode::OK, text))
+    }
+
+    async fn make(&self, name: &str) -> Result<Notice, Notice> {
+        if name.is_empty() || name.contains(char::is_control) {
+            return Err(refused(
+                "Give the app password a name in one line, such as that of its device.",
+            ));
+        }
+        if name.len() > APP_PASSWORD_NAME_BYTES_MAX {
+            return Err(refused("This name is too long."));
+        }
+        let (password, credentials) = self.desk.context.auth.make_app_password(&self.account).await?;
+        let command = AddAppPassword {
+            account: self.user.account,
+            version: self.user.credential_version,
+            name: name.to_owned(),
+            credentials,
+        };
+        self.commit(command.into(), "app password made by its owner", Some(name))
+            .await?;
+        Ok(Notice {
+            made: Some(password),
+            ..Notice::new(StatusCode::OK, format!("This is the app password for {name}:"))
+        })
+    }
+
+    async fn take_back(&self, id: u64) -> Result<Notice, Notice> {
+        let app = self.account.app_passwords.iter().find(|app| app.id == id);
+        let name = &app.ok_or_else(|| rejected(&Rejection::NoSuchAppPassword))?.name;
+        let (account, id) = (self.user.account, Some(id));
+        let command = RemoveAppPasswords { account, id }.into();
+        self.commit(command, "app password taken back by its owner", Some(name))
+            .await?;
+        Ok(Notice::new(
+            StatusCode::OK,
+            format!("The app password for {name} no longer works."),
+        ))
+    }
+
+    /// Logs `what` unless it certainly has not happened. `name` is that of the app password.
+    async fn commit(&self, command: DirectoryCommand, what: &str, name: Option<&str>) -> Result<(), Notice> {
+        let (account, client) = (&self.user.address, self.client);
+        match timeout(OWNERS_CHANGE_WITHIN, self.desk.context.directory.change(command)).await {
+            Ok(Ok(_) | Err(ChangeError::Unreadable(_))) => {
+                tracing::info!(%account, %client, name, "{what}");
+                Ok(())
+            }
+            Ok(Err(ChangeError::Rejected(rejection))) => Err(rejected(&rejection)),
+            Ok(Err(ChangeError::Proposal(ProposeError::Uncertain { .. }))) | Err(_) => {
+                tracing::info!(%account, %client, name, "outcome unknown: {what}");
+                let text = "The servers cannot tell yet whether your change was made. Sign in again in a few minutes, and look.";
+                Err(Notice::new(StatusCode::GATEWAY_TIMEOUT, text))
+            }
+            Ok(Err(ChangeError::Proposal(_))) => Err(busy()),
+        }
+    }
+}
+
+fn refused(why: &str) -> Notice {
+    Notice::new(StatusCode::UNPROCESSABLE_ENTITY, format!("{why} Nothing was changed."))
+}
+
+fn busy() -> Notice {
+    let text = "This cannot be done at the moment. Nothing was changed. Try again later.";
+    Notice::new(StatusCode::SERVICE_UNAVAILABLE, text)
+}
+
+fn rejected(rejection: &Rejection) -> Notice {
+    match rejection {
+        Rejection::AppPasswordExists => refused("You have an app password of this name already."),
+        Rejection::NoSuchAppPassword => refused("This app password is gone already."),
+        Rejection::TooMany { .. } => refused(&format!(
+            "You have {APP_PASSWORDS_MAX} app passwords. Take one back first."
+        )),
+        _ => refused("Somebody has changed your account just now."),
+    }
+}
+
+impl From<MakeError> for Notice {
+    fn from(error: MakeError) -> Self {
+        match error {
+            MakeError::Unfit(why) => refused(&format!("The new password does not do: {why}.")),
+            MakeError::Busy | MakeError::NoRandomness => busy(),
+        }
+    }
+}

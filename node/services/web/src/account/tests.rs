@@ -1,0 +1,165 @@
+//! The page against a node in memory.
+
+use axum::body::{Body, to_bytes};
+use axum::http::Request;
+use directory::DisableAccount;
+use hyper::service::Service;
+use hyper_util::service::TowerToHyperService;
+use node_testing::TestServices;
+use node_testing::{OtherNode, PASSWORD, node_with_lists, node_with_scram};
+
+use super::*;
+
+const CLIENT: IpAddr = IpAddr::V4(std::net::Ipv4Addr::new(192, 0, 2, 1));
+const GOOD: &str = "kettle-on-a-blue-moor";
+
+/// Status and text of the answer to a form of `user1`, which a browser sends from `site`. Weak passwords are refused.
+async fn post_from(site: &str, services: &TestServices, password: &str, fields: &str) -> (u16, String) {
+    let request = Request::post("/account")
+        .header("content-type", "application/x-www-form-urlencoded")
+        .header("sec-fetch-site", site)
+        .extension(Visitor(CLIENT))
+        .body(Body::from(format!("address=user1&password={password}&{fields}")));
+    let context = crate::WebContext {
+        store: services.store.clone(),
+        directory: services.directory.clone(),
+        auth: services.auth.clone(),
+        refusals: services.refusals.clone(),
+        zone: services.delivery.zone.clone(),
+        screening: services.screening.clone(),
+        settings: services.delivery.settings.clone(),
+    };
+    let routes: Router = routes(Arc::new(context), true);
+    let response = TowerToHyperService::new(routes).call(request.unwrap()).await.unwrap();
+    let status = response.status().as_u16();
+    let body = to_bytes(response.into_body(), usize::MAX).await.unwrap();
+    (status, String::from_utf8(body.to_vec()).unwrap())
+}
+
+async fn post(services: &TestServices, password: &str, fields: &str) -> (u16, String) {
+    post_from("same-origin", services, password, fields).await
+}
+
+#[track_caller]
+fn assert_says((status, text): &(u16, String), expected: u16, part: &str) {
+    assert!(*status == expected && text.contains(part), "{status}: {text}");
+}
+
+fn between<'t>(text: &'t str, before: &str, after: char) -> &'t str {
+    text.rsplit_once(before).unwrap().1.split_once(after).unwrap().0
+}
+
+async fn lets_in(services: &TestServices, password: &str) -> bool {
+    let password = Secret::new(password.to_owned());
+    services.auth.log_in("user1", &password, CLIENT).await.is_ok()
+}
+
+fn change_to(new: &str, again: &str) -> String {
+    format!("action=change-password&new={new}&again={again}")
+}
+
+#[tokio::test]
+async fn an_app_password_is_shown_once_opens_no_page_and_is_taken_back_at_another_node() {
+    let node = node_with_scram(1).await;
+    let (services, other) = (&node.services, OtherNode::of(&node));
+    let made = post(services, PASSWORD, "action=make&name=%3Cb%3E%22phone").await;
+    assert_says(&made, 200, "&#60;b&#62;&#34;phone");
+    assert!(!made.1.contains("<b>"));
+    let (secret, id) = (
+        between(&made.1, "\"secret\">", '<'),
+        between(&made.1, "<option value=\"", '"'),
+    );
+    assert_says(&post(services, secret, "").await, 403, "App passwords do not work");
+    assert!(lets_in(services, secret).await, "though it was wrong on the page");
+    let listed = post(&other.services, PASSWORD, "").await;
+    assert!(listed.1.contains("phone") && !listed.1.contains(secret));
+    for (name, why) in [
+        ("+%3Cb%3E%22phone", "of this name already"),
+        ("+", "a name in one line"),
+        ("a%0Ab", "a name in one line"),
+        (&"x".repeat(101), "too long"),
+    ] {
+        assert_says(
+            &post(services, PASSWORD, &format!("action=make&name={name}")).await,
+            422,
+            why,
+        );
+    }
+    let take_back = format!("action=take-back&id={id}");
+    assert_says(&post(&other.services, PASSWORD, &take_back).await, 200, "You have none");
+    assert!(!lets_in(services, secret).await);
+    assert_says(&post(services, PASSWORD, &take_back).await, 422, "gone already");
+}
+
+#[tokio::test]
+async fn a_new_password_has_to_be_good_and_takes_the_app_passwords_with_it() {
+    let node = node_with_scram(1).await;
+    let services = &node.services;
+    let made = post(services, PASSWORD, "action=make&name=phone").await;
+    for (fields, why) in [
+        (change_to(GOOD, "other"), "differ"),
+        (change_to("", ""), "must not be empty"),
+        (change_to("qwertyuiop", "qwertyuiop"), "easy to guess"),
+    ] {
+        assert_says(&post(services, PASSWORD, &fields).await, 422, why);
+    }
+    let change = change_to(GOOD, GOOD);
+    assert_says(&post(services, "wrong", &change).await, 403, "password is wrong");
+    for site in ["cross-site", "same-site"] {
+        assert_says(&post_from(site, services, PASSWORD, &change).await, 403, "another site");
+    }
+    assert_says(&post(services, PASSWORD, "action=other").await, 422, "cannot be read");
+    assert!(lets_in(services, PASSWORD).await);
+    let changed = post(services, PASSWORD, &change).await;
+    assert_says(&changed, 200, "Your app passwords no longer work");
+    assert!(!changed.1.contains(GOOD));
+    assert!(lets_in(services, GOOD).await && !lets_in(services, PASSWORD).await);
+    assert!(!lets_in(services, between(&made.1, "\"secret\">", '<')).await);
+}
+
+#[tokio::test]
+async fn below_the_level_of_app_passwords_owners_change_their_password_unless_they_are_disabled() {
+    let node = node_with_lists(1).await;
+    let services = &node.services;
+    assert!(!post(services, PASSWORD, "").await.1.contains("app password"));
+    assert_says(
+        &post(services, PASSWORD, "action=make&name=a").await,
+        422,
+        "holdfast upgrade finish",
+    );
+    assert_says(
+        &post(services, PASSWORD, &change_to(GOOD, GOOD)).await,
+        200,
+        "is changed",
+    );
+    let record = services.directory.login_record("user1", Read::Fresh).await.unwrap();
+    let account = record.unwrap().account;
+    services.directory.change(DisableAccount { account }).await.unwrap();
+    assert_says(&post(services, GOOD, "").await, 403, "This account is disabled");
+    assert_says(&post(services, PASSWORD, "").await, 403, "password is wrong");
+}
+
+#[test]
+fn without_sec_fetch_site_the_origin_has_to_be_this_host() {
+    for (origin, is_foreign) in [
+        (None, false),
+        (Some("https://mail.a.org:8443"), false),
+        (Some("https://mail.a.org"), true),
+        (Some("http://mail.a.org:8443"), true),
+        (Some("https://b.org:8443"), true),
+        (Some("null"), true),
+    ] {
+        let mut headers = HeaderMap::new();
+        if let Some(origin) = origin {
+            headers.insert("origin", origin.parse().unwrap());
+        }
+        let of_http_2 = Uri::from_static("https://mail.a.org:8443/account");
+        assert_eq!(is_from_another_site(&headers, &of_http_2), is_foreign, "{origin:?}");
+        headers.insert("host", "mail.a.org:8443".parse().unwrap());
+        assert_eq!(
+            is_from_another_site(&headers, &Uri::from_static("/account")),
+            is_foreign,
+            "{origin:?}"
+        );
+    }
+}

@@ -1,0 +1,163 @@
+//! The administrator's part of the service page: nodes, shelves, groups, what would be survived, queues, and lists.
+//!
+//! The link of `holdfast sign-in` carries a pass. The browser keeps that as a cookie, which every node accepts.
+//!
+//! Invariant: these pages change nothing in the cluster.
+
+use std::cmp::Reverse;
+use std::sync::Arc;
+
+use admin::limits::QUEUE_ROWS_MAX;
+use admin::{queue_depth, rule_rows};
+use askama::Template;
+use axum::Router;
+use axum::extract::{Query, State};
+use axum::http::{HeaderMap, StatusCode, header};
+use axum::response::{Html, IntoResponse, Redirect};
+use axum::routing::{get, post};
+use cluster_config::admin::{RuleRow, ShelfState, SubscriptionRow};
+use cluster_config::tls::Pass;
+use directory::{Read, WhichLists};
+use futures::{StreamExt, stream};
+use inspect::amounts;
+use inspect::cluster_status::{ClusterStatus, NodeState, ReplicaState};
+use mail_model::{Domain, GroupId, Level};
+use node_base::clock::now_ms;
+use screening::lists::limits::RULES_SHOWN_MAX;
+use serde::Deserialize;
+use tokio::time::{Instant, timeout_at};
+
+use super::limits::{GROUPS_ANSWER_WITHIN, GROUPS_ASKED_AT_ONCE};
+use super::{Refusal, Site, Time, rendered};
+
+/// With this prefix, browsers take the cookie from no other host of the domain.
+const COOKIE: &str = "__Host-pass=";
+
+pub(super) fn routes() -> Router<Arc<Site>> {
+    Router::new()
+        .route("/admin", get(page))
+        .route("/admin/sign-in", get(sign_in))
+        .route("/admin/sign-out", post(async || with_cookie("", 0, "/")))
+}
+
+#[derive(Deserialize)]
+struct Link {
+    #[serde(default)]
+    pass: String,
+}
+
+/// Takes the pass out of the address bar.
+async fn sign_in(State(site): State<Arc<Site>>, Query(link): Query<Link>) -> Result<impl IntoResponse, Refusal> {
+    let text = "This link is incomplete, or its time is over. Run holdfast sign-in for a new one.";
+    let pass = check(&site, &link.pass).ok_or_else(|| Refusal::new(StatusCode::FORBIDDEN, text))?;
+    tracing::info!(administrator = pass.administrator, "signed in to the service page");
+    Ok(with_cookie(&link.pass, pass.left_s, "/admin"))
+}
+
+fn with_cookie(pass: &str, left_s: u64, next: &str) -> impl IntoResponse + use<> {
+    let cookie = format!("{COOKIE}{pass}; Max-Age={left_s}; Path=/; Secure; HttpOnly; SameSite=Lax");
+    ([(header::SET_COOKIE, cookie)], Redirect::to(next))
+}
+
+fn check(site: &Site, pass: &str) -> Option<Pass> {
+    let pass = site.passes.check(pass, now_ms() / 1_000)?;
+    (!site.local.config.refuses_admin(&pass.administrator)).then_some(pass)
+}
+
+fn signed_in(site: &Site, headers: &HeaderMap) -> Option<Pass> {
+    let lines = headers
+        .get_all(header::COOKIE)
+        .iter()
+        .filter_map(|line| line.to_str().ok());
+    let mut cookies = lines.flat_map(|line| line.split(';'));
+    check(site, cookies.find_map(|cookie| cookie.trim().strip_prefix(COOKIE))?)
+}
+
+/// What waits in one group.
+struct Queue {
+    group: GroupId,
+    /// `None` if the group does not answer. Else how much waits for accounts here and for other sites, in words, and since when.
+    waiting: Option<(String, String, Time)>,
+}
+
+#[derive(Template)]
+#[template(path = "admin.html")]
+struct Page<'a> {
+    name: &'a Domain,
+    node: &'a str,
+    pass: Pass,
+    now: Time,
+    status: ClusterStatus,
+    queues: Vec<Queue>,
+    /// `None` if the directory does not answer.
+    rules: Option<Vec<RuleRow>>,
+    subscriptions: Vec<SubscriptionRow>,
+}
+
+async fn page(State(site): State<Arc<Site>>, headers: HeaderMap) -> Result<Html<String>, Refusal> {
+    let text = "This page is for administrators. Run holdfast sign-in, and open the link that it prints.";
+    let pass = signed_in(&site, &headers).ok_or_else(|| Refusal::new(StatusCode::FORBIDDEN, text))?;
+    let (cluster, end) = (site.local.cluster(), Instant::now() + GROUPS_ANSWER_WITHIN);
+    let queues = stream::iter(site.mail_groups()).map(|group| queue(&site, group, end));
+    let queues = queues.buffered(GROUPS_ASKED_AT_ONCE).collect::<Vec<_>>();
+    let (status, queues, rules) = tokio::join!(site.reports.status(&cluster), queues, rules(&site, end));
+    Ok(Html(rendered(&Page {
+        name: site.name(),
+        node: &site.local.name,
+        pass,
+        now: site.time(now_ms()),
+        status,
+        queues: queues.into_iter().flatten().collect(),
+        rules,
+        subscriptions: site.context.screening.lists().subscriptions(&site.local.name),
+    })))
+}
+
+/// The rules with the most hits.
+async fn rules(site: &Site, end: Instant) -> Option<Vec<RuleRow>> {
+    if !site.local.machines.has_reached(Level::SCREENING) {
+        return Some(Vec::new());
+    }
+    let rules = rule_rows(&site.context.directory, WhichLists::All, Read::Local);
+    let mut rules = timeout_at(end, rules).await.ok()?.ok()?;
+    rules.sort_by_key(|rule| Reverse(rule.hits));
+    rules.truncate(RULES_SHOWN_MAX);
+    Some(rules)
+}
+
+/// `None` if nothing waits.
+async fn queue(site: &Site, group: GroupId, end: Instant) -> Option<Queue> {
+    let Ok(Ok(depth)) = timeout_at(end, queue_depth(&site.context.store, group)).await else {
+        return Some(Queue { group, waiting: None });
+    };
+    let oldest = site.time(depth.oldest_ms?);
+    let here = match depth.here {
+        0..=QUEUE_ROWS_MAX => depth.here.to_string(),
+        _ => format!("more than {QUEUE_ROWS_MAX}"),
+    };
+    let outbound = match depth.held {
+        0 => depth.outbound.to_string(),
+        held => format!("{}, of which {held} held", depth.outbound),
+    };
+    let waiting = Some((here, outbound, oldest));
+    Some(Queue { group, waiting })
+}
+
+impl Page<'_> {
+    /// With its class in the style sheet.
+    fn headline(&self) -> (&'static str, &'static str) {
+        match (self.status.is_well(), self.status.is_led()) {
+            (true, _) => ("good", "All is in order"),
+            (false, true) => ("warning", "Something needs a look, but every group has a leader"),
+            (false, false) => ("bad", "A group has no leader"),
+        }
+    }
+}
+
+fn bytes(bytes: &Option<u64>) -> String {
+    bytes.map_or_else(|| "?".to_owned(), amounts::bytes)
+}
+
+fn duration(seconds: &Option<u64>) -> String {
+    seconds.map(amounts::duration).unwrap_or_default()
+}

@@ -1,0 +1,70 @@
+//! The cluster's own CA, which people have to install if it has signed the certificate that their programs see.
+
+use std::path::Path;
+use std::sync::Arc;
+
+use anyhow::Context;
+use aws_lc_rs::digest::{SHA256, digest};
+use axum::extract::State;
+use axum::http::{StatusCode, header};
+use axum::response::IntoResponse;
+use mail_model::Domain;
+use rustls::pki_types::CertificateDer;
+use x509_parser::parse_x509_certificate;
+
+use super::{Refusal, Site};
+
+/// See the module.
+pub(super) struct Authority {
+    pub(super) certificate: CertificateDer<'static>,
+    /// Its name, as issuers stand in certificates.
+    subject: Vec<u8>,
+    /// SHA-256 of the certificate, as programs show it.
+    pub(super) fingerprint: String,
+}
+
+impl Authority {
+    /// Blocks.
+    pub(super) fn load(file: &Path) -> anyhow::Result<Self> {
+        let certificate = cluster_config::tls::authority_certificate(file)?;
+        let (_, read) = parse_x509_certificate(&certificate).with_context(|| format!("read {}", file.display()))?;
+        let sum = digest(&SHA256, &certificate);
+        Ok(Self {
+            subject: read.subject().as_raw().to_vec(),
+            fingerprint: Vec::from_iter(sum.as_ref().iter().map(|byte| format!("{byte:02X}"))).join(":"),
+            certificate,
+        })
+    }
+
+    fn has_issued(&self, certificate: &[u8]) -> bool {
+        parse_x509_certificate(certificate).is_ok_and(|(_, read)| read.issuer().as_raw() == self.subject)
+    }
+}
+
+impl Site {
+    /// The CA, if mail programs need it now. Nobody is asked to trust it without need.
+    pub(super) fn needed_authority(&self) -> Option<&Authority> {
+        let mut names = self.local.config.service.all_names().into_iter();
+        let shown = |name: Domain| self.certificate.for_name(Some(name.as_str())).certified;
+        let is_needed = names.any(|name| self.authority.has_issued(&shown(name).cert[0]));
+        is_needed.then_some(&self.authority)
+    }
+}
+
+pub(super) async fn download(State(site): State<Arc<Site>>) -> Result<impl IntoResponse, Refusal> {
+    let unneeded = || {
+        Refusal::new(
+            StatusCode::NOT_FOUND,
+            "You need not install a certificate for this service.",
+        )
+    };
+    let authority = site.needed_authority().ok_or_else(unneeded)?;
+    let headers = [
+        (header::CONTENT_TYPE, "application/pkix-cert".to_owned()),
+        (
+            header::CONTENT_DISPOSITION,
+            format!("attachment; filename=\"{}-ca.crt\"", site.name()),
+        ),
+    ];
+    Ok((headers, authority.certificate.to_vec()))
+}

@@ -1,0 +1,220 @@
+//! The service page: what works, how to set up a mail program, and what has happened.
+//!
+//! Invariant: it needs no majority. What cannot be read is said to be missing, and the rest is shown.
+
+use std::cmp::Reverse;
+use std::collections::BTreeSet;
+use std::sync::Arc;
+
+use askama::Template;
+use axum::extract::State;
+use axum::http::StatusCode;
+use axum::response::Html;
+use cluster_config::ClusterConfig;
+use cluster_config::admin::FilterRow;
+use directory::{Announcement, Event, Read, Unavailable};
+use futures::{StreamExt, stream};
+use inspect::selftest::{self, Mode, Report, Verdict};
+use mail_model::{Domain, GroupId, Level};
+use node_base::clock::now_ms;
+use replication::GroupClient;
+use tokio::time::Instant;
+
+use super::authority::Authority;
+use super::history::{self, Happening};
+use super::limits::{ANNOUNCEMENT_ON_TOP_FOR, GROUPS_ANSWER_WITHIN, GROUPS_ASKED_AT_ONCE, HISTORY_EVENTS_MAX};
+use super::settings::Server;
+use super::{Refusal, Site, Time, rendered};
+
+/// What costs too much to find out for each visitor.
+pub(super) struct Measured {
+    time_ms: u64,
+    report: Report,
+    mailboxes: Mailboxes,
+    /// As the other nodes reach them.
+    filters: Vec<FilterRow>,
+    history: Result<Vec<Happening>, Unavailable>,
+}
+
+/// How many mailboxes this node can open.
+#[derive(Clone, Copy, PartialEq, Eq)]
+enum Mailboxes {
+    All,
+    Some,
+    None,
+}
+
+/// One item under "What happened".
+struct Item<'a> {
+    time: Time,
+    text: &'a str,
+    is_announcement: bool,
+}
+
+#[derive(Template)]
+#[template(path = "front.html")]
+struct Page<'a> {
+    name: &'a Domain,
+    node: &'a str,
+    measured: &'a Measured,
+    measured_at: Time,
+    absent_filters: BTreeSet<&'static str>,
+    on_top: Option<Item<'a>>,
+    servers: &'a [Server],
+    authority: Option<&'a Authority>,
+    items: Vec<Item<'a>>,
+    is_history_whole: bool,
+}
+
+pub(super) async fn page(State(site): State<Arc<Site>>) -> Result<Html<String>, Refusal> {
+    let (measured, announcements) = tokio::join!(site.measured.get(measure(site.clone())), announcements(&site));
+    let failed = || Refusal::new(StatusCode::INTERNAL_SERVER_ERROR, "The services could not be measured.");
+    let measured = measured.ok_or_else(failed)?;
+    let item = |(time_ms, text, is_announcement)| Item {
+        time: site.time(time_ms),
+        text,
+        is_announcement,
+    };
+    let announced = announcements
+        .iter()
+        .flatten()
+        .map(|one| (one.time_ms, one.text.as_str(), true));
+    let happened = measured
+        .history
+        .iter()
+        .flatten()
+        .map(|one| (one.time_ms, one.text.as_str(), false));
+    let mut items = Vec::from_iter(announced.clone().chain(happened).rev());
+    items.sort_by_key(|(time_ms, ..)| Reverse(*time_ms));
+    let is_new = |time_ms| u128::from(now_ms().saturating_sub(time_ms)) < ANNOUNCEMENT_ON_TOP_FOR.as_millis();
+    Ok(Html(rendered(&Page {
+        name: site.name(),
+        node: &site.local.name,
+        measured: &measured,
+        measured_at: site.time(measured.time_ms),
+        absent_filters: absent(
+            &[
+                site.context.screening.filters().rows(&site.local.name),
+                measured.filters.clone(),
+            ]
+            .concat(),
+        ),
+        on_top: announced
+            .clone()
+            .next_back()
+            .filter(|(time_ms, ..)| is_new(*time_ms))
+            .map(item),
+        servers: &site.servers,
+        authority: site.needed_authority(),
+        items: items.into_iter().map(item).collect(),
+        is_history_whole: announcements.is_ok() && measured.history.is_ok(),
+    })))
+}
+
+async fn announcements(site: &Site) -> Result<Vec<Announcement>, Unavailable> {
+    if !site.local.machines.has_reached(Level::ONE_NAME) {
+        return Ok(Vec::new());
+    }
+    site.context.directory.announcements(Read::Local).await
+}
+
+async fn measure(site: Arc<Site>) -> Measured {
+    let (time_ms, cluster) = (now_ms(), site.local.cluster());
+    let (report, mailboxes, filters, events) = tokio::join!(
+        site.selftest.run(&cluster),
+        mailboxes(&site),
+        filters(&site, &cluster),
+        events(&site)
+    );
+    let name_of = |node| site.local.names.node(node);
+    Measured {
+        time_ms,
+        report,
+        mailboxes,
+        filters,
+        history: events.map(|events| history::of(events, cluster.nodes.len(), name_of)),
+    }
+}
+
+/// Asks each mail group for its latest position, as a session does when it opens a mailbox.
+async fn mailboxes(site: &Site) -> Mailboxes {
+    let groups = site.mail_groups();
+    let (all, end) = (groups.len(), Instant::now() + GROUPS_ANSWER_WITHIN);
+    let ask = |group| {
+        site.local
+            .replicator
+            .read_index(group, end.saturating_duration_since(Instant::now()))
+    };
+    let answers = stream::iter(groups).map(ask).buffer_unordered(GROUPS_ASKED_AT_ONCE);
+    match answers.collect::<Vec<_>>().await.iter().flatten().count() {
+        0 => Mailboxes::None,
+        open if open == all => Mailboxes::All,
+        _ => Mailboxes::Some,
+    }
+}
+
+/// The filters as the other nodes reach them.
+async fn filters(site: &Site, cluster: &ClusterConfig) -> Vec<FilterRow> {
+    if cluster.inbound.iter().all(|inbound| inbound.filters.is_empty()) {
+        return Vec::new();
+    }
+    let mut rows = site.reports.status(cluster).await.filters;
+    rows.retain(|row| row.node != site.local.name);
+    rows
+}
+
+/// What the filters that some node lacks mean for users. It names no host and no cause.
+fn absent(rows: &[FilterRow]) -> BTreeSet<&'static str> {
+    let sentence = |row: &FilterRow| match (row.defers, row.is_scanner) {
+        (true, _) => "A mail filter does not work. Mail from other sites may arrive late.",
+        (false, true) => "The virus scanner does not work. Take care with attachments.",
+        (false, false) => "The spam filter does not work. You may get more spam.",
+    };
+    rows.iter().filter(|row| row.is_absent(rows)).map(sentence).collect()
+}
+
+/// The newest events, also those that the journal has not taken yet.
+async fn events(site: &Site) -> Result<Vec<Event>, Unavailable> {
+    let directory = &site.context.directory;
+    let newest = directory.events(None, 1, Read::Local).await?.rows.pop();
+    let mut after = newest.map_or(0, |entry| entry.number.saturating_sub(HISTORY_EVENTS_MAX.into()));
+    let mut events = site.local.journal.untold();
+    loop {
+        let page = directory.events(Some(after), HISTORY_EVENTS_MAX, Read::Local).await?;
+        after = page.rows.last().map_or(after, |entry| entry.number);
+        events.extend(page.rows.into_iter().map(|entry| entry.event));
+        if !page.more {
+            return Ok(events);
+        }
+    }
+}
+
+impl Site {
+    /// The groups that hold accounts.
+    pub(super) fn mail_groups(&self) -> Vec<GroupId> {
+        let known = self.local.known.borrow();
+        known.open_groups().filter(|group| *group != GroupId::SYSTEM).collect()
+    }
+}
+
+impl Page<'_> {
+    /// The first thing that a visitor reads, with its class in the style sheet.
+    fn headline(&self) -> (&'static str, &'static str) {
+        match (self.measured.mailboxes, self.measured.report.verdict) {
+            (Mailboxes::None, _) => ("bad", "Mailboxes cannot be opened at the moment"),
+            (Mailboxes::Some, _) => ("bad", "Some mailboxes cannot be opened at the moment"),
+            (Mailboxes::All, Verdict::Down) => ("bad", "A service does not work at the moment"),
+            (Mailboxes::All, Verdict::Ok) if self.absent_filters.is_empty() => ("good", "Everything works"),
+            (Mailboxes::All, Verdict::Ok | Verdict::Impaired) => ("warning", "Mail works, with some faults"),
+        }
+    }
+}
+
+/// The class of a cell in the style sheet.
+fn tone(state: &selftest::State) -> &'static str {
+    match state {
+        selftest::State::Ok => "good",
+        state if state.is_fault() => "bad",
+        _ => "plain",
+    }
+}

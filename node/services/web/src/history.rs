@@ -1,0 +1,237 @@
+//! Tells users in their own words what the journal of the cluster says. Pure.
+//!
+//! Invariants
+//! - No text of an event gets through: that may name accounts, addresses and paths.
+//! - All events of one trouble make one item, however many nodes report it and however often it comes and goes.
+//! - A node counts as away if it says so, or most others do, or it starts again. A node that is cut off hears nobody, and is
+//!   wrong about them all.
+
+use std::collections::BTreeSet;
+
+use directory::{Event, Subject};
+use mail_model::NodeId;
+use node_base::events::EventKind;
+
+use super::limits::{HISTORY_ITEMS_MAX, TROUBLES_JOINED_WITHIN};
+
+/// One thing that has happened.
+pub(super) struct Happening {
+    /// When it began, in milliseconds since 1970.
+    pub(super) time_ms: u64,
+    pub(super) text: String,
+}
+
+#[derive(Clone, Copy, PartialEq, Eq)]
+enum Topic {
+    Away(NodeId),
+    Disk(NodeId, Subject),
+    Started(NodeId),
+    Recovered,
+    Upgraded,
+}
+
+struct Episode {
+    topic: Topic,
+    began_ms: u64,
+    ended_ms: Option<u64>,
+    /// The node was told to stop.
+    is_planned: bool,
+    /// While only a few nodes say so: these nodes.
+    only_said_by: Option<BTreeSet<NodeId>>,
+}
+
+#[derive(Default)]
+struct Episodes(Vec<Episode>);
+
+/// What `events` mean for the users of a cluster with so many nodes, the oldest first.
+pub(super) fn of(mut events: Vec<Event>, nodes: usize, name_of: impl Fn(NodeId) -> String) -> Vec<Happening> {
+    events.sort_by_key(|event| event.time_ms);
+    let mut episodes = Episodes::default();
+    events.iter().for_each(|event| episodes.note(event, nodes));
+    episodes.0.retain(|episode| episode.only_said_by.is_none());
+    let newest = &episodes.0[episodes.0.len().saturating_sub(HISTORY_ITEMS_MAX)..];
+    let name_of = |node| name_of(node).trim_start_matches("former:").to_owned();
+    let happening = |episode: &Episode| Happening {
+        time_ms: episode.began_ms,
+        text: episode.text(name_of),
+    };
+    newest.iter().map(happening).collect()
+}
+
+impl Episodes {
+    fn note(&mut self, event: &Event, nodes: usize) {
+        use EventKind::{
+            GroupRecovered, LevelRaised, NodeBack, NodeSilent, NodeStarted, NodeStops, ShelfBack, ShelfDamaged,
+            ShelfFailed, ShelfHealthy, ShelfLinkDown, ShelfStalled,
+        };
+        let Some(kind) = EventKind::ALL.iter().find(|kind| kind.as_str() == event.kind) else {
+            return;
+        };
+        let (now_ms, disk) = (event.time_ms, Topic::Disk(event.node, event.subject));
+        match (kind, event.subject) {
+            (NodeStops, Subject::Node(node)) => {
+                self.0
+                    .retain(|old| old.topic != Topic::Away(node) || old.only_said_by.is_none());
+                let away = self.begin(Topic::Away(node), now_ms, None);
+                away.is_planned |= away.began_ms == now_ms;
+            }
+            (NodeSilent, Subject::Node(node)) => {
+                let away = self.begin(Topic::Away(node), now_ms, Some(BTreeSet::new()));
+                away.only_said_by.take_if(|witnesses| {
+                    witnesses.insert(event.node);
+                    2 * witnesses.len() >= nodes
+                });
+            }
+            (NodeBack, Subject::Node(node)) => self.end(Topic::Away(node), now_ms),
+            (NodeStarted, Subject::Node(node)) => self.started(node, now_ms),
+            (ShelfFailed | ShelfStalled | ShelfLinkDown | ShelfDamaged, _) => drop(self.begin(disk, now_ms, None)),
+            (ShelfBack | ShelfHealthy, _) => self.end(disk, now_ms),
+            (GroupRecovered, _) => self.begin(Topic::Recovered, now_ms, None).ended_ms = Some(now_ms),
+            (LevelRaised, _) => self.begin(Topic::Upgraded, now_ms, None).ended_ms = Some(now_ms),
+            _ => {}
+        }
+    }
+
+    /// Where the episode of a topic is that goes on, or has only just ended.
+    fn present(&self, topic: Topic, now_ms: u64) -> Option<usize> {
+        let is_recent = |ended_ms| u128::from(now_ms - ended_ms) < TROUBLES_JOINED_WITHIN.as_millis();
+        let last = self.0.iter().rposition(|episode| episode.topic == topic);
+        last.filter(|at| self.0[*at].ended_ms.is_none_or(is_recent))
+    }
+
+    fn begin(&mut self, topic: Topic, now_ms: u64, only_said_by: Option<BTreeSet<NodeId>>) -> &mut Episode {
+        let at = self.present(topic, now_ms).unwrap_or_else(|| {
+            self.0.push(Episode {
+                topic,
+                began_ms: now_ms,
+                ended_ms: None,
+                is_planned: false,
+                only_said_by,
+            });
+            self.0.len() - 1
+        });
+        self.0[at].ended_ms = None;
+        &mut self.0[at]
+    }
+
+    fn end(&mut self, topic: Topic, now_ms: u64) {
+        if let Some(at) = self.present(topic, now_ms) {
+            self.0[at].ended_ms.get_or_insert(now_ms);
+        }
+    }
+
+    fn started(&mut self, node: NodeId, now_ms: u64) {
+        // A new process never takes back what the old one has said of others.
+        let is_its_word = |witnesses: &BTreeSet<NodeId>| witnesses.iter().eq([&node]);
+        self.0.retain(|old| !old.only_said_by.as_ref().is_some_and(is_its_word));
+        let topic = match self.present(Topic::Away(node), now_ms) {
+            Some(_) => Topic::Away(node),
+            None => Topic::Started(node),
+        };
+        let episode = self.begin(topic, now_ms, None);
+        (episode.ended_ms, episode.only_said_by) = (Some(now_ms), None);
+    }
+}
+
+impl Episode {
+    fn text(&self, name_of: impl Fn(NodeId) -> String) -> String {
+        let what = match self.topic {
+            Topic::Away(node) if self.is_planned => {
+                format!("Server {} was shut down in an orderly way.", name_of(node))
+            }
+            Topic::Away(node) => format!("Server {} stopped answering.", name_of(node)),
+            Topic::Disk(node, _) => format!("A disk of server {} went out of service.", name_of(node)),
+            Topic::Started(node) => return format!("Server {} started.", name_of(node)),
+            Topic::Upgraded => return "An upgrade of the mail software was completed.".to_owned(),
+            Topic::Recovered => {
+                return "After a failure, some data was restored from its last copy. Mail that arrived or changed shortly \
+                        before may be missing."
+                    .to_owned();
+            }
+        };
+        match self.ended_ms {
+            Some(ended_ms) => format!("{what} It was back {}.", after(ended_ms - self.began_ms)),
+            None => what,
+        }
+    }
+}
+
+fn after(ms: u64) -> String {
+    match ms.div_ceil(60_000) {
+        0..=1 => "within a minute".to_owned(),
+        minutes @ 2..120 => format!("after {minutes} minutes"),
+        minutes @ 120..2_880 => format!("after {} hours", minutes / 60),
+        minutes => format!("after {} days", minutes / 1_440),
+    }
+}
+
+#[cfg(test)]
+mod tests {
+    use mail_model::ShelfId;
+
+    use super::*;
+
+    /// Events of three nodes, each as the second, the node that tells it, its kind, and the node or shelf that it is about.
+    fn told(events: &[(u64, u8, &str, u8)]) -> Vec<String> {
+        let event = |&(time_s, node, kind, about): &(u64, u8, &str, u8)| Event {
+            time_ms: time_s * 1_000,
+            node: NodeId([node; 16]),
+            kind: kind.to_owned(),
+            subject: match kind.starts_with("shelf") {
+                true => Subject::Shelf(ShelfId([about; 16])),
+                false => Subject::Node(NodeId([about; 16])),
+            },
+            text: "ann@a.org".to_owned(),
+            evidence: Vec::new(),
+        };
+        let happened = of(events.iter().map(event).collect(), 3, |node| format!("n{}", node.0[0]));
+        happened.into_iter().map(|one| one.text).collect()
+    }
+
+    #[test]
+    fn i33_the_journal_writes_itself_with_one_item_for_each_trouble() {
+        let events = [
+            (0, 2, "node-stops", 2),
+            (2, 1, "node-silent", 2),
+            (2, 3, "node-silent", 2),
+            (170, 1, "node-back", 2),
+            (175, 2, "node-started", 2),
+            (200, 1, "password-guessing", 1),
+            (300, 1, "shelf-failed", 7),
+            (301, 1, "shelf-link-down", 7),
+            (320, 1, "shelf-back", 7),
+            (330, 1, "shelf-failed", 7),
+            (400, 1, "shelf-damaged", 8),
+            (11_100, 1, "shelf-back", 7),
+        ];
+        let expected = [
+            "Server n2 was shut down in an orderly way. It was back after 3 minutes.",
+            "A disk of server n1 went out of service. It was back after 3 hours.",
+            "A disk of server n1 went out of service.",
+        ];
+        assert_eq!(told(&events), expected);
+    }
+
+    #[test]
+    fn a_node_that_is_cut_off_is_not_believed_about_the_others() {
+        let cut = [(1, 3), (2, 3), (3, 1), (3, 2)];
+        let events = [(0, "node-silent"), (30, "node-back")].map(|(at, kind)| cut.map(|(by, of)| (at, by, kind, of)));
+        assert_eq!(
+            told(&events.concat()),
+            ["Server n3 stopped answering. It was back within a minute."]
+        );
+    }
+
+    #[test]
+    fn one_witness_is_enough_once_the_node_starts_again() {
+        let events = [
+            (0, 1, "node-silent", 2),
+            (0, 1, "node-silent", 3),
+            (600, 2, "node-started", 2),
+        ];
+        assert_eq!(
+            told(&events),
+            ["Server n2 stopped answering. It was back after 10 minutes."]
+        );
+    }
+}

@@ -1,0 +1,193 @@
+//! The HTTP server of a node (DESIGN D34): all that browsers and mail programs fetch from it.
+//!
+//! `server` speaks HTTP. `front` is the service page, `admin` its part for administrators, `account` that for owners of
+//! passwords, `settings` what mail clients look up, `mta_sts` what other servers do. The templates are in `node/templates`.
+//!
+//! Invariants
+//! - The port for HTTP serves no page and no settings. It leads to HTTPS, even while that is down (incident i27).
+//! - Without an account's password, no answer depends on whether it exists.
+//!
+//! Must not know: how ports are taken, what a mailbox holds.
+
+mod account;
+mod admin;
+mod authority;
+mod context;
+mod front;
+mod history;
+mod latest;
+pub mod limits;
+mod mta_sts;
+mod redirect;
+mod reports;
+mod server;
+mod settings;
+
+use std::sync::Arc;
+
+use askama::Template;
+use axum::Router;
+use axum::http::{HeaderValue, StatusCode, header};
+use axum::middleware::map_response;
+use axum::response::{Html, IntoResponse, Response};
+use axum::routing::get;
+use cluster_config::tls::{Credentials, PassChecker};
+use cluster_config::{Listener, NodeConfig};
+use ingress::acme::{self, Acme};
+use inspect::selftest::Selftest;
+use mail_model::Domain;
+use membership::context::{NodeContext, ReportFn};
+use membership::node_calls::NodeCalls;
+use net::certificate::ServiceCertificate;
+use rustls::ServerConfig;
+
+use self::authority::Authority;
+pub use self::context::WebContext;
+use self::latest::Latest;
+use self::redirect::Origin;
+use self::reports::Reports;
+pub use self::server::WebServer;
+use self::settings::Server;
+
+/// Browsers then use nothing but HTTPS for this name, for half a year.
+const ONLY_HTTPS: HeaderValue = HeaderValue::from_static("max-age=15552000");
+
+/// What all pages work with.
+struct Site {
+    context: Arc<WebContext>,
+    local: Arc<NodeContext>,
+    certificate: Arc<ServiceCertificate>,
+    servers: Vec<Server>,
+    authority: Authority,
+    selftest: Selftest,
+    measured: Latest<front::Measured>,
+    passes: PassChecker,
+    reports: Reports,
+}
+
+/// Puts the routes of both ports together. `tls` is what mail programs are met with. Blocks.
+///
+/// # Errors
+/// When the certificate of the CA cannot be read.
+pub fn server(
+    context: &Arc<WebContext>,
+    (local, report): (&Arc<NodeContext>, ReportFn),
+    (acme, certificate): (&Acme, Arc<ServiceCertificate>),
+    (node, credentials): (&NodeConfig, &Credentials),
+    tls: ServerConfig,
+) -> anyhow::Result<WebServer> {
+    let service = &local.config.service;
+    let port = node.listeners.get(&Listener::Https).map(|at| at.port);
+    let plain = redirect::routes(port.map(|port| Origin::new(service.all_names(), port)));
+    let plain = plain.merge(acme::routes(acme));
+    let secure = match port {
+        Some(port) => Site::new(context, (local, report), certificate, node, credentials)?.routes(port),
+        None => Router::new(),
+    };
+    Ok(WebServer::new(plain, secure, tls, service.trusted_from.clone()))
+}
+
+impl Site {
+    fn new(
+        context: &Arc<WebContext>,
+        (local, report): (&Arc<NodeContext>, ReportFn),
+        certificate: Arc<ServiceCertificate>,
+        node: &NodeConfig,
+        credentials: &Credentials,
+    ) -> anyhow::Result<Self> {
+        Ok(Self {
+            context: context.clone(),
+            local: local.clone(),
+            certificate,
+            servers: settings::servers(&local.config.service, node),
+            authority: Authority::load(&node.authority())?,
+            selftest: Selftest::new(&node.authority())?,
+            measured: Latest::default(),
+            passes: PassChecker::new(credentials)?,
+            reports: Reports {
+                local: local.clone(),
+                report,
+                calls: NodeCalls::new(credentials, local)?,
+            },
+        })
+    }
+
+    fn routes(self, port: u16) -> Router {
+        let style = (
+            [(header::CONTENT_TYPE, "text/css")],
+            include_str!("../templates/style.css"),
+        );
+        let routes = Router::new()
+            .route("/", get(front::page))
+            .route("/style.css", get(style))
+            .route("/ca.crt", get(authority::download))
+            .merge(admin::routes())
+            .merge(account::routes(
+                self.context.clone(),
+                self.local.config.refuse_weak_passwords,
+            ))
+            .merge(settings::routes())
+            .merge(mta_sts::routes(self.local.config.service.mta_sts.as_ref()))
+            .fallback(async || Refusal::new(StatusCode::NOT_FOUND, "There is no such page."))
+            .with_state(Arc::new(self));
+        // A browser applies the header to all ports of a name. A demo must not do that to localhost.
+        if port != Listener::Https.standard_port() {
+            return routes;
+        }
+        routes.layer(map_response(async |mut response: Response| {
+            let headers = response.headers_mut();
+            headers.insert(header::STRICT_TRANSPORT_SECURITY, ONLY_HTTPS);
+            response
+        }))
+    }
+
+    /// The name by which users know the service.
+    fn name(&self) -> &Domain {
+        &self.context.settings.host
+    }
+
+    /// A time, as people at this site read it.
+    fn time(&self, time_ms: u64) -> Time {
+        let time = self.context.zone.at(time_ms);
+        Time {
+            exact: time.strftime("%Y-%m-%dT%H:%M:%S%:z").to_string(),
+            minute: time.strftime("%-d %B %Y, %H:%M %Z").to_string(),
+            second: time.strftime("%H:%M:%S %Z").to_string(),
+        }
+    }
+}
+
+/// A time in three forms.
+struct Time {
+    /// For programs.
+    exact: String,
+    /// Day and minute.
+    minute: String,
+    /// The time of day.
+    second: String,
+}
+
+/// A page that says why there is no other.
+#[derive(Debug, Template)]
+#[template(path = "refusal.html")]
+struct Refusal {
+    status: StatusCode,
+    text: String,
+}
+
+impl Refusal {
+    fn new(status: StatusCode, text: impl Into<String>) -> Self {
+        let text = text.into();
+        Self { status, text }
+    }
+}
+
+impl IntoResponse for Refusal {
+    fn into_response(self) -> Response {
+        (self.status, Html(rendered(&self))).into_response()
+    }
+}
+
+fn rendered(template: &impl Template) -> String {
+    template.render().expect("texts and numbers can be written to a string")
+}

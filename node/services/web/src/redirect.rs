@@ -1,0 +1,85 @@
+//! Leads from HTTP to HTTPS.
+//!
+//! Invariant: the target is always a name of the service. So the certificate covers it, and nobody can send a visitor elsewhere.
+//! `autoconfig.example.org` therefore needs no certificate of its own.
+
+use axum::Router;
+use axum::http::uri::Authority;
+use axum::http::{HeaderMap, Method, StatusCode, Uri, header};
+use axum::response::{IntoResponse, Response};
+use mail_model::Domain;
+
+/// Where this node serves HTTPS.
+#[derive(Clone)]
+pub(super) struct Origin {
+    /// At least one. The first is the usual one.
+    names: Vec<Domain>,
+    port: u16,
+}
+
+impl Origin {
+    pub(super) fn new(names: Vec<Domain>, port: u16) -> Self {
+        Self { names, port }
+    }
+
+    fn location(&self, asked: Option<&Domain>, uri: &Uri) -> String {
+        let name = asked.filter(|name| self.names.contains(name));
+        let origin = cluster_config::https_origin(name.unwrap_or(&self.names[0]), self.port);
+        let path = uri.path_and_query().map(|path| path.as_str());
+        format!("{origin}{}", path.filter(|path| path.starts_with('/')).unwrap_or("/"))
+    }
+}
+
+/// The name by which a client has asked, without the port.
+pub(super) fn asked_name(uri: &Uri, headers: &HeaderMap) -> Option<Domain> {
+    let of_header = || Authority::try_from(headers.get(header::HOST)?.as_bytes()).ok();
+    let authority = uri.authority().cloned().or_else(of_header)?;
+
+    Domain::new(authority.host()).ok()
+}
+
+/// Answers every request that no other route takes. Without an origin, HTTPS is switched off.
+pub(super) fn routes(origin: Option<Origin>) -> Router {
+    Router::new().fallback(
+        async move |method: Method, uri: Uri, headers: HeaderMap| match &origin {
+            Some(origin) => redirect(&method, origin.location(asked_name(&uri, &headers).as_ref(), &uri)),
+            None => (StatusCode::NOT_FOUND, "This server has no pages.\n").into_response(),
+        },
+    )
+}
+
+fn redirect(method: &Method, location: String) -> Response {
+    // Outlook follows only 302, and only 307 keeps the body of a POST.
+    let status = match method.is_safe() {
+        true => StatusCode::FOUND,
+        false => StatusCode::TEMPORARY_REDIRECT,
+    };
+    (status, [(header::LOCATION, location)]).into_response()
+}
+
+#[cfg(test)]
+mod tests {
+    use super::*;
+
+    fn location(host: &str, target: &str, port: u16) -> String {
+        let names = ["mail.a.org", "old.a.org"].map(|name| Domain::new(name).unwrap());
+        let (uri, headers) = (target.parse().unwrap(), [(header::HOST, host.parse().unwrap())]);
+        let asked = asked_name(&uri, &headers.into_iter().collect());
+        Origin::new(names.into(), port).location(asked.as_ref(), &uri)
+    }
+
+    #[test]
+    fn i27_every_request_in_clear_leads_to_https_at_a_name_of_the_service() {
+        for (host, target, expected) in [
+            ("mail.a.org", "/", "https://mail.a.org/"),
+            ("OLD.a.org.:80", "/x?y=z", "https://old.a.org/x?y=z"),
+            ("autoconfig.b.org", "/mail?a=b", "https://mail.a.org/mail?a=b"),
+            ("[::1]", "//b.org/", "https://mail.a.org//b.org/"),
+            ("old.a.org", "http://b.org/x", "https://mail.a.org/x"),
+            ("a b", "*", "https://mail.a.org/"),
+        ] {
+            assert_eq!(location(host, target, 443), expected);
+        }
+        assert_eq!(location("", "/", 8_443), "https://mail.a.org:8443/");
+    }
+}

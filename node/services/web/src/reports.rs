@@ -1,0 +1,43 @@
+//! Asks every node for its report, as `holdfast status` does.
+
+use std::sync::Arc;
+
+use anyhow::Context;
+use cluster_config::admin::{GetNode, NodeReport};
+use cluster_config::{ClusterConfig, NodeConfig};
+use futures::future::join_all;
+use inspect::cluster_status::ClusterStatus;
+use membership::context::{NodeContext, ReportFn};
+use membership::node_calls::NodeCalls;
+use tokio::time::timeout;
+
+use super::limits::REPORT_WITHIN;
+
+/// See the module.
+pub(super) struct Reports {
+    pub(super) local: Arc<NodeContext>,
+    pub(super) report: ReportFn,
+    pub(super) calls: NodeCalls,
+}
+
+impl Reports {
+    /// What the nodes of `cluster` say now.
+    pub(super) async fn status(&self, cluster: &ClusterConfig) -> ClusterStatus {
+        let answers = join_all(cluster.nodes.iter().map(|node| self.answer(node))).await;
+        ClusterStatus::of(answers, cluster.groups)
+    }
+
+    async fn answer(&self, node: &NodeConfig) -> (String, Result<NodeReport, String>) {
+        let answer = timeout(REPORT_WITHIN, Box::pin(self.ask(node))).await;
+        let answer = answer.context("time is up").flatten();
+        let silent = |error: anyhow::Error| format!("it does not answer {}: {}", self.local.name, error.root_cause());
+        (node.name.to_string(), answer.map_err(silent))
+    }
+
+    async fn ask(&self, node: &NodeConfig) -> anyhow::Result<NodeReport> {
+        if node.name.as_str() == self.local.name {
+            return Ok((self.report)());
+        }
+        self.calls.ask(node, &GetNode {}).await
+    }
+}

@@ -1,0 +1,81 @@
+//! A configuration profile for iPhone, iPad and Mac, signed with the service's key. The device asks for the password itself.
+
+use std::sync::Arc;
+
+use askama::Template;
+use axum::extract::{Query, State};
+use axum::http::{StatusCode, header};
+use axum::response::IntoResponse;
+use base64::Engine;
+use base64::engine::general_purpose::STANDARD;
+use serde::Deserialize;
+
+use super::{Server, address, cms, ensure_served};
+use crate::{Refusal, Site, rendered};
+
+#[derive(Deserialize)]
+pub(super) struct Asked {
+    #[serde(default)]
+    emailaddress: String,
+}
+
+#[derive(Template)]
+#[template(path = "profile.xml")]
+struct Profile<'a> {
+    name: &'a str,
+    address: String,
+    incoming: &'a Server,
+    outgoing: &'a Server,
+    /// The CA in base 64, if the device needs it.
+    authority: Option<String>,
+}
+
+impl Profile<'_> {
+    /// The id of one part. It is the same at every node and every time, so that a profile replaces its older self.
+    fn uuid(&self, part: &str) -> String {
+        let hex = blake3::hash(format!("{} {part} {}", self.name, self.address).as_bytes()).to_hex();
+        // Version 8 leaves the other digits to whoever makes it (RFC 9562).
+        format!(
+            "{}-{}-8{}-8{}-{}",
+            &hex[..8],
+            &hex[8..12],
+            &hex[12..15],
+            &hex[15..18],
+            &hex[18..30]
+        )
+        .to_uppercase()
+    }
+}
+
+pub(super) async fn answer(
+    State(site): State<Arc<Site>>,
+    Query(asked): Query<Asked>,
+) -> Result<impl IntoResponse, Refusal> {
+    let address = address(&asked.emailaddress)?;
+    ensure_served(&site, address.domain()).await?;
+    let [incoming, outgoing] = [false, true].map(|wanted| site.servers.iter().find(|one| one.is_outgoing() == wanted));
+    let lacking = "A profile needs servers for reading and for sending, and this service does not have both.";
+    let (incoming, outgoing) = incoming
+        .zip(outgoing)
+        .ok_or_else(|| Refusal::new(StatusCode::NOT_FOUND, lacking))?;
+    let profile = rendered(&Profile {
+        name: site.name().as_str(),
+        address: address.to_string(),
+        incoming,
+        outgoing,
+        authority: site
+            .needed_authority()
+            .map(|needed| STANDARD.encode(&needed.certificate)),
+    });
+    let signer = site.certificate.for_name(Some(site.name().as_str()));
+    let signed = cms::signed(profile.as_bytes(), &signer.certified);
+    let headers = [
+        (header::CONTENT_TYPE, "application/x-apple-aspen-config"),
+        (
+            header::CONTENT_DISPOSITION,
+            "attachment; filename=\"mail.mobileconfig\"",
+        ),
+    ];
+    // Devices take a profile without a signature, too, and say that it has none.
+    Ok((headers, signed.unwrap_or(profile.into_bytes())))
+}

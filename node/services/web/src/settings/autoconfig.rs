@@ -1,0 +1,61 @@
+//! Autoconfig, version 1.1: what Thunderbird, K-9 Mail and Evolution ask for.
+
+use std::sync::Arc;
+
+use askama::Template;
+use axum::extract::{Query, State};
+use axum::http::{HeaderMap, Uri};
+use axum::response::IntoResponse;
+use mail_model::Domain;
+use serde::Deserialize;
+
+use super::{Server, XML, address, ensure_served};
+use crate::redirect::asked_name;
+use crate::{Refusal, Site, rendered};
+
+#[derive(Deserialize)]
+pub(super) struct Asked {
+    emailaddress: Option<String>,
+}
+
+#[derive(Template)]
+#[template(path = "autoconfig.xml")]
+struct Answer<'a> {
+    domain: &'a Domain,
+    servers: &'a [Server],
+}
+
+pub(super) async fn answer(
+    State(site): State<Arc<Site>>,
+    Query(asked): Query<Asked>,
+    uri: Uri,
+    headers: HeaderMap,
+) -> Result<impl IntoResponse, Refusal> {
+    let domain = match asked.emailaddress {
+        Some(text) => address(&text)?.domain().clone(),
+        None => asked_name(&uri, &headers).map_or_else(|| site.name().clone(), without_label),
+    };
+    // A program that keeps the address to itself, and was led here from HTTP, has only the service's name left to ask by.
+    if !site.local.config.service.all_names().contains(&domain) {
+        ensure_served(&site, &domain).await?;
+    }
+    let servers = &site.servers;
+    Ok((
+        XML,
+        rendered(&Answer {
+            domain: &domain,
+            servers,
+        }),
+    ))
+}
+
+fn without_label(name: Domain) -> Domain {
+    let domain = name.as_str().strip_prefix("autoconfig.");
+    domain.and_then(|domain| Domain::new(domain).ok()).unwrap_or(name)
+}
+
+impl Server {
+    fn direction(&self) -> &'static str {
+        if self.is_outgoing() { "outgoing" } else { "incoming" }
+    }
+}

@@ -1,0 +1,75 @@
+//! Autodiscover in plain XML (MS-OXDSCLI): what Outlook asks for.
+
+use std::sync::Arc;
+
+use askama::Template;
+use axum::body::Bytes;
+use axum::extract::State;
+use axum::http::StatusCode;
+use axum::response::{IntoResponse, Response};
+use quick_xml::Reader;
+use quick_xml::escape::unescape;
+use quick_xml::events::Event;
+
+use super::{Server, XML, address, ensure_served};
+use crate::{Refusal, Site, rendered};
+
+#[derive(Template)]
+#[template(path = "autodiscover.xml")]
+struct Answer<'a> {
+    /// The log-in name, or the protocol's code and a text.
+    outcome: Result<String, (u16, String)>,
+    servers: &'a [Server],
+}
+
+/// The protocol has its errors in the body, under status 200.
+pub(super) async fn answer(State(site): State<Arc<Site>>, body: Bytes) -> Response {
+    let outcome = login(&site, &body).await.map_err(|refusal| match refusal.status {
+        StatusCode::NOT_FOUND => (500, refusal.text),
+        StatusCode::BAD_REQUEST => (600, refusal.text),
+        _ => (603, refusal.text),
+    });
+    let servers = &site.servers;
+    (XML, rendered(&Answer { outcome, servers })).into_response()
+}
+
+async fn login(site: &Site, body: &[u8]) -> Result<String, Refusal> {
+    let request = String::from_utf8_lossy(body);
+    if element(&request, "AcceptableResponseSchema").is_some_and(|schema| schema.contains("mobilesync")) {
+        return Err(Refusal::new(StatusCode::BAD_REQUEST, "This service has no ActiveSync."));
+    }
+    let address = address(&element(&request, "EMailAddress").unwrap_or_default())?;
+    ensure_served(site, address.domain()).await?;
+    Ok(address.to_string())
+}
+
+/// The text of the first element of this name. Entities of the sender's own are not expanded.
+fn element(xml: &str, name: &str) -> Option<String> {
+    let mut reader = Reader::from_str(xml);
+    loop {
+        match reader.read_event().ok()? {
+            Event::Start(tag) if tag.local_name().as_ref().eq_ignore_ascii_case(name) => {
+                let text = reader.read_text(tag.name()).ok()?;
+                return Some(unescape(&text.xml10_content()).ok()?.into_owned());
+            }
+            Event::Eof => return None,
+            _ => {}
+        }
+    }
+}
+
+#[cfg(test)]
+mod tests {
+    use super::*;
+
+    #[test]
+    fn an_address_is_found_in_any_spelling_and_nothing_is_expanded() {
+        let found = |xml: &str| element(xml, "EMailAddress");
+        let request = "\u{feff}<A><!-- <EMailAddress> --><a:EmailAddress>r&amp;d@a.org</a:EmailAddress></A>";
+        assert_eq!(found(request).as_deref(), Some("r&d@a.org"));
+        let entity = "<!DOCTYPE A [<!ENTITY e 'ann@a.org'>]><EMailAddress>&e;</EMailAddress>";
+        for wrong in ["", "<EMailAddress>ann@a.org", entity, &"<a>".repeat(5_000)] {
+            assert_eq!(found(wrong), None);
+        }
+    }
+}

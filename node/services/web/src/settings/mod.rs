@@ -1,0 +1,141 @@
+//! Settings that mail programs fetch by themselves, so that people type only address and password.
+//!
+//! Invariants
+//! - The answer depends on the domain of an address alone. Nothing here looks an account up.
+//! - Every server that is named is encrypted, with TLS from the first byte where that is on (RFC 8314).
+
+mod apple;
+mod autoconfig;
+mod autodiscover;
+mod cms;
+
+use std::sync::Arc;
+
+use axum::Router;
+use axum::http::StatusCode;
+use axum::routing::get;
+use cluster_config::{MailRole, NodeConfig, ServiceConfig};
+use directory::Read;
+use inspect::selftest::Service;
+use mail_model::{Address, Domain};
+
+use super::{Refusal, Site};
+
+const XML: [(axum::http::HeaderName, &str); 1] = [(axum::http::header::CONTENT_TYPE, "text/xml; charset=utf-8")];
+
+pub(super) fn routes() -> Router<Arc<Site>> {
+    let discover = get(autodiscover::answer).post(autodiscover::answer);
+    Router::new()
+        .route("/mail/config-v1.1.xml", get(autoconfig::answer))
+        .route("/.well-known/autoconfig/mail/config-v1.1.xml", get(autoconfig::answer))
+        .route("/autodiscover/autodiscover.xml", discover.clone())
+        .route("/Autodiscover/Autodiscover.xml", discover.clone())
+        .route("/AutoDiscover/AutoDiscover.xml", discover)
+        .route("/mail.mobileconfig", get(apple::answer))
+}
+
+/// One way to one service.
+#[derive(Clone, Debug, PartialEq, Eq)]
+pub(super) struct Server {
+    pub(super) service: Service,
+    pub(super) host: Domain,
+    pub(super) port: u16,
+    /// TLS from the first byte, else STARTTLS.
+    pub(super) is_tls: bool,
+}
+
+/// One server each for IMAP, POP3 and submission, in this order. Of several, Evolution would take the last and Thunderbird the first.
+pub(super) fn servers(config: &ServiceConfig, node: &NodeConfig) -> Vec<Server> {
+    let server = |service: Service| {
+        let (clear, secure) = service.listeners();
+        let secure = secure.filter(|secure| node.listeners.contains_key(secure));
+        let listener = secure.unwrap_or(clear);
+        Some(Server {
+            service,
+            host: config.name_for(MailRole::of(listener)?).clone(),
+            port: node.listeners.get(&listener)?.port,
+            is_tls: secure.is_some(),
+        })
+    };
+    [Service::Imap, Service::Pop3, Service::Submission]
+        .into_iter()
+        .filter_map(server)
+        .collect()
+}
+
+impl Server {
+    fn is_outgoing(&self) -> bool {
+        self.service == Service::Submission
+    }
+
+    /// As the formats call it, in one letter case or the other.
+    fn protocol(&self) -> &'static str {
+        match self.service {
+            Service::Imap => "imap",
+            Service::Pop3 => "pop3",
+            _ => "smtp",
+        }
+    }
+}
+
+/// Reads what somebody has typed.
+fn address(text: &str) -> Result<Address, Refusal> {
+    // XML has no way to write these two.
+    let is_text = !text.contains(['\u{fffe}', '\u{ffff}']);
+    let address = Address::new(text.trim()).ok().filter(|_| is_text);
+    let wrong = "This is no mail address. Type it in full, as in name@example.org.";
+    address.ok_or_else(|| Refusal::new(StatusCode::BAD_REQUEST, wrong))
+}
+
+/// Refuses a domain that is not one of the cluster.
+async fn ensure_served(site: &Site, domain: &Domain) -> Result<(), Refusal> {
+    let busy = |_| {
+        Refusal::new(
+            StatusCode::SERVICE_UNAVAILABLE,
+            "The settings cannot be read now. Try again later.",
+        )
+    };
+    let mut after = None;
+    loop {
+        let mut page = site.context.directory.domains(after, Read::Local).await.map_err(busy)?;
+        if page.rows.iter().any(|row| row.domain == *domain) {
+            return Ok(());
+        }
+        after = page
+            .rows
+            .pop()
+            .map(|row| row.domain)
+            .filter(|last| page.more && last < domain);
+        if after.is_none() {
+            let text = format!("This service has no mailboxes for {domain}. Check the address for typing errors.");
+            return Err(Refusal::new(StatusCode::NOT_FOUND, text));
+        }
+    }
+}
+
+#[cfg(test)]
+mod tests {
+    use std::path::Path;
+
+    use cluster_config::ClusterConfig;
+
+    use super::*;
+
+    #[test]
+    fn i21_programs_get_the_names_of_the_roles_and_only_ports_that_are_on() {
+        let file = r#"
+            cluster = { name = "c" }
+            service = { names = ["mail.a.org"], smtp_names = ["smtp.a.org"] }
+            [[node]]
+            name = "n1"
+            host = "n1.a.org"
+            state_dir = "s"
+            shelf = [{ name = "a", path = "a" }]
+            listeners = { pop3.enabled = false, pop3s.enabled = false, submissions.enabled = false, imaps.port = 1993 }
+        "#;
+        let config = ClusterConfig::parse(Path::new("/d/cluster.toml"), file).unwrap();
+        let servers = servers(&config.service, &config.nodes[0]);
+        let best = servers.iter().map(|one| (one.host.as_str(), one.port, one.is_tls));
+        assert!(best.eq([("mail.a.org", 1_993, true), ("smtp.a.org", 587, false)]));
+    }
+}

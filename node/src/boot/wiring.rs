@@ -1,0 +1,154 @@
+//! Builds the context of each service that clients reach.
+
+use std::sync::Arc;
+
+use admin::AdminContext;
+use anyhow::Context;
+use auth::{Access, Authenticator};
+use backup::Restores;
+use delivery::log::DeliveryLog;
+use delivery::{DeliveryContext, WayOut};
+use directory::Directory;
+use dkim::Dkim;
+use imap_server::ImapContext;
+use mail_session::SessionContext;
+use mailstore::Mailstore;
+use net::budget::Budgets;
+use node_base::replicator::NodeReplicator;
+use node_base::settings::Settings;
+use node_base::time_zone::ClusterZone;
+use pop3_server::Pop3Context;
+use replication::GroupClient;
+use screening::Screening;
+use screening::senders::Senders;
+use smtp_server::SmtpContext;
+use tokio::sync::{Notify, watch};
+use web::WebContext;
+
+use super::setup::Setup;
+use crate::listener::MailServers;
+use crate::status::NodeStatus;
+
+/// Where a node keeps views of large mailboxes, in its state directory.
+pub(super) const VIEWS_DIR: &str = "views";
+
+/// The state that several services share. Only `boot` holds all of it.
+pub(super) struct Wiring {
+    pub(super) session: Arc<SessionContext>,
+    pub(super) delivery: Arc<DeliveryContext>,
+    pub(super) budgets: Arc<Budgets>,
+}
+
+impl Wiring {
+    pub(super) fn new(
+        setup: &Setup,
+        replicator: &NodeReplicator,
+        stopping: watch::Receiver<bool>,
+    ) -> anyhow::Result<Self> {
+        let client: Arc<dyn GroupClient> = Arc::new(replicator.clone());
+        let directory = Directory::new(client.clone());
+        let service = &setup.config.service;
+        let limits = setup.config.limits;
+        let settings = Settings {
+            node: setup.node.name.to_string(),
+            host: service.names.first().context("the service has no name")?.clone(),
+            message_bytes_max: limits.message_bytes_max,
+            plaintext_passwords_from: service.plaintext_passwords_from.clone(),
+            lmtp_from: service.lmtp_from.clone(),
+            proxy_from: service.proxy_from.clone(),
+            trusted_from: service.trusted_from.clone(),
+        };
+        let inbound = &setup.config.inbound;
+        let senders = inbound.as_ref().map(|it| Senders::new(it, settings.host.clone()));
+        let delivery_log = DeliveryLog::open(&setup.node.state_dir, limits.delivery_log_days);
+        let mut auth = Authenticator::new(directory.clone())?;
+        auth.trust(setup.config.oauth.clone());
+        let session = SessionContext {
+            auth: Arc::new(auth),
+            access: Access::new(directory.clone()),
+            refusals: Arc::default(),
+            settings: settings.clone(),
+            stopping,
+        };
+        let delivery = DeliveryContext {
+            zone: ClusterZone::default(),
+            dkim: setup
+                .config
+                .outbound
+                .as_ref()
+                .map_or_else(Dkim::default, |_| Dkim::awaited()),
+            way_out: WayOut::new(
+                setup.config.outbound.clone(),
+                service.proxy_from.clone(),
+                setup.id(),
+                setup.node.sender.is_some(),
+            ),
+            screening: Screening::new(inbound.clone(), senders, setup.node.state_dir.clone()),
+            store: Mailstore::with_views_in(setup.node.state_dir.join(VIEWS_DIR), client),
+            directory,
+            delivery_log: delivery_log.context("open the delivery log")?,
+            settings,
+        };
+        Ok(Self {
+            session: Arc::new(session),
+            delivery: Arc::new(delivery),
+            budgets: Arc::default(),
+        })
+    }
+
+    pub(super) fn mail_servers(&self) -> MailServers {
+        let Self {
+            session,
+            delivery,
+            budgets,
+        } = self;
+        MailServers {
+            imap: Arc::new(ImapContext {
+                session: session.clone(),
+                store: delivery.store.clone(),
+                directory: delivery.directory.clone(),
+                zone: delivery.zone.clone(),
+                screening: delivery.screening.clone(),
+                budgets: budgets.clone(),
+            }),
+            pop3: Arc::new(Pop3Context {
+                session: session.clone(),
+                store: delivery.store.clone(),
+            }),
+            smtp: Arc::new(SmtpContext {
+                session: session.clone(),
+                delivery: delivery.clone(),
+                budgets: budgets.clone(),
+            }),
+        }
+    }
+
+    pub(super) fn admin(&self, status: &Arc<NodeStatus>, restores: Restores, restart: Arc<Notify>) -> AdminContext {
+        AdminContext {
+            local: status.local.clone(),
+            store: self.delivery.store.clone(),
+            directory: self.delivery.directory.clone(),
+            auth: self.session.auth.clone(),
+            access: self.session.access.clone(),
+            delivery: self.delivery.clone(),
+            backup: status.backup.clone(),
+            restores: Arc::new(restores),
+            report: status.report_fn(),
+            node_settings: status.settings(),
+            restart,
+        }
+    }
+
+    pub(super) fn web(&self) -> Arc<WebContext> {
+        let Self { session, delivery, .. } = self;
+        Arc::new(WebContext {
+            store: delivery.store.clone(),
+            directory: delivery.directory.clone(),
+            auth: session.auth.clone(),
+            refusals: session.refusals.clone(),
+            zone: delivery.zone.clone(),
+            screening: delivery.screening.clone(),
+            settings: delivery.settings.clone(),
+        })
+    }
+}

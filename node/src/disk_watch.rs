@@ -1,0 +1,32 @@
+//! Keeps the disk budget of unfinished messages in step with the room on this node's shelves, and shows its use.
+
+use std::sync::Arc;
+
+use membership::context::NodeContext;
+use metrics::gauge;
+use net::budget::Uploads;
+use net::budget::limits::ROOM_EVERY;
+use node_base::worker::Worker;
+
+/// See the module.
+pub(crate) struct DiskWatch(pub(crate) Uploads, pub(crate) Arc<NodeContext>);
+
+impl Worker for DiskWatch {
+    const NAME: &'static str = "upload-budget";
+
+    async fn work(&self) {
+        let Self(uploads, local) = self;
+        let full_percent = u64::from(local.config.limits.shelf_full_percent);
+        loop {
+            let shelves = local.shelf_rows();
+            let in_use = shelves.iter().filter(|shelf| shelf.state.is_in_use());
+            let sizes = in_use.filter_map(|shelf| shelf.free_bytes.zip(shelf.total_bytes));
+            let rooms = sizes.map(|(free, total)| free.saturating_sub(total / 100 * (100 - full_percent)));
+            uploads.set_room(rooms.fold(0, u64::saturating_add));
+            let held = uploads.held();
+            gauge!("holdfast_unfinished_bytes", "on" => "memory").set(held.memory_bytes as f64);
+            gauge!("holdfast_unfinished_bytes", "on" => "disk").set(held.disk_bytes as f64);
+            tokio::time::sleep(ROOM_EVERY).await;
+        }
+    }
+}

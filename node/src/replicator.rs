@@ -1,6 +1,0 @@
-//! The replicator that the product runs. The simulator runs the same code on another runtime.
-
-use replication::{Replicator, TokioTypes};
-
-/// A node's part in the groups, on the system's clock and network.
-pub(crate) type NodeReplicator = Replicator<TokioTypes>;

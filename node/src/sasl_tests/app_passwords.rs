@@ -1,0 +1,73 @@
+//! App passwords in mail programs.
+
+use directory::{AddAppPassword, Read, RemoveAppPasswords};
+use node_testing::{PASSWORD, TestServices, node_with_scram};
+
+use super::{PROTOCOLS, Protocol, Talk, WRONG, change, record};
+
+/// Gives `user1` one.
+async fn make(services: &TestServices, name: &str) -> String {
+    let account = record(services, "user1").await.account;
+    let known = services.directory.account(account, Read::Fresh).await.unwrap().unwrap();
+    let (password, credentials) = services.auth.make_app_password(&known).await.unwrap();
+    let command = AddAppPassword {
+        account,
+        version: known.credential_version,
+        name: name.to_owned(),
+        credentials,
+    };
+    change(services, command).await;
+    password.expose().to_owned()
+}
+
+#[tokio::test]
+async fn an_app_password_works_by_every_password_mechanism_for_its_account_alone() {
+    let node = node_with_scram(2).await;
+    let services = &node.services;
+    make(services, "unused").await;
+    let phone = make(services, "phone").await;
+    for protocol in PROTOCOLS {
+        let mut talk = Talk::open(protocol, services).await;
+        assert_eq!(talk.plain("user2", &phone).await, talk.denial(WRONG));
+        assert_eq!(talk.plain("user1", &phone).await, "OK");
+        talk.quit().await;
+        let mut talk = Talk::open(protocol, services).await;
+        assert_eq!(talk.begin("LOGIN", Some("user1")).await, "+Password:");
+        assert_eq!(talk.respond(&phone).await, "OK");
+        talk.quit().await;
+        assert_eq!(Talk::open(protocol, services).await.scram("user1", &phone).await, "OK");
+    }
+    services.auth.errands_done().await;
+    let all = record(services, "user1").await.app_passwords;
+    assert!(all.iter().map(|app| app.used_ms.is_some()).eq([false, true]));
+    assert!(all[1].credentials.iter().all(|kept| !kept.value.contains(&phone)));
+}
+
+#[tokio::test]
+async fn taking_one_back_ends_its_sessions_and_no_others() {
+    let node = node_with_scram(1).await;
+    let services = &node.services;
+    let (phone, laptop) = (make(services, "phone").await, make(services, "laptop").await);
+    let mut talks = Vec::new();
+    for (password, is_by_scram) in [(&*phone, false), (&phone, true), (&laptop, true), (PASSWORD, false)] {
+        let mut talk = Talk::open(Protocol::Imap, services).await;
+        let said = match is_by_scram {
+            true => talk.scram("user1", password).await,
+            false => talk.plain("user1", password).await,
+        };
+        assert_eq!(said, "OK");
+        talks.push(talk);
+    }
+    let known = record(services, "user1").await;
+    let (account, id) = (known.account, Some(known.app_passwords[0].id));
+    change(services, RemoveAppPasswords { account, id }).await;
+    for talk in &mut talks[..2] {
+        talk.client.run("S: * BYE …\nS!").await;
+    }
+    for talk in &mut talks[2..] {
+        assert_eq!(talk.line("a NOOP").await, "OK");
+    }
+    let mut talk = Talk::open(Protocol::Imap, services).await;
+    assert_eq!(talk.plain("user1", &phone).await, talk.denial(WRONG));
+    assert_eq!(talk.scram("user1", &phone).await, talk.denial(WRONG));
+}

@@ -1,0 +1,183 @@
+//! The same exchanges over IMAP, POP3 and submission.
+
+mod app_passwords;
+mod scram;
+mod tokens;
+
+use aws_lc_rs::{digest, hmac, pbkdf2};
+use base64::Engine;
+use base64::engine::general_purpose::STANDARD;
+use directory::{DirectoryCommand, LoginRecord, Read};
+use net::connection::Peer;
+use node_testing::TestServices;
+use node_testing::transcript::{Client, TestTls, pair};
+use smtp_wire::Profile;
+
+#[derive(Clone, Copy, Debug, PartialEq, Eq)]
+enum Protocol {
+    Imap,
+    Pop3,
+    Smtp,
+}
+
+const SCRAM: &str = "SCRAM-SHA-256";
+const SCRAM_PLUS: &str = "SCRAM-SHA-256-PLUS";
+const PROTOCOLS: [Protocol; 3] = [Protocol::Imap, Protocol::Pop3, Protocol::Smtp];
+
+impl Protocol {
+    /// Its own of three texts.
+    fn pick(self, texts: [&str; 3]) -> &str {
+        texts[self as usize]
+    }
+}
+
+/// A client. Its methods return `OK`, or `+` and a decoded challenge, or the line that refuses.
+struct Talk {
+    protocol: Protocol,
+    client: Client,
+}
+
+impl Talk {
+    /// From a network that may send passwords in clear.
+    async fn open(protocol: Protocol, services: &TestServices) -> Self {
+        let mut talk = Self::greeted(protocol, services, Peer::Local, None).await;
+        talk.offered().await;
+        talk
+    }
+
+    /// From elsewhere. It can start TLS.
+    async fn foreign(protocol: Protocol, services: &TestServices, tls: &TestTls) -> Self {
+        Self::greeted(protocol, services, Peer::Ip([192, 0, 2, 7].into()), Some(tls)).await
+    }
+
+    async fn greeted(protocol: Protocol, services: &TestServices, peer: Peer, tls: Option<&TestTls>) -> Self {
+        let ((mut client, connection), servers) = (pair(peer, tls), crate::testing::mail_servers(services));
+        match protocol {
+            Protocol::Imap => tokio::spawn(imap_server::serve(connection, servers.imap)),
+            Protocol::Pop3 => tokio::spawn(pop3_server::serve(connection, servers.pop3)),
+            Protocol::Smtp => tokio::spawn(smtp_server::serve(connection, servers.smtp, Profile::Submission)),
+        };
+        client.run("S# 1").await;
+        Self { protocol, client }
+    }
+
+    /// Returns `tls-exporter` and the server's certificate, too.
+    async fn start_tls(mut self, tls: &TestTls) -> (Self, [u8; 32], Vec<u8>) {
+        let protocol = self.protocol;
+        self.client.ask(protocol.pick(["a STARTTLS", "STLS", "STARTTLS"])).await;
+        let (client, exporter, certificate) = self.client.start_bound_tls(tls).await;
+        (Self { protocol, client }, exporter, certificate)
+    }
+
+    /// The mechanisms among the capabilities.
+    async fn offered(&mut self) -> String {
+        let mut line = self
+            .client
+            .ask(self.protocol.pick(["a CAPABILITY", "CAPA", "EHLO a"]))
+            .await;
+        let mut names = Vec::new();
+        loop {
+            let listed = line.strip_prefix("SASL ").or(line.strip_prefix("250 AUTH "));
+            let listed = listed
+                .into_iter()
+                .chain(line.split(' ').filter_map(|word| word.strip_prefix("AUTH=")));
+            names.extend(listed.map(str::to_owned));
+            if line.starts_with(self.protocol.pick(["a OK", ".", "250 "])) {
+                return names.join(" ");
+            }
+            line = self.client.line().await.expect("the list goes on");
+        }
+    }
+
+    async fn begin(&mut self, mechanism: &str, initial: Option<&str>) -> String {
+        let verb = self.protocol.pick(["a AUTHENTICATE", "AUTH", "AUTH"]);
+        let initial = initial.map(|initial| format!(" {}", STANDARD.encode(initial)));
+        self.line(&format!("{verb} {mechanism}{}", initial.unwrap_or_default()))
+            .await
+    }
+
+    async fn respond(&mut self, response: &str) -> String {
+        self.line(&STANDARD.encode(response)).await
+    }
+
+    async fn line(&mut self, line: &str) -> String {
+        let said = self.client.ask(line).await;
+        match said.strip_prefix(self.protocol.pick(["+ ", "+ ", "334 "])) {
+            Some(challenge) => format!("+{}", String::from_utf8(STANDARD.decode(challenge).unwrap()).unwrap()),
+            None if said.starts_with(self.protocol.pick(["a OK", "+OK", "235 "])) => "OK".to_owned(),
+            None => said,
+        }
+    }
+
+    async fn plain(&mut self, name: &str, password: &str) -> String {
+        self.begin("PLAIN", Some(&format!("\0{name}\0{password}"))).await
+    }
+
+    async fn scram(&mut self, name: &str, password: &str) -> String {
+        self.scram_with("n,,", &[], name, password).await
+    }
+
+    /// A whole exchange. `binding` is what the client sees of the channel.
+    async fn scram_with(&mut self, header: &str, binding: &[u8], name: &str, password: &str) -> String {
+        match self.prove(header, binding, name, password).await {
+            Ok(()) => self.respond("").await,
+            Err(refusal) => refusal,
+        }
+    }
+
+    /// The same up to the server's signature, which has to be right (RFC 5802 section 3).
+    async fn prove(&mut self, header: &str, binding: &[u8], name: &str, password: &str) -> Result<(), String> {
+        let mechanism = if binding.is_empty() { SCRAM } else { SCRAM_PLUS };
+        let bare = format!("n={name},r=ours");
+        let said = self.begin(mechanism, Some(&format!("{header}{bare}"))).await;
+        let first = said.strip_prefix('+').ok_or_else(|| said.clone())?;
+        let values = Vec::from_iter(first.split(',').map(|attribute| &attribute[2..]));
+        let (salt, rounds, mut salted) = (STANDARD.decode(values[1]).unwrap(), values[2].parse().unwrap(), [0; 32]);
+        pbkdf2::derive(
+            pbkdf2::PBKDF2_HMAC_SHA256,
+            rounds,
+            &salt,
+            password.as_bytes(),
+            &mut salted,
+        );
+        let last = format!(
+            "c={},r={}",
+            STANDARD.encode([header.as_bytes(), binding].concat()),
+            values[0]
+        );
+        let (message, client_key) = (format!("{bare},{first},{last}"), sign(&salted, "Client Key"));
+        let mask = sign(digest::digest(&digest::SHA256, &client_key).as_ref(), &message);
+        let proof = Vec::from_iter(client_key.iter().zip(mask).map(|(key, mask)| key ^ mask));
+        let said = self.respond(&format!("{last},p={}", STANDARD.encode(proof))).await;
+        let signature = said.strip_prefix("+v=").ok_or_else(|| said.clone())?;
+        assert_eq!(signature, STANDARD.encode(sign(&sign(&salted, "Server Key"), &message)));
+        Ok(())
+    }
+
+    /// POP3 gives the maildrop back before it answers.
+    async fn quit(mut self) {
+        self.client.ask(self.protocol.pick(["a LOGOUT", "QUIT", "QUIT"])).await;
+    }
+
+    /// The line that refuses a log-in for good with this text.
+    fn denial(&self, text: &str) -> String {
+        let code = ["a NO [AUTHENTICATIONFAILED]", "-ERR [AUTH]", "535 5.7.8"];
+        format!("{} {text}", self.protocol.pick(code))
+    }
+}
+
+const WRONG: &str = "name or password is wrong";
+
+fn sign(key: &[u8], message: &str) -> Vec<u8> {
+    let key = hmac::Key::new(hmac::HMAC_SHA256, key);
+    hmac::sign(&key, message.as_bytes()).as_ref().to_vec()
+}
+
+async fn record(services: &TestServices, name: &str) -> LoginRecord {
+    let record = services.directory.login_record(name, Read::Fresh).await;
+    record.expect("it answers").expect("an account")
+}
+
+async fn change(services: &TestServices, command: impl Into<DirectoryCommand>) {
+    services.directory.change(command).await.expect("taken");
+}

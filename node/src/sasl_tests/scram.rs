@@ -1,0 +1,256 @@
+//! SCRAM-SHA-256 and its variant with channel binding.
+
+use std::sync::Arc;
+
+use auth::limits::{GUESSES_MAX, SCRAM_ITERATIONS};
+use auth::{LoginError, ScramProof, without_scram};
+use aws_lc_rs::digest::{SHA256, digest};
+use base64::Engine;
+use base64::engine::general_purpose::STANDARD;
+use cluster_config::Networks;
+use directory::{DisableAccount, EnableAccount, Read, SetCredentials};
+use mail_model::Secret;
+use node_testing::transcript::TestTls;
+use node_testing::{OtherNode, PASSWORD, TestServices, node_with_lists, node_with_scram};
+
+use super::{PROTOCOLS, Protocol, SCRAM, Talk, WRONG, change, record};
+
+const UNBOUND: &str = "the channel binding does not fit this connection";
+
+async fn set_password(services: &TestServices, name: &str, password: &str, has_keys: bool) {
+    let password = Secret::new(password.to_owned());
+    let mut credentials = services.auth.make_credentials(&password).await.unwrap();
+    credentials.retain(|credential| has_keys || credential.scheme != SCRAM);
+    let account = record(services, name).await.account;
+    change(services, SetCredentials { account, credentials }).await;
+}
+
+#[tokio::test]
+async fn rfc_5802_5_the_right_password_logs_in_and_an_unknown_name_fails_like_a_wrong_one() {
+    let node = node_with_scram(2).await;
+    for protocol in PROTOCOLS {
+        let mut talk = Talk::open(protocol, &node.services).await;
+        assert_eq!(talk.scram("user1", "wrong").await, talk.denial(WRONG));
+        assert_eq!(talk.scram("nobody", PASSWORD).await, talk.denial(WRONG));
+        assert_eq!(
+            talk.scram_with("n,a=user1@demo.test,", &[], "user1", PASSWORD).await,
+            "OK"
+        );
+        talk.quit().await;
+    }
+    let mut talk = Talk::open(Protocol::Imap, &node.services).await;
+    assert_eq!(
+        talk.scram_with("n,a=user2,", &[], "user1", PASSWORD).await,
+        talk.denial(WRONG)
+    );
+    // RFC 4013 maps the Roman numeral to two letters.
+    set_password(&node.services, "user2", "gr\u{fc}n \u{2168}", true).await;
+    assert_eq!(talk.scram("user2", "gr\u{fc}n IX").await, "OK");
+}
+
+#[tokio::test]
+async fn rfc_5802_7_a_malformed_or_cancelled_exchange_logs_nobody_in() {
+    let node = node_with_scram(1).await;
+    for protocol in PROTOCOLS {
+        let mut talk = Talk::open(protocol, &node.services).await;
+        let malformed = protocol.pick([
+            "a NO [AUTHENTICATIONFAILED] ",
+            "-ERR the response does not",
+            "501 5.5.2 ",
+        ]);
+        for first in [
+            "n=user1,r=a",
+            "x,,n=user1,r=a",
+            "n,,m=x,n=user1,r=a",
+            "n,,n=,r=a",
+            "n,,n=a=b,r=a",
+            "n,,n=a,r=",
+        ] {
+            assert!(talk.begin(SCRAM, Some(first)).await.starts_with(malformed), "{first}");
+        }
+        assert_eq!(talk.begin("scram-sha-256", None).await, "+");
+        assert!(talk.respond("n,,n=user1,r=a,x=ignored").await.starts_with("+r=a"));
+        let other_nonce = format!("c=biws,r=a,p={}", STANDARD.encode([0; 32]));
+        assert!(talk.respond(&other_nonce).await.starts_with(malformed));
+        talk.prove("n,,", &[], "user1", PASSWORD).await.unwrap();
+        assert!(talk.line("*").await.ends_with("cancelled"));
+        let refused = talk
+            .line(protocol.pick(["a SELECT INBOX", "STAT", "MAIL FROM:<>"]))
+            .await;
+        assert!(
+            refused.starts_with(protocol.pick(["a BAD", "-ERR log in first", "530 "])),
+            "{refused}"
+        );
+    }
+}
+
+#[tokio::test]
+async fn an_account_that_is_disabled_before_the_last_response_stays_out() {
+    let node = node_with_scram(1).await;
+    let mut talk = Talk::open(Protocol::Smtp, &node.services).await;
+    talk.prove("n,,", &[], "user1", PASSWORD).await.unwrap();
+    let account = record(&node.services, "user1").await.account;
+    change(&node.services, DisableAccount { account }).await;
+    assert!(talk.respond("").await.contains("disabled"));
+    assert!(talk.scram("user1", PASSWORD).await.contains("disabled"));
+}
+
+#[tokio::test]
+async fn rfc_9266_2_and_rfc_5802_6_a_binding_has_to_be_that_of_this_session() {
+    let (node, tls) = (node_with_scram(1).await, TestTls::new());
+    let mut talk = Talk::foreign(Protocol::Imap, &node.services, &tls).await;
+    assert_eq!(talk.offered().await, "", "i32: nothing in clear");
+    assert!(talk.scram("user1", PASSWORD).await.contains("over TLS only"));
+    let (mut talk, exporter, _) = talk.start_tls(&tls).await;
+    assert_eq!(talk.offered().await, "PLAIN LOGIN SCRAM-SHA-256 SCRAM-SHA-256-PLUS");
+    for (header, binding) in [("p=tls-exporter,,", &[7; 32][..]), ("y,,", &[])] {
+        assert_eq!(
+            talk.scram_with(header, binding, "user1", PASSWORD).await,
+            talk.denial(UNBOUND)
+        );
+    }
+    assert_eq!(
+        talk.scram_with("p=tls-exporter,,", &exporter, "user1", PASSWORD).await,
+        "OK"
+    );
+    talk.quit().await;
+
+    let talk = Talk::foreign(Protocol::Imap, &node.services, &tls).await;
+    let (mut talk, exporter, certificate) = talk.start_tls(&tls).await;
+    for (header, binding) in [
+        ("p=tls-unique,,", &exporter[..]),
+        ("n,,", &exporter),
+        ("p=tls-exporter,,", &[]),
+    ] {
+        assert_eq!(
+            talk.scram_with(header, binding, "user1", PASSWORD).await,
+            talk.denial(UNBOUND)
+        );
+    }
+    let hash = digest(&SHA256, &certificate);
+    assert_eq!(
+        talk.scram_with("p=tls-server-end-point,,", hash.as_ref(), "user1", PASSWORD)
+            .await,
+        "OK"
+    );
+}
+
+#[tokio::test]
+async fn i20_no_binding_is_offered_under_tls_1_2_behind_a_balancer_or_outside_imap() {
+    let node = node_with_scram(1).await;
+    let mut behind = OtherNode::of(&node);
+    let session = &mut Arc::get_mut(&mut behind.services).unwrap().session;
+    Arc::get_mut(session).unwrap().settings.proxy_from = Networks::loopback();
+    behind
+        .services
+        .auth
+        .look_for_scram(&behind.services.directory, &mut None)
+        .await;
+    let old = TestTls::for_clients_of(&[&rustls::version::TLS12]);
+    for (protocol, services, tls) in [
+        (Protocol::Imap, &node.services, old),
+        (Protocol::Imap, &behind.services, TestTls::new()),
+        (Protocol::Smtp, &node.services, TestTls::new()),
+        (Protocol::Pop3, &node.services, TestTls::new()),
+    ] {
+        let (mut talk, ..) = Talk::foreign(protocol, services, &tls).await.start_tls(&tls).await;
+        assert_eq!(talk.offered().await, "PLAIN LOGIN SCRAM-SHA-256");
+        assert_eq!(talk.scram_with("y,,", &[], "user1", PASSWORD).await, "OK");
+    }
+}
+
+#[tokio::test]
+async fn i20_scram_waits_for_the_keys_of_every_active_account_which_a_log_in_brings() {
+    let node = node_with_scram(2).await;
+    let services = &node.services;
+    set_password(services, "user2", "pencil", false).await;
+    let (account, mut lacking) = (record(services, "user2").await.account, None);
+    let mut is_offered = async || {
+        services.auth.look_for_scram(&services.directory, &mut lacking).await;
+        Talk::open(Protocol::Pop3, services)
+            .await
+            .offered()
+            .await
+            .contains(SCRAM)
+    };
+    assert!(!is_offered().await);
+    let (named, _) = without_scram(&services.directory, None, Read::Fresh).await.unwrap();
+    assert!(named.iter().map(|summary| summary.account).eq([account]));
+    change(services, DisableAccount { account }).await;
+    assert!(is_offered().await);
+    change(services, EnableAccount { account }).await;
+    assert!(!is_offered().await);
+    let mut talk = Talk::open(Protocol::Imap, services).await;
+    assert!(talk.scram("user1", PASSWORD).await.starts_with("a NO [CANNOT]"));
+    let before = record(services, "user2").await.credential_version;
+    assert_eq!(talk.plain("user2", "pencil").await, "OK");
+    services.auth.errands_done().await;
+    assert!(is_offered().await);
+    assert_eq!(
+        record(services, "user2").await.credential_version,
+        before,
+        "no session ends"
+    );
+    assert_eq!(
+        Talk::open(Protocol::Imap, services)
+            .await
+            .scram("user2", "pencil")
+            .await,
+        "OK"
+    );
+
+    let older = node_with_lists(1).await;
+    older
+        .services
+        .auth
+        .look_for_scram(&older.services.directory, &mut None)
+        .await;
+    assert_eq!(
+        Talk::open(Protocol::Smtp, &older.services).await.offered().await,
+        "PLAIN LOGIN"
+    );
+}
+
+#[tokio::test]
+async fn an_unknown_name_has_one_salt_at_every_node_as_an_account_has() {
+    let node = node_with_scram(1).await;
+    let other = OtherNode::of(&node);
+    other
+        .services
+        .auth
+        .look_for_scram(&other.services.directory, &mut None)
+        .await;
+    let mut salts = Vec::new();
+    for name in ["user1", "nobody", "somebody"] {
+        let salt = node.services.auth.salt(name).await.unwrap();
+        let spelled = format!("{}@Demo.test ", name.to_uppercase());
+        assert_eq!(other.services.auth.salt(&spelled).await.unwrap(), salt);
+        assert_eq!((salt.bytes.len(), salt.iterations.get()), (16, SCRAM_ITERATIONS));
+        assert!(!salts.contains(&salt));
+        salts.push(salt);
+    }
+}
+
+#[tokio::test]
+async fn wrong_proofs_are_throttled_with_wrong_passwords_and_an_old_salt_is_a_temporary_no() {
+    let cluster = auth::testing::Cluster::with_ann("old").await;
+    let (auth, peer) = (&cluster.authenticator, [192, 0, 2, 1].into());
+    tokio::time::pause();
+    let proof = |salt, number: u32| ScramProof {
+        salt,
+        auth_message: number.to_string(),
+        client_proof: [0; 32],
+    };
+    let old = auth.salt("ann").await.unwrap();
+    cluster.set_password("new").await;
+    let late = auth.log_in_by_scram("ann", proof(old, 0), peer).await;
+    assert!(matches!(late, Err(LoginError::Unavailable(_))));
+    for number in 0..GUESSES_MAX {
+        let proof = proof(auth.salt("ann").await.unwrap(), number);
+        assert_eq!(auth.log_in_by_scram("ann", proof, peer).await, Err(LoginError::Denied));
+    }
+    assert_eq!(
+        auth.log_in("ann", &Secret::new("new".to_owned()), peer).await,
+        Err(LoginError::Stopped)
+    );
+}

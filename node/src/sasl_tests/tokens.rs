@@ -1,0 +1,125 @@
+//! OAUTHBEARER and XOAUTH2. The tests of `auth::issuer` say which tokens are valid.
+
+use std::sync::Arc;
+
+use auth::testing::Signer;
+use cluster_config::{KeySource, OauthConfig};
+use directory::DisableAccount;
+use node_testing::transcript::TestTls;
+use node_testing::{TestNode, node_with_accounts};
+use serde_json::json;
+
+use super::{PROTOCOLS, Protocol, Talk, change, record};
+
+const ISSUER: &str = "https://id.demo.test";
+const ERROR: &str = r#"+{"status":"invalid_token"}"#;
+const INVALID: &str = "the token is not valid";
+
+/// A node that finds the issuer's keys in a file.
+async fn node_that_trusts(signer: &Signer) -> (TestNode, tempfile::NamedTempFile) {
+    let (mut node, file) = (node_with_accounts(2).await, tempfile::NamedTempFile::new().unwrap());
+    std::fs::write(&file, json!({ "keys": [signer.jwk()] }).to_string()).unwrap();
+    let services = Arc::get_mut(&mut node.services).unwrap();
+    let mut auth = auth::Authenticator::new(services.directory.clone()).unwrap();
+    auth.trust(Some(OauthConfig {
+        issuer: ISSUER.to_owned(),
+        audience: "mail".to_owned(),
+        account_claim: "email".to_owned(),
+        require_verified_email: None,
+        scope: None,
+        keys: KeySource::File(file.path().to_owned()),
+        root: None,
+    }));
+    services.auth = Arc::new(auth);
+    Arc::get_mut(&mut services.session).unwrap().auth = services.auth.clone();
+    (node, file)
+}
+
+/// A token of 20 KiB, as for somebody in many groups.
+fn token(signer: &Signer, email: &str) -> String {
+    let mut claims = Signer::claims(ISSUER, email);
+    claims["groups"] = "x".repeat(15 << 10).into();
+    signer.sign(&claims)
+}
+
+fn oauthbearer(header: &str, token: &str) -> String {
+    format!("{header}\x01host=mail.demo.test\x01port=143\x01auth=Bearer {token}\x01\x01")
+}
+
+#[tokio::test]
+async fn rfc_7628_4_1_a_valid_token_logs_in_where_a_password_would() {
+    let (signer, tls) = (Signer::new("one"), TestTls::new());
+    let (node, _file) = node_that_trusts(&signer).await;
+    let token = token(&signer, "user1@demo.test");
+    for protocol in PROTOCOLS {
+        let mut talk = Talk::open(protocol, &node.services).await;
+        assert_eq!(talk.offered().await, "OAUTHBEARER XOAUTH2 PLAIN LOGIN");
+        assert_eq!(talk.begin("OAUTHBEARER", Some(&oauthbearer("n,,", &token))).await, "OK");
+        talk.quit().await;
+        let mut talk = Talk::open(protocol, &node.services).await;
+        assert_eq!(talk.begin("XOAUTH2", None).await, "+");
+        assert_eq!(
+            talk.respond(&format!("user=user1\x01auth=bearer {token}\x01\x01"))
+                .await,
+            "OK"
+        );
+        let mut talk = Talk::foreign(protocol, &node.services, &tls).await;
+        assert_eq!(talk.offered().await, "");
+        assert!(talk.begin("OAUTHBEARER", None).await.contains("over TLS only"), "i32");
+    }
+}
+
+#[tokio::test]
+async fn rfc_7628_4_3_another_token_gets_an_error_challenge_and_then_a_no() {
+    let signer = Signer::new("one");
+    let (node, _file) = node_that_trusts(&signer).await;
+    let (of_user1, of_nobody) = (token(&signer, "user1@demo.test"), token(&signer, "nobody@demo.test"));
+    for protocol in PROTOCOLS {
+        for (mechanism, first, second) in [
+            ("OAUTHBEARER", "n,a=user1,\x01auth=\x01\x01".to_owned(), "\x01"),
+            ("OAUTHBEARER", oauthbearer("n,a=user2@demo.test,", &of_user1), "\x01"),
+            (
+                "OAUTHBEARER",
+                oauthbearer("n,,", &of_nobody),
+                &*oauthbearer("n,,", &of_user1),
+            ),
+            ("XOAUTH2", format!("user=user2\x01auth=Bearer {of_user1}\x01\x01"), ""),
+        ] {
+            let mut talk = Talk::open(protocol, &node.services).await;
+            assert_eq!(talk.begin(mechanism, Some(&first)).await, ERROR);
+            assert_eq!(talk.respond(second).await, talk.denial(INVALID));
+        }
+    }
+}
+
+#[tokio::test]
+async fn a_token_is_no_way_around_a_disabled_account() {
+    let signer = Signer::new("one");
+    let (node, _file) = node_that_trusts(&signer).await;
+    let message = oauthbearer("n,,", &token(&signer, "user1@demo.test"));
+    let mut talk = Talk::open(Protocol::Imap, &node.services).await;
+    assert_eq!(talk.begin("OAUTHBEARER", Some(&message)).await, "OK");
+    let account = record(&node.services, "user1").await.account;
+    change(&node.services, DisableAccount { account }).await;
+    talk.client.run("S: * BYE …\nS!").await;
+    let mut talk = Talk::open(Protocol::Imap, &node.services).await;
+    let said = talk.begin("OAUTHBEARER", Some(&message)).await;
+    assert_eq!(said, "a NO [CONTACTADMIN] the account is disabled");
+}
+
+#[tokio::test]
+async fn without_the_issuers_keys_the_no_is_temporary() {
+    let signer = Signer::new("one");
+    let (node, _) = node_that_trusts(&signer).await;
+    let message = oauthbearer("n,,", &token(&signer, "user1@demo.test"));
+    for protocol in PROTOCOLS {
+        let said = Talk::open(protocol, &node.services)
+            .await
+            .begin("OAUTHBEARER", Some(&message))
+            .await;
+        assert!(
+            said.starts_with(protocol.pick(["a NO [UNAVAILABLE]", "-ERR [SYS/TEMP]", "454 "])),
+            "{said}"
+        );
+    }
+}

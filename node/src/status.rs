@@ -1,0 +1,97 @@
+//! Collects the status of all services, for administrators, the web pages and the metrics.
+
+use std::sync::Arc;
+use std::time::SystemTime;
+
+use admin::Held;
+use backup::BackupStatus;
+use cluster_config::admin::{NodeReport, NodeSettings, SeatsReport, UndeliverableMail};
+use dkim::Dkim;
+use ingress::acme::{self, Acme};
+use membership::context::{NodeContext, ReportFn};
+use net::certificate::ServiceCertificate;
+use node_base::clock::now_ms;
+use node_base::worker::Supervisor;
+use outbound::Fitness;
+use screening::Screening;
+use tokio::sync::watch;
+
+use crate::every_limit;
+
+/// A handle to the state of each service that has a status.
+pub(crate) struct NodeStatus {
+    pub(crate) local: Arc<NodeContext>,
+    /// The certificate that mail clients see.
+    pub(crate) certificate: Arc<ServiceCertificate>,
+    /// When the certificate expires that other nodes and administrators see.
+    pub(crate) node_certificate_end: SystemTime,
+    pub(crate) acme: Acme,
+    pub(crate) dkim: Dkim,
+    pub(crate) screening: Screening,
+    /// Which addresses of this node may send by MX.
+    pub(crate) fitness: Fitness,
+    /// Mail that rate limits hold.
+    pub(crate) held: Held,
+    /// The undeliverable mail of the groups that this node leads.
+    pub(crate) undeliverable: watch::Sender<UndeliverableMail>,
+    pub(crate) backup: BackupStatus,
+    pub(crate) workers: Supervisor,
+}
+
+impl NodeStatus {
+    /// [`Self::report`] as a function, for the services.
+    pub(crate) fn report_fn(self: &Arc<Self>) -> ReportFn {
+        let status = self.clone();
+        Arc::new(move || status.report())
+    }
+
+    /// The status of the node and of all its services.
+    pub(crate) fn report(&self) -> NodeReport {
+        let local = &self.local;
+        let health = local.replicator.health();
+        let known = local.known.borrow().clone();
+        NodeReport {
+            cluster: local.plan.cluster.to_string(),
+            node: local.name.clone(),
+            version: env!("CARGO_PKG_VERSION").to_owned(),
+            pid: std::process::id(),
+            uptime_s: local.started.elapsed().as_secs(),
+            shelves: local.shelf_rows(),
+            replicas: local.replica_rows(),
+            dead_nodes: health.dead.iter().map(|node| local.names.node(*node)).collect(),
+            last_group: local.plan.last_group_in_a_row(),
+            clock: local.clock_ailment(),
+            key: local.key.trouble(),
+            inventory: local.machines.trouble.borrow().clone(),
+            workers: self.workers.rows(),
+            seats: (!known.seats.is_empty()).then(|| SeatsReport {
+                goal: known.seats.goal.into(),
+                groups: known.open_groups().map(|group| group.0).collect(),
+                as_of: known.as_of,
+            }),
+            crowding: local.crowding(),
+            certificates: acme::troubles(local, &self.acme),
+            sending: [self.fitness.troubles(&local.name), Vec::from_iter(self.dkim.trouble())].concat(),
+            filters: self.screening.filters().rows(&local.name),
+            screening: self
+                .screening
+                .troubles(&local.name, local.allowed.heard().map(|mark| mark.level)),
+            held: self.held.rows(),
+            undeliverable: *self.undeliverable.borrow(),
+            backup: self.backup.borrow().troubles(&local.names, now_ms()),
+            knows: Some(local.knows.0),
+            allowed: local.allowed.heard().map(Into::into),
+        }
+    }
+
+    /// The settings and limits that the node runs with.
+    pub(crate) fn settings(&self) -> NodeSettings {
+        let local = &self.local;
+        NodeSettings {
+            node: local.name.clone(),
+            version: env!("CARGO_PKG_VERSION").to_owned(),
+            settings: local.config.settings.clone(),
+            limits: every_limit().into_iter().map(Into::into).collect(),
+        }
+    }
+}
