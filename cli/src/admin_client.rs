@@ -1,11 +1,11 @@
 //! Calls to the nodes of a running cluster: HTTP/1.1 under mutual TLS, one connection per call.
 //!
 //! Invariants
-//! - Only a node of this cluster is believed: its certificate is of the cluster's CA, for the host that was asked, and
-//!   a node's. The inventory in the administrator's directory says which nodes are removed, and which keys count. Others
-//!   are told nothing.
-//! - A change is sent to another node only when the one before cannot have taken it. What may have taken effect is said
-//!   as such.
+//! - The client trusts only nodes of this cluster: the certificate must be a node certificate from the cluster's CA, issued for
+//!   the requested host. The inventory in the administrator's directory lists the removed nodes and the valid keys. No request is
+//!   sent to any other peer.
+//! - A change fails over to another node only if the previous node cannot have applied it. An unknown outcome is reported as
+//!   such.
 //!
 //! Must not know: what calls mean.
 
@@ -29,38 +29,38 @@ use tokio_rustls::client::TlsStream;
 use crate::found;
 use crate::limits::{ANSWER_WITHIN, CONNECT_WITHIN};
 
-/// Why a call has no reply.
+/// Why a call failed.
 #[derive(Debug, thiserror::Error)]
 pub enum CallError {
-    /// The node never got it, or does not know the call.
+    /// The node never received the call, or does not support it.
     #[error("node {node} ({at}) {what}")]
     Unreachable {
-        /// Whether one of the two does not believe the other's certificate.
+        /// Whether either side rejected the other's certificate.
         is_distrust: bool,
         /// The node.
         node: String,
-        /// Its host and port for administrators.
+        /// Host and port of its admin listener.
         at: String,
-        /// What stood in the way, and what to do about it.
+        /// The cause, and how to fix it.
         what: String,
     },
-    /// The node may have got it.
+    /// The node did not reply, but may have received the call.
     #[error("{}", silent(node, *is_change, detail))]
     NoAnswer {
         /// The node.
         node: String,
-        /// Whether it would have changed something.
+        /// Whether the call changes state.
         is_change: bool,
         /// What went wrong.
         detail: String,
     },
-    /// The node said no.
+    /// The node replied with an error.
     #[error("{}", told(failure))]
     Failed {
-        /// What it said.
+        /// The node's error.
         failure: Failure,
     },
-    /// No node could do it.
+    /// The call failed on every node.
     #[error("no node can be asked:{}", .0.iter().map(|error| format!("\n  {error}")).collect::<String>())]
     Nobody(Vec<CallError>),
 }
@@ -68,7 +68,7 @@ pub enum CallError {
 fn silent(node: &str, is_change: bool, detail: &str) -> String {
     if is_change {
         format!(
-            "node {node} gave no answer, and what was asked may have taken effect or not: {detail}; look, then ask again"
+            "node {node} gave no answer, and the request may have taken effect or not: {detail}; check before you retry"
         )
     } else {
         format!("node {node} gave no answer: {detail}")
@@ -80,18 +80,18 @@ fn told(failure: &Failure) -> String {
         FailureKind::Refused => failure.error.clone(),
         FailureKind::Unavailable => format!("not now, and nothing changed: {}", failure.error),
         FailureKind::Uncertain => format!(
-            "it may have taken effect or not: {}; look, then ask again",
+            "it may have taken effect or not: {}; check before you retry",
             failure.error
         ),
     }
 }
 
-/// Calls nodes in the name of the administrator.
+/// Calls nodes with the administrator's certificate.
 #[derive(Clone)]
 pub struct AdminClient {
-    /// The cluster file as it is written.
+    /// The cluster file as written.
     written: ClusterConfig,
-    /// The same with the nodes of the inventory.
+    /// The cluster file, completed with the nodes of the inventory.
     config: ClusterConfig,
     inventory: Option<Inventory>,
     /// The keys of that inventory.
@@ -100,7 +100,7 @@ pub struct AdminClient {
 }
 
 impl AdminClient {
-    /// With the administrator's certificate of a cluster.
+    /// Creates a client with the cluster's administrator certificate.
     ///
     /// # Errors
     /// When the certificate cannot be read.
@@ -121,7 +121,8 @@ impl AdminClient {
         })
     }
 
-    /// Calls the nodes of this inventory from now on, and has later commands do so. Returns where the cluster file differs.
+    /// Merges this inventory into the client's and saves it for later commands. Returns warnings, such as differences from the
+    /// cluster file.
     pub(crate) fn learn(&mut self, heard: &Inventory) -> Vec<String> {
         let known = self.inventory.as_ref().filter(|known| known.cluster == heard.cluster);
         let next = known.map_or_else(|| heard.clone(), |known| known.merged(heard));
@@ -132,7 +133,7 @@ impl AdminClient {
             .map_or(next.needs_file(), |known| *known != next);
         if is_news && let Err(error) = found::save_inventory(&self.written.admin_dir, &next) {
             warnings.push(format!(
-                "later commands will not know which nodes were added or removed, and which keys count: {error}"
+                "later commands will not know which nodes were added or removed, or which keys are valid: {error}"
             ));
         }
         self.config = next.complete(&self.written);
@@ -141,7 +142,7 @@ impl AdminClient {
         warnings
     }
 
-    /// The cluster that is called.
+    /// The configuration of the cluster.
     #[must_use]
     pub fn config(&self) -> &ClusterConfig {
         &self.config
@@ -155,7 +156,7 @@ impl AdminClient {
             .is_some_and(|known| known.former(name).is_some())
     }
 
-    /// Asks one node.
+    /// Calls one node.
     ///
     /// # Errors
     /// See [`CallError`].
@@ -178,7 +179,7 @@ impl AdminClient {
         };
         let answer = match timeout(ANSWER_WITHIN, post(&node.host, stream, call)).await {
             Ok(Ok(answer)) => return answer.map_err(|failure| CallError::Failed { failure }),
-            // A node that refuses the certificate has not looked at what was asked.
+            // A node that rejects the certificate has not read the request.
             Ok(Err(error)) if alert(&error).is_some() => return Err(unreachable(&error)),
             Ok(Err(error)) if error.is::<UnknownCall>() => return Err(unreachable(&error)),
             Ok(Err(error)) if has_ended(&error) => "it closed the connection".to_owned(),
@@ -192,7 +193,7 @@ impl AdminClient {
         })
     }
 
-    /// Asks one node after the other until one can do it.
+    /// Tries the nodes in order until one handles the call.
     ///
     /// # Errors
     /// See [`CallError`].
@@ -200,7 +201,7 @@ impl AdminClient {
         self.in_turn(&self.config.nodes, call).await
     }
 
-    /// The same, in an order of the caller's.
+    /// Like [`Self::anywhere`], but tries `nodes` in the given order.
     ///
     /// # Errors
     /// See [`CallError`].
@@ -220,7 +221,7 @@ impl AdminClient {
         Err(CallError::Nobody(errors))
     }
 
-    /// Asks all nodes at once, each for at most `within`; the answers in the order of the cluster file.
+    /// Calls all nodes concurrently, each with the timeout `within`. Returns the results in the order of the cluster file.
     pub async fn everywhere<C: Call>(
         &self,
         call: &C,
@@ -240,25 +241,25 @@ impl AdminClient {
 
     async fn connect(&self, node: &NodeConfig) -> anyhow::Result<TlsStream<TcpStream>> {
         let at = node.listeners.get(&Listener::Admin);
-        let port = at.context("has its admin listener off: the cluster file says so")?.port;
+        let port = at.context("has its admin listener disabled in the cluster file")?.port;
         let stream = TcpStream::connect((node.host.as_str(), port)).await?;
-        let host = ServerName::try_from(node.host.clone()).context("has a host that is no name for TLS")?;
+        let host = ServerName::try_from(node.host.clone()).context("has a host that is not a valid TLS server name")?;
         let stream = TlsConnector::from(self.tls.clone()).connect(host, stream).await?;
         let chain = stream.get_ref().1.peer_certificates().unwrap_or_default();
         let id = tls::peer_node(chain)?;
         if self.inventory.as_ref().is_some_and(|known| known.has_removed(id)) {
-            anyhow::bail!("shows the certificate of a node that was removed, and was told nothing");
+            anyhow::bail!("shows the certificate of a node that was removed, so no request was sent");
         }
         anyhow::ensure!(
             self.keys.counts(chain),
-            "shows a key that no longer counts, and was told nothing. If it is the right machine, its log says what to do. If you \
-             have put the whole cluster back from a backup, delete {}",
+            "shows a key that no longer counts, so no request was sent. If it is the right machine, its log says what to do. If you \
+             have restored the whole cluster from a backup, delete {}",
             self.config.admin_dir.join(INVENTORY_FILE).display()
         );
         Ok(stream)
     }
 
-    /// What kept a node from being asked, and what an administrator can do about it.
+    /// Explains why a node could not be called, and how to fix it.
     fn why(&self, error: &anyhow::Error) -> String {
         let authority = self.config.admin_authority();
         let own = self.config.admin_certificate().chain;
@@ -282,10 +283,10 @@ impl AdminClient {
     }
 }
 
-/// The administrator's certificate and key, and TLS with them.
+/// Loads the administrator's certificate and key, and builds the TLS configuration from them.
 ///
 /// # Errors
-/// When they cannot be read, do not belong together, or are not an administrator's.
+/// When they cannot be read, do not match, or are not an administrator's.
 pub(crate) fn credentials(config: &ClusterConfig) -> anyhow::Result<(tls::Credentials, ClientConfig)> {
     let files = config.admin_certificate();
     let credentials = tls::Credentials::load(&files, &config.admin_authority());
@@ -299,19 +300,19 @@ pub(crate) fn credentials(config: &ClusterConfig) -> anyhow::Result<(tls::Creden
     Ok((credentials, tls))
 }
 
-/// Where an administrator reaches a node.
+/// Formats the address of a node's admin listener.
 pub(crate) fn shown_at(node: &NodeConfig) -> String {
     let port = node.listeners.get(&Listener::Admin).map(|at| at.port);
     port.map_or_else(|| node.host.clone(), |port| format!("{} port {port}", node.host))
 }
 
-/// What to do about an administrator's certificate that cannot be read. Founding again is never it: that would be a second
+/// Advice for an unreadable administrator certificate. It never suggests bootstrapping again, which would create a second
 /// cluster.
 fn advice(config: &ClusterConfig, kind: Option<io::ErrorKind>) -> String {
     let (dir, file) = (config.admin_dir.display(), config.file.display());
     match kind {
         Some(io::ErrorKind::NotFound) => format!(
-            "this needs the administrator's certificate, which is on the machine where the cluster was founded: copy its \
+            "this needs the administrator's certificate, which is on the machine where the cluster was created: copy its \
              directory to {dir}, or name another one as cluster.admin_dir in {file}"
         ),
         Some(io::ErrorKind::PermissionDenied) => {
@@ -323,7 +324,7 @@ fn advice(config: &ClusterConfig, kind: Option<io::ErrorKind>) -> String {
     }
 }
 
-/// What TLS says, somewhere below.
+/// The TLS error in the chain of causes, if any.
 fn tls_error(error: &anyhow::Error) -> Option<&rustls::Error> {
     error.chain().find_map(|cause| {
         let wrapped = cause.downcast_ref::<io::Error>().and_then(io::Error::get_ref);
@@ -338,7 +339,7 @@ fn alert(error: &anyhow::Error) -> Option<rustls::AlertDescription> {
     }
 }
 
-/// Whether the other end is gone, in whatever way.
+/// Whether the peer closed or reset the connection.
 fn has_ended(error: &anyhow::Error) -> bool {
     let ends = [
         io::ErrorKind::UnexpectedEof,
@@ -356,7 +357,7 @@ fn io_kind(error: &anyhow::Error) -> Option<io::ErrorKind> {
 }
 
 impl CallError {
-    /// Whether it is certain that nothing happened, and another node may do better.
+    /// Whether the call certainly had no effect and may be retried on another node.
     fn had_no_effect(&self) -> bool {
         match self {
             Self::Unreachable { .. } => true,
@@ -366,7 +367,7 @@ impl CallError {
         }
     }
 
-    /// The same, with what to do about it when it is a refusal.
+    /// Appends `advice` to the message if the node refused the call.
     pub(crate) fn advised(mut self, advice: &str) -> Self {
         if let Self::Failed { failure } = &mut self
             && failure.kind == FailureKind::Refused
@@ -376,7 +377,7 @@ impl CallError {
         self
     }
 
-    /// Whether a change may have taken effect or not.
+    /// Whether the outcome of a change is unknown.
     pub(crate) fn is_uncertain(&self) -> bool {
         match self {
             Self::Unreachable { .. } | Self::Nobody(_) => false,

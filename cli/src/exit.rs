@@ -1,6 +1,6 @@
-//! What the process ends with. Every number that any command ends with stands here and in the help of that command.
+//! Exit statuses. Every status that a command can return is listed here and in the help of that command.
 //!
-//! Invariant: 0 is said only when what was asked for is done, or all that was asked about is well.
+//! Invariant: 0 means that the request was carried out, or that everything checked is healthy.
 
 use std::process::ExitCode;
 
@@ -8,21 +8,21 @@ use anstyle::{AnsiColor, Style};
 
 use crate::admin_client::CallError;
 
-/// How the name of the program looks before an error.
+/// The style of the program name in front of an error.
 pub const ERROR: Style = AnsiColor::Red.on_default().bold();
 
-/// What was asked for was not done, and nothing changed.
+/// The request was not carried out, and nothing changed.
 pub(crate) const NOT_DONE: u8 = 1;
-/// What was asked about was looked at, and somebody has to look at it: see the help of the command.
+/// The command found something that needs attention; see its help.
 pub(crate) const FOUND: u8 = 3;
 /// Some group has no leader: the mail of its accounts has to wait.
 pub(crate) const NOT_LED: u8 = 4;
-/// Some service works at no node.
+/// Some service is down on all nodes.
 pub(crate) const NOT_SERVED: u8 = 4;
-/// A change may have taken effect or not, since the node that was asked gave no answer.
+/// The outcome of a change is unknown, because the node did not answer.
 pub(crate) const UNCERTAIN: u8 = 5;
 
-/// What an error ends the process with.
+/// The exit status for an error.
 #[must_use]
 pub fn of(error: &anyhow::Error) -> ExitCode {
     let mut causes = error.chain().filter_map(|cause| cause.downcast_ref::<CallError>());

@@ -1,8 +1,8 @@
-//! How far the cluster is with the levels that its programs know, and what the next step is. Pure.
+//! The cluster's progress through the levels that its nodes support, and the next step. No I/O.
 //!
 //! Invariants
-//! - A node that answers counts by what runs on it, one that does not by what it announced last.
-//! - Levels follow one another: none is allowed before every group has taken up the one before it.
+//! - A node that answers is judged by its running program, any other by its last announcement.
+//! - Levels are sequential: none is allowed before every group has adopted the previous one.
 
 use cluster_config::admin::{AnnouncedRow, NextLevelRow, UpgradeReport};
 use inspect::cluster_status::{ClusterStatus, NodeState, NodeStatus};
@@ -10,22 +10,22 @@ use serde::Serialize;
 
 use crate::limits::GROUPS_NAMED_MAX;
 
-/// See the module.
+/// The cluster's current level, and the levels that its nodes support.
 #[derive(Clone, Debug, PartialEq, Eq, Serialize)]
 pub struct LevelStatus {
     /// The level that the cluster may use.
     pub level: u32,
-    /// The oldest release that can run in the cluster; `None` as long as that is any.
+    /// The oldest release that can run in the cluster; `None` while any release can.
     pub program: Option<String>,
-    /// Every node of the cluster file, in its order, and then those that only the directory has.
+    /// Every node of the cluster file, in its order, followed by those that are only in the directory.
     pub nodes: Vec<NodeLevel>,
-    /// Groups that have not taken the level up yet.
+    /// Groups that have not adopted the level yet.
     pub groups_behind: Vec<u32>,
-    /// The level after it, if any node knows that.
+    /// The next level, if any node supports it.
     pub next: Option<NextLevel>,
 }
 
-/// What a node knows.
+/// The version and highest level of a node.
 #[derive(Clone, Debug, PartialEq, Eq, Serialize)]
 pub struct NodeLevel {
     /// Its name.
@@ -34,7 +34,7 @@ pub struct NodeLevel {
     pub state: NodeState,
     /// Version of its program.
     pub version: Option<String>,
-    /// The highest level that this knows; `None` for one of before there were levels.
+    /// The highest level that it supports; `None` for a release that predates levels.
     pub knows: Option<u32>,
 }
 
@@ -43,29 +43,29 @@ pub struct NodeLevel {
 pub struct NextLevel {
     /// Its number.
     pub level: u32,
-    /// A release that knows it; the first one, if anybody says which that is.
+    /// A release that supports it: the earliest one, if a node reports which that is.
     pub program: Option<String>,
     /// What it changes: the end of a sentence that begins with "it brings".
     pub brings: Option<String>,
-    /// Nodes that do not know it.
+    /// Nodes that do not support it.
     pub waits_for: Vec<String>,
 }
 
-/// What brings the cluster to the highest level that all its nodes know.
+/// The next step towards the highest level that all nodes support.
 #[derive(Clone, Debug, PartialEq, Eq)]
 pub(crate) enum Step {
-    /// Nothing: it is there.
+    /// That level has been reached.
     Done,
-    /// Waiting until all groups have taken up the level that is allowed.
+    /// Wait until all groups have adopted the allowed level.
     Wait,
-    /// Allowing this level.
+    /// Allow this level.
     Raise(NextLevel),
-    /// Something that somebody has to do first.
+    /// The administrator has to do something first.
     Blocked(String),
 }
 
 impl LevelStatus {
-    /// From what the nodes say of themselves, and what the directory has of them.
+    /// Combines the nodes' own reports with their entries in the directory.
     #[must_use]
     pub fn of(cluster: &ClusterStatus, directory: UpgradeReport) -> Self {
         let level = directory.allowed.level;
@@ -90,18 +90,18 @@ impl LevelStatus {
         }
     }
 
-    /// Whether the highest level that any node knows is in force.
+    /// Whether the highest level that any node supports is active.
     #[must_use]
     pub fn is_settled(&self) -> bool {
         self.groups_behind.is_empty() && self.next.is_none()
     }
 
-    /// Whether the next level waits for a node that does not know it.
+    /// Whether the next level is waiting for a node that does not support it.
     pub(crate) fn is_waiting(&self) -> bool {
         self.next.as_ref().is_some_and(|next| !next.waits_for.is_empty())
     }
 
-    /// What the cluster is at, and what is left to do, in one line.
+    /// The current level and the remaining work, in one line.
     #[must_use]
     pub fn sentence(&self) -> String {
         let level = self.level;
@@ -129,13 +129,13 @@ impl LevelStatus {
         match &self.next {
             _ if !self.groups_behind.is_empty() => Step::Wait,
             None => Step::Done,
-            Some(_) if !is_in_order => Step::Blocked("first put in order what holdfast status says".to_owned()),
+            Some(_) if !is_in_order => Step::Blocked("first fix what holdfast status reports".to_owned()),
             Some(next) if !next.waits_for.is_empty() => Step::Blocked(self.ignorance(next)),
             Some(next) => Step::Raise(next.clone()),
         }
     }
 
-    /// Why the next level cannot be allowed while it waits for somebody.
+    /// Explains which nodes block the next level.
     fn ignorance(&self, next: &NextLevel) -> String {
         let waiting: Vec<&NodeLevel> = self.waiting(next).collect();
         let level = next.level;
@@ -154,7 +154,7 @@ impl LevelStatus {
         self.nodes.iter().filter(|node| next.waits_for.contains(&node.name))
     }
 
-    /// The nodes that a level waits for, with what is to be done about each.
+    /// Lists the nodes that a level is waiting for, with the remedy for each.
     fn remedy(&self, next: &NextLevel) -> String {
         let (down, up): (Vec<_>, Vec<_>) = self.waiting(next).partition(|node| node.state == NodeState::Down);
         let mut parts = Vec::new();
@@ -191,7 +191,7 @@ impl NodeLevel {
         }
     }
 
-    /// One that does not answer.
+    /// The entry of a node that does not answer.
     fn absent(row: &AnnouncedRow) -> Self {
         Self {
             name: row.node.clone(),
@@ -207,7 +207,7 @@ impl NodeLevel {
 }
 
 impl NextLevel {
-    /// `None` if no node knows it.
+    /// `None` if no node supports the level.
     fn of(level: u32, nodes: &[NodeLevel], told: Option<NextLevelRow>) -> Option<Self> {
         let knowing = nodes.iter().find(|node| node.does_know(level))?;
         let (program, brings) = match told.filter(|told| told.level == level) {
@@ -223,7 +223,7 @@ impl NextLevel {
         })
     }
 
-    /// What is to be done about nodes that run and do not know it.
+    /// Instructions for upgrading running nodes that do not support the level.
     fn installation(&self, nodes: &[&NodeLevel]) -> String {
         let program = self.program.as_deref();
         let program = program.map_or_else(
@@ -236,7 +236,7 @@ impl NextLevel {
         )
     }
 
-    /// What whoever allows it has to know before.
+    /// The warning to show before the level is allowed.
     pub(crate) fn consequence(&self) -> String {
         let older = self.program.as_deref().map_or_else(
             || "older programs".to_owned(),
@@ -255,7 +255,7 @@ fn names(nodes: &[&NodeLevel], between: &str) -> String {
     names.join(between)
 }
 
-/// Groups that have not taken up the level that is allowed.
+/// Describes the groups that have not adopted the allowed level.
 fn lagging(groups: &[u32]) -> String {
     let numbers: Vec<String> = groups.iter().map(u32::to_string).collect();
     match groups {
@@ -293,7 +293,8 @@ mod tests {
         }
     }
 
-    /// The directory of a cluster at level 1, in which each node has announced what it knows. Whoever answers knows level 2.
+    /// The directory of a cluster at level 1, in which each node has announced its highest level. The answering node supports
+    /// level 2.
     fn directory(nodes: [(&str, u32); 3], groups: &[u32]) -> UpgradeReport {
         let names = ["n1", "n2", "n3"].into_iter();
         let announced = names.zip(nodes).map(|(node, (program, knows))| AnnouncedRow {
@@ -352,7 +353,7 @@ mod tests {
         let status = status([Some(OLD); 3]);
         assert!(status.is_settled());
         assert_eq!(status.sentence(), "level 1 is in force; nothing is left to do");
-        // Whatever is down: there is nothing to bring.
+        // Even with nodes down, there is no level to activate.
         assert_eq!(status.step(false), Step::Done);
     }
 
@@ -467,7 +468,7 @@ mod tests {
 
     #[test]
     fn where_nobody_can_tell_of_the_next_level_whoever_knows_it_is_the_example() {
-        // Only n3 knows it, and that is down.
+        // Only n3 supports it, and n3 is down.
         let mut report = directory([OLD, OLD, NEW], &[1]);
         report.next = None;
         let status = LevelStatus::of(&cluster([Some(OLD), Some(OLD), None]), report);

@@ -1,6 +1,6 @@
-//! The operator's tool: founding a cluster, and the subcommands of `holdfast`.
+//! The administration tool: cluster bootstrap, and the subcommands of `holdfast`.
 //!
-//! Must not know: RocksDB, Raft. What happens inside a running cluster is asked of its nodes.
+//! Must not know: RocksDB, Raft. It learns the state of a running cluster by querying its nodes.
 
 pub mod admin_client;
 pub mod command;

@@ -1,122 +1,122 @@
-//! Every bound of the operator's tool, in one place, with the relations between them proved.
+//! All limits of the administration tool, with compile-time checks of their relations.
 
 use std::time::Duration;
 
-/// How long a node may take to be reached, TLS included.
+/// Timeout for connecting to a node, including the TLS handshake.
 pub const CONNECT_WITHIN: Duration = Duration::from_secs(4);
-/// How long a node may take to answer a call; the longest check of an account takes the longest.
+/// Timeout for a node's reply to a call. The slowest call is the check of an account.
 pub const ANSWER_WITHIN: Duration = Duration::from_secs(125);
-/// How long a node may take to say how it is.
+/// Timeout for a node's status report.
 pub const STATUS_WITHIN: Duration = Duration::from_secs(5);
-/// What takes longer shows that it goes on.
+/// Delay before a command shows its progress.
 pub const PROGRESS_AFTER: Duration = Duration::from_secs(1);
-/// Time between two pictures of what goes on.
+/// Interval between redraws of the progress line.
 pub const PROGRESS_EVERY: Duration = Duration::from_millis(120);
-/// Columns of a terminal that does not tell.
+/// Assumed width of a terminal that does not report one.
 pub const TERMINAL_WIDTH: u16 = 80;
-/// Columns that the wrapped column of a table needs; with fewer each field gets a line of its own.
+/// Minimum width of the wrapped column of a table. With less, each field gets its own line.
 pub const TABLE_WRAPPED_MIN: u16 = 20;
-/// Records of the delivery log that are shown when nothing else is asked for.
+/// Default number of delivery log records to show.
 pub const TRACE_RECORDS: usize = 100;
-/// Most records of the delivery log that can be asked for.
+/// Maximum number of delivery log records to request.
 pub const TRACE_RECORDS_MAX: usize = 1_000;
-/// Events of the journal that are shown when nothing else is asked for.
+/// Default number of journal events to show.
 pub const EVENTS_SHOWN: u32 = 50;
-/// Moves that have not begun which `plan show` lists on a terminal.
+/// Pending moves that `plan show` lists on a terminal.
 pub const PLANNED_MOVES_SHOWN: usize = 10;
-/// Events that are asked for at once.
+/// Events requested per call.
 pub const EVENTS_PER_CALL: u32 = 500;
-/// Events that are remembered while they are shown, so that none is shown twice: more than nodes keep for the journal.
+/// Shown events that are remembered to avoid duplicates. This is more than nodes buffer for the journal.
 pub const EVENTS_REMEMBERED: usize = 4_000;
-/// Time between two looks for new events.
+/// Interval between polls for new events.
 pub const EVENTS_EVERY: Duration = Duration::from_secs(1);
-/// Longest line taken as a password from standard input, in bytes.
+/// Maximum length of a password line on standard input, in bytes.
 pub const PASSWORD_BYTES_MAX: u64 = 4_096;
-/// Accounts whose sizes one call asks for.
+/// Accounts per call when querying their sizes.
 pub const USAGES_PER_CALL: usize = 1_000;
-/// Deleted messages that are shown when nothing else is asked for.
+/// Default number of deleted messages to show.
 pub const DELETED_SHOWN: usize = 20;
-/// Folders that one sentence names; of more only the number is told.
+/// Maximum folders named in one message; the rest are only counted.
 pub const FOLDERS_NAMED_MAX: usize = 5;
 
-/// How often the tool asks how far a restore is.
+/// Interval between polls for the progress of a restore.
 pub const RESTORE_ASKED_EVERY: Duration = Duration::from_millis(200);
-/// How long it goes on asking a node that does not answer.
+/// How long a restore keeps polling a node that does not answer.
 pub const RESTORE_SILENT_FOR: Duration = Duration::from_secs(20);
-/// Lines about the queue that a terminal gets.
+/// Queue rows shown on a terminal.
 pub const QUEUE_ROWS_SHOWN: usize = 100;
-/// Groups that are asked at once for the sizes of their accounts or queues: fewer than a node takes connections of one client.
+/// Groups queried concurrently for the sizes of their accounts or queues. This is below a node's connection limit per client.
 pub const USAGE_CALLS_AT_ONCE: usize = 8;
-/// Groups of an archive that are listed at once.
+/// Groups of an archive that are listed concurrently.
 pub const ARCHIVED_GROUPS_AT_ONCE: usize = 8;
 
-/// Mail groups of a demo: few, since one machine carries all replicas of all nodes.
+/// Mail groups of a demo. They are few, because one machine hosts all replicas of all nodes.
 pub const DEMO_GROUPS: u32 = 16;
-/// Accounts of a demo, when nothing else is asked for.
+/// Default number of accounts in a demo.
 pub const DEMO_ACCOUNTS: u32 = 20;
-/// Most accounts of a demo: each password is hashed as a real one is.
+/// Maximum number of accounts in a demo. Each password is hashed at full cost.
 pub const DEMO_ACCOUNTS_MAX: u32 = 1_000;
-/// Accounts that the demo has made at once.
+/// Accounts that the demo creates concurrently.
 pub const DEMO_ACCOUNTS_AT_ONCE: usize = 4;
-/// How long the nodes of a demo may take to serve.
+/// Timeout for the nodes of a demo to become ready.
 pub const DEMO_READY_WITHIN: Duration = Duration::from_secs(180);
-/// Time between two looks at the nodes of a demo while they start.
+/// Interval between polls of a demo's nodes while they start.
 pub const DEMO_LOOK_EVERY: Duration = Duration::from_millis(250);
-/// Time between two looks at the nodes of a demo that runs.
+/// Interval between status updates of a running demo.
 pub const DEMO_SHOW_EVERY: Duration = Duration::from_secs(2);
-/// How long a listener may take to greet.
+/// Timeout for the greeting of a listener.
 pub const DEMO_GREET_WITHIN: Duration = Duration::from_secs(3);
-/// How long a node of a demo may take to stop; it ends by itself before that.
+/// Timeout for a node of a demo to stop. The node exits by itself before that.
 pub const DEMO_STOP_WITHIN: Duration = Duration::from_secs(40);
 /// Lines of a node's log that are shown when it does not start.
 pub const DEMO_LOG_LINES: usize = 5;
 
-/// Accounts whose groups are told a new default quota at once.
+/// Accounts that are updated concurrently with a new default quota.
 pub const ACCOUNTS_TOLD_AT_ONCE: usize = 16;
 
-/// How often the leader of a group is looked for to compare its replicas.
+/// Attempts to find the leader of a group in order to compare its replicas.
 pub const COMPARE_TRIES: u32 = 10;
-/// Time between two of these tries.
+/// Delay between attempts to compare replicas.
 pub const COMPARE_AGAIN_AFTER: Duration = Duration::from_secs(1);
-/// How long a check waits for replicas that do not answer, all groups together. Their node may have just come back.
+/// Total time that a check waits for replicas that do not answer, over all groups. Their node may have just restarted.
 pub const MISSING_AWAITED: Duration = Duration::from_secs(5);
-/// Groups that are recovered at once. Each takes a connection, and a node takes 16 from one client.
+/// Groups that are recovered concurrently. Each uses a connection, and a node accepts 16 per client.
 pub const GROUPS_AT_ONCE: usize = 12;
 
-/// Groups that are named when they have not taken up a level yet; of more only the number is told.
+/// Maximum groups named when they have not adopted a level yet; above that, only their number is shown.
 pub const GROUPS_NAMED_MAX: usize = 10;
-/// How long groups may take to take up a level: each does by itself, once it has a leader.
+/// Timeout for groups to adopt a level. Each does so automatically once it has a leader.
 pub const TAKEN_UP_WITHIN: Duration = Duration::from_secs(600);
-/// How long a node may take to serve again after its restart, and how long its restart may wait for a good moment.
+/// Timeout for a node to serve again after its restart, and for the cluster to be ready for that restart.
 pub const RESTARTED_WITHIN: Duration = Duration::from_secs(600);
-/// How long `status` waits for a group whose replicas all run to get its next leader.
+/// How long `status` waits for a new leader of a group whose replicas are all running.
 pub const HAND_OVER_WITHIN: Duration = Duration::from_secs(1);
-/// Time between its looks meanwhile.
+/// Interval between polls while `status` waits for a new leader.
 pub const HAND_OVER_LOOK_EVERY: Duration = Duration::from_millis(200);
-/// Time between two looks at a cluster that is waited for.
+/// Interval between polls while waiting for the cluster.
 pub const LOOK_EVERY: Duration = Duration::from_secs(1);
 
-/// Time between two looks of `backup run` at the nodes' work.
+/// Interval between progress polls of `backup run`.
 pub const BACKUP_LOOK_EVERY: Duration = Duration::from_millis(250);
-/// How long it waits without progress after an error: long enough for two other nodes to take over.
+/// How long `backup run` waits without progress after an error: long enough for two other nodes to take over.
 pub const BACKUP_ERROR_AWAITED: Duration = Duration::from_secs(30);
-/// How long it waits without progress and without an error.
+/// How long `backup run` waits without progress and without an error.
 pub const BACKUP_SILENCE_AWAITED: Duration = Duration::from_secs(300);
 
-/// How long `certificate renew` waits for the CA. It looks every [`LOOK_EVERY`].
+/// How long `certificate renew` waits for the CA. It polls every [`LOOK_EVERY`].
 pub const RENEWAL_WITHIN: Duration = Duration::from_secs(180);
-/// How long `dns check` waits for one answer.
+/// Timeout for one query of `dns check`.
 pub const DNS_ANSWER_WITHIN: Duration = Duration::from_secs(4);
-/// How often it then asks again.
+/// Retries of a failed DNS query.
 pub const DNS_RETRIES: usize = 1;
-/// Domains that it checks at once, each with a dozen questions.
+/// Domains that `dns check` checks concurrently, each with a dozen queries.
 pub const DNS_DOMAINS_AT_ONCE: usize = 2;
-/// The lifetime that `dns show` gives a record, in seconds.
+/// The TTL that `dns show` gives a record, in seconds.
 pub const RECORD_TTL_S: u32 = 3_600;
-/// The same for records that change when nodes come and go.
+/// The TTL of records that change when nodes are added or removed, in seconds.
 pub const NODE_RECORD_TTL_S: u32 = 300;
 
-/// Certificates with less time left are worth a warning.
+/// A certificate with less time left than this causes a warning.
 pub const CERTIFICATE_ENDS_SOON: Duration = Duration::from_secs(30 * 86_400);
 
 const _: () = assert!(PROGRESS_EVERY.as_millis() < PROGRESS_AFTER.as_millis());

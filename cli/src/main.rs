@@ -9,7 +9,7 @@ use cli::exit;
 fn main() -> ExitCode {
     match run(&Cli::of_this_process()) {
         Ok(code) => code,
-        // Whoever read our output has seen enough.
+        // The reader closed the pipe, which is not an error.
         Err(error) if is_broken_pipe(&error) => ExitCode::SUCCESS,
         Err(error) => {
             anstream::eprintln!("{}holdfast:{} {error:#}", exit::ERROR, exit::ERROR.render_reset());

@@ -1,9 +1,9 @@
-//! How results are shown: tables on a terminal, lines of tab-separated columns in a pipe, JSON when asked for.
+//! Output of results: tables on a terminal, tab-separated lines in a pipe, JSON on request.
 //!
 //! Invariants
-//! - What a pipe gets has one record a line and no header, whatever the width of any terminal.
-//! - Cells and JSON show what users and strangers wrote. Both escape the characters that steer a terminal.
-//! - Colors only repeat what the words say. Whether there are any is decided by `--color`, `NO_COLOR` and the terminal.
+//! - A pipe gets one record per line and no header, regardless of the terminal width.
+//! - Cells and JSON contain text from users and remote senders. Both escape terminal control characters.
+//! - Colors only repeat what the text says. `--color`, `NO_COLOR` and the terminal decide whether they are used.
 
 use std::borrow::Cow;
 use std::io::{self, IsTerminal, Write};
@@ -16,15 +16,15 @@ use serde::Serialize;
 
 use crate::limits::{TABLE_WRAPPED_MIN, TERMINAL_WIDTH};
 
-/// What a word means to the reader.
+/// The severity of a text, which selects its color.
 #[derive(Clone, Copy, Debug, Default, PartialEq, Eq)]
 pub(crate) enum Tone {
-    /// Nothing in particular.
+    /// Neutral.
     #[default]
     Plain,
     /// All is well.
     Good,
-    /// Somebody should look.
+    /// Needs attention.
     Warning,
     /// Something is wrong.
     Bad,
@@ -84,7 +84,7 @@ pub(crate) fn escaped(text: &str) -> String {
     escaped_by(text, |letter| letter.escape_unicode().to_string())
 }
 
-/// Escapes control characters other than tab and line feed, and the characters that reorder the text behind them.
+/// Escapes control characters other than tab and line feed, and bidirectional formatting characters.
 fn escaped_by(text: &str, escape: impl Fn(char) -> String) -> String {
     let mut safe = String::with_capacity(text.len());
     for letter in text.chars() {
@@ -100,20 +100,20 @@ fn escaped_by(text: &str, escape: impl Fn(char) -> String) -> String {
 
 /// A list of records.
 pub(crate) struct Rows<'a> {
-    /// What kind of record it is: the first column in a pipe, for a command that shows several kinds.
+    /// The record kind: the first column in a pipe, for commands that show several kinds.
     pub(crate) kind: Option<&'a str>,
-    /// For a human; a pipe does not get it.
+    /// The column headings, shown only on a terminal.
     pub(crate) header: &'a [&'a str],
     /// The records.
     pub(crate) rows: &'a [Vec<Cell>],
-    /// What a human reads when there are none.
+    /// The text shown on a terminal when there are no rows.
     pub(crate) none: &'a str,
 }
 
 /// Shows rows.
 ///
 /// # Errors
-/// When nobody takes the output.
+/// When writing to standard output fails.
 pub(crate) fn rows(list: &Rows<'_>) -> io::Result<()> {
     let mut out = io::stdout().lock();
     match (is_terminal(), list.rows.is_empty()) {
@@ -128,7 +128,7 @@ pub(crate) fn rows(list: &Rows<'_>) -> io::Result<()> {
     out.flush()
 }
 
-/// One record as a line. A tab or line end inside a field would be taken for one between fields.
+/// Formats one record as a line. Replaces tabs and newlines in fields, which would look like separators.
 fn line_of(kind: Option<&str>, row: &[Cell]) -> String {
     let fields = kind.map(Cow::from).into_iter().chain(row.iter().map(|cell| {
         let text = cell.text.replace(['\t', '\n'], " ");
@@ -137,8 +137,8 @@ fn line_of(kind: Option<&str>, row: &[Cell]) -> String {
     fields.collect::<Vec<_>>().join("\t")
 }
 
-/// Rows as a human reads them, in lines of at most `width` columns: as they are where they fit; with the widest column
-/// wrapped where enough is left for it; otherwise a line for each field.
+/// Formats rows as a table of at most `width` columns. If it is too wide, wraps the widest column. If too little space remains
+/// for that column, prints one line per field.
 #[must_use]
 pub(crate) fn table(header: &[&str], rows: &[Vec<Cell>], width: u16, colored: bool) -> String {
     let mut table = Table::new();
@@ -187,7 +187,7 @@ fn painted(text: &str, tone: Tone, colored: bool) -> comfy_table::Cell {
     }
 }
 
-/// A line for each field that has something in it, an empty line between records.
+/// One line per non-empty field, with an empty line between records.
 fn records(header: &[&str], rows: &[Vec<Cell>], colored: bool) -> String {
     let longest = header.iter().map(|name| name.len()).max().unwrap_or(0);
     let record = |row: &Vec<Cell>| {
@@ -204,7 +204,7 @@ fn records(header: &[&str], rows: &[Vec<Cell>], colored: bool) -> String {
     rows.iter().map(record).collect::<Vec<_>>().join("\n\n")
 }
 
-/// Whether a human looks at standard output.
+/// Whether standard output is a terminal.
 #[must_use]
 pub(crate) fn is_terminal() -> bool {
     io::stdout().is_terminal()
@@ -214,7 +214,7 @@ fn has_colors() -> bool {
     AutoStream::choice(&io::stdout()) != ColorChoice::Never
 }
 
-/// Has colors as `--color` says.
+/// Applies `--color`.
 pub(crate) fn set_colors(choice: clap::ColorChoice) {
     let choice = match choice {
         clap::ColorChoice::Auto => ColorChoice::Auto,
@@ -231,7 +231,7 @@ pub(crate) fn terminal_rows(line: &str, width: u16) -> usize {
     columns.div_ceil(usize::from(width)).max(1)
 }
 
-/// Columns of the terminal.
+/// The width of the terminal, in columns.
 #[must_use]
 pub(crate) fn width() -> u16 {
     Table::new()
@@ -240,10 +240,10 @@ pub(crate) fn width() -> u16 {
         .unwrap_or(TERMINAL_WIDTH)
 }
 
-/// Sets two lists apart for a human; a pipe needs nothing.
+/// Prints an empty line between two lists, on a terminal only.
 ///
 /// # Errors
-/// When nobody takes the output.
+/// When writing to standard output fails.
 pub(crate) fn gap() -> io::Result<()> {
     if is_terminal() { line("") } else { Ok(()) }
 }
@@ -251,25 +251,25 @@ pub(crate) fn gap() -> io::Result<()> {
 /// Shows a value as JSON.
 ///
 /// # Errors
-/// When nobody takes the output.
+/// When writing to standard output fails.
 pub(crate) fn json<T: Serialize + ?Sized>(value: &T) -> anyhow::Result<()> {
-    // Such characters occur only inside strings, where the escape means the same.
+    // Such characters occur only inside strings, where the escape is equivalent.
     let text = serde_json::to_string_pretty(value)?;
     line(&escaped_by(&text, |letter| format!("\\u{:04x}", u32::from(letter))))?;
     Ok(())
 }
 
-/// Shows one line at once.
+/// Prints one line and flushes.
 ///
 /// # Errors
-/// When nobody takes the output.
+/// When writing to standard output fails.
 pub(crate) fn line(text: &str) -> io::Result<()> {
     let mut out = io::stdout().lock();
     writeln!(out, "{text}")?;
     out.flush()
 }
 
-/// Milliseconds since 1970 as a human reads them, UTC.
+/// Formats milliseconds since the Unix epoch as a UTC time.
 #[must_use]
 pub(crate) fn time(ms: u64) -> String {
     let time = i64::try_from(ms)

@@ -1,4 +1,4 @@
-//! That something goes on: one line on standard error for what takes longer than a second, gone when it is done.
+//! A progress line on standard error for operations that take longer than a second. It is cleared on completion.
 //!
 //! Invariant: nothing is written unless standard error is a terminal, so that no log and no script ever sees it.
 
@@ -6,14 +6,14 @@ use indicatif::{ProgressBar, ProgressDrawTarget, ProgressStyle};
 
 use crate::limits::PROGRESS_EVERY;
 
-/// See the module. Shows nothing until it is revealed.
+/// A progress indicator. Hidden until [`Progress::reveal`] is called.
 pub(crate) struct Progress {
     bar: ProgressBar,
     is_wanted: bool,
 }
 
 impl Progress {
-    /// Shows nothing at all when it is not wanted.
+    /// Creates a hidden indicator. It never shows unless `is_wanted`.
     pub(crate) fn new(is_wanted: bool) -> Self {
         let bar = ProgressBar::with_draw_target(None, ProgressDrawTarget::hidden());
         bar.set_style(spinner());
@@ -21,21 +21,21 @@ impl Progress {
         Self { bar, is_wanted }
     }
 
-    /// From now on it is seen.
+    /// Makes the indicator visible.
     pub(crate) fn reveal(&self) {
         if self.is_wanted && self.bar.is_hidden() {
-            // Which is hidden as well where there is no terminal.
+            // This target is hidden too if there is no terminal.
             self.bar.set_draw_target(ProgressDrawTarget::stderr());
             self.bar.enable_steady_tick(PROGRESS_EVERY);
         }
     }
 
-    /// What goes on, of unknown length.
+    /// Sets the message for an operation of unknown length.
     pub(crate) fn say(&self, what: impl Into<String>) {
         self.bar.set_message(what.into());
     }
 
-    /// What goes on, in `all` steps, of which `done` are done.
+    /// Sets the message, and shows `done` of `all` steps.
     pub(crate) fn count(&self, what: &str, done: usize, all: usize) {
         if self.bar.length() != Some(all as u64) {
             self.bar.set_style(counter());
@@ -45,7 +45,7 @@ impl Progress {
         self.bar.set_position(done as u64);
     }
 
-    /// Does something that writes, with the line out of the way.
+    /// Hides the progress line while `write` runs.
     pub(crate) fn aside<T>(&self, write: impl FnOnce() -> T) -> T {
         self.bar.suspend(write)
     }

@@ -1,6 +1,6 @@
-//! Sizes and lengths of time, as a human reads them.
+//! Formats sizes and durations for humans.
 
-/// Bytes as a human reads them.
+/// Formats a size in binary units.
 #[must_use]
 pub fn bytes(bytes: u64) -> String {
     const UNITS: [&str; 5] = ["B", "KiB", "MiB", "GiB", "TiB"];
@@ -18,7 +18,7 @@ pub fn bytes(bytes: u64) -> String {
     }
 }
 
-/// Seconds as a human reads them.
+/// Formats a duration in its largest useful unit.
 #[must_use]
 pub fn duration(seconds: u64) -> String {
     match seconds {

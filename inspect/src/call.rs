@@ -1,4 +1,4 @@
-//! One call of the admin API, over a connection that the caller has made and verified.
+//! Makes one admin API call, over a connection that the caller has opened and verified.
 
 use anyhow::Context;
 use bytes::Bytes;
@@ -16,17 +16,17 @@ use tokio_rustls::client::TlsStream;
 #[error("runs an older program that lacks this command: holdfast upgrade status shows what each node runs")]
 pub struct UnknownCall;
 
-/// Returns the node's reply, or why it says no. The caller bounds the time.
+/// Returns the node's reply or its error. The caller must apply a timeout.
 ///
 /// # Errors
-/// [`UnknownCall`]; or the connection broke off, or the answer cannot be read.
+/// [`UnknownCall`], a broken connection, or an answer that cannot be parsed.
 pub async fn post<C: Call>(
     host: &str,
     stream: TlsStream<TcpStream>,
     call: &C,
 ) -> anyhow::Result<Result<C::Reply, Failure>> {
     let (mut sender, connection) = http1::handshake(TokioIo::new(stream)).await?;
-    // What goes wrong with the connection is told by the request as well.
+    // The request reports connection errors as well.
     tokio::spawn(async move { drop(connection.await) });
     let request = Request::post(C::PATH)
         .header(header::HOST, host)

@@ -1,6 +1,6 @@
-//! Finds out how a running cluster is, from outside. The tool and the service page both use it, so they say the same.
+//! Inspects a running cluster from outside. The tool and the service page both use it, so they agree.
 //!
-//! [`selftest`] connects as mail programs do. [`call`] asks a node, and [`cluster_status`] puts the answers together.
+//! [`selftest`] connects as mail clients do. [`call`] queries a node, and [`cluster_status`] combines the answers.
 //!
 //! Must not know: RocksDB, Raft, terminals, HTML.
 

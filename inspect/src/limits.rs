@@ -1,20 +1,20 @@
-//! The bounds of the self-test.
+//! The limits of the self-test.
 
 use std::time::Duration;
 
 use cluster_config::limits::MTA_STS_MX_MAX;
 use mail_model::DOMAIN_BYTES_MAX;
 
-/// A port that takes no connection within this time counts as closed. It allows for one lost packet.
+/// A port that accepts no connection within this time counts as closed. It allows for one lost packet.
 pub const PROBE_ACCEPTED_WITHIN: Duration = Duration::from_millis(2_500);
-/// Time for the greeting, TLS and a few commands at an open port.
+/// Timeout for the greeting, TLS and a few commands on an open port.
 pub const PROBE_TALK_WITHIN: Duration = Duration::from_secs(4);
 /// Largest answer that the self-test reads.
 pub const PROBE_ANSWER_BYTES_MAX: u64 = 8 << 10;
-/// Domains whose MTA-STS policy it fetches from each node: the first ones of the cluster file.
+/// Domains whose MTA-STS policy the self-test fetches from each node: the first ones of the cluster file.
 pub const PROBE_POLICIES_MAX: usize = 8;
 
-// A whole policy fits, with the head of its response.
+// A whole policy fits, with the response header.
 const _: () = assert!(MTA_STS_MX_MAX * (DOMAIN_BYTES_MAX + 8) + 1_024 < PROBE_ANSWER_BYTES_MAX as usize);
 
 mail_model::limits_table!("inspect": PROBE_ACCEPTED_WITHIN, PROBE_TALK_WITHIN, PROBE_ANSWER_BYTES_MAX, PROBE_POLICIES_MAX);

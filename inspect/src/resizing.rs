@@ -1,4 +1,4 @@
-//! How far a cluster is from the numbers that `holdfast group resize` has set. Pure.
+//! A cluster's progress towards the goal that `holdfast group resize` has set. No I/O.
 
 use cluster_config::admin::SeatGoalRow;
 use serde::Serialize;
@@ -15,14 +15,14 @@ pub struct Resizing {
 }
 
 impl Resizing {
-    /// `None` when the groups themselves say that the goal is reached.
+    /// `None` when the groups report that the goal is reached.
     pub(crate) fn of(goal: SeatGoalRow, groups: &[GroupStatus]) -> Option<Self> {
         let (system, mail): (Vec<_>, Vec<_>) = groups.iter().partition(|group| group.group == 0);
-        // A group that no node tells of is down, which the status says elsewhere.
+        // A group that no node reports is down, which the status shows elsewhere.
         let has = |group: &GroupStatus, wanted| group.replicas.is_empty() || group.voter_counts() == [wanted; 2];
         let (mut pending, all) = (Vec::new(), mail.len());
         if let Some(wanted) = goal.replicas {
-            // One more is a successor on its way.
+            // One extra replica is a replacement that is still being built.
             let is_done = |group: &GroupStatus| has(group, wanted) && group.replicas.len() <= wanted + 1;
             let done = mail.iter().filter(|group| is_done(group)).count();
             let noun = if wanted == 1 { "replica" } else { "replicas" };

@@ -1,13 +1,11 @@
-//! Which losses a cluster would survive now: a pure function of where the voters of its groups are and which of them
-//! live.
+//! Computes which failures a cluster would survive now, as a pure function of where its voters are and which of them are running.
 //!
 //! Invariants
-//! - Service: what is said to be survived leaves every group a majority of its voters alive, so that every account goes
-//!   on being served.
-//! - Mail: what is said to be survived destroys a minority of the voters of every group, and what is acknowledged is on
-//!   a majority (DESIGN P1, P2). What is down counts as there, since its disks are; without any down, both are the same.
-//!   What is down and given up counts as destroyed.
-//! - A node takes all its shelves with it.
+//! - Service: a survivable failure leaves every group a running majority of its voters, so every account is still served.
+//! - Mail: a survivable failure destroys only a minority of the voters of each group, and acknowledged mail is on a majority
+//!   (DESIGN P1, P2). A voter that is down counts as present, because its disks exist. With no voter down, both results are the
+//!   same. A voter that is down and abandoned counts as destroyed.
+//! - Losing a node loses all its shelves.
 
 use std::collections::{BTreeMap, BTreeSet};
 use std::fmt;
@@ -24,44 +22,44 @@ pub struct Voter {
     pub shelf: String,
     /// Whether it runs.
     pub is_live: bool,
-    /// Whether the cluster has given it up, as when its node was removed.
+    /// Whether the cluster has abandoned it, for example because its node was removed.
     pub is_given_up: bool,
 }
 
-/// A shelf by the names of its node and itself.
+/// A shelf, as node name and shelf name.
 type Place<'a> = (&'a str, &'a str);
 
-/// What may be lost, in one sense of being lost.
+/// The survivable failures, either for service or for mail.
 #[derive(Clone, Debug, Default, PartialEq, Eq, Serialize)]
 pub struct Survived {
-    /// Groups for which nothing may be lost, since they are without a majority already.
+    /// Groups that already lack a majority, and so survive no failure.
     pub without_majority: Vec<u32>,
-    /// The loss of any so many nodes at once is survived, whichever they are.
+    /// How many arbitrary nodes can be lost at once.
     pub nodes_any: usize,
-    /// Nodes each of which may be lost by itself, among those with voters that live.
+    /// Nodes with running voters that can each be lost on their own.
     pub nodes: Vec<String>,
-    /// Those of which none may be lost.
+    /// Nodes with running voters that must not be lost.
     pub nodes_not: Vec<String>,
-    /// The loss of any so many shelves at once is survived, whichever they are.
+    /// How many arbitrary shelves can be lost at once.
     pub shelves_any: usize,
-    /// Shelves each of which may be lost by itself, as `node/shelf`, among those with voters that live.
+    /// Shelves with running voters that can each be lost on their own, as `node/shelf`.
     pub shelves: Vec<String>,
-    /// Those of which none may be lost.
+    /// Shelves with running voters that must not be lost.
     pub shelves_not: Vec<String>,
 }
 
-/// What would be survived now.
+/// The failures that the cluster would survive now.
 #[derive(Clone, Debug, Default, PartialEq, Eq, Serialize)]
 pub struct Survival {
-    /// Without a break in service: every group keeps a majority that runs.
+    /// Without interrupting service: every group keeps a running majority.
     pub service: Survived,
-    /// Without losing acknowledged mail, once what is down is back with what it has.
+    /// Without losing acknowledged mail, provided that whatever is down returns with its data.
     pub mail: Survived,
 }
 
 impl Survival {
-    /// From the voters of each group, by its number. A group that is changing its members comes twice, with the old voters and
-    /// with the new ones: it needs both.
+    /// Computes it from the number and voters of each group. A group in a membership change appears twice, with its old and its
+    /// new voters, because it needs a majority of both.
     #[must_use]
     pub fn of(groups: &[(u32, Vec<Voter>)]) -> Self {
         let mut back = groups.to_vec();
@@ -140,7 +138,7 @@ impl Survived {
 
     fn shelf_part(&self) -> Option<String> {
         match (self.shelves.as_slice(), self.shelves_not.as_slice()) {
-            // Nodes say it already: a shelf is less than a node.
+            // Implied by the node part: a shelf is part of a node.
             _ if self.shelves_any <= self.nodes_any && self.nodes_any > 0 => None,
             _ if self.shelves_any > 1 => Some(format!("any {} shelves", in_words(self.shelves_any))),
             ([], _) => None,
@@ -157,8 +155,8 @@ fn in_words(number: usize) -> String {
         .map_or_else(|| number.to_string(), |word| (*word).to_owned())
 }
 
-/// How many places, whichever they are, may be lost without this group losing its majority. The worst are those with
-/// most of its voters.
+/// How many arbitrary nodes or shelves this group can lose and keep its majority. The worst case loses those with the most voters
+/// first.
 fn any_lost(voters: &[Voter], place_of: fn(&Voter) -> Place) -> usize {
     let mut at: BTreeMap<Place, usize> = BTreeMap::new();
     for voter in voters.iter().filter(|voter| voter.is_live) {
@@ -243,7 +241,7 @@ mod tests {
 
     #[test]
     fn what_any_so_many_losses_do_is_what_the_worst_of_them_does() {
-        // Every set of nodes is tried, and what is said is the largest number of which none does harm.
+        // Try every set of nodes: the result must be the largest size at which no set does harm.
         let nodes = ["n1", "n2", "n3", "n4", "n5"];
         for groups in [
             &["n1/a n2/a n3/a n4/a n5/a"][..],

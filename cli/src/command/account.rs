@@ -30,12 +30,12 @@ use crate::output::{self, Cell, Rows, Tone};
     printf '%s\\n' \"$PASSWORD\" | holdfast account passwd ann@example.org --password-stdin"
 )]
 pub(super) enum Account {
-    /// Make an account, with INBOX, Drafts, Sent, Junk, Trash and Archive
+    /// Create an account, with INBOX, Drafts, Sent, Junk, Trash and Archive
     #[command(after_help = "Example:\n  holdfast account add ann@example.org --quota 5G")]
     Add {
-        /// Its address
+        /// The address of the account
         address: String,
-        /// How much it may hold, as in 500M or 5G; none for no limit [default: what holdfast policy show says]
+        /// Its quota, such as 500M or 5G; none for no limit [default: see holdfast policy show]
         #[arg(long, value_name = "SIZE")]
         quota: Option<Size>,
         #[command(flatten)]
@@ -47,59 +47,59 @@ pub(super) enum Account {
         holdfast account list --removed"
     )]
     List {
-        /// List removed accounts instead, with their numbers, as long as they have mail
+        /// List the removed accounts that still have mail instead, with their numbers
         #[arg(long)]
         removed: bool,
-        /// Show how much each account holds, the largest first; ends with status 3 if some groups do not answer
+        /// Show the size of each account, largest first; exits with status 3 if some groups do not answer
         #[arg(long, conflicts_with = "removed")]
         by_size: bool,
-        /// List only accounts without keys for SCRAM, which is not offered while one of them is active; each gets keys at its
-        /// next log-in with its password
+        /// List only accounts without SCRAM keys. SCRAM is not offered while one of them is active; each gets keys at its next
+        /// password login
         #[arg(long, conflicts_with_all = ["removed", "by_size"])]
         without_scram: bool,
     },
-    /// Show one account: its addresses, its quota, and how much it holds
+    /// Show the addresses, quota and size of an account
     #[command(after_help = "Example:\n  holdfast account show ann@example.org\n\n\
         Sizes are what the quota counts: each message in full, even if others share its bytes on the disk.\n\
-        It ends with status 3 if the account's group does not answer. See also mailbox list and session list.")]
+        It exits with status 3 if the account's group does not answer. See also mailbox list and session list.")]
     Show {
-        /// An address of it
+        /// An address of the account
         address: String,
     },
-    /// Keep an account from logging in and getting mail; what it has stays
+    /// Block logins and delivery for an account; its mail is kept
     #[command(after_help = "Example:\n  holdfast account disable ann@example.org")]
     Disable {
-        /// An address of it
+        /// An address of the account
         address: String,
     },
-    /// Let a disabled account log in and get mail again
+    /// Allow logins and delivery for a disabled account again
     #[command(after_help = "Example:\n  holdfast account enable ann@example.org")]
     Enable {
-        /// An address of it
+        /// An address of the account
         address: String,
     },
-    /// Remove an account; restore brings it back with its mail, as long as that is kept
+    /// Remove an account; restore can bring it back while its mail is retained
     #[command(after_help = "Example:\n  holdfast account remove ann@example.org\n\n\
         Its addresses are free at once. Its mail is kept for removed_mail_days of the cluster file.")]
     Remove {
-        /// An address of it
+        /// An address of the account
         address: String,
     },
-    /// Bring back a removed account with its mail, and give it a new password
+    /// Restore a removed account with its mail, and set a new password
     #[command(after_help = "Example:\n  holdfast account restore ann@example.org")]
     Restore {
-        /// An address that it had, or its number, which account list --removed shows
+        /// A former address of the account, or its number from account list --removed
         account: String,
         #[command(flatten)]
         password: PasswordFrom,
     },
-    /// Erase the mail of a removed account at once; nothing brings it back
+    /// Permanently erase the mail of a removed account now
     #[command(after_help = "Example:\n  holdfast account erase ann@example.org\n\n\
-        An account that is in use has to be removed first. The deleted mail that was kept for undelete goes, too.")]
+        An account that is in use has to be removed first. Deleted mail retained for undelete is erased, too.")]
     Erase {
-        /// An address that it had, or its number, which account list --removed shows
+        /// A former address of the account, or its number from account list --removed
         account: String,
-        /// Do not ask; without a terminal nothing is asked anyway
+        /// Do not ask for confirmation; implied without a terminal
         #[arg(long)]
         yes: bool,
     },
@@ -111,20 +111,20 @@ pub(super) enum Account {
     AppPassword(app_password::AppPassword),
     Forward(outward::Forward),
     Allowance(outward::Allow),
-    /// Set the password of an account; that ends its sessions and revokes its app passwords
+    /// Set the password of an account, end its sessions and revoke its app passwords
     #[command(after_help = "Example:\n  holdfast account passwd ann@example.org")]
     Passwd {
-        /// An address of it
+        /// An address of the account
         address: String,
         #[command(flatten)]
         password: PasswordFrom,
     },
-    /// Set how much an account may hold
+    /// Set the quota of an account
     #[command(after_help = "Example:\n  holdfast account quota ann@example.org 5G")]
     Quota {
-        /// An address of it
+        /// An address of the account
         address: String,
-        /// As in 500M or 5G; none for no limit, default for what holdfast policy show says
+        /// Such as 500M or 5G; none for no limit, default for the value in holdfast policy show
         size: QuotaSize,
     },
 }
@@ -189,13 +189,13 @@ pub(super) fn run(global: &Global, account: &Account) -> anyhow::Result<ExitCode
     done.map(|()| ExitCode::SUCCESS)
 }
 
-/// The account that has an address.
+/// Looks up the account that has this address.
 pub(super) fn find(global: &Global, client: &AdminClient, address: &str) -> anyhow::Result<AccountRow> {
     let address = address.to_owned();
     ask(global, client, &FindAccount { address })
 }
 
-/// Asks about an account that should be there.
+/// Makes a call about an account that is expected to exist.
 pub(super) fn ask<C: Call>(global: &Global, client: &AdminClient, call: &C) -> anyhow::Result<C::Reply> {
     let answer = global.block_on(client.anywhere(call))?;
     answer.map_err(|error| error.advised("holdfast account list shows all accounts").into())
@@ -220,7 +220,7 @@ fn add(
     quota: Option<Size>,
     password: &PasswordFrom,
 ) -> anyhow::Result<()> {
-    // Before anybody types a password twice for an address that cannot be.
+    // Check the domain before prompting for the password.
     global.block_on(domain::expect(client, address))??;
     size::explain(quota);
     let call = AddAccount {
@@ -245,7 +245,7 @@ fn set_enabled(global: &Global, client: &AdminClient, address: &str, enabled: bo
     changed(global, address, state, &format!("is {state}"))
 }
 
-/// All accounts, however many, by domain and address.
+/// Fetches all pages of accounts, sorted by domain and address.
 pub(crate) async fn all(client: &AdminClient) -> anyhow::Result<Vec<AccountRow>> {
     let mut all = Vec::new();
     let mut after = None;
@@ -272,7 +272,7 @@ fn list(global: &Global, client: &AdminClient) -> anyhow::Result<()> {
     show(
         global,
         &all,
-        "there is no account yet: holdfast account add ADDRESS makes one",
+        "there is no account yet: holdfast account add ADDRESS creates one",
     )
 }
 
@@ -295,7 +295,7 @@ fn show(global: &Global, all: &[AccountRow], none: &str) -> anyhow::Result<()> {
         return output::json(&all);
     }
     for address in all.iter().flat_map(|account| &account.addresses) {
-        // Earlier releases took such addresses. In the table some of them look right.
+        // Earlier releases accepted non-ASCII addresses. Some of them look like ASCII in the table.
         if !address.is_ascii() {
             let typed = address.as_bytes().escape_ascii();
             note(&format!(

@@ -1,4 +1,4 @@
-//! `holdfast alias`: addresses that stand for others. `@domain` is the address of whatever nobody else of it has.
+//! `holdfast alias`: aliases and catch-alls. `@domain` receives the mail for all otherwise unknown addresses of the domain.
 
 use anyhow::bail;
 use clap::Subcommand;
@@ -16,14 +16,14 @@ use crate::output::{self, Rows};
     holdfast alias add @example.org ann@example.org"
 )]
 pub(super) enum Alias {
-    /// Let an address stand for others; @DOMAIN for whatever nobody else has
+    /// Add an alias, or a catch-all with @DOMAIN
     ///
-    /// An alias that exists keeps its targets, and gets these too. A catch-all gets this target instead.
+    /// An existing alias keeps its targets and gains these. For a catch-all, this target replaces the old one.
     #[command(after_help = "Example:\n  holdfast alias add info@example.org ann@example.org bob@example.org")]
     Add {
         /// The alias, or @DOMAIN
         alias: String,
-        /// Addresses here or at other sites; for a catch-all one here
+        /// Local or external addresses; for a catch-all, one local address
         #[arg(required = true)]
         targets: Vec<String>,
     },
@@ -35,7 +35,7 @@ pub(super) enum Alias {
     Remove {
         /// The alias, or @DOMAIN
         alias: String,
-        /// What it shall not stand for any more [default: all]
+        /// The targets to remove [default: all]
         targets: Vec<String>,
     },
 }
@@ -45,7 +45,7 @@ pub(super) fn run(global: &Global, alias: &Alias) -> anyhow::Result<()> {
     match alias {
         Alias::Add { alias, targets } => {
             global.block_on(add(&client, alias, targets))??;
-            // The change is made, even if no node answers now.
+            // The change has been applied, even if no node answers now.
             let text = match global.block_on(targets_of(&client, alias))? {
                 Ok(Some(all)) => format!("{alias} stands for {}", all.join(" ")),
                 _ => format!(
@@ -84,17 +84,17 @@ async fn add(client: &AdminClient, alias: &str, targets: &[String]) -> anyhow::R
             let (domain, target) = (domain.to_owned(), Some(target.clone()));
             client.anywhere(&SetCatchAll { domain, target }).await?;
         }
-        (Some(_), _) => bail!("a catch-all has one target; make an alias for several, and name that"),
+        (Some(_), _) => bail!("a catch-all has one target; for several, create an alias and use it as the target"),
         (None, targets) => {
             let (address, targets) = (alias.to_owned(), targets.to_vec());
             let answer = client.anywhere(&AddAlias { address, targets }).await;
-            answer.map_err(|error| error.advised("holdfast account list and alias list show what there is"))?;
+            answer.map_err(|error| error.advised("holdfast account list and alias list show the existing addresses"))?;
         }
     }
     Ok(())
 }
 
-/// Returns whether the alias is gone: it goes with its last target.
+/// Returns whether the alias is gone. Removing its last target removes it.
 async fn remove(client: &AdminClient, alias: &str, targets: &[String]) -> anyhow::Result<bool> {
     match alias.strip_prefix('@') {
         Some(domain) => {
@@ -113,11 +113,11 @@ async fn remove(client: &AdminClient, alias: &str, targets: &[String]) -> anyhow
     if targets.is_empty() {
         return Ok(true);
     }
-    // What was asked for is done, whether that can be seen or not.
+    // The change has been applied, even if this lookup fails.
     Ok(matches!(targets_of(client, alias).await, Ok(None)))
 }
 
-/// All that an alias or catch-all stands for, if it exists.
+/// The targets of an alias or catch-all, if it exists.
 async fn targets_of(client: &AdminClient, alias: &str) -> anyhow::Result<Option<Vec<String>>> {
     let listed = match alias.strip_prefix('@') {
         Some(domain) => format!("@{}", Domain::new(domain)?),
@@ -127,7 +127,7 @@ async fn targets_of(client: &AdminClient, alias: &str) -> anyhow::Result<Option<
     Ok(found.map(|row| row.targets))
 }
 
-/// All aliases and catch-alls, however many.
+/// Fetches all pages of aliases, and all catch-alls.
 pub(super) async fn all(client: &AdminClient) -> anyhow::Result<Vec<AliasRow>> {
     let mut all: Vec<AliasRow> = Vec::new();
     let mut after = None;
@@ -160,7 +160,7 @@ fn list(global: &Global, client: &AdminClient) -> anyhow::Result<()> {
         kind: None,
         header: &["ALIAS", "STANDS FOR"],
         rows: &all.iter().map(row).collect::<Vec<_>>(),
-        none: "there is no alias yet: holdfast alias add ALIAS ADDRESS makes one",
+        none: "there is no alias yet: holdfast alias add ALIAS ADDRESS creates one",
     })?;
     Ok(())
 }

@@ -1,4 +1,4 @@
-//! `holdfast announce`: tells users something on the service page.
+//! `holdfast announce`: posts announcements on the service page.
 
 use cluster_config::admin::{AddAnnouncement, AnnouncementRow, ListAnnouncements, WithdrawAnnouncement};
 use serde_json::json;
@@ -7,7 +7,7 @@ use super::{Global, note};
 use crate::admin_client::AdminClient;
 use crate::output::{self, Rows};
 
-/// Tell users something on the service page, or withdraw it
+/// Post an announcement on the service page, or withdraw one
 ///
 /// Everybody who can reach the page can read it. The newest announcement stands at the top for a week. The last 50 stay under
 /// "What happened" until you withdraw them.
@@ -23,7 +23,7 @@ pub(super) struct Announce {
     /// Show all announcements with their numbers
     #[arg(long)]
     list: bool,
-    /// Take this announcement off the page
+    /// Remove this announcement from the page
     #[arg(long, value_name = "NUMBER")]
     withdraw: Option<u64>,
 }
@@ -40,7 +40,7 @@ pub(super) fn run(global: &Global, announce: &Announce) -> anyhow::Result<()> {
         (None, None) => return list(global, &client),
     };
     if client.config().page_origin().is_none() {
-        note("no node serves the page: write web = true into [service] of the cluster file");
+        note("no node serves the page: set web = true in [service] of the cluster file");
     }
     let what = format!("announcement {number}");
     let value = json!({ "what": what, "done": done, "number": number });

@@ -1,5 +1,5 @@
-//! `holdfast ca`: certificates of a cluster that exists. The key of its CA is kept by the cluster, sealed; the recovery
-//! key opens it here, on the administrator's machine, and goes nowhere else.
+//! `holdfast ca`: issues certificates for an existing cluster. The cluster stores its CA key encrypted. The recovery key decrypts
+//! it on the administrator's machine, and never leaves that machine.
 
 use std::io::{IsTerminal, stdin};
 use std::path::{Path, PathBuf};
@@ -22,7 +22,7 @@ use crate::found::{self, Authority, FoundError, Recipient, RecoveryKey};
 pub(super) enum Ca {
     /// Issue a certificate with a new key; the recovery key is read from standard input
     #[command(after_help = "\
-Certificates for mail clients are valid for 825 days, those of nodes and administrators for ten years. From level 5 on, all earlier keys of a node stop counting when it starts with the new certificate.
+Certificates for mail clients are valid for 825 days, those of nodes and administrators for ten years. From level 5 on, all earlier keys of a node become invalid when it starts with the new certificate.
 
 Examples:
   holdfast ca issue --node n2 --out new-n2 < recovery-key
@@ -35,35 +35,35 @@ Examples:
 pub(super) struct Issue {
     #[command(flatten)]
     recipient: To,
-    /// Write the files into this directory, over none that exist
+    /// Write the files into this directory, without overwriting
     #[arg(long, value_name = "DIR")]
     out: PathBuf,
-    /// Take the CA from this directory, where no node answers any more: the state directory of a node, or a shelf
+    /// Read the CA from this directory if no node answers: the state directory of a node, or a shelf
     #[arg(long, value_name = "DIR")]
     from: Option<PathBuf>,
 }
 
-/// Whom it is for.
+/// The recipient of the certificate.
 #[derive(Args)]
 #[group(required = true, multiple = false)]
 struct To {
     /// For a node
     #[arg(long, value_name = "NAME")]
     node: Option<String>,
-    /// For an administrator who is to be called so
+    /// For an administrator with this name
     #[arg(long, value_name = "NAME", value_parser = admin_name)]
     admin: Option<Name>,
-    /// For mail clients, at all nodes
+    /// For mail clients, on all nodes
     #[arg(long)]
     service: bool,
 }
 
-/// The files that were made.
+/// The files that were written.
 #[derive(Serialize)]
 struct Made {
     certificate: String,
     key: String,
-    /// What to do with them, for a human.
+    /// Human-readable instructions for installing them.
     next: String,
 }
 
@@ -71,10 +71,10 @@ fn admin_name(text: &str) -> Result<Name, String> {
     text.parse().map_err(|error| format!("{error}; {}", Name::ADVICE))
 }
 
-/// What the cluster has that certificates are made from.
+/// The cluster data needed to issue certificates.
 pub(super) struct Kept {
     cluster: ClusterId,
-    /// That of the CA, PEM.
+    /// The CA certificate, in PEM.
     pub(super) certificate: String,
     sealed_key: String,
     pub(super) inventory: Inventory,
@@ -94,7 +94,7 @@ pub(super) fn run(global: &Global, ca: &Ca) -> anyhow::Result<()> {
 }
 
 impl Kept {
-    /// From a directory that has a plan, or else from a node that answers.
+    /// Loads it from `dir`, which must contain a plan, or else from any node that answers.
     pub(super) fn find(global: &Global, config: &ClusterConfig, dir: Option<&Path>) -> anyhow::Result<Self> {
         match dir {
             Some(dir) => Self::in_dir(dir),
@@ -105,7 +105,7 @@ impl Kept {
     async fn in_cluster(config: &ClusterConfig) -> anyhow::Result<Self> {
         let client = AdminClient::new(config.clone())?;
         let authority = client.anywhere(&GetAuthority {}).await?;
-        let id = |text: &str| anyhow!("a node told {text:?} for an id");
+        let id = |text: &str| anyhow!("a node sent the invalid id {text:?}");
         let plan = FoundingPlan::from_toml(&authority.founding_plan)?;
         Ok(Self {
             cluster: authority.cluster.parse().map_err(|_| id(&authority.cluster))?,
@@ -135,7 +135,7 @@ impl Kept {
             .ok_or_else(|| FoundError::AddedLater(name.to_owned()))
     }
 
-    /// The CA itself, opened with the recovery key from standard input.
+    /// Decrypts the CA with the recovery key from standard input.
     pub(super) fn authority(&self) -> anyhow::Result<Authority> {
         let key = read_key()?.open(self.cluster, &self.sealed_key)?;
         Ok(Authority::restore(&self.certificate, &key)?)
@@ -169,7 +169,7 @@ pub(super) fn no_node(config: &ClusterConfig, name: &str) -> String {
     )
 }
 
-/// One line; on a terminal it is asked for, and not shown.
+/// Reads one line. On a terminal, prompts without echo.
 fn read_key() -> anyhow::Result<RecoveryKey> {
     let line = if stdin().is_terminal() {
         rpassword::prompt_password("recovery key: ").context("read the recovery key")?

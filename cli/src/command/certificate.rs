@@ -16,20 +16,20 @@ use crate::output::{self, Cell, Rows, Tone};
 #[derive(Subcommand)]
 #[command(after_help = "Examples:\n  holdfast certificate list\n  holdfast certificate renew")]
 pub(super) enum Certificate {
-    /// Show each name, when its certificate ends, when the next order is due, and why the last one failed
+    /// Show each name, when its certificate expires, when the next order is due, and why the last one failed
     #[command(after_help = "Example:\n  holdfast certificate list\n\n\
-        Exit status: 0 every name is valid; 3 one is not; 1 the question could not be asked")]
+        Exit status: 0 every name is valid; 3 one is not; 1 the query failed")]
     List,
     /// Order new certificates now, and wait for them
     ///
-    /// The cluster renews by itself. Use this after you have removed the cause of a failure. A public CA issues only a few
-    /// certificates a week for the same names.
+    /// The cluster renews automatically. Use this after fixing the cause of a failure. A public CA issues only a few certificates
+    /// a week for the same names.
     #[command(
         after_help = "Examples:\n  holdfast certificate renew\n  holdfast certificate renew autoconfig.example.org\n\n\
-        Exit status: 0 each name has its new certificate; 3 an order has failed, or still goes on; 1 nothing was ordered"
+        Exit status: 0 each name has its new certificate; 3 an order has failed, or is still running; 1 nothing was ordered"
     )]
     Renew {
-        /// Which names [default: all names of the service]
+        /// The names to renew [default: all names of the service]
         #[arg(value_name = "NAME")]
         names: Vec<String>,
     },
@@ -43,7 +43,7 @@ pub(super) fn run(global: &Global, certificate: &Certificate) -> anyhow::Result<
             let names = names.clone();
             let names = global.block_on(client.anywhere(&RenewCertificates { names }))??;
             let Some(rows) = global.block_on(outcome(&client, &names))? else {
-                note("the order goes on, and no node tells how far it is: see holdfast certificate list");
+                note("the order continues, but no node reports its progress: see holdfast certificate list");
                 return Ok(FOUND.into());
             };
             rows
@@ -63,7 +63,8 @@ pub(super) fn run(global: &Global, certificate: &Certificate) -> anyhow::Result<
     Ok(if is_well { ExitCode::SUCCESS } else { FOUND.into() })
 }
 
-/// The rows of these names, once their orders have ended or time is up. The order outlasts a node that fails, and so does this.
+/// Polls until the orders for these names end or time out, and returns their rows. Like the order, it survives the failure of a
+/// node.
 async fn outcome(client: &AdminClient, names: &[String]) -> Option<Vec<CertificateRow>> {
     let (deadline, mut last) = (Instant::now() + RENEWAL_WITHIN, None);
     while Instant::now() < deadline {

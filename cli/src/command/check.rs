@@ -1,4 +1,4 @@
-//! `holdfast check`: whether what is stored of accounts agrees with itself, and what groups keep with what accounts need.
+//! `holdfast check`: checks the consistency of accounts, and that groups store the bodies that accounts reference.
 
 use std::collections::BTreeSet;
 use std::process::ExitCode;
@@ -17,10 +17,10 @@ use crate::limits::{COMPARE_AGAIN_AFTER, COMPARE_TRIES, MISSING_AWAITED, STATUS_
 use crate::output::{self, Cell, Rows, Tone};
 use crate::progress::Progress;
 
-/// Check whether what is stored agrees with itself
+/// Check the consistency of stored data
 ///
-/// Of an account: counts, references, UIDs, quota and tombstones. Without one: of all accounts, the bodies that groups
-/// keep for them, and whether all replicas of a group are alike.
+/// For one account it checks counts, references, UIDs, quota and tombstones. Without an account it checks all accounts, the
+/// bodies that groups store for them, and whether all replicas of each group are identical.
 #[derive(clap::Args)]
 #[command(
     after_help = "Examples:\n  holdfast check\n  holdfast check ann@example.org --mail\n\n\
@@ -29,7 +29,7 @@ use crate::progress::Progress;
 pub(super) struct Check {
     /// An address of the account [default: all accounts and groups]
     account: Option<String>,
-    /// Also read every message, and name those that no replica has whole
+    /// Also read every message, and list those without an intact copy on any replica
     #[arg(long)]
     mail: bool,
 }
@@ -71,7 +71,7 @@ struct CheckedAccount {
 }
 
 impl Checked {
-    /// The exit status, and the same in a sentence.
+    /// The exit status, and a sentence that explains it.
     fn verdict(&self) -> (u8, Cell) {
         let partial = self.groups.iter().filter(|of| of.copies < of.copies_of);
         let partial: Vec<u32> = partial.map(|of| of.group).collect();
@@ -89,7 +89,7 @@ impl Checked {
         }
     }
 
-    /// What is wrong, with what.
+    /// All findings, each prefixed with its account or group.
     fn findings(&self) -> Vec<String> {
         let accounts = self.accounts.iter().map(|of| (of.address.clone(), &of.row.findings));
         let groups = self
@@ -129,7 +129,7 @@ async fn check(client: &AdminClient, arguments: &Check, progress: &Progress) -> 
         Some(address) => (vec![address.clone()], BTreeSet::new()),
         None => {
             let accounts = account::all(client).await?.into_iter();
-            // One that is being made has no mailboxes yet.
+            // An account that is being created has no mailboxes yet.
             let made = accounts.filter(|account| account.state != "creating");
             let addresses = made.filter_map(|account| account.addresses.into_iter().next());
             (addresses.collect(), mail_groups(client).await?)
@@ -173,7 +173,7 @@ async fn check(client: &AdminClient, arguments: &Check, progress: &Progress) -> 
     Ok(checked)
 }
 
-/// Compares the replicas of a group. Leaders change places now and then, and between two of them nobody can.
+/// Compares the replicas of a group. Retries, because no node can compare during a leader change.
 pub(super) async fn compare(client: &AdminClient, group: u32) -> Result<CopiesRow, CallError> {
     let mut tries = 1;
     loop {
@@ -185,7 +185,7 @@ pub(super) async fn compare(client: &AdminClient, group: u32) -> Result<CopiesRo
     }
 }
 
-/// The mail groups of which some node that answers has a replica.
+/// The mail groups that have a replica on a reachable node.
 pub(super) async fn mail_groups(client: &AdminClient) -> anyhow::Result<BTreeSet<u32>> {
     let answers = client.everywhere(&GetNode {}, STATUS_WITHIN).await;
     let reports = answers.into_iter().filter_map(|(_, answer)| answer.ok());

@@ -1,4 +1,4 @@
-//! `holdfast completion`: what a shell needs to complete the command line of this tool.
+//! `holdfast completion`: shell completion scripts.
 
 mod names;
 
@@ -20,7 +20,7 @@ use super::Cli;
 pub(super) struct Completion {
     /// Which shell
     shell: Shell,
-    /// For the scripts: write the names that may follow these words of a command line
+    /// For the scripts: print the names that may follow these words of a command line
     #[arg(last = true, hide = true)]
     words: Vec<String>,
 }
@@ -28,7 +28,7 @@ pub(super) struct Completion {
 pub(super) fn run(completion: &Completion) -> anyhow::Result<()> {
     let text = match completion.words.as_slice() {
         [] => script(completion.shell),
-        // An error would land in the middle of the line that somebody is typing.
+        // Ignore errors: they would be printed into the line that the user is typing.
         words => names::after(words)
             .unwrap_or_default()
             .into_iter()
@@ -41,7 +41,7 @@ pub(super) fn run(completion: &Completion) -> anyhow::Result<()> {
     Ok(())
 }
 
-/// clap's script for commands and options, with ours for names. clap's own way to complete values is not stable yet.
+/// Combines clap's script for commands and options with ours for names. clap's dynamic completion is not stable yet.
 fn script(shell: Shell) -> String {
     let mut script = Vec::new();
     generate(shell, &mut Cli::command(), "holdfast", &mut script);

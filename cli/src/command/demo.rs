@@ -1,8 +1,8 @@
 //! `holdfast demo`: a real cluster on this machine, one process per node, with accounts ready to use.
 //!
 //! Invariants
-//! - The same directory again is the same cluster, with all its mail; one that holds anything else is left alone.
-//! - A node that was killed stays down until somebody starts it; at the end every node is stopped by its pid file.
+//! - A rerun on the same directory starts the same cluster, with all its mail. A directory with other contents is left untouched.
+//! - A killed node stays down until the user starts it. On exit, every node is stopped through its pid file.
 
 use std::future::pending;
 use std::path::PathBuf;
@@ -34,7 +34,7 @@ use crate::progress::Progress;
     mut_group("PlaceOptions", |group| group.requires("restore_from")),
     mut_group("KeyOption", |group| group.requires("restore_from")),
     after_help = "Examples:\n  holdfast demo\n  holdfast demo --dir DIR --nodes 5 --base-port 30000\n  holdfast demo --relay localhost:2525\n  holdfast demo --screen\n\n\
-    Runs until Ctrl-C, SIGTERM or the end of the terminal. Started again on the same directory, it finds all mail. Ports of node n are \
+    Runs until Ctrl-C, SIGTERM or until the terminal closes. A restart on the same directory keeps all mail. Ports of node n are \
     base + 1000 n + the standard port; accounts are user1@demo.test and so on, with the password demo."
 )]
 pub(super) struct Demo {
@@ -47,26 +47,26 @@ pub(super) struct Demo {
     /// Mail groups [default: 16]
     #[arg(long, value_name = "NUMBER")]
     groups: Option<u32>,
-    /// Where ports start [default: 20000]
+    /// The first port [default: 20000]
     #[arg(long, value_name = "PORT")]
     base_port: Option<u16>,
-    /// Accounts to have
+    /// The number of accounts
     #[arg(long, value_name = "NUMBER", default_value_t = DEMO_ACCOUNTS,
           value_parser = RangedU64ValueParser::<u32>::new().range(0..=u64::from(DEMO_ACCOUNTS_MAX)))]
     accounts: u32,
-    /// The SMTP server that takes all mail for other sites, without a log-in [default: no mail leaves]
+    /// The SMTP relay for all outgoing mail, used without authentication [default: no mail leaves]
     #[arg(long, value_name = "HOST:PORT")]
     relay: Option<Relay>,
-    /// Check who sends (SPF, DKIM, DMARC, a block list) against a made-up DNS, and show messages to try
+    /// Check senders (SPF, DKIM, DMARC, a block list) against a simulated DNS, and show sample messages
     #[arg(long)]
     screen: bool,
-    /// Found the demo with all that the backup in this place has, as holdfast backup restore --cluster does
+    /// Create the demo from the backup at this location, like holdfast backup restore --cluster
     #[arg(long, value_name = "PLACE")]
     restore_from: Option<Address>,
     /// Restore it as it was at this time, such as 2h or '2026-03-01 14:30' [default: the last state]
     #[arg(long, value_name = "TIME", requires = "restore_from", value_parser = moment::parse)]
     at: Option<u64>,
-    /// If that time lies in a gap of the backup, take the last state before the gap; and go on without lost messages
+    /// If that time falls in a gap of the backup, use the last state before the gap; also continue without lost messages
     #[arg(long, requires = "restore_from")]
     accept_gap: bool,
     #[command(flatten)]
@@ -92,10 +92,10 @@ pub(super) fn run(global: &Global, demo: &Demo) -> anyhow::Result<ExitCode> {
     let place = Place::take(&dir)?;
     let config = place.cluster(&demo.shape(), demo.relay.as_ref(), demo.screen)?;
     output::line(&format!("demo in {}", place.dir().display()))?;
-    // The same command again goes on with a restored demo.
+    // Repeating the same command resumes a restored demo.
     let is_ordinary = |node: &NodeConfig| FoundingPlan::load(&node.state_dir).is_ok_and(|plan| plan.restored.is_none());
     if demo.restore_from.is_some() && config.nodes.iter().any(is_ordinary) {
-        bail!("this demo is founded already: restore into another directory, with --dir DIR");
+        bail!("this demo already exists: restore into another directory, with --dir DIR");
     }
     if let Some(recovery_key) = place.found(&config, |places| demo.prepare(global, &config, places))? {
         output::line(&format!(
@@ -113,17 +113,17 @@ pub(super) fn run(global: &Global, demo: &Demo) -> anyhow::Result<ExitCode> {
             outcome = live(&mut nodes, &client, &place, demo, progress) => outcome,
             () = stop.next() => Ok(()),
         };
-        // Whatever went wrong, the nodes are not left behind.
+        // Stop the nodes even after an error.
         output::line("stopping").ok();
         let stopped = nodes.stop().await;
         outcome.and(stopped)
     })??;
-    // Whoever closed the terminal reads no more.
+    // The terminal may be closed, so ignore write errors.
     output::line("stopped").ok();
     Ok(ExitCode::SUCCESS)
 }
 
-/// Starts everything, says so, and shows how it is, for ever.
+/// Starts the cluster, announces that it is ready, and then shows its status indefinitely.
 async fn live(
     nodes: &mut Nodes,
     client: &AdminClient,
@@ -159,11 +159,11 @@ async fn live(
 }
 
 impl Demo {
-    /// The cluster to found, and whether its recovery key is a new one.
+    /// The cluster to bootstrap, and whether its recovery key is new.
     fn prepare(&self, global: &Global, config: &ClusterConfig, places: Places<'_>) -> anyhow::Result<(Founding, bool)> {
         let Some(place) = &self.restore_from else {
             let founding = found::prepare(config, places, None, SystemTime::now());
-            return Ok((founding.context("the cluster was not founded")?, true));
+            return Ok((founding.context("the cluster was not created")?, true));
         };
         let wanted = Wanted {
             place,
@@ -187,7 +187,7 @@ impl Demo {
 }
 
 impl Shape {
-    /// What a new demo gets where nothing is asked for.
+    /// Fills in the defaults for a new demo.
     pub(crate) fn or_default(&self) -> cluster_config::demo::DemoShape {
         cluster_config::demo::DemoShape {
             nodes: self.nodes.unwrap_or(3),
@@ -198,7 +198,7 @@ impl Shape {
     }
 }
 
-/// Where a demo is when nothing else is asked for (XDG Base Directory Specification).
+/// The default directory of the demo (XDG Base Directory Specification).
 fn default_dir() -> anyhow::Result<PathBuf> {
     let data = match std::env::var_os("XDG_DATA_HOME").map(PathBuf::from) {
         Some(data) if data.is_absolute() => data,
@@ -213,7 +213,7 @@ fn default_dir() -> anyhow::Result<PathBuf> {
 struct StopSignals {
     terminate: Signal,
     interrupt: Signal,
-    /// The terminal is closed: nodes that went on would be nobody's. Absent where that was asked for.
+    /// Closing the terminal stops the demo, so that no nodes are orphaned. `None` under `nohup`.
     hangup: Option<Signal>,
 }
 
@@ -249,8 +249,7 @@ impl StopSignals {
     }
 }
 
-/// Whether this process was started to go on without its terminal, as with `nohup`: then it ignores the first of all
-/// signals, SIGHUP, from the beginning.
+/// Whether this process was started with SIGHUP (signal 1) ignored, as by `nohup`.
 fn outlives_terminal() -> bool {
     let status = std::fs::read_to_string("/proc/self/status").unwrap_or_default();
     let ignored = status.lines().find_map(|line| line.strip_prefix("SigIgn:"));

@@ -17,22 +17,22 @@ use crate::output::{self, Cell, Rows, Tone};
 #[derive(Subcommand)]
 #[command(after_help = "Examples:\n  holdfast dkim show\n  holdfast dkim rotate")]
 pub(super) enum Dkim {
-    /// Show the keys, which of them sign for each domain, and what keeps the newest ones from it
+    /// Show the keys, which of them sign for each domain, and why the newest do not yet
     ///
-    /// A key signs for a domain once each of its name servers has the record that holdfast dns show prints. The cluster notices a
-    /// new record within five minutes. To sign although a name server is broken, list it in dkim_skip_name_servers of the
-    /// cluster file.
+    /// A key signs for a domain once all its name servers have the record that holdfast dns show prints. The cluster notices a
+    /// new record within five minutes. To sign despite a broken name server, list it in dkim_skip_name_servers of the cluster
+    /// file.
     #[command(after_help = "Example:\n  holdfast dkim show\n\n\
-        Exit status: 0 every domain signs with the newest keys; 3 one does not; 1 the question could not be asked")]
+        Exit status: 0 every domain signs with the newest keys; 3 one does not; 1 the query failed")]
     Show,
-    /// Have the cluster make new keys
+    /// Generate new keys
     ///
-    /// The present keys sign for a domain until it has the records of the new ones, and stay for seven days after that. There are
-    /// at most two pairs, so a second rotation waits for the first. With a zone the cluster rotates by itself, twice a year.
+    /// The current keys sign for a domain until it has the records of the new ones, and are kept for seven more days. There are
+    /// at most two pairs, so a second rotation waits for the first. With a zone, the cluster rotates automatically twice a year.
     #[command(after_help = "Examples:\n  holdfast dkim rotate\n  holdfast dkim rotate --revoke")]
     Rotate {
-        /// Drop the present keys at once, after a theft. Mail that waits loses its signature, and new mail has none until the new
-        /// records are there
+        /// Drop the current keys immediately, after a theft. Queued mail loses its signature, and new mail is unsigned until the
+        /// new records are published
         #[arg(long)]
         revoke: bool,
     },
@@ -91,7 +91,7 @@ fn show(global: &Global, report: &DkimReport, signatures: Signatures) -> anyhow:
             none: "the cluster has no domain",
         })?;
         if report.is_asked {
-            note("new keys were asked for: they come once no mail needs one of the two pairs");
+            note("new keys were requested: they are generated once no mail needs one of the two pairs");
         }
     }
     let is_well = !report.keys.is_empty() && report.domains.iter().all(|row| row.lack.is_none());

@@ -1,4 +1,4 @@
-//! `holdfast dns`: what belongs into the site's own DNS, and what is wrong there.
+//! `holdfast dns`: prints and checks the records for the site's own DNS.
 
 use std::net::{IpAddr, SocketAddr};
 use std::process::ExitCode;
@@ -18,29 +18,29 @@ use crate::dns::{NO_KEYS, Sending, Site, records};
 use crate::exit::FOUND;
 use crate::output::{self, Rows, Tone};
 
-/// Show the records that belong into your DNS, and check them
+/// Show the records that your DNS needs, and check them
 #[derive(Subcommand)]
 #[command(after_help = "Examples:\n  holdfast dns show\n  holdfast dns check")]
 pub(super) enum Dns {
     /// Print the records for your own zones, as lines of a zone file
     ///
-    /// They follow from the names, the zone, the floating addresses and the senders in the cluster file, and from the nodes,
-    /// domains and DKIM keys that the cluster has now.
+    /// They are derived from the names, zone, floating addresses and senders in the cluster file, and from the cluster's current
+    /// nodes, domains and DKIM keys.
     #[command(after_help = "Examples:\n  holdfast dns show\n  holdfast dns show example.org --relay relay.example.org")]
     Show(Scope),
-    /// Ask the DNS as clients do, and say what is wrong and why that matters
+    /// Query the DNS as clients do, and explain what is wrong and why it matters
     ///
     /// It checks the delegation, each node as a name server, and the names of the service. For each domain it checks MX, the SRV
     /// records, autoconfig, autodiscover and MTA-STS. If mail leaves, it checks PTR and HELO name of each sender, and SPF, DKIM, DMARC and
     /// their alignment for each domain. The resolver may have an old record in its cache.
     #[command(
         after_help = "Examples:\n  holdfast dns check\n  holdfast dns check example.org --resolver 192.0.2.53\n\n\
-    Exit status: 0 nothing is wrong; 1 the cluster cannot be asked; 2 wrong usage; 3 something is wrong, or the DNS did not say"
+    Exit status: 0 nothing is wrong; 1 the cluster is unreachable; 2 wrong usage; 3 something is wrong, or the DNS gave no answer"
     )]
     Check {
         #[command(flatten)]
         scope: Scope,
-        /// The recursive resolver to ask, with or without a port [default: those of /etc/resolv.conf]
+        /// The recursive resolver to query, with or without a port [default: those of /etc/resolv.conf]
         #[arg(long, value_name = "ADDRESS", value_parser = resolver)]
         resolver: Option<SocketAddr>,
     },
@@ -51,7 +51,7 @@ pub(super) struct Scope {
     /// Only these domains [default: all of the cluster]
     #[arg(value_name = "DOMAIN", value_parser = Domain::new)]
     domains: Vec<Domain>,
-    /// A host in front of the cluster that takes mail from other servers, repeated for several
+    /// A host in front of the cluster that accepts mail from other servers; repeatable
     #[arg(long = "relay", value_name = "HOST", value_parser = Domain::new)]
     relays: Vec<Domain>,
 }
@@ -68,7 +68,7 @@ fn resolver(text: &str) -> Result<SocketAddr, &'static str> {
 #[derive(Serialize)]
 struct Shown {
     records: Vec<RecordRow>,
-    /// The node whose turn it is to hold the floating addresses.
+    /// The node that should currently hold the floating addresses.
     floating_holder: Option<String>,
 }
 

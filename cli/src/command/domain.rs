@@ -1,4 +1,4 @@
-//! `holdfast domain`: the domains whose mail the cluster takes.
+//! `holdfast domain`: the domains for which the cluster accepts mail.
 
 use anyhow::{bail, ensure};
 use clap::Subcommand;
@@ -8,26 +8,26 @@ use super::{Changed, Global};
 use crate::admin_client::AdminClient;
 use crate::output::{self, Rows};
 
-/// Add, list and remove domains; say whether their addresses may have details
+/// Add, list and remove domains; turn plus addressing on or off
 #[derive(Subcommand)]
 #[command(after_help = "Example:\n  holdfast domain add example.org")]
 pub(super) enum Domain {
-    /// Take mail for a domain
+    /// Accept mail for a domain
     #[command(after_help = "Example:\n  holdfast domain add example.net --alias-of example.org")]
     Add {
-        /// Its name
+        /// The domain name
         domain: String,
-        /// Let all its addresses stand for those of this domain
+        /// Make it an alias of this domain, for all addresses
         #[arg(long, value_name = "DOMAIN")]
         alias_of: Option<String>,
     },
     /// List all domains
     #[command(after_help = "Example:\n  holdfast domain list")]
     List,
-    /// Say whether ann+anything reaches ann in a domain
+    /// Set whether ann+anything reaches ann in a domain (plus addressing)
     #[command(after_help = "Example:\n  holdfast domain detail example.org off")]
     Detail {
-        /// Its name
+        /// The domain name
         domain: String,
         /// on or off
         #[arg(value_parser = ["on", "off"])]
@@ -36,7 +36,7 @@ pub(super) enum Domain {
     /// Remove a domain that has no addresses any more, or an alias of a domain
     #[command(after_help = "Example:\n  holdfast domain remove example.net")]
     Remove {
-        /// Its name
+        /// The domain name
         domain: String,
     },
 }
@@ -68,8 +68,8 @@ pub(super) fn run(global: &Global, domain: &Domain) -> anyhow::Result<()> {
             let answer = global.block_on(client.anywhere(&call))?;
             answer.map_err(|error| error.advised(ADVICE))?;
             let (text, done) = match call.enabled {
-                true => ("reaches whoever is named before the +", "details on"),
-                false => ("reaches nobody but who has just that address", "details off"),
+                true => ("is delivered to the name before the +", "details on"),
+                false => ("is delivered only if exactly that address exists", "details off"),
             };
             global.done(
                 &format!("NAME+ANYTHING@{domain} {text}"),
@@ -91,13 +91,13 @@ pub(super) fn run(global: &Global, domain: &Domain) -> anyhow::Result<()> {
     }
 }
 
-/// What to do when one is not there, or in the way.
+/// The hint for a domain that is missing or already exists.
 const ADVICE: &str = "holdfast domain list shows all domains";
-/// The same for one that is to go.
+/// The hint for a domain that cannot be removed.
 const REMOVE_ADVICE: &str =
     "holdfast domain list shows all domains, holdfast account list and alias list their addresses";
 
-/// Sees that senders could write to a new address, and that its domain is one of the cluster.
+/// Checks that senders can write to a new address, and that its domain belongs to the cluster.
 pub(super) async fn expect(client: &AdminClient, address: &str) -> anyhow::Result<()> {
     if !address.contains('@') {
         bail!("{address} has no domain: write the whole address, as in {address}@example.org");
@@ -112,7 +112,7 @@ pub(super) async fn expect(client: &AdminClient, address: &str) -> anyhow::Resul
     Ok(())
 }
 
-/// All domains, however many.
+/// Fetches all pages of domains.
 pub(crate) async fn all(client: &AdminClient) -> anyhow::Result<Vec<DomainRow>> {
     let mut all: Vec<DomainRow> = Vec::new();
     let mut after = None;
@@ -141,7 +141,7 @@ fn list(global: &Global, client: &AdminClient) -> anyhow::Result<()> {
         kind: None,
         header: &["DOMAIN", "ALIAS OF", "CATCH-ALL", "DETAIL"],
         rows: &all.iter().map(row).collect::<Vec<_>>(),
-        none: "there is no domain yet: holdfast domain add DOMAIN makes one",
+        none: "there is no domain yet: holdfast domain add DOMAIN creates one",
     })?;
     Ok(())
 }

@@ -1,5 +1,5 @@
-//! `holdfast events`: the journal of the cluster, which every node has, and what nodes have not come to tell it: it takes
-//! nothing while the system group has no majority, which is when one would like to know.
+//! `holdfast events`: shows the cluster journal, which every node has, and events that nodes have not yet written to it. The
+//! journal accepts nothing while the system group has no quorum, which is when events matter most.
 
 use std::collections::VecDeque;
 
@@ -17,17 +17,17 @@ use crate::output::{self, Cell, Rows};
     after_help = "Examples:\n  holdfast events\n  holdfast events --shelf n1/shelf2\n  holdfast events --follow\n  \
     holdfast events --after 1200 --json\n\n\
     The newest are shown last. The page docs/admin/events.md says what each kind of event means and what to do. \
-    One without a number is not in the journal yet, which takes events only while most nodes are up; its node keeps it \
+    An event without a number is not yet in the journal, which accepts events only while most nodes are up; its node keeps it \
     until then. With --follow and --json each event is a line of its own."
 )]
 pub(super) struct Events {
-    /// Show all that follow the event of this number, instead of the newest
+    /// Show all events after this number, instead of the newest
     #[arg(long, value_name = "NUMBER")]
     after: Option<u64>,
-    /// Go on with what happens next, until interrupted
+    /// Keep showing new events until interrupted
     #[arg(long, short)]
     follow: bool,
-    /// Show all that happened to this shelf: NODE/SHELF, or SHELF on any node
+    /// Show all events of this shelf: NODE/SHELF, or SHELF on any node
     #[arg(long, value_name = "SHELF")]
     shelf: Option<String>,
 }
@@ -38,7 +38,7 @@ impl Events {
         event.about == "shelf" && is_called(&event.subject, wanted)
     }
 
-    /// Where to begin: the newest are enough for who asks for nothing in particular.
+    /// The first request. Without `--after` or `--shelf`, it asks only for the newest events.
     fn first(&self) -> ListEvents {
         let after = self.after.or(self.shelf.as_ref().map(|_| 0));
         let limit = if after.is_some() { EVENTS_PER_CALL } else { EVENTS_SHOWN };
@@ -46,7 +46,7 @@ impl Events {
     }
 }
 
-/// Whether the shelf `NODE/SHELF` is meant by a name with or without a node.
+/// Whether `wanted`, with or without a node, names the shelf `NODE/SHELF`.
 fn is_called(shelf: &str, wanted: &str) -> bool {
     shelf == wanted || shelf.rsplit_once('/').is_some_and(|(_, name)| name == wanted)
 }
@@ -56,7 +56,7 @@ pub(super) fn run(global: &Global, arguments: &Events) -> anyhow::Result<()> {
     let mut shown = Shown::default();
     let (events, last) = global.block_on(news(&client, arguments.first(), &mut shown))??;
     let wanted: Vec<EventRow> = events.into_iter().filter(|event| arguments.wants(event)).collect();
-    // A shelf that was taken out of the cluster file still has its events.
+    // A shelf that was removed from the cluster file still has its events.
     if let Some(name) = arguments.shelf.as_ref().filter(|_| wanted.is_empty()) {
         let is_known = client.config().shelf_names().any(|shelf| is_called(&shelf, name));
         ensure!(is_known, "there is no shelf {name}: holdfast shelf list shows all");
@@ -77,12 +77,12 @@ pub(super) fn run(global: &Global, arguments: &Events) -> anyhow::Result<()> {
     Ok(())
 }
 
-/// The last events that were shown: one that only its node had is not shown again when the journal has it.
+/// Recently shown events, so that a node's pending event is not repeated when it reaches the journal.
 #[derive(Default)]
 struct Shown(VecDeque<EventRow>);
 
 impl Shown {
-    /// Of the events of the journal, and of those that nodes have besides, what is new.
+    /// Returns the journal events and pending node events that have not been shown yet.
     fn news(&mut self, told: Vec<EventRow>, mut untold: Vec<EventRow>) -> Vec<EventRow> {
         untold.sort_by_key(|event| event.time_ms);
         let mut all = told;
@@ -99,21 +99,21 @@ impl Shown {
     }
 }
 
-/// Whatever its number.
+/// Compares two events, ignoring their numbers.
 fn is_same(one: &EventRow, other: &EventRow) -> bool {
     one.time_ms == other.time_ms && one.kind == other.kind && one.node == other.node && one.text == other.text
 }
 
-/// What is to be shown next, and the number to go on after.
+/// Returns the events to show next, and the number to resume after.
 async fn news(client: &AdminClient, call: ListEvents, shown: &mut Shown) -> anyhow::Result<(Vec<EventRow>, u64)> {
     let (told, last) = list(client, call).await?;
-    // A node that is away tells it later.
+    // An unreachable node reports its events later.
     let untold = client.everywhere(&ListUntold {}, STATUS_WITHIN).await.into_iter();
     let untold = untold.filter_map(|(_, answer)| answer.ok()).flatten();
     Ok((shown.news(told, untold.collect()), last))
 }
 
-/// Everything that the journal has from there on, and the number to go on after.
+/// Returns all journal events from that point on, and the number to resume after.
 async fn list(client: &AdminClient, mut call: ListEvents) -> anyhow::Result<(Vec<EventRow>, u64)> {
     let mut events: Vec<EventRow> = Vec::new();
     loop {
@@ -150,7 +150,7 @@ async fn follow(
                 let wanted: Vec<EventRow> = events.into_iter().filter(|event| arguments.wants(event)).collect();
                 show_each(global, &wanted)?;
             }
-            // Nodes that are away are among what one waits for here.
+            // Keep following: node outages are among the things that the user is watching for.
             Err(error) if !is_told => {
                 note(&format!("{error:#}"));
                 is_told = true;
@@ -160,7 +160,7 @@ async fn follow(
     }
 }
 
-/// Shows events as they come: columns would be as wide as what nobody has seen yet.
+/// Prints events as they arrive, unaligned, because the widths of future rows are unknown.
 fn show_each(global: &Global, events: &[EventRow]) -> anyhow::Result<()> {
     for event in events {
         if global.json {

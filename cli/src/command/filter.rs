@@ -16,25 +16,25 @@ use super::Global;
 use crate::admin_client::AdminClient;
 use crate::output::{self, Cell, Rows, Tone};
 
-/// Try what screens incoming mail
+/// Test the screening of incoming mail
 #[derive(Subcommand)]
 #[command(after_help = "Example:\n  holdfast filter test message.eml")]
 pub(super) enum Filter {
     /// Show what each step would do with a message, and its verdict for each recipient
     ///
-    /// A node asks the DNS, the lists and the filters as it does for a stranger's mail. It delivers nothing.
+    /// A node queries the DNS, the lists and the filters as it does for mail from an unauthenticated client. It delivers nothing.
     #[command(after_help = "Examples:\n  holdfast filter test message.eml\n  \
         holdfast filter test message.eml --client 192.0.2.7 --helo out.example.net --to ann@example.org")]
     Test {
         /// The message with its header; - is standard input
         file: PathBuf,
-        /// The host that hands it over. Without it SPF, PTR, HELO and block lists are not checked, as behind a relay
+        /// The address of the sending host. Without it SPF, PTR, HELO and block lists are not checked, as behind a relay
         #[arg(long, value_name = "ADDRESS")]
         client: Option<IpAddr>,
-        /// What that host calls itself
+        /// The HELO name of that host
         #[arg(long, value_name = "NAME", requires = "client")]
         helo: Option<String>,
-        /// The sender in MAIL FROM; '' is that of a bounce [default: Return-Path, else From]
+        /// The sender in MAIL FROM; '' for a bounce [default: Return-Path, else From]
         #[arg(long, value_name = "ADDRESS")]
         from: Option<String>,
         /// A recipient; may be repeated [default: the postmaster]
@@ -83,7 +83,7 @@ fn read(file: &Path) -> anyhow::Result<Vec<u8>> {
     Ok(message)
 }
 
-/// With the line ends of SMTP, and without the first line of an mbox.
+/// Converts line ends to CRLF, and drops the `From ` line of an mbox.
 fn as_sent(saved: &[u8]) -> Vec<u8> {
     let lines = saved.split_inclusive(|byte| *byte == b'\n');
     let mut sent = Vec::with_capacity(saved.len());
@@ -100,7 +100,7 @@ fn show(trial: &Trial) -> anyhow::Result<()> {
         kind: Some("step"),
         header: &["STEP", "ACTION", "FOR", "REASON"],
         rows: &Vec::from_iter(trial.findings.iter().map(finding_cells)),
-        none: "no step has anything to say",
+        none: "no step has a finding",
     })?;
     output::gap()?;
     output::rows(&Rows {

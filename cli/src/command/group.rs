@@ -1,4 +1,4 @@
-//! `holdfast group`: resizes groups, and recovers those that have lost most of their replicas for good.
+//! `holdfast group`: resizes groups, and recovers those that have permanently lost most of their replicas.
 
 mod resize;
 
@@ -19,21 +19,21 @@ use crate::output::{self, Rows};
 #[derive(Subcommand)]
 #[command(after_help = "Examples:\n  holdfast group resize --replicas 3\n  holdfast group recover")]
 pub(super) enum Group {
-    /// Have groups without a majority go on from the replica that has most of what is left
+    /// Recover groups without a majority from their most complete surviving replica
     ///
-    /// Only for replicas that never come back: a node or shelf that returns loses nothing. Without --accept-data-loss nothing is
-    /// changed, and you read what would be lost. With it, the other replicas are given up for ever, and what was
-    /// acknowledged after the last write shown is lost.
+    /// Use this only if the lost replicas will never come back: a node or shelf that returns loses nothing. Without
+    /// --accept-data-loss it changes nothing and shows what would be lost. With it, the other replicas are abandoned permanently,
+    /// and writes acknowledged after the last write shown are lost.
     #[command(
         after_help = "Examples:\n  holdfast group recover\n  holdfast group recover --accept-data-loss\n\n\
         Exit status: 0 every group has a majority, or has one again; 3 some have none; 1 not done; \
-        2 wrong usage; 5 it may have taken effect or not"
+        2 wrong usage; 5 the outcome is unknown"
     )]
     Recover(Recover),
     /// Change the number of replicas, of directory voters, or of mail groups
     ///
-    /// The command returns at once, and the cluster serves mail while it gets there. New replicas vote only when they are complete
-    /// and compared. You can repeat the command, or name other numbers, at any time.
+    /// The command returns at once, and the cluster serves mail during the change. New replicas vote only when they are complete
+    /// and compared. You can repeat the command, or give other numbers, at any time.
     #[command(
         after_help = "Examples:\n  holdfast group resize --replicas 3\n  holdfast group resize --directory 5\n  \
         holdfast group resize --groups 64\n  holdfast group resize --replicas 1 --accept-risk"
@@ -43,7 +43,7 @@ pub(super) enum Group {
 
 #[derive(Args)]
 pub(super) struct Recover {
-    /// Do it
+    /// Perform the recovery, and accept the loss
     #[arg(long, visible_alias = "accept-risk")]
     accept_data_loss: bool,
 }
@@ -70,8 +70,8 @@ pub(super) fn run(global: &Global, group: &Group) -> anyhow::Result<ExitCode> {
     Ok(FOUND.into())
 }
 
-/// What is left of each group that has no majority, and whether something is left of all of them. The system group comes first,
-/// since it knows of the others.
+/// Returns what remains of each group without a majority, and whether every such group has a remaining replica. The system group
+/// goes first, because it tracks the others.
 async fn recover(client: &AdminClient, accept_data_loss: bool) -> anyhow::Result<(Vec<GroupLeft>, bool)> {
     let groups = status::gather(client).await.groups.into_iter();
     let groups = groups.filter(|group| group.leader.is_none());
@@ -88,9 +88,9 @@ async fn recover(client: &AdminClient, accept_data_loss: bool) -> anyhow::Result
         for outcome in join_all(asked).await {
             match outcome {
                 Ok(row) => left.push(row),
-                // Such as that it is about to have a leader.
+                // For example, the group is about to elect a leader.
                 Err(CallError::Failed { failure }) if failure.kind == FailureKind::Refused => note(&failure.error),
-                // No replica of it is left, or none that answers: the others go on all the same.
+                // No replica of this group remains or answers. Continue with the other groups.
                 Err(error @ CallError::Nobody(_)) if !some.contains(&0) => {
                     note(&error.to_string());
                     is_all = false;

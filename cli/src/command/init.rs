@@ -1,5 +1,5 @@
-//! `holdfast init`: founds a cluster. Shows the recovery key before anything is written, so that no cluster exists
-//! whose key was never seen.
+//! `holdfast init`: bootstraps a cluster. Shows the recovery key before writing anything, so that no cluster exists whose key was
+//! never shown.
 
 use std::path::{Path, PathBuf};
 use std::time::SystemTime;
@@ -14,34 +14,34 @@ use super::size::{self, Size};
 use crate::found::{self, Founding, Places};
 use crate::output;
 
-/// Found a cluster: its CA, certificates, recovery key and plan
+/// Create a cluster: its CA, certificates, recovery key and plan
 #[derive(clap::Args)]
 #[command(
     after_help = "Examples:\n  holdfast --config cluster.toml init --node n1\n  holdfast --config cluster.toml init --node n1 --bundles /media/stick"
 )]
 pub(super) struct Init {
-    /// A node on this machine, repeated for several; the files of all others go to --bundles. Without it, all are here
+    /// A node on this machine (repeatable); the files of all other nodes go to --bundles. By default all nodes are local
     #[arg(long, value_name = "NAME")]
     node: Vec<String>,
-    /// Where the files of nodes on other machines go, to be carried there [default: bundles, beside the cluster file]
+    /// Where to write the files to copy to nodes on other machines [default: bundles, beside the cluster file]
     #[arg(long, value_name = "DIR")]
     bundles: Option<PathBuf>,
-    /// How much accounts may hold that have no quota of their own; none for no limit
+    /// The quota of accounts that have none of their own; none for no limit
     #[arg(long, value_name = "SIZE", default_value = "10G")]
     default_quota: Size,
 }
 
-/// What a founding made, as JSON.
+/// The JSON summary of a new cluster.
 #[derive(Serialize)]
 struct Founded {
     cluster: String,
     name: String,
-    /// Absent if it is that of the former cluster.
+    /// Absent if the key of the former cluster is reused.
     #[serde(skip_serializing_if = "Option::is_none")]
     recovery_key: Option<String>,
     /// Where the administrator's certificate is.
     admin_dir: String,
-    /// Directories to carry to other machines.
+    /// Directories to copy to other machines.
     carry: Vec<Carried>,
     #[serde(flatten)]
     policy: Option<PolicyPlan>,
@@ -67,7 +67,7 @@ pub(super) fn run(global: &Global, init: &Init) -> anyhow::Result<()> {
     };
     size::explain(Some(init.default_quota));
     let founding =
-        found::prepare(&config, places, init.default_quota.limit(), now).context("the cluster was not founded")?;
+        found::prepare(&config, places, init.default_quota.limit(), now).context("the cluster was not created")?;
     complete(global, &config, (founding, None), true)
 }
 
@@ -76,7 +76,7 @@ pub(super) fn bundles_dir(config: &ClusterConfig, given: Option<&Path>) -> std::
     given.map_or_else(|| Ok(config.file.with_file_name("bundles")), std::path::absolute)
 }
 
-/// Shows the recovery key if it `is_new`, writes the files, and says how to go on.
+/// Shows the recovery key if it `is_new`, writes the files, and prints the next steps.
 pub(super) fn complete(
     global: &Global,
     config: &ClusterConfig,
@@ -86,8 +86,8 @@ pub(super) fn complete(
     let founded = Founded::of(config, &founding, restored, is_new);
     show_key(global, &founded).context("show the recovery key")?;
     founding.write().context(match is_new {
-        true => "the cluster was not founded, and the recovery key above is void",
-        false => "the cluster was not founded",
+        true => "the cluster was not created, and the recovery key above is void",
+        false => "the cluster was not created",
     })?;
     if !(global.json || global.quiet) {
         next_steps(config, &founded)?;
@@ -118,7 +118,7 @@ impl Founded {
     }
 }
 
-/// Before anything is written.
+/// Must be called before any file is written.
 fn show_key(global: &Global, founded: &Founded) -> anyhow::Result<()> {
     if global.json {
         return output::json(founded);

@@ -16,36 +16,36 @@ use crate::output::{self, Cell, Rows, Tone};
 
 /// Allow or deny mail by its sender, its network or its header
 ///
-/// A person's list decides before the site's, and that before subscribed lists. In one list an address decides before a domain,
-/// a domain before a network, and a network before a header field. A rule that matches everybody is refused.
+/// An account's list takes precedence over the site's, and the site's over subscribed lists. Within a list, the order of
+/// precedence is address, domain, network, header field. A rule that matches everybody is refused.
 #[derive(Subcommand)]
 #[command(after_help = "Examples:\n  holdfast list deny spam.example\n  holdfast list show")]
 pub(super) enum List {
-    /// Let such mail pass as no spam; a virus stays a virus
+    /// Never treat matching mail as spam; virus checks still apply
     ///
     /// With [inbound] in the cluster file, an address or a domain matches only if SPF or DKIM confirms it.
     #[command(after_help = "Example:\n  holdfast list allow news@example.net --for ann@example.org")]
     Allow(Rule),
-    /// Put such mail into Junk
+    /// Put matching mail into Junk
     #[command(after_help = "Example:\n  holdfast list junk 'Subject: you have won'")]
     Junk(Rule),
-    /// Refuse such mail; it goes to Junk if the same SMTP transaction has recipients who take it
+    /// Refuse matching mail; it goes to Junk if other recipients of the same SMTP transaction accept it
     #[command(after_help = "Example:\n  holdfast list deny 192.0.2.0/24 --expires 7d --comment 'ticket 1234'")]
     Deny(Rule),
-    /// Take a rule away
+    /// Remove a rule
     #[command(after_help = "Example:\n  holdfast list remove 192.0.2.0/24")]
     Remove(Which),
-    /// Show the rules of the site, with the messages that each has decided
+    /// Show the rules of the site, with their hit counts
     #[command(after_help = "Examples:\n  holdfast list show\n  holdfast list show --for ann@example.org")]
     Show {
         /// Show the rules of this account instead
         #[arg(long = "for", value_name = "ACCOUNT")]
         account: Option<String>,
-        /// Show those of all accounts, too
+        /// Also show the rules of all accounts
         #[arg(long, conflicts_with = "account")]
         all: bool,
     },
-    /// Show size and age of the subscribed lists at each node
+    /// Show the size and age of the subscribed lists on each node
     #[command(after_help = "Example:\n  holdfast list subscriptions\n\n\
         Exit status: 0 all are in order; 3 one is missing, empty or stale, or a node does not answer")]
     Subscriptions,
@@ -53,9 +53,9 @@ pub(super) enum List {
 
 #[derive(Args)]
 pub(super) struct Which {
-    /// An address, a domain with all below it, a network, or 'Field: text' for a header field that contains the text
+    /// An address, a domain with its subdomains, a network, or 'Field: text' for a header field that contains the text
     pattern: String,
-    /// The account whose list it is [default: the list of the site]
+    /// Use the list of this account [default: the list of the site]
     #[arg(long = "for", value_name = "ACCOUNT")]
     account: Option<String>,
 }
@@ -64,10 +64,10 @@ pub(super) struct Which {
 pub(super) struct Rule {
     #[command(flatten)]
     which: Which,
-    /// Why the rule is there
+    /// The reason for the rule
     #[arg(long, value_name = "TEXT")]
     comment: Option<String>,
-    /// After this time it stops matching, such as 12h, 7d or 6mo [default: never]
+    /// How long until the rule expires, such as 12h, 7d or 6mo [default: never]
     #[arg(long, value_name = "TIME", value_parser = seconds)]
     expires: Option<u64>,
 }

@@ -1,4 +1,4 @@
-//! What the commands that add and remove nodes and shelves have in common.
+//! Helpers shared by the commands that add and remove nodes and shelves.
 
 use anyhow::{Context, ensure};
 use cluster_config::admin::{Call, Removal, group_list};
@@ -8,21 +8,21 @@ use super::ca::no_node;
 use super::{Global, note};
 use crate::admin_client::AdminClient;
 
-/// Keeps what the cluster says of itself, and warns where the cluster file differs.
+/// Saves the cluster's inventory, and warns where the cluster file differs.
 pub(super) fn learn(client: &mut AdminClient, inventory: &Inventory) {
     for line in client.learn(inventory) {
         note(&format!("warning: {line}"));
     }
 }
 
-/// The node of this name, as the cluster file or the inventory has it.
+/// Looks up a node by name in the cluster file or the inventory.
 pub(super) fn named<'c>(client: &'c AdminClient, name: &str) -> anyhow::Result<&'c NodeConfig> {
     ensure!(!client.has_removed(name), "node {name} was removed from the cluster");
     let config = client.config();
     config.node(name).with_context(|| no_node(config, name))
 }
 
-/// The newest of the inventories that nodes have sent. A node that most answers call removed is not believed.
+/// The newest inventory that nodes have sent. Ignores a node that most answers list as removed.
 pub(super) fn newest<'a>(answers: &'a [(&str, Inventory)]) -> Option<&'a Inventory> {
     let against = |name| {
         answers
@@ -36,7 +36,7 @@ pub(super) fn newest<'a>(answers: &'a [(&str, Inventory)]) -> Option<&'a Invento
         .max_by_key(|inventory| inventory.revision)
 }
 
-/// Asks any node but `name`: that one may stop before it answers, or be in the wrong hands.
+/// Calls any node except `name`, which may stop before it answers, or may be compromised.
 pub(super) fn ask_others<C: Call>(
     global: &Global,
     client: &AdminClient,
@@ -56,7 +56,7 @@ pub(super) fn ask_others<C: Call>(
     Ok(global.block_on(client.in_turn(others, call))??)
 }
 
-/// A further line if a removal has given up replicas.
+/// An extra output line if the removal abandoned replicas.
 pub(super) fn losses(removal: &Removal) -> String {
     if removal.weakened.is_empty() {
         return String::new();

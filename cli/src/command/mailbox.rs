@@ -12,25 +12,25 @@ use super::{Changed, Global, account};
 use crate::admin_client::AdminClient;
 use crate::output::{self, Cell, Rows};
 
-/// Show the mailboxes (folders) of an account, choose their special uses, and bring deleted mail back
+/// Show the mailboxes (folders) of an account, set their special uses, and restore deleted mail
 #[derive(Subcommand)]
 #[command(after_help = "Example:\n  holdfast mailbox list ann@example.org")]
 pub(super) enum Mailbox {
     /// List the mailboxes of an account, with their sizes and numbers of messages
     #[command(after_help = "Example:\n  holdfast mailbox list ann@example.org\n\n\
-        Messages marked as deleted count for the quota until a mail program expunges them.\n\
-        Many mail programs hide a mailbox that is not subscribed.")]
+        Messages marked as deleted count for the quota until a mail client expunges them.\n\
+        Many mail clients hide a mailbox that is not subscribed.")]
     List {
         /// An address of the account
         address: String,
     },
-    /// Choose the mailbox in which mail programs keep drafts, sent mail, junk, deleted mail or the archive
+    /// Choose the mailbox in which mail clients keep drafts, sent mail, junk, deleted mail or the archive
     #[command(
         after_help = "Examples:\n  holdfast mailbox use ann@example.org sent 'Sent Items'\n  \
         holdfast mailbox use ann@example.org sent --by-name\n\n\
         Each use has one mailbox, and a mailbox may have several uses. No mailbox below Trash has one.\n\
         Without a choice the name decides: Sent, else a usual name such as Sent Items or Gesendet.\n\
-        No message is moved. Mail programs notice the change when they next list the mailboxes."
+        No message is moved. Mail clients notice the change when they next list the mailboxes."
     )]
     Use {
         /// An address of the account
@@ -41,7 +41,7 @@ pub(super) enum Mailbox {
         /// The name of the mailbox, as `mailbox list` shows it
         #[arg(required_unless_present = "by_name")]
         mailbox: Option<String>,
-        /// Forget the choice, and let the names of the mailboxes decide
+        /// Clear the choice, and select the mailbox by its name
         #[arg(long, conflicts_with = "mailbox")]
         by_name: bool,
     },

@@ -1,4 +1,4 @@
-//! `holdfast man`: the pages of the manual, from what the command line says of itself.
+//! `holdfast man`: generates man pages from the command-line definitions.
 
 use std::fs;
 use std::path::PathBuf;
@@ -9,14 +9,14 @@ use serde::Serialize;
 
 use super::{Cli, Global};
 
-/// Write the pages of the manual, one for each command
+/// Write the man pages, one for each command
 #[derive(clap::Args)]
 #[command(after_help = "Example:
   holdfast man --out ~/.local/share/man/man1
 
 holdfast-node --man writes the page of the server, holdfast-node(8).")]
 pub(super) struct Man {
-    /// The directory that they go to, which is made where it is missing
+    /// The output directory; created if missing
     #[arg(long, value_name = "DIR")]
     out: PathBuf,
 }

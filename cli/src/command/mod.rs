@@ -1,4 +1,4 @@
-//! The subcommands of `holdfast`, one file each. A new one is a file, a variant of [`Command`] and a line in [`run`].
+//! The subcommands of `holdfast`, one file each. To add one, add a file, a variant of [`Command`] and a line in [`run`].
 
 pub(crate) mod account;
 mod alias;
@@ -52,9 +52,9 @@ use crate::limits::PROGRESS_AFTER;
 use crate::output;
 use crate::progress::Progress;
 
-/// The operator's tool of a Holdfast mail cluster.
+/// The administration tool of a Holdfast mail cluster.
 ///
-/// Finds the cluster, and the administrator's certificate, by its cluster file. Shows tables on a terminal, lines of
+/// Finds the cluster and the administrator's certificate through the cluster file. Shows tables on a terminal, lines of
 /// tab-separated columns in a pipe, and JSON with --json.
 #[derive(Parser)]
 #[command(
@@ -69,19 +69,19 @@ pub struct Cli {
     command: Command,
 }
 
-/// What every subcommand takes.
+/// Options shared by all subcommands.
 #[derive(clap::Args)]
 struct Global {
     /// The cluster file [default: cluster.toml here, else /etc/holdfast/cluster.toml]
     #[arg(long, global = true, value_name = "FILE", help_heading = GLOBAL)]
     config: Option<PathBuf>,
-    /// The directory in which the cluster file is, as cluster.toml
+    /// The directory that contains cluster.toml
     #[arg(long, global = true, value_name = "DIR", conflicts_with = "config", help_heading = GLOBAL)]
     dir: Option<PathBuf>,
     /// Write JSON
     #[arg(long, global = true, help_heading = GLOBAL)]
     json: bool,
-    /// Say nothing of what was done, and show no progress; what was asked for is shown all the same
+    /// Suppress confirmations and progress; requested output is still shown
     #[arg(long, short, global = true, help_heading = GLOBAL)]
     quiet: bool,
     /// When to use colors; auto means on a terminal, unless NO_COLOR is set
@@ -99,11 +99,11 @@ Exit status:
   0  done; for status and check: all is well
   1  not done, and nothing changed
   2  wrong usage
-  3  somebody has to look: something is down (status) or wrong (check), not found (trace), or done in part
-  4  status: a group has no leader; selftest: a service works at no node
-  5  a change may have taken effect or not: look, then ask again";
+  3  needs attention: something is down (status) or wrong (check), not found (trace), or done in part
+  4  status: a group has no leader; selftest: a service is down on all nodes
+  5  a change may have taken effect or not: check before you retry";
 const GLOBAL: &str = "Options of every command";
-/// Where the cluster file is when nothing is said and none is here.
+/// The cluster file to use if none is given and the current directory has none.
 const SYSTEM_FILE: &str = "/etc/holdfast/cluster.toml";
 
 #[derive(Subcommand)]
@@ -163,11 +163,11 @@ enum Command {
 }
 
 impl Cli {
-    /// Reads the command line of this process. Ends it where that is wrong, or asks for help.
+    /// Parses the command line of this process. Exits on a usage error or a request for help.
     #[must_use]
     pub fn of_this_process() -> Self {
         let arguments: Vec<_> = std::env::args_os().collect();
-        // Help and errors about the command line have colors before it is read.
+        // Help and usage errors need the color setting before the command line is parsed.
         let color = color_of(&arguments);
         output::set_colors(color);
         let mut command = Self::command().color(color);
@@ -176,7 +176,7 @@ impl Cli {
     }
 }
 
-/// What `--color` says, wherever it stands.
+/// Finds the value of `--color` anywhere in the arguments.
 fn color_of(arguments: &[impl AsRef<OsStr>]) -> ColorChoice {
     let mut texts = arguments
         .iter()
@@ -196,7 +196,7 @@ fn color_of(arguments: &[impl AsRef<OsStr>]) -> ColorChoice {
 }
 
 impl Global {
-    /// The cluster file that was named.
+    /// The path of the cluster file.
     fn cluster_file(&self) -> anyhow::Result<PathBuf> {
         let here = Path::new("cluster.toml");
         match (&self.config, &self.dir) {
@@ -212,12 +212,12 @@ impl Global {
         }
     }
 
-    /// What it says.
+    /// Loads the cluster file.
     fn cluster(&self) -> anyhow::Result<ClusterConfig> {
         Ok(ClusterConfig::load(&self.cluster_file()?)?)
     }
 
-    /// Says that something was done: `text` for a human, `value` for a program.
+    /// Reports a completed change: `text` for humans, `value` as JSON.
     fn done<T: Serialize>(&self, text: &str, value: &T) -> anyhow::Result<()> {
         match (self.json, self.quiet) {
             (true, _) => output::json(value),
@@ -226,23 +226,23 @@ impl Global {
         }
     }
 
-    /// What shows that a command goes on.
+    /// Creates the progress indicator of a command.
     fn progress(&self) -> Progress {
         Progress::new(!self.quiet)
     }
 
-    /// Runs a future that asks nodes to its end.
+    /// Runs a future that calls nodes to completion.
     fn block_on<F: Future>(&self, future: F) -> anyhow::Result<F::Output> {
         block_on(&self.progress(), future)
     }
 }
 
-/// Runs a future that goes on until it is interrupted. What it shows as it comes is all that shows that it goes on.
+/// Runs a future that continues until it is interrupted, without a progress indicator.
 fn go_on<F: Future>(future: F) -> anyhow::Result<F::Output> {
     Ok(runtime()?.block_on(future))
 }
 
-/// Runs a future that asks nodes to its end; shows that it goes on when it takes long.
+/// Runs a future that calls nodes to completion, and shows progress if it takes long.
 fn block_on<F: Future>(progress: &Progress, future: F) -> anyhow::Result<F::Output> {
     Ok(runtime()?.block_on(show_progress(progress, future)))
 }
@@ -262,7 +262,7 @@ fn runtime() -> std::io::Result<Runtime> {
     Ok(Runtime(Some(runtime)))
 }
 
-/// A runtime whose end waits for no thread: one may hang in a mount, or in a read of standard input.
+/// A runtime that does not wait for its threads on drop: one may hang on a mount, or on a read of standard input.
 struct Runtime(Option<tokio::runtime::Runtime>);
 
 impl Runtime {
@@ -279,7 +279,7 @@ impl Drop for Runtime {
     }
 }
 
-/// A change that was made, as JSON.
+/// The JSON report of a completed change.
 #[derive(Serialize)]
 struct Changed<'a> {
     /// What was changed.
@@ -288,15 +288,15 @@ struct Changed<'a> {
     done: &'a str,
 }
 
-/// Says something beside the result, on standard error.
+/// Prints a note on standard error.
 fn note(text: &str) {
     anstream::eprintln!("holdfast: {text}");
 }
 
-/// Runs one subcommand to its end, and says what the process ends with.
+/// Runs one subcommand, and returns the exit status.
 ///
 /// # Errors
-/// Whatever kept it from its purpose, for the operator to read.
+/// When the command fails. The message is meant for the operator.
 pub fn run(cli: &Cli) -> anyhow::Result<ExitCode> {
     let global = &cli.global;
     match &cli.command {

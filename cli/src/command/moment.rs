@@ -1,4 +1,4 @@
-//! A time in the past as an administrator writes it. Dates are in UTC, as all times that the tool shows.
+//! Parses a time in the past from the command line. Dates are in UTC, like all times that the tool shows.
 
 use jiff::civil::DateTime;
 use jiff::tz::TimeZone;
@@ -7,7 +7,7 @@ use jiff::{Span, Timestamp};
 const ADVICE: &str = "write how long ago it was, such as 90m, 12h or 7d; or today, yesterday, 2026-03-01 or \
     '2026-03-01 14:30', all in UTC; or with an offset, as in '2026-03-01 14:30+01:00'";
 
-/// Milliseconds since 1970.
+/// Returns milliseconds since the Unix epoch.
 pub(super) fn parse(text: &str) -> Result<u64, &'static str> {
     let moment = at(text.trim(), Timestamp::now());
     let ms = moment.and_then(|moment| u64::try_from(moment.as_millisecond()).ok());
@@ -22,7 +22,7 @@ pub(super) fn exactly(ms: u64) -> String {
     moment.unwrap_or(Timestamp::MAX).to_string()
 }
 
-/// Refuses a value of `--at` that has not come yet.
+/// Rejects a value of `--at` that is in the future.
 pub(super) fn ensure_past(at_ms: u64) -> anyhow::Result<()> {
     let is_past = i128::from(at_ms) <= i128::from(Timestamp::now().as_millisecond());
     anyhow::ensure!(is_past, "--at ({} UTC) lies in the future", crate::output::time(at_ms));
@@ -38,7 +38,7 @@ fn at(text: &str, now: Timestamp) -> Option<Timestamp> {
         _ => match (text.parse::<Timestamp>(), lower.parse::<Span>()) {
             (Ok(moment), _) => return Some(moment),
             (_, Ok(span)) => now.checked_sub(span.abs()),
-            // A zone without an offset would be passed over.
+            // A time zone without an offset would be silently ignored.
             _ if text.contains('[') => return None,
             _ => text
                 .parse::<DateTime>()

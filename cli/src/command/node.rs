@@ -1,4 +1,4 @@
-//! `holdfast node`: adds, removes and restarts nodes, and brings back one that lost its system disk.
+//! `holdfast node`: adds, removes and restarts nodes, and restores one that lost its system disk.
 
 mod join;
 mod leave;
@@ -11,7 +11,7 @@ use clap::Subcommand;
 
 use super::Global;
 
-/// Add, remove and restart nodes, and bring back one that has lost its system disk
+/// Add, remove and restart nodes, and restore one that has lost its system disk
 #[derive(Subcommand)]
 #[command(
     after_help = "Examples:\n  holdfast node add n4\n  holdfast node restart --all\n  holdfast node restore n2\n\n\
@@ -23,41 +23,41 @@ pub(super) enum Node {
     /// Write its table into the cluster file first. The other nodes need no restart.
     #[command(after_help = "Examples:\n  holdfast node add n4\n  holdfast node add n4 --here < recovery-key")]
     Add(join::Add),
-    /// Move all replicas of a node to other nodes; it serves meanwhile
+    /// Move all replicas of a node to other nodes; it keeps serving meanwhile
     ///
-    /// A drain that would lower what the cluster survives is refused. Repeat the command to see how many replicas are left.
+    /// A drain that would reduce the cluster's fault tolerance is refused. Repeat the command to see how many replicas are left.
     #[command(after_help = "Examples:\n  holdfast node drain n2\n  holdfast node drain n2 --cancel")]
     Drain(leave::Drain),
-    /// Remove a drained node for ever; it stops, and its key opens nothing any more
+    /// Permanently remove a drained node; it stops, and its key is revoked
     #[command(after_help = "Example:\n  holdfast node remove n2")]
     Remove(leave::Remove),
-    /// Let a new machine with empty disks take the name of a lost node; the recovery key is read from standard input
+    /// Replace a lost node with a new machine that has empty disks; the recovery key is read from standard input
     ///
-    /// The old node is removed, and its replicas are made anew. If its shelves have survived, use holdfast node restore.
+    /// The old node is removed, and its replicas are rebuilt. If its shelves have survived, use holdfast node restore.
     #[command(after_help = "Example:\n  holdfast node replace n2")]
     Replace(join::Replace),
-    /// Lock out a node whose key is in the wrong hands, at once and for ever
+    /// Immediately and permanently lock out a node whose key is compromised
     ///
-    /// Every node cuts its connections with it, and its replicas are made anew. If it still runs, this needs --accept-risk.
+    /// Every node closes its connections to it, and its replicas are rebuilt. If it is still running, this needs --accept-risk.
     #[command(after_help = "Example:\n  holdfast node refuse n2 --accept-risk\n\n\
     Exit status: 0 every node has locked it out; 3 some have not confirmed that yet; 1 nothing was changed; 2 wrong usage")]
     Refuse(leave::Remove),
-    /// Restart nodes, one after the other, so that they run the program that is installed
+    /// Restart nodes one at a time, so that they run the installed program
     ///
-    /// Each waits until holdfast status ends with 0 and the loss of the node would be survived: nobody is without service. The
-    /// first one that does not come back within ten minutes ends it, and the others stay as they are. systemd has to run the
-    /// nodes, as with the unit holdfast-node@.service.
+    /// Each restart waits until holdfast status exits with 0 and the cluster would survive losing the node, so service is not
+    /// interrupted. If a node does not come back within ten minutes, the command stops and leaves the others alone. The nodes
+    /// must run under systemd, for example with the unit holdfast-node@.service.
     #[command(
         after_help = "Examples:\n  holdfast node restart n1 n2\n  holdfast node restart --all\n\n\
         Exit status: 0 all serve again; 1 none was restarted; 2 wrong usage; 3 one did not come back in order, or only some \
         were restarted"
     )]
     Restart(restart::Restart),
-    /// Make the state directory of a node anew; the recovery key is read from standard input
+    /// Recreate the state directory of a node; the recovery key is read from standard input
     ///
-    /// The node is the same as before, and goes on with the shelves that it still has: with what they have if nothing of
-    /// it is missing, else with new replicas from the other nodes. Run this on its machine, or carry the files there.
-    /// From level 5 on, its old key stops counting when it starts.
+    /// The node keeps its identity and its surviving shelves. It uses their data if none is missing, and otherwise gets new
+    /// replicas from the other nodes. Run this on its machine, or copy the files there. From level 5 on, its old key becomes
+    /// invalid when it starts.
     ///
     /// The command refuses if the shelves on this machine are those of another node, or if the node still answers.
     #[command(after_help = "\

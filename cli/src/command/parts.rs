@@ -1,4 +1,4 @@
-//! How a command ends that asks several nodes or groups, of which some may fail.
+//! The outcome of a command that calls several nodes or groups, some of which may fail.
 
 use std::process::ExitCode;
 
@@ -6,7 +6,7 @@ use super::note;
 use crate::admin_client::CallError;
 use crate::exit::{FOUND, UNCERTAIN};
 
-/// The replies to the parts of a command, and the exit status that its failed parts call for. Notes each failure.
+/// Returns the successful replies, and the exit status for any failed parts. Prints each failure.
 ///
 /// # Errors
 /// When all parts failed.

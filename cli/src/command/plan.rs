@@ -17,9 +17,9 @@ pub(super) enum Plan {
     /// Show each shelf's share, the next moves, the progress and the time left
     #[command(after_help = "Example:\n  holdfast plan show")]
     Show,
-    /// Begin no more moves for balance until you resume, not even automatic ones
+    /// Start no more balancing moves until you resume, not even automatic ones
     ///
-    /// Moves that have begun are completed. Repairs and drains go on.
+    /// Moves in progress are completed. Repairs and drains continue.
     #[command(after_help = "Example:\n  holdfast plan pause")]
     Pause,
     /// End a pause
@@ -27,8 +27,8 @@ pub(super) enum Plan {
     Resume,
     /// End the rebalance, or a pause
     ///
-    /// Moves that have begun are completed, and none is undone. After replace_after_s (15 minutes) the cluster balances by
-    /// itself again, at slow pace. To prevent that, pause instead.
+    /// Moves in progress are completed, and none is undone. After replace_after_s (15 minutes) the cluster resumes automatic
+    /// balancing, at slow pace. To prevent that, pause instead.
     #[command(after_help = "Example:\n  holdfast plan stop")]
     Stop,
 }
@@ -52,7 +52,7 @@ pub(super) fn steer(global: &Global, call: SteerPlan) -> anyhow::Result<()> {
     global.done(&lines.join("\n"), &report)
 }
 
-/// A terminal gets at most `planned_max` of the moves that have not begun.
+/// On a terminal, shows at most `planned_max` of the moves that have not started.
 pub(super) fn show(global: &Global, planned_max: usize) -> anyhow::Result<()> {
     let client = AdminClient::new(global.cluster()?)?;
     let report = global.block_on(client.anywhere(&GetPlan {}))??;
@@ -161,7 +161,7 @@ fn summary(report: &PlanReport) -> Vec<String> {
         (RebalanceState::Paused, _) if left == 0 => "Balancing is paused. No move is left.".to_owned(),
         (RebalanceState::Paused, _) => format!("Balancing is paused: {progress}."),
         _ if left == 0 && (report.waits.is_some() || !report.stuck.is_empty()) => "Nothing can move now.".to_owned(),
-        _ if left == 0 => "Nothing to move: the shelves are as even as safety and room allow.".to_owned(),
+        _ if left == 0 => "Nothing to move: the shelves are as even as safety and free space allow.".to_owned(),
         (RebalanceState::Running, Some(pace)) => format!("Rebalancing at {} pace: {progress}.", pace_name(pace)),
         (RebalanceState::Running, None) => format!("The cluster balances by itself: {progress}."),
         (RebalanceState::Stopped, _) => format!("The last rebalance was stopped: {rest}."),
@@ -185,7 +185,7 @@ fn summary(report: &PlanReport) -> Vec<String> {
             "lost or drained replica",
             "lost or drained replicas",
         );
-        lines.push(format!("No shelf can take {stuck}: add a shelf, or make room."));
+        lines.push(format!("No shelf can take {stuck}: add a shelf, or free some space."));
     }
     let is_ordered = report.state == RebalanceState::Running && report.pace.is_some();
     if report.state == RebalanceState::Paused {

@@ -1,5 +1,4 @@
-//! `holdfast policy`: what holds for the whole cluster, and may change while it runs. What nodes are started with is in the
-//! cluster file.
+//! `holdfast policy`: cluster-wide settings that can change at run time. Startup settings are in the cluster file.
 
 use anyhow::ensure;
 use clap::{Args, Subcommand};
@@ -18,10 +17,10 @@ use crate::output::{self, Rows};
 #[derive(Subcommand)]
 #[command(after_help = "Examples:\n  holdfast policy show\n  holdfast policy set --default-quota 5G")]
 pub(super) enum Policy {
-    /// Show what holds for the whole cluster
+    /// Show the cluster-wide settings
     #[command(after_help = "Example:\n  holdfast policy show")]
     Show,
-    /// Set what holds for the whole cluster: all that is given, or nothing
+    /// Change cluster-wide settings; either all given options are applied, or none
     #[command(after_help = "Example:\n  holdfast policy set --default-quota 5G --postmaster ann@example.org")]
     Set(Set),
 }
@@ -29,32 +28,32 @@ pub(super) enum Policy {
 #[derive(Args)]
 #[group(required = true, multiple = true)]
 pub(super) struct Set {
-    /// How much accounts may hold that have no quota of their own, as in 500M or 5G; none for no limit
+    /// The quota of accounts that have none of their own, such as 500M or 5G; none for no limit
     #[arg(long, value_name = "SIZE")]
     default_quota: Option<Size>,
-    /// The domain of those who log in by a bare name
+    /// The domain for logins without a domain
     #[arg(long, value_name = "DOMAIN")]
     default_domain: Option<String>,
-    /// Who gets mail for postmaster@ in domains without that address; first for the account that was made first
+    /// The recipient of mail for postmaster@ in domains without that address; first selects the oldest account
     #[arg(long, value_name = "ADDRESS")]
     postmaster: Option<String>,
-    /// The time zone in which new mail is dated, as in Europe/Berlin or UTC
+    /// The time zone in which new mail is dated, such as Europe/Berlin or UTC
     #[arg(long, value_name = "ZONE")]
     time_zone: Option<String>,
     /// What happens to submitted mail with a From address that the account may not send as; warn only lists it in account
     /// send-as missing
     #[arg(long, value_name = "RULE", value_parser = ["refuse", "warn"])]
     foreign_from: Option<String>,
-    /// All IP addresses and networks from which an account may send as anybody, with commas between them; or none
+    /// All IP addresses and networks from which an account may send as anybody, separated by commas; or none
     #[arg(long, value_name = "NETWORKS", value_delimiter = ',')]
     send_as_hosts: Option<Vec<String>>,
-    /// For how many days mailbox undelete can bring deleted mail back; 0 keeps none. Older mail that is kept goes within minutes
+    /// Days for which mailbox undelete can restore deleted mail; 0 keeps none. Older retained mail is dropped within minutes
     #[arg(long, value_name = "DAYS", value_parser = clap::value_parser!(u32).range(..=i64::from(UNDELETE_DAYS_MAX)))]
     undelete_days: Option<u32>,
-    /// For how many days undeliverable forwarded mail is kept; 0 keeps none. Older mail that is kept goes within seconds
+    /// Days for which undeliverable forwarded mail is kept; 0 keeps none. Older retained mail is dropped within seconds
     #[arg(long, value_name = "DAYS", value_parser = clap::value_parser!(u32).range(..=i64::from(UNDELIVERABLE_DAYS_MAX)))]
     undeliverable_days: Option<u32>,
-    /// How much undeliverable forwarded mail is kept, as in 500M or 5G; none for no limit. Beyond that the oldest goes
+    /// How much undeliverable forwarded mail is kept, such as 500M or 5G; none for no limit. Beyond that, the oldest is dropped
     #[arg(long, value_name = "SIZE")]
     undeliverable_size: Option<Size>,
 }
@@ -156,7 +155,8 @@ async fn change(client: &AdminClient, set: &Set) -> anyhow::Result<()> {
     if quota.is_none() {
         return Ok(());
     }
-    // Each group knows the quotas of its accounts, and no policy. One that is half made hears of it when it is finished.
+    // Groups store the quotas of their accounts, not the policy. An account that is still being created gets its quota on
+    // completion.
     let accounts = account::all(client).await?.into_iter();
     let told = accounts
         .filter(|account| account.quota_bytes.is_none() && account.state != "creating")
@@ -170,7 +170,7 @@ async fn change(client: &AdminClient, set: &Set) -> anyhow::Result<()> {
     let missed: Vec<_> = told.filter_map(future::ready).collect().await;
     ensure!(
         missed.is_empty(),
-        "the policy is set, and {} accounts have not heard of the quota; do the same again:\n{}",
+        "the policy is set, and {} accounts did not get the new quota; repeat the command:\n{}",
         missed.len(),
         missed.join("\n")
     );

@@ -1,4 +1,4 @@
-//! `holdfast queue`: mail that was taken and has not arrived yet, here or at another site.
+//! `holdfast queue`: mail that was accepted but not yet delivered, locally or to another site.
 
 mod change;
 mod list;
@@ -14,11 +14,11 @@ use mail_model::Domain;
 use super::Global;
 use crate::admin_client::AdminClient;
 
-/// Show the mail that waits for another site, a full mailbox, or a group out of reach; retry, hold, release or give it up
+/// Show mail queued for another site, a full mailbox or an unreachable group; retry, hold, release, bounce or remove it
 #[derive(clap::Args)]
 #[command(
     after_help = "Examples:\n  holdfast queue\n  holdfast queue summary\n  holdfast queue retry --domain example.net\n\n\
-    Without a command it lists what waits. Undeliverable forwarded mail is selected only by its id, or by --reason undeliverable."
+    Without a command it lists the queue. Undeliverable forwarded mail is selected only by its id, or by --reason undeliverable."
 )]
 pub(super) struct Queue {
     #[command(subcommand)]
@@ -27,18 +27,18 @@ pub(super) struct Queue {
 
 #[derive(Subcommand)]
 enum Command {
-    /// List what waits, a line for each recipient
+    /// List queued mail, one line per recipient
     #[command(
         after_help = "Examples:\n  holdfast queue list --from ann@example.org\n  holdfast queue list --all --json"
     )]
     List {
         #[command(flatten)]
         which: Which,
-        /// List all, however many [default: 1000 of each group, and 100 on a terminal]
+        /// List everything [default: 1000 per group, and 100 on a terminal]
         #[arg(long)]
         all: bool,
     },
-    /// Count what waits, by domain and reason, the most first
+    /// Count queued mail by domain and reason, largest first
     #[command(
         after_help = "Examples:\n  holdfast queue summary\n  holdfast queue summary --by-sender --reason allowance"
     )]
@@ -49,27 +49,27 @@ enum Command {
         #[arg(long)]
         by_sender: bool,
     },
-    /// Show all that the queue knows of one message, with the last words of the other sites
+    /// Show the details of a queued message, with the last replies of the other sites
     #[command(after_help = "Example:\n  holdfast queue show 5c1f0e7a9b3d4c62a8e1f07d2b946c35")]
     Show {
         /// Its id, or its Message-ID
         id: String,
     },
-    /// Try now to deliver mail that waits and is not held: all of it, unless some is named
+    /// Retry queued mail that is not held now; all of it, unless you give a filter
     #[command(
         after_help = "Examples:\n  holdfast queue retry\n  holdfast queue retry --to ann@example.org\n\n\
-        Mail for an account here that cannot be delivered keeps its schedule. The command then ends with status 3.\n\
+        Mail for an account here that cannot be delivered keeps its schedule. The command then exits with status 3.\n\
         Mail for other sites becomes due, and the command does not wait for it: holdfast trace shows the outcome."
     )]
     Retry(Which),
-    /// Keep mail for other sites from being sent
+    /// Put mail for other sites on hold
     #[command(
         group(named()),
         after_help = "Example:\n  holdfast queue hold --from ann@example.org\n\n\
-        It holds what waits now. An attempt that has begun may still deliver the message."
+        It holds only mail that is queued now. An attempt that has begun may still deliver the message."
     )]
     Hold(Which),
-    /// Let held mail go, or send undeliverable mail again
+    /// Release held mail, or resend undeliverable mail
     #[command(
         group(named()),
         after_help = "Examples:\n  holdfast queue release --from news@example.org\n  \
@@ -78,24 +78,24 @@ enum Command {
     Release {
         #[command(flatten)]
         which: Which,
-        /// Select only undeliverable mail, and send it to this address, here or at another site
+        /// Select only undeliverable mail, and send it to this local or external address
         #[arg(long, value_name = "ADDRESS")]
         redirect: Option<String>,
     },
-    /// Give up mail that waits; its sender gets a notice, or else the postmaster
+    /// Bounce queued mail to its sender, or else to the postmaster
     #[command(
         group(named()),
         after_help = "Example:\n  holdfast queue bounce --domain exmaple.net\n\n\
-        Nothing brings the message back. An attempt that has begun may still deliver it.\n\
-        Mail for an account here stays if its notice cannot be delivered. The command then ends with status 3."
+        This cannot be undone. An attempt that has begun may still deliver it.\n\
+        Mail for an account here stays if its bounce cannot be delivered. The command then exits with status 3."
     )]
     Bounce(Which),
-    /// Give up mail that waits; about mail for other sites nobody gets a notice
+    /// Delete queued mail; mail for other sites is not bounced
     #[command(
         group(named()),
         after_help = "Examples:\n  holdfast queue remove 5c1f0e7a9b3d4c62a8e1f07d2b946c35\n  \
         holdfast queue remove --from ann@example.org --reason allowance\n\n\
-        Nothing brings the message back, and trace shows the removal. An attempt that has begun may still deliver it.\n\
+        This cannot be undone, and trace shows the removal. An attempt that has begun may still deliver it.\n\
         Mail for an account here is bounced."
     )]
     Remove(Which),
@@ -109,22 +109,23 @@ struct Which {
     /// Only deliveries to this recipient
     #[arg(long, value_name = "ADDRESS")]
     to: Option<String>,
-    /// Only mail from this sender; the first address of an account, or the IP address of a host, also finds all that it sent to
-    /// other sites, and via:ADDRESS what that address forwards
+    /// Only mail from this sender. The first address of an account, or the IP address of a host, also matches all that it sent to
+    /// other sites; via:ADDRESS matches what that address forwards
     #[arg(long, value_name = "SENDER")]
     from: Option<String>,
     /// Only deliveries to this domain
     #[arg(long, value_parser = Domain::new)]
     domain: Option<Domain>,
-    /// Only what waits for this reason: new, deferred, allowance, held, restored, undeliverable; for accounts here full or group
+    /// Only mail queued for this reason: new, deferred, allowance, held, restored, undeliverable; for local accounts full or
+    /// group
     #[arg(long)]
     reason: Option<QueueReason>,
-    /// Only deliveries whose last attempt ended with these words, such as 4.7.1
+    /// Only deliveries whose last attempt ended with this text, such as 4.7.1
     #[arg(long, value_name = "TEXT", value_parser = clap::builder::NonEmptyStringValueParser::new())]
     said: Option<String>,
 }
 
-/// What cannot be undone never means all mail.
+/// Requires a filter, so that an irreversible command never affects all mail.
 fn named() -> ArgGroup {
     let conditions = ["ids", "to", "from", "domain", "reason", "said"];
     ArgGroup::new("named").args(conditions).multiple(true).required(true)

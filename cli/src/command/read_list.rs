@@ -1,6 +1,6 @@
-//! `holdfast read-list`: turns a list of people, as somebody saved it, into lines that a shell loop reads safely.
+//! `holdfast read-list`: normalizes a list of users into lines that a shell loop can read safely.
 //!
-//! Invariants: it writes nothing unless every line is right. No error quotes a line, since that has passwords.
+//! Invariants: it writes nothing unless every line is valid. Errors never quote a line, because lines contain passwords.
 
 use std::io::stdin;
 
@@ -12,9 +12,9 @@ use crate::output;
 
 /// Check a list of addresses and passwords from standard input, and write it for a shell loop
 ///
-/// Blanks or tabs separate the fields of a line. The last password may have blanks in it; between tabs each may. Empty lines,
-/// and lines that begin with #, are skipped. The list may be in UTF-8 or UTF-16, with any line ends. The output is UTF-8, with
-/// tabs between the fields.
+/// Spaces or tabs separate the fields of a line. The last password may contain spaces; with tabs as separators, every password
+/// may. Empty lines, and lines that begin with #, are skipped. The list may be in UTF-8 or UTF-16, with any line ends. The output
+/// is UTF-8, with tabs between the fields.
 #[derive(clap::Args)]
 #[command(after_help = "Example:\n  holdfast read-list < people")]
 pub(super) struct ReadList {

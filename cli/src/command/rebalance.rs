@@ -9,15 +9,15 @@ use super::{Global, plan};
 /// Give each shelf its share of the replicas, starting now
 ///
 /// Shelves get replicas in proportion to their weights. No move makes a group less safe, and mail is served meanwhile. The
-/// command returns at once, and holdfast plan show has the progress. Run it again to change the pace. Without this command the
-/// cluster balances by itself, at slow pace, when all has been well for replace_after_s (15 minutes).
+/// command returns at once, and holdfast plan show shows the progress. Run it again to change the pace. Without this command the
+/// cluster balances automatically, at slow pace, once it has been healthy for replace_after_s (15 minutes).
 #[derive(Args)]
 #[command(after_help = "Examples:\n  holdfast rebalance --dry-run\n  holdfast rebalance --pace fast")]
 pub(super) struct Rebalance {
     /// List all moves, and change nothing
     #[arg(long)]
     dry_run: bool,
-    /// How many replicas move at once [default: as set for the present rebalance, else normal]
+    /// How many replicas move at once [default: as set for the current rebalance, else normal]
     #[arg(long, value_enum)]
     pace: Option<PaceName>,
 }

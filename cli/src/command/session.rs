@@ -20,7 +20,7 @@ pub(super) enum Session {
     /// List the IMAP, POP3 and SMTP sessions that are logged in, on all nodes
     #[command(
         after_help = "Examples:\n  holdfast session list\n  holdfast session list ann@example.org --json\n\n\
-        It ends with status 3 if only some nodes answered."
+        It exits with status 3 if only some nodes answered."
     )]
     List {
         /// Only the sessions of the account with this address
@@ -29,8 +29,8 @@ pub(super) enum Session {
     /// End the sessions of an account, on all nodes
     #[command(after_help = "Examples:\n  holdfast session end ann@example.org\n  \
         holdfast session end ann@example.org --only n2/17\n\n\
-        A mail program may log in again at once. To keep it out, use account passwd or account disable.\n\
-        It ends with status 3 if only some nodes could be reached.")]
+        A mail client may log in again at once. To keep it out, use account passwd or account disable.\n\
+        It exits with status 3 if only some nodes could be reached.")]
     End {
         /// An address of the account
         address: String,

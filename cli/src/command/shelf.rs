@@ -1,4 +1,4 @@
-//! `holdfast shelf`: how the shelves of all nodes are, why, and what an administrator has done about it.
+//! `holdfast shelf`: shows and explains the state of shelves, and runs maintenance on them.
 
 mod change;
 
@@ -20,11 +20,11 @@ use crate::exit::FOUND;
 use crate::limits::STATUS_WITHIN;
 use crate::output::{self, Cell, Rows, Tone};
 
-/// Add and remove shelves, show how they are and why, and have them looked at
+/// Add and remove shelves, show and explain their state, and test them
 #[derive(Subcommand)]
 #[command(
     after_help = "Examples:\n  holdfast shelf list\n  holdfast shelf explain n1/shelf2\n\n\
-    What happened to a shelf is in holdfast events --shelf."
+    holdfast events --shelf shows the history of a shelf."
 )]
 pub(super) enum Shelf {
     /// List the shelves of all nodes
@@ -33,72 +33,72 @@ pub(super) enum Shelf {
     /// Show a shelf, and the replicas that run on it
     #[command(after_help = "Example:\n  holdfast shelf show n1/shelf2")]
     Show(Which),
-    /// Explain how a shelf is: why, what happens next by itself, and what is left to do
+    /// Explain the state of a shelf: its cause, what happens next automatically, and what you need to do
     #[command(after_help = "Example:\n  holdfast shelf explain n1/shelf2")]
     Explain(Which),
-    /// Try the disk of a shelf: read files of it twice, and write one and read it back
+    /// Test the disk of a shelf: read some of its files twice, and write one and read it back
     ///
-    /// Of a shelf in use that is a file or two; of one that is not, all that it is opened by.
+    /// On a shelf in use it reads a file or two. On one that is not in use, it reads all files needed to open it.
     #[command(after_help = "Example:\n  holdfast shelf probe n1/shelf2\n\n\
-        Exit status: 0 every step was fine; 3 a step failed; 1 the disk could not be tried; 2 wrong usage")]
+        Exit status: 0 every step was fine; 3 a step failed; 1 the disk could not be tested; 2 wrong usage")]
     Probe(Which),
-    /// Have everything on a shelf read from its disk now, and what is damaged replaced by good copies
+    /// Read everything on a shelf from disk now, and repair damaged data from good copies
     ///
-    /// Each shelf does so by itself every week, slowly, so that users feel nothing. holdfast events tells the end of it.
+    /// Each shelf does this automatically every week, slowly enough that users do not notice. holdfast events shows when it ends.
     #[command(after_help = "Example:\n  holdfast shelf scrub n1/shelf2")]
     Scrub(Which),
-    /// Have a shelf that is not in use looked at now, and used again if it is sound
+    /// Check a shelf that is not in use now, and put it back into use if it is sound
     ///
-    /// Nodes do so by themselves every few seconds where a disk may come back, and never where a shelf is damaged.
+    /// Nodes do this automatically every few seconds if the disk may come back, but never for a damaged shelf.
     #[command(after_help = "Example:\n  holdfast shelf reopen n1/shelf2")]
     Reopen(Which),
     /// End the probation of a suspect shelf, so that it may lead groups again
     ///
-    /// A shelf that was in trouble leads nothing until it has been well for a while. Use this once you have fixed the cause.
-    /// New trouble starts a new probation. A healthy shelf stays as it is, and one that is not in use is refused.
+    /// After a fault, a shelf leads no group until it has been healthy for a while. Use this once you have fixed the cause. A new
+    /// fault starts a new probation. A healthy shelf stays as it is, and one that is not in use is refused.
     #[command(after_help = "Example:\n  holdfast shelf trust n1/shelf2")]
     Trust(Which),
-    /// Have all replicas on a shelf moved to other shelves, such as before its disk is taken out
+    /// Move all replicas of a shelf to other shelves, for example before removing its disk
     ///
-    /// The shelf goes on serving its replicas until others have taken their places. holdfast events tells when it is empty.
-    /// A drain that would lower what the cluster survives is refused.
+    /// The shelf keeps serving its replicas until they are replaced. holdfast events shows when it is empty. A drain that would
+    /// reduce the cluster's fault tolerance is refused.
     #[command(after_help = "Examples:\n  holdfast shelf drain n1/shelf2\n  holdfast shelf drain --cancel n1/shelf2")]
     Drain(Drain),
-    /// Have a new shelf made in the place of one whose disk is lost
+    /// Create a new shelf to replace one whose disk is lost
     ///
     /// Mount an empty disk in its place first. The command changes nothing if the directory is not empty, if no disk is mounted
     /// there, or if a group would be left without a majority of good replicas.
     #[command(after_help = "Example:\n  holdfast shelf replace n1/shelf2")]
     Replace(Replace),
-    /// Add a shelf to a running node, or take over new labels and a new weight of one
+    /// Add a shelf to a running node, or apply new labels and a new weight to an existing one
     ///
     /// First mount an empty disk, and write the shelf into the cluster file on the machine of that node.
     #[command(after_help = "Example:\n  holdfast shelf add n1/shelf3")]
     Add(Replace),
-    /// Remove a drained shelf for ever; its node closes it, and deletes nothing
+    /// Permanently remove a drained shelf; its node closes it, and deletes nothing
     #[command(after_help = "Example:\n  holdfast shelf remove n1/shelf2")]
     Remove(change::Remove),
 }
 
-/// Which shelf is to be empty, or no longer.
+/// Arguments of `shelf drain`.
 #[derive(clap::Args)]
 pub(super) struct Drain {
     #[command(flatten)]
     which: Which,
-    /// Stop, and let the shelf take replicas again
+    /// Cancel the drain, and let the shelf accept replicas again
     #[arg(long)]
     cancel: bool,
-    /// Drain it even if the cluster survives less afterwards
+    /// Drain it even if that reduces the cluster's fault tolerance
     #[arg(long, conflicts_with = "cancel")]
     accept_risk: bool,
 }
 
-/// Which shelf is to be made.
+/// Arguments of `shelf add` and `shelf replace`.
 #[derive(clap::Args)]
 pub(super) struct Replace {
     #[command(flatten)]
     which: Which,
-    /// Make it even if no disk seems to be mounted there
+    /// Create it even if no disk seems to be mounted there
     #[arg(long)]
     accept_risk: bool,
 }
@@ -112,7 +112,7 @@ pub(super) struct Which {
 }
 
 impl Which {
-    /// Its node, and what that calls it.
+    /// Returns its node, and its name on that node.
     fn find<'c>(&'c self, client: &'c AdminClient) -> anyhow::Result<(&'c NodeConfig, &'c str)> {
         let unknown = || anyhow!("there is no shelf {}: holdfast shelf list shows all", self.shelf);
         let (node, shelf) = self.shelf.split_once('/').with_context(unknown)?;
@@ -138,7 +138,7 @@ pub(super) fn run(global: &Global, shelf: &Shelf) -> anyhow::Result<ExitCode> {
         Shelf::Explain(which) => explain(global, &ask(global, &client, which)?),
         Shelf::Probe(which) => return probe(global, &client, which),
         Shelf::Scrub(which) => {
-            let then = "all that it has is being read; holdfast events tells when that is done";
+            let then = "all its data is being read; holdfast events shows when that is done";
             order(
                 global,
                 &client,
@@ -149,7 +149,7 @@ pub(super) fn run(global: &Global, shelf: &Shelf) -> anyhow::Result<ExitCode> {
             )
         }
         Shelf::Reopen(which) => {
-            let then = "it is being looked at; holdfast shelf explain says how it is";
+            let then = "it is being checked; holdfast shelf explain shows its state";
             order(global, &client, which, |shelf| LookAtShelf { shelf }, "looked at", then)
         }
         Shelf::Trust(which) => {
@@ -161,7 +161,7 @@ pub(super) fn run(global: &Global, shelf: &Shelf) -> anyhow::Result<ExitCode> {
         Shelf::Drain(arguments) => drain(global, &client, arguments),
         Shelf::Replace(Replace { which, accept_risk }) => {
             let accept_risk = *accept_risk;
-            let then = "a new shelf is being made; holdfast events tells when its groups have all their replicas again";
+            let then = "a new shelf is being created; holdfast events shows when its groups have all their replicas again";
             order(
                 global,
                 &client,
@@ -190,7 +190,7 @@ pub(super) fn probations(cluster: &ClusterStatus) -> Vec<String> {
     lines
 }
 
-/// Has a node do something with its shelf, and says what comes `then`.
+/// Sends a shelf command to the shelf's node, and prints `then`.
 fn order<C: Call<Reply = Done>>(
     global: &Global,
     client: &AdminClient,
@@ -221,7 +221,7 @@ fn drain(global: &Global, client: &AdminClient, arguments: &Drain) -> anyhow::Re
         (true, 0) => ("drained", "it is empty".to_owned()),
         (true, copies) => (
             "being drained",
-            format!("its replicas of {copies} groups move to other shelves; holdfast events tells when it is empty"),
+            format!("its replicas of {copies} groups move to other shelves; holdfast events shows when it is empty"),
         ),
         (false, _) => ("in use again", "it takes replicas again".to_owned()),
     };
@@ -279,7 +279,7 @@ fn list(global: &Global, client: &AdminClient) -> anyhow::Result<()> {
         kind: None,
         header: &["SHELF", "STATE", "FREE", "OF", "SCRUBBED (UTC)", "NOTE"],
         rows: &all.iter().map(list_row).collect::<Vec<_>>(),
-        none: "no node tells of its shelves",
+        none: "no node reports its shelves",
     })?;
     Ok(())
 }
@@ -289,7 +289,7 @@ fn list_row(of: &Listed) -> Vec<Cell> {
     vec![name, state, free, total, scrubbed(&of.row), note]
 }
 
-/// When everything on a shelf had last been read from its disk.
+/// When the last full scrub of the shelf finished.
 fn scrubbed(row: &ShelfRow) -> Cell {
     row.scrubbed_ms.map_or_else(|| "-".to_owned(), output::time).into()
 }

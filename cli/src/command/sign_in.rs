@@ -11,12 +11,12 @@ use crate::{admin_client, output};
 
 /// Print a link that shows nodes, shelves, groups and queues in a browser
 ///
-/// Whoever has the link sees that page until the time is over, at any node, and can change nothing. The link is signed with your
-/// administrator's key; no node is asked.
+/// Anyone with the link has read-only access to that page, on any node, until the link expires. The link is signed with your
+/// administrator key; no node is contacted.
 #[derive(clap::Args)]
 #[command(after_help = "Examples:\n  holdfast sign-in\n  holdfast sign-in --minutes 480")]
 pub(super) struct SignIn {
-    /// For how long the link is good, up to 720
+    /// How long the link is valid, up to 720
     #[arg(long, default_value_t = 30, value_parser = clap::value_parser!(u64).range(1..=PASS_MINUTES_MAX))]
     minutes: u64,
 }
@@ -24,7 +24,7 @@ pub(super) struct SignIn {
 pub(super) fn run(global: &Global, sign_in: &SignIn) -> anyhow::Result<()> {
     let config = global.cluster()?;
     let origin = config.page_origin();
-    let origin = origin.context("no node serves the page: write web = true into [service] of the cluster file")?;
+    let origin = origin.context("no node serves the page: set web = true in [service] of the cluster file")?;
     let end_s = UNIX_EPOCH.elapsed()?.as_secs() + sign_in.minutes * 60;
     let (credentials, _) = admin_client::credentials(&config)?;
     let pass = credentials.pass(end_s)?;

@@ -1,6 +1,6 @@
-//! Sizes as people write them: `5G`, `5 gb`, `1.5GiB`.
+//! Parses human-readable sizes: `5G`, `5 gb`, `1.5GiB`.
 //!
-//! Invariant: each unit is 1,024 of the one before, however it is spelled. A bare number counts bytes.
+//! Invariant: all units are powers of 1,024, however they are spelled. A bare number means bytes.
 
 use std::io::{IsTerminal, stderr};
 use std::str::FromStr;
@@ -25,13 +25,13 @@ impl Size {
         self.bytes
     }
 
-    /// In bytes, if there is one.
+    /// The limit in bytes, if there is one.
     pub(super) fn limit(self) -> Option<u64> {
         Some(self.bytes).filter(|bytes| *bytes > 0)
     }
 }
 
-/// Says what a bare number means: to a person, and to a script if hardly a message would fit.
+/// Warns that a bare number means bytes: always on a terminal, and in a script only if hardly any message would fit.
 pub(super) fn explain(size: Option<Size>) {
     if let Some(Size { bytes, .. }) = size.filter(|size| size.is_bare_number)
         && (bytes < MESSAGE_BYTES_LOW || stderr().is_terminal())
@@ -73,7 +73,7 @@ impl FromStr for Size {
         }
         let hundredths: u128 = format!("{whole}{decimals:0<2}").parse().map_err(|_| ADVICE)?;
         match u64::try_from(hundredths.saturating_mul(1 << shift) / 100) {
-            Err(_) => Err("that is more than can be counted"),
+            Err(_) => Err("the size is too large"),
             Ok(0) => Err("write none for no limit"),
             Ok(bytes) => Ok(Self {
                 bytes,
@@ -83,7 +83,7 @@ impl FromStr for Size {
     }
 }
 
-/// A quota, or none of its own.
+/// An account's quota, or `None` for the default.
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
 pub(super) struct QuotaSize(pub(super) Option<Size>);
 

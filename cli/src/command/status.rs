@@ -1,4 +1,4 @@
-//! `holdfast status`: how nodes, shelves and groups are, and what the cluster would survive now.
+//! `holdfast status`: the state of nodes, shelves and groups, and the failures that the cluster would survive now.
 
 use std::process::ExitCode;
 
@@ -17,13 +17,13 @@ use crate::exit::{FOUND, NOT_LED};
 use crate::limits::{HAND_OVER_LOOK_EVERY, HAND_OVER_WITHIN, STATUS_WITHIN};
 use crate::output::{self, Cell, Rows, Tone};
 
-/// Show how nodes, shelves and groups are, and what would be survived now
+/// Show the state of nodes, shelves and groups, and which failures the cluster would survive now
 #[derive(clap::Args)]
 #[command(after_help = "Examples:\n  holdfast status\n  holdfast --dir DIR status --json\n\n\
     The last lines say which losses would be survived now: without a break in service, for which every group needs a \
     majority that runs, and without losing mail, for which every group needs a majority that is not destroyed.\n\n\
-    Exit status, fit for monitoring: 0 all in order; 3 something is down or being resized, the order of a certificate, a filter or the backup fails, an allowance holds mail, or the cluster survives less than it could (a \
-    warning); 4 a group takes no changes (critical); 1 the question could not be asked; 2 wrong usage")]
+    Exit status, suitable for monitoring: 0 all in order; 3 something is down or being resized, the order of a certificate, a filter or the backup fails, an allowance holds mail, or the cluster survives less than it could (a \
+    warning); 4 a group accepts no changes (critical); 1 the query failed; 2 wrong usage")]
 pub(super) struct Status {}
 
 pub(super) fn run(global: &Global, _: &Status) -> anyhow::Result<ExitCode> {
@@ -42,12 +42,12 @@ pub(super) fn run(global: &Global, _: &Status) -> anyhow::Result<ExitCode> {
     if client.config().nodes != before.config().nodes {
         answers = global.block_on(client.everywhere(&GetNode {}, STATUS_WITHIN))?;
     }
-    // An administrator whom they do not know any more hears so, and not that all are down.
+    // If the nodes reject this administrator, report that instead of reporting all nodes as down.
     let refused = answers.iter().position(|(_, answer)| is_refused(answer));
     if let Some(refused) = refused.filter(|_| answers.iter().all(|(_, answer)| answer.is_err())) {
         answers.swap_remove(refused).1?;
     }
-    // Then all may be well, and this tool is not one that could tell.
+    // TLS trust failed with every node. The cluster may be healthy, but this tool cannot tell.
     if answers
         .iter()
         .all(|(_, answer)| matches!(answer, Err(CallError::Unreachable { is_distrust: true, .. })))
@@ -80,7 +80,7 @@ pub(super) fn run(global: &Global, _: &Status) -> anyhow::Result<ExitCode> {
     })
 }
 
-/// Asks again while a group whose replicas all run has no leader. A planned hand-over takes a moment, and is no outage.
+/// Polls again while a group has all replicas running but no leader. A planned leader transfer is brief and is not an outage.
 async fn after_hand_overs(client: &AdminClient, mut status: ClusterStatus) -> ClusterStatus {
     let hands_over = |group: &GroupStatus| {
         let mut states = group.replicas.iter().map(|replica| replica.state);
@@ -98,7 +98,7 @@ fn is_refused<T>(answer: &Result<T, CallError>) -> bool {
     matches!(answer, Err(CallError::Failed { failure }) if failure.kind == FailureKind::Refused)
 }
 
-/// Asks every node.
+/// Queries every node.
 pub(crate) async fn gather(client: &AdminClient) -> ClusterStatus {
     of_answers(client, client.everywhere(&GetNode {}, STATUS_WITHIN).await)
 }
@@ -112,7 +112,7 @@ fn of_answers(client: &AdminClient, answers: Vec<(&NodeConfig, Result<NodeReport
     ClusterStatus::of(answers.collect(), client.config().groups)
 }
 
-/// On one host, the port that a node should have may be another's.
+/// When nodes share a host, another node may answer on the expected port.
 fn right_node(name: &str, at: &str, answer: Result<NodeReport, CallError>) -> Result<NodeReport, String> {
     match answer {
         Ok(report) if report.node == name => Ok(report),
@@ -139,7 +139,7 @@ fn show(status: &ClusterStatus) -> std::io::Result<()> {
         kind: Some("shelf"),
         header: &["SHELF", "STATE", "FREE", "OF", "NOTE"],
         rows: &shelves.collect::<Vec<_>>(),
-        none: "no node tells of its shelves",
+        none: "no node reports its shelves",
     })?;
     output::gap()?;
     output::rows(&Rows {
@@ -227,7 +227,7 @@ fn certificate_line(row: &CertificateRow) -> String {
     Tone::Warning.paint(&output::escaped(&line)).into_owned()
 }
 
-/// What would be survived, and what that means.
+/// Describes the failures that the cluster would survive, and any warnings.
 pub(crate) fn survival_lines(status: &ClusterStatus) -> Vec<String> {
     let (service, mail) = (&status.survival.service, &status.survival.mail);
     let tone = match (status.is_led(), status.is_in_order()) {
@@ -255,7 +255,7 @@ pub(crate) fn survival_lines(status: &ClusterStatus) -> Vec<String> {
     lines
 }
 
-/// Whether a node answers, in a word.
+/// The state of a node, as one word.
 pub(crate) fn state_cell(state: NodeState) -> Cell {
     match state {
         NodeState::Up => Tone::Good.cell("up"),

@@ -1,4 +1,4 @@
-//! `holdfast trace`: what became of a message or of the mail of an address, from the delivery logs of all nodes.
+//! `holdfast trace`: searches the delivery logs of all nodes for a message or an address.
 
 use std::process::ExitCode;
 
@@ -12,9 +12,9 @@ use crate::exit::FOUND;
 use crate::limits::{ANSWER_WITHIN, TRACE_RECORDS, TRACE_RECORDS_MAX};
 use crate::output::{self, Cell, Rows, Tone};
 
-/// Show what became of a message, or of the mail from or to an address
+/// Show what happened to a message, or to the mail from or to an address
 ///
-/// The whole address of an account also finds its mail that came through aliases and its other addresses.
+/// The full address of an account also finds its mail that came through aliases and its other addresses.
 #[derive(clap::Args)]
 #[command(
     after_help = "Examples:\n  holdfast trace ann@example.org\n  holdfast trace '<4711@example.net>'\n\n\
@@ -22,7 +22,7 @@ use crate::output::{self, Cell, Rows, Tone};
     2 wrong usage"
 )]
 pub(super) struct Trace {
-    /// The id that the sender was given in the 250 reply, a Message-ID, or a part of an address
+    /// The id from the 250 reply to the sender, a Message-ID, or a part of an address
     what: String,
     /// How many of the newest lines to show
     #[arg(long, value_name = "NUMBER", default_value_t = TRACE_RECORDS as u64,
@@ -145,12 +145,12 @@ fn by_message(records: &[TraceRow], width: usize) -> String {
     lines.join("\n")
 }
 
-/// Fields side by side. One that does not fit begins a new line, so that it can be copied whole.
+/// Joins fields on a line. A field that does not fit starts a new line, so that it can be copied whole.
 fn flowed(indent: &str, cells: &[Cell], width: usize) -> String {
     const CONTINUED: &str = "    ";
     let (mut text, mut column) = (String::new(), 0);
     for mut cell in cells.iter().cloned() {
-        // Strangers choose some of these texts, and a terminal obeys control characters.
+        // Remote senders control some of these texts, and a terminal interprets control characters.
         cell.text = cell.text.replace(char::is_control, " ");
         let columns = cell.text.chars().count();
         let mut gap = if text.is_empty() { indent } else { "  " };

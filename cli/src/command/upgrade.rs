@@ -1,4 +1,4 @@
-//! `holdfast upgrade`: which level is in force, what the next one waits for, and bringing it.
+//! `holdfast upgrade`: shows the active level and what the next one is waiting for, and activates it.
 
 use std::cmp::Reverse;
 use std::process::ExitCode;
@@ -19,7 +19,7 @@ use crate::limits::{LOOK_EVERY, TAKEN_UP_WITHIN};
 use crate::output::{self, Cell, Rows, Tone};
 use crate::progress::Progress;
 
-/// Nodes of before there were levels understand no others.
+/// The error for nodes that predate levels, which cannot talk to later nodes.
 pub(super) fn all_at_once() -> String {
     format!(
         "nodes of the first release and later ones cannot run together: this once, stop all, and start them with the new \
@@ -28,25 +28,25 @@ pub(super) fn all_at_once() -> String {
     )
 }
 
-/// Show what runs on the nodes, and bring what a new release changes
+/// Show the versions of the nodes, and activate the changes of a new release
 ///
-/// A new release serves as the old one did until you run finish: what it changes for all nodes together is a level. Until
-/// then the old program may be installed again.
+/// A new release behaves like the old one until you run finish. Its cluster-wide changes are called a level. Until then you can
+/// reinstall the old program.
 #[derive(Subcommand)]
 #[command(after_help = "Examples:\n  holdfast upgrade status\n  holdfast upgrade finish")]
 pub(super) enum Upgrade {
-    /// Show which level is in force, which ones the programs of the nodes know, and what is left to do
+    /// Show the active level, the levels that the nodes support, and what is left to do
     #[command(after_help = "Example:\n  holdfast upgrade status\n\n\
         Exit status: 0 the highest level that any node knows is in force; 3 something is left to do; \
-        1 the question could not be asked; 2 wrong usage")]
+        1 the query failed; 2 wrong usage")]
     Status,
-    /// Bring the highest level that all nodes know; older programs cannot run in the cluster after that
+    /// Activate the highest level that all nodes support; older programs cannot run in the cluster afterwards
     ///
-    /// There is no way back. holdfast upgrade status says beforehand what the level brings, and which release it needs. All has
-    /// to be in order, and the replicas of every group are compared first. Interrupted, it goes on when it is run again.
+    /// This cannot be undone. holdfast upgrade status shows beforehand what the level adds, and which release it needs. The
+    /// cluster must be healthy, and the replicas of every group are compared first. If interrupted, run it again to resume.
     #[command(after_help = "Example:\n  holdfast upgrade finish\n\n\
         Exit status: 0 done, or nothing was to be done; 1 not done, and nothing changed; 2 wrong usage; 3 begun, and not \
-        every group or not every level is there yet; 5 it may have taken effect or not")]
+        every group or not every level is there yet; 5 the outcome is unknown")]
     Finish,
 }
 
@@ -70,7 +70,7 @@ pub(super) fn run(global: &Global, upgrade: &Upgrade) -> anyhow::Result<ExitCode
     }
 }
 
-/// How the cluster is, and how far it is with its levels.
+/// Collects the status of the cluster and of its levels.
 async fn gather(client: &AdminClient) -> anyhow::Result<(ClusterStatus, LevelStatus)> {
     let cluster = status::gather(client).await;
     let mut running = cluster.nodes.iter().filter(|node| node.version.is_some()).peekable();
@@ -78,7 +78,7 @@ async fn gather(client: &AdminClient) -> anyhow::Result<(ClusterStatus, LevelSta
         running.peek().is_none() || running.any(|node| node.knows.is_some()),
         all_at_once()
     );
-    // Whoever knows most can say most of the next level.
+    // Ask the newest node first: it knows the most about the next level.
     let mut nodes: Vec<(&NodeConfig, Option<u32>)> = client
         .config()
         .nodes
@@ -153,7 +153,7 @@ fn finish(global: &Global, client: &AdminClient) -> anyhow::Result<ExitCode> {
     drop(progress);
     let levels = match finished {
         Ok(levels) => levels,
-        // Status 1 would say that nothing changed.
+        // Exit status 1 would claim that nothing changed.
         Err(error) if is_begun && !is_uncertain(&error) => {
             note(&format!("{error:#}"));
             return Ok(FOUND.into());
@@ -164,7 +164,7 @@ fn finish(global: &Global, client: &AdminClient) -> anyhow::Result<ExitCode> {
     let is_everywhere = levels.groups_behind.is_empty();
     if !is_everywhere {
         note(
-            "they take it up by themselves, each once it has a leader: holdfast upgrade status shows how far they are",
+            "each group adopts it automatically once it has a leader: holdfast upgrade status shows the progress",
         );
     }
     Ok(if is_everywhere { ExitCode::SUCCESS } else { FOUND.into() })
@@ -174,8 +174,8 @@ fn is_uncertain(error: &anyhow::Error) -> bool {
     error.downcast_ref::<CallError>().is_some_and(CallError::is_uncertain)
 }
 
-/// Allows one level after the other, each once all groups have taken up the one before it. `is_begun` says afterwards whether
-/// any was allowed.
+/// Raises the level step by step, each time after all groups have adopted the previous one. Sets `is_begun` if any level was
+/// allowed.
 async fn raise_all(client: &AdminClient, progress: &Progress, is_begun: &mut bool) -> anyhow::Result<LevelStatus> {
     loop {
         let (cluster, levels) = gather(client).await?;
@@ -187,7 +187,7 @@ async fn raise_all(client: &AdminClient, progress: &Progress, is_begun: &mut boo
                     return Ok(levels);
                 }
             }
-            // That was the highest one that all know.
+            // The highest level that all nodes support has been reached.
             Step::Blocked(_) if *is_begun && levels.is_waiting() => return Ok(levels),
             Step::Blocked(reason) => bail!("not raised: {reason}"),
             Step::Raise(next) => {
@@ -204,7 +204,7 @@ async fn raise_all(client: &AdminClient, progress: &Progress, is_begun: &mut boo
     }
 }
 
-/// Fails unless all replicas of every group are there and alike.
+/// Fails unless all replicas of every group are reachable and identical.
 async fn compare_all(client: &AdminClient, progress: &Progress, cluster: &ClusterStatus) -> anyhow::Result<()> {
     for (done, group) in cluster.groups.iter().map(|group| group.group).enumerate() {
         progress.count(
@@ -232,7 +232,7 @@ async fn compare_all(client: &AdminClient, progress: &Progress, cluster: &Cluste
     Ok(())
 }
 
-/// Waits until every group has taken up the level that is allowed, or the time for that is over.
+/// Waits until every group has adopted the allowed level, or until the timeout.
 async fn taken_up(client: &AdminClient, progress: &Progress) -> anyhow::Result<LevelStatus> {
     let deadline = Instant::now() + TAKEN_UP_WITHIN;
     loop {
@@ -245,7 +245,7 @@ async fn taken_up(client: &AdminClient, progress: &Progress) -> anyhow::Result<L
                 progress.count(&format!("groups take up level {}", levels.level), done, all);
             }
             Err(error) if is_late => return Err(error),
-            // Leaders change places now and then.
+            // Calls can fail during a leader change; retry.
             Err(_) => {}
         }
         sleep(LOOK_EVERY).await;

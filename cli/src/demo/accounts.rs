@@ -1,4 +1,4 @@
-//! The domain and the accounts of a demo, made where they are missing.
+//! Creates the domain and the accounts of a demo if they are missing.
 
 use std::collections::BTreeSet;
 
@@ -17,13 +17,12 @@ pub(crate) const DOMAIN: &str = "demo.test";
 /// The password of every account.
 pub(crate) const PASSWORD: &str = "demo";
 
-/// The address of an account, from 1.
+/// The address of an account; numbers start at 1.
 pub(crate) fn address(number: u32) -> String {
     format!("user{number}@{DOMAIN}")
 }
 
-/// Returns once the domain and the first `count` accounts are there. What fails is looked at anew and tried again,
-/// since each step may be repeated.
+/// Returns once the domain and the first `count` accounts exist. Retries after a failure, since every step is idempotent.
 pub(crate) async fn provide(client: &AdminClient, count: u32, progress: &Progress) -> anyhow::Result<()> {
     let deadline = Instant::now() + DEMO_READY_WITHIN;
     loop {

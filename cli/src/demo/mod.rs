@@ -1,6 +1,6 @@
-//! The parts of `holdfast demo`: its directory, its processes, its accounts, and what it shows.
+//! The parts of `holdfast demo`: its directory, its processes, its accounts, and its output.
 //!
-//! Must not know: what is inside a node; it is started as an operator starts it, and asked by the admin API.
+//! Must not know: the internals of a node. The demo starts nodes as an operator would, and queries them through the admin API.
 
 pub(crate) mod accounts;
 pub(crate) mod place;

@@ -1,6 +1,6 @@
-//! The directory of a demo: taken for one demo at a time, and founded once.
+//! The directory of a demo: locked by one demo at a time, and bootstrapped once.
 //!
-//! Invariant: nothing is touched in a directory that holds something else.
+//! Invariant: a directory with other contents is never modified.
 
 use std::fs::{self, DirBuilder, File, OpenOptions, Permissions};
 use std::io::Write;
@@ -19,7 +19,7 @@ use crate::found::{Founding, Places};
 const CLUSTER_FILE: &str = "cluster.toml";
 const LOCK_FILE: &str = "demo.lock";
 
-/// What was asked for; `None` where nothing was.
+/// The requested size and ports of the demo; `None` for options that were not given.
 pub(crate) struct Shape {
     pub(crate) nodes: Option<u16>,
     pub(crate) shelves: Option<u16>,
@@ -27,14 +27,14 @@ pub(crate) struct Shape {
     pub(crate) base_port: Option<u16>,
 }
 
-/// A directory in use by this demo.
+/// A directory that this demo has locked.
 pub(crate) struct Place {
     dir: PathBuf,
     _lock: Flock<File>,
 }
 
 impl Place {
-    /// Takes the directory; makes it where there is none.
+    /// Locks the directory, and creates it if necessary.
     pub(crate) fn take(dir: &Path) -> anyhow::Result<Self> {
         let dir = std::path::absolute(dir)?;
         if dir.exists() {
@@ -49,7 +49,7 @@ impl Place {
                 );
             }
             fs::set_permissions(&dir, Permissions::from_mode(0o700))
-                .with_context(|| format!("close {} to others", dir.display()))?;
+                .with_context(|| format!("restrict access to {}", dir.display()))?;
         } else {
             let made = DirBuilder::new().recursive(true).mode(0o700).create(&dir);
             made.with_context(|| format!("make {}", dir.display()))?;
@@ -76,8 +76,8 @@ impl Place {
         &self.dir
     }
 
-    /// The cluster file: the one that is there, which has to be of the shape that was asked for, or a new one. Either has this
-    /// relay or none, and checks senders or not.
+    /// Loads the existing cluster file, which must match `shape`, or writes a new one. In both cases it applies `relay` and
+    /// `screens`.
     pub(crate) fn cluster(&self, shape: &Shape, relay: Option<&Relay>, screens: bool) -> anyhow::Result<ClusterConfig> {
         let file = self.dir.join(CLUSTER_FILE);
         let with_options = |text: &str, base_port| {
@@ -87,7 +87,7 @@ impl Place {
             let config = ClusterConfig::load(&file)?;
             if let Some(difference) = shape.differs_from(&config) {
                 bail!(
-                    "the demo in {} {difference}: leave the option away, or name another directory with --dir DIR",
+                    "the demo in {} {difference}: omit the option, or name another directory with --dir DIR",
                     self.dir.display()
                 );
             }
@@ -117,7 +117,7 @@ impl Place {
         write().with_context(|| format!("write {}", file.display()))
     }
 
-    /// Founds the cluster, unless it was, and returns its recovery key if `prepare` says that it is new.
+    /// Bootstraps the cluster if necessary. Returns the recovery key if `prepare` reports that it is new.
     pub(crate) fn found(
         &self,
         config: &ClusterConfig,
@@ -133,12 +133,12 @@ impl Place {
         };
         let (founding, is_key_new) = prepare(places)?;
         let recovery_key = is_key_new.then(|| founding.recovery_key().to_string());
-        founding.write().context("the cluster was not founded")?;
+        founding.write().context("the cluster was not created")?;
         Ok(recovery_key)
     }
 }
 
-/// A port that a node of a new demo would not get. Once a demo is founded, its own nodes may have them.
+/// Finds a port that a new demo needs but cannot bind. Only for new demos: an existing demo's own nodes may hold its ports.
 fn taken_port(config: &ClusterConfig) -> Option<String> {
     let listeners = config
         .nodes
@@ -161,14 +161,14 @@ fn taken_port(config: &ClusterConfig) -> Option<String> {
     })
 }
 
-/// Where the ports of a demo start.
+/// The base port of a demo.
 fn base_port(config: &ClusterConfig) -> Option<u16> {
     let admin = config.nodes.first()?.listeners.get(&Listener::Admin)?.port;
     Some(admin.saturating_sub(Listener::Admin.standard_port() + cluster_config::limits::DEMO_PORT_STEP))
 }
 
 impl Shape {
-    /// What is otherwise in a demo that is there.
+    /// Describes how an existing demo differs from this shape.
     fn differs_from(&self, config: &ClusterConfig) -> Option<String> {
         let nodes = u16::try_from(config.nodes.len()).unwrap_or(u16::MAX);
         let first = config.nodes.first()?;
@@ -203,7 +203,7 @@ mod tests {
         base_port: None,
     };
 
-    /// A base port from which five nodes find theirs free, as far as can be told; another one for each test.
+    /// A base port at which the ports of five nodes appear to be free. Each test gets a different one.
     fn free_base() -> u16 {
         static TAKEN: AtomicU16 = AtomicU16::new(0);
         let is_free = |base: &u16| {
@@ -215,7 +215,7 @@ mod tests {
             let text = cluster_file(&shape.or_default()).unwrap();
             taken_port(&ClusterConfig::parse(Path::new("/d/cluster.toml"), &text).unwrap()).is_none()
         };
-        // Ports repeat every thousand, so that a step below that keeps two demos apart.
+        // Ports repeat every thousand, so a smaller step keeps two demos apart.
         let from = TAKEN.fetch_add(1, Ordering::Relaxed) * 7 + u16::try_from(std::process::id() % 700).unwrap();
         let mut bases = (1_100 + from..58_000).step_by(1_009);
         bases.find(is_free).expect("five thousand free ports")

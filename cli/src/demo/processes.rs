@@ -1,8 +1,8 @@
-//! The processes of a demo's nodes: started as an operator starts them, stopped by their pid files.
+//! The node processes of a demo: started as an operator would start them, and stopped through their pid files.
 //!
 //! Invariants
-//! - A node that runs already, from an earlier demo or by hand, is used as it is.
-//! - Whether a node runs is told by the lock on its state directory, so no pid of another process gets a signal.
+//! - A node that is already running, from an earlier demo or started by hand, is reused.
+//! - The lock on its state directory shows whether a node is running, so a stale pid never gets a signal.
 
 use std::fs::{self, File, OpenOptions};
 use std::os::unix::fs::OpenOptionsExt;
@@ -22,13 +22,13 @@ use tokio::time::{Instant, sleep};
 use crate::limits::{DEMO_LOG_LINES, DEMO_LOOK_EVERY, DEMO_STOP_WITHIN};
 
 const LOG_FILE: &str = "log";
-/// The node's program, beside this one.
+/// The node binary, beside this program.
 pub(crate) const NODE_PROGRAM: &str = "holdfast-node";
 
-/// Where the programs are.
+/// The paths of the two programs.
 #[derive(Clone)]
 pub(crate) struct Programs {
-    /// This one.
+    /// This program.
     pub(crate) tool: PathBuf,
     /// `holdfast-node`, beside it.
     pub(crate) node: PathBuf,
@@ -53,7 +53,7 @@ impl Programs {
     }
 }
 
-/// A path as a shell takes it.
+/// Quotes a path for a shell.
 pub(crate) fn quoted(path: &Path) -> String {
     let text = path.display().to_string();
     let is_plain = |byte: u8| byte.is_ascii_alphanumeric() || b"/._-+,:@%".contains(&byte);
@@ -67,7 +67,7 @@ pub(crate) fn quoted(path: &Path) -> String {
 pub(crate) struct Nodes {
     config: ClusterConfig,
     programs: Programs,
-    /// Those that this demo has started, by the number of their node.
+    /// The processes that this demo started, with their node numbers.
     children: Vec<(usize, Child)>,
 }
 
@@ -96,12 +96,12 @@ impl Nodes {
             .stdin(Stdio::null())
             .stdout(log.try_clone()?)
             .stderr(log)
-            // Ctrl-C is for the demo, which stops its nodes in order.
+            // Only the demo receives Ctrl-C; it then stops its nodes cleanly.
             .process_group(0);
         Ok(command)
     }
 
-    /// Has every node make its shelves that has none yet.
+    /// Initializes the shelves of every node that has none yet.
     pub(crate) async fn make_shelves(&self) -> anyhow::Result<()> {
         let without = self
             .config
@@ -120,7 +120,7 @@ impl Nodes {
         try_join_all(making).await.map(drop)
     }
 
-    /// Starts every node that does not run.
+    /// Starts every node that is not running.
     pub(crate) fn start(&mut self) -> anyhow::Result<()> {
         for (number, node) in self.config.nodes.iter().enumerate() {
             if is_running(node)? {
@@ -133,7 +133,7 @@ impl Nodes {
         Ok(())
     }
 
-    /// Fails when a node that this demo has started is gone.
+    /// Fails if a node that this demo started has exited.
     pub(crate) fn ensure_alive(&mut self) -> anyhow::Result<()> {
         for (number, child) in &mut self.children {
             if child.try_wait()?.is_some() {
@@ -144,13 +144,13 @@ impl Nodes {
         Ok(())
     }
 
-    /// Takes note of nodes that ended, so that no zombie stays.
+    /// Reaps nodes that have exited, to avoid zombies.
     pub(crate) fn reap(&mut self) {
         self.children
             .retain_mut(|(_, child)| matches!(child.try_wait(), Ok(None)));
     }
 
-    /// Stops every node that runs, whoever started it, and waits until it is gone.
+    /// Stops every running node, whoever started it, and waits for it to exit.
     pub(crate) async fn stop(&mut self) -> anyhow::Result<()> {
         let deadline = Instant::now() + DEMO_STOP_WITHIN;
         let mut signalled = vec![false; self.config.nodes.len()];
@@ -186,7 +186,7 @@ fn pid(node: &NodeConfig) -> Option<Pid> {
     (pid > 1).then(|| Pid::from_raw(pid))
 }
 
-/// Whether a process has the state directory of `node`.
+/// Whether a process holds the lock on the state directory of `node`.
 fn is_running(node: &NodeConfig) -> anyhow::Result<bool> {
     let path = node.state_dir.join(LOCK_FILE);
     let file = match File::open(&path) {

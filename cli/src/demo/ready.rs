@@ -1,4 +1,4 @@
-//! Waiting for a demo to be ready: every listener answers, and every group has a leader.
+//! Waits until a demo is ready: every listener answers, and every group has a leader.
 
 use anyhow::bail;
 use cluster_config::admin::GetPublic;
@@ -18,7 +18,7 @@ use crate::dns::resolver::{Dns, Network, Via};
 use crate::limits::{DEMO_GREET_WITHIN, DEMO_LOOK_EVERY, DEMO_READY_WITHIN};
 use crate::progress::Progress;
 
-/// Returns how the cluster is once it is ready.
+/// Returns the cluster status once it is ready.
 pub(crate) async fn wait(
     nodes: &mut Nodes,
     client: &AdminClient,
@@ -69,7 +69,7 @@ async fn silent_listener(config: &ClusterConfig) -> Option<String> {
 async fn incomplete_zone(client: &AdminClient) -> Option<String> {
     let config = client.config();
     let zone = config.service.zone.as_ref()?;
-    // Below its level the zone never answers, and this call is refused.
+    // Below the required level, the zone never answers and this call is refused.
     client.anywhere(&GetPublic {}).await.ok()?;
     let servers = config
         .nodes
@@ -86,7 +86,7 @@ async fn incomplete_zone(client: &AdminClient) -> Option<String> {
     None
 }
 
-/// Whether a listener takes a connection and, where its protocol has one, greets.
+/// Whether a listener accepts a connection and, if its protocol has one, sends a greeting.
 async fn answers(listener: Listener, at: &ListenAt) -> bool {
     let greets = match listener {
         Listener::Smtp | Listener::Lmtp | Listener::Submission | Listener::Imap | Listener::Pop3 => true,

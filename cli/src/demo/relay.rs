@@ -1,4 +1,4 @@
-//! What a demo says of mail for other sites. With `--relay` it first waits until such mail is signed.
+//! The demo's notes on outgoing mail. With `--relay` it first waits until such mail is signed.
 
 use anyhow::bail;
 use cluster_config::admin::{DkimReport, GetDkim, GetUpgrade};
@@ -46,7 +46,7 @@ pub(crate) async fn wait(client: &AdminClient, progress: &Progress) -> anyhow::R
     }
 }
 
-/// How to get the key that signs, once one does.
+/// The command that fetches the signing key, once there is one.
 fn key_line(config: &ClusterConfig, report: &DkimReport) -> Option<String> {
     let selector = report
         .domains

@@ -1,4 +1,4 @@
-//! The resolver of `holdfast demo --screen`. It answers from a fixed table on loopback, and asks nobody.
+//! The resolver of `holdfast demo --screen`. It answers on loopback from a fixed table, and forwards no queries.
 
 use std::net::{Ipv4Addr, SocketAddr};
 
@@ -9,7 +9,7 @@ use hickory_resolver::proto::op::{Message, MessageType, ResponseCode};
 use hickory_resolver::proto::rr::{RData, Record};
 use tokio::net::UdpSocket;
 
-/// Its place among the ports of the first node. No service has it, and the ports below that node may be another demo's.
+/// Its offset among the ports of the first node. No service uses it, and the ports below that node may belong to another demo.
 const PORT_OFFSET: u16 = 54;
 
 pub(super) fn address(base_port: u16) -> SocketAddr {
@@ -17,7 +17,7 @@ pub(super) fn address(base_port: u16) -> SocketAddr {
     (Ipv4Addr::LOCALHOST, port).into()
 }
 
-/// Serves `records`, whose names end with a dot, where the cluster file has its resolver. It ends with the runtime.
+/// Serves `records`, whose names end with a dot, at the resolver address of the cluster file. Stops with the runtime.
 pub(crate) async fn start(config: &ClusterConfig, records: Vec<(String, RData)>) -> anyhow::Result<()> {
     let address = config.inbound.as_ref().and_then(|inbound| inbound.resolvers.first());
     let address = address.context("the cluster file names no resolver")?;
@@ -27,7 +27,7 @@ pub(crate) async fn start(config: &ClusterConfig, records: Vec<(String, RData)>)
         let mut packet = vec![0; u16::MAX.into()];
         while let Ok((length, client)) = socket.recv_from(&mut packet).await {
             if let Some(response) = response(&records, &packet[..length]) {
-                // A node that gets no response asks again.
+                // A node that gets no response retries.
                 let _ = socket.send_to(&response, client).await;
             }
         }

@@ -1,4 +1,4 @@
-//! The made-up senders of `holdfast demo --screen`: their DNS records, a message of each, and the commands that send it.
+//! The sample senders of `holdfast demo --screen`: their DNS records, one message each, and the commands that send it.
 
 use std::fs;
 use std::net::IpAddr;
@@ -22,7 +22,7 @@ const ELSEWHERE: &str = "v=spf1 ip4:192.0.2.1 -all";
 const KEY: &str = "v=DKIM1; k=ed25519; p=8YyJNdEitKxeaIr+rbPD7QlKFiFt8xWpv8sNX6AFW6I=";
 
 struct Sample {
-    /// What becomes of it, and why.
+    /// The expected verdict, and why.
     about: &'static str,
     file: &'static str,
     client: &'static str,
@@ -66,7 +66,7 @@ const SAMPLES: [Sample; 4] = [
     },
 ];
 
-/// All that the DNS has.
+/// All DNS records of the samples.
 pub(crate) fn records() -> anyhow::Result<Vec<(String, RData)>> {
     let host = Name::from_ascii(format!("{HOST}."))?;
     let mut records = vec![

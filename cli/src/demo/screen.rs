@@ -1,5 +1,5 @@
-//! What a demo shows: addresses and log-ins, what to paste next, and how the cluster is; on a terminal as a picture that
-//! changes in place, in a pipe as a line for each piece of news.
+//! The output of a demo: addresses, logins, commands to try, and the cluster status. On a terminal the status is redrawn in
+//! place; in a pipe each change is one line.
 
 use std::io::{Write, stdout};
 use std::path::Path;
@@ -16,7 +16,7 @@ use crate::command::status;
 use crate::limits::DEMO_SHOW_EVERY;
 use crate::output::{self, Cell, Rows, Tone};
 
-/// Where clients connect, and as whom.
+/// Prints the ports and the login credentials.
 pub(crate) fn introduce(config: &ClusterConfig, accounts: u32) -> std::io::Result<()> {
     let listeners: Vec<Listener> = Listener::ALL
         .into_iter()
@@ -24,7 +24,7 @@ pub(crate) fn introduce(config: &ClusterConfig, accounts: u32) -> std::io::Resul
         .filter(|listener| config.nodes.iter().any(|node| node.listeners.contains_key(listener)))
         .collect();
     if output::is_terminal() {
-        // A column for each node: there are few, and as many listeners as fit on no line.
+        // One column per node: there are few nodes, but too many listeners for one line.
         let names = config.nodes.iter().map(|node| node.name.as_str());
         let header: Vec<&str> = ["PORT"].into_iter().chain(names).collect();
         let row = |listener: &Listener| {
@@ -75,14 +75,14 @@ pub(crate) fn ready_line(status: &ClusterStatus, accounts: u32, dir: &Path) -> S
     )
 }
 
-/// What to try next.
+/// Commands to try next.
 pub(crate) fn paste_lines(config: &ClusterConfig, programs: &Programs, dir: &Path) -> Vec<String> {
     let mut lines = vec![format!("{} --dir {} status", quoted(&programs.tool), quoted(dir))];
     let (Some(first), Some(last)) = (config.nodes.first(), config.nodes.last()) else {
         return lines;
     };
     let user = address(1);
-    // Who has Rust has curl. In at one node, out at another.
+    // Anyone with Rust has curl. Send through one node, and read from another.
     lines.push(format!(
         r"printf 'Subject: hello\r\n\r\nIt works.\r\n' | curl smtp://{}:{} --mail-from you@example.org --mail-rcpt {user} -T -",
         first.host,
@@ -96,7 +96,7 @@ pub(crate) fn paste_lines(config: &ClusterConfig, programs: &Programs, dir: &Pat
     let pid = quoted(&first.state_dir.join(PID_FILE));
     lines.push(format!("to see a node fail: kill -9 $(cat {pid})"));
     lines.push(format!(
-        "mail program: user {user}, password {PASSWORD}, server {}",
+        "mail client: user {user}, password {PASSWORD}, server {}",
         last.host
     ));
     lines.push(format!(
@@ -127,7 +127,7 @@ fn policy_line(config: &ClusterConfig) -> Option<String> {
     ))
 }
 
-/// Shows how the cluster is, for ever.
+/// Shows the cluster status indefinitely.
 pub(crate) async fn watch(nodes: &mut Nodes, client: &AdminClient, first: ClusterStatus) -> anyhow::Result<()> {
     let is_terminal = output::is_terminal();
     let start = |node: &str, nodes: &Nodes| nodes.programs().start_command(client.config(), node);
@@ -153,8 +153,8 @@ pub(crate) async fn watch(nodes: &mut Nodes, client: &AdminClient, first: Cluste
     }
 }
 
-/// Writes `lines` over the `before` rows of the terminal that were written last. Returns how many they take: a command that
-/// starts a node is longer than most terminals are wide, and has to be there whole for whoever pastes it.
+/// Overwrites the last `before` rows of the terminal with `lines`. Returns the number of rows used: the command that starts a
+/// node wraps on most terminals, and must not be truncated because users paste it.
 fn redraw(lines: &[String], before: usize) -> std::io::Result<usize> {
     let mut out = stdout().lock();
     if before > 0 {
@@ -170,7 +170,7 @@ fn redraw(lines: &[String], before: usize) -> std::io::Result<usize> {
         .sum())
 }
 
-/// How the cluster is, whole.
+/// The full status display.
 fn picture(status: &ClusterStatus, start: impl Fn(&str) -> String) -> Vec<String> {
     let mut lines = vec![String::new()];
     for node in &status.nodes {
@@ -203,7 +203,7 @@ fn picture(status: &ClusterStatus, start: impl Fn(&str) -> String) -> Vec<String
     lines
 }
 
-/// Shelves that are not in use.
+/// Lines for the shelves that are not healthy.
 fn ailments(status: &ClusterStatus) -> Vec<String> {
     let of_node = |node: &NodeStatus| {
         let ill = node.shelves.iter().filter(|shelf| shelf.state != ShelfState::Healthy);
@@ -219,7 +219,7 @@ fn shelf_line(node: &str, shelf: &ShelfRow) -> String {
         .to_owned()
 }
 
-/// What has changed.
+/// Lines for the changes between two statuses.
 fn news(before: &ClusterStatus, now: &ClusterStatus, start: impl Fn(&str) -> String) -> Vec<String> {
     let mut lines = Vec::new();
     for (was, is) in before.nodes.iter().zip(&now.nodes) {

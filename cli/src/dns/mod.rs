@@ -1,4 +1,4 @@
-//! What belongs into a site's own DNS (`records`), and what is wrong there (`check`). Only `resolver` has sockets.
+//! Generates the records for a site's own DNS (`records`), and checks them (`check`). Only `resolver` uses sockets.
 
 pub(crate) mod check;
 pub(crate) mod records;
@@ -17,23 +17,23 @@ use cluster_config::sending::Exits;
 use hickory_resolver::proto::rr::Name;
 use mail_model::Domain;
 
-/// Why a cluster that is to send mail has no DKIM keys.
+/// Explains why a cluster that is configured to send mail has no DKIM keys.
 pub(crate) const NO_KEYS: &str =
     "the cluster has no DKIM keys yet: it makes them from level 7 on, once its nodes run with [outbound]";
 
-/// A cluster, as far as the DNS is concerned.
+/// The DNS-related facts about a cluster.
 pub(crate) struct Site {
     pub(crate) service: ServiceConfig,
     pub(crate) nodes: Vec<PublicNode>,
-    /// The mail domains that are asked about.
+    /// The mail domains to show or check.
     pub(crate) domains: Vec<Domain>,
-    /// Hosts in front of the cluster that take mail from other servers.
+    /// Hosts in front of the cluster that accept mail from other servers.
     pub(crate) relays: Vec<Domain>,
     /// `None` if no mail leaves.
     pub(crate) sending: Option<Sending>,
 }
 
-/// How the mail of a cluster leaves, and is signed.
+/// How a cluster sends and signs outgoing mail.
 pub(crate) struct Sending {
     pub(crate) exits: Exits,
     pub(crate) dkim: DkimReport,
@@ -56,7 +56,7 @@ fn reverse_name(address: IpAddr) -> String {
 }
 
 impl Site {
-    /// The names of the service that the DNS can have. `localhost` is none.
+    /// The service names that can be in the DNS, which excludes `localhost`.
     fn names(&self) -> Vec<Domain> {
         let mut names = self.service.all_names();
         names.retain(|name| name.as_str().contains('.'));
@@ -96,7 +96,7 @@ pub(crate) enum Data {
     Txt(String),
     /// Preference and host.
     Mx(u16, String),
-    /// An empty target says that the service is not offered.
+    /// An empty target means that the service is not offered.
     Srv {
         priority: u16,
         port: u16,
@@ -105,7 +105,7 @@ pub(crate) enum Data {
 }
 
 impl Data {
-    /// Its type, as a zone file has it.
+    /// The record type, as written in a zone file.
     pub(crate) fn kind(&self) -> &'static str {
         match self {
             Self::Address(IpAddr::V4(_)) => "A",

@@ -1,4 +1,4 @@
-//! The records that belong into the site's own zones. Pure.
+//! Generates the records for the site's own zones. No I/O.
 //!
 //! Invariants
 //! - Nothing here depends on the health of a node.
@@ -15,8 +15,8 @@ use mail_model::Domain;
 use super::{Data, Sending, Site, reverse_name};
 use crate::limits::{NODE_RECORD_TTL_S, RECORD_TTL_S};
 
-/// What plain records cannot do.
-pub(super) const PLAIN_LIMIT: &str = "Plain records know nothing of health. While a machine is silent, mail programs that try its \
+/// The limitation of plain address records.
+pub(super) const PLAIN_LIMIT: &str = "Plain records do not follow the health of the nodes. While a machine is down, mail clients that try its \
     address first hang for up to two minutes. A zone or floating addresses in the cluster file avoid that.";
 
 /// Records that belong together.
@@ -34,7 +34,7 @@ pub(crate) fn ttl_s(data: &Data) -> u32 {
     }
 }
 
-/// All of them.
+/// All sections of records for the site.
 pub(crate) fn sections(site: &Site) -> Vec<Section> {
     let mut sections = Vec::from_iter(site.service.zone.as_ref().map(|zone| delegation(site, zone)));
     sections.push(names(site));
@@ -79,7 +79,7 @@ fn names(site: &Site) -> Section {
     }
     let is_plain = service.floating_addresses.is_empty() && records.iter().any(|(_, data)| data.address().is_some());
     let about = format!(
-        "The names that mail programs are given. {}",
+        "The names that mail clients are given. {}",
         if is_plain { PLAIN_LIMIT } else { "" }
     );
     let about = about.trim_end().to_owned();
@@ -115,13 +115,13 @@ fn domain(site: &Site, domain: &Domain) -> Section {
         for host in SETTINGS_HOSTS {
             let target = zone.map_or_else(|| service.names[0].to_string(), |zone| format!("{host}.{zone}"));
             let name = format!("{host}.{domain}");
-            // As a name of the service, it has its records already.
+            // As a service name, it already has its records.
             if site.names().iter().all(|other| other.as_str() != name) {
                 records.push((name, Data::Cname(target)));
             }
         }
     }
-    let about = format!("Where mail for {domain} goes, and where mail programs find their settings.");
+    let about = format!("Where mail for {domain} goes, and where mail clients find their settings.");
     Section { about, records }
 }
 
@@ -138,7 +138,7 @@ fn mta_sts(site: &Site, domain: &Domain) -> Option<Section> {
         format!("{HOST_LABEL}.{domain}"),
         vec![(format!("{RECORD_LABEL}.{domain}"), record)],
     );
-    // As a name of the service, it has its records already.
+    // As a service name, it already has its records.
     if site.names().iter().all(|name| name.as_str() != host) {
         records.push((host, Data::Cname(target)));
     }
@@ -172,7 +172,7 @@ fn authors(site: &Site, sending: &Sending, domain: &Domain) -> Section {
     Section { about, records }
 }
 
-/// The records of the HELO names, and those of the addresses.
+/// The forward records of the HELO names, and the PTR records of the addresses.
 fn senders(site: &Site, sending: &Sending) -> [Section; 2] {
     let (mut forward, mut reverse) = (Vec::new(), Vec::new());
     let add = |records: &mut Vec<_>, record| {
@@ -204,7 +204,7 @@ fn senders(site: &Site, sending: &Sending) -> [Section; 2] {
     ]
 }
 
-/// The nodes for records that a person changes: those that are not drained, or else all.
+/// The nodes to list in manually maintained records: those that are not drained, or all if every node is drained.
 pub(super) fn lasting<'s>(site: &'s Site, listeners: &[Listener]) -> Vec<&'s PublicNode> {
     let mut nodes = dns::offering(&site.nodes, listeners);
     if nodes.iter().any(|node| !node.is_drained) {
@@ -213,7 +213,7 @@ pub(super) fn lasting<'s>(site: &'s Site, listeners: &[Listener]) -> Vec<&'s Pub
     nodes
 }
 
-/// As lines of a zone file.
+/// Formats the section as lines of a zone file.
 impl fmt::Display for Section {
     fn fmt(&self, f: &mut fmt::Formatter<'_>) -> fmt::Result {
         write!(f, "; {}", self.about.replace(". ", ".\n; "))?;

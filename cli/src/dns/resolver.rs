@@ -1,4 +1,4 @@
-//! Asks the DNS, past this machine's hosts file and search list, and without a cache of its own.
+//! A DNS client that bypasses this machine's hosts file and search list, and has no cache.
 
 use std::net::SocketAddr;
 
@@ -12,29 +12,29 @@ use hickory_resolver::system_conf;
 use super::Data;
 use crate::limits::{DNS_ANSWER_WITHIN, DNS_RETRIES};
 
-/// Whom a question goes to.
+/// Where a query is sent.
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
 pub(crate) enum Via {
     /// The recursive resolver: it sees what clients see.
     Resolver,
-    /// One name server, which is to answer from its own zones.
+    /// One name server, queried without recursion.
     Server(SocketAddr, Transport),
 }
 
-/// Names with their data: the aliases on the way, the records that were asked for, and the glue of a referral.
+/// Names with their data: the alias chain, the requested records, and the glue of a referral.
 pub(crate) type Answer = Vec<(String, Data)>;
 
-/// The DNS.
+/// A source of DNS answers.
 pub(crate) trait Dns: Sync {
-    /// An answer without records says that there are none. An error, in words, says that nobody knows.
+    /// An empty answer means that no such records exist. An error means that the result is unknown.
     fn ask(&self, via: Via, name: &str, kind: RecordType) -> impl Future<Output = Result<Answer, String>> + Send;
 }
 
-/// The real one.
+/// Queries the real DNS.
 pub(crate) struct Network(Client);
 
 impl Network {
-    /// With this resolver, or those of `/etc/resolv.conf`.
+    /// Uses this resolver, or else those of `/etc/resolv.conf`.
     pub(crate) fn new(resolver: Option<SocketAddr>) -> anyhow::Result<Self> {
         let servers = match resolver {
             Some(address) => vec![address],

@@ -1,4 +1,5 @@
-//! What `holdfast dns show` prints passes `holdfast dns check`, and each mistake is found. The DNS is a table here.
+//! Tests that the output of `holdfast dns show` passes `holdfast dns check`, and that each mistake is found. A table stands in
+//! for the DNS.
 
 mod sending;
 
@@ -57,15 +58,15 @@ fn srv(port: u16, target: &str) -> Data {
     Data::Srv { priority, port, target }
 }
 
-/// All records of the world. The site's own name server is 192.0.2.53.
+/// All records of the simulated DNS. The site's own name server is 192.0.2.53.
 struct Table {
     records: Answer,
-    /// Who does not answer.
+    /// The server that does not answer.
     silent: Option<Via>,
 }
 
 impl Table {
-    /// With what `holdfast dns show` prints, and what the nodes serve.
+    /// Contains the records that `holdfast dns show` prints, and those that the nodes serve.
     fn of(site: &Site) -> Self {
         let mut records = Vec::from_iter(records::sections(site).into_iter().flat_map(|section| section.records));
         records.push(("example.org".to_owned(), Data::Ns("ns.example.org".to_owned())));

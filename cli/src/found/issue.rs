@@ -1,6 +1,6 @@
-//! Certificates of a cluster that exists: renewed ones, and those of further administrators.
+//! Issues certificates for an existing cluster: renewals, and those of additional administrators.
 //!
-//! Invariant: nothing is written over. What is new goes to a directory of its own, from where an administrator moves it.
+//! Invariant: nothing is overwritten. New files go to a separate directory, and an administrator installs them.
 
 use std::path::Path;
 use std::time::SystemTime;
@@ -12,10 +12,10 @@ use mail_model::NodeId;
 use super::write::{Files, NewFile};
 use super::{Authority, FoundError};
 
-/// Whom a certificate is for.
+/// The recipient of a certificate.
 #[derive(Clone, Copy, Debug)]
 pub enum Recipient<'a> {
-    /// A node, for other nodes and administrators, with the key that it has entered.
+    /// A node, with its currently registered key. It shows this certificate to other nodes and administrators.
     Node(NodeId, &'a NodeConfig, Option<&'a KeyEntry>),
     /// An administrator.
     Admin(&'a Name),
@@ -24,7 +24,7 @@ pub enum Recipient<'a> {
 }
 
 impl Recipient<'_> {
-    /// The files' name without what says which is which.
+    /// The base name of the certificate and key files.
     #[must_use]
     pub fn file_name(&self) -> &'static str {
         match self {
@@ -35,10 +35,10 @@ impl Recipient<'_> {
     }
 }
 
-/// Issues a certificate with a new key, into `dir`, beside the certificate of the CA. Returns where.
+/// Issues a certificate with a new key, and writes both into `dir` with the CA certificate. Returns their paths.
 ///
 /// # Errors
-/// When it cannot be signed, or something is in the way; nothing is left behind then.
+/// When signing fails, or a file already exists. No files are left behind.
 pub fn issue(
     authority: &Authority,
     recipient: Recipient<'_>,

@@ -1,7 +1,7 @@
 //! The state directory of a node that joins a running cluster.
 //!
-//! Invariant: the inventory is written first and the plan last. So a directory with an inventory, and neither a plan nor shelves,
-//! is what an interrupted attempt has left. Nothing else is ever removed.
+//! Invariant: the inventory is written first and the plan last. A directory with an inventory but neither plan nor shelves is
+//! therefore left over from an interrupted attempt. Nothing else is ever removed.
 
 use std::path::Path;
 use std::time::SystemTime;
@@ -24,7 +24,7 @@ pub(crate) struct Joining<'a> {
 }
 
 impl Joining<'_> {
-    /// The node for which an earlier attempt has written all files, unless the cluster has removed it since.
+    /// The node for which an earlier attempt wrote all files, unless the cluster has since removed it.
     pub(crate) fn prepared(&self, cluster: &Inventory) -> Option<NodeEntry> {
         let saved = Inventory::load(self.dir).ok()??;
         let files = tls::CertificateFiles::named(self.dir, "node");
@@ -39,7 +39,7 @@ impl Joining<'_> {
             .cloned()
     }
 
-    /// Whether a node has made its shelves with these files.
+    /// Whether a node has initialized its shelves with these files.
     pub(crate) fn was_used(&self) -> bool {
         self.has(SHELVES_MADE_FILE)
     }
@@ -48,7 +48,7 @@ impl Joining<'_> {
         self.dir.join(file).exists()
     }
 
-    /// The node with new ids.
+    /// Creates an entry for the node with new ids.
     pub(crate) fn new_entry(&self) -> anyhow::Result<NodeEntry> {
         ensure!(
             !self.has(PLAN_FILE) && !self.was_used(),
@@ -80,7 +80,7 @@ impl Joining<'_> {
         inventory.nodes.retain(|node| node.name != entry.name);
         inventory.nodes.push(entry.clone());
         inventory.is_as_founded = false;
-        // Newer than every answer from before the node is entered.
+        // Make it newer than every inventory from before the node was added.
         inventory.revision.1 += 1;
         let issued = authority.node(entry.id, &self.node.host, None, now)?;
         let service = authority.service(config, now)?;

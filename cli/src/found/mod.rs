@@ -1,12 +1,11 @@
-//! The founding of a cluster: everything that is decided once, before the first node starts; and the certificates that
-//! are issued later.
+//! Bootstraps a cluster: everything that is decided once, before the first node starts. Also issues later certificates.
 //!
 //! Invariants
-//! - Nothing that exists is overwritten: whatever is in the way is named, and nothing is written at all.
-//! - The recovery key is in nobody's file. It is known to open what was sealed under it before anything is written.
-//! - A node's plan gets its name last, so a node that has its plan has all the rest.
+//! - Nothing is overwritten: conflicting files are reported, and then nothing is written.
+//! - The recovery key is never written to a file. Before anything is written, it is verified to decrypt what was sealed with it.
+//! - A node's plan is renamed into place last, so a node that has its plan has all other files.
 //!
-//! Must not know: RocksDB (shelves are made by the node that has them), terminals.
+//! Must not know: RocksDB (each node creates its own shelves), terminals.
 
 mod issue;
 mod join;
@@ -32,13 +31,13 @@ pub use restore::{Lost, restore};
 use write::{Files, NewFile};
 pub(crate) use write::{save_inventory, save_secret};
 
-/// Why a cluster was not founded. Nothing is left behind then.
+/// Why bootstrapping failed. No files are left behind.
 #[derive(Debug, thiserror::Error)]
 pub enum FoundError {
-    /// A node is named that the cluster file does not have.
+    /// The named node is not in the cluster file.
     #[error("the cluster file has no node {0}: name one of its nodes with --node")]
     NoNode(String),
-    /// A node is only in the cluster file.
+    /// The node is in the cluster file, but not in the cluster.
     #[error("the cluster has no node {0}: holdfast node add {0} adds it")]
     AddedLater(String),
     /// Not all nodes can be on this machine.
@@ -46,47 +45,47 @@ pub enum FoundError {
         "the nodes are on several machines: name those on this one with --node; the files of the others go to bundles"
     )]
     SeveralMachines,
-    /// There is something already.
+    /// Files already exist.
     #[error(
-        "these exist already and are not overwritten: {}; the cluster may be founded already: holdfast status tells, and \
+        "these exist already and are not overwritten: {}; the cluster may exist already: holdfast status shows that, and \
          another one needs directories of its own in its cluster file",
         shown(.0)
     )]
     Exists(Vec<PathBuf>),
-    /// There is something where a node is restored.
+    /// Files already exist where a node is being restored.
     #[error("these exist already and are not overwritten: {}; a shelf named by --new-shelf must be empty", shown(.0))]
     InTheWay(Vec<PathBuf>),
     /// A directory for keys can be read by others.
     #[error("{} is in use and open to other users: make it mode 700, or choose a directory of its own", .0.display())]
     Open(PathBuf),
-    /// A certificate could not be made.
+    /// A certificate could not be created.
     #[error("make {what}: {detail}")]
     Pki {
-        /// Which.
+        /// Which certificate.
         what: &'static str,
-        /// Why.
+        /// The cause.
         detail: String,
     },
-    /// The key is not that of the certificate.
+    /// The key does not match the certificate.
     #[error("the certificate of the CA at hand is not that of this cluster's CA: is it from another cluster?")]
     OtherAuthority,
     /// The CA's key could not be sealed.
     #[error(transparent)]
     Recovery(#[from] RecoveryError),
-    /// The plan does not hold together.
+    /// The plan is inconsistent.
     #[error(transparent)]
     Plan(#[from] PlanError),
-    /// The system refused a file.
+    /// Writing a file failed.
     #[error("write {}: {error}", path.display())]
     Write {
         /// The file or directory.
         path: PathBuf,
-        /// What the system said.
+        /// The I/O error.
         error: std::io::Error,
     },
 }
 
-/// Some of them, when there are many.
+/// Formats the paths, truncating a long list.
 fn shown(paths: &[PathBuf]) -> String {
     const SHOWN: usize = 4;
     let shown = paths.iter().take(SHOWN).map(|path| path.display().to_string());
@@ -97,16 +96,16 @@ fn shown(paths: &[PathBuf]) -> String {
     }
 }
 
-/// Which nodes find their files in place, and where those of the others go, to be carried to their machines.
+/// Which nodes are local, and where the files for the other nodes are written.
 #[derive(Clone, Copy, Debug)]
 pub struct Places<'a> {
-    /// Names of the nodes on this machine; all of them when empty, if they have one host.
+    /// The names of the nodes on this machine. Empty means all nodes, provided that they share one host.
     pub here: &'a [String],
-    /// Gets a directory for each other node.
+    /// Receives a directory for each other node.
     pub bundles: &'a Path,
 }
 
-/// A cluster about to be founded: decided, not written.
+/// A planned cluster whose files have not been written yet.
 pub struct Founding {
     plan: FoundingPlan,
     recovery_key: RecoveryKey,
@@ -114,10 +113,10 @@ pub struct Founding {
     bundles: Vec<(Name, PathBuf)>,
 }
 
-/// Decides everything about a new cluster. Writes nothing.
+/// Plans a new cluster. Writes nothing.
 ///
 /// # Errors
-/// When something exists where the founding would write, or a certificate cannot be made.
+/// When a target file already exists, or a certificate cannot be created.
 pub fn prepare(
     config: &ClusterConfig,
     places: Places<'_>,
@@ -134,17 +133,17 @@ pub struct Draft<'a> {
     now: SystemTime,
     cluster: ClusterId,
     nodes: Vec<NodePlan>,
-    /// Of each of these nodes.
+    /// One for each of `nodes`.
     certificates: Vec<Issued>,
     authority: Authority,
     recovery_key: RecoveryKey,
 }
 
 impl<'a> Draft<'a> {
-    /// Gives ids, and makes the CA and the keys of the nodes.
+    /// Assigns ids, and creates the CA and the keys of the nodes.
     ///
     /// # Errors
-    /// When the places do not fit the cluster file, or a certificate cannot be made.
+    /// When `places` does not match the cluster file, or a certificate cannot be created.
     pub fn new(
         config: &'a ClusterConfig,
         places: Places<'a>,
@@ -173,7 +172,7 @@ impl<'a> Draft<'a> {
         })
     }
 
-    /// Its keys, so that secrets can be sealed to them.
+    /// The new cluster's keys, so that secrets can be sealed to them.
     #[must_use]
     pub fn heir(&self) -> Heir {
         let pair = |issued: &Issued| (issued.certificate_pem.clone(), issued.key_pem.clone());
@@ -184,10 +183,10 @@ impl<'a> Draft<'a> {
         }
     }
 
-    /// The cluster with the empty groups of its file.
+    /// Plans the cluster with the empty groups of its cluster file.
     ///
     /// # Errors
-    /// When something exists where the founding would write.
+    /// When a target file already exists.
     pub fn empty(&self, default_quota_bytes: Option<u64>) -> Result<Founding, FoundError> {
         let groups = Vec::from_iter((0..=self.config.groups).map(GroupId));
         let mut plan = self.plan(&groups, plan::FIRST_REPLICA)?;
@@ -195,7 +194,7 @@ impl<'a> Draft<'a> {
         self.founding(plan, None)
     }
 
-    /// The cluster with the groups of a backup. Each node gets `source`, to fill its shelves from.
+    /// Plans the cluster with the groups of a backup. Each node gets `source`, from which it fills its shelves.
     ///
     /// # Errors
     /// As [`Draft::empty`].
@@ -244,7 +243,7 @@ impl<'a> Draft<'a> {
     }
 }
 
-/// What is printed must open what is stored, or the cluster would be founded without a way back.
+/// Verifies that the printed key decrypts the stored CA key. Otherwise the cluster could never be recovered.
 fn proven(key: &RecoveryKey, plan: &FoundingPlan, authority: &Authority) -> Result<(), FoundError> {
     let read_back: RecoveryKey = key.to_string().parse().map_err(|_| RecoveryError::Seal)?;
     let opened = read_back.open(plan.cluster, &plan.sealed_authority_key)?;
@@ -294,7 +293,7 @@ fn add_node(
 }
 
 impl Founding {
-    /// What will be founded.
+    /// The plan of the new cluster.
     #[must_use]
     pub fn plan(&self) -> &FoundingPlan {
         &self.plan
@@ -306,7 +305,7 @@ impl Founding {
         &self.recovery_key
     }
 
-    /// Directories to carry to other machines, where they become the state directory of their node.
+    /// Directories to copy to other machines, where each becomes the state directory of its node.
     #[must_use]
     pub fn bundles(&self) -> &[(Name, PathBuf)] {
         &self.bundles
@@ -315,7 +314,7 @@ impl Founding {
     /// Writes all files, durably, and returns the plan.
     ///
     /// # Errors
-    /// What the system reports; what was written before is removed again.
+    /// When an I/O operation fails. The files written so far are removed.
     pub fn write(self) -> Result<FoundingPlan, FoundError> {
         self.files.write()?;
         Ok(self.plan)

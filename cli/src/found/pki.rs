@@ -1,10 +1,11 @@
-//! The cluster's certificate authority and what it signs, at the founding and later (DESIGN D22). ECDSA P-256 throughout.
+//! The cluster's certificate authority and the certificates that it signs, at bootstrap and later (DESIGN D22). ECDSA P-256
+//! throughout.
 //!
 //! Invariants
-//! - The CA signs end certificates only (path length 0).
-//! - A node's certificate serves and connects; an administrator's connects only; the one for mail clients serves only
-//!   and has none of the names by which the cluster knows its members.
-//! - The serial number of a node's certificate is above that of the one that the cluster goes by, whatever the clock says.
+//! - The CA signs end-entity certificates only (path length 0).
+//! - A node's certificate is for server and client authentication, an administrator's for client authentication only. The one for
+//!   mail clients is for server authentication only, and has none of the names that identify cluster members.
+//! - The serial number of a node's certificate exceeds that of its currently registered one, regardless of the clock.
 //!
 //! Must not know: files.
 
@@ -26,11 +27,11 @@ use rustls::pki_types::pem::PemObject;
 use super::FoundError;
 
 const DAY: Duration = Duration::from_secs(86_400);
-/// Certificates are valid a day before they are made, for machines whose clocks are late.
+/// Certificates are backdated by a day, for machines whose clocks are behind.
 const BACKDATED: Duration = DAY;
 const AUTHORITY_DAYS: u32 = 20 * 365;
 const MEMBER_DAYS: u32 = 10 * 365;
-/// What mail programs accept at most, also from a CA that was added by hand.
+/// The longest validity that mail clients accept, even from a manually added CA.
 const SERVICE_DAYS: u32 = 825;
 
 const _: () = assert!(SERVICE_DAYS < MEMBER_DAYS && MEMBER_DAYS < AUTHORITY_DAYS);
@@ -50,10 +51,10 @@ pub struct Authority {
 }
 
 impl Authority {
-    /// Makes a new one, with a new key.
+    /// Creates a CA with a new key.
     ///
     /// # Errors
-    /// When there is no randomness, or the time is out of what X.509 can say.
+    /// When random bytes are unavailable, or the time is outside the range of X.509.
     pub fn make(cluster: &Name, now: SystemTime) -> Result<Self, FoundError> {
         const WHAT: &str = "the CA";
         let mut params = params(format!("Holdfast cluster {cluster} CA"), AUTHORITY_DAYS, now);
@@ -67,17 +68,17 @@ impl Authority {
         })
     }
 
-    /// That of a cluster that exists, by its certificate (PEM) and its key (PKCS #8).
+    /// Loads an existing CA from its certificate (PEM) and its key (PKCS #8).
     ///
     /// # Errors
-    /// When they cannot be read, or do not belong together.
+    /// When they cannot be parsed, or do not match.
     pub fn restore(certificate_pem: &str, key_der: &[u8]) -> Result<Self, FoundError> {
         const WHAT: &str = "certificates";
         let key = KeyPair::try_from(key_der).map_err(|error| failed(WHAT, &error))?;
         let certificate =
             CertificateDer::from_pem_slice(certificate_pem.as_bytes()).map_err(|_| FoundError::OtherAuthority)?;
         let public = key.public_key_raw();
-        // Nothing but the certificate of this key has its point in it.
+        // Only the certificate of this key contains its public point.
         if !certificate.windows(public.len()).any(|part| part == public) {
             return Err(FoundError::OtherAuthority);
         }
@@ -94,7 +95,7 @@ impl Authority {
         &self.certificate_pem
     }
 
-    /// Its private key (PKCS #8), which must not be stored as it is.
+    /// Its private key (PKCS #8), which must never be stored unencrypted.
     #[must_use]
     pub fn key_der(&self) -> &[u8] {
         self.issuer.key().serialized_der()
@@ -106,8 +107,7 @@ impl Authority {
         self.issuer.key().public_key_raw()
     }
 
-    /// A certificate for a node, which also covers the host at which it is reached. It outranks the key that the node has
-    /// `entered`.
+    /// Issues a certificate for a node, which also covers the node's host. It supersedes the registered key `entered`.
     ///
     /// # Errors
     /// When it cannot be signed.
@@ -145,7 +145,7 @@ impl Authority {
         let service = &config.service;
         let own = [service.certificate_names(), service.policy_hosts()].concat();
         let mut names = Vec::from_iter(own.iter().map(ToString::to_string));
-        // The policy may also name the hosts of others, for which this CA must not vouch.
+        // The policy may also name third-party hosts, which this CA must not certify.
         let exchangers = service.mta_sts.iter().flat_map(|policy| {
             let is_own = |host: &&String| policy.domains.iter().any(|domain| is_inside(host, domain));
             policy.mx.iter().filter(|host| !host.starts_with('*')).filter(is_own)

@@ -1,7 +1,6 @@
-//! The founding plan of a cluster file: ids are given, replicas placed.
+//! Builds the bootstrap plan from a cluster file: assigns ids and places replicas.
 //!
-//! Invariants: ids are random (version 4 of RFC 9562) unless the file names them; nodes and shelves stand in the order
-//! of the file.
+//! Invariants: ids are random (version 4 of RFC 9562) unless the file gives them; nodes and shelves keep the order of the file.
 
 use aws_lc_rs::rand;
 use cluster_config::{ClusterConfig, FoundedGroup, FoundingPlan, Name, NodePlan, PolicyPlan, ShelfPlan};
@@ -10,7 +9,7 @@ use mail_model::{ClusterId, GroupId, NodeId, ReplicaId, ShelfId};
 
 use super::{FoundError, RecoveryError};
 
-/// Replica ids start at 1, so that 0 in a record is a mistake.
+/// Replica ids start at 1, so that a 0 in a record indicates an error.
 pub(super) const FIRST_REPLICA: ReplicaId = ReplicaId(1);
 
 pub(super) fn cluster_id(config: &ClusterConfig) -> Result<ClusterId, FoundError> {
@@ -55,7 +54,7 @@ pub(super) fn assemble(
     )?)
 }
 
-/// The first policy, with the time zone of this machine. A zone without an IANA name counts as UTC.
+/// The initial policy, with the time zone of this machine. A zone without an IANA name counts as UTC.
 pub(super) fn policy(default_quota_bytes: Option<u64>) -> PolicyPlan {
     let zone = TimeZone::system();
     let name = zone.iana_name().filter(|name| !["UTC", "Etc/UTC"].contains(name));
@@ -65,7 +64,7 @@ pub(super) fn policy(default_quota_bytes: Option<u64>) -> PolicyPlan {
     }
 }
 
-/// The name of the administrator that a cluster is founded with.
+/// The name of a cluster's first administrator.
 pub(super) fn admin() -> Name {
     "founder".parse().expect("a legal name")
 }

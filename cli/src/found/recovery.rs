@@ -1,11 +1,11 @@
-//! The recovery key: what an administrator keeps on paper, and what the CA's key is sealed under (DESIGN D22).
+//! The recovery key, which the administrator keeps on paper and which encrypts the CA's key (DESIGN D22).
 //!
 //! Invariants
-//! - 160 random bits, shown once as nine groups of four characters; the last four are a checksum, so that a slip of
-//!   the pen is told from the wrong paper.
-//! - Letters that look alike are read alike (Crockford's base 32: no I, L, O, U); case and spacing do not count.
-//! - A sealed key opens for its cluster only, whole or not at all (AES-256-GCM, the cluster's id authenticated with it).
-//!   Each sealing has its own nonce and a version.
+//! - 160 random bits, shown once as nine groups of four characters. The last four are a checksum, which distinguishes a typo from
+//!   the wrong key.
+//! - Similar-looking letters decode alike (Crockford's base 32: no I, L, O, U). Case and spacing are ignored.
+//! - A sealed key decrypts only for its cluster, and only if intact (AES-256-GCM, with the cluster's id as associated data). Each
+//!   sealed value has its own nonce and a version.
 
 use std::fmt;
 use std::str::FromStr;
@@ -24,18 +24,18 @@ const CHECK_CHARS: usize = 4;
 const WRITTEN_CHARS: usize = KEY_CHARS + CHECK_CHARS;
 const GROUP_CHARS: usize = 4;
 const ALPHABET: &[u8; 32] = b"0123456789ABCDEFGHJKMNPQRSTVWXYZ";
-/// First byte of what is sealed.
+/// The first byte of a sealed value.
 const VERSION: u8 = 1;
 const PURPOSE: &[u8] = b"holdfast recovery key 1: seals the key of the cluster's CA";
 
 const _: () = assert!((KEY_BYTES * 8).is_multiple_of(5) && WRITTEN_CHARS.is_multiple_of(GROUP_CHARS));
 const _: () = assert!(CHECK_CHARS * 5 <= 32);
 
-/// The key on the paper. Shown only by `to_string`.
+/// The recovery key. Only `to_string` reveals it.
 #[derive(Clone, PartialEq, Eq)]
 pub struct RecoveryKey([u8; KEY_BYTES]);
 
-/// Why a text is no recovery key.
+/// Why a text is not a valid recovery key.
 #[derive(Clone, Copy, Debug, PartialEq, Eq, thiserror::Error)]
 pub enum InvalidRecoveryKey {
     /// Too long or too short.
@@ -43,33 +43,33 @@ pub enum InvalidRecoveryKey {
         "a recovery key has {WRITTEN_CHARS} characters besides dashes and spaces, this has {0}: it is what holdfast init showed"
     )]
     Length(usize),
-    /// A character that no key has.
+    /// An invalid character.
     #[error("no recovery key has the character {0:?}")]
     Character(char),
-    /// Something was misread.
+    /// The checksum does not match.
     #[error("the recovery key does not match its last {CHECK_CHARS} characters: one of them was misread")]
     Checksum,
 }
 
-/// Why a key was not sealed or opened.
+/// Why sealing or opening a key failed.
 #[derive(Clone, Copy, Debug, PartialEq, Eq, thiserror::Error)]
 pub enum RecoveryError {
     /// The system gave no random bytes.
     #[error("the system gave no random bytes")]
     Random,
-    /// Sealing failed, or what was sealed did not open again.
+    /// Sealing failed, or the sealed value could not be opened again.
     #[error("seal the key of the CA under the recovery key")]
     Seal,
-    /// What is to be opened was not made by a program like this one.
+    /// The sealed value is malformed, or has an unknown version.
     #[error("the sealed key of the CA is damaged or of a later version")]
     Damaged,
-    /// It is another key, or another cluster's.
+    /// The wrong key, or the wrong cluster.
     #[error("the recovery key does not open the key of this cluster's CA: is it that of another cluster?")]
     WrongKey,
 }
 
 impl RecoveryKey {
-    /// Makes a new one.
+    /// Generates a random key.
     ///
     /// # Errors
     /// [`RecoveryError::Random`].
@@ -82,7 +82,7 @@ impl RecoveryKey {
     /// Seals `secret` for `cluster`: base 64 of version, nonce, cipher text and tag.
     ///
     /// # Errors
-    /// When there is no randomness.
+    /// When random bytes are unavailable.
     pub fn seal(&self, cluster: ClusterId, secret: &[u8]) -> Result<String, RecoveryError> {
         let mut nonce = [0; NONCE_LEN];
         rand::fill(&mut nonce).map_err(|_| RecoveryError::Random)?;

@@ -1,8 +1,8 @@
-//! The state directory of a node that has lost it, made anew from what the cluster or a shelf still has (incident i04).
+//! Recreates a node's lost state directory from the data in the cluster or on a shelf (incident i04).
 //!
 //! Invariants
-//! - The node is who it was: its id is that of the inventory. Its key is a new one, and replaces the old one at its start.
-//! - No shelf is touched but those that are said to be lost, and these only when they are empty.
+//! - The node keeps its id from the inventory. It gets a new key, which replaces the old one when it starts.
+//! - Only shelves that are declared lost are touched, and only if they are empty.
 
 use std::path::{Path, PathBuf};
 use std::time::SystemTime;
@@ -20,7 +20,7 @@ use super::{Authority, FoundError, add_node};
 pub struct Lost<'a> {
     /// The node.
     pub node: &'a NodeConfig,
-    /// Where its state directory is made: in its place, or somewhere to be carried there.
+    /// Where to create its state directory: in place, or in a directory to be copied to its machine.
     pub state_dir: &'a Path,
     /// Shelves whose disks were lost, too.
     pub shelves: &'a [&'a ShelfDir],
@@ -42,11 +42,10 @@ impl Lost<'_> {
     }
 }
 
-/// Makes the state directory, and has the node make the lost shelves when it starts.
+/// Creates the state directory, and marks the lost shelves so that the node creates them when it starts.
 ///
 /// # Errors
-/// When the inventory does not have the node, something is in the way, or a certificate cannot be made; nothing is left behind
-/// then.
+/// When the node is not in the inventory, a file already exists, or a certificate cannot be created. No files are left behind.
 pub fn restore(
     config: &ClusterConfig,
     (plan, inventory): (&FoundingPlan, &Inventory),
@@ -65,7 +64,7 @@ pub fn restore(
     for shelf in lost.shelves {
         files.add(NewFile::open(shelf.path.join(NEW_SHELF_FILE), ""));
     }
-    // That it had shelves: one that is missing when it starts is lost, not new.
+    // Record that the node had shelves, so that a shelf that is missing at startup counts as lost, not as new.
     files.add(NewFile::secret(
         lost.state_dir.join(SHELVES_MADE_FILE),
         SHELVES_MADE_NOTE,

@@ -1,10 +1,10 @@
-//! New files, each whole or not there, none over another: the only place of the founding that writes. Only the
-//! administrator's inventory is ever replaced.
+//! Creates files atomically, without overwriting. This is the only part of bootstrap that writes. Only the administrator's
+//! inventory is ever replaced.
 //!
 //! Invariants
-//! - A file under its final name has been synced before it got that name, and its directory after.
-//! - A final name is looked for again once the file of its temporary name, which must be new, exists: two foundings at
-//!   once cannot both win.
+//! - A file is synced before it is renamed to its final name, and its directory is synced afterwards.
+//! - The final name is checked again after the temporary file has been created exclusively, so two concurrent bootstraps cannot
+//!   both succeed.
 //! - Directories have mode 0700, secrets 0600.
 //! - When one file fails, those written before are removed.
 
@@ -22,7 +22,7 @@ const SECRET_MODE: u32 = 0o600;
 const OPEN_MODE: u32 = 0o644;
 const MOUNT_POINT_HAS: &str = "lost+found";
 
-/// A file to be.
+/// A file to be written.
 pub(super) struct NewFile {
     path: PathBuf,
     bytes: Vec<u8>,
@@ -73,7 +73,7 @@ impl NewFile {
             fs::rename(&temporary, &self.path)
         })();
         if written.is_err() {
-            // Best effort: the error that matters is the first one, and a leftover is named by the next attempt.
+            // Best effort: the first error is the one that matters, and the next attempt reports any leftover.
             let _ = fs::remove_file(&temporary);
         }
         written?;
@@ -88,7 +88,7 @@ pub(super) fn temporary(path: &Path) -> PathBuf {
     name.into()
 }
 
-/// Writes one secret, over no file that exists.
+/// Writes one secret file, without overwriting.
 pub(crate) fn save_secret(path: &Path, text: &str) -> Result<(), FoundError> {
     let written = NewFile::secret(path.to_owned(), text).write();
     written.map_err(|error| failed(path, error))
@@ -108,17 +108,17 @@ pub(crate) fn save_inventory(dir: &Path, inventory: &Inventory) -> Result<(), Fo
     replace().map_err(|error| failed(&path, error))
 }
 
-/// All files of a founding, in the order in which they are written.
+/// All files of a bootstrap, in the order in which they are written.
 #[derive(Default)]
 pub(super) struct Files {
     files: Vec<NewFile>,
     empty: Vec<PathBuf>,
-    /// User and group that are given everything; absent for those of this process.
+    /// The user and group that will own all files; `None` for those of this process.
     owner: Option<(u32, u32)>,
 }
 
 impl Files {
-    /// Files for whoever owns a directory, if that is there.
+    /// Files with the same owner as `dir`, if it exists.
     pub(super) fn owned_like(dir: &Path) -> Self {
         let found = fs::metadata(dir).ok();
         Self {
@@ -131,12 +131,12 @@ impl Files {
         self.files.push(file);
     }
 
-    /// Directories that must have nothing in them, or not be there.
+    /// Adds directories that must be empty or missing.
     pub(super) fn must_be_empty(&mut self, dirs: impl Iterator<Item = PathBuf>) {
         self.empty.extend(dirs);
     }
 
-    /// Removes what an interrupted attempt has left of these files, the last one first.
+    /// Removes the leftovers of an interrupted attempt, in reverse order.
     pub(super) fn remove_leftovers(&self) -> Result<(), FoundError> {
         for path in self
             .files
@@ -152,7 +152,7 @@ impl Files {
         Ok(())
     }
 
-    /// Looks for what is in the way.
+    /// Checks for conflicting files and unsafe directories.
     pub(super) fn check(&self) -> Result<(), FoundError> {
         let mut there = Vec::new();
         for file in &self.files {
@@ -176,7 +176,7 @@ impl Files {
         Ok(())
     }
 
-    /// Writes all.
+    /// Writes all files, and rolls back on failure.
     pub(super) fn write(&self) -> Result<(), FoundError> {
         self.check()?;
         let mut made = Made::default();
@@ -210,7 +210,7 @@ impl Files {
     }
 }
 
-/// What a founding has made so far.
+/// The files and directories created so far, for rollback.
 #[derive(Default)]
 struct Made {
     dirs: Vec<PathBuf>,
@@ -218,7 +218,7 @@ struct Made {
 }
 
 impl Made {
-    /// Makes `dir` and what is missing above it, for its owner alone; one that exists, empty, is closed to others.
+    /// Creates `dir` and its missing parents with mode 0700. Restricts an existing empty directory to that mode.
     fn directory(&mut self, dir: &Path) -> io::Result<()> {
         if dir.is_dir() {
             return if is_open(dir)? {
@@ -236,7 +236,7 @@ impl Made {
         File::open(parent)?.sync_all()
     }
 
-    /// Best effort: what cannot be removed is named when the founding is tried again.
+    /// Best effort: the next bootstrap attempt reports whatever could not be removed.
     fn undo(&self) {
         for file in self.files.iter().rev() {
             let _ = fs::remove_file(file);
@@ -247,7 +247,7 @@ impl Made {
     }
 }
 
-/// The directory that a path is in; for a bare name the current one.
+/// The parent directory of a path; the current directory for a bare name.
 fn parent(path: &Path) -> &Path {
     match path.parent() {
         Some(parent) if parent.as_os_str().is_empty() => Path::new("."),
@@ -256,7 +256,7 @@ fn parent(path: &Path) -> &Path {
     }
 }
 
-/// Whether there is anything of that name, be it a link to nowhere.
+/// Whether the path exists, even as a dangling symlink.
 fn is_there(path: &Path) -> io::Result<bool> {
     match fs::symlink_metadata(path) {
         Ok(_) => Ok(true),
@@ -265,7 +265,7 @@ fn is_there(path: &Path) -> io::Result<bool> {
     }
 }
 
-/// Whether others than the owner may do anything in `dir`; not when it is not there.
+/// Whether `dir` grants any permission to group or others. False if it does not exist.
 fn is_open(dir: &Path) -> io::Result<bool> {
     match fs::metadata(dir) {
         Ok(found) => Ok(found.permissions().mode() & 0o077 != 0),
@@ -274,7 +274,7 @@ fn is_open(dir: &Path) -> io::Result<bool> {
     }
 }
 
-/// Something in `dir`, if there is anything but what a fresh mount point has.
+/// The first entry of `dir`, ignoring `lost+found`.
 fn first_in(dir: &Path) -> io::Result<Option<PathBuf>> {
     let entries = match fs::read_dir(dir) {
         Ok(entries) => entries,

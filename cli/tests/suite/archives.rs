@@ -1,4 +1,4 @@
-//! The tool's work on an archive, in a directory and behind a real `sshd`. No node runs.
+//! Tests of the archive commands, on a directory and through a real `sshd`. No node runs.
 
 use std::fs;
 use std::net::TcpListener;
@@ -267,7 +267,7 @@ fn sshd(vault: &Vault) -> (u16, Arc<AtomicUsize>) {
     ] {
         fs::write(vault.file(name), text).unwrap();
     }
-    // Only an sshd of root needs this, and only root can make it.
+    // Only an sshd that runs as root needs this, and only root can create it.
     let _ = fs::create_dir("/run/sshd");
     let (count, config) = (Arc::new(AtomicUsize::new(0)), vault.file("sshd_config"));
     let counted = count.clone();

@@ -1,5 +1,5 @@
-//! The command line as its help and the pages tell it: every command has examples that it takes, every command on a page
-//! exists, and docs/admin/json-and-exit-codes.md has each exit status and each field of the JSON.
+//! Checks the command line against its help and the documentation: every command has valid examples, every documented command
+//! exists, and docs/admin/json-and-exit-codes.md lists each exit status and each JSON field.
 
 use std::collections::BTreeSet;
 use std::fs;
@@ -19,7 +19,7 @@ use inspect::cluster_status::ClusterStatus;
 use serde::Serialize;
 use serde_json::Value;
 
-/// What may stand before a command on a line, and what ends one.
+/// Words that may precede a command on a line, and those that end one.
 const BEFORE: [&str; 8] = ["", "|", "||", "&&", "until", "if", "do", "then"];
 const AFTER: [&str; 7] = ["|", "||", "&&", "<", ">", "#", "\\|"];
 
@@ -88,7 +88,7 @@ fn every_command_has_an_example_that_it_takes() {
             if let Err(error) = Cli::try_parse_from(&words) {
                 wrong.push(format!("{name}: {example:?} is refused: {error}"));
             }
-            // An example shows the command that it stands under, options of the tool aside.
+            // An example must show the command that it belongs to, ignoring global options.
             let shows = name
                 .split(' ')
                 .skip(1)
@@ -134,7 +134,7 @@ fn pages() -> Vec<(String, String)> {
     pages.into_iter().map(read).collect()
 }
 
-/// What a page gives to be typed: lines of its blocks, and what stands in backquotes elsewhere, with whether it is a line.
+/// The commands on a page: lines of its code blocks, and inline code. The flag is true for a block line.
 fn typed(page: &str) -> Vec<(String, bool)> {
     let (mut typed, mut text, mut is_code) = (Vec::new(), String::new(), false);
     for line in page.lines() {
@@ -147,7 +147,7 @@ fn typed(page: &str) -> Vec<(String, bool)> {
             text.push('\n');
         }
     }
-    // By paragraphs: one that speaks of backquotes spoils no other.
+    // Parse each paragraph separately, so that a stray backquote affects no other.
     for paragraph in text.split("\n\n") {
         let codes = paragraph.split('`').skip(1).step_by(2);
         typed.extend(codes.map(|code| (code.replace('\n', " "), false)));
@@ -168,7 +168,7 @@ fn every_command_on_a_page_is_one_that_the_tool_takes() {
             let Err(error) = Cli::try_parse_from(&words) else {
                 continue;
             };
-            // Text may name a command without all that it needs.
+            // Prose may name a command without its required arguments.
             let is_name = !is_line
                 && matches!(
                     error.kind(),
@@ -185,7 +185,7 @@ fn every_command_on_a_page_is_one_that_the_tool_takes() {
     assert!(wrong.is_empty(), "{}", wrong.join("\n"));
 }
 
-/// The page for programs.
+/// The page on JSON and exit statuses.
 fn page() -> String {
     fs::read_to_string(root().join("docs/admin/json-and-exit-codes.md")).unwrap()
 }
@@ -657,7 +657,7 @@ fn config_show_tells_every_value_and_limit_and_where_they_are_from() {
         .unwrap();
     assert_eq!((&own["value"], &own["unit"]), (&Value::from(4_000), &Value::from("ms")));
 
-    // The same in lines, of which a word picks some.
+    // The same as text lines, filtered by a word.
     let lines = holdfast(&site, &["config", "show", "CONNECT_within"]);
     let lines = String::from_utf8(lines.stdout).unwrap();
     assert!(lines.lines().all(|line| line.contains("\tCONNECT_WITHIN\t")), "{lines}");

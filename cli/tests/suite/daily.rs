@@ -1,4 +1,4 @@
-//! Sizes, sessions, mailboxes and the queue against played nodes: some are down, some run an older program.
+//! Tests of sizes, sessions, mailboxes and the queue against mock nodes. Some are down, and some run an older release.
 
 use std::sync::Arc;
 use std::sync::atomic::{AtomicUsize, Ordering};
@@ -22,7 +22,7 @@ fn assert_json_is_documented(site: &Site, line: &str, row: &str) {
     assert_documented(row, &serde_json::from_str::<Value>(&shown).expect(&said));
 }
 
-/// The first node replies by path, and says "not now" where it has no reply. The second one is down.
+/// The first node replies by path, and answers "not now" if it has no reply. The second node is down.
 pub(super) fn site(mut reply: impl FnMut(&str) -> Option<Value> + Send + 'static) -> Site {
     let mut site = Site::new();
     site.play(0, move |path| match reply(path) {

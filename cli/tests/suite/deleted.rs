@@ -1,4 +1,4 @@
-//! Deleted mail against played nodes: what is shown of it, and how a change in several calls ends.
+//! Tests of deleted mail against mock nodes: its listing, and the outcome of a change that takes several calls.
 
 use serde_json::{Value, json};
 

@@ -1,5 +1,5 @@
-//! What goes wrong: each error names the file or the node, the key with its line, and what to do; each exit status is the
-//! documented one.
+//! Tests of errors: each names the file or the node, the key with its line, and the remedy. Each exit status is the documented
+//! one.
 
 use std::fs;
 use std::path::Path;
@@ -140,7 +140,7 @@ fn nodes_that_do_not_answer_are_named_with_their_address() {
     list.assert_is(1, &["no node can be asked:\n  node n1 ", &places[0], &places[1]]);
     let cut_off = "no node can be reached from here: all are down, or this machine is cut off\n  node n1: at ";
     site.run(&["status"]).assert_is(1, &[cut_off, "connection refused"]);
-    // No node and no password is asked for what cannot be an address.
+    // An invalid address fails before any node is called or a password is requested.
     site.run(&["account", "add", "ann"])
         .assert_is(1, &["ann has no domain", "ann@example.org"]);
 }
@@ -196,7 +196,7 @@ fn a_change_without_an_answer_is_status_5_and_asked_of_nobody_else() {
         ],
     );
     assert!(!silent.said.contains("http"), "{}", silent.said);
-    // A question changes nothing, so that another node may be asked.
+    // A query changes nothing, so it may be retried on another node.
     let mut asked = Site::new();
     asked.node(0, None);
     asked.node(1, Some((200, "{\"rows\":[],\"more\":false}")));

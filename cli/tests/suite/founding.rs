@@ -1,4 +1,4 @@
-//! A founded cluster: what is in its files, who gets in with them, and what a founding never does.
+//! Tests of bootstrap: the files that it writes, whom they authenticate, and what it never does.
 
 use std::fs;
 use std::io::Write;
@@ -75,7 +75,7 @@ impl Site {
         Command::new(holdfast).args(["--dir", dir]).args(args).output().unwrap()
     }
 
-    /// The same with something to read from standard input.
+    /// Runs the tool with `told` on standard input.
     fn holdfast_told(&self, told: &str, args: &[&str]) -> Output {
         let mut tool = Command::new(env!("CARGO_BIN_EXE_holdfast"))
             .env("TZ", "Asia/Tokyo")
@@ -88,7 +88,7 @@ impl Site {
             .stderr(Stdio::piped())
             .spawn()
             .unwrap();
-        // One that has no use for it may have ended already.
+        // A command that does not read it may have exited already.
         let _ = tool.stdin.take().unwrap().write_all(told.as_bytes());
         tool.wait_with_output().unwrap()
     }
@@ -110,7 +110,7 @@ impl Site {
     }
 }
 
-/// A handshake in memory. Both ends, once both are content.
+/// Runs a handshake in memory. Returns both ends if both accept it.
 fn handshake(
     client: ClientConfig,
     name: NodeId,
@@ -221,7 +221,7 @@ fn a_pass_counts_only_from_an_administrator_of_this_cluster_and_only_for_its_tim
     let good = checker.check(&pass, now_s).unwrap();
     assert_eq!((good.administrator.as_str(), good.left_s), ("founder", 60));
     assert_eq!(checker.check(&pass, now_s + 60), None);
-    // The first ten letters have the end, but for its last four bits.
+    // The first ten letters encode the expiry time, except for its last four bits.
     let later = site.admin().pass(now_s + 600).unwrap();
     for (what, wrong) in [
         ("prolonged", format!("{}{}", &later[..10], &pass[10..])),
@@ -344,7 +344,7 @@ fn the_recovery_key_opens_the_key_of_the_ca_and_no_other_one_does() {
     let opened = key.open(plan.cluster, &plan.sealed_authority_key).unwrap();
     let signer = rcgen::KeyPair::try_from(opened.as_slice()).unwrap();
     let ca = fs::read_to_string(site.config.admin_authority()).unwrap();
-    // What the opened key signs in the CA's name is accepted where the CA is trusted.
+    // A certificate signed with the decrypted key is accepted wherever the CA is trusted.
     let issuer = rcgen::Issuer::from_ca_cert_pem(&ca, signer).unwrap();
     let own = rcgen::KeyPair::generate().unwrap();
     let mut params = rcgen::CertificateParams::new(vec![tls::node_name(NodeId([5; 16]))]).unwrap();
@@ -387,7 +387,7 @@ fn every_node_has_the_plan_and_nobody_else_can_read_secrets() {
         (mode(&site.path("admin")), mode(&site.path("admin/admin.key"))),
         (0o700, 0o600)
     );
-    // The key of the CA is nowhere in clear: all private keys are those of the files named for them.
+    // The CA key is never stored unencrypted: the only private keys are those in the named key files.
     for path in site.everything().iter().filter(|path| path.is_file()) {
         let secret = fs::read_to_string(path).unwrap().contains("PRIVATE KEY");
         assert_eq!(
@@ -610,7 +610,7 @@ fn check_tells_every_mistake_and_what_the_founding_decided_otherwise() {
     );
 }
 
-/// Has something made from the state directory of n1, with a recovery key as it was written down.
+/// Runs a command on the state directory of n1, with a recovery key as a user would type it.
 fn make(site: &Site, recovery_key: &str, args: &[&str]) -> Result<(), String> {
     let from = &site.config.node("n1").unwrap().state_dir;
     let args = [args, &["--from", from.to_str().unwrap()]].concat();
@@ -748,7 +748,7 @@ fn a_certificate_that_has_expired_lets_in_neither_a_node_nor_an_administrator() 
     let (site, plan) = Site::founded();
     let id = plan.node("n1").unwrap().id;
     let name = &site.config.name;
-    // The CA is good for longer than the certificates that it issues.
+    // The CA is valid for longer than the certificates that it issues.
     let then = SystemTime::now() - Duration::from_secs(11 * 365 * 86_400);
     let authority = found::Authority::make(name, then).unwrap();
     let credentials = |file: &str, issued: found::Issued| {

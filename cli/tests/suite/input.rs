@@ -1,4 +1,4 @@
-//! Files and values as people save and type them: the tool gives the same result, or names the cause.
+//! Tests of input as people save and type it: the tool gives the same result, or names the cause.
 
 use std::fs;
 use std::process::Command;
@@ -156,7 +156,7 @@ fn a_shelf_that_is_added_again_while_it_is_down_gets_a_warning() {
     assert!(output.status.success() && said.contains("is not healthy"), "{said}");
 }
 
-/// A cluster whose first node has two accounts, a removed one and an alias, and takes every change.
+/// A cluster whose first node has two accounts, a removed one and an alias, and accepts every change.
 fn peopled() -> Site {
     let mut site = Site::new();
     site.close(1);

@@ -1,4 +1,4 @@
-//! The operator's tool as its users run it, and the clusters that it founds.
+//! Integration tests of the administration tool, and of the clusters that it bootstraps.
 
 mod archives;
 mod commands;

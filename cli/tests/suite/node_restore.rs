@@ -1,4 +1,4 @@
-//! `holdfast node restore` with a wrong name changes nothing, and says what is right.
+//! Tests that `holdfast node restore` with a wrong name changes nothing, and suggests the right one.
 
 use std::fs;
 
@@ -58,7 +58,7 @@ fn files_of_another_node_are_named_and_that_node_is_not_taken_for_this_one() {
     let refused = restore(&site, &[]);
     refused.assert_is(1, &["has the files of n1, not of n2", "stop holdfast-node@n1"]);
 
-    // Nobody is told to delete the files of a node on its own machine.
+    // The tool never advises deleting the files of a node on its own machine.
     mount(&site, "n1/shelf1", "n1");
     let at_home = restore(&site, &["--out", site.path("n1").to_str().unwrap()]);
     at_home.assert_is(1, &["the shelves of n1 are on this machine", "--out"]);

@@ -1,4 +1,4 @@
-//! A cluster for the tool to talk to: its nodes are played by threads that answer as one would.
+//! A mock cluster for the tool: threads answer in place of the nodes.
 
 use std::fs;
 use std::io::{Read, Write};
@@ -12,11 +12,11 @@ use cli::found::{self, Places};
 use cluster_config::{ClusterConfig, demo, tls};
 use rustls::{ServerConfig, ServerConnection, StreamOwned};
 
-/// A cluster of two nodes, founded, with its admin listeners on ports that nobody else has.
+/// A bootstrapped cluster of two nodes, with its admin listeners on reserved ports.
 pub(super) struct Site {
     dir: tempfile::TempDir,
     config: ClusterConfig,
-    /// Taken, and answered by nobody yet.
+    /// Bound, but not served yet.
     ports: Vec<Option<TcpListener>>,
 }
 
@@ -58,13 +58,13 @@ impl Site {
         self.dir.path().join(name)
     }
 
-    /// A node that answers every call alike: with this status and body, or, without, by closing the connection.
+    /// Starts a node that answers every call with this status and body. With `None` it closes the connection.
     pub(super) fn node(&mut self, number: usize, answer: Option<(u16, &str)>) {
         let answer = answer.map(|(status, body)| (status, body.to_owned()));
         self.play(number, move |_| answer.clone());
     }
 
-    /// A node that answers each call by its path, in the same way.
+    /// Like `node`, but chooses the answer by the path of the call.
     pub(super) fn play(
         &mut self,
         number: usize,
@@ -76,13 +76,13 @@ impl Site {
         let port = self.ports[number].take().expect("nobody answers there yet");
         std::thread::spawn(move || {
             for stream in port.incoming() {
-                // A tool that does not trust the node has gone already.
+                // A tool that does not trust the node has already disconnected.
                 let _ = answer_one(stream.unwrap(), &config, &mut answer);
             }
         });
     }
 
-    /// Nobody listens there any more.
+    /// Closes the listener of a node.
     pub(super) fn close(&mut self, number: usize) -> u16 {
         self.ports[number].take().unwrap().local_addr().unwrap().port()
     }
@@ -130,7 +130,7 @@ pub(super) fn tool() -> &'static str {
     env!("CARGO_BIN_EXE_holdfast")
 }
 
-/// What a run of the tool ended with.
+/// The result of a run of the tool.
 pub(super) struct Failed {
     pub(super) status: i32,
     pub(super) said: String,

@@ -1,4 +1,4 @@
-//! What `holdfast status` makes of nodes whose answers change while it asks.
+//! Tests of `holdfast status` with nodes whose answers change between polls.
 
 use std::sync::Arc;
 use std::sync::atomic::{AtomicUsize, Ordering};
@@ -10,7 +10,7 @@ use serde_json::{Value, json};
 
 use super::site::Site;
 
-/// What n1 says of itself. It has the only replica of the only group.
+/// The report of n1, which has the only replica of the only group.
 fn report(leads: bool) -> String {
     let report = json!({
         "cluster": "c", "node": "n1", "version": "1", "pid": 1, "uptime_s": 1, "shelves": [], "dead_nodes": [],
@@ -27,7 +27,7 @@ fn status(site: &Site) -> Value {
     serde_json::from_slice(&site.output(&["status", "--json"]).stdout).unwrap()
 }
 
-/// The leader that it shows for a group whose only replica leads after so many looks.
+/// The leader that `status` shows for a group whose only replica leads after `looks` polls.
 fn leader_after(looks: usize) -> Value {
     let (mut site, mut asked) = (Site::new(), 0);
     site.close(1);

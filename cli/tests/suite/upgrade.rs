@@ -1,4 +1,5 @@
-//! `holdfast upgrade` and `holdfast node restart` against played nodes: what they ask for, in which order, and how they end.
+//! Tests of `holdfast upgrade` and `holdfast node restart` against mock nodes: their calls, the order of these, and their
+//! outcome.
 
 use std::process::Output;
 use std::sync::{Arc, Mutex};
@@ -15,7 +16,7 @@ use super::site::Site;
 struct Played {
     /// The level that the cluster may use, and that its group has.
     level: u32,
-    /// What each node knows.
+    /// The highest level of each node.
     knows: [u32; 2],
     /// The process of each node.
     pids: [u32; 2],
@@ -149,7 +150,7 @@ impl Played {
     }
 }
 
-/// The release that brought a level.
+/// The release that introduced a level.
 fn version(level: u32) -> String {
     format!("0.{}.0", level + 1)
 }
@@ -188,7 +189,7 @@ fn finish_compares_the_copies_and_raises_one_level_after_the_other_as_far_as_all
     assert!(said.starts_with("level 2 is in force; level 3 waits for n1"), "{said}");
     let told = "bringing level 1. There is no way back to programs before 0.2.0 then. Level 1 brings more of the same";
     assert!(complained.contains(told), "{complained}");
-    // Nothing is left that all know.
+    // No further level is supported by all nodes.
     played.lock().unwrap().done.clear();
     let again = site.run(&["upgrade", "finish"]);
     again.assert_is(1, &["not raised: n1 runs holdfast 0.3.0, which does not know level 3"]);

@@ -1,10 +1,10 @@
-//! The state of a cluster, put together from what each of its nodes says of itself. Pure.
+//! The state of a cluster, assembled from the reports of its nodes. No I/O.
 //!
 //! Invariants
-//! - What no node says is not guessed: a node that does not answer is down as far as this tool can tell, with all its
-//!   replicas; a group that nobody tells of has no leader.
-//! - A group is led only while it takes changes: a leader without a majority does not count.
-//! - A node that answers, and that most of the others do not hear, is no use to its groups: its replicas are down.
+//! - Nothing is guessed: a node that does not answer counts as down, with all its replicas. A group that no node reports has no
+//!   leader.
+//! - A group has a leader only while it accepts changes: a leader without a majority does not count.
+//! - The replicas of an isolated node count as down. A node is isolated if it answers, but most other nodes cannot hear it.
 
 use std::collections::{BTreeMap, BTreeSet};
 
@@ -23,15 +23,15 @@ use crate::survival::{Survival, Voter};
 #[derive(Clone, Copy, Debug, PartialEq, Eq, Serialize)]
 #[serde(rename_all = "lowercase")]
 pub enum NodeState {
-    /// It does.
+    /// It answers.
     Up,
-    /// It does, and most of the other nodes that answer do not hear it.
+    /// It answers, but most of the other answering nodes cannot hear it.
     Isolated,
-    /// It does not.
+    /// It does not answer.
     Down,
 }
 
-/// How a replica is.
+/// The state of a replica.
 #[derive(Clone, Copy, Debug, PartialEq, Eq, Serialize)]
 #[serde(rename_all = "lowercase")]
 pub enum ReplicaState {
@@ -41,50 +41,50 @@ pub enum ReplicaState {
     Follower,
     /// It follows, without a vote.
     Learner,
-    /// It does not run, or nobody can tell.
+    /// It is not running, or its state is unknown.
     Down,
 }
 
-/// See the module.
+/// The state of all nodes and groups, with the cluster's fault tolerance and warnings.
 #[derive(Clone, Debug, PartialEq, Eq, Serialize)]
 pub struct ClusterStatus {
     /// Every node of the cluster file, in its order.
     pub nodes: Vec<NodeStatus>,
     /// Every group, the system group first.
     pub groups: Vec<GroupStatus>,
-    /// What follows "survives now:", which is about service.
+    /// The text after "survives now:": the failures that would not interrupt service.
     pub survives_now: String,
-    /// The same in numbers and names, and what is survived without losing mail.
+    /// The same as structured data, and the failures that would not lose mail.
     pub survival: Survival,
-    /// Why the places of the replicas let the cluster survive less than its nodes allow. Empty if they do not.
+    /// Replica placements that make the cluster less fault-tolerant than its nodes allow. Empty if there are none.
     pub weakened: Vec<Weakness>,
     /// What is left to do after `holdfast group resize`.
     #[serde(skip_serializing_if = "Option::is_none")]
     pub resizing: Option<Resizing>,
-    /// Names whose certificates the cluster fails to order. They hold up no restart, which may be the remedy.
+    /// Names for which ordering a certificate fails. They do not block a restart, which may be the remedy.
     pub certificates: Vec<CertificateRow>,
-    /// What is wrong with sender addresses and DKIM keys. It holds up no restart either.
+    /// Problems with sender addresses and DKIM keys. They do not block a restart.
     pub sending: BTreeSet<String>,
-    /// The hosts of the filters, as each node reaches them. Their trouble holds up no restart either.
+    /// The state of the filter hosts as seen from each node. Their problems do not block a restart.
     pub filters: Vec<FilterRow>,
-    /// What else is wrong with the screening of mail. It holds up no restart either.
+    /// Other problems with the screening of mail. They do not block a restart.
     pub screening: BTreeSet<String>,
-    /// Mail that allowances hold. It holds up no restart either.
+    /// Mail held by rate limits. It does not block a restart.
     pub held: Vec<HeldRow>,
-    /// Undeliverable forwarded mail that is kept. It is no warning: any stranger can cause it.
+    /// Retained undeliverable forwarded mail. It is not a warning, because any remote sender can cause it.
     pub undeliverable: UndeliverableMail,
-    /// What is wrong with the backup. It holds up no restart either.
+    /// Problems with the backup. They do not block a restart.
     pub backup: BTreeSet<String>,
 }
 
-/// A node with several voters of groups of which another node has none.
+/// A node with several voters of a group, while another node has none.
 #[derive(Clone, Debug, PartialEq, Eq, Serialize)]
 pub struct Weakness {
     /// Its name.
     pub node: String,
     /// The groups.
     pub groups: BTreeSet<u32>,
-    /// The same in a sentence.
+    /// A human-readable description.
     pub reason: String,
 }
 
@@ -101,16 +101,16 @@ pub struct NodeStatus {
     /// Version of its program.
     #[serde(skip_serializing_if = "Option::is_none")]
     pub version: Option<String>,
-    /// The highest level that its program knows; absent for one of before there were levels.
+    /// The highest level that its program supports; absent for a release that predates levels.
     #[serde(skip_serializing_if = "Option::is_none")]
     pub knows: Option<u32>,
-    /// Its process.
+    /// Its process id.
     #[serde(skip_serializing_if = "Option::is_none")]
     pub pid: Option<u32>,
-    /// For how long it has been running, in seconds.
+    /// Its uptime, in seconds.
     #[serde(skip_serializing_if = "Option::is_none")]
     pub uptime_s: Option<u64>,
-    /// Its shelves, as far as it tells.
+    /// The shelves that it reports.
     pub shelves: Vec<ShelfRow>,
     /// Replicas that run on it.
     pub replicas: usize,
@@ -127,7 +127,7 @@ pub struct GroupStatus {
     pub group: u32,
     /// Where its leader is, as `node/shelf`.
     pub leader: Option<String>,
-    /// Whether its voters are being replaced by others: until that is done, it needs a majority of both.
+    /// Whether a membership change is in progress. Until it ends, the group needs a majority of both the old and the new voters.
     pub is_changing: bool,
     /// Its replicas, by their ids.
     pub replicas: Vec<ReplicaStatus>,
@@ -142,7 +142,7 @@ pub struct ReplicaStatus {
     pub node: String,
     /// Name of its shelf there.
     pub shelf: String,
-    /// How it is.
+    /// Its state.
     pub state: ReplicaState,
     /// Committed log entries that it has not applied, as far as that is known.
     pub lag: Option<u64>,
@@ -153,11 +153,12 @@ pub struct ReplicaStatus {
 }
 
 impl ClusterStatus {
-    /// From the answers of all nodes, in the order of the cluster file, with the number of mail groups that it founds.
+    /// Builds the status from the answers of all nodes, in the order of the cluster file. `mail_groups` is the number in that
+    /// file.
     #[must_use]
     pub fn of(answers: Vec<(String, Result<NodeReport, String>)>, mail_groups: u32) -> Self {
         let reports = || answers.iter().filter_map(|(_, answer)| answer.as_ref().ok());
-        // The cluster file may have been changed since the founding.
+        // The cluster file may have changed since bootstrap.
         let founded = reports().find_map(|report| report.last_group).unwrap_or(mail_groups);
         let mut numbers: BTreeSet<u32> = (0..=founded).collect();
         numbers.extend(reports().flat_map(|report| &report.replicas).map(|row| row.group));
@@ -192,7 +193,7 @@ impl ClusterStatus {
             .into_iter()
             .map(|(name, answer)| {
                 let unheard = isolated.get(&name).map(Vec::as_slice).unwrap_or_default();
-                // An older program does not start there any more, and only its own machine says so.
+                // An older release can no longer start there, and reports that only on its own machine.
                 let answer = answer.map_err(|reason| match &needed {
                     Some(program) => format!("{reason}; if its holdfast is older than {program}, it cannot start"),
                     None => reason,
@@ -221,13 +222,13 @@ impl ClusterStatus {
         }
     }
 
-    /// Whether every group takes changes.
+    /// Whether every group accepts changes.
     #[must_use]
     pub fn is_led(&self) -> bool {
         self.groups.iter().all(|group| group.leader.is_some())
     }
 
-    /// Whether nothing is down, and every group has a leader and its replicas, as far apart as the nodes allow.
+    /// Whether nothing is down, and every group has a leader and all its replicas, spread as widely as the nodes allow.
     #[must_use]
     pub fn is_in_order(&self) -> bool {
         let replicas = self.groups.iter().flat_map(|group| &group.replicas);
@@ -239,7 +240,7 @@ impl ClusterStatus {
             && !self.groups.iter().any(GroupStatus::lacks_copies)
     }
 
-    /// Whether it is in order, and nobody has to look at certificates, sending, screening or the backup.
+    /// Whether it is in order, and certificates, sending, screening and the backup need no attention.
     #[must_use]
     pub fn is_well(&self) -> bool {
         let is_screened = self.screening.is_empty() && self.filters.iter().all(|row| row.trouble.is_none());
@@ -251,8 +252,8 @@ impl ClusterStatus {
             && self.backup.is_empty()
     }
 
-    /// Whether a node may stop now without anybody having to wait: all is in order, and every group goes on without it. Where
-    /// no group has a second replica, all in order is as good as it gets.
+    /// Whether a node can stop now without interrupting service: the cluster is in order, and every group keeps its majority. If
+    /// no group has a second replica, being in order is enough.
     #[must_use]
     pub fn can_spare(&self, node: &str) -> bool {
         let voters = |group: &GroupStatus| group.replicas.iter().filter(|replica| replica.votes.any()).count();
@@ -317,8 +318,8 @@ impl NodeStatus {
 }
 
 impl GroupStatus {
-    /// Whether it makes do with one or two replicas until others are complete, as after `group recover`. Of the system group each node
-    /// has one that never votes, where there are more nodes than voters.
+    /// Whether it runs on one or two replicas until others are complete, as after `group recover`. The system group is exempt: if
+    /// there are more nodes than voters, each extra node has a permanent learner.
     fn lacks_copies(&self) -> bool {
         let voters = self.replicas.iter().filter(|replica| replica.votes.any()).count();
         self.group != 0 && voters <= 2 && voters < self.replicas.len()
@@ -329,7 +330,7 @@ impl GroupStatus {
         self.voters().map(|(_, voters)| voters.len())
     }
 
-    /// Its old and its new voters, which mostly are the same.
+    /// Its old and its new voters, which are usually the same.
     fn voters(&self) -> [(u32, Vec<Voter>); 2] {
         let voter = |replica: &ReplicaStatus| Voter {
             node: replica.node.clone(),
@@ -344,7 +345,7 @@ impl GroupStatus {
     }
 }
 
-/// Counts voters where they are now, and where the moves that are under way will leave them.
+/// Finds nodes with too many voters, both now and after the moves in progress.
 fn weaknesses<'a>(
     groups: &[GroupStatus],
     reports: impl Iterator<Item = &'a NodeReport>,
@@ -369,7 +370,7 @@ fn weaknesses<'a>(
     by_node.into_iter().map(weakness).collect()
 }
 
-/// Nodes that most of the others that answer do not hear, each with those that do not.
+/// Nodes that most other answering nodes cannot hear, each with the nodes that cannot hear it.
 fn isolated(reports: &[&NodeReport]) -> BTreeMap<String, Vec<String>> {
     let of = |node: &NodeReport| {
         let deaf = reports
@@ -382,7 +383,7 @@ fn isolated(reports: &[&NodeReport]) -> BTreeMap<String, Vec<String>> {
     reports.iter().filter_map(|node| of(node)).collect()
 }
 
-/// Names the workers that have panicked lately, if there are any.
+/// Describes the workers that have panicked recently, if any.
 fn failing(workers: &[WorkerRow]) -> Option<String> {
     let failing = workers.iter().filter(|worker| worker.state == WorkerState::Failing);
     let told = failing.map(|worker| {
@@ -400,7 +401,7 @@ fn unheard(by: &[String]) -> String {
     )
 }
 
-/// A group as the replica sees it that knows most.
+/// The status of a group, from the view of its most up-to-date replica.
 fn group<'a>(
     number: u32,
     reports: impl Iterator<Item = &'a NodeReport>,

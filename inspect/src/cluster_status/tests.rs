@@ -1,4 +1,4 @@
-//! The state of a cluster from made-up answers of its nodes.
+//! Tests of the cluster status, with fabricated node reports.
 
 use cluster_config::admin::{LevelRow, SeatGoalRow, SeatsReport};
 
@@ -150,11 +150,12 @@ fn a_group_that_changes_its_members_needs_the_old_and_the_new_voters() {
     let stuck = of([stays, (false, true), stays], false);
     assert!(!stuck.is_led());
     assert_eq!(stuck.survives_now, "nothing; without a majority already: group 0");
-    // One that is still learning is nobody's loss.
+    // A learner that is down does not reduce fault tolerance.
     let learns = of([stays, stays, (false, false)], false);
     assert!(!learns.groups[0].is_changing && learns.is_led());
     assert_eq!(learns.survives_now, "no loss of a node or shelf");
-    // Of the directory it is there to stay. Another group lacks a replica until it has learned all, though nothing is down.
+    // A learner of the directory is permanent. Any other group lacks a replica until its learner has caught up, although nothing
+    // is down.
     let mut learns = of([stays, stays, (false, false)], true);
     assert!(learns.is_in_order());
     learns.groups[0].group = 1;
@@ -191,10 +192,10 @@ fn a_node_that_the_others_do_not_hear_is_no_use_to_its_groups() {
     );
     assert_eq!(one.groups[0].replicas[2].state, ReplicaState::Down);
     assert_eq!(one.survives_now, "no loss of a node or shelf");
-    // One bad path between two of three stops nobody.
+    // One broken link between two of three nodes isolates no node.
     let path = of(vec![leader, deaf("n2", 2, &[]), deaf("n3", 3, &["n1"])]);
     assert!(path.nodes.iter().all(|node| node.state == NodeState::Up));
-    // Nobody hears anybody: every group is told with its places, and without a leader.
+    // With all links broken, every group is reported with its replicas, and without a leader.
     let nobody = of(vec![
         deaf("n1", 1, &["n2", "n3"]),
         deaf("n2", 2, &["n1", "n3"]),
@@ -273,7 +274,7 @@ fn a_node_that_is_down_is_told_with_the_release_that_it_needs() {
             .clone()
     };
     assert_eq!(of([at(0, None), at(0, None)]).as_deref(), Some("no answer"));
-    // One of them has not heard of it yet.
+    // One node does not know the new level yet.
     let told = of([at(2, Some("0.3.0")), at(1, Some("0.2.0"))]);
     assert_eq!(
         told.as_deref(),

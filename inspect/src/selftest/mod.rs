@@ -1,11 +1,11 @@
 //! Measures which services work, by connecting to every node as a client does (incidents i21, i33).
 //!
-//! `port` says what to try, `probe` tries it, and `report` sums up.
+//! `port` selects the ports, `probe` tests them, and `report` summarizes the results.
 //!
 //! Invariants
-//! - The cluster file only says what to expect. Every state is measured, also that of a listener that is switched off.
-//! - A probe sends no password and no mail, and says good-bye. A node logs nothing about it.
-//! - A reason has no address in it, and no text that a server has sent. So strangers may read it.
+//! - The cluster file only says what to expect. Every state is measured, even that of a disabled listener.
+//! - A probe sends no password and no mail, and logs out cleanly. A node logs nothing about it.
+//! - A reason contains no address and no text from a server, so it is safe to show to unauthenticated visitors.
 
 mod port;
 mod probe;
@@ -26,7 +26,7 @@ use self::port::Port;
 pub use self::port::{Mode, Service};
 pub use self::report::{Cell, Check, Report, Row, State, Verdict};
 
-/// A client that trusts what mail programs trust.
+/// A test client that trusts the same CAs as mail clients.
 #[derive(Clone)]
 pub struct Selftest {
     /// Trusts the CAs of this machine.
@@ -67,9 +67,9 @@ impl Selftest {
     }
 
     async fn node(&self, config: &ClusterConfig, node: &NodeConfig) -> Vec<Check> {
-        // Half of what one client may have leaves room for another self-test from this machine.
+        // Use half of the per-client connection limit, so that another self-test can run from this machine.
         let at_once = (config.limits.connections_per_client_max as usize / 2).max(1);
-        // A node that lacks its ordered certificate falls back to one of the cluster's CA, which mail clients refuse.
+        // A node without its ACME certificate falls back to one from the cluster's CA, which mail clients reject.
         let tls = if config.acme.is_some() {
             &self.public
         } else {

@@ -1,4 +1,4 @@
-//! Which ports the self-test tries, and what the cluster file lets it expect there. Pure.
+//! The ports that the self-test probes, and what the cluster file says to expect there. No I/O.
 
 use std::net::IpAddr;
 
@@ -8,7 +8,7 @@ use serde::Serialize;
 
 use crate::limits::PROBE_POLICIES_MAX;
 
-/// What people use: a row of the table.
+/// A user-facing service: a row of the table.
 #[derive(Clone, Copy, Debug, PartialEq, Eq, Serialize)]
 #[serde(rename_all = "lowercase")]
 pub enum Service {
@@ -38,7 +38,7 @@ impl Service {
         Self::MtaSts,
     ];
 
-    /// What users call it.
+    /// The display name.
     #[must_use]
     pub fn title(self) -> &'static str {
         match self {
@@ -51,7 +51,7 @@ impl Service {
         }
     }
 
-    /// Its listener that begins in clear, and the one that begins with TLS.
+    /// Its plaintext listener, and its implicit TLS listener.
     #[must_use]
     pub fn listeners(self) -> (Listener, Option<Listener>) {
         match self {
@@ -69,11 +69,11 @@ impl Service {
 #[derive(Clone, Copy, Debug, PartialEq, Eq, Serialize)]
 #[serde(rename_all = "lowercase")]
 pub enum Mode {
-    /// Not at all.
+    /// Unencrypted.
     Plaintext,
-    /// After a command.
+    /// Upgraded by STARTTLS.
     StartTls,
-    /// From the first byte.
+    /// Implicit TLS.
     Tls,
 }
 
@@ -81,7 +81,7 @@ impl Mode {
     /// All, in the order of the table.
     pub const ALL: [Self; 3] = [Self::Plaintext, Self::StartTls, Self::Tls];
 
-    /// What users call it.
+    /// The display name.
     #[must_use]
     pub fn title(self) -> &'static str {
         match self {
@@ -97,7 +97,7 @@ impl Mode {
 pub(super) struct Port {
     pub(super) node: String,
     pub(super) service: Service,
-    /// What one connection to it measures.
+    /// The modes that one connection to it tests.
     pub(super) modes: &'static [Mode],
     /// The name that the certificate has to cover.
     pub(super) name: Domain,
@@ -129,7 +129,7 @@ impl Port {
         ports
     }
 
-    /// What a sender needs that follows the policy: the MX host under its own name, and the host of each domain's policy.
+    /// The ports that a sender needs to follow the policy: the MX host under its own name, and the policy host of each domain.
     fn for_mta_sts(config: &ClusterConfig, node: &NodeConfig) -> Vec<Self> {
         let port = |listener, modes, name| {
             let port = Self::of(config, node, Service::MtaSts, listener, modes).filter(|port| port.is_on)?;
@@ -147,7 +147,7 @@ impl Port {
         exchanger.into_iter().chain(policies).collect()
     }
 
-    /// `None` if the listener is off, and something else may have its port.
+    /// `None` if the listener is off and something else may be using its port.
     fn of(
         config: &ClusterConfig,
         node: &NodeConfig,
@@ -174,7 +174,7 @@ impl Port {
     }
 }
 
-/// A node that only the inventory knows has no listeners for clients. It is taken to serve like the first node of the file.
+/// A node that is only in the inventory has no known client listeners. Assume that it serves like the first node of the file.
 fn as_served(config: &ClusterConfig, node: &NodeConfig) -> NodeConfig {
     let mut node = node.clone();
     if node.state_dir.as_os_str().is_empty() {
@@ -189,7 +189,7 @@ fn as_served(config: &ClusterConfig, node: &NodeConfig) -> NodeConfig {
     node
 }
 
-/// Where clients find a listener of `host`; `None` if it serves only its own machine.
+/// The address at which clients reach a listener of `host`; `None` if it serves only its own machine.
 fn reached_at(host: &str, at: &ListenAt) -> Option<String> {
     let own: Option<IpAddr> = host.parse().ok();
     if at.bind.is_empty()

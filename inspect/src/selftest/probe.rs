@@ -1,4 +1,4 @@
-//! One connection to one port: the greeting, TLS, and whether a log-in is offered.
+//! Probes one port: the greeting, TLS, and whether a login is offered.
 
 use std::io;
 
@@ -14,15 +14,15 @@ use super::port::{Mode, Port, Service};
 use super::report::{Check, State};
 use crate::limits::{PROBE_ACCEPTED_WITHIN, PROBE_ANSWER_BYTES_MAX, PROBE_TALK_WITHIN};
 
-/// The PROXY header by which a balancer connects for itself.
+/// The PROXY header that a load balancer sends for its own connections.
 const OWN_HEADER: &[u8] = b"\r\n\r\n\0\r\nQUIT\n\x20\0\0\0";
 
-/// Why something does not work, for users.
+/// A user-facing explanation of a failure.
 type Reason = &'static str;
 
 const BROKEN: Reason = "the connection breaks off";
 
-/// What a client says in one protocol for mail, and how the answers look. Each exchange is a command and how its answer begins.
+/// The commands and expected replies of one mail protocol. Each exchange is a command and the prefix of its reply.
 struct Dialect {
     greeting: &'static str,
     capabilities: (&'static str, &'static str),
@@ -60,10 +60,10 @@ const SMTP: Dialect = Dialect {
     offers_password: |answer| answer.contains(" PLAIN"),
 };
 
-/// One check for each mode of the port.
+/// Returns one check for each mode of the port.
 pub(super) async fn probe(port: Port, tls: &TlsConnector, service: &ServiceConfig) -> Vec<Check> {
     let mut seen = Vec::new();
-    // What holds for the modes that the probe did not get to.
+    // The state of the modes that the probe did not reach.
     let rest = match (connect(&port).await, port.is_on) {
         (Err(_), false) => (State::Off, None),
         (Ok(_), false) => (
@@ -107,7 +107,7 @@ async fn connect(port: &Port) -> Result<TcpStream, Reason> {
     }
 }
 
-/// Adds to `seen` the state of each mode, in their order.
+/// Appends the state of each mode to `seen`, in order.
 async fn talk(
     mut stream: TcpStream,
     port: &Port,
@@ -158,7 +158,7 @@ async fn talk(
     lines.exchange(dialect.good_bye, |_| true).await.map(drop)
 }
 
-/// Asks for the style sheet. The page itself would start a self-test.
+/// Requests the style sheet, because the page itself would start a self-test.
 async fn browse(stream: TcpStream, port: &Port, tls: &TlsConnector) -> Result<State, Reason> {
     let request = format!(
         "HEAD /style.css HTTP/1.1\r\nhost: {}\r\nconnection: close\r\n\r\n",
@@ -243,7 +243,7 @@ impl<S: AsyncRead + AsyncWrite + Unpin> Lines<S> {
         Ok((dialect.offers_password)(&answer))
     }
 
-    /// Sends a command, and returns the answer if that begins as expected.
+    /// Sends a command, and returns the reply if it has the expected prefix.
     async fn exchange(
         &mut self,
         (command, expected): (&str, &str),
@@ -278,7 +278,7 @@ mod tests {
 
     use super::*;
 
-    /// What a probe from a foreign network makes of a port for IMAP that sends `said`, and then nothing more.
+    /// The result of a probe from an external network, for an IMAP port that sends `said` and then nothing more.
     async fn measured(said: String, is_on: bool) -> Vec<(State, Option<Reason>)> {
         let shape = demo::DemoShape {
             nodes: 1,

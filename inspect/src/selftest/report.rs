@@ -1,6 +1,6 @@
-//! Sums the checks of all nodes up into one table, and says in sentences what is wrong. Pure.
+//! Summarizes the checks of all nodes in one table, and describes the faults. No I/O.
 //!
-//! Invariant: a node that is closed on all ports is named once, and left out of the table. So the table shows what the others do.
+//! Invariant: a node with all ports closed is reported once and left out of the table, so that the table shows the other nodes.
 
 use std::collections::{BTreeMap, BTreeSet};
 
@@ -8,17 +8,17 @@ use serde::Serialize;
 
 use super::port::{Mode, Service};
 
-/// What a probe has found. Later ones are worse.
+/// The result of a probe, ordered from best to worst.
 #[derive(Clone, Copy, Debug, PartialEq, Eq, PartialOrd, Ord, Serialize)]
 #[serde(rename_all = "kebab-case")]
 pub enum State {
     /// It works.
     Ok,
-    /// It leads to HTTPS.
+    /// It redirects to HTTPS.
     Redirects,
-    /// It answers, and takes no password without encryption.
+    /// It answers, and accepts no password without encryption.
     NoLogin,
-    /// It takes passwords in clear, since the probe came from `plaintext_passwords_from`.
+    /// It accepts plaintext passwords, because the probe came from `plaintext_passwords_from`.
     LocalLogin,
     /// It is switched off, and closed.
     Off,
@@ -31,7 +31,7 @@ pub enum State {
 }
 
 impl State {
-    /// Whether somebody has to look.
+    /// Whether this state needs attention.
     #[must_use]
     pub fn is_fault(self) -> bool {
         self > Self::Off
@@ -62,7 +62,7 @@ pub struct Check {
     pub mode: Mode,
     /// The TCP port.
     pub port: u16,
-    /// What was found.
+    /// The result.
     pub state: State,
     /// Why that is a fault, if it is one.
     pub reason: Option<&'static str>,
@@ -79,31 +79,31 @@ pub struct Cell {
     pub words: String,
 }
 
-/// One service.
+/// The row of one service.
 #[derive(Clone, Debug, PartialEq, Eq)]
 pub struct Row {
-    /// Which one.
+    /// The service.
     pub service: Service,
     /// For [`Mode::ALL`]; `None` where the service has no such mode.
     pub cells: [Option<Cell>; 3],
 }
 
-/// How it is, all in all. Later ones are worse.
+/// The overall result, ordered from best to worst.
 #[derive(Clone, Copy, Debug, PartialEq, Eq, PartialOrd, Ord, Serialize)]
 #[serde(rename_all = "lowercase")]
 pub enum Verdict {
     /// Nothing is wrong.
     Ok,
-    /// Something is wrong, but each service works at some node.
+    /// Something is wrong, but each service works on at least one node.
     Impaired,
-    /// A service works nowhere.
+    /// A service is down on all nodes.
     Down,
 }
 
-/// See the module.
+/// The results of a self-test on all nodes.
 #[derive(Clone, Debug, PartialEq, Eq, Serialize)]
 pub struct Report {
-    /// How it is, all in all.
+    /// The overall result.
     pub verdict: Verdict,
     /// What is wrong, a sentence each.
     pub findings: Vec<String>,
@@ -149,7 +149,7 @@ impl Report {
     }
 }
 
-/// A log-in in clear does not count as working: it is no fallback (incident i27).
+/// A plaintext login does not count as working: it is not a fallback (incident i27).
 fn is_down(service: Service, checks: &[Check]) -> bool {
     let states = || {
         checks

@@ -1,4 +1,4 @@
-//! `holdfast account address`: an account may have several, and change them.
+//! `holdfast account address`: adds and removes the addresses of an account.
 
 use clap::Subcommand;
 use cluster_config::admin::{AddAddress, RemoveAddress};
@@ -7,24 +7,24 @@ use super::{ask, changed};
 use crate::admin_client::AdminClient;
 use crate::command::{Global, domain};
 
-/// Give an account more addresses, or take one from it
+/// Add or remove addresses of an account
 ///
-/// An account gets mail, sends and logs in by each of its addresses. To rename one, add the new address and remove the old one.
+/// An account can receive, send and log in with each of its addresses. To rename it, add the new address and remove the old one.
 #[derive(Subcommand)]
 #[command(
     after_help = "Examples:\n  holdfast account address add ann@example.org ann.smith@example.org\n  \
     holdfast account address remove ann@example.org"
 )]
 pub(in crate::command) enum Address {
-    /// Give an account one more address
+    /// Add an address to an account
     #[command(after_help = "Example:\n  holdfast account address add ann@example.org ann.smith@example.org")]
     Add {
-        /// An address that it has
+        /// An existing address of the account
         account: String,
-        /// The new one
+        /// The new address
         address: String,
     },
-    /// Take an address from the account that has it, unless it is its only one
+    /// Remove an address from its account, unless it is the only one
     #[command(after_help = "Example:\n  holdfast account address remove ann@example.org")]
     Remove {
         /// The address
@@ -51,7 +51,7 @@ pub(super) fn run(global: &Global, client: &AdminClient, change: &Address) -> an
                     address: address.clone(),
                 },
             )?;
-            changed(global, address, "removed", "is nobody's address any more")
+            changed(global, address, "removed", "no longer belongs to an account")
         }
     }
 }

@@ -1,4 +1,4 @@
-//! `holdfast account app-password`: the passwords that owners have made for their devices.
+//! `holdfast account app-password`: the passwords that users create for their devices.
 
 use clap::Subcommand;
 use cluster_config::admin::{ListAppPasswords, RevokeAppPasswords};
@@ -8,18 +8,18 @@ use crate::admin_client::AdminClient;
 use crate::command::Global;
 use crate::output::{self, Rows};
 
-/// List and revoke app passwords, which owners make on the service page
+/// List and revoke app passwords, which users create on the service page
 #[derive(Subcommand)]
 #[command(after_help = "Example:\n  holdfast account app-password list ann@example.org")]
 pub(in crate::command) enum AppPassword {
     /// List the app passwords of an account
     #[command(after_help = "Example:\n  holdfast account app-password list ann@example.org\n\n\
-        The time of the last use is renewed once a day.")]
+        The time of the last use is updated once a day.")]
     List {
         /// An address of the account
         address: String,
     },
-    /// Take an app password back, and end the sessions that used it
+    /// Revoke an app password, and end the sessions that used it
     #[command(
         after_help = "Example:\n  holdfast account app-password revoke ann@example.org phone\n\n\
         If the account's own password is stolen, run account passwd: it revokes all app passwords, too."

@@ -1,4 +1,4 @@
-//! `holdfast account forward` and `account allowance`: what leaves an account.
+//! `holdfast account forward` and `account allowance`: forwarding and outbound rate limits.
 
 use anyhow::ensure;
 use clap::Args;
@@ -9,7 +9,7 @@ use crate::admin_client::AdminClient;
 use crate::command::Global;
 use crate::output::{self, Cell, Rows};
 
-/// Send the mail of an account on to other addresses, here or at other sites; without arguments, list who does
+/// Forward the mail of an account to local or external addresses; without arguments, list all forwarding
 #[derive(Args)]
 #[command(
     after_help = "Examples:\n  holdfast account forward ann@example.org ann@example.net\n  \
@@ -20,7 +20,7 @@ use crate::output::{self, Cell, Rows};
 pub(in crate::command) struct Forward {
     /// An address of the account
     address: Option<String>,
-    /// Who gets its mail
+    /// The addresses to forward to
     targets: Vec<String>,
     /// Do not keep the mail in the account
     #[arg(long, requires = "targets")]
@@ -30,20 +30,20 @@ pub(in crate::command) struct Forward {
     stop: bool,
 }
 
-/// Set how many recipients at other sites an account may write to; without arguments, list the exceptions
+/// Set an account's rate limit for external recipients; without arguments, list the overrides
 #[derive(Args)]
 #[command(
     after_help = "Examples:\n  holdfast account allowance news@example.org 20000 50000\n  \
     holdfast account allowance news@example.org --default\n  holdfast account allowance\n\n\
-    Mail beyond the allowance is held. What is held already waits for holdfast queue release."
+    Mail over the limit is held. Mail that is already held waits for holdfast queue release."
 )]
 pub(in crate::command) struct Allow {
     /// An address of the account
     address: Option<String>,
-    /// Recipients in an hour; 0 holds all its mail to other sites
+    /// Recipients per hour; 0 holds all its mail to other sites
     #[arg(requires = "per_day")]
     per_hour: Option<u32>,
-    /// Recipients in a day
+    /// Recipients per day
     per_day: Option<u32>,
     /// Go back to recipients_per_hour and recipients_per_day of the cluster file
     #[arg(long, requires = "address", conflicts_with = "per_hour")]
@@ -57,7 +57,7 @@ pub(super) fn forward(global: &Global, client: &AdminClient, command: &Forward) 
     };
     ensure!(
         command.stop || !command.targets.is_empty(),
-        "name who gets the mail of {address}, or end its forwarding with --stop"
+        "give the forwarding targets of {address}, or end its forwarding with --stop"
     );
     let call = SetForwarding {
         address: address.clone(),
@@ -89,11 +89,11 @@ pub(super) fn allow(global: &Global, client: &AdminClient, command: &Allow) -> a
     let allowance = numbers.map(|(per_hour, per_day)| Allowance { per_hour, per_day });
     ensure!(
         command.default || allowance.is_some(),
-        "give the recipients in an hour and in a day, or --default"
+        "give the recipients per hour and per day, or --default"
     );
     ensure!(
         numbers.is_none_or(|(per_hour, per_day)| per_hour <= per_day),
-        "an hour cannot have more recipients than a day"
+        "the hourly limit cannot exceed the daily limit"
     );
     let call = SetAllowance {
         address: address.clone(),
@@ -112,7 +112,7 @@ pub(super) fn forwarding(row: &OutwardRow) -> Option<String> {
     (!row.forwarded_to.is_empty()).then(|| targets(&row.forwarded_to, row.keeps_copy))
 }
 
-/// The allowance of an account, if it has its own.
+/// The account's own rate limit, if it has one.
 pub(super) fn allowance(row: &OutwardRow) -> Option<String> {
     row.allowance.map(numbers_of)
 }
@@ -126,7 +126,7 @@ fn numbers_of(Allowance { per_hour, per_day }: Allowance) -> String {
     format!("{per_hour} recipients at other sites in an hour, and {per_day} in a day")
 }
 
-/// Lists the accounts of which `told` has something to say.
+/// Lists the accounts for which `told` returns a text.
 fn list(
     global: &Global,
     client: &AdminClient,

@@ -1,4 +1,4 @@
-//! Reads a new password, and says if it is easy to guess.
+//! Reads a new password, and warns if it is weak.
 
 use std::io::{Read, stdin};
 
@@ -12,7 +12,7 @@ use crate::limits::PASSWORD_BYTES_MAX;
 /// Where a password comes from.
 #[derive(clap::Args)]
 pub(crate) struct PasswordFrom {
-    /// Read the password as one line from standard input; without it, it is asked for on the terminal
+    /// Read the password as one line from standard input instead of prompting on the terminal
     #[arg(long)]
     password_stdin: bool,
 }
@@ -30,7 +30,7 @@ impl PasswordFrom {
             }
             line
         } else {
-            // From the terminal itself: standard input may be a list of accounts that a loop reads.
+            // Read from the terminal itself: standard input may be a list of accounts that a shell loop reads.
             let asked = rpassword::prompt_password("Password: ");
             let password = asked.context(
                 "there is no terminal to ask for the password, and nothing was changed: \

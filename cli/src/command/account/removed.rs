@@ -1,4 +1,4 @@
-//! Removed accounts, as long as they have mail: `holdfast account list --removed`, `restore` and `erase`.
+//! Removed accounts that still have mail: `holdfast account list --removed`, `restore` and `erase`.
 
 use std::io::{IsTerminal, stderr, stdin};
 
@@ -11,8 +11,8 @@ use crate::admin_client::AdminClient;
 use crate::command::{Changed, Global, backup};
 use crate::output::{self, Cell, Rows, Tone};
 
-/// Where to look for what an administrator may have meant.
-const ADVICE: &str = "holdfast account list --removed shows those there are";
+/// The hint for an account that is unknown or ambiguous.
+const ADVICE: &str = "holdfast account list --removed lists them";
 
 pub(in crate::command) async fn all(client: &AdminClient) -> anyhow::Result<Vec<RemovedRow>> {
     let mut all: Vec<RemovedRow> = Vec::new();
@@ -65,7 +65,7 @@ pub(super) fn restore(
     account: &str,
     password: &PasswordFrom,
 ) -> anyhow::Result<()> {
-    // Before anybody types a password twice for an account that is not there.
+    // Look up the account before prompting for the password.
     let removed = meant(global.block_on(all(client))??, account)?;
     let call = RestoreAccount {
         account: removed.account,
@@ -91,14 +91,14 @@ pub(super) fn erase(global: &Global, client: &AdminClient, account: &str, is_sur
     let what = name(&removed);
     let text = format!(
         "the mail of {what} is being erased, with the deleted mail that was kept for undelete; \
-        holdfast account list --removed has it until nothing is left"
+        holdfast account list --removed shows it until that is finished"
     );
     global.done(&text, &Changed { what, done: "erased" })
 }
 
 fn confirm(removed: &RemovedRow) -> anyhow::Result<()> {
     let (name, time) = (name(removed), output::time(removed.removed_ms));
-    anstream::eprint!("Erase all mail of {name}, removed {time} UTC? Nothing brings it back. [y/N] ");
+    anstream::eprint!("Erase all mail of {name}, removed {time} UTC? This cannot be undone. [y/N] ");
     let answer = text::read_line(stdin().lock())?.to_lowercase();
     ensure!(matches!(answer.trim(), "y" | "yes"), "nothing was erased");
     Ok(())

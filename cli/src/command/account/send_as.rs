@@ -1,4 +1,4 @@
-//! `holdfast account send-as`: who may send as somebody else, and who does so without a right.
+//! `holdfast account send-as`: manages send-as rights, and lists accounts that sent without one.
 
 use clap::{Args, Subcommand};
 use cluster_config::admin::{ListForeignFrom, ListSendAs, SetSendAs};
@@ -20,15 +20,15 @@ pub(in crate::command) enum SendAs {
     /// Let an account send as an address, or as anybody in a domain
     #[command(after_help = "Example:\n  holdfast account send-as add tickets@example.org @example.org")]
     Add(Right),
-    /// Take such a right away
+    /// Remove a send-as right
     #[command(after_help = "Example:\n  holdfast account send-as remove ann@example.org info@example.org")]
     Remove(Right),
     /// List all rights
     #[command(after_help = "Example:\n  holdfast account send-as list")]
     List,
-    /// List who has used a From address without a right: policy set --foreign-from refuse refuses such mail
+    /// List accounts that used a From address without a right; policy set --foreign-from refuse rejects such mail
     #[command(after_help = "Example:\n  holdfast account send-as missing\n\n\
-        It shows up to 20 addresses for each account. Client and time are renewed once a day.")]
+        It shows up to 20 addresses for each account. Client and time are updated once a day.")]
     Missing,
 }
 

@@ -1,4 +1,4 @@
-//! `holdfast account show` and `account list --by-size`: how much accounts hold.
+//! `holdfast account show` and `account list --by-size`: storage usage of accounts.
 //!
 //! Invariant: an account whose group does not answer is shown with an unknown size, never as empty.
 
@@ -17,7 +17,7 @@ use crate::exit::FOUND;
 use crate::limits::{USAGE_CALLS_AT_ONCE, USAGES_PER_CALL};
 use crate::output::{self, Cell, Rows, Tone};
 
-/// An account and what it holds.
+/// An account and its usage.
 #[derive(Serialize)]
 struct Measured {
     #[serde(flatten)]
@@ -40,7 +40,7 @@ pub(super) fn show(global: &Global, client: &AdminClient, address: &str) -> anyh
     }
     let [used, quota, full, messages] = cells(usage);
     let source = if row.quota_bytes.is_some() { "account" } else { "policy" };
-    // An older node does not know the call.
+    // An older node does not support the call.
     let outward = global.block_on(client.anywhere(&ListOutward {}))?.unwrap_or_default();
     let own = outward.iter().find(|own| row.addresses.contains(&own.address));
     let deleted = usage.and_then(|usage| usage.deleted_bytes.zip(usage.deleted_messages));
@@ -84,7 +84,7 @@ pub(super) fn list(global: &Global, client: &AdminClient) -> anyhow::Result<Exit
                 "ADDRESS", "USED", "QUOTA", "FULL", "MESSAGES", "STATE", "GROUP", "DELETED",
             ],
             rows: &accounts.into_iter().map(row).collect::<Vec<_>>(),
-            none: "there is no account yet: holdfast account add ADDRESS makes one",
+            none: "there is no account yet: holdfast account add ADDRESS creates one",
         })?;
     }
     Ok(failed.unwrap_or(ExitCode::SUCCESS))

@@ -1,6 +1,6 @@
-//! The options by which a command reaches an archive and opens it.
+//! Options for connecting to an archive and decrypting it.
 //!
-//! Invariant: no secret stands on a command line, where other users would see it. Options name files.
+//! Invariant: secrets never appear on the command line, where other users could see them. The options take file names.
 
 use std::io::{IsTerminal, Write, stdin};
 use std::path::{Path, PathBuf};
@@ -15,19 +15,19 @@ use cluster_config::{ClusterConfig, text};
 use crate::command::{Global, note};
 use crate::found::{self, RecoveryKey};
 
-const HEADING: &str = "Options of the place";
+const HEADING: &str = "Archive location options";
 const KEY_FILE: &str = "backup.key";
 const SYSTEM_KNOWN_HOSTS: &str = "/etc/ssh/ssh_known_hosts";
-/// How a key of OpenSSH begins, in base 64; and how it goes on if its cipher is `none`.
+/// The base64 prefix of an OpenSSH private key, and the characters that follow if its cipher is `none`.
 const OPENSSH_KEY: (&str, &str) = ("b3BlbnNzaC1rZXktdjEAAAAA", "BG5vbmU");
 
-/// What reaching a place takes.
+/// Options for connecting to an archive location.
 #[derive(Args)]
 pub(in crate::command) struct PlaceOptions {
-    /// Log in with this private key, and leave your SSH configuration and agent aside; nodes need one
+    /// Log in with this private key, ignoring your SSH configuration and agent; nodes require one
     #[arg(long, value_name = "FILE", help_heading = HEADING)]
     ssh_key: Option<PathBuf>,
-    /// Take the key of the SSH host from this file [default: your known_hosts]
+    /// Read the SSH host key from this file [default: your known_hosts]
     #[arg(long, value_name = "FILE", help_heading = HEADING)]
     known_hosts: Option<PathBuf>,
     /// The id of the S3 access key [default: $AWS_ACCESS_KEY_ID]
@@ -48,30 +48,30 @@ pub(in crate::command) struct PlaceOptions {
 }
 
 impl PlaceOptions {
-    /// A credential that works on any machine, so that nodes can have it.
+    /// Builds a self-contained credential that nodes can use on any machine.
     pub(super) fn credential(&self, address: &Address) -> anyhow::Result<Credential> {
         let (for_ssh, for_s3) = self.kinds();
         match address {
             Address::Dir(_) if !for_ssh && !for_s3 => Ok(Credential::default()),
             Address::Ssh(ssh) if !for_s3 => self.ssh(ssh),
             Address::S3(_) if !for_ssh => self.s3(),
-            _ => bail!("{address} is another kind of place than these options are for"),
+            _ => bail!("these options do not apply to a location such as {address}"),
         }
     }
 
-    /// Whether there are options for SSH, and for S3.
+    /// Whether SSH options, and whether S3 options, were given.
     fn kinds(&self) -> (bool, bool) {
         let for_s3 = self.s3_key_id.is_some() || self.s3_endpoint.is_some();
         let for_s3 = for_s3 || self.s3_region.is_some() || self.s3_ca.is_some();
         (self.ssh_key.is_some() || self.known_hosts.is_some(), for_s3)
     }
 
-    /// Whether any is on the command line.
+    /// Whether any of the options was given.
     pub(super) fn is_given(&self) -> bool {
         self.kinds() != (false, false)
     }
 
-    /// A credential for this user on this machine. Without `--ssh-key`, the user's own SSH configuration and agent count.
+    /// Builds a credential for this user on this machine. Without `--ssh-key`, the user's SSH configuration and agent apply.
     pub(super) fn own_credential(&self, address: &Address) -> anyhow::Result<Credential> {
         Ok(match address {
             Address::Ssh(_) if self.ssh_key.is_none() => Credential {
@@ -85,7 +85,7 @@ impl PlaceOptions {
     /// Opens the archive for this process.
     pub(super) async fn open(&self, address: &Address) -> anyhow::Result<Archive> {
         match Archive::open(connect(address, &self.own_credential(address)?)?).await {
-            // It names the place already.
+            // The error already names the location.
             Err(ArchiveError::Place(error)) => Err(error.into()),
             opened => opened.with_context(|| format!("open {address}")),
         }
@@ -172,13 +172,13 @@ fn read(file: &Path) -> anyhow::Result<String> {
     text::read_file(file).with_context(|| format!("read {}", file.display()))
 }
 
-/// A private key as `ssh` reads it: without indentation, and with a last line end.
+/// Normalizes a private key for `ssh`: no indentation, and a final newline.
 fn private_key(saved: &str) -> anyhow::Result<String> {
     let lines = saved.lines().map(text::trimmed).filter(|line| !line.is_empty());
     let key: String = lines.flat_map(|line| [line, "\n"]).collect();
     ensure!(
         key.starts_with("-----BEGIN") && key.contains("PRIVATE KEY-----"),
-        "it is no private key of OpenSSH; the private key is the file without .pub"
+        "it is not an OpenSSH private key; the private key is the file without .pub"
     );
     let (begins, no_cipher) = OPENSSH_KEY;
     let is_locked = key
@@ -186,7 +186,7 @@ fn private_key(saved: &str) -> anyhow::Result<String> {
         .is_some_and(|(_, rest)| !rest.starts_with(no_cipher));
     ensure!(
         !is_locked && !key.contains("ENCRYPTED"),
-        "it has a passphrase, which no node can type: make a key without one"
+        "it has a passphrase, which nodes cannot enter: create a key without one"
     );
     Ok(key)
 }
@@ -207,7 +207,7 @@ fn lines_for(name: &str, known: &str) -> std::io::Result<String> {
     Ok(lines.flat_map(|line| [line, "\n"]).collect())
 }
 
-/// What opens an archive.
+/// The `--key` option, which decrypts an archive.
 #[derive(Args)]
 pub(in crate::command) struct KeyOption {
     /// A file with the backup key or the recovery key [default: backup.key beside the administrator's certificate; else the
@@ -228,7 +228,8 @@ impl KeyOption {
         self.key.is_some()
     }
 
-    /// The key in the named file, or else on standard input. It passes over `backup.key`, since only the recovery key opens all.
+    /// Reads the key from the named file, or else from standard input. Skips `backup.key`, because only the recovery key decrypts
+    /// everything.
     pub(super) fn given(&self) -> anyhow::Result<GivenKey> {
         match &self.key {
             Some(Some(file)) => GivenKey::parse(&read(file)?).with_context(|| format!("use {}", file.display())),
@@ -236,7 +237,8 @@ impl KeyOption {
         }
     }
 
-    /// The backup key of the archive with this label. It may ask on the terminal, so call it while no progress is shown.
+    /// Returns the backup key of the archive with this label. May prompt on the terminal, so do not call it while progress is
+    /// shown.
     pub(super) fn key(&self, global: &Global, label: &Label) -> anyhow::Result<BackupKey> {
         if let Some(Some(file)) = &self.key {
             return key_in(file, label);
@@ -252,7 +254,7 @@ impl KeyOption {
 }
 
 impl GivenKey {
-    /// Reads one line of standard input; on a terminal it asks for it, and does not show it.
+    /// Reads one line from standard input. On a terminal, prompts without echo.
     pub(super) fn ask() -> anyhow::Result<Self> {
         let line = match stdin().is_terminal() {
             true => rpassword::prompt_password("recovery key or backup key: "),
@@ -284,7 +286,7 @@ impl GivenKey {
         }
     }
 
-    /// The backup key, if it is that of the archive with this label.
+    /// Returns the backup key, if it matches the archive with this label.
     pub(super) fn open(&self, label: &Label) -> anyhow::Result<BackupKey> {
         let key = match self {
             Self::Backup(key) => key.clone(),
@@ -310,14 +312,15 @@ pub(super) fn default_key_file(config: &ClusterConfig) -> PathBuf {
     config.admin_dir.join(KEY_FILE)
 }
 
-/// Writes the key into a new file that only its owner reads. A file that has this key already will do; no other is replaced.
+/// Writes the key to a new file that only its owner can read. Accepts an existing file with the same key, and never overwrites
+/// one.
 pub(super) fn save_key(file: &Path, key: &BackupKey) -> anyhow::Result<()> {
     if !file.exists() {
         return Ok(found::save_secret(file, &format!("{key}\n"))?);
     }
     ensure!(
         matches!(GivenKey::parse(&read(file)?), Ok(GivenKey::Backup(there)) if there == *key),
-        "{} exists, has something else than this key, and is not overwritten",
+        "{} exists, does not contain this key, and is not overwritten",
         file.display()
     );
     Ok(())

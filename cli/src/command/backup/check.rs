@@ -1,4 +1,4 @@
-//! `holdfast backup check`: reads all of an archive, names each fault, and says what to do about it.
+//! `holdfast backup check`: reads a whole archive, and reports each fault with advice.
 
 use std::process::ExitCode;
 use std::sync::atomic::{AtomicU64, Ordering};
@@ -18,13 +18,13 @@ use crate::command::{Global, note, runtime, show_progress};
 use crate::exit::FOUND;
 use crate::output::{self, Rows, Tone};
 
-/// Read every byte of an archive, and name what is damaged or missing
+/// Read every byte of an archive, and report damaged or missing data
 #[derive(Args)]
 #[command(after_help = "\
-Without --key it needs no node and no backup key, and proves that every file is whole, that every backup has all its pieces and \
-message bodies, and that the log of no group ends early. It shows where each group ends. With --key it also decrypts everything, \
-and has holdfast-node replay and check the latest state of all accounts; that takes room in $TMPDIR for the rows and the newest \
-log of one group. A gap that the cluster itself left is shown, and is no fault.
+Without --key it needs no node and no backup key, and verifies that every file is intact, that every backup has all its pieces and \
+message bodies, and that no group's log ends early. It shows where each group ends. With --key it also decrypts everything, \
+and has holdfast-node replay and check the latest state of all accounts; that needs free space in $TMPDIR for the rows and the newest \
+log of one group. A gap that the cluster itself left is shown, but is not a fault.
 
 Examples:
   holdfast backup check /mnt/backup
@@ -32,7 +32,7 @@ Examples:
 
 Exit status: 0 the archive is whole; 1 it could not be read; 3 it has faults, lacks bodies, or a log ends early.")]
 pub(in crate::command) struct Check {
-    /// Where the archive is
+    /// The location of the archive
     place: Address,
     #[command(flatten)]
     key: KeyOption,
@@ -53,7 +53,7 @@ struct Report {
     replayed: Option<Replayed>,
 }
 
-/// The latest state of a group that can be restored.
+/// The latest restorable state of a group.
 #[derive(Serialize)]
 struct EndRow {
     group: u32,
@@ -69,7 +69,7 @@ struct FaultRow {
 }
 
 pub(super) fn run(global: &Global, check: &Check) -> anyhow::Result<ExitCode> {
-    // One runtime for both steps: the connection to the place lives in it.
+    // Both steps share one runtime, which owns the connection to the archive.
     let runtime = runtime()?;
     let reading = || {
         let progress = global.progress();
@@ -167,7 +167,7 @@ fn advice(fault: &Fault) -> &'static str {
     };
     match (folder.copied(), &fault.flaw) {
         (None, _) => "the other copy is enough: delete this one, and holdfast backup run --to PLACE writes it again",
-        (_, Flaw::Forged) => "find out who else writes to this place, then delete the file",
+        (_, Flaw::Forged) => "find out who else writes to this location, then delete the file",
         (Some("receipts"), Flaw::Missing) => "holdfast backup run writes it again",
         (Some("receipts"), _) => "delete the file, and holdfast backup run writes it again",
         (_, Flaw::EndsEarly(_)) => "holdfast backup status says why; the log catches up once that is repaired",

@@ -1,4 +1,4 @@
-//! `holdfast backup key`: the backup key of an archive, from its label and the recovery key.
+//! `holdfast backup key`: derives the backup key of an archive from its label and the recovery key.
 
 use std::path::PathBuf;
 
@@ -13,15 +13,15 @@ use crate::command::{Global, block_on};
 /// Write the backup key of an archive into a file; the recovery key is read from standard input
 #[derive(Args)]
 #[command(after_help = "\
-The backup key opens all mail in the archive, and cannot issue certificates as the recovery key can. No node is needed.
+The backup key decrypts all mail in the archive. Unlike the recovery key, it cannot issue certificates. No node is needed.
 
 Examples:
   holdfast backup key /mnt/backup
   holdfast backup key backup@vault.example.org:mail --out backup.key < recovery-key")]
 pub(in crate::command) struct Key {
-    /// Where the archive is
+    /// The location of the archive
     place: Address,
-    /// Write this file, over none that exists [default: backup.key beside the administrator's certificate]
+    /// Write to this file, without overwriting [default: backup.key beside the administrator's certificate]
     #[arg(long, value_name = "FILE")]
     out: Option<PathBuf>,
     #[command(flatten)]

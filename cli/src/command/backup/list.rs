@@ -1,4 +1,4 @@
-//! `holdfast backup list`: what an archive can restore. It goes by the names of the files.
+//! `holdfast backup list`: shows what an archive can restore, based on file names only.
 
 use std::collections::{BTreeMap, BTreeSet};
 
@@ -19,14 +19,14 @@ use crate::progress::Progress;
 /// Show which times an archive can restore, and its backups, gaps and size
 #[derive(Args)]
 #[command(after_help = "\
-It needs no node and no backup key, and goes by the names of the files: holdfast backup check reads their bytes. Times are in UTC.
+It needs no node and no backup key, and looks only at file names: holdfast backup check reads the contents. Times are in UTC.
 
 Examples:
   holdfast backup list /mnt/backup
   holdfast backup list backup@vault.example.org:mail --groups
   holdfast backup list s3://backups/mail --s3-endpoint https://s3.example.org")]
 pub(in crate::command) struct List {
-    /// Where the archive is
+    /// The location of the archive
     place: Address,
     /// Show each group, too
     #[arg(long)]
@@ -39,7 +39,7 @@ pub(in crate::command) struct List {
 struct Listed {
     cluster: String,
     key: String,
-    /// From when on every group can be restored. `None` while some group has no backup.
+    /// The earliest time to which every group can be restored. `None` while some group has no backup.
     from_ms: Option<u64>,
     latest_ms: Option<u64>,
     backup_bytes: u64,
@@ -67,7 +67,7 @@ struct GroupRow {
     log_bytes: u64,
 }
 
-/// A time that cannot be restored for one group.
+/// A period that cannot be restored for one group.
 #[derive(Serialize)]
 pub(super) struct GapRow {
     group: u32,

@@ -1,4 +1,4 @@
-//! `holdfast backup`: archives of the cluster in other places. One file for each subcommand; `access` has what they share.
+//! `holdfast backup`: backup archives of the cluster. Each subcommand has its own file; `access` holds the shared options.
 
 pub(super) mod access;
 mod check;
@@ -24,7 +24,7 @@ use super::Global;
 
 const DAY_MS: u64 = 86_400_000;
 
-/// Back up the cluster, look after its archive, and restore from it
+/// Back up the cluster, maintain its archive, and restore from it
 #[derive(Subcommand)]
 #[command(after_help = "\
 A PLACE is /DIRECTORY, USER@HOST:DIRECTORY, ssh://USER@HOST:PORT/DIRECTORY or s3://BUCKET/PREFIX.

@@ -1,6 +1,6 @@
-//! `holdfast backup prune`: deletes what the last days do not need.
+//! `holdfast backup prune`: deletes data older than the retention period.
 //!
-//! Invariant: a fault of one group does not keep the others from being pruned.
+//! Invariant: a fault in one group does not prevent pruning the others.
 
 use std::process::ExitCode;
 
@@ -17,12 +17,12 @@ use crate::exit::FOUND;
 use crate::output;
 use crate::progress::Progress;
 
-/// Delete from an archive what no moment of the last days needs
+/// Delete archive data that is not needed to restore the last N days
 #[derive(Args)]
 #[command(after_help = "\
-It needs no node and no backup key, but a credential that may write and delete. The cluster may write meanwhile. The latest whole backup of \
-each group stays, however old it is. Erased mail leaves the archive with the last backup that has it. A backup is as old as its \
-file, so keep the times of files when you copy an archive.
+It needs no node and no backup key, but a credential that may write and delete. The cluster may write meanwhile. The latest complete backup of \
+each group stays, however old it is. Erased mail leaves the archive with the last backup that has it. The age of a backup is that of its \
+file, so preserve file times when you copy an archive.
 
 Examples:
   holdfast backup prune /mnt/backup --keep-days 30 --dry-run
@@ -30,9 +30,9 @@ Examples:
 
 Exit status: 0 done; 1 nothing was deleted; 3 some groups were not pruned.")]
 pub(in crate::command) struct Prune {
-    /// Where the archive is
+    /// The location of the archive
     place: Address,
-    /// Keep every moment of so many days before now
+    /// Keep every point in time of this many days restorable
     #[arg(long, value_name = "N")]
     keep_days: u32,
     /// Delete nothing, and show what would be deleted
@@ -101,7 +101,8 @@ async fn all_groups(prune: &Prune, progress: &Progress) -> anyhow::Result<Report
         };
         match archive::prune(&archive, *group, report.kept_from_ms, prune.dry_run).await {
             Ok(pruned) => report.add(pruned),
-            // A credential may also be good for deleting and not for copying. Backups go first, so they show whether anything went.
+            // A credential may allow deleting but not copying. Backups are deleted first, so they show whether anything was
+            // deleted.
             Err(ArchiveError::Place(error))
                 if error.kind == PlaceErrorKind::Denied
                     && oldest.is_some()
@@ -109,7 +110,7 @@ async fn all_groups(prune: &Prune, progress: &Progress) -> anyhow::Result<Report
             {
                 return Err(error.into());
             }
-            // Each further group would wait as long for the place, and fail.
+            // The location is unreachable: every further group would wait just as long and fail.
             Err(ArchiveError::Place(error)) if archive.groups().await.is_err() => {
                 report.fail(group.0, format!("{error}; nor are the groups after it"));
                 break;
@@ -139,7 +140,7 @@ impl Report {
         self.troubles.push(Trouble { group, text });
     }
 
-    /// Whether nothing has happened yet.
+    /// Whether nothing has been deleted and nothing has failed yet.
     fn is_blank(&self) -> bool {
         self.backups + self.log_files + self.packs == 0 && self.troubles.is_empty()
     }

@@ -1,6 +1,6 @@
-//! `holdfast backup restore --cluster`: founds a cluster as `holdfast init` does, with the groups of a backup.
+//! `holdfast backup restore --cluster`: bootstraps a cluster like `holdfast init`, with the groups of a backup.
 //!
-//! The node's program reads the backup, since the tool cannot replay a log. It gets the keys on standard input.
+//! The node binary reads the backup, because this tool cannot replay a log. It receives the keys on standard input.
 
 use std::path::PathBuf;
 use std::process::ExitCode;
@@ -24,47 +24,47 @@ use crate::output;
 
 const HEADING: &str = "Options for a whole cluster";
 
-/// What only a whole cluster takes.
+/// Options that apply only to restoring a whole cluster.
 #[derive(clap::Args)]
 #[group(skip)]
 pub(super) struct Options {
-    /// Found the cluster of the cluster file with all that the backup has, in place of holdfast init
+    /// Create the cluster of the cluster file from the backup, instead of holdfast init
     #[arg(long, help_heading = HEADING)]
     pub(super) cluster: bool,
-    /// A node on this machine, repeated for several; the files of all others go to --bundles. Without it, all are here
+    /// A node on this machine (repeatable); the files of all other nodes go to --bundles. By default all nodes are local
     #[arg(long, value_name = "NAME", conflicts_with_all = ["account", "all_accounts"], help_heading = HEADING)]
     node: Vec<String>,
-    /// Where the files of nodes on other machines go, to be carried there [default: bundles, beside the cluster file]
+    /// Where to write the files to copy to nodes on other machines [default: bundles, beside the cluster file]
     #[arg(long, value_name = "DIR", conflicts_with_all = ["account", "all_accounts"], help_heading = HEADING)]
     bundles: Option<PathBuf>,
 }
 
-/// A backup, and which of its states is wanted.
+/// A backup, and the point in time to restore.
 pub(in crate::command) struct Wanted<'a> {
     pub(in crate::command) place: &'a Address,
     pub(in crate::command) access: &'a PlaceOptions,
     pub(in crate::command) key: &'a KeyOption,
-    /// Milliseconds since 1970; `None` for the last state.
+    /// Milliseconds since the Unix epoch; `None` for the latest state.
     pub(in crate::command) at: Option<u64>,
     pub(in crate::command) accepts_gap: bool,
 }
 
-/// A cluster that is ready to be founded.
+/// A cluster that is ready to be bootstrapped.
 pub(in crate::command) struct Prepared {
     pub(in crate::command) founding: Founding,
-    /// Whether its recovery key is a new one.
+    /// Whether its recovery key is new.
     pub(in crate::command) is_key_new: bool,
     summary: Summary,
 }
 
-/// The backup has lost something, and the administrator has not accepted that.
+/// The backup is incomplete, and `--accept-gap` was not given.
 #[derive(Debug, thiserror::Error)]
 #[error(
-    "nothing was founded, since the backup is incomplete: holdfast backup check names the files, and --accept-gap restores the rest"
+    "no cluster was created, since the backup is incomplete: holdfast backup check names the files, and --accept-gap restores the rest"
 )]
 struct Incomplete(Summary);
 
-/// What a cluster is restored to, as JSON.
+/// The JSON summary of a cluster restore.
 #[derive(Clone, Debug, Serialize)]
 pub(in crate::command) struct Summary {
     former_cluster: String,
@@ -76,7 +76,7 @@ pub(in crate::command) struct Summary {
 #[derive(Clone, Debug, Serialize)]
 struct GroupRow {
     group: u32,
-    /// Log time of its last entry, in milliseconds since 1970.
+    /// Log time of its last entry, in milliseconds since the Unix epoch.
     time_ms: u64,
     is_in_gap: bool,
     ends_early: bool,
@@ -112,21 +112,21 @@ pub(super) fn run(global: &Global, wanted: &Wanted<'_>, options: &Options, is_dr
         Some(_) => FOUND.into(),
     };
     if is_dry {
-        return global.done("nothing was founded", &summary).map(|()| status);
+        return global.done("no cluster was created", &summary).map(|()| status);
     }
     init::complete(global, &config, (founding, Some(summary)), is_key_new)?;
     if !(global.json || global.quiet) {
         output::line(
             "--init-shelves reads the backup, so each machine has to reach it. Once the nodes run:\n  \
              mail for other sites is held, and may have left before: holdfast queue list --reason restored\n  \
-             there is no backup until you choose a new place: holdfast backup run --to PLACE",
+             there is no backup until you choose a new location: holdfast backup run --to PLACE",
         )?;
     }
     Ok(status)
 }
 
 impl Wanted<'_> {
-    /// Reads the backup, decides everything about the new cluster, and says what it gets. Writes nothing.
+    /// Reads the backup, plans the new cluster, and prints what will be restored. Writes no files.
     pub(in crate::command) fn prepare(
         &self,
         global: &Global,
@@ -139,7 +139,7 @@ impl Wanted<'_> {
         let label = archive.label();
         ensure!(
             config.id != Some(label.cluster),
-            "the cluster file has the id of the former cluster: take that line out, since the restored cluster needs a new id"
+            "the cluster file has the id of the former cluster: remove that line, since the restored cluster needs a new id"
         );
         let given = self.key.given()?;
         let source = BackupSource {
@@ -153,9 +153,9 @@ impl Wanted<'_> {
         };
         let is_key_new = former_authority.is_none();
         let draft = Draft::new(config, places, recovery_key, SystemTime::now());
-        let draft = draft.context("the cluster was not founded")?;
-        // What is in the way is named before the long part.
-        draft.empty(None).context("the cluster was not founded")?;
+        let draft = draft.context("the cluster was not created")?;
+        // Report conflicting files before the slow survey.
+        draft.empty(None).context("the cluster was not created")?;
         let request = SurveyRequest {
             source,
             moment_ms: self.at,
@@ -177,7 +177,7 @@ impl Wanted<'_> {
             );
         }
         summary.losses().for_each(|line| note(&output::escaped(&line)));
-        // Another copy of the archive may have what this one has lost. None has what the former cluster had lost.
+        // Another copy of the archive may have what this one has lost. No copy has data that the former cluster had already lost.
         if !self.accepts_gap && survey.losses.iter().any(|loss| loss.ends_early || loss.has_lost_files) {
             return Err(Incomplete(summary).into());
         }
@@ -186,19 +186,19 @@ impl Wanted<'_> {
         }
         let founding = draft.restored(survey, &request.source);
         Ok(Prepared {
-            founding: founding.context("the cluster was not founded")?,
+            founding: founding.context("the cluster was not created")?,
             is_key_new,
             summary,
         })
     }
 }
 
-/// Has the node's program read the backup.
+/// Runs the node binary to read the backup.
 fn survey(global: &Global, request: &SurveyRequest) -> anyhow::Result<Survey> {
     let progress = global.progress();
     progress.reveal();
     progress.say("reading the backup");
-    ask_program("--survey-backup", request).context("the cluster was not founded")
+    ask_program("--survey-backup", request).context("the cluster was not created")
 }
 
 impl Summary {
@@ -218,7 +218,7 @@ impl Summary {
         }
     }
 
-    /// What the backup lacks, a sentence each.
+    /// Describes what the backup lacks, one sentence per loss.
     fn losses(&self) -> impl Iterator<Item = String> {
         self.groups.iter().flat_map(|row| {
             let (group, time) = (row.group, output::time(row.time_ms));
@@ -251,7 +251,7 @@ impl Summary {
         lines.push(match is_key_new {
             false => "the recovery key stays the same".to_owned(),
             true => {
-                "without the recovery key, DKIM keys and ordered certificates are made anew: see holdfast dkim show"
+                "without the recovery key, DKIM keys and ordered certificates are replaced by new ones: see holdfast dkim show"
                     .to_owned()
             }
         });

@@ -1,6 +1,6 @@
-//! Has `holdfast-node` replay an archive: the tool has no database of its own.
+//! Runs `holdfast-node` to replay an archive, because this tool has no database.
 //!
-//! Invariant: key and credential go by standard input, where no other user sees them.
+//! Invariant: key and credential are passed on standard input, where other users cannot see them.
 
 use std::io::Write;
 use std::process::{Command, Stdio};
@@ -26,7 +26,7 @@ pub(super) fn check(place: &Address, credential: &Credential, key: &BackupKey) -
     ask_program("--check-backup", &order)
 }
 
-/// Runs the node's program with an option, gives it an order as JSON, and reads its report. Blocks.
+/// Runs the node binary with `option`, sends it `order` as JSON, and reads its report. Blocks.
 pub(super) fn ask_program<T: DeserializeOwned>(option: &str, order: &impl Serialize) -> anyhow::Result<T> {
     let order = serde_json::to_vec(order)?;
     let program = std::env::current_exe().context("find this program")?;
@@ -35,7 +35,7 @@ pub(super) fn ask_program<T: DeserializeOwned>(option: &str, order: &impl Serial
     let command = command.arg(option).stdin(Stdio::piped());
     let started = command.stdout(Stdio::piped()).stderr(Stdio::piped()).spawn();
     let mut child = started.with_context(|| format!("run {}, which replays the archive", program.display()))?;
-    // If it has ended already, its own words say why.
+    // If the child has already exited, its standard error explains why.
     let _ = child.stdin.take().map(|mut input| input.write_all(&order));
     let output = child.wait_with_output()?;
     let said = String::from_utf8_lossy(&output.stderr);

@@ -1,4 +1,4 @@
-//! `holdfast backup restore`: has a node bring mail back from an archive, and follows its job.
+//! `holdfast backup restore`: starts a restore job on a node, and follows its progress.
 
 use std::process::ExitCode;
 
@@ -26,19 +26,19 @@ use crate::limits::{RESTORE_ASKED_EVERY, RESTORE_SILENT_FOR};
 use crate::output::{self, Cell, Rows};
 use crate::progress::Progress;
 
-/// Bring mail or the whole cluster back from an archive, as it was at any moment
+/// Restore mail or the whole cluster from an archive, to any point in time
 #[derive(Args)]
 #[command(
     group(ArgGroup::new("what").args(["account", "all_accounts", "cluster"]).required(true)),
     mut_arg("cluster", |cluster| cluster.conflicts_with_all(["folder", "from", "subject", "to", "show", "keep_days", "in_place", "copies", "over_quota"])),
     after_help = "\
-The mail goes below a folder such as 'Restored 2026-03-01 14.30.00', which no quota counts and which goes by itself. Mail programs \
-find it only by its name, unless you give --show. With --in-place, what the account no longer has comes back into its own folders.
+The mail goes below a folder such as 'Restored 2026-03-01 14.30.00', which does not count towards the quota and expires automatically. Mail clients \
+find it only by its name, unless you give --show. With --in-place, missing mail is restored into its original folders.
 A restore is refused, or stops, before a shelf gets so full that deleted mail is dropped early. --dry-run shows what it needs.
 A node reads the archive, so a directory has to be on one of them. That node gets the backup key, and keeps it in memory only.
-The same command again, with the exact --at that it has shown, doubles nothing and finishes one that was interrupted.
-With --cluster it founds a new cluster, and asks for the recovery key unless --key names a file. It reads the whole state \
-first, and ends with 3 if bodies are missing or the log of a group ends early. If the archive has lost them, it founds only with --accept-gap.
+Repeating the command with the exact --at that it printed resumes an interrupted restore without duplicates.
+With --cluster it creates a new cluster, and asks for the recovery key unless --key names a file. It reads the whole state \
+first, and exits with 3 if bodies are missing or the log of a group ends early. If the archive has lost them, it proceeds only with --accept-gap.
 
 Examples:
   holdfast backup restore /mnt/backup --account ann@example.org --folder Projects --at yesterday --show
@@ -49,50 +49,50 @@ Examples:
 Exit status: 0 done; 1 nothing was done; 3 done in part, or the backup lacks messages; 5 the outcome is unknown"
 )]
 pub(in crate::command) struct Restore {
-    /// Where the archive is
+    /// The location of the archive
     place: Address,
-    /// An address that the account had then, or has now; may be given several times
+    /// A former or current address of the account; repeatable
     #[arg(long, value_name = "ADDRESS", value_parser = some_text)]
     account: Vec<String>,
-    /// All accounts that there were
+    /// All accounts that existed at that time
     #[arg(long, conflicts_with_all = ["to", "folder"])]
     all_accounts: bool,
-    /// The moment: 2h, 7d, yesterday, or a time in UTC such as '2026-03-01 14:30:05' [default: the latest archived state]
+    /// The point in time: 2h, 7d, yesterday, or a time in UTC such as '2026-03-01 14:30:05' [default: the latest archived state]
     #[arg(long, value_name = "TIME", value_parser = moment::parse)]
     at: Option<u64>,
-    /// If the moment lies in a gap of the archive or past its end, take the last state before that. With --cluster, also go on
+    /// If the time falls in a gap of the archive or after its end, use the last state before it. With --cluster, also continue
     /// without messages that the archive has lost
     #[arg(long)]
     accept_gap: bool,
-    /// Only this folder and those below it, by the name that it had then; may be given several times
+    /// Only this folder and its subfolders, by its name at that time; repeatable
     #[arg(long, value_name = "NAME", value_parser = some_text)]
     folder: Vec<String>,
-    /// Only mail with this text in the name or address of its sender, in any case
+    /// Only mail with this text in the name or address of its sender, ignoring case
     #[arg(long, visible_alias = "sender", value_name = "TEXT", value_parser = some_text)]
     from: Option<String>,
-    /// Only mail with this text in its subject, in any case
+    /// Only mail with this text in its subject, ignoring case
     #[arg(long, value_name = "TEXT", value_parser = some_text)]
     subject: Option<String>,
-    /// Give the mail to this account
+    /// Restore the mail into this account
     #[arg(long, value_name = "ADDRESS", value_parser = some_text)]
     to: Option<String>,
-    /// Subscribe the restored folders, and let mail programs list them
+    /// Subscribe the restored folders, and let mail clients list them
     #[arg(long)]
     show: bool,
-    /// For how many days the restored folders stay
+    /// Days until the restored folders expire
     #[arg(long, value_name = "DAYS", default_value_t = RESTORED_DAYS_DEFAULT,
           value_parser = RangedU64ValueParser::<u32>::new().range(1..=u64::from(RESTORED_DAYS_MAX)))]
     keep_days: u32,
-    /// Put what the account no longer has into its own folders
+    /// Restore missing mail into its original folders
     #[arg(long, conflicts_with_all = ["show", "keep_days"])]
     in_place: bool,
-    /// In place: also messages that have moved to another folder, such as Trash
+    /// With --in-place: also restore messages that were moved to another folder, such as Trash
     #[arg(long, requires = "in_place")]
     copies: bool,
-    /// In place: also if that takes the account over its quota; it then takes no new mail until it has room
+    /// With --in-place: restore even beyond the quota; the account then refuses new mail until it is below its quota
     #[arg(long, requires = "in_place")]
     over_quota: bool,
-    /// Show what would come back, and change nothing
+    /// Show what would be restored, and change nothing
     #[arg(long)]
     dry_run: bool,
     #[command(flatten)]
@@ -122,7 +122,7 @@ impl Restore {
         }
     }
 
-    /// Without options, a node uses what it has for the place.
+    /// Without options, the node uses its own credential for the location.
     fn archive(&self) -> anyhow::Result<GetLabel> {
         let credential = match self.options.credential(&self.place) {
             Err(_) if !self.options.is_given() => None,
@@ -193,7 +193,7 @@ pub(super) fn run(global: &Global, restore: &Restore) -> anyhow::Result<ExitCode
     })
 }
 
-/// The first node that reaches the archive, and the label that it has found.
+/// Returns the first node that can reach the archive, and the archive's label.
 async fn reach<'c>(client: &'c AdminClient, archive: &GetLabel) -> anyhow::Result<(&'c NodeConfig, Label)> {
     let mut errors = Vec::new();
     for node in &client.config().nodes {
@@ -214,7 +214,7 @@ async fn reach<'c>(client: &'c AdminClient, archive: &GetLabel) -> anyhow::Resul
     Err(CallError::Nobody(errors).into())
 }
 
-/// Collects the reports of a job in `all`, until it is over.
+/// Collects the reports of a job in `all` until the job ends.
 async fn follow(
     (client, node): (&AdminClient, &NodeConfig),
     job: u64,
@@ -232,7 +232,7 @@ async fn follow(
                 (all.is_over, all.trouble, heard) = (report.is_over, report.trouble, Instant::now());
             }
             Err(error) if matches!(error, CallError::Failed { .. }) || heard.elapsed() > RESTORE_SILENT_FOR => {
-                return Err(anyhow!("more may have come back than is shown: {error}"));
+                return Err(anyhow!("more may have been restored than is shown: {error}"));
             }
             Err(_) => progress.say(format!("waiting for node {}", node.name)),
         }
@@ -240,7 +240,7 @@ async fn follow(
     Ok(())
 }
 
-/// How to ask for the same state again. Otherwise `2h` and the latest state would mean a later one.
+/// Describes how to request the same state again. A relative time such as `2h`, or no time, would select a later one.
 fn again(restore: &Restore, all: &RestoreReport) -> String {
     let states = all.accounts.iter().filter_map(|account| account.state_ms);
     let at = restore.at.or(states.max()).map(moment::exactly);
@@ -277,11 +277,11 @@ fn show(global: &Global, restore: &Restore, all: &RestoreReport) -> anyhow::Resu
     }
     if !restore.in_place && !restore.dry_run && !global.quiet {
         let days = counted(restore.keep_days.into(), "day");
-        note(&format!("the restored folders go in {days}; renaming one keeps it"));
+        note(&format!("the restored folders expire in {days}; renaming one keeps it"));
         if !restore.show {
             let again = again(restore, all);
             note(&format!(
-                "mail programs find them only by name: {again} --show lists and subscribes them"
+                "mail clients find them only by name: {again} --show lists and subscribes them"
             ));
         }
     }

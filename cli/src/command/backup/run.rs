@@ -1,4 +1,4 @@
-//! `holdfast backup run`: has the nodes write a base of every group, and waits for them.
+//! `holdfast backup run`: asks the nodes to write a base of every group, and waits for them.
 
 use std::collections::BTreeSet;
 use std::path::PathBuf;
@@ -23,14 +23,14 @@ use crate::limits::{BACKUP_ERROR_AWAITED, BACKUP_LOOK_EVERY, BACKUP_SILENCE_AWAI
 use crate::output;
 use crate::progress::Progress;
 
-/// Write a backup now; with --to, set up where the cluster writes from now on
+/// Write a backup now; with --to, also set the location of future backups
 ///
-/// The nodes write it, while they serve mail. Only what has changed is added. They read a seventh of what the archive already
-/// has, and write again what is damaged. From the first run on they also archive every change, and
-/// run by themselves as holdfast backup schedule says. Interrupting this command stops nothing.
+/// The nodes write the backup while they serve mail, and add only what has changed. They read back a seventh of the existing
+/// archive and rewrite what is damaged. After the first run they also archive every change, and run automatically according to
+/// holdfast backup schedule. Interrupting this command does not stop the backup.
 #[derive(Args)]
 #[command(mut_group("PlaceOptions", |group| group.requires("to")), after_help = "\
-A directory has to be the same shared one on all nodes. Naming the present place again renews its credential.
+A directory has to be the same shared one on all nodes. Giving the current location again updates its credential.
 
 Examples:
   holdfast backup run --to /mnt/backup/mail
@@ -40,16 +40,16 @@ Examples:
 Exit status: 0 the backup is complete; 1 it has not begun; 3 it lacks message bodies, or it is not finished and the \
 cluster keeps trying.")]
 pub(in crate::command) struct Run {
-    /// An empty place, or one with an archive of this cluster [default: where the cluster writes to]
+    /// An empty location, or one with an archive of this cluster [default: the current location]
     #[arg(long, value_name = "PLACE")]
     to: Option<Address>,
-    /// The file of the backup key; it is made if it is not there [default: backup.key beside the administrator's certificate]
+    /// The backup key file; created if missing [default: backup.key beside the administrator's certificate]
     #[arg(long, value_name = "FILE", requires = "to")]
     key: Option<PathBuf>,
     /// Return as soon as the run has begun
     #[arg(long)]
     no_wait: bool,
-    /// Do not ask before another place is given up; without a terminal nothing is asked anyway
+    /// Do not ask for confirmation before replacing the current location; implied without a terminal
     #[arg(long)]
     yes: bool,
     #[command(flatten)]
@@ -97,7 +97,7 @@ pub(super) fn run(global: &Global, run: &Run) -> anyhow::Result<ExitCode> {
     };
     let place = output::escaped(&outcome.place);
     if run.no_wait {
-        let text = format!("the backup to {place} has begun: holdfast backup status says how far it is");
+        let text = format!("the backup to {place} has begun: holdfast backup status shows its progress");
         return global.done(&text, &outcome).map(|()| ExitCode::SUCCESS);
     }
     let progress = global.progress();
@@ -118,7 +118,7 @@ pub(super) fn run(global: &Global, run: &Run) -> anyhow::Result<ExitCode> {
     Ok(ExitCode::SUCCESS)
 }
 
-/// Waits as long as the nodes get further. It shows each error once, since another node may still take over.
+/// Waits as long as the nodes make progress. Shows each error once and keeps waiting, because another node may take over.
 async fn wait(client: &AdminClient, progress: &Progress, outcome: &mut Outcome) -> anyhow::Result<()> {
     let (mut moved, mut shown) = (Instant::now(), BTreeSet::new());
     loop {
@@ -126,7 +126,7 @@ async fn wait(client: &AdminClient, progress: &Progress, outcome: &mut Outcome) 
         let mut report = match client.anywhere(&GetBackup {}).await {
             Ok(report) => report,
             Err(_) if moved.elapsed() < BACKUP_ERROR_AWAITED => continue,
-            Err(error) => return Err(error).context("nobody tells how far it is"),
+            Err(error) => return Err(error).context("no node reports its progress"),
         };
         let is_written = |row: &BackupGroupRow| row.base.is_some_and(|base| base.run_ms >= outcome.run_ms);
         if report.groups.iter().all(is_written) {
@@ -134,7 +134,7 @@ async fn wait(client: &AdminClient, progress: &Progress, outcome: &mut Outcome) 
             report = gather(client).await.unwrap_or(report);
         }
         if report.place.as_ref() != Some(&outcome.place) {
-            bail!("somebody has stopped it, or has chosen another place");
+            bail!("it was stopped, or its location was changed");
         }
         if outcome.follow(&report) {
             moved = Instant::now();
@@ -173,7 +173,7 @@ impl Outcome {
         Ok(())
     }
 
-    /// Returns whether the run gets further.
+    /// Updates the outcome from a report. Returns whether the run is making progress.
     fn follow(&mut self, report: &BackupReport) -> bool {
         let base_of = |row: &BackupGroupRow| row.base.filter(|base| base.run_ms >= self.run_ms);
         let is_done = |row: &&BackupGroupRow| base_of(row).is_some_and(|base| base.is_unverified != Some(true));

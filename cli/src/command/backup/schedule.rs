@@ -1,4 +1,4 @@
-//! `holdfast backup schedule` and `stop`: when the cluster writes its backup, and that it no longer does.
+//! `holdfast backup schedule` and `stop`: show or change the backup schedule, or stop backups.
 
 use anyhow::Context;
 use clap::Args;
@@ -14,19 +14,19 @@ pub(super) const NO_BACKUP: &str = "the cluster writes no backup; holdfast backu
 /// Show or change when the cluster writes its backup
 #[derive(Args)]
 #[command(after_help = "\
-A run bounds the time that a restore takes. The log bounds what the loss of the whole cluster costs.
+Frequent runs shorten a restore. The log interval limits the data lost if the whole cluster is destroyed.
 
 Examples:
   holdfast backup schedule
   holdfast backup schedule --at 01:30 --every-days 7 --log-every 10")]
 pub(in crate::command) struct Schedule {
-    /// When a run begins, in the time zone of the policy; at first 03:00
+    /// The start time of a run, in the time zone of the policy; initially 03:00
     #[arg(long, value_name = "HH:MM", value_parser = minute_of_day)]
     at: Option<u32>,
-    /// Days between two runs, from 1 to 365; at first 1
+    /// Days between runs, from 1 to 365; initially 1
     #[arg(long, value_name = "N")]
     every_days: Option<u32>,
-    /// How long a change waits at most until it is archived, from 1 to 3600; at first 30
+    /// The maximum delay before a change is archived, from 1 to 3600; initially 30
     #[arg(long, value_name = "SECONDS")]
     log_every: Option<u32>,
 }
@@ -34,13 +34,13 @@ pub(in crate::command) struct Schedule {
 /// Stop writing the backup; the archive stays as it is
 #[derive(Args)]
 #[command(after_help = "\
-The nodes forget the place and its credential. holdfast backup run --to PLACE goes on, after a gap if the groups no longer have \
+The nodes forget the location and its credential. holdfast backup run --to PLACE resumes, after a gap if the groups no longer have \
 their logs.
 
 Example:
   holdfast backup stop")]
 pub(in crate::command) struct Stop {
-    /// Do not ask; without a terminal nothing is asked anyway
+    /// Do not ask for confirmation; implied without a terminal
     #[arg(long)]
     yes: bool,
 }

@@ -1,4 +1,4 @@
-//! `holdfast backup serve`: the far end of a place over SSH. It needs no cluster file.
+//! `holdfast backup serve`: the server side of an archive over SSH. It needs no cluster file.
 
 use std::io::{IsTerminal, stdin};
 use std::path::PathBuf;
@@ -17,7 +17,7 @@ restrict,command=\"holdfast backup serve --append-only /srv/archive\" ssh-ed2551
 Example:
   holdfast backup serve --append-only /srv/archive")]
 pub(in crate::command) struct Serve {
-    /// The directory of the archive; it has to exist
+    /// The directory of the archive; it must exist
     #[arg(value_name = "DIR")]
     directory: PathBuf,
     /// Refuse to delete anything

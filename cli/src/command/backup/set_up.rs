@@ -1,8 +1,8 @@
-//! `holdfast backup run --to`: gives the cluster a place to write to.
+//! `holdfast backup run --to`: sets the location of the cluster's backup.
 //!
 //! Invariants
 //! - The backup key is durable on this machine before an archive is sealed to it. No node sees it.
-//! - The cluster keeps its former place until every node that answers has found the same archive in the new one.
+//! - The cluster keeps its former location until every node that answers has found the same archive at the new one.
 
 use std::io::{IsTerminal, stderr, stdin};
 use std::path::Path;
@@ -23,7 +23,7 @@ use crate::command::{Global, note};
 use crate::limits::ANSWER_WITHIN;
 use crate::output;
 
-/// Returns the run that has begun. `former` is the place that the cluster has now.
+/// Returns the start time of the new run. `former` is the cluster's current location.
 pub(super) fn set_up(
     global: &Global,
     client: &AdminClient,
@@ -81,7 +81,7 @@ pub(super) fn set_up(
     Ok(run_ms)
 }
 
-/// Asks on a terminal, and nowhere else.
+/// Asks for confirmation, but only on a terminal.
 pub(super) fn confirm(question: &str) -> anyhow::Result<()> {
     if stdin().is_terminal() && stderr().is_terminal() {
         anstream::eprint!("{} [y/N] ", output::escaped(question));
@@ -93,7 +93,7 @@ pub(super) fn confirm(question: &str) -> anyhow::Result<()> {
 
 type Found<'c> = Vec<(&'c NodeConfig, Option<ArchiveRow>)>;
 
-/// What each node that answers finds in the place, and why the others do not answer.
+/// Returns the archive that each reachable node finds at the location, and the errors of the other nodes.
 async fn archives<'c>(client: &'c AdminClient, reach: &ReachArchive) -> anyhow::Result<(Found<'c>, Vec<CallError>)> {
     let (mut found, mut absent) = (Vec::new(), Vec::new());
     for (node, answer) in client.everywhere(reach, ANSWER_WITHIN).await {
@@ -123,7 +123,7 @@ fn ensure_same(place: &str, found: &Found<'_>) -> anyhow::Result<()> {
     Ok(())
 }
 
-/// The key in the file. For a new archive it makes one if there is no such file.
+/// Reads the key from the file. For a new archive, creates the key if the file does not exist.
 fn backup_key(file: &Path, place: &str, archive: Option<&ArchiveRow>) -> anyhow::Result<BackupKey> {
     let shown = file.display();
     ensure!(

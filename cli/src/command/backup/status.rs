@@ -1,4 +1,4 @@
-//! `holdfast backup status`: how far the backup is, by what the nodes say. They read back the latest bases, and no packs.
+//! `holdfast backup status`: the state of the backup as the nodes report it. They read back the latest bases, but no packs.
 
 use std::process::ExitCode;
 
@@ -13,12 +13,12 @@ use crate::exit::FOUND;
 use crate::limits::STATUS_WITHIN;
 use crate::output::{self, Cell, Rows, Tone};
 
-/// Show where the cluster writes its backup, how recent that is, and what fails
+/// Show the location, age and errors of the backup
 #[derive(Args)]
 #[command(after_help = "\
-BASE is the group's latest whole state in the archive. BEHIND is how long its later changes have waited. Times are in UTC.
+BASE is the group's latest complete state in the archive. BEHIND is how long its later changes have waited. Times are in UTC.
 
-Exit status: 0 all is well; 1 the question could not be asked; 3 there is no backup, or it fails, is too old, has an \
+Exit status: 0 all is well; 1 the query failed; 3 there is no backup, or it fails, is too old, has an \
 open gap, lacks message bodies, or a base cannot be read.
 
 Examples:
@@ -40,7 +40,7 @@ pub(super) fn run(global: &Global, _: &Status) -> anyhow::Result<ExitCode> {
     })
 }
 
-/// Tells who erases mail that the backup still has it. A cluster that does not answer this is no reason to fail.
+/// Warns that the backup still contains the erased mail. Does not fail if the cluster does not answer.
 pub(in crate::command) fn note_what_it_keeps(global: &Global, client: &AdminClient) {
     if let Ok(Ok(BackupReport { place: Some(place), .. })) = global.block_on(client.anywhere(&GetBackup {})) {
         note(&format!(
@@ -50,7 +50,8 @@ pub(in crate::command) fn note_what_it_keeps(global: &Global, client: &AdminClie
     }
 }
 
-/// Only the nodes with a replica of a group know how far its log is behind. One node that has read a base back is enough.
+/// Merges the reports of all nodes. Only nodes with a replica of a group know its log lag. A base counts as verified if any node
+/// has read it back.
 pub(super) async fn gather(client: &AdminClient) -> Result<BackupReport, CallError> {
     let answers = client.everywhere(&GetBackup {}, STATUS_WITHIN).await;
     let mut reports = answers.into_iter().filter_map(|(_, answer)| answer.ok());

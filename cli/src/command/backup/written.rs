@@ -1,4 +1,4 @@
-//! Compares an archive with what the cluster says it has written there. That finds missing last files that have no receipts.
+//! Compares an archive with what the cluster reports to have written. This detects missing final files that have no receipts.
 
 use archive::place::Address;
 use archive::{Checked, Fault, Flaw};
@@ -14,7 +14,7 @@ use crate::limits::STATUS_WITHIN;
 pub(super) struct Written(Vec<BackupGroupRow>);
 
 impl Written {
-    /// It is empty if no cluster answers, or if that writes to another place.
+    /// Returns an empty list if the cluster does not answer, or writes to another location.
     pub(super) async fn ask(global: &Global, place: &Address) -> Self {
         let ask = async {
             let client = AdminClient::new(global.cluster().ok()?).ok()?;

@@ -1,4 +1,4 @@
-//! Which names of the cluster may come next on a command line that is half typed.
+//! Finds the cluster's names that can complete a partial command line.
 //!
 //! Invariant: the line is only parsed, never run.
 
@@ -9,7 +9,7 @@ use crate::admin_client::AdminClient;
 use crate::command::{Cli, Global, account, alias, domain, runtime};
 use crate::limits::STATUS_WITHIN;
 
-/// Stands for the next word, so that clap says which argument that is. No real argument has a NUL.
+/// A placeholder for the next word, to find the argument that clap assigns it to. No real argument contains a NUL.
 const NEXT: &str = "\0";
 
 enum Kind {
@@ -22,7 +22,7 @@ enum Kind {
     Recipient,
 }
 
-/// The names that may follow `words`, of which the first is the program.
+/// The names that may follow `words`. The first word is the program.
 pub(super) fn after(words: &[String]) -> anyhow::Result<Vec<String>> {
     let line = words.iter().map(String::as_str).chain([NEXT]);
     let matches = Cli::command().ignore_errors(true).try_get_matches_from(line)?;
@@ -42,7 +42,7 @@ fn kind(mut matches: &ArgMatches) -> Option<Kind> {
     let is_next = |id: &&str| matches.get_raw(id).into_iter().flatten().any(|value| value == NEXT);
     let argument = matches.ids().map(clap::Id::as_str).find(is_next)?;
     Some(match (command.as_slice(), argument) {
-        // What is added has no name yet.
+        // A name that is being added cannot be completed.
         ([.., "add"], "address" | "domain") => return None,
         (["account", "restore" | "erase"], "account") => Kind::Removed,
         (_, "node" | "nodes") => Kind::Node,

@@ -1,4 +1,4 @@
-//! `holdfast config`: whether a cluster file is right, and what holds by it.
+//! `holdfast config`: validates the cluster file and shows the effective settings.
 
 mod show;
 
@@ -14,17 +14,17 @@ use super::Global;
 use crate::limits::CERTIFICATE_ENDS_SOON;
 use crate::output::{self, Tone};
 
-/// Look at the cluster file, and at what holds by it
+/// Validate the cluster file, or show the effective settings
 #[derive(Subcommand)]
 #[command(after_help = "Examples:\n  holdfast --config cluster.toml config check\n  holdfast config show")]
 pub(super) enum Config {
-    /// Say whether the cluster file is right, and what to do where it is not
+    /// Validate the cluster file, and explain how to fix any errors
     #[command(after_help = "Example:\n  holdfast --config cluster.toml config check")]
     Check,
     Show(show::Show),
 }
 
-/// A cluster file that is right, as JSON.
+/// The JSON summary of a valid cluster file.
 #[derive(Serialize)]
 struct Checked<'a> {
     file: String,
@@ -54,7 +54,7 @@ fn check(global: &Global) -> anyhow::Result<()> {
     } else {
         "differs from the cluster"
     };
-    // The file has groups and replicas for the founding. Its default for replicas even changes with the number of shelves.
+    // The file's groups and replicas apply only at bootstrap. Its default for replicas even changes with the number of shelves.
     let (groups, safety) = if has_changed {
         ("holdfast status shows its groups and replicas".to_owned(), Vec::new())
     } else {
@@ -94,7 +94,7 @@ pub(super) fn counted(number: usize, one: &str, many: &str) -> String {
     format!("{number} {}", if number == 1 { one } else { many })
 }
 
-/// Warns of losses that a cluster would not survive if it were founded with this file.
+/// Warns of failures that a cluster bootstrapped from this file would not survive.
 fn safety(config: &ClusterConfig, shelves: usize) -> Vec<String> {
     let mut lines = Vec::new();
     if config.replication == 1 {
@@ -142,7 +142,7 @@ fn untrusted_policy(config: &ClusterConfig) -> Option<String> {
     (is_public && config.acme.is_none() && config.service.certificate.is_none()).then(|| warning.to_owned())
 }
 
-/// Warns of a path or label that is legal, but probably not what its writer sees.
+/// Warns of a path or label that is valid, but probably not what its author intended.
 fn unintended(Setting { key, value, from }: &Setting) -> Option<String> {
     let in_part = |part: &str| match part {
         "~" => Some("a ~, which is not the home directory here".to_owned()),
@@ -156,7 +156,8 @@ fn unintended(Setting { key, value, from }: &Setting) -> Option<String> {
     Some(format!("{from}: {key}: {value:?} has {odd}"))
 }
 
-/// Where the file differs from what this machine knows of the cluster, and whether nodes or shelves have changed since the founding.
+/// Returns the differences between the file and the locally known cluster state, and whether nodes or shelves have changed since
+/// bootstrap.
 fn differences(config: &ClusterConfig) -> anyhow::Result<(Vec<String>, bool)> {
     let mut dirs = config.nodes.iter().map(|node| &node.state_dir);
     let Some(dir) = dirs.find(|dir| dir.join(PLAN_FILE).is_file()) else {
@@ -169,7 +170,7 @@ fn differences(config: &ClusterConfig) -> anyhow::Result<(Vec<String>, bool)> {
     let differences = plan.differences(config).into_iter();
     let mut lines: Vec<String> = differences.map(|line| format!("founded otherwise: {line}")).collect();
     let mut inventory = Inventory::load_or(dir, &plan)?;
-    // That node may have been away or removed. Other users may not read the administrator's directory.
+    // That node may have been offline or removed. Other users may not be allowed to read the administrator's directory.
     for dir in dirs.chain([&config.admin_dir]) {
         if let Ok(other) = Inventory::load_or(dir, &plan) {
             inventory = other.merged(&inventory);

@@ -1,9 +1,9 @@
-//! `holdfast config show`: every value in force with where it is from, and every limit of every part of the program.
+//! `holdfast config show`: every effective setting with its source, and every limit of every component.
 //!
 //! Invariants
-//! - Limits are told by the program that holds to them: a node that runs, or the node's program beside this one. This
-//!   tool knows none but its own by heart.
-//! - That a node runs with other values than the file has is said.
+//! - Limits come from the program that enforces them: a running node, or the node binary beside this one. This tool knows only
+//!   its own limits.
+//! - The command reports any node whose settings differ from the file.
 
 use std::path::Path;
 use std::process::Command;
@@ -19,22 +19,22 @@ use crate::demo::NODE_PROGRAM;
 use crate::limits::{self, STATUS_WITHIN};
 use crate::output::{self, Cell, Rows, Tone};
 
-/// Show every value in force with where it is from, and every limit with what it protects
+/// Show every effective setting with its source, and every limit with what it protects
 #[derive(clap::Args)]
 #[command(after_help = "Examples:
   holdfast config show
   holdfast config show message_bytes_max
   holdfast config show --node n2 --json
 
-The values are those of the cluster file, merged with what holds without it; with --node, those that this node read when \
-it started. The limits are told by a node that answers, or by the program holdfast-node beside this one. Where a node \
-that answers runs with other values than the file has, that is said on standard error.
+The values are those of the cluster file, merged with the defaults; with --node, those that this node read when \
+it started. The limits come from a node that answers, or from the program holdfast-node beside this one. If a node \
+that answers runs with values that differ from the file, a warning goes to standard error.
 
 In a pipe, each line is `setting`, key, value, origin or `limit`, part, name, value, unit, what it protects.")]
 pub(in crate::command) struct Show {
-    /// Only what has this in its name
+    /// Only settings and limits whose name contains this
     word: Option<String>,
-    /// What this node runs with, as it says itself
+    /// Show the settings that this node is running with
     #[arg(long, value_name = "NAME")]
     node: Option<String>,
 }
@@ -44,14 +44,14 @@ struct Shown {
     /// The cluster file, or the node that was asked.
     of: String,
     settings: Vec<Setting>,
-    /// Who told the limits, this tool's own aside.
+    /// The source of the limits, apart from this tool's own.
     limits_from: Option<String>,
     limits: Vec<LimitRow>,
-    /// Where nodes run with other values than the file has.
+    /// Settings in which running nodes differ from the file.
     differences: Vec<Difference>,
 }
 
-/// A value that a node has otherwise.
+/// A setting in which a node differs from the file.
 #[derive(Debug, PartialEq, Eq, Serialize)]
 struct Difference {
     node: String,
@@ -140,7 +140,7 @@ fn of_file(global: &Global, config: ClusterConfig) -> anyhow::Result<Shown> {
     })
 }
 
-/// What the nodes that answer run with. Nobody does before the cluster is founded, which is no mistake here.
+/// The settings of the nodes that answer. Before bootstrap no node answers, which is not an error here.
 fn answers(global: &Global, config: &ClusterConfig) -> anyhow::Result<Vec<NodeSettings>> {
     if !config.admin_certificate().chain.exists() {
         return Ok(Vec::new());
@@ -150,7 +150,7 @@ fn answers(global: &Global, config: &ClusterConfig) -> anyhow::Result<Vec<NodeSe
     Ok(answers.into_iter().filter_map(|(_, answer)| answer.ok()).collect())
 }
 
-/// Paths may differ from machine to machine, and where nothing was chosen the founding has made it.
+/// Settings that are not compared: paths may differ between machines, and bootstrap generates those that were not set.
 const OF_ONE_MACHINE: [&str; 6] = ["admin_dir", "state_dir", "path", "lmtp_socket", "certificate", "key"];
 
 fn differences(file: &[Setting], node: &NodeSettings) -> Vec<Difference> {
@@ -177,7 +177,7 @@ fn differences(file: &[Setting], node: &NodeSettings) -> Vec<Difference> {
     keys.filter_map(|setting| difference(&setting.key)).collect()
 }
 
-/// Limits as the program beside this one tells them.
+/// Reads the limits from the node binary beside this program.
 fn from_program() -> anyhow::Result<Option<(String, Vec<LimitRow>)>> {
     let tool = std::env::current_exe().context("find this program")?;
     let program = tool.with_file_name(NODE_PROGRAM);
@@ -193,16 +193,16 @@ fn limits_of(program: &Path) -> anyhow::Result<(String, Vec<LimitRow>)> {
     let output = output.with_context(|| format!("run {shown}"))?;
     if !output.status.success() {
         bail!(
-            "{shown} --limits failed: is it of the version of this program? {}",
+            "{shown} --limits failed: is it the same version as this program? {}",
             String::from_utf8_lossy(&output.stderr)
         );
     }
-    let limits = serde_json::from_slice(&output.stdout).with_context(|| format!("read what {shown} --limits says"))?;
+    let limits = serde_json::from_slice(&output.stdout).with_context(|| format!("parse the output of {shown} --limits"))?;
     Ok((shown.to_string(), limits))
 }
 
 impl Shown {
-    /// Leaves out what does not have `word` in its name.
+    /// Retains only entries whose name contains `word`.
     fn keep(&mut self, word: &str) {
         self.settings
             .retain(|setting| setting.key.to_lowercase().contains(word));
@@ -231,7 +231,7 @@ fn print(shown: &Shown, is_whole: bool) -> std::io::Result<()> {
     })?;
     output::gap()?;
     if let Some(from) = shown.limits_from.as_ref().filter(|_| output::is_terminal()) {
-        output::line(&format!("limits as told by {from}\n"))?;
+        output::line(&format!("limits as reported by {from}\n"))?;
     }
     let limit = if output::is_terminal() { readable } else { exact };
     output::rows(&Rows {
@@ -266,7 +266,7 @@ fn readable(of: &LimitRow) -> Vec<Cell> {
     ]
 }
 
-/// A time as a human reads it, without loss.
+/// Formats a duration in the largest unit that is exact.
 fn time(ms: u64) -> String {
     let units = [(86_400_000, "d"), (3_600_000, "h"), (60_000, "min"), (1_000, "s")];
     let whole = units.iter().find(|(unit, _)| ms >= *unit && ms.is_multiple_of(*unit));

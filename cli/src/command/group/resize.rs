@@ -12,16 +12,16 @@ use crate::command::Global;
 #[derive(Args)]
 #[command(group = ArgGroup::new("goal").required(true).multiple(true))]
 pub(in crate::command) struct Resize {
-    /// Replicas of each mail group. The directory gets at least as many voters, unless you name --directory
+    /// Replicas of each mail group. The directory gets at least as many voters, unless you give --directory
     #[arg(long, value_name = "N", group = "goal", value_parser = voters())]
     replicas: Option<usize>,
     /// Voters of the directory
     #[arg(long, value_name = "N", group = "goal", value_parser = voters())]
     directory: Option<usize>,
-    /// Mail groups in all. New accounts go to the new groups; no group can be removed
+    /// The total number of mail groups. New accounts go to the new groups; no group can be removed
     #[arg(long, value_name = "N", group = "goal")]
     groups: Option<usize>,
-    /// Allow fewer replicas or voters, although the cluster survives less then
+    /// Allow fewer replicas or voters, although the cluster then survives fewer failures
     #[arg(long)]
     accept_risk: bool,
 }

@@ -1,4 +1,4 @@
-//! `holdfast mailbox deleted`, `undelete` and `forget`: the deleted mail that is kept of an account.
+//! `holdfast mailbox deleted`, `undelete` and `forget`: the retained deleted mail of an account.
 
 use std::collections::BTreeSet;
 use std::io::{IsTerminal, stderr, stdin};
@@ -25,19 +25,19 @@ use crate::output::{self, Cell, Rows};
 struct Which {
     /// An address of the account
     address: String,
-    /// Only mail of this folder and the folders below it; Projects also finds Trash/Projects, which then comes back as Projects
+    /// Only mail of this folder and its subfolders; Projects also matches Trash/Projects, which is restored as Projects
     #[arg(long, value_name = "NAME", value_parser = some_text)]
     folder: Option<String>,
-    /// Only mail that was deleted since then: 2h, 7d, yesterday, or a time in UTC such as '2026-03-01 14:30'
+    /// Only mail deleted since this time: 2h, 7d, yesterday, or a time in UTC such as '2026-03-01 14:30'
     #[arg(long, value_name = "TIME", value_parser = moment::parse)]
     since: Option<u64>,
-    /// Only mail that was deleted before then
+    /// Only mail deleted before this time
     #[arg(long, value_name = "TIME", value_parser = moment::parse)]
     before: Option<u64>,
-    /// Only mail with this text in the name or address of its sender, in any case
+    /// Only mail with this text in the name or address of its sender, ignoring case
     #[arg(long, visible_alias = "sender", value_name = "TEXT", value_parser = some_text)]
     from: Option<String>,
-    /// Only mail with this text in its subject, in any case
+    /// Only mail with this text in its subject, ignoring case
     #[arg(long, value_name = "TEXT", value_parser = some_text)]
     subject: Option<String>,
 }
@@ -54,10 +54,10 @@ pub(in crate::command) fn some_text(text: &str) -> Result<String, &'static str> 
 struct Selection {
     #[command(flatten)]
     which: Which,
-    /// Deleted drafts, too; mail programs delete one each time that they save the next
+    /// Include deleted drafts; mail clients delete one each time they save a new version
     #[arg(long)]
     drafts: bool,
-    /// Messages of which another folder has a copy, too
+    /// Include messages that have a copy in another folder
     #[arg(long)]
     copies: bool,
     /// Put the mail into this folder instead of the one that --folder names; without --folder, all folders go below it
@@ -65,7 +65,7 @@ struct Selection {
     to: Option<String>,
 }
 
-/// A change means all mail only if the administrator says so.
+/// Requires a filter or `--all`, so that a change never affects all mail by default.
 fn named() -> ArgGroup {
     ArgGroup::new("named")
         .args(CONDITIONS)
@@ -76,22 +76,22 @@ fn named() -> ArgGroup {
 
 const CONDITIONS: [&str; 5] = ["folder", "since", "before", "from", "subject"];
 
-/// Show the deleted mail that undelete would bring back, by folder, with the latest messages
+/// Show the deleted mail that undelete would restore, by folder, with the latest messages
 #[derive(Args)]
 #[command(after_help = "Examples:\n  holdfast mailbox deleted ann@example.org\n  \
     holdfast mailbox deleted ann@example.org --since yesterday --subject budget\n\n\
-    It changes nothing. holdfast mailbox undelete takes the same options, and brings back just this mail.\n\
+    It changes nothing. holdfast mailbox undelete takes the same options, and restores exactly this mail.\n\
     holdfast policy show says for how long deleted mail is kept.")]
 pub(in crate::command) struct Deleted {
     #[command(flatten)]
     selection: Selection,
-    /// How many of the latest messages to show; the folders always count all
+    /// How many of the latest messages to show; the folder totals always include all
     #[arg(long, value_name = "NUMBER", default_value_t = DELETED_SHOWN,
           value_parser = RangedU64ValueParser::<usize>::new().range(0..=DELETED_ROWS_MAX as u64))]
     limit: usize,
 }
 
-/// Bring deleted messages and folders back, with their flags and dates
+/// Restore deleted messages and folders, with their flags and dates
 #[derive(Args)]
 #[command(
     group(named()),
@@ -99,8 +99,8 @@ pub(in crate::command) struct Deleted {
     holdfast mailbox undelete ann@example.org --folder Trash --since 2h --to Rescued\n  \
     holdfast mailbox undelete ann@example.org --from bob@example.net --subject budget\n\n\
     holdfast mailbox deleted shows beforehand what would come back. Each message returns to its folder, also if that was \
-    renamed. A folder that is gone is made and subscribed. Mail programs see the messages at once, as new ones.\n\
-    A message that the account still has is left out. So the same command again doubles nothing, and finishes one that \
+    renamed. A missing folder is created and subscribed. Mail clients see the messages at once, as new ones.\n\
+    A message that the account still has is skipped, so repeating the command creates no duplicates and resumes a run that \
     was interrupted.\n\n\
     Exit status: 0 done; 1 nothing matches, or it would not fit the quota; 3 done in part; 5 the outcome is unknown"
 )]
@@ -110,12 +110,12 @@ pub(in crate::command) struct Undelete {
     /// All deleted mail of the account
     #[arg(long, conflicts_with_all = CONDITIONS)]
     all: bool,
-    /// Also if that takes the account over its quota; it then takes no new mail until it has room
+    /// Restore even beyond the quota; the account then refuses new mail until it is below its quota
     #[arg(long)]
     over_quota: bool,
 }
 
-/// Drop deleted mail before its time; nothing brings it back
+/// Permanently drop deleted mail before it expires
 #[derive(Args)]
 #[command(
     group(named()),
@@ -131,7 +131,7 @@ pub(in crate::command) struct Forget {
     /// All deleted mail of the account
     #[arg(long, conflicts_with_all = CONDITIONS)]
     all: bool,
-    /// Do not ask; without a terminal nothing is asked anyway
+    /// Do not ask for confirmation; implied without a terminal
     #[arg(long)]
     yes: bool,
 }
@@ -259,7 +259,7 @@ pub(in crate::command) fn counted(count: u64, what: &str) -> String {
     format!("{count} {what}{}", if count == 1 { "" } else { "s" })
 }
 
-/// The first few of some texts that users wrote, safe for a terminal.
+/// Lists the first few of these user-written texts, escaped for a terminal.
 fn listed(texts: impl ExactSizeIterator<Item = String>) -> String {
     let others = texts.len().saturating_sub(FOLDERS_NAMED_MAX);
     let mut named: Vec<_> = texts.take(FOLDERS_NAMED_MAX).collect();
@@ -293,7 +293,7 @@ pub(super) fn forget(global: &Global, client: &AdminClient, arguments: &Forget) 
     };
     if !arguments.yes && stdin().is_terminal() && stderr().is_terminal() {
         let which = if arguments.all { "all" } else { "this" };
-        anstream::eprint!("Drop {which} deleted mail of {address}? Nothing brings it back. [y/N] ");
+        anstream::eprint!("Drop {which} deleted mail of {address}? This cannot be undone. [y/N] ");
         let answer = text::read_line(stdin().lock())?.to_lowercase();
         ensure!(matches!(answer.trim(), "y" | "yes"), "nothing was dropped");
     }
@@ -312,7 +312,7 @@ pub(super) fn forget(global: &Global, client: &AdminClient, arguments: &Forget) 
     finish(global, address, "forgotten", &text, &changed)
 }
 
-/// Repeats a call until it has done all, and adds up its replies.
+/// Repeats a call until its work is complete, and sums the replies.
 fn in_steps<C: Call<Reply = DeletedChanged>>(
     global: &Global,
     client: &AdminClient,

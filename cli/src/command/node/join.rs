@@ -1,5 +1,5 @@
-//! `holdfast node add` and `replace`. The files of the new node are written before the cluster hears of it, so a repeated command
-//! finds the same id.
+//! `holdfast node add` and `replace`. The new node's files are written before it is registered with the cluster, so a repeated
+//! command finds the same id.
 
 use std::path::{Path, PathBuf};
 
@@ -23,7 +23,7 @@ pub(in crate::command) struct Add {
     /// The node is on this machine: write its files into its state directory
     #[arg(long)]
     here: bool,
-    /// Where its files go, to be carried to its machine [default: bundles/NODE, beside the cluster file]
+    /// Where to write the files to copy to its machine [default: bundles/NODE, beside the cluster file]
     #[arg(long, value_name = "DIR", conflicts_with = "here")]
     out: Option<PathBuf>,
 }
@@ -32,19 +32,19 @@ pub(in crate::command) struct Add {
 pub(in crate::command) struct Replace {
     #[command(flatten)]
     new: Add,
-    /// Replace it even though it runs: the cluster survives less until it has made new replicas
+    /// Replace it even though it is running; redundancy is reduced until its replicas are rebuilt
     #[arg(long)]
     accept_risk: bool,
 }
 
-/// What was done, as JSON.
+/// The JSON result.
 #[derive(Serialize)]
 struct Joined<'a> {
     node: &'a str,
     id: String,
-    /// Where its files are; absent if they were carried away before.
+    /// The location of its files; absent if they were moved away earlier.
     state_dir: Option<String>,
-    /// What to do next, for a human.
+    /// Human-readable next steps.
     next: String,
 }
 
@@ -99,10 +99,10 @@ fn join(global: &Global, new: &Add, replace: bool, accept_risk: bool) -> anyhow:
     };
     ensure!(
         call.node.differences(node).is_empty(),
-        "{} was made when the cluster file described {name} otherwise: delete it, and repeat this",
+        "{} was made when the cluster file described {name} differently: delete it, and repeat this",
         dir.display()
     );
-    // Before anybody fetches the recovery key, or hears that old files are ready.
+    // Check before prompting for the recovery key, or reporting that existing files are ready.
     ask_others(global, &client, name, &CheckNewNode(call.clone()))?;
     if prepared.is_none() {
         let kept = Kept::find(global, &config, None)?;
@@ -118,7 +118,7 @@ fn join(global: &Global, new: &Add, replace: bool, accept_risk: bool) -> anyhow:
         Some(id) if id == call.node.id => {
             "was entered before with these files; to replace that node, delete them first"
         }
-        Some(_) => "is replaced: the old machine is locked out, and its replicas are made anew",
+        Some(_) => "is replaced: the old machine is locked out, and its replicas are rebuilt",
         None => "is added",
     };
     let next = next_steps(&config, node, &dir);

@@ -16,10 +16,10 @@ pub(in crate::command) struct Drain {
     /// Its name
     #[arg(value_name = "NODE")]
     node: String,
-    /// Stop, and let all its shelves take replicas again
+    /// Cancel the drain, and let all its shelves accept replicas again
     #[arg(long)]
     cancel: bool,
-    /// Drain it even if the cluster survives less afterwards
+    /// Drain it even if that reduces the cluster's fault tolerance
     #[arg(long, conflicts_with = "cancel")]
     accept_risk: bool,
 }
@@ -29,7 +29,7 @@ pub(in crate::command) struct Remove {
     /// Its name
     #[arg(value_name = "NODE")]
     node: String,
-    /// Give up the replicas that it still holds: the cluster survives less until it has made new ones
+    /// Abandon the replicas that it still holds; redundancy is reduced until they are rebuilt
     #[arg(long)]
     accept_risk: bool,
 }
@@ -60,7 +60,7 @@ pub(super) fn remove(global: &Global, old: &Remove) -> anyhow::Result<()> {
     let (what, done) = (&old.node, "removed");
     let (_, removal) = send(global, old, false)?;
     let text = format!(
-        "node {what} is removed, and stops when it hears that; take it out of DNS, and wipe its disks{}",
+        "node {what} is removed, and stops when it is notified; take it out of DNS, and wipe its disks{}",
         losses(&removal)
     );
     global.done(&text, &Changed { what, done })
@@ -73,7 +73,7 @@ pub(super) fn refuse(global: &Global, old: &Remove) -> anyhow::Result<ExitCode> 
     for (node, answer) in global.block_on(client.everywhere(&GetInventory { is_fresh: true }, ANSWER_WITHIN))? {
         if let Err(error) = answer {
             note(&format!(
-                "{} has not confirmed it, and may still take the key of {what}; repeat this when it is well. Asking it gave: {error}",
+                "{} has not confirmed it, and may still accept the key of {what}; repeat this when it is healthy. Its error: {error}",
                 node.name
             ));
             status = FOUND.into();

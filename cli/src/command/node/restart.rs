@@ -1,4 +1,4 @@
-//! `holdfast node restart`: one node after the other runs the program that is installed, and nobody waits for it.
+//! `holdfast node restart`: a rolling restart into the installed program, without interrupting service.
 
 use std::collections::BTreeSet;
 use std::process::ExitCode;
@@ -28,18 +28,18 @@ pub(in crate::command) struct Restart {
     /// Restart every node, in the order of the cluster file
     #[arg(long)]
     all: bool,
-    /// Also restart a node that some groups cannot do without, as in a cluster of two nodes
+    /// Restart a node even if some groups lose their majority without it, as in a cluster of two nodes
     #[arg(long)]
     accept_risk: bool,
 }
 
-/// A node that serves again, as JSON.
+/// The JSON report of a restarted node.
 #[derive(Serialize)]
 struct Restarted {
     node: String,
-    /// Version of the program that runs.
+    /// The version that it now runs.
     version: String,
-    /// How long it was until all was in order again, in seconds.
+    /// Seconds until the cluster was healthy again.
     took_s: u64,
 }
 
@@ -52,15 +52,15 @@ impl Restarted {
     }
 }
 
-/// Why nodes were left as they were.
+/// Why the rolling restart stopped early.
 struct Stopped {
-    /// Whether one was told to restart, and is not back in order.
+    /// Whether a node was asked to restart and has not recovered.
     is_missed: bool,
     error: anyhow::Error,
 }
 
 impl Stopped {
-    /// Before the node was told anything.
+    /// A failure before the node was asked to restart.
     fn before(error: anyhow::Error) -> Self {
         let is_missed = false;
         Self { is_missed, error }
@@ -121,7 +121,7 @@ fn left_alone(nodes: &[&str]) -> String {
     }
 }
 
-/// Waits until a node can be spared, has it restart, and waits until all is in order again.
+/// Waits until the cluster can spare the node, restarts it, and waits until the cluster is healthy again.
 async fn restart_one(
     client: &AdminClient,
     progress: &Progress,
@@ -163,7 +163,7 @@ async fn restart_one(
     }
 }
 
-/// Waits until a node can be spared. Gives the process that runs there now.
+/// Waits until the cluster can spare the node. Returns its current process id.
 async fn spared(client: &AdminClient, progress: &Progress, name: &str, accept_risk: bool) -> anyhow::Result<u32> {
     let (began, mut told) = (Instant::now(), BTreeSet::new());
     loop {
@@ -177,7 +177,7 @@ async fn spared(client: &AdminClient, progress: &Progress, name: &str, accept_ri
     }
 }
 
-/// Names each probation that holds up the restart once. It may last longer than this command waits.
+/// Reports once each probation that delays the restart. A probation may outlast this command's timeout.
 fn note_probations(cluster: &ClusterStatus, progress: &Progress, told: &mut BTreeSet<String>) {
     for line in shelf::probations(cluster) {
         if told.insert(line.clone()) {
@@ -186,7 +186,7 @@ fn note_probations(cluster: &ClusterStatus, progress: &Progress, told: &mut BTre
     }
 }
 
-/// The process of a node that can be spared; `None` while it cannot, and that may change.
+/// Returns the node's process id if the cluster can spare it, or `None` if waiting may help.
 fn readiness(cluster: &ClusterStatus, name: &str, waited: Duration, accept_risk: bool) -> anyhow::Result<Option<u32>> {
     let running = |node: &&NodeStatus| node.version.is_some();
     ensure!(
@@ -207,23 +207,23 @@ fn readiness(cluster: &ClusterStatus, name: &str, waited: Duration, accept_risk:
              restart it anyway, add --accept-risk"
         ),
         None if waited < RESTARTED_WITHIN => Ok(None),
-        None => bail!("{name} was not restarted: first put in order what holdfast status says"),
+        None => bail!("{name} was not restarted: first fix what holdfast status reports"),
     }
 }
 
-/// What has become of a node that was told to restart.
+/// The state of a node that was asked to restart.
 #[derive(Debug, PartialEq, Eq)]
 enum Look {
     /// It does not answer, or the old process does.
     Away,
-    /// A new process answers, and not all is in order.
+    /// A new process answers, but the cluster is not healthy yet.
     Settles,
-    /// All is in order, with this version on the node.
+    /// The cluster is healthy, and the node runs this version.
     Serves(String),
 }
 
 impl Look {
-    /// What is said when the time for it is over.
+    /// The error message after the timeout.
     fn complaint(&self, name: &str) -> String {
         match self {
             Self::Away => format!("{name} did not come back: journalctl -u holdfast-node@{name}"),
@@ -250,7 +250,7 @@ mod tests {
 
     use super::*;
 
-    /// Three nodes with a replica each of one group, led by n1. A number is the process of a node that answers.
+    /// Three nodes, each with a replica of one group that n1 leads. `Some` is the process id of a node that answers.
     fn cluster(pids: [Option<u32>; 3]) -> ClusterStatus {
         let names = ["n1", "n2", "n3"];
         let member = |(replica, node): (u64, &str)| MemberRow {

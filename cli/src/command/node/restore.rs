@@ -1,6 +1,6 @@
-//! `holdfast node restore`: makes the state directory of a node that has lost its system disk.
+//! `holdfast node restore`: recreates the state directory of a node that has lost its system disk.
 //!
-//! Invariant: every refusal for a wrong name comes before the recovery key is asked for.
+//! Invariant: all checks for a wrong node name run before the prompt for the recovery key.
 
 mod checks;
 
@@ -21,13 +21,13 @@ pub(in crate::command) struct Restore {
     /// Its name in the cluster file
     #[arg(value_name = "NODE")]
     node: String,
-    /// A shelf whose disk was lost, too, repeated for several: its directory is empty, and gets a new shelf
+    /// A shelf whose disk was also lost (repeatable); a new shelf is created in its empty directory
     #[arg(long, value_name = "SHELF", conflicts_with = "out")]
     new_shelf: Vec<String>,
-    /// Write into this directory, to be carried to the machine of the node as its state directory
+    /// Write into this directory, to be copied to the node's machine as its state directory
     #[arg(long, value_name = "DIR")]
     out: Option<PathBuf>,
-    /// Take plan and CA from this directory, such as the state directory of another node [default: a shelf of the node, or
+    /// Read the plan and CA from this directory, such as the state directory of another node [default: a shelf of the node, or
     /// else any node that answers]
     #[arg(long, value_name = "DIR")]
     from: Option<PathBuf>,
@@ -36,13 +36,13 @@ pub(in crate::command) struct Restore {
     accept_risk: bool,
 }
 
-/// What was made, as JSON.
+/// The JSON result.
 #[derive(Serialize)]
 struct Restored {
     node: String,
     /// Its new state directory.
     state_dir: String,
-    /// What to do with it, for a human.
+    /// Human-readable next steps.
     next: String,
 }
 
@@ -55,9 +55,9 @@ pub(super) fn run(global: &Global, restore: &Restore) -> anyhow::Result<()> {
     let state_dir = restore.out.as_deref().unwrap_or(&node.state_dir);
     let from = restore.from.as_deref().or_else(|| copy_on_shelf(node));
     let kept = Kept::find(global, &config, from)?;
-    // Before anybody fetches the recovery key.
+    // Check before prompting for the recovery key.
     let id = kept.node(&restore.node)?;
-    // The shelves of a node that was removed while it was down know nothing of that.
+    // The shelves of a node that was removed while it was down do not record the removal.
     let known = Inventory::load(&config.admin_dir).ok().flatten();
     ensure!(
         !known.is_some_and(|known| known.has_removed(id)),

@@ -23,7 +23,7 @@ pub(super) fn run(
     let Listing {
         rows, listed_in_part, ..
     } = global.block_on(fetch(client, filter, false))??;
-    // A group without a majority would fail, although it has nothing to do.
+    // Skip groups without matching mail: one without a majority would fail, although it has nothing to do.
     let groups = rows.iter().map(|row| row.group).chain(listed_in_part).collect();
     let (all, failed) = global.block_on(ask(client, groups, action, filter, redirect))??;
     let is_unchanged = failed.is_none() && all == QueueChanged::default();
@@ -43,7 +43,7 @@ pub(super) fn run(
     }))
 }
 
-/// Whether an action does anything to mail that waits for this reason.
+/// Whether an action affects mail that is queued for this reason.
 fn applies(action: QueueAction, reason: QueueReason) -> bool {
     let is_held = matches!(
         reason,

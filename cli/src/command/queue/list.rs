@@ -11,13 +11,13 @@ use crate::command::{Global, check, note};
 use crate::limits::QUEUE_ROWS_SHOWN;
 use crate::output::{self, Cell, Rows};
 
-/// What a filter selects.
+/// The queued mail that a filter selects.
 pub(super) struct Listing {
-    /// The oldest first.
+    /// Oldest first.
     pub(super) rows: Vec<QueueRow>,
-    /// The groups in which more may wait.
+    /// The groups that may have more queued mail.
     pub(super) listed_in_part: Vec<u32>,
-    /// All undeliverable messages, selected or not.
+    /// The number of all undeliverable messages, selected or not.
     undeliverable: u64,
 }
 
@@ -95,7 +95,7 @@ pub(super) fn show(global: &Global, client: &AdminClient, filter: &QueueFilter) 
     Ok(ExitCode::SUCCESS)
 }
 
-/// Without `all` it asks for one page of each group.
+/// Without `all`, fetches only one page per group.
 pub(super) async fn fetch(client: &AdminClient, filter: &QueueFilter, all: bool) -> anyhow::Result<Listing> {
     let (mut rows, mut listed_in_part, mut undeliverable) = (Vec::new(), Vec::new(), 0);
     for group in check::mail_groups(client).await? {
@@ -112,7 +112,7 @@ pub(super) async fn fetch(client: &AdminClient, filter: &QueueFilter, all: bool)
             }
         }
     }
-    // An older node knows no filter.
+    // An older node ignores the filter.
     rows.retain(|row| filter.selects(row));
     rows.sort_by(|one, other| (one.queued_ms, &one.id).cmp(&(other.queued_ms, &other.id)));
     Ok(Listing {
@@ -141,7 +141,7 @@ fn for_people(row: &QueueRow) -> Vec<Cell> {
     fields.map(Cell::from).into()
 }
 
-/// Scripts know these columns, and the two words for mail to accounts here.
+/// Scripts depend on these columns, and on the two reason texts for local mail.
 fn for_scripts(row: &QueueRow) -> Vec<Cell> {
     let fields = [
         output::time(row.queued_ms),

@@ -1,4 +1,4 @@
-//! `holdfast shelf add` and `remove`. The cluster file of the tool need not have the shelf.
+//! `holdfast shelf add` and `remove`. The tool's cluster file need not list the shelf.
 
 use anyhow::Context;
 use cluster_config::admin::{AddShelf, RemoveShelf, ShelfState};
@@ -8,12 +8,12 @@ use crate::admin_client::AdminClient;
 use crate::command::machines::{learn, losses, named};
 use crate::command::{Changed, Global, note};
 
-/// Which shelf is to go.
+/// Arguments of `shelf remove`.
 #[derive(clap::Args)]
 pub(in crate::command) struct Remove {
     #[command(flatten)]
     which: Which,
-    /// Give up the replicas that it still holds: the cluster survives less until it has made new ones
+    /// Abandon the replicas that it still holds; redundancy is reduced until they are rebuilt
     #[arg(long)]
     accept_risk: bool,
 }
@@ -39,7 +39,7 @@ pub(super) fn add(global: &Global, mut client: AdminClient, which: &Which, accep
     let (what, done) = (&which.shelf, "added");
     let entry = inventory.node(&call.node).and_then(|node| node.shelf(&call.shelf));
     let traits = entry.with_context(|| format!("{what} was removed meanwhile"))?.traits();
-    // The cluster may have had it before, on a disk that is gone.
+    // The cluster may already know the shelf, on a disk that is gone.
     if super::ask(global, &client, which).is_ok_and(|report| report.row.state != ShelfState::Healthy) {
         note(&format!(
             "warning: {what} is not healthy: holdfast shelf explain {what} says what to do"

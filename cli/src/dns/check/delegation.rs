@@ -1,4 +1,4 @@
-//! Checks that the zone above sends resolvers to the nodes, and that each node answers.
+//! Checks that the parent zone delegates to the nodes, and that each node answers.
 
 use std::collections::BTreeSet;
 use std::net::{IpAddr, SocketAddr};
@@ -69,7 +69,8 @@ async fn delegated(checker: &Checker<'_, impl Dns>, zone: &Domain) -> Outcome {
     if left_out.is_empty() {
         return Ok(listed(servers));
     }
-    // Only nodes that reach a majority answer, and every majority includes one of more than half of the nodes.
+    // Only nodes that reach a majority answer. If more than half of the nodes have NS records, every majority includes one of
+    // them.
     let verdict = if 2 * left_out.len() < nodes.len() {
         Verdict::Note
     } else {
@@ -79,7 +80,7 @@ async fn delegated(checker: &Checker<'_, impl Dns>, zone: &Domain) -> Outcome {
     Err(verdict.flaw(format!("no NS record leads to {}", listed(left_out)), why))
 }
 
-/// What a server of the zone above says. The resolver would show the NS records of the nodes instead.
+/// Fetches the referral from a server of the parent zone. The resolver would return the nodes' own NS records instead.
 async fn referral(checker: &Checker<'_, impl Dns>, zone: &Domain) -> Result<Answer, Flaw> {
     let (mut above, mut servers) = (zone.as_str(), Vec::new());
     while servers.is_empty()

@@ -1,4 +1,4 @@
-//! Checks a mail domain: where its mail goes, and where mail programs find their settings.
+//! Checks a mail domain: its MX records, and the records by which mail clients find their settings.
 
 use cluster_config::Listener;
 use cluster_config::dns::{self, SERVICES, SETTINGS_HOSTS};
@@ -63,7 +63,7 @@ async fn srv(checker: &Checker<'_, impl Dns>, name: &str, listener: Listener) ->
     }));
     let ports = dns::ports(&dns::offering(&site.nodes, &[listener]), listener);
     if targets.is_empty() {
-        let why = format!("mail programs that look for {service} this way do not find it");
+        let why = format!("mail clients that look for {service} this way do not find it");
         return match records.iter().any(|data| matches!(data, Data::Srv { .. })) {
             _ if ports.is_empty() => Ok("not offered".to_owned()),
             // The firewall may close that port.
@@ -74,11 +74,11 @@ async fn srv(checker: &Checker<'_, impl Dns>, name: &str, listener: Listener) ->
     let names = site.service.all_names();
     for (target, port) in &targets {
         if names.iter().all(|name| name.as_str() != *target) {
-            let why = "mail programs reach another server, or warn that the certificate lacks that name";
+            let why = "mail clients reach another server, or warn that the certificate lacks that name";
             return Err(Verdict::Wrong.flaw(format!("{target} is no name of the service"), why));
         }
         if !ports.contains(port) {
-            let why = "mail programs that set themselves up from it cannot connect";
+            let why = "mail clients that configure themselves from it cannot connect";
             return Err(Verdict::Wrong.flaw(format!("no node has {service} on port {port}"), why));
         }
     }

@@ -1,6 +1,6 @@
-//! Finds what is wrong in the DNS. A check judges where a name leads, so records may differ from those of `holdfast dns show`.
+//! Finds errors in the DNS. Checks judge what a name resolves to, so records may differ from those of `holdfast dns show`.
 //!
-//! A further check is a function from a [`Checker`] to a [`Finding`], and a line in [`findings`] or `domain::all`.
+//! To add a check, write a function from a [`Checker`] to a [`Finding`], and call it in [`findings`] or `domain::all`.
 
 mod delegation;
 mod domain;
@@ -22,14 +22,14 @@ use super::resolver::{Dns, Via};
 use super::{Data, Site};
 use crate::limits::DNS_DOMAINS_AT_ONCE;
 
-/// How a check ended.
+/// The verdict of a check.
 #[derive(Clone, Copy, Debug, PartialEq, Eq, PartialOrd, Ord, Serialize)]
 #[serde(rename_all = "lowercase")]
 pub(crate) enum Verdict {
     Ok,
-    /// It works, within a limit that the administrator should know.
+    /// It works, with a limitation that the administrator should know about.
     Note,
-    /// The DNS did not say.
+    /// The DNS gave no answer.
     Unknown,
     Wrong,
 }
@@ -37,24 +37,24 @@ pub(crate) enum Verdict {
 /// The result of one check of one name.
 #[derive(Clone, Debug, PartialEq, Eq, Serialize)]
 pub(crate) struct Finding {
-    /// Which check, as a word for programs.
+    /// The machine-readable name of the check.
     pub(crate) check: &'static str,
     pub(crate) name: String,
     pub(crate) verdict: Verdict,
-    /// What the DNS says.
+    /// What was found in the DNS.
     pub(crate) found: String,
     /// Why that matters; empty if all is well.
     pub(crate) why: String,
 }
 
-/// What is not in order.
+/// A problem that a check found.
 struct Flaw {
     verdict: Verdict,
     found: String,
     why: String,
 }
 
-/// What a check finds: in words what is in order, or a flaw.
+/// The result of a check: a description of the correct records, or a flaw.
 type Outcome = Result<String, Flaw>;
 
 impl Verdict {
@@ -108,13 +108,13 @@ pub(crate) async fn findings(site: &Site, dns: &impl Dns) -> Vec<Finding> {
     findings
 }
 
-/// What a check works with.
+/// The context of a check.
 struct Checker<'a, D> {
     site: &'a Site,
     dns: &'a D,
 }
 
-/// Where the name of a host leads.
+/// What a host name resolves to.
 struct Host {
     addresses: BTreeSet<IpAddr>,
     /// The name that has the addresses, if the host is an alias.
@@ -122,10 +122,10 @@ struct Host {
 }
 
 impl<D: Dns> Checker<'_, D> {
-    /// What the resolver says, aliases included.
+    /// Queries the resolver. The result includes aliases.
     async fn resolve(&self, name: &str, kind: RecordType) -> Result<Vec<Data>, Flaw> {
         let answer = self.dns.ask(Via::Resolver, name, kind).await.map_err(|error| {
-            let why = "clients of this resolver get no answer either; if the name leads into the zone, mend the delegation first";
+            let why = "clients of this resolver get no answer either; if the name leads into the zone, fix the delegation first";
             Verdict::Unknown.flaw(format!("{name} {kind}: {error}"), why)
         })?;
         Ok(answer.into_iter().map(|(_, data)| data).collect())
@@ -147,7 +147,7 @@ impl<D: Dns> Checker<'_, D> {
         Ok(Host { addresses, alias_of })
     }
 
-    /// The same for a host that has to lead to the cluster alone. `why` says what happens otherwise.
+    /// Resolves a host that must point only to the cluster. `why` describes the consequence if it does not.
     async fn own_host(&self, name: &str, why: &str) -> Result<Host, Flaw> {
         let (host, service) = (self.host(name).await?, &self.site.service);
         if host.addresses.is_empty() {

@@ -42,7 +42,7 @@ async fn record(checker: &Checker<'_, impl Dns>, policy: &Policy, name: &str) ->
 async fn exchangers(checker: &Checker<'_, impl Dns>, policy: &Policy, domain: &Domain) -> Outcome {
     let hosts = checker.exchanges(domain.as_str()).await?;
     let (site, own) = (checker.site, checker.site.service.mx_host());
-    // A relay has a certificate of its own. Ours covers the usual MX host as soon as the policy has it.
+    // A relay has its own certificate. Ours covers the default MX host as soon as the policy lists it.
     let certified = [site.service.certificate_names(), site.relays.clone()].concat();
     let is_certified = |host: &String| *host == own || certified.iter().any(|name| name.as_str() == host);
     let uncertified = listed(hosts.iter().filter(|host| !is_certified(host)));

@@ -1,4 +1,4 @@
-//! Checks a name that mail programs are given.
+//! Checks a service name that mail clients connect to.
 
 use cluster_config::dns;
 use mail_model::Domain;
@@ -14,7 +14,7 @@ pub(super) async fn one(checker: &Checker<'_, impl Dns>, name: &Domain) -> Findi
 async fn judge(checker: &Checker<'_, impl Dns>, name: &Domain) -> Outcome {
     let (site, why) = (
         checker.site,
-        "mail programs that are given this name fail, or reach another server",
+        "mail clients that are given this name fail, or reach another server",
     );
     let host = checker.own_host(name.as_str(), why).await?;
     let (service, found) = (&site.service, listed(&host.addresses));
@@ -28,7 +28,7 @@ async fn judge(checker: &Checker<'_, impl Dns>, name: &Domain) -> Outcome {
     }
     let has_better = !service.floating_addresses.is_empty() || service.zone.is_some() && !site.has_other_records(name);
     if has_better {
-        let why = "the name does not follow the health of the nodes: mail programs hang while one of these machines is silent";
+        let why = "the name does not follow the health of the nodes: mail clients hang while one of these machines is silent";
         return Err(Verdict::Wrong.flaw(format!("plain records for {found}"), why));
     }
     let wanted = dns::addresses(&lasting(site, &service.listeners_of(name)));
@@ -37,12 +37,12 @@ async fn judge(checker: &Checker<'_, impl Dns>, name: &Domain) -> Outcome {
         listed(wanted.difference(&host.addresses)),
     );
     Err(if !surplus.is_empty() {
-        let why = "that node is drained, or lacks the listener: mail programs fail there, now or once it is removed";
+        let why = "that node is drained, or lacks the listener: mail clients fail there, now or once it is removed";
         Verdict::Wrong.flaw(format!("it leads to {surplus}"), why)
     } else if !missing.is_empty() {
         Verdict::Note.flaw(
             format!("it lacks {missing}"),
-            "no mail program goes there, not even while the others are down",
+            "no mail client goes there, not even while the others are down",
         )
     } else {
         Verdict::Note.flaw(found, PLAIN_LIMIT)

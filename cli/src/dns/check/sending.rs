@@ -1,4 +1,4 @@
-//! Checks what large providers demand of mail from the cluster: PTR and HELO of each sender; SPF, DKIM and DMARC of each domain.
+//! Checks what large providers require of outgoing mail: PTR and HELO of each sender; SPF, DKIM and DMARC of each domain.
 
 use cluster_config::sending::{Algorithm, Sender, Signatures, dkim_name, has_key, is_dmarc, tag, with_parents};
 use futures::future::join_all;
@@ -11,7 +11,7 @@ use crate::dns::resolver::Dns;
 use crate::dns::{Data, Sending, reverse_name};
 
 const UNUSED: &str = "large providers refuse mail from such an address, so the node does not send from it";
-const UNAUTHORIZED: &str = "receivers refuse such mail, or take it for spam";
+const UNAUTHORIZED: &str = "receivers refuse such mail, or treat it as spam";
 
 pub(super) async fn sender(checker: &Checker<'_, impl Dns>, sender: &Sender) -> Vec<Finding> {
     let (helo, address) = (sender.helo.as_str(), sender.public.to_string());
@@ -34,11 +34,11 @@ pub(super) async fn sender(checker: &Checker<'_, impl Dns>, sender: &Sender) -> 
         let flaw = sender.helo_flaw(&addresses);
         flaw.map_or(Ok(address.clone()), |found| Err(Verdict::Wrong.flaw(found, UNUSED)))
     };
-    // Receivers take this record for mail without a sender (RFC 7208 section 2.4).
+    // Receivers use this record for mail with a null sender (RFC 7208 section 2.4).
     let spf = async {
         match spf::decide(checker, helo, Some(sender)).await? {
             Decision::NoRecord => {
-                Err(Verdict::Note.flaw("there is no SPF record", "notices of the cluster pass no SPF"))
+                Err(Verdict::Note.flaw("there is no SPF record", "bounces from the cluster do not pass SPF"))
             }
             decision => allowed(decision, sender).map(|()| format!("allows {address}")),
         }
@@ -137,7 +137,7 @@ async fn dkim(checker: &Checker<'_, impl Dns>, sending: &Sending, domain: &Domai
     Ok(found.to_owned())
 }
 
-/// The record that counts: that of the domain, or of the nearest name above it.
+/// Checks the applicable DMARC record: that of the domain, or of its nearest parent.
 async fn dmarc(checker: &Checker<'_, impl Dns>, domain: &Domain) -> Outcome {
     let why = "large providers demand a DMARC policy, if only p=none";
     for above in with_parents(domain.as_str()) {
@@ -154,7 +154,7 @@ async fn dmarc(checker: &Checker<'_, impl Dns>, domain: &Domain) -> Outcome {
     Err(Verdict::Wrong.flaw("there is no DMARC record", why))
 }
 
-/// Whether DKIM and SPF vouch for the domain of the From field, as DMARC wants. `keys` are the findings of its selectors.
+/// Whether DKIM and SPF align with the From domain, as DMARC requires. `keys` are the findings for its selectors.
 fn alignment(
     checker: &Checker<'_, impl Dns>,
     sending: &Sending,
@@ -189,7 +189,7 @@ fn alignment(
         .is_some_and(|mode| mode == "s");
     let is_own = |name: &&str| sending.dkim.domains.iter().any(|row| row.domain == *name);
     if is_strict && host != domain && with_parents(host.as_str()).find(is_own) == Some(domain.as_str()) {
-        let why = format!("notices come from {host} with the signature of {domain}, and fail DMARC");
+        let why = format!("bounces come from {host} with the signature of {domain}, and fail DMARC");
         return Err(Verdict::Note.flaw("the policy has adkim=s", why));
     }
     Ok(if has_spf { "by DKIM and SPF" } else { "by DKIM" }.to_owned())

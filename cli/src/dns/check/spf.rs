@@ -1,4 +1,4 @@
-//! Has an SPF record evaluated as a receiver does, and turns the result into a finding.
+//! Evaluates an SPF record as a receiver would, and turns the result into a finding.
 
 use std::net::{IpAddr, Ipv4Addr};
 
@@ -10,18 +10,18 @@ use super::{Checker, Flaw, Verdict};
 use crate::dns::resolver::Dns;
 use crate::dns::{Data, reverse_name};
 
-/// An address that no site has (RFC 5737).
+/// A documentation address that no site has (RFC 5737).
 const STRANGER: IpAddr = IpAddr::V4(Ipv4Addr::new(203, 0, 113, 254));
 
-/// What a record says of a client.
+/// The result of an SPF record for a client.
 pub(super) enum Decision {
     NoRecord,
     Allowed,
-    /// With the term that says so, if one does.
+    /// Contains the matching term, if there is one.
     NotAllowed(Option<String>),
 }
 
-/// What the record of `name` says of a sender. `None` is a stranger.
+/// Evaluates the record of `name` for a sender. `None` stands for an unrelated host.
 pub(super) async fn decide(
     checker: &Checker<'_, impl Dns>,
     name: &str,
@@ -51,7 +51,7 @@ pub(super) async fn decide(
         Err(Error::Temporary(flaw)) => Err(flaw),
         Err(Error::Permanent { invalid, .. }) => Err(Verdict::Wrong.flaw(
             invalid.to_string(),
-            "receivers take that for a permanent error, and many refuse the mail",
+            "receivers treat that as a permanent error, and many refuse the mail",
         )),
     }
 }

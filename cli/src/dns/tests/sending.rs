@@ -1,4 +1,4 @@
-//! The same for the records that mail to other sites needs.
+//! Tests of the records that outgoing mail needs.
 
 use cluster_config::admin::{DkimDomainRow, DkimKeyRow, DkimReport};
 use cluster_config::sending::{Algorithm, Exits, NO_KEY, Sender, Signatures, dkim_name, selectors};
@@ -12,7 +12,7 @@ fn txt(text: &str) -> Data {
     Data::Txt(text.to_owned())
 }
 
-/// It sends from 192.0.2.7 and 2001:db8::7, and has the one domain `example.org`, for which the first pair signs.
+/// A site that sends from 192.0.2.7 and 2001:db8::7. Its only domain is `example.org`, for which the first key pair signs.
 fn sending_site(line: &str) -> Site {
     let sender = |address: &str| Sender {
         node: "n1".to_owned(),
@@ -61,7 +61,7 @@ fn table(site: &Site) -> Table {
     table
 }
 
-/// The flaws once the TXT records of `example.org` are these.
+/// The flaws with these TXT records at `example.org`.
 fn with_spf(site: &Site, records: &[&str]) -> String {
     let mut table = table(site);
     let is_spf = |(name, data): &(String, Data)| name == "example.org" && data.kind() == "TXT";

@@ -1,4 +1,5 @@
-//! Keeps a mistyped name from locking out a healthy node: the restored node's new key replaces the old one as soon as it starts.
+//! Prevents a mistyped name from locking out a healthy node: the restored node's new key replaces the old one as soon as it
+//! starts.
 
 use std::fs;
 use std::sync::Arc;
@@ -22,7 +23,7 @@ use crate::limits::CONNECT_WITHIN;
 /// In CBOR, the first byte of a string of 16 bytes.
 const ID_TAG: u8 = 0x50;
 
-/// The name of the node that has made a shelf. `None` if there is no shelf, or the inventory does not have its node.
+/// The name of the node that created a shelf. `None` if there is no shelf, or its node is not in the inventory.
 ///
 /// The tool does not link the crate that decodes an identity, so it searches the file for the ids that it knows. Either of the two
 /// copies in the file is enough.
@@ -36,7 +37,7 @@ fn owner<'i>(shelf: &ShelfDir, inventory: &'i Inventory) -> Option<&'i str> {
     Some(&node.name)
 }
 
-/// Refuses if a shelf of another node is where the cluster file has one of `node`.
+/// Fails if a shelf path of `node` holds a shelf of another node.
 pub(super) fn ensure_own_shelves(node: &NodeConfig, inventory: &Inventory) -> anyhow::Result<()> {
     let name = node.name.as_str();
     let owned = |shelf: &ShelfDir| Some((shelf.path.display().to_string(), owner(shelf, inventory)?));
@@ -54,7 +55,7 @@ pub(super) fn ensure_own_shelves(node: &NodeConfig, inventory: &Inventory) -> an
     )
 }
 
-/// Refuses if the node proves itself at its admin port. This needs no administrator's certificate, which a new machine lacks.
+/// Fails if the node authenticates on its admin port. This needs no administrator certificate, which a new machine lacks.
 pub(super) async fn ensure_silent(node: &NodeConfig, id: NodeId, kept: &Kept) -> anyhow::Result<()> {
     let Some(at) = node.listeners.get(&Listener::Admin) else {
         return Ok(());
@@ -81,7 +82,7 @@ pub(super) async fn ensure_silent(node: &NodeConfig, id: NodeId, kept: &Kept) ->
     Ok(())
 }
 
-/// Refuses if files of a node are in the way, and says whose they are and what to do with them.
+/// Fails if the state directory already has node files. The error names their owner and says what to do.
 pub(super) fn ensure_no_files(config: &ClusterConfig, lost: Lost<'_>, inventory: &Inventory) -> anyhow::Result<()> {
     let there = lost.in_the_way(config);
     if there.is_empty() {
