@@ -1,10 +1,10 @@
-//! The file of a base, which names the pieces of one state of a group. It has a head and no body.
+//! The base file, which lists the pieces of one state of a group. It has a head and no body.
 //!
 //! | piece | bytes | sealed |
 //! |---|---|---|
 //! | rows | consecutive keys and values (`pairs.rs`) | yes |
 //! | blob | its record, as a shelf has it | yes |
-//! | list | for each blob, ascending: its index (8, big-endian) and its name; zeros for one that no replica had whole | no, so that `check` and `prune` need no key |
+//! | list | for each blob, ascending: its index (8, big-endian) and its name; zeros if no replica had an intact copy | no, so that `check` and `prune` need no key |
 
 use std::collections::HashSet;
 
@@ -26,7 +26,7 @@ pub type Row = (Bytes, Bytes);
 /// A blob of a state, and its piece.
 pub(crate) type Blob = (LogIndex, PieceName);
 
-/// The length of a blob in a list.
+/// Size of one blob's entry in a list, in bytes.
 const LISTED: usize = 24;
 
 #[derive(Encode, Decode)]
@@ -46,7 +46,7 @@ pub(crate) struct Head {
     /// The names of its lists, in order.
     #[cbor(n(4), with = "minicbor::bytes")]
     pub(crate) lists: Vec<u8>,
-    /// The packs that had its pieces when it was written. The next base verifies only a share of these.
+    /// The packs that held its pieces when it was written. The next base verifies only a subset of these.
     #[n(5)]
     pub(crate) packs: Vec<String>,
     /// Absent in release 0.11.0. A base that has it gets a receipt.
@@ -54,13 +54,13 @@ pub(crate) struct Head {
     pub(crate) audit: Option<Audit>,
 }
 
-/// What the writer of a base has found.
+/// Verification results that the writer of a base records.
 #[derive(Clone, Copy, Encode, Decode)]
 pub(crate) struct Audit {
-    /// One more than that of the base before. It chose the share of packs that was verified.
+    /// The previous base's value plus one. It selected the subset of packs that was verified.
     #[n(0)]
     pub(crate) turn: u64,
-    /// Blobs that no replica had whole.
+    /// Number of blobs of which no replica had an intact copy.
     #[n(1)]
     pub(crate) lost_blobs: u64,
 }
@@ -125,7 +125,7 @@ impl Base {
         self.expect(&PieceName::all_in(&self.head.rows), catalog)
     }
 
-    /// The fault counts all pieces that it lacks.
+    /// Checks that the catalog has `pieces`. The fault counts all missing pieces of the base.
     fn expect(&self, pieces: &[PieceName], catalog: &Catalog) -> Result<(), ArchiveError> {
         match pieces.iter().all(|name| catalog.has(*name)) {
             true => Ok(()),
@@ -146,12 +146,12 @@ impl Base {
     }
 }
 
-/// How many of these blobs no replica had whole.
+/// Counts the blobs of which no replica had an intact copy.
 pub(crate) fn count_lost(blobs: &[Blob]) -> u64 {
     blobs.iter().filter(|(_, name)| *name == PieceName::NONE).count() as u64
 }
 
-/// The lists of these blobs, which are ascending. The indexes decide where a list ends, so a change touches only its own list.
+/// Splits blobs, in ascending order, into lists. The indexes decide where a list ends, so a change affects only one list.
 pub(crate) fn lists_of(blobs: &[Blob]) -> impl Iterator<Item = Vec<u8>> {
     let ends_list = |(index, _): &Blob| (index.0.wrapping_mul(0x9E37_79B9_7F4A_7C15) >> 32) % LIST_PIECE_BLOBS == 0;
     let lists = blobs.split_inclusive(ends_list);

@@ -1,4 +1,4 @@
-//! Which pack of a group has which piece, and the reading of pieces. The heads of the packs are the only index.
+//! Maps the pieces of a group to packs, and reads pieces. The heads of the packs are the only index.
 
 use std::collections::{BTreeMap, HashMap};
 use std::sync::Arc;
@@ -15,7 +15,7 @@ use crate::limits::{ARCHIVE_READS_AT_ONCE, READ_ALONG_BYTES_MAX};
 use crate::names::{FileName, PackName, PieceName};
 use crate::pack::{self, Envelopes, Opener, Slot};
 
-/// What the head of a pack says.
+/// The parsed head of a pack.
 pub(crate) struct Pack {
     pub(crate) name: PackName,
     /// The length of its file.
@@ -29,19 +29,19 @@ pub(crate) struct Catalog {
     archive: Archive,
     group: GroupId,
     packs: Vec<Pack>,
-    /// The latest pack that has each piece, and which of its pieces that is.
+    /// For each piece, the latest pack that holds it and its position in that pack.
     pieces: HashMap<PieceName, (usize, usize)>,
     /// The other copies of the few pieces that have some, oldest first.
     older: HashMap<PieceName, Vec<(usize, usize)>>,
 }
 
-/// Pieces that one request reads, each with its number among those that are wanted.
+/// The pieces that one request reads, each with its position in the caller's list.
 struct Read {
     pack: usize,
     pieces: Vec<(usize, PieceName, Slot)>,
 }
 
-/// The number of a wanted piece, and its plain bytes.
+/// The position of a piece in the caller's list, and its plaintext.
 type Fetched = (usize, Result<Bytes, Fault>);
 
 impl Catalog {
@@ -55,9 +55,10 @@ impl Catalog {
         }
     }
 
-    /// Reads the heads of all packs. It leaves out those that are cut off, or have a damaged head.
+    /// Reads the heads of all packs. Skips packs that are truncated or have a damaged head.
     ///
-    /// `prune` may move pieces meanwhile. It writes a pack before it deletes one, so a second listing has what the first one missed.
+    /// `prune` may move pieces concurrently. It writes a pack before it deletes one, so a second listing finds any that the first
+    /// missed.
     pub(crate) async fn load(archive: &Archive, group: GroupId) -> Result<Self, ArchiveError> {
         let read = |(name, bytes): (PackName, u64)| async move {
             let front = Front::read(archive.place(), &name.file(group), bytes).await;
@@ -75,7 +76,7 @@ impl Catalog {
         Ok(catalog)
     }
 
-    /// The same packs as they are now.
+    /// Reloads the catalog from the archive.
     pub(crate) async fn load_again(&self) -> Result<Self, ArchiveError> {
         Self::load(&self.archive, self.group).await
     }
@@ -108,7 +109,7 @@ impl Catalog {
         self.pieces.get(&piece).into_iter().chain(older).copied()
     }
 
-    /// The plain bytes of pieces, in the order of `names`. If a copy is damaged or gone, it tries the next one.
+    /// Returns the plaintext of pieces, in the order of `names`. If a copy is damaged or missing, tries the next one.
     pub(crate) async fn read(&self, names: &[PieceName], key: Option<&BackupKey>) -> Result<Vec<Bytes>, ArchiveError> {
         let mut plain = vec![Bytes::new(); names.len()];
         let (mut left, mut faults, mut copy) = (Vec::from_iter(0..names.len()), HashMap::<usize, Fault>::new(), 0);
@@ -128,7 +129,7 @@ impl Catalog {
                     match piece {
                         Ok(bytes) => plain[number] = bytes,
                         Err(fault) => {
-                            // `prune` may have moved a copy that is gone. The caller has to hear of that one.
+                            // `prune` may have moved a missing copy, so that fault takes precedence: the caller must see it.
                             if fault.flaw == Flaw::Missing || !faults.contains_key(&number) {
                                 faults.insert(number, fault);
                             }
@@ -142,7 +143,7 @@ impl Catalog {
         Ok(plain)
     }
 
-    /// The requests for these copies. Neighbours in a pack cost one request.
+    /// Plans the read requests for these copies. Nearby pieces of a pack share one request.
     fn reads(&self, mut wanted: Vec<((usize, usize), usize)>) -> Vec<Read> {
         wanted.sort_unstable();
         let mut reads: Vec<Read> = Vec::new();

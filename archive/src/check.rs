@@ -1,8 +1,8 @@
-//! Reads every byte of an archive, and says what is wrong. Without the key it proves that all files are whole and that every base
-//! has its pieces. With the key it also opens everything.
+//! Reads every byte of an archive and reports faults. Without the key, it verifies that all files are intact and that every base
+//! has its pieces. With the key, it also decrypts everything.
 //!
-//! Receipts show which bases and segments are missing, and these show which receipts are. Files of release 0.11.0 have none: only
-//! the cluster knows whether the last of those are missing.
+//! Receipts reveal missing bases and segments, and these reveal missing receipts. Files of release 0.11.0 have no receipts: only
+//! the cluster knows whether the last of those files are missing.
 
 use std::collections::{BTreeMap, BTreeSet, HashSet};
 use std::time::Duration;
@@ -26,27 +26,27 @@ use crate::place::LABELS;
 use crate::receipt::Receipt;
 use crate::segment;
 
-/// What a check has found.
+/// The result of [`check`].
 #[derive(Clone, Debug, Default, PartialEq, Eq)]
 pub struct Checked {
-    /// Files of groups that it has read.
+    /// Number of group files read.
     pub files: u64,
-    /// Their bytes.
+    /// Their total size.
     pub bytes: u64,
-    /// What is wrong. Empty for a whole archive.
+    /// The faults found. Empty if the archive is intact.
     pub faults: Vec<Fault>,
-    /// Times that cannot be restored: those that the cluster has left out, and those that follow from faults.
+    /// Periods that cannot be restored, because the cluster did not archive them or because of faults.
     pub gaps: Vec<(GroupId, Gap)>,
-    /// The latest state of each group that whole files lead to.
+    /// The latest state of each group that can be restored from intact files.
     pub latest: BTreeMap<GroupId, LogPosition>,
-    /// Blobs in the latest bases that no replica had whole when these were written. `faults` names the bases.
+    /// Blobs in the latest bases of which no replica had an intact copy at backup time. `faults` names the bases.
     pub lost_blobs: u64,
 }
 
-/// See the module. It tells `progress` the bytes of each file that it has read.
+/// Verifies every file of an archive. Calls `progress` with the size of each file that it has read.
 ///
 /// # Errors
-/// When the place cannot be read, the key is another one, or a newer release has written a file. Faults are no errors.
+/// If the place cannot be read, the key is wrong, or a newer release wrote a file. Faults are returned in the result.
 pub async fn check(
     archive: &Archive,
     key: Option<&BackupKey>,
@@ -160,7 +160,7 @@ impl Check<'_> {
         Ok(bases)
     }
 
-    /// Looks again for receipts that the first listing lacked. A node may have been about to write them.
+    /// Lists again to find receipts that the first listing lacked. A node may have been about to write them.
     async fn expect_receipts(&mut self, group: GroupId, mut lacking: Vec<Receipt>) -> Result<(), ArchiveError> {
         for pause in [Duration::ZERO, RECEIPT_TIMEOUT] {
             if !lacking.is_empty() {
@@ -176,7 +176,7 @@ impl Check<'_> {
         Ok(())
     }
 
-    /// Reads files whole, and returns what `open` makes of those without a fault.
+    /// Reads entire files, and returns the results of `open` for those without a fault.
     async fn read_all<N: FileName + Send + 'static, T: Send + 'static>(
         &mut self,
         group: GroupId,
@@ -212,7 +212,7 @@ impl Check<'_> {
     }
 }
 
-/// What the bases of a group say.
+/// A summary of the bases of a group.
 #[derive(Default)]
 struct Bases {
     /// Those that have all their pieces.
@@ -227,7 +227,7 @@ fn names<N: Copy, T>(files: &[(N, T)]) -> Vec<N> {
     files.iter().map(|(name, _)| *name).collect()
 }
 
-/// A file whose checksums are right.
+/// A file with valid checksums.
 struct File<N> {
     name: N,
     bytes: u64,
@@ -262,7 +262,7 @@ fn open_receipt(file: File<Receipt>) -> Result<(), ArchiveError> {
         .map_or(Ok(()), |key| file.front.expect_tag(&key.sealing_key()?))
 }
 
-/// What the names of a group's files and receipts show to be missing.
+/// Finds missing files and entries from the names of a group's files and receipts.
 fn absences(group: GroupId, listed: &History, receipts: &[Receipt], gap_ends: &[LogPosition]) -> Vec<Fault> {
     let there: HashSet<_> = Receipt::all_of(listed).collect();
     let holes = listed.gaps().into_iter().filter_map(|gap| hole(listed, gap, gap_ends));
@@ -277,7 +277,7 @@ fn absences(group: GroupId, listed: &History, receipts: &[Receipt], gap_ends: &[
     let flaws = flaws.chain(stalled.map(|latest| Flaw::EndsEarly(latest.entry.index.0)));
     let mut faults = Vec::from_iter(flaws.map(|flaw| flaw.in_file(&SegmentName::folder(group))));
 
-    // `prune` deletes the log with the bases. So a log that begins before the oldest base shows that this one is lost.
+    // `prune` deletes the log together with the bases. So if the log begins before the oldest base, an older base is lost.
     let starts = listed.segments().iter().map(|segment| segment.after);
     let oldest = starts.chain(listed.bases().first().map(|base| base.entry)).min();
     let is_in_hole = |receipt: &Receipt| {
@@ -295,7 +295,8 @@ fn absences(group: GroupId, listed: &History, receipts: &[Receipt], gap_ends: &[
     faults
 }
 
-/// The first and the last entry that are missing at a gap. `None` if the cluster has left the gap, by a recovery or because it could not write.
+/// Returns the first and last missing entry of a gap. `None` if the cluster itself caused the gap, by a recovery or a failure to
+/// write.
 fn hole(history: &History, gap: Gap, gap_ends: &[LogPosition]) -> Option<(u64, u64)> {
     let end = gap.after.entry;
     let next_base = history.bases().iter().find(|base| base.entry > end);

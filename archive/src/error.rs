@@ -1,34 +1,34 @@
-//! What can be wrong with an archive.
+//! Archive errors and file faults.
 
 use mail_model::{GroupId, LevelMark};
 
 use crate::key::KeyId;
 use crate::place::{PlaceError, PlaceErrorKind};
 
-/// Why work on an archive was not done.
+/// The error of an archive operation.
 #[derive(Clone, Debug, PartialEq, Eq, thiserror::Error)]
 pub enum ArchiveError {
-    /// The place did not do what it was asked. Trying again may help.
+    /// An operation on the place failed. A retry may succeed.
     #[error(transparent)]
     Place(#[from] PlaceError),
-    /// A file is not as it was written.
+    /// A file is missing, damaged or incomplete.
     #[error(transparent)]
     Fault(#[from] Fault),
     /// The place has no label.
     #[error("there is no archive in this place")]
     NoArchive,
-    /// A new archive needs a place of its own.
+    /// A new archive needs an empty place.
     #[error("this place is not empty")]
     NotEmpty,
     /// The key is not the one that the label names.
     #[error("the archive is sealed to the backup key {needs}, and this is {has}")]
     OtherKey {
-        /// What the label says.
+        /// The key that the label names.
         needs: KeyId,
-        /// What was given.
+        /// The key that was given.
         has: KeyId,
     },
-    /// A file is whole, and of a later format.
+    /// A file is intact, but has a newer format.
     #[error("{0} was written by a newer release")]
     Newer(String),
     /// A base is of a level that this program does not know.
@@ -42,51 +42,51 @@ pub enum ArchiveError {
         /// Log time of its oldest base, in milliseconds since 1970, if it has one.
         oldest_ms: Option<u64>,
     },
-    /// Files went while they were read. That says nothing of what the archive has.
+    /// Files disappeared while they were being read. This does not show what the archive contains.
     #[error("files of the archive went away while they were read: is its disk still mounted, or was that time pruned?")]
     Gone,
     /// Another base of the same state has the name that a new one needs.
     #[error("{0} exists with other contents")]
     NameTaken(String),
-    /// A library refused, or a task ended early.
+    /// A library call failed, or a task ended early.
     #[error("{0} failed")]
     Failed(&'static str),
 }
 
-/// Something that is wrong with one file.
+/// A problem with one file.
 #[derive(Clone, Debug, PartialEq, Eq, thiserror::Error)]
 #[error("{file} {flaw}")]
 pub struct Fault {
-    /// Its name in the place; of a folder, if the name of a missing file is not known.
+    /// The file's name in the place, or its folder if the name of a missing file is unknown.
     pub file: String,
     /// What is wrong.
     pub flaw: Flaw,
 }
 
-/// See [`Fault`].
+/// The kind of a [`Fault`].
 #[derive(Clone, Debug, PartialEq, Eq, thiserror::Error)]
 pub enum Flaw {
-    /// It is not there.
+    /// The file does not exist.
     #[error("is missing")]
     Missing,
-    /// Its end is not there.
+    /// The file is truncated.
     #[error("is cut off after {0} bytes")]
     CutOff(u64),
-    /// Its bytes are not those that were written.
+    /// The contents differ from what was written.
     #[error("is damaged")]
     Damaged,
-    /// Its checksums are right, and the key says that no node wrote it.
+    /// The checksums are valid, but the authentication tag shows that no node wrote the file.
     #[error("was not written with this backup key")]
     Forged,
-    /// A base needs pieces that no whole pack has.
+    /// A base needs pieces that no intact pack holds.
     #[error("lacks {pieces} of its pieces{}", absent(packs))]
     LacksPieces {
         /// How many, at least.
         pieces: u64,
-        /// The packs that it was written with and that are missing or not whole. `prune` may have replaced some of them.
+        /// The packs that the base was written with and that are missing or damaged. `prune` may have replaced some of them.
         packs: Vec<String>,
     },
-    /// The log has a hole that the cluster did not leave.
+    /// The log has a gap that the cluster did not cause.
     #[error("lacks the entries {first} to {last}")]
     LacksEntries {
         /// The index of the first one.
@@ -97,7 +97,7 @@ pub enum Flaw {
     /// The log ends before entries that the cluster has failed to archive.
     #[error("ends early: the cluster failed to archive the entries after {0}")]
     EndsEarly(u64),
-    /// The latest base lacks so many pieces of bodies, which the cluster had lost.
+    /// The latest base lacks this many pieces of message bodies, which the cluster had lost.
     #[error("lacks pieces of message bodies that no replica had whole: {0}")]
     LacksBodies(u64),
 }
@@ -116,14 +116,14 @@ impl Flaw {
         self.in_file(file).into()
     }
 
-    /// The same as a fault.
+    /// Like `of`, but returns a [`Fault`].
     pub(crate) fn in_file(self, file: &str) -> Fault {
         let file = file.to_owned();
         Fault { file, flaw: self }
     }
 }
 
-/// The error of reading a file that ought to be there.
+/// Converts an error from reading a file that should exist.
 pub(crate) fn of_reading(file: &str, error: PlaceError) -> ArchiveError {
     match error.kind {
         PlaceErrorKind::NotFound => Flaw::Missing.of(file),
@@ -131,7 +131,7 @@ pub(crate) fn of_reading(file: &str, error: PlaceError) -> ArchiveError {
     }
 }
 
-/// Separates a fault, past which work can often go on, from errors that end it.
+/// Separates a fault, after which work can often continue, from fatal errors.
 pub(crate) fn or_fault<T>(outcome: Result<T, ArchiveError>) -> Result<Result<T, Fault>, ArchiveError> {
     match outcome {
         Ok(value) => Ok(Ok(value)),
@@ -140,7 +140,7 @@ pub(crate) fn or_fault<T>(outcome: Result<T, ArchiveError>) -> Result<Result<T, 
     }
 }
 
-/// Runs hashing, compressing and sealing where they hold up no client.
+/// Runs hashing, compression and encryption on a blocking thread, so that they delay no client.
 pub(crate) async fn aside<T: Send + 'static>(
     work: impl FnOnce() -> Result<T, ArchiveError> + Send + 'static,
 ) -> Result<T, ArchiveError> {

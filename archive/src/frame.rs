@@ -1,11 +1,11 @@
-//! The form of every file: a front that anybody can read and check, and a body.
+//! The format of every file: a front (header) that can be read and checked without a key, and a body.
 //!
 //! | bytes | field |
 //! |---|---|
 //! | 8 | `holdfast` |
-//! | 1 | version, 1. Later versions keep this table, so that they are told from damage |
+//! | 1 | version, 1. Later versions keep this layout, so that they can be distinguished from damage |
 //! | 4, 4 | lengths of the head and of the body, big-endian |
-//! | 4 | the beginning of the BLAKE3 of these fields: a wrong length is not taken for a cut |
+//! | 4 | prefix of the BLAKE3 of these fields, so that a corrupt length is not mistaken for truncation |
 //! | | head: CBOR with numbered fields |
 //! | 32 | BLAKE3 of the body |
 //! | 32 | tag: keyed BLAKE3 of the file's name and all before; zeros in packs and labels |
@@ -22,12 +22,12 @@ use crate::place::{Place, PlaceErrorKind};
 
 const MAGIC: &[u8; 8] = b"holdfast";
 const VERSION: u8 = 1;
-/// Where the checksum of the lengths begins, and where the head does.
+/// Offsets of the checksum of the lengths, and of the head.
 const LENGTHS_END: usize = 17;
 const HEAD_AT: usize = LENGTHS_END + 4;
 const HASH: usize = blake3::OUT_LEN;
 
-/// The bytes of a file. With a key it gets a tag.
+/// Encodes a file. With a key, adds an authentication tag.
 pub(crate) fn make(
     file: &str,
     head: &impl Encode<()>,
@@ -65,8 +65,8 @@ pub(crate) async fn create(place: &dyn Place, file: &str, bytes: Bytes) -> Resul
     }
 }
 
-/// Puts a file into a place, and returns the bytes added. A name says what its file has, so a file that is there already will do,
-/// if it is whole and has the tag of `key`.
+/// Writes a file to a place, and returns the number of bytes added. A name determines the contents, so an existing file is
+/// accepted if it is intact and has the tag of `key`.
 pub(crate) async fn put(
     place: &dyn Place,
     file: &str,
@@ -87,7 +87,7 @@ fn hash_with_name(file: &str, bytes: &[u8]) -> blake3::Hash {
     hasher.update(file.as_bytes()).update(&[0]).update(bytes).finalize()
 }
 
-/// The front of a file, checked.
+/// The verified front (header) of a file.
 pub(crate) struct Front {
     file: String,
     bytes: Bytes,
@@ -95,7 +95,7 @@ pub(crate) struct Front {
 }
 
 impl Front {
-    /// Reads the front alone, of a file that a listing has shown with so many bytes.
+    /// Reads only the front. `file_len` is the file's size from a listing.
     pub(crate) async fn read(place: &dyn Place, file: &str, file_len: u64) -> Result<Self, ArchiveError> {
         let read = |len: usize| async move {
             let bytes = place.read(file, Some(0..file_len.min(len as u64))).await;
@@ -116,7 +116,7 @@ impl Front {
         Self::of_whole(file, &bytes)
     }
 
-    /// The same of bytes that were read.
+    /// Like `read_whole`, for bytes that are already in memory.
     pub(crate) fn of_whole(file: &str, bytes: &Bytes) -> Result<(Self, Bytes), ArchiveError> {
         let front = Self::of(file, bytes, bytes.len() as u64)?;
         let body = bytes.slice(front.bytes.len()..);
@@ -159,7 +159,7 @@ impl Front {
         minicbor::decode(&self.bytes[HEAD_AT..self.hash_at(0)]).map_err(|_| self.damaged())
     }
 
-    /// Checks that whoever wrote the file had this key.
+    /// Checks that the writer of the file had this key.
     pub(crate) fn expect_tag(&self, key: &SealingKey) -> Result<(), ArchiveError> {
         match key.tag_of(&self.hash_before(1)) == *self.hash(1) {
             true => Ok(()),
@@ -177,7 +177,7 @@ impl Front {
     }
 }
 
-/// The lengths of front and body, if they make `file_len`.
+/// Returns the lengths of front and body, and checks that they add up to `file_len`.
 fn lengths(file: &str, start: &[u8], file_len: u64) -> Result<(usize, usize), ArchiveError> {
     let Some((fields, checksum)) = start.get(..HEAD_AT).map(|start| start.split_at(LENGTHS_END)) else {
         return Err(Flaw::CutOff(start.len() as u64).of(file));

@@ -1,11 +1,12 @@
-//! Which states of a group its bases and segments lead to. No I/O.
+//! Computes which states of a group can be restored from its bases and segments. No I/O.
 //!
-//! Files are chained by whole entry ids, never by indexes alone. So segments may overlap, as when two nodes wrote for a while, and
-//! the log may fork, as when a group was recovered from a replica that lacked archived entries.
+//! Files are chained by full entry ids, never by indexes alone. So segments may overlap, for example if two nodes wrote
+//! concurrently. The log may also fork, for example if a group was recovered from a replica that lacked archived entries.
 //!
 //! Invariants
-//! - The state at a moment is the greatest entry with a log time up to it that a base from before that moment leads to.
-//! - If later files exist, or have existed by their receipts, and none follows that entry, the route says so.
+//! - The state at a moment is the greatest entry whose log time is not later and that is reachable from a base before that
+//!   moment.
+//! - If later files exist (or receipts show that they existed) and none continues from that entry, the route reports a gap.
 
 use mail_model::{EntryId, LogIndex, LogPosition};
 
@@ -23,7 +24,7 @@ pub struct History {
     stalled: Option<EntryId>,
 }
 
-/// A time for which the archive does not know the state of a group.
+/// A period for which the archive does not have the state of a group.
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
 pub struct Gap {
     /// The last state before it.
@@ -32,10 +33,10 @@ pub struct Gap {
     pub until_ms: Option<u64>,
 }
 
-/// The way to a state: a base, and entries to apply to it.
+/// The steps to restore a state: a base, and entries to apply to it.
 #[derive(Clone, Debug, PartialEq, Eq)]
 pub struct Route {
-    /// Where it begins.
+    /// The base to start from.
     pub base: LogPosition,
     /// In the order of the log. The last step may have entries from after the wanted moment.
     pub steps: Vec<Step>,
@@ -59,13 +60,13 @@ pub struct Step {
     pub upto: LogIndex,
 }
 
-/// A segment that a base leads to.
+/// A segment that is reachable from a base.
 struct Reached {
     segment: SegmentName,
     /// The entry after which it is applied.
     from: EntryId,
     base: LogPosition,
-    /// Which of those before it has that entry; `None` if the base has it.
+    /// Index of the earlier reachable segment that contains that entry; `None` if the base contains it.
     before: Option<usize>,
 }
 
@@ -87,7 +88,7 @@ impl History {
         }
     }
 
-    /// Adds what receipts say of its end.
+    /// Records from receipts how far the history extends.
     pub(crate) fn with_receipts(mut self, receipts: &[Receipt]) -> Self {
         for receipt in receipts {
             let end = match receipt {
@@ -122,13 +123,13 @@ impl History {
         &self.segments
     }
 
-    /// Leaves out a base that is not whole.
+    /// Excludes a damaged or incomplete base.
     pub(crate) fn forget_base(&mut self, base: LogPosition) {
         self.bases.retain(|other| *other != base);
         self.written = self.written.max(Some(base.entry));
     }
 
-    /// Leaves out what comes after an entry, so that files that were added since do not change the way to it.
+    /// Excludes everything after an entry, so that files added later do not change the route to it.
     pub(crate) fn end_at(&mut self, entry: EntryId) {
         self.bases.retain(|base| base.entry <= entry);
         self.segments.retain(|one| one.last.entry <= entry || one.has(entry));
@@ -141,7 +142,7 @@ impl History {
         last.max(self.bases.last().copied())
     }
 
-    /// The way to the state at a moment, in milliseconds since 1970. `None` if no base is that old.
+    /// Returns the route to the state at a moment, in milliseconds since 1970. `None` if no base is that old.
     #[must_use]
     pub fn at(&self, moment_ms: u64) -> Option<Route> {
         let latest_base = *self.bases.iter().rfind(|base| base.time_ms <= moment_ms)?;
@@ -181,14 +182,15 @@ impl History {
         latest.entry == entry || self.reach(u64::MAX).iter().any(descends)
     }
 
-    /// The oldest base that some state from this moment on needs.
+    /// The oldest base that is needed to restore any state from this moment on.
     pub(crate) fn oldest_needed(&self, moment_ms: u64) -> Option<LogPosition> {
         let reached = self.reach(u64::MAX);
         let later = reached.iter().filter(|one| one.segment.last.time_ms > moment_ms);
         later.map(|one| one.base).chain([self.at(moment_ms)?.base]).min()
     }
 
-    /// The segments with entries up to a moment that bases up to that moment lead to, ascending. Each has the latest such base.
+    /// Returns the segments that are reachable using only bases and entries up to a moment, ascending. Each is paired with the
+    /// latest base that reaches it.
     fn reach(&self, moment_ms: u64) -> Vec<Reached> {
         let mut reached: Vec<Reached> = Vec::new();
         for &segment in self.segments.iter().filter(|segment| segment.first_ms <= moment_ms) {
@@ -243,7 +245,7 @@ mod tests {
         EntryId { term, leader, index }
     }
 
-    /// An entry of term 1 is as many milliseconds old as its index says; later terms begin a thousand later each.
+    /// In term 1, an entry's time in milliseconds equals its index. Each later term adds 1,000.
     fn state(term: u64, index: u64) -> LogPosition {
         let (entry, time_ms) = (id(term, index), (term - 1) * 1_000 + index);
         LogPosition { entry, time_ms }

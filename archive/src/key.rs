@@ -1,10 +1,10 @@
 //! The keys of an archive.
 //!
-//! A person keeps the [`BackupKey`]. Nodes have the [`SealingKey`], which is derived from it and opens nothing. Each file has a
-//! random key of its own for AES-256-GCM, and carries it sealed by HPKE (RFC 9180, X25519).
+//! The operator keeps the [`BackupKey`]. Nodes have the [`SealingKey`], which is derived from it and cannot decrypt. Each file
+//! has its own random AES-256-GCM key, and stores it sealed with HPKE (RFC 9180, X25519).
 //!
 //! Invariants
-//! - The place sees no key. So it cannot tell whether a known message is there, nor make a file that a reader takes.
+//! - The place sees no key. So it can neither detect whether a known message is stored, nor forge a file that a reader accepts.
 //! - The key of a file seals each name once, so the name is the nonce.
 
 use std::fmt;
@@ -29,23 +29,23 @@ const FILE_KEY_INFO: &[u8] = b"holdfast archive 1: key of a file";
 const X25519_POINT: usize = 32;
 const P256_POINT: usize = 65;
 
-/// What opens an archive. Shown only by `to_string`.
+/// The key that decrypts an archive. Only `to_string` reveals it.
 #[derive(Clone, PartialEq, Eq)]
 pub struct BackupKey([u8; 32]);
 
-/// Why a text is no backup key.
+/// The error of parsing a backup key.
 #[derive(Clone, Copy, Debug, PartialEq, Eq, thiserror::Error)]
 pub enum InvalidBackupKey {
-    /// It is something else.
+    /// The text lacks the prefix of a backup key.
     #[error("a backup key begins with {TEXT_BEGINS}")]
     OtherText,
-    /// It begins as one.
+    /// The prefix is right, but the rest is invalid.
     #[error("the backup key is cut off or mistyped")]
     Damaged,
 }
 
 impl BackupKey {
-    /// Makes a new one.
+    /// Generates a random key.
     #[must_use]
     pub fn make() -> Self {
         Self(rand::random())
@@ -56,10 +56,10 @@ impl BackupKey {
         Self([number; 32])
     }
 
-    /// What nodes get of it.
+    /// Derives the key that nodes use.
     ///
     /// # Errors
-    /// [`ArchiveError::Failed`], if the library does.
+    /// [`ArchiveError::Failed`], if the crypto library fails.
     pub fn sealing_key(&self) -> Result<SealingKey, ArchiveError> {
         let private = PrivateKey::from_private_key(&X25519, &self.private()).ok();
         let public = private.and_then(|private| private.compute_public_key().ok()?.as_ref().try_into().ok());
@@ -72,7 +72,7 @@ impl BackupKey {
     /// Seals it to the public key of a cluster's CA, a point of P-256. Then the recovery key opens it.
     ///
     /// # Errors
-    /// [`ArchiveError::Failed`], if that is no such key.
+    /// [`ArchiveError::Failed`], if `public` is not such a key.
     pub fn seal_to_authority(&self, cluster: ClusterId, public: &[u8]) -> Result<Vec<u8>, ArchiveError> {
         seal(DH_KEM_P256_HKDF_SHA256_AES_256, public, &cluster.0, &self.0)
     }
@@ -133,7 +133,7 @@ impl fmt::Debug for BackupKey {
 impl FromStr for BackupKey {
     type Err = InvalidBackupKey;
 
-    /// Spaces and line ends do not count.
+    /// Ignores whitespace.
     fn from_str(text: &str) -> Result<Self, InvalidBackupKey> {
         let text: String = text.split_whitespace().collect();
         let encoded = text.strip_prefix(TEXT_BEGINS).ok_or(InvalidBackupKey::OtherText)?;
@@ -144,7 +144,7 @@ impl FromStr for BackupKey {
     }
 }
 
-/// What adds to an archive. It is a secret of the cluster.
+/// The key that writes to an archive. It is a secret of the cluster.
 #[derive(Clone, PartialEq, Eq)]
 pub struct SealingKey {
     public: [u8; 32],
@@ -152,7 +152,7 @@ pub struct SealingKey {
 }
 
 impl SealingKey {
-    /// To store it.
+    /// Serializes the key for storage.
     #[must_use]
     pub fn to_bytes(&self) -> Vec<u8> {
         [self.public, self.naming].concat()
@@ -182,12 +182,12 @@ impl SealingKey {
         self.hash(1, hash.as_bytes())
     }
 
-    /// A number that looks random, and is always the same for the key of a row.
+    /// A pseudorandom number that depends only on this key and the key of a row.
     pub(crate) fn dice_of(&self, key: &[u8]) -> u64 {
         first_number(&self.hash(2, key))
     }
 
-    /// The purpose stands last, so that the bytes keep their alignment.
+    /// The purpose is hashed last, so that the bytes keep their alignment.
     fn hash(&self, purpose: u8, bytes: &[u8]) -> blake3::Hash {
         let mut hasher = blake3::Hasher::new_keyed(&self.naming);
         hasher.update(bytes).update(&[purpose]).finalize()
@@ -211,7 +211,7 @@ fn first_number(hash: &blake3::Hash) -> u64 {
     u64::from_be_bytes(std::array::from_fn(|at| hash.as_bytes()[at]))
 }
 
-/// The fingerprint of a backup key. It is no secret.
+/// The fingerprint of a backup key. It is not secret.
 #[derive(Clone, Copy, Debug, PartialEq, Eq, Encode, Decode)]
 #[cbor(transparent)]
 pub struct KeyId(#[n(0)] pub u64);

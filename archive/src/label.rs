@@ -1,4 +1,4 @@
-//! An archive in its place: the label that says whose it is, and the lists of its files.
+//! Creates and opens an archive: the label that identifies its cluster, and listings of its files.
 
 use std::collections::BTreeSet;
 use std::sync::Arc;
@@ -15,7 +15,7 @@ use crate::names::{FileName, GROUPS, PackName, SegmentName};
 use crate::place::{LABELS, Place, Stored};
 use crate::receipt::Receipt;
 
-/// Whose archive it is, and what the recovery key needs to open it.
+/// Identifies the cluster of an archive, and holds the data that the recovery key needs to open it.
 #[derive(Clone, Debug, PartialEq, Eq, Encode, Decode)]
 pub struct Label {
     /// The cluster that writes it.
@@ -32,7 +32,7 @@ pub struct Label {
     pub sealed_authority_key: String,
 }
 
-/// How much a group has in an archive.
+/// The space that a group uses in an archive.
 #[derive(Clone, Copy, Debug, Default, PartialEq, Eq)]
 pub struct Usage {
     /// Bytes of bases and their packs.
@@ -49,10 +49,10 @@ pub struct Archive {
 }
 
 impl Archive {
-    /// Makes an archive in an empty place. Repeating it only writes a copy of the label that is missing.
+    /// Creates an archive in an empty place. A repeated call only writes a missing copy of the label.
     ///
     /// # Errors
-    /// [`ArchiveError::NotEmpty`], or what the place says.
+    /// [`ArchiveError::NotEmpty`], or an error of the place.
     pub async fn create(place: Arc<dyn Place>, label: Label) -> Result<Self, ArchiveError> {
         let there = place.list("").await?;
         // An empty file system has such a folder.
@@ -66,7 +66,7 @@ impl Archive {
             for file in LABELS {
                 frame::create(&*place, file, frame::make(file, &label, &[], None)?).await?;
             }
-            // Two may have tried at once.
+            // Two callers may have raced.
             let archive = Self::open(place).await?;
             if *archive.label == label {
                 return Ok(archive);
@@ -78,7 +78,7 @@ impl Archive {
     /// Reads the label. Either of its two copies is enough.
     ///
     /// # Errors
-    /// [`ArchiveError::NoArchive`]; a fault if no copy is whole; what the place says.
+    /// [`ArchiveError::NoArchive`], a fault if no copy is intact, or an error of the place.
     pub async fn open(place: Arc<dyn Place>) -> Result<Self, ArchiveError> {
         let mut error = ArchiveError::NoArchive;
         for file in LABELS {
@@ -96,11 +96,11 @@ impl Archive {
         Err(error)
     }
 
-    /// Whether the place replaces a file that exists, as an S3 server does that ignores conditional writes. To find out, it writes
-    /// the label again.
+    /// Tests whether the place overwrites existing files, like an S3 server that ignores conditional writes. The test writes the
+    /// label again.
     ///
     /// # Errors
-    /// What the place says.
+    /// If the place fails.
     pub async fn replaces_files(&self) -> Result<bool, ArchiveError> {
         let file = LABELS[0];
         let bytes = frame::make(file, &*self.label, &[], None)?;
@@ -108,7 +108,7 @@ impl Archive {
         Ok(frame::create(self.place(), file, bytes.clone()).await? && frame::create(self.place(), file, bytes).await?)
     }
 
-    /// See [`Label`].
+    /// The archive's label.
     #[must_use]
     pub fn label(&self) -> &Label {
         &self.label
@@ -117,7 +117,7 @@ impl Archive {
     /// The groups that have a folder, ascending.
     ///
     /// # Errors
-    /// What the place says.
+    /// If the place fails.
     pub async fn groups(&self) -> Result<Vec<GroupId>, ArchiveError> {
         let folders = self.place.list(GROUPS).await?.folders;
         let mut groups: Vec<_> = folders.iter().flat_map(|name| name.parse().map(GroupId)).collect();
@@ -126,10 +126,10 @@ impl Archive {
         Ok(groups)
     }
 
-    /// The same, and the groups that the cluster had at the latest base of its directory. Those may have no file yet.
+    /// Like `groups`, plus the groups that the cluster had at the latest base of its directory. Those may have no file yet.
     ///
     /// # Errors
-    /// What the place says.
+    /// If the place fails.
     pub async fn groups_of_cluster(&self) -> Result<Vec<GroupId>, ArchiveError> {
         let mut groups = BTreeSet::from_iter(self.groups().await?);
         groups.insert(GroupId::SYSTEM);
@@ -140,15 +140,15 @@ impl Archive {
         Ok(groups.into_iter().collect())
     }
 
-    /// What a group's files cover, by their names.
+    /// Builds a group's history from the names of its files.
     ///
     /// # Errors
-    /// What the place says.
+    /// If the place fails.
     pub async fn history(&self, group: GroupId) -> Result<History, ArchiveError> {
         Ok(self.history_and_receipts(group).await?.0)
     }
 
-    /// The same, and the receipts, ascending.
+    /// Like `history`, and also returns the receipts, ascending.
     pub(crate) async fn history_and_receipts(&self, group: GroupId) -> Result<(History, Vec<Receipt>), ArchiveError> {
         // In the reverse order of writing: a node may be adding files.
         let receipts = Vec::from_iter(self.files(group).await?.into_iter().map(|(name, _)| name));
@@ -162,7 +162,7 @@ impl Archive {
     /// The sizes of a group's files.
     ///
     /// # Errors
-    /// What the place says.
+    /// If the place fails.
     pub async fn usage(&self, group: GroupId) -> Result<Usage, ArchiveError> {
         fn sum<N>(files: &[(N, u64)]) -> u64 {
             files.iter().map(|(_, bytes)| bytes).sum()
@@ -173,13 +173,13 @@ impl Archive {
         })
     }
 
-    /// A group's files of one kind with their lengths, ascending. Files with other names are not ours.
+    /// Lists a group's files of one kind with their lengths, ascending. Ignores files with other names.
     pub(crate) async fn files<N: FileName>(&self, group: GroupId) -> Result<Vec<(N, u64)>, ArchiveError> {
         let files = self.stored(group).await?.into_iter();
         Ok(files.map(|(name, file)| (name, file.bytes)).collect())
     }
 
-    /// The same with all that the place says of them.
+    /// Like `files`, with all metadata that the place returns.
     pub(crate) async fn stored<N: FileName>(&self, group: GroupId) -> Result<Vec<(N, Stored)>, ArchiveError> {
         let listed = self.place.list(&N::folder(group)).await?.files.into_iter();
         let mut files: Vec<_> = listed

@@ -1,5 +1,5 @@
-//! Backups as files in a place: writing, reading, checking and pruning them (DESIGN D31). `docs/developer/backup.md` has the
-//! layout and the reasons.
+//! Writes, reads, checks and prunes backups (DESIGN D31). They are files in a *place*: a local directory, a directory over SSH,
+//! or an S3 bucket. `docs/developer/backup.md` has the layout and the reasons.
 //!
 //! For each group an archive has *bases*, which are whole states, and *segments* of the log between and after them. The bytes of
 //! bases are *pieces* in *packs*, so that bases share them.
@@ -14,7 +14,7 @@
 //! - A file appears whole or not at all, and never changes.
 //! - No reader returns other bytes than were written.
 //! - A base is written after all its pieces, and a *receipt* after each base and segment.
-//! - A writer relies on no file that it finds in the place before it has verified it.
+//! - A writer verifies every existing file before it relies on it.
 //!
 //! Must not know: what rows, entries and blobs mean; consensus; shelves.
 

@@ -1,4 +1,4 @@
-//! The names of files and pieces. A listing of a group's folders says what its archive covers: no file has to be read for that.
+//! Names of files and pieces. A listing of a group's folders shows what its archive covers, without reading any file.
 //!
 //! | file below `groups/GROUP/` | name |
 //! |---|---|
@@ -21,10 +21,10 @@ pub(crate) trait FileName: Copy + Ord + Sized {
     /// The name within that folder.
     fn leaf(&self) -> String;
 
-    /// Reads the parts of a leaf, which dashes separate.
+    /// Parses the dash-separated parts of a leaf.
     fn of_parts(parts: &[&str]) -> Option<Self>;
 
-    /// Reads a leaf, if it is spelled as we spell it.
+    /// Parses a leaf. Accepts only the canonical spelling.
     fn parse(leaf: &str) -> Option<Self> {
         Self::of_parts(&leaf.split('-').collect::<Vec<_>>()).filter(|name| name.leaf() == leaf)
     }
@@ -68,7 +68,7 @@ impl FileName for LogPosition {
     }
 }
 
-/// Which entries a segment has. One leader wrote them all, in one term. Ordered by the last one.
+/// Identifies the entries of a segment. One leader wrote them all, in one term. Ordered by the last entry.
 #[derive(Clone, Copy, Debug, PartialEq, Eq, PartialOrd, Ord, Hash)]
 pub struct SegmentName {
     /// The state after its last entry.
@@ -116,13 +116,13 @@ impl FileName for SegmentName {
 /// The name of a pack.
 #[derive(Clone, Copy, Debug, PartialEq, Eq, PartialOrd, Ord, Hash)]
 pub(crate) struct PackName {
-    /// Log time of the base that its pieces were written for; of the latest one, if `prune` has gathered them.
+    /// Log time of the base that its pieces were written for. If `prune` merged packs, the latest such time.
     pub(crate) time_ms: u64,
     pub(crate) random: u64,
 }
 
 impl PackName {
-    /// A name that no pack has.
+    /// Generates a unique name.
     pub(crate) fn new(time_ms: u64) -> Self {
         let random = rand::random();
         Self { time_ms, random }
@@ -160,7 +160,7 @@ impl PieceName {
         Self::of(&blake3::hash(bytes))
     }
 
-    /// The names that stand in a row in `bytes`.
+    /// Parses concatenated names.
     pub(crate) fn all_in(bytes: &[u8]) -> Vec<Self> {
         bytes.as_chunks().0.iter().copied().map(Self).collect()
     }

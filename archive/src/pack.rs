@@ -57,7 +57,7 @@ impl Slot {
 pub(crate) struct Envelopes(Vec<ByteVec>);
 
 impl Envelopes {
-    /// A hash of all that opening a stored piece depends on.
+    /// Hashes all inputs that are needed to decrypt a stored piece.
     pub(crate) fn print_of(&self, name: PieceName, slot: Slot, stored: &[u8]) -> blake3::Hash {
         let envelope = self.0.get(slot.key as usize).map(|envelope| blake3::hash(envelope));
         let mut hasher = blake3::Hasher::new();
@@ -121,7 +121,7 @@ impl<'k> Opener<'k> {
     }
 }
 
-/// A pack in the making.
+/// Builds a pack.
 #[derive(Default)]
 pub(crate) struct Packer {
     head: Head,
@@ -154,7 +154,7 @@ impl Packer {
         Ok(())
     }
 
-    /// Adds a piece that anybody may read.
+    /// Adds an unencrypted piece.
     pub(crate) fn add_clear(&mut self, name: PieceName, bytes: &[u8]) {
         let start = self.body.len();
         self.body.put_slice(bytes);

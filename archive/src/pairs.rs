@@ -1,4 +1,4 @@
-//! Rows and entries as bytes: pairs of fields, each behind its length (4 bytes, big-endian), in one frame of zstd.
+//! Encodes rows and entries: pairs of fields, each prefixed with its length (4 bytes, big-endian), in one zstd frame.
 
 use bytes::{Buf, BufMut, Bytes};
 

@@ -1,4 +1,5 @@
-//! Deletes what no state from some moment on needs. It needs no key, and no lock against writers or against itself.
+//! Deletes files that are not needed to restore any state from a given moment on. It needs no key, and no lock against writers or
+//! other prunes.
 //!
 //! | step | after a crash |
 //! |---|---|
@@ -8,11 +9,12 @@
 //!
 //! Invariants
 //! - The latest complete base stays, however old it is.
-//! - Packs that are no older than the oldest needed base stay as they are: a base in the making may rely on them.
+//! - Packs that are no older than the oldest needed base stay unchanged, because an unfinished base may rely on them.
 //! - No unneeded piece stays in an older pack. So erased mail leaves the archive when its retention ends.
-//! - Without the key nothing proves what a file says. So whoever can only add files gets nothing deleted that is still needed: a base
-//!   takes the place of older ones only if it was in the place at the oldest kept moment, and no piece goes for another one of its name.
-//! - What the latest base has is copied apart from the rest. So such a pack is not copied again until the retention has passed.
+//! - Without the key, files cannot be authenticated. An attacker who can only add files must not cause needed data to be deleted.
+//!   So a base supersedes older ones only if it was already stored at the oldest retained moment, and no piece is dropped in
+//!   favour of another with the same name.
+//! - Pieces of the latest base are copied into separate packs. So such a pack is not copied again until the retention has passed.
 
 use std::collections::{HashMap, HashSet};
 use std::mem;
@@ -31,7 +33,7 @@ use crate::pack::Packer;
 use crate::place::PlaceErrorKind;
 use crate::receipt::Receipt;
 
-/// What was done to one group, or would be.
+/// What pruning deleted from one group, or would delete in a dry run.
 #[derive(Clone, Copy, Debug, Default, PartialEq, Eq)]
 pub struct Pruned {
     /// Bases that were deleted.
@@ -44,13 +46,14 @@ pub struct Pruned {
     pub freed_bytes: u64,
 }
 
-/// The pieces of the kept bases, each with whether the latest one has it.
+/// The pieces of the retained bases, each with whether the latest base uses it.
 type Needed = HashMap<PieceName, bool>;
 
-/// Keeps every state of a group from `keep_from_ms` on, in milliseconds since 1970. With `is_trial` it only counts.
+/// Prunes a group, retaining every state from `keep_from_ms` on, in milliseconds since 1970. With `is_trial` it only counts (dry
+/// run).
 ///
 /// # Errors
-/// A fault of a base that would be kept, before anything is deleted; a fault of a pack that has to be copied; what the place says.
+/// A fault of a retained base (before anything is deleted), a fault of a pack that must be copied, or an error of the place.
 pub async fn prune(
     archive: &Archive,
     group: GroupId,
@@ -132,11 +135,11 @@ async fn delete(archive: &Archive, files: Vec<String>) -> Result<(), ArchiveErro
     deleted.boxed().try_collect().await
 }
 
-/// Replaces packs, oldest first, by new ones that have their `needed` pieces. Copies with the same bytes become one.
+/// Replaces packs, oldest first, by new ones that hold their `needed` pieces. Identical copies are deduplicated.
 async fn replace(archive: &Archive, group: GroupId, stale: Vec<&Pack>, needed: &Needed) -> Result<(), ArchiveError> {
     let is_needed = |pack: &&Pack| pack.pieces.iter().any(|(name, _)| needed.contains_key(name));
     let (stale, unneeded): (Vec<_>, Vec<_>) = stale.into_iter().partition(is_needed);
-    // These first, since a full place has no room for copies.
+    // Delete these first, since a full place has no free space for copies.
     delete(archive, unneeded.iter().map(|pack| pack.name.file(group)).collect()).await?;
 
     let (mut packers, mut copied, mut prints) = (<[Packer; 2]>::default(), Vec::new(), HashSet::new());

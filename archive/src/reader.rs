@@ -1,9 +1,9 @@
 //! Reads the state of a group at a moment: a base, and the entries after it.
 //!
 //! Invariants
-//! - A lost body costs no other mail.
+//! - A lost body does not prevent reading other mail.
 //! - A piece is damaged only if all its copies are.
-//! - A piece that goes while its base is read is never taken for lost: `prune` moves pieces, and disks get unmounted.
+//! - A piece that disappears while its base is read never counts as lost: `prune` moves pieces, and disks get unmounted.
 
 use std::collections::HashSet;
 use std::sync::Arc;
@@ -24,7 +24,7 @@ use crate::names::{FileName, PackName, PieceName, SegmentName};
 use crate::pairs;
 use crate::segment::{self, Entry};
 
-/// See the module. Cheap to clone.
+/// Reads and decrypts the bases and segments of an archive. Cheap to clone.
 #[derive(Clone)]
 pub struct Reader {
     archive: Archive,
@@ -47,17 +47,17 @@ impl Reader {
         &self.archive
     }
 
-    /// The way to a group's state at a moment, in milliseconds since 1970, and the base where it begins. If a base is not
-    /// complete, it takes the one before. If that does not lead as far, a base will do that lacks only bodies.
+    /// Returns the route to a group's state at a moment, in milliseconds since 1970, and the base where it begins. If a base is
+    /// incomplete, falls back to the previous one. If that route ends earlier, accepts a base that lacks only bodies.
     ///
     /// # Errors
-    /// [`ArchiveError::TooEarly`], [`ArchiveError::NewerLevel`]; a fault if no base has all its rows; what the place says.
+    /// [`ArchiveError::TooEarly`], [`ArchiveError::NewerLevel`], a fault if no base has all its rows, or an error of the place.
     pub async fn route(&self, group: GroupId, moment_ms: u64) -> Result<(Route, BaseReader), ArchiveError> {
         self.route_in(self.archive.history(group).await?, group, moment_ms)
             .await
     }
 
-    /// The same for the state after one entry, whatever was archived since. If the archive lacks it, the way ends earlier.
+    /// Like `route`, for the state after one entry. Ignores later files. If the archive lacks the entry, the route ends earlier.
     ///
     /// # Errors
     /// As [`Reader::route`].
@@ -96,7 +96,7 @@ impl Reader {
                 }
                 Ok(base) => best = best.or(Ok((route, base))),
                 Err(fault) => {
-                    tracing::warn!(%fault, "a base is left out");
+                    tracing::warn!(%fault, "skipping a damaged or incomplete base");
                     best = best.or(Err(fault.into()));
                 }
             }
@@ -119,7 +119,7 @@ impl Reader {
     /// The entries of a segment.
     ///
     /// # Errors
-    /// A fault of its file, or what the place says.
+    /// A fault of its file, or an error of the place.
     pub async fn segment(&self, group: GroupId, name: SegmentName) -> Result<Vec<Entry>, ArchiveError> {
         let (front, body) = Front::read_whole(self.archive.place(), &name.file(group)).await?;
         let key = self.key.clone();
@@ -134,7 +134,7 @@ pub struct BaseReader {
     catalog: Mutex<Arc<Catalog>>,
     base: Base,
     rows: Vec<PieceName>,
-    /// The bodies that no pack had at first.
+    /// The bodies that no pack held when the base was opened.
     lacking: HashSet<PieceName>,
 }
 
@@ -157,10 +157,10 @@ impl BaseReader {
         self.rows.len().div_ceil(ROWS_PIECES_AT_ONCE)
     }
 
-    /// The rows of a page, counted from 0: some mebibytes, in the order of their keys.
+    /// Reads the rows of a page, counted from 0: a few mebibytes, in key order.
     ///
     /// # Errors
-    /// A fault of a pack, [`ArchiveError::Gone`], or what the place says.
+    /// A fault of a pack, [`ArchiveError::Gone`], or an error of the place.
     pub async fn rows(&self, page: usize) -> Result<Vec<Row>, ArchiveError> {
         let names = self.rows.chunks(ROWS_PIECES_AT_ONCE).nth(page).unwrap_or_default();
         let (pieces, group) = (self.read(names).await?, self.group);
@@ -172,11 +172,11 @@ impl BaseReader {
         .await
     }
 
-    /// The records of blobs, in the order of `indexes`. `None` for one that the state does not refer to, that no replica had
-    /// whole, or that is [lacking](Self::lacking). Many at once cost few requests.
+    /// Reads the records of blobs, in the order of `indexes`. Gives `None` for a blob that the state does not refer to, that no
+    /// replica had intact, or that is [lacking](Self::lacking). Large batches save requests.
     ///
     /// # Errors
-    /// A fault of a pack, [`ArchiveError::Gone`], or what the place says.
+    /// A fault of a pack, [`ArchiveError::Gone`], or an error of the place.
     pub async fn blobs(&self, indexes: &[LogIndex]) -> Result<Vec<Option<Bytes>>, ArchiveError> {
         let is_there = |name: &PieceName| *name != PieceName::NONE && !self.lacking.contains(name);
         let name_of = |index: &LogIndex| self.base.blob(*index).filter(is_there);
@@ -195,7 +195,7 @@ impl BaseReader {
                 })) => {}
                 outcome => return outcome,
             }
-            // Of several reads at once only the first one loads it.
+            // Only the first of several concurrent reads reloads the catalog.
             let mut kept = self.catalog.lock().await;
             if Arc::ptr_eq(&kept, &catalog) {
                 *kept = Arc::new(catalog.load_again().await?);

@@ -49,7 +49,7 @@ impl FileName for Receipt {
         }
     }
 
-    /// Outside the folder of the group, so that one mistake does not take both a file and its receipt.
+    /// Outside the folder of the group, so that one mistake does not delete both a file and its receipt.
     fn folder(group: GroupId) -> String {
         format!("{}/{group}", Self::FOLDER)
     }
@@ -87,8 +87,8 @@ impl Receipt {
         }
     }
 
-    /// Whether it is among these ascending receipts, or is for a segment whose entries the next one has too. A node that stops
-    /// between a segment and its receipt leaves such a pair.
+    /// Whether `receipts` (ascending) contains this one, or the next one is for a segment that includes this segment's entries. A
+    /// node that stops between writing a segment and its receipt leaves such a pair.
     pub(crate) fn is_covered_by(self, receipts: &[Self]) -> bool {
         match (self, receipts.get(receipts.partition_point(|other| *other < self))) {
             (Self::Segment(own), Some(Self::Segment(next))) => next.after <= own.after,
@@ -96,7 +96,7 @@ impl Receipt {
         }
     }
 
-    /// Writes it, unless it is there.
+    /// Writes the receipt, unless it exists.
     pub(crate) async fn write(self, archive: &Archive, group: GroupId, key: &SealingKey) -> Result<(), ArchiveError> {
         let file = self.file(group);
         let bytes = frame::make(&file, &(), &[], Some(key))?;

@@ -1,4 +1,4 @@
-//! Decides which stored pieces a new base may rely on, and re-reads a share of their packs.
+//! Decides which stored pieces a new base may rely on, and rereads a subset of their packs.
 //!
 //! Nodes cannot decrypt, so verifying a pack means reading all of it and comparing its checksums.
 //!
@@ -6,7 +6,7 @@
 //! - A base relies only on pieces that `prune` keeps: those of the latest base, and those in packs that are no older than it.
 //! - A pack that the latest base does not name is verified before a base relies on it.
 //! - Every other pack is verified by one of any [`VERIFY_RUNS`] consecutive bases, whichever nodes write them.
-//! - No piece of a pack that fails is relied on.
+//! - A base relies on no piece of a pack that fails verification.
 
 use std::collections::{BTreeSet, HashMap, HashSet};
 use std::sync::Arc;
@@ -22,7 +22,7 @@ use crate::label::Archive;
 use crate::limits::{VERIFY_PACKS_AT_ONCE, VERIFY_RUNS};
 use crate::names::{FileName, PackName, PieceName};
 
-/// What the archive has for a new base of one group.
+/// The existing data that a new base of one group may reuse.
 pub(crate) struct Stock {
     pub(crate) catalog: Catalog,
     /// The latest base, if it can be read.
@@ -31,17 +31,17 @@ pub(crate) struct Stock {
     pub(crate) latest_ms: u64,
 }
 
-/// Which of the packs that the latest base names are verified.
+/// Selects which packs of the latest base are verified.
 #[derive(Clone, Copy)]
 pub(crate) struct Share {
     /// Counts the bases of the group.
     pub(crate) turn: u64,
-    /// All are verified if they have at most so many bytes together.
+    /// If the packs total at most this many bytes, all are verified.
     pub(crate) all_up_to_bytes: u64,
 }
 
 impl Stock {
-    /// The pieces that a new base need not write, each with its pack. It calls `progress` after each pack that it has read.
+    /// Returns the pieces that a new base need not write, each with its pack. Calls `progress` after reading each pack.
     pub(crate) async fn verify(
         self: &Arc<Self>,
         (archive, group): (&Archive, GroupId),
@@ -65,7 +65,7 @@ impl Stock {
                 damaged.extend((!is_whole).then_some(pack));
                 progress();
             }
-            // Other copies take the place of a damaged pack, and these may be due as well.
+            // Other copies replace a damaged pack, and their packs may need verification too.
             if damaged.len() == known {
                 return Ok(pieces);
             }

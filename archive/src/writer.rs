@@ -1,10 +1,11 @@
 //! Adds segments and bases to an archive. Any number of nodes may do so at once, also for one group, and while `prune` runs.
 //!
 //! Invariants
-//! - A new base relies only on the pieces that `verify.rs` allows. It writes the others again, so it repairs what the place has lost.
-//!   A piece that no replica has either keeps its name, since a damaged pack may have the last copy. It counts as lost.
-//! - It takes over what the latest base says of an index only if the files prove that both states are of one history.
-//! - A file whose name is taken counts as written only if the file that has the name is whole.
+//! - A new base relies only on the pieces that `verify.rs` allows. It rewrites the others, which repairs data that the place has
+//!   lost. If no replica has such a piece either, the base keeps its name, since a damaged pack may hold the last copy. It counts
+//!   as lost.
+//! - A new base reuses the latest base's piece for an index only if the files prove that both states share one history.
+//! - If a file's name is taken, it counts as written only if the existing file is intact.
 
 use std::cmp::Reverse;
 use std::collections::{BTreeSet, HashMap, HashSet};
@@ -33,7 +34,7 @@ use crate::segment::{self, Entry};
 use crate::verify::{Share, Stock};
 use crate::{frame, pairs};
 
-/// See the module. Cheap to clone.
+/// Adds segments and bases to an archive. Cheap to clone.
 #[derive(Clone)]
 pub struct Writer {
     archive: Archive,
@@ -42,7 +43,7 @@ pub struct Writer {
     pub(crate) verify_all_bytes: u64,
 }
 
-/// What a base is of.
+/// Describes the state that a new base stores.
 #[derive(Clone, Debug)]
 pub struct BaseStart {
     /// The group.
@@ -53,7 +54,7 @@ pub struct BaseStart {
     pub level: LevelMark,
     /// All groups of the cluster, so that `check` misses none.
     pub groups: Vec<GroupId>,
-    /// Whether the cluster has left a gap in the log since the base before.
+    /// Whether the cluster has left a gap in the log since the previous base.
     pub ends_gap: bool,
 }
 
@@ -74,7 +75,7 @@ impl Writer {
     /// Adds the committed entries that `name` describes. Returns the bytes added, once they are durable.
     ///
     /// # Errors
-    /// What the place says; a fault of a file that has this name already.
+    /// An error of the place, or a fault of an existing file with this name.
     pub async fn segment(&self, group: GroupId, name: SegmentName, entries: Vec<Entry>) -> Result<u64, ArchiveError> {
         let (file, key) = (name.file(group), self.key.clone());
         let (file, bytes) = aside(move || segment::make(&file, &entries, &key).map(|bytes| (file, bytes))).await?;
@@ -83,19 +84,19 @@ impl Writer {
         Ok(added)
     }
 
-    /// Records that entries follow this state which cannot be archived. It counts until the archive has a later state.
+    /// Records that the entries after this state cannot be archived. The record applies until the archive has a later state.
     ///
     /// # Errors
-    /// What the place says.
+    /// If the place fails.
     pub async fn note_stall(&self, group: GroupId, after: LogPosition) -> Result<(), ArchiveError> {
         Receipt::Stall(after).write(&self.archive, group, &self.key).await
     }
 
-    /// Verifies the file of a base, and returns how many of its blobs no replica had whole. With the base of the system group it
-    /// verifies both copies of the label.
+    /// Verifies the file of a base, and returns how many of its blobs no replica had intact. For the system group, also verifies
+    /// both copies of the label.
     ///
     /// # Errors
-    /// A fault of one of these files, or what the place says.
+    /// A fault of one of these files, or an error of the place.
     pub async fn read_back(&self, group: GroupId, base: LogPosition) -> Result<u64, ArchiveError> {
         let (archive, key) = (&self.archive, Some(&self.key));
         if group == GroupId::SYSTEM {
@@ -113,11 +114,11 @@ impl Writer {
         ))
     }
 
-    /// Begins a base. It first verifies a share of the packs, and calls `progress` after each. If the log up to it is not archived
-    /// yet, it asks for every blob. If it is never finished, the next one uses the packs that it has written.
+    /// Begins a base. First verifies a subset of the packs, and calls `progress` after each. If the log up to the base is not
+    /// archived yet, the writer requests every blob. If the base is never finished, the next one reuses its packs.
     ///
     /// # Errors
-    /// What the place says.
+    /// If the place fails.
     pub async fn base(&self, start: BaseStart, progress: &(dyn Fn() + Sync)) -> Result<BaseWriter, ArchiveError> {
         let (archive, group) = (&self.archive, start.group);
         let (history, receipts) = archive.history_and_receipts(group).await?;
@@ -131,9 +132,9 @@ impl Writer {
         }
         let audit = latest.as_ref().and_then(|base| base.head.audit);
         let share = Share {
-            // While nodes of release 0.11.0 write some of the bases, the turn must not always begin at the same share.
+            // While nodes of release 0.11.0 write some of the bases, the rotation must not always restart at the same subset.
             turn: audit.map_or(start.position.entry.index.0, |audit| audit.turn.wrapping_add(1)),
-            // Only a later base passes the turn on.
+            // Only a later base advances the rotation.
             all_up_to_bytes: match position < Some(start.position) {
                 true => self.verify_all_bytes,
                 false => u64::MAX,
@@ -160,7 +161,7 @@ impl Writer {
         })
     }
 
-    /// Writes the receipts that a crash, the place or an older release has left out, latest first.
+    /// Writes receipts that are missing because of a crash, the place or an older release, latest first.
     async fn add_receipts(
         &self,
         group: GroupId,
@@ -180,14 +181,14 @@ impl Writer {
     }
 }
 
-/// A base in the making. After an error it is of no further use. Dropping it ends its upload.
+/// Writes one base. It is unusable after an error. Dropping it cancels its upload.
 pub struct BaseWriter {
     writer: Writer,
     start: BaseStart,
     ancestor: Option<Arc<Base>>,
     stock: Arc<Stock>,
     turn: u64,
-    /// Away while it works.
+    /// `None` while it runs on a blocking thread.
     cutter: Option<Box<Cutter>>,
     /// At most one, which runs while the next pack is made.
     uploads: JoinSet<Result<u64, ArchiveError>>,
@@ -198,7 +199,7 @@ impl BaseWriter {
     /// Adds the next rows of the state, in the order of their keys.
     ///
     /// # Errors
-    /// What the place says.
+    /// If the place fails.
     pub async fn add_rows(&mut self, rows: Vec<Row>) -> Result<(), ArchiveError> {
         self.work(move |cutter| rows.iter().try_for_each(|(key, value)| cutter.add_row(key, value)))
             .await
@@ -217,7 +218,7 @@ impl BaseWriter {
         lacking
     }
 
-    /// Whether the base before has already found that no replica has this blob whole.
+    /// Whether the previous base already found that no replica has an intact copy of this blob.
     #[must_use]
     pub fn was_lost(&self, index: LogIndex) -> bool {
         self.earlier_name(index) == Some(PieceName::NONE)
@@ -227,10 +228,10 @@ impl BaseWriter {
         self.ancestor.as_ref()?.blob(index)
     }
 
-    /// Adds blobs with their records, in any order. `None` stands for one that no replica has whole.
+    /// Adds blobs with their records, in any order. `None` means that no replica has an intact copy.
     ///
     /// # Errors
-    /// What the place says.
+    /// If the place fails.
     pub async fn add_blobs(&mut self, blobs: Vec<(LogIndex, Option<Bytes>)>) -> Result<(), ArchiveError> {
         let last_copy = |index| self.earlier_name(index).filter(|name| self.stock.catalog.has(*name));
         let lost = blobs.iter().filter(|(_, record)| record.is_none());
@@ -258,7 +259,7 @@ impl BaseWriter {
     /// Writes the rest, and then the file of the base. Returns all bytes that it has added, once they are durable.
     ///
     /// # Errors
-    /// What the place says. If a file has its name already: a fault of that file, or [`ArchiveError::NameTaken`].
+    /// An error of the place. If the name is taken: a fault of the existing file, or [`ArchiveError::NameTaken`].
     pub async fn finish(mut self) -> Result<u64, ArchiveError> {
         let (start, turn) = (self.start.clone(), self.turn);
         let head = self.work(move |cutter| cutter.finish(start, turn)).await?;
@@ -279,7 +280,7 @@ impl BaseWriter {
         Ok(self.added_bytes + added)
     }
 
-    /// Has the cutter work, and uploads the packs that it has filled.
+    /// Runs `work` on the `Cutter`, and uploads the packs that it has filled.
     async fn work<T: Send + 'static>(
         &mut self,
         work: impl FnOnce(&mut Cutter) -> Result<T, ArchiveError> + Send + 'static,
@@ -343,7 +344,7 @@ impl Cutter {
         pack.is_some()
     }
 
-    /// A row itself decides whether a piece ends with it. So a changed row changes one piece, or two.
+    /// Each row alone decides whether it ends a piece (content-defined chunking). So a changed row affects at most two pieces.
     fn add_row(&mut self, key: &[u8], value: &[u8]) -> Result<(), ArchiveError> {
         pairs::push(&mut self.rows, key, value);
         let ends_piece = self.key.dice_of(key) % u64::from(ROWS_PIECE_BYTES) < (key.len() + value.len()) as u64;

@@ -1,6 +1,6 @@
-//! How people name a place.
+//! Parses and prints the address of a place.
 //!
-//! Invariant: no part of an address that exists can become an option of `ssh`, text for a shell, or another part of a URL.
+//! Invariant: no part of a valid address can become an option of `ssh`, shell code, or another part of a URL.
 
 use std::fmt;
 use std::net::Ipv6Addr;
@@ -12,7 +12,7 @@ use crate::limits::PLACE_ADDRESS_BYTES_MAX;
 const FORMS: &str =
     "write a place as /DIRECTORY, USER@HOST:DIRECTORY, ssh://USER@HOST:PORT/DIRECTORY or s3://BUCKET/PREFIX";
 
-/// Where an archive is. It has no secret, and its text reads back as the same address.
+/// The location of an archive. It contains no secret, and its text parses back to the same address.
 #[derive(Clone, Debug, PartialEq, Eq)]
 pub enum Address {
     /// A directory of this machine, by its absolute path.
@@ -23,7 +23,7 @@ pub enum Address {
     S3(S3Address),
 }
 
-/// See [`Address::Ssh`].
+/// A directory on a host that is reached over SSH.
 #[derive(Clone, Debug, PartialEq, Eq)]
 pub struct SshAddress {
     pub(super) user: Option<String>,
@@ -34,7 +34,7 @@ pub struct SshAddress {
     pub(super) dir: String,
 }
 
-/// See [`Address::S3`].
+/// An S3 bucket and a key prefix.
 #[derive(Clone, Debug, PartialEq, Eq)]
 pub struct S3Address {
     pub(super) bucket: String,
@@ -42,7 +42,7 @@ pub struct S3Address {
     pub(super) prefix: String,
 }
 
-/// Why a text is no address.
+/// The error of parsing an address.
 #[derive(Clone, Copy, Debug, PartialEq, Eq, thiserror::Error)]
 #[error("{0}")]
 pub struct InvalidAddress(&'static str);
@@ -61,8 +61,8 @@ impl FromStr for Address {
     type Err = InvalidAddress;
 
     fn from_str(text: &str) -> Result<Self, InvalidAddress> {
-        require(text.len() <= PLACE_ADDRESS_BYTES_MAX, "this is too long for a place")?;
-        require(!text.contains(char::is_control), "a place has no control characters")?;
+        require(text.len() <= PLACE_ADDRESS_BYTES_MAX, "the address of the place is too long")?;
+        require(!text.contains(char::is_control), "the address of a place must not contain control characters")?;
         if text.starts_with('/') {
             return Ok(Self::Dir(Path::new(text).components().collect()));
         }
@@ -72,7 +72,7 @@ impl FromStr for Address {
             Some(_) => Err(InvalidAddress(FORMS)),
             None => {
                 let (login, dir) = split_login(text).ok_or(InvalidAddress(FORMS))?;
-                // These are slips of the URLs, and no hosts.
+                // These are mistyped URLs, not host names.
                 require(!["s3", "ssh"].contains(&login) && !login.contains('/'), FORMS)?;
                 SshAddress::new(login, None, dir).map(Self::Ssh)
             }
@@ -97,7 +97,7 @@ impl SshAddress {
         let Some((login, port)) = split_login(authority) else {
             return Self::new(authority, None, dir);
         };
-        require(!port.contains('@'), "a place has no password: SSH takes a key")?;
+        require(!port.contains('@'), "the address must not contain a password: SSH uses a key")?;
         let port = port.parse().ok().filter(|port| *port > 0);
         require(port.is_some(), "a port is a number from 1 to 65535")?;
         Self::new(login, port, dir)
@@ -111,7 +111,7 @@ impl SshAddress {
         let ip = ip.filter(|ip| ip.parse::<Ipv6Addr>().is_ok());
         require(
             user.is_none_or(is_word) && (ip.is_some() || is_word(host)),
-            "a user and a host have only letters, digits, '.', '-' and '_', and begin with neither '.' nor '-'",
+            "user and host may contain only letters, digits, '.', '-' and '_', and must not begin with '.' or '-'",
         )?;
         let dir = dir.strip_prefix("~/").map_or(dir, |dir| dir.trim_start_matches('/'));
         let dir = dir.trim_end_matches('/');
@@ -121,7 +121,7 @@ impl SshAddress {
         )?;
         require(
             !dir.contains(['\'', '\\']),
-            "the directory of another host has no quote and no backslash",
+            "a remote directory must not contain a quote or a backslash",
         )?;
         Ok(Self {
             user: user.map(str::to_owned),
@@ -131,7 +131,7 @@ impl SshAddress {
         })
     }
 
-    /// Whether it says as whom to log in.
+    /// Whether the address includes a user name.
     #[must_use]
     pub fn has_user(&self) -> bool {
         self.user.is_some()

@@ -1,19 +1,20 @@
-//! All that reaching a place takes, besides its address.
+//! Credentials and connection settings for a place.
 
 use std::fmt;
 
 use minicbor::{Decode, Encode};
 use serde::{Deserialize, Serialize};
 
-/// See the module. It has the texts themselves and names no file, so it works on any machine. A directory needs none of it.
+/// Keys and settings for access to a place. It holds contents instead of file names, so it works on any machine. A local
+/// directory needs none.
 #[derive(Clone, Default, PartialEq, Eq, Encode, Decode, Serialize, Deserialize)]
 #[cbor(map)]
 #[serde(default)]
 pub struct Credential {
-    /// A private key without a passphrase, as its file has it. Without one, the user's configuration and agent count.
+    /// The contents of a private key file without a passphrase. If absent, `ssh` uses the user's configuration and agent.
     #[n(0)]
     pub ssh_key: Option<String>,
-    /// Lines of `known_hosts` for the host. With them no other lines count. `ssh_key` needs them.
+    /// Lines of `known_hosts` for the host. If set, no other lines are used. Required with `ssh_key`.
     #[n(1)]
     pub ssh_known_hosts: Option<String>,
     /// The id of an access key.
@@ -25,19 +26,19 @@ pub struct Credential {
     /// The token of a temporary access key.
     #[n(4)]
     pub s3_session_token: Option<String>,
-    /// The URL of the server, without the bucket. Without one it is Amazon's server in the region.
+    /// The URL of the server, without the bucket. Defaults to Amazon's server in the region.
     #[n(5)]
     pub s3_endpoint: Option<String>,
-    /// Without one it is `us-east-1`.
+    /// Defaults to `us-east-1`.
     #[n(6)]
     pub s3_region: Option<String>,
-    /// Certificates in PEM that are trusted in place of those of the machine.
+    /// CA certificates in PEM to trust instead of the system's.
     #[n(7)]
     pub s3_authority: Option<String>,
 }
 
 impl Credential {
-    /// To store it: CBOR with numbered fields. The bytes are secret.
+    /// Serializes it as CBOR with numbered fields. The bytes are secret.
     #[must_use]
     pub fn to_bytes(&self) -> Vec<u8> {
         // Writing texts to memory cannot fail.

@@ -1,10 +1,10 @@
 //! A place in a directory of this machine.
 //!
 //! Invariants
-//! - Only a directory that has a label gets other files. So nothing is written below a mount point that is not mounted.
-//! - New files and folders get the owner, group and mode of the directory, as far as the writer may set them. So nodes can read and
-//!   extend what root has written.
-//! - A mount that hangs blocks at most [`PLACE_CALLS_AT_ONCE`] threads of a process, and no caller for long.
+//! - Other files are written only to a directory that has a label. So nothing is written below an unmounted mount point.
+//! - New files and folders get the owner, group and mode of the directory, as far as the writer may set them. So nodes can read
+//!   and extend an archive that root has written.
+//! - A hung mount blocks at most [`PLACE_CALLS_AT_ONCE`] threads of a process. Callers time out.
 
 use std::collections::{BTreeMap, BTreeSet};
 use std::fs::{self, DirBuilder, DirEntry, File, Metadata, Permissions};
@@ -25,13 +25,13 @@ use crate::limits::{
     ARCHIVE_FILE_BYTES_MAX, DIRECTORY_SILENT_MAX, DIRECTORY_STEP_BYTES, PART_KEPT, PLACE_CALLS_AT_ONCE,
 };
 
-/// How the name of a file begins while it is written.
+/// The name prefix of a file while it is being written.
 const PART: &str = ".part";
 
-/// The directories that are in use, so that a new [`Dir`] counts the threads that an earlier one has left hanging.
+/// The directories in use. A new [`Dir`] shares the thread limit with the hung threads of an earlier one.
 static ROOTS: Mutex<BTreeMap<PathBuf, Weak<Root>>> = Mutex::new(BTreeMap::new());
 
-/// See the module.
+/// A [`Place`] in a local directory.
 #[derive(Clone, Debug)]
 pub struct Dir(Arc<Root>);
 
@@ -39,9 +39,9 @@ pub struct Dir(Arc<Root>);
 struct Root {
     path: PathBuf,
     threads: Arc<Semaphore>,
-    /// Beats when a thread becomes free.
+    /// Signals progress when a thread becomes free.
     turns: Pulse,
-    /// Folders whose own names are synced.
+    /// Folders whose directory entries are synced.
     durable: Mutex<BTreeSet<PathBuf>>,
 }
 
@@ -103,7 +103,7 @@ impl Root {
         self.durable.lock().unwrap_or_else(PoisonError::into_inner)
     }
 
-    /// Makes a folder and those above it. Another writer may have made one and not synced it yet, so this syncs them in any case.
+    /// Creates a folder and its parents. Always syncs them, since another writer may have created one and not synced it yet.
     fn make_folder(&self, folder: &Path, like: &Metadata) -> io::Result<()> {
         let is_known = self.durable().contains(folder);
         if folder == self.path || is_known && folder.exists() {
@@ -112,7 +112,7 @@ impl Root {
         let above = folder.parent().unwrap_or(&self.path);
         self.make_folder(above, like)?;
         match DirBuilder::new().mode(0o700).create(folder) {
-            // The node's unit forbids setting the bit that hands the group down. `adopt` hands it down instead.
+            // The node's systemd unit forbids setting the setgid bit, so `adopt` sets the group instead.
             Ok(()) => adopt(&File::open(folder)?, like, 0o1777),
             Err(error) if error.kind() == ErrorKind::AlreadyExists => {}
             Err(error) => return Err(error),
@@ -122,7 +122,7 @@ impl Root {
         Ok(())
     }
 
-    /// Gives each entry of a folder to `visit`, unless it is deleted meanwhile.
+    /// Calls `visit` for each entry of a folder. Skips entries that are deleted concurrently.
     fn walk(
         &self,
         folder: &Path,
@@ -144,8 +144,8 @@ impl Root {
     }
 }
 
-/// Gives a new file the owner and group of `like`, and those bits of its mode. Only root may give a file away, and some file
-/// systems have no owners: then the file stays the writer's.
+/// Gives a new file the owner and group of `like`, and its mode masked by `bits`. Only root may change the owner, and some file
+/// systems have no owners. In those cases the writer remains the owner.
 fn adopt(file: &File, like: &Metadata, bits: u32) {
     let _ = fchown(file, Some(like.uid()), Some(like.gid())).or_else(|_| fchown(file, None, Some(like.gid())));
     let _ = file.set_permissions(Permissions::from_mode(like.mode() & bits));
@@ -171,7 +171,7 @@ impl Place for Dir {
             }
             file.as_file().sync_all()?;
             let named = file.persist_noclobber(path).map(drop).map_err(|failed| failed.error);
-            // Callers rely on a file that exists already, too, and its writer may not have come so far.
+            // Sync also if the file already existed: callers rely on it, and its writer may not have synced yet.
             File::open(folder)?.sync_all()?;
             named
         })

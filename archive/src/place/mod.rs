@@ -1,6 +1,6 @@
-//! Where the files of an archive are.
+//! Storage backends for the files of an archive: a local directory, a directory over SSH, or S3.
 //!
-//! A name is parts of ASCII letters, digits, `.` and `-`, with `/` between them. No part begins with a dot.
+//! A name consists of parts separated by `/`. A part has only ASCII letters, digits, `.` and `-`, and does not begin with a dot.
 
 mod address;
 mod credential;
@@ -27,10 +27,11 @@ use crate::limits::{LISTED_MAX, PLACE_ERROR_BYTES_MAX, PLACE_NAME_BYTES_MAX};
 /// The two copies of an archive's label. They are the first files of a place.
 pub(crate) const LABELS: [&str; 2] = ["holdfast-archive", "holdfast-archive.copy"];
 
-/// The place at an address. This does no I/O: the place connects and reconnects by itself. Keep it, since it keeps its connection.
+/// Returns the place at an address. Does no I/O: the place connects and reconnects on demand. Reuse the result, since it holds
+/// the connection.
 ///
 /// # Errors
-/// When the credential lacks something, or a part of it cannot be used.
+/// If the credential is incomplete or invalid.
 pub fn connect(address: &Address, credential: &Credential) -> Result<Arc<dyn Place>, PlaceError> {
     Ok(match address {
         Address::Dir(dir) => Arc::new(Dir::new(dir.clone())),
@@ -39,22 +40,22 @@ pub fn connect(address: &Address, credential: &Credential) -> Result<Arc<dyn Pla
     })
 }
 
-/// Keeps files. Every call ends within a bounded time, and may be dropped.
+/// Storage for the files of an archive. Every call has a timeout, and may be cancelled.
 #[async_trait]
 pub trait Place: Send + Sync + 'static {
-    /// Adds a file, whole or not at all, and returns when it is durable. It never replaces one.
+    /// Creates a file atomically, and returns when it is durable. Never overwrites a file.
     ///
     /// # Errors
     /// [`PlaceErrorKind::Exists`] if the name is taken.
     async fn create(&self, name: &str, bytes: Bytes) -> Result<(), PlaceError>;
 
-    /// Reads a file, or a range of it that is not empty and begins within it. The range ends with the file at the latest.
+    /// Reads a file, or a non-empty range that begins within it. The range is clipped at the end of the file.
     ///
     /// # Errors
     /// [`PlaceErrorKind::NotFound`] if there is no such file.
     async fn read(&self, name: &str, range: Option<Range<u64>>) -> Result<Bytes, PlaceError>;
 
-    /// What is directly in a folder, in any order. `""` is the place itself. Any other folder that is not there is empty.
+    /// Lists the direct children of a folder, in any order. `""` is the place itself. Any other missing folder counts as empty.
     ///
     /// # Errors
     /// When the place cannot be read.
@@ -63,19 +64,19 @@ pub trait Place: Send + Sync + 'static {
     /// Deletes a file.
     ///
     /// # Errors
-    /// [`PlaceErrorKind::Denied`] with a credential for writing; perhaps [`PlaceErrorKind::NotFound`].
+    /// [`PlaceErrorKind::Denied`] with an append-only credential; possibly [`PlaceErrorKind::NotFound`].
     async fn delete(&self, name: &str) -> Result<(), PlaceError>;
 
-    /// Removes what interrupted writes have left in a folder long ago. No listing shows that, and in most places there is none.
+    /// Removes old leftovers of interrupted writes from a folder. Listings do not show them, and most places have none.
     ///
     /// # Errors
-    /// Perhaps [`PlaceErrorKind::Denied`] with a credential for writing.
+    /// Possibly [`PlaceErrorKind::Denied`] with an append-only credential.
     async fn sweep(&self, _folder: &str) -> Result<(), PlaceError> {
         Ok(())
     }
 }
 
-/// A call of [`Place`], as an error names it.
+/// An operation of [`Place`], for error messages.
 #[derive(Clone, Copy, Debug)]
 enum Verb {
     Write,
@@ -86,14 +87,14 @@ enum Verb {
 }
 
 impl Verb {
-    /// Refuses what is no name. Every place calls this first, so no name leads out of a place.
+    /// Rejects an invalid name. Every place calls this first, so no name can escape from a place.
     fn expect_name(self, name: &str) -> Result<(), PlaceError> {
         let is_plain = |byte: u8| byte.is_ascii_alphanumeric() || b".-".contains(&byte);
         let is_part = |part: &str| !part.is_empty() && !part.starts_with('.') && part.bytes().all(is_plain);
         let is_top = name.is_empty() && matches!(self, Self::List | Self::Sweep);
         match is_top || name.len() <= PLACE_NAME_BYTES_MAX && name.split('/').all(is_part) {
             true => Ok(()),
-            false => Err(PlaceErrorKind::Other.because(format!("{self}: this is no name in an archive: {name:?}"))),
+            false => Err(PlaceErrorKind::Other.because(format!("{self}: invalid archive file name: {name:?}"))),
         }
     }
 }
@@ -110,26 +111,26 @@ impl fmt::Display for Verb {
     }
 }
 
-/// See [`Place::list`].
+/// The result of [`Place::list`].
 #[derive(Clone, Debug, Default, PartialEq, Eq)]
 pub struct Listing {
-    /// The last part of each name, and what the place says of that file.
+    /// The last part of each name, and the file's metadata.
     pub files: Vec<(String, Stored)>,
     /// The last part of each name.
     pub folders: Vec<String>,
 }
 
-/// What a place says of a file.
+/// The metadata of a stored file.
 #[derive(Clone, Copy, Debug, PartialEq, Eq, PartialOrd, Ord)]
 pub struct Stored {
     /// Its length in bytes.
     pub bytes: u64,
-    /// When it came, in milliseconds since 1970 by the clock of the place. No writer chooses that.
+    /// When it was written, in milliseconds since 1970 by the clock of the place. A writer cannot choose this time.
     pub written_ms: u64,
 }
 
 impl Listing {
-    /// Adds a file, or else a folder. It leaves out hidden ones.
+    /// Adds a file, or a folder if `file` is `None`. Skips hidden names.
     fn add(&mut self, name: String, file: Option<Stored>) -> Result<(), &'static str> {
         match file {
             _ if self.files.len() + self.folders.len() >= LISTED_MAX => return Err("the folder has too many files"),
@@ -141,24 +142,24 @@ impl Listing {
     }
 }
 
-/// Why a place did not do something.
+/// The error of an operation on a place.
 #[derive(Clone, Debug, PartialEq, Eq, thiserror::Error)]
 #[error("{text}")]
 pub struct PlaceError {
-    /// For programs.
+    /// The machine-readable kind.
     pub kind: PlaceErrorKind,
-    /// For people: what was tried, and the cause.
+    /// The message: the operation and the cause.
     pub text: String,
 }
 
-/// See [`PlaceError`].
+/// The kind of a [`PlaceError`].
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
 pub enum PlaceErrorKind {
     /// There is no such file.
     NotFound,
-    /// There is such a file.
+    /// The file already exists.
     Exists,
-    /// There is no room.
+    /// There is no free space, or a quota is exceeded.
     Full,
     /// The credential does not allow it.
     Denied,
@@ -167,7 +168,8 @@ pub enum PlaceErrorKind {
 }
 
 impl PlaceErrorKind {
-    /// An error of this kind. The text may come from another machine: it becomes one line that is safe for terminals and logs.
+    /// Creates an error of this kind. The text may come from another machine, so it is escaped into one line that is safe for
+    /// terminals and logs.
     fn because(self, cause: impl AsRef<str>) -> PlaceError {
         let lines = cause.as_ref().lines().map(str::trim).filter(|line| !line.is_empty());
         let mut text = String::new();

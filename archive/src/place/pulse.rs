@@ -1,4 +1,4 @@
-//! A time limit for work that may be slow: it ends the work only when no byte has moved for a while.
+//! An idle timeout for slow work: it expires only when no byte has moved for a while.
 
 use std::sync::{Arc, Mutex, PoisonError};
 use std::time::Duration;
@@ -7,7 +7,7 @@ use tokio::time::{Instant, sleep_until, timeout};
 
 use crate::limits::PLACE_CALL_WITHIN;
 
-/// When bytes have last moved. Clones share it.
+/// The time of the last progress. Clones share it.
 #[derive(Clone, Debug)]
 pub(super) struct Pulse(Arc<Mutex<Instant>>);
 
@@ -16,12 +16,12 @@ impl Pulse {
         Self(Arc::new(Mutex::new(Instant::now())))
     }
 
-    /// Says that bytes have moved.
+    /// Records progress.
     pub(super) fn beat(&self) {
         *self.0.lock().unwrap_or_else(PoisonError::into_inner) = Instant::now();
     }
 
-    /// Returns when it has waited for `silence` without a beat.
+    /// Returns after `silence` has passed without progress.
     pub(super) async fn stops_for(&self, silence: Duration) {
         let mut end = Instant::now() + silence;
         while Instant::now() < end {
@@ -30,7 +30,7 @@ impl Pulse {
         }
     }
 
-    /// The outcome of `work`. `None` after `silence` without a beat, and after [`PLACE_CALL_WITHIN`] in any case.
+    /// Runs `work`. Returns `None` after `silence` without progress, or after [`PLACE_CALL_WITHIN`] in total.
     pub(super) async fn watch<T>(&self, silence: Duration, work: impl Future<Output = T>) -> Option<T> {
         tokio::select! {
             biased;

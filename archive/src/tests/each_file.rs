@@ -1,4 +1,4 @@
-//! Each file of an archive missing, cut or flipped, one at a time.
+//! Deletes, truncates or flips a bit in each file of an archive, one at a time.
 
 use super::memory::Files;
 use super::*;
@@ -6,7 +6,7 @@ use crate::limits::VERIFY_RUNS;
 
 /// The last entry of the archive.
 const END: u64 = 36;
-/// Distance between the places at which a file is cut or flipped. It is less than the length of a hash.
+/// Distance between the offsets at which a file is truncated or flipped. It is less than the length of a hash.
 const STRIDE: usize = 29;
 
 #[derive(Clone, Copy, Debug)]
@@ -36,7 +36,7 @@ fn state_at(at: u64) -> State {
     State::of((1..=at).filter(|index| index % 5 == 0))
 }
 
-/// Every harm to every file, at every `stride`th byte and the last one.
+/// Every kind of damage to every file, at every `stride`th byte and the last one.
 fn cases(files: &Files, stride: usize) -> Vec<(String, Harm)> {
     let of_file = |(name, bytes): (&String, &Bytes)| {
         let places = (0..bytes.len()).step_by(stride).chain([bytes.len() - 1]);
@@ -55,7 +55,8 @@ fn apply(place: &Memory, whole: &Files, (name, harm): &(String, Harm)) {
     }
 }
 
-/// Reads the latest state as a new cluster does. Returns false if the reader reports any loss. Otherwise the state has to be whole.
+/// Reads the latest state as a new cluster does. Returns false if the reader reports any loss. Otherwise the state must be
+/// complete.
 async fn restore(rig: &Rig, end: u64, state_at: impl Fn(u64) -> State) -> bool {
     let Ok((route, base)) = rig.reader.route(GROUP, u64::MAX).await else {
         return false;

@@ -98,7 +98,7 @@ async fn a_reader_goes_around_a_base_that_is_not_complete_and_the_next_base_mend
 async fn a_lost_pack_of_bodies_that_the_later_bases_share_costs_no_other_mail() {
     let rig = Rig::new().await;
     let mut state = State::default();
-    // This one is complete, and no log leads on from it.
+    // This base is complete, and no log continues from it.
     rig.base(0, &state).await;
     state.blobs.insert(LogIndex(1), noise(0, crate::limits::PACK_BYTES));
     rig.base(1, &state).await;

@@ -23,7 +23,7 @@ impl Memory {
         self.files.lock().unwrap()
     }
 
-    /// The names that have this part, ascending.
+    /// The names that contain `part`, ascending.
     pub(super) fn names(&self, part: &str) -> Vec<String> {
         self.files()
             .keys()

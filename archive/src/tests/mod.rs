@@ -1,4 +1,4 @@
-//! Archives in a directory or in memory, of states that are made up.
+//! Test archives in a directory or in memory, with synthetic states.
 
 mod each_file;
 mod faults;
@@ -76,7 +76,7 @@ impl Rig {
         Self::at(Arc::new(Dir::new(dir.path().to_owned())), dir).await
     }
 
-    /// An archive in memory, of which each base verifies only its share. Its `dir` stays empty.
+    /// An archive in memory, in which each base verifies only its subset of packs. Its `dir` stays empty.
     async fn in_memory() -> (Self, Arc<Memory>) {
         let place = Arc::new(Memory::default());
         let mut rig = Self::at(place.clone(), TempDir::new().unwrap()).await;
@@ -114,7 +114,7 @@ impl Rig {
         }
     }
 
-    /// Gives a new base all of a state. Returns it, and how many blobs it has asked for.
+    /// Adds a whole state to a new base. Returns the writer, and how many blobs it requested.
     async fn fill(&self, start: BaseStart, state: &State) -> (BaseWriter, usize) {
         let mut base = self.writer.base(start, &|| ()).await.unwrap();
         base.add_rows(state.rows.clone().into_iter().collect()).await.unwrap();
@@ -133,7 +133,7 @@ impl Rig {
         (added, asked)
     }
 
-    /// What a run does: archives one more entry, and a base of the state after it.
+    /// Does one backup run: archives one more entry, and a base of the state after it.
     async fn run(&self, at: u64, state: &State) -> Result<u64, ArchiveError> {
         self.log(at - 1, at).await;
         self.fill(Self::start(at), state).await.0.finish().await
@@ -173,7 +173,7 @@ impl Rig {
         files
     }
 
-    /// What a check with and without the key says, which has to be the same.
+    /// Returns the faults of a check, and asserts that they are the same with and without the key.
     async fn faults(&self) -> Vec<String> {
         let found = crate::check(&self.archive, None, &|_| ()).await.unwrap();
         assert_eq!(

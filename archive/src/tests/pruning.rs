@@ -1,11 +1,11 @@
-//! What `prune` keeps, and what it does not.
+//! Tests of what `prune` retains and deletes.
 
 use super::*;
 use crate::names::PackName;
 use crate::pack::Packer;
 use crate::{Pruned, frame, prune};
 
-/// Bases at 100, 200 and 300. Between them fifty blobs are deleted, and a hundred come.
+/// Bases at 100, 200 and 300. Between them fifty blobs are deleted, and a hundred are added.
 async fn filled() -> (Rig, [State; 3]) {
     let rig = Rig::new().await;
     let states = [0, 1, 2].map(|number| State::of(50 * number + 1..=100 * (number + 1)));
@@ -62,7 +62,7 @@ async fn a_base_that_lacks_only_a_body_does_not_either() {
 #[tokio::test]
 async fn a_base_in_the_making_survives_a_prune() {
     let (rig, [first, _, mut state]) = filled().await;
-    // Somebody stores again what only the first base has. Large blobs fill packs that no base names yet.
+    // A blob that only the first base has is stored again. Large blobs fill packs that no base names yet.
     state.blobs.insert(LogIndex(390), first.blobs[&LogIndex(1)].clone());
     let large = (391..=392).map(|index| (LogIndex(index), noise(index, crate::limits::PACK_BYTES)));
     state.blobs.extend(large);
@@ -75,7 +75,7 @@ async fn a_base_in_the_making_survives_a_prune() {
 #[tokio::test]
 async fn whoever_can_only_add_files_gets_nothing_deleted() {
     let (rig, [_, second, _]) = filled().await;
-    // A base of nothing that claims to be old, and a pack that claims to have a needed body.
+    // An empty base that claims to be old, and a pack that claims to hold a needed body.
     let mut start = Rig::start(900);
     start.position.time_ms = 240;
     rig.fill(start, &State::default()).await.0.finish().await.unwrap();

@@ -1,4 +1,4 @@
-//! What a writer verifies before it relies on it, and what receipts show.
+//! Tests of pack verification by writers, and of receipts.
 
 use super::*;
 use crate::limits::VERIFY_RUNS;
@@ -58,7 +58,7 @@ async fn the_pack_of_an_interrupted_base_counts_only_once_it_is_verified() {
     let (rig, place) = Rig::in_memory().await;
     first_base(&rig, 1, &State::of([1])).await;
     let before = place.files().clone();
-    // Whichever share has its turn.
+    // Repeat for each subset of packs.
     for _ in 0..VERIFY_RUNS {
         place.files().clone_from(&before);
         first_base(&rig, 9, &State::of(1..=9)).await;

@@ -1,4 +1,4 @@
-//! What is written comes back, and costs what has changed.
+//! Tests that written data reads back, and that a base stores only what has changed.
 
 use super::*;
 use crate::limits::PACK_BYTES;

@@ -1,9 +1,9 @@
-//! A place in a bucket of S3. `object_store` signs requests, repeats them and reads listings; `transport` carries them.
+//! A place in an S3 bucket. `object_store` signs and retries requests and parses listings; `transport` sends the requests.
 //!
 //! Invariants
-//! - The access key is that of the credential. The library always has one, so it never asks the metadata service of a machine.
-//! - Every write says `If-None-Match: *`, so it replaces nothing.
-//! - Every write has the SHA-256 of its bytes, which a bucket with Object Lock demands, unless the server takes only writes without it.
+//! - The access key comes from the credential. The library always has one, so it never queries the instance metadata service.
+//! - Every write sends `If-None-Match: *`, so it overwrites nothing.
+//! - Every write sends the SHA-256 of its bytes, which Object Lock requires, unless the server accepts only writes without it.
 
 mod transport;
 
@@ -31,7 +31,7 @@ use crate::limits::{
     LINE_STEP_BYTES, PLACE_CALL_WITHIN, PLACE_CALLS_AT_ONCE, S3_AGAIN_AFTER, S3_AGAIN_WITHIN, S3_RETRIES,
 };
 
-/// See the module.
+/// A [`Place`] in an S3 bucket.
 pub(super) struct S3 {
     address: S3Address,
     store: AmazonS3,
@@ -75,19 +75,19 @@ impl S3 {
                 Some(told) => (told.kind, told.text.clone()),
                 None => (PlaceErrorKind::Other, error.to_string()),
             },
-            Err(_) => (PlaceErrorKind::Other, "it takes too long".to_owned()),
+            Err(_) => (PlaceErrorKind::Other, "timed out".to_owned()),
         };
         Err(kind.because(format!("{verb} {}/{name}: {cause}", self.address)))
     }
 }
 
-/// An error, and all that have led to it.
+/// Iterates over an error and its sources.
 fn causes<'e>(error: &'e (dyn Error + 'static)) -> impl Iterator<Item = &'e (dyn Error + 'static)> {
     std::iter::successors(Some(error), |&error| error.source())
 }
 
-/// A client that sends checksums, and one that does not. The library panics on a text that fits no URL or header, so this checks
-/// each one first.
+/// Builds one client that sends checksums and one that does not. Validates all settings first, because the library panics on text
+/// that is invalid in a URL or header.
 fn stores(bucket: &str, credential: &Credential) -> Result<(AmazonS3, AmazonS3), String> {
     let (Some(key_id), Some(secret_key)) = (credential.s3_key_id.clone(), credential.s3_secret.clone()) else {
         return Err("the credential has no access key".to_owned());
@@ -95,7 +95,7 @@ fn stores(bucket: &str, credential: &Credential) -> Result<(AmazonS3, AmazonS3),
     let token = credential.s3_session_token.clone();
     let is_plain = |text: &String| !text.is_empty() && text.bytes().all(|byte| byte.is_ascii_graphic());
     if !token.iter().chain([&key_id]).all(is_plain) || secret_key.is_empty() || secret_key.contains('\n') {
-        return Err("the access key is empty, or has characters that no key has".to_owned());
+        return Err("the access key is empty, or contains invalid characters".to_owned());
     }
     let region = credential.s3_region.as_deref().unwrap_or("us-east-1");
     if !is_word(region) {
@@ -126,7 +126,7 @@ fn stores(bucket: &str, credential: &Credential) -> Result<(AmazonS3, AmazonS3),
         .with_region(region)
         .with_bucket_name(bucket)
         .with_conditional_put(S3ConditionalPut::ETagMatch)
-        // Not every server has the request that deletes many.
+        // Not every server supports bulk delete.
         .with_disable_bulk_delete(true)
         .with_retry(retry);
     let build = |builder: AmazonS3Builder| builder.build().map_err(|error| error.to_string());
@@ -136,7 +136,7 @@ fn stores(bucket: &str, credential: &Credential) -> Result<(AmazonS3, AmazonS3),
     ))
 }
 
-/// A server's URL that has nothing but scheme, host and port. Without a scheme it is HTTPS.
+/// Parses a server URL that has only scheme, host and port. The default scheme is HTTPS.
 fn endpoint(text: &str) -> Option<Url> {
     let scheme = if text.contains("://") { "" } else { "https://" };
     let url = Url::parse(&format!("{scheme}{text}")).ok()?;
@@ -150,7 +150,7 @@ fn endpoint(text: &str) -> Option<Url> {
 #[async_trait]
 impl Place for S3 {
     async fn create(&self, name: &str, bytes: Bytes) -> Result<(), PlaceError> {
-        // In steps, so that the transport sees a slow line move.
+        // Send in chunks, so that the transport sees progress on a slow connection.
         let steps: PutPayload = bytes
             .chunks(LINE_STEP_BYTES)
             .map(|step| bytes.slice_ref(step))
@@ -203,7 +203,7 @@ impl Place for S3 {
                     (file.location, Some(Stored { bytes, written_ms }))
                 });
                 let folders = page.result.common_prefixes.into_iter().map(|folder| (folder, None));
-                // Consoles make an empty object with the name of the folder itself.
+                // Web consoles create an empty object with the name of the folder itself.
                 for (found, file) in files.chain(folders).filter(|(found, _)| *found != path) {
                     let added = listing.add(found.filename().unwrap_or_default().to_owned(), file);
                     added.map_err(|error| object_store::Error::Generic {

@@ -1,7 +1,7 @@
-//! HTTP to an S3 server, with bounds in time and bytes. It follows no redirect.
+//! The HTTP transport to an S3 server, with timeouts and size limits. It follows no redirects.
 //!
-//! It turns every refusal into a [`PlaceError`] itself. The library would take a missing bucket for a missing file, and a write
-//! that collided with another one for a file that exists.
+//! It maps every error response to a [`PlaceError`] itself. The library would mistake a missing bucket for a missing file, and a
+//! conflict between concurrent writes for an existing file.
 
 use std::io;
 use std::sync::Arc;
@@ -32,22 +32,22 @@ use crate::place::{PlaceError, PlaceErrorKind};
 
 type Pool = Client<HttpsConnector<connect::HttpConnector>, BoxBody<Bytes, HttpError>>;
 
-/// See the module. Cheap to clone.
+/// The HTTP client for S3 requests. Cheap to clone.
 #[derive(Clone, Debug)]
 pub(super) struct Transport {
-    /// `None` for the CAs of the machine, which the first request reads.
+    /// `None` selects the system's CAs, which the first request loads.
     roots: Option<Arc<RootCertStore>>,
     pool: Arc<OnceCell<Pool>>,
 }
 
 impl Transport {
-    /// Trusts the certificates in `authority`, which is PEM, and no others. Without it, it trusts those of the machine.
+    /// Trusts only the PEM certificates in `authority`, or the system's CAs if it is `None`.
     pub(super) fn new(has_tls: bool, authority: Option<&str>) -> Result<Self, String> {
         let mut roots = RootCertStore::empty();
         if let Some(authority) = authority {
             roots.add_parsable_certificates(CertificateDer::pem_slice_iter(authority.as_bytes()).flatten());
             if roots.is_empty() {
-                return Err("the file of the CA has no certificate in PEM".to_owned());
+                return Err("the CA file contains no PEM certificate".to_owned());
             }
         }
         Ok(Self {
@@ -79,7 +79,7 @@ impl Transport {
     }
 }
 
-/// Blocks.
+/// Builds the connection pool. Blocks.
 fn pool(roots: Option<Arc<RootCertStore>>) -> io::Result<Pool> {
     let (builder, provider) = (HttpsConnectorBuilder::new(), Arc::new(default_provider()));
     let builder = match roots {
@@ -104,7 +104,7 @@ fn pool(roots: Option<Arc<RootCertStore>>) -> io::Result<Pool> {
         .build(connector))
 }
 
-/// The library repeats a request after such an error. Each of ours may be repeated.
+/// Wraps an error so that the library retries. All our requests are safe to retry.
 fn for_now(error: PlaceError) -> HttpError {
     HttpError::new(HttpErrorKind::Request, error)
 }
@@ -118,7 +118,7 @@ fn broken(error: &(dyn std::error::Error + 'static)) -> HttpError {
     for_now(PlaceErrorKind::Other.because(format!("the connection to the server failed: {cause}")))
 }
 
-/// What a status and the XML of an error mean.
+/// Maps an HTTP status and an XML error body to an error.
 fn refusal(status: StatusCode, body: &str, is_conditional: bool) -> HttpError {
     let field = |name: &str| Some(body.split_once(&format!("<{name}>"))?.1.split_once('<')?.0);
     let code = field("Code").unwrap_or_default();

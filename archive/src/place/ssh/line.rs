@@ -1,8 +1,8 @@
 //! One connection to `holdfast backup serve`. A task owns it, and ends with it or with its last handle.
 //!
 //! Invariants
-//! - Only the task writes, and it writes whole frames. So a call that is dropped harms no other.
-//! - At most [`PLACE_CALLS_AT_ONCE`] requests are without a reply.
+//! - Only the task writes, and it writes whole frames. So a cancelled call does not affect others.
+//! - At most [`PLACE_CALLS_AT_ONCE`] requests are in flight.
 //! - When the connection ends, every call gets the same cause.
 
 use std::collections::HashMap;
@@ -28,13 +28,13 @@ type Outgoing = Box<dyn AsyncWrite + Send + Unpin>;
 pub(in crate::place) struct Link {
     pub(in crate::place) from: Incoming,
     pub(in crate::place) to: Outgoing,
-    /// Files that only the log-in needs.
+    /// Files that are needed only during login.
     pub(in crate::place) login: Option<TempDir>,
-    /// Gives what the carrier has said when it ends. Dropping it ends the carrier.
+    /// Resolves to the error output of the transport process when it exits. Dropping it kills the process.
     pub(in crate::place) last_words: BoxFuture<'static, String>,
 }
 
-/// The handle. Cheap to clone.
+/// A handle to the connection. Cheap to clone.
 #[derive(Clone)]
 pub(super) struct Line {
     calls: mpsc::Sender<Call>,
@@ -48,12 +48,12 @@ struct Call {
 
 struct End {
     cause: String,
-    /// From when on a new connection may be tried.
+    /// The earliest time to reconnect.
     again: Instant,
 }
 
 impl Line {
-    /// Takes calls at once, and sends them when the server has opened `dir`.
+    /// Accepts calls immediately, and sends them once the server has opened `dir`.
     pub(super) fn start(link: io::Result<Link>, dir: String) -> Self {
         // When it is full, callers wait.
         let (calls, mut queue) = mpsc::channel(PLACE_CALLS_AT_ONCE);
@@ -68,13 +68,13 @@ impl Line {
             let pause = if was_open { Default::default() } else { SSH_AGAIN_AFTER };
             let again = Instant::now() + pause;
             ended.get_or_init(|| End { cause, again });
-            // This wakes the callers, so it comes after the cause.
+            // This wakes the callers, so the cause must be set first.
             drop((queue, task));
         });
         Self { calls, end }
     }
 
-    /// Whether it is time for a new connection.
+    /// Whether the connection has ended and the reconnect delay has passed.
     pub(super) fn is_spent(&self) -> bool {
         match self.end.get() {
             Some(end) => end.again <= Instant::now(),
@@ -83,10 +83,10 @@ impl Line {
         }
     }
 
-    /// The reply, or why the connection has ended. Cancel safe.
+    /// Sends a request. Returns the reply, or the reason why the connection ended. Cancel safe.
     pub(super) async fn call(self, request: Frame) -> Result<Frame, String> {
         let (reply, replied) = oneshot::channel();
-        // Without the task the call is dropped, which `replied` tells.
+        // If the task has ended, the call is dropped and `replied` fails.
         let _ = self.calls.send(Call { request, reply }).await;
         let cause = || self.end.get().map_or(ENDED, |end| end.cause.as_str()).to_owned();
         replied.await.map_err(|_| cause())
@@ -98,7 +98,7 @@ const ENDED: &str = "the connection has ended";
 type Waiting = HashMap<u32, (oneshot::Sender<Frame>, OwnedSemaphorePermit)>;
 
 struct Task {
-    /// The requests without a reply, by their numbers.
+    /// The requests in flight, by number.
     waiting: Mutex<Waiting>,
     pulse: Pulse,
 }
@@ -131,7 +131,7 @@ impl Task {
         };
         let ended = tokio::select! {
             ended = talk => ended,
-            // The carrier would block if nobody read what it says.
+            // `ssh` would block if its error output were not read.
             ended = last_words.clone().then(|_| pending()) => ended,
         };
         let said = timeout(SSH_ENDS_WITHIN, last_words).await.unwrap_or_default();
@@ -158,7 +158,7 @@ impl Task {
 
     async fn send(&self, mut to: Outgoing, queue: &mut mpsc::Receiver<Call>) -> io::Result<()> {
         let (room, mut number) = (Arc::new(Semaphore::new(PLACE_CALLS_AT_ONCE)), 0_u32);
-        // A call stays in the queue until there is room: if it were dropped here, its caller would wake before the cause is known.
+        // A call stays queued until a permit is free. If it were dropped here, its caller would wake before the cause is known.
         while let Ok(turn) = room.clone().acquire_owned().await
             && let Some(Call { mut request, reply }) = queue.recv().await
         {
@@ -177,14 +177,14 @@ impl Task {
     async fn receive(&self, mut from: BufReader<Incoming>) -> io::Result<()> {
         while let Some(reply) = Frame::read(&mut from, &self.pulse).await? {
             let call = self.waiting().remove(&reply.number);
-            let (caller, _turn) = call.ok_or_else(|| invalid("it answers what was not asked"))?;
+            let (caller, _turn) = call.ok_or_else(|| invalid("the server replied to an unknown request"))?;
             // The caller may have gone.
             let _ = caller.send(reply);
         }
         Ok(())
     }
 
-    /// Returns when requests wait, and no byte moves.
+    /// Returns when requests are in flight and the idle timeout expires.
     async fn hangs(&self) {
         loop {
             self.pulse.stops_for(LINE_SILENT_MAX).await;

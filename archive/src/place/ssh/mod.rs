@@ -21,7 +21,7 @@ use self::wire::{Frame, Op, Request};
 use super::{Credential, Listing, Place, PlaceError, PlaceErrorKind, SshAddress, Verb};
 use crate::limits::PLACE_CALL_WITHIN;
 
-/// See the module.
+/// A [`Place`] in a directory on another host, reached over SSH.
 pub(super) struct Ssh {
     address: SshAddress,
     dial: Box<dyn Fn() -> io::Result<Link> + Send + Sync>,
@@ -39,7 +39,7 @@ impl Ssh {
         Ok(Self::over(address, move || program::start(&to, &credential)))
     }
 
-    /// The place at the other end of the links that `dial` makes.
+    /// Creates a place that uses `dial` to connect.
     pub(super) fn over(address: &SshAddress, dial: impl Fn() -> io::Result<Link> + Send + Sync + 'static) -> Self {
         Self {
             address: address.clone(),
@@ -64,13 +64,13 @@ impl Ssh {
         };
         let frame = Frame::new(0, &request, body);
         let answered = timeout(PLACE_CALL_WITHIN, async {
-            // Each call may be repeated. So the caller does not notice that a connection broke, if a new one can be made.
+            // Every call is safe to retry. So a broken connection is invisible to the caller if reconnecting succeeds.
             match self.line().call(frame.clone()).await {
                 Ok(reply) => Ok(reply),
                 Err(_) => self.line().call(frame).await,
             }
         });
-        let answered = answered.await.unwrap_or_else(|_| Err("it takes too long".to_owned()));
+        let answered = answered.await.unwrap_or_else(|_| Err("timed out".to_owned()));
         match answered {
             Ok(reply) => reply.outcome().map_err(|error| {
                 let host = &self.address.host;

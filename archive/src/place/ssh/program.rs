@@ -1,9 +1,10 @@
 //! Runs the system's `ssh`.
 //!
 //! Invariants
-//! - It asks nothing, and takes no host whose key is not known.
-//! - With a key in the credential it reads nothing of the user or the machine. So it does the same for the tool and for a node.
-//! - The key is on disk only during the log-in, in a directory that no other user can enter.
+//! - `ssh` never prompts, and rejects a host whose key is unknown.
+//! - With a key in the credential, `ssh` reads no user or system configuration. So it behaves the same for the tool and for a
+//!   node.
+//! - The key is on disk only during login, in a directory that no other user can enter.
 
 use std::fs::{OpenOptions, Permissions};
 use std::io::{self, Write};
@@ -27,7 +28,7 @@ const ALWAYS: [&str; 9] = [
     "RemoteCommand=none",
     "PermitLocalCommand=no",
     "LogLevel=ERROR",
-    // These keep a connection through a NAT, and find a dead one within a minute.
+    // Keepalives hold a connection open through a NAT, and detect a dead one within a minute.
     "ServerAliveInterval=15",
     "ServerAliveCountMax=4",
 ];
@@ -81,7 +82,7 @@ fn command(address: &SshAddress, credential: &Credential, login: &Path) -> io::R
     options.extend(address.user.iter().map(|user| format!("User={user}")));
     options.extend(address.port.map(|port| format!("Port={port}")));
     command.args(options.iter().flat_map(|option| ["-o", option.as_str()]));
-    // No terminal, no agent and no display for the other side. The address has no quote that could end these.
+    // No terminal, agent forwarding or X11 forwarding. The address contains no quote that could end this quoting.
     let remote = format!("holdfast backup serve -- '{}'", address.dir);
     command.args(["-T", "-a", "-x", "--", &address.host, &remote]);
     Ok(command)
@@ -100,7 +101,7 @@ fn file_option(option: &str, dir: &Path, text: &str) -> io::Result<String> {
     Ok(format!("{option}=\"{}\"", path.to_string_lossy().replace('%', "%%")))
 }
 
-/// The end of what `ssh` and the remote command write to standard error.
+/// Returns the tail of the standard error of `ssh` and the remote command.
 async fn last_words(mut child: Child) -> String {
     let (mut said, mut step) = (Vec::new(), vec![0; SSH_SAID_BYTES_MAX]);
     while let Some(stderr) = &mut child.stderr

@@ -1,4 +1,4 @@
-//! The far end of a place over SSH: it answers requests with the files of one directory.
+//! The server side of a place over SSH. It serves the files of one directory.
 //!
 //! Invariants
 //! - It trusts no request. [`Dir`] lets no name leave the directory, and replaces no file.
@@ -19,7 +19,7 @@ use crate::place::{Dir, Place, PlaceError, PlaceErrorKind};
 /// Serves a directory until `from` ends.
 ///
 /// # Errors
-/// When the connection breaks, the client means another directory, or it does not speak the protocol.
+/// If the connection breaks, or the client asks for another directory or violates the protocol.
 pub async fn serve(
     dir: &Path,
     is_append_only: bool,
@@ -34,7 +34,7 @@ pub async fn serve(
     };
     let open = first.request().filter(|request| request.op == Op::Open);
     let meant = open.ok_or_else(|| invalid("the client has named no directory"))?.name;
-    // A forced command overrides the client's directory. Without this, two addresses would silently be one archive.
+    // A forced command overrides the client's directory. Without this check, two addresses would silently share one archive.
     if absolute(meant).ok().as_ref() != Some(&root) {
         return Err(invalid(format!("this key reaches only {}", root.display())));
     }

@@ -1,4 +1,4 @@
-//! What `holdfast backup serve` and its client say to each other.
+//! The wire protocol between `holdfast backup serve` and its client.
 //!
 //! Each side begins with `holdfast place\n` and one byte, the highest version that it knows. Both then speak the lower one. In version
 //! 1 the client sends frames with a [`Request`], first [`Op::Open`]. The server answers each with a [`Reply`], in any order.
@@ -22,11 +22,11 @@ use crate::place::{Listing, PlaceError, PlaceErrorKind, Stored, Verb};
 
 pub(in crate::place) const GREETING: &[u8; 16] = b"holdfast place\n\x01";
 
-/// What a request asks for.
+/// The operation of a request.
 #[derive(Clone, Copy, Debug, PartialEq, Eq, Encode, Decode)]
 #[cbor(index_only)]
 pub(in crate::place) enum Op {
-    /// Its name is the directory that the client means.
+    /// The request's name is the directory that the client expects.
     #[n(0)]
     Open,
     #[n(1)]
@@ -71,7 +71,7 @@ struct Reply {
     error: Option<(u8, String)>,
 }
 
-/// New kinds go to the end. A client takes one that it does not know for the first.
+/// Append new kinds at the end. A client treats an unknown kind as the first.
 const KINDS: [PlaceErrorKind; 5] = [
     PlaceErrorKind::Other,
     PlaceErrorKind::NotFound,
@@ -80,7 +80,7 @@ const KINDS: [PlaceErrorKind; 5] = [
     PlaceErrorKind::Denied,
 ];
 
-/// See the module. Cheap to clone.
+/// One request or reply on the wire. Cheap to clone.
 #[derive(Clone)]
 pub(in crate::place) struct Frame {
     pub(in crate::place) number: u32,
@@ -130,7 +130,7 @@ impl Frame {
         }
     }
 
-    /// What a reply says.
+    /// Decodes a reply.
     pub(in crate::place) fn outcome(self) -> Result<Bytes, PlaceError> {
         match minicbor::decode(&self.head) {
             Ok(Reply { error: None }) => Ok(self.body),
@@ -141,12 +141,12 @@ impl Frame {
         }
     }
 
-    /// What a request says, if this release knows it.
+    /// Decodes a request. `None` if this release does not know it.
     pub(super) fn request(&self) -> Option<Request> {
         minicbor::decode(&self.head).ok()
     }
 
-    /// Reads the next one; `None` if the stream ends before it. Memory grows only as bytes arrive. Not cancel safe.
+    /// Reads the next frame; `None` if the stream ends before it. Memory grows only as bytes arrive. Not cancel safe.
     pub(in crate::place) async fn read(from: &mut (impl AsyncRead + Unpin), pulse: &Pulse) -> io::Result<Option<Self>> {
         let mut number = [0; 4];
         if from.read(&mut number[..1]).await? == 0 {
@@ -185,7 +185,7 @@ impl Frame {
     }
 }
 
-/// The body that has a listing.
+/// Encodes a listing as the body of a frame.
 pub(super) fn body_of(listing: &Listing) -> Bytes {
     let files = listing.files.iter();
     let files = files.map(|(name, file)| (name, Some((file.bytes, file.written_ms))));
@@ -197,7 +197,7 @@ pub(super) fn body_of(listing: &Listing) -> Bytes {
     body.into()
 }
 
-/// Reads [`body_of`].
+/// Decodes the output of [`body_of`].
 pub(super) fn listing_of(body: &[u8]) -> Option<Listing> {
     let (mut decoder, mut listing) = (Decoder::new(body), Listing::default());
     while decoder.position() < body.len() {

@@ -1,4 +1,4 @@
-//! What only a directory does.
+//! Tests specific to a local directory.
 
 use std::fs::{self, File, Permissions};
 use std::os::unix::fs::{MetadataExt, PermissionsExt, chown};
@@ -26,7 +26,7 @@ async fn a_directory_conforms() {
 async fn new_files_get_the_owner_and_mode_of_the_directory() {
     for (mode, file_mode) in [(0o700, 0o600), (0o770, 0o640)] {
         let (dir, place) = place();
-        // Only root can give it away.
+        // Only root can change the owner.
         let _ = chown(dir.path(), Some(1), Some(2));
         fs::set_permissions(dir.path(), Permissions::from_mode(mode)).unwrap();
         label(&place).await;
@@ -78,7 +78,7 @@ async fn a_mount_that_hangs_blocks_few_threads_and_no_caller() {
     for outcome in outcomes {
         assert!(outcome.unwrap_err().text.ends_with("does not answer"));
     }
-    // The call that came later has got no thread, so the name is free.
+    // The later call never got a thread, so the name is free.
     label(&place).await;
     drop(writer);
 }

@@ -1,4 +1,4 @@
-//! One suite that every kind of place passes, and a file for what only one kind does.
+//! A conformance suite for every kind of place. Tests specific to one kind have their own file.
 
 mod dir;
 mod s3;
@@ -34,14 +34,14 @@ async fn label(place: &dyn Place) {
     place.create(LABELS[0], Bytes::from_static(b"label")).await.unwrap();
 }
 
-/// What [`Place`] promises, of an empty place.
+/// Checks the contract of [`Place`], starting from an empty place.
 async fn assert_conforms(place: &dyn Place) {
     assert_eq!(place.list("").await, Ok(Listing::default()));
     label(place).await;
     assert_eq!(place.list("a/b").await, Ok(Listing::default()));
     assert_eq!(kind(place.read("a/b/1", None).await), Some(PlaceErrorKind::NotFound));
 
-    // More files than go at once, some of them larger than any step or buffer.
+    // More files than the concurrency limit, some of them larger than any chunk or buffer.
     let files: Vec<_> = (0..40)
         .map(|n| {
             (

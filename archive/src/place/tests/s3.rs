@@ -1,4 +1,4 @@
-//! A bucket at a server that is played, on loopback.
+//! Tests against a mock S3 server on loopback.
 
 use std::collections::{BTreeMap, VecDeque};
 use std::convert::Infallible;
@@ -27,9 +27,9 @@ struct Bucket {
     files: BTreeMap<String, Bytes>,
     /// Status and code of the next answers.
     refusals: VecDeque<(u16, &'static str)>,
-    /// Whether it refuses a write without a checksum, as with a default retention of Object Lock.
+    /// Whether the server rejects a write without a checksum, as with a default retention of Object Lock.
     has_lock: bool,
-    /// How many writes it has refused for having a checksum. `None` if it takes them.
+    /// Number of writes rejected for having a checksum. `None` if the server accepts checksums.
     refused_checksums: Option<u32>,
     conditions: Conditions,
 }

@@ -16,7 +16,8 @@ use crate::place::pulse::Pulse;
 use crate::place::ssh::wire::{Frame, GREETING, Op, Request, expect_greeting};
 use crate::place::ssh::{Link, Ssh};
 
-/// A client of `dir`, and the count of its connections. `server` gets the other end of each, and returns its last words.
+/// Returns a client of `dir` and its connection count. `server` gets the other end of each connection, and returns its error
+/// output.
 fn client<F: Future<Output = String> + Send + 'static>(
     dir: &Path,
     server: impl Fn(DuplexStream) -> F + Send + Sync + 'static,
@@ -95,7 +96,7 @@ async fn a_refusal_is_told_to_all_callers_and_is_not_tried_again_at_once() {
 
 #[tokio::test(start_paused = true)]
 async fn a_slow_line_may_take_its_time_and_a_silent_one_may_not() {
-    // It takes a step of a request in each pause, and then says that all went well.
+    // The server reads one chunk of a request per pause, and then reports success.
     let with_pause = |pause: Duration| {
         client(Path::new("/a"), move |mut far| async move {
             let (pulse, done) = (Pulse::new(), |number| Frame::new(number, &[0_u8; 0], Bytes::new()));
@@ -151,7 +152,7 @@ async fn no_request_leaves_the_directory_or_changes_what_an_append_only_server_h
     }
 
     for seed in 0..100 {
-        // The first round has the requests as they are, the others have wrong bytes and an early end.
+        // The first round sends the requests unchanged. The others corrupt bytes and end early.
         let (mut input, mut output) = (whole.clone(), Vec::new());
         if seed > 0 {
             let dice = noise(seed, 12);

@@ -1,4 +1,4 @@
-//! Whether the system still lets this process use a shelf that is open.
+//! Checks that this process still has permission to use an open shelf.
 //!
 //! Open files outlive a change of permissions. Without this check the database would notice one only when it needs a new file.
 
@@ -11,10 +11,10 @@ use crate::identity::DATABASE;
 use crate::shelf::Shelf;
 
 impl Shelf {
-    /// Ends this opening if its directories are gone, or may no longer be read and written. Blocks.
+    /// Fails the shelf if its directories are missing, or no longer readable and writable. Blocks.
     ///
     /// # Errors
-    /// When that is so, or the shelf is closed or has failed.
+    /// In those cases, or if the shelf is closed or has failed.
     pub fn check_access(&self) -> Result<(), ShelfError> {
         let core = self.core();
         core.check_open()?;
@@ -33,7 +33,7 @@ impl Shelf {
                     let detail = format_args!("{} is gone; is its disk mounted?", dir.display());
                     ShelfError::new(&core.label, ErrorClass::Link, "check directory", detail)
                 }
-                // Other errors are judged where data is read or written.
+                // Other errors are handled where data is read or written.
                 _ => continue,
             };
             return Err(core.fail(error));

@@ -1,8 +1,8 @@
-//! What is kept because of damage: the folder `damaged` of a shelf, with whole databases, single files and single pieces.
+//! Quarantine for damaged data: the folder `damaged` of a shelf holds whole databases, single files and single pieces.
 //!
 //! Invariants
-//! - Nothing in it is ever read, changed or removed by this program: an administrator does that (DESIGN P7).
-//! - Single pieces are kept up to [`PIECES_ASIDE_MAX`] and then no more: the first ones tell the most.
+//! - This program never reads, changes or removes anything in it. An administrator does that (DESIGN P7).
+//! - At most [`PIECES_ASIDE_MAX`] single pieces are saved. Later ones are not, since the first are the most informative.
 
 use std::fs;
 use std::io;
@@ -29,8 +29,7 @@ fn folder(shelf: &Path) -> io::Result<PathBuf> {
     Ok(folder)
 }
 
-/// Keeps a damaged blob aside, as far as it can be read at all. Returns false for the record that stands for a lost one
-/// ([`piece::lost`]).
+/// Quarantines a damaged blob, if it can be read at all. Returns false for the placeholder of a lost blob ([`piece::lost`]).
 pub(crate) fn keep_damaged(core: &Core, replica: ReplicaId, index: LogIndex, key: &[u8]) -> Result<bool, ShelfError> {
     let found = core.engine()?.get_unchecked(Column::Blob, key);
     if matches!(&found, Ok(Some(record)) if *record == piece::lost()) {
@@ -45,12 +44,12 @@ pub(crate) fn keep_damaged(core: &Core, replica: ReplicaId, index: LogIndex, key
         Err(error) => Err(error.to_string()),
     };
     if let Err(error) = kept {
-        tracing::warn!(shelf = %core.label.name, %index, error, "a damaged piece cannot be kept aside");
+        tracing::warn!(shelf = %core.label.name, %index, error, "failed to save a copy of a damaged piece");
     }
     Ok(true)
 }
 
-/// Keeps the damaged record of a piece that is about to be replaced.
+/// Saves the damaged record of a piece that is about to be replaced.
 fn keep_piece(shelf: &Path, replica: ReplicaId, index: LogIndex, record: &[u8]) -> io::Result<()> {
     let folder = folder(shelf)?;
     if fs::read_dir(&folder)?.count() >= PIECES_ASIDE_MAX {
@@ -59,13 +58,13 @@ fn keep_piece(shelf: &Path, replica: ReplicaId, index: LogIndex, record: &[u8]) 
     crashsafe::write_file(&folder, &format!("piece-{replica}-{index}"), record)
 }
 
-/// Where a database may be put now.
+/// Returns an unused path for a quarantined database.
 #[cfg(feature = "rocksdb")]
 pub(crate) fn place_for_database(shelf: &Path) -> io::Result<PathBuf> {
     unused_path(&folder(shelf)?, "db")
 }
 
-/// Makes a folder for the files that one opening replaces.
+/// Creates a folder for the files that are replaced while the shelf is opened.
 #[cfg(feature = "rocksdb")]
 pub(crate) fn make_folder_for_files(shelf: &Path) -> io::Result<PathBuf> {
     let folder = folder(shelf)?;
@@ -75,7 +74,7 @@ pub(crate) fn make_folder_for_files(shelf: &Path) -> io::Result<PathBuf> {
     Ok(path)
 }
 
-/// A path in `folder` that nothing has, with the date in its name.
+/// Returns an unused path in `folder`, with the date in its name.
 #[cfg(feature = "rocksdb")]
 fn unused_path(folder: &Path, prefix: &str) -> io::Result<PathBuf> {
     let name = format!("{prefix}-{}", jiff::Timestamp::now().strftime("%Y-%m-%dT%H%M%SZ"));

@@ -1,19 +1,19 @@
-//! A second name for every file of a database while it is opened, so that an opening can be rolled back.
+//! Hard-links every file of a database while it is being opened, so that the open can be rolled back.
 //!
-//! An opening never changes what stands in a file: it writes new ones and removes old ones. So hard links to the old ones are the
-//! database as it was, for the price of their names.
+//! Opening never modifies a file: it writes new files and removes old ones. So hard links to the old files preserve the previous
+//! database without copying data.
 //!
-//! | found | what it means | what is done |
+//! | found | meaning | action |
 //! |---|---|---|
-//! | `db` | nobody was opening it | nothing |
-//! | `db`, `db.before.new` | names were being given, or are no longer needed | `db.before.new` is removed |
-//! | `db.before`, with `db` or without | an opening ended before its state was proved | it is rolled back |
-//! | `db`, `db.undone` | an opening was rolled back | `db.undone` is removed |
+//! | `db` | no open was in progress | none |
+//! | `db`, `db.before.new` | the links were being created, or are no longer needed | remove `db.before.new` |
+//! | `db.before`, with `db` or without | an open ended before its state was verified | roll it back |
+//! | `db`, `db.undone` | an open was rolled back | remove `db.undone` |
 //!
 //! Invariants
-//! - `db.before` gets its name last, and has the files of a listing that was made twice.
-//! - A rollback deletes only second names, and files that the opening made.
-//! - `db.before` is gone, durably, before the shelf takes work. So whoever finds it may put it back: nothing was promised since.
+//! - `db.before` gets its name last. It contains the files on which two directory listings agreed.
+//! - A rollback deletes only extra links, and files that the open created.
+//! - `db.before` is durably removed before the shelf accepts work. So if it exists, restoring it loses no acknowledged write.
 
 use std::fs;
 use std::io;
@@ -27,7 +27,7 @@ pub(crate) const BEFORE: &str = "db.before";
 const UNFINISHED: &str = "db.before.new";
 const UNDONE: &str = "db.undone";
 
-/// Cleans up after an opening that did not end.
+/// Cleans up after an interrupted open.
 pub(crate) fn settle(shelf: &Path) -> io::Result<()> {
     if shelf.join(BEFORE).try_exists()? {
         return take_back(shelf);
@@ -36,7 +36,7 @@ pub(crate) fn settle(shelf: &Path) -> io::Result<()> {
     remove(shelf, UNDONE)
 }
 
-/// Gives these files of the database their second names. `false` when the file system has no such thing.
+/// Hard-links these files of the database. Returns `false` if the file system has no hard links.
 pub(crate) fn keep(shelf: &Path, names: impl IntoIterator<Item = impl AsRef<Path>>) -> io::Result<bool> {
     let (database, unfinished) = (shelf.join(DATABASE), shelf.join(UNFINISHED));
     fs::create_dir(&unfinished)?;
@@ -70,13 +70,13 @@ fn can_link_own_file(dir: &Path) -> io::Result<bool> {
     }
 }
 
-/// The opening was right: the second names go.
+/// Removes the links after a verified open.
 pub(crate) fn forget(shelf: &Path) -> io::Result<()> {
     crashsafe::rename(shelf, &shelf.join(BEFORE), &shelf.join(UNFINISHED))?;
     remove(shelf, UNFINISHED)
 }
 
-/// Makes the database what it was.
+/// Restores the database to its state before the open.
 pub(crate) fn take_back(shelf: &Path) -> io::Result<()> {
     let database = shelf.join(DATABASE);
     remove(shelf, UNFINISHED)?;
@@ -89,13 +89,13 @@ pub(crate) fn take_back(shelf: &Path) -> io::Result<()> {
     remove(shelf, UNDONE)
 }
 
-/// Links the files into `before` that it lacks although they are older than the opening. Release c425f3e made it from one listing,
-/// which may have been short. An opening numbers its files above all that it finds.
+/// Links into `before` the files that it lacks although they predate the open. Release c425f3e built it from one listing, which
+/// may have been incomplete. An open numbers its new files above all existing ones.
 fn complete(before: &Path, database: &Path) -> io::Result<()> {
     let kept = database_files::list_twice(before)?;
     let has = |name: &str| kept.binary_search_by(|kept| kept.as_str().cmp(name)).is_ok();
     let newest = kept.iter().filter_map(|name| database_files::number(name)).max();
-    // Without CURRENT nothing says where the opening began.
+    // Without CURRENT, there is no way to know which files the open created.
     let is_older =
         |name: &str| !has(CURRENT) || database_files::number(name).is_some_and(|number| Some(number) < newest);
     for name in database_files::list_twice(database)? {
@@ -135,7 +135,7 @@ mod tests {
         dir
     }
 
-    /// What an opening does that misread: a new manifest counts, and the log is gone.
+    /// Simulates an open that misread: a new manifest is current, and the log is gone.
     fn open_wrongly(shelf: &Path) {
         let database = shelf.join(DATABASE);
         fs::write(database.join("CURRENT.tmp"), "two").expect("written");
@@ -173,7 +173,7 @@ mod tests {
 
     #[test]
     fn whoever_dies_while_opening_leaves_the_database_as_it_was() {
-        // After each step of taking back, and before the first.
+        // Interrupt the rollback before the first step, and after each step.
         for steps in 0..3 {
             let dir = shelf();
             keep(dir.path(), FILES).expect("kept");

@@ -1,4 +1,4 @@
-//! The blob files of a database: how much garbage each has, and how a piece gets out of one. `blob_garbage.rs` decides when.
+//! Reports the garbage in each blob file of a database, and copies pieces out of a file. `blob_garbage.rs` decides when.
 //!
 //! Invariants
 //! - A copy never changes the value of a key. A write to that key after the copy began cancels the copy.
@@ -23,11 +23,11 @@ const ASK: &str = "ask for blob files";
 pub(crate) struct BlobFile {
     pub(crate) number: u64,
     pub(crate) bytes: u64,
-    /// What no key refers to any more, as far as compactions have found that out.
+    /// Bytes that no key refers to any more, as far as compactions have detected.
     pub(crate) garbage_bytes: u64,
 }
 
-/// What the blob files of a shelf hold, and what is used and left of its disk, in bytes.
+/// Total and garbage bytes in the blob files of a shelf, and the used and free bytes of its disk.
 #[derive(Clone, Copy, Debug)]
 pub(crate) struct Held {
     pub(crate) all: u64,
@@ -40,7 +40,7 @@ pub(crate) struct Held {
 pub struct BlobFiles {
     label: ShelfLabel,
     db: Arc<Db>,
-    /// The key that is being copied, until somebody changes it. Locked during every write of blobs.
+    /// The key that is being copied; a write to that key clears it. Locked during every write of blobs.
     copied: Mutex<Option<Vec<u8>>>,
     one_copy_at_a_time: Mutex<()>,
 }
@@ -64,10 +64,10 @@ impl BlobFiles {
         Some(copied)
     }
 
-    /// Writes the value of `key` again, so that it goes to a new file. `read` gets that value. Returns the bytes written.
+    /// Rewrites the value of `key`, so that it moves to a new file. `read` fetches that value. Returns the bytes written.
     ///
     /// # Errors
-    /// The outer one when the write fails, the inner one when `read` does.
+    /// The outer error if the write fails, the inner error if `read` fails.
     pub(crate) fn copy(
         &self,
         key: &[u8],
@@ -99,7 +99,7 @@ impl BlobFiles {
         })
     }
 
-    /// All files. RocksDB's bindings tell them only as text.
+    /// Lists all files. RocksDB's bindings provide them only as text.
     pub(crate) fn list(&self) -> Result<Vec<BlobFile>, ShelfError> {
         let text = self.property("rocksdb.sstables")?;
         let lines = text.lines().filter(|line| line.starts_with("blob_file_number:"));
@@ -112,8 +112,8 @@ impl BlobFiles {
         self.db.path().join(format!("{number:06}.blob"))
     }
 
-    /// Writes all memtables to files, so that the copies no longer take room in the write-ahead log. Returns the database's number
-    /// of a change that is not older than any copy.
+    /// Flushes all memtables, so that the copies no longer take space in the write-ahead log. Returns a database sequence number
+    /// that is not older than any copy.
     pub(crate) fn flush(&self) -> Result<u64, ShelfError> {
         let change = self.db.latest_sequence_number();
         for column in Column::ALL {

@@ -1,13 +1,13 @@
-//! Garbage collection: gets back the room of deleted bodies, by copying the other pieces out of their blob files.
+//! Garbage collection: reclaims the space of deleted bodies by copying the live pieces out of their blob files.
 //!
-//! RocksDB could copy them during compactions. But one piece that it cannot read there stops all writes, at every opening again.
+//! RocksDB could copy them during compactions. But one unreadable piece would then stop all writes, again after every reopen.
 //! `docs/developer/shelves.md` has the steps of a round, and what a crash leaves.
 //!
 //! Invariants
-//! - A damaged piece is reported and stays where it is. It costs the room of its file at most.
-//! - A collection begins when a quarter is garbage, or when there is more garbage than room until the shelf counts as full.
-//!   It ends when half of that is left.
-//! - A round is bounded, and the next one waits for its end: the old files stay until then, and the disk may be nearly full.
+//! - A damaged piece is reported and stays where it is. At worst, the space of its file is not reclaimed.
+//! - Collection begins when a quarter is garbage, or when garbage exceeds the space left until the shelf counts as full. It ends
+//!   at half of that threshold.
+//! - A round is bounded, and rounds do not overlap: the old files stay until a round ends, and the disk may be nearly full.
 //! - A collector copies out of each file once.
 
 use std::cmp::Reverse;
@@ -28,44 +28,44 @@ use crate::record::ReplicaState;
 use crate::scrub::DamagedPiece;
 use crate::shelf::Shelf;
 
-/// What one step of a collector came to.
+/// The result of one collector step.
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
 pub enum Collected {
     /// There is more to do.
     More,
-    /// This piece cannot be read. If the caller replaces it before the next step, its file goes with the others.
+    /// This piece cannot be read. If the caller replaces it before the next step, its file is deleted with the others.
     Damaged(DamagedPiece),
-    /// Nothing can be gained now.
+    /// There is nothing to reclaim now.
     Idle,
 }
 
-/// Collects the garbage of one opening, step by step.
+/// Collects the garbage of an open shelf, step by step.
 pub struct Collector {
     shelf: Shelf,
     bytes_per_second: u64,
     full_permille: u32,
     round: Option<Round>,
-    /// Whether the last look began a round.
+    /// Whether the last check started a round.
     is_collecting: bool,
-    /// Files that a round has taken. Those that are still there hold a piece that could not be copied.
+    /// Files that a round has selected. Those that still exist hold a piece that could not be copied.
     taken: BTreeSet<u64>,
 }
 
 #[derive(Default)]
 struct Round {
-    /// Files that are not begun yet.
+    /// Files that the round has not started.
     files: Vec<u64>,
-    /// Keys that are left of the present file.
+    /// Remaining keys of the current file.
     keys: std::vec::IntoIter<BlobKey>,
     /// The lowest and the highest key so far.
     span: Option<(BlobKey, BlobKey)>,
-    /// The database's last change when all was copied.
+    /// The database's sequence number when all copies were done.
     copied_at: Option<u64>,
 }
 
 impl Shelf {
-    /// A collector of garbage that copies at this rate at most. The shelf counts as full once `full_permille` thousandths of its
-    /// disk are used.
+    /// Returns a garbage collector that copies at most `bytes_per_second`. The shelf counts as full once `full_permille`
+    /// thousandths of its disk are used.
     #[must_use]
     pub fn collector(&self, bytes_per_second: u64, full_permille: u32) -> Collector {
         Collector {
@@ -80,10 +80,10 @@ impl Shelf {
 }
 
 impl Collector {
-    /// Does the next step, and waits as long as the rate and others ask for. Blocks.
+    /// Does the next step, then waits for the rate limit and for other work on the shelf. Blocks.
     ///
     /// # Errors
-    /// When the shelf is closed or has failed. After any other error the next step tries the same again.
+    /// If the shelf is closed or has failed. After any other error, the next call retries the step.
     pub fn step(&mut self) -> Result<Collected, ShelfError> {
         let core = self.shelf.core().clone();
         let engine = core.engine()?;
@@ -163,7 +163,7 @@ impl Round {
             }
             self.keys.next();
         }
-        // Or a user's next write would wait for all of it.
+        // Otherwise a user's next write would wait for all these copies to be synced.
         core.sync()?;
         Ok((bytes, damaged))
     }
@@ -176,14 +176,14 @@ fn keys_of(core: &Core, files: &BlobFiles, number: u64) -> Result<Vec<BlobKey>, 
         // Its last piece was deleted meanwhile.
         Err(error) if error.kind() == io::ErrorKind::NotFound => Ok(Vec::new()),
         Err(error) => match ShelfError::io(&core.label, "read blob file", path.display(), &error) {
-            // A scrub replaces its pieces. The other files must not wait for that.
+            // A scrub replaces its pieces. Do not delay the other files for that.
             error if error.is_damaged_blob() => Ok(Vec::new()),
             error => Err(error),
         },
     }
 }
 
-/// The piece under a key, unless it belongs to a replica that does not run or to a snapshot that is being gathered.
+/// Returns the piece under a key, unless it belongs to an inactive replica or to a snapshot that is being received.
 fn piece_in_use(core: &Core, key: &[u8]) -> Result<Option<DamagedPiece>, ShelfError> {
     let Some((replica, index)) = key::replica_of(key).zip(key::last_index(key)) else {
         return Ok(None);
@@ -193,7 +193,7 @@ fn piece_in_use(core: &Core, key: &[u8]) -> Result<Option<DamagedPiece>, ShelfEr
     Ok(is_in_use.then_some(DamagedPiece { replica, index }))
 }
 
-/// The bytes of garbage that the disk can spare: its room until it is `full_permille` full, and at least a little.
+/// The bytes of garbage that the disk can afford: the space left until it is `full_permille` full, with a small minimum.
 fn spare(held: Held, full_permille: u32) -> u64 {
     let permille = (held.used + held.free) / 1_000;
     let until_full = (permille * u64::from(full_permille)).saturating_sub(held.used);
@@ -205,8 +205,8 @@ fn is_worth_it(all: u64, garbage: u64, spare: u64, is_collecting: bool) -> bool 
     garbage > if is_collecting { much / 2 } else { much }
 }
 
-/// The files of the next round: those with the largest share of garbage. Their copies take at most an eighth of the `free` bytes,
-/// unless those of the first one take more.
+/// Selects the files of the next round: those with the largest share of garbage. Their copies use at most an eighth of the `free`
+/// bytes, unless the first file alone needs more.
 fn choose(mut files: Vec<BlobFile>, spare: u64, free: u64, is_collecting: bool) -> Vec<u64> {
     files.sort_by_key(|file| Reverse((file.garbage_bytes * 1_000).div_ceil(file.bytes.max(1))));
     let mut all: u64 = files.iter().map(|file| file.bytes).sum();

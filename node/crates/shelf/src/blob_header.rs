@@ -14,7 +14,8 @@ pub(crate) fn may_be_misread(error: &ShelfError) -> bool {
     error.to_string().contains("Compression type mismatch")
 }
 
-/// The first blob key of `range`, even if its blob cannot be read. `MultiGet` needs it, and a failed iterator does not tell it.
+/// Finds the first blob key of `range`, even if its blob cannot be read. `MultiGet` needs the key, and a failed iterator does not
+/// return it.
 ///
 /// It is the largest key below which the range is empty, which takes one seek for each bit.
 pub(crate) fn first_key(

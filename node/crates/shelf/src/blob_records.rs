@@ -1,4 +1,4 @@
-//! The keys in one of RocksDB's blob files, read past any damage.
+//! Reads the keys of a RocksDB blob file, skipping any damage.
 //!
 //! A record has the lengths of key and value (8 bytes each), an expiry (8), a masked CRC-32C of these (4) and one of the rest (4),
 //! all little-endian. Key and value follow.

@@ -1,4 +1,4 @@
-//! What those share who move much to or from a shelf. Replication sets their pace.
+//! State shared by the bulk transfers to and from a shelf. Replication throttles them.
 
 use std::future::Future;
 use std::sync::Arc;
@@ -9,18 +9,18 @@ use tokio::sync::{Mutex, OwnedMutexGuard, OwnedSemaphorePermit, Semaphore};
 
 use crate::limits::BULK_SENDS_MAX;
 
-/// What the earlier turns on a shelf have left for the next one.
+/// Throttling state that one bulk step passes to the next.
 #[derive(Debug, Default)]
 pub struct BulkWork {
-    /// Bytes that were moved since users last went first.
+    /// Bytes transferred since bulk work last yielded to users.
     pub bytes: usize,
     /// The time that this took.
     pub took: Duration,
-    /// For how much longer users count as present.
+    /// How much longer users count as active.
     pub users_for: Duration,
 }
 
-/// See the module.
+/// Coordinates the bulk transfers of one shelf, and tracks user activity.
 pub struct Bulk {
     work: Arc<Mutex<BulkWork>>,
     sends: Arc<Semaphore>,
@@ -38,23 +38,23 @@ impl Default for Bulk {
 }
 
 impl Bulk {
-    /// Waits for the turn of one step. It ends when the result is dropped. Cancel safe.
+    /// Waits for the lock for one step. Dropping the guard releases it. Cancel safe.
     pub fn turn(&self) -> impl Future<Output = OwnedMutexGuard<BulkWork>> + Send + 'static + use<> {
         self.work.clone().lock_owned()
     }
 
-    /// Waits for one of [`BULK_SENDS_MAX`] permits to send. `None` never comes while the shelf has a handle. Cancel safe.
+    /// Waits for one of [`BULK_SENDS_MAX`] permits to send. Never returns `None` while the shelf has a handle. Cancel safe.
     pub fn permit(&self) -> impl Future<Output = Option<OwnedSemaphorePermit>> + Send + 'static + use<> {
         let sends = self.sends.clone();
         async move { sends.acquire_owned().await.ok() }
     }
 
-    /// The shelf does something for a user.
+    /// Records that the shelf served a user.
     pub fn note_user(&self) {
         self.has_users.store(true, Ordering::Relaxed);
     }
 
-    /// Whether it has done so since this was last asked.
+    /// Whether the shelf served a user since the last call.
     pub fn take_users(&self) -> bool {
         self.has_users.swap(false, Ordering::Relaxed)
     }

@@ -2,17 +2,16 @@
 //! the callbacks (DESIGN D4).
 //!
 //! Invariants
-//! - A callback says `Ok` only after a sync that began after its operation had been written.
-//! - Callbacks of one replica come in the order of its operations.
-//! - The first error of a write or a sync is the last thing that this opening of the shelf does: every callback that
-//!   waits and every later one gets that error. Trying again would be worthless, since the kernel marks pages of a
-//!   failed fsync as clean.
+//! - A callback gets `Ok` only after a sync that began after its operation had been written.
+//! - Callbacks of one replica run in the order of its operations.
+//! - The first write or sync error fails the shelf until it is reopened: every pending and every later callback gets that error.
+//!   A retry would prove nothing, since the kernel marks the pages of a failed fsync as clean.
 //! - No callback runs while a lock is held.
 //!
 //! In a simulation there is no thread: queued work is written at once, and [`Core::pump`] syncs.
 //!
-//! [`Core::replicas`] is locked for a moment only and never over a call into the engine: failing needs it, and must not
-//! wait for a disk that hangs.
+//! [`Core::replicas`] is locked only briefly, and never across a call into the engine. Failing the shelf needs that lock, and
+//! must not wait for a hung disk.
 
 use std::collections::BTreeMap;
 use std::path::PathBuf;
@@ -38,7 +37,7 @@ use crate::reread::RereadEngine;
 use crate::scrub::DamagedPiece;
 use crate::watch::{Watch, WatchedEngine};
 
-/// Told once whether an operation is durable. Runs on the committer's thread: it hands on and returns.
+/// Called once with whether an operation is durable. Runs on the committer's thread, so it must only forward the result.
 pub type Done = Box<dyn FnOnce(Result<(), ShelfError>) + Send>;
 
 /// An operation in the queue.
@@ -65,7 +64,7 @@ struct Inbox {
     thread_ended: bool,
 }
 
-/// What all handles of one opening of a shelf share.
+/// The state that all handles of an open shelf share.
 pub(crate) struct Core {
     pub(crate) label: ShelfLabel,
     /// Taken out when the shelf closes, so that the database can be dropped while handles are still around.
@@ -76,11 +75,11 @@ pub(crate) struct Core {
     /// Wakes async callers when the shelf fails.
     pub(crate) failed: tokio::sync::watch::Sender<bool>,
     pub(crate) replicas: Mutex<BTreeMap<ReplicaId, Arc<Replica>>>,
-    /// Held while a replica is made, opened or retired, over calls into the engine.
+    /// Held while a replica is created, opened or retired, across calls into the engine.
     pub(crate) one_replica_at_a_time: Mutex<()>,
     pub(crate) incidents: Incidents,
     pub(crate) bulk: Bulk,
-    /// The shelf's directory, where damaged pieces are kept; a shelf in memory has none.
+    /// The shelf's directory, where damaged pieces are saved. A shelf in memory has none.
     pub(crate) dir: OnceLock<PathBuf>,
     pub(crate) level: OpenLevel,
     /// Number of the last batch written.
@@ -90,14 +89,14 @@ pub(crate) struct Core {
     /// Number of the last batch that is durable: the high-water mark (DESIGN D10).
     pub(crate) acknowledged: Arc<AtomicU64>,
     pub(crate) watch: Arc<Watch>,
-    /// Alive while anybody, a view for instance, holds the engine.
+    /// Alive while anything, such as a view, holds the engine.
     held: Weak<dyn Engine>,
     /// Batches that wait for [`Core::pump`]; `None` when a thread commits.
     inline: Option<Mutex<Vec<Written>>>,
 }
 
 impl Core {
-    /// Over `engine`, whose last batch had the number `sequence`.
+    /// Creates the core for `engine`, whose last batch had the number `sequence`.
     pub(crate) fn new(label: ShelfLabel, engine: Arc<dyn Engine>, sequence: u64, simulated: bool) -> Arc<Self> {
         let watch = Watch::new();
         let held = Arc::downgrade(&engine);
@@ -138,7 +137,7 @@ impl Core {
         engine.ok_or_else(|| self.closed("use"))
     }
 
-    /// Takes the engine out: from now on every call says that the shelf is closed.
+    /// Removes the engine. Every later call reports that the shelf is closed.
     pub(crate) fn take_engine(&self) -> Option<Arc<dyn Engine>> {
         self.engine.write().take()
     }
@@ -148,7 +147,7 @@ impl Core {
         self.held.strong_count() == 0
     }
 
-    /// Waits until nobody holds the engine any more. Returns whether that is so.
+    /// Waits until the engine is released or `deadline` passes. Returns whether it was released.
     pub(crate) fn wait_released(&self, deadline: Instant) -> bool {
         while !self.is_released() && Instant::now() < deadline {
             std::thread::sleep(RELEASE_POLL);
@@ -156,12 +155,12 @@ impl Core {
         self.is_released()
     }
 
-    /// The error that ended this opening, if one did.
+    /// Returns the error that failed the shelf, if any.
     pub(crate) fn check(&self) -> Result<(), ShelfError> {
         self.failure.get().map_or(Ok(()), |error| Err(error.clone()))
     }
 
-    /// As [`Core::check`], and an error as soon as the shelf is being closed.
+    /// Like [`Core::check`], but also fails once the shelf is closing.
     pub(crate) fn check_open(&self) -> Result<(), ShelfError> {
         self.check()?;
         if self.inbox().closing {
@@ -187,11 +186,11 @@ impl Core {
         self.inbox.lock()
     }
 
-    /// Queues an operation. The caller holds the replica's lock, which gives the order; so the callback of an
-    /// operation that cannot be queued is handed back, to be run without the lock.
+    /// Queues an operation. The caller holds the replica's lock, which fixes the order. So on failure the callback is returned,
+    /// and the caller runs it after unlocking.
     pub(crate) fn enqueue(&self, queued: Queued) -> Result<(), (Option<Done>, ShelfError)> {
         let mut inbox = self.inbox();
-        // Who fails it sets that first, and then takes what is queued: behind that nobody would.
+        // `fail` sets the failure before it drains the queue. Anything queued after that would never be completed.
         if let Err(error) = self.check() {
             return Err((queued.done, error));
         }
@@ -203,7 +202,7 @@ impl Core {
                 &self.label,
                 ErrorClass::Stalled,
                 "queue write",
-                "too much waits for the disk",
+                "the write queue is full",
             );
             return Err((queued.done, error));
         }
@@ -217,7 +216,7 @@ impl Core {
         Ok(())
     }
 
-    /// Writes and syncs a batch of the caller's, past the queue. It gets a number, so that the marks show its loss. Blocks.
+    /// Writes and syncs a batch, bypassing the queue. The batch gets a number, so that the marks reveal its loss. Blocks.
     pub(crate) fn write_synced(&self, batch: &Batch) -> Result<(), ShelfError> {
         let engine = self.engine()?;
         let written = self.write_next(engine.as_ref(), batch.clone());
@@ -227,7 +226,7 @@ impl Core {
         Ok(())
     }
 
-    /// Makes all that is written durable, past the queue. Blocks.
+    /// Makes all written data durable, bypassing the queue. Blocks.
     pub(crate) fn sync(&self) -> Result<(), ShelfError> {
         self.engine()?.sync().map_err(|error| self.fail(error))
     }
@@ -254,7 +253,7 @@ impl Core {
         true
     }
 
-    /// The life of the committer's thread.
+    /// The main loop of the committer's thread.
     pub(crate) fn run(&self) {
         while self.wait_for_work() {
             if let Some(written) = self.write_some() {
@@ -265,7 +264,7 @@ impl Core {
         self.changed.notify_all();
     }
 
-    /// Waits until there is something to write; `false` when there never will be.
+    /// Waits until there is something to write. Returns `false` once the shelf has failed, or is closing and drained.
     fn wait_for_work(&self) -> bool {
         let mut inbox = self.inbox();
         loop {
@@ -282,7 +281,7 @@ impl Core {
         }
     }
 
-    /// Takes one batch from the queue and writes it. `None` when there was nothing, or the shelf failed over it.
+    /// Takes one batch from the queue and writes it. `None` if the queue was empty, or the write failed the shelf.
     fn write_some(&self) -> Option<Written> {
         let mut queued = self.inbox().queue.take(COMMIT_BYTES_MAX);
         if queued.is_empty() {
@@ -307,8 +306,8 @@ impl Core {
         }
     }
 
-    /// Writes operations as one batch; only an install stands alone, since it reads what was written before it and
-    /// changes what the later ones mean.
+    /// Writes operations as one batch. An install gets its own batch, since it reads earlier writes and changes the meaning of
+    /// later ones.
     fn write_batches(&self, queued: &[Queued]) -> Result<usize, ShelfError> {
         let engine = self.engine()?;
         let mut batch = Batch::new();
@@ -347,7 +346,7 @@ impl Core {
         Ok(batch.approximate_bytes())
     }
 
-    /// Makes a written batch durable, if anybody waits for that, and tells those who do.
+    /// Syncs a written batch if any callback waits for it, and completes the callbacks.
     fn settle(&self, written: Written) {
         if written.done.is_empty() {
             return;
@@ -374,10 +373,10 @@ impl Core {
         metrics::histogram!("shelf_batch_bytes", "shelf" => shelf).record(bytes as f64);
     }
 
-    /// Ends this opening because of `error`, unless an earlier error did. Returns the error that counts.
+    /// Fails the shelf with `error`, unless it has already failed. Returns the first error.
     pub(crate) fn fail(&self, error: ShelfError) -> ShelfError {
         if self.failure.set(error.clone()).is_ok() {
-            tracing::error!(shelf = %self.label.name, class = error.class().as_str(), %error, "the shelf stops");
+            tracing::error!(shelf = %self.label.name, class = error.class().as_str(), %error, "the shelf failed and is out of service");
             let class = error.class().as_str();
             metrics::counter!("shelf_failures_total", "shelf" => self.label.name.to_string(), "class" => class)
                 .increment(1);
@@ -394,8 +393,7 @@ impl Core {
         error
     }
 
-    /// Something cannot be read that is needed here: damage and a link that is gone end this opening. Returns the error
-    /// that counts.
+    /// Handles a failed read of required data: damage or a lost link fails the shelf. Returns the error to report.
     pub(crate) fn lost(&self, error: ShelfError) -> ShelfError {
         match error.class() {
             ErrorClass::Medium | ErrorClass::Link => self.fail(error),
@@ -403,17 +401,17 @@ impl Core {
         }
     }
 
-    /// Waits before a read is done again. Never in a simulation, whose time stands still meanwhile.
+    /// Sleeps before a read is retried. Does nothing in a simulation, whose clock would not advance.
     pub(crate) fn pause(&self, pause: Duration) {
         if self.inline.is_none() {
             std::thread::sleep(pause);
         }
     }
 
-    /// A read failed, and was done again.
+    /// Records that a read failed and was retried.
     pub(crate) fn note_incident(&self, column: Column, error: ShelfError, outcome: Reread) {
         let shelf = self.label.name.to_string();
-        tracing::warn!(%shelf, column = column.name(), %error, ?outcome, "the shelf misread");
+        tracing::warn!(%shelf, column = column.name(), %error, ?outcome, "a read of the shelf failed and was retried");
         let outcome_label = match outcome {
             Reread::RightAt(_) => "right later",
             Reread::WrongEachTime => "wrong each time",
@@ -422,13 +420,13 @@ impl Core {
         self.incidents.note(column, error, outcome);
     }
 
-    /// A damaged piece was replaced.
+    /// Records that a damaged piece was replaced.
     pub(crate) fn note_mended(&self, piece: DamagedPiece) {
         metrics::counter!("shelf_mended_pieces_total", "shelf" => self.label.name.to_string()).increment(1);
         self.incidents.note_mended(piece);
     }
 
-    /// In a simulation: callbacks of batches that will never be synced.
+    /// In a simulation: fails the callbacks of batches that will never be synced.
     fn drop_unsynced(&self, error: &ShelfError) {
         if let Some(pending) = &self.inline {
             let written = std::mem::take(&mut *pending.lock());
@@ -439,7 +437,7 @@ impl Core {
         }
     }
 
-    /// Takes no more operations; what is queued is still committed.
+    /// Stops accepting operations. Queued ones are still committed.
     pub(crate) fn close(&self) {
         self.inbox().closing = true;
         self.changed.notify_all();

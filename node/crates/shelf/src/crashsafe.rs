@@ -1,7 +1,7 @@
-//! Small files that are there whole or not at all, also after a power cut: the only place that renames and syncs them.
+//! Writes small files atomically, even across a power failure. Only this module renames and syncs them.
 //!
 //! Invariants
-//! - A file under its final name has been synced before it got that name, and the directory after.
+//! - A file is synced before it gets its final name, and the directory is synced afterwards.
 
 use std::fs::{self, File};
 use std::io::{self, Write};
@@ -10,7 +10,7 @@ use std::path::Path;
 /// Writes `dir/name`, replacing what was there.
 ///
 /// # Errors
-/// What the system reports. The file is then the old one or the new one.
+/// Any I/O error. The file is then either the old one or the new one.
 pub fn write_file(dir: &Path, name: &str, bytes: &[u8]) -> io::Result<()> {
     write_file_held(dir, name, bytes, |file| {
         drop(file);
@@ -18,7 +18,7 @@ pub fn write_file(dir: &Path, name: &str, bytes: &[u8]) -> io::Result<()> {
     })
 }
 
-/// As [`write_file`]. `hold` gets the file while nobody can find it yet, and what that returns is handed on.
+/// Like [`write_file`], but passes the file to `hold` before it gets its final name. Returns the result of `hold`.
 pub(crate) fn write_file_held<T>(
     dir: &Path,
     name: &str,
@@ -58,7 +58,7 @@ pub(crate) fn remove_file(dir: &Path, name: &str) -> io::Result<()> {
     }
 }
 
-/// Makes the bytes of a file durable that somebody wrote.
+/// Syncs the data of a file that was written elsewhere.
 pub(crate) fn sync_file(path: &Path) -> io::Result<()> {
     File::open(path)?.sync_data()
 }

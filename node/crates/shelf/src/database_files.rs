@@ -1,4 +1,4 @@
-//! The names of the files in a database's directory, and listings that can be trusted.
+//! File names in a database's directory, and verified listings.
 
 use std::fs;
 use std::io;
@@ -6,10 +6,10 @@ use std::path::Path;
 
 use nix::errno::Errno;
 
-/// Names the manifest that counts.
+/// The file that names the current manifest.
 pub(crate) const CURRENT: &str = "CURRENT";
 
-/// A file with a number. RocksDB counts all of them together, upwards.
+/// A kind of numbered file. RocksDB uses one increasing counter for all kinds.
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
 pub(crate) enum Kind {
     Manifest,
@@ -40,7 +40,7 @@ impl Kind {
     }
 }
 
-/// The number of a file that has rows, or says where they are.
+/// The number of a manifest, log, table or blob file.
 pub(crate) fn number(name: &str) -> Option<u64> {
     let kinds = [Kind::Manifest, Kind::Log, Kind::Table, Kind::Blobs];
     kinds.into_iter().find_map(|kind| kind.number(name))
@@ -61,11 +61,11 @@ pub(crate) fn list(dir: &Path) -> io::Result<Vec<String>> {
     Ok(names)
 }
 
-/// The same by two listings, of a directory that nobody changes. A listing has no checksum.
+/// Lists an unchanging directory twice and compares the results, since a listing has no checksum.
 pub(crate) fn list_twice(dir: &Path) -> io::Result<Vec<String>> {
     let names = list(dir)?;
     if names != list(dir)? {
-        // The kind of error that a link gives.
+        // This error kind classifies the failure as a link error.
         return Err(io::Error::new(io::ErrorKind::NotConnected, "two listings differ"));
     }
     Ok(names)

@@ -1,6 +1,6 @@
-//! What is on the disk, not what the kernel remembers of it.
+//! Reads files from the disk, bypassing the page cache.
 //!
-//! Where other machines stand between here and the disk, theirs is what is read: nobody can have them forget.
+//! With network storage, a read may still come from the cache of another machine, which cannot be dropped from here.
 
 use std::fs::{self, File};
 use std::io::{self, Read};
@@ -11,13 +11,13 @@ use nix::fcntl::{PosixFadviseAdvice, posix_fadvise};
 
 use crate::limits::FILE_READ_BYTES;
 
-/// Has the kernel forget what it remembers of a file and has written.
+/// Drops the clean pages of a file from the page cache.
 pub(crate) fn forget(file: &File) -> io::Result<()> {
     Ok(posix_fadvise(file, 0, 0, PosixFadviseAdvice::POSIX_FADV_DONTNEED)?)
 }
 
-/// The same for the files of a directory, as many as it gets to in time. Those that cannot be opened are left out: whoever reads
-/// them will see.
+/// Drops the cached pages of the files of a directory, until `within` has passed. Skips files that cannot be opened: their
+/// readers will get the error.
 pub(crate) fn forget_all(dir: &Path, within: Duration) -> io::Result<()> {
     let began = Instant::now();
     for entry in fs::read_dir(dir)? {
@@ -31,7 +31,7 @@ pub(crate) fn forget_all(dir: &Path, within: Duration) -> io::Result<()> {
     Ok(())
 }
 
-/// The bytes of a file that is synced, from the disk.
+/// Reads a synced file from the disk.
 pub(crate) fn read(path: &Path) -> io::Result<Vec<u8>> {
     let (mut file, mut bytes) = (File::open(path)?, Vec::new());
     forget(&file)?;
@@ -39,8 +39,8 @@ pub(crate) fn read(path: &Path) -> io::Result<Vec<u8>> {
     Ok(bytes)
 }
 
-/// The BLAKE3 of a file's bytes and their number, from the disk. What was written before has to be synced, or it may come
-/// from memory.
+/// Returns the BLAKE3 and the length of a file, read from the disk. Sync earlier writes first, or they may come from the page
+/// cache.
 pub(crate) fn digest(path: &Path) -> io::Result<(blake3::Hash, u64)> {
     let mut file = File::open(path)?;
     forget(&file)?;

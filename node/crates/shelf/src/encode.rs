@@ -1,9 +1,9 @@
-//! What queued operations mean in rows.
+//! Encodes queued operations as rows.
 //!
 //! Invariants
-//! - An entry's head and its blob go into the same batch: whoever has the one has the other.
+//! - An entry's head and its blob go into the same batch, so neither exists without the other.
 //! - A truncation removes exactly the entries it cuts off, with their blobs; nothing else refers to them.
-//! - A purge removes entries, and of blobs only those that purged entries had given up.
+//! - A purge removes entries, and only those blobs that purged entries had freed.
 
 use std::ops::ControlFlow;
 
@@ -20,24 +20,24 @@ use crate::replica::Replica;
 use crate::tail::LogEntry;
 use crate::{aside, piece};
 
-/// What a replica asks of the committer.
+/// An operation that a replica queues for the committer.
 pub(crate) enum Op {
     Append(Vec<LogEntry>),
-    /// Cut off what follows; everything for `None`.
+    /// Removes the entries after this index, or all entries for `None`.
     Truncate(Option<LogIndex>),
     Purge {
         upto: LogIndex,
         marker: Bytes,
     },
     Vote(Bytes),
-    /// Make the rows gathered under `generation` the replica's state; they reflect the log up to `upto`.
+    /// Makes the rows staged under `generation` the replica's state. They reflect the log up to `upto`.
     Install {
         generation: Generation,
         upto: LogIndex,
     },
 }
 
-/// What an operation counts for beyond its bytes.
+/// The fixed overhead that is counted for each operation.
 const OP_BYTES: usize = 64;
 
 impl Op {
@@ -121,7 +121,7 @@ fn purge(
         .map_or_else(|| lasting.entries_end(), |past| lasting.entry(LogIndex(past)));
     batch.delete_range(Column::Log, lasting.entry(LogIndex(0)), past);
 
-    // What is over the bound stays listed as freed, and goes with the next purge.
+    // Blobs beyond the limit stay listed as freed, and the next purge deletes them.
     let range = installed.freed_through(upto);
     let mut freed = Vec::new();
     engine.snapshot()?.scan(Column::Log, &range, &mut |key, _| {
@@ -141,10 +141,10 @@ fn purge(
     Ok(())
 }
 
-/// Switches to the gathered rows and drops the old ones. Entries past `upto` stay in the log, so their blobs move along;
-/// that is rare (a snapshot is installed where the log was behind), hence the plain copy.
+/// Switches to the staged rows and drops the old ones. Entries past `upto` stay in the log, so their blobs are copied to the new
+/// generation. A plain copy suffices because this is rare: a snapshot is installed where the log was behind.
 ///
-/// A damaged blob is kept aside and marked as lost. The next reader or scrub fetches it from another replica.
+/// A damaged blob is quarantined and marked as lost. The next reader or scrub fetches it from another replica.
 fn install(
     core: &Core,
     replica: &Replica,

@@ -1,12 +1,12 @@
 //! The lowest layer: ordered bytes in five columns, written in batches and made durable by an explicit sync.
 //!
-//! Invariants of every implementation (held by one conformance suite)
+//! Invariants of every implementation (checked by one conformance suite)
 //! - A batch is applied wholly or not at all, also across a crash.
 //! - After a crash the survivors are a prefix of the batches in the order in which they were written.
 //! - When `sync` returns `Ok`, every batch whose `write` had returned before the call survives a crash.
-//! - Blobs that went [past the log](Engine::write_unlogged) are no batch: a crash may take any of them until they are flushed.
-//! - A read that cannot be answered with the bytes that were written is an error, never other bytes; but for
-//!   [`Engine::get_unchecked`], which is there for damaged ones.
+//! - [Unlogged](Engine::write_unlogged) blobs are not atomic: a crash may lose any of them until they are flushed.
+//! - A read returns the bytes that were written or an error, never other bytes. The exception is [`Engine::get_unchecked`], which
+//!   exists to read damaged data.
 //!
 //! Must not know: replicas, logs, threads of the shelf. All calls block; none belongs on an async worker.
 
@@ -60,7 +60,7 @@ impl Column {
 pub enum BatchOp {
     /// Sets a value.
     Put {
-        /// Where.
+        /// The column.
         column: Column,
         /// The whole key.
         key: Vec<u8>,
@@ -69,18 +69,18 @@ pub enum BatchOp {
     },
     /// Removes a value, if there is one.
     Delete {
-        /// Where.
+        /// The column.
         column: Column,
         /// The whole key.
         key: Vec<u8>,
     },
     /// Removes all values with `from <= key < to`.
     DeleteRange {
-        /// Where.
+        /// The column.
         column: Column,
-        /// First key to go.
+        /// First key to remove.
         from: Vec<u8>,
-        /// First key to stay.
+        /// First key to retain.
         to: Vec<u8>,
     },
 }
@@ -92,7 +92,7 @@ pub struct Batch {
     bytes: usize,
 }
 
-/// What one step costs beyond its key and value: a guess that keeps batches of tiny steps bounded too.
+/// Estimated overhead of one step beyond its key and value, so that batches of tiny steps are bounded too.
 const OP_OVERHEAD_BYTES: usize = 24;
 
 impl Batch {
@@ -195,7 +195,7 @@ impl KeyRange {
     }
 }
 
-/// The first key past all that start with `prefix`; `None` when no key is.
+/// The first key after all that start with `prefix`; `None` if there is no such key.
 #[must_use]
 pub fn prefix_end(prefix: &[u8]) -> Option<Vec<u8>> {
     let last = prefix.iter().rposition(|byte| *byte != 0xFF)?;
@@ -207,7 +207,7 @@ pub fn prefix_end(prefix: &[u8]) -> Option<Vec<u8>> {
 /// Gets key and value of one row; breaking ends the scan.
 pub type RowVisitor<'v> = dyn FnMut(&[u8], &[u8]) -> ControlFlow<()> + 'v;
 
-/// Ordered durable bytes. See the module for what an implementation owes.
+/// An ordered, durable key-value store. Implementations must uphold the invariants in the module documentation.
 pub trait Engine: Send + Sync {
     /// Applies a batch. Durable only after a later [`Engine::sync`].
     ///
@@ -218,8 +218,8 @@ pub trait Engine: Send + Sync {
     /// Makes everything written before durable.
     ///
     /// # Errors
-    /// After an error nothing written since the last successful sync may be taken for durable, and calling again does
-    /// not help: the shelf must be closed.
+    /// After an error, no write since the last successful sync may be assumed durable, and a retry does not help: the shelf must
+    /// be closed.
     fn sync(&self) -> Result<(), ShelfError>;
 
     /// Applies a batch of [`Column::Blob`] without the write-ahead log, so that its bytes go to the disk only once. Durable
@@ -241,7 +241,7 @@ pub trait Engine: Send + Sync {
     /// When it cannot be read or fails its checksum.
     fn get(&self, column: Column, key: &[u8]) -> Result<Option<Bytes>, ShelfError>;
 
-    /// What stands in the place of the newest value of `key`, whatever its checksum says: evidence, and never to be served.
+    /// Reads the newest value of `key` without verifying its checksum. The result is for diagnosis, and must never be served.
     ///
     /// # Errors
     /// When it cannot be read.
@@ -259,18 +259,17 @@ pub trait Engine: Send + Sync {
     /// When the engine is closed.
     fn snapshot(&self) -> Result<Arc<dyn EngineSnapshot>, ShelfError>;
 
-    /// The level that the shelf was at when it was opened. Its mark stands beside the columns, since it is read before them. Never
-    /// waits.
+    /// The level of the shelf when it was opened. The level mark is stored outside the columns, since it is read first. Never
+    /// blocks.
     fn level_found(&self) -> LevelMark;
 
-    /// Replaces that mark, whatever it is, durably.
+    /// Durably overwrites the level mark.
     ///
     /// # Errors
     /// After an error either mark may be there; the shelf must be closed.
     fn write_level(&self, mark: &LevelMark) -> Result<(), ShelfError>;
 
-    /// Memory, in bytes, that holds what is written and not yet in a file of its own. Never waits. 0 for an engine that has
-    /// no files.
+    /// Bytes of memory that hold unflushed writes. Never blocks. 0 for an engine without files.
     fn write_buffer_bytes(&self) -> u64 {
         0
     }
@@ -283,12 +282,12 @@ pub trait Engine: Send + Sync {
         self.snapshot()?.scan(column, range, visit)
     }
 
-    /// Has the operating system forget what it remembers of this file, or else of as many as it gets to `within` that time, so that
-    /// the next read asks the disk. Nothing to do for an engine that has no files.
+    /// Drops one file from the page cache, or with `None` as many files as possible `within` that time. The next read then goes
+    /// to the disk. Does nothing for an engine without files.
     fn forget_cached(&self, _file: Option<&str>, _within: Duration) {}
 
-    /// Has what was deleted give its room back soon, and not when enough else was written. Returns whether that was done: it is not
-    /// done all the time. Nothing to do for an engine that has no files.
+    /// Reclaims the space of deleted data soon, without waiting for further writes. Returns whether it ran: some calls are
+    /// skipped. Does nothing for an engine without files.
     ///
     /// # Errors
     /// When something cannot be written.
@@ -296,8 +295,8 @@ pub trait Engine: Send + Sync {
         Ok(true)
     }
 
-    /// Has the deleted and replaced blobs of a range give their room back now. Takes as long as there are many keys in it. Nothing to
-    /// do for an engine that has no files.
+    /// Reclaims the space of the deleted and replaced blobs of a range now. The time grows with the number of keys in the range.
+    /// Does nothing for an engine without files.
     fn reclaim_range(&self, _deleted: &KeyRange) {}
 
     /// The files that hold its blobs, if it has files.

@@ -1,8 +1,8 @@
-//! What a shelf reports when it cannot do its work, and how errors of the operating system and of RocksDB are classed.
+//! Shelf errors, and the classification of operating system and RocksDB errors.
 //!
 //! Invariants
-//! - A class is the first reading of one error, not the verdict over a disk: that takes probes (DESIGN D9).
-//! - An error is cheap to clone, since the failure of one sync is told to every caller that waits for it.
+//! - A class is a first interpretation of one error. A verdict on the disk requires probes (DESIGN D9).
+//! - An error is cheap to clone, since one failed sync is reported to every caller that waits for it.
 
 use std::io;
 use std::path::Path;
@@ -10,12 +10,12 @@ use std::sync::Arc;
 
 use nix::errno::Errno;
 
-/// Which shelf an error comes from, and which opening of it.
+/// Identifies the shelf, and the opening of it, that an error comes from.
 #[derive(Clone, Debug, PartialEq, Eq)]
 pub struct ShelfLabel {
     /// The name that the operator gave it.
     pub name: Arc<str>,
-    /// Counts the openings within this process, so that what a given-up opening still says can be told apart.
+    /// Counts the openings within this process, so that late errors from an abandoned opening can be recognized.
     pub epoch: u64,
 }
 
@@ -30,28 +30,28 @@ impl ShelfLabel {
     }
 }
 
-/// What kind of trouble an error points at.
+/// The likely cause of an error.
 #[derive(Clone, Copy, Debug, PartialEq, Eq, Hash)]
 pub enum ErrorClass {
-    /// The way to the disk is broken: not connected, no such device, timed out.
+    /// The connection to the disk is broken: not connected, no such device, timed out.
     Link,
     /// Bytes cannot be read, or are not what was written. Whether the disk or its link is at fault is not known yet.
     Medium,
     /// No space or quota is left.
     Full,
-    /// The operating system does not let us: permissions, a read-only file system.
+    /// The operating system denies access: permissions, or a read-only file system.
     Permission,
-    /// The shelf took too long, or too much waits for it.
+    /// The shelf timed out, or its queue is full.
     Stalled,
-    /// This is not the shelf that was asked for, or it is in use; or the system has no more files or memory.
+    /// This is the wrong shelf, or it is in use, or the system is out of file descriptors or memory.
     Refused,
-    /// Bytes, or a whole shelf, that only a newer program can read. They are right, and stay as they are.
+    /// Data, or a whole shelf, that only a newer program can read. It is valid, and is left unchanged.
     Newer,
     /// The shelf was closed, or has failed before; the detail says why.
     Closed,
-    /// It was asked for what is in memory, and this is not: ask the disk.
+    /// A memory-only read missed. The caller must read from the disk.
     NotInMemory,
-    /// None of the above: a mistake of ours.
+    /// None of the above: a bug in this program.
     Bug,
 }
 
@@ -97,7 +97,7 @@ impl ErrorClass {
             E::ENOTCONN | E::ENODEV | E::ENXIO | E::ETIMEDOUT | E::ENOLINK | E::ESTALE | E::ESHUTDOWN => Self::Link,
             E::EHOSTDOWN | E::EHOSTUNREACH | E::ENETUNREACH | E::ECONNRESET | E::ECONNABORTED => Self::Link,
             E::EIO | E::ENODATA | E::EILSEQ | E::EREMOTEIO | E::EBADMSG | E::EUCLEAN => Self::Medium,
-            // The last ones are this machine's trouble, and no disk's.
+            // The last three are resource limits of this machine, not disk problems.
             E::EAGAIN | E::EBUSY | E::EMFILE | E::ENFILE | E::ENOMEM => Self::Refused,
             _ => Self::Bug,
         }
@@ -116,7 +116,7 @@ impl ErrorClass {
         }
     }
 
-    /// RocksDB hands on `strerror` texts only; the numbers are looked up by those.
+    /// RocksDB passes on only `strerror` texts, so this looks up the error number by its text.
     fn of_message(message: &str) -> Self {
         const KNOWN: [Errno; 24] = [
             Errno::ENOSPC,
@@ -154,13 +154,13 @@ impl ErrorClass {
     }
 }
 
-/// What the system says of an error.
+/// The system's text for an error number.
 fn text_of(errno: Errno) -> String {
     let error = io::Error::from_raw_os_error(errno as i32).to_string();
     error.split(" (os error").next().unwrap_or_default().to_owned()
 }
 
-/// A shelf could not do what it was asked.
+/// The error of a shelf operation.
 #[derive(Clone, Debug, thiserror::Error)]
 #[error("{operation} on shelf {}: {detail}", label.name)]
 pub struct ShelfError {
@@ -193,7 +193,7 @@ impl ShelfError {
         )
     }
 
-    /// The same on a file that was listed a moment ago: if that is not found, the link is at fault.
+    /// Like `io`, for a file that was just listed. "Not found" then counts as a link error.
     pub(crate) fn of_listed(label: &ShelfLabel, operation: &'static str, path: &Path, error: &io::Error) -> Self {
         let class = match error.kind() {
             io::ErrorKind::NotFound => ErrorClass::Link,
@@ -202,7 +202,7 @@ impl ShelfError {
         Self::new(label, class, operation, format_args!("{}: {error}", path.display()))
     }
 
-    /// The same for listing, linking, renaming or removing files, where no error is a sign of damage.
+    /// Like `io`, for listing, linking, renaming or removing files. These errors never indicate damage.
     pub(crate) fn of_names(label: &ShelfLabel, operation: &'static str, path: &Path, error: &io::Error) -> Self {
         let class = match ErrorClass::of_io(error) {
             ErrorClass::Medium | ErrorClass::Bug => ErrorClass::Link,
@@ -217,19 +217,19 @@ impl ShelfError {
         Self::new(label, ErrorClass::of_rocks(error), operation, error)
     }
 
-    /// Stored bytes that are not what was written, or are not there.
+    /// An error for stored data that is corrupt or missing.
     #[must_use]
     pub fn damage(label: &ShelfLabel, operation: &'static str, detail: impl std::fmt::Display) -> Self {
         Self::new(label, ErrorClass::Medium, operation, detail)
     }
 
-    /// What kind of trouble this points at.
+    /// The likely cause.
     #[must_use]
     pub fn class(&self) -> ErrorClass {
         self.class
     }
 
-    /// The file that this is about, if the text names one of a database.
+    /// The database file that the error text names, if any.
     #[must_use]
     pub fn file(&self) -> Option<&str> {
         let mut words = self.detail.split([' ', '/', ':', ',']);
@@ -242,12 +242,12 @@ impl ShelfError {
         })
     }
 
-    /// Of a failed read of blobs: whether only a blob is damaged. A damaged table has lost keys, too, and nobody knows which.
+    /// For a failed blob read: whether only a blob is damaged. A damaged table has also lost an unknown set of keys.
     pub(crate) fn is_damaged_blob(&self) -> bool {
         self.class == ErrorClass::Medium && !self.file().is_some_and(|file| file.ends_with(".sst"))
     }
 
-    /// What was being done.
+    /// The operation that failed.
     #[must_use]
     pub fn operation(&self) -> &'static str {
         self.operation

@@ -1,12 +1,12 @@
-//! A look at a shelf that is not open: does it say the same twice, past every cache, and does it keep what is written?
+//! Diagnoses a closed shelf. Checks that two uncached reads agree, and that written data reads back.
 //!
-//! A lying link and a bad disk look alike from the inside of a database. Here plain files are read and compared, so that
-//! the one can be told from the other (DESIGN D9); what follows from it is decided in `verdict.rs`.
+//! From inside a database, a link that corrupts data looks the same as a bad disk. This module reads and compares plain files to
+//! distinguish them (DESIGN D9). `verdict.rs` draws the conclusions.
 //!
 //! Invariants
-//! - Nothing is changed but the probe, a file of its own; and nothing at all on a shelf that is not ours, or that only a newer
-//!   program can read.
-//! - What is missing and must be there is the link's fault until proven otherwise: an empty mount point is no damage.
+//! - Only the probe file is written. Nothing is written on a shelf that belongs to another node, or that only a newer program can
+//!   read.
+//! - A required file that is missing counts as a link error until proven otherwise: an empty mount point is not damage.
 //!
 //! Must not know: RocksDB, beyond the names of its files.
 
@@ -26,7 +26,7 @@ use crate::open::ShelfConfig;
 use crate::renew;
 
 const PROBE: &str = "probe";
-/// That of somebody who asks: the shelf may be examined at the same time.
+/// The file of a requested probe. It has its own name, since an examination may run concurrently.
 const PROBE_ASKED: &str = "probe-asked";
 const IDENTITY: &str = "read the identity twice";
 const WRITE: &str = "write, sync and read a file";
@@ -36,12 +36,12 @@ const WRITE: &str = "write, sync and read a file";
 pub struct Finding {
     /// What was tried, as in "read db/CURRENT twice".
     pub step: String,
-    /// The trouble that it met, with the words of the system.
+    /// The class and text of the error, if the step failed.
     pub trouble: Option<(ErrorClass, String)>,
 }
 
 impl Finding {
-    /// The kind of trouble.
+    /// The class of the error, if the step failed.
     #[must_use]
     pub fn class(&self) -> Option<ErrorClass> {
         self.trouble.as_ref().map(|(class, _)| *class)
@@ -55,15 +55,15 @@ impl fmt::Display for Finding {
     }
 }
 
-/// All steps of one look at a shelf, in their order.
+/// The steps of one examination of a shelf, in order.
 #[derive(Clone, Debug, Default, PartialEq, Eq)]
 pub struct Examination {
-    /// See [`Finding`].
+    /// The result of each step.
     pub findings: Vec<Finding>,
 }
 
 impl Examination {
-    /// What to hold of an examination that has not returned for so long that nobody waits for it.
+    /// The result to use for an examination that has timed out.
     #[must_use]
     pub fn hanging() -> Self {
         let text = "the examination has not returned".to_owned();
@@ -75,23 +75,23 @@ impl Examination {
         }
     }
 
-    /// The first step that met trouble of this kind.
+    /// The first step that failed with this class.
     pub(crate) fn first_of(&self, class: ErrorClass) -> Option<&Finding> {
         self.findings.iter().find(|finding| finding.class() == Some(class))
     }
 
-    /// The steps that met trouble.
+    /// The steps that failed.
     pub(crate) fn troubled(&self) -> impl Iterator<Item = &Finding> {
         self.findings.iter().filter(|finding| finding.trouble.is_some())
     }
 
-    /// Whether no step met trouble.
+    /// Whether all steps succeeded.
     #[must_use]
     pub fn is_fine(&self) -> bool {
         self.troubled().next().is_none()
     }
 
-    /// Whether nothing worked at all.
+    /// Whether every step failed.
     pub(crate) fn nothing_works(&self) -> bool {
         !self.findings.is_empty() && self.findings.iter().all(|finding| finding.trouble.is_some())
     }
@@ -146,8 +146,8 @@ impl From<ShelfError> for Trouble {
     }
 }
 
-/// Looks at a shelf that is closed; again at once, where a part of it seems to be damaged, since a link that comes and goes
-/// looks like that for a moment. Blocks, for ever if its disk does.
+/// Examines a closed shelf. If part of it seems damaged, repeats the examination, since an intermittent link briefly looks the
+/// same. Blocks, indefinitely if the disk hangs.
 #[must_use]
 pub fn examine(config: &ShelfConfig) -> Examination {
     let found = examine_once(config);
@@ -158,7 +158,7 @@ pub fn examine(config: &ShelfConfig) -> Examination {
         thread::sleep(REREAD_PAUSE * 5_u32.pow(again));
         let mut other = examine_once(config);
         if !other.troubled().eq(found.troubled()) {
-            other.note("look again", Err(Trouble::link("something else is wrong each time")));
+            other.note("look again", Err(Trouble::link("the errors differ between examinations")));
             return other;
         }
     }
@@ -173,7 +173,7 @@ fn examine_once(config: &ShelfConfig) -> Examination {
     found
 }
 
-/// Reads all that a closed shelf is opened by.
+/// Reads, twice, all files that are needed to open a closed shelf.
 fn read_twice(config: &ShelfConfig) -> Examination {
     let mut found = look(config);
     let database = database(&config.dir);
@@ -186,8 +186,8 @@ fn read_twice(config: &ShelfConfig) -> Examination {
     found
 }
 
-/// Looks at a shelf for somebody who asks, whether or not it `is_open`: then its database is left out, which changes all the
-/// time. Nothing is written where there is no shelf, since that may be a bare mount point. Blocks, for ever if its disk does.
+/// Probes a shelf on request. If it `is_open`, skips its database, which changes constantly. Writes nothing if the directory has
+/// no shelf, since it may be a bare mount point. Blocks, indefinitely if the disk hangs.
 #[must_use]
 pub fn probe(config: &ShelfConfig, is_open: bool) -> Examination {
     let mut found = match is_open {
@@ -203,7 +203,7 @@ pub fn probe(config: &ShelfConfig, is_open: bool) -> Examination {
     found
 }
 
-/// The database that the next opening uses. It has another name when something ended before its time.
+/// The database directory that the next open uses. It has another name after an interrupted open or renewal.
 fn database(shelf: &Path) -> PathBuf {
     let names = [before::BEFORE, DATABASE, renew::NEW];
     let there = names
@@ -213,7 +213,7 @@ fn database(shelf: &Path) -> PathBuf {
     there.unwrap_or_else(|| shelf.join(DATABASE))
 }
 
-/// Looks at what says which files count: identity, names, CURRENT, and the manifest.
+/// Checks what determines the live files: the identity, the directory listing, CURRENT and the manifest.
 pub(crate) fn look(config: &ShelfConfig) -> Examination {
     let database = database(&config.dir);
     let mut found = Examination::default();
@@ -244,7 +244,7 @@ fn identity_twice(config: &ShelfConfig) -> Result<(), Trouble> {
     Ok(())
 }
 
-/// As [`look`], for those who go on only when all is well.
+/// Like [`look`], but returns the first problem as an error.
 pub(crate) fn expect_fine(config: &ShelfConfig) -> Result<(), ShelfError> {
     let found = look(config);
     let trouble = found
@@ -256,7 +256,7 @@ pub(crate) fn expect_fine(config: &ShelfConfig) -> Result<(), ShelfError> {
     Err(ShelfError::new(&label, class, "look at shelf", finding))
 }
 
-/// The names in a directory, which must be the same at the second look, and those of a database.
+/// Lists a directory twice. Both listings must agree and include CURRENT.
 fn names_twice(database: &Path) -> Result<Vec<String>, Trouble> {
     let first = database_files::list_twice(database)?;
     if !first.iter().any(|name| name == CURRENT) {
@@ -268,7 +268,7 @@ fn names_twice(database: &Path) -> Result<Vec<String>, Trouble> {
     Ok(first)
 }
 
-/// The manifest that CURRENT names has to be listed, and to say the same twice.
+/// Checks that the manifest that CURRENT names is listed, and that two reads of it agree.
 fn manifest(database: &Path, names: &[String]) -> Result<(), Trouble> {
     let current = disk_bytes::read(&database.join(CURRENT))?;
     if current != disk_bytes::read(&database.join(CURRENT))? {
@@ -279,7 +279,7 @@ fn manifest(database: &Path, names: &[String]) -> Result<(), Trouble> {
     if names.iter().any(|listed| listed == name) {
         return same_twice(&database.join(name));
     }
-    // Both said the same twice, so one of them is wrong.
+    // Both CURRENT and the listing were read twice with the same result, so one of them is damaged.
     Err(Trouble {
         class: ErrorClass::Medium,
         detail: format!("{CURRENT} names {name:?}, which is not there"),
@@ -294,7 +294,7 @@ fn logs(database: &Path) -> Vec<String> {
 }
 
 fn same_twice(path: &Path) -> Result<(), Trouble> {
-    // What is only in memory yet would be compared with itself.
+    // Unsynced data would be read from the page cache both times.
     crashsafe::sync_file(path)?;
     if disk_bytes::digest(path)? == disk_bytes::digest(path)? {
         Ok(())
@@ -303,7 +303,7 @@ fn same_twice(path: &Path) -> Result<(), Trouble> {
     }
 }
 
-/// Writes bytes that were never there before and looks whether they come back.
+/// Writes unique bytes and checks that they read back.
 fn keeps(dir: &Path, file: &str) -> Result<(), Trouble> {
     let now = std::time::SystemTime::now().duration_since(std::time::UNIX_EPOCH);
     let mut written = vec![0; PROBE_BYTES];

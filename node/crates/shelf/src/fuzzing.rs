@@ -1,6 +1,6 @@
-//! Any bytes as stored records of a shelf, for the fuzz target `records`.
+//! Decodes arbitrary bytes as stored records of a shelf, for the fuzz target `records`.
 //!
-//! Invariant: what can be read can be written, and is then read as the same. A violation panics.
+//! Invariant: every record that decodes survives a round trip through encoding. A violation panics.
 
 use bytes::Bytes;
 use mail_model::ShelfId;
@@ -26,7 +26,7 @@ macro_rules! twice {
     };
 }
 
-/// Reads `bytes` as the record that `kind` says, modulo [`KINDS`].
+/// Decodes `bytes` as the record type that `kind` selects, modulo [`KINDS`].
 ///
 /// # Panics
 /// When the invariant of this module does not hold.
@@ -46,7 +46,7 @@ pub fn record(kind: u8, bytes: &[u8]) {
     }
 }
 
-/// The intact part of a log is a log without a torn end. Records are also read by themselves, since few get past a checksum.
+/// The intact prefix of a log must scan without a torn end. Records are also parsed directly, since few inputs pass a checksum.
 fn a_log(log: &[u8]) {
     if let Ok(intact) = log_records::scan(log, |_| {}) {
         assert_eq!(log_records::scan(&log[..intact], |_| {}), Ok(intact));
@@ -73,7 +73,7 @@ fn a_piece(record: &Bytes) {
     assert_eq!(again.summary, summary);
 }
 
-/// A sealed value opens under its own key only, and as what was sealed.
+/// A sealed value unseals only under its own key, and to the original bytes.
 fn sealed(bytes: &[u8]) {
     let label = ShelfLabel::new("fuzzed", 0);
     let (key, body) = bytes.split_at(bytes.len() / 2);

@@ -1,15 +1,13 @@
-//! What a shelf had acknowledged, remembered outside it (DESIGN D10).
+//! High-water marks: the last batch that a shelf acknowledged, recorded outside it (DESIGN D10).
 //!
-//! RocksDB recovers the longest intact prefix of its log and says nothing about what it dropped. So the number of the
-//! last acknowledged batch goes to other disks, and a shelf that comes back with less than that has lost what it
-//! promised.
+//! RocksDB recovers the longest intact prefix of its log and does not report what it dropped. So the number of the last
+//! acknowledged batch is written to other disks. A shelf that recovers less than that has lost acknowledged writes.
 //!
 //! Invariants
-//! - Nobody waits for a mark: a late or missing one only weakens detection.
-//! - One thread per place keeps only the latest number, so a place that hangs holds up nothing else.
-//! - A mark is written in turn to two slots and synced, so a torn write leaves the one before it.
-//! - No file stays open between two marks: a disk that is gone can be unmounted, and the one that is mounted in its place gets
-//!   the next mark.
+//! - No write waits for a mark: a late or missing one only weakens detection.
+//! - Each location has its own thread, which writes only the latest number. So a hung location delays nothing else.
+//! - Marks alternate between two slots and are synced, so a torn write leaves the previous mark.
+//! - No file stays open between two marks. So a failed disk can be unmounted, and its replacement gets the next mark.
 
 use std::fs::{self, File, OpenOptions};
 use std::io;
@@ -32,12 +30,12 @@ use crate::limits::{FIRST_MARK_WAIT, HIGH_WATER_INTERVAL, MARK_READ_WAIT};
 
 const VERSION: u8 = 1;
 const SLOT_BYTES: usize = 64;
-/// Slots lie in different sectors and pages, so that one torn write cannot take both.
+/// Slots lie in different sectors and pages, so that one torn write cannot destroy both.
 const SLOT_STRIDE: u64 = 4_096;
 const CHECKED_BYTES: usize = 33;
 const FOLDER: &str = "marks";
 
-/// One place's file of marks of one shelf.
+/// The path of a shelf's mark file in one location.
 fn mark_path(place: &Path, shelf: ShelfId) -> PathBuf {
     let name: String = shelf.0.iter().map(|byte| format!("{byte:02x}")).collect();
     place.join(FOLDER).join(name)
@@ -54,7 +52,7 @@ fn encode_slot(shelf: ShelfId, counter: u64, sequence: u64) -> Vec<u8> {
     slot
 }
 
-/// (counter, batch number) of a slot, if it is whole.
+/// Returns (counter, batch number) of a slot, if it is intact.
 pub(crate) fn decode_slot(slot: &[u8], shelf: ShelfId) -> Option<(u64, u64)> {
     let (checked, mut rest) = slot.split_at_checked(CHECKED_BYTES)?;
     if rest.len() < 4 || crc32c::crc32c(checked) != rest.get_u32_le() {
@@ -78,18 +76,17 @@ fn read_slots(file: &File, shelf: ShelfId) -> io::Result<[Option<(u64, u64)>; 2]
     Ok(slots)
 }
 
-/// A directory that keeps marks.
+/// A directory that stores marks.
 #[derive(Clone, Debug)]
 pub(crate) struct MarkPlace {
     pub(crate) dir: PathBuf,
-    /// Of another shelf the highest level at which it gets marks: above that it belongs to newer programs. Only if it is a shelf now, so
-    /// that nothing is written into the bare mount point of one that is away.
+    /// Set if the directory is another shelf: the highest level at which it gets marks. Above that, only newer programs may write
+    /// to it. It must also be a shelf at the time of writing, so that nothing is written into a bare mount point.
     pub(crate) shelf_up_to: Option<Level>,
 }
 
-/// The highest mark of `shelf` that any of `places` still has. A place that does not answer in time counts as gone, so
-/// that a sibling that hangs does not keep this shelf closed. As long as no mark was found there is more time: without any,
-/// nothing that the shelf has would be believed.
+/// Returns the highest mark of `shelf` in any of `places`. A location that times out is skipped, so that a hung sibling does not
+/// keep this shelf closed. The timeout is longer while no mark is found, since the shelf's data would be distrusted without one.
 pub(crate) fn highest(label: &ShelfLabel, shelf: ShelfId, places: Vec<MarkPlace>) -> Option<u64> {
     let (sender, receiver) = mpsc::channel();
     for place in places {
@@ -98,12 +95,12 @@ pub(crate) fn highest(label: &ShelfLabel, shelf: ShelfId, places: Vec<MarkPlace>
         let read = move || {
             // Twice, since a misread slot counts as a torn one.
             for _ in 0..2 {
-                // Nobody listens any more once the time is up.
+                // The receiver is gone after the timeout.
                 let _ = sender.send(read_mark(&label, shelf, &place.dir));
             }
         };
         if let Err(error) = thread.spawn(read) {
-            tracing::warn!(%error, "no thread to read high-water marks");
+            tracing::warn!(%error, "failed to start a thread to read high-water marks");
         }
     }
     drop(sender);
@@ -132,7 +129,7 @@ fn read_mark(label: &ShelfLabel, shelf: ShelfId, place: &Path) -> Option<u64> {
             Ok(slots) => return slots.into_iter().flatten().map(|(_, sequence)| sequence).max(),
             Err(error) if error.kind() == io::ErrorKind::NotFound => return None,
             Err(error) => {
-                tracing::warn!(shelf = %label.name, path = %path.display(), %error, "a high-water mark cannot be read");
+                tracing::warn!(shelf = %label.name, path = %path.display(), %error, "failed to read a high-water mark");
             }
         }
         if began.elapsed() >= FIRST_MARK_WAIT {
@@ -206,14 +203,14 @@ struct Stop {
     changed: Condvar,
 }
 
-/// The threads that carry one shelf's marks. They end, without being waited for, when this is dropped.
+/// The threads that write one shelf's marks. Dropping this stops them without joining them.
 pub(crate) struct HighWater {
     stop: Arc<Stop>,
 }
 
 impl HighWater {
-    /// Starts a thread per place; `acknowledged` is the number to carry. A place that is not there gets a warning and no
-    /// marks until it is: it may be a sibling whose disk is not mounted.
+    /// Starts one thread per location to write `acknowledged`. A missing location causes a warning and gets no marks until it
+    /// appears: it may be a sibling whose disk is not mounted.
     pub(crate) fn start(
         label: &ShelfLabel,
         shelf: ShelfId,
@@ -231,7 +228,7 @@ impl HighWater {
                 stop,
             };
             if let Err(error) = thread.spawn(move || carrier.run(shelf)) {
-                tracing::warn!(%error, "no thread for high-water marks");
+                tracing::warn!(%error, "failed to start a thread to write high-water marks");
             }
         }
         Self { stop }
@@ -275,7 +272,7 @@ impl Carrier {
         }
     }
 
-    /// Waits for the next turn; `true` when there is none.
+    /// Waits for one interval. Returns `true` if the thread must stop.
     fn wait(&self) -> bool {
         let mut stopped = self.stop.stopped.lock();
         let changed = &self.stop.changed;
@@ -285,7 +282,7 @@ impl Carrier {
 
     fn warn(&self, error: &io::Error) {
         let (shelf, place) = (&self.label.name, self.place.dir.display());
-        tracing::warn!(%shelf, %place, %error, "high-water marks cannot be written here");
+        tracing::warn!(%shelf, %place, %error, "failed to write a high-water mark");
         metrics::counter!("shelf_mark_failures_total", "shelf" => shelf.to_string()).increment(1);
     }
 }
@@ -423,7 +420,7 @@ mod tests {
             );
         }
 
-        // Its mount point lies bare, and stays so.
+        // Its mount point is empty, and must stay empty.
         fs::rename(&at, &away).expect("moved");
         fs::create_dir(&at).expect("made");
         acknowledged.store(4, Ordering::Release);

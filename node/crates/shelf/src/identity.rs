@@ -1,11 +1,11 @@
-//! Which shelf a directory is. Read before anything else is touched.
+//! The identity file, which says which shelf a directory is. It is read before anything else.
 //!
 //! Invariants
-//! - Opening never makes an identity: an empty mount point, where a disk failed to mount, stays empty and is refused.
-//!   Only what an administrator has [`reserve`]d becomes a shelf.
-//! - The identity gets its name last, so a directory that has one has everything an empty shelf needs.
-//! - It is written anew only to raise its format, which keeps older programs away.
-//! - It stands in its file twice, and either copy will do.
+//! - Opening never creates an identity: an empty mount point, where a disk failed to mount, stays empty and is refused. Only a
+//!   directory that an administrator has [`reserve`]d becomes a shelf.
+//! - The identity file gets its name last, so a directory that has one is a complete shelf.
+//! - It is rewritten only to raise its format, which locks out older programs.
+//! - The file holds two copies of the identity, and either one is enough.
 
 use std::fs::{self, DirBuilder, File};
 use std::os::unix::fs::DirBuilderExt;
@@ -32,10 +32,10 @@ pub(crate) const DATABASE: &str = "db";
 /// | format | what is new |
 /// |---|---|
 /// | 1 | all that release 66f3db8 knows |
-/// | 2 | the file `level`: programs that do not look for it must not come near |
+/// | 2 | the file `level`: programs that do not check it must not open the shelf |
 const FORMAT: u32 = 2;
 
-/// Who a shelf belongs to.
+/// The ids of a shelf and of its owner.
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
 pub struct ShelfIdentity {
     /// The cluster.
@@ -58,7 +58,7 @@ struct IdentityRecord {
     shelf: [u8; 16],
 }
 
-/// Where a shelf's identity stands.
+/// The path of a shelf's identity file.
 pub(crate) fn path(dir: &Path) -> PathBuf {
     dir.join(FILE)
 }
@@ -71,7 +71,7 @@ pub(crate) fn is_there(dir: &Path) -> bool {
 /// Reads the identity of the shelf in `dir`.
 ///
 /// # Errors
-/// Refused when there is none; newer when it is of a newer format; medium when it is damaged; else what the system reports.
+/// `Refused` if there is none, `Newer` if its format is newer, `Medium` if it is damaged, or an I/O error.
 pub fn read(label: &ShelfLabel, dir: &Path) -> Result<ShelfIdentity, ShelfError> {
     let record = read_record(label, dir)?;
     Ok(ShelfIdentity {
@@ -109,7 +109,7 @@ fn read_record(label: &ShelfLabel, dir: &Path) -> Result<IdentityRecord, ShelfEr
     Ok(record)
 }
 
-/// Either of the two copies that are in the file, or the only one that older programs wrote.
+/// Decodes either of the two copies in the file, or the single copy that older programs wrote.
 fn unseal(label: &ShelfLabel, operation: &'static str, bytes: &Bytes) -> Result<IdentityRecord, ShelfError> {
     record::unseal_either(label, operation, FILE.as_bytes(), bytes)
         .or_else(|_| record::unseal_record(label, operation, FILE.as_bytes(), bytes))
@@ -136,10 +136,10 @@ pub(crate) fn check(
     Ok(found)
 }
 
-/// Keeps everybody else from opening a shelf, in this process or another, until it is dropped.
+/// An exclusive lock on a shelf, against this process and others. Dropping it unlocks.
 pub(crate) struct ShelfLock {
-    /// The identity; and that before it, if this opening has replaced it, since somebody may have found the old file just before.
-    /// None where the file system has no locks; the database has one of its own.
+    /// The identity file. If this opening replaced it, also the old file, which another opener may just have found. Empty if the
+    /// file system has no locks; the database has its own lock.
     files: Vec<Flock<File>>,
 }
 
@@ -168,8 +168,8 @@ fn lock_file(file: File) -> std::io::Result<Option<Flock<File>>> {
     }
 }
 
-/// Gives the identity of a shelf that was opened the present format: older programs leave the shelf alone from now on. `lock` is the
-/// shelf's; it goes on to the new file before anybody can find that.
+/// Raises the identity of an opened shelf to the current format, so that older programs refuse the shelf. Extends the shelf's
+/// `lock` to the new file before that file gets its name.
 pub(crate) fn raise_format(label: &ShelfLabel, dir: &Path, lock: &mut ShelfLock) -> Result<(), ShelfError> {
     let found = read_record(label, dir)?;
     if found.format == FORMAT {
@@ -187,23 +187,23 @@ pub(crate) fn raise_format(label: &ShelfLabel, dir: &Path, lock: &mut ShelfLock)
     Ok(())
 }
 
-/// Notes in an empty directory, durably, that a new shelf is wanted there: for [`crate::init`] to make. Makes the directory,
-/// but nothing above it.
+/// Durably marks an empty directory for a new shelf, which [`crate::init`] then creates. Creates the directory, but not its
+/// parents.
 ///
 /// # Errors
-/// Refused when there is something in it; else what the system reports.
+/// `Refused` if the directory is not empty, or an I/O error.
 pub fn reserve(label: &ShelfLabel, dir: &Path) -> Result<(), ShelfError> {
     match DirBuilder::new().mode(0o700).create(dir) {
         Err(error) if error.kind() != std::io::ErrorKind::AlreadyExists => {
             Err(ShelfError::io(label, "make directory", dir.display(), &error))
         }
-        // An `init` may be at work there, so nothing is removed or written again.
+        // An `init` may be running there, so nothing is removed or rewritten.
         _ if is_reserved(dir) => Ok(()),
         _ => mark_unfinished(label, dir),
     }
 }
 
-/// Says whether [`reserve`] would find `dir` empty or missing. Changes nothing.
+/// Checks that `dir` is empty or missing, as [`reserve`] requires. Changes nothing.
 ///
 /// # Errors
 /// As those of [`reserve`].
@@ -215,7 +215,7 @@ pub fn may_reserve(label: &ShelfLabel, dir: &Path) -> Result<(), ShelfError> {
     if dir.exists() { check_empty(label, dir) } else { Ok(()) }
 }
 
-/// Whether a new shelf is wanted in `dir`, and not made yet.
+/// Whether `dir` is reserved for a shelf that is not created yet.
 #[must_use]
 pub fn is_reserved(dir: &Path) -> bool {
     dir.join(UNFINISHED).is_file() && !is_there(dir)
@@ -239,7 +239,8 @@ fn mark_unfinished(label: &ShelfLabel, dir: &Path) -> Result<(), ShelfError> {
     crashsafe::write_file(dir, UNFINISHED, b"").map_err(|error| ShelfError::io(label, INIT, dir.display(), &error))
 }
 
-/// The directory must be empty but for what an unfinished `init` left, and for `lost+found`, which every ext4 mount point has.
+/// Checks that the directory is empty, except for leftovers of an unfinished `init` and `lost+found`, which every ext4 mount
+/// point has.
 fn check_empty(label: &ShelfLabel, dir: &Path) -> Result<(), ShelfError> {
     let io = |error: std::io::Error| ShelfError::io(label, INIT, dir.display(), &error);
     let mut names = Vec::new();
@@ -248,7 +249,7 @@ fn check_empty(label: &ShelfLabel, dir: &Path) -> Result<(), ShelfError> {
     }
     let names: Vec<String> = names.iter().map(|name| name.to_string_lossy().into_owned()).collect();
     let is_unfinished = names.iter().any(|name| name == UNFINISHED);
-    // Also one that was being written.
+    // Also accept their temporary files.
     let ours = |name: &&String| match name.strip_suffix(".tmp").unwrap_or(name) {
         "lost+found" | UNFINISHED => true,
         DATABASE | clean_stop::FILE => is_unfinished,

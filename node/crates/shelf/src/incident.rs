@@ -1,11 +1,11 @@
-//! What a shelf read wrongly: the last of it in memory, with the evidence, and news for those who follow it.
+//! Records the recent misreads of a shelf in memory, with the evidence, and notifies subscribers.
 //!
-//! An incident is no verdict. Whether link or disk is to blame shows only from several of them, and from looks at the
-//! shelf itself (DESIGN D9, `verdict.rs`).
+//! One incident is not a verdict. Deciding whether the link or the disk is at fault takes several incidents, and an examination
+//! of the shelf (DESIGN D9, `verdict.rs`).
 //!
 //! Invariants
-//! - Numbers of incidents grow by one; a number is given once per opening.
-//! - At most [`INCIDENTS_KEPT`] are kept, and as many times of mended pieces as count.
+//! - Incident numbers increase by one, and are unique within an opening.
+//! - At most [`INCIDENTS_KEPT`] incidents and `MENDED_KEPT` repair times are retained.
 
 use std::collections::VecDeque;
 use std::time::{Duration, SystemTime};
@@ -18,7 +18,7 @@ use crate::error::ShelfError;
 use crate::limits::{INCIDENTS_KEPT, MENDED_KEPT};
 use crate::scrub::DamagedPiece;
 
-/// How often a piece was mended is asked for this long back.
+/// The window over which repaired pieces are counted.
 const DAY: Duration = Duration::from_secs(24 * 60 * 60);
 
 /// A read that failed.
@@ -26,22 +26,22 @@ const DAY: Duration = Duration::from_secs(24 * 60 * 60);
 pub struct Incident {
     /// Counts the incidents of this opening, from 1.
     pub number: u64,
-    /// When it was over.
+    /// When the last attempt ended.
     pub at: SystemTime,
-    /// Where the bytes are.
+    /// The column that was read.
     pub column: Column,
-    /// What was wrong: what was being done, and the file, if it is known ([`ShelfError::file`]).
+    /// The error, with the operation and, if known, the file ([`ShelfError::file`]).
     pub error: ShelfError,
     /// How it ended.
     pub outcome: Reread,
 }
 
-/// What came of reading again, past what the kernel remembered.
+/// The result of retrying a read, bypassing the page cache.
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
 pub enum Reread {
-    /// The bytes were right at this reading, the first one counted.
+    /// The read succeeded at this attempt. The first read counts as attempt 1.
     RightAt(u32),
-    /// They were wrong each time.
+    /// Every attempt failed.
     WrongEachTime,
 }
 
@@ -49,7 +49,7 @@ pub enum Reread {
 struct Kept {
     incidents: VecDeque<Incident>,
     mended: VecDeque<SystemTime>,
-    /// What a scrub has found in its present page. It reports these itself.
+    /// Damaged pieces in the current page of a scrub, which reports them itself.
     scrubbed: Vec<DamagedPiece>,
 }
 
@@ -59,7 +59,7 @@ pub(crate) struct Incidents {
     kept: Mutex<Kept>,
     /// The number of the last one.
     last: watch::Sender<u64>,
-    /// How many pieces were mended that no scrub had found.
+    /// Number of repaired pieces that no scrub had found.
     mended_in_use: watch::Sender<u64>,
 }
 
@@ -80,21 +80,21 @@ impl Incidents {
         self.last.send_replace(number);
     }
 
-    /// Those after the one with this number.
+    /// Returns the incidents with a number above `seen`.
     pub(crate) fn after(&self, seen: u64) -> Vec<Incident> {
         let kept = self.kept.lock();
         let later = kept.incidents.iter().filter(|incident| incident.number > seen);
         later.cloned().collect()
     }
 
-    /// As [`Incidents::after`], once there is one. Cancel safe.
+    /// Like [`Incidents::after`], but waits until there is one. Cancel safe.
     pub(crate) async fn wait_after(&self, seen: u64) -> Vec<Incident> {
         // The sender lives as long as `self`.
         let _ = self.last.subscribe().wait_for(|last| *last > seen).await;
         self.after(seen)
     }
 
-    /// A scrub has read a page, and found these pieces damaged.
+    /// Records the damaged pieces in the page that a scrub has just read.
     pub(crate) fn note_scrubbed(&self, damaged: &[DamagedPiece]) {
         self.kept.lock().scrubbed = damaged.to_vec();
     }
@@ -104,7 +104,7 @@ impl Incidents {
         self.mended_in_use.subscribe()
     }
 
-    /// A damaged piece was replaced by a good one.
+    /// Records that a damaged piece was repaired.
     pub(crate) fn note_mended(&self, piece: DamagedPiece) {
         let mut kept = self.kept.lock();
         if !kept.scrubbed.contains(&piece) {
@@ -121,7 +121,7 @@ impl Incidents {
         self.kept.lock().mended.clear();
     }
 
-    /// Pieces mended within a day.
+    /// Number of pieces repaired within the last day.
     pub(crate) fn mended_lately(&self) -> usize {
         let kept = self.kept.lock();
         let lately = |at: &&SystemTime| at.elapsed().is_ok_and(|age| age < DAY);

@@ -1,15 +1,15 @@
-//! Gathering the rows of a group snapshot next to a replica's present state, and switching over to them.
+//! Stages the rows of a group snapshot next to a replica's current state, and switches over to them.
 //!
 //! Invariants
-//! - Until the switch the replica is what it was; gathered rows stand under the next generation, where nothing reads.
-//! - The switch is one batch in the order of the replica's log operations: pointer, removal of the old rows, and the
-//!   blobs of entries that lie past the snapshot.
-//! - Rows are of one snapshot; blobs may be of earlier ones, which had the same entries, and none stays that the snapshot
-//!   does not refer to.
-//! - One step is taken at a time, and none while a whole snapshot waits for its switch.
-//! - Blobs go past the write-ahead log, and are flushed before the switch is queued. Rows are synced with the switch.
-//! - A crash before that may take any of the blobs, and the last rows. So gathering begins anew, with what is left, each time
-//!   that the shelf is opened.
+//! - The replica is unchanged until the switch. Staged rows are stored under the next generation, which nothing reads.
+//! - The switch is one batch, ordered with the replica's log operations. It updates the generation, removes the old rows, and
+//!   copies the blobs of entries past the snapshot.
+//! - Staged rows belong to one snapshot. Blobs may come from earlier snapshots with the same entries. No blob stays that the
+//!   snapshot does not refer to.
+//! - Only one step runs at a time, and none while a complete snapshot waits for its switch.
+//! - Blobs bypass the write-ahead log, and are flushed before the switch is queued. Rows are synced with the switch.
+//! - A crash before that may lose any of the blobs, and the last rows. So staging restarts from what is left each time the shelf
+//!   is opened.
 
 use std::collections::BTreeSet;
 use std::ops::{ControlFlow, Range};
@@ -29,14 +29,14 @@ use crate::record::{self, ReplicaRecord, ReplicaState};
 use crate::replica::ReplicaStore;
 use crate::state::StateView;
 
-/// A step of gathering rows for an install. The next one waits until this is dropped. All calls block.
+/// One step of staging a snapshot. The next step waits until this is dropped. All calls block.
 pub struct Staging<'s> {
     store: &'s ReplicaStore,
     generation: Generation,
     gathers: MutexGuard<'s, Option<Vec<u8>>>,
 }
 
-/// A snapshot that is gathered as a whole. While it waits to be installed, nothing else is gathered.
+/// A completely staged snapshot. No other snapshot can be staged while it waits to be installed.
 pub struct Gathered {
     store: ReplicaStore,
     generation: Generation,
@@ -44,11 +44,11 @@ pub struct Gathered {
 }
 
 impl ReplicaStore {
-    /// Begins to gather the snapshot named by `tag`. What was gathered of it before stays. Of what was gathered for another
-    /// snapshot the blobs stay: whoever gathers sorts out those that this one needs ([`Staging::sort_blobs`]). Blocks.
+    /// Begins to stage the snapshot named by `tag`. Data already staged for it stays. Of another snapshot only the blobs stay,
+    /// and the caller selects those that it needs ([`Staging::sort_blobs`]). Blocks.
     ///
     /// # Errors
-    /// Refused while a snapshot waits to be installed; else what the engine reports.
+    /// `Refused` while a snapshot waits to be installed, or an engine error.
     pub fn stage(&self, tag: &[u8]) -> Result<Staging<'_>, ShelfError> {
         let mut gathers = self.gathers()?;
         *gathers = None;
@@ -67,7 +67,7 @@ impl ReplicaStore {
         is_it.then(|| self.staging(gathers))
     }
 
-    /// Drops all that was gathered: it is of another history than the log here will be. Blocks.
+    /// Drops all staged data, because its history differs from that of the future log. Blocks.
     ///
     /// # Errors
     /// As [`ReplicaStore::stage`].
@@ -77,7 +77,7 @@ impl ReplicaStore {
         self.drop_staged(&[Column::State, Column::Log, Column::Blob], None)
     }
 
-    /// Waits for the step that is being taken.
+    /// Waits for the running step to end.
     fn gathers(&self) -> Result<MutexGuard<'_, Option<Vec<u8>>>, ShelfError> {
         let gathers = self.replica.gathers.lock();
         if self.replica.installs.load(Ordering::Acquire) {
@@ -119,11 +119,11 @@ impl ReplicaStore {
         }
     }
 
-    /// Where the blobs are that retired or doubtful replicas of the same group have left on this shelf, the latest replica first.
-    /// Whether one is what the group has for that entry, only its checksum says. Blocks.
+    /// Returns views of the blobs that retired or doubtful replicas of the same group left on this shelf, latest replica first.
+    /// Only its checksum shows whether such a blob is the group's blob for that entry. Blocks.
     ///
     /// # Errors
-    /// What the engine reports.
+    /// If the engine fails.
     pub fn left_behind(&self) -> Result<Vec<StateView>, ShelfError> {
         let others = self.shelf.replicas()?.into_iter().rev();
         let others = others.filter(|other| other.group == self.group() && other.state != ReplicaState::Active);
@@ -139,7 +139,7 @@ impl ReplicaStore {
                 is_there = true;
                 ControlFlow::Break(())
             });
-            // Behind one that cannot be read others may be whole.
+            // Intact blobs may follow an unreadable one.
             if is_there || looked.is_err() {
                 left.push(StateView::new(snapshot.clone(), prefix));
             }
@@ -156,7 +156,7 @@ impl Staging<'_> {
     /// Adds rows of state. Durable at the latest with the install.
     ///
     /// # Errors
-    /// What the engine reports; the shelf has failed then.
+    /// An engine error, which fails the shelf.
     pub fn put_state<K: AsRef<[u8]>>(&self, rows: impl IntoIterator<Item = (K, Bytes)>) -> Result<(), ShelfError> {
         let mut batch = Batch::new();
         for (key, value) in rows {
@@ -168,7 +168,7 @@ impl Staging<'_> {
     /// Adds the stored records of blobs, which the caller has checked. Durable after [`Staging::complete`].
     ///
     /// # Errors
-    /// What the engine reports; the shelf has failed then.
+    /// An engine error, which fails the shelf.
     pub fn put_blobs(&self, blobs: impl IntoIterator<Item = (LogIndex, Bytes)>) -> Result<(), ShelfError> {
         let mut batch = Batch::new();
         for (index, record) in blobs {
@@ -178,11 +178,11 @@ impl Staging<'_> {
         core.engine()?.write_unlogged(&batch).map_err(|error| core.fail(error))
     }
 
-    /// Goes through the gathered blobs of a range of entries and drops those that are not `wanted`, which gets index and
-    /// record. Returns those that stay. Where they cannot be read, the rest of the range is dropped.
+    /// Drops the staged blobs in a range of entries that `wanted` rejects, given index and record. Returns the remaining indexes.
+    /// At an unreadable blob, drops the rest of the range.
     ///
     /// # Errors
-    /// What the engine reports; the shelf has failed then.
+    /// An engine error, which fails the shelf.
     pub fn sort_blobs(
         &self,
         range: Range<LogIndex>,
@@ -215,7 +215,7 @@ impl Staging<'_> {
         core.engine()?.write(batch).map_err(|error| core.fail(error))
     }
 
-    /// What is gathered so far: rows, and blobs by [`StateView::blob`].
+    /// A view of the data staged so far: rows, and blobs through [`StateView::blob`].
     ///
     /// # Errors
     /// When the shelf is closed or has failed.
@@ -223,10 +223,10 @@ impl Staging<'_> {
         Ok(StateView::new(self.store.core.engine()?.snapshot()?, self.prefix()))
     }
 
-    /// All of it is here. Makes the blobs durable.
+    /// Ends staging, and makes the blobs durable.
     ///
     /// # Errors
-    /// What the engine reports; the shelf has failed then.
+    /// An engine error, which fails the shelf.
     pub fn complete(mut self) -> Result<Gathered, ShelfError> {
         let core = &self.store.core;
         core.engine()?.flush_blobs().map_err(|error| core.fail(error))?;
@@ -241,11 +241,11 @@ impl Staging<'_> {
 }
 
 impl Gathered {
-    /// Makes the gathered rows the replica's state, which then reflects the log up to `upto`. Returns at once; when
-    /// `done` says `Ok` the switch is durable and new views show it.
+    /// Makes the staged rows the replica's state, which then reflects the log up to `upto`. Returns immediately. When `done` gets
+    /// `Ok`, the switch is durable and new views show it.
     pub fn install(mut self, upto: LogIndex, done: Done) {
-        // It ends with the write. Where that never comes, nothing is to be gathered any more: the replica is retired, or the shelf
-        // has failed.
+        // The write clears the `installs` flag. If the write never happens, the replica is retired or the shelf has failed, so
+        // nothing more will be staged.
         self.is_queued = true;
         let generation = self.generation;
         self.store

@@ -1,10 +1,10 @@
-//! What a closed database consists of, by our own reading of its directory, manifest and write-ahead logs.
+//! Parses the directory, manifest and write-ahead logs of a closed database, independently of RocksDB.
 //!
 //! Invariants
 //! - Nothing on the shelf is changed.
-//! - Bytes count if their checksums are right. Where they are not, they count if a second read past the caches agrees. If it does
-//!   not, the error is the link's.
-//! - The logs that come out have no torn end and no gap, so RocksDB needs none of its tolerance to replay them.
+//! - Data with valid checksums is trusted. Data with invalid checksums is read again, bypassing the caches. If the two reads
+//!   differ, the error is a link error.
+//! - The resulting logs have no torn end and no gap, so RocksDB can replay them without tolerating errors.
 //!
 //! Must not know: what was acknowledged.
 
@@ -28,13 +28,13 @@ pub(crate) const CHECK: &str = "check database";
 
 /// The checked files of a database.
 pub(crate) struct Inventory {
-    /// Sizes of all files by name, but for RocksDB's lock and text logs.
+    /// Sizes of all files by name, except RocksDB's lock and text logs.
     pub(crate) files: BTreeMap<String, u64>,
     pub(crate) manifest: Manifest,
     manifest_number: u64,
     /// The manifest, then the write-ahead logs to replay, the oldest first.
     pub(crate) logs: Vec<MemoryLog>,
-    /// RocksDB's number of the last change in all of that.
+    /// RocksDB's last sequence number in these files.
     pub(crate) last_change: u64,
 }
 
@@ -42,7 +42,7 @@ impl Inventory {
     /// Reads the database in `dir`.
     ///
     /// # Errors
-    /// Link when it does not say the same twice; medium when a file is damaged or missing; else what the system reports.
+    /// `Link` if two reads differ, `Medium` if a file is damaged or missing, or an I/O error.
     pub(crate) fn read(label: &ShelfLabel, dir: &Path) -> Result<Self, ShelfError> {
         let reader = Reader::list(label, dir)?;
         let manifest_number = reader.current()?;
@@ -61,7 +61,7 @@ impl Inventory {
         }
     }
 
-    /// The number of the first of these files that is missing or has another size, and that in words.
+    /// Returns the number of the first of these files that is missing or has the wrong size, and a description.
     pub(crate) fn incomplete(&self, kind: Kind, wanted: &Sizes) -> Option<(u64, String)> {
         wanted.iter().find_map(|(number, size)| {
             let name = kind.name(*number);
@@ -73,7 +73,7 @@ impl Inventory {
         })
     }
 
-    /// The first log of which an end is cut off.
+    /// The first log with a torn end.
     pub(crate) fn torn(&self) -> Option<&MemoryLog> {
         self.logs.iter().find(|log| self.is_torn(log))
     }
@@ -82,7 +82,7 @@ impl Inventory {
         self.files.get(&log.name) != Some(&log.bytes)
     }
 
-    /// What is missing of the bytes that were `recorded` as durable.
+    /// Reports any missing bytes that were `recorded` as durable.
     pub(crate) fn shortfall(&self, recorded: &LogLengths) -> Option<Shortfall> {
         if recorded.database_id != self.manifest.database_id || recorded.manifest < self.manifest_number {
             return None;
@@ -103,7 +103,7 @@ impl Inventory {
     }
 }
 
-/// Durable bytes that are gone, in words.
+/// Describes durable data that is missing.
 pub(crate) enum Shortfall {
     /// The manifest lacks its last edits: the state may have holes.
     Edits(String),
@@ -124,7 +124,7 @@ impl<'r> Reader<'r> {
         for name in database_files::list_twice(dir).map_err(|error| failed(dir, error))? {
             let path = dir.join(&name);
             let metadata = fs::symlink_metadata(&path).map_err(|error| failed(&path, error))?;
-            // Never a link to memory that an interrupted opening left: that leads anywhere now.
+            // Skip symbolic links to memory that an interrupted open left: they now point to arbitrary files.
             if metadata.is_file() && name != "LOCK" && !name.starts_with("LOG") {
                 files.insert(name, metadata.len());
             }
@@ -153,8 +153,8 @@ impl<'r> Reader<'r> {
         Ok((manifest, copy))
     }
 
-    /// The logs from `oldest` on, and the number of their last change. A power cut may take the end of one log and leave the next,
-    /// of which nothing was acknowledged then: logs behind such a gap come out empty.
+    /// Returns the logs from `oldest` on, and their last sequence number. A power failure may lose the end of one log and leave
+    /// the next, of which nothing was acknowledged. Logs after such a gap are returned empty.
     fn write_ahead_logs(&self, oldest: u64) -> Result<(Vec<MemoryLog>, u64), ShelfError> {
         let mut numbers: Vec<_> = self.files.keys().filter_map(|name| Kind::Log.number(name)).collect();
         numbers.retain(|number| *number >= oldest);
@@ -204,7 +204,7 @@ impl<'r> Reader<'r> {
     }
 
     fn in_memory(&self, name: String, bytes: &[u8]) -> Result<MemoryLog, ShelfError> {
-        // The machine's trouble, and not the disk's.
+        // This is a problem of the machine, not of the disk.
         let failed = |error| ShelfError::new(self.label, ErrorClass::Refused, "copy log to memory", error);
         MemoryLog::new(name, bytes).map_err(failed)
     }

@@ -1,9 +1,9 @@
-//! A few threads on which one shelf's blocking calls run, so that none ever runs on an async worker.
+//! A thread pool for one shelf's blocking calls, so that none runs on an async worker.
 //!
 //! Invariants
-//! - A job that panics ends that job alone.
-//! - While a job waits and a thread is idle, one thread is on its way to the queue. So no job waits behind one that hangs.
-//! - Closing lets queued jobs finish; failing drops them, and nobody waits for a thread that hangs in the disk.
+//! - A panic ends only its own job.
+//! - While a job waits and a thread is idle, one thread is being woken. So no job waits behind a hung one.
+//! - Closing lets queued jobs finish. Failing drops them, and does not wait for a thread that hangs on the disk.
 
 use std::collections::VecDeque;
 use std::panic::{AssertUnwindSafe, catch_unwind};
@@ -25,7 +25,7 @@ struct Jobs {
     threads: usize,
     /// Parked threads. The last one has run last: its stack and its allocator's cache are still warm.
     idle: Vec<Thread>,
-    /// A thread was called and has not looked at the queue yet. It calls the next one if that is needed.
+    /// A thread was woken and has not checked the queue yet. It wakes the next one if needed.
     is_calling: bool,
 }
 
@@ -58,7 +58,7 @@ pub(crate) struct IoPool {
 }
 
 impl IoPool {
-    /// Starts so many threads, whose names say what they are for.
+    /// Starts `threads` threads, named after the shelf and `name`.
     pub(crate) fn start(label: &ShelfLabel, name: &str, threads: usize) -> Result<Self, ShelfError> {
         let shared = Arc::new(Shared {
             jobs: Mutex::default(),
@@ -107,14 +107,14 @@ impl IoPool {
         !self.shared.lock().waiting.is_empty()
     }
 
-    /// Takes no more jobs; what is queued still runs.
+    /// Stops accepting jobs. Queued jobs still run.
     pub(crate) fn close(&self) {
         let mut jobs = self.shared.lock();
         jobs.closing = true;
         jobs.idle.drain(..).for_each(|thread| thread.unpark());
     }
 
-    /// Takes no more jobs and drops what is queued: those who wait for them are told by their dropped channel.
+    /// Stops accepting jobs and drops the queued ones. Their callers see a closed channel.
     pub(crate) fn fail(&self) {
         let dropped = {
             let mut jobs = self.shared.lock();

@@ -1,17 +1,17 @@
-//! The one registry of key layouts and of the numbers in them: never reused, never renumbered.
-//! `docs/developer/formats.md` is the same in prose.
+//! The registry of key layouts and their tags. Tags are never reused or renumbered. `docs/developer/formats.md` describes the
+//! same layouts.
 //!
 //! Invariants
 //! - Keys of a replica start with its id and a generation, big-endian, so that all rows of one generation of one
 //!   replica are one range in every column.
-//! - Generation 0 holds what outlives installs: log and vote. Applied state and blobs, and the records
-//!   of freed blobs, stand under the install generation, which starts at 1.
+//! - Generation 0 holds what outlives installs: log and vote. Applied state, blobs and the records of freed blobs are stored
+//!   under the install generation, which starts at 1.
 
 use mail_model::{LogIndex, ReplicaId};
 
 use crate::engine::{KeyRange, prefix_end};
 
-/// Counts the snapshots installed into a replica. 0 is no install generation, see the module.
+/// Counts the snapshots installed into a replica. 0 is reserved for the log and the vote.
 pub(crate) type Generation = u32;
 
 /// Rows that outlive installs.
@@ -22,7 +22,7 @@ pub(crate) const FIRST_GENERATION: Generation = 1;
 /// Bytes of replica id and generation before each key of a replica.
 pub(crate) const PREFIX_BYTES: usize = 12;
 
-/// Value of a freed-blob record: only a version, the key says it all.
+/// Value of a freed-blob record: only a version, since the key holds all data.
 pub(crate) const FREED_VERSION: u8 = 1;
 
 // Tags after the prefix in the log column.
@@ -30,7 +30,7 @@ const LOG_MARKER: u8 = 0x00;
 const LOG_ENTRY: u8 = 0x01;
 const LOG_FREED: u8 = 0x02;
 
-// Tags after the prefix in the vote column. 0x02 is taken: committed positions stood there.
+// Tags after the prefix in the vote column. 0x02 is reserved: it once held committed positions.
 const VOTE_VOTE: u8 = 0x01;
 
 // Tags at the start of keys in the shelf column.
@@ -40,7 +40,7 @@ const SHELF_VOTE_COPY: u8 = 0x03;
 const SHELF_SCRUB: u8 = 0x04;
 const SHELF_LAST_SCRUB: u8 = 0x05;
 
-/// Where the rows of one replica and generation stand.
+/// The key prefix of one replica and generation.
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
 pub(crate) struct Prefix([u8; PREFIX_BYTES]);
 
@@ -100,12 +100,12 @@ impl Prefix {
         self.tagged(LOG_MARKER, &[])
     }
 
-    /// The record that the entry at `freeing` gave up the blob of the entry at `blob`.
+    /// The key that records that the entry at `freeing` freed the blob of the entry at `blob`.
     pub(crate) fn freed(self, freeing: LogIndex, blob: LogIndex) -> Vec<u8> {
         self.tagged(LOG_FREED, &[freeing, blob])
     }
 
-    /// All records of blobs given up by entries up to and including `upto`.
+    /// All records of blobs freed by entries up to and including `upto`.
     pub(crate) fn freed_through(self, upto: LogIndex) -> KeyRange {
         let to = upto.0.checked_add(1).map_or_else(
             || self.tagged(LOG_FREED + 1, &[]),
@@ -134,7 +134,7 @@ pub(crate) fn last_index(key: &[u8]) -> Option<LogIndex> {
     Some(LogIndex(u64::from_be_bytes(*index)))
 }
 
-/// The first index whose blob can stand at `key` or after it, within the prefix that it begins with.
+/// The first index whose blob key is at or after `key`, within the prefix of `key`.
 pub(crate) fn index_at(key: &[u8]) -> LogIndex {
     match key.get(PREFIX_BYTES..).and_then(<[u8]>::split_first_chunk::<8>) {
         None => LogIndex(0),
@@ -162,12 +162,12 @@ pub(crate) fn vote_copy(replica: ReplicaId) -> Vec<u8> {
     shelf_key(SHELF_VOTE_COPY, replica)
 }
 
-/// How far the scrub under way is.
+/// The progress of the running scrub.
 pub(crate) fn scrub() -> Vec<u8> {
     vec![SHELF_SCRUB]
 }
 
-/// What the last whole scrub came to.
+/// The result of the last complete scrub.
 pub(crate) fn last_scrub() -> Vec<u8> {
     vec![SHELF_LAST_SCRUB]
 }

@@ -1,10 +1,10 @@
-//! The level of a shelf: the highest one of which there may be anything on it. Its mark is a small file that is read before all
-//! else but the identity: a program that does not know the level would misread the rest without noticing.
+//! The level of a shelf: the highest level of any data that may be on it. The level mark is a small file that is read right after
+//! the identity, because a program that does not know the level would silently misread the rest.
 //!
 //! Invariants
-//! - The mark is durable before whoever raised it writes the first byte of its level. It never goes down.
-//! - No file means the first level. A file that cannot be read means that nobody knows, and the shelf is refused.
-//! - A shelf above what this program knows stays as it is, byte for byte.
+//! - A raised mark is durable before the first byte of its level is written. It never decreases.
+//! - A missing file means the first level. If the file is unreadable, the level is unknown and the shelf is refused.
+//! - A shelf at a higher level than this program knows is not modified at all.
 
 use std::fs;
 use std::io;
@@ -26,14 +26,14 @@ const READ: &str = "read level";
 /// The mark of the shelf in `dir`, which may be closed. Reads the identity, too, and changes nothing.
 ///
 /// # Errors
-/// As [`crate::read_identity`]: refused when there is no shelf, newer when its format is. Refused, too, when the mark is damaged in
-/// both of its copies.
+/// As [`crate::read_identity`]: `Refused` if there is no shelf, `Newer` if its format is newer. Also `Refused` if both copies of
+/// the mark are damaged.
 pub fn read_level(label: &ShelfLabel, dir: &Path) -> Result<LevelMark, ShelfError> {
     identity::read(label, dir)?;
     read(label, dir)
 }
 
-/// The mark of the shelf in `dir`, if this program may open that.
+/// Returns the mark of the shelf in `dir`, or an error if its level is too high for this program.
 pub(crate) fn check(label: &ShelfLabel, dir: &Path, knows: Level) -> Result<LevelMark, ShelfError> {
     let mark = read(label, dir)?;
     if mark.level > knows {
@@ -54,7 +54,7 @@ pub(crate) fn is_newer(dir: &Path, knows: Level) -> bool {
 fn read(label: &ShelfLabel, dir: &Path) -> Result<LevelMark, ShelfError> {
     let path = dir.join(FILE);
     let found = crashsafe::read_file(dir, FILE).and_then(|found| match found {
-        // A link that hides a name would make an old shelf of a new one, so it is asked in another way, too.
+        // If a faulty link hid the file, a newer shelf would pass for an old one. So check the listing too.
         None if is_listed(dir)? => Err(io::Error::new(
             io::ErrorKind::StaleNetworkFileHandle,
             "listed, and not there",
@@ -62,7 +62,7 @@ fn read(label: &ShelfLabel, dir: &Path) -> Result<LevelMark, ShelfError> {
         found => Ok(found),
     });
     let found = found.map_err(|error| {
-        // Such an error says nothing of the database, which must not be given up for it.
+        // This error says nothing about the database, so it must not count as damage.
         let class = match ErrorClass::of_io(&error) {
             ErrorClass::Medium | ErrorClass::Bug => ErrorClass::Link,
             class => class,
@@ -75,8 +75,9 @@ fn read(label: &ShelfLabel, dir: &Path) -> Result<LevelMark, ShelfError> {
     let mark = record::unseal_either(label, READ, FILE.as_bytes(), &Bytes::from(bytes));
     mark.map_err(|error| match error.class() {
         ErrorClass::Newer => error,
-        // Not the first level: the file is written for higher ones only, and an older program would be let in. Nor damage, for which a
-        // shelf begins anew in the end: all else on it may be right. Only an administrator knows which programs were here.
+        // Do not assume the first level: the file exists only for higher levels, and an older program would be let in. Do not
+        // report damage either: that ends in renewing the shelf, whose other data may be intact. Only an administrator knows
+        // which programs used it.
         _ => {
             let detail = format_args!(
                 "{} is damaged in both copies. Install the release that used the shelf last, or a newer one, and remove the file",
@@ -104,9 +105,9 @@ pub(crate) fn write(label: &ShelfLabel, dir: &Path, mark: &LevelMark) -> Result<
 
 /// The level of an open shelf.
 pub(crate) struct OpenLevel {
-    /// Locked for a moment only.
+    /// Locked only briefly.
     mark: Mutex<LevelMark>,
-    /// Held while the mark is raised, over a call into the engine.
+    /// Held while the mark is raised, across a call into the engine.
     one_at_a_time: Mutex<()>,
 }
 
@@ -120,17 +121,17 @@ impl OpenLevel {
 }
 
 impl Shelf {
-    /// The highest level of which there may be anything on this shelf. Never waits.
+    /// The highest level of any data that may be on this shelf. Never blocks.
     #[must_use]
     pub fn level(&self) -> LevelMark {
         self.core().level.mark.lock().clone()
     }
 
-    /// Notes that there will be something of this level on the shelf, durable when this returns. From then on no program opens it that
-    /// does not know the level. Does nothing when the shelf has that level or a higher one. Blocks.
+    /// Durably records that the shelf will hold data of this level. Programs that do not know the level then refuse to open it.
+    /// Does nothing if the shelf has that level or a higher one. Blocks.
     ///
     /// # Errors
-    /// What the engine reports, which ends this opening: nothing of the level may be written.
+    /// An engine error, which fails the shelf. The caller must then write no data of the level.
     pub fn raise_level(&self, mark: &LevelMark) -> Result<(), ShelfError> {
         let core = self.core();
         let _one_at_a_time = core.level.one_at_a_time.lock();
@@ -159,7 +160,7 @@ mod tests {
         ShelfLabel::new("sun0", 1)
     }
 
-    /// A directory with such a file.
+    /// A directory whose level file has these bytes.
     fn marked(bytes: &[u8]) -> tempfile::TempDir {
         let dir = tempfile::tempdir().expect("temporary directory");
         fs::write(dir.path().join(FILE), bytes).expect("written");

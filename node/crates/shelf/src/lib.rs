@@ -1,11 +1,13 @@
-//! Durable bytes on one disk, the only crate that knows RocksDB.
+//! Durable storage on one disk. This is the only crate that uses RocksDB.
 //!
-//! A [`Shelf`] holds replicas of groups ([`ReplicaStore`]): an ordered log, a vote, applied state ([`StateView`],
-//! [`StateTxn`]) and the blobs that log entries carried. One committer per shelf turns what all replicas ask for into one
-//! batch and one fsync. [`Engine`] is the boundary below: ordered bytes, in RocksDB or, for simulation, in memory.
+//! A [`Shelf`] holds replicas of groups ([`ReplicaStore`]): an ordered log, a vote, applied state ([`StateView`], [`StateTxn`])
+//! and the blobs that log entries carried. One committer per shelf combines the writes of all replicas into one batch and one
+//! fsync. [`Engine`] is the layer below: an ordered key-value store, in RocksDB or, for simulation, in memory.
+//!
+//! An *opening* is the time from opening a shelf until it is closed or fails.
 //!
 //! Invariants
-//! - What a callback called durable survives the loss of power.
+//! - A write that a callback reported as durable survives a power failure.
 //! - After a crash a shelf holds a prefix of what was written to it, in order. Only a snapshot that is not installed yet may lack
 //!   earlier blobs.
 //! - The first failed write or sync ends an opening; nothing is retried in it.

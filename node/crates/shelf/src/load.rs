@@ -1,7 +1,7 @@
-//! Reading back what a shelf and its replicas were when they were last written.
+//! Loads the stored state of a shelf and its replicas.
 //!
 //! Invariants
-//! - A record that does not open is an error; it is never taken for one that was never written.
+//! - A record that cannot be decoded is an error. It is never treated as absent.
 
 use std::ops::ControlFlow;
 
@@ -28,7 +28,7 @@ pub(crate) fn sequence(label: &ShelfLabel, engine: &dyn Engine) -> Result<u64, S
     Ok(u64::from_be_bytes(bytes))
 }
 
-/// What the shelf says about a replica.
+/// Reads the shelf's record of a replica.
 pub(crate) fn row(core: &Core, id: ReplicaId) -> Result<Option<ReplicaRecord>, ShelfError> {
     let key = key::replica_record(id);
     let value = core.engine()?.get(Column::Shelf, &key);
@@ -40,7 +40,7 @@ pub(crate) fn row(core: &Core, id: ReplicaId) -> Result<Option<ReplicaRecord>, S
     row.map_err(|error| core.lost(error))
 }
 
-/// Everything that a replica keeps in memory.
+/// Loads the in-memory state of a replica.
 pub(crate) fn replica(core: &Core, id: ReplicaId, row: &ReplicaRecord) -> Result<Replica, ShelfError> {
     let snapshot = core.engine()?.snapshot()?;
     let prefix = Prefix::new(id, LASTING);
@@ -65,8 +65,8 @@ fn sealed(core: &Core, from: &dyn EngineSnapshot, column: Column, key: &[u8]) ->
         .transpose()
 }
 
-/// The vote, of which there are two copies, always written in one batch. One bad copy is survivable; that a vote was
-/// given and cannot be read is not, since it could be given twice (DESIGN D10).
+/// Reads the vote from its two copies, which are always written in one batch. One bad copy is tolerated. An unreadable vote is an
+/// error, since the replica could otherwise vote twice (DESIGN D10).
 fn vote(core: &Core, from: &dyn EngineSnapshot, id: ReplicaId) -> Result<Option<Bytes>, ShelfError> {
     let first = sealed(core, from, Column::Vote, &Prefix::new(id, LASTING).vote());
     let second = sealed(core, from, Column::Shelf, &key::vote_copy(id));
@@ -100,7 +100,7 @@ fn last_entry(core: &Core, from: &dyn EngineSnapshot, prefix: Prefix) -> Result<
     last
 }
 
-/// The first entry must follow what was purged. Holes further up are found by whoever reads there.
+/// Checks that the first entry follows the last purged one. Later holes are detected when they are read.
 fn check_ends(
     core: &Core,
     from: &dyn EngineSnapshot,

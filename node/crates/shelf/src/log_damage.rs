@@ -1,30 +1,30 @@
-//! Tells a torn write from damage, at the first fragment of a log that is not right.
+//! Distinguishes a torn write from damage, at the first invalid fragment of a log.
 //!
 //! A power cut loses whole sectors of what was not synced: the file ends early, or a sector has zeros from some byte to its end.
 //! Later sectors may survive. A torn write may be cut off. Damage may hide acknowledged writes, so the opening refuses it.
 //!
-//! Invariant: what a power cut can leave is never called damage.
+//! Invariant: a state that a power failure can produce is never reported as damage.
 
 use std::fmt;
 
 use crate::log_records::{HEADER_BYTES, fragment_at, has_checksum, rest_of_block, skip_padding, unmask};
 
-/// The least that a disk writes at once.
+/// The smallest unit that a disk writes.
 const SECTOR: usize = 512;
-/// So many zeros at the end of a sector explain a bad checksum better than one wrong bit does, which fits up to one in 16,000 torn
-/// fragments by chance.
+/// This many zeros at the end of a sector explain a bad checksum better than one flipped bit does. A flipped bit matches up to
+/// one in 16,000 torn fragments by chance.
 const LOST_ZEROS: usize = 16;
 /// CRC-32C's polynomial, reflected.
 const POLYNOMIAL: u32 = 0x82f6_3b78;
 
-/// What is wrong with a log. `at` is an offset in its file.
+/// The kind of damage in a log. `at` is an offset in its file.
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
 pub(crate) enum Damage {
-    /// The checksum fits if this byte is `right`, which differs from it in one bit.
+    /// The checksum matches if this byte is `right`, which differs from it in one bit.
     FlippedBit { at: usize, right: u8 },
-    /// The fragment has a wrong checksum although all its sectors were written, and the next one is right.
+    /// The fragment has a wrong checksum although all its sectors were written, and the next fragment is valid.
     Overwritten { at: usize },
-    /// The fragment has its checksum, and a kind that is never written there.
+    /// The fragment has a valid checksum, but a kind that is never written there.
     OutOfPlace { at: usize },
 }
 

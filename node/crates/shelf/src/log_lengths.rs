@@ -1,7 +1,7 @@
 //! The file `log-lengths`: how much of the manifest and of the write-ahead logs is known to be durable.
 //!
-//! A log that was cut at the end of a record looks whole. This file is the evidence against that which does not depend on the log.
-//! It is written after each opening, after a flush of blobs that are in no write-ahead log, and at an orderly stop.
+//! A log that was truncated at a record boundary looks intact. This file provides independent evidence to detect that. It is
+//! written after each open, after a flush of unlogged blobs, and at a clean shutdown.
 //!
 //! Invariants
 //! - Each length is the end of a record, and is synced before it is recorded. So a power cut leaves no log shorter.
@@ -29,19 +29,19 @@ pub(crate) const FILE: &str = "log-lengths";
 /// The content of the file.
 #[derive(Debug, Encode, Decode)]
 pub(crate) struct LogLengths {
-    /// RocksDB's id of the database: a renewed shelf counts its files from the start again.
+    /// RocksDB's id of the database. A renewed shelf restarts its file numbers.
     #[cbor(n(0), with = "minicbor::bytes")]
     pub(crate) database_id: Vec<u8>,
     #[n(1)]
     pub(crate) manifest: u64,
     #[n(2)]
     pub(crate) manifest_bytes: u64,
-    /// Lengths of write-ahead logs by their numbers, at an orderly stop.
+    /// Lengths of write-ahead logs by number, at a clean shutdown.
     #[n(3)]
     pub(crate) logs: BTreeMap<u64, u64>,
 }
 
-/// What was last recorded on the shelf in `dir`, if that is there and whole.
+/// Reads the lengths last recorded on the shelf in `dir`, if the file exists and is intact.
 pub(crate) fn read(label: &ShelfLabel, dir: &Path) -> Result<Option<LogLengths>, ShelfError> {
     const READ: &str = "read log lengths";
     let bytes = crashsafe::read_file(dir, FILE).map_err(|error| ShelfError::io(label, READ, dir.display(), &error))?;
@@ -94,7 +94,7 @@ impl LengthRecorder {
         let _turn = self.one_at_a_time.lock();
         let database = self.dir.join(DATABASE);
         let write = || {
-            // Before the manifest: that then has the flushes which have removed other logs.
+            // Measure the logs before the manifest, so that the manifest includes the flushes that removed other logs.
             let logs = logs(&database)?;
             let manifest = database_files::current_manifest(&fs::read(database.join(CURRENT))?);
             let manifest =

@@ -1,10 +1,10 @@
-//! Reading a replica's log: from memory where it is there, else from the disk.
+//! Reads a replica's log from memory if possible, otherwise from the disk.
 //!
 //! Invariants
 //! - An answer is contiguous and starts at the first existing index of the range.
-//! - An entry that should be there and is not, or does not open, is an error; a blob is not, since replication can
-//!   fetch it from another replica (DESIGN D3).
-//! - A reader that was overtaken by a truncation or a purge looks again instead of reporting damage.
+//! - A missing or undecodable entry is an error. A missing or unreadable blob is not, since replication can fetch it from another
+//!   replica (DESIGN D3).
+//! - A read that races with a truncation or a purge retries instead of reporting damage.
 
 use std::ops::{ControlFlow, Range};
 
@@ -123,7 +123,7 @@ impl DiskLog<'_> {
     }
 }
 
-/// Opens a row of the log column.
+/// Decodes a row of the log column.
 pub(crate) fn decode_entry(core: &Core, index: LogIndex, key: &[u8], value: &[u8]) -> Result<LogEntry, ShelfError> {
     let body = record::unseal(&core.label, "read log", key, &Bytes::copy_from_slice(value))?;
     let record: EntryRecord<'_> = minicbor::decode(&body)

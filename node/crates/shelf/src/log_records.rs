@@ -3,7 +3,7 @@
 //! A log has blocks of 32 KiB. A fragment has a masked CRC-32C (4 bytes), a length (2) and its kind (1), all little-endian, and
 //! lies in one block. A record is one fragment, or several in a row. Fewer than seven bytes at the end of a block are padding.
 //!
-//! Invariant: a scan stops at the first fragment that is not right. RocksDB's own reader skips some of those in silence.
+//! Invariant: a scan stops at the first invalid fragment. RocksDB's own reader silently skips some of those.
 
 use crate::log_damage::{self, Damage};
 
@@ -28,10 +28,10 @@ pub(crate) enum Record<'l> {
     Predecessor(&'l [u8]),
 }
 
-/// Passes the records of a log to `visit`, and returns where the last one ends. Anything behind that is a torn write.
+/// Passes the records of a log to `visit`, and returns where the last one ends. Anything after that is a torn write.
 ///
 /// # Errors
-/// When the log goes on with something that no power cut leaves.
+/// If the log continues with data that a power failure cannot produce.
 pub(crate) fn scan(log: &[u8], mut visit: impl FnMut(Record<'_>)) -> Result<usize, Damage> {
     let (mut at, mut intact) = (0, 0);
     let (mut parts, mut is_open) = (Vec::new(), false);
@@ -60,7 +60,7 @@ pub(crate) fn scan(log: &[u8], mut visit: impl FnMut(Record<'_>)) -> Result<usiz
     Ok(intact)
 }
 
-/// Where the last record ends that ends in this block.
+/// The end offset of the last record that ends in this block.
 pub(crate) fn last_record_end(block: &[u8]) -> Option<usize> {
     let (mut at, mut end) = (0, None);
     while let Some((kind, data)) = fragment_at(block, at) {
@@ -84,7 +84,7 @@ pub(crate) fn rest_of_block(log: &[u8], at: usize) -> &[u8] {
     log.get(at..end).unwrap_or_default()
 }
 
-/// Kind and data of the fragment at `at`, if it is complete and has its checksum.
+/// Kind and data of the fragment at `at`, if it is complete and its checksum is valid.
 pub(crate) fn fragment_at(log: &[u8], at: usize) -> Option<(u8, &[u8])> {
     let (&[c0, c1, c2, c3, l0, l1], rest) = rest_of_block(log, at).split_first_chunk()?;
     // The checksum covers the kind and the data.
@@ -97,7 +97,7 @@ pub(crate) fn has_checksum(bytes: &[u8], stored: [u8; 4]) -> bool {
     unmask(u32::from_le_bytes(stored)) == crc32c::crc32c(bytes)
 }
 
-/// The CRC-32C that a stored checksum stands for.
+/// Converts a stored, masked checksum to the CRC-32C.
 pub(crate) fn unmask(stored: u32) -> u32 {
     stored.wrapping_sub(MASK_DELTA).rotate_left(15)
 }

@@ -1,8 +1,8 @@
-//! What a RocksDB manifest says about the files of its database.
+//! Parses a RocksDB manifest to find the files of its database.
 //!
-//! A manifest begins with a snapshot of the state that its writer found, and goes on with edits. Each opening writes a new one:
-//! the snapshot, then one edit for each column with the tables that replaying the write-ahead logs made. An edit is a row of tagged
-//! fields (`db/version_edit.cc` of RocksDB 11.8, which a test in `rocks_options.rs` pins).
+//! A manifest begins with a snapshot of the state that its writer found, followed by edits. Each open writes a new manifest: the
+//! snapshot, then one edit per column with the tables that replaying the write-ahead logs produced. An edit is a sequence of
+//! tagged fields (`db/version_edit.cc` of RocksDB 11.8, which a test in `rocks_options.rs` pins).
 //!
 //! Must not know: files.
 
@@ -25,9 +25,9 @@ const BLOB_GARBAGE: u64 = 401;
 /// Fields with this bit begin with their length.
 const SKIPPABLE: u64 = 1 << 13;
 const DATABASE_ID: u64 = SKIPPABLE + 1;
-/// Stands in the last record of the snapshot.
+/// Appears in the last record of the snapshot.
 const SNAPSHOT_SIZE: u64 = SKIPPABLE + 11;
-/// What a blob file has beside its records: a header of 30 bytes and a footer of 32.
+/// Bytes of a blob file besides its records: a header of 30 and a footer of 32.
 const BLOB_FILE_FRAME: u64 = 62;
 
 /// Sizes of files in bytes, by their numbers.
@@ -41,9 +41,9 @@ pub(crate) struct Manifest {
     pub(crate) tables: Sizes,
     /// The tables that were live when the manifest was begun.
     pub(crate) initial_tables: Sizes,
-    /// The same for blob files. Which of those are live later takes RocksDB's own bookkeeping.
+    /// The blob files that were live when the manifest was begun. Only RocksDB's own bookkeeping knows which are live later.
     pub(crate) initial_blob_files: Sizes,
-    /// RocksDB's number of the last change that is in a table.
+    /// RocksDB's last sequence number that is in a table.
     pub(crate) last_change: u64,
     /// Of each column, the oldest write-ahead log that may have changes which its tables lack.
     column_logs: BTreeMap<u64, u64>,
@@ -56,11 +56,11 @@ enum Part {
     #[default]
     Snapshot,
     AfterSnapshot,
-    /// The columns whose edit from the opening has not come yet.
+    /// The columns whose edit from the open is still expected.
     Edits(BTreeSet<u64>),
 }
 
-/// What has to be known of an edit once all its fields are read.
+/// The facts about an edit that are needed after all its fields are read.
 #[derive(Default)]
 struct Edit {
     column: u64,
@@ -71,7 +71,7 @@ struct Edit {
 }
 
 impl Manifest {
-    /// Applies the next record. `None` if it is no edit.
+    /// Applies the next record. `None` if it is not a valid edit.
     pub(crate) fn apply(&mut self, record: &[u8]) -> Option<()> {
         let (mut fields, mut edit) = (Fields(record), Edit::default());
         while !fields.0.is_empty() {
@@ -143,13 +143,14 @@ impl Manifest {
         Some(())
     }
 
-    /// Whether it has all that was written before CURRENT named it. That was synced first, so no power cut takes any of it.
-    /// RocksDB does not check this: it would delete the tables of the missing edits, whose write-ahead logs are gone.
+    /// Whether the manifest has everything that was written before CURRENT named it. That part was synced first, so a power
+    /// failure cannot lose it. RocksDB does not check this: it would delete the tables of the missing edits, whose write-ahead
+    /// logs are gone.
     pub(crate) fn is_complete(&self) -> bool {
         matches!(&self.part, Part::Edits(awaited) if awaited.is_empty())
     }
 
-    /// The number from which on write-ahead logs are replayed.
+    /// The number of the first write-ahead log to replay.
     pub(crate) fn oldest_log(&self) -> u64 {
         let of_columns = self.column_logs.values().min().copied();
         self.oldest_log.max(of_columns.unwrap_or(0))

@@ -1,15 +1,15 @@
-//! A shelf's bytes in memory, for simulation: a disk that survives crashes of the process that uses it and forgets
-//! what was not synced, with faults that can be switched on.
+//! An in-memory engine for simulation. It models a disk that survives process crashes and loses unsynced data, and supports fault
+//! injection.
 //!
 //! Invariants
-//! - [`MemDisk`] is the medium, [`MemEngine`] one opening of it. A crash ends the opening: what its old handles still
-//!   say is an error, so that a dead process cannot write.
-//! - What survives a crash is what was synced and then a prefix of the batches written since, as a write-ahead log
-//!   leaves it. A batch that was torn by the crash is gone as a whole, because its checksum fails. Only
-//!   [`Crash::LoseSynced`] breaks this, as a damaged log does: it takes the end of what was synced as well.
-//! - Blobs that went past that log survive no crash before they are flushed.
-//! - The mark of the level is a file beside that log, which is synced at once: it outlives every crash.
-//! - No clocks, threads or own randomness: a seed given from outside decides.
+//! - [`MemDisk`] is the medium, [`MemEngine`] one opening of it. A crash ends the opening: its handles then return errors, so
+//!   that a dead process cannot write.
+//! - Synced batches and a prefix of the later ones survive a crash, as with a write-ahead log. A torn batch is lost entirely,
+//!   because its checksum fails. Only [`Crash::LoseSynced`] breaks this rule: like a damaged log, it also loses the last synced
+//!   batches.
+//! - Unlogged blobs survive a crash only after they are flushed.
+//! - The level mark is a separate file that is synced immediately. It survives every crash.
+//! - No clocks, threads or internal randomness: the caller's seed decides.
 
 use std::collections::{BTreeMap, VecDeque};
 use std::ops::{Bound, ControlFlow};
@@ -26,7 +26,7 @@ type Rows = BTreeMap<Vec<u8>, Bytes>;
 type Row<'r> = (&'r Vec<u8>, &'r Bytes);
 type Columns = [Arc<Rows>; Column::ALL.len()];
 
-/// What a crash leaves of the batches that were written and not synced.
+/// Which unsynced batches survive a crash.
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
 pub enum Crash {
     /// None of them: power was cut before the page cache reached the disk.
@@ -46,13 +46,13 @@ pub enum Crash {
     },
 }
 
-/// Synced batches that a disk can still forget.
+/// Number of synced batches that a disk can still lose.
 pub const SYNCED_KEPT: usize = 1_024;
 
-/// What a batch replaced: put back in reverse order, it takes the batch back.
+/// The values that a batch replaced. Restoring them in reverse order undoes the batch.
 type Undo = Vec<(Column, Vec<u8>, Option<Bytes>)>;
 
-/// Faults of a [`MemDisk`], each on its own switch.
+/// The faults to inject into a [`MemDisk`]. Each can be enabled separately.
 #[derive(Clone, Debug, Default, PartialEq, Eq)]
 pub struct MemFaults {
     /// Writes fail with this class.
@@ -61,18 +61,18 @@ pub struct MemFaults {
     pub fail_syncs: Option<ErrorClass>,
     /// Reads fail with this class.
     pub fail_reads: Option<ErrorClass>,
-    /// So many of the next reads fail their checksum, although what is stored is right; a scan fails half way.
+    /// This many of the next reads fail their checksum, although the stored data is intact. A scan fails halfway.
     pub misreads: u32,
-    /// Syncs say `Ok` and do nothing: a disk that lies about its cache.
+    /// Syncs return `Ok` and do nothing, like a disk that ignores cache flushes.
     pub lie_about_syncs: bool,
     /// Syncs do not return; the shelf above does not pump while this is on.
     pub stalled: bool,
-    /// Writes that put anything fail for want of space; deletes alone still pass.
+    /// Writes that put anything fail for lack of space. Pure deletes still succeed.
     pub full: bool,
 }
 
 impl MemFaults {
-    /// What a write fails with.
+    /// The error class of a write, if it fails.
     fn of_write(&self, grows: bool) -> Option<ErrorClass> {
         self.fail_writes.or((self.full && grows).then_some(ErrorClass::Full))
     }
@@ -86,7 +86,7 @@ struct Medium {
     current: Columns,
     durable: Columns,
     unsynced: Vec<Batch>,
-    /// Of the last synced batches, the latest at the back.
+    /// Undo records of the last synced batches, the latest at the back.
     synced: VecDeque<Undo>,
     level: LevelMark,
     faults: MemFaults,
@@ -136,7 +136,7 @@ impl MemDisk {
         }
     }
 
-    /// Opens the disk; any earlier opening is closed by that.
+    /// Opens the disk, and ends any earlier opening.
     #[must_use]
     pub fn open(&self) -> MemEngine {
         let mut medium = self.lock();
@@ -148,7 +148,7 @@ impl MemDisk {
         }
     }
 
-    /// Ends the current opening and forgets what `crash` says.
+    /// Ends the current opening and discards data as `crash` specifies.
     pub fn crash(&self, crash: Crash) {
         let mut medium = self.lock();
         medium.epoch += 1;
@@ -168,7 +168,8 @@ impl MemDisk {
         medium.current = medium.durable.clone();
     }
 
-    /// The highest level of which there may be anything on the disk, open or not: whoever does not know it must not open the disk.
+    /// The highest level of any data that may be on the disk, open or not. A program that does not know it must not open the
+    /// disk.
     #[must_use]
     pub fn level(&self) -> LevelMark {
         self.lock().level.clone()
@@ -185,12 +186,12 @@ impl MemDisk {
         self.lock().faults.clone()
     }
 
-    /// Damages one stored value: reading it is an error from now on, until it is written anew.
+    /// Damages one stored value: reading it fails until it is rewritten.
     pub fn corrupt(&self, column: Column, key: &[u8]) {
         self.lock().damaged.push((column, key.to_vec()));
     }
 
-    /// Changes one stored value behind everybody's back, so that no checksum of the disk tells.
+    /// Silently changes one stored value, so that no checksum of the disk detects it.
     pub fn alter(&self, column: Column, key: &[u8], change: impl FnOnce(&mut Vec<u8>)) {
         let mut medium = self.lock();
         let Medium { current, durable, .. } = &mut *medium;
@@ -338,7 +339,7 @@ impl MemEngine {
         }
     }
 
-    /// Whether this read is one that goes wrong.
+    /// Fails if an injected misread is due.
     fn misread(&self, medium: &mut Medium) -> Result<(), ShelfError> {
         if medium.faults.misreads == 0 {
             return Ok(());
@@ -436,7 +437,7 @@ struct MemSnapshot {
 }
 
 impl MemSnapshot {
-    /// The rows of a range, and the error that comes half way, if one does.
+    /// The rows of a range, and the error to inject halfway, if any.
     fn rows(&self, column: Column, range: &KeyRange) -> Result<(Vec<Row<'_>>, Result<(), ShelfError>), ShelfError> {
         let mut medium = self.engine.readable()?;
         let to = match &range.to {
@@ -479,7 +480,7 @@ impl EngineSnapshot for MemSnapshot {
     }
 }
 
-/// Visits all rows, or the first half of them when the scan does not end well.
+/// Visits all rows, or only the first half if `end` is an error.
 fn visit_all<'r>(
     rows: impl ExactSizeIterator<Item = Row<'r>>,
     end: Result<(), ShelfError>,

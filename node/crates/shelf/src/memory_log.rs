@@ -1,10 +1,10 @@
 //! A checked copy of a manifest or write-ahead log in memory, which RocksDB reads instead of the file.
 //!
-//! Checking a file says nothing about RocksDB's own read of it, and one wrong bit there can end a log in silence or make the reader
-//! loop for ever. The bindings offer no way to supply bytes, so the file's name becomes a symbolic link to the copy for as long as the
-//! opening takes. RocksDB reads each of these logs once, and then deletes it.
+//! Verifying a file does not protect RocksDB's own read of it. One wrong bit in that read can silently end a log or make the
+//! reader loop forever. The bindings offer no way to supply bytes, so during the open the file is replaced by a symbolic link to
+//! the copy. RocksDB reads each of these logs once, and then deletes it.
 //!
-//! Invariant: a name is replaced only while the file has another one (`before.rs`).
+//! Invariant: a file is replaced only while it has another hard link (`before.rs`).
 
 use std::fs::{self, File};
 use std::io::{self, Write};
@@ -35,7 +35,7 @@ impl MemoryLog {
         Ok(Self { name, bytes, copy })
     }
 
-    /// Makes its name in `database` lead to the copy. `false` where symbolic links or `/proc` are not to be had.
+    /// Replaces the file in `database` by a symbolic link to the copy. `false` if symbolic links or `/proc` are unavailable.
     pub(crate) fn link(&self, database: &Path) -> io::Result<bool> {
         let link = database.join(NEW_LINK);
         match symlink(format!("/proc/self/fd/{}", self.copy.as_raw_fd()), &link) {

@@ -1,4 +1,4 @@
-//! A wrong checksum at one place of a table, as RocksDB reports it.
+//! A checksum mismatch in one block of a table, as RocksDB reports it.
 //!
 //! Two equal mismatches mean that two reads returned the same wrong bytes, whichever operation made them.
 
@@ -14,7 +14,7 @@ impl Mismatch {
     pub fn of(error: &ShelfError) -> Option<Self> {
         let text = error.to_string();
         let (_, block) = text.split_once("block checksum mismatch: ")?;
-        // What follows the offset depends on who has read the block.
+        // The text after the offset depends on which operation read the block.
         let (block, _) = block.rsplit_once(" size ")?;
         (error.class() == ErrorClass::Medium).then(|| Self(block.to_owned()))
     }

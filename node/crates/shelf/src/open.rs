@@ -1,12 +1,12 @@
-//! Making a shelf, opening it, and deciding whether it still has what it acknowledged (DESIGN D10).
+//! Creates and opens a shelf, and decides whether it still has all acknowledged writes (DESIGN D10).
 //!
 //! Invariants
-//! - Only [`init`] makes a shelf; opening touches nothing before identity and level are checked.
-//! - A shelf that has lost acknowledged writes, or cannot show that it has not, is handed out as [`Doubtful`]: it takes no work
-//!   before it says of each of its replicas that this one is doubtful.
-//! - The mark of an orderly stop is removed, durably, before the shelf takes work.
-//! - Nothing is deleted before the opened state is proved (`recover.rs`).
-//! - A shelf of an older format gets the present one when its database is open, before it takes work. Until then the older program can
+//! - Only [`init`] creates a shelf. Opening changes nothing before identity and level are checked.
+//! - A shelf that has lost acknowledged writes, or cannot show that it has not, is returned as [`Doubtful`]. It accepts no work
+//!   until each of its replicas is marked as doubtful.
+//! - The clean shutdown marker is durably removed before the shelf accepts work.
+//! - Nothing is deleted before the opened state is verified (`recover.rs`).
+//! - A shelf of an older format is upgraded once its database is open, before it accepts work. Until then the older program can
 //!   still use it.
 
 use std::fmt;
@@ -45,9 +45,9 @@ pub struct ShelfConfig {
     pub state_dir: PathBuf,
     /// Directories of the node's other shelves; those that are there keep a copy each.
     pub siblings: Vec<PathBuf>,
-    /// Number of this opening within the process: one more than that of the one before.
+    /// Number of this opening within the process: the previous number plus one.
     pub epoch: u64,
-    /// The highest level that may be on it: above that only a newer program can read what is there.
+    /// The highest level that this program can read. A shelf above it needs a newer program.
     pub knows: Level,
 }
 
@@ -72,12 +72,12 @@ impl ShelfConfig {
     }
 }
 
-/// What the high-water marks say about a shelf that was opened.
+/// The result of comparing an opened shelf with its high-water marks.
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
 pub enum RestartVerdict {
-    /// It has everything that it had when it was stopped in order.
+    /// It has everything that it had at its clean shutdown.
     CleanStop,
-    /// It was not stopped in order, and has everything up to the highest mark that survives.
+    /// It was not shut down cleanly, but has everything up to the highest surviving mark.
     Intact {
         /// The mark.
         mark: u64,
@@ -86,12 +86,12 @@ pub enum RestartVerdict {
     },
     /// It has less than it acknowledged.
     LostAcknowledged {
-        /// What was acknowledged at least.
+        /// The last batch that is known to be acknowledged.
         mark: u64,
         /// The last batch found.
         recovered: u64,
     },
-    /// It was not stopped in order, and no mark survives to compare it with.
+    /// It was not shut down cleanly, and no mark survives to compare it with.
     NoMark {
         /// The last batch found.
         recovered: u64,
@@ -122,7 +122,7 @@ impl fmt::Display for RestartVerdict {
 }
 
 impl RestartVerdict {
-    /// Whether replicas may go on under their ids.
+    /// Whether replicas may continue under their ids.
     #[must_use]
     pub fn is_sound(&self) -> bool {
         matches!(self, Self::CleanStop | Self::Intact { .. })
@@ -140,14 +140,14 @@ impl RestartVerdict {
 
 /// An opened shelf.
 pub enum Opened {
-    /// It may go on as it was.
+    /// The shelf is ready for use.
     Sound(Shelf, RestartVerdict),
     /// Its replicas must not run as they are.
     Doubtful(Doubtful),
 }
 
-/// A shelf that may have forgotten what its replicas acknowledged. It carries no marks and leaves no mark of an orderly
-/// stop until that is noted of each of them: those would make the next opening believe it.
+/// A shelf that may have lost writes that its replicas acknowledged. It writes no high-water marks and no clean shutdown marker
+/// until each replica is marked as doubtful, since those would make the next open trust it.
 pub struct Doubtful {
     shelf: Shelf,
     verdict: RestartVerdict,
@@ -157,33 +157,33 @@ pub struct Doubtful {
 }
 
 impl Doubtful {
-    /// Why.
+    /// Why the shelf is doubtful.
     #[must_use]
     pub fn verdict(&self) -> RestartVerdict {
         self.verdict
     }
 
-    /// Lets go of it as it is. Returns whether every thread had let go of it within `wait`, as [`Shelf::close`] does.
+    /// Closes the shelf unchanged. Returns whether every thread released it within `wait`, as [`Shelf::close`] does.
     #[must_use]
     pub fn close(self, wait: Duration) -> bool {
         self.shelf.close(wait)
     }
 
-    /// Notes, durably, that every replica is doubtful, and returns the shelf, which may take new ones. What those have stays:
-    /// it may be the best that is left of a group. Blocks.
+    /// Durably marks every replica as doubtful, and returns the shelf, which can then accept new replicas. The old replicas' data
+    /// stays, since it may be the best remaining copy of a group. Blocks.
     ///
     /// # Errors
-    /// What the engine reports; then the shelf is doubtful still.
+    /// An engine error. The shelf is then still doubtful.
     pub fn doubt_replicas(self) -> Result<Shelf, ShelfError> {
         self.shelf.doubt_all()?;
         trusted(self.shelf, self.id, &self.config, self.lengths)
     }
 }
 
-/// Makes a shelf in an empty directory that exists.
+/// Creates a shelf in an existing empty directory.
 ///
 /// # Errors
-/// Refused when the directory is not empty or is a shelf already; else what the system reports.
+/// `Refused` if the directory is not empty or is already a shelf, or an I/O error.
 pub fn init(name: &str, dir: &Path, identity: &ShelfIdentity, pool: &SharedPool) -> Result<(), ShelfError> {
     let label = ShelfLabel::new(name, 0);
     identity::begin(&label, dir)?;
@@ -192,12 +192,10 @@ pub fn init(name: &str, dir: &Path, identity: &ShelfIdentity, pool: &SharedPool)
     identity::finish(&label, dir, identity)
 }
 
-/// Keeps a copy of a small file on a shelf, whole and durable, unless it has that already: for whoever has lost the file
-/// itself.
+/// Stores a backup copy of a small file on a shelf, atomically and durably, unless an identical copy exists.
 ///
 /// # Errors
-/// Refused when the directory is no shelf, or another node's; newer when only a newer program can read it; else what the system
-/// reports.
+/// `Refused` if the directory is not a shelf of this node, `Newer` if only a newer program can read it, or an I/O error.
 pub fn keep_copy(config: &ShelfConfig, name: &str, bytes: &[u8]) -> Result<(), ShelfError> {
     let label = ShelfLabel::new(&config.name, config.epoch);
     config.check(&label)?;
@@ -212,8 +210,8 @@ pub fn keep_copy(config: &ShelfConfig, name: &str, bytes: &[u8]) -> Result<(), S
 /// Opens a shelf. Blocks for as long as RocksDB takes to replay its log.
 ///
 /// # Errors
-/// Refused when the directory is no shelf, or another node's, or in use; newer when only a newer program can read it; link when it does
-/// not say the same twice; medium when it is damaged; else what the system reports. Whatever it is, nothing is lost by it.
+/// `Refused` if the directory is not a shelf of this node or is in use, `Newer` if only a newer program can read it, `Link` if
+/// two reads differ, `Medium` if it is damaged, or an I/O error. A failed open loses no data.
 pub fn open(config: &ShelfConfig, pool: &SharedPool) -> Result<Opened, ShelfError> {
     let label = ShelfLabel::new(&config.name, config.epoch);
     let found = identity::check(&label, &config.dir, config.cluster, config.node)?;
@@ -255,7 +253,7 @@ pub fn open(config: &ShelfConfig, pool: &SharedPool) -> Result<Opened, ShelfErro
         tracing::info!(shelf = %config.name, ?verdict, "shelf opened");
         return Ok(Opened::Sound(trusted(shelf, found.shelf, config, lengths)?, verdict));
     }
-    // A new shelf in the place of a lost one meets the marks of the old one.
+    // A new shelf that replaces a lost one finds the marks of the old one.
     if clean_stop != Some(0) {
         tracing::error!(shelf = %config.name, ?verdict, "shelf may have lost what it acknowledged");
     }
@@ -268,7 +266,7 @@ pub fn open(config: &ShelfConfig, pool: &SharedPool) -> Result<Opened, ShelfErro
     }))
 }
 
-/// From now on the shelf says what it has: by marks while it runs, and at its stop.
+/// Starts recording the shelf's progress: high-water marks while it runs, and a marker at shutdown.
 fn trusted(shelf: Shelf, id: ShelfId, config: &ShelfConfig, lengths: Arc<LengthRecorder>) -> Result<Shelf, ShelfError> {
     clean_stop::remove(shelf.label(), &config.dir)?;
     let marks = HighWater::start(shelf.label(), id, config.mark_places(), &shelf.acknowledged());

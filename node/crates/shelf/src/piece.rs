@@ -1,10 +1,10 @@
-//! The stored record of a body piece: cutting, compressing, hashing, and checking on the way back (DESIGN D3, D19).
+//! The stored record of a body piece: splitting, compression, hashing, and verification on read (DESIGN D3, D19).
 //!
 //! Invariants
 //! - [`decode`] returns the bytes that were encoded or an error, never other bytes.
 //! - The values of all pieces of a body give the BLAKE3 of the body ([`root_of`]), so a partial read checks only its
 //!   pieces and the whole still has one hash.
-//! - A value holds for one place in the body: BLAKE3 counts the chunks before a subtree.
+//! - A value is valid for only one position in the body, because BLAKE3 counts the chunks before a subtree.
 //! - The layout is the one in `docs/developer/formats.md`, version 1.
 //!
 //! Must not know: where records are stored, who reads them.
@@ -38,7 +38,7 @@ thread_local! {
     static DECOMPRESSOR: RefCell<io::Result<Decompressor<'static>>> = RefCell::new(Decompressor::new());
 }
 
-/// Where a piece stands in its body.
+/// The position of a piece in its body.
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
 pub enum PiecePlace {
     /// It is the whole body; its value is the body's BLAKE3.
@@ -47,27 +47,27 @@ pub enum PiecePlace {
     Part(u32),
 }
 
-/// What is known of a piece without its bytes.
+/// The metadata of a piece.
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
 pub struct PieceSummary {
-    /// Where it stands.
+    /// Its position in the body.
     pub place: PiecePlace,
     /// Bytes of plain text, at most [`PIECE_BYTES`].
     pub plain_len: u32,
-    /// See [`PiecePlace`].
+    /// Its BLAKE3 hash or chaining value. See [`PiecePlace`].
     pub value: [u8; 32],
 }
 
 /// A piece ready to be proposed.
 #[derive(Clone, Debug, PartialEq, Eq)]
 pub struct EncodedPiece {
-    /// What is stored.
+    /// The record to store.
     pub record: Bytes,
-    /// What the metadata of the body keeps.
+    /// The summary to store in the metadata of the body.
     pub summary: PieceSummary,
 }
 
-/// Why a record or a list of pieces is not what it should be.
+/// The error for an invalid record or list of pieces.
 #[derive(Clone, Debug, PartialEq, Eq, thiserror::Error)]
 pub enum PieceError {
     /// Shorter than its header.
@@ -78,10 +78,10 @@ pub enum PieceError {
     Unknown {
         /// Which field.
         what: &'static str,
-        /// What it says.
+        /// Its value.
         value: u32,
     },
-    /// Plain length over the limit, or not the one that came out.
+    /// The plain length exceeds the limit, or differs from the decoded length.
     #[error("piece record has a wrong length")]
     Length,
     /// The codec refused the bytes.
@@ -90,7 +90,7 @@ pub enum PieceError {
     /// The bytes are not the ones that were stored.
     #[error("piece does not match its checksum")]
     Checksum,
-    /// No copy of it was whole when this one was made.
+    /// No intact copy existed when this record was written.
     #[error("the piece was lost in all copies before this one was made")]
     Lost,
     /// More than [`PIECE_BYTES`] were given for one piece, or a part without bytes.
@@ -135,8 +135,8 @@ pub fn encode(plain: &[u8], place: PiecePlace) -> Result<EncodedPiece, PieceErro
     })
 }
 
-/// The record that stands for a piece of which no copy is whole, so that all the rest can be copied. [`decode`] answers
-/// [`PieceError::Lost`].
+/// The placeholder record for a piece without any intact copy, so that all other data can be copied. [`decode`] returns
+/// [`PieceError::Lost`] for it.
 #[must_use]
 pub fn lost() -> Bytes {
     let mut record = BytesMut::zeroed(HEADER_BYTES);
@@ -144,7 +144,7 @@ pub fn lost() -> Bytes {
     record.freeze()
 }
 
-/// The value of plain bytes at a place; `None` where BLAKE3 has none.
+/// The BLAKE3 value of plain bytes at a position; `None` where BLAKE3 defines none.
 fn value_of(plain: &[u8], place: PiecePlace) -> Option<[u8; 32]> {
     match place {
         PiecePlace::Whole => Some(*blake3::hash(plain).as_bytes()),
@@ -162,7 +162,7 @@ fn value_of(plain: &[u8], place: PiecePlace) -> Option<[u8; 32]> {
 /// Reads the header of a record, without checking the bytes that follow.
 ///
 /// # Errors
-/// When it is cut short, newer than this program, or says a length over the limit; or it is [`lost`].
+/// If the record is truncated, newer than this program or [`lost`], or its length exceeds the limit.
 pub fn summary(record: &[u8]) -> Result<PieceSummary, PieceError> {
     header(record).map(|(_, summary)| summary)
 }
@@ -207,8 +207,8 @@ fn header(mut record: &[u8]) -> Result<(u8, PieceSummary), PieceError> {
     ))
 }
 
-/// The plain bytes of a record, checked against its value. Who knows the value from elsewhere compares it with the
-/// summary: that also notices a whole good record in the place of another.
+/// Returns the plain bytes of a record, verified against its value. A caller that knows the expected value should compare it with
+/// the summary, which also detects a valid record in the wrong position.
 ///
 /// # Errors
 /// When the record is damaged, newer than this program, or [`lost`].
@@ -284,7 +284,7 @@ fn left_pieces(count: usize) -> usize {
     count.next_power_of_two() / 2
 }
 
-/// Cuts a body that arrives bit by bit into encoded pieces, with at most one piece and one write in memory.
+/// Splits a streamed body into encoded pieces, with at most one piece and one write in memory.
 #[derive(Default)]
 pub struct PieceCutter {
     held: BytesMut,

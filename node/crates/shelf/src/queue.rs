@@ -1,9 +1,9 @@
-//! The order in which a committer takes up what waits for it.
+//! The queue that decides the order in which the committer writes operations.
 //!
 //! Invariants
-//! - Operations of one replica keep their order: raft breaks if a vote and an append change places.
-//! - A replica with a vote in its queue goes first, so that bulk of others never delays an election.
-//! - Otherwise replicas take turns, one operation each.
+//! - Operations of one replica keep their order: raft breaks if a vote and an append are reordered.
+//! - A replica with a queued vote goes first, so that bulk writes of other replicas never delay an election.
+//! - Otherwise replicas are served round-robin, one operation each.
 
 use std::collections::{BTreeMap, VecDeque};
 
@@ -23,9 +23,9 @@ struct Lane<T> {
 }
 
 pub(crate) struct Queue<T> {
-    /// Only lanes with something in them.
+    /// Only non-empty sub-queues.
     lanes: BTreeMap<ReplicaId, Lane<T>>,
-    /// The same replicas, the next in turn first.
+    /// The same replicas, in round-robin order.
     turns: VecDeque<ReplicaId>,
     bytes: usize,
 }
@@ -45,7 +45,7 @@ impl<T> Queue<T> {
         self.lanes.is_empty()
     }
 
-    /// Bytes that wait.
+    /// Total bytes queued.
     pub(crate) fn bytes(&self) -> usize {
         self.bytes
     }
@@ -63,7 +63,7 @@ impl<T> Queue<T> {
         lane.waiting.push_back(waiting);
     }
 
-    /// Takes operations of together at most `bytes_max`, and at least one if there is one.
+    /// Takes operations of at most `bytes_max` in total, but at least one unless the queue is empty.
     pub(crate) fn take(&mut self, bytes_max: usize) -> Vec<T> {
         let mut taken = Taken {
             ops: Vec::new(),

@@ -1,9 +1,9 @@
-//! Records of the shelf's own columns: how they are sealed, and the layouts that exist.
+//! The layouts of the records in the shelf's own columns, and how they are sealed with a checksum.
 //!
 //! Invariants
-//! - A sealed value is: version (1 byte), CRC-32C (4 bytes, little-endian) over version, key and body, then the body.
-//!   RocksDB checks its blocks too; this one also covers memory, and a value that stands under a wrong key.
-//! - A value that does not open is damage, never "missing" (DESIGN D10). One of a newer program is neither.
+//! - A sealed value is: version (1 byte), CRC-32C (4 bytes, little-endian) over version, key and body, then the body. RocksDB
+//!   also checks its blocks, but this checksum additionally covers memory errors and a value under the wrong key.
+//! - A value that cannot be unsealed is damaged, never "missing" (DESIGN D10). A value from a newer program is neither.
 //! - Field numbers are never reused; old versions stay readable.
 
 use bytes::{Buf, BufMut, Bytes, BytesMut};
@@ -63,7 +63,7 @@ pub(crate) fn seal_record<R: Encode<()>>(key: &[u8], record: &R) -> Bytes {
     seal(key, &body)
 }
 
-/// Opens and decodes a record.
+/// Unseals and decodes a record.
 pub(crate) fn unseal_record<R: for<'b> Decode<'b, ()>>(
     label: &ShelfLabel,
     operation: &'static str,
@@ -80,12 +80,12 @@ pub(crate) fn unseal_record<R: for<'b> Decode<'b, ()>>(
     })
 }
 
-/// A record for a small file of its own, where it stands twice: one bit that goes bad there must not cost the whole shelf.
+/// Encodes a record twice, for a small file of its own. One bad bit in such a file must not cost the whole shelf.
 pub(crate) fn seal_twice<R: Encode<()>>(key: &[u8], record: &R) -> Vec<u8> {
     seal_record(key, record).repeat(2)
 }
 
-/// Either of the two copies. If neither opens, the error of the first one.
+/// Decodes either of the two copies. If both fail, returns the error of the first.
 pub(crate) fn unseal_either<R: for<'b> Decode<'b, ()>>(
     label: &ShelfLabel,
     operation: &'static str,
@@ -100,7 +100,7 @@ pub(crate) fn unseal_either<R: for<'b> Decode<'b, ()>>(
 /// An entry of the log without its blob.
 #[derive(Encode, Decode)]
 pub(crate) struct EntryRecord<'a> {
-    /// What replication encoded; opaque here.
+    /// Encoded by replication; opaque here.
     #[cbor(b(0), with = "minicbor::bytes")]
     pub(crate) head: &'a [u8],
     /// Length of the blob under the same index, if the entry carried one.
@@ -108,12 +108,12 @@ pub(crate) struct EntryRecord<'a> {
     pub(crate) blob_len: Option<u32>,
 }
 
-/// Up to where a log was purged.
+/// The index up to which a log was purged.
 #[derive(Encode, Decode)]
 pub(crate) struct MarkerRecord {
     #[n(0)]
     pub(crate) upto: u64,
-    /// What replication wants to know about the last purged entry; opaque here.
+    /// Replication's data about the last purged entry; opaque here.
     #[cbor(n(1), with = "minicbor::bytes")]
     pub(crate) marker: Vec<u8>,
 }
@@ -128,19 +128,19 @@ impl MarkerRecord {
 #[derive(Clone, Copy, Debug, PartialEq, Eq, Encode, Decode)]
 #[cbor(index_only)]
 pub enum ReplicaState {
-    /// It may.
+    /// The replica may run.
     #[n(0)]
     Active,
-    /// Never again under this id (DESIGN D2); its rows may still be there.
+    /// The replica must never run again under this id (DESIGN D2). Its rows may still exist.
     #[n(1)]
     Retired,
-    /// Not as it is: it may have forgotten what it promised. Others take its place, or an administrator has its group go on from
-    /// it.
+    /// The replica must not run, because it may have lost acknowledged writes. Other replicas replace it, or an administrator
+    /// recovers its group from it.
     #[n(2)]
     Doubtful,
 }
 
-/// What the shelf column says about a replica.
+/// The record of a replica in the shelf column.
 #[derive(Clone, Debug, PartialEq, Eq, Encode, Decode)]
 pub(crate) struct ReplicaRecord {
     #[n(0)]
@@ -149,21 +149,21 @@ pub(crate) struct ReplicaRecord {
     pub(crate) generation: Generation,
     #[n(2)]
     pub(crate) state: ReplicaState,
-    /// Names the snapshot whose rows are being gathered under `generation + 1`.
+    /// Names the snapshot whose rows are being staged under `generation + 1`.
     #[cbor(n(3), with = "minicbor::bytes")]
     pub(crate) staging: Option<Vec<u8>>,
 }
 
-/// How far a scrub is, or what it came to.
+/// The progress or the result of a scrub.
 #[derive(Clone, Debug, Default, PartialEq, Eq, Encode, Decode)]
 pub(crate) struct ScrubRow {
     /// Unix time in seconds.
     #[n(0)]
     pub(crate) began: u64,
-    /// The same; 0 while it goes on.
+    /// Unix time in seconds; 0 while the scrub runs.
     #[n(1)]
     pub(crate) ended: u64,
-    /// What is read next, in the words of `scrub.rs`.
+    /// The next position to read, as `scrub.rs` encodes it.
     #[cbor(n(2), with = "minicbor::bytes")]
     pub(crate) place: Vec<u8>,
     #[n(3)]

@@ -1,22 +1,22 @@
-//! Opening a database so that nothing is deleted before the opened state is proved (DESIGN D35).
+//! Opens a database without deleting anything before the opened state is verified (DESIGN D35).
 //! `docs/developer/opening.md` lists what is trusted, and why.
 //!
 //! | step | after a failure or a crash |
 //! |---|---|
 //! | 1. Read and check the files ourselves (`inventory.rs`). | nothing has changed |
-//! | 2. Give each file a second name (`before.rs`). | the second names are removed |
+//! | 2. Hard-link each file (`before.rs`). | the links are removed |
 //! | 3. Let RocksDB replay checked copies of the logs (`memory_log.rs`). | the opening is rolled back |
 //! | 4. Compare what RocksDB found with step 1, and with what was acknowledged. | the same |
-//! | 5. Remove the second names. This is the first deletion. | the opening stands |
+//! | 5. Remove the links. This is the first deletion. | the opening is committed |
 //!
-//! While RocksDB opens its lock file it holds a mutex of the whole process, so a disk that hangs there would keep all others from
-//! being opened and closed. The steps before see to it that it hangs earlier.
+//! RocksDB holds a process-wide mutex while it opens its lock file. A disk that hung there would block opening and closing all
+//! other shelves. The preceding steps make such a disk hang earlier.
 //!
 //! Invariants
-//! - Nothing is retried here: a misread is an error of the link, and the caller opens again.
-//! - A log is never cut off before an acknowledged batch.
-//! - A database that is whole but older than what was acknowledged opens, and the files that this replaces are kept.
-//! - One opening at a time, in all processes: the shelf is locked before anything is settled or read.
+//! - Nothing is retried here: a misread is a link error, and the caller opens again.
+//! - A log is never truncated before an acknowledged batch.
+//! - An intact database that is older than the last acknowledged batch opens. The files that this replaces are quarantined.
+//! - Only one opening runs at a time, across all processes: the shelf is locked before any cleanup or read.
 
 use std::fs;
 use std::io;
@@ -45,9 +45,9 @@ pub(crate) struct Recovery<'r> {
     /// The shelf's directory.
     pub(crate) dir: &'r Path,
     pub(crate) pool: &'r SharedPool,
-    /// The highest number of a batch that was acknowledged, as far as anybody remembers.
+    /// The highest acknowledged batch number of which a record survives.
     pub(crate) acknowledged: u64,
-    /// Whether the shelf says that it was stopped in order.
+    /// Whether the shelf has a clean shutdown marker.
     pub(crate) was_stopped: bool,
 }
 
@@ -57,7 +57,7 @@ pub(crate) struct Recovered {
     pub(crate) database_id: Vec<u8>,
     /// The number of its last batch.
     pub(crate) batch: u64,
-    /// `false` if RocksDB found something else than we did, on a file system where that cannot be rolled back.
+    /// `false` if RocksDB's reading differs from ours, on a file system where that cannot be rolled back.
     pub(crate) is_proved: bool,
 }
 
@@ -66,7 +66,7 @@ impl Recovery<'_> {
     pub(crate) fn open(&self) -> Result<Recovered, ShelfError> {
         let opened = self.check_and_open();
         if opened.is_err() {
-            // Or the next opening would get a misread page from the cache. It reports what fails here.
+            // Otherwise the next opening would get a misread page from the cache. If this fails, that opening reports the cause.
             let _ = disk_bytes::forget_all(&self.database(), Duration::MAX);
         }
         opened
@@ -86,7 +86,7 @@ impl Recovery<'_> {
         settled.map_err(|error| self.io(&error)).and(opened)
     }
 
-    /// Compares the logs with their recorded lengths. Returns in words what shows that the state is an older one.
+    /// Compares the logs with their recorded lengths. If the state is older than recorded, returns the evidence as text.
     fn older_than_recorded(&self, inventory: &Inventory) -> Result<Option<String>, ShelfError> {
         let Some(mut recorded) = log_lengths::read(self.label, self.dir)? else {
             return Ok(None);
@@ -120,7 +120,7 @@ impl Recovery<'_> {
                     format_args!("{name} is unreadable after batch {batch}, and {acknowledged} were acknowledged");
                 return Err(ShelfError::damage(self.label, CHECK, detail));
             }
-            // The marks make the shelf doubtful. A new shelf in the place of a lost one meets them too, and has nothing to keep.
+            // The marks make the shelf doubtful. A new shelf that replaces a lost one also finds them, but has no files to save.
             _ if batch < acknowledged && (batch > 0 || !self.was_stopped) => {
                 self.keep_replaced(inventory, &written)?;
             }
@@ -177,7 +177,7 @@ impl Recovery<'_> {
         })
     }
 
-    /// Fails unless RocksDB has found the tables and logs that we found. Its new manifest says so, which is returned.
+    /// Fails unless RocksDB found the same tables and logs as we did, according to its new manifest. Returns that manifest.
     fn expect_same_reading(&self, inventory: &Inventory, engine: &RocksEngine) -> Result<Manifest, ShelfError> {
         let written = self.read_new_manifest()?;
         let newest_log = inventory.logs.last().and_then(|log| Kind::Log.number(&log.name));
@@ -193,13 +193,13 @@ impl Recovery<'_> {
         Err(ShelfError::new(self.label, ErrorClass::Link, OPEN, difference))
     }
 
-    /// As far as it is intact: a compaction may be appending to it.
+    /// Reads the intact prefix of the new manifest. A compaction may be appending to it.
     fn read_new_manifest(&self) -> Result<Manifest, ShelfError> {
         let database = self.database();
         let read = |name: &str| disk_bytes::read(&database.join(name)).map_err(|error| self.io(&error));
         let mut manifest = Manifest::default();
         if let Some(number) = database_files::current_manifest(&read(CURRENT)?) {
-            // What is wrong before its edits are complete shows as that.
+            // Damage before the last required edit shows up as an incomplete manifest.
             let _ = log_records::scan(&read(&Kind::Manifest.name(number))?, |record| {
                 if let Record::Data(edit) = record {
                     manifest.apply(edit);
@@ -209,7 +209,7 @@ impl Recovery<'_> {
         Ok(manifest)
     }
 
-    /// RocksDB opens a blob file only when a body in it is read.
+    /// Checks that the blob files exist and have the right size. RocksDB opens a blob file only when a body in it is read.
     fn expect_blob_files(&self, inventory: &Inventory, written: &Manifest) -> Result<(), ShelfError> {
         let wanted = &written.initial_blob_files;
         let Some((number, fault)) = inventory.incomplete(Kind::Blobs, wanted) else {
@@ -223,7 +223,7 @@ impl Recovery<'_> {
         Err(ShelfError::damage(self.label, CHECK, detail))
     }
 
-    /// Keeps the files that are no part of the opened database: the old logs, and tables that the manifest does not name.
+    /// Quarantines the files that are not part of the opened database: the old logs, and tables that the manifest does not name.
     fn keep_replaced(&self, inventory: &Inventory, written: &Manifest) -> Result<(), ShelfError> {
         let is_live = |name: &str| {
             let table = Kind::Table

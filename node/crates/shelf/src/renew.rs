@@ -1,14 +1,14 @@
-//! Beginning anew on a shelf whose database is damaged: the same shelf, with nothing on it.
+//! Renewal: replaces the damaged database of a shelf with an empty one. The shelf keeps its identity.
 //!
-//! | found | what it means | what is done |
+//! | found | meaning | action |
 //! |---|---|---|
-//! | `db`, `db.new` | the new database was being made | a renewal makes it again; an opening uses `db` |
-//! | `db.new` alone | the damaged one is put aside, the new one complete | it gets its name, by whoever comes first |
+//! | `db`, `db.new` | the new database was being created | a renewal recreates it; an opening uses `db` |
+//! | `db.new` alone | the damaged one is quarantined, the new one complete | the next renewal or opening renames it to `db` |
 //!
 //! Invariants
 //! - The damaged database is moved, never changed.
-//! - Batch numbers go on far above those that anybody remembers, so that no mark of the old database makes the new one
-//!   doubtful, not even one that a sibling still had and could not show.
+//! - Batch numbers continue far above all recorded ones. So no mark of the old database makes the new one doubtful, not even a
+//!   mark on a sibling that was unreachable.
 
 use std::fs;
 use std::io;
@@ -31,12 +31,12 @@ use crate::rocks_engine::{self, RocksEngine, SharedPool};
 
 pub(crate) const NEW: &str = "db.new";
 
-/// Puts the database of a closed shelf aside, and an empty one in its place; the next opening is sound and has no
-/// replicas. Returns where the old one is now. Blocks.
+/// Quarantines the database of a closed shelf, and replaces it with an empty one. The next opening is sound and has no replicas.
+/// Returns the new path of the old database. Blocks.
 ///
 /// # Errors
-/// Refused when the shelf is not ours, or in use; newer when only a newer program can read it; else what the system reports. It may be
-/// tried again.
+/// `Refused` if the shelf belongs to another node or is in use, `Newer` if only a newer program can read it, or an I/O error. The
+/// call is safe to retry.
 pub fn renew(config: &ShelfConfig, pool: &SharedPool) -> Result<PathBuf, ShelfError> {
     const RENEW: &str = "renew shelf";
     let label = ShelfLabel::new(&config.name, config.epoch);
@@ -57,11 +57,11 @@ pub fn renew(config: &ShelfConfig, pool: &SharedPool) -> Result<PathBuf, ShelfEr
     let old = aside::place_for_database(&config.dir).map_err(io)?;
     crashsafe::move_to(&config.dir.join(DATABASE), &old).map_err(io)?;
     settle(&config.dir).map_err(io)?;
-    tracing::warn!(shelf = %config.name, old = %old.display(), "the shelf begins anew");
+    tracing::warn!(shelf = %config.name, old = %old.display(), "replaced the shelf's database with an empty one");
     Ok(old)
 }
 
-/// Ends a renewal that had put the old database aside.
+/// Completes an interrupted renewal that had already moved the old database.
 pub(crate) fn settle(shelf: &Path) -> io::Result<()> {
     let (new, database) = (shelf.join(NEW), shelf.join(DATABASE));
     if new.try_exists()? && !database.try_exists()? {
@@ -70,7 +70,7 @@ pub(crate) fn settle(shelf: &Path) -> io::Result<()> {
     Ok(())
 }
 
-/// An empty database whose last batch has the number `last`.
+/// Creates an empty database whose last batch has the number `last`.
 fn make(label: &ShelfLabel, dir: &Path, last: u64, pool: &SharedPool) -> Result<(), ShelfError> {
     match fs::remove_dir_all(dir) {
         Err(error) if error.kind() != io::ErrorKind::NotFound => {

@@ -1,8 +1,8 @@
-//! One replica's durable bytes: its log, vote, applied state and blobs.
+//! One replica's durable data: its log, vote, applied state and blobs.
 //!
 //! Invariants
-//! - What `append`, `truncate_after`, `purge` and `save_vote` change is visible to readers when the call returns and
-//!   durable when its callback says so; the order of calls is the order on disk.
+//! - Changes by `append`, `truncate_after`, `purge` and `save_vote` are visible to readers when the call returns, and durable
+//!   when its callback reports success. They reach the disk in call order.
 //! - The log has no holes: the entries from past the purge marker to the last one are all there, or reading is an error.
 //! - Applied state never precedes its log entries on disk: [`ReplicaStore::write_state`] waits for them to be written.
 //! - Blocking calls say so; they belong on the shelf's I/O threads ([`crate::Shelf::run_io`]).
@@ -40,7 +40,7 @@ pub struct LogBounds {
     pub last: Option<(LogIndex, Bytes)>,
 }
 
-/// What changes in a replica while it runs.
+/// The mutable state of a running replica.
 #[derive(Default)]
 pub(crate) struct Inner {
     pub(crate) generation: Generation,
@@ -52,11 +52,11 @@ pub(crate) struct Inner {
     pub(crate) purged: Option<(LogIndex, Bytes)>,
     /// The last entry, unless all are purged or cut off.
     pub(crate) last: Option<LogIndex>,
-    /// Counts purges, truncations and installs, so that a reader that was overtaken by one can tell.
+    /// Counts purges, truncations and installs, so that a reader can detect a race with one.
     pub(crate) cuts: u64,
     pub(crate) vote: Option<Bytes>,
     pub(crate) retired: bool,
-    /// An install is being written: what stands under which generation cannot be told.
+    /// An install is being written, so the current generation is uncertain.
     pub(crate) switching: bool,
 }
 
@@ -86,20 +86,20 @@ impl Inner {
     }
 }
 
-/// What all handles of a replica share.
+/// The state that all handles of a replica share.
 pub(crate) struct Replica {
     pub(crate) id: ReplicaId,
     pub(crate) group: GroupId,
     inner: Mutex<Inner>,
     changed: Condvar,
     pub(crate) cache: StateCache,
-    /// Held by whoever changes the applied state.
+    /// Held while the applied state is changed.
     changing: Mutex<()>,
-    /// Held while a blob is put back.
+    /// Held while a blob is repaired.
     mending: Mutex<()>,
-    /// Name of the snapshot that is gathered since this opening of the shelf; held during each step.
+    /// The tag of the snapshot being staged in this opening of the shelf. Locked during each step.
     pub(crate) gathers: Mutex<Option<Vec<u8>>>,
-    /// A whole snapshot waits to be installed.
+    /// A completely staged snapshot waits to be installed.
     pub(crate) installs: AtomicBool,
 }
 
@@ -126,7 +126,7 @@ impl Replica {
         self.lock().generation
     }
 
-    /// The operation `number` and all before it are written.
+    /// Records that operation `number` and all before it are written.
     pub(crate) fn note_written(&self, number: u64) {
         let mut inner = self.lock();
         inner.written = inner.written.max(number);
@@ -140,7 +140,7 @@ impl Replica {
         self.lock().switching = true;
     }
 
-    /// It is written.
+    /// Records that the install is written.
     pub(crate) fn note_installed(&self, generation: Generation) {
         let mut inner = self.lock();
         inner.generation = generation;
@@ -150,15 +150,15 @@ impl Replica {
         self.changed.notify_all();
     }
 
-    /// Whether what was read under `generation` is what counted then.
+    /// Whether `generation` is still current, so that data read under it is valid.
     fn is_still(&self, generation: Generation) -> bool {
         let inner = self.lock();
         inner.generation == generation && !inner.switching
     }
 
-    /// Lets those who wait look at the shelf's failure.
+    /// Wakes waiting threads so that they see the shelf's failure.
     pub(crate) fn wake(&self) {
-        // Under the lock, so that nobody is between looking at the failure and waiting.
+        // Hold the lock, so that no thread is between checking for the failure and waiting.
         let _inner = self.lock();
         self.changed.notify_all();
     }
@@ -197,14 +197,14 @@ impl ReplicaStore {
         self.core.label.epoch
     }
 
-    /// Appends entries that follow the last one. Returns at once; they can be read when it does. `done` is told when
-    /// they are durable, on the committer's thread (or inside [`crate::Shelf::pump`]).
+    /// Appends entries after the last one. Returns immediately, and the entries are then readable. `done` is called when they are
+    /// durable, on the committer's thread (or inside [`crate::Shelf::pump`]).
     ///
-    /// Back-pressure: the queue takes what it is given, up to [`crate::limits::QUEUE_BYTES_MAX`] per shelf; whoever
-    /// proposes looks at [`crate::Shelf::queued_bytes`] first. Over the bound `done` gets an error of class stalled.
+    /// Back-pressure: the queue accepts up to [`crate::limits::QUEUE_BYTES_MAX`] per shelf, so proposers should check
+    /// [`crate::Shelf::queued_bytes`] first. Above the limit, `done` gets an error of class `Stalled`.
     pub fn append(&self, entries: Vec<LogEntry>, done: Done) {
         if entries.is_empty() {
-            // Nothing to make durable by itself, but what was asked for before comes first.
+            // There is nothing to write, but the callback must still come after those of earlier operations.
             return self.queue(Op::Append(entries), Some(done), |_, _| Ok(()));
         }
         let for_tail = entries.clone();
@@ -220,7 +220,7 @@ impl ReplicaStore {
         });
     }
 
-    /// Cuts off everything that follows `after`; the whole log for `None`. Never below the purge marker.
+    /// Removes all entries after `after`, or the whole log for `None`. Never truncates below the purge marker.
     pub fn truncate_after(&self, after: Option<LogIndex>, done: Done) {
         self.queue(Op::Truncate(after), Some(done), |inner, _| {
             if inner.purged.as_ref().is_some_and(|(upto, _)| after < Some(*upto)) {
@@ -234,8 +234,8 @@ impl ReplicaStore {
         });
     }
 
-    /// Removes everything up to and including `upto`, and the blobs that removed entries had given up. `marker` is kept
-    /// to describe the last removed entry. May reach past the last entry; what was purged before stays purged.
+    /// Removes all entries up to and including `upto`, and the blobs that they had freed. Stores `marker` to describe the last
+    /// removed entry. `upto` may be past the last entry. Earlier purges are never undone.
     pub fn purge(&self, upto: LogIndex, marker: Bytes, done: Done) {
         let kept = marker.clone();
         self.queue(Op::Purge { upto, marker }, Some(done), move |inner, _| {
@@ -264,7 +264,7 @@ impl ReplicaStore {
         Ok(any)
     }
 
-    /// Stores the vote. [`ReplicaStore::vote`] returns it at once; only `done` says that it may be relied on.
+    /// Stores the vote. [`ReplicaStore::vote`] returns it immediately, but it is durable only once `done` reports success.
     pub fn save_vote(&self, vote: Bytes, done: Done) {
         let kept = vote.clone();
         self.queue(Op::Vote(vote), Some(done), move |inner, _| {
@@ -279,7 +279,7 @@ impl ReplicaStore {
         self.replica.lock().vote.clone()
     }
 
-    /// Changes the memory by `change` and queues `op`, both under the replica's lock.
+    /// Applies `change` to the in-memory state and queues `op`, both under the replica's lock.
     pub(crate) fn queue(&self, op: Op, done: Option<Done>, change: impl FnOnce(&mut Inner, u64) -> Result<(), String>) {
         let refused = {
             let mut inner = self.replica.lock();
@@ -314,7 +314,7 @@ impl ReplicaStore {
         match refused {
             None => self.core.write_inline(),
             Some((done, error)) => {
-                // The memory is ahead of the queue now, or the caller broke the contract: nothing may go on from here.
+                // The in-memory state is now ahead of the queue, or the caller broke the contract. Work must not continue.
                 let error = if error.class() == ErrorClass::Stalled {
                     self.core.fail(error)
                 } else {
@@ -354,11 +354,11 @@ impl ReplicaStore {
         }
     }
 
-    /// Entries of `range` from its start on, as many as fit into `byte_limit` and at least one; fewer are at the end
-    /// of the log. Empty only when the log has nothing in `range`. Blocks on the disk.
+    /// Reads entries from the start of `range`: as many as fit into `byte_limit` and at least one, unless the log ends. Empty
+    /// only if the log has nothing in `range`. Blocks on the disk.
     ///
-    /// A blob that is missing or unreadable comes as `blob: None` with `blob_len: Some`: to be fetched elsewhere.
-    /// Blobs are returned as stored; whoever sends them on checks them first ([`crate::piece`]).
+    /// A missing or unreadable blob is returned as `blob: None` with `blob_len: Some`, and must be fetched elsewhere. Blobs are
+    /// returned as stored. The caller verifies them before forwarding them ([`crate::piece`]).
     ///
     /// # Errors
     /// When an entry that should be there is missing or damaged.
@@ -372,7 +372,7 @@ impl ReplicaStore {
             .map_err(|error| self.core.lost(error))
     }
 
-    /// As [`ReplicaStore::read_log`], from memory alone: never blocks. `None` when the disk has to be asked, or the
+    /// Like [`ReplicaStore::read_log`], but reads only from memory and never blocks. `None` if a disk read is needed, or the
     /// shelf has failed.
     #[must_use]
     pub fn try_read_tail(&self, range: Range<LogIndex>, byte_limit: usize, with_blobs: bool) -> Option<Vec<LogEntry>> {
@@ -426,19 +426,20 @@ impl ReplicaStore {
         }
     }
 
-    /// Puts back the bytes of a blob that was found missing or damaged, after they were fetched from another replica
-    /// and checked. What stands here in their place, if anything, is kept aside. Blocks; durable when it returns.
+    /// Repairs a missing or damaged blob with a verified record from another replica. Quarantines the existing bytes, if any.
+    /// Blocks; durable on return.
     ///
     /// # Errors
-    /// When they cannot be written; the shelf has failed then.
+    /// If the write fails, which fails the shelf.
     pub fn restore_blob(&self, index: LogIndex, record: Bytes) -> Result<(), ShelfError> {
         let key = Prefix::new(self.replica.id, self.replica.generation()).blob(index);
-        // Several readers may have met the same damage. A second one would count it again, and keep the good bytes aside.
+        // Several readers may have hit the same damage. Without the lock, a second one would count it again and quarantine the
+        // good bytes.
         let _turn = self.replica.mending.lock();
         if self.has_blob(&key, &record)? {
             return Ok(());
         }
-        // What came as lost was never this disk's to keep.
+        // A blob that arrived marked as lost is not this disk's fault.
         let is_disks_fault = aside::keep_damaged(&self.core, self.id(), index, &key)?;
         let mut batch = Batch::new();
         batch.put(Column::Blob, key, record);
@@ -458,7 +459,7 @@ impl ReplicaStore {
         Ok(is_same(engine.get_unchecked(Column::Blob, key)) && is_same(engine.get(Column::Blob, key)))
     }
 
-    /// Keeps a damaged blob aside, of which nobody has a better copy: its replica may be given up one day. Blocks.
+    /// Quarantines a damaged blob of which no better copy exists, because its replica may be abandoned later. Blocks.
     ///
     /// # Errors
     /// When the shelf is closed or has failed.
@@ -490,8 +491,8 @@ impl ReplicaStore {
         }
     }
 
-    /// What is in memory of the applied state as it is now, if that can be told: a read of anything else is an error of
-    /// class [`ErrorClass::NotInMemory`]. Never waits for the disk, so it may be asked anywhere.
+    /// A view of the cached part of the current applied state, if available. Reading any other row fails with
+    /// [`ErrorClass::NotInMemory`]. Never waits for the disk, so it is safe to call anywhere.
     #[must_use]
     pub fn memory_view(&self) -> Option<StateView> {
         self.core.check().ok()?;
@@ -504,12 +505,12 @@ impl ReplicaStore {
     /// Waits until the entry at `index` is written, though maybe not synced. Blocks.
     ///
     /// # Errors
-    /// When the shelf fails before.
+    /// If the shelf fails first.
     pub fn wait_written(&self, index: LogIndex) -> Result<(), ShelfError> {
         let mut inner = self.replica.lock();
         loop {
             self.core.check()?;
-            // An entry that is not in the tail is written, or was cut off or purged: then whatever did that decides.
+            // An entry that is not in the tail is written, truncated or purged. For a purged one, wait for the queued operations.
             let op = inner
                 .tail
                 .op_of(index)
@@ -531,8 +532,8 @@ impl ReplicaStore {
         Ok(inner)
     }
 
-    /// Waits until nobody else changes the applied state. Held from the view that a change rests on until that is written: a
-    /// state machine that was stopped may still be at it when the next one begins. Blocks.
+    /// Locks the applied state. Hold the lock from taking the view that a change is based on until the change is written: a
+    /// stopped state machine may still be writing when the next one starts. Blocks.
     #[must_use]
     pub fn state_turn(&self) -> StateTurn<'_> {
         StateTurn {
@@ -551,11 +552,11 @@ impl ReplicaStore {
         Ok(())
     }
 
-    /// Writes applied state (from [`crate::StateTxn::finish`]) once the entry at `after`, the last one that it
-    /// reflects, is written. Not synced: the log below it is what is durable. Blocks.
+    /// Writes applied state (from [`crate::StateTxn::finish`]) once the entry at `after`, the last one that it reflects, is
+    /// written. Does not sync, since the log provides durability. Blocks.
     ///
     /// # Errors
-    /// When it cannot be written; the shelf has failed then.
+    /// If the write fails, which fails the shelf.
     pub fn write_state(&self, after: LogIndex, batch: &Batch) -> Result<(), ShelfError> {
         self.wait_written(after)?;
         let engine = self.core.engine()?;
@@ -566,7 +567,7 @@ impl ReplicaStore {
     }
 }
 
-/// The right to change the applied state of a replica, until it is dropped.
+/// A lock guard that permits changing the applied state of a replica.
 pub struct StateTurn<'s> {
     _changing: MutexGuard<'s, ()>,
 }

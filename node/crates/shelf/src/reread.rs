@@ -1,14 +1,14 @@
-//! An engine that reads again what it could not read, past what the kernel remembers of the files (DESIGN D9).
+//! An engine wrapper that retries failed reads, bypassing the page cache (DESIGN D9).
 //!
-//! Most wrong bytes are right the second time: a cable, a controller, a page under pressure. So an error is believed only
-//! after [`REREADS_MAX`] more readings, and each of them that did not say the same is an incident.
+//! Most corrupt reads succeed when retried: the cause is a cable, a controller, or a page under memory pressure. So an error is
+//! reported only after [`REREADS_MAX`] retries. Each read that needed a retry is recorded as an incident.
 //!
 //! Invariants
-//! - A caller gets the bytes that were written, or an error; a misread costs time only.
-//! - A checksum mismatch is reported as such only if every reading gave the same one. Readings that differ are a link error.
-//! - A visitor sees no row twice and misses none, however often a scan has to begin again.
-//! - Log and state that cannot be read end the opening, and so does a link that is gone: whoever needs them cannot go on.
-//!   A damaged blob does not, since other replicas have it; nor does a vote, which has a second copy (`load.rs`).
+//! - A caller gets the bytes that were written, or an error. A misread only costs time.
+//! - A checksum mismatch is reported as such only if every attempt gave the same one. Attempts that differ are a link error.
+//! - A visitor sees every row exactly once, however often a scan restarts.
+//! - An unreadable log, unreadable state or a lost link fails the shelf, since work cannot continue without them. A damaged blob
+//!   does not, since other replicas have it. Nor does a vote, which has a second copy (`load.rs`).
 //!
 //! Must not know: files, what rows mean.
 
@@ -26,11 +26,11 @@ use crate::incident::Reread;
 use crate::limits::{FORGET_WITHIN, REREAD_PAUSE, REREADS_MAX};
 use crate::mismatch::Mismatch;
 
-/// An engine whose reads are done again when they fail.
+/// An engine that retries failed reads.
 #[derive(Clone)]
 pub(crate) struct RereadEngine {
     pub(crate) engine: Arc<dyn Engine>,
-    /// Whose incidents these are, and whose opening ends with them.
+    /// The shelf that records the incidents, and that fails on a fatal one.
     pub(crate) core: Weak<Core>,
 }
 
@@ -45,7 +45,7 @@ impl RereadEngine {
         }
     }
 
-    /// Visits the rows of a range by `scan`, which begins again after the last one whenever it fails.
+    /// Visits the rows of a range with `scan`. After a failure, restarts it after the last visited row.
     fn visit(
         &self,
         (column, range, cut): (Column, &KeyRange, Cut),
@@ -101,7 +101,8 @@ impl RereadEngine {
         })
     }
 
-    /// A write reports what a compaction could not read. The next opening must read that from the disk, not from the page cache.
+    /// A failed write may report a compaction's read error. Drop the cached pages, so that the next opening reads them from the
+    /// disk.
     fn forget_after<T>(&self, written: Result<T, ShelfError>) -> Result<T, ShelfError> {
         written.inspect_err(|error| {
             if Mismatch::of(error).is_some() {
@@ -124,7 +125,7 @@ impl RereadEngine {
     }
 }
 
-/// Takes the keys up to the last one that was visited out of a range.
+/// Shrinks a range to exclude the keys up to the last visited one.
 type Cut = fn(&mut KeyRange, &[u8]);
 
 fn cut_front(left: &mut KeyRange, last: &[u8]) {
@@ -135,20 +136,20 @@ fn cut_back(left: &mut KeyRange, last: &[u8]) {
     left.to = Some(last.to_vec());
 }
 
-/// One thing that is being read, maybe for the second time or the third.
+/// The retry state of one read.
 struct Reading<'e> {
     by: &'e RereadEngine,
     column: Column,
     /// The first error.
     wrong: Option<ShelfError>,
-    /// Readings that failed.
+    /// Number of failed attempts.
     times: u32,
-    /// Whether they did not all give the same checksum mismatch.
+    /// Whether the attempts did not all give the same checksum mismatch.
     has_varied: bool,
 }
 
 impl Reading<'_> {
-    /// What was to be read is there; what is read next is another thing.
+    /// Records a successful attempt, and resets the state for the next read.
     fn was_right(&mut self) {
         if let Some(error) = self.wrong.take() {
             self.note(error, Reread::RightAt(self.times + 1));
@@ -156,7 +157,7 @@ impl Reading<'_> {
         }
     }
 
-    /// Returns when it is time to read again, or the error when it is not worth it.
+    /// Records a failed attempt. Returns `Ok` after the retry delay, or the error if there is no further retry.
     fn was_wrong(&mut self, error: ShelfError) -> Result<(), ShelfError> {
         if !matches!(error.class(), ErrorClass::Medium | ErrorClass::Link) {
             return Err(error);
@@ -306,7 +307,7 @@ mod tests {
     use super::*;
     use crate::{MemDisk, Shelf};
 
-    /// What ends an opening whose readings of one block compute these checksums.
+    /// The error that fails a shelf if successive reads of one block compute these checksums.
     fn failure(computed: [u32; 1 + REREADS_MAX as usize]) -> ShelfError {
         let shelf = Shelf::simulated(MemDisk::new("m").open()).unwrap();
         let engine = RereadEngine {

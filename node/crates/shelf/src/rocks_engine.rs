@@ -2,12 +2,12 @@
 //!
 //! Invariants
 //! - Only the bodies of a snapshot are written without the write-ahead log. `sync` is one sync of that log.
-//! - A background error stays until the shelf is closed (`max_bgerror_resume_count=0`): RocksDB's own resume can report success
-//!   without having done anything. That option does not cover a full disk: RocksDB flushes again once there is room. The log
-//!   still has all that was acknowledged, and a write that fails meanwhile ends the opening.
-//! - Recovery refuses a log that it cannot read to its end. What may be cut off, and whether something acknowledged is missing, is
-//!   decided above (`recover.rs`, DESIGN D10).
-//! - A database is made by [`create`] alone; opening never makes one.
+//! - A background error persists until the shelf is closed (`max_bgerror_resume_count=0`), because RocksDB's own resume can
+//!   report success without having done anything. That option does not cover a full disk: RocksDB flushes again once there is
+//!   free space. The log still has all acknowledged writes, and a write that fails meanwhile fails the shelf.
+//! - Recovery refuses a log that it cannot read to its end. A higher layer decides what may be truncated, and whether
+//!   acknowledged writes are missing (`recover.rs`, DESIGN D10).
+//! - Only [`create`] creates a database. Opening never does.
 
 use std::fs::File;
 use std::ops::ControlFlow;
@@ -36,8 +36,8 @@ use crate::rocks_snapshot::RocksSnapshot;
 
 pub(crate) type Db = DBWithThreadMode<SingleThreaded>;
 
-/// What the shelves of one process share: background threads and the block cache. Memtables are not shared, so that a
-/// hung shelf cannot hold what its sibling needs to flush.
+/// The resources that the shelves of one process share: background threads and the block cache. Memtables are not shared, so that
+/// a hung shelf cannot hold memory that its sibling needs to flush.
 #[derive(Clone)]
 pub struct SharedPool {
     pub(crate) env: Env,
@@ -45,11 +45,11 @@ pub struct SharedPool {
 }
 
 impl SharedPool {
-    /// For `shelves` shelves with one block cache of `cache_bytes`. The threads are sized so that one shelf whose jobs
-    /// all hang leaves the others theirs.
+    /// Creates a pool for `shelves` shelves with one block cache of `cache_bytes`. It has enough threads that one shelf whose
+    /// jobs all hang does not starve the others.
     ///
     /// # Errors
-    /// When RocksDB has no environment to offer.
+    /// If RocksDB cannot create its environment.
     pub fn new(shelves: usize, cache_bytes: usize) -> Result<Self, ShelfError> {
         let label = ShelfLabel::new("all", 0);
         let env = Env::new().map_err(|error| ShelfError::rocks(&label, "start background threads", &error))?;
@@ -67,7 +67,7 @@ impl SharedPool {
         env.set_low_priority_background_threads(shelves.saturating_mul(BACKGROUND_JOBS - BACKGROUND_FLUSHES));
     }
 
-    /// Memory, in bytes, that the block cache has.
+    /// Bytes of memory that the block cache uses.
     #[must_use]
     pub fn cache_used_bytes(&self) -> u64 {
         self.cache.get_usage() as u64
@@ -80,16 +80,16 @@ pub struct RocksEngine {
     db: Arc<Db>,
     memtables: WriteBufferManager,
     blob_files: BlobFiles,
-    /// When deletions were last written to a file for their own sake.
+    /// When deletions were last flushed only to reclaim space.
     reclaimed: Mutex<Option<Instant>>,
-    /// Goes after the database.
+    /// Dropped after the database.
     home: Option<Home>,
 }
 
-/// The shelf whose database it is.
+/// The shelf that a database belongs to.
 pub(crate) struct Home {
     pub(crate) dir: PathBuf,
-    /// What it was at when it was opened.
+    /// The shelf's level when it was opened.
     pub(crate) level: LevelMark,
     pub(crate) lengths: Arc<LengthRecorder>,
     /// Held for as long as the database is open.
@@ -128,12 +128,12 @@ impl RocksEngine {
         })
     }
 
-    /// Says whose database it is.
+    /// Attaches the database to its shelf.
     pub(crate) fn belong_to(&mut self, home: Home) {
         self.home = Some(home);
     }
 
-    /// The database's own number of its last change.
+    /// RocksDB's latest sequence number.
     pub(crate) fn last_change(&self) -> u64 {
         self.db.latest_sequence_number()
     }
@@ -267,7 +267,7 @@ impl Engine for RocksEngine {
         if reclaimed.is_some_and(|at| at.elapsed() < RECLAIM_EVERY) {
             return Ok(false);
         }
-        // RocksDB merges what is mostly deletions by itself, once it is in a file.
+        // RocksDB automatically compacts a table that is mostly deletions, once it is flushed.
         self.flush_blob_column()?;
         *reclaimed = Some(Instant::now());
         Ok(true)
@@ -295,8 +295,8 @@ impl Engine for RocksEngine {
             None => disk_bytes::forget_all(dir, within),
         };
         if let Err(error) = forgotten {
-            // The next reading tells what that means.
-            tracing::debug!(shelf = %self.label.name, %error, "cached pages stay");
+            // The next read will show whether this matters.
+            tracing::debug!(shelf = %self.label.name, %error, "failed to drop cached pages");
         }
     }
 }
@@ -315,7 +315,7 @@ pub(crate) mod tests {
         (dir, engine)
     }
 
-    /// A tenth of what a delivery costs: lost when somebody builds with flags of their own.
+    /// Hardware checksums save a tenth of the cost of a delivery. A build with custom compiler flags can lose them.
     #[test]
     #[cfg(target_arch = "x86_64")]
     fn checksums_are_those_of_the_processor() {

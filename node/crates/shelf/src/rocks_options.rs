@@ -1,4 +1,4 @@
-//! The options of a shelf's database: what safety rests on, what its files look like, and how much memory it takes.
+//! The RocksDB options of a shelf: those that safety depends on, the file formats, and memory use.
 
 use rocksdb::{
     BlockBasedOptions, ColumnFamilyDescriptor, DBCompressionType, DBRecoveryMode, Options, WriteBufferManager,
@@ -14,20 +14,21 @@ use crate::rocks_engine::SharedPool;
 
 /// Options that the bindings have no setter for are given as text.
 ///
-/// Each log says how long the one before it was (`track_and_verify_wals`): a power cut may take the end of one and leave
-/// the next, and a listing may lack one, and what is recovered must have no hole.
+/// Each log records the length of the previous one (`track_and_verify_wals`). A power failure may lose the end of one log and
+/// leave the next, or a listing may miss a log, and the recovered state must have no hole.
 ///
-/// An opening must not append to the old manifest (`reuse_manifest_on_open`), or `before.rs` could not take it back.
+/// An opening must not append to the old manifest (`reuse_manifest_on_open`), or `before.rs` could not roll it back.
 ///
 /// A shelf that closes writes no table (`avoid_flush_during_shutdown`): it may have failed, or its disk may be unmounted.
 ///
-/// A flush has at most two mebibytes on their way to the disk (`strict_bytes_per_sync`), so a sync of the log waits for no more.
+/// A flush has at most two mebibytes in flight to the disk (`strict_bytes_per_sync`), so a sync of the log waits for no more than
+/// that.
 const TEXT_OPTIONS: &str = "max_bgerror_resume_count=0;track_and_verify_wals=true;reuse_manifest_on_open=false;\
                             avoid_flush_during_shutdown=true;strict_bytes_per_sync=true;\
                             file_checksum_gen_factory=FileChecksumGenCrc32cFactory";
 
-/// The same for columns. A row's place in a memtable is looked for from where the last one went that begins with the same 13
-/// bytes, which are replica, generation and table. Without that a write costs a third more.
+/// Text options for columns. A memtable insert starts its search at the last row with the same first 13 bytes, which are replica,
+/// generation and table. Without this hint a write costs a third more.
 const TEXT_COLUMN_OPTIONS: &str = "memtable_insert_with_hint_prefix_extractor=rocksdb.FixedPrefix.13";
 
 /// The budget of one database's memtables.
@@ -52,13 +53,13 @@ pub(crate) fn database_options(
     options.set_write_buffer_manager(memtables);
     options.set_max_background_jobs(BACKGROUND_JOBS);
     options.set_max_open_files(OPEN_FILES_MAX);
-    // Several threads would report now this damaged table, now that one. A verdict needs the same error again.
+    // With several threads, which damaged table is reported would vary. A verdict needs the same error to recur.
     options.set_max_file_opening_threads(1);
     options.set_skip_stats_update_on_db_open(true);
-    // Bodies that came together lie side by side. The kernel reads ahead where it sees such a run, unless it is told not to.
+    // Bodies that arrived together are adjacent. The kernel reads ahead on such runs, unless it is advised of random access.
     options.set_advise_random_on_open(false);
     options.set_bytes_per_sync(1 << 20);
-    // A copy of a group is synced once it is whole: whoever syncs then must not have to write all of it.
+    // A copy of a group is synced once it is complete. That sync must not have to write all of it.
     options.set_wal_bytes_per_sync(1 << 20);
     options.set_max_log_file_size(16 << 20);
     options.set_keep_log_file_num(4);
@@ -85,7 +86,7 @@ fn column_options(column: Column, pool: &SharedPool) -> Result<Options, rocksdb:
     options.set_write_buffer_size(WRITE_BUFFER_BYTES);
     options.set_compression_type(DBCompressionType::Lz4);
     if column == Column::State {
-        // Most rows that a delivery asks for are not there: who has seen this message before?
+        // Most lookups of a delivery miss, such as the check whether a message was seen before.
         options.set_memtable_whole_key_filtering(true);
         options.set_memtable_prefix_bloom_ratio(MEMTABLE_FILTER_BYTES as f64 / WRITE_BUFFER_BYTES as f64);
     }
@@ -96,7 +97,8 @@ fn column_options(column: Column, pool: &SharedPool) -> Result<Options, rocksdb:
         options.set_min_blob_size(0);
         options.set_blob_file_size(BLOB_FILE_BYTES);
         options.set_blob_compression_type(DBCompressionType::None);
-        // Deletions give no room back before they are merged with what they delete, and a full shelf gets nothing else to merge.
+        // Deletions free no space until they are compacted with the rows they delete, and a full shelf triggers no other
+        // compaction.
         options.add_compact_on_deletion_collector_factory(DELETIONS_TOGETHER, DELETIONS_TOGETHER, 0.75);
         // A compaction that meets a damaged body would stop all writes. `blob_garbage.rs` collects instead.
         options.set_enable_blob_gc(false);
@@ -109,7 +111,7 @@ mod tests {
     use super::*;
     use crate::rocks_engine::{RocksEngine, create};
 
-    /// What the files of every column look like.
+    /// The options that determine the file format of every column.
     const OF_COLUMNS: &[&str] = &[
         "comparator=leveldb.BytewiseComparator",
         "merge_operator=nullptr",
@@ -167,7 +169,7 @@ mod tests {
         "reuse_manifest_on_open=false",
     ];
 
-    /// RocksDB writes what it really uses to an OPTIONS file; that, not what we asked for, is what counts.
+    /// Reads the OPTIONS file, in which RocksDB records the options that are really in effect.
     fn options_in_use() -> String {
         let dir = tempfile::tempdir().expect("temporary directory");
         let label = ShelfLabel::new("s", 1);
@@ -180,7 +182,7 @@ mod tests {
         std::fs::read_to_string(newest.expect("written")).expect("reads")
     }
 
-    /// One section of that file has these lines.
+    /// Asserts that one section of that file has these lines.
     fn assert_has(options: &str, section: &str, wanted: &[&str]) {
         let (_, lines) = options.split_once(&format!("[{section}]")).expect("it is there");
         let lines: Vec<_> = lines.lines().skip(1).map(str::trim).collect();
@@ -222,8 +224,8 @@ mod tests {
         assert_has(&options_in_use(), "DBOptions", &["advise_random_on_open=false"]);
     }
 
-    /// A program that comes back after an upgrade reads these files with an older library, which calls what it does not know damage.
-    /// So a value changes here only when the oldest program that may still come back can read the result.
+    /// After a downgrade, an older library reads these files, and it reports unknown features as damage. So change a value here
+    /// only if the oldest program that a downgrade may return to can read the result.
     #[test]
     fn files_look_as_older_programs_know_them() {
         let options = options_in_use();

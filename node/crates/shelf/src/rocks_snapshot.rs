@@ -1,11 +1,11 @@
-//! A RocksDB snapshot that can be handed around.
+//! An owned RocksDB snapshot that can be shared between threads.
 //!
 //! RocksDB's bindings tie a snapshot to a borrow of the database. Here a suspended future owns the database and the
 //! snapshot that borrows it, and is polled once per request; so the compiler keeps the two together, without unsafe.
 //!
 //! Invariants
 //! - The future is suspended only while it waits for a request: one poll answers one request.
-//! - Reads of one snapshot take turns. A visitor runs between pages, with nothing locked.
+//! - Reads of one snapshot are serialized. A visitor runs between pages, with no lock held.
 //! - A scan that fails has visited every row before the one that cannot be read.
 
 use std::future::{Future, poll_fn};
@@ -67,7 +67,7 @@ impl Page {
     }
 }
 
-/// What passes between a caller and the future.
+/// The request and the reply that pass between a caller and the future.
 #[derive(Default)]
 struct Exchange {
     request: Option<Request>,
@@ -154,7 +154,7 @@ impl RocksSnapshot {
     }
 }
 
-/// Holds the snapshot and answers one request after the other, for ever.
+/// Holds the snapshot and answers requests one at a time. Never returns.
 async fn serve(label: ShelfLabel, db: Arc<Db>, exchange: Arc<Mutex<Exchange>>) {
     let snapshot = db.snapshot();
     loop {

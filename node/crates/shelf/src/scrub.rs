@@ -1,15 +1,14 @@
-//! Reading everything that a shelf has, so that what rots is found while other replicas still have it (DESIGN D14).
+//! Scrubbing: reads all data of a shelf, to find bit rot while other replicas still have good copies (DESIGN D14).
 //!
-//! A scrub goes on where it was after a restart. What it reads comes from the disk: the kernel forgets the files when it
-//! begins, and nothing that it reads stays in a cache. Not covered: blocks that the database's own cache holds at that
-//! moment, the write-ahead log (an opening reads it), blobs of retired replicas and of snapshots being gathered, and files
-//! put aside.
+//! A scrub resumes at its position after a restart. It reads from the disk: it drops the files from the page cache when it
+//! begins, and caches nothing that it reads. It does not cover blocks that are in the database's own cache at that moment, the
+//! write-ahead log (an opening reads it), blobs of retired replicas and of snapshots being staged, or quarantined files.
 //!
 //! Invariants
-//! - Damage in a blob is reported, and the scrub goes on after it; any other damage ends the opening. A blob of a newer program is not
-//!   damaged.
-//! - It takes turns: while calls wait for the shelf it pauses, for a while after each page.
-//! - Its place on the disk is behind what was mended, so that damage is counted once, and as mended only if it was.
+//! - A damaged blob is reported, and the scrub continues after it. Any other damage fails the shelf. A blob from a newer program
+//!   does not count as damaged.
+//! - After each page, it pauses for a limited time while other calls wait for the shelf.
+//! - Its saved position advances only after the repairs of a page. So damage is counted once, and as repaired only if it was.
 
 use std::ops::ControlFlow;
 use std::time::{Duration, Instant, SystemTime, UNIX_EPOCH};
@@ -27,7 +26,7 @@ use crate::piece::{self, PieceError};
 use crate::record::{self, ReplicaState, ScrubRow};
 use crate::shelf::Shelf;
 
-/// What a scrub has read.
+/// The result of a complete scrub.
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
 pub struct ScrubReport {
     /// When it began, in whole seconds.
@@ -40,29 +39,29 @@ pub struct ScrubReport {
     pub bytes: u64,
     /// Damaged pieces found.
     pub damaged: u64,
-    /// Those of them that do no harm any more, as far as [`Scrub::note_mended`] was told.
+    /// How many of those were repaired or are no longer referenced, as reported to [`Scrub::note_mended`].
     pub mended: u64,
 }
 
-/// A piece whose bytes are wrong at every reading.
+/// A piece that is corrupt at every read.
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
 pub struct DamagedPiece {
-    /// Whose it is.
+    /// The replica that holds it.
     pub replica: ReplicaId,
     /// The entry that carried it.
     pub index: LogIndex,
 }
 
-/// What one step of a scrub came to.
+/// The result of one scrub step.
 #[derive(Clone, Debug, PartialEq, Eq)]
 pub enum Scrubbed {
-    /// There is more to read. These were found damaged.
+    /// There is more to read. These pieces of the page are damaged.
     Page(Vec<DamagedPiece>),
     /// Everything was read.
     Whole(ScrubReport),
 }
 
-/// A scrub under way. It goes on where it was when it is dropped and asked for again.
+/// A running scrub. After it is dropped, the next one resumes at the same position.
 pub struct Scrub {
     shelf: Shelf,
     bytes_per_second: u64,
@@ -70,11 +69,10 @@ pub struct Scrub {
 }
 
 impl Shelf {
-    /// Notes durably that everything is to be read, unless that is under way: [`Shelf::scrub`] does it, now or in another
-    /// opening. Blocks.
+    /// Durably requests a scrub, unless one is in progress. [`Shelf::scrub`] runs it, now or after a reopen. Blocks.
     ///
     /// # Errors
-    /// What the engine reports.
+    /// If the engine fails.
     pub fn ask_for_scrub(&self) -> Result<(), ShelfError> {
         self.scrub_row().map(drop)
     }
@@ -93,18 +91,18 @@ impl Shelf {
         Ok(row)
     }
 
-    /// Whether a scrub was asked for or begun, and has not come to its end. Blocks.
+    /// Whether a scrub was requested or started, and has not finished. Blocks.
     ///
     /// # Errors
-    /// What the engine reports.
+    /// If the engine fails.
     pub fn is_scrub_under_way(&self) -> Result<bool, ShelfError> {
         Ok(read_row(self.core(), key::scrub())?.is_some())
     }
 
-    /// Goes on with the scrub that is under way, or begins one, at this rate at most. Blocks.
+    /// Resumes the scrub in progress, or starts one. It reads at most `bytes_per_second`. Blocks.
     ///
     /// # Errors
-    /// What the engine reports.
+    /// If the engine fails.
     pub fn scrub(&self, bytes_per_second: u64) -> Result<Scrub, ShelfError> {
         let row = self.scrub_row()?;
         self.core().engine()?.forget_cached(None, Duration::MAX);
@@ -118,7 +116,7 @@ impl Shelf {
     /// The last scrub that read everything. Blocks.
     ///
     /// # Errors
-    /// What the engine reports.
+    /// If the engine fails.
     pub fn last_scrub(&self) -> Result<Option<ScrubReport>, ShelfError> {
         Ok(read_row(self.core(), key::last_scrub())?.map(|row| row.report()))
     }
@@ -151,16 +149,15 @@ fn read_row(core: &Core, key: Vec<u8>) -> Result<Option<ScrubRow>, ShelfError> {
     read.transpose().map_err(|error| core.lost(error))
 }
 
-/// In the order in which they are read; the last one by replica.
+/// The columns in scrub order. The last one is read replica by replica.
 const COLUMNS: [Column; 5] = [Column::Shelf, Column::Vote, Column::Log, Column::State, Column::Blob];
 
-/// A part of the shelf that is read from its start to its end. Places are the number of the column in [`COLUMNS`], then
-/// the key.
+/// A key range that a scrub reads from start to end. A position is the number of the column in [`COLUMNS`], then the key.
 struct Part {
     column: Column,
     start: Vec<u8>,
     end: Vec<u8>,
-    /// Whose blobs they are, and where they stand.
+    /// For a range of blobs, their replica and key prefix.
     blobs: Option<(ReplicaId, Prefix)>,
 }
 
@@ -182,17 +179,17 @@ fn place(column: Column, key: &[u8]) -> Vec<u8> {
 }
 
 impl Scrub {
-    /// One of the pieces that were found damaged was replaced, or nobody refers to it any more.
+    /// Records that one of the damaged pieces was repaired, or is no longer referenced.
     pub fn note_mended(&mut self) {
         self.row.mended += 1;
     }
 
-    /// Reads the next page, and waits as long as the rate and others ask for. Blocks.
+    /// Reads the next page, then waits for the rate limit and for other work on the shelf. Blocks.
     ///
     /// # Errors
     /// When the shelf is closed or has failed, for instance because of what was found.
     pub fn step(&mut self) -> Result<Scrubbed, ShelfError> {
-        // Only now: what the last page had damaged is mended by now, or found again after a crash.
+        // Save the position only now, when the last page's damage is repaired. After an earlier crash, the damage is found again.
         self.note(key::scrub())?;
         let (began, bytes_before) = (Instant::now(), self.row.bytes);
         let parts = self.parts()?;
@@ -207,7 +204,7 @@ impl Scrub {
         Ok(Scrubbed::Page(damaged))
     }
 
-    /// All that there is to read, in order.
+    /// Lists all ranges to read, in order.
     fn parts(&self) -> Result<Vec<Part>, ShelfError> {
         let core = self.shelf.core();
         let whole = COLUMNS.windows(2).map(|columns| Part {
@@ -232,7 +229,7 @@ impl Scrub {
         Ok(parts)
     }
 
-    /// Reads one page of a part, and goes to the place after it. Returns what is damaged in it.
+    /// Reads one page of a range, and advances past it. Returns its damaged pieces.
     fn read(&mut self, part: &Part) -> Result<Vec<DamagedPiece>, ShelfError> {
         let core = self.shelf.core().clone();
         let mut damaged = Vec::new();
@@ -296,17 +293,17 @@ fn check(replica: ReplicaId, key: &[u8], record: &[u8]) -> Option<DamagedPiece> 
     let index = key::last_index(key)?;
     match piece::verify(&Bytes::copy_from_slice(record)) {
         Ok(_) => None,
-        // Not to be replaced: it may be right. What follows is read all the same.
+        // Do not replace it, since it may be valid. Continue with the next piece.
         Err(error @ PieceError::Unknown { .. }) => {
-            tracing::error!(%replica, %index, %error, "a scrub passes over a piece that it cannot check");
+            tracing::error!(%replica, %index, %error, "scrub skipped a piece in an unknown format");
             None
         }
         Err(_) => Some(DamagedPiece { replica, index }),
     }
 }
 
-/// A scan stops at a blob that it cannot read, without its key. So blobs are asked for one by one from there on, until one
-/// is damaged. Returns the key after it.
+/// A scan stops at an unreadable blob without reporting its key. So this reads blobs one by one from there, until one is damaged.
+/// Returns the key after it.
 fn find_damaged(
     core: &Core,
     (replica, prefix): (ReplicaId, Prefix),

@@ -1,8 +1,8 @@
 //! The handle to one open shelf: engine, committer and I/O threads, and the replicas on it.
 //!
 //! Invariants
-//! - The first failed write or sync ends this opening: every later call gets that error. What is on disk stays as it is.
-//! - Closing and failing never wait for a thread that hangs in the disk; such threads are left behind.
+//! - The first failed write or sync fails the shelf: every later call gets that error. Data on disk is left unchanged.
+//! - Closing and failing never wait for a thread that hangs on the disk. Such threads are abandoned.
 //! - A replica id is used once: one that was retired is never opened again (DESIGN D2).
 
 use std::collections::BTreeMap;
@@ -39,7 +39,7 @@ use crate::watch::InFlight;
 /// One row of a shelf's list of replicas.
 #[derive(Clone, Debug, PartialEq, Eq)]
 pub struct StoredReplica {
-    /// Its id, given once and never again.
+    /// Its id, which is never reused.
     pub id: ReplicaId,
     /// The group whose replica it is.
     pub group: GroupId,
@@ -47,20 +47,20 @@ pub struct StoredReplica {
     pub state: ReplicaState,
 }
 
-/// What a shelf in a directory does at its stop.
+/// The resources that an on-disk shelf uses at shutdown.
 pub(crate) struct AtStop {
-    /// Gets the mark of an orderly stop.
+    /// The directory for the clean shutdown marker.
     pub(crate) dir: PathBuf,
     pub(crate) lengths: Arc<LengthRecorder>,
-    /// End when dropped.
+    /// The threads that write marks. They stop when this is dropped.
     pub(crate) _marks: HighWater,
 }
 
 /// The threads on which a shelf's blocking calls run.
 struct Threads {
-    /// For what somebody waits for.
+    /// For foreground calls.
     io: IoPool,
-    /// One thread, for long work that may take its time.
+    /// One thread for long background work.
     aside: IoPool,
 }
 
@@ -76,7 +76,7 @@ impl Threads {
         }
     }
 
-    /// Calls that somebody waits for are still made; the others are not worth it.
+    /// Queued foreground calls still run. Queued background work is dropped.
     fn close(&self) {
         self.io.close();
         self.aside.fail();
@@ -91,8 +91,8 @@ struct Handle {
 }
 
 impl Handle {
-    /// Lets all threads finish what is there and end. The ones for long work first: what they do ends as soon as the
-    /// shelf is being closed, and the next in their queue must not begin then.
+    /// Lets all threads finish their work and exit. Closes the background thread first: its current job ends as soon as the shelf
+    /// is closing, and the next queued job must not start then.
     fn take_no_more(&self) {
         if let Some(threads) = &self.threads {
             threads.close();
@@ -146,8 +146,8 @@ impl Shelf {
         })
     }
 
-    /// A shelf in memory without threads: I/O runs where it is asked for, queued operations are written at once, and
-    /// [`Shelf::pump`] syncs them and completes their callbacks.
+    /// Creates an in-memory shelf without threads. I/O runs on the caller's thread, queued operations are written immediately,
+    /// and [`Shelf::pump`] syncs them and completes their callbacks.
     ///
     /// # Errors
     /// When the engine reports an error.
@@ -182,7 +182,7 @@ impl Shelf {
     /// dropping the future does not stop it. Works under any executor.
     ///
     /// # Errors
-    /// What `call` returns; or, without waiting for it any longer, the error that made the shelf fail.
+    /// The error of `call`. If the shelf fails first, returns that error without waiting for `call`.
     pub fn run_io<T, F>(&self, call: F) -> impl Future<Output = Result<T, ShelfError>> + Send + 'static + use<T, F>
     where
         T: Send + 'static,
@@ -217,8 +217,8 @@ impl Shelf {
         }
     }
 
-    /// Has long work done that nobody waits for, on a thread of its own, one after the other. It calls
-    /// [`Shelf::give_way`] now and then. What has not begun when the shelf is closed never does.
+    /// Queues long background work on a dedicated thread, which runs one job at a time. The work should call [`Shelf::give_way`]
+    /// periodically. Jobs that have not started when the shelf closes are dropped.
     ///
     /// # Errors
     /// When the shelf is closed or has failed.
@@ -234,11 +234,10 @@ impl Shelf {
         }
     }
 
-    /// Lets calls go first that somebody waits for: pauses while there are any, [`GIVE_WAY_PAUSES_MAX`] times at most.
-    /// Blocks.
+    /// Yields to foreground calls: pauses while any are waiting, at most [`GIVE_WAY_PAUSES_MAX`] times. Blocks.
     ///
     /// # Errors
-    /// When the shelf is being closed or has failed, so that long work comes to its end.
+    /// If the shelf is closing or has failed, so that background work stops.
     pub fn give_way(&self) -> Result<(), ShelfError> {
         let core = self.core();
         for _ in 0..GIVE_WAY_PAUSES_MAX {
@@ -251,31 +250,31 @@ impl Shelf {
         Ok(())
     }
 
-    /// Pauses long work that has moved so many bytes since it `began`, as its rate demands. Then gives way. Blocks.
+    /// Throttles background work that has transferred `bytes` since it `began`. Then yields to foreground calls. Blocks.
     pub(crate) fn keep_pace(&self, began: Instant, bytes: u64, bytes_per_second: u64) -> Result<(), ShelfError> {
         let due = Duration::from_micros(bytes.saturating_mul(1_000_000) / bytes_per_second.max(1));
         self.core().pause(due.saturating_sub(began.elapsed()));
         self.give_way()
     }
 
-    /// What those share who move much to or from this shelf.
+    /// The state shared by bulk transfers to and from this shelf.
     #[must_use]
     pub fn bulk(&self) -> &Bulk {
         &self.core().bulk
     }
 
-    /// Bytes that wait for the committer: what a leader looks at before it takes more work.
+    /// Bytes queued for the committer. A leader checks this before it accepts more work.
     #[must_use]
     pub fn queued_bytes(&self) -> usize {
         self.core().queued_bytes()
     }
 
-    /// Whether calls wait for it.
+    /// Whether writes or I/O jobs are queued.
     fn is_busy(&self) -> bool {
         self.core().queued_bytes() > 0 || self.handle.threads.as_ref().is_some_and(|threads| threads.io.is_busy())
     }
 
-    /// Memory, in bytes, that holds what is written and not yet in a file of its own. Never waits.
+    /// Bytes of memory that hold unflushed writes. Never blocks.
     #[must_use]
     pub fn write_buffer_bytes(&self) -> u64 {
         self.core().engine().map_or(0, |engine| engine.write_buffer_bytes())
@@ -287,13 +286,13 @@ impl Shelf {
         self.core().watch.oldest()
     }
 
-    /// What was misread lately, the oldest first.
+    /// The recent misreads, oldest first.
     #[must_use]
     pub fn incidents(&self) -> Vec<Incident> {
         self.core().incidents.after(0)
     }
 
-    /// The incidents after the one with the number `seen`, as soon as there is one. Cancel safe.
+    /// Waits for incidents with a number above `seen`, and returns them. Cancel safe.
     pub async fn incidents_after(&self, seen: u64) -> Vec<Incident> {
         let core = self.core().clone();
         core.incidents.wait_after(seen).await
@@ -302,13 +301,13 @@ impl Shelf {
     /// Makes all that is written durable, applied state included. Blocks.
     ///
     /// # Errors
-    /// When that fails; the shelf has failed then.
+    /// If the sync fails, which fails the shelf.
     pub fn sync(&self) -> Result<(), ShelfError> {
         self.core().sync()
     }
 
-    /// Has what was deleted give its room back soon, and not when enough else was written. Returns whether that was done: it is not
-    /// done all the time. Blocks.
+    /// Reclaims the space of deleted data soon, without waiting for further writes. Returns whether it ran: calls are rate
+    /// limited. Blocks.
     ///
     /// # Errors
     /// When something cannot be written.
@@ -316,19 +315,19 @@ impl Shelf {
         self.core().engine()?.reclaim()
     }
 
-    /// Damaged pieces that were replaced by good ones within a day. More than [`crate::limits::MENDED_PER_DAY_MAX`] mean
-    /// that the disk rots.
+    /// Number of damaged pieces repaired within the last day. More than [`crate::limits::MENDED_PER_DAY_MAX`] indicate a failing
+    /// disk.
     #[must_use]
     pub fn mended_lately(&self) -> usize {
         self.core().incidents.mended_lately()
     }
 
-    /// Has [`Shelf::mended_lately`] count from zero again.
+    /// Resets [`Shelf::mended_lately`] to zero.
     pub fn reset_mended(&self) {
         self.core().incidents.reset_mended();
     }
 
-    /// Counts the damaged pieces of this opening that were replaced and are in no scrub's report.
+    /// Counts the pieces repaired during this opening that no scrub reported.
     #[must_use]
     pub fn mended_in_use(&self) -> tokio::sync::watch::Receiver<u64> {
         self.core().incidents.mended_in_use()
@@ -349,8 +348,8 @@ impl Shelf {
         core.check().err().unwrap_or_else(|| core.closed("wait for failure"))
     }
 
-    /// Ends this opening because of something seen from outside, such as a watchdog: every call that waits gets an
-    /// error of `class` at once, whether or not the disk ever answers. An earlier failure stays the one that counts.
+    /// Fails the shelf for an external reason, such as a watchdog. Every waiting call immediately gets an error of `class`, even
+    /// if the disk never answers. An earlier failure takes precedence.
     pub fn fail(&self, class: ErrorClass, detail: &str) {
         let core = self.core();
         core.fail(ShelfError::new(&core.label, class, "use shelf", detail));
@@ -371,8 +370,8 @@ impl Shelf {
         self.core().acknowledged.clone()
     }
 
-    /// Notes of all active replicas that they are doubtful, durable when this returns. Only before any replica is open. It is one
-    /// batch, since its number is above the marks: the next opening is sound.
+    /// Durably marks all active replicas as doubtful. Call it only before any replica is open. It must be one batch: its number
+    /// is above the marks, so the next opening is sound.
     pub(crate) fn doubt_all(&self) -> Result<(), ShelfError> {
         let (core, mut batch) = (self.core(), Batch::new());
         for replica in self.replicas()? {
@@ -385,7 +384,7 @@ impl Shelf {
         core.write_synced(&batch)
     }
 
-    /// Names the directory below which damaged pieces are kept. Once, before anybody else has a handle.
+    /// Sets the directory below which damaged pieces are quarantined. Call it once, before the handle is shared.
     pub(crate) fn keep_damage_in(&self, dir: &Path) {
         let _first = self.core().dir.set(dir.to_owned());
     }
@@ -394,8 +393,8 @@ impl Shelf {
         *self.handle.at_stop.lock() = Some(at_stop);
     }
 
-    /// Takes no more work, commits what is queued, and lets go of the engine. Returns whether every thread and view
-    /// had let go of it within `wait`: only then may the same shelf be opened again in this process.
+    /// Stops accepting work, commits what is queued, and releases the engine. Returns whether every thread and view released it
+    /// within `wait`. Only then may this process open the same shelf again.
     #[must_use]
     pub fn close(&self, wait: Duration) -> bool {
         let deadline = Instant::now() + wait;
@@ -410,14 +409,14 @@ impl Shelf {
             // An earlier call took it out, and its thread may still wait for the last view.
             return ended && core.wait_released(deadline);
         };
-        // The last sync and the end of RocksDB may hang like any other call, so nobody waits for them past the deadline.
+        // The last sync and closing RocksDB may hang like any other call, so do not wait for them past the deadline.
         let (sender, receiver) = mpsc::channel();
         let of_thread = core.clone();
         let orderly = ended && core.check().is_ok();
         let last = move || {
             let at_stop = at_stop.filter(|_| orderly);
             release(&of_thread, engine, at_stop.as_ref());
-            // The one who waits may have gone.
+            // The caller may have timed out.
             let _ = sender.send(());
         };
         let thread = std::thread::Builder::new()
@@ -455,7 +454,7 @@ impl Shelf {
     /// Adds an empty replica, durable when this returns. Blocks.
     ///
     /// # Errors
-    /// Refused when the id was ever used on this shelf; else what the engine reports.
+    /// `Refused` if the id was ever used on this shelf, or an engine error.
     pub fn create_replica(&self, id: ReplicaId, group: GroupId) -> Result<ReplicaStore, ShelfError> {
         let core = self.core();
         {
@@ -480,7 +479,7 @@ impl Shelf {
     /// Opens a replica, or returns another handle to it when it is open. Reads the ends of its log. Blocks.
     ///
     /// # Errors
-    /// Refused when there is no such replica or it is retired; of class medium when vote or log are damaged.
+    /// `Refused` if the replica does not exist or is retired, `Medium` if its vote or log is damaged.
     pub fn replica(&self, id: ReplicaId) -> Result<ReplicaStore, ShelfError> {
         let core = self.core();
         let _one_at_a_time = core.one_replica_at_a_time.lock();
@@ -504,27 +503,27 @@ impl Shelf {
         Ok(self.store_of(replica))
     }
 
-    /// Notes for ever that this id must not run again, durable when this returns. Its rows stay. Blocks.
+    /// Durably and permanently marks this id as retired. Its rows stay. Blocks.
     ///
     /// # Errors
-    /// Refused when there is no such replica; else what the engine reports.
+    /// `Refused` if the replica does not exist, or an engine error.
     pub fn retire_replica(&self, id: ReplicaId) -> Result<(), ShelfError> {
         self.set_state("retire replica", id, ReplicaState::Retired)
     }
 
-    /// Notes that a replica may have forgotten what it promised, durable when this returns. Blocks.
+    /// Durably marks a replica as doubtful: it may have lost acknowledged writes. Blocks.
     ///
     /// # Errors
-    /// Refused when there is no such replica or it is retired; else what the engine reports.
+    /// `Refused` if the replica does not exist or is retired, or an engine error.
     pub fn doubt_replica(&self, id: ReplicaId) -> Result<(), ShelfError> {
         self.set_state("doubt replica", id, ReplicaState::Doubtful)
     }
 
-    /// Lets a doubtful replica run again, durable when this returns: whoever calls this has seen to it that nothing counts any more
-    /// that it promised. Blocks.
+    /// Durably lets a doubtful replica run again. The caller must ensure that nothing relies on its earlier promises any more.
+    /// Blocks.
     ///
     /// # Errors
-    /// Refused when there is no such replica or it is retired; else what the engine reports.
+    /// `Refused` if the replica does not exist or is retired, or an engine error.
     pub fn trust_replica(&self, id: ReplicaId) -> Result<(), ShelfError> {
         self.set_state("trust replica", id, ReplicaState::Active)
     }
@@ -553,7 +552,7 @@ impl Shelf {
     /// Deletes the log, state and blobs of a retired replica; the record that its id is used up stays. Blocks.
     ///
     /// # Errors
-    /// Refused when the replica is not retired; else what the engine reports.
+    /// `Refused` if the replica is not retired, or an engine error.
     pub fn remove_retired(&self, id: ReplicaId) -> Result<(), ShelfError> {
         let core = self.core();
         let one_at_a_time = core.one_replica_at_a_time.lock();
@@ -562,7 +561,7 @@ impl Shelf {
         }
         let open = self.open_replicas().remove(&id);
         if let Some(replica) = open {
-            // Whatever is still queued for it is written before its rows go.
+            // Write its queued operations before deleting its rows.
             self.store_of(replica).wait_drained()?;
         }
         let mut batch = Batch::new();
@@ -573,7 +572,7 @@ impl Shelf {
         batch.delete(Column::Shelf, key::vote_copy(id));
         core.write_synced(&batch)?;
         drop(one_at_a_time);
-        // It may have moved away for want of room.
+        // The replica may have been moved away to free space.
         core.engine()?.reclaim_range(&KeyRange::new(from, to));
         Ok(())
     }
@@ -600,7 +599,7 @@ impl Shelf {
     }
 }
 
-/// Notes an orderly stop, and lets go of the engine once the last view has.
+/// Records a clean shutdown, drops the engine, and waits until the last view has released it.
 fn release(core: &Core, engine: Arc<dyn Engine>, at_stop: Option<&AtStop>) {
     // The disk may have been unmounted a moment ago. An empty mount point stays empty.
     if let Some(at_stop) = at_stop.filter(|at_stop| identity::is_there(&at_stop.dir)) {
@@ -610,7 +609,7 @@ fn release(core: &Core, engine: Arc<dyn Engine>, at_stop: Option<&AtStop>) {
             .and_then(|()| at_stop.lengths.record_all())
             .and_then(|()| clean_stop::write(&core.label, &at_stop.dir, sequence));
         if let Err(error) = noted {
-            tracing::warn!(shelf = %core.label.name, %error, "an orderly stop could not be noted");
+            tracing::warn!(shelf = %core.label.name, %error, "failed to record the clean shutdown");
         }
     }
     drop(engine);

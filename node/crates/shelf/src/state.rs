@@ -24,7 +24,7 @@ use crate::state_cache::Edition;
 pub struct StateView {
     snapshot: Arc<dyn EngineSnapshot>,
     prefix: Prefix,
-    /// What is in memory of this state, while it is the present one.
+    /// The replica's cache, valid while this state is the current one.
     cached: Option<(Arc<Replica>, Edition)>,
 }
 
@@ -38,7 +38,7 @@ impl StateView {
         }
     }
 
-    /// The same state, of which `edition` of the replica's cache is part.
+    /// Attaches `edition` of the replica's cache, which must match this state.
     pub(crate) fn with_cache(self, replica: Arc<Replica>, edition: Edition) -> Self {
         let cached = Some((replica, edition));
         Self { cached, ..self }
@@ -101,18 +101,18 @@ impl StateView {
     }
 }
 
-/// Something that `apply` announced, to be delivered once its batch is written.
+/// An event that `apply` emitted, to be delivered once its batch is written.
 #[derive(Clone, Debug, PartialEq, Eq)]
 pub struct StateEvent {
-    /// The entry whose `apply` announced it.
+    /// The entry whose `apply` emitted it.
     pub index: LogIndex,
-    /// What it is about.
+    /// The topic that subscribers follow.
     pub topic: u64,
-    /// What happened, in the words of the state machine.
+    /// The payload, as the state machine encodes it.
     pub event: Vec<u8>,
 }
 
-/// What a finished transaction asks for.
+/// The writes and events of a finished transaction.
 #[derive(Debug, Default)]
 pub struct StateChanges {
     /// To be written by [`crate::ReplicaStore::write_state`].
@@ -183,12 +183,12 @@ impl<'v> StateTxn<'v> {
         self.overlay.insert(key, value);
     }
 
-    /// Gives up the blob of the entry at `blob`. Its bytes go once the log is purged past the entry being applied.
+    /// Frees the blob of the entry at `blob`. It is deleted once the log is purged past the entry being applied.
     pub fn free_blob(&mut self, blob: LogIndex) {
         self.freed.push((self.index, blob));
     }
 
-    /// Announces something to those who follow `topic`, after the batch is written.
+    /// Emits an event to the subscribers of `topic`, after the batch is written.
     pub fn emit(&mut self, topic: u64, event: impl Into<Vec<u8>>) {
         self.events.push(StateEvent {
             index: self.index,
@@ -197,7 +197,7 @@ impl<'v> StateTxn<'v> {
         });
     }
 
-    /// Roughly the bytes changed so far: when to finish and begin anew.
+    /// Approximate bytes changed so far. The caller uses it to decide when to start a new transaction.
     #[must_use]
     pub fn approximate_bytes(&self) -> usize {
         self.overlay_bytes

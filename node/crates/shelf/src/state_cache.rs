@@ -1,15 +1,15 @@
-//! Rows of one replica's applied state that were asked for lately, in memory, so that `apply` and short questions find
-//! them without a call into the database.
+//! A cache of recently read rows of one replica's applied state, so that `apply` and short queries avoid a call into the
+//! database.
 //!
-//! There is one writer, `apply`; what it writes is announced before ([`StateCache::begin`]) and taken over after
-//! ([`StateCache::publish`]). Between the two nothing here is believed.
+//! The only writer is `apply`. It calls [`StateCache::begin`] before a write and [`StateCache::publish`] after it. Between the
+//! two, the cache is bypassed.
 //!
 //! Invariants
-//! - What [`StateCache::get`] finds for an edition is what a snapshot taken during that edition holds.
-//! - A row is taken over from a snapshot only while the edition during which it was taken lasts.
-//! - Keys are whole, with the generation in them, so an install needs no word here: what it replaced ages out.
-//! - Rows that nobody asked for are not taken up because they are written.
-//! - At most [`STATE_CACHE_BYTES`] are held: what was not used while half of that was used is forgotten.
+//! - For a given edition, [`StateCache::get`] returns the same data as a snapshot taken during that edition.
+//! - A row from a snapshot is cached only while the snapshot's edition is current.
+//! - Keys include the generation, so an install needs no invalidation: the replaced rows age out.
+//! - A write updates cached rows, but adds no new ones.
+//! - The cache holds at most [`STATE_CACHE_BYTES`]. A row is evicted if it goes unused while half that many bytes are used.
 //!
 //! Must not know: what keys and values mean.
 
@@ -23,10 +23,10 @@ use crate::engine::{Batch, BatchOp, Column, EngineSnapshot, KeyRange, RowVisitor
 use crate::error::{ErrorClass, ShelfError, ShelfLabel};
 use crate::limits::STATE_CACHE_BYTES;
 
-/// What a row costs beside its key and value, roughly.
+/// Approximate overhead of a row besides its key and value.
 const ROW_OVERHEAD_BYTES: usize = 96;
 
-/// Counts the states that the cache has stood for. A state lasts from one write to the next.
+/// The version of the cached state. Each write starts a new one.
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
 pub(crate) struct Edition(u64);
 
@@ -54,21 +54,21 @@ fn cost(key: &[u8], value: Option<&Bytes>) -> usize {
     ROW_OVERHEAD_BYTES + key.len() + value.map_or(0, Bytes::len)
 }
 
-/// See the module.
+/// The row cache of one replica.
 #[derive(Default)]
 pub(crate) struct StateCache {
     rows: Mutex<Rows>,
 }
 
 impl StateCache {
-    /// The present edition, unless a write is under way. Ask before taking the snapshot that it is to stand for, and
-    /// again afterwards: it stands for it when both answers are equal.
+    /// The current edition, unless a write is in progress. Call it before and after taking a snapshot. If both results are equal,
+    /// the edition matches the snapshot.
     pub(crate) fn edition(&self) -> Option<Edition> {
         let rows = self.rows.lock();
         (!rows.is_open).then_some(Edition(rows.edition))
     }
 
-    /// What is known of a row: `Some(None)` when it is not there.
+    /// Looks up a row: `None` on a cache miss, `Some(None)` if the row is known to be absent.
     pub(crate) fn get(&self, edition: Edition, key: &[u8]) -> Option<Option<Bytes>> {
         let mut rows = self.rows.lock();
         if !rows.lasts(edition) {
@@ -77,7 +77,7 @@ impl StateCache {
         rows.use_row(key)
     }
 
-    /// Takes a row over from the snapshot that `edition` stands for.
+    /// Caches a row that was read from the snapshot of `edition`.
     pub(crate) fn fill(&self, edition: Edition, key: Vec<u8>, value: Option<Bytes>) {
         let mut rows = self.rows.lock();
         if rows.lasts(edition) {
@@ -85,12 +85,12 @@ impl StateCache {
         }
     }
 
-    /// The state is about to change.
+    /// Marks the start of a write.
     pub(crate) fn begin(&self) {
         self.rows.lock().is_open = true;
     }
 
-    /// The state is what it was, with `batch`.
+    /// Applies a written batch to the cache, and starts a new edition.
     pub(crate) fn publish(&self, batch: &Batch) {
         let mut rows = self.rows.lock();
         rows.edition += 1;
@@ -106,7 +106,7 @@ impl StateCache {
     }
 }
 
-/// Stands where a snapshot would, for those who may not wait for one.
+/// A stand-in snapshot for callers that must not block. Every read fails.
 pub(crate) struct NotInMemory(pub(crate) ShelfLabel);
 
 impl NotInMemory {
@@ -156,7 +156,7 @@ impl Rows {
             return;
         }
         let used = self.era;
-        // Two may fill the same row; it is the same then.
+        // Two readers may fill the same row, with the same value.
         if let Some(before) = self.known.insert(key, Row { value, used })
             && before.used == used
         {
@@ -166,7 +166,7 @@ impl Rows {
         self.end_era_if_full();
     }
 
-    /// Takes a written row over if it is known.
+    /// Updates a written row if it is cached.
     fn replace(&mut self, key: &[u8], value: Option<&Bytes>) {
         let Some(row) = self.known.get_mut(key) else { return };
         if row.used == self.era {

@@ -1,4 +1,4 @@
-//! The newest entries of one replica's log, in memory: what readers see before the disk has it.
+//! The newest entries of one replica's log, in memory. Readers see them before they reach the disk.
 //!
 //! Invariants
 //! - Entries are contiguous. Every entry that the committer has not written yet is here.
@@ -14,14 +14,14 @@ use crate::limits::TAIL_BYTES_MAX;
 /// One entry of a replica's log.
 #[derive(Clone, Debug, PartialEq, Eq)]
 pub struct LogEntry {
-    /// Its place in the log.
+    /// Its index in the log.
     pub index: LogIndex,
-    /// What replication encoded: everything but the blob. Opaque here.
+    /// Everything except the blob, as replication encoded it. Opaque here.
     pub head: Bytes,
     /// The stored record of a body piece, kept apart from the entry. A reader that did not ask for blobs gets `None`;
     /// one that did gets `None` when the bytes are missing or unreadable and must be fetched from another replica.
     pub blob: Option<Bytes>,
-    /// Length of the blob that this entry carries, whether or not it is at hand here.
+    /// Length of the blob that this entry carries, even if `blob` is `None`.
     pub blob_len: Option<u32>,
 }
 
@@ -39,7 +39,7 @@ impl LogEntry {
         }
     }
 
-    /// Bytes that this entry counts for, its blob included if at hand.
+    /// Size of this entry in bytes, including its blob if loaded.
     #[must_use]
     pub fn bytes(&self) -> usize {
         self.head.len() + self.blob.as_ref().map_or(0, Bytes::len)
@@ -109,7 +109,7 @@ impl Tail {
         }
     }
 
-    /// Drops the oldest entries while they are over the bound and written, `written` being the last finished operation.
+    /// Evicts the oldest written entries while the tail exceeds its limit. `written` is the last finished operation.
     pub(crate) fn evict(&mut self, written: u64) {
         while self.bytes > TAIL_BYTES_MAX && self.slots.front().is_some_and(|slot| slot.op <= written) {
             self.drop_slot(VecDeque::pop_front);
@@ -139,7 +139,7 @@ impl Tail {
     }
 }
 
-/// Counts bytes of an answer that has a limit but is never empty.
+/// The byte limit of a result that always admits its first item.
 pub(crate) struct Budget {
     left: usize,
     used: bool,
@@ -153,7 +153,7 @@ impl Budget {
         }
     }
 
-    /// Whether one more item of `bytes` still belongs to the answer. Says no for good once it has said no.
+    /// Whether one more item of `bytes` fits. A refusal uses up the rest of the budget.
     pub(crate) fn admit(&mut self, bytes: usize) -> bool {
         if self.used && bytes > self.left {
             self.left = 0;

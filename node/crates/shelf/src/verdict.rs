@@ -1,12 +1,12 @@
-//! What is wrong with a shelf that is not in use, and what to do next: openings, looks and incidents in, a verdict out.
+//! Diagnoses a shelf that is not in use from its openings, examinations and incidents, and decides the next action.
 //! `docs/developer/shelves.md` has the table.
 //!
 //! Invariants
-//! - A shelf is given up only for the same checksum mismatch in two openings, for other damage that was the same
-//!   [`SAME_DAMAGE_MAX`] times, or for acknowledged writes that are missing. Trouble that changes is the link's.
-//! - A shelf that only a newer program can read waits for that program, whatever else seems to be wrong with it.
-//! - It is opened only after a look that found nothing.
-//! - The same evidence gives the same verdict: no clock, no disk.
+//! - A shelf is abandoned only for the same checksum mismatch in two openings, for other damage that was identical
+//!   [`SAME_DAMAGE_MAX`] times, or for missing acknowledged writes. Errors that vary are attributed to the link.
+//! - A shelf that only a newer program can read waits for that program, regardless of other symptoms.
+//! - A shelf is opened only after an examination that found no problem.
+//! - The same evidence gives the same verdict: this module uses no clock and no disk.
 
 use std::collections::BTreeMap;
 use std::fmt;
@@ -18,22 +18,22 @@ use crate::limits::SAME_DAMAGE_MAX;
 use crate::mismatch::Mismatch;
 use crate::open::RestartVerdict;
 
-/// What a shelf suffers from.
+/// The diagnosis of a shelf.
 #[derive(Clone, Copy, Debug, PartialEq, Eq, Hash)]
 pub enum Verdict {
-    /// Its link misread, or was gone; the bytes are right.
+    /// The link corrupted a read or was down. The stored data is intact.
     TransientLink,
-    /// It cannot be reached, or does not say the same twice. Not a byte is known to be damaged.
+    /// The shelf is unreachable, or two reads differ. No data is known to be damaged.
     LinkDown,
-    /// The same bytes are wrong at every reading, or acknowledged writes are missing.
+    /// The same bytes are wrong at every read, or acknowledged writes are missing.
     MediaDamage,
-    /// The same, on a shelf whose link was bad before: it may have been written like that.
+    /// Like `MediaDamage`, but the link had failed before, so the data may have been corrupted while it was written.
     DamagedInFlight,
     /// Calls do not return.
     Hanging,
-    /// There is no room.
+    /// The disk is full.
     NoSpace,
-    /// The system does not let us.
+    /// The operating system denies access.
     NoPermission,
     /// Only a newer program can read what is there. Nothing is known to be wrong with it.
     NewerProgram,
@@ -76,10 +76,10 @@ impl fmt::Display for Verdict {
     }
 }
 
-/// Something that happened to a shelf, or was tried with it.
+/// An event in the history of a shelf's failure and recovery.
 #[derive(Clone, Debug)]
 pub enum Trial {
-    /// An opening ended by itself.
+    /// The shelf failed while it was open.
     Failed(ShelfError),
     /// It was examined.
     Looked(Examination),
@@ -89,31 +89,31 @@ pub enum Trial {
     Opened(RestartVerdict),
 }
 
-/// What to do with a shelf.
+/// The next action for a shelf.
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
 pub enum Next {
-    /// Examine it, sooner at first and then less often.
+    /// Examine it, at increasing intervals.
     Look,
     /// Open it.
     Open,
     /// It is open and has what it acknowledged: use it.
     Use,
-    /// It is damaged: its replicas have to come from elsewhere.
+    /// It is damaged: its replicas must be rebuilt from other copies.
     GiveUp,
 }
 
-/// A verdict with its grounds.
+/// A verdict, with the next action and the reason.
 #[derive(Clone, Debug, PartialEq, Eq)]
 pub struct Judgement {
-    /// What is wrong.
+    /// The diagnosis.
     pub verdict: Verdict,
-    /// What to do.
+    /// The next action.
     pub next: Next,
     /// The evidence that decided, for an administrator.
     pub because: String,
 }
 
-/// Judges a shelf by the incidents of its last openings and by all that happened to it since it was well, in order.
+/// Judges a shelf by the incidents of its last openings, and by all events since it was last healthy, in order.
 #[must_use]
 pub fn judge(incidents: &[Incident], trials: &[Trial]) -> Judgement {
     let case = Case { incidents, trials };
@@ -142,8 +142,8 @@ fn judged(verdict: Verdict, next: Next, because: impl Into<String>) -> Judgement
     }
 }
 
-/// Whether `last` has come [`SAME_DAMAGE_MAX`] times among `errors`, and such errors are most of all `failures`. A disk with
-/// several damaged places reports whichever is read first.
+/// Whether `last` occurs at least [`SAME_DAMAGE_MAX`] times among `errors`, and such recurring errors are the majority of all
+/// `failures`. A disk with several damaged areas reports whichever is read first.
 fn is_recurring<'e>(last: &ShelfError, errors: impl Iterator<Item = &'e ShelfError>, failures: usize) -> bool {
     let mut counts = BTreeMap::<String, usize>::new();
     for error in errors {
@@ -159,7 +159,7 @@ struct Case<'c> {
 }
 
 impl Case<'_> {
-    /// Of a shelf that goes on.
+    /// Judges a shelf that misreads but is still in use.
     fn misreading(&self) -> Judgement {
         let lasting = |incident: &&Incident| incident.outcome == Reread::WrongEachTime;
         let worst = self.incidents.iter().rev().find(lasting);
@@ -170,8 +170,8 @@ impl Case<'_> {
         judged(verdict, Next::Use, because.unwrap_or_default())
     }
 
-    /// The damage that has ended one opening after the other. A link that goes down
-    /// may fail in the same words: it did where the next look found trouble.
+    /// Returns the damage that has failed one opening after another. A failing link may give the same error text, so a failure
+    /// counts only if the next examination found no problem.
     fn settled_damage(&self) -> Option<String> {
         let is_fine_next = |at: usize| {
             let mut later = self.trials.iter().skip(at + 1);
@@ -194,10 +194,11 @@ impl Case<'_> {
         is_recurring(last, damage, failures.count()).then(|| last.to_string())
     }
 
-    /// Whether the checksum mismatch of `error` has come again after a reopening.
+    /// Whether the checksum mismatch of `error` has recurred after a reopen.
     ///
-    /// A link that flips bits for long enough repeats itself by chance. So either every reading past the caches gave this mismatch,
-    /// or it has ended two openings in use and nothing else was ever wrong: a compaction reads only once.
+    /// A link that flips bits for long enough repeats an error by chance. So one of two conditions must hold. Either every
+    /// uncached read gave this mismatch. Or it failed two openings in use and nothing else was ever wrong, which covers
+    /// compactions, since they read only once.
     fn is_confirmed(&self, error: &ShelfError) -> bool {
         let Some(mismatch) = Mismatch::of(error) else {
             return false;
@@ -217,7 +218,7 @@ impl Case<'_> {
         same > 1 && (is_all || self.was_wrong_each_time(error))
     }
 
-    /// Whether `error` is a checksum mismatch that every reading past the caches gave.
+    /// Whether `error` is a checksum mismatch that every uncached read gave.
     fn was_wrong_each_time(&self, error: &ShelfError) -> bool {
         let mismatch = Mismatch::of(error);
         let is_same = |incident: &Incident| {
@@ -229,16 +230,16 @@ impl Case<'_> {
     fn looked(&self, found: &Examination) -> Judgement {
         use ErrorClass as E;
         if found.is_fine() {
-            // A look reads plain files here and there, and what is damaged may lie elsewhere.
+            // An examination reads only some files, and the damage may be elsewhere.
             if let Some(text) = self.settled_damage() {
                 return judged(self.damage(), Next::GiveUp, text);
             }
             let because = self
                 .last_trouble()
-                .unwrap_or_else(|| "a look at it found nothing".to_owned());
+                .unwrap_or_else(|| "the examination found no problem".to_owned());
             return judged(self.passing(), Next::Open, because);
         }
-        // What explains the others comes first.
+        // A class that can explain the others comes first.
         let telling = [
             E::Newer,
             E::Stalled,
@@ -249,9 +250,9 @@ impl Case<'_> {
             E::Refused,
         ];
         let finding = telling.into_iter().find_map(|class| found.first_of(class));
-        let because = finding.map_or_else(|| "a look at it failed".to_owned(), Finding::to_string);
+        let because = finding.map_or_else(|| "the examination failed".to_owned(), Finding::to_string);
         match finding.and_then(Finding::class) {
-            // The disk behind a dead link may answer with the same error as a bad one, but only that; a bad one has good
+            // A dead link may give the same error as a bad disk. But then every step fails, whereas a bad disk has readable
             // parts.
             Some(E::Medium) if found.nothing_works() => judged(Verdict::LinkDown, Next::Look, because),
             Some(E::Medium) if self.has_settled(found) => judged(self.damage(), Next::GiveUp, because),
@@ -259,8 +260,8 @@ impl Case<'_> {
         }
     }
 
-    /// Whether the last looks, one after the other, found exactly this, and more of them than found anything else: a link
-    /// that comes and goes in the middle of a look leaves another part of the shelf out each time.
+    /// Whether the last consecutive examinations found exactly this result, and outnumber those that found other problems. An
+    /// intermittent link fails a different step each time.
     fn has_settled(&self, found: &Examination) -> bool {
         let is_alike = |trial: &&Trial| matches!(trial, Trial::Looked(look) if look.troubled().eq(found.troubled()));
         let alike = self.trials.iter().rev().take_while(is_alike).count();
@@ -274,7 +275,7 @@ impl Case<'_> {
         if !matches!(error.class(), ErrorClass::Medium | ErrorClass::Bug) {
             return judged(Verdict::of(error.class()), Next::Look, text);
         }
-        // Looks that found nothing lie between openings that fail alike; anything else is another matter.
+        // The series may include clean examinations between opens that fail alike. Any other event ends it.
         let series = self.trials.iter().rev().take_while(|trial| match trial {
             Trial::NotOpened(other) => other.class() == error.class(),
             Trial::Looked(found) => found.is_fine(),
@@ -298,7 +299,7 @@ impl Case<'_> {
         outcomes.any(|outcome| matches!(outcome, Reread::RightAt(_)))
     }
 
-    /// Whose fault damage is that stays.
+    /// Attributes permanent damage to the link or to the disk.
     fn damage(&self) -> Verdict {
         if self.has_misread() || self.link_was_bad() {
             Verdict::DamagedInFlight
@@ -307,7 +308,7 @@ impl Case<'_> {
         }
     }
 
-    /// What it was when it is over.
+    /// The verdict for a problem that has passed.
     fn passing(&self) -> Verdict {
         let last = self.trials.iter().rev().find_map(|trial| match trial {
             Trial::Failed(error) | Trial::NotOpened(error) => Some(error),
@@ -363,7 +364,7 @@ mod tests {
         ShelfError::new(&ShelfLabel::new("s", 1), class, "read", text)
     }
 
-    /// A look whose steps all went well but for the last one, which met this.
+    /// An examination in which only the last step failed, with this error.
     fn look(class: ErrorClass, text: &str) -> Trial {
         let finding = |trouble| Finding {
             step: "read a file".to_owned(),
@@ -429,7 +430,7 @@ mod tests {
         assert_eq!(outcome(&trials).1, Next::Open);
         trials.push(mismatch());
         assert_eq!(outcome(&trials), (Verdict::MediaDamage, Next::GiveUp));
-        // With trouble of the link before, it may have been written like that.
+        // After an earlier link error, the data may have been corrupted while it was written.
         trials.insert(0, look(ErrorClass::Link, "other bytes came back than were written"));
         assert_eq!(outcome(&trials), (Verdict::DamagedInFlight, Next::GiveUp));
     }
@@ -603,7 +604,7 @@ mod tests {
         ]
     }
 
-    /// How often the very thing that the last trial met was met before, itself counted.
+    /// How many trials had the same result as the last one, including itself.
     fn same_as_last(trials: &[Trial]) -> usize {
         let said = |trial: &Trial| match trial {
             Trial::Failed(error) | Trial::NotOpened(error) => Some(error.to_string()),

@@ -2,7 +2,7 @@
 //!
 //! Invariants
 //! - Every call of the engine below goes through here; a call that never returns stays visible for ever.
-//! - Time that a scan's visitor takes is not held against the disk.
+//! - Time spent in a scan's visitor is not attributed to the disk.
 
 use std::collections::BTreeMap;
 use std::ops::ControlFlow;
@@ -74,7 +74,7 @@ impl Watch {
     }
 }
 
-/// Leaves the list when dropped.
+/// Removes the call from the list when dropped.
 struct Call<'w> {
     watch: &'w Watch,
     id: u64,
@@ -86,7 +86,7 @@ impl Call<'_> {
         self.start.store(self.watch.now(), Ordering::Relaxed);
     }
 
-    /// Runs a scan's visitor on a row and renews the start time of the scan now and then.
+    /// Runs a scan's visitor on a row, and periodically resets the start time of the scan.
     fn visited(&self, visit: &mut RowVisitor<'_>, rows: &mut u32, key: &[u8], value: &[u8]) -> ControlFlow<()> {
         let flow = visit(key, value);
         *rows = rows.wrapping_add(1);
@@ -177,7 +177,7 @@ impl Engine for WatchedEngine {
         })
     }
 
-    /// Not watched, like the next ones: it takes as long as the shelf is large, and nobody waits for it.
+    /// Not watched, like the following methods: its duration grows with the shelf, and no client waits for it.
     fn forget_cached(&self, file: Option<&str>, within: Duration) {
         self.engine.forget_cached(file, within);
     }
@@ -199,7 +199,7 @@ impl Engine for WatchedEngine {
 struct WatchedSnapshot {
     snapshot: Arc<dyn EngineSnapshot>,
     watch: Arc<Watch>,
-    /// Shows that somebody still holds the engine; dropped after the snapshot.
+    /// Keeps the engine counted as in use. Dropped after the snapshot.
     _engine: Arc<dyn Engine>,
 }
 

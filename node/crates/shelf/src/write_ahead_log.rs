@@ -1,4 +1,4 @@
-//! What a write-ahead log says about its place among the others.
+//! Parses a write-ahead log for its position among the other logs.
 //!
 //! Must not know: files, and what a batch changes.
 
@@ -9,7 +9,7 @@ use crate::log_records::Record;
 pub(crate) struct WriteAheadLog {
     /// The first log of an opening has none.
     pub(crate) predecessor: Option<Predecessor>,
-    /// RocksDB's number of its last change; 0 without any.
+    /// RocksDB's sequence number of its last change; 0 if it has none.
     pub(crate) last_change: u64,
 }
 

@@ -1,4 +1,4 @@
-//! A header of a blob file that was misread once costs no piece, whoever reads next.
+//! Tests that one misread of a blob file's header loses no piece, whichever operation reads next.
 
 use std::fs;
 use std::ops::ControlFlow;

@@ -1,4 +1,4 @@
-//! The committer and the I/O threads on an engine that a test can hold up, count and watch.
+//! Tests of the committer and the I/O threads, on an engine that can block, count and record calls.
 
 use std::sync::{Arc, Condvar, Mutex, mpsc};
 use std::time::Duration;
@@ -16,7 +16,7 @@ struct Seen {
     entries_held: bool,
     syncs_held: bool,
     syncs: usize,
-    /// Calls that stand at a closed gate.
+    /// Calls that are blocked at a closed gate.
     standing: usize,
 }
 
@@ -42,7 +42,7 @@ impl Gated {
         );
     }
 
-    /// Counts only who is held: the others are gone before anybody has looked.
+    /// Counts only blocked calls: the others return before a test could see them.
     fn pass(&self, held: impl Fn(&Seen) -> bool) {
         if !held(&self.seen.lock().expect("not poisoned")) {
             return;
@@ -133,7 +133,7 @@ fn callbacks() -> (impl Fn(&'static str) -> Done, Told) {
     let done = move |name| -> Done {
         let sender = sender.clone();
         Box::new(move |result| {
-            // A test may have seen enough.
+            // The test may have dropped the receiver.
             let _ = sender.send((name, result));
         })
     };
@@ -196,7 +196,7 @@ fn applied_state_waits_for_its_log_entries_however_much_else_is_written() {
             apply(&store)
         });
         waits.recv().expect("started");
-        // The other one has no entry that is under way.
+        // The other replica has no pending entry.
         for _ in 0..20_000 {
             apply(&other).expect("written");
         }
@@ -232,7 +232,7 @@ fn a_shelf_that_hangs_lets_go_of_everybody_when_it_is_failed() {
     assert_eq!(runtime.block_on(shelf.failed()).class(), ErrorClass::Stalled);
     assert!(!shelf.close(Duration::from_millis(20)), "its threads still hang");
 
-    // The disk answers after all: the one that hung in it is told what really happened to it, once.
+    // The disk answers after all. The hung call gets its real result, once.
     gated.change(|seen| seen.syncs_held = false);
     assert_eq!(told.recv().expect("told").0, "in the disk");
     store.append(vec![entry(2)], done("later"));

@@ -1,4 +1,4 @@
-//! What every engine owes (see `engine.rs`), run by both.
+//! The contract of every engine (see `engine.rs`), tested on both.
 
 use std::collections::BTreeMap;
 use std::ops::{Bound, ControlFlow};
@@ -12,7 +12,7 @@ use shelf::{
     Batch, Column, Crash, Engine, EngineSnapshot, KeyRange, MemDisk, RocksEngine, SharedPool, ShelfIdentity, ShelfLabel,
 };
 
-/// A place where an engine can be opened again and again.
+/// Storage on which an engine can be opened repeatedly.
 enum Rig {
     Mem(MemDisk),
     Rocks { dir: tempfile::TempDir, pool: SharedPool },

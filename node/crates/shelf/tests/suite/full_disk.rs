@@ -1,4 +1,4 @@
-//! A disk that runs out of room in the middle of a flush.
+//! A disk that fills up in the middle of a flush.
 //!
 //! The test starts this program again, with a small file system of its own as the temporary directory.
 
@@ -53,7 +53,7 @@ fn flush_without_room() {
     while !rig.mark_is(shelf.high_water()) {
         std::thread::yield_now();
     }
-    // There is room for a new log, and not for the body.
+    // There is space for a new log, but not for the body.
     fs::write(rig.path("spare"), vec![0; body.len() / 2]).expect("written");
     fs::write(rig.path("filler"), vec![0; 16 << 20]).expect_err("too large");
     fs::remove_file(rig.path("spare")).expect("removed");

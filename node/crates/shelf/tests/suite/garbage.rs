@@ -1,4 +1,4 @@
-//! Garbage collection on real files: the room comes back, and a damaged piece harms nothing else.
+//! Garbage collection on real files: space is reclaimed, and a damaged piece affects nothing else.
 
 use std::fs;
 use std::path::PathBuf;

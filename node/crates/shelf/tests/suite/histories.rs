@@ -1,5 +1,5 @@
-//! Random histories of a replica, as raft would make them, against a model: on every kind of shelf they read back as the
-//! model says, and after a power cut the shelf is what it was after some step not before the last acknowledged one.
+//! Compares random raft-like histories of a replica with a model, on every kind of shelf. After a power failure, the shelf must
+//! match the model at the last acknowledged step or a later one.
 
 use std::collections::BTreeMap;
 use std::ops::ControlFlow;
@@ -121,7 +121,7 @@ struct Driver {
     images: Vec<Image>,
     /// Number of the last image known to be durable.
     acknowledged: Arc<AtomicUsize>,
-    /// Makes bytes of entries that take each other's place differ.
+    /// Makes an entry differ from the one that it replaces.
     version: u32,
 }
 
@@ -222,7 +222,7 @@ impl Driver {
         self.keep();
     }
 
-    /// Applies the next entries: each sets a key, and every fourth gives up a blob of two entries before.
+    /// Applies the next entries. Each sets a key, and every fourth frees the blob of two entries earlier.
     fn apply(&mut self, count: u64) {
         let from = self.image.applied();
         let to = self.image.end().min(from + count);
@@ -253,7 +253,7 @@ impl Driver {
             .write_state(LogIndex(to - 1), &txn.finish().batch)
             .expect("written");
         check_state(&view, &before);
-        // All that was asked for before is in memory.
+        // All rows that were read before are cached.
         check_state(
             &self.store.memory_view().expect("nothing is written"),
             &self.image.state,
@@ -263,7 +263,7 @@ impl Driver {
     }
 
     fn install(&mut self, upto: u64) {
-        // What is in memory of the state before the install must not be taken for the one after it.
+        // Rows cached before the install must not be returned after it.
         check_state(&self.store.state_view().expect("opens"), &self.image.state);
         if self.image.purged >= Some(upto) {
             return;
@@ -319,7 +319,7 @@ fn matches_model(shelf: Shelf, history: &[Step]) -> (Shelf, ReplicaStore, Image)
     let mut driver = Driver::new(shelf);
     for step in history {
         driver.run(step);
-        // A blob that was given up may still be there until the committer has got round to it.
+        // A freed blob may still exist until the committer deletes it.
         let mut seen = Image::read(&driver.store);
         seen.blobs.retain(|index, _| driver.image.blobs.contains_key(index));
         assert_eq!(seen, driver.image, "after {step:?}");

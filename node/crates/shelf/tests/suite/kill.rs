@@ -1,7 +1,7 @@
-//! A process that writes to a real shelf is killed with SIGKILL at random points, again and again. Whatever it had been
-//! told is durable must be there, in order, with its bytes, and applied state must not be ahead of the log.
+//! Repeatedly kills a process that writes to a real shelf, with SIGKILL at random points. Every write reported as durable must be
+//! present, in order and intact. Applied state must not be ahead of the log.
 //!
-//! The test starts itself as the writer, which the environment then tells its directory. The seed of a run is printed;
+//! The test runs itself as the writer, and passes the directory in the environment. It prints the seed of a run;
 //! `SHELF_KILL_SEED` repeats one.
 
 use std::io::{BufRead, BufReader, Write};
@@ -15,7 +15,7 @@ use shelf::{LogEntry, Opened, ReplicaStore, SharedPool, Shelf, ShelfConfig, Shel
 const ROUNDS: u64 = 12;
 const REPLICAS: u64 = 3;
 const DIR: &str = "SHELF_KILL_DIR";
-/// The first line of the writer. What stands before it is the test harness's.
+/// The writer's first line. Earlier output comes from the test harness.
 const READY: &str = "ready";
 const SEED: &str = "SHELF_KILL_SEED";
 const IDENTITY: ShelfIdentity = ShelfIdentity {
@@ -53,7 +53,7 @@ fn open(root: &Path, pool: &SharedPool) -> Shelf {
     }
 }
 
-/// Entry `index` of a replica says what it must say.
+/// The expected contents of entry `index` of a replica.
 fn entry(replica: u64, index: u64) -> LogEntry {
     let blob = (index % 2 == 1).then(|| {
         let len = usize::try_from(index * 7919 % 60_000).expect("small");
@@ -144,7 +144,7 @@ fn tell(id: u64, what: &'static str, value: u64, finished: std::sync::mpsc::Send
     })
 }
 
-/// What the writer was told.
+/// The writes that were reported to the writer as durable.
 #[derive(Clone, Copy, Debug, Default)]
 struct Durable {
     log: u64,
@@ -181,7 +181,7 @@ fn kill_again_and_again() {
     );
 }
 
-/// Runs the writer until it has reported `lines` times, kills it, and notes all that it had been told by then.
+/// Runs the writer until it has reported `lines` times, kills it, and records all durable writes that it reported.
 fn kill_after(root: &Path, lines: u64, durable: &mut [Durable]) {
     let program = std::env::current_exe().expect("known");
     let mut child = Command::new(program)

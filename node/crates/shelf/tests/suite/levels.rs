@@ -1,4 +1,4 @@
-//! Levels of shelves: who may open one, and that everybody else leaves it as it is.
+//! Tests of shelf levels: which programs may open a shelf, and that others leave it unchanged.
 
 use std::collections::BTreeMap;
 use std::path::{Path, PathBuf};
@@ -46,7 +46,7 @@ fn image(dir: &Path) -> BTreeMap<PathBuf, Vec<u8>> {
 }
 
 impl Rig {
-    /// As it is for a program that knows the levels up to this one.
+    /// The configuration of a program that knows the levels up to `knows`.
     fn up_to(&self, knows: u32) -> ShelfConfig {
         ShelfConfig {
             knows: Level(knows),
@@ -59,9 +59,9 @@ impl Rig {
     }
 }
 
-/// Whatever a program can do to a shelf, this one does nothing to it. Returns what is said of it.
+/// Asserts that no operation of this program changes the shelf. Returns the error text.
 fn assert_left_alone(rig: &Rig, config: &ShelfConfig) -> String {
-    // Somebody died while opening it: what is left is for the program that can go on.
+    // A process died while opening the shelf. Only a program that knows the level may clean up.
     fs::create_dir(rig.path("shelf/db.before.new")).expect("made");
     fs::write(rig.path("shelf/db.before.new/CURRENT"), "a name").expect("written");
     let dir = fs::File::open(&config.dir).expect("opens");
@@ -173,7 +173,7 @@ fn a_shelf_of_the_first_release_is_kept_from_that_program_once_it_is_open() {
     let file = rig.path("shelf/holdfast-shelf");
     assert_eq!(fs::read(&file).expect("reads"), identity(2));
     fs::write(&file, identity(1)).expect("written");
-    // What is left of somebody who died over it.
+    // A leftover of a process that died while raising the format.
     fs::write(rig.path("shelf/holdfast-shelf.tmp"), &identity(2)[..50]).expect("written");
     assert_eq!(rig.level().expect("reads"), LevelMark::default());
 
@@ -181,7 +181,7 @@ fn a_shelf_of_the_first_release_is_kept_from_that_program_once_it_is_open() {
     let (shelf, verdict) = rig.sound();
     assert_eq!(verdict, RestartVerdict::CleanStop);
     assert_eq!(fs::read(&file).expect("reads"), identity(2));
-    // One at a time, by the new file and by the old one.
+    // Both the new file and the old one are locked.
     let error = rig.open().err().expect("in use").to_string();
     assert!(error.contains("something else holds its lock"), "{error}");
     assert!(found_before.try_lock().is_err());

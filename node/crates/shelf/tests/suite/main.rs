@@ -1,4 +1,4 @@
-//! Shelves from outside: on RocksDB, and on a disk in memory that fails as told.
+//! Integration tests of shelves: on RocksDB, and on an in-memory disk with injected faults.
 
 mod blob_header;
 mod committer;

@@ -1,4 +1,4 @@
-//! Making, opening and closing real shelves: what is refused, and what is believed after a stop.
+//! Tests of creating, opening and closing real shelves: what is refused, and what is trusted after a stop.
 
 use std::fs;
 use std::sync::mpsc;
@@ -165,7 +165,7 @@ fn rolled_back() -> Rig {
     let store = shelf.replica(REPLICA).expect("opens");
     append(&store, 5..10).expect("durable");
     drop(store);
-    // The mark is carried once a second; a stop in order writes the number too.
+    // The mark is written once a second. A clean shutdown also writes the number.
     while !rig.mark_is(shelf.high_water()) {
         std::thread::yield_now();
     }
@@ -182,7 +182,7 @@ fn a_shelf_that_lost_what_it_acknowledged_doubts_its_replicas_and_keeps_what_the
         panic!("it forgot five entries")
     };
     assert!(matches!(doubtful.verdict(), RestartVerdict::LostAcknowledged { mark, recovered } if mark > recovered));
-    // Stopped before anybody decided: the doubt stays.
+    // Stopped before the replicas were marked, so the shelf stays doubtful.
     drop(doubtful);
     let doubtful = loop {
         match rig.open() {

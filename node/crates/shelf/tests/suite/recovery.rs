@@ -1,4 +1,4 @@
-//! Shelves that were stopped suddenly or whose files went bad: what an opening keeps, what it refuses, and beginning anew.
+//! Tests of shelves after a crash or file damage: what an opening keeps, what it refuses, and renewal.
 
 use std::fs;
 use std::io::Write;
@@ -62,7 +62,7 @@ impl Rig {
     }
 }
 
-/// What counts of a database: everything but its lock and its text log.
+/// The files of a database, except its lock and its text log.
 fn contents(dir: &Path) -> Vec<(PathBuf, Vec<u8>)> {
     let files = fs::read_dir(dir)
         .expect("lists")
@@ -99,7 +99,7 @@ fn entries(shelf: &Shelf) -> usize {
 fn a_log_that_ends_in_the_middle_of_a_record_loses_that_and_nothing_else() {
     let rig = Rig::stopped_suddenly();
     let mut log = fs::OpenOptions::new().append(true).open(rig.log()).expect("opens");
-    // The header of a record that says that much follows, and does not.
+    // A record header that announces more data than follows.
     log.write_all(&[1, 2, 3, 4, 0xFF, 0x10, 1, 7, 7, 7]).expect("written");
     drop(log);
     let (shelf, verdict) = rig.sound();
@@ -159,7 +159,7 @@ fn a_log_ends_at_a_hole_of_zeros_unless_that_loses_what_was_acknowledged() {
     assert!(error.to_string().contains("were acknowledged"), "{error}");
     assert!(contents(&rig.path("shelf/db")) == before, "nothing was written");
 
-    // Nobody knows of an acknowledgement.
+    // No record of an acknowledgement survives.
     fs::remove_dir_all(rig.path("state/marks")).expect("removed");
     let Ok(Opened::Doubtful(doubtful)) = rig.open() else {
         panic!("it opens, without a mark")
@@ -261,7 +261,7 @@ fn a_renewed_shelf_is_empty_sound_and_keeps_what_it_was() {
 
     let again = shelf::renew(&rig.config(), &rig.pool).expect("renewed");
     assert!(again != old && old.is_dir() && again.is_dir());
-    // It stopped suddenly at once, and no other disk remembers it.
+    // It crashes immediately, and no other disk has a mark of it.
     fs::remove_file(rig.path("shelf/clean-stop")).expect("removed");
     assert_eq!(rig.sound().0.replicas().expect("listed"), []);
 }
@@ -355,7 +355,7 @@ fn a_scrub_finds_what_rots_in_a_file_of_bodies() {
     assert_eq!((shelf.mended_lately(), *shelf.mended_in_use().borrow()), (1, 1));
     let (damaged, report) = scrub();
     assert_eq!((damaged.len(), report.damaged), (0, 0));
-    // What was there is kept, although the database refuses to read it.
+    // The damaged bytes are quarantined, although the database refuses to read them.
     let aside = rig.path("shelf/damaged").join(format!("piece-{REPLICA}-{index}"));
     let kept = fs::read(aside).expect("kept");
     let flipped = kept.iter().zip(&good).filter(|(kept, good)| kept != good).count();

@@ -1,4 +1,4 @@
-//! What a replica's log, vote, state and blobs promise, on a simulated shelf where a test decides when a sync happens.
+//! Tests of a replica's log, vote, state and blobs, on a simulated shelf where the test controls syncs.
 
 use std::ops::ControlFlow;
 use std::sync::{Arc, Mutex};
@@ -11,7 +11,7 @@ use shelf::{
 
 type NamedResult = (&'static str, Result<(), ShelfError>);
 
-/// Collects what callbacks are told.
+/// Collects the results that callbacks receive.
 #[derive(Clone, Default)]
 struct Told(Arc<Mutex<Vec<NamedResult>>>);
 
@@ -423,7 +423,7 @@ fn blobs_that_were_gathered_serve_the_next_snapshot_and_no_other_row_does() {
     assert_eq!(there.collect::<Vec<_>>(), [0, 2, 4, 6, 7, 8]);
     drop(view);
 
-    // What cannot be read goes, with what follows it: it comes again.
+    // An unreadable blob is dropped with those after it. They are sent again.
     let key = disk.keys(shelf::Column::Blob).remove(1);
     disk.corrupt(shelf::Column::Blob, &key);
     let stay = second

@@ -1,4 +1,4 @@
-//! Reads that fail and are right later, reads that never are, and what a shelf says of them.
+//! Tests of transient and permanent read failures, and of how a shelf reports them.
 
 use std::ops::ControlFlow;
 
@@ -25,7 +25,7 @@ fn written() -> (MemDisk, Shelf, ReplicaStore) {
     (0..ROWS).for_each(|row| txn.put(row.to_be_bytes(), row.to_string()));
     store.write_state(LogIndex(0), &txn.finish().batch).expect("written");
     drop((store, shelf));
-    // Opened anew, so that nothing is in memory.
+    // Reopen, so that nothing is cached.
     let shelf = Shelf::simulated(disk.open()).expect("opens");
     let store = shelf.replica(ReplicaId(1)).expect("opens");
     (disk, shelf, store)
@@ -72,7 +72,7 @@ fn a_scan_that_misreads_goes_on_after_the_last_row() {
             rows.push(u64::from_be_bytes(key.try_into().expect("eight bytes")));
             ControlFlow::Continue(())
         };
-        // More often than one place may fail; but it gets further each time.
+        // More failures than one position may have, but the scan advances each time.
         misread(&disk, 8);
         let scanned = if reverse {
             view.scan_reverse(&KeyRange::all(), &mut visit)
@@ -115,7 +115,7 @@ fn state_that_is_wrong_each_time_ends_the_opening_and_a_blob_does_not() {
     store.restore_blob(LogIndex(0), good.clone()).expect("written");
     assert_eq!(store.blob(LogIndex(0)).expect("reads"), Some(good.clone()));
     assert_eq!(shelf.mended_lately(), 1);
-    // What came as lost says nothing about this disk.
+    // A blob that arrived marked as lost does not count against this disk.
     store.restore_blob(LogIndex(0), piece::lost()).expect("written");
     let mended = shelf.mended_lately();
     store.restore_blob(LogIndex(0), good).expect("written");

@@ -16,13 +16,13 @@ pub(crate) const REPLICA: ReplicaId = ReplicaId(5);
 /// Long enough for any machine; nothing is measured by it.
 pub(crate) const PATIENCE: Duration = Duration::from_secs(120);
 
-/// See the module. The shelf is in `shelf`, the state directory is `state`.
+/// A temporary directory with the shelf in `shelf` and the state directory in `state`.
 pub(crate) struct Rig {
     root: tempfile::TempDir,
     pub(crate) pool: SharedPool,
 }
 
-/// Threads of a shelf that was let go of may still be at work, and a process must not end before them.
+/// Threads of a dropped shelf may still be running, and the process must not exit before them.
 impl Drop for Rig {
     fn drop(&mut self) {
         let shelf = fs::File::open(self.path("shelf/holdfast-shelf"));

@@ -1,4 +1,4 @@
-//! What a scrub reads, finds, and remembers.
+//! Tests of what a scrub reads, finds and saves.
 
 use bytes::Bytes;
 use mail_model::{GroupId, LogIndex, ReplicaId};
@@ -26,7 +26,7 @@ fn written() -> MemDisk {
 
 /// The piece of an entry.
 fn record_of(index: u64) -> Bytes {
-    // Noise, so that it is as large as it looks.
+    // Random bytes, so that the piece does not compress.
     let mut plain = vec![0; 200_000];
     blake3::Hasher::new()
         .update(&index.to_le_bytes())
@@ -41,7 +41,7 @@ fn append(store: &ReplicaStore, index: u64) {
     store.append(vec![entry], Box::new(|result| result.expect("durable")));
 }
 
-/// Steps until everything is read, and what was found on the way.
+/// Runs a scrub to its end. Returns the damaged pieces and the report.
 fn scrub(shelf: &Shelf) -> (Vec<DamagedPiece>, ScrubReport) {
     let mut scrub = shelf.scrub(u64::MAX).expect("begins");
     let mut damaged = Vec::new();
@@ -74,7 +74,7 @@ fn damaged_pieces_are_found_one_by_one_and_the_rest_is_read() {
         };
         disk.corrupt(Column::Blob, keys.iter().find(ends_with).expect("written"));
     }
-    // One whose checksum holds and whose bytes are not a piece.
+    // A record with a valid checksum that is not a piece.
     let store = shelf.replica(REPLICAS[1]).expect("opens");
     store
         .restore_blob(LogIndex(5), Bytes::from_static(b"other bytes"))
@@ -122,7 +122,7 @@ fn what_was_mended_counts_once_and_only_if_it_was() {
     store.restore_blob(LogIndex(1), good).expect("written");
     begun.note_mended();
     assert_eq!(*shelf.mended_in_use().borrow(), 0, "the scrub reports it");
-    // It ends before the next page: what was found in this one is read again, and only what is still damaged counts.
+    // The scrub stops before the next page. This page is read again, and only pieces that are still damaged count.
     drop((begun, store, shelf));
     let shelf = open(&disk);
     assert!(shelf.is_scrub_under_way().expect("reads"));
