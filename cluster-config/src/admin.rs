@@ -1,9 +1,9 @@
-//! What administrators' tools and nodes say to each other over the admin listener: HTTP/1.1 under mutual TLS, one
-//! `POST` per call, JSON both ways. Here are the calls, their replies, and how a failure is told.
+//! The admin API between the administration tools and the nodes: its calls, replies and failures. The transport is HTTP/1.1 with
+//! mutual TLS, one `POST` per call, with JSON bodies.
 //!
 //! Invariants
-//! - A call is named by its path alone; fields are only added, with a default, so that tool and node may differ in age.
-//! - A password never shows itself in a trace.
+//! - The path alone identifies a call. Fields are only added, with a default, so tool and node may be of different versions.
+//! - Passwords never appear in traces.
 //! - A failure says whether the change may still take effect ([`FailureKind::Uncertain`]).
 //!
 //! Must not know: HTTP, JSON, what a node does with a call.
@@ -15,13 +15,13 @@ use serde::{Deserialize, Serialize};
 
 use crate::settings::Setting;
 
-/// One kind of call: the JSON of the type itself is the request.
+/// An admin call. The request body is the implementing type as JSON.
 pub trait Call: Serialize + DeserializeOwned + Send + Sync + 'static {
-    /// Where it is posted to.
+    /// The URL path.
     const PATH: &'static str;
-    /// Whether it changes anything. One that does not may be asked again, of any node.
+    /// Whether the call changes state. A read-only call may be retried on any node.
     const IS_CHANGE: bool;
-    /// What a success carries.
+    /// The reply to a successful call.
     type Reply: Serialize + DeserializeOwned + Send + 'static;
 }
 
@@ -118,8 +118,8 @@ pub use upgrade::{
 pub use words::group_list;
 pub use workers::{WorkerRow, WorkerState};
 
-/// A password on its way. Shown as `Password(..)`. Its field must have `password` or `secret` in its name: the journal leaves
-/// those out.
+/// A password in a request. `Debug` prints `Password(..)`. The field's name must contain `password` or `secret`, because the
+/// journal omits such fields.
 #[derive(Clone, PartialEq, Eq, Serialize, Deserialize)]
 #[serde(transparent)]
 pub struct Password(pub String);
@@ -130,28 +130,28 @@ impl fmt::Debug for Password {
     }
 }
 
-/// The success of a change that has nothing more to say.
+/// The empty reply to a successful change.
 #[derive(Clone, Copy, Debug, PartialEq, Eq, Serialize, Deserialize)]
 pub struct Done {}
 
 /// Why a call failed.
 #[derive(Clone, Debug, PartialEq, Eq, Serialize, Deserialize)]
 pub struct Failure {
-    /// What that means for the caller.
+    /// The class of failure.
     pub kind: FailureKind,
-    /// What went wrong, for a human.
+    /// A human-readable message.
     pub error: String,
 }
 
-/// What a failure means.
+/// The class of a failure, which decides whether to retry.
 #[derive(Clone, Copy, Debug, PartialEq, Eq, Serialize, Deserialize)]
 #[serde(rename_all = "lowercase")]
 pub enum FailureKind {
-    /// It cannot be done as asked. Nothing changed.
+    /// The request was rejected. Nothing changed.
     Refused,
-    /// It cannot be done now. Nothing changed; trying again later may help.
+    /// A temporary failure. Nothing changed; a later retry may succeed.
     Unavailable,
-    /// Nobody can say now whether it takes effect.
+    /// The outcome is unknown: the change may or may not take effect.
     Uncertain,
 }
 
@@ -164,12 +164,12 @@ pub struct Page<T> {
     pub more: bool,
 }
 
-/// What a node knows of itself and of the others.
+/// Gets a node's status and its view of the other nodes.
 #[derive(Clone, Debug, PartialEq, Eq, Serialize, Deserialize)]
 pub struct GetNode {}
 call!(GetNode, "node", NodeReport);
 
-/// See [`GetNode`].
+/// The reply to [`GetNode`].
 #[derive(Clone, Debug, PartialEq, Eq, Serialize, Deserialize)]
 pub struct NodeReport {
     /// Id of the cluster.
@@ -178,96 +178,96 @@ pub struct NodeReport {
     pub node: String,
     /// Version of its program.
     pub version: String,
-    /// Its process.
+    /// Its process id.
     pub pid: u32,
-    /// For how long it has been running, in seconds.
+    /// Uptime in seconds.
     pub uptime_s: u64,
     /// Its shelves.
     pub shelves: Vec<ShelfRow>,
     /// The replicas that run on it.
     pub replicas: Vec<ReplicaRow>,
-    /// Names of nodes that do not answer it.
+    /// Names of the nodes that do not respond to it.
     pub dead_nodes: Vec<String>,
-    /// The cluster was founded with all groups up to this number; absent from an older node.
+    /// The highest group number at bootstrap; absent from an older node.
     #[serde(default)]
     pub last_group: Option<u32>,
-    /// Goal and groups, if an administrator has ever resized them.
+    /// The target and the current groups, if an administrator has ever resized them.
     #[serde(default, skip_serializing_if = "Option::is_none")]
     pub seats: Option<SeatsReport>,
-    /// What is wrong with its clock, if anything is.
+    /// The problem with its clock, if any.
     #[serde(default, skip_serializing_if = "Option::is_none")]
     pub clock: Option<String>,
-    /// What is wrong with its key, if anything is.
+    /// The problem with its key, if any.
     #[serde(default, skip_serializing_if = "Option::is_none")]
     pub key: Option<String>,
     /// Why it cannot save its inventory, or does not open a shelf that the cluster has for it.
     #[serde(default, skip_serializing_if = "Option::is_none")]
     pub inventory: Option<String>,
-    /// The highest level that its program knows; absent from a node of before there were levels.
+    /// The highest level that its program supports; absent from a node that predates levels.
     #[serde(default)]
     pub knows: Option<u32>,
-    /// The level that the cluster may use, if the node has heard of it since its start.
+    /// The level that the cluster may use, if the node has learned it since it started.
     #[serde(default, skip_serializing_if = "Option::is_none")]
     pub allowed: Option<LevelRow>,
     /// Its background workers; absent from an older node.
     #[serde(default)]
     pub workers: Vec<WorkerRow>,
-    /// Groups that will have several voters on one node without need when all moves are done, each with that node.
+    /// Groups that will needlessly have several voters on one node after all moves, each with that node.
     #[serde(default)]
     pub crowding: Vec<(u32, String)>,
-    /// Names whose certificates the cluster fails to order, as far as it knows.
+    /// Names whose certificate orders are failing, as far as this node knows.
     #[serde(default, skip_serializing_if = "Vec::is_empty")]
     pub certificates: Vec<CertificateRow>,
-    /// Why mail does not leave from one of its addresses, or without a trustworthy signature.
+    /// Why mail is not sent from one of its addresses, or is sent without a trustworthy signature.
     #[serde(default, skip_serializing_if = "Vec::is_empty")]
     pub sending: Vec<String>,
-    /// The hosts of the filters, as it reaches them.
+    /// The status of the filter hosts, as seen from this node.
     #[serde(default, skip_serializing_if = "Vec::is_empty")]
     pub filters: Vec<FilterRow>,
-    /// What else is wrong with the screening of mail, a sentence each.
+    /// Other problems with mail screening, one sentence each.
     #[serde(default, skip_serializing_if = "Vec::is_empty")]
     pub screening: Vec<String>,
-    /// Mail that allowances hold in the groups that it leads.
+    /// Mail held by rate limits in the groups that it leads.
     #[serde(default, skip_serializing_if = "Vec::is_empty")]
     pub held: Vec<HeldRow>,
-    /// Undeliverable mail that is kept in the groups that it leads.
+    /// Undeliverable mail retained in the groups that it leads.
     #[serde(default)]
     pub undeliverable: UndeliverableMail,
-    /// What is wrong with the backup, a sentence each.
+    /// Backup problems, one sentence each.
     #[serde(default, skip_serializing_if = "Vec::is_empty")]
     pub backup: Vec<String>,
 }
 
-/// What a node runs with.
+/// Gets a node's effective configuration.
 #[derive(Clone, Debug, PartialEq, Eq, Serialize, Deserialize)]
 pub struct GetConfig {}
 call!(GetConfig, "config", NodeSettings);
 
-/// See [`GetConfig`].
+/// The reply to [`GetConfig`].
 #[derive(Clone, Debug, PartialEq, Eq, Serialize, Deserialize)]
 pub struct NodeSettings {
     /// Name of the node.
     pub node: String,
     /// Version of its program.
     pub version: String,
-    /// The cluster file as the node read it when it started, merged with what holds without it.
+    /// The cluster file as the node read it at startup, merged with the defaults.
     pub settings: Vec<Setting>,
-    /// Every bound of the program.
+    /// All built-in limits.
     pub limits: Vec<LimitRow>,
 }
 
-/// One bound of a program.
+/// One built-in limit.
 #[derive(Clone, Debug, PartialEq, Eq, Serialize, Deserialize)]
 pub struct LimitRow {
-    /// The part of the program that holds to it.
+    /// The component that enforces it.
     pub part: String,
-    /// Its name there.
+    /// Its name in that component.
     pub name: String,
-    /// How much.
+    /// Its value.
     pub value: u64,
-    /// Of what: `bytes`, `KiB`, `ms`, `days` or `count`.
+    /// Its unit: `bytes`, `KiB`, `ms`, `days` or `count`.
     pub unit: String,
-    /// What it bounds and protects.
+    /// A description of what it limits and protects.
     pub protects: String,
 }
 
@@ -283,12 +283,12 @@ impl From<mail_model::Limit> for LimitRow {
     }
 }
 
-/// What certificates of the cluster are made with.
+/// Gets the data needed to issue certificates for the cluster.
 #[derive(Clone, Debug, PartialEq, Eq, Serialize, Deserialize)]
 pub struct GetAuthority {}
 call!(GetAuthority, "authority", Authority);
 
-/// See [`GetAuthority`].
+/// The reply to [`GetAuthority`].
 #[derive(Clone, Debug, PartialEq, Eq, Serialize, Deserialize)]
 pub struct Authority {
     /// Id of the cluster.
@@ -297,19 +297,19 @@ pub struct Authority {
     pub sealed_key: String,
     /// Its nodes.
     pub nodes: Vec<NodeIdRow>,
-    /// What it was founded as: a founding plan, as in the state directory of a node.
+    /// The bootstrap plan, in the same form as in a node's state directory.
     pub founding_plan: String,
     /// Its nodes and shelves now. Older nodes send none.
     #[serde(default)]
     pub inventory: Option<crate::Inventory>,
 }
 
-/// A node by its two names.
+/// The name and id of a node.
 #[derive(Clone, Debug, PartialEq, Eq, Serialize, Deserialize)]
 pub struct NodeIdRow {
-    /// What the cluster file calls it.
+    /// Its name in the cluster file.
     pub name: String,
-    /// What its certificate calls it.
+    /// Its id, as in its certificate.
     pub id: String,
 }
 
@@ -318,21 +318,21 @@ pub struct NodeIdRow {
 pub struct ShelfRow {
     /// Its name on its node.
     pub name: String,
-    /// How it is.
+    /// Its state.
     pub state: ShelfState,
-    /// Why it is not in use, or what is wrong with it although it is.
+    /// Why it is not in use, or the problem that it has while in use.
     #[serde(default, skip_serializing_if = "Option::is_none")]
     pub reason: Option<String>,
-    /// Bytes free on its file system, if that is known.
+    /// Free bytes on its file system, if known.
     pub free_bytes: Option<u64>,
-    /// Bytes of its file system, if that is known.
+    /// Size of its file system in bytes, if known.
     pub total_bytes: Option<u64>,
-    /// When everything on it had last been read from its disk, in milliseconds since 1970, if that is known.
+    /// Time of the last complete scrub, in milliseconds since 1970, if known.
     #[serde(default)]
     pub scrubbed_ms: Option<u64>,
 }
 
-/// How a shelf is.
+/// The state of a shelf.
 #[derive(Clone, Copy, Debug, PartialEq, Eq, Serialize, Deserialize)]
 #[serde(rename_all = "kebab-case")]
 pub enum ShelfState {
@@ -340,22 +340,22 @@ pub enum ShelfState {
     Starting,
     /// In use.
     Healthy,
-    /// In use, and leads nothing since it was in trouble lately.
+    /// In use, but leads no group because it had a problem recently.
     Suspect,
-    /// It ended its work, and is being looked at.
+    /// It has stopped and is being checked.
     Failed,
-    /// Calls into it have not returned.
+    /// I/O calls to it are hanging.
     Stalled,
-    /// It cannot be reached, or not be read as it should.
+    /// It is unreachable, or reads do not work properly.
     LinkDown,
-    /// It has stopped for want of room.
+    /// It has stopped for lack of free space.
     Full,
-    /// Its bytes are wrong, or it has less than it acknowledged.
+    /// Its data is corrupt, or it has lost acknowledged writes.
     Damaged,
 }
 
 impl ShelfState {
-    /// All of them.
+    /// All states.
     pub const ALL: [Self; 8] = [
         Self::Starting,
         Self::Healthy,
@@ -367,7 +367,7 @@ impl ShelfState {
         Self::Damaged,
     ];
 
-    /// As it is told and shown.
+    /// The name used in replies and output.
     #[must_use]
     pub fn as_str(self) -> &'static str {
         match self {
@@ -382,21 +382,21 @@ impl ShelfState {
         }
     }
 
-    /// Whether its replicas take part.
+    /// Whether its replicas participate in their groups.
     #[must_use]
     pub fn is_in_use(self) -> bool {
         matches!(self, Self::Healthy | Self::Suspect)
     }
 }
 
-/// One replica, as it sees its group.
+/// One replica and its view of its group.
 #[derive(Clone, Debug, PartialEq, Eq, Serialize, Deserialize)]
 pub struct ReplicaRow {
     /// Its id.
     pub replica: u64,
     /// Its group.
     pub group: u32,
-    /// Whether it leads.
+    /// Whether it is the leader.
     pub leads: bool,
     /// Its Raft term.
     pub term: u64,
@@ -420,19 +420,20 @@ pub struct MemberRow {
     pub node: String,
     /// Name of its shelf there.
     pub shelf: String,
-    /// Whether it has a vote.
+    /// Whether it is a voter.
     pub votes: bool,
-    /// Whether it had one before the change of members that is under way, if one is: both the old and the new voters decide then.
+    /// Whether it was a voter before the membership change in progress, if any. During a change, both the old and the new voters
+    /// decide.
     pub voted: bool,
-    /// Whether the cluster has given it up: what it had does not come back.
+    /// Whether the cluster has declared it permanently lost.
     #[serde(default)]
     pub given_up: bool,
 }
 
-/// A page of accounts.
+/// Lists a page of accounts.
 #[derive(Clone, Debug, PartialEq, Eq, Serialize, Deserialize)]
 pub struct ListAccounts {
-    /// Those with higher ids only.
+    /// Lists only accounts with higher ids.
     #[serde(default)]
     pub after: Option<u64>,
 }
@@ -447,28 +448,28 @@ pub struct AccountRow {
     pub group: u32,
     /// `creating`, `active` or `disabled`.
     pub state: String,
-    /// Its addresses; the first is the one it is called by.
+    /// Its addresses; the first is the primary one.
     pub addresses: Vec<String>,
-    /// Its own quota in bytes, 0 for no limit; absent where the policy's holds.
+    /// Its own quota in bytes, 0 for no limit; absent if the policy's default applies.
     pub quota_bytes: Option<u64>,
-    /// When it was made, in milliseconds since 1970.
+    /// Creation time, in milliseconds since 1970.
     pub created_ms: u64,
 }
 
-/// Makes an account, or finishes one that was left half made.
+/// Creates an account, or completes an interrupted creation.
 #[derive(Clone, Debug, PartialEq, Eq, Serialize, Deserialize)]
 pub struct AddAccount {
     /// Its address.
     pub address: String,
     /// Its password.
     pub password: Password,
-    /// Its own quota in bytes, 0 for no limit; absent for the policy's.
+    /// Its own quota in bytes, 0 for no limit; absent for the policy's default.
     #[serde(default)]
     pub quota_bytes: Option<u64>,
 }
 call!(change AddAccount, "account/add", AccountMade);
 
-/// See [`AddAccount`].
+/// The reply to [`AddAccount`].
 #[derive(Clone, Copy, Debug, PartialEq, Eq, Serialize, Deserialize)]
 pub struct AccountMade {
     /// Its id.
@@ -477,12 +478,12 @@ pub struct AccountMade {
     pub group: u32,
 }
 
-/// Lets an account log in and get mail, or keeps it from that.
+/// Enables or disables login and mail delivery for an account.
 #[derive(Clone, Debug, PartialEq, Eq, Serialize, Deserialize)]
 pub struct SetAccountEnabled {
-    /// An address of it.
+    /// Any address of the account.
     pub address: String,
-    /// Which of the two.
+    /// The new state.
     pub enabled: bool,
 }
 call!(change SetAccountEnabled, "account/enable", Done);
@@ -490,9 +491,9 @@ call!(change SetAccountEnabled, "account/enable", Done);
 /// Sets the password of an account, and removes its app passwords.
 #[derive(Clone, Debug, PartialEq, Eq, Serialize, Deserialize)]
 pub struct SetPassword {
-    /// An address of it.
+    /// Any address of the account.
     pub address: String,
-    /// The new one.
+    /// The new password.
     pub password: Password,
 }
 call!(change SetPassword, "account/password", Done);
@@ -500,18 +501,18 @@ call!(change SetPassword, "account/password", Done);
 /// Sets the quota of an account.
 #[derive(Clone, Debug, PartialEq, Eq, Serialize, Deserialize)]
 pub struct SetQuota {
-    /// An address of it.
+    /// Any address of the account.
     pub address: String,
-    /// In bytes, 0 for no limit; absent for the policy's.
+    /// In bytes, 0 for no limit; absent for the policy's default.
     #[serde(default)]
     pub quota_bytes: Option<u64>,
 }
 call!(change SetQuota, "account/quota", Done);
 
-/// A page of domains.
+/// Lists a page of domains.
 #[derive(Clone, Debug, PartialEq, Eq, Serialize, Deserialize)]
 pub struct ListDomains {
-    /// Those with higher names only.
+    /// Lists only domains that sort after this one.
     #[serde(default)]
     pub after: Option<String>,
 }
@@ -522,10 +523,10 @@ call!(ListDomains, "domain/list", Page<DomainRow>);
 pub struct DomainRow {
     /// Its name.
     pub domain: String,
-    /// The domain that it stands for, if it is an alias.
+    /// The target domain, if this is an alias.
     #[serde(default, skip_serializing_if = "Option::is_none")]
     pub alias_of: Option<String>,
-    /// Who gets mail for addresses that nobody has.
+    /// The recipient of mail for unknown addresses.
     #[serde(default, skip_serializing_if = "Option::is_none")]
     pub catch_all: Option<String>,
     /// Whether `ann+anything` reaches `ann`; absent for an alias.
@@ -538,7 +539,7 @@ pub struct DomainRow {
 pub struct AddDomain {
     /// Its name.
     pub domain: String,
-    /// The domain that it is to stand for.
+    /// The target domain, to add an alias.
     #[serde(default)]
     pub alias_of: Option<String>,
 }
@@ -552,10 +553,10 @@ pub struct RemoveDomain {
 }
 call!(change RemoveDomain, "domain/remove", Done);
 
-/// A page of aliases.
+/// Lists a page of aliases.
 #[derive(Clone, Debug, PartialEq, Eq, Serialize, Deserialize)]
 pub struct ListAliases {
-    /// Those with higher addresses only.
+    /// Lists only aliases that sort after this one.
     #[serde(default)]
     pub after: Option<String>,
 }
@@ -564,55 +565,55 @@ call!(ListAliases, "alias/list", Page<AliasRow>);
 /// One alias.
 #[derive(Clone, Debug, PartialEq, Eq, Serialize, Deserialize)]
 pub struct AliasRow {
-    /// The address that stands for others.
+    /// The alias address.
     pub address: String,
-    /// The addresses that it stands for.
+    /// The addresses that it expands to.
     pub targets: Vec<String>,
 }
 
-/// Makes an alias, or adds targets to it.
+/// Creates an alias, or adds targets to it.
 #[derive(Clone, Debug, PartialEq, Eq, Serialize, Deserialize)]
 pub struct AddAlias {
-    /// The address that stands for others.
+    /// The alias address.
     pub address: String,
-    /// The addresses that it is to stand for.
+    /// The targets to add.
     pub targets: Vec<String>,
 }
 call!(change AddAlias, "alias/add", Done);
 
-/// Takes targets from an alias; the alias goes with the last one, or when none is named.
+/// Removes targets from an alias. Removes the alias itself if no target remains or none is given.
 #[derive(Clone, Debug, PartialEq, Eq, Serialize, Deserialize)]
 pub struct RemoveAlias {
     /// The alias.
     pub address: String,
-    /// What it shall not stand for any more.
+    /// The targets to remove.
     #[serde(default)]
     pub targets: Vec<String>,
 }
 call!(change RemoveAlias, "alias/remove", Done);
 
-/// Says who gets mail for the addresses of a domain that nobody has.
+/// Sets the recipient of mail for a domain's unknown addresses.
 #[derive(Clone, Debug, PartialEq, Eq, Serialize, Deserialize)]
 pub struct SetCatchAll {
     /// The domain.
     pub domain: String,
-    /// An address; absent refuses such mail.
+    /// An address; if absent, such mail is rejected.
     #[serde(default)]
     pub target: Option<String>,
 }
 call!(change SetCatchAll, "alias/catch-all", Done);
 
-/// Searches the delivery log of the node that is asked.
+/// Searches the delivery log of the called node.
 #[derive(Clone, Debug, PartialEq, Eq, Serialize, Deserialize)]
 pub struct Trace {
     /// The id of a transaction, a Message-ID, or a part of sender or recipient.
     pub text: String,
-    /// Most records wanted.
+    /// The maximum number of records.
     pub limit: usize,
 }
 call!(Trace, "trace", TraceReply);
 
-/// See [`Trace`].
+/// The reply to [`Trace`].
 #[derive(Clone, Debug, PartialEq, Eq, Serialize, Deserialize)]
 pub struct TraceReply {
     /// Newest first.
@@ -621,16 +622,16 @@ pub struct TraceReply {
     pub is_whole: bool,
 }
 
-/// What became of one recipient of one message.
+/// The outcome for one recipient of one message.
 #[derive(Clone, Debug, PartialEq, Eq, Serialize, Deserialize)]
 pub struct TraceRow {
-    /// When that was settled, in milliseconds since 1970.
+    /// Time of the outcome, in milliseconds since 1970.
     pub time_ms: u64,
     /// The id of the transaction.
     pub id: String,
     /// The node that the client was connected to.
     pub node: String,
-    /// How the message came, such as `ESMTPS`.
+    /// The protocol of receipt, such as `ESMTPS`.
     pub protocol: String,
     /// The client's address.
     pub peer: String,
@@ -645,9 +646,9 @@ pub struct TraceRow {
     pub bytes: u64,
     /// `accepted`, `refused` or `deferred`.
     pub outcome: String,
-    /// Where it is, or what the client was told.
+    /// Where the message is stored, or the reply to the client.
     pub detail: String,
-    /// The same with names for the numbers of account and mailbox; absent from an older node.
+    /// `detail` with names in place of the account and mailbox ids; absent from an older node.
     #[serde(default)]
     pub detail_by_name: Option<String>,
     /// The verdict of screening, and what each step has found; absent if the message was not screened.
@@ -655,41 +656,41 @@ pub struct TraceRow {
     pub screened: Option<String>,
 }
 
-/// A page of the journal of the cluster.
+/// Lists a page of the cluster's journal.
 #[derive(Clone, Debug, PartialEq, Eq, Serialize, Deserialize)]
 pub struct ListEvents {
-    /// Those with higher numbers only; absent for the newest.
+    /// Lists only events with higher numbers; absent for the newest events.
     #[serde(default)]
     pub after: Option<u64>,
-    /// Most events wanted.
+    /// The maximum number of events.
     pub limit: u32,
 }
 call!(ListEvents, "events", Page<EventRow>);
 
-/// Asks a node for the events that the journal has not taken from it yet: it takes none while the system group has no majority.
+/// Lists a node's events that are not in the journal yet. The journal accepts none while the system group has no quorum.
 #[derive(Clone, Debug, PartialEq, Eq, Serialize, Deserialize)]
 pub struct ListUntold {}
 call!(ListUntold, "events/untold", Vec<EventRow>);
 
-/// Something that happened to the cluster.
+/// A cluster event.
 #[derive(Clone, Debug, PartialEq, Eq, Serialize, Deserialize)]
 pub struct EventRow {
-    /// Its number in the journal; `None` while only the node that tells it has it.
+    /// Its number in the journal; `None` while only the reporting node has it.
     #[serde(default)]
     pub number: Option<u64>,
-    /// When, by the clock of the node that tells it, in milliseconds since 1970.
+    /// Its time by the reporting node's clock, in milliseconds since 1970.
     pub time_ms: u64,
-    /// That node.
+    /// The reporting node.
     pub node: String,
-    /// What kind of event it is, a word: `docs/admin/events.md` has a part for each.
+    /// The kind of event, one word. `docs/admin/events.md` has a section for each.
     pub kind: String,
-    /// What `subject` is: `node`, `shelf`, `group` or `replica`.
+    /// The type of `subject`: `node`, `shelf`, `group` or `replica`.
     pub about: String,
-    /// What it happened to; a shelf as `node/shelf`.
+    /// The affected object; a shelf is written as `node/shelf`.
     pub subject: String,
     /// The event in one line.
     pub text: String,
-    /// What was seen that says so, a line each.
+    /// The supporting observations, one line each.
     #[serde(default, skip_serializing_if = "Vec::is_empty")]
     pub evidence: Vec<String>,
 }

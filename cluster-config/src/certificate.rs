@@ -1,7 +1,7 @@
-//! Whether the certificate for mail clients will do: the check that spares users a warning (it covers every name that
-//! the service is reached by, is valid now, and its key is its key).
+//! Checks that mail clients will accept the service certificate without a warning: it covers every name of the service, is valid
+//! now, and matches its key.
 //!
-//! Must not know: who asks. Reads the two files, nothing else.
+//! Must not know: its callers. Reads only the certificate and key files.
 
 use std::time::{Duration, SystemTime, UNIX_EPOCH};
 
@@ -14,18 +14,18 @@ use x509_parser::prelude::{FromDer, X509Certificate};
 
 use crate::tls::{CertificateFiles, TlsError, provider};
 
-/// What is wrong with a certificate for mail clients.
+/// A problem with the certificate for mail clients.
 #[derive(Debug, thiserror::Error)]
 pub enum CertificateError {
     /// A file cannot be read.
     #[error(transparent)]
     Read(#[from] TlsError),
     /// It is not an X.509 certificate.
-    #[error("{file} is not a certificate that can be used: {detail}")]
+    #[error("{file} is not a usable certificate: {detail}")]
     Unusable {
         /// The file.
         file: String,
-        /// Why.
+        /// The cause.
         detail: String,
     },
     /// The key is that of another certificate.
@@ -44,13 +44,13 @@ pub enum CertificateError {
         /// The name.
         name: Domain,
     },
-    /// Its time is over.
+    /// It has expired.
     #[error("the certificate in {file} has expired")]
     Expired {
         /// The file.
         file: String,
     },
-    /// Its time has not come.
+    /// It is not valid yet.
     #[error("the certificate in {file} is not valid yet")]
     NotYet {
         /// The file.
@@ -69,7 +69,7 @@ impl CertificateError {
 /// Checks a certificate against the names of the service at the time `now`, and returns how long it is still valid.
 ///
 /// # Errors
-/// Everything that is wrong with it, at least one thing.
+/// All problems found, at least one.
 pub fn check_service_certificate(
     files: &CertificateFiles,
     names: &[Domain],
@@ -104,17 +104,17 @@ pub fn check_service_certificate(
     }
 }
 
-/// When a certificate ends, whomever it is for.
+/// Returns the expiry time of a certificate, without checking its names.
 ///
 /// # Errors
-/// When the files cannot be read, or the first section is no certificate.
+/// When the files cannot be read, or the first section is not a certificate.
 pub fn certificate_end(files: &CertificateFiles) -> Result<SystemTime, CertificateError> {
     let (chain, _) = files.read()?;
     let file = files.chain.display().to_string();
     end_of(first(&file, &chain)?).ok_or_else(|| unusable(&file, "it is not X.509"))
 }
 
-/// When a certificate ends. `None` if the bytes are no certificate.
+/// Returns the expiry time of a certificate, or `None` if the bytes are not a certificate.
 #[must_use]
 pub fn end_of(certificate: &CertificateDer<'_>) -> Option<SystemTime> {
     let (_, certificate) = X509Certificate::from_der(certificate).ok()?;
@@ -136,7 +136,7 @@ fn unusable(file: &str, detail: impl ToString) -> CertificateError {
     }
 }
 
-/// Asks as mail programs do.
+/// Verifies the names in the same way as mail clients.
 fn covers(
     file: &str,
     leaf: &CertificateDer<'_>,

@@ -1,8 +1,8 @@
-//! The cluster file once it has been checked: what a node needs to start, and the input of `init`.
+//! The validated cluster file: the configuration that a node starts with, and the input of `init`.
 //!
 //! Invariants
-//! - Node names, and the names of one node's shelves, are unique; so are ids, and ports and paths on one host.
-//! - Every path is absolute, every node has at least one shelf, every listener that is on has an address and a port.
+//! - Node names are unique, and so are the shelf names of one node, all ids, and the ports and paths on one host.
+//! - Every path is absolute, every node has at least one shelf, and every enabled listener has an address and a port.
 
 use std::collections::BTreeMap;
 use std::io;
@@ -28,57 +28,57 @@ use crate::settings::Setting;
 use crate::tls::CertificateFiles;
 use crate::{text, validate};
 
-/// In a node's state directory: locked by its process for as long as it lives.
+/// The file in a node's state directory that the node's process keeps locked while it runs.
 pub const LOCK_FILE: &str = "lock";
-/// In a node's state directory: the process id of the node that runs.
+/// The file in a node's state directory that holds the running node's process id.
 pub const PID_FILE: &str = "pid";
-/// In a node's state directory: says that its shelves were made, so that a missing one is never taken for a new one.
+/// A marker in a node's state directory: its shelves were created, so a missing shelf is never mistaken for a new one.
 pub const SHELVES_MADE_FILE: &str = "shelves-made";
-/// What that says.
+/// The content of [`SHELVES_MADE_FILE`].
 pub const SHELVES_MADE_NOTE: &str = "The shelves of this node were made. One that is missing now is lost, not new.\n";
-/// In the directory of a shelf: its identity, which has the id of its node.
+/// The identity file in a shelf's directory. It contains the id of the shelf's node.
 pub const SHELF_IDENTITY_FILE: &str = "holdfast-shelf";
-/// In the directory of a shelf: a new shelf is wanted here, in the place of the one that is lost.
+/// A marker in a shelf's directory that requests a new shelf to replace the lost one.
 pub const NEW_SHELF_FILE: &str = "holdfast-shelf.new";
 
-/// A legal cluster file.
+/// A validated cluster file.
 #[derive(Clone, Debug, PartialEq, Eq)]
 pub struct ClusterConfig {
-    /// The file itself, absolute.
+    /// The absolute path of the file.
     pub file: PathBuf,
-    /// What the operator calls the cluster.
+    /// The name of the cluster.
     pub name: Name,
-    /// The id that the founding is to use; otherwise it makes one.
+    /// The id to bootstrap with; if `None`, one is generated.
     pub id: Option<ClusterId>,
-    /// Mail groups to found, at least one.
+    /// The number of mail groups at bootstrap, at least one.
     pub groups: u32,
     /// Voters of a mail group: 1 or 3, never more than there are shelves.
     pub replication: usize,
-    /// Where the administrator's certificate is.
+    /// The directory with the administrator's certificate.
     pub admin_dir: PathBuf,
-    /// Administrators whose certificates are not taken any more.
+    /// Administrators whose certificates are no longer accepted.
     pub refused_admins: Vec<Name>,
-    /// Whether the tool and the page for owners refuse a weak password. Otherwise they warn.
+    /// Whether the tool and the account owners' page reject a weak password. Otherwise they warn.
     pub refuse_weak_passwords: bool,
-    /// What mail clients see.
+    /// The client-facing settings.
     pub service: ServiceConfig,
     /// The CA from which the cluster orders its certificates, if it orders any.
     pub acme: Option<AcmeConfig>,
-    /// Whose bearer tokens let people in, if anybody's do.
+    /// The issuer of bearer tokens for login, if any.
     pub oauth: Option<OauthConfig>,
-    /// How mail leaves for other sites, if any does.
+    /// The settings for outbound mail; `None` if no mail is sent.
     pub outbound: Option<OutboundConfig>,
-    /// How mail from strangers is checked, if it is.
+    /// The screening of mail from unauthenticated clients, if configured.
     pub inbound: Option<InboundConfig>,
-    /// Bounds that the operator sets.
+    /// The configurable limits.
     pub limits: Limits,
     /// At least one, in the order of the file.
     pub nodes: Vec<NodeConfig>,
-    /// Every value above, with where it is from.
+    /// Every value above, with its source.
     pub settings: Vec<Setting>,
 }
 
-/// What mail clients see, the same on every node.
+/// The client-facing settings, the same on every node.
 #[derive(Clone, Debug, PartialEq, Eq)]
 pub struct ServiceConfig {
     /// Names that serve every role, at least one; greetings carry the first.
@@ -87,21 +87,21 @@ pub struct ServiceConfig {
     pub role_names: BTreeMap<MailRole, Vec<Domain>>,
     /// The zone that the site delegates to the nodes. Without one, no node has the listener `dns`.
     pub zone: Option<Domain>,
-    /// Addresses that one node holds at a time, all together.
+    /// Addresses that are all held by one node at a time.
     pub floating_addresses: Vec<IpAddr>,
-    /// The operator's own certificate and key; without them the one that the founding makes.
+    /// The operator's own certificate and key; if `None`, those generated at bootstrap are used.
     pub certificate: Option<CertificateFiles>,
     /// Whether nodes serve HTTP and HTTPS, unless their own tables say otherwise.
     pub web: bool,
     /// The MTA-STS policy of the site's own domains, if they have one.
     pub mta_sts: Option<crate::mta_sts::Policy>,
-    /// Clients that may send a password in clear.
+    /// Clients that may send a password without TLS.
     pub plaintext_passwords_from: Networks,
     /// Clients that may speak LMTP over TCP.
     pub lmtp_from: Networks,
-    /// Balancers in front of the nodes: they, and nobody else, name their client in a PROXY header.
+    /// Load balancers in front of the nodes. Only they send a PROXY header to identify their client.
     pub proxy_from: Networks,
-    /// Relays and webmail servers: the limits for one network do not apply to them.
+    /// Relays and webmail servers, which are exempt from the per-network limits.
     pub trusted_from: Networks,
 }
 
@@ -110,9 +110,9 @@ pub struct ServiceConfig {
 pub struct AcmeConfig {
     /// The URL of its directory.
     pub directory: String,
-    /// A file with the certificates that vouch for that URL; without it, those that the machine trusts.
+    /// A file with the root certificates for that URL; if `None`, the system's trust store is used.
     pub root: Option<PathBuf>,
-    /// The mail address that it is given.
+    /// The contact address to register with the CA.
     pub contact: Option<String>,
     /// The site's account at the CA, if the CA demands one.
     pub binding: Option<AccountBinding>,
@@ -131,10 +131,10 @@ impl AccountBinding {
     /// Reads the MAC key. Blocks.
     ///
     /// # Errors
-    /// When the file cannot be read, or has something else.
+    /// When the file cannot be read, or does not contain a key.
     pub fn key(&self) -> io::Result<Vec<u8>> {
         let line = crate::text::read_password(&self.key_file)?;
-        // Some CAs show it in the usual base64.
+        // Some CAs provide it in standard base64.
         let text = line
             .expose()
             .trim()
@@ -146,33 +146,33 @@ impl AccountBinding {
     }
 }
 
-/// Bounds that the operator sets.
+/// The configurable limits.
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
 pub struct Limits {
-    /// Largest message taken, in bytes, without the headers that the delivery adds.
+    /// The maximum message size in bytes, excluding the headers that delivery adds.
     pub message_bytes_max: u64,
-    /// Days for which the delivery log answers.
+    /// Days to retain the delivery log.
     pub delivery_log_days: u32,
-    /// Days for which the mail of a removed account is kept.
+    /// Days to retain the mail of a removed account.
     pub removed_mail_days: u32,
-    /// Connections of mail clients that one node has open at once.
+    /// The maximum of concurrent mail client connections per node.
     pub connections_max: u32,
-    /// Those of one client address.
+    /// The maximum of concurrent connections per client address.
     pub connections_per_client_max: u32,
-    /// New ones that one client address may make a second, for longer than a moment.
+    /// The sustained rate of new connections allowed per client address, per second.
     pub connections_per_client_per_second: u32,
-    /// Whether the file sets one of these two. They then count connections that have logged in, too.
+    /// Whether the file sets one of the two per-client limits. If so, they also count logged-in connections.
     pub is_per_client_written: bool,
-    /// How full the file system of a shelf may be, in percent, before its groups take nothing that makes them grow.
+    /// The file system usage of a shelf, in percent, above which its groups reject writes that make them grow.
     pub shelf_full_percent: u32,
-    /// Seconds for which a shelf that was in trouble has to be well before it leads groups again.
+    /// Seconds that a shelf must stay healthy after a problem before it leads groups again.
     pub shelf_probation_s: u32,
-    /// Seconds for which a shelf or node may be away before its replicas are made elsewhere.
+    /// Seconds that a shelf or node may be unavailable before its replicas are rebuilt elsewhere.
     pub replace_after_s: u32,
 }
 
 impl Limits {
-    /// [`Limits::removed_mail_days`] as a time.
+    /// [`Limits::removed_mail_days`] as a duration.
     #[must_use]
     pub fn removed_mail_kept(&self) -> Duration {
         Duration::from_secs(u64::from(self.removed_mail_days) * 24 * 3_600)
@@ -184,49 +184,49 @@ impl Limits {
 pub struct NodeConfig {
     /// Its name.
     pub name: Name,
-    /// The id that the founding is to use; otherwise it makes one.
+    /// The id to bootstrap with; if `None`, one is generated.
     pub id: Option<NodeId>,
     /// Host name or address at which the other nodes and administrators reach it.
     pub host: String,
-    /// Where clients reach it. Empty if that is at the addresses of `host`.
+    /// The addresses at which clients reach it. Empty if they are those of `host`.
     pub public_addresses: Vec<IpAddr>,
     /// How it sends by MX, if it does.
     pub sender: Option<SenderConfig>,
-    /// Where it keeps what is its own.
+    /// The directory for its local state.
     pub state_dir: PathBuf,
-    /// Unix socket for LMTP, if there is to be one.
+    /// The Unix socket for LMTP, if configured.
     pub lmtp_socket: Option<LmtpSocket>,
-    /// What is added to the standard port of a listener that names none.
+    /// The offset added to the standard port of a listener without an explicit port.
     pub base_port: u16,
-    /// The listeners that are on.
+    /// The enabled listeners.
     pub listeners: BTreeMap<Listener, ListenAt>,
     /// At least one, in the order of the file.
     pub shelves: Vec<ShelfDir>,
 }
 
-/// Where programs of the same machine deliver.
+/// The Unix socket for LMTP delivery by local programs.
 #[derive(Clone, Debug, PartialEq, Eq)]
 pub struct LmtpSocket {
-    /// The socket. Its directory has to be there.
+    /// The path of the socket. Its directory must exist.
     pub path: PathBuf,
-    /// The system's group whose members may deliver, besides the user that the node runs as; `None` is the node's own.
+    /// The Unix group whose members may deliver, in addition to the node's user; `None` means the node's own group.
     pub group: Option<String>,
 }
 
-/// A shelf as its node finds it.
+/// A shelf as configured on its node.
 #[derive(Clone, Debug, PartialEq, Eq)]
 pub struct ShelfDir {
     /// Unique within the node.
     pub name: Name,
     /// Its directory.
     pub path: PathBuf,
-    /// What it shares with other shelves. It has the labels of its node where it names none.
+    /// Its failure domains. Labels that it does not set are inherited from its node.
     pub labels: Labels,
     /// Its share of the replicas, in percent of the usual one.
     pub weight: u32,
 }
 
-/// Where another node is reached.
+/// The address of another node.
 #[derive(Clone, Debug, PartialEq, Eq)]
 pub struct Peer {
     /// The node.
@@ -238,10 +238,10 @@ pub struct Peer {
 }
 
 impl ClusterConfig {
-    /// Reads and checks a cluster file. Asks nothing of the machine, so that it does on any that has the file.
+    /// Reads and validates a cluster file. Checks nothing on the local machine, so it works on any machine that has the file.
     ///
     /// # Errors
-    /// When it cannot be read, or with everything that is wrong with it.
+    /// When the file cannot be read or is invalid. The error lists all problems.
     pub fn load(file: &Path) -> Result<Self, ConfigError> {
         let absolute = std::path::absolute(file);
         let named = absolute.as_deref().unwrap_or(file);
@@ -254,10 +254,10 @@ impl ClusterConfig {
         Self::parse(file, &text)
     }
 
-    /// Checks the text of a cluster file. `file` is absolute; relative paths start where it is.
+    /// Validates the text of a cluster file. `file` must be absolute; relative paths are resolved against its directory.
     ///
     /// # Errors
-    /// Everything that is wrong with it.
+    /// All problems found in the text.
     pub fn parse(file: &Path, text: &str) -> Result<Self, ConfigError> {
         validate::parse(file, text).map_err(|problems| ConfigError::Problems {
             file: file.to_owned(),
@@ -278,7 +278,7 @@ impl ClusterConfig {
             .flat_map(|node| node.shelves.iter().map(|shelf| format!("{}/{}", node.name, shelf.name)))
     }
 
-    /// Where `node` finds the others.
+    /// The addresses of all nodes other than `node`.
     pub fn peers_of(&self, node: &Name) -> impl Iterator<Item = Peer> {
         self.nodes
             .iter()
@@ -295,7 +295,7 @@ impl ClusterConfig {
         }
     }
 
-    /// Where the service page is, as `https://mail.example.org`; `None` if no node serves it.
+    /// The origin of the service page, such as `https://mail.example.org`; `None` if no node serves it.
     #[must_use]
     pub fn page_origin(&self) -> Option<String> {
         let at = self
@@ -305,7 +305,7 @@ impl ClusterConfig {
         Some(https_origin(&self.service.names[0], at.port))
     }
 
-    /// Whether the certificate of this administrator is not taken any more.
+    /// Whether this administrator's certificate is no longer accepted.
     #[must_use]
     pub fn refuses_admin(&self, name: &str) -> bool {
         self.refused_admins.iter().any(|refused| refused.as_str() == name)
@@ -317,18 +317,18 @@ impl ClusterConfig {
         CertificateFiles::named(&self.admin_dir, "admin")
     }
 
-    /// The certificate of the cluster's CA, as administrators have it.
+    /// The administrators' copy of the cluster's CA certificate.
     #[must_use]
     pub fn admin_authority(&self) -> PathBuf {
         self.admin_dir.join(crate::tls::AUTHORITY_FILE)
     }
 
-    /// Looks at the machine: the operator's own certificate for mail clients, if the file names one, must do for every
-    /// name of the service at the time `now`. Returns how long that, or else the one of a node of this machine, is still valid.
-    /// With `[acme]` nothing has to be renewed by hand, and the files only have to be usable.
+    /// Checks the operator's certificate for mail clients on this machine, if the cluster file names one. It must be valid for
+    /// every name of the service at the time `now`. Returns its remaining validity, or else that of a local node's certificate.
+    /// With `[acme]` no manual renewal is needed, so the files only have to be usable.
     ///
     /// # Errors
-    /// Everything that is wrong with it.
+    /// All problems found with the certificate.
     pub fn check_certificate(&self, now: SystemTime) -> Result<Option<Duration>, ConfigError> {
         if let Some(acme) = &self.acme {
             return self.check_acme_files(acme, now).map(|()| None);
@@ -346,10 +346,10 @@ impl ClusterConfig {
         })
     }
 
-    /// Looks at the machine: the files that smarthosts, filters, subscriptions and `[oauth]` name must be usable.
+    /// Checks that the files named by smarthosts, filters, subscriptions and `[oauth]` are usable on this machine.
     ///
     /// # Errors
-    /// Everything that is wrong with them.
+    /// All problems found with those files.
     pub fn check_named_files(&self) -> Result<(), ConfigError> {
         let mut problems = Vec::from_iter(self.outbound.iter().flat_map(OutboundConfig::problems_of_files));
         problems.extend(self.inbound.iter().flat_map(InboundConfig::problems_of_files));
@@ -390,7 +390,7 @@ impl ClusterConfig {
     }
 }
 
-/// What the system said, and what to do about it.
+/// Formats the OS error, with advice on how to fix it.
 fn unreadable(error: &io::Error) -> String {
     let advice = match error.kind() {
         io::ErrorKind::NotFound => &format!(
@@ -405,13 +405,13 @@ fn unreadable(error: &io::Error) -> String {
 }
 
 impl NodeConfig {
-    /// The certificate by which the other nodes know it.
+    /// The certificate that identifies it to other nodes.
     #[must_use]
     pub fn node_certificate(&self) -> CertificateFiles {
         CertificateFiles::named(&self.state_dir, "node")
     }
 
-    /// The certificate for mail clients that the founding makes when the operator has none.
+    /// The certificate for mail clients that bootstrap generates if the operator provides none.
     #[must_use]
     pub fn service_certificate_made(&self) -> CertificateFiles {
         CertificateFiles::named(&self.state_dir, "service")

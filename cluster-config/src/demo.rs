@@ -1,7 +1,7 @@
-//! The cluster file of the demo: nodes on loopback, side by side, with ports that can be guessed.
+//! Generates the demo's cluster file: all nodes on loopback, with predictable ports.
 //!
-//! Invariants: the text is a legal cluster file; ports of node *n* are base + 1000·n + the standard port; node *n*
-//! keeps everything below `n<n>` beside the file.
+//! Invariants: the text is a valid cluster file; ports of node *n* are base + 1000·n + the standard port; node *n* stores
+//! everything under `n<n>` next to the file.
 
 use std::fmt::Write;
 use std::net::SocketAddr;
@@ -12,23 +12,23 @@ use mail_model::Domain;
 use crate::limits::{DEMO_NODES_MAX, DEMO_PORT_STEP, DEMO_SHELVES_MAX, GROUPS_MAX};
 
 const ZONE: &str = "zone = \"mail.demo.test\"\n";
-/// The DKIM records of the demo's domain lie in this one.
+/// This zone contains the DKIM records of the demo's domain.
 const ZONE_WITH_RELAY: &str = "zone = \"demo.test\" # for --relay\n";
-/// Around the tables of a relay.
+/// Markers around the tables of a relay.
 const RELAY_MARKS: [&str; 2] = [
     "\n# From here: holdfast demo --relay\n",
     "# Up to here: holdfast demo --relay\n",
 ];
 
-/// Around the tables that check senders.
+/// Markers around the tables that check senders.
 const SCREEN_MARKS: [&str; 2] = [
     "\n# From here: holdfast demo --screen\n",
     "# Up to here: holdfast demo --screen\n",
 ];
-/// The zone of the block list that a demo asks when it checks senders.
+/// The zone of the block list that a demo queries when it checks senders.
 pub const BLOCK_LIST_ZONE: &str = "blocklist.test";
 
-/// The shape of a demo.
+/// The size and ports of a demo.
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
 pub struct DemoShape {
     /// Nodes, 1 to [`DEMO_NODES_MAX`].
@@ -37,11 +37,11 @@ pub struct DemoShape {
     pub shelves: u16,
     /// Mail groups, 1 to [`GROUPS_MAX`].
     pub groups: u32,
-    /// Where ports start.
+    /// The base port.
     pub base_port: u16,
 }
 
-/// A demo that cannot be.
+/// An invalid [`DemoShape`].
 #[derive(Clone, Copy, Debug, PartialEq, Eq, thiserror::Error)]
 pub enum DemoError {
     /// Too many nodes, or none.
@@ -99,7 +99,7 @@ pub fn cluster_file(shape: &DemoShape) -> Result<String, DemoError> {
     Ok(text)
 }
 
-/// The server that takes a demo's mail for other sites, written `HOST:PORT`.
+/// The server that relays a demo's outbound mail, written `HOST:PORT`.
 #[derive(Clone, Debug, PartialEq, Eq)]
 pub struct Relay {
     host: String,
@@ -122,7 +122,7 @@ impl FromStr for Relay {
     }
 }
 
-/// The text of a demo's cluster file with this relay, or without the one that it had. All else stays as it is.
+/// Sets or removes the relay in the text of a demo's cluster file. Leaves everything else unchanged.
 #[must_use]
 pub fn with_relay(text: &str, relay: Option<&Relay>) -> String {
     let [from, to] = RELAY_MARKS;
@@ -136,7 +136,7 @@ pub fn with_relay(text: &str, relay: Option<&Relay>) -> String {
     }
 }
 
-/// The text of a demo's cluster file with checks of senders that ask this resolver, or without those that it had.
+/// Adds sender checks that use this resolver to the text of a demo's cluster file, or removes them.
 #[must_use]
 pub fn with_screening(text: &str, resolver: Option<SocketAddr>) -> String {
     let ([from, to], plain) = (SCREEN_MARKS, without(text, SCREEN_MARKS));
@@ -149,7 +149,7 @@ pub fn with_screening(text: &str, resolver: Option<SocketAddr>) -> String {
     }
 }
 
-/// `text` without the two marks and what stands between them.
+/// Returns `text` without the two markers and the text between them.
 fn without(text: &str, [from, to]: [&str; 2]) -> String {
     let parts = text
         .split_once(from)
@@ -157,7 +157,7 @@ fn without(text: &str, [from, to]: [&str; 2]) -> String {
     parts.map_or_else(|| text.to_owned(), |parts| parts.concat())
 }
 
-/// What is added to the standard ports of node `node`; `None` when one of them would be too large.
+/// The port offset of node `node`; `None` if one of its ports would overflow.
 fn base_port(base: u16, node: u16) -> Option<u16> {
     let base = DEMO_PORT_STEP.checked_mul(node)?.checked_add(base)?;
     let highest = crate::Listener::ALL

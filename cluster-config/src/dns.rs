@@ -1,8 +1,8 @@
-//! What the DNS should say of a cluster (DESIGN D27). The nodes serve it, and the tool prints and checks it.
+//! The DNS records of a cluster (DESIGN D27). The nodes serve them, and the tool prints and checks them.
 //!
 //! Invariant: as long as some node offers a service, [`named`] names a node for it.
 //!
-//! Must not know: the wire format of the DNS, how health is found out.
+//! Must not know: the DNS wire format, how health is determined.
 
 use std::collections::{BTreeMap, BTreeSet};
 use std::net::IpAddr;
@@ -12,13 +12,13 @@ use serde::{Deserialize, Serialize};
 
 use crate::{Listener, MailRole, ServiceConfig};
 
-/// The hosts in each mail domain at which mail programs look for their settings.
+/// The hosts in each mail domain that mail clients query for autoconfiguration.
 pub const SETTINGS_HOSTS: [&str; 2] = ["autoconfig", "autodiscover"];
 /// The preference of the cluster's MX record.
 pub const MX_PREFERENCE: u16 = 10;
 
 /// The SRV records of a mail domain (RFC 6186, RFC 8314 section 5.1, Outlook's autodiscover): name, listener and priority.
-/// Programs prefer the lowest priority, so IMAP comes before POP3, and TLS before STARTTLS.
+/// Clients prefer the lowest priority, so IMAP comes before POP3, and TLS before STARTTLS.
 pub const SERVICES: [(&str, Listener, u16); 7] = [
     ("_submissions._tcp", Listener::Submissions, 0),
     ("_submission._tcp", Listener::Submission, 10),
@@ -34,9 +34,9 @@ pub const SERVICES: [(&str, Listener, u16); 7] = [
 pub struct PublicNode {
     /// Its name.
     pub name: String,
-    /// Empty until the node has entered them, and if it finds none.
+    /// Empty until the node has registered them, or if it finds none.
     pub addresses: Vec<IpAddr>,
-    /// The port of each listener that is on, by the listener's standard port.
+    /// The port of each enabled listener, keyed by the listener's standard port.
     pub ports: BTreeMap<u16, u16>,
     /// It answers the other nodes, and has a shelf in use.
     pub is_healthy: bool,
@@ -45,7 +45,7 @@ pub struct PublicNode {
 }
 
 impl PublicNode {
-    /// Where it has a listener, if clients can reach that.
+    /// The port of a listener, if clients can reach it.
     #[must_use]
     pub fn port(&self, listener: Listener) -> Option<u16> {
         let port = self.ports.get(&listener.standard_port());
@@ -59,7 +59,8 @@ pub fn offering<'n>(nodes: &'n [PublicNode], listeners: &[Listener]) -> Vec<&'n 
     nodes.iter().filter(offers).collect()
 }
 
-/// Those of them that clients are sent to: the healthy, undrained ones; without any, the healthy ones; without any, all.
+/// The offering nodes that clients are directed to: the healthy, undrained ones; if there are none, the healthy ones; otherwise
+/// all.
 #[must_use]
 pub fn named<'n>(nodes: &'n [PublicNode], listeners: &[Listener]) -> Vec<&'n PublicNode> {
     let rank = |node: &PublicNode| (!node.is_healthy, node.is_healthy && node.is_drained);
@@ -69,13 +70,13 @@ pub fn named<'n>(nodes: &'n [PublicNode], listeners: &[Listener]) -> Vec<&'n Pub
     nodes
 }
 
-/// The addresses of some nodes, each once.
+/// The distinct addresses of `nodes`.
 #[must_use]
 pub fn addresses(nodes: &[&PublicNode]) -> BTreeSet<IpAddr> {
     nodes.iter().flat_map(|node| node.addresses.iter().copied()).collect()
 }
 
-/// The ports at which some nodes have a listener. Only nodes that share a machine have different ones.
+/// The ports of a listener on `nodes`. They differ only between nodes that share a machine.
 #[must_use]
 pub fn ports(nodes: &[&PublicNode], listener: Listener) -> BTreeSet<u16> {
     nodes.iter().filter_map(|node| node.port(listener)).collect()
@@ -96,7 +97,7 @@ impl crate::ServiceConfig {
     }
 }
 
-/// The name in MX records. It has the addresses of all nodes, whatever their health: a sender tries one after the other.
+/// The name in MX records. It resolves to all nodes, regardless of health, because a sender tries each address in turn.
 #[must_use]
 pub fn mx_name(zone: &Domain) -> String {
     format!("mx.{zone}")

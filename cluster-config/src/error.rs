@@ -1,20 +1,20 @@
-//! What is wrong with a cluster file: every problem at once, each with its place and the way out.
+//! Errors in a cluster file. All problems are reported at once, each with its location and a suggested fix.
 
 use std::fmt;
 use std::path::PathBuf;
 
 use crate::certificate::CertificateError;
 
-/// One thing that is wrong.
+/// One problem in a cluster file.
 #[derive(Clone, Debug, PartialEq, Eq)]
 pub struct Problem {
-    /// Line of the file, from 1; none for what is missing as a whole.
+    /// The line number, from 1; `None` if the item is missing altogether.
     pub line: Option<usize>,
     /// The key, as `node n1: shelf sun0: path`.
     pub key: String,
-    /// What is wrong.
+    /// The description of the problem.
     pub what: String,
-    /// What to do about it.
+    /// The suggested fix.
     pub advice: String,
 }
 
@@ -26,15 +26,15 @@ pub enum ConfigError {
     Read {
         /// The file.
         file: PathBuf,
-        /// What the system said.
+        /// The OS error.
         detail: String,
     },
-    /// It is not a cluster file, or not a legal one. Never empty, in the order of the file.
+    /// The file is malformed or invalid. The list is never empty, and is in file order.
     #[error("{}", listed(file, problems))]
     Problems {
         /// The file.
         file: PathBuf,
-        /// All of them.
+        /// All problems found.
         problems: Vec<Problem>,
     },
 }
@@ -62,7 +62,7 @@ impl Problem {
                 "get a certificate for all names of [service] and [mta_sts], or remove the name there"
             }
             CertificateError::Expired { .. } => "renew it",
-            CertificateError::NotYet { .. } => "look at the clock of this machine, or use the certificate later",
+            CertificateError::NotYet { .. } => "check the clock of this machine, or use the certificate later",
         };
         Self {
             line: None,

@@ -1,6 +1,6 @@
-//! The cluster file as it is written: tables, keys and where each stands. What the values mean is checked elsewhere.
+//! The raw cluster file: its tables and keys, with their source positions. The values are validated elsewhere.
 //!
-//! Invariants: a key that is not listed here is refused, so that a misspelled one cannot be passed over.
+//! Invariants: unknown keys are rejected, so that a misspelled key is never silently ignored.
 
 use std::collections::BTreeMap;
 use std::path::PathBuf;

@@ -1,10 +1,11 @@
-//! The founding plan: what `init` decides once for the whole cluster, as every node finds it at its first start.
+//! The founding plan: the bootstrap layout that `init` decides once for the whole cluster. Every node reads it at its first
+//! start.
 //!
 //! Invariants
-//! - A plan that exists is consistent: ids are unique, each replica is on a shelf of its node, no group has two replicas
-//!   on one shelf, and group 0 is there.
-//! - The first replica of a group founds it. After that the plan is history: the groups' own membership counts.
-//! - The file carries a version; one of a later version is refused, unknown keys of this one are too.
+//! - Every plan is consistent: ids are unique, each replica is on a shelf of its node, no group has two replicas on one shelf,
+//!   and group 0 exists.
+//! - The first replica of a group bootstraps it. From then on the group's own membership is authoritative, not the plan.
+//! - The file has a version. A later version is rejected, and so are unknown keys.
 
 use std::collections::BTreeSet;
 use std::io;
@@ -24,7 +25,7 @@ pub const PLAN_FILE: &str = "founding.toml";
 
 const VERSION: u32 = 1;
 
-/// What a cluster is founded as.
+/// The layout that a cluster is bootstrapped with.
 #[derive(Clone, Debug, PartialEq, Eq, Serialize, Deserialize)]
 #[serde(deny_unknown_fields)]
 pub struct FoundingPlan {
@@ -32,14 +33,14 @@ pub struct FoundingPlan {
     /// The cluster.
     #[serde(with = "id_text")]
     pub cluster: ClusterId,
-    /// What the operator calls it.
+    /// The name of the cluster.
     pub name: String,
-    /// The first replica id that the system group may give.
+    /// The first replica id that the system group may allocate.
     #[serde(with = "number_text::replica")]
     pub next_replica: ReplicaId,
-    /// The key of the cluster's CA, sealed under the recovery key, for the system group to keep.
+    /// The key of the cluster's CA, sealed under the recovery key. The system group stores it.
     pub sealed_authority_key: String,
-    /// The first policy. Plans of programs before level 3 have none, and these programs refuse a plan that has one.
+    /// The initial policy. Programs before level 3 write none, and reject a plan that has one.
     #[serde(default, skip_serializing_if = "Option::is_none")]
     pub policy: Option<PolicyPlan>,
     /// Set if the groups begin with states from a backup. Programs before level 10 refuse such a plan.
@@ -83,7 +84,7 @@ pub struct ShelfPlan {
     pub id: ShelfId,
     /// Its name on its node.
     pub name: String,
-    /// What it shares with other shelves.
+    /// Its failure domains.
     #[serde(default, skip_serializing_if = "Labels::is_empty")]
     pub labels: Labels,
 }
@@ -95,7 +96,7 @@ pub struct FoundedGroup {
     /// Its id.
     #[serde(with = "number_text::group")]
     pub id: GroupId,
-    /// Its replicas, at least one voter; the first founds the group.
+    /// Its replicas, at least one voter; the first bootstraps the group.
     pub replicas: Vec<ReplicaPlan>,
 }
 
@@ -135,13 +136,13 @@ pub struct ReplicaPlan {
     pub role: Role,
 }
 
-/// What a replica is to its group.
+/// The role of a replica in its group.
 #[derive(Clone, Copy, Debug, PartialEq, Eq, Serialize, Deserialize)]
 #[serde(rename_all = "lowercase")]
 pub enum Role {
-    /// It counts for the majority.
+    /// It counts towards the quorum.
     Voter,
-    /// It follows.
+    /// It replicates the log and does not vote.
     Learner,
 }
 
@@ -153,24 +154,24 @@ pub enum PlanError {
     Read {
         /// The file.
         file: String,
-        /// What the system said.
+        /// The OS error.
         detail: String,
-        /// Of what kind that is.
+        /// The kind of the OS error.
         kind: io::ErrorKind,
     },
     /// It is not a plan.
     #[error("the founding plan is damaged: {0}")]
     Syntax(String),
-    /// A later program wrote it.
+    /// A newer program wrote it.
     #[error("the founding plan has version {0}, this program knows {VERSION}")]
     Version(u32),
-    /// Its parts do not fit together.
+    /// It is inconsistent.
     #[error("the founding plan is not consistent: {0}")]
     Inconsistent(String),
 }
 
 impl PlanError {
-    /// Of what kind the system's error is that the plan could not be read for.
+    /// The kind of the OS error, if the plan could not be read.
     #[must_use]
     pub fn read_kind(&self) -> Option<io::ErrorKind> {
         match self {
@@ -186,10 +187,10 @@ struct Versioned {
 }
 
 impl FoundingPlan {
-    /// Puts a plan together.
+    /// Builds a plan.
     ///
     /// # Errors
-    /// When its parts do not fit together.
+    /// When the parts are inconsistent.
     pub fn new(
         (cluster, name): (ClusterId, &Name),
         sealed_authority_key: String,
@@ -214,7 +215,7 @@ impl FoundingPlan {
     /// Reads the plan of the node whose state directory is given.
     ///
     /// # Errors
-    /// When it is not there, damaged, later than this program, or not consistent.
+    /// When it is missing, damaged, newer than this program, or inconsistent.
     pub fn load(state_dir: &Path) -> Result<Self, PlanError> {
         let file = state_dir.join(PLAN_FILE);
         let text = crate::text::read_file(&file).map_err(|error| PlanError::Read {
@@ -228,10 +229,10 @@ impl FoundingPlan {
     /// Reads a plan.
     ///
     /// # Errors
-    /// When it is damaged, later than this program, or not consistent.
+    /// When it is damaged, newer than this program, or inconsistent.
     pub fn from_toml(text: &str) -> Result<Self, PlanError> {
         let syntax = |error: toml::de::Error| PlanError::Syntax(error.to_string().trim_end().to_owned());
-        // First, since a later version may have other keys.
+        // Check the version first, since a later version may have other keys.
         let Versioned { version } = toml::from_str(text).map_err(syntax)?;
         if version != VERSION {
             return Err(PlanError::Version(version));
@@ -254,7 +255,7 @@ impl FoundingPlan {
         self.nodes.iter().find(|node| node.name == name)
     }
 
-    /// The number up to which no group is missing. A restored cluster may have further groups.
+    /// The highest group number up to which there is no gap. A restored cluster may have further groups.
     #[must_use]
     pub fn last_group_in_a_row(&self) -> Option<u32> {
         let numbers = BTreeSet::from_iter(self.groups.iter().map(|group| group.id.0));
@@ -277,7 +278,7 @@ impl FoundingPlan {
         nodes.iter().flat_map(of_node).collect()
     }
 
-    /// Where a cluster file says otherwise than the plan, one line each. [`crate::Inventory`] compares nodes and shelves.
+    /// Lists the differences between a cluster file and the plan, one line each. [`crate::Inventory`] compares nodes and shelves.
     #[must_use]
     pub fn differences(&self, config: &ClusterConfig) -> Vec<String> {
         let mut lines = Vec::new();
@@ -297,7 +298,7 @@ impl FoundingPlan {
         self.check_groups(&places)
     }
 
-    /// Where replicas may be.
+    /// Checks the nodes, and returns the valid replica locations.
     fn check_nodes(&self) -> Result<BTreeSet<(NodeId, ShelfId)>, PlanError> {
         let (mut ids, mut names, mut shelves) = (BTreeSet::new(), BTreeSet::new(), BTreeSet::new());
         let mut places = BTreeSet::new();
@@ -356,7 +357,7 @@ fn inconsistent<T>(detail: String) -> Result<T, PlanError> {
     Err(PlanError::Inconsistent(detail))
 }
 
-/// Numbers given once, as numbers.
+/// Serializes group and replica ids as plain numbers.
 pub(crate) mod number_text {
     macro_rules! number_text {
         ($name:ident, $id:ident) => {

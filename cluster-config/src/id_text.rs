@@ -1,4 +1,4 @@
-//! Ids in text files: written as they are shown, and read back from that.
+//! Serializes ids in text files by `Display`, and parses them by `FromStr`.
 
 use std::fmt::Display;
 use std::str::FromStr;

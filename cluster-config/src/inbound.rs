@@ -1,4 +1,4 @@
-//! How mail from strangers is checked: `[inbound]`, once it has been checked.
+//! The validated `[inbound]` table: how mail from unauthenticated clients is screened.
 //!
 //! Invariant: no two block lists, subscriptions or filters have the same name.
 
@@ -15,14 +15,14 @@ use crate::name::Name;
 use crate::network::Networks;
 use crate::text;
 
-/// The table `[inbound]`. Without it, only the lists of the site and of its people screen mail.
+/// The table `[inbound]`. Without it, only the site's and the users' allow and deny lists screen mail.
 #[derive(Clone, Debug, Default, PartialEq, Eq)]
 pub struct InboundConfig {
-    /// The resolvers to ask: its own, else those of `[outbound]`. Empty if they are those of the machine.
+    /// The DNS resolvers: its own, else those of `[outbound]`. Empty for the system's resolvers.
     pub resolvers: Vec<SocketAddr>,
-    /// Hosts in front of the cluster. Their address says nothing of the sender.
+    /// Relays in front of the cluster. Their address does not identify the sender.
     pub trusted_relays: Networks,
-    /// Domains whose ARC seals the site believes.
+    /// Domains whose ARC seals the site trusts.
     pub arc_forwarders: Vec<Domain>,
     /// In the order of the file.
     pub block_lists: Vec<BlockList>,
@@ -35,22 +35,22 @@ pub struct InboundConfig {
 /// A DNS block list (RFC 5782).
 #[derive(Clone, Debug, PartialEq, Eq)]
 pub struct BlockList {
-    /// What the site calls it. Only this is shown: the zone may hold an access key.
+    /// Its name at this site. Only the name is shown, because the zone may contain an access key.
     pub name: Name,
-    /// Below this name the list has the addresses of clients.
+    /// The DNS zone in which client addresses are looked up.
     pub zone: Domain,
     /// The answers that are hits, all within 127.0.0.0/8. Every other answer is an error of the list.
     pub hits: Networks,
-    /// What a hit does.
+    /// The action on a hit.
     pub action: BlockAction,
 }
 
-/// An allow list or deny list that somebody else keeps.
+/// An allow list or deny list that a third party maintains.
 #[derive(Clone, Debug, PartialEq, Eq)]
 pub struct Subscription {
-    /// What the site calls it.
+    /// Its name at this site.
     pub name: Name,
-    /// What its entries do.
+    /// The effect of its entries.
     pub kind: ListKind,
     /// Where each node gets it.
     pub source: ListSource,
@@ -65,7 +65,7 @@ pub enum ListSource {
     Url {
         /// Begins with `https://`.
         url: String,
-        /// A file with the certificates that vouch for it. Without one, those that the machine trusts.
+        /// A file with the root certificates for the URL. If `None`, the system's trust store is used.
         root: Option<PathBuf>,
     },
     /// From a file on its machine.
@@ -75,25 +75,25 @@ pub enum ListSource {
 /// A spam filter or virus scanner.
 #[derive(Clone, Debug, PartialEq, Eq)]
 pub struct FilterConfig {
-    /// What the site calls it.
+    /// Its name at this site.
     pub name: Name,
     /// Which protocol it speaks.
     pub kind: FilterKind,
-    /// Where it runs, in the order in which a node asks. At least one.
+    /// Its hosts, in the order in which a node tries them. At least one.
     pub hosts: Vec<FilterHost>,
-    /// Time for its verdict on one message, for all hosts together.
+    /// The timeout for its verdict on one message, across all hosts.
     pub timeout: Duration,
-    /// What becomes of a message without its verdict.
+    /// How a message is handled if the filter gives no verdict.
     pub when_absent: WhenAbsent,
-    /// The most that its verdict does.
+    /// The strongest action that its verdict may cause.
     pub at_most: AtMost,
-    /// From this score on spamd's verdict is a refusal.
+    /// The spamd score at or above which a message is rejected.
     pub refuse_score: Option<u32>,
-    /// It is not asked about a larger message. In bytes.
+    /// Messages above this size in bytes skip the filter.
     pub message_bytes_max: u64,
-    /// The domains of the recipients that it is for. Empty if it is for all.
+    /// The recipient domains that it applies to. Empty if it applies to all.
     pub domains: Vec<Domain>,
-    /// The hosts that learn from what people move into and out of Junk.
+    /// The hosts that are trained on the mail that users move into and out of Junk.
     pub learn_hosts: Vec<FilterHost>,
     /// The file whose first line is the password of rspamd's controller.
     pub password_file: Option<PathBuf>,
@@ -117,7 +117,7 @@ impl fmt::Display for FilterHost {
     }
 }
 
-/// An enum whose values are words of the cluster file.
+/// Defines an enum whose values are keywords of the cluster file.
 macro_rules! words {
     ($(#[$head:meta])* $name:ident { $($(#[$doc:meta])* $variant:ident = $word:literal,)+ }) => {
         $(#[$head])*
@@ -138,9 +138,9 @@ macro_rules! words {
 }
 
 words! {
-    /// What a hit in a DNS block list does.
+    /// The action on a hit in a DNS block list.
     BlockAction {
-        /// It counts as evidence beside other signs.
+        /// It counts as one signal among others.
         Signal = "signal",
         /// The message goes to Junk.
         Junk = "junk",
@@ -150,11 +150,11 @@ words! {
 }
 
 words! {
-    /// What the entries of a subscribed list do.
+    /// The effect of the entries of a subscribed list.
     ListKind {
         /// They let mail pass.
         Allow = "allow",
-        /// They keep it out.
+        /// They block mail.
         Deny = "deny",
     }
 }
@@ -172,17 +172,17 @@ words! {
 }
 
 words! {
-    /// What becomes of a message about which a filter says nothing.
+    /// How a message is handled if a filter gives no verdict.
     WhenAbsent {
         /// It is delivered, and a header field says so.
         Deliver = "deliver",
-        /// Its sender is told to try again.
+        /// The sender gets a temporary failure.
         Defer = "defer",
     }
 }
 
 words! {
-    /// The most that the verdict of a filter does.
+    /// The strongest action that the verdict of a filter may cause.
     AtMost {
         /// It adds a header field.
         Mark = "mark",
@@ -194,7 +194,7 @@ words! {
 }
 
 impl InboundConfig {
-    /// What is wrong with the files that it names. A list that is missing is no mistake: another program may write it later.
+    /// Checks the files that it names. A missing list is not an error: another program may write it later.
     pub(crate) fn problems_of_files(&self) -> Vec<Problem> {
         let problem = |key: String, what: String, advice: &str| Problem {
             line: None,

@@ -1,9 +1,9 @@
-//! The nodes and shelves of a cluster, as its directory listed them last. Nodes and the tool keep this in a file, since they need
-//! it before they can ask the directory.
+//! The nodes and shelves of a cluster, as its directory last listed them. Nodes and the tool cache this in a file, because they
+//! need it before they can query the directory.
 //!
 //! Invariants
-//! - An inventory never gives way to an older one, and never forgets a removed node or the latest key of a node.
-//! - There is no file while the cluster has the nodes and shelves of its founding, and no node has entered a key.
+//! - An inventory is never replaced by an older one, and never loses a removed node or the latest key of a node.
+//! - There is no file while the cluster has its original nodes and shelves and no node has registered a key.
 
 mod compare;
 
@@ -21,21 +21,21 @@ use crate::{FoundingPlan, Listener, NodeConfig, NodePlan, ShelfDir, ShelfPlan, i
 /// The name of the file in a state directory, on a shelf, and in an administrator's directory.
 pub const INVENTORY_FILE: &str = "inventory.toml";
 
-/// See the module.
+/// A snapshot of the cluster's nodes, shelves and node keys.
 #[derive(Clone, Debug, PartialEq, Eq, Serialize, Deserialize)]
 pub struct Inventory {
     /// The cluster.
     #[serde(with = "id_text")]
     pub cluster: ClusterId,
-    /// When the directory last continued from one replica (ms), and how many changes it has counted. More is newer.
+    /// The time (ms) when the directory was last recovered from one replica, and its change count. A greater value is newer.
     pub revision: (u64, u64),
     /// Nodes, shelves, labels and weights have always been those of the founding plan.
     pub is_as_founded: bool,
-    /// Founding nodes first.
+    /// The original nodes come first.
     pub nodes: Vec<NodeEntry>,
-    /// Nodes whose certificates open nothing.
+    /// Removed nodes, whose certificates are rejected.
     pub removed: Vec<FormerNode>,
-    /// The keys that nodes have entered, from level 5 on.
+    /// The keys that nodes have registered, from level 5 on.
     #[serde(default, skip_serializing_if = "Vec::is_empty")]
     pub keys: Vec<KeyEntry>,
 }
@@ -48,13 +48,13 @@ pub struct NodeEntry {
     pub id: NodeId,
     /// Its name.
     pub name: String,
-    /// `None` while only cluster files say it.
+    /// `None` while the address is only in cluster files.
     pub reach: Option<Reach>,
     /// At least one.
     pub shelves: Vec<ShelfEntry>,
 }
 
-/// Where a node is reached.
+/// The address of a node.
 #[derive(Clone, Debug, PartialEq, Eq, Serialize, Deserialize)]
 pub struct Reach {
     /// A host name or an IP address.
@@ -75,7 +75,7 @@ pub struct ShelfEntry {
     pub name: String,
     /// See [`ShelfDir::weight`].
     pub weight: u32,
-    /// What it shares with other shelves.
+    /// Its failure domains.
     #[serde(default, skip_serializing_if = "Labels::is_empty")]
     pub labels: Labels,
 }
@@ -92,7 +92,7 @@ pub struct FormerNode {
     pub is_refused: bool,
 }
 
-/// A file that exists and cannot be used.
+/// The inventory file exists but is unusable.
 #[derive(Debug, thiserror::Error)]
 #[error("read {}: {detail}; the state directory of each node has the same file, so copy it from one", file.display())]
 pub struct InventoryError {
@@ -101,7 +101,7 @@ pub struct InventoryError {
 }
 
 impl Inventory {
-    /// That of a cluster that was just founded.
+    /// The inventory of a newly bootstrapped cluster.
     #[must_use]
     pub fn of(plan: &FoundingPlan) -> Self {
         let shelf = |shelf: &ShelfPlan| ShelfEntry {
@@ -142,7 +142,7 @@ impl Inventory {
         read.map_err(|detail| InventoryError { file, detail })
     }
 
-    /// The file in `dir` if it belongs to the cluster of `plan`, else the inventory of the founding.
+    /// Loads the file in `dir` if it belongs to the cluster of `plan`, else returns the plan's initial inventory.
     ///
     /// # Errors
     /// When the file is unreadable or damaged.
@@ -192,13 +192,13 @@ impl Inventory {
         newer
     }
 
-    /// Whether it says more than the founding plan does.
+    /// Whether it contains more than the founding plan does.
     #[must_use]
     pub fn needs_file(&self) -> bool {
         !self.is_as_founded || !self.keys.is_empty()
     }
 
-    /// The key that a node has entered.
+    /// The key that a node has registered.
     #[must_use]
     pub fn key(&self, node: NodeId) -> Option<&KeyEntry> {
         self.keys.iter().find(|key| key.node == node)
@@ -264,7 +264,7 @@ impl ShelfEntry {
 }
 
 impl Reach {
-    /// What the cluster file says.
+    /// The address from the cluster file.
     #[must_use]
     pub fn of(node: &NodeConfig) -> Self {
         let port = |listener| node.listeners.get(&listener).map(|at| at.port);

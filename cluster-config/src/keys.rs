@@ -1,11 +1,11 @@
-//! Which key of a node counts. `docs/developer/keys.md` has the reasons.
+//! Decides which key of a node is valid. `docs/developer/keys.md` has the rationale.
 //!
-//! A node shows its [`Lineage`]: the certificate by which the CA admitted it, and one more for each renewal, signed by the key
-//! before. The directory has one [`KeyEntry`] for each node.
+//! A node presents its [`Lineage`]: the certificate by which the CA admitted it, and one more for each renewal, signed by the
+//! previous key. The directory has one [`KeyEntry`] for each node.
 //!
 //! Invariants
-//! - A lineage counts if it contains the entered key, or begins with a later admission. No other one does.
-//! - No clock has a part in that.
+//! - A lineage is accepted only if it contains the registered key, or begins with a later admission.
+//! - That decision does not depend on any clock.
 //!
 //! Must not know: files, connections, private keys.
 
@@ -22,10 +22,10 @@ use x509_parser::prelude::{FromDer, X509Certificate};
 use crate::limits::KEY_RENEWALS_MAX;
 use crate::{id_text, tls};
 
-/// The key of a node, as the directory has it.
+/// The key of a node, as registered in the directory.
 #[derive(Clone, Copy, Debug, PartialEq, Eq, Serialize, Deserialize)]
 pub struct KeyEntry {
-    /// Which node.
+    /// The node.
     #[serde(with = "id_text")]
     pub node: NodeId,
     /// See [`Lineage::admission`].
@@ -67,8 +67,8 @@ impl<'a> Lineage<'a> {
         (lineage.renewals() <= KEY_RENEWALS_MAX).then_some(lineage)
     }
 
-    /// The number of the CA's certificate, which its serial number gives. Older tools made longer, random ones: then the start of
-    /// its validity counts, in milliseconds since 1970.
+    /// The serial number of the certificate that the CA issued. Older tools generated longer, random serial numbers; for those,
+    /// returns the start of validity in milliseconds since 1970.
     #[must_use]
     pub fn admission(&self) -> u64 {
         let serial = u64::try_from(&self.certificates[0].serial);
@@ -80,7 +80,7 @@ impl<'a> Lineage<'a> {
         start_s(&self.certificates[0])
     }
 
-    /// How often the key was renewed. The CA's certificate stands at this index of the chain.
+    /// The number of key renewals. The certificate that the CA issued is at this index of the chain.
     #[must_use]
     pub fn renewals(&self) -> u32 {
         u32::try_from(self.certificates.len() - 1).unwrap_or(u32::MAX)
@@ -92,7 +92,7 @@ impl<'a> Lineage<'a> {
         start_s(self.present())
     }
 
-    /// What the directory has for the present key.
+    /// The directory entry for the current key.
     #[must_use]
     pub fn entry(&self) -> KeyEntry {
         KeyEntry {
@@ -113,7 +113,7 @@ impl<'a> Lineage<'a> {
         })
     }
 
-    /// Whether this lineage counts where `entered` is the node's key. TLS has to verify it, too.
+    /// Whether this lineage is accepted if `entered` is the node's registered key. TLS must verify it, too.
     #[must_use]
     pub fn counts(&self, entered: &KeyEntry) -> bool {
         let then = self.certificates.get(entered.renewals as usize);
@@ -136,18 +136,18 @@ fn fingerprint(certificate: &X509Certificate<'_>) -> [u8; 32] {
     bytes
 }
 
-/// The entered keys, as a node or the tool knows them. Clones share one table.
+/// The registered keys known to a node or the tool. Clones share one table.
 #[derive(Clone, Debug, Default)]
 pub struct KnownKeys(Arc<RwLock<BTreeMap<NodeId, KeyEntry>>>);
 
 impl KnownKeys {
-    /// Takes the keys of an inventory.
+    /// Replaces the keys with those of an inventory.
     pub fn set(&self, keys: &[KeyEntry]) {
         let keys = keys.iter().map(|key| (key.node, *key)).collect();
         *self.0.write().unwrap_or_else(PoisonError::into_inner) = keys;
     }
 
-    /// Whether a chain that TLS has verified counts. For a node that has entered no key, the CA's word is enough.
+    /// Whether to accept a chain that TLS has verified. For a node without a registered key, the CA's signature is enough.
     #[must_use]
     pub fn counts(&self, chain: &[CertificateDer<'_>]) -> bool {
         Lineage::of(chain).is_some_and(|lineage| self.of(&lineage).is_none_or(|entered| lineage.counts(&entered)))

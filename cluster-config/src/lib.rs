@@ -1,8 +1,8 @@
-//! What a cluster is made of, as the operator writes it: the cluster file, its limits and checks, the founding
-//! plan, the certificates by which nodes know each other, and what administrators' tools say to nodes.
+//! The configuration of a cluster: the cluster file with its limits and validation, the founding plan, the certificates that
+//! identify nodes to each other, and the admin API between tools and nodes.
 //!
 //! Invariants
-//! - A [`ClusterConfig`] that exists is legal: whatever can be told from the file alone has been checked.
+//! - Every [`ClusterConfig`] is valid: everything that can be checked from the file alone has been checked.
 //!
 //! Must not know: sockets, tasks, shelves' contents, Raft. Reads files, writes none.
 

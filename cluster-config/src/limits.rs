@@ -1,160 +1,159 @@
-//! Every bound of the cluster file, in one place, with the relations between them proved.
+//! All limits of the cluster file, with compile-time checks of the relations between them.
 
 use mail_model::limits::MESSAGE_BYTES_MAX;
 
-/// Most bytes of a cluster file, certificate or list: a cluster file with hundreds of nodes is far below.
+/// Maximum size of a cluster file, certificate or list. A cluster file with hundreds of nodes is far smaller.
 pub const FILE_BYTES_MAX: u64 = 4 << 20;
-/// Most wrong keys of a cluster file that one run finds: each takes one more pass over the file.
+/// Maximum invalid keys of a cluster file that one run reports. Each takes one more pass over the file.
 pub const WRONG_KEYS_MAX: usize = 100;
 
-/// Most bytes of a node's, shelf's or cluster's name: it stands in table columns, file names and metric labels.
+/// Maximum length of a node, shelf or cluster name. Names appear in table columns, file names and metric labels.
 pub const NAME_BYTES_MAX: usize = 32;
 
-/// Most nodes of one cluster.
+/// Maximum nodes of one cluster.
 pub const NODES_MAX: usize = 256;
-/// Most shelves of one node.
+/// Maximum shelves of one node.
 pub const SHELVES_PER_NODE_MAX: usize = 64;
 
-/// The weight of a shelf for which the file names none.
+/// Default weight of a shelf.
 pub const SHELF_WEIGHT_DEFAULT: u32 = 100;
-/// The highest weight.
+/// Maximum weight of a shelf.
 pub const SHELF_WEIGHT_MAX: u32 = 10_000;
 
-/// Mail groups of a cluster whose file names no number: enough for a handful of nodes.
+/// Default number of mail groups: enough for a handful of nodes.
 pub const GROUPS_DEFAULT: u32 = 16;
-/// Most mail groups: a few hundred replicas per node is what slow timers carry (DESIGN D1).
+/// Maximum number of mail groups. Slow timers support a few hundred replicas per node (DESIGN D1).
 pub const GROUPS_MAX: u32 = 1_024;
 
-/// Largest message, in bytes, when the file names none.
+/// Default message size limit, in bytes.
 pub const MESSAGE_BYTES_DEFAULT: u64 = 64 << 20;
-/// The smallest largest message: RFC 5321 section 4.5.3.1.7 wants 64 kB, mail with one photo wants more.
+/// Lowest allowed message size limit. RFC 5321 section 4.5.3.1.7 requires 64 kB, and mail with one photo needs more.
 pub const MESSAGE_BYTES_LOW: u64 = 1 << 20;
 
-/// Days that the delivery log is kept when the file names none.
+/// Default days to retain the delivery log.
 pub const DELIVERY_LOG_DAYS_DEFAULT: u32 = 30;
-/// Most days that it is kept.
+/// Maximum days to retain the delivery log.
 pub const DELIVERY_LOG_DAYS_MAX: u32 = 3_650;
 
-/// Days for which the mail of a removed account is kept when the file names none: long enough for its owner to come back from
-/// a holiday and miss it.
+/// Default days to retain the mail of a removed account: long enough for its owner to return from a holiday and notice.
 pub const REMOVED_MAIL_DAYS_DEFAULT: u32 = 30;
-/// The most that it may be.
+/// Maximum days to retain the mail of a removed account.
 pub const REMOVED_MAIL_DAYS_MAX: u32 = 3_650;
 
-/// How full a shelf may be, in percent, before nothing is taken that makes its groups grow, when the file names no number
-/// (DESIGN D12). The rest is for deleting, which writes first, and for compaction.
+/// Default shelf usage, in percent, above which its groups reject writes that make them grow (DESIGN D12). The rest is reserved
+/// for deletion, which has to write first, and for compaction.
 pub const SHELF_FULL_PERCENT_DEFAULT: u32 = 95;
-/// The least that it may be.
+/// Lowest allowed `shelf_full_percent`.
 pub const SHELF_FULL_PERCENT_LOW: u32 = 50;
-/// The most that it may be.
+/// Highest allowed `shelf_full_percent`.
 pub const SHELF_FULL_PERCENT_HIGH: u32 = 99;
 
-/// Seconds for which a shelf that was in trouble has to be well before it leads groups again, when the file names no number.
-/// Each relapse within an hour doubles them, up to sixteen times.
+/// Default seconds that a shelf must stay healthy after a problem before it leads groups again. Each relapse within an hour
+/// doubles the time, up to a factor of sixteen.
 pub const SHELF_PROBATION_S_DEFAULT: u32 = 60;
-/// The most that it may be.
+/// Maximum `shelf_probation_s`.
 pub const SHELF_PROBATION_S_MAX: u32 = 3_600;
 
-/// Seconds for which a shelf or node may be away before its replicas are made elsewhere, when the file names no number: longer
-/// than a machine takes to start again.
+/// Default seconds that a shelf or node may be unavailable before its replicas are rebuilt elsewhere: longer than a reboot.
 pub const REPLACE_AFTER_S_DEFAULT: u32 = 900;
-/// The most that it may be: a month.
+/// Maximum `replace_after_s`: a month.
 pub const REPLACE_AFTER_S_MAX: u32 = 30 * 86_400;
 
-/// Connections of mail clients that a node has open at once when the file names no number.
+/// Default limit on concurrent mail client connections per node.
 pub const CONNECTIONS_DEFAULT: u32 = 16_384;
-/// Most that it may have: each needs descriptors and memory.
+/// Highest allowed connection limit. Each connection needs file descriptors and memory.
 pub const CONNECTIONS_HIGH: u32 = 131_072;
-/// Those of one client address when the file names no number. A webmail server or a NAT has many users.
+/// Default limit on concurrent connections per client address. A webmail server or a NAT has many users.
 pub const CONNECTIONS_PER_CLIENT_DEFAULT: u32 = 256;
-/// New ones of one client address a second when the file names no number: more than a busy relay makes.
+/// Default limit on new connections per client address and second: more than a busy relay opens.
 pub const CONNECTIONS_PER_CLIENT_PER_SECOND_DEFAULT: u32 = 50;
 
-/// Recipients at other sites that one account or host may write to in an hour, when the file names no number.
+/// Default limit on remote recipients per hour for one account or host.
 pub const RECIPIENTS_PER_HOUR_DEFAULT: u32 = 1_000;
-/// The same for a day.
+/// Default limit on remote recipients per day for one account or host.
 pub const RECIPIENTS_PER_DAY_DEFAULT: u32 = 5_000;
-/// The most that either may be.
+/// Highest allowed hourly or daily recipient limit.
 pub const RECIPIENTS_HIGH: u32 = 1_000_000_000;
 
-/// Most block lists, most subscriptions, most filters, and most hosts of one filter.
+/// Maximum number of block lists, of subscriptions, of filters, and of hosts of one filter.
 pub const INBOUND_TABLES_MAX: usize = 8;
-/// Seconds for the verdict of a filter when the file names no number. Rspamd gives up on its own look-ups after 8.
+/// Default timeout for a filter's verdict, in seconds. Rspamd's own lookups time out after 8.
 pub const FILTER_TIMEOUT_S_DEFAULT: u32 = 20;
-/// The most that it may be. Senders wait ten minutes for the reply to a message (RFC 5321 4.5.3.2.6).
+/// Maximum filter timeout. Senders wait ten minutes for the reply to a message (RFC 5321 4.5.3.2.6).
 pub const FILTER_TIMEOUT_S_MAX: u32 = 120;
-/// Bytes of the largest message for rspamd when the file names no number: its own `max_message`.
+/// Default message size limit for rspamd: its own `max_message`.
 pub const RSPAMD_BYTES_DEFAULT: u64 = 50 << 20;
-/// The same for spamd, which is slow with large messages.
+/// Default message size limit for spamd, which is slow with large messages.
 pub const SPAMD_BYTES_DEFAULT: u64 = 2 << 20;
-/// The same for clamd: Debian's `StreamMaxLength`.
+/// Default message size limit for clamd: Debian's `StreamMaxLength`.
 pub const CLAMD_BYTES_DEFAULT: u64 = 25 << 20;
-/// Hours after which a subscribed list is stale when the file names no number.
+/// Default hours after which a subscribed list is stale.
 pub const LIST_AGE_HOURS_DEFAULT: u32 = 48;
-/// The most that it may be: a year.
+/// Maximum `max_age_hours` of a subscribed list: a year.
 pub const LIST_AGE_HOURS_MAX: u32 = 365 * 24;
 
-/// Most bytes of a unix socket's path, its ending NUL aside (`sun_path`).
+/// Maximum length of a Unix socket path, excluding the final NUL (`sun_path`).
 pub const SOCKET_PATH_BYTES_MAX: usize = 107;
-/// Name of a group of the system, in bytes (`LOGIN_NAME_MAX` of Linux).
+/// Maximum length of a Unix group name, in bytes (`LOGIN_NAME_MAX` of Linux).
 pub const GROUP_NAME_BYTES_MAX: usize = 255;
 
-/// Most public addresses of a node, and most floating addresses.
+/// Maximum number of public addresses of a node, and of floating addresses.
 pub const PUBLIC_ADDRESSES_MAX: usize = 8;
-/// Most bytes of the name of the zone: the names below it have to fit, too.
+/// Maximum length of the zone's name. The names below it have to fit, too.
 pub const ZONE_BYTES_MAX: usize = 200;
-/// Seconds for which a resolver may keep an answer of the zone.
+/// TTL of the zone's answers, in seconds.
 pub const ZONE_TTL_S: u32 = 30;
 
-/// Most renewals of a node's key after one admission. Each adds a certificate to every handshake, and TLS takes 64 KiB of them.
+/// Maximum renewals of a node's key after one admission. Each adds a certificate to every handshake, and TLS allows 64 KiB of
+/// them.
 pub const KEY_RENEWALS_MAX: u32 = 150;
 
-/// Most bytes of what an administrator's tool asks of a node.
+/// Maximum size of an admin API request.
 pub const CALL_BYTES_MAX: usize = 1 << 20;
-/// Most bytes of a message for `holdfast filter test`. The node has all of it in memory.
+/// Maximum size of a message for `holdfast filter test`. The node holds all of it in memory.
 pub const TRIED_BYTES_MAX: usize = 32 << 20;
-/// Most bytes of what a node answers to an administrator's tool.
+/// Maximum size of an admin API reply.
 pub const REPLY_BYTES_MAX: usize = 32 << 20;
 
-/// Days for which deleted mail is kept, unless the policy says otherwise.
+/// Default days to retain deleted mail.
 pub const UNDELETE_DAYS_DEFAULT: u32 = 30;
-/// Most days that the policy may say.
+/// Maximum days that the policy may retain deleted mail.
 pub const UNDELETE_DAYS_MAX: u32 = 3_650;
 
-/// Days for which undeliverable forwarded mail is kept, unless the policy says otherwise.
+/// Default days to retain undeliverable forwarded mail.
 pub const UNDELIVERABLE_DAYS_DEFAULT: u32 = 30;
-/// Most days that the policy may set for it.
+/// Maximum days that the policy may retain undeliverable mail.
 pub const UNDELIVERABLE_DAYS_MAX: u32 = 3_650;
-/// Bytes of it that the cluster keeps, unless the policy says otherwise.
+/// Default bytes of undeliverable mail that the cluster retains.
 pub const UNDELIVERABLE_BYTES_DEFAULT: u64 = 1 << 30;
-/// Most deleted messages, and most folders of these, that one reply names.
+/// Maximum number of deleted messages, and of their folders, in one reply.
 pub const DELETED_ROWS_MAX: usize = 10_000;
-/// Characters of the sender and of the subject of each.
+/// Maximum characters of the sender and of the subject of each listed deleted message.
 pub const DELETED_TEXT_CHARS_MAX: usize = 200;
-/// Days for which the folders of a restore stay, unless the administrator says otherwise.
+/// Default days until the folders of a restore expire.
 pub const RESTORED_DAYS_DEFAULT: u32 = 14;
-/// The most that the administrator may say.
+/// Maximum days until the folders of a restore expire.
 pub const RESTORED_DAYS_MAX: u32 = 3_650;
 
-/// What the demo adds to its base port from one node to the next.
+/// Port offset between consecutive demo nodes.
 pub const DEMO_PORT_STEP: u16 = 1_000;
-/// Most nodes of a demo: one machine runs them all.
+/// Maximum nodes of a demo, which all run on one machine.
 pub const DEMO_NODES_MAX: u16 = 9;
-/// Most shelves of a demo's node.
+/// Maximum shelves of a demo node.
 pub const DEMO_SHELVES_MAX: u16 = 8;
 
 /// A password with fewer characters counts as weak.
 pub const PASSWORD_LENGTH_MIN: usize = 8;
 
-/// Longest time for which a link of `holdfast sign-in` is good, in minutes.
+/// Maximum lifetime of a `holdfast sign-in` link, in minutes.
 pub const PASS_MINUTES_MAX: u64 = 720;
-/// Seconds by which the clock of the tool that makes such a link may be ahead.
+/// Seconds by which the clock of the tool that creates a sign-in link may be ahead.
 pub const PASS_CLOCK_SLACK_S: u64 = 300;
-/// Seconds for which senders keep our MTA-STS policy, unless the cluster file says otherwise: a week.
+/// Default seconds for which senders cache our MTA-STS policy: a week.
 pub const MTA_STS_AGE_S_DEFAULT: u32 = 604_800;
-/// The most that RFC 8461 allows for that.
+/// Maximum `max_age` of an MTA-STS policy, as set by RFC 8461.
 pub const MTA_STS_AGE_S_MAX: u32 = 31_557_600;
-/// MX hosts in that policy.
+/// Maximum MX hosts in the MTA-STS policy.
 pub const MTA_STS_MX_MAX: usize = 24;
 
 const _: () = assert!(GROUPS_DEFAULT <= GROUPS_MAX);
@@ -168,7 +167,7 @@ const _: () = assert!(CONNECTIONS_PER_CLIENT_PER_SECOND_DEFAULT <= CONNECTIONS_P
 const _: () = assert!(DELIVERY_LOG_DAYS_DEFAULT <= DELIVERY_LOG_DAYS_MAX);
 const _: () = assert!(0 < REMOVED_MAIL_DAYS_DEFAULT && REMOVED_MAIL_DAYS_DEFAULT <= REMOVED_MAIL_DAYS_MAX);
 const _: () = assert!((DEMO_NODES_MAX as usize) <= NODES_MAX && (DEMO_SHELVES_MAX as usize) <= SHELVES_PER_NODE_MAX);
-const _: () = assert!(DEMO_PORT_STEP > 995, "the ports of two demo nodes must not meet");
+const _: () = assert!(DEMO_PORT_STEP > 995, "the ports of two demo nodes must not overlap");
 
 mail_model::limits_table!("cluster-config":
     FILE_BYTES_MAX, NAME_BYTES_MAX, NODES_MAX, SHELVES_PER_NODE_MAX, GROUPS_DEFAULT, GROUPS_MAX, MESSAGE_BYTES_DEFAULT, MESSAGE_BYTES_LOW, DELIVERY_LOG_DAYS_DEFAULT,

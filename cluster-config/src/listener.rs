@@ -1,4 +1,4 @@
-//! The listeners that a node can have, with the ports that the standards give them.
+//! The listeners that a node can have, and their standard ports.
 
 use std::net::IpAddr;
 
@@ -23,9 +23,9 @@ pub enum Listener {
     Pop3,
     /// POP3, TLS from the first byte.
     Pop3s,
-    /// HTTP in clear, which leads to HTTPS.
+    /// Plain HTTP, which redirects to HTTPS.
     Http,
-    /// The service page, and settings for mail programs.
+    /// The service page, and autoconfiguration for mail clients.
     Https,
     /// The name server of the zone, over TCP and UDP.
     Dns,
@@ -37,7 +37,7 @@ pub enum Listener {
     Metrics,
 }
 
-/// What carries the bytes: a UDP port and a TCP port of one number do not meet.
+/// The transport protocol. A UDP port and a TCP port with the same number do not conflict.
 #[derive(Clone, Copy, Debug, PartialEq, Eq, PartialOrd, Ord, Hash)]
 pub enum Transport {
     /// TCP.
@@ -46,7 +46,7 @@ pub enum Transport {
     Udp,
 }
 
-/// Where a listener that is on listens.
+/// The addresses and port of an enabled listener.
 #[derive(Clone, Debug, PartialEq, Eq)]
 pub struct ListenAt {
     /// Local addresses, at least one.
@@ -116,7 +116,7 @@ impl Listener {
         }
     }
 
-    /// Whether it takes a port of that transport.
+    /// Whether it binds a port of that transport.
     #[must_use]
     pub fn uses(self, transport: Transport) -> bool {
         match self {
@@ -132,14 +132,14 @@ impl Listener {
         matches!(self, Self::Http | Self::Https)
     }
 
-    /// Whether it stays on the machine unless its own `bind` says otherwise: it asks its clients for no proof.
+    /// Whether it binds to loopback unless its own `bind` says otherwise, because it does not authenticate clients.
     #[must_use]
     pub fn is_local(self) -> bool {
         matches!(self, Self::Lmtp | Self::Metrics)
     }
 }
 
-/// The start of every link to the HTTP server that listens at `port`.
+/// The origin for links to the HTTPS server on `port`.
 #[must_use]
 pub fn https_origin(name: &Domain, port: u16) -> String {
     match port == Listener::Https.standard_port() {

@@ -1,14 +1,14 @@
-//! Names by role: which of the service's names a mail program is given for which protocol.
+//! Host names by role: which of the service's names a mail client is given for each protocol.
 //!
-//! Invariant: a role says what is announced. Every name leads to the same nodes, and no listener refuses a client for the name
-//! that it used.
+//! Invariant: a role only affects which name is announced. Every name resolves to the same nodes, and no listener rejects a
+//! client because of the name that it used.
 
 use mail_model::Domain;
 
 use crate::config::ServiceConfig;
 use crate::listener::Listener;
 
-/// What a name is given out for.
+/// The protocol that a name is announced for.
 #[derive(Clone, Copy, Debug, PartialEq, Eq, PartialOrd, Ord, Hash)]
 pub enum MailRole {
     /// Mail comes in: from other servers (MX) and from users (submission).
@@ -33,7 +33,7 @@ impl MailRole {
         }
     }
 
-    /// The role of a listener; `None` if mail programs and other servers do not use it.
+    /// The role of a listener; `None` if mail clients and other servers do not use it.
     #[must_use]
     pub fn of(listener: Listener) -> Option<Self> {
         match listener {

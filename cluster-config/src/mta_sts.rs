@@ -14,7 +14,7 @@ use crate::{MailRole, ServiceConfig, dns};
 pub const HOST_LABEL: &str = "mta-sts";
 /// The label of the TXT record that announces it.
 pub const RECORD_LABEL: &str = "_mta-sts";
-/// Where that host has it.
+/// The URL path of the policy on that host.
 pub const PATH: &str = "/.well-known/mta-sts.txt";
 
 /// What senders do when an MX host has no valid certificate, or is not in the policy.
@@ -23,7 +23,7 @@ pub const PATH: &str = "/.well-known/mta-sts.txt";
 pub enum Mode {
     /// They do not deliver there.
     Enforce,
-    /// They deliver all the same.
+    /// They deliver anyway.
     Testing,
     /// The policy is withdrawn.
     None,
@@ -44,11 +44,11 @@ impl fmt::Display for Mode {
 pub struct Policy {
     /// The domains that have this policy, at least one.
     pub domains: Vec<Domain>,
-    /// What it asks of senders.
+    /// The policy mode.
     pub mode: Mode,
     /// The MX hosts that senders may use, at least one. `*.` stands for one label.
     pub mx: Vec<String>,
-    /// For how long senders keep it.
+    /// How long senders cache it, in seconds.
     pub max_age_s: u32,
 }
 
@@ -64,7 +64,7 @@ impl Policy {
         format!("{text}max_age: {}\r\n", self.max_age_s)
     }
 
-    /// What tells senders that the policy has changed.
+    /// The policy id. A new id signals to senders that the policy has changed.
     #[must_use]
     pub fn id(&self) -> String {
         let hash = digest(&SHA256, self.text().as_bytes());

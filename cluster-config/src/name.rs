@@ -1,18 +1,18 @@
 //! Names that an operator gives to nodes, shelves and clusters.
 //!
-//! Invariants: one to [`NAME_BYTES_MAX`] octets of `a-z`, `0-9` and `-`, a letter or digit at either end, so that a
-//! name can stand in a file name, a DNS label, a metric and a shell command as it is.
+//! Invariants: a name has 1 to [`NAME_BYTES_MAX`] octets of `a-z`, `0-9` and `-`, with a letter or digit at either end. It
+//! therefore needs no escaping in a file name, a DNS label, a metric or a shell command.
 
 use std::fmt;
 use std::str::FromStr;
 
 use crate::limits::NAME_BYTES_MAX;
 
-/// A legal name.
+/// A valid name.
 #[derive(Clone, Debug, PartialEq, Eq, PartialOrd, Ord, Hash)]
 pub struct Name(String);
 
-/// Why a text is no name.
+/// The error for an invalid name.
 #[derive(Clone, Debug, PartialEq, Eq, thiserror::Error)]
 #[error("{text:?} is not a name")]
 pub struct InvalidName {
@@ -20,7 +20,7 @@ pub struct InvalidName {
 }
 
 impl Name {
-    /// What to write instead of an illegal one.
+    /// Advice to show with an invalid name.
     pub const ADVICE: &'static str = "use 1 to 32 of a-z, 0-9 and -, with a letter or digit at either end";
 
     /// The text.

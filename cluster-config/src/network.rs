@@ -1,7 +1,7 @@
-//! Sets of client addresses, as allow rules name them.
+//! Sets of client addresses for allow rules.
 //!
-//! Invariants: a [`Networks`] never covers every address of a family, however it is put together: an allow rule that
-//! matches everyone is not a rule. IPv4 addresses mapped into IPv6 count as the IPv4 addresses that they are.
+//! Invariants: a [`Networks`] never covers a whole address family, even as a union, because such a rule would allow everyone.
+//! IPv4-mapped IPv6 addresses are treated as IPv4 addresses.
 
 use std::fmt;
 use std::net::{IpAddr, Ipv4Addr, Ipv6Addr};
@@ -14,13 +14,13 @@ pub struct Network {
     prefix: u8,
 }
 
-/// Why a text, or a list of them, names no set of clients.
+/// The error for an invalid network or list of networks.
 #[derive(Clone, Debug, PartialEq, Eq, thiserror::Error)]
 pub enum InvalidNetwork {
     /// Neither an address nor address/prefix.
     #[error("{0:?} is not a network")]
     Syntax(String),
-    /// Bits after the prefix are set: which of the two was meant?
+    /// Bits after the prefix are set, so it is unclear whether the host or the network was meant.
     #[error("{0} has bits beyond its prefix, the network is {1}")]
     HostBits(String, Network),
     /// It would match every client of a family.
@@ -98,7 +98,7 @@ impl FromStr for Network {
         let address: IpAddr = address.parse().map_err(|_| syntax())?;
         let bits = if address.is_ipv4() { 32 } else { 128 };
         let prefix = prefix.map_or(Ok(bits), |prefix| prefix.parse().map_err(|_| syntax()))?;
-        // A mapped network would match nothing, since clients are looked up by the address they really have.
+        // A mapped network would match nothing, since clients are looked up by their canonical address.
         let mapped = matches!(address, IpAddr::V6(v6) if v6.to_ipv4_mapped().is_some());
         if prefix > bits || mapped {
             return Err(syntax());
@@ -113,7 +113,7 @@ impl fmt::Display for Network {
     }
 }
 
-/// A list of networks that leaves somebody out.
+/// A list of networks that does not match everyone.
 #[derive(Clone, Debug, Default, PartialEq, Eq)]
 pub struct Networks(Vec<Network>);
 
@@ -139,7 +139,7 @@ impl Networks {
         Self(vec![v4, v6])
     }
 
-    /// The list; it may be empty and matches nobody then.
+    /// Builds the list. An empty list matches no address.
     ///
     /// # Errors
     /// [`InvalidNetwork::Everyone`] when it covers all of IPv4 or all of IPv6.

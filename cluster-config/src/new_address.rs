@@ -1,13 +1,13 @@
-//! Which addresses an account or alias may get: those that all senders can write to.
+//! Validates new account and alias addresses: all senders must be able to write to them.
 //!
-//! Invariant: only new addresses are checked, before a change is proposed. The directory takes more, and may hold others from
-//! earlier releases: these can still be named, to change or remove them.
+//! Invariant: only new addresses are checked, before a change is proposed. The directory accepts more, and may hold such
+//! addresses from earlier releases. Those can still be changed or removed.
 
 use mail_model::{Address, is_atom_byte};
 
 use crate::text::lookalike;
 
-/// An address that some senders or all cannot write to.
+/// An address that some or all senders cannot write to.
 #[derive(Clone, Debug, PartialEq, Eq, thiserror::Error)]
 #[error("{text:?} cannot be a new address: {cause}")]
 pub struct UnusableAddress {
@@ -15,10 +15,10 @@ pub struct UnusableAddress {
     cause: String,
 }
 
-/// Reads an address that an account or alias is to get.
+/// Parses a new address for an account or alias.
 ///
 /// # Errors
-/// When it is no address, or SMTP without SMTPUTF8 does not carry it as it is written (RFC 5321 4.1.2).
+/// When it is not an address, or SMTP without SMTPUTF8 cannot carry it as written (RFC 5321 4.1.2).
 pub fn new_address(text: &str) -> Result<Address, UnusableAddress> {
     let unusable = |cause| UnusableAddress {
         text: text.to_owned(),

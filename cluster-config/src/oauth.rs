@@ -1,4 +1,4 @@
-//! `[oauth]`: whose bearer tokens let people in.
+//! The `[oauth]` table: the issuer whose bearer tokens are accepted for login.
 
 use std::path::PathBuf;
 
@@ -8,19 +8,19 @@ use crate::{text, tls};
 /// An issuer of signed tokens (RFC 7519).
 #[derive(Clone, Debug, PartialEq, Eq)]
 pub struct OauthConfig {
-    /// What its tokens have in `iss`.
+    /// The required `iss` claim.
     pub issuer: String,
-    /// What tokens for this cluster have in `aud`.
+    /// The required `aud` claim.
     pub audience: String,
-    /// The claim that has the name to log in by.
+    /// The claim that contains the login name.
     pub account_claim: String,
-    /// Whether the claim `email` counts only if the token says that it is verified. `None` if the file does not say, which means no.
+    /// Whether the claim `email` is accepted only if the token marks it as verified. `None` if unset, which means no.
     pub require_verified_email: Option<bool>,
     /// A scope that tokens must have.
     pub scope: Option<String>,
     /// Where its public keys are.
     pub keys: KeySource,
-    /// A file with the certificates that vouch for its URLs; without it, those that the machine trusts.
+    /// A file with the root certificates for its URLs; if `None`, the system's trust store is used.
     pub root: Option<PathBuf>,
 }
 
@@ -42,7 +42,7 @@ impl OauthConfig {
         format!("{}/.well-known/openid-configuration", self.issuer.trim_end_matches('/'))
     }
 
-    /// What `config check` warns of.
+    /// The warning that `config check` shows, if any.
     #[must_use]
     pub fn warning(&self) -> Option<&'static str> {
         (self.account_claim == "email" && self.require_verified_email.is_none()).then_some(
@@ -52,7 +52,7 @@ impl OauthConfig {
         )
     }
 
-    /// What is wrong with the files that it names, on this machine.
+    /// Checks the files that it names on this machine.
     pub(crate) fn problems_of_files(&self) -> Vec<Problem> {
         let problem = |key: &str, what: String, advice: &str| Problem {
             line: None,

@@ -1,4 +1,4 @@
-//! How mail leaves for other sites: `[outbound]` and the nodes' `sender`, once they have been checked.
+//! The validated outbound mail settings: `[outbound]` and the nodes' `sender`.
 //!
 //! Invariant: every domain has a route. Either a smarthost takes all mail, or a node is a sender.
 
@@ -14,12 +14,12 @@ use crate::network::Networks;
 use crate::sending::Signatures;
 use crate::text;
 
-/// The table `[outbound]`. Without it, no mail leaves.
+/// The table `[outbound]`. Without it, no mail is sent to other sites.
 #[derive(Clone, Debug, PartialEq, Eq)]
 pub struct OutboundConfig {
     /// Clients that may send anywhere without a log-in.
     pub relay_from: Networks,
-    /// The resolvers to ask. Empty if they are those of the machine.
+    /// The DNS resolvers. Empty for the system's resolvers.
     pub resolvers: Vec<SocketAddr>,
     /// Recipients at other sites that one account, or one host of `relay_from`, may write to in an hour.
     pub recipients_per_hour: u32,
@@ -36,11 +36,11 @@ pub struct OutboundConfig {
 pub struct DkimConfig {
     /// The signatures of mail that leaves by MX.
     pub signatures: Signatures,
-    /// Name servers that need not show the record of a key before it signs.
+    /// Name servers that need not serve a key's record before the key is used for signing.
     pub skipped_name_servers: Vec<Domain>,
 }
 
-/// A server that takes our mail and sends it on.
+/// A server that relays our outbound mail.
 #[derive(Clone, Debug, PartialEq, Eq)]
 pub struct Smarthost {
     /// Its name or address. Its certificate has to cover this.
@@ -49,7 +49,7 @@ pub struct Smarthost {
     pub port: u16,
     /// How the connection is encrypted.
     pub tls: SmarthostTls,
-    /// A file with the certificates that vouch for it. Without one, those that the machine trusts.
+    /// A file with the root certificates for it. If `None`, the system's trust store is used.
     pub root: Option<PathBuf>,
     /// How nodes log in. Never together with [`SmarthostTls::Optional`].
     pub login: Option<SmarthostLogin>,
@@ -74,13 +74,13 @@ pub enum SmarthostTls {
 /// The account at a smarthost.
 #[derive(Clone, Debug, PartialEq, Eq)]
 pub struct SmarthostLogin {
-    /// Its name.
+    /// The user name.
     pub user: String,
-    /// What proves it.
+    /// The credential.
     pub secret: SmarthostSecret,
 }
 
-/// What a node shows a smarthost.
+/// The credential for a smarthost.
 #[derive(Clone, Debug, PartialEq, Eq)]
 pub enum SmarthostSecret {
     /// The password in the first line of this file.
@@ -100,18 +100,18 @@ pub struct SmarthostOauth {
     pub client_secret_file: Option<PathBuf>,
     /// The file whose first line is a refresh token. Without it, the grant is `client_credentials`.
     pub refresh_token_file: Option<PathBuf>,
-    /// What the token is asked for.
+    /// The scope to request.
     pub scope: Option<String>,
-    /// A file with the certificates that vouch for the endpoint. Without one, those that the machine trusts.
+    /// A file with the root certificates for the endpoint. If `None`, the system's trust store is used.
     pub root: Option<PathBuf>,
 }
 
-/// What makes a node send by MX.
+/// The settings of a node that sends directly by MX.
 #[derive(Clone, Debug, PartialEq, Eq)]
 pub struct SenderConfig {
     /// The local addresses that it sends from, at least one.
     pub addresses: Vec<IpAddr>,
-    /// The name that it says in EHLO.
+    /// Its EHLO name.
     pub helo: Domain,
 }
 
@@ -132,7 +132,7 @@ impl OutboundConfig {
         self.smarthosts.iter().all(|smarthost| !smarthost.domains.is_empty())
     }
 
-    /// What is wrong with the files that the smarthosts name.
+    /// Checks the files that the smarthosts name.
     pub(crate) fn problems_of_files(&self) -> Vec<Problem> {
         let mut problems = Vec::new();
         for smarthost in &self.smarthosts {
@@ -210,7 +210,7 @@ impl Smarthost {
 }
 
 impl SmarthostTls {
-    /// The port that goes with it.
+    /// The standard port for this mode.
     pub(crate) fn standard_port(self) -> u16 {
         match self {
             Self::Starttls => 587,

@@ -1,9 +1,9 @@
-//! Where an administrator finds a page of the documentation.
+//! Locates pages of the documentation for use in messages.
 
 use std::env;
 use std::path::Path;
 
-/// Names a page, such as `docs/admin/events.md`, for a message: by its path if it was installed with this program.
+/// Refers to a page, such as `docs/admin/events.md`, in a message. Returns its full path if it was installed with this program.
 #[must_use]
 pub fn page(name: &str) -> String {
     beside(&env::current_exe().unwrap_or_default(), name)

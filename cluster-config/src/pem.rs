@@ -1,6 +1,6 @@
-//! Files of certificates and keys as people get them: PEM in any form that [`text`] reads, or DER.
+//! Reads certificate and key files: PEM in any encoding that [`text`] supports, or DER.
 //!
-//! Invariant: a file of another kind is refused with what it is, and with the command that converts it.
+//! Invariant: the error for a file of another format names that format and the command that converts it.
 
 use std::fs::File;
 use std::io;
@@ -13,7 +13,7 @@ use x509_parser::prelude::{FromDer, X509Certificate};
 use crate::text::{self, invalid};
 use crate::tls::provider;
 
-/// Marks of PEM sections, each with what to say if the wanted section is missing.
+/// Markers of PEM sections, each with the message to show if that section is found instead of the wanted one.
 const OTHER_SECTIONS: [(&str, &str); 5] = [
     (
         "CERTIFICATE REQUEST-----",
@@ -50,7 +50,7 @@ pub(crate) fn certificates(file: &Path) -> io::Result<Vec<CertificateDer<'static
 /// The first private key of a file.
 pub(crate) fn key(file: &Path) -> io::Result<PrivateKeyDer<'static>> {
     let bytes = text::read_bytes(File::open(file)?)?;
-    // `try_from` looks at the first bytes only, and takes PKCS #12 for a key.
+    // `try_from` checks only the first bytes, and mistakes PKCS #12 for a key.
     if let Ok(key) = PrivateKeyDer::try_from(bytes.as_slice())
         && provider().key_provider.load_private_key(key.clone_key()).is_ok()
     {
@@ -75,7 +75,7 @@ fn der_chain(mut bytes: &[u8]) -> Option<Vec<CertificateDer<'static>>> {
     }
 }
 
-/// The text with each mark at the start of a line: the PEM reader silently skips a section that begins anywhere else.
+/// Returns the text with each marker at the start of a line. The PEM reader silently skips a section that begins anywhere else.
 fn sections(bytes: &[u8]) -> io::Result<String> {
     let text = match (text::decode(bytes), String::from_utf8_lossy(bytes)) {
         (Ok(text), _) => text,
@@ -90,7 +90,7 @@ fn sections(bytes: &[u8]) -> io::Result<String> {
         }
         (Err(error), _) => return Err(error),
     };
-    // Files that were joined have a byte-order mark in the middle, or no line end there.
+    // Concatenated files may have a byte-order mark or a missing line end at the join.
     let text = text
         .replace(text::is_invisible, "")
         .replace("----------BEGIN", "-----\n-----BEGIN");

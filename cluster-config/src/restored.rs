@@ -1,4 +1,4 @@
-//! A cluster that is founded from a backup: what its plan has, and what the tool and the node's program tell each other about it.
+//! Bootstrapping a cluster from a backup: the extra data in its plan, and the messages between the tool and the node's program.
 //! `docs/developer/backup.md` has the steps.
 
 use std::path::Path;
@@ -9,10 +9,10 @@ use serde::{Deserialize, Serialize};
 use crate::founding::number_text;
 use crate::id_text;
 
-/// The file with the [`BackupSource`], in the state directory of a node, until its shelves are made.
+/// The file with the [`BackupSource`]. It stays in a node's state directory until the node's shelves are created.
 pub const SOURCE_FILE: &str = "restore.toml";
 
-/// What the groups of a plan begin with. Every node makes the same states of it.
+/// The initial state of the groups of a plan. Every node derives the same states from it.
 #[derive(Clone, Debug, PartialEq, Eq, Serialize, Deserialize)]
 #[serde(deny_unknown_fields)]
 pub struct Restored {
@@ -21,8 +21,8 @@ pub struct Restored {
     pub former_cluster: ClusterId,
     /// When the plan was made, in milliseconds since 1970.
     pub time_ms: u64,
-    /// Commands of the directory, in base 64, that enter the keys of the nodes and seal the secret for certificates and DKIM to
-    /// them. Empty if that secret is lost.
+    /// Directory commands, in base64, that register the keys of the nodes and seal the secret for certificates and DKIM to them.
+    /// Empty if that secret is lost.
     pub key_commands: Vec<String>,
     /// All groups, ascending.
     pub groups: Vec<RestoredGroup>,
@@ -39,14 +39,14 @@ pub struct RestoredGroup {
     pub entry: [u64; 3],
     /// Log time after that entry, in milliseconds since 1970.
     pub time_ms: u64,
-    /// How many numbers of each kind the former cluster can have given to an account since.
+    /// The most numbers of each kind that the former cluster can have allocated to an account since then.
     pub skipped: u32,
     /// Whether the backup lacks entries between that state and the moment that was asked for.
     pub is_in_gap: bool,
 }
 
 impl RestoredGroup {
-    /// The same as replication names it.
+    /// This position as the replication layer's type.
     #[must_use]
     pub fn position(&self) -> LogPosition {
         let [term, leader, index] = self.entry;
@@ -58,15 +58,15 @@ impl RestoredGroup {
     }
 }
 
-/// How a program reads a backup. It has secrets.
+/// The location and secrets needed to read a backup.
 #[derive(Clone, Serialize, Deserialize)]
 #[serde(deny_unknown_fields)]
 pub struct BackupSource {
-    /// The place, as an administrator writes it.
+    /// The location, as an administrator writes it.
     pub place: String,
-    /// What reaching it takes, in base 64.
+    /// The credential for the location, in base64.
     pub credential: String,
-    /// The backup key, as its file has it.
+    /// The backup key, as written in its file.
     pub key: String,
 }
 
@@ -74,7 +74,7 @@ impl BackupSource {
     /// Reads [`SOURCE_FILE`].
     ///
     /// # Errors
-    /// Says which file cannot be read, and why.
+    /// The message names the file and the cause.
     pub fn load(state_dir: &Path) -> Result<Self, String> {
         let file = state_dir.join(SOURCE_FILE);
         let failed = |why: &str| format!("read {}: {why}", file.display());
@@ -91,7 +91,7 @@ impl BackupSource {
     }
 }
 
-/// What `holdfast-node --survey-backup` reads as JSON. It has secrets.
+/// The JSON input of `holdfast-node --survey-backup`. Contains secrets.
 #[derive(Serialize, Deserialize)]
 #[serde(deny_unknown_fields)]
 pub struct SurveyRequest {
@@ -99,9 +99,9 @@ pub struct SurveyRequest {
     pub source: BackupSource,
     /// Milliseconds since 1970; `None` for the last state of each group.
     pub moment_ms: Option<u64>,
-    /// The key of the former CA (PKCS #8), if the recovery key is at hand.
+    /// The key of the former CA (PKCS #8), if the recovery key is available.
     pub former_authority: Option<Vec<u8>>,
-    /// Who gets the secret that this key opens.
+    /// The new cluster, which receives the secret that this key decrypts.
     pub heir: Heir,
 }
 
@@ -118,20 +118,20 @@ pub struct Heir {
     pub nodes: Vec<(String, String)>,
 }
 
-/// What a backup lacks of one group.
+/// The data of one group that is missing from a backup.
 #[derive(Clone, Debug, Default, Serialize, Deserialize)]
 pub struct Loss {
     /// Whether the group had changes after the end of its archived log, and that end is before the wanted moment.
     pub ends_early: bool,
-    /// Pieces of bodies that its state refers to and the backup does not have whole.
+    /// Pieces of bodies that its state refers to and that are missing or damaged in the backup.
     pub missing_pieces: u64,
     /// Whether files with bodies are missing or damaged. Otherwise the former cluster had lost those pieces itself.
     pub has_lost_files: bool,
-    /// The first messages that cannot be read, a sentence each.
+    /// The first unreadable messages, one sentence each.
     pub unreadable: Vec<String>,
 }
 
-/// What `holdfast-node --survey-backup` writes as JSON.
+/// The JSON output of `holdfast-node --survey-backup`.
 #[derive(Debug, Serialize, Deserialize)]
 pub struct Survey {
     /// For the plan.

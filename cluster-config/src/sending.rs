@@ -1,5 +1,5 @@
-//! What the DNS should say of a cluster that sends mail: PTR, SPF, DKIM and DMARC. The nodes serve and watch it, and the tool
-//! prints and checks it.
+//! The DNS records of a cluster that sends mail: PTR, SPF, DKIM and DMARC. The nodes serve and monitor them, and the tool prints
+//! and checks them.
 //!
 //! Must not know: the wire format of the DNS, how a key signs.
 
@@ -13,16 +13,16 @@ use crate::{ClusterConfig, NodeConfig};
 
 /// The record of a selector that has no key (RFC 6376 section 3.6.1).
 pub const NO_KEY: &str = "v=DKIM1; p=";
-/// A DMARC record that asks receivers for nothing. Large providers demand at least this.
+/// A DMARC record that requests no action from receivers. Large providers require at least this.
 pub const DMARC: &str = "v=DMARC1; p=none";
 
-/// How a DKIM key signs.
+/// A DKIM signing algorithm.
 #[derive(Clone, Copy, Debug, PartialEq, Eq, PartialOrd, Ord, Serialize, Deserialize)]
 #[serde(rename_all = "lowercase")]
 pub enum Algorithm {
     /// Every receiver verifies it.
     Rsa,
-    /// RFC 8463. Many receivers pass it by.
+    /// RFC 8463. Many receivers ignore it.
     Ed25519,
 }
 
@@ -30,7 +30,7 @@ impl Algorithm {
     /// In the order in which the directory has them.
     pub const ALL: [Self; 2] = [Self::Rsa, Self::Ed25519];
 
-    /// As the tag `k=` has it.
+    /// Its value in the tag `k=`.
     #[must_use]
     pub fn name(self) -> &'static str {
         match self {
@@ -39,7 +39,8 @@ impl Algorithm {
         }
     }
 
-    /// The selector of this key in the pair with that number. Pairs take turns at two selectors, so that aliases last.
+    /// The selector of this key in the pair with that number. Pairs alternate between two selectors, so that DNS aliases stay
+    /// valid.
     #[must_use]
     pub fn selector(self, pair: u64) -> String {
         format!("hf{}-{}", 2 - pair % 2, self.name())
@@ -113,7 +114,8 @@ pub fn is_dmarc(record: &str) -> bool {
     first.is_some_and(|(name, value)| name.trim().eq_ignore_ascii_case("v") && value.trim() == "DMARC1")
 }
 
-/// Whether the TXT records of a name give receivers the key of the record `wanted`. Of several records they may take any.
+/// Whether the TXT records of a name publish the key of the record `wanted`. All must match, since a receiver may use any of
+/// them.
 #[must_use]
 pub fn has_key(found: &[String], wanted: &str) -> bool {
     let or = |record, name, default: &str| tag(record, name).unwrap_or_else(|| default.to_owned());
@@ -136,7 +138,7 @@ pub struct Sender {
     pub local: IpAddr,
     /// The address that other sites see. Behind NAT it is the node's public one.
     pub public: IpAddr,
-    /// The name that it says in EHLO.
+    /// Its EHLO name.
     pub helo: Domain,
 }
 
@@ -161,14 +163,14 @@ impl NodeConfig {
     }
 }
 
-/// How the mail of a cluster leaves.
+/// The outbound routes of a cluster.
 #[derive(Clone, Debug, Default, PartialEq, Eq)]
 pub struct Exits {
     /// The addresses of all nodes that send by MX.
     pub senders: Vec<Sender>,
-    /// Whether some mail leaves through a smarthost, whose addresses nobody here knows.
+    /// Whether some mail is sent through a smarthost, whose addresses are unknown.
     pub has_smarthost: bool,
-    /// The most signatures that mail has on any way out.
+    /// The largest set of signatures used on any route.
     pub signatures: Signatures,
 }
 
@@ -183,7 +185,7 @@ impl ClusterConfig {
         })
     }
 
-    /// The most signatures that mail has on any way out.
+    /// The largest set of signatures used on any route.
     #[must_use]
     pub fn signatures(&self) -> Signatures {
         let Some(outbound) = &self.outbound else {
@@ -211,7 +213,7 @@ impl Exits {
 }
 
 impl Sender {
-    /// What is wrong if the PTR records of its address have these names.
+    /// Returns the problem, if any, given the names in the PTR records of its address.
     #[must_use]
     pub fn ptr_flaw(&self, names: &[String]) -> Option<String> {
         let Self { public, helo, .. } = self;
@@ -222,7 +224,7 @@ impl Sender {
         }
     }
 
-    /// What is wrong if its HELO name has these addresses.
+    /// Returns the problem, if any, given the addresses of its HELO name.
     #[must_use]
     pub fn helo_flaw(&self, addresses: &[IpAddr]) -> Option<String> {
         let Self { public, helo, .. } = self;

@@ -1,5 +1,4 @@
-//! The configuration in force: every value that holds after the cluster file has been merged with what holds without it,
-//! each with where it is from. Pure.
+//! The effective configuration: the cluster file merged with the defaults, with the source of each value. Does no I/O.
 //!
 //! Invariants
 //! - There is a setting for every key that a cluster file may have, for every node and shelf in it. The keys of `[mta_sts]`, `[oauth]`,
@@ -22,7 +21,7 @@ use crate::oauth::KeySource;
 /// One value.
 #[derive(Clone, Debug, PartialEq, Eq, Serialize, Deserialize)]
 pub struct Setting {
-    /// Whose it is, as `node n1: shelf sun0: path`.
+    /// Its key, such as `node n1: shelf sun0: path`.
     pub key: String,
     /// The value as text; lists are separated by commas, and what is off is empty.
     pub value: String,
@@ -242,7 +241,7 @@ fn oauth(rows: &mut Rows<'_>, config: &ClusterConfig, file: &ClusterFile) {
     rows.add("oauth: root", root, span(&given.root), "default: those of the machine");
 }
 
-/// Nothing without the table: nodes of older releases then show the same settings.
+/// Adds nothing without the table, so that nodes of older releases show the same settings.
 fn outbound(rows: &mut Rows<'_>, config: &ClusterConfig, file: &ClusterFile) {
     let (Some(outbound), Some(given)) = (&config.outbound, &file.outbound) else {
         return;
@@ -644,7 +643,7 @@ mod tests {
                 .iter()
                 .any(|row| row.key.ends_with(&named) || row.key.contains(&format!("{named}: ")))
         };
-        // `bind` of a node is what its listeners say.
+        // A node's `bind` is shown in the settings of its listeners.
         let missing: Vec<&str> = keys.filter(|key| !shown(key)).collect();
         assert!(missing.is_empty(), "{missing:?}");
     }

@@ -1,4 +1,4 @@
-//! The one reader of text that people save or paste: cluster files, certificates, keys, passwords and lists.
+//! The single reader for text that users save or paste: cluster files, certificates, keys, passwords and lists.
 //!
 //! Invariants
 //! - UTF-8 and UTF-16 give the same text, with or without a byte-order mark, and with the line ends of any system.
@@ -14,7 +14,7 @@ use crate::limits::FILE_BYTES_MAX;
 /// Reads a file as [`read`] does.
 ///
 /// # Errors
-/// When it cannot be read, is too large, or is no text.
+/// When it cannot be read, is too large, or is not text.
 pub fn read_file(file: &Path) -> io::Result<String> {
     read(File::open(file)?)
 }
@@ -22,7 +22,7 @@ pub fn read_file(file: &Path) -> io::Result<String> {
 /// Reads a text to its end. A Markdown fence around it becomes empty lines.
 ///
 /// # Errors
-/// When it cannot be read, is too large, or is no text.
+/// When it cannot be read, is too large, or is not text.
 pub fn read(source: impl Read) -> io::Result<String> {
     Ok(unfenced(&decode(&read_bytes(source)?)?))
 }
@@ -30,7 +30,7 @@ pub fn read(source: impl Read) -> io::Result<String> {
 /// Reads the first line, without its end. In UTF-8 this does not wait for more: a program may keep its pipe open.
 ///
 /// # Errors
-/// When it cannot be read, or is no text.
+/// When it cannot be read, or is not text.
 pub fn read_line(source: impl BufRead) -> io::Result<String> {
     read_first(source, |_| true)
 }
@@ -38,7 +38,7 @@ pub fn read_line(source: impl BufRead) -> io::Result<String> {
 /// Reads the first line that is neither blank nor a Markdown fence, as [`read_line`] does. It is empty if there is none.
 ///
 /// # Errors
-/// When it cannot be read, or is no text.
+/// When it cannot be read, or is not text.
 pub fn read_filled_line(source: impl BufRead) -> io::Result<String> {
     read_first(source, |line| !trimmed(line).is_empty() && !is_fence(line))
 }
@@ -71,7 +71,7 @@ pub(crate) fn read_bytes(source: impl Read) -> io::Result<Vec<u8>> {
 
 /// The text of these bytes, with line feeds as line ends.
 pub(crate) fn decode(bytes: &[u8]) -> io::Result<String> {
-    let no_text = || invalid("it is no text in UTF-8 or UTF-16; is it another file?");
+    let no_text = || invalid("it is not UTF-8 or UTF-16 text; is it another file?");
     let text = match (utf16_order(bytes), bytes.as_chunks()) {
         (Some(order), (pairs, [])) => {
             let letters = char::decode_utf16(pairs.iter().copied().map(order));
@@ -128,13 +128,13 @@ fn unfenced(text: &str) -> String {
     lines.join("\n")
 }
 
-/// Whether a character takes no room on a screen.
+/// Whether a character is invisible and has no width.
 #[must_use]
 pub fn is_invisible(letter: char) -> bool {
     matches!(letter, '\u{ad}' | '\u{200b}'..='\u{200f}' | '\u{202a}'..='\u{202e}' | '\u{2060}'..='\u{2069}' | '\u{feff}')
 }
 
-/// Whether a character is a hyphen, or what word processors make of one.
+/// Whether a character is a hyphen, or a dash that word processors substitute for one.
 #[must_use]
 pub fn is_dash(letter: char) -> bool {
     matches!(letter, '-' | '\u{2010}'..='\u{2015}' | '\u{2212}')
@@ -146,7 +146,7 @@ pub fn trimmed(text: &str) -> &str {
     text.trim_matches(|letter: char| letter.is_whitespace() || is_invisible(letter))
 }
 
-/// Names the first character that a reader would overlook, or take for one of ASCII.
+/// Describes the first character that is invisible or looks like an ASCII character.
 #[must_use]
 pub fn lookalike(text: &str) -> Option<String> {
     text.chars().filter(|letter| !letter.is_ascii()).find_map(|letter| {

@@ -1,13 +1,13 @@
-//! Certificates of the cluster: which files, which names, and the TLS set-ups that nodes, administrators and mail
-//! clients are met with (DESIGN D22). One provider, aws-lc-rs, named everywhere.
+//! The cluster's certificates: their files and names, and the TLS configurations for nodes, administrators and mail clients
+//! (DESIGN D22). Every configuration names the same crypto provider, aws-lc-rs.
 //!
 //! Invariants
-//! - Nodes and administrators prove themselves by a certificate of the cluster's own CA, and trust no other one. A node that has renewed its
-//!   key shows a [lineage](crate::keys) that begins with such a certificate.
-//! - A node is who its certificate says: the DNS name `<node id>.node.holdfast`. A client checks it as the server's
-//!   name, a server reads it with [`peer_node`]. Administrators have names under `admin.holdfast`, so that neither
-//!   passes for the other; both calls refuse a certificate with names of both kinds.
-//! - Between nodes and to administrators TLS 1.3 only. Mail clients may use TLS 1.2.
+//! - Nodes and administrators authenticate with a certificate from the cluster's own CA, and trust no other CA. A node that has
+//!   renewed its key presents a [lineage](crate::keys) that begins with such a certificate.
+//! - A node's identity is the DNS name `<node id>.node.holdfast` in its certificate. A client checks it as the server's name, and
+//!   a server reads it with [`peer_node`]. Administrators have names under `admin.holdfast`, so that neither can impersonate the
+//!   other. Both calls reject a certificate with names of both kinds.
+//! - Nodes and administrators use TLS 1.3 only. Mail clients may use TLS 1.2.
 //!
 //! Must not know: sockets, QUIC, tasks.
 
@@ -36,46 +36,47 @@ use crate::pem;
 
 /// File name of the CA's certificate.
 pub const AUTHORITY_FILE: &str = "ca.pem";
-/// What the names of members end with. The DNS has no such domain, and no other name in a certificate may end so.
+/// The suffix of the names of nodes and administrators. The DNS has no such domain, and no other name in a certificate may use
+/// it.
 pub const RESERVED_SUFFIX: &str = ".holdfast";
-/// What nodes speak over QUIC (ALPN, RFC 7301).
+/// The ALPN protocol (RFC 7301) between nodes over QUIC.
 pub const NODE_PROTOCOL: &[u8] = b"holdfast-node/1";
-/// What administrators speak.
+/// The ALPN protocol of the admin API.
 pub const ADMIN_PROTOCOL: &[u8] = b"http/1.1";
 
 const NODE_SUFFIX: &str = ".node.holdfast";
 const ADMIN_SUFFIX: &str = ".admin.holdfast";
 
-/// Why there is no TLS.
+/// An error in loading or configuring TLS.
 #[derive(Debug, thiserror::Error)]
 pub enum TlsError {
-    /// A file could not be read, or has not what it should.
+    /// A file could not be read, or has the wrong content.
     #[error("read {what} from {}: {detail}", file.display())]
     Read {
-        /// What was looked for.
+        /// The expected content.
         what: &'static str,
         /// The file.
         file: PathBuf,
-        /// What is wrong.
+        /// The cause.
         detail: String,
-        /// Of what kind that is, where the system would not read it.
+        /// The kind of the I/O error, if there was one.
         kind: Option<io::ErrorKind>,
     },
-    /// The parts do not fit together.
+    /// rustls rejected the configuration.
     #[error("set up {what}: {detail}")]
     SetUp {
-        /// Which set-up.
+        /// The configuration's purpose.
         what: &'static str,
-        /// What rustls says.
+        /// The rustls error.
         detail: String,
     },
-    /// The certificate of a peer does not say that it is what it has to be.
+    /// The certificate does not have the required role.
     #[error("the peer's certificate is not that of {0}")]
     NotA(&'static str),
 }
 
 impl TlsError {
-    /// Of what kind the system's error is that a file could not be read for.
+    /// The kind of the I/O error, if a file could not be read.
     #[must_use]
     pub fn read_kind(&self) -> Option<io::ErrorKind> {
         match self {
@@ -88,7 +89,7 @@ impl TlsError {
 /// A certificate and its key, as files in PEM or DER.
 #[derive(Clone, Debug, PartialEq, Eq)]
 pub struct CertificateFiles {
-    /// The certificate, then those between it and its root.
+    /// The certificate, followed by its intermediates.
     pub chain: PathBuf,
     /// The private key.
     pub key: PathBuf,
@@ -107,7 +108,7 @@ impl CertificateFiles {
     /// Reads both.
     ///
     /// # Errors
-    /// When one is missing or has nothing of its kind.
+    /// When a file is missing, or contains no certificate or key.
     pub fn read(&self) -> Result<(Vec<CertificateDer<'static>>, PrivateKeyDer<'static>), TlsError> {
         let chain = read_certificates(&self.chain)?;
         let key = pem::key(&self.key).map_err(|error| unreadable("private key", &self.key, &error))?;
@@ -122,7 +123,7 @@ fn read_certificates(file: &Path) -> Result<Vec<CertificateDer<'static>>, TlsErr
 /// The CAs whose certificates are in `file`.
 ///
 /// # Errors
-/// When the file is missing, or has anything else.
+/// When the file is missing, or contains anything other than CA certificates.
 pub fn roots(file: &Path) -> Result<RootCertStore, TlsError> {
     let mut roots = RootCertStore::empty();
     for certificate in read_certificates(file)? {
@@ -145,7 +146,7 @@ fn unreadable(what: &'static str, file: &Path, error: &io::Error) -> TlsError {
     }
 }
 
-/// What a member of the cluster, node or administrator, shows and trusts.
+/// The certificate, key and trust anchors of a node or administrator.
 pub struct Credentials {
     chain: Vec<CertificateDer<'static>>,
     key: PrivateKeyDer<'static>,
@@ -157,7 +158,7 @@ impl Credentials {
     /// Reads the member's certificate and key, and the certificate of the CA from the file `authority`.
     ///
     /// # Errors
-    /// When a file is missing or has not what it should.
+    /// When a file is missing or has the wrong content.
     pub fn load(files: &CertificateFiles, authority: &Path) -> Result<Self, TlsError> {
         let (chain, key) = files.read()?;
         let roots = Arc::new(roots(authority)?);
@@ -170,7 +171,7 @@ impl Credentials {
         })
     }
 
-    /// The keys of nodes that every set-up from these credentials goes by. It is empty at first.
+    /// The node keys that every TLS configuration built from these credentials uses. Initially empty.
     #[must_use]
     pub fn known_keys(&self) -> &KnownKeys {
         &self.known
@@ -214,45 +215,46 @@ pub fn authority_key(file: &Path) -> Result<Vec<u8>, TlsError> {
     Ok(certificate.public_key().subject_public_key.data.to_vec())
 }
 
-/// How a node meets other nodes that connect to it. Each still has to pass [`KnownKeys::counts`].
+/// The server configuration for connections from other nodes. Each peer must still pass [`KnownKeys::counts`].
 ///
 /// # Errors
-/// When the credentials do not fit together.
+/// When the credentials are inconsistent.
 pub fn node_server_config(own: &Credentials) -> Result<ServerConfig, TlsError> {
     const WHAT: &str = "TLS for other nodes";
     let (known, authority) = (own.known.clone(), client_verifier(own, WHAT)?);
     member_server(own, WHAT, NODE_PROTOCOL, Arc::new(Verifier { known, authority }))
 }
 
-/// How a node connects to other nodes, under the name [`server_name`]. Each still has to pass [`KnownKeys::counts`].
+/// The client configuration for connecting to other nodes by [`server_name`]. Each peer must still pass [`KnownKeys::counts`].
 ///
 /// # Errors
-/// When the credentials do not fit together.
+/// When the credentials are inconsistent.
 pub fn node_client_config(own: &Credentials) -> Result<ClientConfig, TlsError> {
     member_client(own, "TLS to other nodes", NODE_PROTOCOL)
 }
 
-/// How a node meets administrators, and nodes that ask for its report. Each still has to pass [`peer_admin`] or
+/// The server configuration for administrators, and for nodes that request a report. Each peer must still pass [`peer_admin`] or
 /// [`KnownKeys::counts`].
 ///
 /// # Errors
-/// When the credentials do not fit together.
+/// When the credentials are inconsistent.
 pub fn admin_server_config(own: &Credentials) -> Result<ServerConfig, TlsError> {
     const WHAT: &str = "TLS for administrators";
     let (known, authority) = (own.known.clone(), client_verifier(own, WHAT)?);
     member_server(own, WHAT, ADMIN_PROTOCOL, Arc::new(Verifier { known, authority }))
 }
 
-/// How an administrator connects to a node, under the name [`server_name`]. It still has to pass [`KnownKeys::counts`].
+/// An administrator's client configuration for connecting to a node by [`server_name`]. The node must still pass
+/// [`KnownKeys::counts`].
 ///
 /// # Errors
-/// When the credentials do not fit together.
+/// When the credentials are inconsistent.
 pub fn admin_client_config(own: &Credentials) -> Result<ClientConfig, TlsError> {
     member_client(own, "TLS to a node", ADMIN_PROTOCOL)
 }
 
-/// How somebody without a certificate finds out which node listens at an admin port. The node proves itself in the handshake, and
-/// refuses the client afterwards.
+/// A client configuration without a certificate, for identifying the node at an admin port. The node authenticates in the
+/// handshake, and then rejects the client.
 ///
 /// # Errors
 /// When `authority` is not the certificate of a CA.
@@ -265,10 +267,10 @@ pub fn anonymous_client_config(authority: CertificateDer<'_>, known: KnownKeys) 
     Ok(config)
 }
 
-/// How mail clients are met. They get tickets to resume their sessions at this node.
+/// The server configuration for mail clients. It issues tickets for session resumption at this node.
 ///
-/// The keys of the tickets are random, change every six hours, and never leave the process. A node uses them while it has no keys
-/// that all nodes share.
+/// The ticket keys are random, rotate every six hours, and never leave the process. A node uses them while it has no cluster-wide
+/// ticket keys.
 ///
 /// # Errors
 /// When a file cannot be read, or the key is not that of the certificate.
@@ -336,7 +338,7 @@ fn set_up(what: &'static str, error: &dyn std::error::Error) -> TlsError {
     TlsError::SetUp { what, detail }
 }
 
-/// The cryptography that all of it uses.
+/// The crypto provider of all configurations.
 pub(crate) fn provider() -> Arc<CryptoProvider> {
     Arc::new(aws_lc_rs::default_provider())
 }
@@ -353,7 +355,7 @@ pub fn admin_name(name: &crate::Name) -> String {
     format!("{name}{ADMIN_SUFFIX}")
 }
 
-/// The name under which to connect to a node: only that node has a certificate for it.
+/// The TLS server name for connecting to a node. Only that node has a certificate for it.
 #[must_use]
 pub fn server_name(node: NodeId) -> ServerName<'static> {
     ServerName::try_from(node_name(node)).expect("an id and a fixed suffix are a DNS name")
@@ -376,7 +378,7 @@ pub fn peer_admin(chain: &[CertificateDer<'_>]) -> Result<String, TlsError> {
     member(chain, ADMIN_SUFFIX).ok_or(TlsError::NotA("an administrator"))
 }
 
-/// What stands before `suffix` in the one reserved name that the certificate has.
+/// Returns the certificate's only reserved name, without `suffix`.
 fn member(chain: &[CertificateDer<'_>], suffix: &str) -> Option<String> {
     let (_, certificate) = X509Certificate::from_der(chain.first()?).ok()?;
     let names = certificate.subject_alternative_name().ok()??;

@@ -1,8 +1,8 @@
-//! From the tables of a cluster file to a [`ClusterConfig`], gathering everything that is wrong on the way.
+//! Validates the tables of a cluster file and builds a [`ClusterConfig`], collecting all problems.
 //!
 //! Invariants
-//! - A value that is wrong is reported and left out or replaced, and the check goes on, so that one run shows all.
-//! - Nothing is returned when anything was reported.
+//! - An invalid value is reported, then skipped or replaced. Validation continues, so that one run shows all problems.
+//! - No configuration is returned if any problem was reported.
 
 mod acme;
 mod inbound;
@@ -55,7 +55,7 @@ pub(crate) fn parse(file: &Path, text: &str) -> Result<ClusterConfig, Vec<Proble
     Err(report.problems)
 }
 
-/// What has been found, and how to say where.
+/// Collects problems, with the context needed to locate them.
 struct Report<'a> {
     text: &'a str,
     dir: PathBuf,
@@ -102,10 +102,10 @@ impl<'a> Report<'a> {
     where
         T: FromStr<Err: std::fmt::Display>,
     {
-        text.and_then(|text| self.value(key, text, "leave it out, and the founding makes one"))
+        text.and_then(|text| self.value(key, text, "leave it out, and holdfast init generates one"))
     }
 
-    /// A number between bounds; `default` when there is none or it is out of them.
+    /// Validates a number against a range. Returns `default` if it is absent or out of range.
     fn number<T>(&mut self, key: &str, number: Option<&Spanned<T>>, range: std::ops::RangeInclusive<T>, default: T) -> T
     where
         T: Copy + PartialOrd + std::fmt::Display,
@@ -120,7 +120,7 @@ impl<'a> Report<'a> {
         default
     }
 
-    /// The path, from where the file is, without `.` and `..`.
+    /// Resolves a path against the cluster file's directory, and removes `.` and `..`.
     fn path(&self, path: &Path) -> PathBuf {
         let mut whole = PathBuf::new();
         for part in self.dir.join(path).components() {
@@ -139,7 +139,7 @@ impl<'a> Report<'a> {
         let url = text.get_ref();
         let rest = url.strip_prefix("https://").unwrap_or_default();
         if rest.is_empty() || rest.starts_with('/') || !rest.bytes().all(|byte| byte.is_ascii_graphic()) {
-            let what = format!("{url:?} is no URL that begins with https://");
+            let what = format!("{url:?} is not a URL that begins with https://");
             self.add(Some(text.span()), key, what, advice);
         }
         url.clone()
@@ -237,7 +237,7 @@ fn cluster(report: &mut Report<'_>, path: &Path, file: &ClusterFile) -> Option<C
     })
 }
 
-/// It would clash with the files of a node, or be wiped with a shelf.
+/// Rejects a directory that would clash with a node's files, or be wiped with a shelf.
 fn admin_dir(report: &mut Report<'_>, given: Option<&Spanned<PathBuf>>, nodes: &[NodeConfig]) -> PathBuf {
     let dir = report.path(given.map_or(Path::new("admin"), |given| given.get_ref()));
     for node in nodes {
@@ -277,7 +277,7 @@ fn replication(report: &mut Report<'_>, cluster: &ClusterTable, nodes: &[NodeCon
             format!("{number} replicas need {number} shelves, there are {shelves}"),
             "add shelves, or choose 1 for a cluster that need not survive anything".to_owned(),
         ),
-        _ => (format!("{number} replicas are not offered"), "choose 1 or 3".to_owned()),
+        _ => (format!("{number} replicas are not supported"), "choose 1 or 3".to_owned()),
     };
     report.add(Some(wanted.span()), key, what, advice);
     most
@@ -293,7 +293,7 @@ fn service(report: &mut Report<'_>, table: &ServiceTable) -> ServiceConfig {
         )
     });
     if table.names.get_ref().is_empty() {
-        let advice = "list the names that mail programs are given, as [\"mail.example.org\"]";
+        let advice = "list the names that mail clients connect to, as [\"mail.example.org\"]";
         report.add(Some(table.names.span()), "service: names", "there is none", advice);
     }
     ServiceConfig {
@@ -341,9 +341,9 @@ fn service_name(report: &mut Report<'_>, key: &str, text: &Spanned<String>) -> O
             report.add(Some(text.span()), key, what, "write a name such as mail.example.org");
             None
         }
-        // Or the certificate for mail clients could pass for that of a node.
+        // Otherwise the certificate for mail clients could be mistaken for a node's.
         Ok(name) if name.as_str().ends_with(RESERVED_SUFFIX) => {
-            let what = format!("names that end with {RESERVED_SUFFIX} are those of nodes");
+            let what = format!("names that end with {RESERVED_SUFFIX} are reserved for nodes");
             report.add(Some(text.span()), key, what, "choose a name that your DNS serves");
             None
         }
@@ -365,7 +365,7 @@ fn certificate(report: &mut Report<'_>, table: &ServiceTable) -> Option<Certific
                 ("certificate", "key")
             };
             let what = format!("there is a {there} but no {missing}");
-            let advice = format!("add service.{missing}, or leave both out and the founding makes them");
+            let advice = format!("add service.{missing}, or leave both out and holdfast init generates them");
             report.add(Some(path.span()), &format!("service: {there}"), what, advice);
             None
         }

@@ -1,10 +1,10 @@
-//! Which new passwords are weak. The tool and the page for owners judge alike.
+//! Detects weak new passwords. The tool and the account owners' page use the same check.
 
 use zxcvbn::{Score, zxcvbn};
 
 use crate::limits::PASSWORD_LENGTH_MIN;
 
-/// Why a guesser who is allowed a million tries would find this password of `address`: the rest of a sentence about it.
+/// Returns why this password of `address` could be guessed within a million attempts, as the predicate of a sentence.
 #[must_use]
 pub fn weakness(password: &str, address: &str) -> Option<String> {
     if password.chars().count() < PASSWORD_LENGTH_MIN {

@@ -1,20 +1,20 @@
-//! The addresses of an account: it gets mail, sends and logs in by each of them.
+//! The addresses of an account. Each can be used to receive mail, send mail and log in.
 
 use serde::{Deserialize, Serialize};
 
 use super::{Call, Done};
 
-/// Gives an account one more address.
+/// Adds an address to an account.
 #[derive(Clone, Debug, PartialEq, Eq, Serialize, Deserialize)]
 pub struct AddAddress {
-    /// An address that it has.
+    /// An existing address of the account.
     pub account: String,
-    /// The new one.
+    /// The new address.
     pub address: String,
 }
 call!(change AddAddress, "account/address/add", Done);
 
-/// Takes an address from the account that has it, unless it is the only one. The next one takes the place of the first.
+/// Removes an address from its account, unless it is the only one. If it was the first, the next one becomes the first.
 #[derive(Clone, Debug, PartialEq, Eq, Serialize, Deserialize)]
 pub struct RemoveAddress {
     /// The address.

@@ -1,4 +1,4 @@
-//! What administrators tell users on the service page.
+//! Announcements from administrators to users, shown on the service page.
 
 use serde::{Deserialize, Serialize};
 
@@ -12,15 +12,15 @@ pub struct AddAnnouncement {
 }
 call!(change AddAnnouncement, "announcement/add", u64);
 
-/// Takes an announcement away.
+/// Removes an announcement.
 #[derive(Clone, Copy, Debug, PartialEq, Eq, Serialize, Deserialize)]
 pub struct WithdrawAnnouncement {
-    /// Which one.
+    /// Its number.
     pub number: u64,
 }
 call!(change WithdrawAnnouncement, "announcement/withdraw", Done);
 
-/// All announcements, the oldest first.
+/// Lists all announcements, oldest first.
 #[derive(Clone, Copy, Debug, PartialEq, Eq, Serialize, Deserialize)]
 pub struct ListAnnouncements {}
 call!(ListAnnouncements, "announcement/list", Vec<AnnouncementRow>);
@@ -30,8 +30,8 @@ call!(ListAnnouncements, "announcement/list", Vec<AnnouncementRow>);
 pub struct AnnouncementRow {
     /// Its number.
     pub number: u64,
-    /// When it was made, in milliseconds since 1970.
+    /// Creation time, in milliseconds since 1970.
     pub time_ms: u64,
-    /// What it says.
+    /// Its text.
     pub text: String,
 }

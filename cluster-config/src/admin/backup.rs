@@ -1,32 +1,32 @@
-//! The backup that the cluster writes. Times are in milliseconds since 1970. A run is named by the time at which it began.
+//! Calls about the cluster's backup. Times are in milliseconds since 1970. A run is identified by its start time.
 
 use serde::{Deserialize, Serialize};
 
 use super::{Call, Password};
 
-/// How is the backup, as far as one node knows?
+/// Gets the backup status known to one node.
 #[derive(Clone, Copy, Debug, PartialEq, Eq, Serialize, Deserialize)]
 pub struct GetBackup {}
 call!(GetBackup, "backup/get", BackupReport);
 
-/// See [`GetBackup`].
+/// The reply to [`GetBackup`].
 #[derive(Clone, Debug, PartialEq, Eq, Serialize, Deserialize)]
 pub struct BackupReport {
-    /// Where the cluster writes to; absent if it writes no backup.
+    /// The backup destination; absent if backup is off.
     pub place: Option<String>,
-    /// When it writes.
+    /// The schedule.
     pub schedule: BackupScheduleRow,
     /// The latest run.
     pub run_ms: Option<u64>,
     /// When the next one is due.
     pub next_run_ms: Option<u64>,
-    /// All groups; none without a place.
+    /// All groups; empty without a destination.
     pub groups: Vec<BackupGroupRow>,
-    /// What is wrong, a sentence each.
+    /// Problems, one sentence each.
     pub troubles: Vec<String>,
 }
 
-/// When the cluster writes.
+/// The backup schedule.
 #[derive(Clone, Debug, PartialEq, Eq, Serialize, Deserialize)]
 pub struct BackupScheduleRow {
     /// When a run begins, in minutes after midnight.
@@ -39,46 +39,46 @@ pub struct BackupScheduleRow {
     pub log_every_s: u32,
 }
 
-/// What the archive has of one group.
+/// The archive's state for one group.
 #[derive(Clone, Debug, PartialEq, Eq, Serialize, Deserialize)]
 pub struct BackupGroupRow {
     /// Its number.
     pub group: u32,
-    /// The index of the entry at which the archived log goes on.
+    /// The index of the entry at which the archived log continues.
     pub archived_index: Option<u64>,
     /// Its time.
     pub archived_ms: Option<u64>,
-    /// For how long later entries have waited, in seconds. A node without a replica says 0.
+    /// How long later entries have waited to be archived, in seconds. A node without a replica reports 0.
     pub behind_s: u64,
     /// Its latest base.
     pub base: Option<BackupBaseRow>,
     /// Its latest gap.
     pub gap: Option<BackupGapRow>,
-    /// The base that a node writes now.
+    /// The base that a node is writing now.
     pub running: Option<BackupRunningRow>,
     /// Why a node cannot archive it.
     pub error: Option<BackupErrorRow>,
 }
 
-/// A whole state of a group in the archive.
+/// A full snapshot of a group in the archive.
 #[derive(Clone, Copy, Debug, PartialEq, Eq, Serialize, Deserialize)]
 pub struct BackupBaseRow {
     /// When it began.
     pub began_ms: u64,
-    /// The latest run then.
+    /// The latest run at that time.
     pub run_ms: u64,
-    /// Bytes that it has added to the place.
+    /// Bytes that it added to the destination.
     pub added_bytes: u64,
-    /// Pieces of message bodies that it lacks, since no replica had them whole.
+    /// Pieces of message bodies that are missing because no replica had an intact copy.
     #[serde(default)]
     pub missing_pieces: u64,
-    /// Whether the node has not read it back from the archive yet, or has failed to. Then `missing_pieces` says nothing.
-    /// `None` from a node of release 0.11.0, which reads nothing back.
+    /// Whether the node has not yet read the base back from the archive, or has failed to. If so, `missing_pieces` is
+    /// meaningless. `None` from a node of release 0.11.0, which does not verify bases.
     #[serde(default)]
     pub is_unverified: Option<bool>,
 }
 
-/// A time for which the archive has no log.
+/// A period for which the archive has no log.
 #[derive(Clone, Copy, Debug, PartialEq, Eq, Serialize, Deserialize)]
 pub struct BackupGapRow {
     /// The last state before it.
@@ -87,10 +87,10 @@ pub struct BackupGapRow {
     pub until_ms: Option<u64>,
 }
 
-/// A base in the making.
+/// A base that is being written.
 #[derive(Clone, Debug, PartialEq, Eq, Serialize, Deserialize)]
 pub struct BackupRunningRow {
-    /// Who writes it.
+    /// The node that writes it.
     pub node: String,
     /// Bytes that it has added so far.
     pub added_bytes: u64,
@@ -107,69 +107,70 @@ pub struct BackupErrorRow {
     pub text: String,
 }
 
-/// The bytes of the credential for a place, in base 64.
+/// The credential for a backup destination, in base64.
 #[derive(Clone, Debug, PartialEq, Eq, Serialize, Deserialize)]
 #[serde(transparent)]
 pub struct BackupAccess(pub Password);
 
-/// Which archive does this node find in a place? It is refused if the archive is this cluster's and the node cannot write to it.
+/// Gets the archive that this node finds at a destination. Fails if the archive is this cluster's and the node cannot write to
+/// it.
 #[derive(Clone, Debug, PartialEq, Eq, Serialize, Deserialize)]
 pub struct ReachArchive {
-    /// The address of the place.
+    /// The address of the destination.
     pub place: String,
     /// Its credential.
     pub secret: BackupAccess,
 }
 call!(ReachArchive, "backup/reach", Option<ArchiveRow>);
 
-/// See [`ReachArchive`].
+/// The reply to [`ReachArchive`].
 #[derive(Clone, Debug, PartialEq, Eq, Serialize, Deserialize)]
 pub struct ArchiveRow {
-    /// Whether it is of this cluster.
+    /// Whether it belongs to this cluster.
     pub is_ours: bool,
     /// The fingerprint of its backup key.
     pub key: u64,
-    /// What tells it from every other archive, also from one with the same key.
+    /// Its unique id, which differs even between archives with the same key.
     pub mark: String,
-    /// Whether the place replaces files: it is an S3 server that ignores conditional writes.
+    /// Whether the destination overwrites files, as an S3 server does that ignores conditional writes.
     #[serde(default)]
     pub replaces_files: bool,
 }
 
-/// Makes an archive in an empty place.
+/// Creates an archive at an empty destination.
 #[derive(Clone, Debug, PartialEq, Eq, Serialize, Deserialize)]
 pub struct MakeArchive {
-    /// The address of the place.
+    /// The address of the destination.
     pub place: String,
     /// Its credential.
     pub secret: BackupAccess,
     /// The fingerprint of the backup key.
     pub key: u64,
-    /// That key, sealed to the cluster's CA, in base 64.
+    /// That key, sealed to the cluster's CA, in base64.
     pub secret_key: Password,
 }
 call!(change MakeArchive, "backup/make", ());
 
-/// Has the cluster write to the archive in a place, and begins a run. The reply names that run.
+/// Sets the backup destination to an existing archive and starts a run. The reply identifies the run.
 #[derive(Clone, Debug, PartialEq, Eq, Serialize, Deserialize)]
 pub struct SetBackupPlace {
-    /// The address of the place.
+    /// The address of the destination.
     pub place: String,
     /// Its credential.
     pub secret: BackupAccess,
-    /// The key that adds to the archive, in base 64.
+    /// The key for appending to the archive, in base64.
     pub secret_key: Password,
-    /// The place that the cluster has written to so far, as the caller knows it.
+    /// The cluster's previous destination, as known to the caller.
     pub replaces: Option<String>,
 }
 call!(change SetBackupPlace, "backup/place", u64);
 
-/// Begins a run. The reply names it.
+/// Starts a run. The reply identifies it.
 #[derive(Clone, Copy, Debug, PartialEq, Eq, Serialize, Deserialize)]
 pub struct RunBackup {}
 call!(change RunBackup, "backup/run", u64);
 
-/// Changes the fields of the [`BackupScheduleRow`] that it names.
+/// Changes the given fields of the [`BackupScheduleRow`].
 #[derive(Clone, Copy, Debug, Default, PartialEq, Eq, Serialize, Deserialize)]
 pub struct ScheduleBackup {
     /// Minutes after midnight.
@@ -181,7 +182,7 @@ pub struct ScheduleBackup {
 }
 call!(change ScheduleBackup, "backup/schedule", ());
 
-/// Ends the backup. The archive stays.
+/// Turns backup off. The archive is not deleted.
 #[derive(Clone, Copy, Debug, PartialEq, Eq, Serialize, Deserialize)]
 pub struct StopBackup {}
 call!(change StopBackup, "backup/stop", ());

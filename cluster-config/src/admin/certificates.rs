@@ -4,7 +4,7 @@ use serde::{Deserialize, Serialize};
 
 use super::Call;
 
-/// Asks for the names of the service, and for every other name that has or lacks an ordered certificate.
+/// Lists the service's host names, and every other name with an issued or missing ACME certificate.
 #[derive(Clone, Copy, Debug, PartialEq, Eq, Serialize, Deserialize)]
 pub struct ListCertificates {}
 call!(ListCertificates, "certificate/list", Vec<CertificateRow>);
@@ -14,17 +14,17 @@ call!(ListCertificates, "certificate/list", Vec<CertificateRow>);
 pub struct CertificateRow {
     /// The name.
     pub name: String,
-    /// How it is.
+    /// Its state.
     pub state: CertificateState,
-    /// When its certificate ends, in milliseconds since 1970; absent without one.
+    /// Expiry of its certificate, in milliseconds since 1970; absent without one.
     pub end_ms: Option<u64>,
-    /// When its next order is due, in milliseconds since 1970; absent for now.
+    /// When its next order is due, in milliseconds since 1970; absent if it is due now.
     pub next_ms: Option<u64>,
     /// Why its last order has failed, if it has.
     pub failure: Option<String>,
 }
 
-/// See [`CertificateRow`].
+/// The state in a [`CertificateRow`].
 #[derive(Clone, Copy, Debug, PartialEq, Eq, Serialize, Deserialize)]
 #[serde(rename_all = "lowercase")]
 pub enum CertificateState {
@@ -38,10 +38,10 @@ pub enum CertificateState {
     Failing,
 }
 
-/// Has the cluster order new certificates now. The reply has the names, as [`CertificateRow`] spells them.
+/// Orders new certificates now. The reply lists the names, spelled as in [`CertificateRow`].
 #[derive(Clone, Debug, PartialEq, Eq, Serialize, Deserialize)]
 pub struct RenewCertificates {
-    /// For which names; none for all names of the service.
+    /// The host names; empty for all names of the service.
     pub names: Vec<String>,
 }
 call!(change RenewCertificates, "certificate/renew", Vec<String>);

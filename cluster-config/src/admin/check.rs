@@ -1,112 +1,111 @@
-//! Whether what is stored agrees with itself, and what is done where most of it is lost.
+//! Consistency checks, and recovery of a group that has lost its quorum.
 
 use serde::{Deserialize, Serialize};
 
 use super::Call;
 
-/// Checks whether what is stored of an account agrees with itself.
+/// Checks the stored data of an account for consistency.
 #[derive(Clone, Debug, PartialEq, Eq, Serialize, Deserialize)]
 pub struct CheckAccount {
-    /// An address of it.
+    /// Any address of the account.
     pub address: String,
 }
 call!(CheckAccount, "check", CheckRow);
 
-/// See [`CheckAccount`].
+/// The reply to [`CheckAccount`].
 #[derive(Clone, Debug, PartialEq, Eq, Serialize, Deserialize)]
 pub struct CheckRow {
     /// Its id.
     pub account: u64,
-    /// Mailboxes looked at.
+    /// Mailboxes checked.
     pub mailboxes: u32,
-    /// Messages looked at.
+    /// Messages checked.
     pub messages: u64,
-    /// What is wrong, in words; empty when all is well.
+    /// Descriptions of the problems found, if any.
     pub findings: Vec<String>,
 }
 
-/// Reads the next messages of an account, some megabytes of them.
+/// Reads the next few megabytes of an account's messages.
 #[derive(Clone, Debug, PartialEq, Eq, Serialize, Deserialize)]
 pub struct CheckMail {
-    /// An address of it.
+    /// Any address of the account.
     pub address: String,
-    /// The `next` of the answer before; zeros at first.
+    /// The `next` of the previous reply; zeros in the first call.
     pub from: (u64, u32),
 }
 call!(CheckMail, "check/mail", MailCheckRow);
 
-/// See [`CheckMail`].
+/// The reply to [`CheckMail`].
 #[derive(Clone, Debug, PartialEq, Eq, Serialize, Deserialize)]
 pub struct MailCheckRow {
-    /// One for each message that cannot be read, in words.
+    /// One description for each unreadable message.
     pub findings: Vec<String>,
-    /// Where to go on, unless these were the last.
+    /// The cursor for the next call; absent after the last messages.
     pub next: Option<(u64, u32)>,
 }
 
-/// Checks whether the bodies of a mail group agree with the messages that refer to them, of all accounts.
+/// Checks that the bodies in a mail group are consistent with the messages of all accounts that refer to them.
 #[derive(Clone, Debug, PartialEq, Eq, Serialize, Deserialize)]
 pub struct CheckGroup {
-    /// Which group.
+    /// The group.
     pub group: u32,
 }
 call!(CheckGroup, "check/group", GroupCheckRow);
 
-/// See [`CheckGroup`].
+/// The reply to [`CheckGroup`].
 #[derive(Clone, Debug, PartialEq, Eq, Serialize, Deserialize)]
 pub struct GroupCheckRow {
     /// The group.
     pub group: u32,
-    /// Bodies looked at.
+    /// Bodies checked.
     pub bodies: u64,
-    /// What refers to them.
+    /// References to them.
     pub references: u64,
-    /// What is wrong, in words; empty when all is well.
+    /// Descriptions of the problems found, if any.
     pub findings: Vec<String>,
 }
 
-/// Compares what all replicas of a group hold, at one entry of its log. The node that leads the group can.
+/// Compares the state of all replicas of a group at one log entry. Must be sent to the node that leads the group.
 #[derive(Clone, Debug, PartialEq, Eq, Serialize, Deserialize)]
 pub struct CompareGroup {
-    /// Which group.
+    /// The group.
     pub group: u32,
 }
 call!(CompareGroup, "check/copies", CopiesRow);
 
-/// See [`CompareGroup`].
+/// The reply to [`CompareGroup`].
 #[derive(Clone, Debug, PartialEq, Eq, Serialize, Deserialize)]
 pub struct CopiesRow {
     /// Replicas that answered.
     pub copies: u64,
-    /// All that the group has.
+    /// Total replicas of the group.
     pub copies_of: u64,
-    /// What is wrong, in words; empty when all that answered are alike.
+    /// Descriptions of the problems found; empty if all replicas that answered are identical.
     pub findings: Vec<String>,
 }
 
-/// Has a group that has lost most of its replicas for good go on from what this node has of it, or only says what that would
-/// cost.
+/// Recovers a group that has permanently lost its quorum from this node's replica, or only reports what that would lose.
 #[derive(Clone, Debug, PartialEq, Eq, Serialize, Deserialize)]
 pub struct RecoverGroup {
-    /// Which group.
+    /// The group.
     pub group: u32,
-    /// Whether to do it: an administrator knows what may be lost.
+    /// Whether to perform the recovery: the administrator accepts the possible data loss.
     pub accept_data_loss: bool,
 }
 call!(change RecoverGroup, "group/recover", GroupLeft);
 
-/// What is left of a group. See [`RecoverGroup`].
+/// The reply to [`RecoverGroup`]: what remains of the group.
 #[derive(Clone, Debug, PartialEq, Eq, Serialize, Deserialize)]
 pub struct GroupLeft {
     /// The group.
     pub group: u32,
-    /// The shelf of the replica that it goes on from, as `node/shelf`.
+    /// The shelf of the replica that the group is recovered from, as `node/shelf`.
     pub from: String,
-    /// When that replica was last written to, in milliseconds since 1970: what was acknowledged later is lost.
+    /// The last write to that replica, in milliseconds since 1970. Changes acknowledged later are lost.
     pub written_ms: u64,
-    /// What that replica lacks besides, as far as its shelf knows: it had lost something that it had acknowledged, or may have.
+    /// Other acknowledged data that the replica has lost or may have lost, as far as its shelf knows.
     #[serde(default, skip_serializing_if = "Option::is_none")]
     pub lacks: Option<String>,
-    /// Shelves of the replicas that are given up for ever.
+    /// Shelves of the replicas that are permanently abandoned.
     pub given_up: Vec<String>,
 }

@@ -1,14 +1,14 @@
-//! Deleted mail that is kept: listed, brought back, or dropped before its time.
+//! Calls that list, restore or purge retained deleted mail.
 
 use serde::{Deserialize, Serialize};
 
 use super::Call;
 
-/// Which deleted mail is meant. All conditions have to hold.
+/// Selects deleted mail. All conditions must match.
 #[derive(Clone, Debug, Default, PartialEq, Eq, Serialize, Deserialize)]
 #[serde(default)]
 pub struct DeletedFilter {
-    /// Mail of this folder and those below it, by the name that it has now or had then.
+    /// Mail of this folder and its subfolders, by current or former name.
     #[serde(skip_serializing_if = "Option::is_none")]
     pub folder: Option<String>,
     /// Mail that was deleted at this time or later, in milliseconds since 1970.
@@ -17,16 +17,16 @@ pub struct DeletedFilter {
     /// Mail that was deleted before this time.
     #[serde(skip_serializing_if = "Option::is_none")]
     pub before_ms: Option<u64>,
-    /// A part of the From field, in any case.
+    /// A case-insensitive substring of the From field.
     #[serde(skip_serializing_if = "Option::is_none")]
     pub from: Option<String>,
-    /// A part of the Subject field, in any case.
+    /// A case-insensitive substring of the Subject field.
     #[serde(skip_serializing_if = "Option::is_none")]
     pub subject: Option<String>,
-    /// Expunged drafts, too.
+    /// Includes expunged drafts.
     #[serde(skip_serializing_if = "std::ops::Not::not")]
     pub drafts: bool,
-    /// Messages of which another folder has a copy, too.
+    /// Includes messages that have a copy in another folder.
     #[serde(skip_serializing_if = "std::ops::Not::not")]
     pub copies: bool,
     /// The mail goes here instead of into `folder`. Without a `folder`, all folders go below this one.
@@ -34,40 +34,40 @@ pub struct DeletedFilter {
     pub to: Option<String>,
 }
 
-/// Asks what [`Undelete`] would bring back.
+/// Lists the mail that [`Undelete`] would restore.
 #[derive(Clone, Debug, PartialEq, Eq, Serialize, Deserialize)]
 pub struct ListDeleted {
     /// An address of the account.
     pub address: String,
-    /// Which mail.
+    /// The selection.
     pub filter: DeletedFilter,
-    /// How many messages the reply names, at most [`DELETED_ROWS_MAX`](crate::limits::DELETED_ROWS_MAX).
+    /// How many messages the reply lists, at most [`DELETED_ROWS_MAX`](crate::limits::DELETED_ROWS_MAX).
     pub limit: usize,
 }
 call!(ListDeleted, "mailbox/deleted", DeletedReport);
 
-/// See [`ListDeleted`].
+/// The reply to [`ListDeleted`].
 #[derive(Clone, Debug, Default, PartialEq, Eq, Serialize, Deserialize)]
 pub struct DeletedReport {
-    /// For how many days the policy keeps deleted mail.
+    /// The policy's retention period for deleted mail, in days.
     pub undelete_days: u32,
     /// All selected messages.
     pub messages: u64,
     /// Their bytes.
     pub bytes: u64,
-    /// Where they belong, by name. Of more than [`DELETED_ROWS_MAX`](crate::limits::DELETED_ROWS_MAX) rows the latest are here.
+    /// Their folders, sorted by name. Limited to the latest [`DELETED_ROWS_MAX`](crate::limits::DELETED_ROWS_MAX) rows.
     pub folders: Vec<DeletedFolderRow>,
     /// The messages that were deleted last, in the order of their deletion.
     pub latest: Vec<DeletedRow>,
-    /// What matches and is not selected.
+    /// Mail that matches but is not selected.
     #[serde(flatten)]
     pub left_out: LeftOut,
 }
 
-/// What went with a folder, or what was expunged from it.
+/// Mail that was deleted with a folder, or expunged from it.
 #[derive(Clone, Debug, Default, PartialEq, Eq, Serialize, Deserialize)]
 pub struct DeletedFolderRow {
-    /// The name that it has now, or gets again.
+    /// The folder's current name, or the name that it will be restored under.
     pub folder: String,
     /// The folder itself was deleted.
     pub is_whole: bool,
@@ -84,21 +84,21 @@ pub struct DeletedFolderRow {
 /// One deleted message.
 #[derive(Clone, Debug, Default, PartialEq, Eq, Serialize, Deserialize)]
 pub struct DeletedRow {
-    /// Where it would come back.
+    /// The folder that it would be restored to.
     pub folder: String,
     /// When it was deleted, in milliseconds since 1970.
     pub deleted_ms: u64,
     /// When it had arrived (INTERNALDATE); negative before 1970.
     pub arrived_ms: i64,
-    /// The From field, decoded. Long text is cut.
+    /// The From field, decoded. Long text is truncated.
     pub from: String,
-    /// The Subject field, in the same way.
+    /// The Subject field, decoded and truncated likewise.
     pub subject: String,
     /// Its bytes.
     pub bytes: u64,
 }
 
-/// Mail that matches a filter, and that a selection passes over.
+/// Mail that matches a filter but is excluded from the selection.
 #[derive(Clone, Debug, Default, PartialEq, Eq, Serialize, Deserialize)]
 pub struct LeftOut {
     /// Expunged drafts.
@@ -112,47 +112,47 @@ pub struct LeftOut {
 pub struct StillThereRow {
     /// Its name.
     pub folder: String,
-    /// Of how many messages it has a copy.
+    /// The number of messages that it has a copy of.
     pub messages: u64,
 }
 
-/// Brings deleted mail back. A repetition doubles nothing.
+/// Restores deleted mail. Repeating the call creates no duplicates.
 #[derive(Clone, Debug, PartialEq, Eq, Serialize, Deserialize)]
 pub struct Undelete {
     /// An address of the account.
     pub address: String,
-    /// Which mail.
+    /// The selection.
     pub filter: DeletedFilter,
-    /// Also if that takes the account over its quota.
+    /// Restores it even if the account then exceeds its quota.
     #[serde(default)]
     pub over_quota: bool,
 }
 call!(change Undelete, "mailbox/undelete", DeletedChanged);
 
-/// Drops deleted mail for ever, with every kept copy of it.
+/// Permanently purges deleted mail, with every retained copy of it.
 #[derive(Clone, Debug, PartialEq, Eq, Serialize, Deserialize)]
 pub struct ForgetDeleted {
     /// An address of the account.
     pub address: String,
-    /// Which mail.
+    /// The selection.
     pub filter: DeletedFilter,
 }
 call!(change ForgetDeleted, "mailbox/forget", DeletedChanged);
 
-/// What one call has done.
+/// The result of one [`Undelete`] or [`ForgetDeleted`] call.
 #[derive(Clone, Debug, Default, PartialEq, Eq, Serialize, Deserialize)]
 pub struct DeletedChanged {
-    /// Messages that it has brought back or dropped.
+    /// Messages restored or purged.
     pub messages: u64,
     /// Their bytes.
     pub bytes: u64,
     /// The names of the folders that it has selected.
     pub folders: Vec<String>,
-    /// Its time was over: the same call again goes on.
+    /// The call reached its time limit; repeat it to continue.
     pub more: bool,
-    /// Why it has stopped in the middle.
+    /// The error that interrupted the call.
     pub trouble: Option<String>,
-    /// What matches and was not selected.
+    /// Mail that matches but was not selected.
     #[serde(flatten)]
     pub left_out: LeftOut,
 }

@@ -5,17 +5,17 @@ use serde::{Deserialize, Serialize};
 use super::Call;
 use crate::sending::Algorithm;
 
-/// Which keys has the cluster, and which of them sign for each domain?
+/// Gets the cluster's DKIM keys, and which of them sign for each domain.
 #[derive(Clone, Copy, Debug, PartialEq, Eq, Serialize, Deserialize)]
 pub struct GetDkim {}
 call!(GetDkim, "dkim/get", DkimReport);
 
-/// See [`GetDkim`]. Empty below level 7.
+/// The reply to [`GetDkim`]. Empty below level 7.
 #[derive(Clone, Debug, Default, PartialEq, Eq, Serialize, Deserialize)]
 pub struct DkimReport {
-    /// The older ones first.
+    /// Oldest first.
     pub keys: Vec<DkimKeyRow>,
-    /// Whether an administrator waits for new keys.
+    /// Whether an administrator's request for new keys is pending.
     pub is_asked: bool,
     /// All domains and domain aliases, by name.
     pub domains: Vec<DkimDomainRow>,
@@ -24,19 +24,19 @@ pub struct DkimReport {
 /// One key.
 #[derive(Clone, Debug, PartialEq, Eq, Serialize, Deserialize)]
 pub struct DkimKeyRow {
-    /// What signatures call it.
+    /// Its DKIM selector.
     pub selector: String,
-    /// How it signs.
+    /// Its signing algorithm.
     pub algorithm: Algorithm,
     /// The text of its TXT record.
     pub record: String,
-    /// Whether it is of the newest pair.
+    /// Whether it belongs to the newest pair.
     pub is_newest: bool,
-    /// When it was made, in milliseconds since 1970.
+    /// Creation time, in milliseconds since 1970.
     pub made_ms: u64,
     /// How many domains sign with it.
     pub domains: u64,
-    /// When it goes, in milliseconds since 1970; absent for the newest pair, and while a domain signs with its pair.
+    /// When it will be removed, in milliseconds since 1970; absent for the newest pair, and while a domain signs with its pair.
     pub end_ms: Option<u64>,
 }
 
@@ -51,10 +51,10 @@ pub struct DkimDomainRow {
     pub lack: Option<String>,
 }
 
-/// Has the cluster make new keys.
+/// Generates new keys.
 #[derive(Clone, Copy, Debug, PartialEq, Eq, Serialize, Deserialize)]
 pub struct RotateDkim {
-    /// Whether all present keys go at once.
+    /// Whether to remove all current keys immediately.
     pub revoke: bool,
 }
 call!(change RotateDkim, "dkim/rotate", ());

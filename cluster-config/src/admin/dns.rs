@@ -7,21 +7,21 @@ use serde::{Deserialize, Serialize};
 use super::Call;
 use crate::dns::PublicNode;
 
-/// Where do clients reach the nodes?
+/// Gets the addresses at which clients reach the nodes.
 #[derive(Clone, Debug, PartialEq, Eq, Serialize, Deserialize)]
 pub struct GetPublic {}
 call!(GetPublic, "dns/public", PublicReport);
 
-/// Where clients reach the nodes.
+/// The reply to [`GetPublic`].
 #[derive(Clone, Debug, PartialEq, Eq, Serialize, Deserialize)]
 pub struct PublicReport {
     /// All nodes, by name.
     pub nodes: Vec<PublicNode>,
-    /// The node whose turn it is to hold the floating addresses.
+    /// The node that should currently hold the floating addresses.
     pub holder: Option<String>,
 }
 
-/// Which connections to the floating addresses does this node have? Only another node may ask.
+/// Lists this node's connections to the floating addresses. Only another node may call it.
 #[derive(Clone, Debug, PartialEq, Eq, Serialize, Deserialize)]
 pub struct ListFloating {}
 call!(ListFloating, "floating/connections", Vec<FloatingConnection>);

@@ -1,4 +1,4 @@
-//! How the filters are, as each node reaches them.
+//! The status of the mail filters, as seen from each node.
 
 use serde::{Deserialize, Serialize};
 
@@ -9,7 +9,7 @@ pub struct FilterRow {
     pub node: String,
     /// Name of the filter.
     pub filter: String,
-    /// Whether it looks for viruses, and not for spam.
+    /// Whether it is a virus scanner rather than a spam filter.
     pub is_scanner: bool,
     /// Whether mail is deferred while none of its hosts answers. If not, mail is delivered unchecked.
     pub defers: bool,
@@ -30,7 +30,7 @@ impl FilterRow {
         hosts.all(|row| row.trouble.is_some())
     }
 
-    /// The trouble of this host, and what that does to mail. `rows` has the other hosts.
+    /// Describes this host's problem and its effect on mail. `rows` contains the other hosts.
     #[must_use]
     pub fn note(&self, rows: &[Self]) -> Option<String> {
         let then = match (self.is_absent(rows), self.defers) {

@@ -1,4 +1,4 @@
-//! The allow and deny lists: the rules of the site and of its people, and the lists that it subscribes to.
+//! The allow and deny lists: site rules, per-account rules and subscribed lists.
 
 use std::fmt;
 
@@ -28,23 +28,23 @@ impl fmt::Display for Effect {
     }
 }
 
-/// Adds a rule, or replaces the one with this pattern. The reply is the pattern as the list writes it.
+/// Adds a rule, or replaces the one with this pattern. The reply is the normalized pattern.
 #[derive(Clone, Debug, PartialEq, Eq, Serialize, Deserialize)]
 pub struct SetRule {
-    /// An address of the account whose list it is; `None` for the list of the site.
+    /// An address of the account that owns the list; `None` for the site's list.
     pub account: Option<String>,
     /// An address, a domain, a network, or `Field: text`.
     pub pattern: String,
-    /// What it does.
+    /// Its effect.
     pub effect: Effect,
-    /// Why it is there; may be empty.
+    /// The reason for the rule; may be empty.
     pub comment: String,
-    /// For how many seconds from now it matches; `None` for ever.
+    /// Its lifetime in seconds from now; `None` if it never expires.
     pub lasts_s: Option<u64>,
 }
 call!(change SetRule, "list/set", String);
 
-/// Takes a rule away. The reply is the pattern as the list wrote it.
+/// Removes a rule. The reply is the normalized pattern.
 #[derive(Clone, Debug, PartialEq, Eq, Serialize, Deserialize)]
 pub struct RemoveRule {
     /// As in [`SetRule`].
@@ -54,7 +54,7 @@ pub struct RemoveRule {
 }
 call!(change RemoveRule, "list/remove", String);
 
-/// Rules, by account and pattern.
+/// Lists rules, sorted by account and pattern.
 #[derive(Clone, Debug, PartialEq, Eq, Serialize, Deserialize)]
 #[serde(rename_all = "kebab-case")]
 pub enum ListRules {
@@ -70,29 +70,29 @@ call!(ListRules, "list/rules", Vec<RuleRow>);
 /// One rule.
 #[derive(Clone, Debug, PartialEq, Eq, Serialize, Deserialize)]
 pub struct RuleRow {
-    /// The first address of the account whose list it is in; `None` for that of the site.
+    /// The first address of the account that owns the list; `None` for the site's list.
     pub account: Option<String>,
-    /// What it matches.
+    /// Its pattern.
     pub pattern: String,
-    /// What it does.
+    /// Its effect.
     pub effect: Effect,
-    /// Why it is there.
+    /// The reason for the rule.
     pub comment: String,
     /// The administrator who set it.
     pub author: String,
-    /// When it got its effect, in milliseconds since 1970.
+    /// When its effect was set, in milliseconds since 1970.
     pub made_ms: u64,
-    /// When it stops matching, in milliseconds since 1970.
+    /// Its expiry, in milliseconds since 1970.
     pub expires_ms: Option<u64>,
-    /// Whether that time has come.
+    /// Whether it has expired.
     pub is_expired: bool,
-    /// Messages that it has decided, at all nodes together.
+    /// Messages that it has decided, summed over all nodes.
     pub hits: u64,
-    /// When a node last reported one, in milliseconds since 1970.
+    /// When a node last reported a hit, in milliseconds since 1970.
     pub last_hit_ms: Option<u64>,
 }
 
-/// The subscribed lists, as the node that is asked has them.
+/// Lists the subscribed lists on the called node.
 #[derive(Clone, Copy, Debug, PartialEq, Eq, Serialize, Deserialize)]
 pub struct ListSubscriptions {}
 call!(ListSubscriptions, "list/subscriptions", Vec<SubscriptionRow>);
@@ -104,7 +104,7 @@ pub struct SubscriptionRow {
     pub node: String,
     /// Its name in the cluster file.
     pub name: String,
-    /// What its entries do.
+    /// The effect of its entries.
     pub effect: Effect,
     /// How many entries are in use.
     pub entries: u64,
@@ -112,8 +112,8 @@ pub struct SubscriptionRow {
     pub age_s: Option<u64>,
     /// Messages that it has decided since the node started.
     pub hits: u64,
-    /// How many lines were left out, and what is wrong with the first of them.
+    /// How many lines were skipped, and the error in the first of them.
     pub skipped: Option<String>,
-    /// Why somebody has to look at it.
+    /// A problem that needs an administrator's attention.
     pub warning: Option<String>,
 }

@@ -1,60 +1,60 @@
-//! Calls that add and remove nodes and shelves. Each may be repeated.
+//! Calls that add and remove nodes and shelves. Each is safe to repeat.
 
 use serde::{Deserialize, Serialize};
 
 use super::{Call, Done, Drained};
 use crate::{Inventory, NodeEntry};
 
-/// Which nodes and shelves does the cluster have?
+/// Gets the cluster's nodes and shelves.
 #[derive(Clone, Debug, PartialEq, Eq, Serialize, Deserialize)]
 pub struct GetInventory {
-    /// The node first asks a majority of the system group, and acts on the answer.
+    /// The node first reads the inventory from a quorum of the system group, and applies it.
     pub is_fresh: bool,
 }
 call!(GetInventory, "inventory", Inventory);
 
-/// Enters a node.
+/// Adds a node to the inventory.
 #[derive(Clone, Debug, PartialEq, Eq, Serialize, Deserialize)]
 pub struct AddNode {
     /// The node, with its address.
     pub node: NodeEntry,
-    /// It takes the place of the node of the same name.
+    /// Replaces the node of the same name.
     pub replace: bool,
-    /// That node is replaced even though it runs.
+    /// Replaces that node even if it is running.
     pub accept_risk: bool,
 }
 call!(change AddNode, "node/add", Inventory);
 
-/// Fails as that call would, and changes nothing.
+/// A dry run of [`AddNode`]: fails in the same way, and changes nothing.
 #[derive(Clone, Debug, PartialEq, Eq, Serialize, Deserialize)]
 pub struct CheckNewNode(pub AddNode);
 call!(CheckNewNode, "node/check", Done);
 
-/// Moves all replicas away from a node, or stops that.
+/// Moves all replicas off a node, or cancels the drain.
 #[derive(Clone, Debug, PartialEq, Eq, Serialize, Deserialize)]
 pub struct DrainNode {
     /// Its name.
     pub node: String,
-    /// Whether it is to be empty.
+    /// `true` starts the drain, `false` cancels it.
     pub drained: bool,
-    /// Even if the cluster survives less afterwards.
+    /// Drains it even if that reduces the cluster's fault tolerance.
     pub accept_risk: bool,
 }
 call!(change DrainNode, "node/drain", Drained);
 
-/// Removes a node for ever.
+/// Removes a node permanently.
 #[derive(Clone, Debug, PartialEq, Eq, Serialize, Deserialize)]
 pub struct RemoveNode {
     /// Its name.
     pub node: String,
-    /// Its key is in the wrong hands.
+    /// Its key is compromised.
     pub refuse: bool,
-    /// Replicas that it still holds are given up.
+    /// Abandons the replicas that it still holds.
     pub accept_risk: bool,
 }
 call!(change RemoveNode, "node/remove", Removal);
 
-/// Has the node that is asked make and use a shelf of its cluster file, or take over the labels and weight of one.
+/// Makes the called node create and use a shelf from its cluster file, or update the labels and weight of an existing one.
 #[derive(Clone, Debug, PartialEq, Eq, Serialize, Deserialize)]
 pub struct AddShelf {
     /// The name of that node.
@@ -66,19 +66,19 @@ pub struct AddShelf {
 }
 call!(change AddShelf, "shelf/add", Inventory);
 
-/// Removes a shelf for ever.
+/// Removes a shelf permanently.
 #[derive(Clone, Debug, PartialEq, Eq, Serialize, Deserialize)]
 pub struct RemoveShelf {
     /// The name of its node.
     pub node: String,
     /// Its name.
     pub shelf: String,
-    /// Replicas that it still holds are given up.
+    /// Abandons the replicas that it still holds.
     pub accept_risk: bool,
 }
 call!(change RemoveShelf, "shelf/remove", Removal);
 
-/// A node or shelf is removed.
+/// The result of removing a node or shelf.
 #[derive(Clone, Debug, PartialEq, Eq, Serialize, Deserialize)]
 pub struct Removal {
     /// The groups that have lost a voter by this call.

@@ -4,7 +4,7 @@ use serde::{Deserialize, Serialize};
 
 use super::{AccountRow, Call, Done};
 
-/// The app passwords of an account, the oldest first.
+/// Lists the app passwords of an account, oldest first.
 #[derive(Clone, Debug, PartialEq, Eq, Serialize, Deserialize)]
 pub struct ListAppPasswords {
     /// An address of the account.
@@ -15,15 +15,15 @@ call!(ListAppPasswords, "app-password/list", Vec<AppPasswordRow>);
 /// One app password.
 #[derive(Clone, Debug, PartialEq, Eq, Serialize, Deserialize)]
 pub struct AppPasswordRow {
-    /// What its owner calls it.
+    /// The name that its owner gave it.
     pub name: String,
-    /// When it was made, in milliseconds since 1970.
+    /// Creation time, in milliseconds since 1970.
     pub made_ms: u64,
     /// The first log-in on the last day on which it was used, in milliseconds since 1970; absent if there was none.
     pub used_ms: Option<u64>,
 }
 
-/// Takes back app passwords, which ends their sessions.
+/// Revokes app passwords, which ends their sessions.
 #[derive(Clone, Debug, PartialEq, Eq, Serialize, Deserialize)]
 pub struct RevokeAppPasswords {
     /// An address of the account.
@@ -33,15 +33,15 @@ pub struct RevokeAppPasswords {
 }
 call!(change RevokeAppPasswords, "app-password/revoke", Done);
 
-/// Looks at one page of accounts for passwords without keys for SCRAM.
+/// Scans one page of accounts for passwords without SCRAM keys.
 #[derive(Clone, Copy, Debug, PartialEq, Eq, Serialize, Deserialize)]
 pub struct ListWithoutScram {
-    /// [`WithoutScram::next`] of the page before.
+    /// [`WithoutScram::next`] of the previous page.
     pub after: Option<u64>,
 }
 call!(ListWithoutScram, "account/without-scram", WithoutScram);
 
-/// See [`ListWithoutScram`].
+/// The reply to [`ListWithoutScram`].
 #[derive(Clone, Debug, PartialEq, Eq, Serialize, Deserialize)]
 pub struct WithoutScram {
     /// The accounts of this page that lack keys, maybe none.

@@ -1,34 +1,34 @@
-//! The moves of replicas that the planner makes, and the rebalance that an administrator steers.
+//! The planner's replica moves, and the calls that control a rebalance.
 
 use placement::{Pace, RebalanceState};
 use serde::{Deserialize, Serialize};
 
 use super::Call;
 
-/// Asks which replicas move and will move.
+/// Gets the current and planned replica moves.
 #[derive(Clone, Copy, Debug, PartialEq, Eq, Serialize, Deserialize)]
 pub struct GetPlan {}
 call!(GetPlan, "plan", PlanReport);
 
-/// Changes the state of the rebalance. An action that does not fit the state changes nothing.
+/// Changes the state of the rebalance. An action that does not apply in the current state has no effect.
 #[derive(Clone, Copy, Debug, PartialEq, Eq, Serialize, Deserialize)]
 #[serde(tag = "action", rename_all = "lowercase")]
 pub enum SteerPlan {
-    /// Starts it, or lets it go on.
+    /// Starts or continues the rebalance.
     Start {
-        /// Absent: the pace that it has, else normal.
+        /// If absent, the current pace, or else normal.
         pace: Option<Pace>,
     },
-    /// Holds back all moves for balance.
+    /// Suspends all balancing moves.
     Pause,
     /// Ends a pause.
     Resume,
-    /// Ends it.
+    /// Ends the rebalance.
     Stop,
 }
 call!(change SteerPlan, "plan/steer", PlanReport);
 
-/// See [`GetPlan`].
+/// The reply to [`GetPlan`].
 #[derive(Clone, Debug, Default, PartialEq, Serialize, Deserialize)]
 pub struct PlanReport {
     /// State of the present or last rebalance.
@@ -41,9 +41,9 @@ pub struct PlanReport {
     pub running_s: u64,
     /// Its average rate, from the first complete move on.
     pub moves_per_hour: Option<f64>,
-    /// The time that the remaining moves take at this rate, while it runs and does not wait.
+    /// Estimated time for the remaining moves at this rate; present only while it runs and is not waiting.
     pub left_s: Option<u64>,
-    /// Why no move for balance can begin now.
+    /// Why no balancing move can start now.
     pub waits: Option<String>,
     /// The remaining moves, those under way first.
     pub moves: Vec<MoveRow>,
@@ -77,7 +77,7 @@ pub struct StuckRow {
     pub shelf: String,
 }
 
-/// What a shelf has and will have.
+/// The current and planned replica counts of a shelf.
 #[derive(Clone, Debug, Default, PartialEq, Eq, Serialize, Deserialize)]
 pub struct ShareRow {
     /// The shelf.

@@ -1,4 +1,4 @@
-//! What waits in a mail group, for accounts here and for other sites, and what an administrator does with it.
+//! Calls that inspect and change a mail group's queue of local and remote deliveries.
 
 use std::collections::BTreeMap;
 use std::fmt;
@@ -9,36 +9,36 @@ use serde::{Deserialize, Serialize};
 
 use super::Call;
 
-/// A page of what waits in a mail group.
+/// Lists a page of a mail group's queue.
 #[derive(Clone, Debug, PartialEq, Eq, Serialize, Deserialize)]
 pub struct ListQueue {
-    /// Which group.
+    /// The group.
     pub group: u32,
-    /// Which deliveries. An older node lists all.
+    /// The selection. An older node ignores it and lists everything.
     #[serde(default)]
     pub filter: QueueFilter,
-    /// [`QueuePage::next`] of the page before.
+    /// [`QueuePage::next`] of the previous page.
     #[serde(default)]
     pub after: Option<String>,
 }
 call!(ListQueue, "queue/list", QueuePage);
 
-/// See [`ListQueue`].
+/// The reply to [`ListQueue`].
 #[derive(Clone, Debug, Default, PartialEq, Eq, Serialize, Deserialize)]
 pub struct QueuePage {
     /// The deliveries.
     pub rows: Vec<QueueRow>,
     /// Whether more may follow.
     pub more: bool,
-    /// Where they begin. Absent from an older node.
+    /// The cursor for the next page. Absent from an older node.
     #[serde(default)]
     pub next: Option<String>,
-    /// How many undeliverable messages the group keeps, whatever the filter selects.
+    /// The number of undeliverable messages that the group retains, regardless of the filter.
     #[serde(default)]
     pub undeliverable: u64,
 }
 
-/// One message that waits for one recipient.
+/// One queued delivery of a message to one recipient.
 #[derive(Clone, Debug, Default, PartialEq, Eq, Serialize, Deserialize)]
 pub struct QueueRow {
     /// The transaction, as its 250 reply named it.
@@ -50,26 +50,26 @@ pub struct QueueRow {
     /// The Message-ID, where there is one.
     #[serde(default, skip_serializing_if = "Option::is_none")]
     pub message_id: Option<String>,
-    /// The group that holds it meanwhile.
+    /// The group in whose queue it is.
     pub group: u32,
     /// The group where the recipient's account is; 0 for a recipient at another site.
     pub target: u32,
     /// When it was queued, in milliseconds since 1970.
     pub queued_ms: u64,
-    /// How often it could not be delivered.
+    /// The number of failed attempts.
     pub attempts: u32,
-    /// When it is tried again, in milliseconds since 1970; 0 while it is held.
+    /// Time of the next retry, in milliseconds since 1970; 0 while it is held.
     pub next_ms: u64,
-    /// Whether it waits for room in a mailbox.
+    /// Whether it waits for space in a full mailbox.
     #[serde(default)]
     pub is_full: bool,
     /// Why it waits. Absent from an older node: see [`Self::reason`].
     #[serde(default, skip_serializing_if = "Option::is_none")]
     pub reason: Option<QueueReason>,
-    /// Whose allowance it counts for: the first address of an account, the IP address of a host, or `via:` and what forwards it.
+    /// Whose rate limit it counts against: an account's first address, a host's IP address, or `via:` and the forwarder.
     #[serde(default, skip_serializing_if = "Option::is_none")]
     pub charged_to: Option<String>,
-    /// What the last attempt at another site came to: the reply, or our own words.
+    /// The result of the last remote attempt: the server's reply, or a local error message.
     #[serde(default, skip_serializing_if = "Option::is_none")]
     pub last: Option<String>,
     /// The address that the sender wrote to, if the message is forwarded.
@@ -81,7 +81,7 @@ pub struct QueueRow {
 }
 
 impl QueueRow {
-    /// Why it waits, whatever node has listed it.
+    /// Why it waits. Also works for a row from an older node.
     #[must_use]
     pub fn reason(&self) -> QueueReason {
         let here = if self.is_full {
@@ -92,7 +92,7 @@ impl QueueRow {
         self.reason.unwrap_or(here)
     }
 
-    /// What follows the `@` of the recipient.
+    /// The domain of the recipient.
     #[must_use]
     pub fn domain(&self) -> &str {
         self.recipient.rsplit_once('@').map_or("", |(_, domain)| domain)
@@ -103,19 +103,19 @@ impl QueueRow {
 #[derive(Clone, Copy, Debug, PartialEq, Eq, PartialOrd, Ord, Serialize, Deserialize)]
 #[serde(rename_all = "lowercase")]
 pub enum QueueReason {
-    /// A mailbox here has no room.
+    /// A local mailbox is full.
     Full,
-    /// The group of a mailbox here is out of reach.
+    /// The group of a local mailbox is unreachable.
     Group,
     /// It is for another site, and its first attempt has not ended.
     New,
-    /// The other site has not taken it so far.
+    /// The remote site has not accepted it yet.
     Deferred,
-    /// Its sender has used up the allowance.
+    /// Its sender has reached the rate limit.
     Allowance,
-    /// An administrator holds it.
+    /// An administrator has put it on hold.
     Held,
-    /// The cluster was restored from a backup with it, and the former cluster may have sent it.
+    /// It was restored from a backup, and the former cluster may have sent it already.
     Restored,
     /// It was forwarded and has failed, its sender got no bounce, and no mailbox has a copy.
     Undeliverable,
@@ -151,8 +151,8 @@ impl FromStr for QueueReason {
     }
 }
 
-/// Selects the deliveries that meet all of its conditions. A node refuses a field that it does not know: it would select too much
-/// without it.
+/// Selects the deliveries that meet all of its conditions. A node rejects unknown fields, because ignoring one would select too
+/// much.
 #[derive(Clone, Debug, Default, PartialEq, Eq, Serialize, Deserialize)]
 #[serde(deny_unknown_fields)]
 pub struct QueueFilter {
@@ -169,20 +169,21 @@ pub struct QueueFilter {
     /// Why it waits.
     #[serde(default, skip_serializing_if = "Option::is_none")]
     pub reason: Option<QueueReason>,
-    /// A part of [`QueueRow::last`].
+    /// A substring of [`QueueRow::last`].
     #[serde(default, skip_serializing_if = "Option::is_none")]
     pub said: Option<String>,
 }
 
 impl QueueFilter {
-    /// Whether it may select undeliverable mail. That is not on its way any more, so it has to be named by its id or its reason.
+    /// Whether the filter may select undeliverable mail. Such mail is no longer in transit, so it must be selected by id or
+    /// reason.
     #[must_use]
     pub fn asks_for_undeliverable(&self) -> bool {
         self.reason
             .map_or(!self.ids.is_empty(), |reason| reason == QueueReason::Undeliverable)
     }
 
-    /// Whether it selects a delivery. The spelling of names does not matter.
+    /// Whether the filter matches a delivery. Names are normalized before comparison.
     #[must_use]
     pub fn selects(&self, row: &QueueRow) -> bool {
         let is_id = |id: &String| id.eq_ignore_ascii_case(&row.id) || Some(id) == row.message_id.as_ref();
@@ -207,25 +208,25 @@ fn is_same(named: &str, own: &str) -> bool {
     named.eq_ignore_ascii_case(own) || Address::new(named).is_ok_and(|named| named.quoted().eq_ignore_ascii_case(own))
 }
 
-/// Counts what waits in a mail group.
+/// Counts the queued deliveries of a mail group.
 #[derive(Clone, Debug, PartialEq, Eq, Serialize, Deserialize)]
 pub struct SumQueue {
-    /// Which group.
+    /// The group.
     pub group: u32,
-    /// Which deliveries.
+    /// The selection.
     pub filter: QueueFilter,
-    /// What is told apart besides the reason.
+    /// The key to group by, in addition to the reason.
     pub by: SumBy,
 }
 call!(SumQueue, "queue/sum", Vec<QueueSum>);
 
-/// See [`SumQueue`].
+/// The grouping key of [`SumQueue`].
 #[derive(Clone, Copy, Debug, PartialEq, Eq, Serialize, Deserialize)]
 #[serde(rename_all = "lowercase")]
 pub enum SumBy {
     /// The domain of the recipient.
     Domain,
-    /// Whose allowance it counts for, or else the reverse path.
+    /// [`QueueRow::charged_to`], or else the reverse path.
     Sender,
 }
 
@@ -246,7 +247,7 @@ pub struct QueueSum {
 }
 
 impl QueueSum {
-    /// Of one delivery.
+    /// The sum for a single delivery.
     #[must_use]
     pub fn of(row: QueueRow, by: SumBy) -> Self {
         let name = match by {
@@ -275,19 +276,19 @@ impl QueueSum {
     }
 }
 
-/// Mail that an allowance holds, or that waits since the cluster was restored.
+/// Mail held by a rate limit, or held since the cluster was restored.
 #[derive(Clone, Debug, PartialEq, Eq, Serialize, Deserialize)]
 pub struct HeldRow {
     /// As in [`QueueRow::charged_to`]; empty with `is_restored`.
     pub charged_to: String,
-    /// For how many recipients.
+    /// The number of recipients.
     pub deliveries: u64,
     /// It waits for [`QueueReason::Restored`].
     #[serde(default, skip_serializing_if = "std::ops::Not::not")]
     pub is_restored: bool,
 }
 
-/// How much undeliverable forwarded mail is kept.
+/// The amount of retained undeliverable forwarded mail.
 #[derive(Clone, Copy, Debug, Default, PartialEq, Eq, Serialize, Deserialize)]
 pub struct UndeliverableMail {
     /// Messages, once for each domain at which they have failed.
@@ -305,62 +306,62 @@ impl std::iter::Sum for UndeliverableMail {
     }
 }
 
-/// Changes queued deliveries. Any node can be asked.
+/// Changes queued deliveries. May be sent to any node.
 #[derive(Clone, Debug, PartialEq, Eq, Serialize, Deserialize)]
 pub struct ChangeQueue {
     /// The group that holds them.
     pub group: u32,
-    /// What to do.
+    /// The action.
     pub action: QueueAction,
-    /// With which deliveries.
+    /// The selection.
     pub filter: QueueFilter,
-    /// The address that gets released mail instead of its recipients. It needs the reason [`QueueReason::Undeliverable`] in the
-    /// filter, so an older node refuses the call.
+    /// Sends released mail to this address instead of its recipients. Requires the reason [`QueueReason::Undeliverable`] in the
+    /// filter, so an older node rejects the call.
     #[serde(default, skip_serializing_if = "Option::is_none")]
     pub redirect: Option<String>,
 }
 call!(change ChangeQueue, "queue/change", QueueChanged);
 
-/// See [`ChangeQueue`].
+/// The action of a [`ChangeQueue`].
 #[derive(Clone, Copy, Debug, PartialEq, Eq, Serialize, Deserialize)]
 #[serde(rename_all = "lowercase")]
 pub enum QueueAction {
-    /// Makes an extra attempt at an account here, and makes mail for other sites due.
+    /// Makes an extra attempt for local deliveries, and makes remote deliveries due now.
     Retry,
-    /// Keeps mail for other sites from being sent.
+    /// Puts remote deliveries on hold.
     Hold,
-    /// Lets held mail go, and sends undeliverable mail again.
+    /// Releases held mail, and resends undeliverable mail.
     Release,
-    /// Gives the delivery up, with a notice to the sender or the postmaster (DESIGN M13).
+    /// Fails the delivery, with a bounce to the sender or the postmaster (DESIGN M13).
     Bounce,
-    /// The same, but without a notice about mail for other sites.
+    /// Like `Bounce`, but sends no bounce for remote deliveries.
     Remove,
 }
 
-/// What became of the selected deliveries.
+/// The outcome for the selected deliveries.
 #[derive(Clone, Debug, Default, PartialEq, Eq, Serialize, Deserialize)]
 pub struct QueueChanged {
     /// How many are in their mailboxes now.
     pub delivered: usize,
-    /// How many were given up with a notice. A retry does that only if the account is gone.
+    /// How many were removed with a bounce. A retry does that only if the account no longer exists.
     pub removed: usize,
-    /// How many were given up without one.
+    /// How many were removed without a bounce.
     #[serde(default)]
     pub dropped: usize,
     /// How many are held now.
     #[serde(default)]
     pub held: usize,
-    /// How many are due now, and leave for other sites next.
+    /// How many remote deliveries are due now.
     #[serde(default)]
     pub due: usize,
-    /// How many are still in the queue as they were.
+    /// How many remain in the queue unchanged.
     pub waiting: usize,
-    /// What kept deliveries from being changed, a line each.
+    /// Errors that prevented changes, one line each.
     pub troubles: Vec<String>,
 }
 
 impl QueueChanged {
-    /// Adds what became of others.
+    /// Adds the counts and errors of `other`.
     pub fn add(&mut self, other: Self) {
         self.delivered += other.delivered;
         self.removed += other.removed;

@@ -1,21 +1,21 @@
-//! Accounts that were removed, while their mail is kept: to be restored, or erased before their time.
+//! Removed accounts whose mail is still retained. They can be restored, or erased early.
 
 use serde::{Deserialize, Serialize};
 
 use super::{AccountMade, Call, Done, Page, Password};
 
-/// Removes an account. Its mail is kept for `removed_mail_days` of the cluster file, and then erased.
+/// Removes an account. Its mail is retained for `removed_mail_days` of the cluster file, and then erased.
 #[derive(Clone, Debug, PartialEq, Eq, Serialize, Deserialize)]
 pub struct RemoveAccount {
-    /// An address of it.
+    /// Any address of the account.
     pub address: String,
 }
 call!(change RemoveAccount, "account/remove", Done);
 
-/// A page of removed accounts that have mail.
+/// Lists a page of removed accounts that still have mail.
 #[derive(Clone, Debug, PartialEq, Eq, Serialize, Deserialize)]
 pub struct ListRemoved {
-    /// Those with higher ids only.
+    /// Lists only accounts with higher ids.
     #[serde(default)]
     pub after: Option<u64>,
 }
@@ -26,7 +26,7 @@ call!(ListRemoved, "account/removed", Page<RemovedRow>);
 pub struct RemovedRow {
     /// Its id.
     pub account: u64,
-    /// The addresses that it had; others may have them by now.
+    /// Its former addresses, which may have been reassigned.
     pub addresses: Vec<String>,
     /// When it was removed, in milliseconds since 1970.
     pub removed_ms: u64,
@@ -34,17 +34,17 @@ pub struct RemovedRow {
     pub kept_until_ms: Option<u64>,
 }
 
-/// Brings a removed account back, with its addresses and its mail.
+/// Restores a removed account, with its addresses and its mail.
 #[derive(Clone, Debug, PartialEq, Eq, Serialize, Deserialize)]
 pub struct RestoreAccount {
     /// Its id.
     pub account: u64,
-    /// A new password: the old one is forgotten.
+    /// A new password; the old one was discarded.
     pub password: Password,
 }
 call!(change RestoreAccount, "account/restore", AccountMade);
 
-/// Has the mail of a removed account erased now.
+/// Erases the mail of a removed account now.
 #[derive(Clone, Debug, PartialEq, Eq, Serialize, Deserialize)]
 pub struct EraseAccount {
     /// Its id.

@@ -1,15 +1,15 @@
-//! Mail that comes back from an archive. One node does the work as a job, and the tool asks it how far it is.
+//! Restoring mail from an archive. One node runs the restore as a job, and the tool polls its progress.
 
 use serde::{Deserialize, Serialize};
 
 use super::{Call, Password, StillThereRow};
 
-/// Asks for the label of an archive. A node that answers can reach the place.
+/// Gets the label of an archive. A reply shows that the node can reach the archive.
 #[derive(Clone, Debug, PartialEq, Eq, Serialize, Deserialize)]
 pub struct GetLabel {
     /// Where the archive is, as the node sees it.
     pub place: String,
-    /// The credential for that as JSON. Without it the node uses that of the place to which the cluster writes.
+    /// The credential for that location as JSON. If absent, the node uses the credential of the cluster's backup destination.
     pub place_password: Option<Password>,
 }
 call!(GetLabel, "backup/label", LabelRow);
@@ -27,7 +27,7 @@ pub struct LabelRow {
     pub sealed_authority_key: String,
 }
 
-/// Starts a restore, and answers the number of its job. The node ends a job after which nobody asks.
+/// Starts a restore and returns its job number. The node cancels a job that nobody polls.
 #[derive(Clone, Debug, PartialEq, Eq, Serialize, Deserialize)]
 pub struct StartRestore {
     /// The archive.
@@ -35,57 +35,57 @@ pub struct StartRestore {
     pub archive: GetLabel,
     /// The backup key. The node keeps it in memory until the job ends.
     pub key_password: Password,
-    /// What comes back.
+    /// What to restore.
     #[serde(flatten)]
     pub order: RestoreOrder,
 }
 call!(change StartRestore, "backup/restore", u64);
 
-/// Which mail comes back, and where to.
+/// Selects the mail to restore, and its destination.
 #[derive(Clone, Debug, Default, PartialEq, Eq, Serialize, Deserialize)]
 pub struct RestoreOrder {
     /// Addresses of accounts; `None` for all that there were.
     pub accounts: Option<Vec<String>>,
-    /// These folders and those below them; all if it is empty.
+    /// These folders and their subfolders; empty for all.
     pub folders: Vec<String>,
-    /// A part of the From field, in any case.
+    /// A case-insensitive substring of the From field.
     pub from: Option<String>,
-    /// A part of the Subject field, in any case.
+    /// A case-insensitive substring of the Subject field.
     pub subject: Option<String>,
-    /// The moment, in milliseconds since 1970; `None` for the latest archived state.
+    /// The point in time, in milliseconds since 1970; `None` for the latest archived state.
     pub at_ms: Option<u64>,
-    /// A moment in a gap means the last state before it.
+    /// If the point in time is in a gap, uses the last state before the gap.
     pub accept_gap: bool,
-    /// An address of the account that gets the mail, if that is another one.
+    /// An address of the destination account, if it is not the original one.
     pub to: Option<String>,
-    /// The mail goes into its own folders.
+    /// Restores the mail into its original folders.
     pub in_place: bool,
-    /// In place, messages of which another folder has a copy, too.
+    /// With `in_place`: includes messages that have a copy in another folder.
     pub copies: bool,
-    /// In place, also if that takes an account over its quota.
+    /// With `in_place`: restores even if an account then exceeds its quota.
     pub over_quota: bool,
-    /// Beside, for how many days the folders stay.
+    /// Without `in_place`: the days until the restored folders expire.
     pub keep_days: u32,
-    /// Beside, whether wildcards find them.
+    /// Without `in_place`: whether wildcards match the restored folders.
     pub show: bool,
     /// Nothing is changed.
     pub dry_run: bool,
 }
 
-/// Asks how far a job is.
+/// Gets the progress of a job.
 #[derive(Clone, Copy, Debug, PartialEq, Eq, Serialize, Deserialize)]
 pub struct GetRestore {
     /// Its number.
     pub job: u64,
-    /// How many of its accounts the caller has got. The node forgets them.
+    /// How many of its accounts the caller has received. The node discards those.
     pub known: usize,
 }
 call!(GetRestore, "backup/restore/progress", RestoreReport);
 
-/// See [`GetRestore`].
+/// The reply to [`GetRestore`].
 #[derive(Clone, Debug, Default, PartialEq, Eq, Serialize, Deserialize)]
 pub struct RestoreReport {
-    /// What it does now, for a human.
+    /// A human-readable description of the current step.
     pub doing: String,
     /// The next accounts that it has finished.
     pub accounts: Vec<RestoredAccount>,
@@ -95,49 +95,49 @@ pub struct RestoreReport {
     pub trouble: Option<String>,
 }
 
-/// What a restore has done for one account, or would do.
+/// The result of a restore or dry run for one account.
 #[derive(Clone, Debug, Default, PartialEq, Eq, Serialize, Deserialize)]
 pub struct RestoredAccount {
     /// Its address.
     pub address: String,
     /// The address of the account that gets the mail.
     pub to: Option<String>,
-    /// Log time of the last archived entry of its group up to the moment, in milliseconds since 1970.
+    /// Log time of its group's last archived entry up to the point in time, in milliseconds since 1970.
     pub state_ms: Option<u64>,
     /// The selected folders.
     pub folders: Vec<RestoredFolder>,
     /// The other folders to which selected messages have moved.
     pub still_there: Vec<StillThereRow>,
-    /// How many messages were passed over, since the backup lacks their bodies.
+    /// How many messages were skipped because the backup lacks their bodies.
     pub lacking: u64,
     /// The first of those.
     pub lacking_first: Vec<LackingRow>,
     /// Bytes that the restore needs on each shelf of the account's group, at most.
     #[serde(default)]
     pub needed_bytes: Option<u64>,
-    /// Bytes that the fullest of those shelves could take before groups drop deleted mail, if its node has said so.
+    /// Bytes that the fullest of those shelves can take before groups drop deleted mail, if its node has reported that.
     #[serde(default)]
     pub room_bytes: Option<u64>,
-    /// Metadata entries that came back.
+    /// Metadata entries restored.
     #[serde(default)]
     pub metadata_entries: u64,
-    /// Those for which the limits of the account had no room.
+    /// Metadata entries skipped because of the account's limits.
     #[serde(default)]
     pub metadata_left_out: u64,
     /// Whether the account may have changed.
     pub has_changed: bool,
-    /// Why it was not done, or only in part.
+    /// Why the restore failed or was incomplete.
     pub trouble: Option<String>,
 }
 
-/// One folder of the past.
+/// One folder of the archived state.
 #[derive(Clone, Debug, Default, PartialEq, Eq, Serialize, Deserialize)]
 pub struct RestoredFolder {
-    /// Its name then.
+    /// Its name in the archive.
     pub name: String,
     /// The exact name of the folder that has its mail now.
     pub into: String,
-    /// Messages that came back.
+    /// Messages restored.
     pub messages: u64,
     /// Their bytes.
     pub bytes: u64,
@@ -148,17 +148,17 @@ pub struct RestoredFolder {
 /// A message whose body the backup lacks.
 #[derive(Clone, Debug, Default, PartialEq, Eq, Serialize, Deserialize)]
 pub struct LackingRow {
-    /// Its folder then.
+    /// Its folder in the archive.
     pub folder: String,
     /// Its UID there.
     pub uid: u32,
-    /// The From field, decoded. Long text is cut.
+    /// The From field, decoded. Long text is truncated.
     pub from: String,
-    /// The Subject field, in the same way.
+    /// The Subject field, decoded and truncated likewise.
     pub subject: String,
 }
 
-/// What `holdfast-node --check-backup` reads from standard input.
+/// The standard input of `holdfast-node --check-backup`.
 #[derive(Clone, Debug, PartialEq, Eq, Serialize, Deserialize)]
 pub struct ReplayOrder {
     /// The archive.
@@ -167,13 +167,13 @@ pub struct ReplayOrder {
     pub key_password: Password,
 }
 
-/// What it writes to standard output.
+/// The standard output of `holdfast-node --check-backup`.
 #[derive(Clone, Debug, Default, PartialEq, Eq, Serialize, Deserialize)]
 pub struct Replayed {
     /// The accounts of the latest state.
     pub accounts: u64,
     /// Their messages.
     pub messages: u64,
-    /// What is wrong with that state, in words.
+    /// Descriptions of the problems found in that state.
     pub findings: Vec<String>,
 }

@@ -4,7 +4,7 @@ use serde::{Deserialize, Serialize};
 
 use super::Call;
 
-/// Sets the numbers that it names. The cluster then works towards them.
+/// Sets the given targets. The cluster then converges on them.
 #[derive(Clone, Debug, Default, PartialEq, Eq, Serialize, Deserialize)]
 pub struct ResizeGroups {
     /// The new numbers.
@@ -16,7 +16,7 @@ pub struct ResizeGroups {
 }
 call!(change ResizeGroups, "group/resize", SeatGoalRow);
 
-/// What administrators have asked for. A number that nobody has set is absent.
+/// The targets that administrators have set. A target that was never set is absent.
 #[derive(Clone, Copy, Debug, Default, PartialEq, Eq, Serialize, Deserialize)]
 pub struct SeatGoalRow {
     /// Replicas of each mail group.
@@ -40,13 +40,13 @@ impl From<placement::SeatGoal> for SeatGoalRow {
     }
 }
 
-/// What a node has read in the directory of a cluster that was resized.
+/// A node's view of the directory of a resized cluster.
 #[derive(Clone, Debug, Default, PartialEq, Eq, Serialize, Deserialize)]
 pub struct SeatsReport {
-    /// The goal.
+    /// The targets.
     pub goal: SeatGoalRow,
-    /// The numbers of all groups but the forming ones. Some numbers may be left out.
+    /// The numbers of all groups except those still forming. The sequence may have gaps.
     pub groups: Vec<u32>,
-    /// How far this node had applied the directory's log. The report with the highest number counts.
+    /// This node's applied index in the directory's log. The report with the highest index wins.
     pub as_of: u64,
 }

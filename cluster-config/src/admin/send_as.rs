@@ -4,7 +4,7 @@ use serde::{Deserialize, Serialize};
 
 use super::{Call, Done};
 
-/// Gives an account a send-as right, or takes it away.
+/// Grants or revokes a send-as right.
 #[derive(Clone, Debug, PartialEq, Eq, Serialize, Deserialize)]
 pub struct SetSendAs {
     /// An address of the account.
@@ -16,7 +16,7 @@ pub struct SetSendAs {
 }
 call!(change SetSendAs, "send-as/set", Done);
 
-/// All send-as rights.
+/// Lists all send-as rights.
 #[derive(Clone, Copy, Debug, PartialEq, Eq, Serialize, Deserialize)]
 pub struct ListSendAs {}
 call!(ListSendAs, "send-as/list", Vec<SendAsRow>);
@@ -30,12 +30,12 @@ pub struct SendAsRow {
     pub from: String,
 }
 
-/// The From fields that accounts have submitted and still have no right to.
+/// Lists the From fields that accounts have submitted and still have no right to.
 #[derive(Clone, Copy, Debug, PartialEq, Eq, Serialize, Deserialize)]
 pub struct ListForeignFrom {}
 call!(ListForeignFrom, "send-as/missing", Vec<ForeignFromRow>);
 
-/// One such field.
+/// One row of [`ListForeignFrom`].
 #[derive(Clone, Debug, PartialEq, Eq, Serialize, Deserialize)]
 pub struct ForeignFromRow {
     /// The first address of the account.

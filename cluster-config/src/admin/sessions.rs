@@ -6,12 +6,12 @@ use serde::{Deserialize, Serialize};
 
 use super::{Call, Page};
 
-/// A page of the sessions of the node that is asked, by account and number.
+/// Lists a page of the called node's sessions, sorted by account and number.
 #[derive(Clone, Debug, PartialEq, Eq, Serialize, Deserialize)]
 pub struct ListSessions {
     /// Only those of this account.
     pub account: Option<u64>,
-    /// Account and number of the last row of the page before.
+    /// Account and number of the last row of the previous page.
     pub after: Option<(u64, u64)>,
 }
 call!(ListSessions, "session/list", Page<SessionRow>);
@@ -19,7 +19,7 @@ call!(ListSessions, "session/list", Page<SessionRow>);
 /// One session.
 #[derive(Clone, Debug, PartialEq, Eq, Serialize, Deserialize)]
 pub struct SessionRow {
-    /// Its number on its node. A node counts anew after each start.
+    /// Its number on its node. Numbering restarts when the node restarts.
     pub number: u64,
     /// Id of the account.
     pub account: u64,
@@ -33,7 +33,7 @@ pub struct SessionRow {
     pub since_ms: u64,
 }
 
-/// Ends sessions of an account on the node that is asked.
+/// Ends sessions of an account on the called node.
 #[derive(Clone, Debug, PartialEq, Eq, Serialize, Deserialize)]
 pub struct EndSessions {
     /// Id of the account.
@@ -43,7 +43,7 @@ pub struct EndSessions {
 }
 call!(change EndSessions, "session/end", SessionsEnded);
 
-/// See [`EndSessions`].
+/// The reply to [`EndSessions`].
 #[derive(Clone, Copy, Debug, PartialEq, Eq, Serialize, Deserialize)]
 pub struct SessionsEnded {
     /// How many sessions were ended.

@@ -4,7 +4,7 @@ use serde::{Deserialize, Serialize};
 
 use super::{Call, Done, ReplicaRow, ShelfRow};
 
-/// Asks the node that has it how a shelf is, and why.
+/// Gets the state of a shelf, and the reason for it, from the shelf's node.
 #[derive(Clone, Debug, PartialEq, Eq, Serialize, Deserialize)]
 pub struct GetShelf {
     /// Its name on the node.
@@ -12,30 +12,30 @@ pub struct GetShelf {
 }
 call!(GetShelf, "shelf", ShelfReport);
 
-/// See [`GetShelf`].
+/// The reply to [`GetShelf`].
 #[derive(Clone, Debug, PartialEq, Eq, Serialize, Deserialize)]
 pub struct ShelfReport {
     /// Name of its node.
     pub node: String,
-    /// What the node's report has of it.
+    /// Its row in the node's report.
     #[serde(flatten)]
     pub row: ShelfRow,
-    /// Since when it is in this state, in milliseconds since 1970.
+    /// When it entered this state, in milliseconds since 1970.
     pub since_ms: u64,
-    /// What the state means.
+    /// An explanation of the state.
     pub means: String,
-    /// What happens next by itself.
+    /// The next automatic step.
     pub next: String,
-    /// What is left for the administrator.
+    /// The action that the administrator should take.
     pub advice: String,
-    /// What was seen that says so, a line each.
+    /// The supporting observations, one line each.
     #[serde(default)]
     pub evidence: Vec<String>,
     /// The replicas that run on it.
     pub replicas: Vec<ReplicaRow>,
 }
 
-/// Has a shelf that is not in use looked at now.
+/// Triggers an immediate check of a shelf that is not in use.
 #[derive(Clone, Debug, PartialEq, Eq, Serialize, Deserialize)]
 pub struct LookAtShelf {
     /// Its name on the node.
@@ -43,7 +43,7 @@ pub struct LookAtShelf {
 }
 call!(change LookAtShelf, "shelf/look", Done);
 
-/// Has everything on a shelf read from its disk, and what is damaged replaced.
+/// Scrubs a shelf: reads all its data from disk and repairs any damage.
 #[derive(Clone, Debug, PartialEq, Eq, Serialize, Deserialize)]
 pub struct ScrubShelf {
     /// Its name on the node.
@@ -59,40 +59,40 @@ pub struct TrustShelf {
 }
 call!(change TrustShelf, "shelf/trust", Done);
 
-/// Has a new shelf made in the directory of one that is lost, which must be empty.
+/// Creates a new shelf in the directory of a lost one. The directory must be empty.
 #[derive(Clone, Debug, PartialEq, Eq, Serialize, Deserialize)]
 pub struct ReplaceShelf {
     /// Its name on the node.
     pub shelf: String,
-    /// Make it even if no disk seems to be mounted there.
+    /// Creates it even if no disk seems to be mounted there.
     #[serde(default)]
     pub accept_risk: bool,
 }
 call!(change ReplaceShelf, "shelf/replace", Done);
 
-/// Has what is on a shelf moved to others, or stops that. Any node can be asked.
+/// Moves all replicas off a shelf, or cancels the drain. May be sent to any node.
 #[derive(Clone, Debug, PartialEq, Eq, Serialize, Deserialize)]
 pub struct DrainShelf {
     /// Name of its node.
     pub node: String,
     /// Its name there.
     pub shelf: String,
-    /// Whether it is to be empty.
+    /// `true` starts the drain, `false` cancels it.
     pub drained: bool,
-    /// Drain it even if the cluster survives less afterwards.
+    /// Drains it even if that reduces the cluster's fault tolerance.
     #[serde(default)]
     pub accept_risk: bool,
 }
 call!(change DrainShelf, "shelf/drain", Drained);
 
-/// See [`DrainShelf`].
+/// The reply to [`DrainShelf`].
 #[derive(Clone, Copy, Debug, PartialEq, Eq, Serialize, Deserialize)]
 pub struct Drained {
     /// Replicas of groups that are on it now.
     pub copies: usize,
 }
 
-/// Has the disk of a shelf tried, in use or not: what is there is read twice, and a file written and read back.
+/// Tests the disk of a shelf, whether in use or not: reads the existing data twice, then writes a file and reads it back.
 #[derive(Clone, Debug, PartialEq, Eq, Serialize, Deserialize)]
 pub struct ProbeShelf {
     /// Its name on the node.
@@ -100,18 +100,18 @@ pub struct ProbeShelf {
 }
 call!(ProbeShelf, "shelf/probe", Probed);
 
-/// What came of it, step by step.
+/// The reply to [`ProbeShelf`].
 #[derive(Clone, Debug, PartialEq, Eq, Serialize, Deserialize)]
 pub struct Probed {
-    /// In their order.
+    /// In order of execution.
     pub steps: Vec<ProbeRow>,
 }
 
-/// See [`Probed`].
+/// One step of a probe.
 #[derive(Clone, Debug, PartialEq, Eq, Serialize, Deserialize)]
 pub struct ProbeRow {
-    /// What was tried.
+    /// The test performed.
     pub step: String,
-    /// What was wrong, if anything was.
+    /// The error, if any.
     pub trouble: Option<String>,
 }

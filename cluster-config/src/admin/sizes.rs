@@ -1,4 +1,4 @@
-//! What accounts hold: bytes, messages and mailboxes.
+//! Account usage: bytes, messages and mailboxes.
 
 use serde::{Deserialize, Serialize};
 
@@ -7,12 +7,12 @@ use super::{AccountRow, Call, Done};
 /// Looks an account up by any of its addresses.
 #[derive(Clone, Debug, PartialEq, Eq, Serialize, Deserialize)]
 pub struct FindAccount {
-    /// An address of it.
+    /// Any address of the account.
     pub address: String,
 }
 call!(FindAccount, "account/find", AccountRow);
 
-/// Asks what some accounts of one group hold. The reply leaves out those that the group does not have.
+/// Gets the usage of some accounts of one group. The reply omits accounts that are not in the group.
 #[derive(Clone, Debug, PartialEq, Eq, Serialize, Deserialize)]
 pub struct GetUsage {
     /// The mail group.
@@ -22,7 +22,7 @@ pub struct GetUsage {
 }
 call!(GetUsage, "account/usage", Vec<(u64, UsageRow)>);
 
-/// What one account holds.
+/// The usage of one account.
 #[derive(Clone, Copy, Debug, PartialEq, Eq, Serialize, Deserialize)]
 pub struct UsageRow {
     /// Bytes of its messages, as the quota counts them.
@@ -31,15 +31,15 @@ pub struct UsageRow {
     pub messages: u64,
     /// The quota in force, its own or the policy's; `None` for no limit.
     pub limit_bytes: Option<u64>,
-    /// Bytes of the deleted messages that undelete keeps, apart from the quota; absent below level 9.
+    /// Bytes of deleted messages retained for undelete, which the quota does not count; absent below level 9.
     #[serde(default)]
     pub deleted_bytes: Option<u64>,
-    /// How many messages that are.
+    /// The number of those messages.
     #[serde(default)]
     pub deleted_messages: Option<u64>,
 }
 
-/// All mailboxes of an account by name, INBOX first.
+/// Lists all mailboxes of an account by name, INBOX first.
 #[derive(Clone, Debug, PartialEq, Eq, Serialize, Deserialize)]
 pub struct ListMailboxes {
     /// An address of the account.
@@ -54,7 +54,7 @@ pub struct ChooseUse {
     pub address: String,
     /// The use, as in `\Sent`.
     pub special_use: String,
-    /// The whole name of the mailbox; `None` lets the names decide.
+    /// The full name of the mailbox; `None` selects it by name automatically.
     pub mailbox: Option<String>,
 }
 call!(change ChooseUse, "mailbox/use", Done);
@@ -64,7 +64,7 @@ call!(change ChooseUse, "mailbox/use", Done);
 pub struct MailboxRow {
     /// Its id in the account.
     pub mailbox: u64,
-    /// Its whole name, with `/` between levels.
+    /// Its full name, with `/` between levels.
     pub name: String,
     /// Its first special use (RFC 6154), as in `\Sent`.
     pub special_use: Option<String>,
@@ -79,9 +79,9 @@ pub struct MailboxRow {
     pub deleted: u32,
     /// Bytes of its messages.
     pub bytes: u64,
-    /// Whether the account subscribes to it. Many mail programs hide the others.
+    /// Whether the account subscribes to it. Many mail clients hide unsubscribed mailboxes.
     pub is_subscribed: bool,
-    /// When it goes by itself, in milliseconds since 1970, if a restore has put it beside the others.
+    /// When it expires, in milliseconds since 1970, if a restore created it as a separate folder.
     #[serde(default, skip_serializing_if = "Option::is_none")]
     pub expires_ms: Option<u64>,
 }

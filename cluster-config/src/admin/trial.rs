@@ -1,4 +1,4 @@
-//! What screening would do with a message.
+//! A dry run of mail screening.
 
 use std::net::IpAddr;
 
@@ -6,57 +6,57 @@ use serde::{Deserialize, Serialize};
 
 use super::Call;
 
-/// What would each step of screening say of this message? Nothing is delivered or counted.
+/// Runs each screening step on a message. Nothing is delivered or counted.
 #[derive(Clone, Debug, PartialEq, Eq, Serialize, Deserialize)]
 pub struct TryMessage {
-    /// Its octets with CR LF, in base64. At most [`TRIED_BYTES_MAX`](crate::limits::TRIED_BYTES_MAX) of them.
+    /// The message with CR LF line ends, in base64. At most [`TRIED_BYTES_MAX`](crate::limits::TRIED_BYTES_MAX) octets.
     pub message: String,
-    /// The host that hands it over. `None` stands for a relay of the site.
+    /// The sending host. `None` means a relay of the site.
     pub client: Option<IpAddr>,
-    /// What that host calls itself.
+    /// That host's HELO name.
     pub hello: Option<String>,
-    /// The reverse path, empty for `<>`. `None` stands for the address in Return-Path, or else in From.
+    /// The reverse path, empty for `<>`. `None` means the address in Return-Path, or else in From.
     pub sender: Option<String>,
-    /// Addresses of the site. None stands for the postmaster.
+    /// Local addresses. Empty means the postmaster.
     pub recipients: Vec<String>,
 }
 call!(TryMessage, "filter/test", Trial);
 
-/// See [`TryMessage`].
+/// The reply to [`TryMessage`].
 #[derive(Clone, Debug, PartialEq, Eq, Serialize, Deserialize)]
 pub struct Trial {
     /// The reverse path that was assumed, empty for `<>`.
     pub sender: String,
-    /// What the steps say.
+    /// The results of the steps.
     pub findings: Vec<FindingRow>,
-    /// One for each account and each address elsewhere that the recipients stand for.
+    /// One for each account and each remote address that the recipients expand to.
     pub verdicts: Vec<VerdictRow>,
 }
 
-/// What one step says.
+/// The result of one step.
 #[derive(Clone, Debug, PartialEq, Eq, Serialize, Deserialize)]
 pub struct FindingRow {
     /// Such as `sender`, or the name of a filter.
     pub step: String,
     /// `allow`, `pass`, `junk`, `defer` or `refuse`.
     pub action: String,
-    /// Why.
+    /// The reason for the action.
     pub reason: String,
-    /// The recipients for whom it counts. Empty if it counts for all.
+    /// The recipients that it applies to. Empty if it applies to all.
     pub recipients: Vec<String>,
     /// The header lines that it adds.
     pub fields: String,
 }
 
-/// What would become of the message for one recipient, over SMTP.
+/// The outcome that the message would have for one recipient, if received over SMTP.
 #[derive(Clone, Debug, PartialEq, Eq, Serialize, Deserialize)]
 pub struct VerdictRow {
-    /// The address of the site.
+    /// The local address.
     pub recipient: String,
     /// Whether this row is about its forwarding to another site.
     pub is_forwarded: bool,
     /// `inbox`, `junk`, `deferred` or `refused`.
     pub verdict: String,
-    /// What the steps have found for this recipient. The one that has decided stands first.
+    /// The steps' findings for this recipient. The deciding one comes first.
     pub found: String,
 }

@@ -1,26 +1,26 @@
-//! Levels, by which a cluster goes from one release to the next, and the restart that has a node run the program that is
-//! installed. Every release knows all levels from 0 up to its own last one.
+//! Calls for upgrades: the levels that take a cluster from one release to the next, and the restart that makes a node run the
+//! installed program. Every release supports all levels from 0 up to its own highest.
 
 use mail_model::{Level, LevelMark};
 use serde::{Deserialize, Serialize};
 
 use super::{Call, Done};
 
-/// Asks the directory which level the cluster may use, which ones its nodes know, and how far its groups are.
+/// Gets the allowed level, the level that each node supports, and each group's current level from the directory.
 #[derive(Clone, Copy, Debug, PartialEq, Eq, Serialize, Deserialize)]
 pub struct GetUpgrade {}
 call!(GetUpgrade, "upgrade", UpgradeReport);
 
-/// See [`GetUpgrade`].
+/// The reply to [`GetUpgrade`].
 #[derive(Clone, Debug, PartialEq, Eq, Serialize, Deserialize)]
 pub struct UpgradeReport {
-    /// The level that groups may take up. Only [`RaiseLevel`] raises it, and nothing lowers it.
+    /// The level that groups may adopt. Only [`RaiseLevel`] raises it, and nothing lowers it.
     pub allowed: LevelRow,
     /// Every node, as it announced itself when it last started.
     pub nodes: Vec<AnnouncedRow>,
     /// Every group, the system group first.
     pub groups: Vec<GroupLevelRow>,
-    /// The level after the allowed one, if the program that answers knows it.
+    /// The level after the allowed one, if the responding node supports it.
     #[serde(default)]
     pub next: Option<NextLevelRow>,
 }
@@ -30,7 +30,7 @@ pub struct UpgradeReport {
 pub struct LevelRow {
     /// Its number.
     pub level: u32,
-    /// The first release that knows it; absent for level 0.
+    /// The first release that supports it; absent for level 0.
     #[serde(default, skip_serializing_if = "Option::is_none")]
     pub program: Option<String>,
 }
@@ -49,7 +49,7 @@ impl From<LevelMark> for LevelRow {
 pub struct AnnouncedRow {
     /// Name of the node.
     pub node: String,
-    /// The highest level that it knows; absent for a node that has not announced any.
+    /// The highest level that it supports; absent for a node that has not announced any.
     #[serde(default)]
     pub knows: Option<u32>,
     /// Version of its program; absent like `knows`.
@@ -57,7 +57,7 @@ pub struct AnnouncedRow {
     pub program: Option<String>,
 }
 
-/// The level that a group has taken up.
+/// The current level of a group.
 #[derive(Clone, Copy, Debug, PartialEq, Eq, Serialize, Deserialize)]
 pub struct GroupLevelRow {
     /// The group.
@@ -71,14 +71,14 @@ pub struct GroupLevelRow {
 pub struct NextLevelRow {
     /// Its number.
     pub level: u32,
-    /// The first release that knows it.
+    /// The first release that supports it.
     pub program: String,
     /// What it changes: the end of a sentence that begins with "it brings".
     pub brings: String,
 }
 
 impl NextLevelRow {
-    /// What this program can say of a level; `None` for one that is newer than it.
+    /// Describes a level. Returns `None` if the level is newer than this program.
     #[must_use]
     pub fn of(level: Level) -> Option<Self> {
         let info = level.info()?;
@@ -90,7 +90,7 @@ impl NextLevelRow {
     }
 }
 
-/// Lets the groups of the cluster take up the next level. Older programs cannot run in the cluster after that.
+/// Allows the groups to adopt the next level. Older programs cannot run in the cluster after that.
 #[derive(Clone, Copy, Debug, PartialEq, Eq, Serialize, Deserialize)]
 pub struct RaiseLevel {
     /// The level after the allowed one.
@@ -98,7 +98,7 @@ pub struct RaiseLevel {
 }
 call!(change RaiseLevel, "upgrade/raise", Done);
 
-/// Has the node that is asked stop in order. systemd then starts the program that is installed.
+/// Shuts the called node down gracefully. systemd then starts the installed program.
 #[derive(Clone, Copy, Debug, PartialEq, Eq, Serialize, Deserialize)]
 pub struct RestartNode {}
 call!(change RestartNode, "node/restart", Done);

@@ -1,13 +1,13 @@
-//! How the background workers of a node are.
+//! The status of a node's background workers.
 
 use serde::{Deserialize, Serialize};
 
 /// One background worker.
 #[derive(Clone, Debug, PartialEq, Eq, Serialize, Deserialize)]
 pub struct WorkerRow {
-    /// What it does, such as `queue`.
+    /// Its name, such as `queue`.
     pub name: String,
-    /// How it is.
+    /// Its state.
     pub state: WorkerState,
     /// How often it has panicked since the node started.
     pub panics: u64,
@@ -15,14 +15,14 @@ pub struct WorkerRow {
     pub last_panic: Option<String>,
 }
 
-/// How a worker is.
+/// The state of a worker.
 #[derive(Clone, Copy, Debug, PartialEq, Eq, Serialize, Deserialize)]
 #[serde(rename_all = "lowercase")]
 pub enum WorkerState {
     /// It works, or waits for work.
     Running,
-    /// It has panicked within the last minutes.
+    /// It has panicked in the last few minutes.
     Failing,
-    /// Its work is done for good.
+    /// It has finished and will not run again.
     Done,
 }

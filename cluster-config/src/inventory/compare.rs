@@ -6,7 +6,7 @@ use super::{Inventory, NodeEntry, Reach, ShelfEntry};
 use crate::{ClusterConfig, ListenAt, Listener, NodeConfig, ShelfDir};
 
 impl Inventory {
-    /// Where a cluster file differs, one line each, with what to do.
+    /// Lists the differences from a cluster file, one line each, with the fix.
     #[must_use]
     pub fn differences(&self, config: &ClusterConfig) -> Vec<String> {
         let mut lines = Vec::new();
@@ -32,8 +32,8 @@ impl Inventory {
         lines
     }
 
-    /// The cluster file without removed nodes, and with the nodes and shelves that it lacks. These have no paths: the result is
-    /// only good for calling nodes.
+    /// Returns the cluster file without removed nodes, and with the nodes and shelves that it lacks. The added ones have no
+    /// paths, so the result can only be used for calling nodes.
     #[must_use]
     pub fn complete(&self, config: &ClusterConfig) -> ClusterConfig {
         let mut config = config.clone();
@@ -52,7 +52,7 @@ impl Inventory {
 }
 
 impl NodeEntry {
-    /// Where the node's table in a cluster file differs, one line each.
+    /// Lists the differences from the node's table in a cluster file, one line each.
     #[must_use]
     pub fn differences(&self, config: &NodeConfig) -> Vec<String> {
         let (name, written, mut lines) = (&self.name, Reach::of(config), Vec::new());
@@ -74,7 +74,7 @@ impl NodeEntry {
             };
             let mut written = ShelfEntry::of(shelf.id, dir);
             if self.reach.is_none() {
-                // A founding plan has no weights. The node enters them together with its address.
+                // A founding plan has no weights. The node registers them together with its address.
                 written.weight = shelf.weight;
             }
             if written != *shelf {
@@ -119,7 +119,7 @@ impl NodeEntry {
 }
 
 impl ShelfEntry {
-    /// Its weight and labels, in words.
+    /// Formats its weight and labels.
     #[must_use]
     pub fn traits(&self) -> String {
         let labels = [

@@ -1,10 +1,10 @@
-//! A pass lets an administrator's browser see the state of the cluster for a while.
+//! A pass: a signed, time-limited token that lets an administrator's browser view the state of the cluster.
 //!
-//! The tool signs the end of that time with the administrator's key. Any node checks it against the CA, and stores nothing. So a
-//! pass works at a node that has just started, and without a majority. It is base 64 of: the end (seconds since 1970, 8 bytes),
-//! the length of the signature (1 byte), the signature, and the certificate.
+//! The tool signs the expiry time with the administrator's key. Any node can verify it against the CA without storing anything,
+//! so a pass works on a node that has just started, and without a quorum. It is the base64 of: the expiry (seconds since 1970, 8
+//! bytes), the length of the signature (1 byte), the signature, and the certificate.
 //!
-//! Invariant: a pass opens pages that only show. It changes nothing, and does not reveal the key.
+//! Invariant: a pass opens only read-only pages. It cannot change anything, and does not reveal the key.
 
 use std::sync::Arc;
 use std::time::Duration;
@@ -22,16 +22,16 @@ use crate::limits::{PASS_CLOCK_SLACK_S, PASS_MINUTES_MAX};
 
 const WHAT: &str = "a pass for the service page";
 
-/// Nothing else that this key signs begins so.
+/// The signed bytes. The prefix separates them from everything else that this key signs.
 fn signed_part(end_s: u64) -> Vec<u8> {
     [b"holdfast service page pass 1\0".as_slice(), &end_s.to_be_bytes()].concat()
 }
 
 impl Credentials {
-    /// A pass of this administrator that ends at `end_s`, in seconds since 1970. It needs no escaping in links and cookies.
+    /// Creates a pass that expires at `end_s`, in seconds since 1970. It needs no escaping in links and cookies.
     ///
     /// # Errors
-    /// When the key is not one of P-256.
+    /// When the key is not a P-256 key.
     pub fn pass(&self, end_s: u64) -> Result<String, TlsError> {
         let key = provider().key_provider.load_private_key(self.key.clone_key());
         let key = key.map_err(|error| set_up(WHAT, &error))?;
@@ -44,12 +44,12 @@ impl Credentials {
     }
 }
 
-/// A pass that counts.
+/// A verified pass.
 #[derive(Clone, Debug, PartialEq, Eq)]
 pub struct Pass {
     /// The name in the certificate.
     pub administrator: String,
-    /// Seconds until it ends.
+    /// Seconds until it expires.
     pub left_s: u64,
 }
 
@@ -65,7 +65,8 @@ impl PassChecker {
         client_verifier(own, WHAT).map(Self)
     }
 
-    /// `None` unless an administrator has signed `text`, and it is good at `now_s`, in seconds since 1970.
+    /// Verifies a pass. Returns `None` unless an administrator has signed `text` and it is valid at `now_s`, in seconds since
+    /// 1970.
     #[must_use]
     pub fn check(&self, text: &str, now_s: u64) -> Option<Pass> {
         let bytes = URL_SAFE_NO_PAD.decode(text).ok()?;

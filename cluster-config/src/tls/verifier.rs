@@ -1,9 +1,10 @@
-//! Verifies the certificates of a node: the CA has signed the first, and each key the next.
+//! Verifies a node's certificate chain: the CA signed the first certificate, and each key signed the next.
 //!
-//! Invariant: dates count only for an admission that the cluster has not seen. So neither a long pause nor a wrong clock
-//! separates nodes that know each other.
+//! Invariant: validity dates are checked only for an admission that the cluster has not seen. Neither long downtime nor a wrong
+//! clock can therefore partition nodes that know each other.
 //!
-//! A former key passes here, so that its holder can be told why it is refused. [`KnownKeys::counts`] follows each handshake.
+//! A superseded key passes here, so that the node can report to its holder why it is rejected. [`KnownKeys::counts`] is called
+//! after each handshake.
 
 use std::slice::from_ref;
 use std::sync::Arc;
@@ -16,7 +17,7 @@ use rustls::{CertificateError, DigitallySignedStruct, DistinguishedName, Error, 
 
 use crate::keys::{KnownKeys, Lineage};
 
-/// Follows a lineage back, and leaves the rest to the verifier of the CA.
+/// Verifies a lineage, and delegates everything else to the CA's verifier.
 #[derive(Debug)]
 pub(super) struct Verifier<V: ?Sized> {
     pub(super) known: KnownKeys,
@@ -24,7 +25,8 @@ pub(super) struct Verifier<V: ?Sized> {
 }
 
 impl<V: ?Sized> Verifier<V> {
-    /// `by_authority` verifies the certificate of the CA for a time. It comes first, since a stranger can make a long lineage.
+    /// `by_authority` verifies the CA-issued certificate at a given time. It runs first, because an unauthenticated client can
+    /// send a long lineage.
     fn verify<T>(
         &self,
         chain: &[CertificateDer<'_>],
@@ -46,7 +48,7 @@ impl<V: ?Sized> Verifier<V> {
     }
 }
 
-/// The methods that both directions leave to the verifier of the CA.
+/// The methods that both directions delegate to the CA's verifier.
 macro_rules! signatures_as_usual {
     () => {
         fn verify_tls12_signature(

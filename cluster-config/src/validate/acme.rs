@@ -66,7 +66,7 @@ fn contact(report: &mut Report<'_>, text: &Spanned<String>) -> Option<String> {
     let address = Address::new(text.get_ref()).ok().map(|address| address.to_string());
     let address = address.filter(|address| address.bytes().all(is_plain));
     if address.is_none() {
-        let what = format!("{:?} is no plain mail address", text.get_ref());
+        let what = format!("{:?} is not a plain mail address", text.get_ref());
         report.add(
             Some(text.span()),
             "acme: contact",

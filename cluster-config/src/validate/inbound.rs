@@ -59,17 +59,17 @@ fn domains(report: &mut Report<'_>, key: &str, list: &Option<List>) -> Vec<Domai
     items(list).filter_map(|text| service_name(report, key, text)).collect()
 }
 
-/// A name that `taken` does not have yet.
+/// Validates a name, and reports it if it is already in `taken`.
 fn new_name(report: &mut Report<'_>, key: &str, text: &Spanned<String>, taken: &mut BTreeSet<Name>) -> Option<Name> {
     let name = report.name(key, text)?;
     if !taken.insert(name.clone()) {
-        let what = format!("{name} is there twice");
+        let what = format!("{name} is used twice");
         report.add(Some(text.span()), key, what, "give each a name of its own");
     }
     Some(name)
 }
 
-/// Reports a list that is written and empty.
+/// Reports a list that is present but empty.
 fn filled(report: &mut Report<'_>, key: &str, list: &Option<List>) {
     if let Some(list) = list.as_ref().filter(|list| list.get_ref().is_empty()) {
         report.add(Some(list.span()), key, "there is none", "list some, or leave this out");
@@ -142,7 +142,7 @@ fn filter(report: &mut Report<'_>, table: &FilterTable, taken: &mut BTreeSet<Nam
         FilterKind::Clamd => (3_310, 3_310, CLAMD_BYTES_DEFAULT, WhenAbsent::Defer),
     };
     for (rest, span) in foreign_keys(table) {
-        let what = format!("a filter of the kind {kind} has no use for it");
+        let what = format!("a filter of the kind {kind} does not use it");
         report.add(Some(span), &key(rest), what, "leave this out");
     }
     filled(report, &key("domains"), &table.domains);
@@ -165,7 +165,7 @@ fn filter(report: &mut Report<'_>, table: &FilterTable, taken: &mut BTreeSet<Nam
     })
 }
 
-/// The keys of a filter that only other kinds have, and where they stand.
+/// The keys of a filter that only apply to other kinds, with their positions.
 fn foreign_keys(table: &FilterTable) -> impl Iterator<Item = (&'static str, std::ops::Range<usize>)> {
     let kind = *table.kind.get_ref();
     let score = table.refuse_score.as_ref().filter(|_| kind != FilterKind::Spamd);

@@ -1,4 +1,4 @@
-//! The checks of nodes against each other: names and ids, and on one host also ports and paths.
+//! Checks nodes against each other: names and ids, and on one host also ports and paths.
 
 use std::net::IpAddr;
 use std::ops::Range;
@@ -9,7 +9,7 @@ use crate::config::NodeConfig;
 use crate::file::NodeTable;
 use crate::listener::{ListenAt, Listener, Transport};
 
-/// `nodes` are those of `tables` that are legal by themselves; both in the order of the file.
+/// `nodes` are the entries of `tables` that are individually valid. Both are in file order.
 pub(super) fn check(report: &mut Report<'_>, tables: &[NodeTable], nodes: &[NodeConfig]) {
     unique(report, tables);
     let located: Vec<Located<'_>> = nodes.iter().filter_map(|node| Located::of(tables, node)).collect();
@@ -30,7 +30,7 @@ pub(super) fn check(report: &mut Report<'_>, tables: &[NodeTable], nodes: &[Node
     }
 }
 
-/// A node with its table, which knows where each value stands.
+/// A node with its table, which has the source position of each value.
 struct Located<'a> {
     node: &'a NodeConfig,
     table: &'a NodeTable,
@@ -70,13 +70,13 @@ fn unique(report: &mut Report<'_>, tables: &[NodeTable]) {
         });
         if let Some(other) = other {
             let what = format!("node {} has the same id", other.name.get_ref());
-            let advice = "leave ids out, and the founding makes them";
+            let advice = "leave ids out, and holdfast init generates them";
             report.add(Some(id.span()), &format!("node {name}: id"), what, advice);
         }
     }
 }
 
-/// Says in one line what two nodes of one host share, if they share several ports: that has one cause.
+/// If two nodes of one host share several ports, describes all their conflicts in one line, since these have a single cause.
 fn copied(node: &Located<'_>, other: &Located<'_>) -> Option<String> {
     let (ours, theirs) = (&node.node.listeners, &other.node.listeners);
     let shared = ours
@@ -106,7 +106,7 @@ fn ports(report: &mut Report<'_>, node: &Located<'_>, same_host: &[&Located<'_>]
             });
             if let Some((taken_by, _)) = clash {
                 let what = format!(
-                    "port {} is also that of {} on node {}",
+                    "port {} is also used by {} on node {}",
                     at.port,
                     taken_by.name(),
                     other.node.name
@@ -134,7 +134,7 @@ fn meet(one: &ListenAt, other: &ListenAt) -> bool {
     one.port == other.port && one.bind.iter().any(|a| other.bind.iter().any(|b| overlap(a, b)))
 }
 
-/// What a path is for; a shelf may lie inside its node's state directory, and nothing may lie inside a shelf.
+/// The purpose of a path. A shelf may be inside its node's state directory, and nothing may be inside a shelf.
 #[derive(Clone, Copy, PartialEq, Eq)]
 enum Use {
     State,
@@ -203,7 +203,7 @@ fn paths(report: &mut Report<'_>, node: &Located<'_>, same_host: &[&Located<'_>]
 
 fn conflict(path: &UsedPath, other: &UsedPath) -> Option<(String, &'static str)> {
     if path.path == other.path {
-        let what = format!("{} is also that of {}", path.path.display(), other.what);
+        let what = format!("{} is also used by {}", path.path.display(), other.what);
         return Some((what, "give each its own"));
     }
     let lies_in = |inner: &Path, outer: &UsedPath| outer.purpose == Use::Shelf && inner.starts_with(&outer.path);

@@ -58,7 +58,7 @@ pub(super) fn check(
     }
 }
 
-/// A host name, maybe with `*.` before it.
+/// Validates a host name with an optional `*.` prefix.
 fn pattern(report: &mut Report<'_>, text: &Spanned<String>) -> Option<String> {
     let written = text.get_ref().as_str();
     let (star, name) = written.strip_prefix("*.").map_or(("", written), |name| ("*.", name));

@@ -1,4 +1,4 @@
-//! The checks of one node by itself: its names, its listeners, its shelves.
+//! Checks a single node: its names, listeners and shelves.
 
 use std::collections::BTreeMap;
 use std::net::{IpAddr, Ipv4Addr};
@@ -74,7 +74,7 @@ fn lmtp_socket(report: &mut Report<'_>, key: &str, table: &NodeTable) -> Option<
     })
 }
 
-/// Whether a system could have a group of this name.
+/// Whether this is a valid Unix group name.
 fn is_group_name(text: &str) -> bool {
     let fits = |byte: u8| byte.is_ascii_alphanumeric() || b"-_.$@".contains(&byte);
     (1..=GROUP_NAME_BYTES_MAX).contains(&text.len()) && !text.starts_with('-') && text.bytes().all(fits)
@@ -91,9 +91,9 @@ fn host(report: &mut Report<'_>, key: &str, text: &Spanned<String>) -> Option<St
         }
         Ok(address) => Some(address.to_string()),
         Err(_) => match Domain::new(host) {
-            // Or the certificates that cover the host would give it the name of another node.
+            // Otherwise the certificates that cover the host would give it the name of another node.
             Ok(name) if name.as_str().ends_with(RESERVED_SUFFIX) => {
-                let what = format!("names that end with {RESERVED_SUFFIX} are in certificates only");
+                let what = format!("names that end with {RESERVED_SUFFIX} are reserved for certificates");
                 report.add(Some(text.span()), &key, what, advice);
                 None
             }
@@ -169,7 +169,7 @@ fn listen_at(
     let port = match given.and_then(|given| given.port.as_ref()).map(|port| *port.get_ref()) {
         Some(0) => {
             let advice = format!("choose one, the standard is {}", listener.standard_port());
-            report.add(Some(span), &key, "port 0 is no port that clients could find", advice);
+            report.add(Some(span), &key, "port 0 is not a fixed port that clients can connect to", advice);
             return None;
         }
         Some(port) => port,

@@ -1,4 +1,4 @@
-//! Checks `[oauth]`: whose bearer tokens let people in.
+//! Checks `[oauth]`: the issuer whose bearer tokens are accepted for login.
 
 use toml::Spanned;
 
@@ -53,12 +53,12 @@ fn scope(report: &mut Report<'_>, text: &Spanned<String>) -> String {
     scope
 }
 
-/// Tokens are compared with it letter by letter.
+/// Validates a value that tokens must match exactly.
 fn word(report: &mut Report<'_>, key: &str, text: &Spanned<String>) -> String {
     let word = text.get_ref();
     if word.is_empty() || word.trim() != word {
         let what = format!("{word:?} is empty, or has a blank at an end");
-        report.add(Some(text.span()), key, what, "write it as it stands in the tokens");
+        report.add(Some(text.span()), key, what, "write it exactly as it appears in the tokens");
     }
     word.clone()
 }

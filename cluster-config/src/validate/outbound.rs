@@ -1,4 +1,4 @@
-//! Checks how mail leaves: `[outbound]`, its smarthosts, and the nodes' `sender`.
+//! Checks the outbound mail settings: `[outbound]`, its smarthosts, and the nodes' `sender`.
 
 use std::net::{IpAddr, SocketAddr};
 
@@ -107,7 +107,7 @@ fn smarthost(report: &mut Report<'_>, table: &SmarthostTable, signatures: Signat
     if tls == SmarthostTls::Optional {
         let advice = "choose tls = \"starttls\" or \"implicit\", or leave this out";
         if let Some(user) = &table.user {
-            let what = "anybody on the way could read the password";
+            let what = "an eavesdropper could read the password";
             report.add(Some(user.span()), &key("user"), what, advice);
         }
         if let Some(root) = &table.root {
@@ -147,7 +147,7 @@ fn login(report: &mut Report<'_>, key: impl Fn(&str) -> String, table: &Smarthos
         ),
         (Some(user), ..) if !is_name(user.get_ref()) => (
             user.span(),
-            "this is no user name",
+            "this is not a valid user name",
             "write the name of your account there",
         ),
         (Some(user), Some(file), None) => {
@@ -237,7 +237,7 @@ fn helo(report: &mut Report<'_>, key: &str, text: &Spanned<String>) -> Option<Do
     let name = service_name(report, key, text)?;
     if !name.as_str().contains('.') || name.as_str().parse::<IpAddr>().is_ok() {
         let advice = "write the name that the PTR records of the addresses have, such as out1.example.org";
-        report.add(Some(text.span()), key, format!("{name} is no full host name"), advice);
+        report.add(Some(text.span()), key, format!("{name} is not a fully qualified host name"), advice);
     }
     Some(name)
 }

@@ -1,4 +1,4 @@
-//! The checks of how clients find the nodes: the zone, public addresses and floating addresses.
+//! Checks how clients find the nodes: the zone, public addresses and floating addresses.
 
 use std::net::IpAddr;
 

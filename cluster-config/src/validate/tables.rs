@@ -1,6 +1,6 @@
-//! From the text of a cluster file to its tables: syntax, unknown and missing keys, and values of the wrong type.
+//! Parses the text of a cluster file into tables. Reports syntax errors, unknown and missing keys, and values of the wrong type.
 //!
-//! serde stops at the first wrong key. To find the others, this takes that key out and reads the rest again.
+//! serde stops at the first invalid key. To find the others, this module removes that key and deserializes the rest again.
 
 use std::ops::Range;
 
@@ -16,11 +16,11 @@ use crate::text::lookalike;
 
 type Span = Range<usize>;
 
-/// The tables, unless something is reported.
+/// Returns the tables, or `None` if a problem was reported.
 pub(super) fn read(report: &mut Report<'_>) -> Option<ClusterFile> {
     let parsed = DeTable::parse(report.text);
     let mut root = parsed.inspect_err(|error| syntax(report, error)).ok()?;
-    // Tables that something was taken out of. A key that they lack was misspelled or wrong, and is reported already.
+    // Tables that an entry was removed from. A key missing from them was misspelled or invalid, and has been reported.
     let mut reduced = Vec::new();
     for _ in 0..WRONG_KEYS_MAX {
         let error = match ClusterFile::deserialize(Deserializer::from(root.clone())) {
@@ -37,7 +37,7 @@ pub(super) fn read(report: &mut Report<'_>) -> Option<ClusterFile> {
     None
 }
 
-/// Takes out the innermost key or value at `wrong`. Returns the place of the table or array that had it.
+/// Removes the innermost key or value at `wrong`. Returns the span of the table or array that contained it.
 fn take_from_table(table: &mut DeTable<'_>, own: Span, wrong: &Span) -> Option<Span> {
     let inner = table.iter_mut().find_map(|(_, value)| take_from_value(value, wrong));
     inner.or_else(|| {
@@ -64,7 +64,7 @@ fn take_from_value(value: &mut Spanned<DeValue<'_>>, wrong: &Span) -> Option<Spa
     }
 }
 
-/// Reports a text that is no TOML. If a word processor or a web page has changed characters, that is the cause to name.
+/// Reports a TOML syntax error. If a word processor or a web page has replaced characters, names that as the cause.
 fn syntax(report: &mut Report<'_>, error: &Error) {
     let at = error.span().map(|span| line_of(report.text, span.start));
     let lines = report.text.lines().zip(1..);
@@ -90,7 +90,7 @@ fn add(report: &mut Report<'_>, error: &Error) {
     report.add(error.span(), &key, in_words(error.message().trim_end()), advice);
 }
 
-/// The table and key that stand at a byte of a file that cannot be read as a whole.
+/// Finds the table and key at a byte offset of a file that cannot be parsed.
 fn key_at(text: &str, byte: usize) -> String {
     let mut table = "";
     for (number, line) in text.lines().enumerate() {
@@ -112,7 +112,7 @@ fn key_at(text: &str, byte: usize) -> String {
     String::new()
 }
 
-/// What the reader of TOML says, without the names of our types.
+/// Rewrites the TOML parser's message without the names of our types.
 fn in_words(message: &str) -> String {
     let numbers = ["expected u16", "expected u32", "expected u64", "expected usize"];
     let words = numbers.iter().fold(message.to_owned(), |text, number| {

@@ -1,4 +1,4 @@
-//! The cluster file: what a right one means, and what each wrong one is told.
+//! Tests of the cluster file: the meaning of valid files, and the errors for invalid ones.
 
 use std::path::Path;
 
@@ -206,7 +206,7 @@ fn the_largest_message_that_may_be_allowed_is_the_largest_that_can_be_stored() {
 
 #[test]
 fn every_mistake_is_found_where_it_is() {
-    // (in the file, instead of it, line, part of the message)
+    // (original text, replacement, line, part of the message)
     let cases: &[(&str, &str, usize, &str)] = &[
         (
             "name = \"example\"",

@@ -1,4 +1,4 @@
-//! The founding plan: what survives the file, what is refused, and how it is compared with a cluster file.
+//! Tests of the founding plan: serialization, validation, and comparison with a cluster file.
 
 use std::path::Path;
 
@@ -161,7 +161,7 @@ fn an_inventory_yields_to_no_older_one_and_forgets_no_removed_node() {
     later.nodes[0].shelves[0].weight = 7;
     assert_eq!(later.merged(&founded), later);
 
-    // The directory has continued from a replica that lacked both changes.
+    // The directory was recovered from a replica that lacked both changes.
     let recovered = later.merged(&Inventory {
         revision: (5, 0),
         ..founded.clone()
@@ -194,7 +194,7 @@ fn an_inventory_keeps_the_later_key_of_each_node() {
     };
     let known = with((0, 9), 20, 1);
     assert!(known.needs_file());
-    // The directory has continued from replicas that lacked a renewal, an admission, and every key.
+    // The directory was recovered from replicas that lacked a renewal, an admission, and every key.
     let without = Inventory {
         revision: (5, 0),
         ..founded.clone()

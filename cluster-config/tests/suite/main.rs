@@ -1,4 +1,4 @@
-//! The cluster file, the founding plan and the placement of replicas, from outside.
+//! Integration tests of the cluster file, the founding plan and the placement of replicas.
 
 mod cluster_file;
 mod founding_plan;

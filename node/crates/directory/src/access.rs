@@ -1,7 +1,7 @@
-//! Who may have lost their access: what `apply` announces when an account is closed or removed or its credentials
-//! change, and the feed of it.
+//! A feed of accounts that may have lost access. `apply` emits an event when an account is disabled or removed, or its
+//! credentials change.
 //!
-//! An event says where to look, not what is there: whoever gets it reads the account, which may be open again by now.
+//! An event only names the account. The subscriber must read the account, which may have been enabled again since.
 //!
 //! Must not know: sessions.
 
@@ -18,7 +18,7 @@ const ACCESS_TOPIC: u64 = 0;
 /// Sessions of an account may have to end.
 #[derive(Clone, Debug, PartialEq, Eq, Encode, Decode)]
 struct AccessEvent {
-    /// Which one.
+    /// The account.
     #[n(0)]
     account: AccountId,
 }
@@ -28,12 +28,12 @@ pub(super) fn announce(txn: &mut StateTxn<'_>, account: AccountId) {
     txn.emit(ACCESS_TOPIC, record::seal(&AccessEvent { account }));
 }
 
-/// Something to look at.
+/// An item of the [`AccessFeed`].
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
 pub enum AccessNews {
-    /// This account was closed or removed, or its credentials changed.
+    /// This account was disabled or removed, or its credentials changed.
     Account(AccountId),
-    /// Events may be missing: look at every account.
+    /// Events may have been missed: recheck every account.
     Anything,
 }
 
@@ -43,7 +43,7 @@ pub struct AccessFeed {
 }
 
 impl Directory {
-    /// Follows, from now on, which accounts are closed or removed or get other credentials.
+    /// Subscribes to future events about accounts that are disabled, are removed or get new credentials.
     #[must_use]
     pub fn follow_access(&self) -> AccessFeed {
         let feed = self.client().subscribe(GroupId::SYSTEM, ACCESS_TOPIC);
@@ -52,11 +52,11 @@ impl Directory {
 }
 
 impl AccessFeed {
-    /// The next news; `None` once the node shuts down. Cancel safe.
+    /// Returns the next update; `None` once the node shuts down. Cancel safe.
     pub async fn next(&mut self) -> Option<AccessNews> {
         Some(match self.feed.next().await? {
             FeedEvent::Lagged => AccessNews::Anything,
-            // An event of a newer program still says that something happened.
+            // An unreadable event from a newer program still means that something changed.
             FeedEvent::Event { event, .. } => record::open::<AccessEvent>(&event)
                 .map_or(AccessNews::Anything, |event| AccessNews::Account(event.account)),
         })

@@ -1,9 +1,9 @@
-//! The handle by which a front node asks the directory and changes it, wherever its replicas are.
+//! The client handle through which a front node queries and changes the directory, wherever its replicas are.
 //!
 //! Invariants
-//! - A local read may say yes. A no is permanent only when a read at a token of ReadIndex repeats it; when ReadIndex
-//!   cannot be had, the answer is temporary (DESIGN D16).
-//! - Every call ends within the bounds of [`super::limits`].
+//! - A local read is enough for a positive answer. A negative answer is permanent only if a read at a ReadIndex token confirms
+//!   it. If ReadIndex fails, the error is temporary (DESIGN D16).
+//! - Every call ends within the timeouts in [`super::limits`].
 
 mod backup;
 
@@ -23,11 +23,11 @@ use super::query::{
 use super::record::{self, Account, Announcement, DkimDomain, DkimKeys, Orders, Outward, Policy, SecretName, Sending};
 use super::rejection::Rejection;
 
-/// The directory cannot be read as the question needs it. Always temporary.
+/// The directory cannot be read with the required consistency. Always temporary.
 #[derive(Clone, Debug, PartialEq, Eq, thiserror::Error)]
 #[error("the directory cannot answer now: {reason}")]
 pub struct Unavailable {
-    /// What stood in the way, for the log.
+    /// The cause, for the log.
     pub reason: String,
 }
 
@@ -38,7 +38,7 @@ impl Unavailable {
     }
 }
 
-/// Why an address reaches nobody.
+/// Why an address could not be resolved.
 #[derive(Clone, Debug, PartialEq, Eq, thiserror::Error)]
 pub enum Unresolved {
     /// Permanent (5.1.1).
@@ -47,25 +47,25 @@ pub enum Unresolved {
     /// Permanent (5.7.1, or a case for relaying).
     #[error("the domain is not one of this cluster")]
     NoSuchDomain,
-    /// Permanent (5.2.1): an administrator decided so, and a sender should know now rather than in five days.
+    /// Permanent (5.2.1): an administrator disabled it, so the sender should get a bounce now rather than in five days.
     #[error("the account is disabled")]
     Disabled,
-    /// Temporary (4.2.1): the account is being made.
+    /// Temporary (4.2.1): the account is being created.
     #[error("the account is not ready yet")]
     NotReady,
-    /// Temporary (4.3.5): an administrator has to shorten the aliases; no mail should be lost until then.
+    /// Temporary (4.3.5), so that no mail is lost until an administrator shortens the aliases.
     #[error("the address leads to too many others")]
     TooMany,
-    /// Temporary (4.3.5): no account is there yet that could be the postmaster's.
+    /// Temporary (4.3.5): no account exists yet that could be the postmaster.
     #[error("no account takes mail for postmaster yet")]
     NoPostmaster,
-    /// Temporary (4.3.0): the directory cannot say no for certain.
+    /// Temporary (4.3.0): the directory cannot confirm a negative answer.
     #[error(transparent)]
     Unavailable(#[from] Unavailable),
 }
 
 impl Unresolved {
-    /// Whether asking again later is pointless. Only said of what ReadIndex confirmed.
+    /// Whether a retry is pointless. True only for answers that ReadIndex confirmed.
     #[must_use]
     pub fn is_permanent(&self) -> bool {
         matches!(self, Self::NoSuchUser | Self::NoSuchDomain | Self::Disabled)
@@ -75,38 +75,38 @@ impl Unresolved {
 /// Why a change did not happen, or may not have happened.
 #[derive(Clone, Debug, PartialEq, Eq, thiserror::Error)]
 pub enum ChangeError {
-    /// The directory refuses it; nothing changed.
+    /// The directory rejected it; nothing changed.
     #[error(transparent)]
     Rejected(#[from] Rejection),
-    /// It had no effect, or ([`ProposeError::Uncertain`]) nobody can say now whether it will.
+    /// It had no effect, or its outcome is unknown ([`ProposeError::Uncertain`]).
     #[error(transparent)]
     Proposal(#[from] ProposeError),
-    /// It took effect, but the reply is of a newer program.
-    #[error("the directory took the change and gave an answer that this program cannot read: {0}")]
+    /// It took effect, but the reply comes from a newer program.
+    #[error("the directory applied the change, but this program cannot read its reply: {0}")]
     Unreadable(String),
 }
 
-/// An account that [`Directory::add_account`] has given its numbers.
+/// The id and group that [`Directory::add_account`] has assigned to an account.
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
 pub struct NewAccount {
     /// Its id.
     pub account: AccountId,
-    /// The mail group in which its mailboxes are to be made.
+    /// The mail group in which to create its mailboxes.
     pub group: GroupId,
-    /// An earlier attempt had come as far as this.
+    /// Whether an earlier attempt had already assigned them.
     pub resumed: bool,
 }
 
-/// How new an answer has to be.
+/// The consistency of a read.
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
 pub enum Read {
-    /// What the nearest replica knows: always at hand, may be a little old.
+    /// Reads the nearest replica: always available, but may be slightly stale.
     Local,
-    /// Everything that was acknowledged before: needs a majority of the system group.
+    /// Sees every change acknowledged before the read. Needs a quorum of the system group.
     Fresh,
 }
 
-/// The directory, for whoever has a client. Cheap to clone.
+/// A handle to the directory. Cheap to clone.
 #[derive(Clone)]
 pub struct Directory {
     client: Arc<dyn GroupClient>,
@@ -143,7 +143,7 @@ impl Directory {
         }
     }
 
-    /// Gives an account its id and its group, or finds those that an interrupted attempt gave it.
+    /// Assigns an account its id and group, or returns those from an interrupted attempt.
     ///
     /// # Errors
     /// When it was refused, or could not be committed in time.
@@ -162,7 +162,7 @@ impl Directory {
         }
     }
 
-    /// Says which program a node runs. Returns the level of the cluster: a program that does not know it has to end.
+    /// Announces which program a node runs. Returns the cluster's level; a program that does not support it must exit.
     ///
     /// # Errors
     /// When it was refused, or could not be committed in time.
@@ -173,16 +173,16 @@ impl Directory {
         }
     }
 
-    /// Lets the cluster go on to its next level.
+    /// Raises the cluster to its next level.
     ///
     /// # Errors
-    /// When it could not be committed in time, or was refused, since somebody is not ready. A repetition is refused, too:
-    /// [`Rejection::NotTheNextLevel`] says that the cluster is at that level.
+    /// When it could not be committed in time, or was rejected because a node or group is not ready. A repetition is rejected,
+    /// too: [`Rejection::NotTheNextLevel`] then shows that the cluster is at that level.
     pub async fn raise_level(&self, to: LevelMark) -> Result<(), ChangeError> {
         self.change(RaiseLevel { to }).await.map(drop)
     }
 
-    /// Notes that a group has taken up a level.
+    /// Records that a group has adopted a level.
     ///
     /// # Errors
     /// When it was refused, or could not be committed in time.
@@ -190,18 +190,18 @@ impl Directory {
         self.change(GroupAtLevel { group, level }).await.map(drop)
     }
 
-    /// Who gets mail for `address`; one at least. Only a fresh read says that somebody is elsewhere.
+    /// Resolves `address` to at least one recipient. A route with remote recipients always comes from a fresh read.
     ///
     /// # Errors
-    /// When it is nobody, permanently or for now.
+    /// When it resolves to nobody, permanently or temporarily.
     pub async fn resolve(&self, address: &Address) -> Result<Route, Unresolved> {
         self.route(&Request::Resolve(address.clone())).await
     }
 
-    /// The same for `postmaster` without a domain (RFC 5321 4.5.1).
+    /// Resolves `postmaster` without a domain (RFC 5321 4.5.1).
     ///
     /// # Errors
-    /// When it is nobody for now.
+    /// When it temporarily resolves to nobody.
     pub async fn resolve_postmaster(&self) -> Result<Route, Unresolved> {
         self.route(&Request::ResolvePostmaster).await
     }
@@ -225,7 +225,8 @@ impl Directory {
 
     /// The account that logs in by `name`: a full address, or a bare name in the default domain.
     ///
-    /// With [`Read::Local`] only a password that is right proves anything; what is wrong is to be read again, fresh.
+    /// With [`Read::Local`], only a matching password is conclusive. After a mismatch the caller must repeat the read as a fresh
+    /// one.
     ///
     /// # Errors
     /// When the directory cannot answer.
@@ -237,10 +238,10 @@ impl Directory {
         }
     }
 
-    /// Whether `account` may send as `address`. A no is confirmed by ReadIndex.
+    /// Whether `account` may send as `address`. A negative answer is confirmed by ReadIndex.
     ///
     /// # Errors
-    /// When the directory cannot say no for certain.
+    /// When the directory cannot confirm a negative answer.
     pub async fn may_send_as(&self, account: AccountId, address: &Address) -> Result<bool, Unavailable> {
         let address = address.clone();
         let request = Request::MaySendAs { account, address };
@@ -250,7 +251,7 @@ impl Directory {
         }
     }
 
-    /// The addresses by which `account` may send, without details; the one that it is called by first.
+    /// The addresses that `account` may send as, without `+detail`; its primary address comes first.
     ///
     /// # Errors
     /// When the directory cannot answer.
@@ -288,7 +289,7 @@ impl Directory {
         }
     }
 
-    /// The forwarding and the allowance of an account. Needs [`Level::MAIL_OUT`].
+    /// The forwarding and the sending rate limit of an account. Needs [`Level::MAIL_OUT`].
     ///
     /// # Errors
     /// When the directory cannot answer.
@@ -299,7 +300,7 @@ impl Directory {
         }
     }
 
-    /// A page of the accounts that have one of these, by id, after `after`. Needs [`Level::MAIL_OUT`].
+    /// A page of the accounts with a forwarding or their own rate limit, by id, after `after`. Needs [`Level::MAIL_OUT`].
     ///
     /// # Errors
     /// When the directory cannot answer.
@@ -408,7 +409,7 @@ impl Directory {
         }
     }
 
-    /// Nodes, shelves, groups and replicas; `None` before the cluster is founded.
+    /// Nodes, shelves, groups and replicas; `None` before bootstrap.
     ///
     /// # Errors
     /// When the directory cannot answer.
@@ -419,7 +420,7 @@ impl Directory {
         }
     }
 
-    /// The key of the cluster's CA, sealed under the recovery key; `None` before the cluster is founded.
+    /// The key of the cluster's CA, sealed under the recovery key; `None` before bootstrap.
     ///
     /// # Errors
     /// When the directory cannot answer.
@@ -430,7 +431,7 @@ impl Directory {
         }
     }
 
-    /// A secret and the keys of all nodes. Ask only from [`Level::NODE_KEYS`] on.
+    /// A secret and the keys of all nodes. Needs [`Level::NODE_KEYS`].
     ///
     /// # Errors
     /// When the directory cannot answer.
@@ -441,7 +442,7 @@ impl Directory {
         }
     }
 
-    /// The account at the CA, and the order that is under way. Ask only from [`Level::ONE_NAME`] on.
+    /// The ACME account, and the order in progress. Needs [`Level::ONE_NAME`].
     ///
     /// # Errors
     /// When the directory cannot answer.
@@ -452,7 +453,7 @@ impl Directory {
         }
     }
 
-    /// The ordered certificates of all names, read page by page. Ask only from [`Level::ONE_NAME`] on.
+    /// The ordered certificates of all names, read page by page. Needs [`Level::ONE_NAME`].
     ///
     /// # Errors
     /// When the directory cannot answer.
@@ -475,7 +476,7 @@ impl Directory {
         }
     }
 
-    /// The keys that sign outgoing mail. Ask only from [`Level::MAIL_OUT`] on.
+    /// The keys that sign outgoing mail. Needs [`Level::MAIL_OUT`].
     ///
     /// # Errors
     /// When the directory cannot answer.
@@ -486,7 +487,7 @@ impl Directory {
         }
     }
 
-    /// How each domain is signed, read page by page. Ask only from [`Level::MAIL_OUT`] on.
+    /// How each domain is signed, read page by page. Needs [`Level::MAIL_OUT`].
     ///
     /// # Errors
     /// When the directory cannot answer.
@@ -505,7 +506,7 @@ impl Directory {
         }
     }
 
-    /// How often a rule of the allow and deny lists was set or removed. Ask only from [`Level::SCREENING`] on.
+    /// The change counter of the allow and deny lists: how often a rule was set or removed. Needs [`Level::SCREENING`].
     ///
     /// # Errors
     /// When the directory cannot answer.
@@ -516,7 +517,7 @@ impl Directory {
         }
     }
 
-    /// The rules of these lists, read page by page. Ask only from [`Level::SCREENING`] on.
+    /// The rules of these lists, read page by page. Needs [`Level::SCREENING`].
     ///
     /// # Errors
     /// When the directory cannot answer.
@@ -539,7 +540,7 @@ impl Directory {
         }
     }
 
-    /// A page of the journal: what follows the event `after`, or the newest events without one.
+    /// A page of the journal: the events after `after`, or the newest events if it is `None`.
     ///
     /// # Errors
     /// When the directory cannot answer.
@@ -563,7 +564,7 @@ impl Directory {
         }
     }
 
-    /// What the service page tells users, the oldest first. Ask only from [`Level::ONE_NAME`] on.
+    /// The announcements on the service page, oldest first. Needs [`Level::ONE_NAME`].
     ///
     /// # Errors
     /// When the directory cannot answer.
@@ -574,7 +575,7 @@ impl Directory {
         }
     }
 
-    /// Values that hold for the whole cluster.
+    /// The cluster-wide policy.
     ///
     /// # Errors
     /// When the directory cannot answer.
@@ -585,7 +586,7 @@ impl Directory {
         }
     }
 
-    /// A local yes, or else whatever a fresh read says.
+    /// Returns a positive answer from a local read, or else the answer of a fresh read.
     async fn settle(&self, request: &Request, is_yes: impl Fn(&Reply) -> bool) -> Result<Reply, Unavailable> {
         if let Ok(reply) = self.ask(request, Read::Local).await
             && is_yes(&reply)
@@ -614,11 +615,11 @@ fn page_rows() -> u32 {
     u32::try_from(PAGE_ROWS_MAX).unwrap_or(u32::MAX)
 }
 
-/// A replica of another program version answered something else. It may be gone after the upgrade, so: temporary.
+/// A replica of another program version sent an unexpected reply. The error is temporary, since an upgrade may resolve it.
 fn unexpected(reply: &Reply) -> Unavailable {
     match reply {
-        Reply::Unreadable(reason) => Unavailable::new(format_args!("the replica cannot read the question: {reason}")),
-        _ => Unavailable::new("the replica answered another question"),
+        Reply::Unreadable(reason) => Unavailable::new(format_args!("the replica cannot decode the query: {reason}")),
+        _ => Unavailable::new("the replica's reply does not match the query"),
     }
 }
 

@@ -1,6 +1,6 @@
-//! Any bytes as records, commands, queries and answers of the directory, for the fuzz target `records`.
+//! Decodes arbitrary bytes as records, commands, queries and replies of the directory, for the fuzz target `records`.
 //!
-//! Invariant: what can be read can be written, and is then read as the same. A violation panics.
+//! Invariant: every value that decodes also survives a round trip unchanged. A violation panics.
 
 use minicbor::{Decode, Encode};
 
@@ -31,7 +31,7 @@ const READERS: &[fn(&[u8])] = &[
     twice::<Event>,
 ];
 
-/// Reads `bytes` as the record that `kind` says, of the kinds there are.
+/// Decodes `bytes` as the record type that `kind` selects, modulo the number of types.
 ///
 /// # Panics
 /// When the invariant of this module does not hold.

@@ -1,4 +1,4 @@
-//! Random histories of the directory, checked after every command, and what a reader may see while it changes.
+//! Property tests: random command histories, checked after every command, and what a concurrent reader may see.
 
 use std::collections::{BTreeMap, BTreeSet};
 
@@ -20,7 +20,7 @@ use super::rejection::Rejection;
 use super::rows;
 use super::testing::{Replica, address, announce, ask, credential, domain, mark, resolve};
 
-// Few names, so that commands of one history meet each other.
+// Few names, so that the commands of one history interact.
 const DOMAINS: [&str; 2] = ["a.org", "b.org"];
 const LOCALS: [&str; 3] = ["ann", "ann+x", "postmaster"];
 
@@ -131,7 +131,7 @@ fn any_command() -> impl Strategy<Value = DirectoryCommand> {
     ]
 }
 
-/// All rows of a table by what their key says.
+/// All rows of a table, indexed by their decoded keys.
 fn table<K: Ord, T: for<'b> minicbor::Decode<'b, ()>>(
     view: &StateView,
     table: &[u8],
@@ -148,7 +148,7 @@ fn accounts(view: &StateView) -> BTreeMap<AccountId, Account> {
     table(view, key::ACCOUNTS, |row| key::last_u64(row).map(AccountId))
 }
 
-/// Rows that a scan of the raw keys finds under a table, for tables whose values say nothing.
+/// The raw keys of a table, for tables whose values carry no data.
 fn keys(view: &StateView, table: &[u8]) -> BTreeSet<Vec<u8>> {
     let mut found = BTreeSet::new();
     let mut visit = |row: &[u8], _: &[u8]| {
@@ -244,7 +244,7 @@ fn check_addresses(view: &StateView, accounts: &BTreeMap<AccountId, Account>, al
     assert_eq!(keys(view, key::DOMAIN_ALIASES), other_names);
 }
 
-/// Every namer has its rows, no row is left over, and what is named exists.
+/// Every reference has its index row, no row is left over, and every target exists.
 fn check_naming(view: &StateView, aliases: &BTreeMap<Address, Alias>) {
     let mut named: Vec<(Target, String, u8)> = Vec::new();
     for (address, alias) in aliases {
@@ -285,7 +285,7 @@ fn check_naming(view: &StateView, aliases: &BTreeMap<Address, Alias>) {
     assert_eq!(keys(view, key::NAMED), expected);
 }
 
-/// Resolution of every address comes to an end, at active accounts, each once.
+/// Resolving any address terminates, and yields only active accounts without duplicates.
 fn check_resolution(view: &StateView) {
     let accounts = accounts(view);
     for domain in DOMAINS {
@@ -455,7 +455,7 @@ fn i29_readers_see_the_old_directory_or_the_new_one() {
     });
 }
 
-/// Log-in and sending agree with each other in one view, whichever it is.
+/// Login and send-as data are consistent within any one view.
 fn check_sending(view: &StateView, account: AccountId) {
     let Reply::Login(LoginReply::Known(login)) = ask(view, &Request::Login("ann".to_owned())) else {
         panic!("log-in is gone")
@@ -472,7 +472,7 @@ fn check_sending(view: &StateView, account: AccountId) {
     }
 }
 
-/// The same, seen from before and after one command that touches five rows.
+/// Incident i29 again, seen from before and after one command that touches five rows.
 #[test]
 fn i29_a_view_from_before_a_command_stays_whole() {
     let mut replica = Replica::with_domain("a.org");

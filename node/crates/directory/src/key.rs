@@ -1,10 +1,11 @@
-//! The registry of the directory's keys. A first byte is given once and never reused; `docs/developer/directory.md` has the table.
+//! The registry of the directory's keys. Each first byte is assigned once and never reused; `docs/developer/directory.md` has the
+//! table.
 //!
 //! Invariants
 //! - No key starts with `0xFF`: those belong to replication.
-//! - Integers are big-endian, so that order of keys is order of numbers.
-//! - An address is `domain 00 local`: neither part can hold a zero byte, so one key is never a prefix of another and
-//!   all addresses of a domain stand together.
+//! - Integers are big-endian, so that keys sort in numeric order.
+//! - An address is `domain 00 local`. Neither part can hold a zero byte, so one key is never a prefix of another and all
+//!   addresses of a domain are contiguous.
 
 use mail_model::{AccountId, Address, Domain, GroupId, NodeId, ReplicaId, ShelfId};
 
@@ -20,7 +21,7 @@ pub(super) const DOMAINS: &[u8] = &[0x10];
 pub(super) const ACCOUNTS: &[u8] = &[0x11];
 pub(super) const ADDRESSES: &[u8] = &[0x12];
 pub(super) const ALIASES: &[u8] = &[0x13];
-/// Who names a target: the way back, so that nothing that is named can go.
+/// The reverse index from a target to its referrers, which prevents the removal of a referenced target.
 pub(super) const NAMED: &[u8] = &[0x14];
 pub(super) const REMOVED: &[u8] = &[0x15];
 /// The domain aliases of a domain.
@@ -40,11 +41,11 @@ pub(super) const SECRETS: &[u8] = &[0x25];
 
 /// The goal for seats and groups, and the groups that are forming.
 pub(super) const SEATS: &[u8] = &[0x28];
-/// Runs of replica ids whose rows are gone.
+/// Ranges of replica ids whose rows were deleted.
 pub(super) const GONE: &[u8] = &[0x29];
 /// The present or last rebalance.
 pub(super) const REBALANCE: &[u8] = &[0x30];
-/// The account at the CA, and the order that is under way.
+/// The ACME account, and the order in progress.
 pub(super) const ORDERS: &[u8] = &[0x31];
 /// The certificate of each host name.
 pub(super) const CERTIFIED: &[u8] = &[0x32];
@@ -56,18 +57,18 @@ pub(super) const DKIM_DOMAINS: &[u8] = &[0x49];
 pub(super) const BACKUP: &[u8] = &[0x60];
 /// How far each group is archived.
 pub(super) const GROUP_BACKUPS: &[u8] = &[0x61];
-/// The latest entries that are all reports of that.
+/// The latest range of log entries that are all backup reports.
 pub(super) const BACKUP_REPORTS: &[u8] = &[0x62];
 /// Who holds the floating addresses.
 pub(super) const TURN: &[u8] = &[0x40];
-/// Forwarding and allowance of an account.
+/// Forwarding and sending rate limit of an account.
 pub(super) const OUTWARD: &[u8] = &[0x44];
 /// How many rules the allow and deny lists have, and how often they have changed.
 pub(super) const LISTS_HEAD: &[u8] = &[0x4C];
 /// Their rules.
 pub(super) const LIST_RULES: &[u8] = &[0x4D];
 
-/// What the service page tells users.
+/// The announcements on the service page.
 pub(super) const ANNOUNCEMENTS: &[u8] = &[0x38];
 
 const SEPARATOR: &[u8] = &[0];
@@ -147,7 +148,7 @@ pub(super) fn outward(id: AccountId) -> Vec<u8> {
     [OUTWARD, &id.0.to_be_bytes()].concat()
 }
 
-/// What the rules of one list start with. No account has the id 0, which stands for the site.
+/// The key prefix of the rules of one list. Id 0, which no account has, means the site.
 pub(super) fn list(owner: Option<AccountId>) -> Vec<u8> {
     [LIST_RULES, &owner.map_or(0, |account| account.0).to_be_bytes()].concat()
 }
@@ -156,7 +157,7 @@ pub(super) fn list_rule(name: &RuleName) -> Vec<u8> {
     [&list(name.owner), name.pattern.as_bytes()].concat()
 }
 
-/// The rule that stands in a key of [`LIST_RULES`].
+/// Decodes the rule name from a key of [`LIST_RULES`].
 pub(super) fn rule_of(key: &[u8]) -> Option<RuleName> {
     let (owner, pattern) = key.strip_prefix(LIST_RULES)?.split_first_chunk()?;
     Some(RuleName {
@@ -178,12 +179,12 @@ pub(super) fn alias(address: &Address) -> Vec<u8> {
     of_address(ALIASES, address)
 }
 
-/// What the rows of `table` (addresses or aliases) that lie in `domain` start with.
+/// The key prefix of the rows of `table` (addresses or aliases) in `domain`.
 pub(super) fn within(table: &[u8], domain: &Domain) -> Vec<u8> {
     [table, domain.as_str().as_bytes(), SEPARATOR].concat()
 }
 
-/// What all rows about those who name `target` start with.
+/// The key prefix of all references to `target`.
 pub(super) fn naming(target: &Target) -> Vec<u8> {
     match target {
         Target::Address(address) => [&of_address(&[NAMED, NAMED_ADDRESS].concat(), address), SEPARATOR].concat(),
@@ -194,7 +195,7 @@ pub(super) fn naming(target: &Target) -> Vec<u8> {
     }
 }
 
-/// The row that says that `namer`, of the kind `kind`, names `target`.
+/// The key that records a reference from `namer`, of the kind `kind`, to `target`.
 pub(super) fn named(target: &Target, kind: u8, namer: &str) -> Vec<u8> {
     [naming(target).as_slice(), &[kind], namer.as_bytes()].concat()
 }
@@ -216,7 +217,7 @@ pub(super) fn last_id(key: &[u8]) -> Option<[u8; 16]> {
     key.last_chunk::<16>().copied()
 }
 
-/// The domain that stands in a key of [`DOMAINS`].
+/// Decodes the domain from a key of [`DOMAINS`].
 pub(super) fn domain_of(key: &[u8]) -> Option<Domain> {
     name_in(DOMAINS, key)
 }
@@ -226,7 +227,7 @@ pub(super) fn name_in(table: &[u8], key: &[u8]) -> Option<Domain> {
     Domain::new(std::str::from_utf8(key.strip_prefix(table)?).ok()?).ok()
 }
 
-/// The address that stands in a key of `table`.
+/// Decodes the address from a key of `table`.
 pub(super) fn address_of(table: &[u8], key: &[u8]) -> Option<Address> {
     let text = std::str::from_utf8(key.strip_prefix(table)?).ok()?;
     let (domain, local) = text.split_once('\0')?;

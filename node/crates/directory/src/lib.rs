@@ -1,15 +1,15 @@
-//! The directory: which domains, addresses, accounts and policies a cluster has, who may log in and send as whom, and of
-//! which nodes, shelves, groups and replicas it consists. The state of group 0, the system group; DESIGN D16, M12.
+//! The directory: a cluster's domains, addresses, accounts and policies, its login and send-as rights, and its nodes, shelves,
+//! groups and replicas. It is the state of group 0, the system group (DESIGN D16, M12).
 //!
-//! [`DirectoryMachine`] is the state machine; [`Directory`] is the handle by which front nodes ask and change;
-//! [`DirectoryCommand`] is what can be changed. `docs/developer/directory.md` has the table of keys and the rules.
+//! [`DirectoryMachine`] is the state machine. Front nodes query and change it through [`Directory`], and [`DirectoryCommand`]
+//! lists the possible changes. `docs/developer/directory.md` has the table of keys and the rules.
 //!
 //! Invariants
-//! - Account, group and replica ids come from counters that only grow: no id is given twice, also not after a removal.
-//! - What is named exists: an alias, a forwarding, a catch-all or the postmaster rule never points at nothing.
-//! - An address leads to one account or is one alias; the row of an address and the record of its account say the same.
+//! - Account, group and replica ids come from counters that only grow. No id is reused, even after a removal.
+//! - References never dangle: the target of an alias, a forwarding, a catch-all or the postmaster rule always exists.
+//! - An address belongs to one account or is one alias. The row of an address and the record of its account agree.
 //! - One command is one transaction, and one query reads one view: a reader sees the old directory or the new one.
-//! - A local read may say yes; no permanent no is said without ReadIndex.
+//! - A local read is enough for a positive answer. A permanent negative answer requires ReadIndex.
 //!
 //! Must not know: how a password is checked, how a protocol words a refusal, what a mailbox is.
 

@@ -1,4 +1,4 @@
-//! Every bound of the directory, in one place, with the relations between them proved.
+//! All limits of the directory, with compile-time checks of the relations between them.
 
 use std::time::Duration;
 
@@ -8,10 +8,10 @@ use replication::limits::PAYLOAD_BYTES_MAX;
 /// Addresses of one account. Real accounts have a handful; the account's record is read at every log-in.
 pub const ACCOUNT_ADDRESSES_MAX: usize = 100;
 
-/// Credentials of one account: one password in two schemes, and room for old hashes.
+/// Credentials of one account: one password in two schemes, plus old hashes.
 pub const CREDENTIALS_MAX: usize = 16;
 
-/// App passwords of one account: one for each program on each device.
+/// App passwords of one account: one for each client on each device.
 pub const APP_PASSWORDS_MAX: usize = 50;
 
 /// Bytes of the name of an app password.
@@ -23,22 +23,22 @@ pub const SCHEME_BYTES_MAX: usize = 32;
 /// Bytes of the value of one credential. The longest known form, SHA-512 crypt, has 106.
 pub const CREDENTIAL_BYTES_MAX: usize = 512;
 
-/// Targets of one alias. Whoever needs more wants a list, with its bounces and its archive.
+/// Targets of one alias. Anything larger calls for a mailing list, with bounce handling and an archive.
 pub const ALIAS_TARGETS_MAX: usize = 1_000;
 
-/// Targets to which the mail of one account is forwarded. Whoever needs more forwards to an alias.
+/// Forwarding targets of one account. For more, forward to an alias.
 pub const FORWARDING_TARGETS_MAX: usize = 20;
 
-/// Aliases that stand behind each other on the way from an address to an account.
+/// Nesting depth of aliases between an address and an account.
 pub const EXPANSION_DEPTH_MAX: usize = 16;
 
 /// Rows that the expansion of one address may read, over all its branches.
 pub const EXPANSION_ROWS_MAX: usize = 4_000;
 
-/// Accounts and addresses elsewhere that one address may reach. Over it, mail is deferred and an administrator has to act.
+/// Accounts and remote addresses that one address may expand to. Above this, mail is deferred until an administrator acts.
 pub const EXPANSION_RECIPIENTS_MAX: usize = 1_000;
 
-/// Addresses that the answer to "as whom may it send" lists.
+/// Addresses in the list of identities that an account may send as.
 pub const IDENTITIES_MAX: usize = 1_000;
 
 /// Send-as rights of one account. An account that needs more gets the right to a whole domain.
@@ -53,10 +53,10 @@ pub const POLICY_TEXT_BYTES_MAX: usize = 64;
 /// Foreign From addresses that the directory remembers for one account.
 pub const FOREIGN_FROMS_MAX: usize = 20;
 
-/// Bytes of one of them.
+/// Bytes of one recorded foreign From address.
 pub const FOREIGN_FROM_BYTES_MAX: usize = 512;
 
-/// Log time after which another note may replace such a note: a day.
+/// Log time after which a new foreign From record may replace an old one: a day.
 pub const FOREIGN_FROM_RENEWED_MS: u64 = 86_400_000;
 
 /// Bytes of the name of a node or a shelf.
@@ -83,28 +83,28 @@ pub const ORDER_NAMES_MAX: usize = 25;
 /// Bytes of one step of an order, such as a certificate with its chain. Public CAs send less than 8 KiB.
 pub const ORDER_STEP_BYTES_MAX: usize = 32 << 10;
 
-/// Bytes of one step of the DKIM keys, such as a new pair or the news of some domains.
+/// Bytes of one step of the DKIM keys, such as a new pair or an update for some domains.
 pub const DKIM_STEP_BYTES_MAX: usize = 64 << 10;
 
-/// How long a DKIM key stays after its last signature, in milliseconds. Queues try a message for five days.
+/// How long a DKIM key is retained after its last signature, in milliseconds. Queues retry a message for five days.
 pub const DKIM_KEPT_MS: u64 = 7 * 86_400_000;
 
 /// Bytes of the name of a release, such as `0.1.0`.
 pub const PROGRAM_BYTES_MAX: usize = 64;
 
-/// Nodes, shelves and groups that a cluster is founded with, of each.
+/// Nodes, shelves and groups at bootstrap; the limit applies to each separately.
 pub const FOUND_ROWS_MAX: usize = 1_024;
 
-/// Replicas that a cluster is founded with.
+/// Replicas at bootstrap.
 pub const FOUND_REPLICAS_MAX: usize = 8_192;
 
-/// Rows of replicas. Below level 4 those of retired replicas stay for ever, so half of them and more are for successors.
+/// Rows of replicas. Below level 4 the rows of retired replicas are never deleted, so at least half are reserved for successors.
 pub const REPLICAS_MAX: usize = 65_536;
 
 const _: () = assert!(FOUND_REPLICAS_MAX * 2 <= REPLICAS_MAX);
 
-/// Numbers of accounts, groups and replicas that are left out after the directory went on without its last entries: more than
-/// those can have given.
+/// Account, group and replica ids that are skipped after the directory is recovered without its last entries: more than those
+/// entries can have allocated.
 pub const NUMBERS_SKIPPED: u32 = 1 << 20;
 
 const _: () = assert!(NUMBERS_SKIPPED as usize > REPLICAS_MAX);
@@ -112,13 +112,13 @@ const _: () = assert!(NUMBERS_SKIPPED as usize > REPLICAS_MAX);
 /// Rows of one page of a listing.
 pub const PAGE_ROWS_MAX: usize = 500;
 
-/// Bytes of keys and values after which a page of a listing ends, whatever rows are left.
+/// Bytes of keys and values after which a page of a listing ends, even if rows remain.
 pub const PAGE_BYTES_MAX: usize = 256 << 10;
 
-/// Events that one command notes. A node in trouble has a few to tell, and tells them in several commands if need be.
+/// Events in one command. A node with a problem reports only a few, and uses several commands if needed.
 pub const EVENTS_AT_ONCE_MAX: usize = 16;
 
-/// Bytes of the word that says what kind of event it is.
+/// Bytes of an event's kind.
 pub const EVENT_KIND_BYTES_MAX: usize = 40;
 
 /// Bytes of the text of an event, and of each line of its evidence.
@@ -127,16 +127,16 @@ pub const EVENT_LINE_BYTES_MAX: usize = 500;
 /// Lines of the evidence of one event.
 pub const EVENT_EVIDENCE_MAX: usize = 20;
 
-/// Events that the journal keeps: years of a healthy cluster, and a long campaign of one that is not.
+/// Events that the journal retains: years of a healthy cluster, or a long incident.
 pub const EVENTS_KEPT: u64 = 10_000;
 
-/// How many events back a repetition is recognised.
+/// The number of recent events that are checked for duplicates.
 pub const EVENTS_LOOKED_BACK: u64 = 200;
 
 /// Bytes of one announcement on the service page.
 pub const ANNOUNCEMENT_BYTES_MAX: usize = 2_000;
 
-/// Announcements that the directory keeps. One more pushes the oldest out.
+/// Announcements that the directory retains. Adding another drops the oldest.
 pub const ANNOUNCEMENTS_KEPT: usize = 50;
 
 /// Rules of all allow and deny lists together. Every node keeps them in memory.
@@ -151,7 +151,7 @@ pub const LIST_HITS_AT_ONCE_MAX: usize = 1_000;
 const _: () = assert!(LOCAL_BYTES_MAX + DOMAIN_BYTES_MAX < LIST_TEXT_BYTES_MAX);
 const _: () = assert!(LIST_HITS_AT_ONCE_MAX * (LIST_TEXT_BYTES_MAX + 32) < PAYLOAD_BYTES_MAX);
 
-/// Bytes of the address of a backup's place, with its wrapped key and credential.
+/// Bytes of the address of a backup destination, with its wrapped key and credential.
 pub const BACKUP_PLACE_BYTES_MAX: usize = 384 << 10;
 
 /// Days between two scheduled runs of the backup.
@@ -160,25 +160,25 @@ pub const BACKUP_DAYS_MAX: u32 = 365;
 /// Seconds between two archived segments of the log of a group that changes.
 pub const BACKUP_LOG_EVERY_S_MAX: u32 = 3_600;
 
-/// Bytes that the directory keeps of the reason why a group is not archived.
+/// Bytes that the directory stores of a group's archiving error.
 pub const BACKUP_ERROR_BYTES_MAX: usize = 400;
 
 const _: () = assert!(2 * BACKUP_PLACE_BYTES_MAX + 64 < PAYLOAD_BYTES_MAX);
 
-/// Time for one read of the local replica.
+/// Timeout for one read of the local replica.
 pub const LOCAL_READ_WITHIN: Duration = Duration::from_secs(2);
 
-/// Time for ReadIndex on the system group. A failover takes about two seconds; RCPT may wait minutes (RFC 5321
-/// 4.5.3.2.3), people at a log-in will not.
+/// Timeout for ReadIndex on the system group. A failover takes about two seconds. RCPT may wait minutes (RFC 5321 4.5.3.2.3), but
+/// users who are logging in will not.
 pub const READ_INDEX_WITHIN: Duration = Duration::from_secs(5);
 
-/// Time for a change to the directory.
+/// Timeout for a change to the directory.
 pub const CHANGE_WITHIN: Duration = Duration::from_secs(15);
 
-/// What an address takes when encoded, with the frame around it.
+/// The maximum encoded size of an address, including framing.
 const ADDRESS_ENCODED_MAX: usize = LOCAL_BYTES_MAX + DOMAIN_BYTES_MAX + 16;
 
-/// What a node, shelf or replica takes when encoded.
+/// The maximum encoded size of a node, shelf or replica.
 const FOUND_ROW_ENCODED_MAX: usize = NAME_BYTES_MAX + 2 * 17 + 16;
 
 const _: () = assert!(ALIAS_TARGETS_MAX * ADDRESS_ENCODED_MAX < PAYLOAD_BYTES_MAX);

@@ -2,8 +2,8 @@
 //!
 //! Invariants
 //! - One command is one transaction: a reader sees all of it or nothing (incident i29).
-//! - A refused command has changed nothing.
-//! - `apply` depends on the rows, the entry's place and its log time alone.
+//! - A rejected command has changed nothing.
+//! - `apply` depends only on the rows, the entry's log position and its log time.
 
 use bytes::Bytes;
 use mail_model::{Level, LogIndex, ReplicaId};
@@ -21,7 +21,7 @@ pub struct DirectoryMachine;
 impl StateMachine for DirectoryMachine {
     fn apply(&self, txn: &mut StateTxn<'_>, at: &AppliedAt, payload: &[u8]) -> Result<Vec<u8>, ShelfError> {
         if at.blob_len.is_some() {
-            // No command of the directory carries a blob, so nothing would ever name this one.
+            // No command of the directory carries a blob, so nothing would ever refer to this one.
             txn.free_blob(at.index);
         }
         let outcome = match record::open::<DirectoryCommand>(payload) {
@@ -35,7 +35,7 @@ impl StateMachine for DirectoryMachine {
         }
     }
 
-    /// Its rows are small and few, and an administrator may need them to make room.
+    /// Its rows are small and few, and an administrator may need its commands to free space.
     fn grows(&self, _: &[u8]) -> bool {
         false
     }

@@ -1,7 +1,8 @@
-//! Who names what: for each alias, forwarding, catch-all and postmaster rule a row at every target, so that the way back is one scan.
+//! The reverse index of references. Each alias, forwarding, catch-all and postmaster rule has a row under each of its targets, so
+//! one scan finds everything that refers to a target.
 //!
-//! Invariant: whatever is named exists. Removing it is refused until nobody names it, and every change of a namer goes
-//! through [`rename`].
+//! Invariant: every referenced target exists. Its removal is rejected while anything refers to it, and every change of a referrer
+//! goes through [`rename`].
 
 use std::ops::ControlFlow;
 
@@ -13,10 +14,10 @@ use super::record::Target;
 use super::rejection::{Refused, Rejection};
 use super::rows::{self, Rows};
 
-/// Rows of [`key::NAMED`] say all in their key; their value is a version.
+/// The value of a [`key::NAMED`] row is only a version; the key holds all the data.
 const VALUE: &[u8] = &[1];
 
-/// Who names a target. The numbers are stored.
+/// The source of a reference to a target. The numbers of the kinds are stored.
 #[derive(Clone, Debug, PartialEq, Eq)]
 pub(super) enum Namer<'a> {
     Alias(&'a Address),
@@ -41,7 +42,7 @@ impl Namer<'_> {
     }
 }
 
-/// `namer` named `before` and names `after` from now on.
+/// Replaces the references of `namer` to `before` with references to `after`.
 pub(super) fn rename(txn: &mut StateTxn<'_>, namer: &Namer<'_>, before: &[Target], after: &[Target]) {
     for target in before {
         txn.delete(namer.row(target));
@@ -51,10 +52,10 @@ pub(super) fn rename(txn: &mut StateTxn<'_>, namer: &Namer<'_>, before: &[Target
     }
 }
 
-/// The target as it is stored: an address gets the name of the domain that holds it.
+/// Returns the target in its stored form: an address in a domain alias is rewritten to the real domain.
 ///
 /// # Errors
-/// A rejection when there is nothing of that name.
+/// A rejection when the target does not exist.
 pub(super) fn settle(rows: &dyn Rows, target: &Target) -> Result<Target, Refused> {
     let missing = || Rejection::NoSuchTarget { target: target.clone() };
     match target {
@@ -73,7 +74,7 @@ pub(super) fn settle(rows: &dyn Rows, target: &Target) -> Result<Target, Refused
     }
 }
 
-/// The same for an alias or a forwarding, which may also name an address in a domain that is none of ours.
+/// Like [`settle`], for an alias or a forwarding, which may also refer to an address in a foreign domain.
 pub(super) fn settle_member(rows: &dyn Rows, target: &Target) -> Result<Target, Refused> {
     let is_foreign = |address: &Address| rows::domain(rows, address.domain()).map(|record| record.is_none());
     match target {
@@ -87,7 +88,7 @@ pub(super) fn settle_member(rows: &dyn Rows, target: &Target) -> Result<Target, 
     }
 }
 
-/// Refuses when somebody names `target`.
+/// Fails if anything refers to `target`.
 pub(super) fn ensure_unnamed(rows: &dyn Rows, target: &Target) -> Result<(), Refused> {
     let prefix = key::naming(target);
     let Some(row) = rows::first_key(rows, &prefix)? else {
@@ -107,7 +108,7 @@ pub(super) fn ensure_unnamed(rows: &dyn Rows, target: &Target) -> Result<(), Ref
     .into())
 }
 
-/// The aliases that name `target`, at most `limit`.
+/// The aliases that refer to `target`, at most `limit`.
 pub(super) fn aliases_of(rows: &dyn Rows, target: &Target, limit: usize) -> Result<Vec<Address>, ShelfError> {
     let prefix = [key::naming(target).as_slice(), &[ALIAS]].concat();
     let mut found = Vec::new();

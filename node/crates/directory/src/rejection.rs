@@ -1,4 +1,5 @@
-//! Why a command was refused: recorded in its reply, the same on every replica, in words for an administrator.
+//! The reasons for rejecting a command. A rejection is part of the reply, is the same on every replica, and is worded for an
+//! administrator.
 
 use mail_model::{AccountId, Address, ClusterId, Domain, GroupId, Level, NodeId, ReplicaId, ShelfId};
 use minicbor::{Decode, Encode};
@@ -6,14 +7,14 @@ use replication::ShelfError;
 
 use super::record::{AccountState, Target};
 
-/// A command that has had no effect, and why.
+/// Why a command was rejected. It has had no effect.
 #[derive(Clone, Debug, PartialEq, Eq, Encode, Decode, thiserror::Error)]
 pub enum Rejection {
-    /// The bytes are no command that this program knows.
+    /// The bytes are not a command that this program supports.
     #[n(0)]
     #[error("the command cannot be read: {reason}")]
     Unreadable {
-        /// What is wrong with them.
+        /// The cause.
         #[n(0)]
         reason: String,
     },
@@ -21,7 +22,7 @@ pub enum Rejection {
     #[n(1)]
     #[error("the cluster has not been founded yet; start its nodes once with the cluster file of `init`")]
     NotFounded,
-    /// There is a cluster, and it is another one.
+    /// The directory belongs to another cluster.
     #[n(2)]
     #[error("the directory belongs to cluster {cluster} already")]
     FoundedAlready {
@@ -29,15 +30,15 @@ pub enum Rejection {
         #[n(0)]
         cluster: ClusterId,
     },
-    /// What a cluster should be founded with contradicts itself.
+    /// The bootstrap data is inconsistent.
     #[n(3)]
     #[error("the cluster cannot be founded: {reason}")]
     BadFounding {
-        /// How.
+        /// The inconsistency.
         #[n(0)]
         reason: String,
     },
-    /// A domain or domain alias of this name is there.
+    /// A domain or domain alias of this name exists.
     #[n(4)]
     #[error("the domain {domain} exists already")]
     DomainExists {
@@ -45,7 +46,7 @@ pub enum Rejection {
         #[n(0)]
         domain: Domain,
     },
-    /// No domain of this name is there.
+    /// No domain of this name exists.
     #[n(5)]
     #[error("the domain {domain} is not one of this cluster")]
     NoSuchDomain {
@@ -53,20 +54,20 @@ pub enum Rejection {
         #[n(0)]
         domain: Domain,
     },
-    /// Only a domain that holds addresses will do.
+    /// The command needs a real domain, not a domain alias.
     #[n(6)]
-    #[error("{domain} is another name of the domain {of}; use that one")]
+    #[error("{domain} is an alias of the domain {of}; use that one")]
     DomainIsAlias {
         /// The name.
         #[n(0)]
         domain: Domain,
-        /// What it stands for.
+        /// The real domain.
         #[n(1)]
         of: Domain,
     },
-    /// Only another name of a domain will do.
+    /// The command needs a domain alias.
     #[n(7)]
-    #[error("{domain} is a domain of its own, not another name of one")]
+    #[error("{domain} is a domain, not a domain alias")]
     DomainIsNoAlias {
         /// The name.
         #[n(0)]
@@ -83,18 +84,18 @@ pub enum Rejection {
         #[n(1)]
         address: Address,
     },
-    /// The domain still has other names.
+    /// The domain still has aliases.
     #[n(9)]
-    #[error("{alias} is another name of the domain {domain}; remove that first")]
+    #[error("{alias} is an alias of the domain {domain}; remove that first")]
     DomainHasAlias {
         /// The domain.
         #[n(0)]
         domain: Domain,
-        /// One of its other names.
+        /// One of its aliases.
         #[n(1)]
         alias: Domain,
     },
-    /// The address leads somewhere already.
+    /// An account or alias already uses the address.
     #[n(10)]
     #[error("the address {address} is taken by {by}")]
     AddressTaken {
@@ -116,7 +117,7 @@ pub enum Rejection {
         #[n(1)]
         address: Address,
     },
-    /// An account keeps one address at least.
+    /// An account must have at least one address.
     #[n(12)]
     #[error("{address} is the last address of account {account}; add another one first, or remove the account")]
     LastAddress {
@@ -127,14 +128,14 @@ pub enum Rejection {
         #[n(1)]
         address: Address,
     },
-    /// Something names what should go.
+    /// The target to remove is still referenced.
     #[n(13)]
-    #[error("{what} is named by {by}; change that first")]
+    #[error("{what} is referenced by {by}; change that first")]
     StillNamed {
-        /// What should go.
+        /// The target to remove.
         #[n(0)]
         what: Target,
-        /// Who names it.
+        /// The referrer.
         #[n(1)]
         by: String,
     },
@@ -146,7 +147,7 @@ pub enum Rejection {
         #[n(0)]
         account: AccountId,
     },
-    /// The account is gone, and its id with it.
+    /// The account was removed.
     #[n(15)]
     #[error("account {account} has been removed")]
     AccountRemoved {
@@ -154,18 +155,18 @@ pub enum Rejection {
         #[n(0)]
         account: AccountId,
     },
-    /// The account is not in a state for this.
+    /// The account's state does not allow the command.
     #[n(16)]
     #[error("account {account} is {state}")]
     WrongState {
         /// The account.
         #[n(0)]
         account: AccountId,
-        /// Where it stands.
+        /// Its state.
         #[n(1)]
         state: AccountState,
     },
-    /// There is nowhere to put an account.
+    /// No mail group can take an account.
     #[n(17)]
     #[error("the cluster has no mail group that could hold an account")]
     NoMailGroup,
@@ -177,9 +178,9 @@ pub enum Rejection {
         #[n(0)]
         address: Address,
     },
-    /// The alias does not name this target.
+    /// The alias does not have this target.
     #[n(19)]
-    #[error("the alias {address} does not name {target}")]
+    #[error("the alias {address} has no target {target}")]
     NotItsTarget {
         /// The alias.
         #[n(0)]
@@ -188,26 +189,26 @@ pub enum Rejection {
         #[n(1)]
         target: Target,
     },
-    /// There is nothing of that name.
+    /// The target does not exist.
     #[n(20)]
     #[error("{target} does not exist in this cluster")]
     NoSuchTarget {
-        /// What was named.
+        /// The target.
         #[n(0)]
         target: Target,
     },
-    /// Mail would go round in circles.
+    /// The alias would form a mail loop.
     #[n(21)]
     #[error("{target} leads back to {address}")]
     Loop {
-        /// The alias that was to name it.
+        /// The alias.
         #[n(0)]
         address: Address,
         /// The target.
         #[n(1)]
         target: Target,
     },
-    /// The mail of an account would go round in circles.
+    /// The forwarding would form a mail loop.
     #[n(100)]
     #[error("{target} leads back to the account")]
     ForwardedBack {
@@ -215,14 +216,14 @@ pub enum Rejection {
         #[n(0)]
         target: Target,
     },
-    /// A limit of the directory.
+    /// A limit of the directory would be exceeded.
     #[n(22)]
     #[error("{what}: at most {limit}")]
     TooMany {
-        /// Of what.
+        /// The limited quantity.
         #[n(0)]
         what: String,
-        /// How many there may be.
+        /// The limit.
         #[n(1)]
         limit: u64,
     },
@@ -230,16 +231,16 @@ pub enum Rejection {
     #[n(24)]
     #[error("a credential has a scheme of 1 to {scheme_max} octets and a value of 1 to {value_max}")]
     BadCredential {
-        /// Most octets of the scheme.
+        /// Maximum octets of the scheme.
         #[n(0)]
         scheme_max: u64,
-        /// Most octets of the value.
+        /// Maximum octets of the value.
         #[n(1)]
         value_max: u64,
     },
-    /// An alias that names nobody would lose mail.
+    /// An alias without targets would lose mail.
     #[n(25)]
-    #[error("an alias names one target at least")]
+    #[error("an alias needs at least one target")]
     NoTargets,
     /// No replica has this id.
     #[n(26)]
@@ -249,7 +250,7 @@ pub enum Rejection {
         #[n(0)]
         replica: ReplicaId,
     },
-    /// The last good replicas are not given up without an administrator.
+    /// Only an administrator may retire the last good replicas.
     #[n(27)]
     #[error("group {group} would be left without a majority of good replicas")]
     NoMajorityLeft {
@@ -259,7 +260,7 @@ pub enum Rejection {
     },
     /// No successor can be planned for it now.
     #[n(28)]
-    #[error("replica {replica} cannot be replaced so: {reason}")]
+    #[error("replica {replica} cannot be replaced: {reason}")]
     NotReplaceable {
         /// The replica.
         #[n(0)]
@@ -268,7 +269,7 @@ pub enum Rejection {
         #[n(1)]
         reason: String,
     },
-    /// It was given up on its way.
+    /// It was retired before it reached that stage.
     #[n(29)]
     #[error("replica {replica} is retired")]
     ReplicaRetired {
@@ -292,7 +293,7 @@ pub enum Rejection {
         #[n(0)]
         account: AccountId,
     },
-    /// The time is not over in which the account can be restored.
+    /// The retention period, in which the account can be restored, has not ended.
     #[n(32)]
     #[error("the mail of account {account} is still kept")]
     MailKept {
@@ -300,7 +301,7 @@ pub enum Rejection {
         #[n(0)]
         account: AccountId,
     },
-    /// Nothing brings the account back.
+    /// The account can no longer be restored.
     #[n(33)]
     #[error("the mail of account {account} is erased")]
     MailErased {
@@ -308,14 +309,14 @@ pub enum Rejection {
         #[n(0)]
         account: AccountId,
     },
-    /// Programs do not know the level.
+    /// The programs of some nodes do not support the level.
     #[n(34)]
     #[error("a newer release is needed on {}: the one there does not know this level{}", .nodes.join(", "), also_below(.groups))]
     LevelUnknownTo {
         /// The names of their nodes.
         #[n(0)]
         nodes: Vec<String>,
-        /// Groups that are below the present level besides.
+        /// Groups that are also still below the current level.
         #[cbor(n(1), skip_if = "Vec::is_empty")]
         groups: Vec<GroupId>,
     },
@@ -323,13 +324,13 @@ pub enum Rejection {
     #[n(35)]
     #[error("the present level is not in force yet in {}", list(.groups))]
     GroupsBelowLevel {
-        /// Which ones.
+        /// Those groups.
         #[n(0)]
         groups: Vec<GroupId>,
     },
-    /// No level is left out.
+    /// Levels cannot be skipped.
     #[n(36)]
-    #[error("the cluster is at level {level}, and levels come one after the other")]
+    #[error("the cluster is at level {level}, and can only be raised one level at a time")]
     NotTheNextLevel {
         /// The level of the cluster.
         #[n(0)]
@@ -356,7 +357,7 @@ pub enum Rejection {
     },
     /// The id of a removed node or shelf is never used again.
     #[n(71)]
-    #[error("this id is that of {name}, which was removed: what comes back needs a new id and empty directories")]
+    #[error("this id belongs to {name}, which was removed: to rejoin, it needs a new id and empty directories")]
     MachineRemoved {
         /// Its last name.
         #[n(0)]
@@ -382,9 +383,9 @@ pub enum Rejection {
     #[n(74)]
     #[error("a key of a node or a secret has changed meanwhile")]
     KeysChanged,
-    /// The sender has read an order that has gone on since.
+    /// The order has advanced since the sender read it.
     #[n(75)]
-    #[error("the order of a certificate has gone on meanwhile")]
+    #[error("the certificate order has advanced meanwhile")]
     OrderChanged,
     /// The sender has read DKIM keys that have changed since.
     #[n(110)]
@@ -450,35 +451,35 @@ pub enum Rejection {
         #[n(0)]
         reason: String,
     },
-    /// The cluster has no place for a backup.
+    /// The cluster has no backup destination.
     #[n(150)]
     #[error("the cluster writes no backup; holdfast backup run --to PLACE sets one up")]
     NoBackup,
-    /// The sender has read other rows of the backup than these.
+    /// The backup's rows have changed since the sender read them.
     #[n(151)]
-    #[error("the backup has changed meanwhile; look, then ask again")]
+    #[error("the backup has changed meanwhile; check its status, then retry")]
     BackupChanged,
     /// A number of the backup's schedule is out of its range.
     #[n(152)]
     #[error("the {what} must be from {least} to {most}")]
     BadBackupSchedule {
-        /// What it counts.
+        /// The quantity.
         #[n(0)]
         what: String,
-        /// The lowest that is taken.
+        /// The lowest allowed value.
         #[n(1)]
         least: u32,
-        /// The highest.
+        /// The highest allowed value.
         #[n(2)]
         most: u32,
     },
     /// Groups lose voters only with an administrator's consent.
     #[n(51)]
-    #[error("the cluster would survive less with fewer replicas")]
+    #[error("the cluster would survive fewer failures with fewer replicas")]
     FewerVoters,
     /// The rows do not allow this step now.
     #[n(52)]
-    #[error("the seats of group {group} stay as they are: {reason}")]
+    #[error("the seats of group {group} cannot be changed: {reason}")]
     BadSeatStep {
         /// The group.
         #[n(0)]
@@ -511,10 +512,10 @@ fn also_below(groups: &[GroupId]) -> String {
     format!("; and the present one is not in force yet in {}", list(groups))
 }
 
-/// Why `apply` of a command ended early. Nothing has been written then.
+/// Why `apply` of a command ended early. Nothing has been written in that case.
 #[derive(Debug)]
 pub(super) enum Refused {
-    /// The command is impossible: an answer like any other.
+    /// The command is rejected, which is a normal reply.
     Rejection(Rejection),
     /// The shelf cannot be read: the replica stops.
     Shelf(ShelfError),

@@ -1,4 +1,4 @@
-//! Typed reading and writing of the directory's rows, over a view as over a transaction.
+//! Typed access to the directory's rows, through a view or a transaction.
 //!
 //! Must not know: what commands and queries mean.
 
@@ -14,7 +14,7 @@ use super::record::{
     ListsHead, Node, Outward, Policy, RemovedAccount, Replica, Sending, Shelf, Target,
 };
 
-/// Rows that can be read: so that a command and a query answer the same question by the same code.
+/// Read access to rows, so that commands and queries share the same lookup code.
 pub(super) trait Rows {
     fn row(&self, key: &[u8]) -> Result<Option<Bytes>, ShelfError>;
     fn each(&self, range: &KeyRange, visit: &mut RowVisitor<'_>) -> Result<(), ShelfError>;
@@ -154,7 +154,7 @@ pub(super) fn shelf(rows: &dyn Rows, id: ShelfId) -> Result<Option<Shelf>, Shelf
     read(rows, &key::shelf(id))
 }
 
-/// All replicas with their places, as decisions about them want them.
+/// All replicas with their locations, in the form that placement uses.
 pub(super) fn assignments(rows: &dyn Rows) -> Result<Vec<Assignment>, ShelfError> {
     match super::query::topology(rows)? {
         Some(topology) => Ok(topology.assignments()),
@@ -178,7 +178,7 @@ pub(super) fn removed(rows: &dyn Rows, id: AccountId) -> Result<Option<RemovedAc
     read(rows, &key::removed(id))
 }
 
-/// Whether nothing but its id is left of an account.
+/// Whether an account is fully erased, so that only its id remains.
 pub(super) fn is_erased(rows: &dyn Rows, id: AccountId) -> Result<bool, ShelfError> {
     Ok(rows.row(&key::erased(id))?.is_some())
 }
@@ -221,12 +221,12 @@ pub(super) fn own_domain(rows: &dyn Rows, name: &Domain) -> Result<Option<OwnDom
     }
 }
 
-/// The same address with the name of the domain that holds it, and that domain; `None` when the domain is not ours.
+/// Returns the address rewritten to its real domain, and that domain; `None` if the domain is not local.
 pub(super) fn canonical(rows: &dyn Rows, address: &Address) -> Result<Option<(Address, OwnDomain)>, ShelfError> {
     let Some(domain) = own_domain(rows, address.domain())? else {
         return Ok(None);
     };
-    // The local part came from an address, so it is legal.
+    // The local part came from an address, so it is valid.
     Ok(Address::of(address.local(), domain.name.clone())
         .ok()
         .map(|address| (address, domain)))

@@ -1,6 +1,6 @@
-//! What the directory's tests share: a small language over a memory replica of the system group. The layers above use some of it.
+//! Test helpers around an in-memory replica of the system group. The tests of higher layers use some of them.
 
-// What only the tests of this crate use.
+// Some helpers are used only by this crate's own tests.
 #![cfg_attr(not(test), allow(dead_code))]
 
 use std::collections::BTreeMap;
@@ -23,7 +23,7 @@ use super::rejection::Rejection;
 /// An address.
 ///
 /// # Panics
-/// When it is none.
+/// When the text is not an address.
 #[must_use]
 pub fn address(text: &str) -> Address {
     Address::new(text).expect("an address")
@@ -32,7 +32,7 @@ pub fn address(text: &str) -> Address {
 /// A domain.
 ///
 /// # Panics
-/// When it is none.
+/// When the text is not a domain.
 #[must_use]
 pub fn domain(name: &str) -> Domain {
     Domain::new(name).expect("a domain")
@@ -41,7 +41,7 @@ pub fn domain(name: &str) -> Domain {
 /// Targets of an alias.
 ///
 /// # Panics
-/// When one is no address.
+/// When one is not an address.
 #[must_use]
 pub fn names(addresses: &[&str]) -> Vec<Target> {
     addresses.iter().map(|text| Target::Address(address(text))).collect()
@@ -88,7 +88,7 @@ pub fn founding() -> Found {
     }
 }
 
-/// What restores the cluster of [`founding`] on one node.
+/// A command that restores the cluster of [`founding`] on one node.
 #[must_use]
 pub fn refounding() -> crate::Refound {
     let (node, shelf, groups) = (NodeId([0x21; 16]), ShelfId([0x31; 16]), founding().groups);
@@ -144,7 +144,7 @@ pub fn newcomer(n: u8) -> crate::AddNode {
     }
 }
 
-/// The release that brings level 1 is called 0.1.0 here, and so on.
+/// The mark of a level. In tests, the release that introduces level 1 is 0.1.0, and so on.
 #[must_use]
 pub fn mark(level: u32) -> LevelMark {
     let program = format!("0.{level}.0");
@@ -168,7 +168,7 @@ pub fn announce(node: u8, knows: u32) -> Announce {
 /// A client of the system group in memory, into which a test can inject faults.
 pub type SystemGroup = Arc<FaultyGroups<MemoryGroups<DirectoryMachine>>>;
 
-/// The system group before the cluster is founded.
+/// The system group before bootstrap.
 #[must_use]
 pub fn empty_group() -> SystemGroup {
     Replica::new().into_group()
@@ -205,10 +205,10 @@ impl Replica {
         replica
     }
 
-    /// Of a founded cluster with this domain.
+    /// A replica of a bootstrapped cluster with this domain.
     ///
     /// # Panics
-    /// When it is none.
+    /// When the name is not a domain.
     #[must_use]
     pub fn with_domain(name: &str) -> Self {
         let mut replica = Self::founded();

@@ -1,4 +1,4 @@
-//! ActivateAccount: its mailboxes are there, the account is in use from now on.
+//! ActivateAccount: puts an account into use once its mailboxes exist.
 
 use mail_model::AccountId;
 use minicbor::{Decode, Encode};
@@ -10,10 +10,10 @@ use crate::record::AccountState;
 use crate::rejection::{Refused, Rejection};
 use crate::rows;
 
-/// Ends the making of an account.
+/// Completes the creation of an account.
 #[derive(Clone, Debug, PartialEq, Eq, Encode, Decode)]
 pub struct ActivateAccount {
-    /// Which one.
+    /// The account.
     #[n(0)]
     pub account: AccountId,
 }
@@ -29,7 +29,7 @@ impl ActivateAccount {
                 Ok(ChangeReply::Done)
             }
             AccountState::Active => Ok(ChangeReply::Done),
-            // An administrator has closed it: that is not undone by the end of its making.
+            // Completing the creation must not enable an account that an administrator has disabled.
             state @ AccountState::Disabled => Err(Rejection::WrongState { account, state }.into()),
         }
     }

@@ -1,5 +1,5 @@
-//! AddAccount: gives an account its id, its group and its first address. Its mailboxes are made in that group next; then
-//! comes ActivateAccount. Whoever is interrupted in between sends the same command again and goes on.
+//! AddAccount: assigns an account its id, its group and its first address. The caller then creates its mailboxes in that group,
+//! and sends ActivateAccount. A caller that is interrupted in between sends the same command again to resume.
 
 use mail_model::{AccountId, Address, GroupId};
 use minicbor::{Decode, Encode};
@@ -12,13 +12,13 @@ use crate::record::{Account, AccountState, AddressOwner, Cluster, Credential, Gr
 use crate::rejection::{Refused, Rejection};
 use crate::rows::{self, Rows};
 
-/// Adds an account in state `Creating`, in the mail group that has the fewest.
+/// Adds an account in state `Creating`, in the mail group with the fewest accounts.
 #[derive(Clone, Debug, PartialEq, Eq, Encode, Decode)]
 pub struct AddAccount {
     /// Its first address.
     #[n(0)]
     pub address: Address,
-    /// How its owner may prove to be the owner.
+    /// Its login credentials.
     #[n(1)]
     pub credentials: Vec<Credential>,
     /// Its own quota in bytes, 0 for none; `None` follows the policy.
@@ -37,7 +37,7 @@ impl AddAccount {
         ensure_free(txn, &self.address)?;
         let (group, mut record) = emptiest_group(txn)?;
         let account = cluster.next_account;
-        // 2^64 accounts are never made; the counter stands rather than give an id twice.
+        // 2^64 accounts are unreachable in practice; fail rather than reuse an id.
         let next_account = account.0.checked_add(1).map(AccountId).ok_or(Rejection::NoMailGroup)?;
         rows::write(
             txn,
@@ -81,7 +81,7 @@ impl AddAccount {
         Ok(rows::account(rows, id)?.filter(ours).map(|account| (id, account)))
     }
 
-    /// Nobody has used the account yet, so the last word on password and quota counts.
+    /// Nobody has used the account yet, so the latest password and quota win.
     fn resume(&self, txn: &mut StateTxn<'_>, at: &AppliedAt, account: AccountId, record: Account) -> ChangeReply {
         let group = record.group;
         let renewed = Account {
@@ -99,7 +99,7 @@ impl AddAccount {
     }
 }
 
-/// The open mail group with the fewest accounts, of several the one with the lowest id.
+/// The open mail group with the fewest accounts. The lowest id breaks ties.
 fn emptiest_group(rows: &dyn Rows) -> Result<(GroupId, Group), Refused> {
     let groups = rows::list::<Group>(rows, &KeyRange::prefix(key::GROUPS), FOUND_ROWS_MAX)?;
     let numbered = groups

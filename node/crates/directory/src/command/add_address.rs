@@ -14,7 +14,7 @@ use crate::rows;
 /// Gives an account an address, by which it receives, sends and logs in.
 #[derive(Clone, Debug, PartialEq, Eq, Encode, Decode)]
 pub struct AddAddress {
-    /// Which account.
+    /// The account.
     #[n(0)]
     pub account: AccountId,
     /// The address.

@@ -1,4 +1,4 @@
-//! AddAlias: an address that stands for others, or more targets for one that does.
+//! AddAlias: creates an alias, or adds targets to one.
 
 use mail_model::Address;
 use minicbor::{Decode, Encode};
@@ -13,13 +13,13 @@ use crate::record::{Alias, Target};
 use crate::rejection::{Refused, Rejection};
 use crate::rows;
 
-/// Makes an alias, or adds targets to it. A target that it has already is no mistake.
+/// Creates an alias, or adds targets to it. An existing target is not an error.
 #[derive(Clone, Debug, PartialEq, Eq, Encode, Decode)]
 pub struct AddAlias {
-    /// The address that stands for others.
+    /// The alias address.
     #[n(0)]
     pub address: Address,
-    /// Addresses and accounts of this cluster, and addresses elsewhere; one at least.
+    /// Local addresses, accounts and remote addresses; at least one.
     #[n(1)]
     pub targets: Vec<Target>,
 }
@@ -57,7 +57,7 @@ impl AddAlias {
         Ok(ChangeReply::Done)
     }
 
-    /// The target as it is stored, if it exists and does not lead back here.
+    /// Returns the target in its stored form, if it exists and does not form a loop.
     fn settle(&self, txn: &StateTxn<'_>, target: &Target) -> Result<Target, Refused> {
         let (address, what) = (self.address.clone(), target.clone());
         if let Target::Address(named) = target {

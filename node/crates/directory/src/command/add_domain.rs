@@ -1,4 +1,4 @@
-//! AddDomain: this cluster takes mail for one more domain. The first one becomes the default for log-in.
+//! AddDomain: the cluster accepts mail for another domain. The first one becomes the default for login.
 
 use mail_model::Domain;
 use minicbor::{Decode, Encode};

@@ -31,7 +31,7 @@ impl AddDomainAlias {
         }
         let kind = DomainKind::AliasOf(self.of.clone());
         rows::write(txn, key::domain(&self.alias), &DomainRecord { kind });
-        // The way back says all in its key.
+        // The reverse index needs only its key.
         txn.put(key::domain_alias(&self.of, &self.alias), &[1u8][..]);
         Ok(ChangeReply::Done)
     }

@@ -1,4 +1,4 @@
-//! AdvanceReplica: a successor has come a stage further: it was made, or its group has it as a member now.
+//! AdvanceReplica: a successor replica has reached the next stage: it was created, or has joined its group.
 
 use mail_model::ReplicaId;
 use minicbor::{Decode, Encode};
@@ -11,13 +11,13 @@ use crate::key;
 use crate::rejection::{Refused, Rejection};
 use crate::rows;
 
-/// Notes how far a replica has come. Stages only grow; to repeat one changes nothing.
+/// Records the stage of a replica. Stages only advance, and repeating one changes nothing.
 #[derive(Clone, Debug, PartialEq, Eq, Encode, Decode)]
 pub struct AdvanceReplica {
-    /// Which one.
+    /// The replica.
     #[n(0)]
     pub replica: ReplicaId,
-    /// What it is now.
+    /// Its new stage.
     #[n(1)]
     pub stage: Stage,
 }
@@ -40,7 +40,7 @@ impl AdvanceReplica {
         if self.stage == Stage::Member {
             count_move(txn)?;
         }
-        // Who had its place is not needed any more, lost or not.
+        // The replica that it replaces is no longer needed, whether lost or not.
         if let Some(before) = record.succeeds.filter(|_| self.stage == Stage::Member)
             && let Some(mut succeeded) = rows::replica(txn, before)?
         {

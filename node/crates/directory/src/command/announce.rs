@@ -1,4 +1,4 @@
-//! Announce: a node says at its start which program it runs, and hears at which level the cluster is.
+//! Announce: a starting node reports which program it runs, and learns the cluster's level.
 
 use mail_model::{Level, LevelMark, NodeId};
 use minicbor::{Decode, Encode};
@@ -10,20 +10,20 @@ use crate::record::Node;
 use crate::rejection::{Refused, Rejection};
 use crate::rows;
 
-/// Notes what a node knows, and answers with the level of the cluster. To repeat it changes nothing.
+/// Records the level that a node supports, and replies with the cluster's level. Idempotent.
 #[derive(Clone, Debug, PartialEq, Eq, Encode, Decode)]
 pub struct Announce {
-    /// Which node.
+    /// The node.
     #[n(0)]
     pub node: NodeId,
-    /// The highest level that its program knows. It may be lower than before.
+    /// The highest level that its program supports. It may be lower than before.
     #[n(1)]
     pub knows: Level,
     /// The release that it runs, such as `0.1.0`.
     #[n(2)]
     pub program: String,
-    /// The highest level that its shelves say. The cluster was raised to it once, so a directory that was recovered from an older
-    /// replica learns of it here.
+    /// The highest level recorded on its shelves. The cluster once reached that level, so a directory that was recovered from an
+    /// older replica learns of it here.
     #[n(3)]
     pub seen: LevelMark,
 }
@@ -36,7 +36,7 @@ impl Announce {
         ensure_program(&self.program)?;
         ensure_program(&self.seen.program)?;
         if self.seen.level > self.knows {
-            // No program opens such a shelf, so this is a mistake, and a level never sinks again.
+            // No program opens such a shelf, so this is an error. Reject it, because a level can never be lowered again.
             let (nodes, groups) = (vec![record.name], Vec::new());
             return Err(Rejection::LevelUnknownTo { nodes, groups }.into());
         }
@@ -104,7 +104,7 @@ mod tests {
         };
         assert_eq!(replica.apply(with(2)), ChangeReply::AtLevel(mark(2)));
         assert_eq!(replica.topology().cluster.mark(), mark(2));
-        // A shelf that was away has an older one.
+        // A shelf that was offline has an older level.
         assert_eq!(replica.apply(with(1)), ChangeReply::AtLevel(mark(2)));
         assert_eq!(replica.topology().cluster.mark(), mark(2));
     }

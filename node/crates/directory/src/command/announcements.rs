@@ -1,4 +1,4 @@
-//! AddAnnouncement and WithdrawAnnouncement: an administrator changes what the service page tells users.
+//! AddAnnouncement and WithdrawAnnouncement: an administrator changes the announcements on the service page.
 //!
 //! Invariant: their row exists only from [`Level::ONE_NAME`] on.
 
@@ -12,18 +12,18 @@ use crate::record::{Announcement, Announcements};
 use crate::rejection::{Refused, Rejection};
 use crate::{key, rows};
 
-/// Adds an announcement. The oldest one goes if there are too many.
+/// Adds an announcement. Drops the oldest one if there are too many.
 #[derive(Clone, Debug, PartialEq, Eq, Encode, Decode)]
 pub struct AddAnnouncement {
-    /// What it says.
+    /// Its text.
     #[n(0)]
     pub text: String,
 }
 
-/// Takes an announcement away.
+/// Removes an announcement.
 #[derive(Clone, Debug, PartialEq, Eq, Encode, Decode)]
 pub struct WithdrawAnnouncement {
-    /// Which one.
+    /// Its number.
     #[n(0)]
     pub number: u64,
 }

@@ -1,8 +1,8 @@
 //! The commands of the backup. `docs/developer/backup.md` has the states.
 //!
 //! Invariants
-//! - What a node says of one place never counts for another.
-//! - A group's log begins anew only by [`ResumeBackupLog`]. Then the group needs a base from there on.
+//! - A node's report about one destination never applies to another.
+//! - Only [`ResumeBackupLog`] restarts a group's archived log. The group then needs a base from that point on.
 
 use mail_model::{GroupId, Level, LogIndex, LogPosition, NodeId};
 use minicbor::{Decode, Encode};
@@ -14,25 +14,25 @@ use crate::record::{Backup, BackupBase, BackupError, BackupGap, BackupPlace, Gro
 use crate::rejection::{Refused, Rejection};
 use crate::{key, rows};
 
-/// Has the cluster write to a place. Another address begins a new epoch; the same one only renews key and credential.
+/// Sets the backup destination. A new address starts a new epoch; the same address only updates the key and credential.
 #[derive(Clone, Debug, PartialEq, Eq, Encode, Decode)]
 pub struct SetBackupPlace {
-    /// The place that the sender has read.
+    /// The current destination, as the sender read it.
     #[n(0)]
     pub replaces: Option<BackupPlace>,
-    /// The new one.
+    /// The new destination.
     #[n(1)]
     pub place: BackupPlace,
-    /// Whether a run begins, too.
+    /// Whether to start a run, too.
     #[n(2)]
     pub begins_run: bool,
 }
 
-/// Ends the backup. The schedule stays.
+/// Turns backup off. The schedule is retained.
 #[derive(Clone, Debug, PartialEq, Eq, Encode, Decode)]
 pub struct StopBackup {}
 
-/// Changes the fields of the [`crate::BackupSchedule`] that it names.
+/// Changes the given fields of the [`crate::BackupSchedule`].
 #[derive(Clone, Debug, Default, PartialEq, Eq, Encode, Decode)]
 pub struct ScheduleBackup {
     /// Minutes after midnight.
@@ -49,43 +49,44 @@ pub struct ScheduleBackup {
 /// Begins a run.
 #[derive(Clone, Debug, PartialEq, Eq, Encode, Decode)]
 pub struct BeginBackupRun {
-    /// For a scheduled run, the one that the sender has read as the latest. So two leaders begin one run.
+    /// For a scheduled run, the latest run that the sender has read. This keeps two leaders from starting two runs.
     #[n(0)]
     pub after_ms: Option<u64>,
 }
 
-/// Has the archived log of a group go on at a later state, since no replica has the entries before it.
+/// Resumes the archived log of a group at a later state, because no replica has the entries before it.
 #[derive(Clone, Debug, PartialEq, Eq, Encode, Decode)]
 pub struct ResumeBackupLog {
-    /// The [`Backup::epoch_ms`] that the sender works for.
+    /// The [`Backup::epoch_ms`] that the sender is working in.
     #[n(0)]
     pub epoch_ms: u64,
     /// The group.
     #[n(1)]
     pub group: GroupId,
-    /// Where the sender could not go on; `None` if the archive has nothing of the group. It is refused if another node got further.
+    /// Where the sender's archiving stopped; `None` if the archive has nothing of the group. Rejected if another node got
+    /// further.
     #[n(2)]
     pub after: Option<LogPosition>,
-    /// The state of which the sender writes a base now.
+    /// The state that the sender now writes a base of.
     #[n(3)]
     pub at: LogPosition,
 }
 
-/// What one node has done.
+/// Reports one node's backup progress.
 #[derive(Clone, Debug, PartialEq, Eq, Encode, Decode)]
 pub struct ReportBackup {
-    /// The [`Backup::epoch_ms`] that it works for.
+    /// The [`Backup::epoch_ms`] that the node is working in.
     #[n(0)]
     pub epoch_ms: u64,
     /// The node.
     #[n(1)]
     pub node: NodeId,
-    /// Unknown groups are left out.
+    /// Unknown groups are ignored.
     #[n(2)]
     pub groups: Vec<(GroupId, BackupNews)>,
 }
 
-/// All that one node has to say of one group.
+/// One node's backup progress for one group.
 #[derive(Clone, Debug, Default, PartialEq, Eq, Encode, Decode)]
 pub struct BackupNews {
     /// The end of its latest durable segment.
@@ -94,10 +95,10 @@ pub struct BackupNews {
     /// Its latest durable base.
     #[n(1)]
     pub base: Option<BackupBase>,
-    /// Bytes that its running base has added. `None` takes back what it has said before.
+    /// Bytes that its running base has added. `None` clears its earlier report.
     #[n(2)]
     pub running_bytes: Option<u64>,
-    /// [`BackupError::run_ms`] and text of its failure. `None` takes back what it has said before.
+    /// [`BackupError::run_ms`] and text of its failure. `None` clears its earlier report.
     #[n(3)]
     pub error: Option<(u64, String)>,
 }

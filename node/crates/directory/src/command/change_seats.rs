@@ -12,7 +12,7 @@ use crate::record::{Group, Replica};
 use crate::rejection::{Refused, Rejection};
 use crate::{key, rows};
 
-/// Takes a step for a group.
+/// Applies one step to a group.
 #[derive(Clone, Debug, PartialEq, Eq, Encode, Decode)]
 pub struct ChangeSeats {
     /// The group.
@@ -58,7 +58,7 @@ impl ChangeSeats {
         Rejection::BadSeatStep { group, reason }
     }
 
-    /// Checks what the replicas of the group do not show.
+    /// Checks the conditions that depend on more than the group's replicas.
     fn check(&self, topology: &Topology) -> Result<(), Rejection> {
         let group = self.group;
         if let SeatStep::Found(place) | SeatStep::Add(place) = self.step {

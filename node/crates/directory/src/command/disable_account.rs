@@ -1,4 +1,4 @@
-//! DisableAccount: nobody logs in or stays so, mail for it is refused, what it holds stays.
+//! DisableAccount: blocks logins, ends sessions and rejects new mail. The stored mail is retained.
 
 use mail_model::AccountId;
 use minicbor::{Decode, Encode};
@@ -11,10 +11,10 @@ use crate::record::AccountState;
 use crate::rejection::{Refused, Rejection};
 use crate::rows;
 
-/// Closes an account.
+/// Disables an account.
 #[derive(Clone, Debug, PartialEq, Eq, Encode, Decode)]
 pub struct DisableAccount {
-    /// Which one.
+    /// The account.
     #[n(0)]
     pub account: AccountId,
 }
@@ -31,7 +31,7 @@ impl DisableAccount {
                 Ok(ChangeReply::Done)
             }
             AccountState::Disabled => Ok(ChangeReply::Done),
-            // It has no mailboxes yet, so "what it holds stays" would be no true word.
+            // It may have no mailboxes yet, and a disabled account is expected to have them.
             state @ AccountState::Creating => Err(Rejection::WrongState { account, state }.into()),
         }
     }

@@ -1,9 +1,9 @@
 //! The commands that change the DKIM keys. `docs/developer/dkim.md` has the states.
 //!
 //! Invariants
-//! - Of two senders that have read the same [`DkimKeys`], one takes the next step. So a former leader changes nothing.
+//! - If two senders have read the same [`DkimKeys`], only one takes the next step. A former leader therefore changes nothing.
 //! - Each pair counts the domains that sign with its keys.
-//! - Only an administrator takes away a pair that signs, or that signed within [`crate::limits::DKIM_KEPT_MS`].
+//! - Only an administrator removes a pair that signs, or that signed within [`crate::limits::DKIM_KEPT_MS`].
 
 use mail_model::Domain;
 use minicbor::{Decode, Encode};
@@ -21,29 +21,29 @@ pub struct AdvanceDkim {
     /// The [`DkimKeys::steps`] that the sender has read.
     #[n(0)]
     pub after: u64,
-    /// What happens.
+    /// The step.
     #[n(1)]
     pub step: DkimStep,
 }
 
-/// See [`AdvanceDkim`].
+/// A step of [`AdvanceDkim`].
 #[derive(Clone, Debug, PartialEq, Eq, Encode, Decode)]
 pub enum DkimStep {
-    /// The cluster has a new pair. It signs nothing yet.
+    /// Adds a new pair. It signs nothing yet.
     #[n(0)]
     Make(#[n(0)] [DkimKey; 2]),
-    /// These domains sign so from now on. The default value deletes the row of a domain.
+    /// Sets the keys that these domains sign with. The default value deletes the row of a domain.
     #[n(1)]
     Sign(#[n(0)] Vec<(Domain, DkimDomain)>),
-    /// The pair with this number goes.
+    /// Removes the pair with this number.
     #[n(2)]
     Withdraw(#[n(0)] u64),
 }
 
-/// An administrator wants a new pair.
+/// An administrator requests a new pair.
 #[derive(Clone, Debug, PartialEq, Eq, Encode, Decode)]
 pub struct RotateDkim {
-    /// Whether all present pairs go at once.
+    /// Whether to remove all current pairs immediately.
     #[n(0)]
     pub revokes: bool,
 }

@@ -1,4 +1,4 @@
-//! DrainShelf: an administrator wants a shelf empty, or no longer.
+//! DrainShelf: an administrator starts or cancels the drain of a shelf.
 
 use mail_model::{Level, ShelfId};
 use minicbor::{Decode, Encode};
@@ -9,13 +9,13 @@ use crate::key;
 use crate::rejection::{Refused, Rejection};
 use crate::rows;
 
-/// Says whether the replicas on a shelf are to move to others. It goes on serving them until they have.
+/// Sets whether the replicas on a shelf must move to other shelves. The shelf serves them until they have moved.
 #[derive(Clone, Debug, PartialEq, Eq, Encode, Decode)]
 pub struct DrainShelf {
-    /// Which one.
+    /// The shelf.
     #[n(0)]
     pub shelf: ShelfId,
-    /// Whether it is to be empty.
+    /// `true` starts the drain, `false` cancels it.
     #[n(1)]
     pub drained: bool,
     /// Its replicas may move to shelves where they are less safe. Needs [`Level::RISKY_DRAINS`].

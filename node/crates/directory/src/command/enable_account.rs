@@ -1,4 +1,4 @@
-//! EnableAccount: opens a disabled account again.
+//! EnableAccount: re-enables a disabled account.
 
 use mail_model::AccountId;
 use minicbor::{Decode, Encode};
@@ -10,10 +10,10 @@ use crate::record::AccountState;
 use crate::rejection::{Refused, Rejection};
 use crate::rows;
 
-/// Opens an account.
+/// Enables an account.
 #[derive(Clone, Debug, PartialEq, Eq, Encode, Decode)]
 pub struct EnableAccount {
-    /// Which one.
+    /// The account.
     #[n(0)]
     pub account: AccountId,
 }
@@ -29,7 +29,7 @@ impl EnableAccount {
                 Ok(ChangeReply::Done)
             }
             AccountState::Active => Ok(ChangeReply::Done),
-            // Its mailboxes may be missing: only the end of its making opens it.
+            // Its mailboxes may be missing, so only completing its creation enables it.
             state @ AccountState::Creating => Err(Rejection::WrongState { account, state }.into()),
         }
     }

@@ -1,7 +1,7 @@
-//! BeginErasure and EndErasure: the mail of a removed account goes for good.
+//! BeginErasure and EndErasure: permanently erase the mail of a removed account.
 //!
-//! Invariant: a group erases nothing before the first of the two is committed. From then on the account cannot be restored, unless
-//! the directory goes on from a replica that lacks it: whoever erases repeats it first.
+//! Invariant: a group erases nothing before BeginErasure is committed. From then on the account cannot be restored, unless the
+//! directory is recovered from a replica that lacks that entry. The eraser therefore repeats BeginErasure first.
 
 use mail_model::AccountId;
 use minicbor::{Decode, Encode};
@@ -12,16 +12,16 @@ use crate::key;
 use crate::rejection::{Refused, Rejection};
 use crate::rows;
 
-/// Rows of [`key::ERASED`] say all in their key; their value is a version.
+/// The value of a [`key::ERASED`] row is only a version; the key holds all the data.
 const VALUE: &[u8] = &[1];
 
-/// From now on the mail of a removed account may be erased.
+/// Allows the mail of a removed account to be erased.
 #[derive(Clone, Debug, PartialEq, Eq, Encode, Decode)]
 pub struct BeginErasure {
-    /// Which one.
+    /// The account.
     #[n(0)]
     pub account: AccountId,
-    /// For how long it must have been removed, in milliseconds of log time; 0 where an administrator wants it gone.
+    /// The minimum time since its removal, in milliseconds of log time; 0 if an administrator requested the erasure.
     #[n(1)]
     pub kept_ms: u64,
 }
@@ -42,10 +42,10 @@ impl BeginErasure {
     }
 }
 
-/// Its group has nothing of the account any more: only the id is left, which is never given again.
+/// Records that the account's group has erased it. Only the id remains, and it is never reused.
 #[derive(Clone, Debug, PartialEq, Eq, Encode, Decode)]
 pub struct EndErasure {
-    /// Which one.
+    /// The account.
     #[n(0)]
     pub account: AccountId,
 }
@@ -72,7 +72,7 @@ mod tests {
     use crate::command::{GoOnFrom, RemoveAccount, RestoreAccount};
     use crate::testing::Replica;
 
-    /// Log time of an entry, as the replica of these tests has it.
+    /// Log time per entry in the test replica.
     const ENTRY_MS: u64 = 1_000;
 
     fn begin(account: AccountId, entries: u64) -> BeginErasure {

@@ -1,4 +1,4 @@
-//! Found: the first command of a cluster. Says what it consists of, and where its numbers start.
+//! Found: the bootstrap command of a cluster. Records its members and initializes its id counters.
 
 use std::collections::BTreeSet;
 
@@ -14,7 +14,7 @@ use crate::record::{AuthorityKey, Cluster, Group, Node, Policy, Replica, Shelf};
 use crate::rejection::{Refused, Rejection};
 use crate::rows;
 
-/// A node to found a cluster with.
+/// An initial node of a cluster.
 #[derive(Clone, Debug, PartialEq, Eq, Encode, Decode)]
 pub struct NewNode {
     /// Its identity.
@@ -25,7 +25,7 @@ pub struct NewNode {
     pub name: String,
 }
 
-/// A shelf to found a cluster with.
+/// An initial shelf of a cluster.
 #[derive(Clone, Debug, PartialEq, Eq, Encode, Decode)]
 pub struct NewShelf {
     /// Its identity.
@@ -34,21 +34,21 @@ pub struct NewShelf {
     /// The node that has it.
     #[n(1)]
     pub node: NodeId,
-    /// What the node calls it.
+    /// Its name on that node.
     #[n(2)]
     pub name: String,
 }
 
-/// A replica to found a cluster with.
+/// An initial replica of a cluster.
 #[derive(Clone, Debug, PartialEq, Eq, Encode, Decode)]
 pub struct NewReplica {
     /// Its identity.
     #[n(0)]
     pub id: ReplicaId,
-    /// What it is a replica of.
+    /// Its group.
     #[n(1)]
     pub group: GroupId,
-    /// Where it lies.
+    /// Its shelf.
     #[n(2)]
     pub shelf: ShelfId,
     /// Whether it has no vote.
@@ -56,7 +56,7 @@ pub struct NewReplica {
     pub learner: bool,
 }
 
-/// The policy to found a cluster with. The fields are those of [`Policy`].
+/// The initial policy of a cluster. The fields are those of [`Policy`].
 #[derive(Clone, Debug, Default, PartialEq, Eq, Encode, Decode)]
 pub struct FirstPolicy {
     /// `None` is no limit.
@@ -70,7 +70,7 @@ pub struct FirstPolicy {
     pub refuses_foreign_from: bool,
 }
 
-/// Founds the cluster. Repeating it for the same cluster changes nothing, so every node may propose it at its start.
+/// Bootstraps the cluster. Repeating it for the same cluster changes nothing, so every node may propose it at startup.
 #[derive(Clone, Debug, PartialEq, Eq, Encode, Decode)]
 pub struct Found {
     /// The cluster's identity, made at `init`.
@@ -88,17 +88,17 @@ pub struct Found {
     /// Its groups, the system group among them; each has replicas.
     #[n(4)]
     pub groups: Vec<GroupId>,
-    /// Where the groups lie at first.
+    /// The initial placement of the groups.
     #[n(5)]
     pub replicas: Vec<NewReplica>,
     /// The key of its CA, sealed under the recovery key.
     #[n(6)]
     pub sealed_authority_key: Option<String>,
-    /// The level that it begins at: the highest one that the proposing program knows, since nothing of an older one is there.
+    /// The initial level: the highest one that the proposing program supports, since no older data exists.
     #[cbor(n(7), skip_if = "is_first")]
     pub level: LevelMark,
-    /// Counts if the cluster begins at [`Level::ACCOUNT_RULES`] or later. The group itself is still at level 0 then. That is safe,
-    /// because older programs refuse a founding plan with a policy, and so never apply this entry.
+    /// Applies if the cluster starts at [`Level::ACCOUNT_RULES`] or later. The group itself is still at level 0 then. That is
+    /// safe, because older programs reject a founding plan with a policy, and so never apply this entry.
     #[n(8)]
     pub policy: Option<FirstPolicy>,
 }
@@ -223,7 +223,7 @@ impl Found {
         if let Some(sealed) = self.sealed_authority_key.clone() {
             rows::write(txn, key::AUTHORITY.to_vec(), &AuthorityKey { sealed });
         }
-        // Whoever proposes this knows its own program alone: each node says at its start what it knows.
+        // The proposer knows only its own program, so each node announces its level at startup.
         for NewNode { id, name } in &self.nodes {
             rows::write(txn, key::node(*id), &Node::new(name.clone()));
         }

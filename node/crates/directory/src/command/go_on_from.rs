@@ -1,5 +1,5 @@
-//! GoOnFrom: the directory has lost most of its own replicas for good, and an administrator has it go on from one. This stands
-//! in that one's log behind the entry that makes it the only member, so that no other change comes first.
+//! GoOnFrom: an administrator recovers the directory from one replica, after a permanent loss of quorum. In that replica's log,
+//! this command directly follows the entry that makes it the only member, so that no other change comes first.
 
 use mail_model::{AccountId, GroupId, ReplicaId};
 use minicbor::{Decode, Encode};
@@ -12,11 +12,11 @@ use crate::record::{Cluster, RemovedAccount};
 use crate::rejection::Refused;
 use crate::rows;
 
-/// Gives up every other replica of the system group, and raises all numbers that are handed out above those that may have been
-/// given by entries that are lost.
+/// Retires every other replica of the system group, and advances all id counters past the ids that lost entries may have
+/// allocated.
 #[derive(Clone, Debug, PartialEq, Eq, Encode, Decode)]
 pub struct GoOnFrom {
-    /// The replica that is left.
+    /// The surviving replica.
     #[n(0)]
     pub replica: ReplicaId,
 }
@@ -51,7 +51,7 @@ impl GoOnFrom {
     }
 }
 
-/// That a removed account was restored may be forgotten: the time for which its mail is kept begins anew.
+/// Restarts the retention period of every removed account, because the entry that restored one may have been lost.
 pub(super) fn keep_removed_anew(txn: &mut StateTxn<'_>, at: &AppliedAt) -> Result<(), Refused> {
     for (row, mut removed) in rows::list::<RemovedAccount>(txn, &KeyRange::prefix(key::REMOVED), usize::MAX)? {
         removed.removed_ms = at.log_time_ms;
@@ -60,8 +60,8 @@ pub(super) fn keep_removed_anew(txn: &mut StateTxn<'_>, at: &AppliedAt) -> Resul
     Ok(())
 }
 
-/// A lost entry may have opened a forming group, so it may hold mail, and nobody may discard it. Its rows go, but its replicas are
-/// not retired: the nodes keep their data. No group forms below [`mail_model::Level::GROWTH`].
+/// A lost entry may have opened a forming group, so the group may hold mail and must not be discarded. Deletes its rows without
+/// retiring its replicas, so the nodes keep their data. No group forms below [`mail_model::Level::GROWTH`].
 fn forget_forming_groups(txn: &mut StateTxn<'_>) -> Result<(), Refused> {
     let mut seats = rows::seats(txn)?;
     let forming = std::mem::take(&mut seats.forming);
@@ -89,7 +89,7 @@ mod tests {
     fn numbers_that_were_given_by_lost_entries_are_not_given_again() {
         let mut left = Replica::with_domain("a.org");
         let mut lost = Replica::with_domain("a.org");
-        // What the others had acknowledged last never came here.
+        // The last entries that the others acknowledged never reached this replica.
         let given = ["ann@a.org", "bob@a.org"].map(|name| lost.add(name));
         left.done(GoOnFrom { replica: ReplicaId(3) });
         assert!(!given.contains(&left.add("eve@a.org")));

@@ -1,4 +1,4 @@
-//! GroupAtLevel: a group has taken up a level.
+//! GroupAtLevel: a group has adopted a level.
 
 use mail_model::{GroupId, Level};
 use minicbor::{Decode, Encode};
@@ -9,13 +9,13 @@ use crate::key;
 use crate::rejection::{Refused, Rejection};
 use crate::rows;
 
-/// Notes which level is in force in a group. Levels only grow, so an older one changes nothing.
+/// Records the level in force in a group. Levels only grow, so an older one changes nothing.
 ///
-/// It may be above that of the cluster: a directory that was recovered from an older replica hears of that by
+/// The level may be above the cluster's: a directory that was recovered from an older replica learns the cluster's level from
 /// [`super::Announce`].
 #[derive(Clone, Debug, PartialEq, Eq, Encode, Decode)]
 pub struct GroupAtLevel {
-    /// Which group.
+    /// The group.
     #[n(0)]
     pub group: GroupId,
     /// Its level.

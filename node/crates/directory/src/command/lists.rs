@@ -2,8 +2,9 @@
 //!
 //! Invariants
 //! - Their rows exist only from [`Level::SCREENING`] on.
-//! - The head counts the rules and every change to them, so a node knows from one row whether its copy is old.
-//! - A rule is set only on the lists that its sender has read. So no two senders can each add one half of everybody.
+//! - The head row counts the rules and every change to them, so a node can detect a stale cache by reading one row.
+//! - A rule is set only if the lists are unchanged since its sender read them. Two senders therefore cannot add rules that
+//!   together match everyone.
 //! - The rules of a removed account stay until its mail is erased, since it may be restored.
 
 use mail_model::{AccountId, Level};
@@ -16,13 +17,13 @@ use crate::record::{ListRule, ListsHead, RuleName, RuleTerms};
 use crate::rejection::{Refused, Rejection};
 use crate::{key, rows};
 
-/// Adds a rule, or replaces the one of that name. Its hits stay if its effect does.
+/// Adds a rule, or replaces the one of that name. The hit count is preserved if the effect is unchanged.
 #[derive(Clone, Debug, PartialEq, Eq, Encode, Decode)]
 pub struct SetListRule {
-    /// Which one.
+    /// The rule's name.
     #[n(0)]
     pub name: RuleName,
-    /// What it says.
+    /// The rule's content.
     #[n(1)]
     pub terms: RuleTerms,
     /// The number of changes that the sender has read.
@@ -30,10 +31,10 @@ pub struct SetListRule {
     pub seen_changes: u64,
 }
 
-/// Takes a rule away.
+/// Removes a rule.
 #[derive(Clone, Debug, PartialEq, Eq, Encode, Decode)]
 pub struct RemoveListRule {
-    /// Which one.
+    /// The rule's name.
     #[n(0)]
     pub name: RuleName,
 }
@@ -41,7 +42,7 @@ pub struct RemoveListRule {
 /// Adds the hits that a node has gathered.
 #[derive(Clone, Debug, PartialEq, Eq, Encode, Decode)]
 pub struct CountListHits {
-    /// Rules with their new hits. One that is gone is passed over.
+    /// Rules with their new hits. Rules that no longer exist are skipped.
     #[n(0)]
     pub hits: Vec<(RuleName, u64)>,
 }
@@ -113,7 +114,7 @@ impl CountListHits {
     }
 }
 
-/// Takes away the list of an account that is gone for good.
+/// Deletes the list of an erased account.
 pub(super) fn forget(txn: &mut StateTxn<'_>, account: AccountId) -> Result<(), Refused> {
     let rules = rows::list::<ListRule>(txn, &KeyRange::prefix(&key::list(Some(account))), usize::MAX)?;
     if rules.is_empty() {

@@ -1,9 +1,9 @@
-//! The commands of the directory, one file each, and their common form.
+//! The commands of the directory, one per file, and the enum that wraps them.
 //!
 //! Invariants
-//! - A command checks everything before it writes anything: after a rejection the rows are as before.
-//! - Numbers of commands and of their fields are never reused; a new command waits for a level of its own (DESIGN D21).
-//! - A reply says what happened, never what the caller may read for itself.
+//! - A command checks everything before it writes anything, so a rejection leaves the rows unchanged.
+//! - Command and field numbers are never reused. A new command requires its own level (DESIGN D21).
+//! - A reply reports only the outcome, never data that the caller can read itself.
 
 mod activate_account;
 mod add_account;
@@ -110,7 +110,7 @@ use super::record::{Account, Cluster, Credential, DomainKind, RemovedAccount, Se
 use super::rejection::{Refused, Rejection};
 use super::rows::{self, Rows};
 
-/// A change to the directory, as it stands in the log of the system group.
+/// A change to the directory, as stored in the log of the system group.
 #[derive(Clone, Debug, PartialEq, Eq, Encode, Decode)]
 #[allow(missing_docs, reason = "each variant is its command's own type, documented there")]
 pub enum DirectoryCommand {
@@ -170,7 +170,7 @@ pub enum DirectoryCommand {
     BeginErasure(#[n(0)] BeginErasure),
     #[n(26)]
     EndErasure(#[n(0)] EndErasure),
-    // 27 stays free: the golden logs have it as a command that nobody knows.
+    // 27 stays unused: the golden logs use it as an unknown command.
     #[n(28)]
     Announce(#[n(0)] Announce),
     #[n(29)]
@@ -255,13 +255,13 @@ pub enum DirectoryCommand {
     CountListHits(#[n(0)] CountListHits),
 }
 
-/// What a command answers.
+/// The result of a command.
 #[derive(Clone, Debug, PartialEq, Eq, Encode, Decode)]
 pub enum ChangeReply {
-    /// It is so now; it may have been so before.
+    /// The requested state now holds; it may have held before.
     #[n(0)]
     Done,
-    /// An account in state `Creating`: make its mailboxes in its group, then send [`ActivateAccount`].
+    /// An account in state `Creating`. The caller creates its mailboxes in its group, then sends [`ActivateAccount`].
     #[n(1)]
     AccountAdded {
         /// Its id.
@@ -270,7 +270,7 @@ pub enum ChangeReply {
         /// Its group.
         #[n(1)]
         group: GroupId,
-        /// It was there, left by an earlier attempt that did not come to its end.
+        /// Whether it already existed, left by an interrupted attempt.
         #[n(2)]
         resumed: bool,
     },
@@ -291,29 +291,29 @@ pub enum ChangeReply {
         #[n(0)]
         number: u64,
     },
-    /// What a node has announced is noted, and this is the level of the cluster. A program that does not know it has to end.
+    /// The node's announcement was recorded, and this is the cluster's level. A program that does not support it must exit.
     #[n(4)]
     AtLevel(#[n(0)] LevelMark),
 }
 
 impl ChangeReply {
-    /// Reads what the state machine has answered.
+    /// Decodes a reply of the state machine.
     ///
     /// # Errors
-    /// A text that says what is wrong with the bytes.
+    /// A description of the decoding error.
     pub fn from_reply(reply: &[u8]) -> Result<Self, String> {
         super::record::open(reply)
     }
 }
 
 impl DirectoryCommand {
-    /// The command as a log holds it.
+    /// Encodes the command as a log payload.
     #[must_use]
     pub fn to_payload(&self) -> Vec<u8> {
         super::record::seal(self)
     }
 
-    /// The lowest level at which the system group takes it.
+    /// The lowest level at which the system group accepts it.
     #[must_use]
     pub fn level(&self) -> Level {
         match self {
@@ -615,7 +615,7 @@ fn ensure_own_domain(rows: &dyn Rows, domain: &Domain) -> Result<(), Refused> {
     }
 }
 
-/// Refuses an address that leads somewhere already.
+/// Rejects an address that an account or alias already uses.
 fn ensure_free(rows: &dyn Rows, address: &Address) -> Result<(), Refused> {
     let by = match rows::owner(rows, address)? {
         Some(account) => format!("account {account}"),
@@ -626,7 +626,7 @@ fn ensure_free(rows: &dyn Rows, address: &Address) -> Result<(), Refused> {
     Err(Rejection::AddressTaken { address, by }.into())
 }
 
-/// Refuses a name of a release that no release has.
+/// Rejects a release name that is too long.
 fn ensure_program(program: &str) -> Result<(), Refused> {
     if program.len() > PROGRAM_BYTES_MAX {
         return Err(Rejection::too_many("octets of the name of a release", PROGRAM_BYTES_MAX).into());

@@ -1,4 +1,4 @@
-//! NoteEvents: what a node has to tell goes into the journal.
+//! NoteEvents: appends a node's events to the journal.
 
 use minicbor::{Decode, Encode};
 use replication::StateTxn;
@@ -10,26 +10,26 @@ use crate::record::{self, Event};
 use crate::rejection::{Refused, Rejection};
 use crate::rows;
 
-/// Adds events to the journal, in order. One that is among the latest already is the repetition of a proposal whose fate
-/// was uncertain, and changes nothing. The oldest go when there are too many.
+/// Appends events to the journal, in order. An event that is already among the latest is skipped, since it is the retry of a
+/// proposal with an uncertain outcome. The oldest events are dropped when there are too many.
 #[derive(Clone, Debug, PartialEq, Eq, Encode, Decode)]
 pub struct NoteEvents {
-    /// What happened.
+    /// The events.
     #[n(0)]
     pub events: Vec<Event>,
 }
 
 impl NoteEvents {
-    /// The same as bytes, for whoever keeps events until the journal takes them.
+    /// Encodes the events, so that a caller can store them until the journal accepts them.
     #[must_use]
     pub fn to_bytes(&self) -> Vec<u8> {
         record::seal(self)
     }
 
-    /// What [`NoteEvents::to_bytes`] wrote.
+    /// Decodes the output of [`NoteEvents::to_bytes`].
     ///
     /// # Errors
-    /// A text that says what is wrong with the bytes.
+    /// A description of the decoding error.
     pub fn from_bytes(bytes: &[u8]) -> Result<Self, String> {
         record::open(bytes)
     }
@@ -96,7 +96,7 @@ mod tests {
         note(&mut replica, [10, 20, 30]);
         assert_eq!(page(&replica, Some(0), 2), (vec![(1, 10), (2, 20)], true));
         assert_eq!(page(&replica, Some(2), 2), (vec![(3, 30)], false));
-        // Nothing said: the newest.
+        // Without a cursor, the page has the newest events.
         assert_eq!(page(&replica, None, 2), (vec![(2, 20), (3, 30)], false));
         assert_eq!(page(&replica, Some(3), 2), (vec![], false));
     }

@@ -2,8 +2,8 @@
 //!
 //! Invariants
 //! - There is at most one order.
-//! - Of two senders that have read the same [`Orders`], one takes the next step. So a former leader changes nothing.
-//! - Only a certificate replaces a certificate. A failure leaves it where it is.
+//! - If two senders have read the same [`Orders`], only one takes the next step. A former leader therefore changes nothing.
+//! - Only a new certificate replaces a certificate. A failure leaves the old one in place.
 
 use std::collections::{BTreeMap, BTreeSet};
 
@@ -23,15 +23,15 @@ pub struct AdvanceOrder {
     /// The [`Orders::steps`] that the sender has read.
     #[n(0)]
     pub after: u64,
-    /// What happens.
+    /// The step.
     #[n(1)]
     pub step: OrderStep,
 }
 
-/// See [`AdvanceOrder`].
+/// A step of [`AdvanceOrder`].
 #[derive(Clone, Debug, PartialEq, Eq, Encode, Decode)]
 pub enum OrderStep {
-    /// An order begins. The CA knows nothing of it yet.
+    /// Starts an order. It has not been sent to the CA yet.
     #[n(0)]
     Begin {
         /// See [`Order::names`].
@@ -41,10 +41,10 @@ pub enum OrderStep {
         #[cbor(n(1), with = "minicbor::bytes")]
         key: Vec<u8>,
     },
-    /// The cluster has a new account for it.
+    /// The cluster has registered a new ACME account for the order.
     #[n(1)]
     Registered(#[n(0)] AcmeAccount),
-    /// The CA has taken it.
+    /// The CA has accepted the order.
     #[n(2)]
     Placed {
         /// See [`Order::url`].
@@ -54,13 +54,13 @@ pub enum OrderStep {
         #[n(1)]
         challenges: Vec<Challenge>,
     },
-    /// It ends with a certificate for all its names.
+    /// The order ended with a certificate for all its names.
     #[n(3)]
     Issued(#[n(0)] Certificate),
-    /// It ends without one.
+    /// The order ended without a certificate.
     #[n(4)]
     Failed {
-        /// The names that have to wait.
+        /// The names that must wait before a retry.
         #[n(0)]
         failures: BTreeMap<Domain, OrderFailure>,
         /// See [`Orders::paused_until_ms`].
@@ -70,26 +70,26 @@ pub enum OrderStep {
         #[n(2)]
         is_account_gone: bool,
     },
-    /// Between two orders: the row of a name goes.
+    /// Deletes the row of a name. Only allowed between two orders.
     #[n(5)]
     Forget(#[n(0)] Domain),
 }
 
-/// A node says that it answers the challenges of the order.
+/// A node reports that it serves the challenges of the order.
 #[derive(Clone, Debug, PartialEq, Eq, Encode, Decode)]
 pub struct HoldChallenges {
-    /// The [`Orders::steps`] that it has read them with.
+    /// The [`Orders::steps`] at which it read the challenges.
     #[n(0)]
     pub after: u64,
-    /// Which node.
+    /// The node.
     #[n(1)]
     pub node: NodeId,
 }
 
-/// An administrator wants new certificates now. This ends all waiting after failures.
+/// An administrator requests new certificates now. This cancels all backoff after failures.
 #[derive(Clone, Debug, PartialEq, Eq, Encode, Decode)]
 pub struct RenewCertificates {
-    /// For which names.
+    /// The host names.
     #[n(0)]
     pub names: Vec<Domain>,
 }
@@ -264,7 +264,7 @@ mod tests {
         replica.done(step(2, issued()));
         replica.done(step(3, begin()));
         replica.done(step(4, placed()));
-        // Both would fit the state, but belong to the order before.
+        // Both would be valid in this state, but belong to the previous order.
         assert_eq!(replica.refusal(step(2, issued())), Rejection::OrderChanged);
         let node = NodeId([1; 16]);
         let late = HoldChallenges { after: 2, node };

@@ -1,4 +1,4 @@
-//! SetForwarding and SetAllowance: what leaves an account.
+//! SetForwarding and SetAllowance: an account's forwarding and sending rate limit.
 
 use mail_model::AccountId;
 use minicbor::{Decode, Encode};
@@ -12,13 +12,13 @@ use crate::record::{Allowance, Outward, Target};
 use crate::rejection::{Refused, Rejection};
 use crate::{key, rows};
 
-/// Says who gets the mail of an account from now on.
+/// Sets the forwarding of an account.
 #[derive(Clone, Debug, PartialEq, Eq, Encode, Decode)]
 pub struct SetForwarding {
-    /// Whose mail.
+    /// The account.
     #[n(0)]
     pub account: AccountId,
-    /// Empty ends the forwarding.
+    /// Empty turns forwarding off.
     #[n(1)]
     pub targets: Vec<Target>,
     /// Whether the account gets the mail, too.
@@ -45,7 +45,7 @@ impl SetForwarding {
         Ok(ChangeReply::Done)
     }
 
-    /// The target as it is stored, if it exists and does not lead back here.
+    /// Returns the target in its stored form, if it exists and does not form a loop.
     fn settle(&self, txn: &StateTxn<'_>, named: &Target) -> Result<Target, Refused> {
         let target = naming::settle_member(txn, named)?;
         match query::reach(txn, &target, &Target::Account(self.account))? {
@@ -56,13 +56,13 @@ impl SetForwarding {
     }
 }
 
-/// Gives an account an allowance of its own, or takes it away.
+/// Sets or clears an account's own sending rate limit.
 #[derive(Clone, Debug, PartialEq, Eq, Encode, Decode)]
 pub struct SetAllowance {
-    /// Which one.
+    /// The account.
     #[n(0)]
     pub account: AccountId,
-    /// `None` for the numbers of the cluster file.
+    /// `None` for the default from the cluster file.
     #[n(1)]
     pub allowance: Option<Allowance>,
 }
@@ -78,7 +78,7 @@ impl SetAllowance {
     }
 }
 
-/// An account is removed: it forwards nothing any more, also when it is restored.
+/// Deletes the forwarding and rate limit of a removed account. A restore does not bring them back.
 pub(super) fn forget(txn: &mut StateTxn<'_>, account: AccountId) -> Result<(), Refused> {
     let outward = rows::outward(txn, account)?;
     if outward != Outward::default() {

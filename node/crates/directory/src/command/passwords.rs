@@ -1,7 +1,7 @@
-//! What owners do with their passwords, from [`Level::APP_PASSWORDS`] on.
+//! The commands by which owners manage their passwords, from [`Level::APP_PASSWORDS`] on.
 //!
-//! Invariant: a command that gives access names the version of the password that its sender has checked. So nobody who knew the old
-//! password gets past an administrator's reset.
+//! Invariant: a command that grants access carries the version of the password that its sender has checked. Someone who knew the
+//! old password therefore cannot bypass an administrator's reset.
 
 use mail_model::{AccountId, Level};
 use minicbor::{Decode, Encode};
@@ -16,27 +16,27 @@ use crate::{access, key, rows};
 /// [`SetCredentials`] by the owner of an active account.
 #[derive(Clone, Debug, PartialEq, Eq, Encode, Decode)]
 pub struct ChangePassword {
-    /// Which account.
+    /// The account.
     #[n(0)]
     pub account: AccountId,
     /// The [`Account::credential_version`] of the password that the sender has checked.
     #[n(1)]
     pub version: u64,
-    /// Those of the new password.
+    /// The credentials for the new password.
     #[n(2)]
     pub credentials: Vec<Credential>,
 }
 
-/// Keeps the same password in other schemes. Its version, sessions and app passwords stay.
+/// Rehashes the same password with other schemes. Its version, sessions and app passwords are unchanged.
 #[derive(Clone, Debug, PartialEq, Eq, Encode, Decode)]
 pub struct RenewCredentials {
-    /// Which account.
+    /// The account.
     #[n(0)]
     pub account: AccountId,
     /// As [`ChangePassword::version`].
     #[n(1)]
     pub version: u64,
-    /// All that is kept of the password from now on.
+    /// All credentials that are stored for the password from now on.
     #[n(2)]
     pub credentials: Vec<Credential>,
 }
@@ -44,16 +44,16 @@ pub struct RenewCredentials {
 /// Gives an active account an app password.
 #[derive(Clone, Debug, PartialEq, Eq, Encode, Decode)]
 pub struct AddAppPassword {
-    /// Which account.
+    /// The account.
     #[n(0)]
     pub account: AccountId,
     /// As [`ChangePassword::version`].
     #[n(1)]
     pub version: u64,
-    /// What its owner calls it.
+    /// The name that its owner gave it.
     #[n(2)]
     pub name: String,
-    /// What is kept of it.
+    /// Its stored credentials.
     #[n(3)]
     pub credentials: Vec<Credential>,
 }
@@ -61,21 +61,21 @@ pub struct AddAppPassword {
 /// Removes app passwords, which ends their sessions.
 #[derive(Clone, Debug, PartialEq, Eq, Encode, Decode)]
 pub struct RemoveAppPasswords {
-    /// Of which account.
+    /// The account.
     #[n(0)]
     pub account: AccountId,
-    /// Which one; `None` is all of them, however few.
+    /// The app password; `None` removes all, and succeeds even if there are none.
     #[n(1)]
     pub id: Option<u64>,
 }
 
-/// Notes that somebody has just logged in with an app password.
+/// Records a login with an app password.
 #[derive(Clone, Debug, PartialEq, Eq, Encode, Decode)]
 pub struct NoteAppPasswordUse {
-    /// Of which account.
+    /// The account.
     #[n(0)]
     pub account: AccountId,
-    /// Which one.
+    /// The app password.
     #[n(1)]
     pub id: u64,
 }
@@ -159,7 +159,7 @@ fn at_level(txn: &StateTxn<'_>, at: &AppliedAt, account: AccountId) -> Result<Ac
     existing(txn, account)
 }
 
-/// The same if it is active and still has the password of this version.
+/// Like [`at_level`], but the account must be active and still have the password of this version.
 fn proved(txn: &StateTxn<'_>, at: &AppliedAt, account: AccountId, version: u64) -> Result<Account, Refused> {
     let record = at_level(txn, at, account)?;
     if record.credential_version != version {

@@ -1,4 +1,4 @@
-//! RaiseLevel: an administrator lets the cluster go on to its next level. There is no way back to older programs then.
+//! RaiseLevel: an administrator moves the cluster to its next level. Older programs cannot be used after that.
 
 use std::collections::BTreeSet;
 
@@ -12,10 +12,10 @@ use crate::query::{self, Topology};
 use crate::rejection::{Refused, Rejection};
 use crate::rows;
 
-/// Allows the next level. Each group takes it up by an entry of its own log.
+/// Allows the next level. Each group adopts it by an entry in its own log.
 #[derive(Clone, Debug, PartialEq, Eq, Encode, Decode)]
 pub struct RaiseLevel {
-    /// The level after that of the cluster, with the first release that knows it.
+    /// The level after the cluster's, with the first release that supports it.
     #[n(0)]
     pub to: LevelMark,
 }
@@ -31,7 +31,7 @@ impl RaiseLevel {
     }
 }
 
-/// The same with names, as administrators know nodes.
+/// Converts the reason to a rejection that identifies nodes by name.
 fn rejection(topology: &Topology, reason: NotRaised) -> Rejection {
     match reason {
         NotRaised::NotTheNext => Rejection::NotTheNextLevel {
@@ -62,7 +62,7 @@ mod tests {
         RaiseLevel { to: mark(to) }
     }
 
-    /// A cluster whose nodes know so many levels.
+    /// A cluster whose nodes support these levels.
     fn knowing(levels: [u32; 3]) -> Replica {
         let mut replica = Replica::with_domain("a.org");
         for (node, knows) in (1..).zip(levels) {
@@ -120,7 +120,7 @@ mod tests {
             replica.refusal(raise(2)),
             Rejection::GroupsBelowLevel { groups: groups.clone() }
         );
-        // Who else holds it back is named, too.
+        // The rejection also names the others that block the raise.
         replica.apply(announce(3, 1));
         let nodes = vec!["n3".to_owned()];
         assert_eq!(replica.refusal(raise(2)), Rejection::LevelUnknownTo { nodes, groups });

@@ -1,4 +1,4 @@
-//! Refound: the first command of a directory that a new cluster has got from a backup.
+//! Refound: the first command of a directory that a new cluster has restored from a backup.
 //!
 //! Invariant: afterwards only events name a node, a shelf or a replica of the former cluster.
 
@@ -16,7 +16,7 @@ use crate::record::{Cluster, Group, Orders};
 use crate::rejection::{Refused, Rejection};
 use crate::{key, rows};
 
-/// The tables about the former machines, and about what only they could open or do.
+/// The tables about the former machines, including their secrets and their work in progress.
 const OF_MACHINES: &[&[u8]] = &[
     key::NODES,
     key::SHELVES,
@@ -35,16 +35,16 @@ const OF_MACHINES: &[&[u8]] = &[
     key::BACKUP_REPORTS,
 ];
 
-/// The tables with private keys that [`crate::SecretName::CertificateKeys`] opens.
+/// The tables with private keys that [`crate::SecretName::CertificateKeys`] decrypts.
 const OF_WRAPPED_KEYS: &[&[u8]] = &[key::ORDERS, key::CERTIFIED, key::DKIM_KEYS, key::DKIM_DOMAINS];
 
-/// Gives the directory to another cluster. Domains, accounts, aliases, policy, lists, events and the level stay.
+/// Transfers the directory to another cluster. Domains, accounts, aliases, policy, lists, events and the level are preserved.
 #[derive(Clone, Debug, PartialEq, Eq, Encode, Decode)]
 pub struct Refound {
-    /// The new cluster, with all groups that are open. Its version, level and policy do not count.
+    /// The new cluster, with all groups that are open. Its version, level and policy are ignored.
     #[n(0)]
     pub found: Found,
-    /// Whether the secret for certificates and DKIM follows. Otherwise their keys go, too.
+    /// Whether the secret for certificates and DKIM is carried over. If not, their keys are deleted, too.
     #[n(1)]
     pub keeps_keys: bool,
 }

@@ -1,5 +1,5 @@
-//! RemoveAccount: nobody reaches the account any more, and its addresses are free. What is left says how to restore it, and
-//! which mail its group has to erase later.
+//! RemoveAccount: makes an account unreachable and frees its addresses. A tombstone records how to restore it, and which mail its
+//! group has to erase later.
 
 use mail_model::AccountId;
 use minicbor::{Decode, Encode};
@@ -13,10 +13,10 @@ use crate::record::{RemovedAccount, Target};
 use crate::rejection::Refused;
 use crate::rows;
 
-/// Removes an account that nothing names.
+/// Removes an account that nothing refers to.
 #[derive(Clone, Debug, PartialEq, Eq, Encode, Decode)]
 pub struct RemoveAccount {
-    /// Which one.
+    /// The account.
     #[n(0)]
     pub account: AccountId,
 }

@@ -1,4 +1,4 @@
-//! RemoveAddress: an account gives up an address, which is free then.
+//! RemoveAddress: removes an address from an account and frees it.
 
 use mail_model::{AccountId, Address};
 use minicbor::{Decode, Encode};
@@ -11,10 +11,10 @@ use crate::record::Target;
 use crate::rejection::{Refused, Rejection};
 use crate::rows;
 
-/// Takes an address from an account. When it was the first, the next one takes its place.
+/// Removes an address from an account. If it was the first, the next one becomes the first.
 #[derive(Clone, Debug, PartialEq, Eq, Encode, Decode)]
 pub struct RemoveAddress {
-    /// Which account.
+    /// The account.
     #[n(0)]
     pub account: AccountId,
     /// The address.

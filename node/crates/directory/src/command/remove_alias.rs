@@ -1,4 +1,4 @@
-//! RemoveAlias: an alias loses targets, or goes.
+//! RemoveAlias: removes targets from an alias, or the whole alias.
 
 use mail_model::{AccountId, Address};
 use minicbor::{Decode, Encode};
@@ -11,13 +11,13 @@ use crate::record::{Alias, Target};
 use crate::rejection::{Refused, Rejection};
 use crate::rows::{self, Rows};
 
-/// Takes targets from an alias; without targets given, or when none is left, the alias goes.
+/// Removes targets from an alias. Removes the alias itself if no target is given or none remains.
 #[derive(Clone, Debug, PartialEq, Eq, Encode, Decode)]
 pub struct RemoveAlias {
-    /// Which alias.
+    /// The alias.
     #[n(0)]
     pub address: Address,
-    /// What it shall not name any more; empty for the whole alias. An address elsewhere is given as [`Target::Address`].
+    /// The targets to remove; empty for the whole alias. A remote address is given as [`Target::Address`].
     #[n(1)]
     pub targets: Vec<Target>,
 }
@@ -66,7 +66,7 @@ fn as_stored(rows: &dyn Rows, target: &Target) -> Result<Target, Refused> {
     Ok(canonical.map_or_else(|| target.clone(), |(address, _)| Target::Address(address)))
 }
 
-/// The target that leads to the account of `wanted`, by whichever of its names: which of them it is called by may have changed.
+/// Finds the target that leads to the account of `wanted` by any of its addresses, since its primary address may have changed.
 fn of_same_account(rows: &dyn Rows, targets: &[Target], wanted: &Target) -> Result<Option<usize>, Refused> {
     let Some(account) = account_of(rows, wanted)? else {
         return Ok(None);

@@ -1,4 +1,5 @@
-//! RemoveDomain: no more mail for a domain. Its catch-all goes with it; addresses and other names must be gone before.
+//! RemoveDomain: stops accepting mail for a domain, and deletes its catch-all. Its addresses and domain aliases must be removed
+//! first.
 
 use mail_model::Domain;
 use minicbor::{Decode, Encode};

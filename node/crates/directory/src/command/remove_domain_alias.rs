@@ -1,4 +1,4 @@
-//! RemoveDomainAlias: a domain loses another name. Its addresses stay.
+//! RemoveDomainAlias: removes a domain alias. The addresses of the target domain are unaffected.
 
 use mail_model::Domain;
 use minicbor::{Decode, Encode};
@@ -10,10 +10,10 @@ use crate::record::DomainKind;
 use crate::rejection::{Refused, Rejection};
 use crate::rows;
 
-/// Removes another name of a domain.
+/// Removes a domain alias.
 #[derive(Clone, Debug, PartialEq, Eq, Encode, Decode)]
 pub struct RemoveDomainAlias {
-    /// The name to go.
+    /// The alias to remove.
     #[n(0)]
     pub alias: Domain,
 }

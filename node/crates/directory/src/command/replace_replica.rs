@@ -1,4 +1,4 @@
-//! ReplaceReplica: another shelf is to get a replica, and to take the place of one that is lost or has to move.
+//! ReplaceReplica: plans a replica on another shelf, to replace one that is lost or has to move.
 
 use mail_model::{ReplicaId, ShelfId};
 use minicbor::{Decode, Encode};
@@ -12,13 +12,13 @@ use crate::record::Replica;
 use crate::rejection::{Refused, Rejection};
 use crate::rows;
 
-/// Plans the successor of a replica. The node of its shelf makes it.
+/// Plans the successor of a replica. The node of the target shelf creates it.
 #[derive(Clone, Debug, PartialEq, Eq, Encode, Decode)]
 pub struct ReplaceReplica {
-    /// Whose place it takes.
+    /// The replica to replace.
     #[n(0)]
     pub replica: ReplicaId,
-    /// Where it is to be.
+    /// The target shelf.
     #[n(1)]
     pub shelf: ShelfId,
 }

@@ -1,4 +1,4 @@
-//! RestoreAccount: takes a removal back, as long as nothing of the account's mail is erased.
+//! RestoreAccount: undoes a removal, as long as none of the account's mail has been erased.
 
 use mail_model::AccountId;
 use minicbor::{Decode, Encode};
@@ -10,13 +10,13 @@ use crate::record::{Account, AccountState, AddressOwner, Credential};
 use crate::rejection::Refused;
 use crate::rows;
 
-/// Gives a removed account all its addresses back, and its owner other credentials: the old ones are forgotten.
+/// Restores a removed account with all its addresses. It gets new credentials, since the old ones were discarded.
 #[derive(Clone, Debug, PartialEq, Eq, Encode, Decode)]
 pub struct RestoreAccount {
-    /// Which one.
+    /// The account.
     #[n(0)]
     pub account: AccountId,
-    /// How its owner may prove to be the owner from now on.
+    /// The new login credentials.
     #[n(1)]
     pub credentials: Vec<Credential>,
 }

@@ -1,5 +1,5 @@
-//! RetireReplicas: some replicas are lost. Refused where that would leave a group without a majority of good ones, so that
-//! nodes which all find their own disk damaged cannot give up the last replica between them.
+//! RetireReplicas: declares replicas lost. It is rejected if a group would be left without a majority of good replicas, so that
+//! nodes which all find their own disk damaged cannot together retire the last replica.
 
 use mail_model::ReplicaId;
 use minicbor::{Decode, Encode};
@@ -11,13 +11,13 @@ use crate::key;
 use crate::rejection::{Refused, Rejection};
 use crate::rows;
 
-/// Gives replicas up for ever; all of them or none.
+/// Permanently retires replicas: all of them or none.
 #[derive(Clone, Debug, PartialEq, Eq, Encode, Decode)]
 pub struct RetireReplicas {
-    /// Which ones.
+    /// The replicas.
     #[n(0)]
     pub replicas: Vec<ReplicaId>,
-    /// An administrator knows that a group loses its majority by this, and what that means.
+    /// An administrator accepts that a group loses its quorum, with the possible data loss.
     #[n(1)]
     pub accept_data_loss: bool,
 }
@@ -37,7 +37,7 @@ impl RetireReplicas {
         let records = self.replicas.iter().zip(records);
         for (replica, mut record) in records.filter(|(_, record)| !record.retired) {
             record.retired = true;
-            // What an administrator gives up is no accident, and does not keep others from being replaced.
+            // An administrator's decision is not an accidental loss, and does not block the replacement of other replicas.
             record.lost_ms = (!self.accept_data_loss).then_some(at.log_time_ms);
             rows::write(txn, key::replica(*replica), &record);
         }

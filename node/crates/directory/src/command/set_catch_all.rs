@@ -1,4 +1,4 @@
-//! SetCatchAll: who gets mail for the local parts of a domain that do not exist.
+//! SetCatchAll: sets the recipient of mail for a domain's unknown local parts.
 
 use mail_model::Domain;
 use minicbor::{Decode, Encode};
@@ -14,10 +14,10 @@ use crate::rows;
 /// Sets or removes the catch-all of a domain.
 #[derive(Clone, Debug, PartialEq, Eq, Encode, Decode)]
 pub struct SetCatchAll {
-    /// Which domain.
+    /// The domain.
     #[n(0)]
     pub domain: Domain,
-    /// Who gets that mail; `None` refuses it again.
+    /// The recipient; with `None`, such mail is rejected.
     #[n(1)]
     pub target: Option<Target>,
 }

@@ -1,4 +1,4 @@
-//! SetCredentials: replaces how the owner of an account may prove to be the owner, all at once.
+//! SetCredentials: atomically replaces the login credentials of an account.
 
 use mail_model::AccountId;
 use minicbor::{Decode, Encode};
@@ -11,13 +11,13 @@ use crate::record::Credential;
 use crate::rejection::Refused;
 use crate::rows;
 
-/// Sets all credentials of an account, and removes its app passwords: a thief may have made them.
+/// Sets all credentials of an account, and removes its app passwords, because an attacker may have created them.
 #[derive(Clone, Debug, PartialEq, Eq, Encode, Decode)]
 pub struct SetCredentials {
-    /// Which one.
+    /// The account.
     #[n(0)]
     pub account: AccountId,
-    /// What counts from now on; empty lets nobody in.
+    /// The new credentials; if empty, nobody can log in.
     #[n(1)]
     pub credentials: Vec<Credential>,
 }

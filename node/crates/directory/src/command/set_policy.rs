@@ -1,4 +1,4 @@
-//! SetPolicy: values for the whole cluster, and whether a domain knows `+detail`. Several changes happen together.
+//! SetPolicy: changes cluster-wide values, and whether a domain supports `+detail`. Several changes apply atomically.
 
 use mail_model::{Domain, Level};
 use minicbor::{Decode, Encode};
@@ -18,19 +18,19 @@ pub enum PolicyChange {
     /// Quota in bytes of accounts without one of their own; `None` is no limit.
     #[n(1)]
     DefaultQuotaBytes(#[n(0)] Option<u64>),
-    /// The domain of those who log in by a bare name.
+    /// The domain assumed for a login name without one.
     #[n(2)]
     DefaultDomain(#[n(0)] Option<Domain>),
-    /// Who gets mail for `postmaster`; `None` is the account made first.
+    /// The recipient of mail for `postmaster`; `None` is the oldest account.
     #[n(3)]
     Postmaster(#[n(0)] Option<Target>),
     /// Whether `ann+detail` reaches `ann` in this domain.
     #[n(4)]
     Detail {
-        /// Which domain.
+        /// The domain.
         #[n(0)]
         domain: Domain,
-        /// Whether it does.
+        /// The new state.
         #[n(1)]
         on: bool,
     },
@@ -54,10 +54,10 @@ pub enum PolicyChange {
     UndeliverableBytes(#[n(0)] u64),
 }
 
-/// Changes policy: all of it or, when one change is refused, nothing.
+/// Changes the policy atomically: if one change is rejected, none applies.
 #[derive(Clone, Debug, PartialEq, Eq, Encode, Decode)]
 pub struct SetPolicy {
-    /// In this order.
+    /// Applied in this order.
     #[n(0)]
     pub changes: Vec<PolicyChange>,
 }
@@ -113,7 +113,7 @@ impl SetPolicy {
     }
 }
 
-/// Checks one change and notes what it makes of the policy and of a domain. Writes nothing.
+/// Checks one change and applies it to `policy` or `domains`. Writes no rows.
 fn prepare(
     txn: &StateTxn<'_>,
     change: &PolicyChange,

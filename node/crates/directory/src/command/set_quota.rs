@@ -9,10 +9,10 @@ use crate::key;
 use crate::rejection::Refused;
 use crate::rows;
 
-/// Sets the quota of an account. What it holds already stays, also above it.
+/// Sets the quota of an account. Existing mail is retained, even above the quota.
 #[derive(Clone, Debug, PartialEq, Eq, Encode, Decode)]
 pub struct SetQuota {
-    /// Which one.
+    /// The account.
     #[n(0)]
     pub account: AccountId,
     /// Bytes, 0 for no limit; `None` follows the policy.

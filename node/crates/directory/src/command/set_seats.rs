@@ -1,4 +1,4 @@
-//! SetSeats: an administrator says how many mail groups there should be, and how many voters each group should have.
+//! SetSeats: an administrator sets the target number of mail groups, and of voters in each group.
 
 use mail_model::GroupId;
 use minicbor::{Decode, Encode};
@@ -12,7 +12,7 @@ use crate::query::{self, Topology};
 use crate::rejection::{Refused, Rejection};
 use crate::{key, rows};
 
-/// Changes the numbers of the goal that it names. [`super::ChangeSeats`] then brings the groups there.
+/// Changes the given numbers of the goal. [`super::ChangeSeats`] then moves the groups towards it.
 #[derive(Clone, Debug, PartialEq, Eq, Encode, Decode)]
 pub struct SetSeats {
     /// The new numbers.
@@ -75,7 +75,7 @@ fn ensure_groups(now: usize, wanted: usize) -> Result<(), Refused> {
             "the cluster has {now} mail groups, and none can be removed"
         )));
     }
-    // Readers of the directory take so many groups, the system group included.
+    // Readers of the directory load at most this many groups, including the system group.
     if wanted >= FOUND_ROWS_MAX {
         return Err(Rejection::too_many("mail groups", FOUND_ROWS_MAX - 1).into());
     }

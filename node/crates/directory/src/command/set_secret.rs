@@ -1,8 +1,8 @@
-//! SetSecret: a node replaces a secret of the cluster, or seals it anew.
+//! SetSecret: a node replaces a secret of the cluster, or reseals it.
 //!
 //! Invariants
-//! - A new version is sealed only to present keys of present nodes.
-//! - Of two senders that have read the same version, one wins.
+//! - A new version is sealed only to the current keys of current nodes.
+//! - If two senders have read the same version, only one succeeds.
 
 use minicbor::{Decode, Encode};
 use replication::{AppliedAt, StateTxn};
@@ -16,7 +16,7 @@ use crate::{key, rows};
 /// Stores the next version of a secret.
 #[derive(Clone, Debug, PartialEq, Eq, Encode, Decode)]
 pub struct SetSecret {
-    /// Which secret.
+    /// The name of the secret.
     #[n(0)]
     pub name: SecretName,
     /// Its next version.

@@ -1,4 +1,4 @@
-//! SetSendAs: gives an account a send-as right, or takes it away.
+//! SetSendAs: grants or revokes a send-as right.
 
 use mail_model::AccountId;
 use minicbor::{Decode, Encode};
@@ -16,10 +16,10 @@ pub struct SetSendAs {
     /// The account that sends.
     #[n(0)]
     pub account: AccountId,
-    /// As whom it sends.
+    /// The identity that it sends as.
     #[n(1)]
     pub right: SendAs,
-    /// Whether it may.
+    /// `true` grants the right, `false` revokes it.
     #[n(2)]
     pub allowed: bool,
 }

@@ -1,4 +1,4 @@
-//! Asks about the backup.
+//! Queries about the backup.
 
 use super::{Directory, Read, Unavailable, unexpected};
 use crate::query::{BackupState, Reply, Request};
@@ -11,7 +11,7 @@ impl Directory {
     pub async fn backup(&self, read: Read) -> Result<BackupState, Unavailable> {
         match self.ask(&Request::Backup, read).await? {
             Reply::Backup(Some(state)) => Ok(state),
-            Reply::Backup(None) => Err(Unavailable::new("the replica does not have the founding yet")),
+            Reply::Backup(None) => Err(Unavailable::new("the replica has not applied the bootstrap entry yet")),
             other => Err(unexpected(&other)),
         }
     }

@@ -10,24 +10,24 @@ use crate::key;
 use crate::record::{Backup, Group, GroupBackup, ReportEntries};
 use crate::rows::{self, Rows};
 
-/// See the module.
+/// The backup settings and the progress of every group, read from one view.
 #[derive(Clone, Debug, Default, PartialEq, Eq, Encode, Decode)]
 pub struct BackupState {
     /// The settings.
     #[n(0)]
     pub backup: Backup,
-    /// Every group that is not forming any more. Empty without a place.
+    /// Every group that has finished forming. Empty without a destination.
     #[n(1)]
     pub groups: BTreeMap<GroupId, GroupBackup>,
     /// See [`ReportEntries`].
     #[n(2)]
     pub reports: ReportEntries,
-    /// When the directory last went on from one replica, in milliseconds since 1970. It may have lost reports then.
+    /// When the directory was last recovered from one replica, in milliseconds since 1970. It may have lost reports then.
     #[n(3)]
     pub recovered_ms: Option<u64>,
 }
 
-/// `None` on a replica that does not have the founding yet.
+/// `None` on a replica that has not applied the bootstrap entry yet.
 pub(crate) fn backup(rows: &dyn Rows) -> Result<Option<BackupState>, ShelfError> {
     let Some(cluster) = rows::cluster(rows)? else {
         return Ok(None);

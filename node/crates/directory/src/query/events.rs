@@ -20,7 +20,7 @@ pub struct JournalEntry {
     pub event: Event,
 }
 
-/// What follows the event `after`; without one, the newest.
+/// The events after `after`, or the newest events if it is `None`.
 pub(super) fn events(view: &StateView, after: Option<u64>, limit: u32) -> Result<Page<JournalEntry>, ShelfError> {
     let after = match after {
         Some(after) => after,

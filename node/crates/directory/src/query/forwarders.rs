@@ -1,4 +1,4 @@
-//! Through which accounts the mail for an address is forwarded to each of its destinations.
+//! Finds the accounts through which the mail for an address is forwarded to each of its destinations.
 //!
 //! Invariant: an account counts for a destination only if every path to that destination leads through it. So one person's rules
 //! never affect a destination that also gets the mail in another way.
@@ -13,7 +13,7 @@ use crate::record::Target;
 /// An account that forwards mail.
 #[derive(Clone, Copy, Debug, PartialEq, Eq, PartialOrd, Ord, Encode, Decode)]
 pub struct Forwarder {
-    /// Which account.
+    /// The account.
     #[n(0)]
     pub account: AccountId,
     /// The mail group that holds it.
@@ -21,10 +21,10 @@ pub struct Forwarder {
     pub group: GroupId,
 }
 
-/// What the expansion of one address has visited.
+/// The graph that the expansion of one address has visited.
 #[derive(Default)]
 pub(super) struct Paths {
-    /// What each target leads to directly.
+    /// The direct successors of each target.
     pub(super) next: BTreeMap<Target, Vec<Target>>,
     /// The accounts that forward, each with its group.
     pub(super) forwarding: BTreeMap<AccountId, GroupId>,

@@ -1,7 +1,7 @@
-//! By which addresses an account may send (incident i31: "sent with the wrong domain").
+//! The addresses that an account may send as (incident i31: "sent with the wrong domain").
 //!
-//! Its own addresses, and the aliases that stand for it alone, which are its addresses by another name; each in every name
-//! of its domain, and with any `+detail` where the domain knows it. An alias of several people is nobody's own.
+//! These are its own addresses, and the aliases that expand to it alone. Each is also valid in every alias of its domain, and
+//! with any `+detail` if the domain supports that. An alias for several people belongs to none of them.
 
 use mail_model::{AccountId, Address, Domain};
 use replication::{KeyRange, ShelfError};
@@ -12,7 +12,7 @@ use crate::naming;
 use crate::record::{AccountState, SendAs, Target};
 use crate::rows::{self, Rows};
 
-/// Those addresses, without details, at most [`IDENTITIES_MAX`]; the one that the account is called by comes first.
+/// Lists those addresses without `+detail`, at most [`IDENTITIES_MAX`]. The account's primary address comes first.
 pub(super) fn identities(rows: &dyn Rows, id: AccountId) -> Result<Vec<Address>, ShelfError> {
     let Some(account) = rows::account(rows, id)? else {
         return Ok(Vec::new());
@@ -46,7 +46,7 @@ fn add_aliases(rows: &dyn Rows, found: &mut Vec<Address>, of: &Target, id: Accou
     Ok(())
 }
 
-/// Whether `address` is one of those, whatever its detail, or a send-as right of the account covers it.
+/// Whether `address` is one of the account's identities, ignoring its detail, or a send-as right of the account covers it.
 pub(super) fn may_send_as(rows: &dyn Rows, id: AccountId, address: &Address) -> Result<bool, ShelfError> {
     if !rows::account(rows, id)?.is_some_and(|account| account.state == AccountState::Active) {
         return Ok(false);
@@ -56,7 +56,7 @@ pub(super) fn may_send_as(rows: &dyn Rows, id: AccountId, address: &Address) -> 
         if stands_for(rows, &address, id)? {
             return Ok(true);
         }
-        // Where the address with its detail is itself somebody's, it is theirs alone.
+        // If the full address with its detail is itself an account or alias, only its owner may use it.
         let taken = rows::owner(rows, &address)?.is_some() || rows::alias(rows, &address)?.is_some();
         if let Some((base, _)) = address.split_detail().filter(|_| domain.detail && !taken) {
             if stands_for(rows, &base, id)? {

@@ -11,10 +11,10 @@ use crate::limits::NODES_EVER_MAX;
 use crate::record::{Node, NodeKey, SealedSecret, SecretName};
 use crate::rows::{self, Rows};
 
-/// See the module.
+/// A secret and the keys of all nodes, read from one view.
 #[derive(Clone, Debug, Default, PartialEq, Eq, Encode, Decode)]
 pub struct Keyring {
-    /// The nodes that have entered a key.
+    /// The nodes that have registered a key.
     #[n(0)]
     pub keys: BTreeMap<NodeId, NodeKey>,
     /// `None` until a node has made it.

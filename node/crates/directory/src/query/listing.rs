@@ -17,7 +17,7 @@ pub struct Page<T> {
     /// In ascending order.
     #[n(0)]
     pub rows: Vec<T>,
-    /// Whether there are more: ask again, after the last one.
+    /// Whether more rows follow the last one.
     #[n(1)]
     pub more: bool,
 }
@@ -25,7 +25,7 @@ pub struct Page<T> {
 /// One line of a list of accounts. Carries no credentials.
 #[derive(Clone, Debug, PartialEq, Eq, Encode, Decode)]
 pub struct AccountSummary {
-    /// Which account.
+    /// The account.
     #[n(0)]
     pub account: AccountId,
     /// The mail group that holds it.
@@ -34,13 +34,13 @@ pub struct AccountSummary {
     /// Whether it is in use.
     #[n(2)]
     pub state: AccountState,
-    /// Its addresses; the first is the one it is called by.
+    /// Its addresses; the first is the primary one.
     #[n(3)]
     pub addresses: Vec<Address>,
     /// Its own quota in bytes, 0 for none; `None` follows the policy.
     #[n(4)]
     pub quota_bytes: Option<u64>,
-    /// When it was made, in milliseconds since 1970.
+    /// Creation time, in milliseconds since 1970.
     #[n(5)]
     pub created_ms: u64,
 }
@@ -51,7 +51,7 @@ pub struct DomainSummary {
     /// Its name.
     #[n(0)]
     pub domain: Domain,
-    /// What it is.
+    /// Its kind.
     #[n(1)]
     pub kind: DomainKind,
 }
@@ -59,10 +59,10 @@ pub struct DomainSummary {
 /// One line of a list of aliases.
 #[derive(Clone, Debug, PartialEq, Eq, Encode, Decode)]
 pub struct AliasSummary {
-    /// The address that stands for others.
+    /// The alias address.
     #[n(0)]
     pub address: Address,
-    /// Whom it stands for.
+    /// Its targets.
     #[n(1)]
     pub targets: Vec<Target>,
 }
@@ -70,10 +70,10 @@ pub struct AliasSummary {
 /// One line of a list of removed accounts.
 #[derive(Clone, Debug, PartialEq, Eq, Encode, Decode)]
 pub struct RemovedSummary {
-    /// Which account it was.
+    /// The former account.
     #[n(0)]
     pub account: AccountId,
-    /// What is left of it.
+    /// Its tombstone.
     #[n(1)]
     pub record: RemovedAccount,
 }

@@ -9,13 +9,13 @@ use crate::key;
 use crate::record::{ListRule, RuleName};
 use crate::rows::{self, Rows};
 
-/// Which lists a question is about.
+/// Selects the lists for a query.
 #[derive(Clone, Copy, Debug, PartialEq, Eq, Encode, Decode)]
 pub enum WhichLists {
-    /// That of the site, and those of all accounts.
+    /// The site's list and those of all accounts.
     #[n(0)]
     All,
-    /// That of one account; `None` for that of the site.
+    /// The list of one account; `None` for the site's list.
     #[n(1)]
     Of(#[n(0)] Option<AccountId>),
 }
@@ -23,13 +23,13 @@ pub enum WhichLists {
 /// Rules, by owner and pattern; the site comes first.
 #[derive(Clone, Debug, Default, PartialEq, Eq)]
 pub struct ListRules {
-    /// How often any list had changed when the first of them was read.
+    /// The change counter of the lists when the first page was read.
     pub changes: u64,
     /// The rules.
     pub rules: Vec<(RuleName, ListRule)>,
 }
 
-/// A page of them, with the number of changes in the same view.
+/// A page of rules, with the change counter from the same view.
 pub(crate) type RulesPage = (u64, Page<(RuleName, ListRule)>);
 
 pub(super) fn rules(rows: &dyn Rows, which: WhichLists, after: Option<&RuleName>) -> Result<RulesPage, ShelfError> {

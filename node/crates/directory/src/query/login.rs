@@ -1,4 +1,4 @@
-//! From the name that somebody logs in by to the account and its credentials.
+//! Resolves a login name to the account and its credentials.
 
 use mail_model::{AccountId, Address, GroupId};
 use minicbor::{Decode, Encode};
@@ -7,47 +7,47 @@ use replication::ShelfError;
 use crate::record::{AccountState, AppPassword, Credential};
 use crate::rows::{self, Rows};
 
-/// What is needed to let somebody in.
+/// The data needed to authenticate a user.
 #[derive(Clone, Debug, PartialEq, Eq, Encode, Decode)]
 pub struct LoginRecord {
-    /// Which account.
+    /// The account.
     #[n(0)]
     pub account: AccountId,
     /// The mail group that holds it.
     #[n(1)]
     pub group: GroupId,
-    /// The address that the account is called by, which need not be the one given.
+    /// The account's primary address, which may differ from the login name.
     #[n(2)]
     pub address: Address,
-    /// Whether it is in use. To be looked at after the password only.
+    /// Its state. Check it only after the password.
     #[n(3)]
     pub state: AccountState,
-    /// Any of them will do.
+    /// A match with any of them is enough.
     #[n(4)]
     pub credentials: Vec<Credential>,
     /// Rises with every change of the credentials.
     #[n(5)]
     pub credential_version: u64,
-    /// What the account may hold, in bytes; `None` is no limit.
+    /// The account's quota in bytes; `None` is no limit.
     #[n(6)]
     pub quota_bytes: Option<u64>,
-    /// Each of them will do for mail programs.
+    /// Mail clients may log in with any of them.
     #[cbor(n(7), skip_if = "Vec::is_empty")]
     pub app_passwords: Vec<AppPassword>,
 }
 
-/// Who logs in by a name.
+/// The result of looking up a login name.
 #[derive(Clone, Debug, PartialEq, Eq, Encode, Decode)]
 pub(crate) enum LoginReply {
-    /// This account, if it can prove it.
+    /// The account, which still has to authenticate.
     #[n(0)]
     Known(#[n(0)] LoginRecord),
-    /// Nobody.
+    /// No account has this login name.
     #[n(1)]
     Unknown,
 }
 
-/// By a full address of an account, or by a local part in the default domain. Aliases and details do not log in.
+/// Accepts a full address of an account, or a local part in the default domain. Aliases and `+detail` addresses cannot log in.
 pub(super) fn login(rows: &dyn Rows, name: &str) -> Result<LoginReply, ShelfError> {
     let policy = rows::policy(rows)?;
     let address = if name.contains('@') {

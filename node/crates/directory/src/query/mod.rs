@@ -1,4 +1,4 @@
-//! Questions to the directory, and their answers. Everything is read from one view, so an answer never mixes two states.
+//! Queries to the directory, and their replies. Each query reads one view, so a reply never mixes two states.
 
 mod backup;
 mod certificates;
@@ -38,7 +38,7 @@ use super::record::{
 };
 use super::rows;
 
-/// A question, as it travels to the replica that answers it.
+/// A query, as sent to the replica that answers it.
 #[derive(Clone, Debug, PartialEq, Eq, Encode, Decode)]
 pub(super) enum Request {
     /// Who gets mail for this address?
@@ -101,7 +101,7 @@ pub(super) enum Request {
     /// The key of the cluster's CA, sealed.
     #[n(22)]
     AuthorityKey,
-    /// What the journal has after a number; the newest without one.
+    /// The journal after an event number; the newest events if it is `None`.
     #[n(23)]
     Events {
         #[n(0)]
@@ -155,7 +155,7 @@ pub(super) enum Request {
     ListRules(#[n(0)] WhichLists, #[n(1)] Option<RuleName>),
 }
 
-/// An answer, one variant per kind of question.
+/// A reply, with one variant per kind of query.
 #[derive(Clone, Debug, PartialEq, Eq, Encode, Decode)]
 pub(super) enum Reply {
     #[n(0)]

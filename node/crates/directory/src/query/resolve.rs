@@ -1,13 +1,13 @@
-//! From an address to the accounts that get its mail, and to the addresses elsewhere.
+//! Resolves an address to the accounts and remote addresses that receive its mail.
 //!
-//! The order: the address itself, the address without its `+detail`, the postmaster rule, the catch-all. What is found
-//! first is expanded through aliases and forwardings.
+//! The lookup order is: the address itself, the address without its `+detail`, the postmaster rule, the catch-all. The first
+//! match is expanded through aliases and forwardings.
 //!
 //! Invariants
-//! - Expansion ends: every target is visited once, and depth, rows and recipients have bounds.
-//! - An account gets a message once, however many ways lead to it.
-//! - No recipient is dropped silently: an account that is being made, or a bound that is reached, defers the whole.
-//!   Disabled accounts alone step aside, and only while somebody else is left.
+//! - Expansion terminates: every target is visited once, and depth, rows and recipients are limited.
+//! - An account gets a message once, however many paths lead to it.
+//! - No recipient is dropped silently. If an account is being created, or a limit is reached, the whole address is deferred. Only
+//!   disabled accounts are skipped, and only if another recipient remains.
 
 use std::collections::{BTreeMap, BTreeSet};
 
@@ -21,26 +21,26 @@ use crate::limits::{EXPANSION_DEPTH_MAX, EXPANSION_RECIPIENTS_MAX, EXPANSION_ROW
 use crate::record::{Account, AccountState, Target};
 use crate::rows::{self, Rows};
 
-/// The local part that every domain answers to (RFC 5321 4.5.1).
+/// The local part that every domain must accept (RFC 5321 4.5.1).
 const POSTMASTER: &str = "postmaster";
 
 /// One account that gets the mail.
 #[derive(Clone, Debug, PartialEq, Eq, Encode, Decode)]
 pub struct Recipient {
-    /// Which account.
+    /// The account.
     #[n(0)]
     pub account: AccountId,
     /// The mail group that holds it.
     #[n(1)]
     pub group: GroupId,
-    /// The address of the directory that matched: without detail, in the domain that holds it. Where only the postmaster
-    /// rule or a catch-all matched, the address as asked for. For bare `postmaster` without such an address, the first address of the account.
+    /// The directory address that matched, without detail and in its real domain. If only the postmaster rule or a catch-all
+    /// matched, the requested address. For bare `postmaster` without such an address, the first address of the account.
     #[n(2)]
     pub address: Address,
-    /// What followed the `+` in the address as asked for.
+    /// The text after the `+` in the requested address.
     #[n(3)]
     pub detail: Option<String>,
-    /// What the account may hold, in bytes, its own quota or that of the policy; `None` is no limit.
+    /// The account's quota in bytes, its own or the policy's; `None` is no limit.
     #[n(4)]
     pub quota_bytes: Option<u64>,
     /// The accounts that forward the mail to it. From [`Level::FORWARDING`] on.
@@ -54,7 +54,7 @@ pub struct Forward {
     /// That address.
     #[n(0)]
     pub to: Address,
-    /// The address here that leads there, as in [`Recipient::address`].
+    /// The local address that leads to it, as in [`Recipient::address`].
     #[n(1)]
     pub by: Address,
     /// As in [`Recipient::through`].
@@ -66,7 +66,7 @@ pub struct Forward {
 }
 
 impl Forward {
-    /// The address elsewhere, as an envelope has it.
+    /// The remote address in envelope form.
     #[must_use]
     pub fn mailbox(&self) -> Option<Mailbox> {
         let local = self.local.as_deref().unwrap_or(self.to.local());
@@ -74,13 +74,13 @@ impl Forward {
     }
 }
 
-/// Everybody who gets the mail for one address, each once.
+/// All recipients of the mail for one address, without duplicates.
 #[derive(Clone, Debug, Default, PartialEq, Eq, Encode, Decode)]
 pub struct Route {
-    /// Those here.
+    /// The local recipients.
     #[n(0)]
     pub accounts: Vec<Recipient>,
-    /// Those at other sites.
+    /// The remote recipients.
     #[n(1)]
     pub elsewhere: Vec<Forward>,
 }
@@ -92,37 +92,37 @@ impl From<Vec<Recipient>> for Route {
     }
 }
 
-/// What became of an address.
+/// The result of resolving an address.
 #[derive(Clone, Debug, PartialEq, Eq, Encode, Decode)]
 pub(crate) enum Resolution {
-    /// These accounts get the mail; one at least.
+    /// These accounts get the mail; at least one.
     #[n(0)]
     Found(#[n(0)] Vec<Recipient>),
-    /// The domain is one of the cluster's, the local part leads nowhere.
+    /// The domain is local, but the local part is unknown.
     #[n(1)]
     NoSuchUser,
-    /// The domain is none of the cluster's.
+    /// The domain is not local.
     #[n(2)]
     NoSuchDomain,
     /// It leads to disabled accounts only.
     #[n(3)]
     Disabled,
-    /// It leads to an account that is being made.
+    /// It leads to an account that is being created.
     #[n(4)]
     NotReady,
-    /// It leads too far: an administrator has to shorten its aliases.
+    /// Its expansion exceeds a limit: an administrator has to shorten its aliases.
     #[n(5)]
     TooMany,
     /// It leads to the postmaster, and no account is active yet.
     #[n(6)]
     NoPostmaster,
-    /// Some who get the mail are elsewhere. From [`mail_model::Level::MAIL_OUT`] on.
+    /// Some recipients are remote. From [`mail_model::Level::MAIL_OUT`] on.
     #[n(7)]
     Leaves(#[n(0)] Route),
 }
 
 impl Resolution {
-    /// Without what the directory does not send at `level`.
+    /// Strips the fields that the directory does not send at `level`.
     pub(super) fn at(mut self, level: Level) -> Self {
         let (accounts, elsewhere) = match &mut self {
             _ if level >= Level::FORWARDING => return self,
@@ -140,7 +140,7 @@ impl Resolution {
     }
 }
 
-/// Where an address leads at its first step.
+/// The first match for an address, before expansion.
 struct Match {
     target: Target,
     address: Address,
@@ -195,7 +195,7 @@ pub(super) fn resolve(rows: &dyn Rows, asked: &Address) -> Result<Resolution, Sh
     }
 }
 
-/// `postmaster` without a domain: from [`Level::FORWARDING`] on, whoever gets the mail for `postmaster@` the default domain.
+/// Resolves `postmaster` without a domain. From [`Level::FORWARDING`] on, `postmaster@` the default domain is tried first.
 pub(super) fn postmaster(rows: &dyn Rows, level: Level) -> Result<Resolution, ShelfError> {
     let domain = rows::policy(rows)?
         .default_domain
@@ -211,7 +211,7 @@ pub(super) fn postmaster(rows: &dyn Rows, level: Level) -> Result<Resolution, Sh
     postmaster_as(rows, None, None)
 }
 
-/// Whom policy names, as far as mail reaches somebody there; else the first account that is active.
+/// Resolves to the policy's postmaster if mail reaches somebody there, else to the first active account.
 fn postmaster_as(rows: &dyn Rows, address: Option<&Address>, detail: Option<String>) -> Result<Resolution, ShelfError> {
     let mut targets = Vec::new();
     targets.extend(rows::policy(rows)?.postmaster);
@@ -248,7 +248,7 @@ fn address_of(rows: &dyn Rows, target: &Target) -> Result<Option<Address>, Shelf
     }
 }
 
-/// The active account with the lowest id. Tombstones lie elsewhere, so few rows are read.
+/// The active account with the lowest id. Tombstones are in another table, so few rows are read.
 fn first_active(rows: &dyn Rows) -> Result<Option<AccountId>, ShelfError> {
     use std::ops::ControlFlow::{Break, Continue};
     let mut found = Ok(None);
@@ -327,18 +327,18 @@ fn expand(rows: &dyn Rows, from: Match) -> Result<Resolution, ShelfError> {
     })
 }
 
-/// A walk along aliases and forwardings, in the order in which they name their targets.
+/// A traversal of aliases and forwardings, in the order in which they list their targets.
 struct Walk {
-    /// What is still to be visited, the next one last, with the number of aliases before it.
+    /// The stack of targets to visit, each with its alias depth.
     ahead: Vec<(Target, usize)>,
-    /// Targets seen: makes a circle, should there ever be one, end.
+    /// Targets seen, so that the walk terminates even if there is a cycle.
     seen: BTreeSet<Target>,
     accounts: BTreeSet<AccountId>,
     elsewhere: Vec<Address>,
-    /// The local parts of those that are written with capitals.
+    /// The local parts of the remote addresses that are written with capitals.
     cased: BTreeMap<Address, String>,
     paths: Paths,
-    /// The number of aliases before the target that was visited last.
+    /// The alias depth of the last visited target.
     depth: usize,
     rows_read: usize,
     /// The bound that was reached, if one was.
@@ -397,7 +397,7 @@ impl Walk {
         Ok(None)
     }
 
-    /// Goes on to where the account that was visited last forwards its mail. Returns whether the account gets the mail, too.
+    /// Follows the forwarding of the last visited account. Returns whether the account gets the mail, too.
     fn forward(&mut self, rows: &dyn Rows, account: AccountId) -> Result<bool, ShelfError> {
         let outward = rows::outward(rows, account)?;
         let targets = Some(outward.forwarded_to).filter(|targets| !targets.is_empty());
@@ -406,7 +406,7 @@ impl Walk {
         Ok(gets_mail)
     }
 
-    /// An address was elsewhere when it was named. Its domain may have moved here since.
+    /// Handles an address that was remote when it was added. Its domain may have become local since.
     fn leave(&mut self, rows: &dyn Rows, address: Address) -> Result<(), ShelfError> {
         match rows::canonical(rows, &address)? {
             Some((here, _)) if exists(rows, &here)? => {
@@ -417,7 +417,7 @@ impl Walk {
         Ok(())
     }
 
-    /// Goes on to what `from`, the target that was visited last, stands for.
+    /// Queues the targets of `from`, the last visited target.
     fn follow(&mut self, from: Target, targets: Option<Vec<Target>>) {
         let Some(targets) = targets else { return };
         if self.depth == EXPANSION_DEPTH_MAX {
@@ -439,22 +439,22 @@ impl Walk {
     }
 }
 
-/// What an alias or a forwarding would get into by naming a target.
+/// The result of checking a new target of an alias or a forwarding for loops and limits.
 pub(crate) enum Reach {
-    /// The target never comes back to it.
+    /// The target does not lead back to it.
     Apart,
-    /// It does.
+    /// The target leads back to it.
     LeadsThere,
-    /// That would be more than a bound allows.
+    /// The expansion would exceed a limit.
     TooFar {
-        /// What is bounded.
+        /// The limited quantity.
         what: &'static str,
-        /// By how much.
+        /// The limit.
         limit: usize,
     },
 }
 
-/// Whether `from`, named by the alias or account `namer`, leads back to it.
+/// Checks whether `from`, a target of the alias or account `namer`, leads back to `namer`.
 pub(crate) fn reach(rows: &dyn Rows, from: &Target, namer: &Target) -> Result<Reach, ShelfError> {
     let mut walk = Walk::from(from);
     for (_, depth) in &mut walk.ahead {
@@ -550,7 +550,7 @@ mod tests {
         replica.alias("postmaster@a.org", &["bob@a.org"]);
         let at = |replica: &Replica, level| postmaster(&replica.view(), level).unwrap();
         let is_first = |resolution| matches!(resolution, Resolution::Found(found) if found[0].account == first);
-        // Older nodes answer so, and all have to agree.
+        // Older nodes give this answer, and all nodes have to agree.
         assert!(is_first(at(&replica, Level::BACKUP)));
         assert_eq!(at(&replica, Level::FORWARDING), replica.resolve("postmaster@a.org"));
         assert_eq!(replica.accounts_of("postmaster@a.org"), [bob]);

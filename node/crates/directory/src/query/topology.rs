@@ -1,4 +1,4 @@
-//! What the cluster consists of, whole.
+//! The complete topology of the cluster.
 
 use std::collections::BTreeMap;
 
@@ -15,10 +15,10 @@ use crate::rows::{self, Rows};
 /// A node with its id.
 #[derive(Clone, Debug, PartialEq, Eq, Encode, Decode)]
 pub struct NodeInfo {
-    /// Which node.
+    /// Its id.
     #[n(0)]
     pub id: NodeId,
-    /// What is known of it.
+    /// Its record.
     #[n(1)]
     pub record: Node,
 }
@@ -26,10 +26,10 @@ pub struct NodeInfo {
 /// A shelf with its id.
 #[derive(Clone, Debug, PartialEq, Eq, Encode, Decode)]
 pub struct ShelfInfo {
-    /// Which shelf.
+    /// Its id.
     #[n(0)]
     pub id: ShelfId,
-    /// What is known of it.
+    /// Its record.
     #[n(1)]
     pub record: Shelf,
 }
@@ -37,10 +37,10 @@ pub struct ShelfInfo {
 /// A group with its id.
 #[derive(Clone, Debug, PartialEq, Eq, Encode, Decode)]
 pub struct GroupInfo {
-    /// Which group.
+    /// Its id.
     #[n(0)]
     pub id: GroupId,
-    /// What is known of it.
+    /// Its record.
     #[n(1)]
     pub record: Group,
 }
@@ -48,10 +48,10 @@ pub struct GroupInfo {
 /// A replica with its id.
 #[derive(Clone, Debug, PartialEq, Eq, Encode, Decode)]
 pub struct ReplicaInfo {
-    /// Which replica.
+    /// Its id.
     #[n(0)]
     pub id: ReplicaId,
-    /// What is known of it.
+    /// Its record.
     #[n(1)]
     pub record: Replica,
 }
@@ -59,7 +59,7 @@ pub struct ReplicaInfo {
 /// The cluster and its parts, each kind in the order of its ids.
 #[derive(Clone, Debug, PartialEq, Eq, Encode, Decode)]
 pub struct Topology {
-    /// Identity, version and the next numbers.
+    /// Identity, version and id counters.
     #[n(0)]
     pub cluster: Cluster,
     /// Its nodes.
@@ -71,7 +71,7 @@ pub struct Topology {
     /// Its groups, the system group first.
     #[n(3)]
     pub groups: Vec<GroupInfo>,
-    /// Their replicas, those retired among them.
+    /// Their replicas, including retired ones.
     #[n(4)]
     pub replicas: Vec<ReplicaInfo>,
     /// The goal for seats and groups, and the groups that are forming.
@@ -83,10 +83,10 @@ pub struct Topology {
     /// The present or last rebalance, from [`Level::GROWTH`] on.
     #[n(5)]
     pub rebalance: Option<Rebalance>,
-    /// Nodes that it had.
+    /// Removed nodes.
     #[cbor(n(8), skip_if = "Vec::is_empty")]
     pub removed_nodes: Vec<RemovedNode>,
-    /// Shelves that it had.
+    /// Removed shelves.
     #[cbor(n(9), skip_if = "Vec::is_empty")]
     pub removed_shelves: Vec<RemovedShelf>,
     /// How often nodes, shelves, addresses and labels have changed, if ever.
@@ -98,7 +98,7 @@ pub struct Topology {
 }
 
 impl Topology {
-    /// Whether an administrator wants a shelf empty.
+    /// Whether an administrator has marked a shelf for draining.
     #[must_use]
     pub fn is_drained(&self, shelf: ShelfId) -> bool {
         self.drain(shelf).is_some()
@@ -118,7 +118,7 @@ impl Topology {
         })
     }
 
-    /// The groups that have not taken up the level of the cluster yet.
+    /// The groups that have not adopted the cluster's level yet.
     #[must_use]
     pub fn behind(&self) -> Vec<GroupId> {
         let behind = self.groups.iter().filter(|info| info.record.level < self.cluster.level);
@@ -128,14 +128,14 @@ impl Topology {
     /// Whether the cluster may be raised to a level, see [`may_raise`].
     ///
     /// # Errors
-    /// Who holds it back.
+    /// The reason, with the nodes and groups that block the raise.
     pub fn may_raise(&self, to: Level) -> Result<(), NotRaised> {
         let nodes = self.nodes.iter().map(|info| (info.id, info.record.knows));
         let groups = self.groups.iter().map(|info| (info.id, info.record.level));
         may_raise(self.cluster.level, nodes, groups, to)
     }
 
-    /// All replicas with their places, as decisions about them want them.
+    /// All replicas with their locations, in the form that placement uses.
     #[must_use]
     pub fn assignments(&self) -> Vec<Assignment> {
         let mut nodes: BTreeMap<ShelfId, NodeId> =
@@ -172,7 +172,7 @@ impl Topology {
     }
 }
 
-/// `None` before the cluster is founded.
+/// `None` before bootstrap.
 pub(crate) fn topology(rows: &dyn Rows) -> Result<Option<Topology>, ShelfError> {
     let Some(cluster) = rows::cluster(rows)? else {
         return Ok(None);

@@ -1,21 +1,22 @@
-//! What is known of an account, and what is left of one that was removed.
+//! The record of an account, and the tombstone of a removed one.
 
 use std::fmt;
 
 use mail_model::{AccountId, Address, GroupId};
 use minicbor::{Decode, Encode};
 
-/// Where an account stands in its life. Creating -> Active <-> Disabled; from each to removed, which has a record of its own.
+/// The lifecycle state of an account: Creating -> Active <-> Disabled. It can be removed in any state, and then has a separate
+/// record.
 #[derive(Clone, Copy, Debug, PartialEq, Eq, Hash, Encode, Decode)]
 #[cbor(index_only)]
 pub enum AccountState {
-    /// Has its id, its group and its address; its mailboxes are being made. Mail for it is deferred.
+    /// Has its id, its group and its address; its mailboxes are being created. Mail for it is deferred.
     #[n(0)]
     Creating,
     /// In use.
     #[n(1)]
     Active,
-    /// Keeps its mail; nobody logs in, mail for it is refused.
+    /// Its mail is retained, but logins and new mail are rejected.
     #[n(2)]
     Disabled,
 }
@@ -30,13 +31,13 @@ impl fmt::Display for AccountState {
     }
 }
 
-/// One way to prove to be the owner of an account. What a scheme means is known above.
+/// One login credential of an account. Higher layers interpret the scheme.
 #[derive(Clone, PartialEq, Eq, Encode, Decode)]
 pub struct Credential {
     /// Name of the scheme, in capitals.
     #[n(0)]
     pub scheme: String,
-    /// What the scheme keeps; never a password in clear.
+    /// The scheme's stored data; never a cleartext password.
     #[n(1)]
     pub value: String,
 }
@@ -47,19 +48,19 @@ impl fmt::Debug for Credential {
     }
 }
 
-/// A password for one mail program or device. From level 9 on.
+/// A password for one mail client or device. From level 9 on.
 #[derive(Clone, Debug, PartialEq, Eq, Encode, Decode)]
 pub struct AppPassword {
-    /// Log index of the command that made it: no other one has it.
+    /// Log index of the command that created it, which is unique.
     #[n(0)]
     pub id: u64,
-    /// What its owner calls it. No other one of the account has this name.
+    /// The name that its owner gave it; unique within the account.
     #[n(1)]
     pub name: String,
-    /// What is kept of it.
+    /// Its stored credentials.
     #[n(2)]
     pub credentials: Vec<Credential>,
-    /// Log time of its making, in milliseconds since 1970.
+    /// Log time of its creation, in milliseconds since 1970.
     #[n(3)]
     pub made_ms: u64,
     /// Log time of the last log-in that a node has noted, in milliseconds since 1970.
@@ -73,22 +74,22 @@ pub struct Account {
     /// The mail group that holds its mailboxes.
     #[n(0)]
     pub group: GroupId,
-    /// Where it stands.
+    /// Its state.
     #[n(1)]
     pub state: AccountState,
-    /// Its addresses, at least one; the first is the one it is called by.
+    /// Its addresses, at least one; the first is the primary one.
     #[n(2)]
     pub addresses: Vec<Address>,
     /// Its own quota in bytes, 0 for none; `None` follows the policy.
     #[n(3)]
     pub quota_bytes: Option<u64>,
-    /// How its owner may prove to be the owner; empty lets nobody in.
+    /// Its login credentials; if empty, nobody can log in.
     #[n(4)]
     pub credentials: Vec<Credential>,
     /// Log index of the command that set the credentials: rises with each change.
     #[n(5)]
     pub credential_version: u64,
-    /// Log time of its making, in milliseconds since 1970.
+    /// Log time of its creation, in milliseconds since 1970.
     #[n(6)]
     pub created_ms: u64,
     /// Its app passwords, the oldest first. A new password removes them.
@@ -97,20 +98,20 @@ pub struct Account {
 }
 
 impl Account {
-    /// The address that it is called by.
+    /// Its primary address.
     #[must_use]
     pub fn primary(&self) -> Option<&Address> {
         self.addresses.first()
     }
 
-    /// What it may hold, in bytes, where the policy says `default_bytes`; `None` is no limit.
+    /// Its quota in bytes, given the policy's `default_bytes`; `None` is no limit.
     #[must_use]
     pub fn effective_quota(&self, default_bytes: Option<u64>) -> Option<u64> {
         self.quota_bytes.or(default_bytes).filter(|bytes| *bytes > 0)
     }
 }
 
-/// Whose an address is: the row that an address leads to.
+/// The row that maps an address to its account.
 #[derive(Clone, Copy, Debug, PartialEq, Eq, Encode, Decode)]
 pub(crate) struct AddressOwner {
     /// An account that lists the address among its own.
@@ -118,16 +119,16 @@ pub(crate) struct AddressOwner {
     pub(crate) account: AccountId,
 }
 
-/// What is left of a removed account while its group has its mail: enough to restore it.
+/// The tombstone of a removed account while its group still has its mail. It has enough data to restore the account.
 #[derive(Clone, Debug, PartialEq, Eq, Encode, Decode)]
 pub struct RemovedAccount {
     /// The mail group that holds its mailboxes.
     #[n(0)]
     pub group: GroupId,
-    /// What it was called; somebody else may be called so by now.
+    /// Its primary address, which may have been reassigned.
     #[n(1)]
     pub address: Option<Address>,
-    /// Log time from which the time counts for which its mail is kept, in milliseconds since 1970: that of its removal.
+    /// Start of the retention period for its mail, in milliseconds since 1970: the log time of its removal.
     #[n(2)]
     pub removed_ms: u64,
     /// Its other addresses.
@@ -136,16 +137,16 @@ pub struct RemovedAccount {
     /// Its own quota, as [`Account::quota_bytes`].
     #[n(4)]
     pub quota_bytes: Option<u64>,
-    /// When it was made, in milliseconds since 1970; unknown where an older program removed it.
+    /// Creation time, in milliseconds since 1970; unknown if an older program removed it.
     #[n(5)]
     pub created_ms: Option<u64>,
-    /// Its mail is being erased: nothing brings the account back.
+    /// Its mail is being erased, so the account can no longer be restored.
     #[cbor(n(6), skip_if = "std::ops::Not::not")]
     pub is_erased: bool,
 }
 
 impl RemovedAccount {
-    /// What it was called; the first is the one it was called by.
+    /// Its former addresses, the primary one first.
     pub fn addresses(&self) -> impl Iterator<Item = &Address> {
         self.address.iter().chain(&self.more_addresses)
     }

@@ -1,14 +1,14 @@
-//! An address that stands for others.
+//! Aliases and their targets.
 
 use std::fmt;
 
 use mail_model::{AccountId, Address};
 use minicbor::{Decode, Encode};
 
-/// Whom an alias, a forwarding, a catch-all or the postmaster rule names.
+/// The target of an alias, a forwarding, a catch-all or the postmaster rule.
 #[derive(Clone, Debug, PartialEq, Eq, PartialOrd, Ord, Hash, Encode, Decode)]
 pub enum Target {
-    /// An address of this cluster: of an account, or an alias again.
+    /// A local address: of an account, or of another alias.
     #[n(0)]
     Address(#[n(0)] Address),
     /// An account, whatever its addresses are.
@@ -17,8 +17,8 @@ pub enum Target {
     /// An address at another site. Only aliases and forwardings name one, from [`mail_model::Level::MAIL_OUT`] on.
     #[n(2)]
     Elsewhere(#[n(0)] Address),
-    /// The same with its local part as written, if that has capitals: only its own site may ignore them (RFC 5321 2.4). From
-    /// [`mail_model::Level::FORWARDING`] on.
+    /// A remote address with its local part as written, if that has capitals. Only the remote site may ignore the case (RFC 5321
+    /// 2.4). From [`mail_model::Level::FORWARDING`] on.
     #[n(3)]
     ElsewhereCased(#[n(0)] Address, #[n(1)] Box<str>),
 }

@@ -1,13 +1,13 @@
-//! What administrators tell users on the service page.
+//! Announcements from administrators to users, shown on the service page.
 //!
-//! Invariants: numbers only grow, so a withdrawal never hits a later announcement. The list is in the order of its numbers.
+//! Invariants: numbers only grow, so a withdrawal never removes a later announcement. The list is sorted by number.
 
 use minicbor::{Decode, Encode};
 
 /// All announcements of the cluster.
 #[derive(Clone, Debug, Default, PartialEq, Eq, Encode, Decode)]
 pub(crate) struct Announcements {
-    /// The last number that was given; 0 before the first.
+    /// The last assigned number; 0 before the first.
     #[n(0)]
     pub(crate) last: u64,
     #[n(1)]

@@ -1,6 +1,6 @@
 //! Where the cluster writes its backup, and how far each group is archived there. `docs/developer/backup.md` has the states.
 //!
-//! Invariant: epochs and runs are named by log time. So no name comes twice, also if a recovered directory has forgotten some.
+//! Invariant: epochs and runs are identified by log time. No identifier is reused, even if a recovered directory has lost some.
 
 use mail_model::{EntryId, Level, LogIndex, LogPosition, NodeId};
 use minicbor::{Decode, Encode};
@@ -11,18 +11,18 @@ pub struct Backup {
     /// `None` while the cluster writes no backup.
     #[n(0)]
     pub place: Option<BackupPlace>,
-    /// When the place last changed. The rows of the groups are of this epoch.
+    /// When the destination last changed. The rows of the groups belong to this epoch.
     #[n(1)]
     pub epoch_ms: u64,
-    /// When the cluster writes.
+    /// The schedule.
     #[n(2)]
     pub schedule: BackupSchedule,
-    /// When the latest run began. Each group owes it a base.
+    /// When the latest run began. Each group has to write a base for it.
     #[n(3)]
     pub run_ms: u64,
 }
 
-/// Where the backup goes.
+/// The backup destination.
 #[derive(Clone, Debug, PartialEq, Eq, Encode, Decode)]
 pub struct BackupPlace {
     /// Its address, as an administrator writes it.
@@ -33,7 +33,7 @@ pub struct BackupPlace {
     pub wrapped: Vec<u8>,
 }
 
-/// When the cluster writes.
+/// The backup schedule.
 #[derive(Clone, Copy, Debug, PartialEq, Eq, Encode, Decode)]
 pub struct BackupSchedule {
     /// When a run begins, in minutes after midnight in the zone of the policy.
@@ -57,22 +57,22 @@ impl Default for BackupSchedule {
     }
 }
 
-/// What the archive has of one group.
+/// The archive's state for one group.
 #[derive(Clone, Debug, Default, PartialEq, Eq, Encode, Decode)]
 pub struct GroupBackup {
-    /// Where the archived log goes on. It never goes back.
+    /// The position at which the archived log continues. It never decreases.
     #[n(0)]
     pub archived: Option<LogPosition>,
     /// The latest base.
     #[n(1)]
     pub base: Option<BackupBase>,
-    /// The entry at which the log began anew, until a base from there on is complete.
+    /// The entry at which the archived log restarted, until a base from that point on is complete.
     #[n(2)]
     pub needs_base: Option<EntryId>,
     /// The latest gap.
     #[n(3)]
     pub gap: Option<BackupGap>,
-    /// The base that a node writes now.
+    /// The base that a node is writing now.
     #[n(4)]
     pub running: Option<RunningBase>,
     /// Why a node cannot archive the group.
@@ -83,7 +83,7 @@ pub struct GroupBackup {
 /// A complete base.
 #[derive(Clone, Copy, Debug, PartialEq, Eq, Encode, Decode)]
 pub struct BackupBase {
-    /// Its state.
+    /// The log position of its state.
     #[n(0)]
     pub position: LogPosition,
     /// The level of that state.
@@ -95,12 +95,12 @@ pub struct BackupBase {
     /// When it began, in milliseconds since 1970.
     #[n(3)]
     pub began_ms: u64,
-    /// Bytes that it has added to the place.
+    /// Bytes that it added to the destination.
     #[n(4)]
     pub added_bytes: u64,
 }
 
-/// A time for which the archive has no log. Both ends are log times, in milliseconds since 1970.
+/// A period for which the archive has no log. Both ends are log times, in milliseconds since 1970.
 #[derive(Clone, Copy, Debug, PartialEq, Eq, Encode, Decode)]
 pub struct BackupGap {
     /// The last archived state before it.
@@ -111,16 +111,16 @@ pub struct BackupGap {
     pub until_ms: Option<u64>,
 }
 
-/// A base in the making.
+/// A base that is being written.
 #[derive(Clone, Copy, Debug, PartialEq, Eq, Encode, Decode)]
 pub struct RunningBase {
-    /// Who writes it.
+    /// The node that writes it.
     #[n(0)]
     pub node: NodeId,
     /// Bytes that it has added so far.
     #[n(1)]
     pub added_bytes: u64,
-    /// When the node last said so, in milliseconds since 1970.
+    /// Time of the node's last report, in milliseconds since 1970.
     #[n(2)]
     pub told_ms: u64,
 }
@@ -139,7 +139,7 @@ pub struct BackupError {
     pub text: String,
 }
 
-/// The latest consecutive entries of the system group that are all reports about the backup. They alone are not worth a segment.
+/// The latest consecutive entries of the system group that are all backup reports. They alone do not trigger a new segment.
 #[derive(Clone, Copy, Debug, Default, PartialEq, Eq, Encode, Decode)]
 pub struct ReportEntries {
     /// The index of the first one.
@@ -151,7 +151,7 @@ pub struct ReportEntries {
 }
 
 impl GroupBackup {
-    /// Takes note of durable files. Older ones change nothing, so a report may be late or come twice.
+    /// Records durable files. Older ones change nothing, so a report may be late or duplicated.
     pub fn advance(&mut self, archived: Option<LogPosition>, base: Option<BackupBase>) {
         self.archived = self.archived.max(archived);
         let Some(base) = base else { return };

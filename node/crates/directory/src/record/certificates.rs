@@ -8,7 +8,7 @@ use std::collections::BTreeSet;
 use mail_model::{Domain, NodeId};
 use minicbor::{Decode, Encode};
 
-/// The cluster's business with its CA.
+/// The cluster's ACME state.
 #[derive(Clone, Debug, Default, PartialEq, Eq, Encode, Decode)]
 pub struct Orders {
     /// Counts the steps that were taken.
@@ -37,7 +37,7 @@ pub struct AcmeAccount {
     /// The URL of the account.
     #[n(1)]
     pub url: String,
-    /// The mail address that the CA was given.
+    /// The contact address registered with the CA.
     #[n(2)]
     pub contact: Option<String>,
     /// Its key (PKCS #8), encrypted.
@@ -60,7 +60,7 @@ pub struct Order {
     /// Its URL, once the CA has it.
     #[n(3)]
     pub url: Option<String>,
-    /// What the CA will ask for.
+    /// The challenges that the CA will validate.
     #[n(4)]
     pub challenges: Vec<Challenge>,
     /// The nodes that answer these challenges.
@@ -93,19 +93,19 @@ pub enum Challenge {
     },
 }
 
-/// What the cluster has for one host name.
+/// The certificate state of one host name.
 #[derive(Clone, Debug, Default, PartialEq, Eq, Encode, Decode)]
 pub struct NameRecord {
     /// The latest certificate that covers it.
     #[n(0)]
     pub certificate: Option<Certificate>,
-    /// The log time at which that came.
+    /// The log time at which that certificate was issued.
     #[n(1)]
     pub issued_ms: u64,
     /// The last failure, if no certificate came after it.
     #[n(2)]
     pub failure: Option<OrderFailure>,
-    /// Whether an administrator waits for the next order.
+    /// Whether an administrator's request for a new order is pending.
     #[n(3)]
     pub is_asked: bool,
 }
@@ -116,13 +116,13 @@ pub struct Certificate {
     /// The URL of the directory of the CA that issued it.
     #[n(0)]
     pub authority: String,
-    /// The certificate, then those between it and its root, in PEM.
+    /// The certificate, followed by its intermediates, in PEM.
     #[n(1)]
     pub chain: String,
     /// Its key (PKCS #8), encrypted.
     #[cbor(n(2), with = "minicbor::bytes")]
     pub key: Vec<u8>,
-    /// When the next one is due.
+    /// When renewal is due.
     #[n(3)]
     pub renew_ms: u64,
     /// When it expires.
@@ -136,10 +136,10 @@ pub struct OrderFailure {
     /// How many orders have failed in a row.
     #[n(0)]
     pub count: u32,
-    /// The name is in no order before this time.
+    /// The name is not retried before this time.
     #[n(1)]
     pub retry_ms: u64,
-    /// What went wrong last.
+    /// The last error.
     #[n(2)]
     pub reason: String,
 }

@@ -18,7 +18,7 @@ pub struct DkimKeys {
     /// At most two, the older one first. One has an odd number, the other an even one.
     #[n(2)]
     pub pairs: Vec<DkimPair>,
-    /// Whether an administrator waits for the next pair.
+    /// Whether an administrator's request for a new pair is pending.
     #[n(3)]
     pub is_asked: bool,
 }
@@ -26,7 +26,7 @@ pub struct DkimKeys {
 /// One key for each algorithm.
 #[derive(Clone, Debug, PartialEq, Eq, Encode, Decode)]
 pub struct DkimPair {
-    /// Never given twice. Odd numbers share their selectors, and so do even ones.
+    /// Never reused. Odd numbers share their selectors, and so do even ones.
     #[n(0)]
     pub number: u64,
     /// When it was made.
@@ -46,7 +46,7 @@ pub struct DkimPair {
 /// One key.
 #[derive(Clone, Debug, PartialEq, Eq, Encode, Decode)]
 pub struct DkimKey {
-    /// What the tag `p=` of its record encodes.
+    /// The public key, which the tag `p=` of its record encodes.
     #[cbor(n(0), with = "minicbor::bytes")]
     pub public: Vec<u8>,
     /// The private key (PKCS #8), encrypted with the secret [`super::SecretName::CertificateKeys`].
@@ -66,7 +66,7 @@ pub struct DkimDomain {
 }
 
 impl DkimPair {
-    /// From when on no mail needs its records. `None` while a domain signs with it.
+    /// The time from which no mail needs its records. `None` while a domain signs with it.
     #[must_use]
     pub fn free_ms(&self) -> Option<u64> {
         let kept_until = |left_ms: u64| left_ms.saturating_add(DKIM_KEPT_MS);

@@ -1,11 +1,11 @@
-//! A domain whose mail this cluster takes, or another name of one.
+//! The record of a local domain or a domain alias.
 
 use mail_model::Domain;
 use minicbor::{Decode, Encode};
 
 use super::Target;
 
-/// What a domain is.
+/// Whether a domain is real or an alias.
 #[derive(Clone, Debug, PartialEq, Eq, Encode, Decode)]
 pub enum DomainKind {
     /// It holds addresses.
@@ -26,7 +26,7 @@ pub enum DomainKind {
 /// One domain.
 #[derive(Clone, Debug, PartialEq, Eq, Encode, Decode)]
 pub(crate) struct DomainRecord {
-    /// What it is.
+    /// Its kind.
     #[n(0)]
     pub(crate) kind: DomainKind,
 }

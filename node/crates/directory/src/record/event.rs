@@ -1,8 +1,8 @@
-//! What happened to the cluster itself: one entry of the journal that every node has.
+//! A cluster event: one entry of the journal, which every node has.
 //!
 //! Invariants
-//! - An event is whole in itself: whoever reads it needs no other row.
-//! - Whatever was observed can be told: what is too long is cut, never refused.
+//! - An event is self-contained: a reader needs no other row.
+//! - Every observation can be recorded: text that is too long is truncated, never rejected.
 
 use mail_model::{GroupId, NodeId, ReplicaId, ShelfId};
 use minicbor::{Decode, Encode};
@@ -12,22 +12,22 @@ use crate::limits::{EVENT_EVIDENCE_MAX, EVENT_KIND_BYTES_MAX, EVENT_LINE_BYTES_M
 /// Something that happened, or that was decided, with its reasons.
 #[derive(Clone, Debug, PartialEq, Eq, Encode, Decode)]
 pub struct Event {
-    /// When, by the clock of the node that tells it, in milliseconds since 1970.
+    /// Its time by the reporting node's clock, in milliseconds since 1970.
     #[n(0)]
     pub time_ms: u64,
-    /// That node.
+    /// The reporting node.
     #[n(1)]
     pub node: NodeId,
-    /// What kind of event it is, such as `shelf-failed`: a word for programs.
+    /// The machine-readable kind of event, such as `shelf-failed`.
     #[n(2)]
     pub kind: String,
-    /// What it happened to.
+    /// The affected object.
     #[n(3)]
     pub subject: Subject,
     /// The event in one line, for people.
     #[n(4)]
     pub text: String,
-    /// What was seen that says so, a line each.
+    /// The supporting observations, one line each.
     #[n(5)]
     pub evidence: Vec<String>,
 }
@@ -50,7 +50,7 @@ pub enum Subject {
 }
 
 impl Event {
-    /// The same with every text as long as it may be, and no longer.
+    /// Truncates every text to its limit.
     #[must_use]
     pub fn cut_to_fit(mut self) -> Self {
         cut(&mut self.kind, EVENT_KIND_BYTES_MAX);

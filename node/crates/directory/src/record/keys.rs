@@ -1,10 +1,10 @@
 //! The keys of nodes, and the secrets that are sealed to them, from [`mail_model::Level::NODE_KEYS`] on. The directory stores
-//! these bytes, and can open none of them.
+//! these bytes, and cannot decrypt any of them.
 
 use mail_model::NodeId;
 use minicbor::{Decode, Encode};
 
-/// The key of a node that counts. `docs/developer/keys.md` has the rules.
+/// The valid key of a node. `docs/developer/keys.md` has the rules.
 #[derive(Clone, Copy, Debug, PartialEq, Eq, Encode, Decode)]
 pub struct NodeKey {
     /// The number of the certificate by which the CA admitted the node. A later one has a higher number.
@@ -21,11 +21,11 @@ pub struct NodeKey {
     pub encryption: [u8; 32],
 }
 
-/// What a secret is for. Another one needs a new level.
+/// The purpose of a secret. Adding a variant requires a new level.
 #[derive(Clone, Copy, Debug, PartialEq, Eq, Encode, Decode)]
 #[cbor(index_only)]
 pub enum SecretName {
-    /// The keys of the TLS session tickets that mail programs get.
+    /// The keys of the TLS session tickets for mail clients.
     #[n(0)]
     TicketKeys = 0,
     /// The keys that encrypt the private keys of ordered certificates, of the ACME account, and of DKIM. From
@@ -57,13 +57,13 @@ pub struct SealedSecret {
 /// A secret that is sealed to one node.
 #[derive(Clone, Debug, PartialEq, Eq, Encode, Decode)]
 pub struct Envelope {
-    /// Which node.
+    /// The node.
     #[n(0)]
     pub node: NodeId,
     /// Its [`NodeKey::encryption`] at that time.
     #[cbor(n(1), with = "minicbor::bytes")]
     pub key: [u8; 32],
-    /// What that key opens.
+    /// The secret, sealed to that key.
     #[cbor(n(2), with = "minicbor::bytes")]
     pub sealed: Vec<u8>,
 }

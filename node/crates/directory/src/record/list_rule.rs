@@ -1,9 +1,9 @@
-//! The rules of the allow and deny lists, from level 8 on. The directory keeps a pattern as text and does not know what it matches.
+//! The rules of the allow and deny lists, from level 8 on. The directory stores a pattern as text and does not interpret it.
 
 use mail_model::AccountId;
 use minicbor::{Decode, Encode};
 
-/// What holds for all lists together.
+/// The counters for all lists together.
 #[derive(Clone, Copy, Debug, Default, PartialEq, Eq, Encode, Decode)]
 pub(crate) struct ListsHead {
     /// How often a rule was set or removed. Hits do not count. It only grows.
@@ -14,10 +14,10 @@ pub(crate) struct ListsHead {
     pub(crate) rules: u64,
 }
 
-/// Which rule. A list has one for each pattern.
+/// Identifies a rule. A list has one rule for each pattern.
 #[derive(Clone, Debug, PartialEq, Eq, PartialOrd, Ord, Hash, Encode, Decode)]
 pub struct RuleName {
-    /// Whose list it is in; `None` for that of the site.
+    /// The account that owns the list; `None` for the site's list.
     #[n(0)]
     pub owner: Option<AccountId>,
     /// What it matches.
@@ -40,13 +40,13 @@ pub enum RuleEffect {
     Deny,
 }
 
-/// What the author of a rule says.
+/// The fields of a rule that its author sets.
 #[derive(Clone, Debug, PartialEq, Eq, Encode, Decode)]
 pub struct RuleTerms {
-    /// What it does.
+    /// Its effect.
     #[n(0)]
     pub effect: RuleEffect,
-    /// Why it is there; may be empty.
+    /// The reason for the rule; may be empty.
     #[n(1)]
     pub comment: String,
     /// Who set it.
@@ -60,10 +60,10 @@ pub struct RuleTerms {
 /// One rule.
 #[derive(Clone, Debug, PartialEq, Eq, Encode, Decode)]
 pub struct ListRule {
-    /// What its author says.
+    /// The fields that its author set.
     #[n(0)]
     pub terms: RuleTerms,
-    /// When it got its effect, in milliseconds of log time.
+    /// When its effect was set, in milliseconds of log time.
     #[n(1)]
     pub made_ms: u64,
     /// Messages that it has decided since then, as far as the nodes have reported them.

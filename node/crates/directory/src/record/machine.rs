@@ -1,10 +1,10 @@
-//! What the directory knows of machines and disks from [`mail_model::Level::GROWTH`] on.
+//! The records about machines and disks, from [`mail_model::Level::GROWTH`] on.
 
 use mail_model::{NodeId, ShelfId};
 use minicbor::{Decode, Encode};
 use placement::Labels;
 
-/// Where a node is reached.
+/// The address of a node.
 #[derive(Clone, Debug, PartialEq, Eq, Encode, Decode)]
 pub struct NodeAddress {
     /// A host name or an IP address.
@@ -18,10 +18,10 @@ pub struct NodeAddress {
     pub admin_port: Option<u16>,
 }
 
-/// What placement has to know of a shelf.
+/// The attributes of a shelf that placement uses.
 #[derive(Clone, Debug, PartialEq, Eq, Encode, Decode)]
 pub struct ShelfTraits {
-    /// What it shares with other shelves, the labels of its node included.
+    /// Its failure domains, including the labels of its node.
     #[n(0)]
     pub labels: Labels,
     /// Its share of the replicas, in percent of the usual one.
@@ -29,16 +29,16 @@ pub struct ShelfTraits {
     pub weight: u32,
 }
 
-/// A node that the cluster never lets in again.
+/// A node that is permanently excluded from the cluster.
 #[derive(Clone, Debug, PartialEq, Eq, Encode, Decode)]
 pub struct RemovedNode {
-    /// Which node.
+    /// Its id.
     #[n(0)]
     pub id: NodeId,
     /// Its last name. Another node may have it now.
     #[n(1)]
     pub name: String,
-    /// An administrator has said that its key is in the wrong hands.
+    /// An administrator has declared its key compromised.
     #[n(2)]
     pub is_refused: bool,
 }
@@ -46,7 +46,7 @@ pub struct RemovedNode {
 /// A shelf that is never used again. Retired replicas still name it.
 #[derive(Clone, Debug, PartialEq, Eq, Encode, Decode)]
 pub struct RemovedShelf {
-    /// Which shelf.
+    /// Its id.
     #[n(0)]
     pub id: ShelfId,
     /// The node that had it.

@@ -1,8 +1,8 @@
 //! The records of the directory, one file per kind, and how they are stored: a version byte, then CBOR with numbered
 //! fields (DESIGN D21).
 //!
-//! Invariants: field numbers are never reused; old versions stay readable; a record that does not open is damage and
-//! never "missing".
+//! Invariants: field numbers are never reused; old versions stay readable; a record that fails to decode is treated as damaged,
+//! never as missing.
 
 mod account;
 mod alias;
@@ -49,23 +49,23 @@ pub use sending::{ForeignFrom, SendAs, Sending};
 pub(super) use topology::AuthorityKey;
 pub use topology::{Cluster, Group, Node, Replica, Shelf};
 
-/// The version that this program writes; it reads this one and none before it.
+/// The record version that this program writes, and the only one that it reads.
 const VERSION: u8 = 1;
 
-/// The stored or sent form of a value.
+/// Encodes a value for storage or transmission.
 pub(super) fn seal<T: Encode<()>>(value: &T) -> Vec<u8> {
     let mut bytes = vec![VERSION];
-    // A vector takes every byte, and the values here have no failing encoders.
+    // Writing to a vector cannot fail, and the values here have no failing encoders.
     if minicbor::encode(value, &mut bytes).is_err() {
         bytes.truncate(1);
     }
     bytes
 }
 
-/// The value that [`seal`] wrote.
+/// Decodes the output of [`seal`].
 ///
 /// # Errors
-/// A text that says what is wrong with the bytes.
+/// A description of the decoding error.
 pub(super) fn open<T: for<'b> Decode<'b, ()>>(bytes: &[u8]) -> Result<T, String> {
     match bytes.split_first() {
         Some((&VERSION, body)) => minicbor::decode(body).map_err(|error| error.to_string()),
@@ -74,9 +74,9 @@ pub(super) fn open<T: for<'b> Decode<'b, ()>>(bytes: &[u8]) -> Result<T, String>
     }
 }
 
-/// A stored row that does not open: the replica stops, since it cannot know what the others know.
+/// The error for a stored row that fails to decode. The replica stops, since its state would otherwise diverge from the others.
 ///
-/// The state machine is not told which shelf it runs on; whoever runs it is, and says so.
+/// The state machine does not know which shelf it runs on; its caller does, and reports that.
 pub(super) fn damaged(key: &[u8], reason: impl std::fmt::Display) -> ShelfError {
     let label = ShelfLabel::new("of the directory", 0);
     let detail = format!("row {}: {reason}", key.escape_ascii());
@@ -85,11 +85,11 @@ pub(super) fn damaged(key: &[u8], reason: impl std::fmt::Display) -> ShelfError 
 
 #[cfg(test)]
 pub(super) mod golden {
-    //! Helps tests to hold stored bytes still.
+    //! Golden tests that keep the stored encoding stable.
 
     use super::{open, seal};
 
-    /// Checks that `value` is stored as `bytes` (hexadecimal), for ever, and reads back.
+    /// Checks that `value` still encodes as `bytes` (hexadecimal), and decodes back.
     pub(crate) fn check<T>(value: &T, bytes: &str)
     where
         T: minicbor::Encode<()> + for<'b> minicbor::Decode<'b, ()> + PartialEq + std::fmt::Debug,

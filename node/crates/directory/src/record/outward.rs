@@ -7,21 +7,21 @@ use minicbor::{Decode, Encode};
 
 use super::Target;
 
-/// See the module.
+/// The forwarding and the sending rate limit of one account.
 #[derive(Clone, Debug, Default, PartialEq, Eq, Encode, Decode)]
 pub struct Outward {
-    /// Who gets the mail of the account, each once; empty if it is not forwarded.
+    /// The forwarding targets, without duplicates; empty if the mail is not forwarded.
     #[n(0)]
     pub forwarded_to: Vec<Target>,
     /// Whether the account gets forwarded mail, too.
     #[n(1)]
     pub keeps_copy: bool,
-    /// `None` where the numbers of the cluster file hold.
+    /// `None` if the default from the cluster file applies.
     #[n(2)]
     pub allowance: Option<Allowance>,
 }
 
-/// How many recipients at other sites somebody may write to, before further mail is held.
+/// A sending rate limit: the number of remote recipients after which further mail is held.
 #[derive(Clone, Copy, Debug, PartialEq, Eq, Encode, Decode)]
 pub struct Allowance {
     /// In one hour.

@@ -1,4 +1,4 @@
-//! Values that hold for the whole cluster and that an administrator may change.
+//! Cluster-wide settings that an administrator may change.
 
 use mail_model::Domain;
 use minicbor::{Decode, Encode};
@@ -11,10 +11,10 @@ pub struct Policy {
     /// Quota in bytes of accounts that have none of their own; `None` is no limit.
     #[n(1)]
     pub default_quota_bytes: Option<u64>,
-    /// The domain of those who log in by a bare name.
+    /// The domain assumed for a login name without one.
     #[n(2)]
     pub default_domain: Option<Domain>,
-    /// Who gets mail for `postmaster` where no address of that name exists; `None` is the account made first.
+    /// The recipient of mail for `postmaster` where no such address exists; `None` is the oldest account.
     #[n(3)]
     pub postmaster: Option<Target>,
     /// The IANA name of the zone in which new mail is dated; `None` is UTC. Only front nodes look the name up.
@@ -26,13 +26,13 @@ pub struct Policy {
     /// Networks, as text, from which every account may send as anybody.
     #[cbor(n(6), skip_if = "Vec::is_empty")]
     pub send_as_hosts: Vec<String>,
-    /// For how many days deleted mail is kept; `None` until an administrator says so. From level 9 on.
+    /// Days to retain deleted mail; `None` until an administrator sets it. From level 9 on.
     #[n(7)]
     pub undelete_days: Option<u32>,
-    /// For how many days undeliverable forwarded mail is kept; `None` for the default. From level 11 on.
+    /// Days to retain undeliverable forwarded mail; `None` for the default. From level 11 on.
     #[n(8)]
     pub undeliverable_days: Option<u32>,
-    /// How many bytes of it all groups keep together; `None` for the default, 0 for no limit. From level 11 on.
+    /// Bytes of undeliverable mail that all groups retain together; `None` for the default, 0 for no limit. From level 11 on.
     #[n(9)]
     pub undeliverable_bytes: Option<u64>,
 }

@@ -12,12 +12,12 @@ pub struct Public {
     /// Its own addresses, as clients see them.
     #[n(0)]
     pub addresses: Vec<IpAddr>,
-    /// The port of each listener that is on, by the listener's standard port.
+    /// The port of each enabled listener, keyed by the listener's standard port.
     #[n(1)]
     pub ports: BTreeMap<u16, u16>,
 }
 
-/// Whose turn it is to hold the floating addresses. The default is the state before the first turn.
+/// One node's tenure as holder of the floating addresses. The default is the state before the first turn.
 #[derive(Clone, Copy, Debug, Default, PartialEq, Eq, Encode, Decode)]
 pub struct Turn {
     /// Grows by one with each change.

@@ -1,4 +1,4 @@
-//! As whom an account may send besides itself, and as whom it has tried to send without a right.
+//! An account's send-as rights, and its attempts to send as an address without a right.
 //!
 //! Invariant: the row exists only while its account does, and only if it holds something.
 
@@ -9,7 +9,7 @@ use minicbor::{Decode, Encode};
 
 use crate::limits::{FOREIGN_FROM_RENEWED_MS, FOREIGN_FROMS_MAX};
 
-/// A send-as right. It names text, so the address or domain need not exist in this cluster.
+/// A send-as right. It is stored as text, so the address or domain need not exist in this cluster.
 #[derive(Clone, Debug, PartialEq, Eq, Encode, Decode)]
 pub enum SendAs {
     /// One address.
@@ -43,7 +43,7 @@ pub struct ForeignFrom {
     pub noted_ms: u64,
 }
 
-/// See the module.
+/// The send-as rights of one account, and the notes about its foreign From fields.
 #[derive(Clone, Debug, Default, PartialEq, Eq, Encode, Decode)]
 pub struct Sending {
     /// The rights, in the order in which they were given.
@@ -55,14 +55,14 @@ pub struct Sending {
 }
 
 impl Sending {
-    /// Whether a note about `from` would be kept. No note is replaced on its first day, so one account causes few writes.
+    /// Whether a note about `from` would be stored. No note is replaced on its first day, so one account causes few writes.
     #[must_use]
     pub fn takes_note(&self, from: &str, now_ms: u64) -> bool {
         self.replaced_by(from)
             .is_none_or(|at| now_ms.saturating_sub(self.foreign[at].noted_ms) >= FOREIGN_FROM_RENEWED_MS)
     }
 
-    /// The position of the note that has to go for one about `from`.
+    /// The position of the note that a new note about `from` would replace.
     pub(crate) fn replaced_by(&self, from: &str) -> Option<usize> {
         let same = self.foreign.iter().position(|note| note.from == from);
         same.or((self.foreign.len() >= FOREIGN_FROMS_MAX).then_some(0))

@@ -1,4 +1,4 @@
-//! The cluster itself: nodes, shelves, groups, replicas, and the numbers that are handed out (DESIGN D2, D21).
+//! The records of the cluster itself: nodes, shelves, groups, replicas and id counters (DESIGN D2, D21).
 
 use mail_model::{AccountId, ClusterId, GroupId, Level, LevelMark, NodeId, ReplicaId, ShelfId};
 use minicbor::{Decode, Encode};
@@ -6,35 +6,35 @@ use placement::{Assignment, Stage, VoteChange};
 
 use super::{NodeAddress, NodeKey, Public, ShelfTraits};
 
-/// The cluster and its counters, which only grow: no id is given twice.
+/// The cluster and its id counters. They only grow, so no id is reused.
 #[derive(Clone, Debug, PartialEq, Eq, Encode, Decode)]
 pub struct Cluster {
-    /// Which cluster this is.
+    /// Its id.
     #[n(0)]
     pub id: ClusterId,
-    /// 1 in every cluster. What a cluster may do is said by its level (DESIGN D21).
+    /// 1 in every cluster. The level determines which features a cluster may use (DESIGN D21).
     #[n(1)]
     pub version: u32,
-    /// The next account to be made.
+    /// The id of the next account.
     #[n(2)]
     pub next_account: AccountId,
-    /// The next group to be made.
+    /// The id of the next group.
     #[n(3)]
     pub next_group: GroupId,
-    /// The next replica to be placed.
+    /// The id of the next replica.
     #[n(4)]
     pub next_replica: ReplicaId,
-    /// Log time of the founding, in milliseconds since 1970.
+    /// Log time of the bootstrap, in milliseconds since 1970.
     #[n(5)]
     pub founded_ms: u64,
-    /// When the directory last went on from one replica alone, in milliseconds since 1970: of two replicas that contradict each
-    /// other, the later one counts.
+    /// When the directory was last recovered from a single replica, in milliseconds since 1970. If two replicas conflict, the one
+    /// with the later time wins.
     #[n(6)]
     pub recovered_ms: Option<u64>,
-    /// The highest level that its groups may take up. It only grows.
+    /// The highest level that its groups may adopt. It only grows.
     #[cbor(n(7), skip_if = "Level::is_first")]
     pub level: Level,
-    /// The first release that knows that level, see [`LevelMark::program`].
+    /// The first release that supports that level, see [`LevelMark::program`].
     #[cbor(n(8), skip_if = "String::is_empty")]
     pub program: String,
 }
@@ -56,10 +56,10 @@ impl Cluster {
     }
 }
 
-/// What the CA of the cluster signs with, sealed under the recovery key, which the cluster does not have (DESIGN D22).
+/// The signing key of the cluster's CA, sealed under the recovery key, which the cluster does not have (DESIGN D22).
 #[derive(Clone, Debug, PartialEq, Eq, Encode, Decode)]
 pub(crate) struct AuthorityKey {
-    /// As the founding plan has it.
+    /// Copied from the founding plan.
     #[n(0)]
     pub(crate) sealed: String,
 }
@@ -67,23 +67,23 @@ pub(crate) struct AuthorityKey {
 /// One node.
 #[derive(Clone, Debug, PartialEq, Eq, Encode, Decode)]
 pub struct Node {
-    /// What the cluster file calls it.
+    /// Its name in the cluster file.
     #[n(0)]
     pub name: String,
-    /// The highest level that its program knows, as the node said at its last start. `None` until it has said so, which release
-    /// 66f3db8 never does.
+    /// The highest level that its program supports, as announced at the node's last start. `None` until it has announced one,
+    /// which release 66f3db8 never does.
     #[n(1)]
     pub knows: Option<Level>,
     /// The release that it ran then, such as `0.1.0`.
     #[n(2)]
     pub program: Option<String>,
-    /// `None` until a founding node has entered it, at [`Level::GROWTH`].
+    /// For an initial node, `None` until it has registered the address, at [`Level::GROWTH`].
     #[n(3)]
     pub address: Option<NodeAddress>,
-    /// `None` until the node has entered it, at [`Level::NODE_KEYS`].
+    /// `None` until the node has registered it, at [`Level::NODE_KEYS`].
     #[n(4)]
     pub key: Option<NodeKey>,
-    /// `None` until the node has entered it, at [`Level::ONE_NAME`].
+    /// `None` until the node has registered it, at [`Level::ONE_NAME`].
     #[n(5)]
     pub public: Option<Public>,
 }
@@ -108,16 +108,16 @@ pub struct Shelf {
     /// The node that it belongs to.
     #[n(0)]
     pub node: NodeId,
-    /// What its node calls it.
+    /// Its name on that node.
     #[n(1)]
     pub name: String,
-    /// An administrator wants it empty: what it has moves to other shelves.
+    /// An administrator has marked it for draining: its replicas move to other shelves.
     #[cbor(n(2), skip_if = "std::ops::Not::not")]
     pub drained: bool,
     /// The administrator accepts that its replicas move to shelves where they are less safe.
     #[cbor(n(3), skip_if = "std::ops::Not::not")]
     pub accepts_risk: bool,
-    /// `None` until the node of a founding shelf has entered them, at [`Level::GROWTH`].
+    /// For an initial shelf, `None` until its node has registered them, at [`Level::GROWTH`].
     #[n(4)]
     pub traits: Option<ShelfTraits>,
 }
@@ -125,7 +125,7 @@ pub struct Shelf {
 /// One group.
 #[derive(Clone, Debug, Default, PartialEq, Eq, Encode, Decode)]
 pub struct Group {
-    /// Accounts that live in it, those being created among them; 0 for the system group.
+    /// The number of its accounts, including those being created; 0 for the system group.
     #[n(0)]
     pub accounts: u64,
     /// The level that is in force in it. The group itself may be ahead of this for a moment.
@@ -133,28 +133,28 @@ pub struct Group {
     pub level: Level,
 }
 
-/// One replica. Its row goes some time after it is retired, and its id stays used.
+/// One replica. Its row is deleted some time after it is retired, and its id is never reused.
 #[derive(Clone, Debug, PartialEq, Eq, Encode, Decode)]
 pub struct Replica {
-    /// The group that it is a replica of.
+    /// Its group.
     #[n(0)]
     pub group: GroupId,
-    /// Where it lies.
+    /// Its shelf.
     #[n(1)]
     pub shelf: ShelfId,
-    /// Retired: nobody talks to it again.
+    /// Whether it is retired, which excludes it from all communication permanently.
     #[n(2)]
     pub retired: bool,
-    /// It has no vote, as others like it: the system group has one on each node that has no voter.
+    /// Whether it is a non-voting learner. The system group has one on each node that has no voter.
     #[cbor(n(3), skip_if = "std::ops::Not::not")]
     pub learner: bool,
-    /// Whose place it takes, unless it is the first on its seat.
+    /// The replica that it replaces, unless it is the first on its seat.
     #[n(4)]
     pub succeeds: Option<ReplicaId>,
-    /// How far it has come.
+    /// Its progress towards membership.
     #[cbor(n(5), skip_if = "is_member")]
     pub stage: Stage,
-    /// Log time at which it was given up, in milliseconds since 1970; not for one that others have replaced.
+    /// Log time at which it was declared lost, in milliseconds since 1970; `None` for one that others have replaced.
     #[n(6)]
     pub lost_ms: Option<u64>,
     /// It is gaining or losing its vote.
@@ -163,7 +163,7 @@ pub struct Replica {
 }
 
 impl Replica {
-    /// Whether its group may count it as a voter. A marked learner gets its vote before the directory hears of that.
+    /// Whether its group may count it as a voter. A marked learner gets its vote before the directory records that.
     #[must_use]
     pub fn may_vote(&self) -> bool {
         !self.learner || self.vote_change.is_some()

@@ -1,4 +1,4 @@
-//! AddNode: a machine joins the cluster. SetAddress: a node says where it is reached.
+//! AddNode: a machine joins the cluster. SetAddress: a node reports its address.
 
 use mail_model::NodeId;
 use minicbor::{Decode, Encode};
@@ -13,7 +13,7 @@ use crate::record::{Node, NodeAddress};
 use crate::rejection::{Refused, Rejection};
 use crate::{key, rows};
 
-/// Enters a node with its empty shelves.
+/// Registers a node with its empty shelves.
 #[derive(Clone, Debug, PartialEq, Eq, Encode, Decode)]
 pub struct AddNode {
     /// The id in its certificate.
@@ -22,13 +22,13 @@ pub struct AddNode {
     /// Its name in the cluster file.
     #[n(1)]
     pub name: String,
-    /// Where it is reached.
+    /// Its address.
     #[n(2)]
     pub address: NodeAddress,
     /// At least one.
     #[n(3)]
     pub shelves: Vec<AddedShelf>,
-    /// A node that is removed in the same step. Its replicas are given up.
+    /// A node that is removed in the same step. Its replicas are retired.
     #[n(4)]
     pub replaces: Option<NodeId>,
 }
@@ -90,13 +90,13 @@ impl AddNode {
     }
 }
 
-/// Notes where a node is reached. The row of another node may still have that address: two nodes may have swapped theirs.
+/// Records a node's address. Another node's row may still have that address, because two nodes may have swapped theirs.
 #[derive(Clone, Debug, PartialEq, Eq, Encode, Decode)]
 pub struct SetAddress {
-    /// Which node.
+    /// The node.
     #[n(0)]
     pub node: NodeId,
-    /// What its own cluster file says.
+    /// The address from its own cluster file.
     #[n(1)]
     pub address: NodeAddress,
 }

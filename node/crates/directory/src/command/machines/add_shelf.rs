@@ -26,7 +26,7 @@ pub struct AddedShelf {
     pub traits: ShelfTraits,
 }
 
-/// Enters a shelf. If the node has it already, only its traits change.
+/// Registers a shelf. If the node has it already, only its traits change.
 #[derive(Clone, Debug, PartialEq, Eq, Encode, Decode)]
 pub struct AddShelf {
     /// The node that has it.

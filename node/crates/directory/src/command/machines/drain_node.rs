@@ -11,10 +11,10 @@ use crate::rejection::Refused;
 /// A [`DrainShelf`] for each shelf of a node.
 #[derive(Clone, Debug, PartialEq, Eq, Encode, Decode)]
 pub struct DrainNode {
-    /// Which node.
+    /// The node.
     #[n(0)]
     pub node: NodeId,
-    /// Whether it is to be empty.
+    /// `true` starts the drain, `false` cancels it.
     #[n(1)]
     pub drained: bool,
     /// Its replicas may move to shelves where they are less safe.

@@ -1,8 +1,8 @@
 //! The commands that change nodes and shelves. `docs/developer/directory.md` has their states.
 //!
 //! Invariants
-//! - A removed id never comes back. Every node has a shelf. Names are unique.
-//! - Each command may be repeated, and then writes nothing.
+//! - A removed id is never reused. Every node has a shelf. Names are unique.
+//! - Each command is idempotent: a repetition writes nothing.
 
 mod add_node;
 mod add_shelf;
@@ -34,7 +34,7 @@ fn before(txn: &StateTxn<'_>, at: &AppliedAt) -> Result<Topology, Refused> {
     Ok(query::topology(txn)?.ok_or(Rejection::NotFounded)?)
 }
 
-/// Counts a change, so that a node can tell the newer of two answers.
+/// Increments the change counter, by which a node identifies the newer of two replies.
 fn changed(txn: &mut StateTxn<'_>, before: &Topology) -> ChangeReply {
     let changes = before.machine_changes.unwrap_or(0) + 1;
     rows::write(txn, key::MACHINE_CHANGES.to_vec(), &changes);

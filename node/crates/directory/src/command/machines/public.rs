@@ -1,4 +1,4 @@
-//! SetPublic: a node says where clients reach it. PassTurn: the floating addresses get another holder, or none.
+//! SetPublic: a node reports its public addresses. PassTurn: the floating addresses fail over to another holder, or to none.
 //!
 //! Invariant: of two senders that have read the same turn, one wins.
 
@@ -13,13 +13,13 @@ use crate::record::{Node, Public, Turn};
 use crate::rejection::{Refused, Rejection};
 use crate::{key, rows};
 
-/// Notes where clients reach a node.
+/// Records the addresses and ports at which clients reach a node.
 #[derive(Clone, Debug, PartialEq, Eq, Encode, Decode)]
 pub struct SetPublic {
-    /// Which node.
+    /// The node.
     #[n(0)]
     pub node: NodeId,
-    /// What follows from its own cluster file.
+    /// The values derived from its own cluster file.
     #[n(1)]
     pub public: Public,
 }

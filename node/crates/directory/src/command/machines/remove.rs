@@ -1,6 +1,6 @@
-//! RemoveNode and RemoveShelf: a machine or disk leaves the cluster for ever.
+//! RemoveNode and RemoveShelf: permanently remove a machine or disk from the cluster.
 //!
-//! Invariant: a removal gives up voters only if the command says so, and never the majority of a group.
+//! Invariant: a removal retires voters only if the command allows it, and never the majority of a group.
 
 use mail_model::{NodeId, ShelfId};
 use minicbor::{Decode, Encode};
@@ -16,10 +16,10 @@ use crate::{key, rows};
 /// Removes a node with its shelves.
 #[derive(Clone, Debug, PartialEq, Eq, Encode, Decode)]
 pub struct RemoveNode {
-    /// Which node.
+    /// The node.
     #[n(0)]
     pub node: NodeId,
-    /// Voters that it still holds are given up.
+    /// Allows retiring the voters that it still holds.
     #[n(1)]
     pub give_up: bool,
     /// See [`RemovedNode::is_refused`].
@@ -41,10 +41,10 @@ impl RemoveNode {
 /// Removes a shelf that is not the last one of its node.
 #[derive(Clone, Debug, PartialEq, Eq, Encode, Decode)]
 pub struct RemoveShelf {
-    /// Which shelf.
+    /// The shelf.
     #[n(0)]
     pub shelf: ShelfId,
-    /// Voters that it still holds are given up.
+    /// Allows retiring the voters that it still holds.
     #[n(1)]
     pub give_up: bool,
 }

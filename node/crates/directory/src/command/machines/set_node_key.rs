@@ -1,6 +1,6 @@
-//! SetNodeKey: a node enters its first key, a renewed one, or one from a new certificate of the CA.
+//! SetNodeKey: a node registers its first key, a renewed one, or one from a new certificate of the CA.
 //!
-//! Invariant: the key of a node only gives way to a later one, and only for a sender that knows the present one.
+//! Invariant: a node's key is only replaced by a later one, and only by a sender that knows the current one.
 
 use mail_model::NodeId;
 use minicbor::{Decode, Encode};
@@ -12,16 +12,16 @@ use crate::record::{Node, NodeKey};
 use crate::rejection::{Refused, Rejection};
 use crate::{key, rows};
 
-/// Makes a key the one that counts for a node.
+/// Sets the valid key of a node.
 #[derive(Clone, Debug, PartialEq, Eq, Encode, Decode)]
 pub struct SetNodeKey {
-    /// Which node.
+    /// The node.
     #[n(0)]
     pub node: NodeId,
-    /// What its row has now.
+    /// The current key in its row.
     #[n(1)]
     pub replaces: Option<NodeKey>,
-    /// What it has from now on.
+    /// The new key.
     #[n(2)]
     pub key: NodeKey,
 }

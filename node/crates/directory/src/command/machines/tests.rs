@@ -1,4 +1,4 @@
-//! Nodes and shelves come and go.
+//! Tests of adding and removing nodes and shelves.
 
 use mail_model::{GroupId, Level, ReplicaId, ShelfId};
 use placement::{Stage, is_whole, vacancies};
